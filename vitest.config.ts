@@ -75,6 +75,8 @@ export default defineConfig({
     sequence: {sequencer: LongestFirst},
     testTimeout: 60_000,
     hookTimeout: 60_000,
+    // In the quick layer, many files share a process.
+    setupFiles: LAYER === 'deep' ? ['./test/harness/priority.ts'] : [],
     reporters: ['./test/harness/progress-reporter.ts', './test/harness/figures-reporter.ts'],
     pool: 'forks',
     // The tests and the compiled commands must share one instance of each compiled module.

@@ -2,17 +2,20 @@
  * Upserts in batches of 100 through router, partition server and log, in comparison with the engine alone.
  *
  * First neither side builds an index. Then the space has its default settings, and indexes new documents in the
- * background on the same two cores.
+ * background on the same two cores. `documents import` writes as many documents from a file, with the time that the command
+ * needs to start.
  */
-import {mkdtemp, rm} from 'node:fs/promises'
+import {spawn} from 'node:child_process'
+import {once} from 'node:events'
+import {mkdtemp, rm, writeFile} from 'node:fs/promises'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {openZvecEngine} from '../src/engine/zvec-engine.js'
-import {TestCluster} from '../test/harness/cluster.js'
+import {binary, TestCluster} from '../test/harness/cluster.js'
 import {Client, throughput} from './http.js'
-import {createSpace, upsertBodies} from './space.js'
+import {at, createSpace, upsertBodies} from './space.js'
 import {atLeast, median, type Row} from './table.js'
-import {Points} from './vectors.js'
+import {decimals, Points} from './vectors.js'
 
 const rounds = 5
 const batchesPerRound = 150
@@ -54,6 +57,8 @@ export async function upsertBench(): Promise<Row[]> {
       pairs.push({engine: await engineAlone(round), router: await viaRouter(`r${round}`)})
     }
     await engine.close()
+    const imported = await importRate(cluster.routers[0]?.url ?? '', directory, points)
+    const routerRate = median(pairs.map(({router}) => router))
     await cluster.ask('POST', '/config/bench/points', indexAsUsual)
     const indexing: number[] = []
     for (let round = 1; round <= rounds; round++) indexing.push(await viaRouter(`i${round}`))
@@ -62,9 +67,11 @@ export async function upsertBench(): Promise<Row[]> {
       {what: 'upserts, engine alone, documents/s', figure: documentsPerSecond(engineRate)},
       {
         what: `upserts through the router, ${clients} clients, documents/s`,
-        figure: documentsPerSecond(median(pairs.map(({router}) => router))),
+        figure: documentsPerSecond(routerRate),
       },
       atLeast('router / engine', median(pairs.map(({engine, router}) => router / engine)), 0.4),
+      {what: 'documents import from JSON Lines, documents/s', figure: documentsPerSecond(imported)},
+      atLeast('documents import / upserts through the router', imported / routerRate, 0.8),
       {
         what: 'the same while the space indexes itself',
         figure: `${documentsPerSecond(median(indexing))}, ${(median(indexing) / engineRate).toFixed(2)} of the engine`,
@@ -75,6 +82,25 @@ export async function upsertBench(): Promise<Row[]> {
     await cluster.stop()
     await rm(directory, {recursive: true, force: true})
   }
+}
+
+/** In batches per second, as the others. */
+async function importRate(router: string, directory: string, points: Points): Promise<number> {
+  const batches = rounds * batchesPerRound
+  const file = join(directory, 'documents.jsonl')
+  const lines = Array.from({length: batches * batchDocuments}, (_, n) =>
+    JSON.stringify({_id: `f${n}`, n, v: decimals(points.next())}),
+  )
+  await writeFile(file, lines.join('\n'))
+  const args = ['documents', 'import', file, '--into', `${at.db_name}/${at.space_name}`, '--router', router]
+  const startedAt = performance.now()
+  const child = spawn(process.execPath, [binary, ...args], {
+    stdio: ['ignore', 'ignore', 'inherit'],
+    env: {PATH: process.env.PATH, HOME: directory},
+  })
+  const [code] = await once(child, 'exit')
+  if (code !== 0) throw new Error(`documents import ended with ${code}`)
+  return (batches * 1_000) / (performance.now() - startedAt)
 }
 
 function documentsPerSecond(batchesPerSecond: number): string {

@@ -2,8 +2,9 @@ import {listAliases} from '../src/admin/entities/account-row.js'
 import {listDbs} from '../src/admin/entities/db-row.js'
 import {listSpaces} from '../src/admin/entities/space-row.js'
 import {listLocks} from '../src/admin/meta/lock-list.js'
-import {listNodes} from '../src/admin/nodes/list-nodes.js'
+import {listNodes, nodeStates} from '../src/admin/nodes/list-nodes.js'
 import {listPartitions} from '../src/admin/partitions/list-partitions.js'
+import {partitionStates} from '../src/admin/partitions/partition-health.js'
 import {BaseCommand} from '../src/cli/base-command.js'
 import {aliasView, dbView, spaceView} from '../src/cli/entity-view.js'
 import {lockView} from '../src/cli/lock-view.js'
@@ -12,6 +13,8 @@ import {string} from '../src/cli/parameters/args.js'
 import {boolean, string as text} from '../src/cli/parameters/flags.js'
 import {partitionView} from '../src/cli/partition-view.js'
 import {type Result, shown} from '../src/cli/view.js'
+import {sentence} from '../src/entity/sentence.js'
+import {CodedError} from '../src/errors/coded-error.js'
 import type {MetaReading} from '../src/meta/reading.js'
 
 const things: Readonly<Record<string, (meta: MetaReading) => Promise<Result<unknown>>>> = {
@@ -30,6 +33,8 @@ const singular: Readonly<Record<string, string>> = {
   alias: 'aliases',
   lock: 'locks',
 }
+
+const states: Readonly<Record<string, readonly string[]>> = {partitions: partitionStates, nodes: nodeStates}
 
 const timeoutMsDefault = 60_000
 
@@ -69,7 +74,14 @@ export default class Wait extends BaseCommand<typeof Wait> {
     const {for: condition, state, gone} = this.flags
     const {timeout = timeoutMsDefault} = this.globals
     const {things: named} = this.args
-    const list = things[singular[named] ?? named] ?? (() => Promise.reject(new Error('an option that is not offered')))
+    const kind = singular[named] ?? named
+    const list = things[kind] ?? (() => Promise.reject(new Error('an option that is not offered')))
+    const known = states[kind]
+    if (state !== undefined && known?.includes(state) === false) {
+      throw new CodedError('USAGE', sentence`${kind} never have the state ${state}`, {
+        hint: sentence`the states are ${known.join(', ')}`,
+      })
+    }
     const read = async () => list(await this.session.readingAt(null))
     return this.session.whileAsking(() =>
       waitFor(read, {

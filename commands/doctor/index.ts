@@ -1,5 +1,6 @@
 import {groups} from '../../src/admin/doctor/check.js'
-import {type Examination, examinationExit, examine} from '../../src/admin/doctor/doctor.js'
+import {examine} from '../../src/admin/doctor/doctor.js'
+import {type Examination, examinationExit} from '../../src/admin/doctor/examination.js'
 import {type Finding, severities} from '../../src/admin/doctor/finding.js'
 import {baselineOf} from '../../src/admin/doctor/news.js'
 import {junitOf} from '../../src/admin/doctor/output/junit.js'
@@ -17,6 +18,7 @@ import {string} from '../../src/cli/parameters/args.js'
 import {string as text} from '../../src/cli/parameters/flags.js'
 import type {Result} from '../../src/cli/view.js'
 import {sentence} from '../../src/entity/sentence.js'
+import {shellCommand} from '../../src/entity/shell-word.js'
 import {exitNameOf} from '../../src/errors/codes.js'
 
 const reports = ['sarif', 'junit'] as const
@@ -64,6 +66,7 @@ Exit code 0: no problems, or notes only; 10: warnings; 11: critical problems; 8:
     const severity = severities.find((name) => name === this.flags.severity)
     const snapshot = await collectSnapshot(this.session, {
       canUseRemembered: true,
+      isPatient: true,
       dataDirectories: directories.map((directory) => [directory]),
     })
     const baseline = plan === undefined ? null : await baselineOf(await planJournal(this.session), plan, snapshot)
@@ -107,7 +110,7 @@ Exit code 0: no problems, or notes only; 10: warnings; 11: critical problems; 8:
     ])
     const plan = planRepairs(snapshot, findings, {action: `doctor --fix-plan ${file}`})
     await writePlan(this.env.disk, file, plan)
-    notify(this.words.toApply(`vearchctl plan apply ${file}`))
+    notify(this.words.toApply(shellCommand`vearchctl plan apply ${file}`))
   }
 }
 

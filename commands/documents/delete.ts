@@ -2,11 +2,12 @@ import {proposal} from '../../src/admin/changes/proposal.js'
 import {deleteByFilter, deleteByIds} from '../../src/admin/documents/change-documents.js'
 import {countDocuments, getDocuments} from '../../src/admin/documents/read-documents.js'
 import {counted} from '../../src/admin/messages/counted.js'
-import {DocumentsCommand, filterFlag, spaceArg} from '../../src/cli/documents-command.js'
+import {DocumentsCommand, filterFlag, refuseFlags, spaceArg} from '../../src/cli/documents-command.js'
 import {deletedView} from '../../src/cli/documents-view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {type Result, shown} from '../../src/cli/view.js'
 import {sentence} from '../../src/entity/sentence.js'
+import {shellWord} from '../../src/entity/shell-word.js'
 import {CodedError} from '../../src/errors/coded-error.js'
 
 const deleteTimeoutMs = 600_000
@@ -25,11 +26,12 @@ export default class DocumentsDelete extends DocumentsCommand<typeof DocumentsDe
   static override flags = {filter: filterFlag}
 
   async run(): Promise<Result<unknown>> {
+    refuseFlags(this.typedFlags, ['limit'])
     const {space} = this.args
     const ids = this.argvWords.slice(1)
     if ((ids.length === 0) === (this.flags.filter === undefined)) {
       throw new CodedError('USAGE', sentence`give either ids or --filter`, {
-        hint: sentence`to delete the space with all documents: vearchctl space delete ${space}`,
+        hint: sentence`to delete the space with all documents: vearchctl space delete ${shellWord(space)}`,
       })
     }
     const {calls, schema} = await this.open(space)

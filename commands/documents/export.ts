@@ -6,6 +6,7 @@ import {boolean, string} from '../../src/cli/parameters/flags.js'
 import {TransferLine} from '../../src/cli/transfer-line.js'
 import {type Result, shown} from '../../src/cli/view.js'
 import {sentence} from '../../src/entity/sentence.js'
+import {shellWord} from '../../src/entity/shell-word.js'
 import {CodedError} from '../../src/errors/coded-error.js'
 import {type FileFormat, fileFormats} from '../../src/formats/row-source.js'
 
@@ -37,7 +38,7 @@ export default class DocumentsExport extends DocumentsCommand<typeof DocumentsEx
     const {to: path, format = null, vectors: vectorsPath = null, fields = null, resume} = this.flags
     if (path === undefined) {
       throw new CodedError('USAGE', sentence`--to is missing: the file to write`, {
-        hint: sentence`example: vearchctl documents export ${space} --to ${space.replace(/^.*\//, '')}.jsonl`,
+        hint: sentence`example: vearchctl documents export ${shellWord(space)} --to ${space.replace(/^.*\//, '')}.jsonl`,
       })
     }
     const {calls, schema} = await this.open(space)

@@ -3,6 +3,7 @@ import {DocumentsCommand, fieldFlags, spaceArg} from '../../src/cli/documents-co
 import {string} from '../../src/cli/parameters/args.js'
 import type {Result} from '../../src/cli/view.js'
 import {sentence} from '../../src/entity/sentence.js'
+import {shellWord} from '../../src/entity/shell-word.js'
 import {CodedError} from '../../src/errors/coded-error.js'
 
 export default class DocumentsGet extends DocumentsCommand<typeof DocumentsGet> {
@@ -27,7 +28,7 @@ export default class DocumentsGet extends DocumentsCommand<typeof DocumentsGet> 
         missing.map((id) => sentence`document ${id} does not exist`),
       )
     throw new CodedError('NOT_FOUND', sentence`document ${missing.join(', ')} does not exist in ${this.args.space}`, {
-      hint: sentence`to see some: vearchctl documents sample ${this.args.space}`,
+      hint: sentence`to see some: vearchctl documents sample ${shellWord(this.args.space)}`,
     })
   }
 }

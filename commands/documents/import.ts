@@ -1,3 +1,4 @@
+import {setFlagsFromString} from 'node:v8'
 import {creationFor} from '../../src/admin/documents/create-for-file.js'
 import {type DocumentSchema, documentSchema} from '../../src/admin/documents/document-schema.js'
 import {type ImportOptions, previewFile} from '../../src/admin/documents/file-documents.js'
@@ -7,15 +8,18 @@ import {routerCalls} from '../../src/admin/documents/router-calls.js'
 import {requestPlan, sendRequests} from '../../src/admin/entities/master-request.js'
 import {type SpaceName, spaceNamed} from '../../src/admin/entities/space-row.js'
 import {BaseCommand} from '../../src/cli/base-command.js'
+import {refuseFlags} from '../../src/cli/documents-command.js'
 import {DocumentsProgress, refusedText} from '../../src/cli/documents-progress.js'
 import {documentView, importView} from '../../src/cli/documents-view.js'
 import {list} from '../../src/cli/global-flags.js'
 import {notify} from '../../src/cli/output.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {boolean, string as text} from '../../src/cli/parameters/flags.js'
+import type {PresentOptions} from '../../src/cli/present.js'
 import {type Result, shown} from '../../src/cli/view.js'
 import {translatorFor} from '../../src/cli/words/language.js'
 import {sentence, type Text} from '../../src/entity/sentence.js'
+import {shellWord} from '../../src/entity/shell-word.js'
 import {CodedError} from '../../src/errors/coded-error.js'
 import {type FileFormat, fileFormats} from '../../src/formats/row-source.js'
 
@@ -24,6 +28,8 @@ export default class DocumentsImport extends BaseCommand<typeof DocumentsImport>
   static override summary = 'Write the rows of files as documents into a space.'
   static override description =
     `Reads CSV, TSV, JSON, JSON Lines, Parquet, .npy, .fvecs and .ivecs, also gzipped; - is the standard input. Columns go to the fields of the same name, and a column id or _id to the id of the document. --create proposes a space for the file, and creates it after a confirmation.
+
+--limit 100 imports the first 100 rows, to try it.
 
 A row that cannot be written does not stop the others: it is reported, and kept in FILE.rejected.jsonl. Exit code 8 if there are such rows. An import that was interrupted goes on with --resume.`
   static override examples = [
@@ -57,10 +63,18 @@ A row that cannot be written does not stop the others: it is reported, and kept 
     }),
   }
 
+  /** `--limit` is the number of rows to import. */
+  protected override get presentation(): PresentOptions {
+    return {...super.presentation, limit: null}
+  }
+
   async run(): Promise<Result<unknown>> {
+    refuseFlags(this.typedFlags, ['filter'])
     const files = this.argvWords
     const into = this.#into(files)
     if (files.includes('-')) this.#checkInput()
+    // Rows are garbage as soon as they are sent. By default, the heap grows to several times their size before it is cleared.
+    setFlagsFromString('--heap-growing-percent=30')
     const progress = new DocumentsProgress(this.env.clock, await translatorFor(this.words.language))
     try {
       return await this.#importAll(files, into, progress)
@@ -70,11 +84,15 @@ A row that cannot be written does not stop the others: it is reported, and kept 
   }
 
   async #importAll(files: readonly string[], into: SpaceName, watcher: DocumentsProgress): Promise<Result<unknown>> {
-    const options = this.#options()
+    const given = this.#options()
     const calls = await routerCalls(this.session)
     const rows: ImportRow[] = []
     const warnings: Text[] = []
     for (const [index, path] of files.entries()) {
+      const {limit} = this.globals
+      const rowsMax = limit === undefined ? null : limit - rows.reduce((sum, row) => sum + row.rows, 0)
+      if (rowsMax === 0 && index > 0) break
+      const options = {...given, rowsMax}
       const file = await openFile(this.env, path, options.reading, process.stdin)
       try {
         if (this.flags.create && index === 0) {
@@ -116,7 +134,7 @@ A row that cannot be written does not stop the others: it is reported, and kept 
   #into(files: readonly string[]): SpaceName {
     if (this.flags.into !== undefined) return spaceNamed(this.flags.into)
     throw new CodedError('USAGE', sentence`--into is missing: the space that gets the documents`, {
-      hint: sentence`example: vearchctl documents import ${files.join(' ')} --into shop/products --create`,
+      hint: sentence`example: vearchctl documents import ${files.map(shellWord).join(' ')} --into shop/products --create`,
     })
   }
 
@@ -127,7 +145,7 @@ A row that cannot be written does not stop the others: it is reported, and kept 
     })
   }
 
-  #options(): ImportOptions {
+  #options(): Omit<ImportOptions, 'rowsMax'> {
     const {map = [], skip = [], vectors, decimal, dates, resume, format, encoding, delimiter, names} = this.flags
     const [, field, path = ''] = /^(?:([^=/]+)=)?(.*)$/s.exec(vectors ?? '') ?? []
     return {

@@ -9,6 +9,7 @@ import {boolean, integer, string} from '../../src/cli/parameters/flags.js'
 import {checkedVector, searchedField, searchedTexts, vectorIn} from '../../src/cli/search-query.js'
 import type {Result} from '../../src/cli/view.js'
 import {sentence} from '../../src/entity/sentence.js'
+import {shellWord} from '../../src/entity/shell-word.js'
 import {CodedError} from '../../src/errors/coded-error.js'
 
 const limitDefault = 10
@@ -74,7 +75,7 @@ export default class DocumentsSearch extends DocumentsCommand<typeof DocumentsSe
     if (given.length > 1 || isTextMissing) {
       const what = sentence`say what to look for, by --text, by one of --like, --vector and --vector-file, or by both`
       throw new CodedError('USAGE', what, {
-        hint: sentence`example: vearchctl documents search ${this.args.space} --like ID`,
+        hint: sentence`example: vearchctl documents search ${shellWord(this.args.space)} --like ID`,
       })
     }
     if (given.length === 0) return []
@@ -93,7 +94,7 @@ export default class DocumentsSearch extends DocumentsCommand<typeof DocumentsSe
     })
     if (document === undefined) {
       throw new CodedError('NOT_FOUND', sentence`document ${like} does not exist in ${this.args.space}`, {
-        hint: sentence`to see some: vearchctl documents sample ${this.args.space}`,
+        hint: sentence`to see some: vearchctl documents sample ${shellWord(this.args.space)}`,
       })
     }
     return checkedVector((document[field.name] as readonly unknown[]).map(Number), field)

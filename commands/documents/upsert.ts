@@ -2,7 +2,7 @@ import {proposal} from '../../src/admin/changes/proposal.js'
 import {upsertDocuments} from '../../src/admin/documents/change-documents.js'
 import {counted} from '../../src/admin/messages/counted.js'
 import {textOf} from '../../src/cli/content.js'
-import {DocumentsCommand, spaceArg} from '../../src/cli/documents-command.js'
+import {DocumentsCommand, refuseFlags, spaceArg} from '../../src/cli/documents-command.js'
 import {writtenView} from '../../src/cli/documents-view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {type Result, shown} from '../../src/cli/view.js'
@@ -25,6 +25,7 @@ export default class DocumentsUpsert extends DocumentsCommand<typeof DocumentsUp
   }
 
   async run(): Promise<Result<unknown>> {
+    refuseFlags(this.typedFlags, ['filter', 'limit'])
     const text = await this.session.whileAsking(() => textOf(this.args.json ?? '-', this.env.disk))
     const documents = documentsIn(text)
     const {calls, schema} = await this.open(this.args.space)

@@ -1,13 +1,15 @@
 import {BaseCommand} from '../../src/cli/base-command.js'
 import {changedView} from '../../src/cli/change-view.js'
+import {notify} from '../../src/cli/output.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {boolean, integer} from '../../src/cli/parameters/flags.js'
 import {type Result, shown} from '../../src/cli/view.js'
+import {translatorFor} from '../../src/cli/words/language.js'
 
 export default class MetaDelete extends BaseCommand<typeof MetaDelete> {
   static override summary = 'Delete the metadata record at a key, or all records under a prefix.'
   static override description =
-    'All records are deleted in one transaction, and only if none of them has changed in the meantime. To undo it, run vearchctl meta undo.'
+    'All records are deleted in one transaction, and only if none of them has changed in the meantime. If spaces, partitions or servers need a record, the command first says what stops working without it. To undo it, run vearchctl meta undo.'
   static override examples = [
     '<%= config.bin %> meta delete partition/77',
     '<%= config.bin %> meta delete alias/ --prefix --expect-count 3 --dry-run',
@@ -29,6 +31,8 @@ export default class MetaDelete extends BaseCommand<typeof MetaDelete> {
     const {prepareDelete, applyChange} = await import('../../src/admin/meta/record-change.js')
     const {'expect-count': count} = this.flags
     const prepared = await prepareDelete(await this.session.reading(), {key: this.args.key, count: count ?? null})
+    const translated = await translatorFor(this.words.language)
+    for (const need of prepared.needs) notify(translated(need))
     return this.carryOut(prepared.plan, async (writer) => shown(await applyChange(writer, prepared), changedView))
   }
 }

@@ -7,12 +7,16 @@ import {nodeView} from '../../src/cli/node-view.js'
 import {boolean, string} from '../../src/cli/parameters/flags.js'
 import {type Result, shown, withColumns} from '../../src/cli/view.js'
 import {sentence} from '../../src/entity/sentence.js'
+import {addressIn, portState} from '../../src/env/net/port-state.js'
 import {CodedError} from '../../src/errors/coded-error.js'
+
+/** The operating system answers, however busy the process is. */
+const portTimeoutMs = 500
 
 export default class NodeList extends BaseCommand<typeof NodeList> {
   static override summary = 'List masters, routers and partition servers, including failed ones.'
   static override description =
-    `Reads only the metadata and does not contact the nodes. STATE up: the lease is valid. damaged: it runs, but files of its log were deleted. failed: the lease expired while the server held partitions. ghost: partitions list the node, but it is not registered. known: it has a record without a lease, as a stopped server without replicas has until vearchctl node forget.
+    `Reads the metadata and, with a configuration file, tries whether the nodes accept connections. STATE up: the lease is valid, or a master accepts connections. damaged: it runs, but files of its log were deleted. failed: the lease expired while the server held partitions, or its process is not running. frozen: the lease expired, but the process accepts connections. ghost: partitions list the node, but it is not registered. known: it has a record without a lease and was not tried, or it is a stopped server without replicas, which is listed until vearchctl node forget.
 
 --live also asks the masters, routers and partition servers, and shows their documents, memory, disk and lag. STATE up: it responded. leased: its lease is valid, but it was not asked. silent: it did not respond. impostor: another server answers at its address. announced: a registered master that was not asked. stopped: a server that was stopped and has no replicas.`
   static override examples = [
@@ -47,7 +51,9 @@ export default class NodeList extends BaseCommand<typeof NodeList> {
       return shown(await listAskedNodes(this.session, {role, zone, state: this.#state(askedStates)}), askedNodeView)
     }
     const filter = {role, zone, state: this.#state(nodeStates)}
-    const nodes = await listNodes(await this.session.reading(), filter)
+    const {isLive, target} = this.session
+    const portOf = (address: string) => portState(addressIn(address), portTimeoutMs)
+    const nodes = await listNodes(await this.session.reading(), filter, isLive && target.conf !== null ? portOf : null)
     const isAnyDown = nodes.rows.some(({downSince}) => downSince !== null)
     return shown(nodes, isAnyDown ? withColumns(nodeView, ['down-since']) : nodeView)
   }

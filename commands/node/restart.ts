@@ -14,7 +14,7 @@ export default class NodeRestart extends BaseCommand<typeof NodeRestart> {
   static override strict = false
   static override summary = 'Restart partition servers of this machine, one after the other.'
   static override description =
-    'Each server is stopped and started in the background; the next one follows when all partitions of the server are healthy. Servers with the fewest leaders go first. --max-unavailable allows several servers to be down at once. Refused if partitions would lose their majority. To restart a server on another machine, use vearchctl node stop ID, if a supervisor there starts it again.'
+    'Each server is stopped and started in the background; the next one follows when all partitions of the server are healthy. Servers with the fewest leaders go first. A file stands for every server that was started with it, also with other data directories. --max-unavailable allows several servers to be down at once. Refused if partitions would lose their majority. To restart a server on another machine, use vearchctl node stop ID, if a supervisor there starts it again.'
   static override examples = [
     '<%= config.bin %> node restart ps1.toml ps2.toml --rolling --conf ps1.toml',
     '<%= config.bin %> node restart ps*.toml --max-unavailable 2 --conf ps1.toml',

@@ -18,8 +18,9 @@ import {everyRole, type RoleName} from '../../src/config/key.js'
 import type {ConfigFinding} from '../../src/config/loaded.js'
 import {type StartPlace, serverData, serversMax, startData} from '../../src/config/own-servers.js'
 import {type NodeId, nodeId} from '../../src/entity/ids.js'
+import {isDetached} from '../../src/env/detached.js'
 import {writePrivately} from '../../src/env/private-file.js'
-import {SystemdUnit} from '../../src/env/systemd.js'
+import {SystemdUnit, supervisionOf} from '../../src/env/systemd.js'
 import {endWithStarter, workerNumber} from '../../src/env/worker-process.js'
 import {CodedError} from '../../src/errors/coded-error.js'
 
@@ -132,6 +133,8 @@ A partition server keeps the node id of its data directory; a new server gets th
     const number = workerNumber(process.env)
     if (number !== null) endWithStarter()
     const signals = new StopSignals()
+    // If the node runs already, the file is that of the running process.
+    const formerPid = pidFile === null ? null : await this.env.disk.readFile(pidFile)
     if (pidFile !== null) await writePrivately(pidFile, `${process.pid}\n`)
     const request = {
       ...who,
@@ -140,7 +143,14 @@ A partition server keeps the node id of its data directory; a new server gets th
       masterName: this.flags.master ?? this.flags.name ?? null,
       instead: this.#instead(who.roles),
       logsToConsole: this.globals.debug,
-      startedWith: startCommandOf(this.argv, {roles: this.args.role ?? [], conf: this.globals.conf ?? null}),
+      startedWith: {
+        ...startCommandOf(this.argv, {
+          roles: this.args.role ?? [],
+          conf: this.globals.conf ?? null,
+          isDetached: isDetached(process.env),
+        }),
+        ...(await supervisionOf()),
+      },
       environment: this.#place(),
     }
     const translated = await translatorFor(this.words.language)
@@ -154,7 +164,8 @@ A partition server keeps the node id of its data directory; a new server gets th
       signals.whenStarted()
       return {node, signals}
     } catch (thrown) {
-      if (pidFile !== null) await this.env.disk.remove(pidFile)
+      if (pidFile !== null)
+        await (formerPid === null ? this.env.disk.remove(pidFile) : writePrivately(pidFile, formerPid))
       throw thrown
     }
   }
@@ -199,7 +210,7 @@ A partition server keeps the node id of its data directory; a new server gets th
       if (typeof end !== 'string') throw end
       this.#tell('stopped')
     }
-    return {...shown({rows: [node.ready], source: null, warnings: []}, startedView), afterwards}
+    return {...readyResult(node.ready), afterwards}
   }
 
   async #startInBackground(): Promise<Result<ReadyNode>> {
@@ -210,7 +221,7 @@ A partition server keeps the node id of its data directory; a new server gets th
       waitMs: this.flags.wait ?? waitMsDefault,
     }
     const ready = await startInBackground<ReadyNode>(this.env, request, this.interrupt)
-    return shown({rows: [ready], source: null, warnings: []}, startedView)
+    return readyResult(ready)
   }
 
   /** Errors: GUARD_FAILED if `--preflight strict` is set and the start would delete data; errors of reading the cluster. */
@@ -285,4 +296,9 @@ A partition server keeps the node id of its data directory; a new server gets th
     const {zone = this.environment.VEARCH_HOST_ZONE, rack = this.environment.VEARCH_HOST_RACK} = this.flags
     return {...this.environment, VEARCH_HOST_ZONE: zone, VEARCH_HOST_RACK: rack}
   }
+}
+
+/** The node serves in spite of its warnings, so systemd must not see its end as a failure. */
+function readyResult({warnings = [], ...ready}: ReadyNode): Result<ReadyNode> {
+  return {...shown({rows: [ready], source: null, warnings}, startedView), exit: 'ok'}
 }

@@ -14,7 +14,7 @@ export default class PartitionsExplain extends BaseCommand<typeof PartitionsExpl
   static override args = {id: integer({description: 'partition id', required: true, min: 1})}
 
   async run(): Promise<Result<Cause>> {
-    const snapshot = await collectSnapshot(this.session)
+    const snapshot = await collectSnapshot(this.session, {isPatient: true})
     const found = explainPlacement(snapshot, partitionId(this.args.id))
     return causeResult(found, await this.catalogue(), snapshot.metadata.place)
   }

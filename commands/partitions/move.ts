@@ -10,7 +10,7 @@ export default class PartitionsMove extends PlanCommand<typeof PartitionsMove> {
   static override description =
     `The new replica is created first and catches up; if the old one was leader, leadership is transferred; then the old replica is removed. Without --to, the placement rules choose the server. Requires vearchctl masters; original Vearch masters do not support it.
 
---rate limits the speed of the copy; later writes arrive through the raft log as usual. A copy that is not finished after 10 minutes starts again, so choose a rate that copies the whole partition in less than that.`
+--rate limits the copy of the partition's files. What the leader still has in its raft log arrives through the log, at full speed; as long as no entries were deleted from it (see ps.raft_truncate_count), that is the whole partition. A copy that is not finished after 10 minutes starts again, so choose a rate that copies the whole partition in less than that.`
   static override examples = [
     '<%= config.bin %> partitions move 3 --from 1 --to 4 --dry-run',
     '<%= config.bin %> partitions move 3 --from 1 --yes',
@@ -25,7 +25,10 @@ export default class PartitionsMove extends PlanCommand<typeof PartitionsMove> {
       helpValue: 'NODE',
     }),
     wait: boolean({description: 'wait until it is done (always the case)'}),
-    rate: byteSize({description: 'limit for copying the replica, in bytes per second'}),
+    rate: byteSize({
+      description:
+        'limit for copying the files of the partition, in bytes per second; what the raft log has is not limited',
+    }),
   }
 
   run() {

@@ -7,16 +7,21 @@ import {type Result, shown} from '../../src/cli/view.js'
 import {nodeId, partitionId} from '../../src/entity/ids.js'
 
 export default class PartitionsRestore extends BaseCommand<typeof PartitionsRestore> {
-  static override summary = 'Let a lost partition begin anew, from a copy in quarantine or empty.'
+  static override summary = 'Bring back a partition that has lost the majority of its replicas for good.'
   static override description =
-    'For a partition none of whose replicas has documents any more. Uses the newest copy that a server has in quarantine; later writes are not in it. The partition then has one replica: add more with vearchctl repair VC103. With --empty it begins without documents, so that its space can be written again. Requires vearchctl servers; original Vearch servers do not support it.'
+    'Lets the replica that is furthest ahead lead alone. If none is left, the partition begins anew with the newest copy that a server has in quarantine; later writes are not in it. With --empty it begins without documents, so that its space can be written again. The partition then has one replica: add more with vearchctl repair VC103. Requires vearchctl servers; original Vearch servers do not support it.'
   static override examples = [
     '<%= config.bin %> partitions restore 3 --dry-run',
+    '<%= config.bin %> partitions restore 3 --force=down',
     '<%= config.bin %> partitions restore 3 --empty',
   ]
   static override args = {id: integer({description: 'partition id', required: true, min: 1})}
   static override flags = {
-    node: integerFlag({description: 'use the copy on this server, or begin there', min: 1, helpValue: 'ID'}),
+    node: integerFlag({
+      description: 'use the replica or the copy on this server, or begin there',
+      min: 1,
+      helpValue: 'ID',
+    }),
     empty: boolean({description: 'accept the loss, and begin without documents'}),
   }
   protected override readonly timeoutMs = 2 * restoreMs

@@ -15,7 +15,7 @@ export default class WhyKey extends BaseCommand<typeof WhyKey> {
   }
 
   async run(): Promise<Result<Cause>> {
-    const snapshot = await collectSnapshot(this.session)
+    const snapshot = await collectSnapshot(this.session, {isPatient: true})
     return causeResult(
       whyKey(snapshot, wholeKey(snapshot.metadata.keys, this.args.key)),
       await this.catalogue(),

@@ -13,7 +13,7 @@ export default class WhyNode extends BaseCommand<typeof WhyNode> {
   static override args = {id: integer({description: 'node id of the server', required: true, min: 1})}
 
   async run(): Promise<Result<Cause>> {
-    const snapshot = await collectSnapshot(this.session, {canUseRemembered: true})
+    const snapshot = await collectSnapshot(this.session, {canUseRemembered: true, isPatient: true})
     return causeResult(whyNode(snapshot, nodeId(this.args.id)), await this.catalogue(), snapshot.metadata.place)
   }
 }

@@ -20,7 +20,7 @@ export default class WhyPartition extends BaseCommand<typeof WhyPartition> {
   }
 
   async run(): Promise<Result<Cause>> {
-    const snapshot = await collectSnapshot(this.session, {canUseRemembered: true})
+    const snapshot = await collectSnapshot(this.session, {canUseRemembered: true, isPatient: true})
     const id = partitionId(this.args.id)
     if (this.flags.placement) return this.#shown(explainPlacement(snapshot, id), snapshot)
     const observed = snapshot.partitions.get(id)

@@ -1,8 +1,6 @@
-import type {ClusterSnapshot} from '../../src/admin/snapshot/cluster-snapshot.js'
 import {collectSnapshot} from '../../src/admin/snapshot/collect-snapshot.js'
 import type {Cause} from '../../src/admin/why/cause.js'
-import {rememberedSpaceNames} from '../../src/admin/why/remembered-space-names.js'
-import {hasSpace, spaceToExplain, whyMissingSpace, whySpace} from '../../src/admin/why/why-space.js'
+import {hasSpace, spaceToExplain, whyLostSpace, whySpace} from '../../src/admin/why/why-space.js'
 import {BaseCommand} from '../../src/cli/base-command.js'
 import {causeResult} from '../../src/cli/cause-view.js'
 import {string} from '../../src/cli/parameters/args.js'
@@ -14,15 +12,10 @@ export default class WhySpace extends BaseCommand<typeof WhySpace> {
   static override args = {space: string({description: 'DB/SPACE, or only SPACE if the name is unique', required: true})}
 
   async run(): Promise<Result<Cause>> {
-    const snapshot = await collectSnapshot(this.session, {canUseRemembered: true})
-    const found = (await this.#missing(snapshot)) ?? whySpace(snapshot, spaceToExplain(snapshot, this.args.space))
-    return causeResult(found, await this.catalogue(), snapshot.metadata.place)
-  }
-
-  /** Explains a space whose record was lost; its name is known from the last time that a command read it. */
-  async #missing(snapshot: ClusterSnapshot): Promise<Cause | null> {
+    const snapshot = await collectSnapshot(this.session, {canUseRemembered: true, isPatient: true})
     const {space} = this.args
-    if (hasSpace(snapshot, space) || whyMissingSpace(snapshot, space) === null) return null
-    return whyMissingSpace(snapshot, space, await rememberedSpaceNames(this.session))
+    const lost = hasSpace(snapshot, space) ? null : whyLostSpace(snapshot, space)
+    const found = lost ?? whySpace(snapshot, spaceToExplain(snapshot, space))
+    return causeResult(found, await this.catalogue(), snapshot.metadata.place)
   }
 }

@@ -10,6 +10,7 @@ const tones: Readonly<Record<AskedState, Tone | null>> = {
   silent: 'bad',
   impostor: 'bad',
   failed: 'bad',
+  frozen: 'bad',
   ghost: 'bad',
   stopped: null,
 }

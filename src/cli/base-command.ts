@@ -17,7 +17,7 @@ import {stateDirectory} from '../admin/changes/journal.js'
 import {overrule, type Proposal, type ProposedStep, proposalListing} from '../admin/changes/proposal.js'
 import {Contexts} from '../admin/contexts/contexts.js'
 import type {Target} from '../admin/contexts/target.js'
-import type {Catalogue} from '../admin/messages/message.js'
+import {type Catalogue, messageText} from '../admin/messages/message.js'
 import type {Connections} from '../admin/session/connections.js'
 import {Session} from '../admin/session/session.js'
 import type {Context} from '../config/context.js'
@@ -26,7 +26,7 @@ import {CodedError, toCodedError} from '../errors/coded-error.js'
 import {approve, passwordPrompt} from './approve.js'
 import {commandEnv} from './command-env.js'
 import type {CommandSet} from './command-set.js'
-import {failureOf} from './failure.js'
+import {failureOf, wantsJson} from './failure.js'
 import {globalFlags, nodeTimeoutMsDefault, type OutputFormat, timeoutMsDefault} from './global-flags.js'
 import {currentHost, type Host, ShellHost} from './host.js'
 import {notify} from './output.js'
@@ -281,8 +281,17 @@ export abstract class BaseCommand<C extends Parameters> {
     const cut = this.#session?.signal
     const cause = cut?.aborted === true && !knowsBetter(thrown, cut.reason) ? cut.reason : thrown
     const failure = failureOf(cause, this.words)
-    await this.#host.fail(failure, this.argv, this.words)
+    const hint = await this.#storeHint(cause).catch(() => null)
+    await this.#host.fail(hint === null ? failure : {...failure, hint}, this.argv, this.words)
     if (this.argv.includes('--debug') && thrown instanceof Error) notify(thrown.stack ?? '')
+  }
+
+  /** What to do if etcd caused the error. */
+  async #storeHint(cause: unknown): Promise<string | null> {
+    if (this.#session === null || !(cause instanceof CodedError)) return null
+    const {storeAdvice} = await import('../admin/masters/store-advice.js')
+    const advice = await storeAdvice(this.#session, cause)
+    return advice === null ? null : messageText(advice, wantsJson(this.argv) ? {} : await this.catalogue())
   }
 
   #begin(interrupt: AbortSignal): Session {

@@ -14,10 +14,11 @@ function causeView(catalogue: Catalogue): View<Cause> {
   }
 }
 
-/** Shows the causes as an indented tree; JSON output has the full structure. */
+/** Shows the causes as an indented tree; JSON output has the full structure. The exit code tells if there is no such object. */
 export function causeResult(cause: Cause, catalogue: Catalogue, source: string | null): Result<Cause> {
   const text = `${linesOf(cause, catalogue, '').join('\n')}\n`
-  return {rows: [cause], source, warnings: [], view: causeView(catalogue), text}
+  const exit = cause.message.id.endsWith('.nowhere') ? 'notFound' : 'ok'
+  return {rows: [cause], source, warnings: [], view: causeView(catalogue), text, exit}
 }
 
 function linesOf({message, evidence, because, next}: Cause, catalogue: Catalogue, indent: string): string[] {

@@ -2,7 +2,8 @@ import type {DocumentSchema} from '../admin/documents/document-schema.js'
 import type {DocumentRecord, Selection} from '../admin/documents/read-documents.js'
 import {spaceNamed} from '../admin/entities/space-row.js'
 import type {MasterCalls} from '../admin/session/master-calls.js'
-import type {Text} from '../entity/sentence.js'
+import {sentence, type Text} from '../entity/sentence.js'
+import {CodedError} from '../errors/coded-error.js'
 import {BaseCommand} from './base-command.js'
 import {documentView} from './documents-view.js'
 import {list} from './global-flags.js'
@@ -20,6 +21,14 @@ export const filterFlag = string({
 export const fieldFlags = {
   fields: list({description: 'fields to show; all but vectors by default'}),
   vectors: boolean({description: 'show vectors, too'}),
+}
+
+/**
+ * Refuses flags that every command has for its output, where they look as if they chose the documents to change. Errors: USAGE.
+ */
+export function refuseFlags(typed: ReadonlySet<string>, names: readonly ('filter' | 'limit')[]): void {
+  const name = names.find((one) => typed.has(one))
+  if (name !== undefined) throw new CodedError('USAGE', sentence`--${name} does not choose what this command changes`)
 }
 
 /** A command that works on the documents of one space. The cluster applies its `--filter` and `--limit`, not the output. */

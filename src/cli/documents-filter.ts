@@ -2,10 +2,12 @@
  * Translates an expression into the filter of the REST interface: conditions on single fields, joined by AND or OR. Negations
  * are moved to the conditions, and what has to be equal to one of several values becomes a list. Pure.
  */
+
 import type {DocumentField, DocumentSchema} from '../admin/documents/document-schema.js'
 import {nearestName} from '../config/nearest.js'
 import {FieldType} from '../entity/field.js'
 import {sentence, type Text} from '../entity/sentence.js'
+import {shellWord} from '../entity/shell-word.js'
 import {CodedError} from '../errors/coded-error.js'
 import {type Expression, parseExpression} from './expression.js'
 
@@ -109,7 +111,7 @@ class FilterReader {
       throw new CodedError('USAGE', sentence`${`${db}/${space}`} has no field ${name}`, {
         hint:
           name === '_id'
-            ? sentence`to read documents by their ids: vearchctl documents get ${db}/${space} ID`
+            ? sentence`to read documents by their ids: vearchctl documents get ${shellWord(db)}/${shellWord(space)} ID`
             : near === null
               ? sentence`its fields are ${names.join(', ')}`
               : sentence`did you mean ${near}?`,

@@ -20,7 +20,7 @@ export function errorText(
   const title = titles[code as ErrorName]
   if (title === undefined) return own
   const name = nameIn(detail, code)
-  if (name === '') return title
+  if (name === '' || name === title) return title
   if (name !== null) return `${title}: ${name}`
   // an English title would repeat what an English sentence says
   return /^[ -~]*$/.test(title) ? own : `${title}: ${own}`

@@ -33,7 +33,7 @@ export async function reportFailure(failure: Failure, argv: readonly string[], w
   if (failure.hint !== null) notify(`${words.hint}: ${translated(failure.hint)}`)
 }
 
-function wantsJson(argv: readonly string[]): boolean {
+export function wantsJson(argv: readonly string[]): boolean {
   if (argv.includes('--json')) return true
   const at = argv.findIndex((word) => /^(?:-o|--output\b)/.test(word))
   const [, format = argv[at + 1]] = /^(?:-o=?|--output=)(\w+)$/.exec(argv[at] ?? '') ?? []

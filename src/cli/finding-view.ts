@@ -1,5 +1,5 @@
 import type {Check, Gap} from '../admin/doctor/check.js'
-import type {CheckResult, Examination} from '../admin/doctor/doctor.js'
+import type {CheckResult, Examination} from '../admin/doctor/examination.js'
 import {type Finding, type Severity, subjectText} from '../admin/doctor/finding.js'
 import type {MuteRow} from '../admin/doctor/mute-finding.js'
 import {evidenceText} from '../admin/doctor/output/sarif.js'

@@ -59,7 +59,10 @@ export function statusText(card: StatusCard, catalogue: Catalogue): string {
     ['readable', shareText(health.readable)],
     ['masters', `${masters.answering} of ${masters.asked} responding, ${masters.announced} registered`],
     ['metadata', store === null ? '–' : `${store.backend} ${store.version}, ${store.dbBytes} bytes`],
-    ['ps', `${servers.alive} up, ${servers.failed} failed`],
+    [
+      'ps',
+      `${servers.alive} up, ${servers.failed - servers.stuck} failed${servers.stuck === 0 ? '' : `, ${servers.stuck} busy or frozen`}`,
+    ],
     ['routers', card.routers],
     ['dbs', card.dbs],
     ['spaces', card.spaces],

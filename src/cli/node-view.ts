@@ -11,6 +11,7 @@ const tones: Readonly<Record<NodeState, Tone | null>> = {
   up: 'good',
   damaged: 'bad',
   failed: 'bad',
+  frozen: 'bad',
   ghost: 'bad',
   known: null,
 }

@@ -1,5 +1,6 @@
 /** The command line that starts a node again from anywhere on its machine, for the advice of other commands. */
 import {resolve} from 'node:path'
+import {shellWord} from '../entity/shell-word.js'
 import type {StartedWith} from '../env/own-process.js'
 
 /** Flags of `node start` that make it another node, with their values. */
@@ -10,10 +11,17 @@ const valued = new Set(
 const switches = new Set(['private', 'no-private'])
 const paths = new Set(['data-dir', 'pid-file'])
 
-/** `words` are the command line after `node start`; `conf` is its configuration file, wherever that was named. */
+/**
+ * `words` are the command line after `node start`; `conf` is its configuration file, wherever that was named. A process in the
+ * background does not have `--detach` among its words.
+ */
 export function startCommandOf(
   words: readonly string[],
-  {roles, conf}: {readonly roles: readonly string[]; readonly conf: string | null},
+  {
+    roles,
+    conf,
+    isDetached,
+  }: {readonly roles: readonly string[]; readonly conf: string | null; readonly isDetached: boolean},
 ): StartedWith {
   const kept = ['node', 'start', ...roles]
   const file = conf === null ? null : resolve(conf)
@@ -25,10 +33,6 @@ export function startCommandOf(
     const value = given ?? words[at + 1] ?? ''
     kept.push(`--${name}`, paths.has(name) ? resolve(value) : value)
   }
-  return {command: kept.map(quoted).join(' '), ...(file === null ? {} : {conf: file})}
-}
-
-/** The word as a shell reads it. */
-function quoted(word: string): string {
-  return /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`
+  if (isDetached) kept.push('--detach')
+  return {command: kept.map(shellWord).join(' '), ...(file === null ? {} : {conf: file})}
 }

@@ -183,6 +183,15 @@ function timing({ps, router, global}: Config): Advice[] {
           ),
         ]
       : []),
+    ...(global.resource_limit_rate < 0.5
+      ? [
+          warning(
+            'global.resource_limit_rate',
+            sentence`writes are refused as soon as ${Math.round(global.resource_limit_rate * 100)} % of the disk or of the memory is in use`,
+            sentence`use 0.9`,
+          ),
+        ]
+      : []),
     ...(global.level === 'DEBUG' || global.level === 'TRACE'
       ? [
           note(

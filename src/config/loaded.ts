@@ -1,4 +1,5 @@
 import {sentence, type Text} from '../entity/sentence.js'
+import {shellWord} from '../entity/shell-word.js'
 import {CodedError} from '../errors/coded-error.js'
 import type {Config} from './config.js'
 
@@ -53,7 +54,7 @@ export function requireConfig(loaded: LoadedConfig): Config {
   const faults = loaded.findings.filter(({severity}) => severity === 'error')
   const lines = faults.map((fault) => `\n  ${describeFinding(fault)}`)
   throw new CodedError('CONFIG_ERROR', `${loaded.path} has ${count(faults.length, 'error')}:${lines.join('')}`, {
-    hint: sentence`to check the file again: vearchctl config lint ${loaded.path}`,
+    hint: sentence`to check the file again: vearchctl config lint ${shellWord(loaded.path)}`,
     facts: {path: loaded.path, faults: faults.map(englishFinding)},
   })
 }

@@ -2,7 +2,15 @@ import {distance} from 'fastest-levenshtein'
 
 /** Returns the name in `known` that is most similar to a mistyped one, or null if none is similar. */
 export function nearestName(name: string, known: readonly string[]): string | null {
-  const [best] = known.map((candidate) => ({candidate, off: distance(name, candidate)})).sort((a, b) => a.off - b.off)
+  const letters = lettersOf(name)
+  const [best] = known
+    .map((candidate) => ({candidate, off: distance(name, candidate), isSwapped: lettersOf(candidate) === letters}))
+    .sort((a, b) => a.off - b.off || Number(b.isSwapped) - Number(a.isSwapped))
   const isNear = best !== undefined && best.off < name.length && best.off <= Math.max(2, name.length / 3)
   return isNear ? best.candidate : null
+}
+
+/** Letters in the wrong order are a usual mistake. */
+function lettersOf(name: string): string {
+  return [...name].sort().join('')
 }

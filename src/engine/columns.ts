@@ -67,12 +67,12 @@ function columnName(prefix: 's' | 't' | 'v', field: string): string {
 }
 
 function asNumber(value: unknown): number {
-  assert(typeof value === 'number', 'a number')
+  assert(typeof value === 'number', `the value of a column is a number, not ${typeof value}`)
   return value
 }
 
 function asText(value: unknown): string {
-  assert(typeof value === 'string', 'a string')
+  assert(typeof value === 'string', `the value of a column is a string, not ${typeof value}`)
   return value
 }
 
@@ -111,11 +111,11 @@ export const noText = '%'
 const texts: Encoding = {
   stored: 'STRING_ARRAY',
   encode(value) {
-    assert(Array.isArray(value), 'a string array')
+    assert(Array.isArray(value), `the value of a column is a list of strings, not ${typeof value}`)
     return value.length === 0 ? [noText] : value.map((element) => encodeText(asText(element)))
   },
   decode(value) {
-    assert(Array.isArray(value), 'a string array')
+    assert(Array.isArray(value), `the value of a column is a list of strings, not ${typeof value}`)
     return value[0] === noText ? [] : value.map((element) => decodeText(asText(element)))
   },
 }

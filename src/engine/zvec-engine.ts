@@ -47,7 +47,7 @@ import {WordCounts} from './text/word-counts.js'
 import {WriteWatch} from './write-watch.js'
 import {createElsewhere} from './zvec-creation.js'
 import {ZvecGeneration} from './zvec-generation.js'
-import {docidOf, projected, RowReader, rowOf} from './zvec-rows.js'
+import {areWhole, docidOf, projected, RowReader, rowOf} from './zvec-rows.js'
 import {ZvecSearch} from './zvec-search.js'
 import {readsMax, startZvec} from './zvec-threads.js'
 
@@ -321,7 +321,9 @@ class ZvecEngine implements VectorEngine {
 
   #sealedRows(ids: readonly string[], outputFields: string[], includeVector: boolean) {
     if (ids.length === 0) return {}
-    return this.collection.fetchSync({ids: ids.map(primaryKey), outputFields, includeVector})
+    const read = () => this.collection.fetchSync({ids: ids.map(primaryKey), outputFields, includeVector})
+    const rows = read()
+    return areWhole(Object.values(rows), outputFields) ? rows : read()
   }
 
   async #build(onlyStructure: boolean): Promise<void> {

@@ -13,7 +13,7 @@ import type {Projection} from './engine.js'
 import {both, type EngineFilter} from './filter/compile.js'
 import type {ReadGate} from './read-gate.js'
 import type {Caller, EngineReader} from './read-turns.js'
-import {docidOf, RowReader} from './zvec-rows.js'
+import {areWhole, docidOf, RowReader} from './zvec-rows.js'
 import {readTurns} from './zvec-threads.js'
 
 /** zvec refuses to return more rows. */
@@ -91,7 +91,8 @@ export class ZvecReads {
 
   async #query(query: ZVecQuery, attempts = 1): Promise<ZVecDoc[]> {
     try {
-      return await readTurns.run(this.reader ?? {caller: null, turns: 0}, () => this.collection.query(query))
+      const rows = await readTurns.run(this.reader ?? {caller: null, turns: 0}, () => this.collection.query(query))
+      if (areWhole(rows, query.outputFields ?? []) || attempts >= attemptsMax) return rows
     } catch (thrown) {
       if (isOvertaken(thrown) && attempts < attemptsMax) {
         await pause(attempts)
@@ -100,6 +101,7 @@ export class ZvecReads {
       if (!query.filter || query.filter.endsWith(onRows) || !isMixedPlan(thrown)) throw thrown
       return this.#query({...query, filter: `${query.filter} AND ${onRows}`}, attempts)
     }
+    return this.#query(query, attempts + 1)
   }
 
   /**

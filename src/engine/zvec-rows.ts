@@ -69,6 +69,14 @@ function only<T>(record: Readonly<Record<string, T>>, names: readonly string[]):
   return Object.fromEntries(Object.entries(record).filter(([name]) => names.includes(name)))
 }
 
+/**
+ * Whether the rows have all columns that were asked for. Every stored row has them. Under heavy load zvec has returned a
+ * row without one (seen once), so such a read is repeated.
+ */
+export function areWhole(rows: readonly ZVecDoc[], outputFields: readonly string[]): boolean {
+  return rows.every(({fields}) => outputFields.every((name) => fields[name] !== undefined && fields[name] !== null))
+}
+
 export function docidOf(row: ZVecDoc): number {
   const docid: unknown = row.fields[docidColumn]
   assert(typeof docid === 'number', 'every row has a docid')

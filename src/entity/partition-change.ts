@@ -1,7 +1,7 @@
 /** How a change of the partitions of a space is read from the space's record, and what it leaves there. Pure. */
 import type {PartitionId} from './ids.js'
 import type {Partition} from './partition.js'
-import {ownerOf, slotBounds, slotOf} from './slot.js'
+import {ownerOf, slotBounds, slotOf, slotsAt} from './slot.js'
 import type {PartitionChange, PartitionRule, Space} from './space.js'
 
 /** The change that is under way; null if there is none. */
@@ -15,6 +15,18 @@ export function partitionChangeUnderWay({
 export function everyPartition(space: Pick<Space, 'partitions' | 'partition_change'>): readonly Partition[] {
   const made = partitionChangeUnderWay(space)?.partitions ?? []
   return made.length === 0 ? space.partitions : [...space.partitions, ...made]
+}
+
+/** Whether a change is still making the partition at this position of `everyPartition`, so that it takes no requests. */
+export function isBeingMade(space: Pick<Space, 'partitions' | 'partition_change'>, position: number): boolean {
+  return position >= space.partitions.length && space.partition_change?.state !== 'switching'
+}
+
+/**
+ * The first and last slot of the partition at this position of `everyPartition`. Null if a change makes it: then it owns none yet.
+ */
+export function slotsIn({partitions}: Pick<Space, 'partitions'>, position: number): [number, number] | null {
+  return position < partitions.length ? slotsAt(partitions, position) : null
 }
 
 /** The space with these partitions instead of its own. Those of a range are together, and share the slots evenly. */

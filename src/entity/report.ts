@@ -42,6 +42,13 @@ export interface PartitionInfo {
   readonly catching_up?: true
   /** Set while the replica answers no reads, because it has applied no entries for a while although there are some. */
   readonly stalled?: true
+  /**
+   * The nodes whose replicas store no new log entries, if the leader cannot confirm writes for that reason. It refuses further writes
+   * meanwhile.
+   */
+  readonly unconfirmed_by?: readonly NodeId[]
+  /** For how long the replica has known no leader; absent while it knows one, and in reports of Vearch. */
+  readonly leaderless_ms?: number
   /** Set while log entries are being applied: the figures may include entries after `raft_status.Applied`. */
   readonly applying?: true
 }
@@ -170,6 +177,8 @@ export interface ServerStats {
   readonly err?: string
   readonly active_conn?: number
   readonly partition_infos?: readonly PartitionInfo[]
+  /** The share of the disk and of the memory from which it refuses writes; absent in reports of Vearch. */
+  readonly resource_limit_rate?: number
   /** Absent in reports of Vearch and of versions that do not measure it. */
   readonly requests?: RequestRates
 }

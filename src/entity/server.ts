@@ -43,16 +43,24 @@ export interface StartedServer {
   /** The command that started it, without `vearchctl`, and its configuration file; all paths are absolute. */
   readonly command?: string
   readonly conf?: string
+  /** The words after `systemctl start` that name its unit, if systemd started it. */
+  readonly unit?: string
+  /** Absent in a container. */
+  readonly pid?: number
+  /** How often it has started and stopped: see `ps/run-count.ts`. Absent in records of earlier versions. */
+  readonly runs?: number
   /** When it registered, in wall-clock milliseconds, as are the others. */
   readonly sinceMs: number
   /** When it was stopped in order; absent while it runs and after a crash. */
   readonly stoppedMs?: number
   /** When a master noticed that its lease had ended. */
   readonly goneMs?: number
+  /** As in `Server`, if it ended without that file. Its data directory cannot be used again. */
+  readonly deleted_file?: string
 }
 
 /** A router that was started and not stopped. Stored at `P/vearchctl/routers/<ip>:<port>`. */
-export interface StartedRouter extends Pick<StartedServer, 'command' | 'conf'> {
+export interface StartedRouter extends Pick<StartedServer, 'command' | 'conf' | 'unit' | 'pid'> {
   readonly sinceMs: number
 }
 

@@ -85,3 +85,8 @@ export interface SpaceConfig {
   readonly refresh_interval?: number
   readonly enable_id_cache?: boolean
 }
+
+/** Whether the space was never published: its creation is under way, or was interrupted and will be undone. */
+export function isBeingCreated({version, enabled}: Pick<Space, 'version' | 'enabled'>): boolean {
+  return version <= 1 && enabled !== true
+}

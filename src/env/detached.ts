@@ -9,6 +9,8 @@ import type {Readable} from 'node:stream'
 /** The variable that tells the new process the pipe's file descriptor. */
 export const pipeVariable = 'VEARCHCTL_READY_FD'
 const pipe = 3
+/** Set in the environment of such a process, and of those that it starts. */
+const detachedVariable = 'VEARCHCTL_DETACHED'
 
 export interface Detached {
   readonly pid: number
@@ -25,7 +27,7 @@ export function startDetached(words: readonly string[], output: string | null = 
   const child = spawn(process.execPath, [program, ...words], {
     detached: true,
     stdio: ['ignore', file, file, 'pipe'],
-    env: {...process.env, [pipeVariable]: String(pipe)},
+    env: {...process.env, [pipeVariable]: String(pipe), [detachedVariable]: '1'},
   })
   if (file !== 'ignore') closeSync(file)
   const line = child.stdio[pipe] as Readable
@@ -35,6 +37,11 @@ export function startDetached(words: readonly string[], output: string | null = 
     child.unref()
   }
   return {pid: child.pid ?? 0, word, leave}
+}
+
+/** Whether this process was started in the background. */
+export function isDetached(environment: NodeJS.ProcessEnv): boolean {
+  return environment[detachedVariable] !== undefined
 }
 
 /** The message that the process sends over this pipe; null if it ends without one, or could not be started. */

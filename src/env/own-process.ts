@@ -16,12 +16,16 @@ export interface ProcessFacts {
   readonly logLevel: LogLevel
 }
 
-/** How to start the process again. Paths are absolute. */
+/** How to start the process again. Paths are absolute. Stored in the metadata, where records of earlier versions lack some fields. */
 export interface StartedWith {
   /** The command, without `vearchctl`. */
   readonly command: string
   /** Absent without a configuration file. */
   readonly conf?: string
+  /** The words after `systemctl start` that name its unit; absent if systemd did not start it. */
+  readonly unit?: string
+  /** Absent in a container, whose process ids mean nothing to its host. */
+  readonly pid?: number
 }
 
 export interface OwnProcessParts {

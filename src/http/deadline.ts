@@ -73,6 +73,12 @@ export class Deadline {
     })
   }
 
+  /** Throws if the time is up, also if the process was too busy for the timer to fire. */
+  check(): void {
+    if (this.#stop.remainingMs() === 0) this.#stop.expire()
+    this.#stop.throwIfAborted()
+  }
+
   /** Ends the request with an error that its client gets at once. */
   cancel(fault: HttpFault): void {
     this.#stop.abort(fault)

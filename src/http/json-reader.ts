@@ -82,9 +82,12 @@ export class JsonReader {
     return this.#typed(key, '[]string', isStrings)
   }
 
-  /** Returns the value that was made of the object, unless this has a key that was not read and is not `ignored`. */
-  whole<T>(value: T, ignored: readonly string[] = []): T {
-    const [unknown] = this.#others(ignored)
+  /**
+   * Returns the value that was made of the object, unless this has a key that was not read, is not `ignored`, and has a
+   * value that is not harmless.
+   */
+  whole<T>(value: T, ignored: readonly string[] = [], isHarmless = isNothing): T {
+    const [unknown] = this.#others(ignored, isHarmless)
     if (unknown === undefined) return value
     throw this.#unknownKey(unknown, nearestName(unknown.toLowerCase(), this.#known))
   }
@@ -99,10 +102,11 @@ export class JsonReader {
   }
 
   /** Without those that ask for nothing: clients use one object for several requests, and empty what the next one lacks. */
-  #others(ignored: readonly string[]): readonly string[] {
-    const others = this.#keys.filter(
-      (key) => !this.#known.includes(key) && !isNothing(this.#values.get(key.toLowerCase())),
-    )
+  #others(ignored: readonly string[], isHarmless: (value: unknown) => boolean = isNothing): readonly string[] {
+    const others = this.#keys.filter((key) => {
+      const value = this.#values.get(key.toLowerCase())
+      return !this.#known.includes(key) && !isNothing(value) && !isHarmless(value)
+    })
     if (others.length === 0) return others
     const accepted = new Set([...this.#known, ...ignored].map((key) => key.toLowerCase()))
     return others.filter((key) => !accepted.has(key.toLowerCase())).map((key) => key.slice(0, shownKeyMax))

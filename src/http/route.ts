@@ -160,7 +160,7 @@ async function begin(app: App, spec: RouteSpec, request: FastifyRequest, reply: 
     const isAnswered = reply.raw.writableFinished
     if (isAnswered) deadline.end()
     else deadline.clientHasGone()
-    if (app.options.onChange !== undefined && changes(spec)) {
+    if (app.options.onChange !== undefined && spec.auth === 'user' && isChange(spec)) {
       app.options.onChange({
         requestId: request.id,
         user: app.options.authenticator === null ? null : claimedUser(request.headers.authorization),
@@ -199,8 +199,8 @@ function record(
   })
 }
 
-function changes({auth, path, method, isChange = privilegeNeeded(path, method) === 'WriteOnly'}: RouteSpec): boolean {
-  return auth === 'user' && isChange
+function isChange(spec: RouteSpec): boolean {
+  return spec.isChange ?? privilegeNeeded(spec.path, spec.method) === 'WriteOnly'
 }
 
 async function authenticate(
@@ -240,7 +240,10 @@ async function handle(app: App, spec: RouteSpec, request: FastifyRequest, exchan
     headers: request.headers,
     remoteAddress,
   }
-  return deadline.within(() => spec.handler(routeRequest, context))
+  const result = await deadline.within(() => spec.handler(routeRequest, context))
+  // The client of a change is told that it has succeeded, however late.
+  if (!isChange(spec)) deadline.check()
+  return result
 }
 
 function parseBody(body: Buffer, spec: RouteSpec): unknown {

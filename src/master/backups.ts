@@ -11,7 +11,7 @@ import type {ObjectStore} from '../backup/object-calls.js'
 import {openObjectStore} from '../backup/object-store.js'
 import type {BackupStorage, PartitionSummary, SpaceBackup} from '../entity/backup.js'
 import {stringifyJson} from '../entity/json.js'
-import type {Space} from '../entity/space.js'
+import {isBeingCreated, type Space} from '../entity/space.js'
 import type {Env} from '../env/env.js'
 import {type CodedError, paramError} from '../errors/coded-error.js'
 import {BackedUpBytes} from './backed-up-bytes.js'
@@ -19,7 +19,6 @@ import type {BackupProgress, BackupTasks, RunningTask} from './backup-tasks.js'
 import {type Call, type Dependencies, findDb, findSpace} from './dependencies.js'
 import {callLeader, onAll} from './partition-servers.js'
 import {persistently} from './persistently.js'
-import {isBeingCreated} from './space-creation.js'
 
 export interface BackupRequest {
   readonly storage: BackupStorage

@@ -10,13 +10,12 @@ import type {NodeId, PartitionId} from '../entity/ids.js'
 import {indexesFault, mergedIndexes} from '../entity/index-rules.js'
 import {partitionChangeUnderWay} from '../entity/partition-change.js'
 import type {PartitionInfo} from '../entity/report.js'
-import type {Space} from '../entity/space.js'
+import {isBeingCreated, type Space} from '../entity/space.js'
 import {spaceProperties} from '../entity/space-request.js'
 import {CodedError, paramError} from '../errors/coded-error.js'
 import {putRecord, type Stored, unchanged} from '../meta/repository.js'
 import {type Call, type Dependencies, findDb, findSpace, liveServer} from './dependencies.js'
 import {callLeader, callServer, firstFailure, onEach, reportTimeoutMs} from './partition-servers.js'
-import {isBeingCreated} from './space-creation.js'
 
 export interface IndexList {
   readonly db_name: string

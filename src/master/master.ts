@@ -20,6 +20,7 @@ import type {Clock} from '../env/clock.js'
 import type {Disk} from '../env/disk.js'
 import type {Log} from '../env/log.js'
 import {nodeRequest} from '../env/net/node-request.js'
+import type {StartedWith} from '../env/own-process.js'
 import type {Random} from '../env/random.js'
 import type {CodedError} from '../errors/coded-error.js'
 import {isStoreFull} from '../meta/etcd-refusal.js'
@@ -84,6 +85,7 @@ export interface MasterOptions {
   readonly config: MasterSettings
   /** This master's own row of `[[masters]]`. */
   readonly self: MasterConfig
+  readonly startedWith?: StartedWith | null
   readonly version: BuildVersion
   /** For the requests that routers serve; by default without TLS. */
   readonly askRouter?: AskRouter
@@ -163,7 +165,7 @@ export class Master {
     this.users = new Users(dependencies, this.hasher)
     this.roles = new Roles(dependencies)
     this.settings = new Settings(dependencies)
-    this.members = new Members(dependencies, self)
+    this.members = new Members(dependencies, self, options.startedWith ?? null)
     this.replicaChanges = new ReplicaChanges(dependencies, antiAffinity)
     this.replicaNumbers = new ReplicaNumbers(dependencies, this.replicaChanges, antiAffinity)
     this.recovery = new ServerRecovery(dependencies, this.replicaChanges, this.failServers, {

@@ -1,6 +1,7 @@
 /** The masters of the cluster. Each master writes its own record under `P/member/`. */
 import {createHash} from 'node:crypto'
 import type {MasterConfig} from '../config/config.js'
+import type {StartedWith} from '../env/own-process.js'
 import {decodeRecord, putRecord} from '../meta/repository.js'
 import type {EtcdMemberReport} from '../meta/store.js'
 import type {Call, Dependencies} from './dependencies.js'
@@ -19,12 +20,15 @@ export class Members {
   constructor(
     private readonly dependencies: Dependencies,
     private readonly self: MasterConfig,
+    /** For the advice that commands give when the master is down. */
+    private readonly startedWith: StartedWith | null,
   ) {}
 
   /** Writes the record of this master. */
   async announce(): Promise<void> {
     const {store, keys} = this.dependencies.repository
-    await store.transact({then: [putRecord(keys.member(String(memberId(this.self.name))), this.self)]})
+    const record = {...this.self, ...this.startedWith}
+    await store.transact({then: [putRecord(keys.member(String(memberId(this.self.name))), record)]})
   }
 
   /** Has the shape of etcd's member list. */

@@ -90,7 +90,9 @@ export class Reconciler {
       try {
         const known = await repository.record<StartedServer>(keys.startedServer(node), call)
         if (known === null || known.value.stoppedMs !== undefined) continue
-        const then = [putRecord(known.key, {...known.value, goneMs: clock.wallMs()})]
+        const {deleted_file} = this.#lastSeen.get(node) ?? {}
+        const deleted = deleted_file === undefined ? {} : {deleted_file}
+        const then = [putRecord(known.key, {...known.value, goneMs: clock.wallMs(), ...deleted})]
         await store.transact({compare: [unchanged(known), absent(keys.server(node))], then}, call)
       } catch (thrown) {
         log.debug('master.server.not_noted', {node, error: toCodedError(thrown).message})

@@ -6,7 +6,7 @@
 import type {NodeId, PartitionId} from '../entity/ids.js'
 import type {Partition} from '../entity/partition.js'
 import {type ChangeReason, isUnderWay, type ReplicaChange} from '../entity/replica-change.js'
-import type {Space} from '../entity/space.js'
+import {isBeingCreated, type Space} from '../entity/space.js'
 import {CodedError, paramError} from '../errors/coded-error.js'
 import {errorCodes, errorNameOf} from '../errors/codes.js'
 import {putRecord, type Stored, unchanged} from '../meta/repository.js'
@@ -17,7 +17,6 @@ import {observeGroup} from './observe-group.js'
 import {type CallOutcome, callLeader, onEach} from './partition-servers.js'
 import {type AntiAffinity, labelsOf} from './placement.js'
 import {changeFault, type WantedChange} from './replica-guards.js'
-import {isBeingCreated} from './space-creation.js'
 
 /** The most partitions in one request. */
 const partitionsMax = 1_024

@@ -42,11 +42,6 @@ import {claimValue, type SpaceRemoval} from './space-removal.js'
 const creationMsMax = 600_000
 const slowSearchMsDefault = 1_000
 
-/** A space in version 1 has never been published. */
-export function isBeingCreated(space: Space): boolean {
-  return space.version <= 1
-}
-
 /** The documents that a new space begins with. */
 export interface SpaceContent {
   /** Claims the space while it is being created, which can take hours. */

@@ -171,6 +171,8 @@ export class SpaceRemoval {
     const reachable = pending.flatMap(({partition, nodes}) =>
       nodes.filter((node) => view.servers.has(node)).map((node) => ({partition, node})),
     )
+    // A request in which the space was removed succeeds, also if a server is slow: its replicas can be deleted later.
+    const timeoutMs = Math.min(deleteTimeoutMs, Math.ceil(call.remainingMs() / 2))
     const outcomes = await onEach(reachable, ({partition: partitionId, node}) =>
       callServer(
         this.dependencies,
@@ -178,7 +180,7 @@ export class SpaceRemoval {
         'deletePartition',
         {partitionId},
         call,
-        deleteTimeoutMs,
+        timeoutMs,
       ),
     )
     const done = new Set<string>()

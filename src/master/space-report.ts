@@ -9,10 +9,9 @@ import type {NodeId, PartitionId} from '../entity/ids.js'
 import {type Partition, replicaStatus} from '../entity/partition.js'
 import type {Color, PartitionInfo, SpaceInfo} from '../entity/report.js'
 import type {Server} from '../entity/server.js'
-import type {Space} from '../entity/space.js'
+import {isBeingCreated, type Space} from '../entity/space.js'
 import type {Call, Dependencies} from './dependencies.js'
 import {type CallOutcome, callServer, onEach, reportTimeoutMs} from './partition-servers.js'
-import {isBeingCreated} from './space-creation.js'
 
 export interface ReportedSpace {
   readonly dbName: string

@@ -18,6 +18,11 @@ export function asksForLogin(message: string): boolean {
   return /user name is empty/.test(message)
 }
 
+/** Whether etcd has no users, and refuses a client that logs in. etcd has not executed the request. */
+export function refusesLogin(message: string): boolean {
+  return /authentication is not enabled/.test(message)
+}
+
 /**
  * Whether etcd refused the request because of its user. The status does not tell this: the maintenance service sends
  * such refusals with the status of an unknown error, like a member in trouble.
@@ -45,8 +50,9 @@ export function etcdRefusal(message: string, cause: unknown): CodedError {
   if (/database space exceeded/.test(detail)) {
     return new CodedError('META_REFUSED', detail, {
       cause,
+      exit: 'guardFailed',
       facts: {alarm: 'NOSPACE'},
-      hint: sentence`etcd is full: run vearchctl master etcd compact, then master etcd defrag, then master etcd alarm --disarm`,
+      hint: sentence`etcd is full: run vearchctl master etcd compact, then master etcd defrag, then master etcd alarm --disarm, which clears the alarm NOSPACE`,
     })
   }
   if (asksForLogin(detail)) {
@@ -59,7 +65,7 @@ export function etcdRefusal(message: string, cause: unknown): CodedError {
       sentence`set user_name and password in [etcd]; without them, the signkey is sent, which has to be that of the master`,
     )
   }
-  if (/authentication is not enabled/.test(detail)) {
+  if (refusesLogin(detail)) {
     return denied(sentence`remove the etcd user from the configuration, or enable authentication in etcd`)
   }
   // The maintenance service refuses everybody but its administrator.

@@ -15,7 +15,7 @@ import {Etcd3, type IOptions} from 'etcd3'
 import type {Env} from '../env/env.js'
 import {assert} from '../errors/assert.js'
 import {CodedError, type Outcome} from '../errors/coded-error.js'
-import {asksForLogin} from './etcd-refusal.js'
+import {asksForLogin, refusesLogin} from './etcd-refusal.js'
 import {etcdFailure} from './etcd-store-failure.js'
 import type {CallOptions} from './store.js'
 
@@ -125,9 +125,18 @@ export class EtcdCalls {
     stale.close()
   }
 
-  #logIn(): void {
-    this.#logsIn = true
-    for (const endpoint of this.#endpoints) this.#replace(endpoint, endpoint.client)
+  /**
+   * Logs in from now on if etcd asks for it, and no longer if it refuses that, as the etcd does that replaces embedded
+   * metadata. Whether the refusal was about this.
+   */
+  followLogin(refusal: string): boolean {
+    const isAsked = asksForLogin(refusal)
+    if (this.options.onlyIfAsked !== true || !(isAsked || refusesLogin(refusal))) return false
+    if (this.#logsIn !== isAsked) {
+      this.#logsIn = isAsked
+      for (const endpoint of this.#endpoints) this.#replace(endpoint, endpoint.client)
+    }
+    return true
   }
 
   async #call<T>(send: Send<T>, repeatable: boolean, options: CallOptions = {}): Promise<T> {
@@ -140,16 +149,15 @@ export class EtcdCalls {
       const leftMs = Math.max(1, endsAtMs - clock.nowMs())
       const endpoint = this.endpoint()
       const {client} = endpoint
-      const isAnonymous = !this.#logsIn
+      const hasLoggedIn = this.#logsIn
       const deadline = clock.wallMs() + Math.min(leftMs, repeatable ? attemptTimeoutMs : leftMs)
       try {
         return await orAborted(send(client, {deadline}, endpoint.address), signal)
       } catch (thrown) {
         if (signal?.aborted) throw cancelled(signal, repeatable ? 'rejected' : 'unknown')
         const failure = etcdFailure(thrown)
-        if (isAnonymous && failure.kind === 'refused' && asksForLogin(failure.error.detail)) {
-          if (!this.#logsIn) this.#logIn()
-          continue
+        if (failure.kind === 'refused' && this.followLogin(failure.error.detail)) {
+          if (this.#logsIn !== hasLoggedIn && clock.nowMs() < endsAtMs) continue
         }
         if (failure.kind === 'refused') throw failure.error
         const pauseMs = backoffMs / 2 + random.below(backoffMs)

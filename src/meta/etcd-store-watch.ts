@@ -126,6 +126,7 @@ export class EtcdWatch {
   async #recover(thrown: unknown): Promise<void> {
     const {clock, random, log} = this.calls.env
     const {detail: reason, hint} = toCodedError(thrown).said
+    this.calls.followLogin(String(thrown))
     const fields = {prefix: this.prefix, reason, ...(hint === undefined ? {} : {hint})}
     if (thrown instanceof HistoryLost) {
       this.#next = null

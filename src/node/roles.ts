@@ -63,7 +63,9 @@ export interface NodeParts {
 
 export async function startMaster(parts: NodeParts, self: MasterConfig): Promise<string> {
   const {config, env, store, keys, rpc, stack, monitoring, request, httpTls} = parts
-  const master = new Master({...env, store, keys, ps: rpc, config, self, version, askRouter: askRouter(request)})
+  const startedWith = parts.process?.startedWith ?? null
+  const asked = askRouter(request)
+  const master = new Master({...env, store, keys, ps: rpc, config, self, startedWith, version, askRouter: asked})
   const app = masterApp(master, httpTls?.listenHttp)
   monitoring.watch(app, 'master')
   monitoring.metrics.addSource(masterMetrics(master, env.clock))
@@ -112,7 +114,7 @@ export async function startPartitionServer(
     probeEngine,
     namedId,
     onFatal: (error) => fail(toCodedError(error)),
-    onStep: ({name, ms, detail}) => onStep({role, step: name, ms, detail}),
+    onStep: ({name, ...step}) => onStep({role, step: name, ...step}),
     onCall: (call) => monitoring.callEnded(server.nodeId, call),
     tracing: tracing?.server,
   })

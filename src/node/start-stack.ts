@@ -1,3 +1,4 @@
+import type {Sentence} from '../entity/sentence.js'
 import type {Clock} from '../env/clock.js'
 import type {Log} from '../env/log.js'
 
@@ -7,6 +8,8 @@ export interface NodeStep {
   readonly step: string
   readonly ms: number
   readonly detail: string
+  /** What the operator may have to do, although the start goes on. */
+  readonly warning?: Sentence
 }
 
 interface Part {

@@ -135,13 +135,10 @@ export class DocumentCopying {
         documents.push(...state.engine.fetch(changed.slice(from, from + fetchMax), projection).values())
       }
       const present = new Set(documents.map(({id}) => id))
-      let next = docid
-      while (next < nextDocid && documents.length < readMax) {
-        if (documents.length > 0) await nextTurn(clock)
-        const some = await state.engine.scan(next, nextDocid, fetchMax, projection)
-        documents.push(...some.filter(({id}) => !present.has(id)))
-        next = some.length < fetchMax ? nextDocid : (some.at(-1)?.docid ?? next) + 1
-      }
+      const room = readMax - documents.length
+      const some = docid < nextDocid ? await state.engine.scan(docid, nextDocid, room, projection) : []
+      documents.push(...some.filter(({id}) => !present.has(id)))
+      const next = some.length < room ? nextDocid : (some.at(-1)?.docid ?? docid) + 1
       if (changes.length === 0 && next === docid) return null
       const gone = changed.filter((id) => !present.has(id))
       return {

@@ -21,7 +21,7 @@ export async function withFilesLeft<T>(disk: Pick<Disk, 'openFiles'>, open: () =
     throw new CodedError(
       'PARTITION_RESOURCE_EXHAUSTED',
       `the process may have ${files.limit} files open and has ${files.open}, which leaves none for another partition; ` +
-        'start it with a higher limit: LimitNOFILE= in systemd, or ulimit -n',
+        'start it with a higher limit: LimitNOFILE=65536 in its systemd unit, or ulimit -n 65536 in the shell that starts it',
       {retryable: true},
     )
   }

@@ -18,7 +18,9 @@ import type {Partitions} from './partitions.js'
 export interface HeartbeatOptions {
   readonly ttlSeconds: number
   /** What commands say about the server when it is down. */
-  readonly started: Pick<StartedServer, 'data' | 'command' | 'conf'>
+  readonly started: Pick<StartedServer, 'data' | 'command' | 'conf' | 'unit' | 'pid'>
+  /** Counts a start or a stop, and returns the count. */
+  countRun(): Promise<number>
 }
 
 /** Time limit for the record of the start. */
@@ -79,8 +81,9 @@ export class ServerHeartbeat {
   async #noteStart(stoppedMs?: number): Promise<void> {
     const {repository, env, options} = this
     const {name, ip, rpc_port} = this.server
-    const stopped = stoppedMs === undefined ? {} : {stoppedMs}
-    const record: StartedServer = {ip, rpc_port, ...options.started, sinceMs: this.#sinceMs, ...stopped}
+    const runs = await options.countRun()
+    const stopped = stoppedMs === undefined ? {} : {stoppedMs, ...this.#deleted}
+    const record: StartedServer = {ip, rpc_port, ...options.started, runs, sinceMs: this.#sinceMs, ...stopped}
     const then = [putRecord(repository.keys.startedServer(name), record)]
     await repository.store.transact({then}, {timeoutMs: recordTimeoutMs}).catch((thrown: unknown) => {
       env.log.debug('ps.start.not_recorded', {error: toCodedError(thrown).message})
@@ -95,8 +98,11 @@ export class ServerHeartbeat {
   }
 
   #record(p_ids: readonly PartitionId[]): string {
+    return encodeRecord({...this.server, p_ids, ...this.#deleted} satisfies Server)
+  }
+
+  get #deleted(): Pick<Server, 'deleted_file'> {
     const {deletedFile} = this.partitions
-    const deleted = deletedFile === null ? {} : {deleted_file: deletedFile}
-    return encodeRecord({...this.server, p_ids, ...deleted} satisfies Server)
+    return deletedFile === null ? {} : {deleted_file: deletedFile}
   }
 }

@@ -7,7 +7,7 @@ import {replicaStates} from './replica-report.js'
 /** Describes an open partition for operators. With a `detailPath` the result includes it and the raft status. */
 export function partitionInfo(
   id: PartitionId,
-  {state, replica}: Pick<OpenPartition, 'state' | 'replica'>,
+  {state, replica, confirmation}: Pick<OpenPartition, 'state' | 'replica' | 'confirmation'>,
   {diffMax, detailPath}: {readonly diffMax: number; readonly detailPath: string | null},
 ): PartitionInfo {
   const {documents, indexed, indexStatus, indexes, bytesOnDisk} = state.engine.status()
@@ -16,6 +16,8 @@ export function partitionInfo(
   const {replicas, status} = replicaStates(report, diffMax)
   const raftStatus = replica.status()
   const leads = replica.leadership.leader === report.id
+  const {leaderlessMs} = replica
+  const unreachable = report.members.filter(({isSilent}) => isSilent).map(({node}) => node)
   return {
     pid: id,
     name: listed?.name ?? '',
@@ -23,6 +25,7 @@ export function partitionInfo(
     size: bytesOnDisk,
     replica_num: replicas.length,
     ...(leads ? {replica_status: replicaStatus(status)} : {}),
+    ...(unreachable.length === 0 ? {} : {unreachable}),
     ...(detailPath === null ? {} : {path: detailPath, raft_status: raftStatus}),
     status: leads ? PartitionStatus.readwrite : PartitionStatus.readonly,
     color: 'green',
@@ -32,6 +35,8 @@ export function partitionInfo(
     index_num: indexed,
     max_docid: state.nextDocid - 1,
     ...(replica.hasCaughtUp ? {} : {catching_up: true}),
+    ...(confirmation.missing.length === 0 ? {} : {unconfirmed_by: confirmation.missing}),
+    ...(leaderlessMs === null ? {} : {leaderless_ms: leaderlessMs}),
     ...(state.visibleIndex === Number(raftStatus.Applied) ? {} : {applying: true}),
     index_build_state: Object.fromEntries(Object.entries(indexes).map(([name, {state}]) => [name, state])),
   }

@@ -4,7 +4,7 @@
 import type {Config} from '../config/config.js'
 import type {OpenEngine} from '../engine/engine.js'
 import type {NodeId, PartitionId} from '../entity/ids.js'
-import type {Space} from '../entity/space.js'
+import type {Space, SpaceConfig} from '../entity/space.js'
 import type {Env} from '../env/env.js'
 import type {Log} from '../env/log.js'
 import type {Pool} from '../env/pool.js'
@@ -26,6 +26,7 @@ import {PartitionSnapshots, type Peers} from './partition-snapshots.js'
 import {type CommandResult, PartitionStateMachine, type SavedImage, type StateImage} from './partition-state-machine.js'
 import {WriteRoom} from './resources.js'
 import {type ProbeEngine, type Restored, restoreState} from './restore.js'
+import {WriteConfirmation} from './write-confirmation.js'
 
 /** The resources that all partitions of a node share. */
 export interface PartitionHost {
@@ -43,6 +44,11 @@ export interface PartitionHost {
    * replica move; null for no limit.
    */
   readonly rateOf: (id: PartitionId) => Promise<number | null>
+  /**
+   * Returns the settings of the space in the metadata, however long it takes to reach that; null if there are none, or if the server
+   * stops first. Absent in tests without metadata.
+   */
+  readonly settingsOf?: (space: Space) => Promise<SpaceConfig | null>
   /** Limits the checkpoints that are being sent to or fetched from other servers: `ps.raft_snap_concurrency`. */
   readonly transfers: Pool
   /** Limits the reads of the log for replicas that are behind: `ps.raft_replica_concurrency`. */
@@ -62,6 +68,8 @@ export interface OpeningParts {
   readonly events: Log
   /** The last entry that the damaged log of the node has lost; 0 if none. */
   readonly lostThrough: number
+  /** Whether this node is the only member from now on, whatever the state says. */
+  readonly isAlone: boolean
   /** Makes a checkpoint if something has changed. */
   checkpoint(): Promise<void>
   /** Makes a checkpoint even if nothing has changed since the last one. */
@@ -78,6 +86,7 @@ export interface OpenPartition {
   readonly replica: RaftReplica<CommandResult>
   readonly snapshots: PartitionSnapshots
   readonly copying: DocumentCopying
+  readonly confirmation: WriteConfirmation
 }
 
 /**
@@ -166,7 +175,9 @@ export async function openPartition(
   const reads = new PartitionReads(state, env.clock)
   const {clock} = env
   const copying = new DocumentCopying({id, state, clock, rpc: host.rpc, propose: (command) => replica.propose(command)})
-  return {state, room, reads, maintenance, replica, snapshots, copying, source, restoredIndex: image.appliedIndex}
+  const confirmation = new WriteConfirmation()
+  const open = {state, room, reads, maintenance, replica, snapshots, copying, confirmation}
+  return {...open, source, restoredIndex: image.appliedIndex}
 }
 
 /** Returns the newest readable image; damaged checkpoints are moved into quarantine. */
@@ -205,11 +216,11 @@ function firstMembers(id: PartitionId, space: Space, nodeId: NodeId): readonly N
 
 /** Images of earlier versions have no membership; the group then has the members that the space was created with. */
 function appliedStateOf(
-  {id, host, log}: OpeningParts,
+  {id, host, log, isAlone}: OpeningParts,
   {appliedIndex, space, term, membership}: StateImage & Partial<AppliedState>,
 ): AppliedState {
   return {
     term: term ?? log.term(appliedIndex) ?? 0,
-    membership: membership ?? firstMembership(id, space, host.nodeId),
+    membership: isAlone ? membershipOf([host.nodeId]) : (membership ?? firstMembership(id, space, host.nodeId)),
   }
 }

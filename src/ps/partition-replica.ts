@@ -32,8 +32,11 @@ import {SharedCheckpoints} from './shared-checkpoints.js'
 const maintenanceWaitMs = 5_000
 /** The time between two log events about a replay. */
 const replayNoteMs = 5_000
-/** If all servers are full, leadership moves on only this often. */
-const resignEveryMs = 60_000
+/**
+ * A leader that cannot take writes tries this often to hand over, because the other replicas may have been too busy. If all servers
+ * are full, leadership moves on at this pace.
+ */
+const resignEveryMs = 15_000
 
 /** A replica of a partition: it opens and closes its parts, and checks whether it may serve a request. */
 export class PartitionReplica {
@@ -83,8 +86,11 @@ export class PartitionReplica {
     await this.files.writeSpace(space)
   }
 
-  /** `lostThrough` is the last entry that the log has lost; only a state that includes it is opened. */
-  async start(lostThrough = 0): Promise<void> {
+  /**
+   * `lostThrough` is the last entry that the log has lost; only a state that includes it is opened. `isAlone`: this node is the
+   * only member from now on, whatever the state says.
+   */
+  async start({lostThrough = 0, isAlone = false} = {}): Promise<void> {
     assert(this.#open === null, 'a partition is started once')
     const {clock} = this.host.env
     const startedAt = clock.nowMs()
@@ -97,6 +103,7 @@ export class PartitionReplica {
       log: this.#log,
       events: this.#events,
       lostThrough,
+      isAlone,
       checkpoint: () => this.flush(),
       renew: () => this.#opened().maintenance.renew(),
       superseded: () => {
@@ -105,6 +112,11 @@ export class PartitionReplica {
     }
     const {source, restoredIndex, ...open} = await withFilesLeft(this.host.env.disk, () => openPartition(parts))
     this.#open = open
+    // They may have changed while the server was down. A replica serves before they are known.
+    void this.settings.follow(async () => {
+      const current = await this.host.settingsOf?.(open.state.space)
+      return this.stopped ? null : (current ?? null)
+    })
     this.#neededFiles = await this.files.needed()
     this.#events.info('partition.started', {
       source,
@@ -196,6 +208,11 @@ export class PartitionReplica {
   /** Whether it has applied everything that was acknowledged before its start. */
   get hasCaughtUp(): boolean {
     return this.#open?.replica.hasCaughtUp ?? false
+  }
+
+  /** As `RaftReplica.isHoldingChange`. */
+  get isHoldingChange(): boolean {
+    return this.#open?.replica.isHoldingChange ?? false
   }
 
   get leadership(): Leadership {
@@ -334,6 +351,7 @@ export class PartitionReplica {
     if (this.#open === null || this.stopped) return null
     this.#noteReplay(this.#open)
     this.#freshness.isStalled(this.#open)
+    this.#open.confirmation.note(this.#open.replica.report(), this.host.env.clock.nowMs())
     // A checkpoint or an index build would open new files.
     if (this.#deletedFile !== null) return null
     // Entries that are not applied cannot be released. Without this condition checkpoints would be repeated without

@@ -18,7 +18,10 @@ import type {Config} from '../config/config.js'
 import type {OpenEngine} from '../engine/engine.js'
 import {type NodeId, type PartitionId, partitionId} from '../entity/ids.js'
 import {isUnderWay} from '../entity/replica-change.js'
+import type {Sentence} from '../entity/sentence.js'
 import type {BuildVersion, Registration, Server} from '../entity/server.js'
+import type {Space, SpaceConfig} from '../entity/space.js'
+import {BackOff} from '../env/back-off.js'
 import type {Env} from '../env/env.js'
 import type {Tls} from '../env/net/tls.js'
 import type {OwnProcess} from '../env/own-process.js'
@@ -37,6 +40,7 @@ import {RpcClient} from '../rpc/client.js'
 import type {OwnServer} from '../rpc/direct-calls.js'
 import {RpcServer} from '../rpc/server.js'
 import {DataDirectories} from './data-directories.js'
+import {formerServerWarning} from './former-server.js'
 import {ServerHeartbeat} from './heartbeat.js'
 import {LeaderAnnouncer} from './leader-announcer.js'
 import {type HttpPost, MasterClient} from './master-client.js'
@@ -50,6 +54,7 @@ import {PeerDirectory} from './peer-directory.js'
 import {assertPortsFree} from './ports.js'
 import {register} from './registration.js'
 import type {ProbeEngine} from './restore.js'
+import {assertCurrent, countRun} from './run-count.js'
 import {MachineStats} from './server-stats.js'
 import {Services} from './services.js'
 
@@ -88,6 +93,14 @@ export interface StartStep {
   readonly name: string
   readonly ms: number
   readonly detail: string
+  /** What the operator may have to do, although the start goes on. */
+  readonly warning?: Sentence
+}
+
+interface StepResult<T> {
+  readonly value: T
+  readonly detail: string
+  readonly warning?: Sentence | null
 }
 
 const stopMs = 10_000
@@ -235,15 +248,17 @@ export class PartitionServer {
     }
   }
 
-  async #step<T>(name: string, run: () => Promise<{readonly value: T; readonly detail: string}>): Promise<T> {
+  async #step<T>(name: string, run: () => Promise<StepResult<T>>): Promise<T> {
     const {clock, log} = this.parts.env
     this.#stopping.signal.throwIfAborted()
     const startedAt = clock.nowMs()
-    const {value, detail} = await run()
+    const {value, detail, warning = null} = await run()
     const ms = Math.round(clock.nowMs() - startedAt)
-    this.steps.push({name, ms, detail})
-    this.parts.onStep?.({name, ms, detail})
+    const step = {name, ms, detail, ...(warning === null ? {} : {warning})}
+    this.steps.push(step)
+    this.parts.onStep?.(step)
     log.info('ps.start.step', {step: name, ms, detail})
+    if (warning !== null) log.warn('ps.start.warning', {step: name, warning: String(warning)})
     return value
   }
 
@@ -293,8 +308,11 @@ export class PartitionServer {
     const {registration, master} = await register(this.#masters, who, env, signal)
     const self = {name: nodeId, ip: registration.ip, rpc_port}
     await whenIdIsFree(repository, self, ps_heartbeat_timeout, env, signal)
+    await assertCurrent(env.disk, config.global.data[0] ?? '', nodeId, registration, {repository, signal})
     const detail = `at master ${master} with address ${registration.ip}, ${registration.p_ids.length} partitions assigned`
-    return {value: registration, detail}
+    const place = {...self, directory: config.global.data[0] ?? ''}
+    const warning = registration.p_ids.length === 0 ? await formerServerWarning(place, repository, signal) : null
+    return {value: registration, detail, warning}
   }
 
   async #openRaft(nodeId: NodeId) {
@@ -373,6 +391,7 @@ export class PartitionServer {
         return record?.value.replicas ?? []
       },
       rateOf: (id) => this.#rateOf(id, nodeId),
+      settingsOf: (space) => this.#settingsOf(space),
       transfers: new Pool('checkpoints', {running: config.ps.raft_snap_concurrency, waiting: waitingMax}),
       catchingUp: new Pool('reads of the log', {running: config.ps.raft_replica_concurrency, waiting: waitingMax}),
       openEngine,
@@ -382,6 +401,20 @@ export class PartitionServer {
     this.#partitions = partitions
     await partitions.recover(registration)
     return {partitions, damage}
+  }
+
+  async #settingsOf({db_id, id}: Space): Promise<SpaceConfig | null> {
+    const {repository, env} = this.parts
+    const {signal} = this.#stopping
+    const backOff = new BackOff(env, {firstMs: 1_000, mostMs: 60_000})
+    while (!signal.aborted) {
+      try {
+        return (await repository.spaceConfig(db_id, id, {signal, timeoutMs: rateTimeoutMs}))?.value ?? null
+      } catch {
+        await backOff.wait(signal).catch(() => {})
+      }
+    }
+    return null
   }
 
   /**
@@ -441,6 +474,7 @@ export class PartitionServer {
     this.#heartbeat = new ServerHeartbeat(server, partitions, repository, env, {
       ttlSeconds: ps_heartbeat_timeout,
       started: {data: config.global.data, ...this.parts.process?.startedWith},
+      countRun: () => countRun(env.disk, config.global.data[0] ?? ''),
     })
     await this.#heartbeat.start(this.#stopping.signal)
     const detail = `registered as ${repository.keys.server(nodeId)} with a lease of ${ps_heartbeat_timeout} s`

@@ -140,7 +140,9 @@ export class PartitionWrites {
         `partition ${this.parts.id} can only be read, because ${deleted} was deleted`,
       )
     }
-    if (!this.parts.opened().room.isHolding) return
+    const {room, confirmation} = this.parts.opened()
+    confirmation.assertPossible(`partition ${this.parts.id}`)
+    if (!room.isHolding) return
     throw new CodedError('PARTITION_RESOURCE_EXHAUSTED', `partition ${this.parts.id}: the disk is full`, {
       retryable: true,
     })

@@ -212,6 +212,11 @@ export class Partitions {
     return this.#add(request.partitionId, (lifecycle) => lifecycle.beginAnew(request))
   }
 
+  /** As the call of this name; returns the number of documents. */
+  leadAlone({partitionId: id, space}: PsRequest<'leadAlone'>): Promise<number> {
+    return this.#inTurn(id, (lifecycle) => lifecycle.leadAlone(space).finally(() => this.#forgetEmpty(lifecycle)))
+  }
+
   /** Moves the orphans that the metadata lists on other nodes into quarantine. */
   async settleOrphans(): Promise<void> {
     for (const {id} of this.#orphans) {
@@ -322,7 +327,9 @@ export class Partitions {
       await this.#ownFiles.check()
       for (const partition of this.opened()) await partition.checkFiles(this.deletedFile)
       await this.#removeExpired()
-      await this.#reserve.keep()
+      // The change may be the one by which a replica leaves this server.
+      if (this.opened().some(({isHoldingChange}) => isHoldingChange)) await this.#reserve.release()
+      else await this.#reserve.keep()
     }
     void check()
       .catch((thrown) => this.host.env.log.warn('ps.disk.unchecked', {error: String(thrown)}))

@@ -15,7 +15,7 @@ export async function assertPortsFree(network: Network, host: string, ports: rea
   for (const {name, port} of ports)
     if (!(await isFree(network, host, port))) taken.push(sentence`${name} ${host}:${port} is in use`)
   if (taken.length === 0) return
-  const hint = sentence`Stop the process that uses the port, or choose another port in the configuration.`
+  const hint = sentence`Stop the process that uses the port, or choose another port in the configuration or by a flag.`
   throw new CodedError('PORT_TAKEN', joined(taken, ', '), {hint})
 }
 

@@ -45,7 +45,8 @@ export async function documentsIn(disk: Disk, directory: string, id: PartitionId
 
 /**
  * The first state of a group that begins anew after `term`. Its log begins after that state, so replicas that join later
- * get a checkpoint. Errors: DATA_CORRUPT if the directory has no usable state; GUARD_FAILED if it has another schema.
+ * get a checkpoint. Errors: DATA_CORRUPT if the directory has no usable state; GUARD_FAILED if it has other fields. Its
+ * indexes may differ, because an engine gives itself those of the space when it is opened.
  */
 export async function firstStateIn(
   disk: Disk,
@@ -56,10 +57,14 @@ export async function firstStateIn(
   if (found === null)
     throw new CodedError('DATA_CORRUPT', sentence`${directory} has no usable state of partition ${id}`)
   const {image, copyEngine} = found
-  if (schemaOf(image.space) !== schemaOf(space)) {
+  const changed = changedFields(image.space, space)
+  if (changed.length > 0) {
     throw new CodedError(
       'GUARD_FAILED',
-      sentence`the fields or indexes of space ${space.name} have changed since partition ${id} was put into ${directory}`,
+      sentence`the documents in ${directory} have other fields than space ${space.name}: ${changed.join(', ')}`,
+      {
+        hint: sentence`restore a backup of its space, or let it begin without documents: vearchctl partitions restore ${id} --empty`,
+      },
     )
   }
   return {
@@ -75,6 +80,11 @@ export async function firstStateIn(
   }
 }
 
-function schemaOf({fields, indexes}: Space): string {
-  return stringifyJson({fields, indexes})
+/** The names of fields that only one of the spaces has, or that differ in more than their index. */
+function changedFields(before: Space, after: Space): readonly string[] {
+  const [old, current] = [before, after].map(
+    ({fields}) => new Map(fields.map(({index: _, ...field}) => [field.name, stringifyJson(field)])),
+  )
+  const names = new Set([...(old?.keys() ?? []), ...(current?.keys() ?? [])])
+  return [...names].filter((name) => old?.get(name) !== current?.get(name))
 }

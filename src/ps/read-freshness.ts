@@ -1,13 +1,13 @@
 import type {PartitionId} from '../entity/ids.js'
 import {CodedError} from '../errors/coded-error.js'
-import {ApplyProgress} from './apply-progress.js'
+import {LogProgress} from './log-progress.js'
 import type {OpenPartition, PartitionHost} from './partition-opening.js'
 
 type ReadReplica = Pick<OpenPartition, 'replica' | 'state'>
 
 /** Decides whether a replica may answer reads that tolerate slightly old data. */
 export class ReadFreshness {
-  readonly #progress = new ApplyProgress()
+  readonly #progress = new LogProgress()
 
   constructor(
     private readonly id: PartitionId,
@@ -40,7 +40,7 @@ export class ReadFreshness {
 
   /** Without a leader, no other replica has newer data for certain. To be called at least once a second. */
   isStalled({replica, state}: ReadReplica): boolean {
-    const progress = {appliedIndex: state.appliedIndex, lag: replica.lag}
+    const progress = {index: state.appliedIndex, lag: replica.lag}
     return this.#progress.isStalled(progress, this.host.env.clock.nowMs()) && replica.leadership.leader !== null
   }
 }

@@ -191,6 +191,22 @@ export class ReplicaLifecycle {
     return first.documents
   }
 
+  /**
+   * Opens the replica as the only member of its group; returns the number of documents. Errors: GUARD_FAILED if the group has a
+   * leader.
+   */
+  async leadAlone(space: Space): Promise<number> {
+    const {leadership} = this.#partition ?? (await this.#open())
+    if (leadership.leader !== null)
+      throw new CodedError('GUARD_FAILED', sentence`partition ${this.id} has a leader: node ${leadership.leader}`)
+    await this.#close()
+    const partition = await this.#open({isAlone: true})
+    await partition.writes.updateSpace(space)
+    // From this checkpoint on, the replica is alone after a restart as well.
+    await partition.flush()
+    return partition.info(false).doc_num
+  }
+
   /** Moves the replica into quarantine and returns its directory there; null if there is none. `spared` stays there. */
   async quarantine(reason: string, spared: string | null = null): Promise<string | null> {
     const {disk} = this.host.env
@@ -290,7 +306,7 @@ export class ReplicaLifecycle {
   async #openOrRestore(): Promise<void> {
     const wasRefused = this.failure?.errorName === 'DATA_CORRUPT'
     try {
-      await this.#open(wasRefused)
+      await this.#open({mayFetch: wasRefused})
     } catch (thrown) {
       const damagedEntry = Number(toCodedError(thrown).facts.entry ?? 0)
       if (damagedEntry > 0) await this.host.damage?.suspect()
@@ -344,8 +360,11 @@ export class ReplicaLifecycle {
     await partition?.closed
   }
 
-  /** `mayFetch`: a replica whose log has lost something may ask the other members, which can take long. */
-  async #open(mayFetch = false): Promise<PartitionReplica> {
+  /**
+   * `mayFetch`: a replica whose log has lost something may ask the other members, which can take long. `isAlone`: it has no other
+   * members any more.
+   */
+  async #open({mayFetch = false, isAlone = false} = {}): Promise<PartitionReplica> {
     const {id, files, host} = this
     const isThere = !(await files.isDiscarded()) && ((await files.hasSpace()) || (await this.#remake()))
     if (!isThere) {
@@ -361,7 +380,7 @@ export class ReplicaLifecycle {
         : await this.#restoring((signal) => makeWhole(this.#restoreParts(), damage, {mayFetch, signal}))
     const partition = new PartitionReplica(id, host, files)
     if (lostThrough === 0) await host.damage?.healed(id)
-    await partition.start(lostThrough)
+    await partition.start({lostThrough, isAlone})
     // The partition is whole. If that cannot be written down, the next start finds it out again.
     await host.damage?.healed(id).catch((thrown: unknown) => {
       host.env.log.warn('partition.heal.unsaved', {partitionId: id, error: String(thrown)})

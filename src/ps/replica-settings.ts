@@ -2,6 +2,7 @@
  * The settings that an operator made for one replica alone, and whether the replica refuses upserts: either the operator
  * closed it, or its memory or disk is exhausted.
  */
+import {isDeepStrictEqual} from 'node:util'
 import type {Config} from '../config/config.js'
 import type {Space, SpaceConfig} from '../entity/space.js'
 import type {Disk} from '../env/disk.js'
@@ -48,6 +49,20 @@ export class ReplicaSettings {
   async configure(changes: SpaceConfig): Promise<void> {
     const {path: _, ...config} = changes
     await this.#store({...this.#stored, config: {...this.#stored.config, ...config}})
+  }
+
+  /** Takes the current settings of the space, which `read` gets, unless the master sends newer ones meanwhile. Never rejects. */
+  async follow(read: () => Promise<SpaceConfig | null>): Promise<void> {
+    const {config} = this.#stored
+    try {
+      const current = await read()
+      if (current === null || this.#stored.config !== config || isDeepStrictEqual({...config, ...current}, config))
+        return
+      await this.configure(current)
+      this.events.info('partition.settings', {...current})
+    } catch (thrown) {
+      this.events.warn('partition.settings.unsaved', {error: String(thrown)})
+    }
   }
 
   get exhausted(): boolean {

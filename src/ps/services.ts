@@ -93,6 +93,7 @@ export class Services {
       })),
       stats: this.#calls.serve('stats', async () => ({
         ...(await machine.read(ip)),
+        resource_limit_rate: config.global.resource_limit_rate,
         partition_infos: partitions.info([], false),
         requests: this.#calls.requests.rates.read(),
       })),
@@ -170,6 +171,7 @@ export class Services {
         data: await partitions.clearQuarantine(directories),
       })),
       beginAnew: this.#calls.serve('beginAnew', async (request) => ({documents: await partitions.beginAnew(request)})),
+      leadAlone: this.#calls.serve('leadAlone', async (request) => ({documents: await partitions.leadAlone(request)})),
       diskUsage: this.#calls.serve('diskUsage', async () => ({partitions: await partitions.diskUsage()})),
       retireReplica: this.#calls.serve('retireReplica', async (request) => ({
         directory: await partitions.retire(request),

@@ -29,6 +29,8 @@ export interface Progress {
   commitSent: number
   /** Whether the follower replied since the last quorum check. */
   isActive: boolean
+  /** Whether it had not replied at the last quorum check for a whole election timeout. */
+  wasSilent: boolean
   /** The latest read round that the follower confirmed. */
   round: number
 }
@@ -45,6 +47,7 @@ export function newProgress(next: number): Progress {
     inflight: emptyInflight(),
     commitSent: 0,
     isActive: false,
+    wasSilent: false,
     round: 0,
   }
 }

@@ -31,6 +31,8 @@ export interface MemberProgress {
   readonly next: number
   readonly isPaused: boolean
   readonly isActive: boolean
+  /** It has sent no reply for an election timeout or longer. */
+  readonly isSilent: boolean
   readonly inflightMessages: number
 }
 
@@ -50,13 +52,14 @@ export function report(core: Core): RaftReport {
     membership: core.membership,
     transferTo: core.transfer?.to ?? null,
     isRestoring: log.restoring !== null,
-    members: [...progress].map(([node, {mode, match, next, isPaused, isActive, inflight}]) => ({
+    members: [...progress].map(([node, {mode, match, next, isPaused, isActive, wasSilent, inflight}]) => ({
       node,
       mode,
       match,
       next,
       isPaused,
       isActive,
+      isSilent: wasSilent && !isActive,
       inflightMessages: inflight.appends.length,
     })),
   }

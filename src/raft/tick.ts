@@ -31,5 +31,8 @@ function checkQuorum(core: Core): void {
   const isActive = (node: number) => node === core.config.id
   const result = voteResult(core.membership, (node) => core.progress.get(node)?.isActive ?? isActive(node))
   if (result !== 'won') becomeFollower(core, core.term, null)
-  for (const progress of core.progress.values()) progress.isActive = false
+  for (const progress of core.progress.values()) {
+    progress.wasSilent = !progress.isActive
+    progress.isActive = false
+  }
 }

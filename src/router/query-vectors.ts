@@ -1,12 +1,12 @@
 /** Reads the `vectors` of a search: the query vectors for each field. */
 import {Buffer} from 'node:buffer'
+import {floatsOfBase64} from '../entity/base64-vector.js'
 import {FieldType} from '../entity/field.js'
 import {isObject} from '../entity/json.js'
 import {limits} from '../entity/limits.js'
 import type {Space} from '../entity/space.js'
 import {paramError} from '../errors/coded-error.js'
 import type {WireSearch} from '../rpc/ps-messages.js'
-import {floatsOfBase64} from './base64-vector.js'
 import {isNormalised} from './document-parser.js'
 import {normalise, readVector, textHint} from './vector-parser.js'
 

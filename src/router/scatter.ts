@@ -4,7 +4,8 @@
  *
  * - The deadline of a call is that of its request, less a margin for sending the answer.
  * - A read changes nothing. So if a replica cannot be reached or declines, the next one is asked. If a server is lost
- *   while it works on the read, only one more replica gets it, because the read itself may be what crashes servers.
+ *   while it works on the read, only one more replica gets it, because the read itself may be what crashes servers. A server
+ *   whose lease ends counts as lost.
  * - A write is repeated only if its error has the outcome `rejected`. An unknown outcome is reported to the client, and
  *   the write is never sent to another replica. If a server does not lead, the write follows its hint, unless the
  *   named server has just refused: followers name a dead leader until the next one is elected.
@@ -29,6 +30,7 @@ import type {ItemOutcome} from './outcome.js'
 import type {ReadWatermark} from './read-watermark.js'
 import type {LoadBalance, ReplicaChoice} from './replica-choice.js'
 import {routingOf} from './routing.js'
+import {WaitingReads} from './waiting-reads.js'
 
 export interface ScatterParts {
   readonly view: LiveView
@@ -63,7 +65,11 @@ const declined: readonly ErrorName[] = [
 type Call<M extends PsMethod> = (partition: PartitionId, atLeast: number) => PsRequest<M>
 
 export class Scatter {
-  constructor(private readonly parts: ScatterParts) {}
+  readonly #waiting: WaitingReads
+
+  constructor(private readonly parts: ScatterParts) {
+    this.#waiting = new WaitingReads(parts.view)
+  }
 
   /** Asks one replica after the other, in the order of `loadBalance`, until one answers. */
   async read<M extends PsMethod>(
@@ -82,7 +88,8 @@ export class Scatter {
     let wasServerLost = false
     for (const server of servers) {
       try {
-        return await this.#ask(server, partition, method, request, context)
+        const answer = this.#ask(server, partition, method, request, context)
+        return await (server === servers.at(-1) ? answer : this.#waiting.wait(server.name, answer))
       } catch (thrown) {
         last = toCodedError(thrown)
         const isUnreached = unreached.includes(last.errorName)

@@ -5,11 +5,12 @@
  * database, or if the request names no database. So an alias never hides or redirects a space of another database, as it
  * can in Vearch.
  *
- * The view may lag behind the store. A name that it does not know is therefore looked up again after the view has
- * reached the store's current revision. So a space that was created before the request is always found.
+ * The view may lag behind the store. A name that it does not know, or whose space is being created, is therefore looked up
+ * again after the view has reached the store's current revision. So a space that was created before the request is always
+ * found.
  */
 import type {RequestContext} from '../entity/request.js'
-import type {Space} from '../entity/space.js'
+import {isBeingCreated, type Space} from '../entity/space.js'
 import type {Clock} from '../env/clock.js'
 import {paramError} from '../errors/coded-error.js'
 import type {LiveView} from '../meta/live-view.js'
@@ -28,16 +29,18 @@ export class SpaceLookup {
     private readonly clock: Clock,
   ) {}
 
-  /** Throws PARAM_ERROR, with Vearch's text, if the database or the space does not exist. */
+  /** Throws PARAM_ERROR if the space is being created or, with Vearch's text, if it or its database does not exist. */
   async find(names: SpaceNames, context: RequestContext): Promise<Space> {
     let found = this.#lookup(names)
-    if (typeof found === 'string') {
+    if (typeof found === 'string' || isBeingCreated(found)) {
       await catchUp(this.view, this.clock, context.signal)
       found = this.#lookup(names)
     }
     if (typeof found === 'string') {
       throw paramError(`db:[${names.dbName}] space:[${names.spaceName}] err:[${found}]`)
     }
+    // If its creation fails, the space is removed with everything in it.
+    if (isBeingCreated(found)) throw paramError(`space:[${names.spaceName}] is being created`, {retryable: true})
     context.notes?.concerns(found)
     return found
   }

@@ -5,9 +5,9 @@
  * A finite sum of squares proves that every element is finite, because the square of a float32 fits a double.
  * Normalisation needs the same sum.
  */
+import {floatsOfBase64} from '../entity/base64-vector.js'
 import {stringifyJson} from '../entity/json.js'
 import {type CodedError, paramError} from '../errors/coded-error.js'
-import {floatsOfBase64} from './base64-vector.js'
 
 const elementsShownMax = 16
 export const textHint = 'a text must be base64 of 32-bit floats'

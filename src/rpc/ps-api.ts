@@ -128,6 +128,11 @@ export interface PsApi {
     request: {partitionId: PartitionId; space: Space; directory: string | null; term: number}
     response: {documents: number}
   }
+  /**
+   * Makes the node's replica the only member of its group, whose other members are lost for good. Everything in its log
+   * counts as committed. `space` lists this node as the only one. GUARD_FAILED if the group has a leader.
+   */
+  leadAlone: {request: {partitionId: PartitionId; space: Space}; response: {documents: number}}
   diskUsage: {request: Record<string, never>; response: {partitions: readonly PartitionBytes[]}}
   updatePartition: {request: {partitionId: PartitionId; space: Space}; response: Record<string, never>}
   changeIndexes: {

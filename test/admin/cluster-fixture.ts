@@ -6,7 +6,7 @@
  * Records are stored as texts under their keys, so the values that a test breaks are parsed like those from etcd.
  */
 
-import {type Answer, answered, unanswered} from '../../src/admin/snapshot/answer.js'
+import {type Answer, answered, type NoAnswer, unanswered} from '../../src/admin/snapshot/answer.js'
 import {type ClusterSnapshot, clusterSnapshot} from '../../src/admin/snapshot/cluster-snapshot.js'
 import {metadataOf} from '../../src/admin/snapshot/metadata-reader.js'
 import {withAnswers} from '../../src/admin/snapshot/overtaken-records.js'
@@ -175,6 +175,15 @@ export class ClusterFixture {
     this.putInfo(to, infoOf(partition, to, {leader: 1, members: []}))
   }
 
+  /** Simulates a change that replaces the partitions of the space by these new ones, which have no leader yet if `areNew`. */
+  beginSplit(made: readonly number[], {areNew = false} = {}): void {
+    const partitions = made.map((id) => ({id, name: '', space_id: 1, db_id: 1, partition_slot: 0, replicas}))
+    const state = areNew ? 'creating' : 'copying'
+    const partition_change = {id: 2, state, partitions, replaces: [1, 2], partition_num: made.length, began: 1}
+    this.editSpace({partition_change})
+    if (!areNew) for (const partition of partitions) this.addPartition(partition, 1)
+  }
+
   /** Simulates that etcd does not answer, and that the records are five minutes or `ageMs` old. */
   silenceStore(ageMs = 300_000): void {
     this.rememberedAtMs = nowMs - ageMs
@@ -197,6 +206,11 @@ export class ClusterFixture {
     const status = this.infos.get(node)?.get(partition)?.raft_status
     if (status === undefined) throw new Error(`node ${node} has no partition ${partition}`)
     this.changeInfo(node, partition, {raft_status: {...status, ...change}})
+  }
+
+  /** The members that do not answer the leader. */
+  cutOff(leader: number, partition: number, nodes: readonly number[]): void {
+    this.changeInfo(leader, partition, {unreachable: nodes.map(nodeId)})
   }
 
   edit(key: string, change: Fields): void {
@@ -232,6 +246,13 @@ export class ClusterFixture {
 
   noAnswer(node: number, reason: 'late' | 'unreachable' | 'impostor' | 'notAsked', detail: string = reason): void {
     this.failures.set(node, unanswered(reason, detail, {from: 'node', node: nodeId(node), question: 'partitionInfo'}))
+  }
+
+  /** Simulates a busy or frozen process, whose machine accepts connections for it. */
+  stick(node: number, change: Partial<NoAnswer> = {}): void {
+    const ports = {[`10.0.0.${node}:8081`]: 'open'} as const
+    const noAnswer = {reason: 'late', detail: 'late', ports, wasAskedAgain: true, ...change} as const
+    this.failures.set(node, {answered: false, noAnswer, source: {from: 'node', node: nodeId(node), question: 'ping'}})
   }
 
   /** Simulates a snapshot from a file, where no server can be asked. */

@@ -34,6 +34,8 @@ test('a space is restored into another cluster, which has fewer servers and no s
   expect(await run(source, 'backup create db --to')).toMatchObject({code: 0, body: {data: [{status: 'completed'}]}})
   const unnamed = await run(target, 'backup restore db/items --from')
   expect(unnamed.body.error?.message).toContain('no complete backup of db:[db] space:[items] of cluster staging')
+  const tooMany = await run(target, 'backup restore db/items --of-cluster prod --from')
+  expect(tooMany.body.error?.hint).toContain('--replicas 1')
   const restored = await run(target, 'backup restore db/items --of-cluster prod --replicas 1 --from')
   expect([restored.body.error, restored.code]).toEqual([undefined, 0])
   const [before, after] = [await digests(source, 'items'), await digests(target, 'items')]

@@ -29,6 +29,11 @@ const commands: ManifestCommand[] = [
   {id: 'why:node', flags: json, args: {id: {name: 'id'}}},
   {id: 'user:show', flags: json, args: {name: {name: 'name'}}},
   {id: 'role:show', flags: json, args: {name: {name: 'name'}}},
+  {
+    id: 'documents:search',
+    flags: {...json, ...flag('filter', {helpGroup: 'OUTPUT'}), ...flag('like')},
+    args: {space: {name: 'space'}},
+  },
   {id: 'secret', hidden: true, flags: {}, args: {}},
   {id: 'repl', summary: 'Type.', flags: json, args: {}},
 ]
@@ -36,7 +41,7 @@ const asked: ValuesOf = (kind, _typed, among) => [{value: [kind, ...among].join(
 const completable = {commands, topics: new Map([['node', 'Nodes.']]), values: asked}
 
 test.each<[string, string[]]>([
-  ['', ['node', 'partitions', 'repl', 'role', 'user', 'why']],
+  ['', ['documents', 'node', 'partitions', 'repl', 'role', 'user', 'why']],
   ['n', ['node']],
   ['prt', ['partitions']],
   ['x', []],
@@ -97,6 +102,11 @@ describe('completion in the REPL', () => {
     ['node show $bad.', '$bad.', ['$bad.id', '$bad.state']],
     ['node show $bad[0].s', '$bad[0].s', ['$bad[0].state']],
     ['node list | > fi', 'fi', ['file']],
+    ['documents search shop/x --filter fi', 'fi', ['field shop/x']],
+    [`documents search shop/x --filter 'fi`, 'fi', ['field shop/x']],
+    ['documents search shop/x --filter "price < 5 && fi', 'fi', ['field shop/x']],
+    [`documents search --filter 'price < 5' sp`, 'sp', ['space']],
+    [`documents search shop/x --like 'a fi`, `'a fi`, []],
   ])('of the line %j', (line, typed, values) => {
     const found = completeLine(line, completable, variables)
     expect([found.typed, found.candidates.map(({value}) => value)]).toEqual([typed, values])

@@ -174,5 +174,7 @@ test('messages are in the language of the user, but codes and JSON are not trans
   await create('prod', '--etcd', '127.0.0.1:1')
   await writeFile(file, '[prod]\nlang = "zh"\netcd = ["127.0.0.1:1"]\ncluster = "c"\n')
   const unreachable = await run('meta', 'show', '--context', 'prod')
-  expect(unreachable.stderr).toMatch(/^错误: 无法连接 etcd: 127\.0\.0\.1:1: .*\n提示: 在此期间 vearchctl health /)
+  expect(unreachable.stderr).toMatch(
+    /^错误: 无法连接 etcd: 127\.0\.0\.1:1: .*\n提示: 127\.0\.0\.1:1 没有进程监听：.*systemctl start etcd/,
+  )
 })

@@ -25,6 +25,7 @@ test.each<[string, Text, string, string]>([
   ['PARTITION_NOT_EXIST', sentence`partition ${3} does not exist`, 'partition 3 does not exist', '分区 3 不存在'],
   ['META_UNREACHABLE', 'e1:2379: timeout', 'cannot reach etcd: e1:2379: timeout', '无法连接 etcd: e1:2379: timeout'],
   ['GUARD_FAILED', 'a new reason', 'a new reason', '被安全检查拒绝: a new reason'],
+  ['CANCELED', sentence`interrupted`, 'interrupted', '已中断'],
   ['INTERNAL_ERROR', 'x', 'x', '内部错误: x'],
 ])('%s %s', (code, message, english, chinese) => {
   expect(errorText({code, message}, englishWords, String)).toBe(english)

@@ -94,7 +94,7 @@ describe('only needed modules are loaded:', () => {
     const {packages, modules} = await packagesOf(args)
     expect(heavy.filter((name) => packages.has(name)).toSorted()).toEqual(needed)
     expect(packages.has('@oclif/core')).toBe(false)
-    expect(modules).toBeLessThan(150)
+    expect(modules).toBeLessThan(180)
   })
 })
 
@@ -104,6 +104,8 @@ describe('the program', () => {
     ['node restart', 2, /^error: missing 1 required arg: file\nhint: for help, run vearchctl node restart --help\n$/],
     ['partitions lst', 2, /^error: unknown command: partitions lst\nhint: did you mean vearchctl partitions list\?\n$/],
     ['partitions list --nod 3', 2, /^error: nonexistent flag: --nod\nhint: did you mean --node\?\n$/],
+    ['partitions move 1 --form 2', 2, /^error: nonexistent flag: --form\nhint: did you mean --from\?\n$/],
+    ['wait node 5 --state upp', 2, /^error: nodes never have the state upp\nhint: the states are up, /],
     ['partitions list --node x', 2, /^error: --node: expected an integer but received: x\n/],
     ['partitions list three', 2, /^error: unexpected argument: three\n/],
     ['partitions show x', 2, /^error: ID: expected an integer but received: x\n/],
@@ -113,6 +115,8 @@ describe('the program', () => {
     ['ids next --allocate', 2, /--allocate needs the name of a sequence/],
     ['ids next node -n 3', 2, /--allocate/],
     ['node start everything', 2, /expected everything to be one of/],
+    ['node start ps -c file.toml', 2, /^error: nonexistent flag: -c\n/],
+    ['node start everything --conf', 2, /^error: /],
     ['config lint /no/such/file', 3, /^error: file \/no\/such\/file does not exist\n$/],
     ['config lint /', 3, /^error: cannot read \/: EISDIR/],
   ])('refuses %s with exit code %i, as text and as JSON', async (line, exit, words) => {

@@ -1,6 +1,7 @@
 import {resolve} from 'node:path'
 import {expect, test} from 'vitest'
 import {startCommandOf} from '../../src/cli/start-command.js'
+import {wordsOfCommand} from '../../src/entity/shell-word.js'
 
 test.each<[words: string, conf: string | null, command: string]>([
   ['ps --conf c.toml', 'c.toml', `node start ps --conf ${resolve('c.toml')}`],
@@ -13,8 +14,14 @@ test.each<[words: string, conf: string | null, command: string]>([
   ],
   ['ps --processes 4 --preflight strict', null, 'node start ps --processes 4'],
 ])('%s', (words, conf, command) => {
-  expect(startCommandOf(words.split(' '), {roles: ['ps'], conf})).toEqual({
+  expect(startCommandOf(words.split(' '), {roles: ['ps'], conf, isDetached: false})).toEqual({
     command,
     ...(conf === null ? {} : {conf: resolve(conf)}),
   })
+})
+
+test('a node in the background is started there again, with the same words', () => {
+  const files = ['--data-dir', "/the server's data", '--rpc-port', '9']
+  const {command} = startCommandOf(['ps', ...files], {roles: ['ps'], conf: '/c.toml', isDetached: true})
+  expect(wordsOfCommand(command)).toEqual(['node', 'start', 'ps', '--conf', '/c.toml', ...files, '--detach'])
 })

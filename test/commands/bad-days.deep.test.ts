@@ -156,7 +156,7 @@ function changedExits(answers: ReadonlyMap<string, Answers>): Record<string, num
 
 let healthyExits: ReadonlyMap<string, number | null> = new Map()
 
-describe('every command', {timeout: 120_000}, () => {
+describe('every command', {timeout: 400_000}, () => {
   test('works on a healthy cluster whose masters are unreachable', async () => {
     const revision = await cluster.revision()
     const answers = await everyCommand()
@@ -190,7 +190,7 @@ describe('every command', {timeout: 120_000}, () => {
   ])('%s', async (_, isFrozen) => {
     if (isFrozen) cluster.etcd.pause()
     const conf = isFrozen ? cluster.conf : cluster.unreachableConf
-    const answers = await everyCommand({conf, timeoutMs: 3_000, isSilent: true}).finally(() => cluster.etcd.resume())
+    const answers = await everyCommand({conf, timeoutMs: 8_000, isSilent: true}).finally(() => cluster.etcd.resume())
     const wrong = [...exitsOf(answers)].filter(([id, code]) => {
       if (asksNobody.has(id)) return code !== healthyExits.get(id)
       // These commands ask the servers that were there when etcd last answered.
@@ -199,7 +199,7 @@ describe('every command', {timeout: 120_000}, () => {
     })
     expect(wrong).toEqual([])
     const {text} = answers.get('partitions:list') as Answers
-    expect(text.stderr).toMatch(/ECONNREFUSED|no response from etcd 127\.0\.0\.1:\d+ within 3000 ms/)
+    expect(text.stderr).toMatch(/(cannot reach etcd:|no response from etcd) 127\.0\.0\.1:\d+/)
   })
 
   test.each<[ServerState, string, number | null]>([
@@ -239,7 +239,7 @@ describe('every command', {timeout: 120_000}, () => {
   })
 })
 
-describe('every command answers, and doctor reports the fault, with', {timeout: 120_000}, () => {
+describe('every command answers, and doctor reports the fault, with', {timeout: 400_000}, () => {
   test.each<[string, Readonly<Record<string, string | null>>, string]>([
     ['a space without a partition’s record', {[keys.partition(partitionId(3))]: null}, 'VC105'],
     ['a database that has only its name', {[keys.dbId('web')]: null, [keys.db(dbId(1))]: null}, 'VC107'],

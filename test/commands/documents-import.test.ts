@@ -1,9 +1,12 @@
 /** Imports into a live cluster, as a new user makes them. */
+
 import {mkdtemp, readFile, rm, writeFile} from 'node:fs/promises'
+import {createServer} from 'node:http'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {afterAll, beforeAll, describe, expect, test} from 'vitest'
 import {TestCluster} from '../harness/cluster.js'
+import {freePorts} from '../harness/etcd.js'
 import {runCli, runJson} from '../harness/run-cli.js'
 import {until} from '../harness/until.js'
 
@@ -109,6 +112,32 @@ describe('into a space that exists', () => {
     )
   })
 
+  test('a router that takes no vectors in base64 gets arrays', async () => {
+    const router = new URL(cluster.routers[0]?.url ?? '')
+    const bodies: string[] = []
+    const older = createServer(async (request, response) => {
+      const chunks: Buffer[] = []
+      for await (const chunk of request) chunks.push(chunk as Buffer)
+      const {method = 'GET', url = '/', headers} = request
+      const body = method === 'GET' ? undefined : Buffer.concat(chunks).toString()
+      if (url.startsWith('/document/upsert')) bodies.push(body ?? '')
+      const {authorization = ''} = headers
+      const answer = await fetch(new URL(url, router), {method, headers: {authorization}, ...(body ? {body} : {})})
+      response.writeHead(answer.status).end((await answer.text()).replace(/,"vector_formats":\[.*?\]/, ''))
+    })
+    const [port] = await freePorts(1)
+    await new Promise<void>((resolve) => older.listen(port, '127.0.0.1', resolve))
+    try {
+      await writeFile(path('older.jsonl'), '{"_id":"o","n":1,"v":[0.1,2]}')
+      const run = await importing(path('older.jsonl'), '--into', 'shop/items', '--router', `127.0.0.1:${port}`)
+      expect([run.code, bodies]).toEqual([0, [expect.stringContaining('"v":[0.1,2]')]])
+      expect(await documentsOf('items', ['o'])).toMatchObject([{_id: 'o', v: [0.1, 2]}])
+    } finally {
+      older.close()
+      older.closeAllConnections()
+    }
+  })
+
   test('standard input is read like a file', async () => {
     const run = await runCli([...words('-', '--into', 'shop/items'), '-o', 'csv', '--no-headers'], {
       input: 'id,n,v\ns1,1,"[1,2]"\ns2,2,"[1,2]"\n',
@@ -186,4 +215,42 @@ describe('into a space that exists', () => {
       expect.stringMatching(hint),
     ])
   })
+})
+
+test('a file that leaves something open is refused before there is a space for it', async () => {
+  await writeFile(path('open.csv'), 'id,made,weight,v\na,01/02/2024,"1,234","[1, 2]"\n')
+  const into = ['--into', 'shop/open', '--create']
+  const open = await importing(path('open.csv'), ...into)
+  expect([open.code, open.body.error?.hint]).toEqual([2, expect.stringContaining('--decimal')])
+  const decided = await importing(path('open.csv'), ...into, '--decimal', ',', '--dates', 'dmy')
+  expect([decided.code, decided.body.data]).toMatchObject([0, [{written: 1}]])
+  expect(await documentsOf('open', ['a'])).toMatchObject([{made: '2024-02-01T00:00:00Z', weight: 1.234}])
+})
+
+test('--limit imports only the first rows, and flags that would choose nothing are refused by name', async () => {
+  const rows = (ids: string) => [...ids].map((id, size) => JSON.stringify({id, size, v: [size, 1]})).join('\n')
+  await writeFile(path('many.jsonl'), rows('abcd'))
+  await writeFile(path('more.jsonl'), rows('ef'))
+  const into = ['--into', 'shop/limited']
+  const first = await importing(path('many.jsonl'), ...into, '--create', '--limit', '2')
+  expect([first.code, first.body.data]).toMatchObject([0, [{rows: 2, written: 2}]])
+  expect(await documentsOf('limited', ['a', 'b', 'c'])).toMatchObject([{_id: 'a'}, {_id: 'b'}])
+  const both = await importing(path('many.jsonl'), path('more.jsonl'), ...into, '--limit', '5')
+  expect(both.body.data).toMatchObject([{rows: 4}, {rows: 1}])
+  const filtered = await importing(path('many.jsonl'), ...into, '--filter', 'size > 2')
+  const deleted = await runJson([
+    'documents',
+    'delete',
+    'shop/limited',
+    'a',
+    '--limit',
+    '1',
+    '-y',
+    '--conf',
+    cluster.conf,
+  ])
+  expect([filtered, deleted].map(({code, body}) => [code, body.error?.message])).toEqual([
+    [2, '--filter does not choose what this command changes'],
+    [2, '--limit does not choose what this command changes'],
+  ])
 })

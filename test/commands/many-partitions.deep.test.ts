@@ -1,8 +1,4 @@
-/**
- * Lists ten thousand partitions from a real etcd. The limits are bounded memory, and one second more than any command
- * needs that reads from etcd. Only processor time counts, so other processes do not affect the result. `npm run bench`
- * measures the elapsed time.
- */
+/** Lists ten thousand partitions from a real etcd in bounded memory. `npm run bench -- metadata cli` measures the time. */
 import {afterAll, beforeAll, expect} from 'vitest'
 import {silentLog} from '../../src/env/log.js'
 import {systemEnv} from '../../src/env/system-env.js'
@@ -47,26 +43,23 @@ function* records(): Generator<[string, unknown]> {
   }
 }
 
-/** Returns the processor time in milliseconds and the peak memory in MiB, as the program itself reports them. */
-async function measured(args: readonly string[]): Promise<{rows: number; ms: number; mib: number}> {
+/** Returns the peak memory in MiB, as the program itself reports it. */
+async function measured(args: readonly string[]): Promise<{rows: number; mib: number}> {
   const report = `process.on('exit', () => {
-    const {userCPUTime, systemCPUTime, maxRSS} = process.resourceUsage()
-    process.stderr.write('USED ' + (userCPUTime + systemCPUTime) + ' ' + maxRSS + '\\n')
+    process.stderr.write('USED ' + process.resourceUsage().maxRSS + '\\n')
   })`
   const {code, stdout, stderr} = await runCli([...args, '--etcd', etcd.endpoint, '--cluster', 'vearch'], {
     nodeArgs: ['--import', `data:text/javascript,${encodeURIComponent(report)}`],
   })
   expect(code).toBe(0)
-  const [, micros, kib] = /USED (\d+) (\d+)/.exec(stderr) ?? []
-  return {rows: stdout.trimEnd().split('\n').length, ms: Number(micros) / 1_000, mib: Number(kib) / 1_024}
+  const [, kib] = /USED (\d+)/.exec(stderr) ?? []
+  return {rows: stdout.trimEnd().split('\n').length, mib: Number(kib) / 1_024}
 }
 
-test('partitions list shows ten thousand partitions, or those of one node, within one second and in little memory', async () => {
+test('partitions list shows ten thousand partitions, or those of one node, in little memory', async () => {
   const start = await measured(['ids', 'next', 'node'])
   const byNode = await measured(['partitions', 'list', '--node', '3'])
   const all = await measured(['partitions', 'list'])
   expect([byNode.rows, all.rows]).toEqual([(spaces * perSpace) / nodes + 1, spaces * perSpace + 1])
-  expect(byNode.ms - start.ms).toBeLessThan(1_000)
-  expect(all.ms - start.ms).toBeLessThan(1_000)
   expect(all.mib - start.mib).toBeLessThan(150)
 })

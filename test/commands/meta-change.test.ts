@@ -128,6 +128,19 @@ describe('meta delete', () => {
     ])
     expect(await etcd.ctl('get', '--prefix', '/vearch/alias/')).toBe('')
   })
+
+  test('says what stops working without a record that is in use', async () => {
+    const own = {id: 70, space_id: 7, db_id: 7, replicas: [1]}
+    const space = {id: 7, name: 'img', db_id: 7, version: 2, partition_num: 1, replica_num: 1, partitions: [own]}
+    await etcd.ctl('put', '/vearch/space/7/7', JSON.stringify(space))
+    await etcd.ctl('put', '/vearch/partition/70', JSON.stringify(own))
+    await etcd.ctl('put', '/vearch/partition/71', JSON.stringify({...own, id: 71, space_id: 8}))
+    const deleting = (key: string) => runCli(['meta', 'delete', key, '-y', ...target()])
+    // No space has this one.
+    expect(await deleting('partition/71')).toMatchObject({code: 0, stderr: expect.not.stringContaining('without')})
+    expect(await deleting('partition/70')).toMatchObject({code: 0, stderr: expect.stringContaining('refuses writes')})
+    expect(await deleting('space/7/7')).toMatchObject({code: 0, stderr: expect.not.stringContaining('without')})
+  })
 })
 
 test('meta get --raw prints exactly what meta put takes', async () => {

@@ -172,6 +172,11 @@ describe('node start --detach', {timeout: 120_000}, () => {
     const {code, body} = await detach(...ports, '--zone', 'z1', '--rack', 'r7', '--resource', 'fast', '--private')
     expect([code, body.error]).toEqual([0, undefined])
     expect(String(body.data?.[0]?.pid)).toBe((await readFile(pidFile, 'utf8')).trim())
+    const repeated = await detach(...ports, '--wait', '30s')
+    expect([repeated.code, repeated.body.error?.code]).toEqual([22, 'PORT_TAKEN'])
+    await until('the file names the running process again', async () => {
+      return (await readFile(pidFile, 'utf8')).trim() === String(body.data?.[0]?.pid)
+    })
     const record = await json('meta', 'get', 'server/3')
     expect(record.body.data?.[0]?.value).toMatchObject({
       rpc_port: rpc,

@@ -335,7 +335,7 @@ describe('a server that is', {timeout: 90_000}, () => {
       'the failure of the server is recorded',
       async () => {
         const {body} = await json('node', 'list', '--state', 'failed')
-        node = Number(body.data?.[0]?.id ?? 0)
+        node = Number(body.data?.find(({failedAt}) => failedAt !== null)?.id ?? 0)
         return node > 0
       },
       30_000,

@@ -126,6 +126,8 @@ describe('a repair fixes', {timeout: 120_000}, () => {
     const dry = await run(`repair ${code} --dry-run`)
     expect([dry.code, dry.stderr]).toEqual([0, expect.stringContaining('vearchctl plan apply p')])
     expect((await run(`repair ${code}`)).code).toBe(7)
+    // A new leader corrects the record of its partition by itself, and a busy machine may elect one at any time.
+    if (code === 'VC104' && (await json('doctor', code)).body.data?.length === 0) await damage()
     expect((await json('doctor', code)).body.data).toHaveLength(1)
     const repaired = await run(`repair ${code} -y`)
     expect([repaired.code, repaired.stderr]).toEqual([0, expect.not.stringContaining('error')])

@@ -64,6 +64,11 @@ test.each<[string, Partial<typeof valid>, string[]]>([
     ['warning 6 global.resource_limit_rate'],
   ],
   [
+    'a share of disk space that is reached soon',
+    {global: `${valid.global}\nresource_limit_rate = 0.3`},
+    ['warning 6 global.resource_limit_rate'],
+  ],
+  [
     'a relative path to a TLS key',
     {ps: '[tls]\ncert_file = "/c"\nkey_file = "k"\nca_file = "/a"'},
     ['warning 17 tls.key_file'],

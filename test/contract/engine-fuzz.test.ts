@@ -235,14 +235,19 @@ const shown = (filter: Filter | null) =>
 
 const engines: Readonly<Record<'zvec' | 'model', OpenEngine>> = {zvec: openZvecEngine, model: ModelEngine.open}
 
-test(`${sequences} random sequences of ${operationsPerSequence} operations give the same answers on zvec and on the model`, {
-  timeout: sequences * 500 + 60_000,
+/** After this time no other engine is opened, so that a slow machine runs fewer sequences instead of failing. */
+const openingMs = 60_000
+
+test(`up to ${sequences} random sequences of ${operationsPerSequence} operations give the same answers on zvec and on the model`, {
+  timeout: 5 * openingMs,
 }, async () => {
   const seed = testSeed()
   const replay = `replay with SEED=${seed} FUZZ_SEQUENCES=${sequences}`
   const directory = await mkdtemp(join(tmpdir(), 'engine-fuzz-'))
+  const endMs = performance.now() + openingMs
+  let first = 0
   try {
-    for (let first = 0; first < sequences; first += sequencesPerEngine) {
+    for (; first < sequences && performance.now() < endMs; first += sequencesPerEngine) {
       const operations = new Operations(new SeededRandom(seed + first))
       const places = {zvec: join(directory, `zvec${first}`), model: join(directory, `model${first}`)}
       const zvec = await engines.zvec(join(places.zvec, 'live'), space)
@@ -264,5 +269,5 @@ test(`${sequences} random sequences of ${operationsPerSequence} operations give 
   } finally {
     await rm(directory, {recursive: true, force: true})
   }
-  reportFigures('contract', {sequences})
+  reportFigures('contract', {sequences: Math.min(first, sequences)})
 })

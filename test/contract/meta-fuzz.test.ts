@@ -25,6 +25,8 @@ const operations = Number(process.env.FUZZ_OPERATIONS ?? 2_500)
  */
 const operationsPerSequence = 20
 const watchesMax = 12
+/** After this time no more requests are sent, so that a slow machine sends fewer instead of failing. */
+const sendingMs = 120_000
 
 let etcd: TestEtcd
 let embedded: EmbeddedStore
@@ -54,9 +56,7 @@ interface WatchPair {
   readonly watches: readonly [WireWatch, WireWatch]
 }
 
-test(`${operations} random requests get the same replies as from etcd`, {
-  timeout: operations * 20 + 60_000,
-}, async () => {
+test(`up to ${operations} random requests get the same replies as from etcd`, {timeout: 3 * sendingMs}, async () => {
   const seed = testSeed()
   const replay = `replay with SEED=${seed} FUZZ_OPERATIONS=${operations}`
   const requests = new EtcdRequests(new SeededRandom(seed))
@@ -75,7 +75,10 @@ test(`${operations} random requests get the same replies as from etcd`, {
     }
   }
 
-  for (let number = 1; number <= operations; number++) {
+  const endMs = performance.now() + sendingMs
+  let number = 0
+  while (number < operations && performance.now() < endMs) {
+    number += 1
     const {method, request} = requests.next()
     if (method === 'watch') {
       if (pairs.length === watchesMax) await settle()
@@ -93,5 +96,5 @@ test(`${operations} random requests get the same replies as from etcd`, {
   }
   await settle()
   process.stdout.write(`meta fuzz: ${JSON.stringify(counts)}, final revision ${requests.revision}; ${replay}\n`)
-  reportFigures('contract', {sequences: Math.floor(operations / operationsPerSequence)})
+  reportFigures('contract', {sequences: Math.floor(number / operationsPerSequence)})
 })

@@ -22,7 +22,7 @@ describe('the page on configuration', () => {
 
   test('names every variable of the environment', async () => {
     const names = await Promise.all(['src', 'commands'].map((folder) => variablesIn(folder)))
-    const internal = new Set(['VEARCHCTL_READY_FD', 'VEARCHCTL_PROCESS'])
+    const internal = new Set(['VEARCHCTL_READY_FD', 'VEARCHCTL_PROCESS', 'VEARCHCTL_DETACHED'])
     expect([...new Set(names.flat())].filter((name) => !internal.has(name) && !page.includes(`\`${name}\``))).toEqual(
       [],
     )

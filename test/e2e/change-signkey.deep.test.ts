@@ -3,7 +3,7 @@ import {readFile, writeFile} from 'node:fs/promises'
 import {join} from 'node:path'
 import {afterAll, beforeAll, expect, test} from 'vitest'
 import {TestCluster} from '../harness/cluster.js'
-import {runCli} from '../harness/run-cli.js'
+import {untilHealthy} from '../harness/run-cli.js'
 import {openStore} from '../meta/stores.js'
 
 const at = {db_name: 'db', space_name: 'space'}
@@ -54,7 +54,7 @@ test('the signkey changes while every request is answered', {timeout: 300_000}, 
   expect([written > 100, failures]).toEqual([true, []])
 
   // Users keep their passwords, and the metadata knows only the new key.
-  expect((await runCli(['health', '--conf', cluster.conf])).stdout).toMatch(/^OK/m)
+  await untilHealthy(cluster.conf)
   const mayRead = async (password: string) => {
     const store = openStore(cluster.masters[0]?.etcd ?? '', {user: 'root', password})
     return store

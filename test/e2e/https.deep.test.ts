@@ -6,7 +6,7 @@ import type {TLSSocket} from 'node:tls'
 import {expect, it} from 'vitest'
 import {Authority} from '../harness/certificates.js'
 import {basic} from '../harness/cluster.js'
-import {runCli, runJson} from '../harness/run-cli.js'
+import {runCli, runJson, untilHealthy} from '../harness/run-cli.js'
 import {until} from '../harness/until.js'
 import {WholeCluster} from '../harness/whole-cluster.js'
 
@@ -46,7 +46,7 @@ http_mutual = true
     await expect(fetch(`${cluster.url}/dbs`)).rejects.toThrow()
     // The command, and the router that asks the master for it, use HTTPS too.
     expect(await runJson(['db', 'create', 'shop', '-y', '--conf', cluster.conf])).toMatchObject({code: 0})
-    expect((await runCli(['health', '--conf', cluster.conf])).stdout).toMatch(/^OK /m)
+    await untilHealthy(cluster.conf)
     await copyFile(renewed.key_file, key_file)
     await copyFile(renewed.cert_file, cert_file)
     await until('the renewed certificate is used', async () => (await ask(own))[1] === 'renewed', 30_000)

@@ -2,7 +2,7 @@
 import {afterAll, beforeAll, expect, test} from 'vitest'
 import {TestCluster} from '../harness/cluster.js'
 import {etcdClient} from '../harness/etcd-client.js'
-import {runCli} from '../harness/run-cli.js'
+import {runCli, untilHealthy} from '../harness/run-cli.js'
 
 let cluster: TestCluster
 beforeAll(async () => {
@@ -12,8 +12,7 @@ beforeAll(async () => {
 afterAll(async () => cluster?.stop())
 
 test('commands read the metadata with the configuration file of the cluster', async () => {
-  const health = await runCli(['health', '--conf', cluster.conf])
-  expect(health).toMatchObject({code: 0, stdout: expect.stringMatching(/^OK/m)})
+  await untilHealthy(cluster.conf)
   const spaces = await runCli(['meta', 'show', 'spaces', '--conf', cluster.conf])
   expect(spaces).toMatchObject({code: 0, stdout: expect.stringContaining('space')})
 })

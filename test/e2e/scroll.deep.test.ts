@@ -45,8 +45,9 @@ beforeAll(async () => {
     ],
   })
   for (let from = 0; from < documents; from += batch) {
-    const {total} = await write(Array.from({length: batch}, (_, place) => documentOf(from + place)))
-    expect(total).toBe(batch)
+    const some = Array.from({length: batch}, (_, place) => documentOf(from + place))
+    // A busy machine may stop a server for so long that another one leads, and writes of that moment are refused.
+    await until('all documents of a batch are written', async () => (await write(some)).total === batch, 120_000)
   }
 }, 600_000)
 afterAll(() => cluster?.stop())

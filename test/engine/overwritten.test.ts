@@ -122,6 +122,17 @@ it('a read is repeated if zvec has lost the vectors of a row to a concurrent wri
   expect(await reads.rows({topk: 1, includeVector: true})).toEqual([{id: 'k0'}])
 })
 
+it('a read is repeated if zvec returns a row without one of its columns', async () => {
+  const found = [
+    {id: 'k0', fields: {docid: 0}},
+    {id: 'k0', fields: {docid: 0, long_id: ''}},
+  ]
+  const collection = {query: async () => [found.shift()]} as unknown as ZVecCollection
+  const reads = new ZvecReads(collection, columnsOf(spaceOf([vectorField(2)])), new ReadGate(), () => 1)
+  const rows = await reads.rows({topk: 1, outputFields: ['docid', 'long_id']})
+  expect(rows).toEqual([{id: 'k0', fields: {docid: 0, long_id: ''}}])
+})
+
 it.each([
   [2, 4],
   [30, 60],

@@ -30,14 +30,25 @@ describe('etcd', {timeout: 120_000}, () => {
   })
 
   test.each([
-    {state: 'gone', damage: () => etcd.kill(), repair: () => etcd.restart(), by: 'starting etcd'},
-    {state: 'frozen', damage: async () => etcd.pause(), repair: async () => etcd.resume(), by: 'kill -CONT'},
-  ])('is $state: the servers are asked all the same', async ({state, damage, repair, by}) => {
+    {state: 'gone', next: 'start', damage: () => etcd.kill(), repair: () => etcd.restart(), by: 'starting etcd'},
+    {
+      state: 'frozen',
+      next: 'restart',
+      damage: async () => etcd.pause(),
+      repair: async () => etcd.resume(),
+      by: 'kill -CONT',
+    },
+  ])('is $state: it is named, and the servers are asked all the same', async ({state, next, damage, repair, by}) => {
     const {operator} = under
     await damage()
     try {
       const health = await operator.names(`etcd is ${state}`, ['health', '--explain'], /cannot read the status of etcd/)
       expect(health.stdout).toMatch(/^DEGRADED\nWRITABLE 2\/2 {3}READABLE 2\/2\n/)
+      expect(health.stdout).not.toContain('master')
+      const advice = `systemctl ${next} etcd  # on 127.0.0.1`
+      expect(health.stdout).toContain(advice)
+      expect((await operator.run('doctor', 'VC140')).stdout).toMatch(new RegExp(`cluster .*${advice}\n$`))
+      expect((await operator.run('partitions', 'list')).stderr).toContain(advice)
       expect(await under.documents()).toHaveLength(100)
     } finally {
       await repair()

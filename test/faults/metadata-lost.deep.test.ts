@@ -15,6 +15,7 @@ test('all metadata is lost: the master says how to bring back a backup, and that
   const [[master], [server]] = [cluster.masters, cluster.servers]
   const backup = join(cluster.directory, 'backup.jsonl')
   expect((await operator.run('meta', 'backup', backup)).code).toBe(0)
+  await operator.says(['health'], /OK/)
   await server?.process.end()
   await master?.process.end()
   await rm(join(dirname(cluster.conf), 'data', 'etcd'), {recursive: true})
@@ -25,8 +26,15 @@ test('all metadata is lost: the master says how to bring back a backup, and that
     /delete (\S+), start the masters, run vearchctl meta restore/.exec(master?.process.output ?? '') ?? []
   await rm(marker)
   master?.process.start()
-  await operator.names('all metadata is lost', ['meta', 'show'], /members/)
-  await operator.does('meta', 'restore', backup)
+  const {stdout} = await operator.names('all metadata is lost', ['health', '--explain'], /the metadata is lost/)
+  const [, advice = ''] = /restore a backup: (.*)/.exec(stdout) ?? []
+  // The copy that the last command kept is newer, and has no accounts.
+  const commands = advice.split('; ').map((command) => command.split(' ').slice(1))
+  expect(commands).toEqual([
+    ['meta', 'restore', expect.stringContaining('/known-')],
+    ['meta', 'restore', backup, '--only', 'users,roles'],
+  ])
+  for (const command of commands) await operator.does(...command)
   server?.process.start()
   await operator.isHealthyAfter('vearchctl meta restore')
   const query = {db_name: 'db', space_name: 'items', document_ids: ['d1'], limit: 1}

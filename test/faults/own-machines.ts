@@ -115,7 +115,7 @@ async function cutOff(cluster: ChaosCluster, operator: Operator): Promise<void> 
   )
   await operator.says(
     ['doctor'],
-    new RegExp(`vearchctl (node ping ${id}|node restart \\S+ {2}# on ${server.host.address})`),
+    new RegExp(`vearchctl (node ping ${id}|node start ps .* {2}# on ${server.host.address})`),
   )
   assert(await areAllReadable(cluster))
   await inHost(...link, 'up')

@@ -1,6 +1,7 @@
 import {rm} from 'node:fs/promises'
 import {join} from 'node:path'
 import {afterAll, beforeAll, expect} from 'vitest'
+import {NodeProcess} from '../harness/cluster.js'
 import {damageRecord} from '../harness/damaged-record.js'
 import {etcdClient} from '../harness/etcd-client.js'
 import {describe, test} from '../harness/with-etcd.js'
@@ -154,10 +155,10 @@ describe('all data', {timeout: 120_000}, () => {
     for (const name of ['before', 'after']) await cluster.ask('DELETE', `/dbs/db/spaces/${name}`)
   })
 
-  const fill = async (name: string) => {
+  const fill = async (name: string, replica_num = 1) => {
     const index = {name: 'v', type: 'FLAT', params: {metric_type: 'L2'}}
     const fields = [{name: 'v', type: 'vector', dimension: 2, index}]
-    await under.cluster.ask('POST', '/dbs/db/spaces', {name, partition_num: 1, replica_num: 1, fields})
+    await under.cluster.ask('POST', '/dbs/db/spaces', {name, partition_num: 1, replica_num, fields})
     const documents = Array.from({length: 60}, (_, at) => ({_id: `${name}${at}`, v: [at, 1]}))
     await under.cluster.ask('POST', '/document/upsert', {db_name: 'db', space_name: name, documents})
     const {stdout} = await under.run('partitions', 'list', '--space', `db/${name}`, '--output', 'json')
@@ -169,6 +170,29 @@ describe('all data', {timeout: 120_000}, () => {
     const query = {db_name: 'db', space_name, document_ids, limit: 100}
     return (await under.cluster.ask<{total: number}>('POST', '/document/query', query)).total
   }
+
+  test('of one of two replicas are lost with its server: the other one leads alone, and the old one never counts again', async () => {
+    const {operator, cluster} = under
+    const {id, document_ids} = await fill('pair', 2)
+    const [{process} = missing()] = await under.holders(id)
+    await process.end('SIGKILL')
+    const restore = new RegExp(`vearchctl (partitions restore ${id} --force=down)$`, 'm')
+    await operator.names('one of two replicas is lost for good', ['why', 'partition', String(id)], restore)
+    const refused = await operator.run('partitions', 'restore', String(id), '--yes')
+    expect(refused).toMatchObject({code: 6, stderr: expect.stringMatching(/first try to bring it back.*node start/)})
+    await operator.does('partitions', 'restore', String(id), '--force=down')
+    expect(await countOf('pair', document_ids)).toBe(60)
+    const documents = [{_id: 'later', v: [1, 1]}]
+    await cluster.ask('POST', '/document/upsert', {db_name: 'db', space_name: 'pair', documents})
+    process.start()
+    await cluster.whenReady()
+    await operator.does('repair', 'VC103', String(id))
+    await operator.isHealthyAfter('vearchctl partitions restore')
+    expect(await countOf('pair', [...document_ids, 'later'])).toBe(61)
+    const verified = await operator.run('partitions', 'verify', String(id))
+    expect(verified).toMatchObject({code: 0})
+    await cluster.ask('DELETE', '/dbs/db/spaces/pair')
+  })
 
   test('of an only copy are deleted while its server is stopped: the log brings them back', async () => {
     const {id, document_ids} = await fill('kept')
@@ -207,5 +231,35 @@ describe('all data', {timeout: 120_000}, () => {
     await operator.does(...command.split(' '))
     await operator.isHealthyAfter('vearchctl partitions restore')
     await operator.does('partitions', 'quarantine', 'clear', '--partition', String(id))
+  })
+
+  // The last test, because the old directory cannot be used again.
+  test('of a server are lost with its log, deleted while it runs: a server on a new directory takes its place', async () => {
+    const {cluster, operator} = under
+    const [, {conf, data, process} = missing()] = cluster.servers
+    await rm(join(data, 'raft'), {recursive: true})
+    const named = await operator.names(
+      'the log of a running server is deleted',
+      ['doctor'],
+      /VC143 +critical +node (\d+)/,
+    )
+    const [, node = ''] = /VC143 +critical +node (\d+)/.exec(named.stdout) ?? []
+    await process.end('SIGKILL')
+    const start = /vearchctl node start (ps --conf \S+) --data-dir (\S+\.new) {2}# on/
+    const explained = await operator.says(['why', 'node', node], start)
+    const [, , directory = ''] = start.exec(explained.stdout) ?? []
+    process.start()
+    expect(await process.exited()).toBe(27)
+    const next = new NodeProcess('ps2', ['ps', '--conf', conf, '--data-dir', directory])
+    next.start()
+    try {
+      const replace = /vearchctl (node replace \d+ \d+ --by id)$/m
+      const [, command = ''] = replace.exec((await operator.says(['doctor'], replace)).stdout) ?? []
+      await operator.does(...command.split(' '))
+      await operator.isHealthyAfter('vearchctl node start --data-dir, replace')
+      expect(await under.documents()).toHaveLength(100)
+    } finally {
+      await next.end()
+    }
   })
 })

@@ -1,5 +1,6 @@
 import {afterAll, beforeAll, expect} from 'vitest'
 import {runCli} from '../harness/run-cli.js'
+import {until} from '../harness/until.js'
 import {describe, test} from '../harness/with-etcd.js'
 import {ClusterUnderFault} from './cluster-under-fault.js'
 
@@ -19,6 +20,9 @@ describe('partition servers', {timeout: 120_000}, () => {
       ['health', '--explain'],
       /^DEGRADED\n[\s\S]*- node \d+ is down: its process is not running/,
     )
+    const isYellow = async () =>
+      (await cluster.ask<{status: string}[]>('GET', '/cluster/health'))[0]?.status === 'yellow'
+    await until('the masters report it, too', isYellow, 30_000)
     await operator.says(['doctor'], /VC\d+ .* vearchctl node start ps --conf \S+config\.toml {2}# on 127\.0\.0\.1$/m)
     first?.process.start()
     await operator.isHealthyAfter('vearchctl node start ps')
@@ -31,14 +35,29 @@ describe('partition servers', {timeout: 120_000}, () => {
     await operator.names(
       'a server is frozen',
       ['health', '--explain'],
-      /- node \d+ does not respond: down, cut off or frozen/,
+      /- node \d+ accepts connections but does not respond: it is busy or frozen/,
     )
+    await operator.says(['doctor', 'VC134'], /VC134 .* kill -9 \d+; vearchctl node start ps --conf \S+config\.toml/)
     const again = await runCli(['node', 'start', 'ps', '--conf', first?.conf ?? ''])
     expect([again.code, again.stderr]).toEqual([22, expect.stringMatching(/it runs already, as process \d+/)])
     const stop = ['node', 'stop', '--data-dir', first?.data ?? '']
     await operator.does(...stop)
     first?.process.start()
     await operator.isHealthyAfter('vearchctl node restart')
+  })
+
+  test.each([
+    {role: 'master', code: 'VC140', process: () => under.cluster.masters[0]?.process},
+    {role: 'router', code: 'VC138', process: () => under.cluster.routers[0]?.process},
+  ])('a $role is frozen: it is to be ended before it is started again', async ({role, code, process}) => {
+    const {operator} = under
+    process()?.signal('SIGSTOP')
+    const next = new RegExp(`${code} .* kill -9 (\\d+); vearchctl node start ${role} --conf \\S+`)
+    const {stdout} = await operator.names(`a ${role} is frozen`, ['doctor', code], next)
+    expect(Number(next.exec(stdout)?.[1])).toBe(process()?.pid)
+    await process()?.end('SIGKILL')
+    process()?.start()
+    await operator.isHealthyAfter(`kill -9, vearchctl node start ${role}`)
   })
 
   test('two of four are down: nothing is said to be readable that is not', async () => {

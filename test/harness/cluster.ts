@@ -149,8 +149,10 @@ export class TestCluster {
     const dead = this.all.find(({process}) => !process.isRunning)
     if (dead !== undefined) throw new Error(`${dead.process.label} ended`)
     const {body} = await this.request('GET', '/servers', undefined, {quiet: true})
-    const {count = 0} = (body.data ?? {}) as {count?: number}
-    return count === this.servers.length && (await this.#everyRouterAnswers())
+    const {servers = []} = (body.data ?? {}) as {servers?: readonly {error?: string}[]}
+    // A server that was killed stays registered until its lease ends.
+    const answering = servers.filter(({error}) => error === undefined)
+    return answering.length === this.servers.length && (await this.#everyRouterAnswers())
   }
 
   async #everyRouterAnswers(): Promise<boolean> {

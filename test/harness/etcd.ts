@@ -124,11 +124,15 @@ function isHealthy(url: string): Promise<boolean> {
  */
 const drawnFrom = 10_000
 const drawnBelow = 32_000
+/** Each process that runs tests draws from a part of its own, so that no other takes a port before a server listens on it. */
+const parts = 5
+const partSize = (drawnBelow - drawnFrom) / parts
+const partFrom = drawnFrom + (Number(process.env.VITEST_POOL_ID ?? 0) % parts) * partSize
 
 /** A port for which all of `offsets` were free a moment ago. */
 export async function freeBase(offsets: readonly number[]): Promise<number> {
   for (;;) {
-    const base = randomInt(drawnFrom, drawnBelow)
+    const base = randomInt(partFrom, partFrom + partSize)
     const isFree = (await Promise.all(offsets.map((offset) => canListen(base + offset)))).every(Boolean)
     if (isFree) return base
   }

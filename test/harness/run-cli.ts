@@ -8,6 +8,7 @@ import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {binary} from './cluster.js'
 import {CommandRunner} from './command-runner.js'
+import {until} from './until.js'
 
 /** A home directory that replaces the tester's own, with its contexts and journal. */
 export const home = mkdtempSync(join(tmpdir(), 'cli-home-'))
@@ -85,6 +86,12 @@ function runProcess(args: readonly string[], options: CliOptions): Promise<CliRu
     child.on('error', reject)
     child.on('close', (code) => resolve({code, stdout, stderr}))
   })
+}
+
+/** Waits until `health` says OK: on a busy machine, a lease may end and a reply come too late at any time. */
+export function untilHealthy(conf: string): Promise<void> {
+  const isHealthy = async () => /^OK /m.test((await runCli(['health', '--conf', conf])).stdout)
+  return until('health says OK', isHealthy, 60_000, 500)
 }
 
 /** Returns the parsed envelope of a run with `--json`. */

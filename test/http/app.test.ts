@@ -219,11 +219,28 @@ describe('a request with a deadline', () => {
       })
     }
     const {url} = await serve([{path: '/slow', handler}])
-    const response = await fetch(`${url}/slow?timeout=30`, {method: 'POST', body: '{}', headers: {'X-Request-Id': 'r'}})
+    const response = await fetch(`${url}/slow?timeout=500`, {
+      method: 'POST',
+      body: '{}',
+      headers: {'X-Request-Id': 'r'},
+    })
     expect(response.status).toBe(504)
     expect(await json(response)).toEqual({code: 5, request_id: 'r', msg: 'request timeout'})
     expect(reason).toEqual(['request timeout', 0])
     late()
+  })
+
+  test.each([
+    ['GET', 504],
+    ['POST', 200],
+  ] as const)('is answered after it if the server was busy: %s with %i', async (method, status) => {
+    const handler: RouteSpec['handler'] = () => {
+      const busyUntil = performance.now() + 30
+      while (performance.now() < busyUntil);
+      return 'done'
+    }
+    const {url} = await serve([{path: '/x', method, body: 'optional', handler}])
+    expect((await fetch(`${url}/x?timeout=20`, {method})).status).toBe(status)
   })
 
   test.each(['0', '-5'])('of %s ms is answered with 504 at once, and its handler does not run', async (timeout) => {

@@ -258,6 +258,18 @@ describe('deleting a space', () => {
     )
   })
 
+  test('succeeds while a server is too busy to delete its replicas, which it does later', async () => {
+    await withDb(2)
+    await harness.call('POST', '/dbs/d/spaces', spaceBody('s'))
+    const [first] = harness.servers
+    if (first === undefined) throw new Error('a server was started')
+    first.behaviour.deletePartition = () => new Promise(() => {})
+    expect((await harness.call('DELETE', '/dbs/d/spaces/s?timeout=2000')).code).toBe(0)
+    expect(await harness.keysUnder(harness.keys.removalPrefix)).toHaveLength(1)
+    delete first.behaviour.deletePartition
+    await untilNothingIsLeft()
+  })
+
   test('is not undone by a late report of a leader', async () => {
     await withDb(1)
     const {data} = await harness.call('POST', '/dbs/d/spaces', spaceBody('s'))

@@ -10,7 +10,7 @@ import {databasesMax, openDatabases} from '../../src/meta/embedded/databases.js'
 import {EmbeddedStore} from '../../src/meta/embedded/embedded-store.js'
 import {EtcdReader} from '../../src/meta/etcd-reader/etcd-reader.js'
 import type {EtcdStore} from '../../src/meta/etcd-store.js'
-import {freePorts} from '../harness/etcd.js'
+import {freePorts, startEtcd} from '../harness/etcd.js'
 import {until} from '../harness/until.js'
 import {test as testWithEtcd} from '../harness/with-etcd.js'
 import {env} from './embedded-env.js'
@@ -129,6 +129,41 @@ test('clients that log in only if asked do so, and a store of an older version d
   await start()
   expect(await reads()).toEqual(Array(6).fill(true))
   await expect(anonymous.get('x')).rejects.toThrow('user name is empty')
+})
+
+testWithEtcd('clients that have logged in go on when an etcd without users replaces the embedded server', async () => {
+  const etcd = await startEtcd()
+  await etcd.kill()
+  const listen = {host: '127.0.0.1', port: Number(etcd.endpoint.split(':')[1]), login}
+  const embedded = new EmbeddedStore({directory: join(directory, 'replaced'), listen}, env)
+  await embedded.start()
+  const spare = {user: 'root', password: 'the key', onlyIfAsked: true}
+  const [client, watcher] = [openStore(etcd.endpoint, spare), openStore(etcd.endpoint, spare)]
+  const reader = new EtcdReader({endpoints: [etcd.endpoint], ...spare}, env)
+  const end = new AbortController()
+  const seen: string[] = []
+  const watching = (async () => {
+    for await (const message of watcher.watch('a', {signal: end.signal})) seen.push(message.type)
+  })()
+  try {
+    const put = () => client.transact({then: [{type: 'put', key: 'a', value: Buffer.from('1')}]})
+    await put()
+    expect(await reader.read('a', {})).toMatchObject({kv: {key: 'a'}})
+    await until('the watch has begun', () => seen.length > 0)
+    await embedded.stop()
+    await etcd.restart()
+    const before = seen.length
+    await put()
+    expect(await client.grantLease(10)).toMatchObject({ttlSeconds: 10})
+    expect(await reader.read('a', {})).toMatchObject({kv: {key: 'a'}})
+    await until('the watch goes on', () => seen.length > before)
+  } finally {
+    end.abort()
+    await watching
+    reader.close()
+    await Promise.all([client.close(), watcher.close()])
+    await etcd.stop()
+  }
 })
 
 testWithEtcd('etcdctl needs --user', async () => {

@@ -33,8 +33,9 @@ afterEach(async () => {
   await Promise.all(keepers.splice(0).map((keeper) => keeper.stop()))
 })
 
+/** A busy machine may stop this process for more than a second, and a lease is not renewed meanwhile. */
 function keep(options: Partial<LeaseKeeperOptions> = {}): {keeper: LeaseKeeper; states: LeaseState[]} {
-  const keeper = new LeaseKeeper(through, env, {key, value: 'here', ttlSeconds: 1, ...options})
+  const keeper = new LeaseKeeper(through, env, {key, value: 'here', ttlSeconds: 3, ...options})
   const states: LeaseState[] = []
   keeper.onChange((state) => states.push(state))
   keepers.push(keeper)
@@ -52,7 +53,7 @@ describe('a lease keeper', () => {
     await keeper.start()
     expect(await value()).toBe('here')
     const {lease} = (await store.get(key)) ?? {}
-    const enough = performance.now() + 2_500
+    const enough = performance.now() + 7_500
     await until('two and a half times to live have passed', () => performance.now() > enough)
     expect(await store.get(key)).toMatchObject({lease, version: 1})
     expect(states).toEqual(['registered'])
@@ -96,7 +97,7 @@ describe('a lease keeper', () => {
   })
 
   test('is first suspect and then lost while the store is unreachable, and registers the newest value afterwards', async () => {
-    const {keeper, states} = keep({ttlSeconds: 2})
+    const {keeper, states} = keep({ttlSeconds: 6})
     await keeper.start()
     proxy.cut()
     await until('the lease counts as lost', () => keeper.state === 'lost')
@@ -109,7 +110,7 @@ describe('a lease keeper', () => {
   })
 
   test('is lost within the lease’s time to live when the store falls silent', async () => {
-    const {keeper, states} = keep({ttlSeconds: 2})
+    const {keeper, states} = keep({ttlSeconds: 6})
     await keeper.start()
     proxy.holdAll()
     await until('etcd has ended the lease', async () => (await value()) === null)

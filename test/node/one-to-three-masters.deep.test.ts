@@ -34,7 +34,7 @@ async function confWith(name: string, masters: readonly string[]): Promise<strin
 }
 
 test('one master with embedded metadata becomes three with etcd', {timeout: 180_000}, async () => {
-  cluster = await TestCluster.start({embedded: true})
+  cluster = await TestCluster.start({embedded: true, withAuth: true})
   await cluster.createSpace({name: 'items', partition_num: 1, replica_num: 1, dimension: 2})
   const names = {db_name: 'db', space_name: 'items'}
   await cluster.ask('POST', '/document/upsert', {...names, documents: [{_id: 'a', v: [1, 0]}]})
@@ -61,6 +61,9 @@ etcd_client_port = ${client}
   })
   startMaster('m1', cluster.conf)
   await until('the first master serves', () => isReady('m1'), 60_000)
+  // Nodes have logged in to the embedded metadata, which etcd refuses.
+  const isWell = async () => (await runCli(['health', '--conf', cluster.conf])).code === 0
+  await until('the partition server is registered again', isWell, 60_000)
   await cluster.ask('POST', '/dbs/second')
   for (const name of ['m2', 'm3']) startMaster(name, await confWith(name, others))
   await until('all masters serve', async () => (await isReady('m2')) && (await isReady('m3')), 90_000)

@@ -24,7 +24,7 @@ import type {PsMethod, PsRequest} from '../../src/rpc/ps-api.js'
 import {startEtcd, type TestEtcd} from '../harness/etcd.js'
 import {until} from '../harness/until.js'
 import {describe, it} from '../harness/with-etcd.js'
-import {postJson, testConfig, testEnv, testSpace, whole} from './fixtures.js'
+import {hnswSpace, postJson, testConfig, testEnv, testSpace, whole} from './fixtures.js'
 
 /** A master that registers every server, and records what servers report to it. */
 class TestMaster {
@@ -286,6 +286,27 @@ describe('a start is refused, and nothing on disk is changed, when', () => {
     expect(error.hint).toMatch(/^This is the only copy of partition 1\.$/m)
   })
 
+  it('an old copy of the data took its place, and others have replicas of its partitions', async () => {
+    const [data, copy] = [join(root, 'data'), join(root, 'copy')]
+    const first = await started()
+    await cp(data, copy, {recursive: true, filter: (path) => !basename(path).startsWith('LOCK.')})
+    await first.stop()
+    const space = testSpace()
+    const listedOn = (...replicas: number[]) => {
+      const partitions = space.partitions.map((own) => ({...own, replicas: replicas.map(nodeId)}))
+      master.spaces = [{...space, partitions}]
+    }
+    listedOn(1, 2)
+    const refused = await server({data: copy})
+      .start()
+      .catch((thrown) => thrown)
+    expect(refused).toMatchObject({errorName: 'DATA_CORRUPT', detail: expect.stringContaining('is an old copy of')})
+    expect(refused.hint).toContain(`vearchctl meta delete ${repository.keys.startedServer(nodeId(1))}`)
+    await (await started()).stop()
+    listedOn(1)
+    await started({data: copy})
+  })
+
   it('the data directory cannot be written', async () => {
     await writeFile(join(root, 'file'), '')
     const refused = server({data: join(root, 'file', 'data')}).start()
@@ -427,6 +448,41 @@ describe('a running partition server', () => {
     const refused = call(ps, 'upsert', {partitionId: one, documents: encodeDocuments([whole('a', 1)])})
     await expect(refused).rejects.toMatchObject({errorName: 'PARTITION_RESOURCE_EXHAUSTED'})
     expect(await call(ps, 'stats', {})).toMatchObject({status: 200, ip: '127.0.0.1', partition_infos: [{pid: 1}]})
+  })
+
+  it('takes the settings of a space that were changed while it was down', async () => {
+    const ps = await serving()
+    await call(ps, 'setEngineConfig', {partitionId: one, config: {refresh_interval: 2_000, enable_id_cache: false}})
+    await ps.stop()
+    const {id, db_id} = testSpace()
+    const changed = {id, db_id, refresh_interval: 7_000, enable_id_cache: true, slow_search_time: 9}
+    await repository.store.transact({then: [putRecord(repository.keys.spaceConfig(db_id, id), changed)]})
+    master.p_ids = [one]
+    master.spaces = [testSpace()]
+    const again = await started()
+    const config = () => call(again, 'getEngineConfig', {partitionId: one})
+    await until('the settings are current', async () => (await config()).refresh_interval === 7_000)
+    expect(await config()).toMatchObject(changed)
+  })
+
+  it('begins anew with a copy from before a change of the indexes, and refuses one with other fields by their names', async () => {
+    const ps = await serving()
+    await call(ps, 'upsert', {partitionId: one, documents: encodeDocuments([whole('a', 1), whole('b', 2)])})
+    const change = Number.MAX_SAFE_INTEGER
+    const {directory} = await call(ps, 'retireReplica', {partitionId: one, change, reason: 'test'})
+    const {fields, ...space} = testSpace()
+    const other = {...space, fields: [...fields, {name: 'more', type: 'integer'}]}
+    await expect(call(ps, 'beginAnew', {partitionId: one, space: other, directory, term: 1})).rejects.toMatchObject({
+      errorName: 'GUARD_FAILED',
+      detail: expect.stringMatching(/other fields than space ts_space: more$/),
+    })
+    expect(await call(ps, 'beginAnew', {partitionId: one, space: hnswSpace(), directory, term: 1})).toEqual({
+      documents: 2,
+    })
+    await until('the partition serves', async () => {
+      const {hits} = await call(ps, 'search', search('v', [1, 0])).catch(() => ({hits: []}))
+      return hits[0]?.length === 2
+    })
   })
 
   it('reports its leaders to the second master when the first is down', async () => {

@@ -214,3 +214,21 @@ describe('a leader that was elected between two heartbeats of its node', () => {
     },
   )
 })
+
+test('a leader reports a member as silent that has not replied for an election timeout, until it replies again', () => {
+  const core = new Core({voters: 3, config: {electionTicks: 10, heartbeatTicks: 5}}).become('leader')
+  const replyFrom = (from: number) => core.step({type: 'heartbeat-reply', from, term: 1, round: 0})
+  const silentAfter = (ticks: number) => {
+    for (let tick = 0; tick < ticks; tick++) {
+      replyFrom(2)
+      core.raft.tick()
+    }
+    return core.raft.status().members.flatMap(({node, isSilent}) => (isSilent ? [node] : []))
+  }
+  replyFrom(3)
+  expect(silentAfter(10)).toEqual([])
+  expect(silentAfter(10)).toEqual([3])
+  expect(silentAfter(35)).toEqual([3])
+  replyFrom(3)
+  expect(silentAfter(1)).toEqual([])
+})

@@ -2,8 +2,10 @@
 import {afterAll, beforeAll, expect} from 'vitest'
 import {slotOf} from '../../src/entity/slot.js'
 import {systemClock} from '../../src/env/clock.js'
+import {putRecord} from '../../src/meta/repository.js'
 import {MemoryGuard} from '../../src/router/memory-guard.js'
 import {startEtcd, type TestEtcd} from '../harness/etcd.js'
+import {until} from '../harness/until.js'
 import {describe, test} from '../harness/with-etcd.js'
 import {basic} from '../master/cluster-harness.js'
 import {RouterCluster} from './cluster.js'
@@ -102,6 +104,19 @@ describe('upsert', () => {
       {_id: 'id220', i: 220, l: 220, f: 22, s: 'new', t: '1970-01-01T00:03:40Z', v: [220, 0]},
     ])
     await remove({document_ids: ['id220']})
+  })
+
+  test('refuses documents while their space is being created, because an interrupted creation is undone', async () => {
+    await createSpace('begun')
+    const {store} = cluster.front
+    const {data: space} = await cluster.front.call('GET', '/cache/dbs/db/spaces/begun')
+    const key = cluster.master.keys.space(space.db_id, space.id)
+    const write = () => upsert([document(240)], {space_name: 'begun'})
+    await store.transact({then: [putRecord(key, {...space, version: 1, enabled: false})]})
+    // The router learns of the record through its watch.
+    await until('a write is refused', async () => (await write()).msg === 'param_error:space:[begun] is being created')
+    await store.transact({then: [putRecord(key, space)]})
+    expect(await write()).toMatchObject({code: 0})
   })
 
   test('refuses a new document without its vector, but not the rest of its batch', async () => {
@@ -698,6 +713,9 @@ describe('an unknown key in a request', () => {
       'unknown key "limits" in SearchDocumentRequest: did you mean "limit"?',
     ],
     ['upsert', {...at, documents: [document(1)], partition: [1]}, 'did you mean "partitions"?'],
+    ['query', {...at, document_ids: ['id1'], where: inB}, 'unknown key "where"'],
+    ['delete', {...at, document_ids: ['id1'], conditions: inB.conditions}, 'unknown key "conditions"'],
+    ['delete', {...at, s: 's1'}, 'unknown key "s"'],
   ]
   test.each(rows)('is refused by its name: %s %j', async (verb, body, says) => {
     const answer = await cluster.post(`/document/${verb}`, body)
@@ -714,6 +732,16 @@ describe('an unknown key in a request', () => {
       limit: 1,
     }
     expect((await cluster.post('/document/search', body)).data.documents[0][0]._id).toBe('id1')
+    const again = {...at, document_ids: ['id1'], documents: [document(1)]}
+    expect(await cluster.post('/document/upsert', again)).toMatchObject({code: 0, data: {total: 1}})
+  })
+})
+
+describe('a document with document_ids added', () => {
+  test.each(['query', 'delete'])('is accepted as a %s by these ids', async (verb) => {
+    await cluster.post('/document/upsert', {...at, documents: [{...document(1), _id: 'sent back'}]})
+    const answer = await cluster.post(`/document/${verb}`, {...document(1), ...at, document_ids: ['sent back']})
+    expect(answer).toMatchObject({status: 200, code: 0, data: {total: 1}})
   })
 })
 

@@ -436,6 +436,17 @@ describe('a read', () => {
     expect([await read(scatter, 'random'), await read(scatter, 'random')]).toEqual([2, 2])
   })
 
+  test('is answered by another server when the lease of a frozen one ends', async () => {
+    ;(await bench.node(one)).hang()
+    await bench.node(two)
+    await bench.partition([one, two], one)
+    const scatter = bench.scatter()
+    const reads = [read(scatter, 'random', context(60_000)), read(scatter, 'random', context(60_000))]
+    await until('the frozen server has a read', async () => bench.nodes.get(one)?.calls === 1)
+    await bench.store.transact({then: [{type: 'delete', key: bench.keys.server(one)}]})
+    expect(await Promise.all(reads)).toEqual([2, 2])
+  })
+
   test('is repeated elsewhere when the server does not have the partition', async () => {
     ;(await bench.node(one)).answer = async () => {
       throw new CodedError('PARTITION_NOT_EXIST')

@@ -9,6 +9,8 @@ import {WorkerPool} from './worker-pool.js'
 const compiled = join(import.meta.dirname, '..', '..', 'dist', 'test', 'sim')
 const worker = join(compiled, 'worker.js')
 const minutes = 60_000
+const seeds = 32
+const run = promisify(execFile)
 
 test('a seed always gives the same run, in one process and in another', {timeout: 3 * minutes}, async () => {
   const runRequestOf = (seed: number) => {
@@ -28,7 +30,14 @@ test('a seed always gives the same run, in one process and in another', {timeout
 })
 
 test('no seed breaks a promise', {timeout: 15 * minutes}, async () => {
-  const args = [join(compiled, 'main.js'), '--seeds', '1..32']
-  const {stdout} = await promisify(execFile)(process.execPath, args).catch((thrown: {stdout: string}) => thrown)
+  const first = await firstSeed()
+  const args = [join(compiled, 'main.js'), '--seeds', `${first}..${first + seeds - 1}`]
+  const {stdout} = await run(process.execPath, args).catch((thrown: {stdout: string}) => thrown)
   expect(stdout).toMatch(/^sim: .* 0 failures$/m)
 })
+
+/** Every commit tries other seeds, and each of its test runs the same ones. */
+async function firstSeed(): Promise<number> {
+  const {stdout} = await run('git', ['rev-parse', '--short=7', 'HEAD']).catch(() => ({stdout: '1'}))
+  return Number.parseInt(stdout, 16)
+}

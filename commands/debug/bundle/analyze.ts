@@ -1,10 +1,12 @@
 import {bundledSnapshot} from '../../../src/admin/debug/bundle.js'
-import {examinationExit, examine} from '../../../src/admin/doctor/doctor.js'
+import {examine} from '../../../src/admin/doctor/doctor.js'
+import {examinationExit} from '../../../src/admin/doctor/examination.js'
 import type {Finding} from '../../../src/admin/doctor/finding.js'
 import {BaseCommand} from '../../../src/cli/base-command.js'
 import {findingView, gapLines} from '../../../src/cli/finding-view.js'
 import {string} from '../../../src/cli/parameters/args.js'
 import type {Result} from '../../../src/cli/view.js'
+import {shellWord} from '../../../src/entity/shell-word.js'
 import {CodedError} from '../../../src/errors/coded-error.js'
 import {exitNameOf} from '../../../src/errors/codes.js'
 
@@ -18,7 +20,7 @@ export default class DebugBundleAnalyze extends BaseCommand<typeof DebugBundleAn
     const snapshot = await bundledSnapshot(this.session, this.args.file)
     if (snapshot === null) {
       throw new CodedError('PARAM_ERROR', `${this.args.file} is not a debug bundle`, {
-        hint: `for a backup or an etcd snapshot: vearchctl doctor --snapshot ${this.args.file}`,
+        hint: `for a backup or an etcd snapshot: vearchctl doctor --snapshot ${shellWord(this.args.file)}`,
       })
     }
     const examination = examine(snapshot)

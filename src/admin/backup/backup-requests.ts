@@ -108,7 +108,10 @@ export async function carryOutTask(
     const {row, error, isInterrupted} = await ended(session, read, onProgress)
     if (row.status === 'completed') return row
     if (!isInterrupted || repeats === repeatsMax) {
-      throw new CodedError('INTERNAL_ERROR', sentence`the ${task} of ${db}/${space} has failed: ${error}`)
+      const lacksServers = task === 'restore' && error.startsWith('master_ps_not_enough_select')
+      throw new CodedError('INTERNAL_ERROR', sentence`the ${task} of ${db}/${space} has failed: ${error}`, {
+        ...(lacksServers ? {hint: sentence`start more servers, or restore fewer replicas: --replicas 1`} : {}),
+      })
     }
     body = {...body, version_id: version}
   }

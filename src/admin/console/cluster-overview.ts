@@ -4,6 +4,7 @@
  */
 import type {NodeId, PartitionId} from '../../entity/ids.js'
 import {partitionChangeUnderWay} from '../../entity/partition-change.js'
+import {shellCommand} from '../../entity/shell-word.js'
 import {catalogue as doctorChecks} from '../doctor/catalogue.js'
 import {examine} from '../doctor/doctor.js'
 import {type Severity, type Subject, severities} from '../doctor/finding.js'
@@ -232,7 +233,7 @@ function shownPartition(observed: ObservedPartition, snapshot: ClusterSnapshot, 
     docs: docsOf(observed),
     ...(raft === null ? {} : {commit: Number(raft.status.Commit)}),
     replicas: replicaLines(observed, snapshot).map((line) => {
-      const mark = isServing(observed) ? markOf(line, snapshot) : 'unknown'
+      const mark = isServing(observed) || observed.record !== null ? markOf(line, snapshot) : 'unknown'
       return line.lag === null || line.lag === 0 ? [line.node, mark] : [line.node, mark, line.lag]
     }),
   }
@@ -293,7 +294,7 @@ function shownChanges(snapshot: ClusterSnapshot): ShownChange[] {
     const space = spaceName(snapshot, value)
     return change === null
       ? []
-      : [{kind: 'partitions', space, step: change.state, command: `vearchctl space show ${space}`}]
+      : [{kind: 'partitions', space, step: change.state, command: shellCommand`vearchctl space show ${space}`}]
   })
   return [...ofReplicas, ...ofSpaces]
 }

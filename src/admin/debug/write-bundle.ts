@@ -40,7 +40,7 @@ export async function writeBundle(
   {path, sizeMax, isAsked, logsForMs, redaction}: BundleOptions,
 ): Promise<WrittenBundle> {
   const [snapshot, logs] = await Promise.all([
-    collectSnapshot(session, {isAsked}),
+    collectSnapshot(session, {isAsked, isPatient: true}),
     logsForMs === null ? null : collectLogs(session, {sinceMs: session.env.clock.wallMs() - logsForMs, isAsked}),
   ])
   const {metadata, nodes, takenAtMs} = snapshot

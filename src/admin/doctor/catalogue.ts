@@ -46,6 +46,8 @@ import {vc143} from './checks/vc143-deleted-log.js'
 import {vc144} from './checks/vc144-emptied-partition.js'
 import {vc145} from './checks/vc145-missing-root.js'
 import {vc146} from './checks/vc146-lost-metadata.js'
+import {vc147} from './checks/vc147-unconfirmed-writes.js'
+import {vc148} from './checks/vc148-raft-contact.js'
 
 export const catalogue: readonly Check[] = [
   vc101,
@@ -94,4 +96,6 @@ export const catalogue: readonly Check[] = [
   vc144,
   vc145,
   vc146,
+  vc147,
+  vc148,
 ]

@@ -36,6 +36,8 @@ export interface Check {
    * not answer, because the records may have been overtaken.
    */
   readonly restsOnAnswers?: true
+  /** Whether the findings are about etcd and the masters, for which servers and routers that start wait. */
+  readonly isOfMasters?: true
   check(snapshot: ClusterSnapshot): readonly Found[]
 }
 

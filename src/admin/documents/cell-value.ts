@@ -4,21 +4,16 @@
  */
 import {Buffer} from 'node:buffer'
 import {FieldType} from '../../entity/field.js'
-import {readDouble, readFloat, readInt, readLong, shortest} from '../../entity/field-number.js'
+import {readDouble, readFloat, readInt, readLong} from '../../entity/field-number.js'
 import {isObject, parseJson} from '../../entity/json.js'
 import {limits} from '../../entity/limits.js'
 import {sentence, type Text} from '../../entity/sentence.js'
+import {CellFault} from './cell-fault.js'
 import type {Conventions} from './conventions.js'
 import type {DocumentField} from './document-schema.js'
+import {type VectorWriter, vectorArray} from './vector-writer.js'
 import {writtenDate} from './written-date.js'
 import {writtenNumber} from './written-number.js'
-
-/** Why a cell cannot be the value of its field. */
-export class CellFault extends Error {
-  constructor(readonly reason: Text) {
-    super(String(reason))
-  }
-}
 
 const {max: stringBytesMax} = limits.string
 const indexedStringBytesMax = 1_024
@@ -28,8 +23,12 @@ const nothing = /^(?:null|none|nil|na|n\/a|#n\/a|nan|nat|-+|\\n|\?)$/i
 export type CellReader = (cell: unknown) => string | null
 
 /** The reader returns JSON, or null if the cell has no value. It throws a CellFault. */
-export function cellReader(field: DocumentField, conventions: Conventions): CellReader {
-  const read = typedReader(field, conventions)
+export function cellReader(
+  field: DocumentField,
+  conventions: Conventions,
+  writeVector: VectorWriter = vectorArray,
+): CellReader {
+  const read = field.type === FieldType.vector ? vectorReader(field, writeVector) : typedReader(field, conventions)
   return (cell) => (cell === undefined || cell === null || cell === '' ? null : read(cell))
 }
 
@@ -42,8 +41,6 @@ function typedReader(field: DocumentField, conventions: Conventions): CellReader
       return (cell) => JSON.stringify(textsOf(cell).map((text) => bounded(text, bytesMax)))
     case FieldType.date:
       return (cell) => dateIn(cell, conventions)
-    case FieldType.vector:
-      return (cell) => vectorIn(cell, field.dimension)
     default:
       return (cell) => numberIn(cell, field.type, conventions)
   }
@@ -133,52 +130,22 @@ function checked(read: () => string): string {
   }
 }
 
+function vectorReader({dimension}: DocumentField, write: VectorWriter): CellReader {
+  return (cell) => write(numbersIn(cell), dimension)
+}
+
 /** A vector as JSON, as NumPy, pandas or PostgreSQL print it, or as an array of numbers. */
-function vectorIn(cell: unknown, dimension: number): string {
+function numbersIn(cell: unknown): ArrayLike<unknown> {
   if (typeof cell === 'string') {
     const list = cell.startsWith('[') ? parsedList(cell) : null
-    if (list !== null) {
-      checkVector(list, dimension)
-      return cell
-    }
+    if (list !== null) return list
     if (cell.includes('...')) throw new CellFault(sentence`it was shortened with "..." when it was written`)
     const parts = cell.replaceAll(/^\s*[[({]|[\])}]\s*$/g, '').trim()
-    return vectorText(parts.split(/\s*[,;\s]\s*/).map(Number), dimension)
+    return parts.split(/\s*[,;\s]\s*/).map(Number)
   }
-  if (Array.isArray(cell) || ArrayBuffer.isView(cell))
-    return vectorText(cell as unknown as ArrayLike<unknown>, dimension)
+  if (Array.isArray(cell) || ArrayBuffer.isView(cell)) return cell as unknown as ArrayLike<unknown>
   throw new CellFault(sentence`it is ${kindOf(cell)}, not a vector`)
 }
-
-/** Throws a CellFault unless the vector has its dimension and only finite numbers. */
-export function vectorText(vector: ArrayLike<unknown>, dimension: number): string {
-  checkVector(vector, dimension)
-  let text = '['
-  for (let index = 0; index < vector.length; index++) text += `${index === 0 ? '' : ','}${elementText(vector[index])}`
-  return `${text}]`
-}
-
-/** With the fewest digits that still identify a 32-bit float, if it is one. */
-function elementText(element: unknown): string {
-  if (typeof element !== 'number') return String(element)
-  if (Object.is(element, -0)) return '-0'
-  return String(Math.fround(element) === element ? shortest(element) : element)
-}
-
-function checkVector(vector: ArrayLike<unknown>, dimension: number): void {
-  if (vector.length !== dimension) {
-    throw new CellFault(sentence`it has ${vector.length} numbers, and the field has ${dimension} dimensions`)
-  }
-  for (let index = 0; index < vector.length; index++) {
-    const value = vector[index]
-    if (typeof value === 'number' ? Math.abs(value) <= floatMax : typeof value === 'bigint') continue
-    throw new CellFault(
-      sentence`element ${index + 1} is ${String(value).slice(0, 40)}, not a number that fits a 32-bit float`,
-    )
-  }
-}
-
-const floatMax = 3.4028235677973366e38
 
 function kindOf(value: unknown): Text {
   if (Array.isArray(value)) return sentence`a list`

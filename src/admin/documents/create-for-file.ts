@@ -6,7 +6,8 @@ import {createDb, createSpace} from '../entities/requests.js'
 import type {SpaceName} from '../entities/space-row.js'
 import type {MasterCalls} from '../session/master-calls.js'
 import type {Session} from '../session/session.js'
-import type {ImportOptions} from './file-documents.js'
+import {documentFields} from './document-schema.js'
+import {builderFor, type ImportOptions} from './file-documents.js'
 import type {OpenedFile} from './opened-file.js'
 import {type ProposedSpace, proposeSpace} from './space-proposal.js'
 import {VectorFeed} from './vector-feed.js'
@@ -19,12 +20,14 @@ export async function creationFor(
   calls: MasterCalls,
   {file, into, options}: {file: OpenedFile; into: SpaceName; options: ImportOptions},
 ): Promise<{readonly space: ProposedSpace; readonly requests: readonly MasterRequest[]}> {
-  const {map, skip} = options
+  const {map, skip, decimal} = options
   const space = proposeSpace({
-    ...{space: into.space, path: file.path, columns: file.source.columns, rows: file.head, map, skip},
+    ...{space: into.space, path: file.path, columns: file.source.columns, rows: file.head, map, skip, decimal},
     vectors: await firstVectors(session, options),
     servers: await serverCount(calls),
   })
+  // A file that leaves something open is refused before there is a space for it.
+  builderFor(file, {...into, fields: documentFields(space.fields, []), documents: 0}, options, () => '')
   const isThere = await calls.get(dbPath(into.db)).then(
     () => true,
     (thrown: unknown) => {

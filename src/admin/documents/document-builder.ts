@@ -2,10 +2,12 @@
 import type {Text} from '../../entity/sentence.js'
 import {sentence} from '../../entity/sentence.js'
 import type {Row} from '../../formats/row-source.js'
-import {CellFault, type CellReader, cellReader, textOfCell, vectorText} from './cell-value.js'
+import {CellFault} from './cell-fault.js'
+import {type CellReader, cellReader, textOfCell} from './cell-value.js'
 import type {ColumnMatch} from './column-match.js'
 import type {Conventions} from './conventions.js'
 import type {DocumentField} from './document-schema.js'
+import type {VectorWriter} from './vector-writer.js'
 
 export interface RowFault {
   readonly place: number
@@ -23,6 +25,7 @@ export interface BuilderOptions {
   readonly newId: (row: number) => string
   /** The field whose vectors come from a file of their own. */
   readonly vectorField: DocumentField | null
+  readonly writeVector: VectorWriter
 }
 
 type Placement =
@@ -44,7 +47,7 @@ export class DocumentBuilder {
 
   /** The JSON of a document, or why the row cannot be one. `number` counts rows from 0, and `vector` comes from a file of its own. */
   build(row: Row, number: number, vector: ArrayLike<unknown> | null = null): string | RowFault {
-    const {columns, vectorField, newId} = this.options
+    const {columns, vectorField, newId, writeVector} = this.options
     const {place, cells} = row
     if (row.fault !== undefined) return {place, field: null, value: cells.join(','), reason: row.fault}
     let id: string | null = null
@@ -67,10 +70,10 @@ export class DocumentBuilder {
         }
       }
       for (const {field, values} of this.#elements.values()) {
-        text += `,${JSON.stringify(field.name)}:${vectorText(values, field.dimension)}`
+        text += `,${JSON.stringify(field.name)}:${writeVector(values, field.dimension)}`
       }
       if (vectorField !== null && vector !== null) {
-        text += `,${JSON.stringify(vectorField.name)}:${vectorText(vector, vectorField.dimension)}`
+        text += `,${JSON.stringify(vectorField.name)}:${writeVector(vector, vectorField.dimension)}`
       }
     } catch (thrown) {
       if (!(thrown instanceof CellFault)) throw thrown
@@ -96,7 +99,7 @@ export class DocumentBuilder {
         type: 'value',
         name: field.name,
         key: JSON.stringify(field.name),
-        read: cellReader(field, this.options.conventions),
+        read: cellReader(field, this.options.conventions, this.options.writeVector),
       }
     }
     if (use.type !== 'element') return use

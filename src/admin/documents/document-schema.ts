@@ -1,6 +1,7 @@
 import {type FieldSpec, FieldType, fieldTypeOf} from '../../entity/field.js'
 import {isObject} from '../../entity/json.js'
 import {sentence} from '../../entity/sentence.js'
+import {shellWord} from '../../entity/shell-word.js'
 import {CodedError} from '../../errors/coded-error.js'
 import {spacePath} from '../entities/master-request.js'
 import type {SpaceName} from '../entities/space-row.js'
@@ -35,7 +36,7 @@ export async function documentSchema(calls: MasterCalls, {db, space}: SpaceName)
     if (!isMissing) throw thrown
     throw new CodedError('NOT_FOUND', sentence`space ${`${db}/${space}`} does not exist`, {
       cause: thrown,
-      hint: sentence`to see all: vearchctl space list; to make one from a file: vearchctl documents import FILE --into ${db}/${space} --create`,
+      hint: sentence`to see all: vearchctl space list; to make one from a file: vearchctl documents import FILE --into ${shellWord(db)}/${shellWord(space)} --create`,
     })
   })
   const {schema, doc_num: documents = 0} = isObject(data) ? data : {}

@@ -11,6 +11,7 @@ import {DocumentBuilder, type RowFault} from './document-builder.js'
 import type {DocumentField, DocumentSchema} from './document-schema.js'
 import type {OpenedFile} from './opened-file.js'
 import {countRows, VectorFeed} from './vector-feed.js'
+import {type VectorWriter, vectorArray} from './vector-writer.js'
 import type {DateOrder} from './written-date.js'
 import type {DecimalSign} from './written-number.js'
 
@@ -23,6 +24,8 @@ export interface ImportOptions {
   readonly dates: DateOrder | null
   /** Whether the number of a row, from 0, is the id of its document. */
   readonly usesRowNumbers: boolean
+  /** Only so many rows from the beginning of the file; null for all. */
+  readonly rowsMax: number | null
   readonly resume: boolean
   /** Whether an earlier import of the file that was interrupted may be forgotten. */
   readonly startsAgain: boolean
@@ -39,7 +42,7 @@ export async function previewFile(
   const documents: unknown[] = []
   const faults: RowFault[] = []
   try {
-    for (const [number, row] of file.head.entries()) {
+    for (const [number, row] of file.head.slice(0, options.rowsMax ?? undefined).entries()) {
       const built = builder.build(row, number, (await vectors?.next()) ?? null)
       if (typeof built === 'string') documents.push(parseJson(built))
       else faults.push(built)
@@ -56,13 +59,14 @@ export function builderFor(
   schema: DocumentSchema,
   options: ImportOptions,
   newId: (row: number) => string,
+  writeVector: VectorWriter = vectorArray,
 ): DocumentBuilder {
   const {columns, usesSemicolons = false} = file.source
   const vectorField = fieldOfVectors(schema, options, columns)
   const match = new ColumnMatch(schema, columns, {...options, vectorField: vectorField?.name ?? null})
   match.check(columns)
   const conventions = conventionsOf(writtenCells(file, match), options, usesSemicolons)
-  return new DocumentBuilder({columns, match, conventions, newId, vectorField})
+  return new DocumentBuilder({columns, match, conventions, newId, vectorField, writeVector})
 }
 
 /** The field that `--vectors` fills: the one it names, or the only one that no column fills. Errors: USAGE. */

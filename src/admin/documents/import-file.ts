@@ -6,6 +6,7 @@
  */
 import {setMaxListeners} from 'node:events'
 import {resolve} from 'node:path'
+import {FieldType} from '../../entity/field.js'
 import {parseJson} from '../../entity/json.js'
 import {sentence} from '../../entity/sentence.js'
 import {CodedError, toCodedError} from '../../errors/coded-error.js'
@@ -17,10 +18,11 @@ import {builderFor, checkLengths, type ImportOptions} from './file-documents.js'
 import {ImportLedger, importStatePath, type RefusedRow} from './import-ledger.js'
 import {startingState} from './import-start.js'
 import type {OpenedFile} from './opened-file.js'
-import {routerUrls} from './router-calls.js'
+import {routerUrls, takeBase64} from './router-calls.js'
 import {type DocumentText, UpsertCalls} from './upsert-calls.js'
 import {UpsertWindow} from './upsert-window.js'
 import {VectorFeed} from './vector-feed.js'
+import {asArray, vectorArray, vectorBase64} from './vector-writer.js'
 
 export interface ImportProgress {
   readonly file: string
@@ -68,10 +70,11 @@ export async function importFile(
   const isFile = path !== 'stdin'
   let idPrefix = ''
   const newId = (row: number) => (options.usesRowNumbers ? String(row) : `${idPrefix}${row}`)
-  const builder = builderFor(file, schema, options, newId)
+  const routers = await routerUrls(session)
+  const writeVector = (await takeBase64(session, routers)) ? vectorBase64 : vectorArray
+  const builder = builderFor(file, schema, options, newId, writeVector)
   if (options.vectors !== null && isFile) await checkLengths(session, path, options)
 
-  const routers = await routerUrls(session)
   const into = `${schema.db}/${schema.space} at ${routers[0]}`
   const statePath = importStatePath(session.options.stateDirectory, resolve(path), into)
   const start = await startingState(session, {path, statePath, isFile, options})
@@ -92,12 +95,12 @@ export async function importFile(
     clock: env.clock,
     onWait: (reason) => watcher.onWait(reason),
   })
-  const run = new ImportRun({file, ledger, builder, calls, window, watcher, signal: session.signal})
+  const run = new ImportRun({file, schema, ledger, builder, calls, window, watcher, signal: session.signal})
   const vectors = options.vectors === null ? null : await VectorFeed.open(env, options.vectors.path)
   // The ids of documents without one must be the same after kill -9.
   if (isFile) await ledger.save()
   try {
-    await run.all(start.rows, vectors)
+    await run.all({from: start.rows, to: options.rowsMax ?? Number.POSITIVE_INFINITY}, vectors)
     await ledger.complete()
   } catch (thrown) {
     await run.settled()
@@ -128,6 +131,7 @@ interface Batch {
 
 interface RunParts {
   readonly file: OpenedFile
+  readonly schema: DocumentSchema
   readonly ledger: ImportLedger
   readonly builder: DocumentBuilder
   readonly calls: UpsertCalls
@@ -143,15 +147,17 @@ class ImportRun {
 
   constructor(private readonly parts: RunParts) {}
 
-  async all(skipped: number, vectors: VectorFeed | null): Promise<void> {
+  /** The rows with the numbers `from` (inclusive) to `to` (exclusive). */
+  async all({from, to}: {readonly from: number; readonly to: number}, vectors: VectorFeed | null): Promise<void> {
     const {file, builder, signal} = this.parts
     let number = 0
     let batch = this.#newBatch()
     for await (const piece of file.pieces) {
       signal.throwIfAborted()
-      for (const row of piece) {
+      if (number >= to) break
+      for (const row of piece.slice(0, to - number)) {
         const vector = vectors === null ? null : await vectors.next()
-        if (number++ < skipped) continue
+        if (number++ < from) continue
         const built = builder.build(row, number - 1, vector)
         batch.rows++
         if (typeof built === 'string') {
@@ -197,13 +203,13 @@ class ImportRun {
   }
 
   async #send(batch: Batch): Promise<void> {
-    const {calls, ledger, file, watcher} = this.parts
+    const {calls, ledger, file, watcher, schema} = this.parts
     const {source, path} = file
     const answered = batch.documents.length === 0 ? [] : await calls.upsert(batch.documents)
     const refused = [
       ...batch.faults,
       ...answered.map(({document: {place, json}, reason}): RefusedRow => {
-        return {place, field: null, value: null, reason, document: parseJson(json)}
+        return {place, field: null, value: null, reason, document: readable(json, schema)}
       }),
     ]
     await ledger.finish(batch.number, batch.rows, refused)
@@ -231,6 +237,13 @@ class ImportRun {
     )
     return {place, field, value, reason, document: Object.fromEntries(cells)}
   }
+}
+
+/** The document as people write it. */
+function readable(json: string, {fields}: DocumentSchema): unknown {
+  const vectors = fields.filter(({type}) => type === FieldType.vector).map(({name}) => name)
+  const document = Object.entries(parseJson(json) as object)
+  return Object.fromEntries(document.map(([name, value]) => [name, vectors.includes(name) ? asArray(value) : value]))
 }
 
 function interrupted(thrown: unknown, rows: number): unknown {

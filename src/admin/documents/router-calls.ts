@@ -1,7 +1,9 @@
+import {isObject} from '../../entity/json.js'
 import {sentence} from '../../entity/sentence.js'
 import {CodedError} from '../../errors/coded-error.js'
 import {MasterCalls} from '../session/master-calls.js'
 import type {Session} from '../session/session.js'
+import {within} from '../snapshot/asking.js'
 
 /** URLs of the routers that the target names, or else of those that are registered. Errors: GUARD_FAILED, NOT_FOUND. */
 export async function routerUrls(session: Session): Promise<readonly string[]> {
@@ -26,13 +28,28 @@ async function registeredRouters(session: Session): Promise<string[]> {
 }
 
 /** The routers' own API. They are asked one after the other until one answers. */
-export async function routerCalls(session: Session): Promise<MasterCalls> {
+export async function routerCalls(session: Session, routers?: readonly string[]): Promise<MasterCalls> {
   const {connections, signal, options} = session
   const [masters, {user, password}, tls] = await Promise.all([
-    routerUrls(session),
+    routers ?? routerUrls(session),
     connections.credentials(),
     connections.httpTls(),
   ])
   const onAsk = (question: string) => options.onAsk?.(question)
   return new MasterCalls({masters, user, password, tls, signal, kind: 'router', onAsk})
+}
+
+/** Whether all of the routers take vectors as base64. One that does not answer counts as if it did not. */
+export async function takeBase64(session: Session, routers: readonly string[]): Promise<boolean> {
+  const {env, signal, options} = session
+  const answers = await Promise.all(
+    routers.map(async (router) => {
+      const calls = await routerCalls(session, [router])
+      const ask = (until: AbortSignal) => calls.call('GET', '/', undefined, until)
+      return within(ask, env, {signal, nodeTimeoutMs: options.nodeTimeoutMs}).catch(() => null)
+    }),
+  )
+  signal.throwIfAborted()
+  const formatsIn = (data: unknown) => (isObject(data) && Array.isArray(data.vector_formats) ? data.vector_formats : [])
+  return answers.every((answer) => formatsIn(answer?.data).includes('base64'))
 }

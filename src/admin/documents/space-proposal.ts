@@ -11,7 +11,7 @@ import {cellReader} from './cell-value.js'
 import {numbered} from './column-match.js'
 import type {DocumentField} from './document-schema.js'
 import {writtenDate} from './written-date.js'
-import {writtenNumber} from './written-number.js'
+import {type DecimalSign, decimalSignIn, writtenNumber} from './written-number.js'
 
 export interface ProposedField {
   readonly name: string
@@ -35,6 +35,8 @@ export interface ProposalInput {
   /** Column names by field names. */
   readonly map: ReadonlyMap<string, string>
   readonly skip: readonly string[]
+  /** The decimal sign that the operator named. */
+  readonly decimal: DecimalSign | null
   /** The first vectors of a file of their own, and the field that they are for. */
   readonly vectors: {readonly field: string; readonly sample: readonly ArrayLike<unknown>[]} | null
   readonly servers: number
@@ -56,13 +58,15 @@ export function proposeSpace(input: ProposalInput): ProposedSpace {
     const sample = rows.map(({cells}) => parts.map((part) => Number(cells[columns.indexOf(part)])))
     fields.push(vectorField(nameByColumn.get(column) ?? nameByColumn.get(`${column}*`) ?? (column || 'vector'), sample))
   }
-  for (const [at, column] of columns.entries()) {
+  const scalars = columns.flatMap((column, at) => {
     const name = nameByColumn.get(column) ?? column
     const isId = name === '_id' || name === 'id'
-    if (column === '' || isId || skip.includes(column) || vectorStems.parts.has(column)) continue
+    if (column === '' || isId || skip.includes(column) || vectorStems.parts.has(column)) return []
     const cells = rows.flatMap((row) => (isAbsent(row.cells[at]) || row.fault !== undefined ? [] : [row.cells[at]]))
-    fields.push(fieldOf(validName(name), cells))
-  }
+    return [{name: validName(name), cells}]
+  })
+  const decimal = input.decimal ?? provedSign(scalars.map(({cells}) => cells))
+  for (const {name, cells} of scalars) fields.push(fieldOf(name, cells, decimal))
   if (vectors !== null) fields.push(vectorField(vectors.field, vectors.sample))
   if (!fields.some(({type}) => type === 'vector')) {
     throw new CodedError('USAGE', sentence`${path} has no vectors, and a space needs them`, {
@@ -91,13 +95,20 @@ function stemsOf(columns: readonly string[]): {
   return {whole, parts: new Set(whole.flatMap(({parts}) => parts))}
 }
 
-function fieldOf(name: string, cells: readonly unknown[]): ProposedField {
+/** The decimal sign that any column of numbers proves. */
+function provedSign(columns: readonly (readonly unknown[])[]): DecimalSign | null {
+  const numbers = columns.filter((cells) => mostly(cells, isNumber)).flat()
+  const proofs = new Set(numbers.map((cell) => (typeof cell === 'string' ? decimalSignIn(cell, false) : null)))
+  return proofs.has('.') ? '.' : proofs.has(',') ? ',' : null
+}
+
+function fieldOf(name: string, cells: readonly unknown[], decimal: DecimalSign | null): ProposedField {
   const vectors = cells.map(numbersIn)
   if (cells.length > 0 && vectors.every((vector) => vector !== null && vector.length > 1)) {
     return vectorField(name, vectors as readonly (readonly number[])[])
   }
   if (cells.every(isListOfTexts) && cells.some(hasItems)) return {name, type: 'string_array', index: {type: 'BITMAP'}}
-  const type = scalarType(cells)
+  const type = scalarType(cells, decimal)
   const isLong = type === 'string' && cells.some((cell) => String(cell).length > indexedCharactersMax)
   return isLong ? {name, type} : {name, type, index: {type: 'INVERTED'}}
 }
@@ -115,26 +126,42 @@ function vectorField(name: string, vectors: readonly ArrayLike<unknown>[]): Prop
   return {name, type: 'vector', dimension, index: {type: 'HNSW', params: {metric_type}}}
 }
 
-/** The most exact type that the cells have, but for a few that are wrong. Numbers with leading zeros are codes. */
-function scalarType(cells: readonly unknown[]): string {
-  const texts = cells.map((cell) => (typeof cell === 'string' ? cell.trim() : cell))
-  if (texts.length === 0 || texts.some((cell) => typeof cell === 'string' && /^[-+]?0\d/.test(cell))) return 'string'
-  const isNumber = (cell: unknown) =>
-    typeof cell === 'number' || typeof cell === 'bigint' || (typeof cell === 'string' && asNumber(cell) !== null)
-  const numbers = texts.filter(isNumber)
-  if (numbers.length >= texts.length * rightShareMin) {
-    const areWhole = numbers.every((cell) =>
-      /^-?\d+$/.test(typeof cell === 'string' ? (asNumber(cell) ?? '') : String(cell)),
-    )
-    return areWhole ? 'long' : 'double'
+/** The most exact type that the cells have, but for a few that are wrong. */
+function scalarType(cells: readonly unknown[], decimal: DecimalSign | null): string {
+  if (cells.length === 0 || cells.some(isCode)) return 'string'
+  if (mostly(cells, isNumber)) {
+    return cells.every((cell) => !isNumber(cell) || isWhole(cell, decimal)) ? 'long' : 'double'
   }
-  const isDate = (cell: unknown) =>
-    typeof cell === 'string' && /\D/.test(cell) && (writtenDate(cell, 'dmy') ?? writtenDate(cell, 'mdy')) !== null
-  return texts.filter(isDate).length >= texts.length * rightShareMin ? 'date' : 'string'
+  return mostly(cells, isDate) ? 'date' : 'string'
 }
 
-function asNumber(text: string): string | null {
-  return writtenNumber(text, '.') ?? writtenNumber(text, ',')
+function mostly(cells: readonly unknown[], is: (cell: unknown) => boolean): boolean {
+  return cells.filter(is).length >= cells.length * rightShareMin
+}
+
+/** Leading zeros mean something in a code, such as a postal code, unless they are those of 01.02.2024. */
+function isCode(cell: unknown): boolean {
+  return typeof cell === 'string' && /^\s*[-+]?0\d/.test(cell) && !isDate(cell)
+}
+
+function isDate(cell: unknown): boolean {
+  return (
+    typeof cell === 'string' &&
+    /\D/.test(cell.trim()) &&
+    (writtenDate(cell, 'dmy') ?? writtenDate(cell, 'mdy')) !== null
+  )
+}
+
+function isNumber(cell: unknown): boolean {
+  if (typeof cell === 'string') return (writtenNumber(cell, '.') ?? writtenNumber(cell, ',')) !== null
+  return typeof cell === 'number' || typeof cell === 'bigint'
+}
+
+/** `1,234` may be little more than one, so it is no whole number unless the decimal sign is known. */
+function isWhole(cell: unknown, decimal: DecimalSign | null): boolean {
+  if (typeof cell !== 'string') return /^-?\d+$/.test(String(cell))
+  const sign = decimal ?? decimalSignIn(cell, false)
+  return sign !== 'either' && /^-?\d+$/.test(writtenNumber(cell, sign === ',' ? ',' : '.') ?? '')
 }
 
 function numbersIn(cell: unknown): readonly number[] | null {

@@ -33,7 +33,7 @@ export function writtenNumber(written: string, decimal: DecimalSign): string | n
       : /^([-+]?)([\d.]*)(?:,(\d*))?([eE][-+]?\d+)?$/
     ).exec(text) ?? []
   if (whole + fraction === '') return null
-  if (whole.includes(grouping) && !/^\d{1,3}(?:[.,]\d{3})+$/.test(whole)) return null
+  if (whole.includes(grouping) && !/^[1-9]\d{0,2}(?:[.,]\d{3})+$/.test(whole)) return null
   const digits = whole.replaceAll(grouping, '').replace(/^0+(?=\d)/, '') || '0'
   return `${sign === '-' ? '-' : ''}${digits}${fraction === '' ? '' : `.${fraction}`}${exponent}`
 }

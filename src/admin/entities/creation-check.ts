@@ -4,9 +4,9 @@
  */
 import type {NodeId} from '../../entity/ids.js'
 import type {Server} from '../../entity/server.js'
+import {isBeingCreated} from '../../entity/space.js'
 import {planSpace, type SpacePlan, type SpaceRequest, spaceFault} from '../../entity/space-request.js'
 import {eligibleServers, place} from '../../master/placement.js'
-import {isBeingCreated} from '../../master/space-creation.js'
 import {storeErrors} from '../health/conditions.js'
 import {type Message, texts} from '../messages/message.js'
 import type {ClusterSnapshot} from '../snapshot/cluster-snapshot.js'
@@ -187,8 +187,10 @@ function serverVerdict({nodes, settings}: ClusterSnapshot, node: NodeId, replica
   if (answer?.answered === false && answer.noAnswer.reason !== 'notAsked') {
     return {verdict: 'out', detail: say('creation.silent', {detail: answer.noAnswer.detail})}
   }
-  const percent = answer?.answered === true ? (answer.value.stats?.fs.used_percent ?? 0) : 0
-  if (percent < settings.resourceLimitRate * 100) return {verdict: 'ok', detail: say('creation.open', {replicas})}
+  const stats = answer?.answered === true ? answer.value.stats : null
+  const percent = stats?.fs.used_percent ?? 0
+  if (percent < (stats?.resource_limit_rate ?? settings.resourceLimitRate) * 100)
+    return {verdict: 'ok', detail: say('creation.open', {replicas})}
   return {verdict: 'doubtful', detail: say('creation.full', {percent: Math.round(percent)})}
 }
 

@@ -86,7 +86,7 @@ export async function sendRequests(
 
 function unused(error: string): Text {
   const server = error.replace(/^.*\bnode:\[(\d+)\]$/, 'node $1')
-  return sentence`stored, but a server does not use it yet; repeat this when it runs again: ${server}`
+  return sentence`stored, but a server does not use it yet, and will when it is started: ${server}`
 }
 
 /** What a master says of the servers that it could not tell (`src/master/settings.ts`). */

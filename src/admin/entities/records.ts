@@ -6,6 +6,7 @@
 
 import {isObject} from '../../entity/json.js'
 import {sentence, type Text} from '../../entity/sentence.js'
+import {shellCommand} from '../../entity/shell-word.js'
 import {CodedError} from '../../errors/coded-error.js'
 import {type MetaReading, sourceOf} from '../../meta/reading.js'
 import {decodeRecord} from '../../meta/repository.js'
@@ -31,7 +32,7 @@ export function readableRecord({key, value}: Pick<KeyValue, 'key' | 'value'>): R
     reason = (thrown as Error).message
   }
   throw new CodedError('DATA_CORRUPT', sentence`${key} cannot be read: ${reason}`, {
-    hint: `vearchctl meta get ${key} --raw`,
+    hint: shellCommand`vearchctl meta get ${key} --raw`,
   })
 }
 

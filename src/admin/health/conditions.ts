@@ -7,7 +7,8 @@ import {registeredMaster} from '../masters/registered-master.js'
 import {type Answer, isNotResponding, type NoAnswer} from '../snapshot/answer.js'
 import {areRecordsOld, type ClusterSnapshot, hasNodeReports} from '../snapshot/cluster-snapshot.js'
 import {leaderOf} from '../snapshot/observed-partition.js'
-import {isServing} from '../snapshot/replica-facts.js'
+import {isServing, unconfirmedBy} from '../snapshot/replica-facts.js'
+import {clusterSettingsDefault} from '../snapshot/snapshot-facts.js'
 import type {Source} from '../snapshot/source.js'
 
 /** A router whose record is there and which does not serve. */
@@ -16,6 +17,7 @@ export interface RouterFault {
   readonly detail: string
   /** False if it only was late, which a busy machine explains as well. */
   readonly isCertain: boolean
+  readonly noAnswer: NoAnswer
   readonly source: Source
 }
 
@@ -30,7 +32,7 @@ export function routerFaults({routers}: Pick<ClusterSnapshot, 'routers'>): Route
     if (fault === null) return []
     const {source} = answer
     const address = source.from === 'router' ? source.router : ip
-    return [{address, detail: fault.detail, isCertain: fault.reason !== 'late', source}]
+    return [{address, detail: fault.detail, isCertain: fault.reason !== 'late', noAnswer: fault, source}]
   })
 }
 
@@ -91,7 +93,7 @@ type StoreSources = Pick<ClusterSnapshot, 'store' | 'masters' | 'metadata'>
 
 /**
  * Alarms and faults of etcd's members. Each member is reported once, however many sources name it. One that ended with
- * its master is left out, because that is the master's fault.
+ * its master is left out, because that is the master's fault, and so is every silent one while etcd itself does not respond.
  */
 export function storeErrors({store, masters, metadata}: StoreSources): StoreErrors[] {
   const silentMasters = masters.flatMap(({source, ...answer}) =>
@@ -99,12 +101,15 @@ export function storeErrors({store, masters, metadata}: StoreSources): StoreErro
       ? registeredMaster(source.master, 'api_port', metadata)
       : [],
   )
+  const isStoreSilent = !store.answered && isNotResponding(store.noAnswer)
   const found = new Map<string, StoreErrors>()
   for (const answer of masters) {
     if (!answer.answered) continue
-    for (const {id: member, errors, endpoint = '', isSilent = false} of answer.value.memberErrors) {
+    for (const {id, errors, endpoint = '', isSilent = false} of answer.value.memberErrors) {
+      // A member that does not answer does not tell its id either.
+      const member = id === '0' && endpoint !== '' ? endpoint : id
       const master = registeredMaster(endpoint, 'etcd_client_port', metadata)
-      const hasEnded = isSilent && master !== null && silentMasters.includes(master)
+      const hasEnded = isSilent && (isStoreSilent || (master !== null && silentMasters.includes(master)))
       if (errors.length > 0 && !hasEnded && !found.has(member))
         found.set(member, {member, master: master?.name ?? null, errors, isSilent, source: answer.source})
     }
@@ -123,6 +128,8 @@ export interface ResourceUse {
   readonly node: NodeId
   readonly resource: 'disk' | 'memory'
   readonly share: number
+  /** `resource_limit_rate` of the server, or of the configuration file of this machine if it did not report its own. */
+  readonly limit: number
   /** Whether the limit is reached from which a server refuses writes to the partitions that it leads. */
   readonly isOver: boolean
   readonly usedBytes: number
@@ -134,28 +141,37 @@ const warnBefore = 0.1
 
 /** The servers whose disk or memory is nearly or completely full. */
 export function fullResources({nodes, settings}: Pick<ClusterSnapshot, 'nodes' | 'settings'>): ResourceUse[] {
-  const limit = settings.resourceLimitRate
   return [...nodes].flatMap(([node, answer]) => {
     if (!answer.answered || answer.value.stats === null) return []
-    const {fs, mem} = answer.value.stats
+    const {fs, mem, resource_limit_rate: limit = settings.resourceLimitRate} = answer.value.stats
     const uses = [
       ['disk', fs],
       ['memory', mem],
     ] as const
     return uses.flatMap(([resource, {total_in_bytes: totalBytes, used_in_bytes: usedBytes}]): ResourceUse[] => {
       const share = totalBytes > 0 ? usedBytes / totalBytes : 0
-      return share < limit - warnBefore ? [] : [{node, resource, share, isOver: share >= limit, usedBytes, totalBytes}]
+      if (share < limit - warnBefore) return []
+      return [{node, resource, share, limit, isOver: share >= limit, usedBytes, totalBytes}]
     })
   })
 }
 
+/** Whether a resource is reported only because its limit is lower than the default, so that raising the limit is a remedy. */
+export function isLimitLow({share}: Pick<ResourceUse, 'share'>): boolean {
+  return share < clusterSettingsDefault.resourceLimitRate - warnBefore
+}
+
 /**
- * The servers that lead partitions which refuse writes for want of disk space or memory. A full server usually leads none, because
- * it passes its leadership on; and it may have another limit than the configuration file of this machine.
+ * The servers on which partitions refuse writes for want of disk space or memory: their leaders, and replicas without which no write
+ * is confirmed. A full server usually leads none, because it passes its leadership on; and it may have another limit than the
+ * configuration file of this machine.
  */
 export function refusingServers({partitions}: Pick<ClusterSnapshot, 'partitions'>): ReadonlySet<NodeId> {
-  const refusing = [...partitions.values()].filter(({record}) => record?.value.resourceExhausted === true)
-  return new Set(refusing.flatMap((observed) => leaderOf(observed) ?? []))
+  const refusing = [...partitions.values()].flatMap((observed) => {
+    const leader = observed.record?.value.resourceExhausted === true ? leaderOf(observed) : null
+    return leader === null ? unconfirmedBy(observed) : [leader, ...unconfirmedBy(observed)]
+  })
+  return new Set(refusing)
 }
 
 export interface ClockSkew {

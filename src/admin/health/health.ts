@@ -6,8 +6,11 @@
  * because a cluster is never healthy merely because no server answers.
  */
 import type {NodeId, PartitionId} from '../../entity/ids.js'
+import {shellWord} from '../../entity/shell-word.js'
 import {exitCode} from '../../errors/codes.js'
+import {examineBy} from '../doctor/examination.js'
 import {registeredMaster} from '../masters/registered-master.js'
+import {observedStoreFault} from '../masters/store-fault.js'
 import {firstExamples} from '../messages/first-examples.js'
 import {elapsedText, type Message, percent, texts} from '../messages/message.js'
 import {absenceOf, type LiveNodeState, nodeState} from '../nodes/node-state.js'
@@ -18,20 +21,26 @@ import {
   partitionStates,
 } from '../partitions/partition-health.js'
 import {otherSignkey} from '../snapshot/answer.js'
-import {type ClusterSnapshot, hasNodeReports} from '../snapshot/cluster-snapshot.js'
-import {intendedReplicas} from '../snapshot/observed-partition.js'
+import {type ClusterSnapshot, hasNodeReports, spaceName} from '../snapshot/cluster-snapshot.js'
+import {intendedReplicas, type ObservedPartition} from '../snapshot/observed-partition.js'
 import {hasVanished, isOvertaken, recordsAsOf} from '../snapshot/overtaken-records.js'
 import {
   asServed,
+  damagedSpaceOf,
   emptiedPartitions,
   isServing,
+  type LostSpace,
   lastOpenReplica,
+  lostSpaces,
+  type MetadataLoss,
+  metadataLoss,
+  spacesWithoutDb,
   strandedPartitions,
-  unrecordedData,
 } from '../snapshot/replica-facts.js'
 import {
   clockSkews,
   fullResources,
+  isLimitLow,
   isQuotaReached,
   lacksRouters,
   missingRoot,
@@ -41,6 +50,7 @@ import {
   storeErrors,
   storeUse,
 } from './conditions.js'
+import {unjudgedChecks} from './unjudged-checks.js'
 
 const say = texts({
   'health.unheard': 'no partition server could be asked, so their state is unknown',
@@ -61,9 +71,17 @@ const say = texts({
   'health.unwritable': '{count} {count|partition|partitions} cannot be written: {examples}[ and {more} more]',
   'health.unreadable': '{count} {count|partition|partitions} cannot be read: {examples}[ and {more} more]',
   'health.missingSpaces':
-    '{count} space {count|record is|records are} missing, so no request reaches the documents: {examples}[ and {more} more]',
+    '{count} space {count|record is|records are} missing, so no request reaches the documents: {examples}[ and {more} more]; to put {count|it|one} back: vearchctl meta recover {key}',
+  'health.damagedSpaces':
+    '{count} space {count|record is|records are} damaged, so routers that start now do not find the documents: {examples}[ and {more} more]; to put {count|it|one} back: vearchctl meta recover {key}',
+  'health.missingPartitions':
+    'the {count|record|records} of {count} {count|partition is|partitions are} missing, so writes are refused: {examples}[ and {more} more]; to put {count|it|them} back: vearchctl repair VC105',
+  'health.missingDbs':
+    'the database record of {count} {count|space|spaces} is missing, so no request reaches the documents: {examples}[ and {more} more]; to put it back: vearchctl repair VC107',
   'health.unrecorded':
-    'the metadata is lost: servers have data of {count} {count|partition|partitions}, but there is no record of any space; restore a backup first: vearchctl meta restore FILE',
+    'the metadata is lost: servers have data of {count} {count|partition|partitions}, but there is no record of any space; stop the partition servers, then restore a backup: {restore}',
+  'health.recordsGone':
+    'the metadata is lost: the records of {count} {count|partition|partitions}, which were there {age} ago, are gone; while the partition servers are stopped, restore a backup: {restore}',
   'health.root':
     'the account root is missing, so its requests are refused; to bring it back: vearchctl meta recover {key}',
   'health.lastOpen':
@@ -72,6 +90,8 @@ const say = texts({
   'health.node': 'node {node} is {state}',
   'health.node.failed': 'node {node} is down',
   'health.node.ended': 'node {node} is down: its process is not running',
+  'health.node.displaced': 'node {node} is down, and another program listens at its address',
+  'health.node.stuck': 'node {node} accepts connections but does not respond: it is busy or frozen',
   'health.node.unresponsive': 'node {node} does not respond: down, cut off or frozen',
   'health.node.withoutLease': 'node {node} runs, but does not reach etcd',
   'health.node.silent': 'node {node} is not responding',
@@ -81,17 +101,20 @@ const say = texts({
   'health.master': 'master {master}[ at {address}] is not responding: {detail}',
   'health.store': 'cannot read the status of etcd: {detail}',
   'health.remembered': 'cannot read the status of etcd: {detail}; its records are {age} old, from {at}',
-  'health.storeSilent': 'the etcd member of master {master} does not respond: {errors}',
+  'health.storeSilent': 'the etcd member[ of master {master}] does not respond: {errors}',
   'health.storeFull': 'etcd has reached its quota: metadata cannot be changed until it is compacted and defragmented',
   'health.storeErrors': 'etcd reports: {errors}',
   'health.storeNearlyFull': 'etcd uses {used} of its quota; when it is full, metadata cannot be changed',
   'health.noRouter': 'no router serves, so clients cannot reach the documents',
   'health.router': 'router {router} is not responding: {detail}',
-  'health.disk': 'the disk of node {node} is {used} full',
-  'health.diskRefusing': 'the disk of node {node} is {used} full: partitions that it leads refuse writes',
-  'health.memory': 'the memory of node {node} is {used} full',
-  'health.memoryRefusing': 'the memory of node {node} is {used} full: partitions that it leads refuse writes',
+  'health.disk': 'the disk of node {node} is {used} full[, above the limit of {limit} (resource_limit_rate)]',
+  'health.diskRefusing':
+    'the disk of node {node} is {used} full[, above the limit of {limit} (resource_limit_rate)]: partitions on it refuse writes',
+  'health.memory': 'the memory of node {node} is {used} full[, above the limit of {limit} (resource_limit_rate)]',
+  'health.memoryRefusing':
+    'the memory of node {node} is {used} full[, above the limit of {limit} (resource_limit_rate)]: partitions on it refuse writes',
   'health.clock': 'the clock of {kind} {name} differs from this machine by {seconds} s',
+  'health.doctor': 'for what to do about {count|this|these}: vearchctl doctor {codes}',
   'health.records': '{count} metadata {count|record|records} cannot be read: {examples}[ and {more} more]',
 })
 
@@ -131,15 +154,22 @@ export function healthOf(snapshot: ClusterSnapshot): Health {
   const hasNoRouter = lacksRouters(snapshot)
   const root = missingRoot(snapshot)
   const stranded = strandedPartitions(snapshot)
-  const unrecorded = unrecordedData(snapshot)
-  const missing = [...new Set(stranded.flatMap((partition) => partition.missing ?? []))]
+  const loss = metadataLoss(snapshot)
+  const lost = lostSpaces(snapshot)
+  const withoutDb = spacesWithoutDb(snapshot).map(({value}) => spaceName(snapshot, value))
   const silence = silenceReasons(snapshot)
-  const others = [...sourceReasons(snapshot), ...storeReasons(snapshot), ...nodeReasons, ...machineReasons(snapshot)]
+  const others = [
+    ...checkReasons(snapshot),
+    ...sourceReasons(snapshot),
+    ...storeReasons(snapshot),
+    ...nodeReasons,
+    ...machineReasons(snapshot),
+  ]
   const hasOtherKey = [...snapshot.nodes.values()].some((one) => !one.answered && one.noAnswer.detail === otherSignkey)
   const noReports = hasNoReports ? [say(hasOtherKey ? 'health.signkey' : 'health.unheard')] : []
   return {
     word:
-      hasNoRouter || root !== null || stranded.length + unrecorded.length > 0
+      hasNoRouter || root !== null || loss !== null || stranded.length + lost.length + withoutDb.length > 0
         ? 'CRITICAL'
         : wordOf(count, hasNoReports, silence.length + others.length > 0),
     writable: count.writable,
@@ -150,12 +180,31 @@ export function healthOf(snapshot: ClusterSnapshot): Health {
     reasons: [
       ...[...silence, ...noReports],
       ...(hasNoRouter ? [say('health.noRouter')] : []),
-      ...(root === null ? [] : [say('health.root', {key: root})]),
-      ...(unrecorded.length === 0 ? [] : [say('health.unrecorded', {count: unrecorded.length})]),
-      ...(missing.length === 0 ? [] : [say('health.missingSpaces', shown(missing))]),
+      ...(root === null ? [] : [say('health.root', {key: shellWord(root)})]),
+      ...(loss === null ? [] : [lossReason(loss, snapshot)]),
+      ...lostReasons(
+        'health.missingSpaces',
+        lost.filter(({isDamaged}) => !isDamaged),
+      ),
+      ...(withoutDb.length === 0 ? [] : [say('health.missingDbs', shown(withoutDb))]),
+      ...lostReasons(
+        'health.damagedSpaces',
+        lost.filter(({isDamaged}) => isDamaged),
+      ),
       ...[...count.reasons, ...others],
     ],
   }
+}
+
+function lossReason({partitions, seenAtMs, restore}: MetadataLoss, {takenAtMs}: ClusterSnapshot): Message {
+  const count = partitions.length
+  if (seenAtMs === null) return say('health.unrecorded', {count, restore})
+  return say('health.recordsGone', {count, restore, age: elapsedText(takenAtMs - seenAtMs)})
+}
+
+function lostReasons(id: 'health.missingSpaces' | 'health.damagedSpaces', lost: readonly LostSpace[]): Message[] {
+  const [first] = lost
+  return first === undefined ? [] : [say(id, {...shown(lost.map(({name}) => name)), key: shellWord(first.key)})]
 }
 
 function wordOf(
@@ -193,14 +242,20 @@ function countPartitions(snapshot: ClusterSnapshot): PartitionCount {
   const [writable, readable] = [new Tally(), new Tally()]
   const lastOpen = new Map<PartitionId, NodeId>()
   const vanished: PartitionId[] = []
+  const unrecorded: PartitionId[] = []
+  const groupOf = (observed: ObservedPartition, health: PartitionHealth) => {
+    if (health === unknownHealth) return hasVanished(observed, snapshot) ? vanished : null
+    return health.reason?.id === 'state.unregistered' ? unrecorded : null
+  }
   for (const observed of snapshot.partitions.values()) {
+    if (observed.isRemoved) continue
     const health = isOvertaken(observed, snapshot) ? unknownHealth : partitionHealth(observed, snapshot)
     byState[health.state]++
-    const ofState = health === unknownHealth && hasVanished(observed, snapshot) ? vanished : ids.get(health.state)
+    const ofState = groupOf(observed, health) ?? ids.get(health.state)
     if (ofState === undefined) ids.set(health.state, [observed.id])
     else ofState.push(observed.id)
     // A partition that is being created does not serve yet, and an orphan never will.
-    if (!isServing(observed)) continue
+    if (!isServing(observed) && damagedSpaceOf(observed, snapshot.metadata) === null) continue
     const served = asServed(observed)
     const access = served === observed || health === unknownHealth ? health : partitionHealth(served, snapshot)
     const open = lastOpenReplica(observed)
@@ -215,6 +270,7 @@ function countPartitions(snapshot: ClusterSnapshot): PartitionCount {
       : [say('health.lastOpen', {nodes: [...new Set(lastOpen.values())], ...shown([...lastOpen.keys()])})]),
     ...(writable.failed.length === 0 ? [] : [say('health.unwritable', shown(writable.failed))]),
     ...(readable.failed.length === 0 ? [] : [say('health.unreadable', shown(readable.failed))]),
+    ...(unrecorded.length === 0 ? [] : [say('health.missingPartitions', shown(unrecorded))]),
     ...(vanished.length === 0 ? [] : [say('health.vanished', shown(vanished))]),
     ...partitionStates
       .filter((state) => state !== 'ok' && ids.has(state))
@@ -273,6 +329,15 @@ function countNodes(snapshot: ClusterSnapshot): {byState: Record<LiveNodeState, 
   return {byState, reasons}
 }
 
+/** The critical findings of the doctor that nothing else here judges. */
+function checkReasons(snapshot: ClusterSnapshot): readonly Message[] {
+  const {results} = examineBy(unjudgedChecks, snapshot, {severity: 'critical'})
+  const found = results.flatMap(({check, verdict}) => (verdict === 'found' ? [check] : []))
+  if (found.length === 0) return []
+  const codes = found.map(({code}) => code).join(' ')
+  return [...found.map(({title}) => title), say('health.doctor', {count: found.length, codes})]
+}
+
 function sourceReasons(snapshot: ClusterSnapshot): readonly Message[] {
   const {masters, metadata} = snapshot
   const unreachableMasters = masters.flatMap((answer) => {
@@ -280,7 +345,8 @@ function sourceReasons(snapshot: ClusterSnapshot): readonly Message[] {
     if (fault === null || answer.source.from !== 'master') return []
     return [say('health.master', {...masterNamed(answer.source.master, metadata), detail: fault.detail})]
   })
-  const unreadable = [...metadata.broken.keys()]
+  // Those of spaces have a reason of their own.
+  const unreadable = [...metadata.broken.keys()].filter((key) => metadata.keys.parse(key).kind !== 'space')
   return [...unreachableMasters, ...(unreadable.length === 0 ? [] : [say('health.records', shown(unreadable))])]
 }
 
@@ -297,8 +363,13 @@ function silenceReasons(snapshot: ClusterSnapshot): readonly Message[] {
   if (store.answered || store.noAnswer.reason === 'notAsked') return []
   const {detail} = store.noAnswer
   const at = recordsAsOf(snapshot)
-  if (at === null) return [say('health.store', {detail})]
-  return [say('health.remembered', {detail, at, age: elapsedText(takenAtMs - (metadata.rememberedAtMs ?? 0))})]
+  const age = elapsedText(takenAtMs - (metadata.rememberedAtMs ?? 0))
+  // Without a try to connect, there is nothing to add.
+  const fault = store.noAnswer.ports === undefined ? null : observedStoreFault(snapshot)
+  return [
+    at === null ? say('health.store', {detail}) : say('health.remembered', {detail, at, age}),
+    ...(fault === null ? [] : [fault.advice]),
+  ]
 }
 
 /** Above this share of its quota, etcd may soon refuse changes. */
@@ -306,8 +377,8 @@ const storeShareMax = 0.8
 
 function storeReasons(snapshot: ClusterSnapshot): readonly Message[] {
   if (isQuotaReached(snapshot)) return [say('health.storeFull')]
-  const errors = storeErrors(snapshot).map(({isSilent, master, member, errors}) =>
-    isSilent ? say('health.storeSilent', {master: master ?? member, errors}) : say('health.storeErrors', {errors}),
+  const errors = storeErrors(snapshot).map(({isSilent, master, errors}) =>
+    isSilent ? say('health.storeSilent', {master, errors}) : say('health.storeErrors', {errors}),
   )
   const use = storeUse(snapshot)
   if (use === null || use.share < storeShareMax) return errors
@@ -322,8 +393,11 @@ function machineReasons(snapshot: ClusterSnapshot): readonly Message[] {
     ...routerFaults(snapshot).map(({address, detail}) => say('health.router', {router: address, detail})),
     ...fullResources(snapshot)
       .filter(({isOver}) => isOver)
-      .map(({node, resource, share}) =>
-        say(refusing.has(node) ? `health.${resource}Refusing` : `health.${resource}`, {node, used: percent(share)}),
+      .map(({node, resource, share, limit}) =>
+        say(refusing.has(node) ? `health.${resource}Refusing` : `health.${resource}`, {
+          ...{node, used: percent(share)},
+          limit: isLimitLow({share}) ? percent(limit) : null,
+        }),
       ),
     ...clockSkews(snapshot).map(({subject: {kind, name}, aheadMs}) =>
       say('health.clock', {

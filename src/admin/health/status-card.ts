@@ -2,6 +2,7 @@
 
 import type {ServedBy} from '../../entity/request-record.js'
 import {mutesIn} from '../doctor/mutes.js'
+import {absenceOf} from '../nodes/node-state.js'
 import {type RateFigures, type RouterFigures, rateFigures} from '../requests/rate-figures.js'
 import type {ClusterSnapshot} from '../snapshot/cluster-snapshot.js'
 import {docsOf} from '../snapshot/observed-partition.js'
@@ -17,7 +18,12 @@ export interface StatusCard {
   readonly masters: {readonly answering: number; readonly asked: number; readonly announced: number}
   readonly store: {readonly backend: string; readonly version: string; readonly dbBytes: number} | null
   /** `failed` includes servers that do not answer although their lease is valid. */
-  readonly servers: {readonly alive: number; readonly failed: number}
+  readonly servers: {
+    readonly alive: number
+    readonly failed: number
+    /** Those among the failed that accept connections, and are busy or frozen. */
+    readonly stuck: number
+  }
   /** Those that answer, or were not asked. */
   readonly routers: number
   readonly dbs: number
@@ -37,6 +43,7 @@ export function statusCard(snapshot: ClusterSnapshot, routers: readonly RouterFi
   const {metadata, masters, store, partitions} = snapshot
   const health = healthOf(snapshot)
   const {up, leased, ...others} = health.nodes
+  const asked = [...snapshot.nodes.keys(), ...snapshot.failedNodes.keys()]
   const knownDocs = [...partitions.values()].flatMap((observed) => docsOf(observed) ?? [])
   return {
     cluster: metadata.keys.cluster,
@@ -52,7 +59,11 @@ export function statusCard(snapshot: ClusterSnapshot, routers: readonly RouterFi
     store: store.answered
       ? {backend: store.value.backend, version: store.value.version, dbBytes: store.value.dbBytes}
       : null,
-    servers: {alive: up + leased, failed: Object.values(others).reduce((sum, count) => sum + count, 0)},
+    servers: {
+      alive: up + leased,
+      failed: Object.values(others).reduce((sum, count) => sum + count, 0),
+      stuck: asked.filter((node) => absenceOf(node, snapshot) === 'stuck').length,
+    },
     routers: snapshot.routers.size - routerFaults(snapshot).length,
     dbs: metadata.dbs.size,
     spaces: metadata.spaces.size,

@@ -5,6 +5,7 @@
 
 import {isObject, parseJson} from '../../entity/json.js'
 import {sentence} from '../../entity/sentence.js'
+import {shellWord} from '../../entity/shell-word.js'
 import {CodedError, paramError} from '../../errors/coded-error.js'
 import type {EtcdMaintenance, EtcdMember} from '../../meta/etcd-store-maintenance.js'
 import type {MetaReading} from '../../meta/reading.js'
@@ -69,7 +70,7 @@ export async function prepareRemoval(
     const hint =
       left === undefined
         ? `members: ${names}`
-        : sentence`to delete its master record: vearchctl meta delete ${left.key}`
+        : sentence`to delete its master record: vearchctl meta delete ${shellWord(left.key)}`
     throw new CodedError('NOT_FOUND', sentence`etcd member ${named} does not exist`, {hint})
   }
   if (members.length === 1)

@@ -1,3 +1,4 @@
+import {nearestName} from '../../config/nearest.js'
 import {sentence} from '../../entity/sentence.js'
 import {CodedError} from '../../errors/coded-error.js'
 import {Keys} from '../../meta/keys.js'
@@ -24,10 +25,16 @@ export async function absentCluster(meta: MetaReading): Promise<CodedError> {
   }
   if (others.size === 0) return noMetadata(meta)
   const names = [...others]
+  const nearest = nearestName(meta.keys.cluster, names)
   return new CodedError(
     'NOT_FOUND',
     sentence`${meta.place} has no records of cluster ${meta.keys.cluster}, only of ${names.join(', ')}`,
-    {hint: sentence`select the cluster with --cluster ${names[0]}, --conf or --context`},
+    {
+      hint:
+        nearest === null
+          ? sentence`select the cluster with --cluster ${names[0]}, --conf or --context`
+          : sentence`did you mean ${`--cluster ${nearest}`}?`,
+    },
   )
 }
 

@@ -7,12 +7,14 @@
  */
 
 import {Buffer} from 'node:buffer'
-import {sentence} from '../../entity/sentence.js'
+import {sentence, type Text} from '../../entity/sentence.js'
+import {shellWord} from '../../entity/shell-word.js'
 import {CodedError} from '../../errors/coded-error.js'
 import type {MetaReading} from '../../meta/reading.js'
 import type {KeyValue, LeaseId} from '../../meta/store.js'
 import type {Change, GuardedWriter} from '../changes/guarded-writer.js'
 import {type Objection, type Proposal, type ProposedStep, proposal} from '../changes/proposal.js'
+import {recordsUnder} from '../entities/records.js'
 import type {Listing} from '../listing.js'
 import {counted} from '../messages/counted.js'
 import {shownValue, wholeKey} from './show-meta.js'
@@ -28,6 +30,11 @@ export type Belief =
 export interface PreparedChange {
   readonly plan: Proposal
   readonly changes: readonly Change[]
+}
+
+export interface PreparedDeletion extends PreparedChange {
+  /** What stops working without the records. */
+  readonly needs: readonly Text[]
 }
 
 export interface ChangedKey {
@@ -77,7 +84,7 @@ export interface RecordDeletion {
 }
 
 /** Errors: NOT_FOUND; GUARD_FAILED if the number of keys is not the expected one or exceeds a transaction; USAGE. */
-export async function prepareDelete(meta: MetaReading, request: RecordDeletion): Promise<PreparedChange> {
+export async function prepareDelete(meta: MetaReading, request: RecordDeletion): Promise<PreparedDeletion> {
   const {keys} = meta
   const key = wholeKey(keys, request.key)
   requireOwnKey(keys, key)
@@ -91,7 +98,7 @@ export async function prepareDelete(meta: MetaReading, request: RecordDeletion):
       'GUARD_FAILED',
       `${counted(found.length, 'key starts', 'keys start')} with ${key}, not ${request.count}`,
       {
-        hint: `to list them: vearchctl meta tree ${key}`,
+        hint: `to list them: vearchctl meta tree ${shellWord(key)}`,
       },
     )
   }
@@ -110,7 +117,24 @@ export async function prepareDelete(meta: MetaReading, request: RecordDeletion):
       {isDestructive: true},
     ),
     changes,
+    needs: await needs(meta, found),
   }
+}
+
+/** Most records can be deleted without a look at the others. */
+const neededKinds: ReadonlySet<string> = new Set(['space', 'partition', 'db', 'sequence', 'server', 'user'])
+/** No more than this are named. */
+const needsShownMax = 5
+
+async function needs(meta: MetaReading, found: readonly KeyValue[]): Promise<readonly Text[]> {
+  const {keys} = meta
+  const candidates = found.filter(({key}) => neededKinds.has(keys.parse(key).kind))
+  if (candidates.length === 0) return []
+  const [{recordsAlone}, {needOf}] = await Promise.all([import('./validation.js'), import('./record-need.js')])
+  const snapshot = recordsAlone(await recordsUnder(meta, [keys.all]))
+  const reasons = candidates.flatMap(({key}) => needOf(key, snapshot) ?? [])
+  const more = reasons.length - needsShownMax
+  return more > 0 ? [...reasons.slice(0, needsShownMax), sentence`${more} more of them are in use`] : reasons
 }
 
 export async function applyChange(
@@ -138,7 +162,7 @@ function requireExpected(key: string, before: KeyValue | null, belief: Belief): 
   const found = before === null ? 'does not exist' : `is at revision ${before.modRevision}`
   const fail = (wanted: string) =>
     new CodedError('GUARD_FAILED', `${key} ${found}, ${wanted}`, {
-      hint: sentence`check the current value: vearchctl meta get ${key}`,
+      hint: sentence`check the current value: vearchctl meta get ${shellWord(key)}`,
     })
   if (belief.is === 'absent' && before !== null) throw fail('but should not exist')
   if (belief.is === 'revision' && before?.modRevision !== belief.revision) throw fail(`not at ${belief.revision}`)

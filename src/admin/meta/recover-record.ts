@@ -4,6 +4,7 @@
  * The value comes from etcd's own history. If etcd has compacted it, it comes from the copy of the metadata that the last
  * command on this machine kept. Records under a lease are left alone, because their process writes them itself.
  */
+import {shellWord} from '../../entity/shell-word.js'
 import {CodedError} from '../../errors/coded-error.js'
 import type {MetaReading} from '../../meta/reading.js'
 import type {KeyValue} from '../../meta/store.js'
@@ -23,7 +24,7 @@ export async function prepareRecovery(session: Session, word: string): Promise<P
   const now = await meta.get(key)
   if (now !== null && valueFault(meta.keys, now) === null) {
     throw new CodedError('GUARD_FAILED', `${key} is valid, so there is nothing to recover`, {
-      hint: `to undo a change: vearchctl meta history ${key}`,
+      hint: `to undo a change: vearchctl meta history ${shellWord(key)}`,
     })
   }
   const last = (await lastInHistory(session, meta, key, now)) ?? (await remembered(session, meta, key))

@@ -4,6 +4,7 @@
  * - Records that only running processes can maintain are not touched: servers, routers, members, locks and duties exist
  *   under leases, and would be wrong as soon as they were written.
  * - A sequence is never lowered. Otherwise ids that were allocated since the backup would be allocated again.
+ * - Accounts are left alone if the file has none, as the copy that commands keep. Every cluster has one.
  * - Records are written first and deleted last, in transactions of at most 128 keys. Each transaction is guarded by
  *   what was read. If one is refused, the earlier ones remain, and the same command continues from there.
  * - Before the restoration, `nextAutomaticActions` predicts what Vearch's automatic jobs would do with the result.
@@ -36,6 +37,8 @@ export async function prepareRestore(
   {only, aliveServers}: RestoreOptions,
 ): Promise<PreparedChange> {
   const wanted = restoredValues(saved, live.keys, only)
+  const {userPrefix} = new Keys(saved.from)
+  const hasAccounts = [...saved.content.kvs.keys()].some((key) => key.startsWith(userPrefix))
   const puts: Change[] = []
   const deletes: Change[] = []
   for await (const before of live.scan(live.keys.all)) {
@@ -44,7 +47,9 @@ export async function prepareRestore(
     const value = wanted.get(key)
     wanted.delete(key)
     if (value === undefined) {
-      if (live.keys.parse(key).kind !== 'sequence') deletes.push({key, before, after: null})
+      const {kind} = live.keys.parse(key)
+      const isKept = kind === 'sequence' || (!hasAccounts && ['user', 'role'].includes(kind))
+      if (!isKept) deletes.push({key, before, after: null})
     } else if (isChange(live.keys, before, value)) puts.push({key, before, after: value})
   }
   for (const [key, after] of wanted) puts.push({key, before: null, after})

@@ -7,6 +7,7 @@
 
 import {Buffer} from 'node:buffer'
 import {sentence} from '../../entity/sentence.js'
+import {shellCommand} from '../../entity/shell-word.js'
 import {CodedError} from '../../errors/coded-error.js'
 import type {Keys} from '../../meta/keys.js'
 import {type MetaReading, sourceOf} from '../../meta/reading.js'
@@ -140,7 +141,9 @@ export async function getMeta(
 function decodedAs(as: Exclude<Decoding, 'auto'>, {key, value}: KeyValue): unknown {
   const bytes = Buffer.from(value)
   const isNot = (what: string) =>
-    new CodedError('DATA_CORRUPT', `the value of ${key} is not ${what}`, {hint: `vearchctl meta get ${key} --hex`})
+    new CodedError('DATA_CORRUPT', `the value of ${key} is not ${what}`, {
+      hint: shellCommand`vearchctl meta get ${key} --hex`,
+    })
   switch (as) {
     case 'text':
       return textOf(value) ?? base64Of(value)

@@ -8,6 +8,7 @@
 
 import {Buffer} from 'node:buffer'
 import {sentence} from '../../entity/sentence.js'
+import {shellWord} from '../../entity/shell-word.js'
 import {CodedError} from '../../errors/coded-error.js'
 import type {MetaReading} from '../../meta/reading.js'
 import type {KeyValue} from '../../meta/store.js'
@@ -41,7 +42,7 @@ export async function prepareUndo(
     const now = await meta.get(key)
     if (!isAsLeft(now, after, revisions)) {
       throw new CodedError('GUARD_FAILED', sentence`${key} has changed again since change ${begun.txn}`, {
-        hint: sentence`check the current value: vearchctl meta get ${key}`,
+        hint: sentence`check the current value: vearchctl meta get ${shellWord(key)}`,
       })
     }
     const lease = now?.lease ?? undefined

@@ -2,6 +2,7 @@
  * Validates the metadata: every value has the shape that its key requires, has no unknown fields, and refers only to
  * existing records. Only the metadata is read, so this works for a live cluster, an old revision and a file alike.
  */
+import {shellCommand} from '../../entity/shell-word.js'
 import type {Keys} from '../../meta/keys.js'
 import {type MetaReading, sourceOf} from '../../meta/reading.js'
 import {decodeRecord} from '../../meta/repository.js'
@@ -58,7 +59,7 @@ export async function validateMeta(meta: MetaReading, schema: Schema): Promise<L
         severity: 'note',
         subject: `key ${key}`,
         fault: 'no known release writes this key',
-        next: `vearchctl meta get ${key}`,
+        next: shellCommand`vearchctl meta get ${key}`,
       }),
     ),
     ...unknownFieldFaults,
@@ -83,7 +84,7 @@ function unknownFieldsIn(keys: Keys, {key, value}: KeyValue, schema: Schema): Re
     severity: 'note',
     subject: `key ${key}`,
     fault,
-    next: `vearchctl meta get ${key}`,
+    next: shellCommand`vearchctl meta get ${key}`,
   })
   if (isForeign(kind, schema)) return [note('this Vearch release does not have this key')]
   return unknownFields(kind, jsonIn(value), schema).map(({path, nearest}) =>
@@ -100,7 +101,8 @@ function jsonIn(value: Uint8Array): unknown {
   }
 }
 
-function recordsAlone(metadata: Metadata) {
+/** A snapshot without the answers of servers, which proves nothing about them. */
+export function recordsAlone(metadata: Metadata) {
   const notAsked = unanswered('notAsked', 'only records are checked', {from: 'store', question: 'records'})
   return clusterSnapshot({
     takenAtMs: 0,

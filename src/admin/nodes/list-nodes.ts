@@ -1,26 +1,31 @@
 /**
  * Every process that the metadata names: masters, routers, live and failed partition servers, and nodes that partitions
- * name but that are not registered. The processes themselves are not asked, so `up` means only that a lease is alive.
+ * name but that are not registered. The processes themselves are not asked. What their ports do with a connection tells those that
+ * have ended before their leases do, and those that are frozen. Without that, `up` means only that a lease is alive.
  */
 
 import type {NodeId} from '../../entity/ids.js'
 import type {Server, StartedServer} from '../../entity/server.js'
+import type {PortState} from '../../env/net/port-state.js'
 import {type MetaReading, sourceOf} from '../../meta/reading.js'
 import {brokenWarnings, recordsUnder} from '../entities/records.js'
 import type {Listing} from '../listing.js'
 import {noMetadata} from '../meta/show-meta.js'
+import {each} from '../snapshot/asking.js'
 import {knownRouters} from '../snapshot/known-routers.js'
 import type {Metadata} from '../snapshot/metadata.js'
 import type {StoredRecord, UnreadableRecord} from '../snapshot/record.js'
+import {isPortTaken} from '../snapshot/server-ports.js'
 
 export const nodeRoles = ['master', 'router', 'ps'] as const
 export type NodeRole = (typeof nodeRoles)[number]
 
 /**
- * `damaged`: it runs, but files of its log were deleted. `failed`: the lease ended while the server held partitions.
+ * `damaged`: it runs, but files of its log were deleted. `failed`: the lease ended while the server held partitions, or nothing
+ * listens at the address of a process that was not stopped. `frozen`: the lease ended, and the process accepts connections.
  * `ghost`: partitions name the node, but it is not registered.
  */
-export const nodeStates = ['up', 'damaged', 'failed', 'ghost', 'known'] as const
+export const nodeStates = ['up', 'damaged', 'failed', 'frozen', 'ghost', 'known'] as const
 export type NodeState = (typeof nodeStates)[number]
 
 export interface NodeRow {
@@ -29,8 +34,8 @@ export interface NodeRow {
   readonly role: NodeRole
   readonly address: string | null
   /**
-   * `known` for a master, because its record has no lease and outlives the process, and for a cordoned server that is
-   * stopped and holds nothing.
+   * `known` for a master or a crashed router whose port was not tried, because their records have no lease and outlive the process,
+   * and for a server that is stopped and holds nothing.
    */
   readonly state: NodeState
   readonly zone: string | null
@@ -55,16 +60,47 @@ export interface NodeFilter {
   readonly zone?: string | undefined
 }
 
-export async function listNodes(meta: MetaReading, filter: NodeFilter = {}): Promise<Listing<NodeRow>> {
+/** `portOf` tries a connection to `host:port`; null if the nodes are not to be contacted. */
+export async function listNodes(
+  meta: MetaReading,
+  filter: NodeFilter = {},
+  portOf: ((address: string) => Promise<PortState>) | null = null,
+): Promise<Listing<NodeRow>> {
   const {keys} = meta
   const metadata = await recordsUnder(meta, [
     ...[keys.partitionPrefix, keys.serverPrefix, keys.failServerPrefix, keys.cordonPrefix],
     keys.startedServerPrefix,
     ...[keys.memberPrefix, keys.routerPrefix, keys.startedRouterPrefix],
   ])
-  const rows = [...masterRows(metadata), ...routerRows(metadata), ...serverRows(metadata)]
-  if (rows.length === 0) throw noMetadata(meta)
+  const recorded = [...masterRows(metadata), ...routerRows(metadata), ...serverRows(metadata)]
+  if (recorded.length === 0) throw noMetadata(meta)
+  const rows = portOf === null ? recorded : await withPorts(recorded, metadata, portOf)
   return {rows: rows.filter((row) => matches(row, filter)), source: sourceOf(meta), warnings: brokenWarnings(metadata)}
+}
+
+async function withPorts(
+  rows: readonly NodeRow[],
+  {failServers}: Metadata,
+  portOf: (address: string) => Promise<PortState>,
+): Promise<readonly NodeRow[]> {
+  const taken = new Set(rows.flatMap(({state, address}) => (state === 'up' ? [address] : [])))
+  return each(rows, async (row) => {
+    const {address, state} = row
+    // Another server may have taken the address of one that is down.
+    if (address === null || !/:\d+$/.test(address) || (state !== 'up' && taken.has(address))) return row
+    const port = await portOf(address)
+    const failed = row.role === 'ps' ? failServers.get(Number(row.id) as NodeId)?.value.server : undefined
+    const isTaken = port === 'open' && failed !== undefined && (await isPortTaken(failed, portOf))
+    return {...row, state: stateByPort(row, isTaken ? 'closed' : port)}
+  })
+}
+
+/** A port that does not answer proves nothing: this machine may be cut off from the nodes. */
+export function stateByPort({role, state}: Pick<NodeRow, 'role' | 'state'>, port: PortState): NodeState {
+  const isStopped = role === 'ps' && state === 'known'
+  if (port === 'closed') return isStopped || state === 'ghost' ? state : 'failed'
+  if (port === 'open' && state === 'failed') return 'frozen'
+  return port === 'open' && role === 'master' ? 'up' : state
 }
 
 function matches({role, state, zone}: NodeRow, filter: NodeFilter): boolean {

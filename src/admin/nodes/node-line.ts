@@ -7,14 +7,15 @@ import type {Server} from '../../entity/server.js'
 import {lags} from '../partitions/partition-health.js'
 import type {ClusterSnapshot} from '../snapshot/cluster-snapshot.js'
 import {intendedReplicas, leaderOf} from '../snapshot/observed-partition.js'
-import {emptyNodeState, type LiveNodeState, nodeState} from './node-state.js'
+import {absenceOf, emptyNodeState, type LiveNodeState, nodeState} from './node-state.js'
 
 export interface NodeLine {
   readonly id: NodeId
   readonly role: 'ps'
   /** Null if no record has the address. */
   readonly address: string | null
-  readonly state: LiveNodeState
+  /** `frozen`: its lease ended, and it accepts connections and does not answer. */
+  readonly state: LiveNodeState | 'frozen'
   /** In seconds; null if there is no lease or its state is unknown. */
   readonly leaseTtl: number | null
   /** The time of the failure in ISO 8601; null if the node has not failed. */
@@ -74,11 +75,12 @@ function nodeLine(id: NodeId, tally: Tally | undefined, snapshot: ClusterSnapsho
   const answer = snapshot.nodes.get(id)
   const report = answer?.answered === true ? answer.value : null
   const lease = live?.lease ?? null
+  const state = tally === undefined ? emptyNodeState(id, snapshot) : nodeState(id, snapshot)
   return {
     id,
     role: 'ps',
     address: !server?.ip ? null : `${server.ip}:${server.rpc_port}`,
-    state: tally === undefined ? emptyNodeState(id, snapshot) : nodeState(id, snapshot),
+    state: state === 'failed' && absenceOf(id, snapshot) === 'stuck' ? 'frozen' : state,
     leaseTtl: lease === null || !snapshot.leases.answered ? null : (snapshot.leases.value.get(lease) ?? null),
     failedAt:
       live === undefined && failed !== undefined ? new Date(failed.value.time_stamp * 1000).toISOString() : null,

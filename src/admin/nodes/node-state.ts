@@ -3,8 +3,12 @@
  * uses this file. Pure.
  */
 import type {NodeId} from '../../entity/ids.js'
+import {shellWord} from '../../entity/shell-word.js'
+import {isThere} from '../snapshot/answer.js'
 import type {ClusterSnapshot} from '../snapshot/cluster-snapshot.js'
+import type {Metadata} from '../snapshot/metadata.js'
 import {successorAtAddress} from '../snapshot/successor-at-address.js'
+import {endAndStartAgain, type ProcessPlace, portHolder, type Started, startAgain} from './start-commands.js'
 
 /** The states of masters, routers and partition servers that were asked, for `node list --live`. */
 export const askedStates = [
@@ -15,6 +19,7 @@ export const askedStates = [
   'impostor',
   'announced',
   'failed',
+  'frozen',
   'ghost',
   'stopped',
 ] as const
@@ -30,7 +35,7 @@ export type AskedState = (typeof askedStates)[number]
  * - `ghost`: partitions list it, but it is not registered.
  * - `stopped`: it is not registered, and no partition lists it.
  */
-export type LiveNodeState = Exclude<AskedState, 'announced'>
+export type LiveNodeState = Exclude<AskedState, 'announced' | 'frozen'>
 
 type Observed = Pick<ClusterSnapshot, 'metadata' | 'nodes'>
 
@@ -51,12 +56,15 @@ export function nodeState(id: NodeId, {metadata, nodes}: Observed): LiveNodeStat
 
 /**
  * What a snapshot proves about a server's ability to serve. `down` has no lease; `unreachable` certainly does not serve
- * at its address; `late` did not answer in time, which a busy machine explains as well as a frozen process.
+ * at its address; `late` did not answer in time, which a busy machine explains as well as a frozen process. Such a machine may
+ * also have been too late to renew the lease.
  */
 export type Contact = 'up' | 'notAsked' | 'late' | 'unreachable' | 'down'
 
-export function contactWith(id: NodeId, {metadata, nodes}: Observed): Contact {
-  if (!metadata.servers.has(id)) return 'down'
+export function contactWith(id: NodeId, snapshot: ClusterSnapshot): Contact {
+  const {metadata, nodes} = snapshot
+  if (!metadata.servers.has(id))
+    return absenceOf(id, snapshot) === 'stuck' || isReturning(id, snapshot) ? 'late' : 'down'
   const answer = nodes.get(id)
   if (answer === undefined) return 'notAsked'
   if (answer.answered) return 'up'
@@ -64,32 +72,46 @@ export function contactWith(id: NodeId, {metadata, nodes}: Observed): Contact {
   return reason === 'notAsked' || reason === 'late' ? reason : 'unreachable'
 }
 
+/** A server that answers and lost its lease, for example because its machine was busy, registers again within this time. */
+const returnMs = 30_000
+
+function isReturning(id: NodeId, snapshot: ClusterSnapshot): boolean {
+  if (absenceOf(id, snapshot) !== 'withoutLease') return false
+  const failed = snapshot.metadata.failServers.get(id)?.value
+  return failed === undefined || snapshot.takenAtMs - failed.time_stamp * 1_000 < returnMs
+}
+
 /**
  * Why a server does not serve, as far as its address tells. Null if it serves, or if it was not asked.
  *
  * - `ended`: nothing listens at its address, so its process is not running.
+ * - `displaced`: its process is not running, and another program listens at its address.
+ * - `stuck`: it accepts connections and does not answer. The process is there, and busy or frozen.
  * - `unresponsive`: no answer. The machine may be down or cut off, or the process frozen.
  * - `withoutLease`: it answers, but its lease expired, because it does not reach etcd.
  */
-export type Absence = 'ended' | 'unresponsive' | 'withoutLease'
+export type Absence = 'ended' | 'displaced' | 'stuck' | 'unresponsive' | 'withoutLease'
 
 export function absenceOf(id: NodeId, {metadata, nodes, failedNodes}: ClusterSnapshot): Absence | null {
   const answer = nodes.get(id) ?? failedNodes.get(id)
   if (answer === undefined) return null
   if (answer.answered) return metadata.servers.has(id) ? null : 'withoutLease'
-  const {reason, detail} = answer.noAnswer
-  if (reason === 'late') return 'unresponsive'
+  const {reason, detail, isTaken = false} = answer.noAnswer
+  if (isTaken) return 'displaced'
+  if (reason === 'late') return isThere(answer.noAnswer) ? 'stuck' : 'unresponsive'
   if (reason !== 'unreachable') return null
   return /ECONNREFUSED/.test(detail) ? 'ended' : 'unresponsive'
 }
 
 /**
  * The command for a server that is down: to start it again, since it keeps its data. If another server has taken its
- * address, its replicas have to be rebuilt. Its failure may not be recorded yet; then the address is unknown.
+ * address, that gets its replicas. Its failure may not be recorded yet; then the address is unknown.
  */
 export function nextForFailed(id: NodeId, snapshot: Pick<ClusterSnapshot, 'metadata'>): string {
   const start = startCommand(id, snapshot)
   if (start !== null) return start
+  const [successor = null] = successorAtAddress(snapshot.metadata, id) ?? []
+  if (successor !== null) return `vearchctl node replace ${id} ${successor} --by id`
   return snapshot.metadata.failServers.has(id) ? `vearchctl node recover ${id}` : `vearchctl why node ${id}`
 }
 
@@ -98,16 +120,82 @@ export function nextForFailed(id: NodeId, snapshot: Pick<ClusterSnapshot, 'metad
  * no record names that. Null if no record has its address, or if another server has taken it.
  */
 export function startCommand(id: NodeId, {metadata}: Pick<ClusterSnapshot, 'metadata'>): string | null {
-  if (successorAtAddress(metadata, id) !== null) return null
-  const started = metadata.startedServers.get(id)?.value
-  const server = metadata.servers.get(id)?.value ?? metadata.failServers.get(id)?.value.server ?? started
-  if (server === undefined || server.ip === '') return null
-  return `vearchctl ${started?.command ?? 'node start ps --conf FILE'}  # on ${server.ip}`
+  const [started, place] = startOf(id, metadata)
+  return place.machine === '' || successorAtAddress(metadata, id) !== null ? null : startAgain(started, place)
 }
 
-/** The command that restarts a server that runs. */
-export function restartCommand(id: NodeId, {metadata}: Pick<ClusterSnapshot, 'metadata'>): string {
-  const started = metadata.startedServers.get(id)?.value
-  const ip = metadata.servers.get(id)?.value.ip ?? metadata.failServers.get(id)?.value.server.ip ?? started?.ip ?? ''
-  return `vearchctl node restart ${started?.conf ?? 'FILE'}${ip === '' ? '' : `  # on ${ip}`}`
+/** The command that ends a server which does not answer, and starts it again; null as for `startCommand`. */
+export function endAndStartCommand(id: NodeId, {metadata}: Pick<ClusterSnapshot, 'metadata'>): string | null {
+  const [started, place] = startOf(id, metadata)
+  return place.machine === '' || successorAtAddress(metadata, id) !== null ? null : endAndStartAgain(started, place)
+}
+
+/** The command that shows which program has the RPC port of a server that is down; null if no record has its address. */
+export function portHolderCommand(id: NodeId, {metadata}: Pick<ClusterSnapshot, 'metadata'>): string | null {
+  const {servers, failServers, startedServers} = metadata
+  const place = servers.get(id)?.value ?? failServers.get(id)?.value.server ?? startedServers.get(id)?.value
+  return place === undefined ? null : portHolder(place.rpc_port, place.ip)
+}
+
+/** The command that restarts a server that runs. `isForced` is for one without which partitions lose their majority meanwhile. */
+export function restartCommand(
+  id: NodeId,
+  {metadata}: Pick<ClusterSnapshot, 'metadata'>,
+  {isForced = false}: {readonly isForced?: boolean} = {},
+): string {
+  const [{conf = 'FILE', unit}, {machine}] = startOf(id, metadata)
+  const command =
+    unit === undefined
+      ? `vearchctl node restart ${shellWord(conf)}${isForced ? ' --force=quorum' : ''}`
+      : `systemctl restart ${unit}`
+  return machine === '' ? command : `${command}  # on ${machine}`
+}
+
+/** As in the systemd unit of the packages. */
+const openFilesMin = 65_536
+
+/**
+ * The command that restarts a server with a higher limit of open files than `limit`: that of its systemd unit, or of the shell that
+ * starts it.
+ */
+export function raisedFileLimit(
+  id: NodeId,
+  limit: number,
+  snapshot: Pick<ClusterSnapshot, 'metadata'>,
+  options: {readonly isForced: boolean},
+): string {
+  const restart = restartCommand(id, snapshot, options)
+  const files = Math.max(openFilesMin, 2 * limit)
+  const {unit} = snapshot.metadata.startedServers.get(id)?.value ?? {}
+  // A shell that may not have as many may still have more than before, and the server takes what it gets.
+  if (unit === undefined) return `ulimit -n ${files}; ${restart}`
+  const [place, user] = unit.startsWith('--user ') ? ['~/.config/systemd/user', ' --user'] : ['/etc/systemd/system', '']
+  const directory = `${place}/${unit.replace(/^--user /, '')}.d`
+  const setting = `printf '[Service]\\nLimitNOFILE=${files}\\n' > ${directory}/files.conf`
+  return `mkdir -p ${directory} && ${setting} && systemctl${user} daemon-reload && ${restart}`
+}
+
+function startOf(id: NodeId, metadata: Metadata): [Started, ProcessPlace] {
+  const {servers, failServers, startedServers} = metadata
+  const started = startedServers.get(id)?.value
+  const {ip = ''} = servers.get(id)?.value ?? failServers.get(id)?.value.server ?? started ?? {}
+  const place = {usual: 'node start ps --conf FILE', machine: ip}
+  if (!endedWithoutLog(id, metadata)) return [started ?? {}, place]
+  const command = inNewDirectory(started?.command ?? place.usual, started?.data[0])
+  return [{...started, command}, place]
+}
+
+/**
+ * Whether the log of a server that is down was deleted while it was running. Its data directory is refused from then on, because what
+ * it had voted is not known.
+ */
+export function endedWithoutLog(id: NodeId, {servers, failServers, startedServers}: Metadata): boolean {
+  const last = failServers.get(id)?.value.server.deleted_file ?? startedServers.get(id)?.value.deleted_file
+  return !servers.has(id) && last !== undefined
+}
+
+/** `used` is the directory that cannot be used again. A unit has no such option, so its configuration file has to name the new one. */
+function inNewDirectory(command: string, used: string | undefined): string {
+  const others = command.replaceAll(/ --data-dir[= ]('[^']*'|\S+)/g, '')
+  return `${others} --data-dir ${used === undefined ? 'DIRECTORY' : shellWord(`${used}.new`)}`
 }

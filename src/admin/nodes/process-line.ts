@@ -5,10 +5,10 @@ import {knownRouters} from '../snapshot/known-routers.js'
 import type {AskedState} from './node-state.js'
 
 /**
- * A master's record outlives its process, and so does that of a crashed router. So `announced` means only that the record exists. A router that was not asked is
- * `leased` while its lease is alive.
+ * A master's record outlives its process, and so does that of a crashed router. So `announced` means only that the record
+ * exists. A router that was not asked is `leased` while its lease is alive.
  */
-export type ProcessState = Exclude<AskedState, 'failed' | 'ghost'>
+export type ProcessState = Exclude<AskedState, 'failed' | 'frozen' | 'ghost'>
 
 export interface ProcessLine {
   /** A master's name, or a router's as in `knownRouters`. */

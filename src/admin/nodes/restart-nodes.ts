@@ -4,9 +4,12 @@
  * moves as rarely as possible.
  */
 
+import {resolve} from 'node:path'
 import {type NodeId, nodeId} from '../../entity/ids.js'
 import {sentence} from '../../entity/sentence.js'
+import {shellCommand, shellWord, wordsOfCommand} from '../../entity/shell-word.js'
 import {startDetached} from '../../env/detached.js'
+import {findHolder} from '../../env/directory-lock.js'
 import {CodedError} from '../../errors/coded-error.js'
 import type {GuardedWriter} from '../changes/guarded-writer.js'
 import {overrule, type Proposal, proposal} from '../changes/proposal.js'
@@ -27,6 +30,8 @@ import {stopObjections} from './stop-objections.js'
 
 export interface Restart {
   readonly conf: string
+  /** The words that start it again. */
+  readonly words: readonly string[]
   readonly node: NodeId
   readonly process: NodeProcess
 }
@@ -57,7 +62,10 @@ export async function restartsOf(
   for (const conf of confs) await refuseId(session, conf)
   const snapshot = await collectSnapshot(session)
   const restarts: Restart[] = []
-  for (const conf of new Set(confs)) restarts.push(await restartOf(session, conf, snapshot))
+  for (const conf of new Set(confs)) {
+    for (const place of await placesOf(session, conf, snapshot))
+      restarts.push(await restartOf(session, place, snapshot))
+  }
   const leading = leadersByNode(snapshot)
   const leads = ({node}: Restart) => leading.get(node) ?? 0
   if (leadersLast) restarts.sort((a, b) => leads(a) - leads(b))
@@ -84,11 +92,41 @@ async function refuseId(session: Session, word: string): Promise<void> {
   })
 }
 
-async function restartOf(session: Session, conf: string, snapshot: ClusterSnapshot): Promise<Restart> {
+interface StartPlace extends Pick<Restart, 'conf' | 'words'> {
+  readonly directory: string
+}
+
+/**
+ * The servers that run here and were started with the file. Flags may have given them other data directories and ports than the file
+ * has. Without a record of their start, the file tells.
+ */
+async function placesOf(session: Session, conf: string, {metadata}: ClusterSnapshot): Promise<readonly StartPlace[]> {
+  const file = resolve(conf)
+  const places: StartPlace[] = []
+  for (const {value} of metadata.startedServers.values()) {
+    const {command, pid, data} = value
+    const [directory] = data
+    if (value.conf !== file || command === undefined || directory === undefined) continue
+    const holder = await findHolder(directory)
+    // The same path may be in use on another machine.
+    if (holder === null || (pid !== undefined && holder.pid !== pid)) continue
+    places.push({conf, directory, words: wordsOfCommand(command).filter((word) => word !== '--detach')})
+  }
+  if (places.length > 0) return places
   const {config} = await readConfig(session.env, conf)
   const directory = config?.global.data[0]
   if (directory === undefined)
-    throw new CodedError('CONFIG_ERROR', `${conf} sets no data directory`, {hint: `vearchctl config lint ${conf}`})
+    throw new CodedError('CONFIG_ERROR', `${conf} sets no data directory`, {
+      hint: shellCommand`vearchctl config lint ${conf}`,
+    })
+  return [{conf, directory, words: ['node', 'start', 'ps', '--conf', conf]}]
+}
+
+async function restartOf(
+  session: Session,
+  {conf, directory, words}: StartPlace,
+  snapshot: ClusterSnapshot,
+): Promise<Restart> {
   const running = await runningNode(session, directory, snapshot)
   const shared = running.plan.objections.find(({guard}) => guard === 'roles')
   if (shared !== undefined) {
@@ -104,7 +142,7 @@ async function restartOf(session: Session, conf: string, snapshot: ClusterSnapsh
       {hint: `vearchctl why node ${node}`},
     )
   }
-  if (node !== undefined && others.length === 0) return {conf, node, process: running}
+  if (node !== undefined && others.length === 0) return {conf, words, node, process: running}
   const detail = `process ${running.pid}, which uses ${directory}, runs ${running.nodes.length} partition servers`
   throw new CodedError('GUARD_FAILED', detail, {
     hint: 'it cannot be restarted with one configuration file; stop it and start it again',
@@ -159,14 +197,14 @@ async function refuseLoss(session: Session, group: readonly Restart[], forced: r
 async function restartOne(
   session: Session,
   writer: GuardedWriter,
-  {conf, node, process}: Restart,
+  {conf, words, node, process}: Restart,
   {waitHealthy, ...progress}: {readonly waitHealthy: boolean; readonly done: number; readonly of: number},
 ): Promise<RestartedNode> {
   const {clock} = session.env
   const startedAtMs = clock.nowMs()
   await stopNode(session, writer, process)
-  await writer.request({action: 'node restart', request: `node start ps --conf ${conf}`}, async () =>
-    startDetached(['node', 'start', 'ps', '--conf', conf]).leave(),
+  await writer.request({action: 'node restart', request: words.map(shellWord).join(' ')}, async () =>
+    startDetached(words).leave(),
   )
   await untilBack(session, node, waitHealthy ? isHealthy : isServing, progress)
   return {node, conf, ms: Math.round(clock.nowMs() - startedAtMs)}

@@ -10,7 +10,7 @@ import {lintConfig} from '../../config/lint.js'
 import {type ConfigFinding, type LoadedConfig, requireConfig} from '../../config/loaded.js'
 import {processConfig, type StartPlace, startData} from '../../config/own-servers.js'
 import type {NodeId} from '../../entity/ids.js'
-import {sentence} from '../../entity/sentence.js'
+import {sentence, type Text} from '../../entity/sentence.js'
 import {failpointsFrom} from '../../env/armed-failpoints.js'
 import {assertOwnData, foreignFile} from '../../env/data-owner.js'
 import {holderOf} from '../../env/directory-lock.js'
@@ -62,6 +62,8 @@ export interface ReadyNode {
   readonly addresses: readonly string[]
   readonly logFile: string
   readonly startMs: number
+  /** What the operator may have to do, although the node has started. */
+  readonly warnings?: readonly Text[]
 }
 
 export interface StartedNode {
@@ -78,6 +80,11 @@ const builtPage = join(packageRoot, 'dist', 'ui')
 /** Errors: CONFIG_ERROR with every fault of the file, and those of the roles' starts. */
 export async function startRoles(env: Env, request: StartRequest, hooks: StartHooks): Promise<StartedNode> {
   const startedAtMs = env.clock.nowMs()
+  const warnings: Text[] = []
+  const onStep = (step: NodeStep) => {
+    hooks.onStep(step)
+    if (step.warning !== undefined) warnings.push(step.warning)
+  }
   const asked = request.roles.length === 0 ? everyRole : everyRole.filter((role) => request.roles.includes(role))
   // Only the first of several processes has the master.
   const roles = asked.filter((role) => role !== 'master' || !request.process)
@@ -113,12 +120,12 @@ export async function startRoles(env: Env, request: StartRequest, hooks: StartHo
       }),
       environment: request.environment,
       console: (parts) => new ClusterConsole(parts, builtPage, request.conf === null ? null : loaded),
-      onStep: hooks.onStep,
+      onStep,
       onWait: hooks.onWait,
     })
     const startMs = Math.round(env.clock.nowMs() - startedAtMs)
     return {
-      ready: {pid: process.pid, roles, addresses: node.addresses, logFile: log.path, startMs},
+      ready: {pid: process.pid, roles, addresses: node.addresses, logFile: log.path, startMs, warnings},
       failed: node.failed,
       stop: () => node.stop().finally(() => log.close()),
     }
@@ -149,7 +156,8 @@ export async function effectiveConfig(
   const {conf, dataDirectories, instead} = request
   const loaded = conf === null ? embeddedConfig(dataDirectories?.[0]) : await readConfig(env, conf)
   const config = requireConfig(loaded)
-  for (const finding of [...loaded.findings, ...lintConfig(loaded)]) {
+  // Without a file there is nothing that the operator could correct.
+  for (const finding of conf === null ? [] : [...loaded.findings, ...lintConfig(loaded)]) {
     if (finding.severity === 'warning') hooks.onFinding(finding)
   }
   const inForce = {

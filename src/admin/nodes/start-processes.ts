@@ -51,9 +51,10 @@ export async function startProcesses(
     const others = await Promise.all(Array.from({length: count - 1}, (_, at) => processes.start(at + 1)))
     if (node.roles.includes('router')) await processes.listen({host: listenHost(config), port: config.router.port})
     const addresses = [...new Set([first, ...others].flatMap((ready) => ready.addresses))]
+    const warnings = [first, ...others].flatMap((ready) => ready.warnings ?? [])
     const startMs = Math.round(env.clock.nowMs() - startedAtMs)
     return {
-      ready: {pid: process.pid, roles: node.roles, addresses, logFile: first.logFile, startMs},
+      ready: {pid: process.pid, roles: node.roles, addresses, logFile: first.logFile, startMs, warnings},
       failed: new Promise(() => {}),
       stop: () => processes.stop(),
     }

@@ -12,15 +12,16 @@
 import type {Db} from '../../entity/db.js'
 import type {DbId, NodeId, PartitionId, SpaceId} from '../../entity/ids.js'
 import type {Partition} from '../../entity/partition.js'
+import {everyPartition, slotsIn} from '../../entity/partition-change.js'
 import {sentence, type Text} from '../../entity/sentence.js'
-import {slotsAt} from '../../entity/slot.js'
 import type {Space} from '../../entity/space.js'
 import type {ParsedKey} from '../../meta/keys.js'
 import {type MetaReading, sourceOf} from '../../meta/reading.js'
 import type {KeyValue} from '../../meta/store.js'
 import type {Listing} from '../listing.js'
+import {removedPartitions} from '../snapshot/observed-partition.js'
 import {decodedRecord} from '../snapshot/record-kinds.js'
-import {isServingSpace} from '../snapshot/replica-facts.js'
+import {servesAt} from '../snapshot/replica-facts.js'
 import {matchesPartitionFilter, type PartitionFilter} from './partition-filter.js'
 import {type PartitionRow, partitionRow, type ReplicaMembership} from './partition-row.js'
 
@@ -38,6 +39,7 @@ interface Records {
   readonly db: Db
   readonly space: Space
   readonly partition: Partition
+  readonly removal: unknown
 }
 
 class PartitionScan {
@@ -45,6 +47,7 @@ class PartitionScan {
   readonly #dbNames = new Map<DbId, string>()
   readonly #memberships = new Map<PartitionId, ReplicaMembership>()
   readonly #brokenSpaces = new Set<SpaceId>()
+  readonly #removed = new Set<PartitionId>()
   readonly #alive = new Set<NodeId>()
 
   constructor(readonly meta: MetaReading) {}
@@ -69,6 +72,10 @@ class PartitionScan {
       if (space === null) this.#brokenSpaces.add(parsed.id)
       else this.#keep(space, parsed.dbId, parsed.id)
     }
+    for await (const kv of this.meta.scan(keys.removalPrefix)) {
+      const parsed = keys.parse(kv.key)
+      if (parsed.kind === 'removal') for (const id of removedPartitions(this.#read(parsed, kv))) this.#removed.add(id)
+    }
   }
 
   async *rows(): AsyncGenerator<PartitionRow> {
@@ -76,6 +83,8 @@ class PartitionScan {
     for await (const kv of this.meta.scan(keys.partitionPrefix)) {
       const parsed = keys.parse(kv.key)
       if (parsed.kind !== 'partition') continue
+      // Its record is deleted in a moment.
+      if (this.#removed.has(parsed.id) && !this.#memberships.has(parsed.id)) continue
       const record = this.#read(parsed, kv)
       yield this.#row(parsed.id, {record, modRevision: kv.modRevision})
       this.#memberships.delete(parsed.id)
@@ -91,12 +100,10 @@ class PartitionScan {
   }
 
   #keep(space: Space, db: DbId, id: SpaceId): void {
-    const shared = {
-      ...{db: this.#dbNames.get(db) ?? null, space: space.name, dbId: db, spaceId: id},
-      isServing: isServingSpace(space),
-    }
-    space.partitions.forEach(({id: partition, replicas = []}, index) => {
-      this.#memberships.set(partition, {...shared, replicas, slots: slotsAt(space.partitions, index)})
+    const shared = {db: this.#dbNames.get(db) ?? null, space: space.name, dbId: db, spaceId: id}
+    everyPartition(space).forEach(({id: partition, replicas = []}, position) => {
+      const [slots, isServing] = [slotsIn(space, position), servesAt(space, position)]
+      this.#memberships.set(partition, {...shared, replicas, slots, isServing})
     })
   }
 

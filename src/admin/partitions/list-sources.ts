@@ -4,7 +4,7 @@
  */
 import type {Listing} from '../listing.js'
 import type {Session} from '../session/session.js'
-import {type ClusterSnapshot, originOf, unreachableWarnings} from '../snapshot/cluster-snapshot.js'
+import {type ClusterSnapshot, dbNameOf, originOf, unreachableWarnings} from '../snapshot/cluster-snapshot.js'
 import {collectSnapshot} from '../snapshot/collect-snapshot.js'
 import {leaderOf, type ObservedPartition} from '../snapshot/observed-partition.js'
 import {matchesPartitionFilter, type PartitionFilter} from './partition-filter.js'
@@ -19,12 +19,11 @@ export async function listSources(session: Session, filter: PartitionFilter): Pr
 
 /** A node counts as a replica if any source lists it. */
 export function chosenPartitions(snapshot: ClusterSnapshot, filter: PartitionFilter): ObservedPartition[] {
-  const {dbs} = snapshot.metadata
   return [...snapshot.partitions.values()].filter((observed) => {
     const {listing, record, replicas} = observed
     const dbId = listing?.space.value.db_id ?? record?.value.db_id
     const known = {
-      db: (dbId === undefined ? undefined : dbs.get(dbId)?.value.name) ?? null,
+      db: dbId === undefined ? null : dbNameOf(snapshot.metadata, dbId),
       space: listing?.space.value.name ?? null,
       leader: leaderOf(observed),
       replicas: [...replicas.keys()],

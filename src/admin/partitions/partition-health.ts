@@ -12,17 +12,19 @@ import {type Message, texts} from '../messages/message.js'
 import {type Contact, contactWith} from '../nodes/node-state.js'
 import type {ClusterSnapshot} from '../snapshot/cluster-snapshot.js'
 import {intendedReplicas, type ObservedPartition, type ObservedRaft} from '../snapshot/observed-partition.js'
-import {isServing} from '../snapshot/replica-facts.js'
+import {damagedSpaceOf, isElecting, isolatedMembers, isServing, unconfirmedBy} from '../snapshot/replica-facts.js'
 
 const say = texts({
   'state.unreadable': 'its metadata record cannot be read',
   'state.unreadableSpace': 'the metadata record of its space cannot be read',
   'state.orphan': 'no space lists it',
+  'state.removed': 'it was removed from its space, and its data is being deleted',
   'state.noReplicas': 'it has no replicas',
   'state.lost': 'all replicas are down: {dead|node|nodes} {dead}',
-  'state.creating': 'its space is being created',
+  'state.creating': 'it is being created',
   'state.noLeader': 'no leader is known',
   'state.noMajority': 'too few replicas are up: {dead|node|nodes} {dead} {dead|is|are} down',
+  'state.electing': 'it is electing a leader',
   'state.leaderDead': 'its leader, node {leader}, is down',
   'state.unregistered': 'its partition record is missing',
   'state.otherLeader': 'the recorded leader is node {recorded}, but node {elected} leads',
@@ -35,6 +37,11 @@ const say = texts({
   'state.invalid': 'node {node} cannot serve it: {error}',
   'state.behind': '{nodes|node|nodes} {nodes} {nodes|is|are} not ready',
   'state.stalled': 'node {node} applies no new entries, and answers no reads: its disk may be full',
+  'state.unconfirmed':
+    'it refuses writes, because too few replicas store them: {nodes|node|nodes} {nodes} {nodes|stores|store} nothing new',
+  'state.exhausted':
+    'it refuses writes: its leader, node {leader}, is out of disk space or memory, or has reached its resource_limit_rate',
+  'state.isolated': '{nodes|node|nodes} {nodes} {nodes|gets|get} no new documents: no contact with the leader',
   'state.lag': 'node {node} is {lag} log {lag|entry|entries} behind',
 })
 
@@ -56,9 +63,11 @@ export interface PartitionEvidence {
   /** The placement in its space's record; null if no space lists it. */
   readonly placement: {
     readonly replicas: readonly NodeId[]
-    /** False while the space is being created. */
+    /** False while the partition is being created. */
     readonly isServing: boolean
   } | null
+  /** Whether its removal is under way. */
+  readonly isRemoved: boolean
   /** The partition's own record. */
   readonly record: Partition | null
   /** The record that cannot be read, if there is one. */
@@ -67,6 +76,10 @@ export interface PartitionEvidence {
   readonly raft: ObservedRaft | null
   /** The report of a server about its replica; null if there is none. */
   info(node: NodeId): PartitionInfo | null
+  /** As the functions of these names. */
+  readonly unconfirmedBy: readonly NodeId[]
+  readonly isolatedMembers: readonly NodeId[]
+  readonly isElecting: boolean
   /** Why a server has the replica on its disk and did not open it; null if that is not the case. */
   unopened(node: NodeId): string | null
 }
@@ -91,15 +104,17 @@ export function judgePartition(evidence: PartitionEvidence, servers: ServerEvide
 }
 
 function evidenceOf(observed: ObservedPartition, {metadata}: ClusterSnapshot): PartitionEvidence {
-  const {listing, record, broken, raft, replicas} = observed
-  const space = record === null ? null : metadata.keys.space(record.value.db_id, record.value.space_id)
-  const hasBrokenSpace = listing === null && space !== null && metadata.broken.has(space)
+  const {listing, isRemoved, record, broken, raft, replicas} = observed
   return {
     placement: listing === null ? null : {replicas: intendedReplicas(observed), isServing: isServing(observed)},
+    isRemoved,
     record: record?.value ?? null,
-    unreadable: broken !== null && raft === null ? 'partition' : hasBrokenSpace ? 'space' : null,
+    unreadable: broken !== null ? 'partition' : damagedSpaceOf(observed, metadata) !== null ? 'space' : null,
     raft,
     info: (node) => replicas.get(node)?.info ?? null,
+    unconfirmedBy: unconfirmedBy(observed),
+    isolatedMembers: isolatedMembers(observed),
+    isElecting: isElecting(observed),
     unopened: (node) => replicas.get(node)?.unopened?.reason ?? null,
   }
 }
@@ -107,21 +122,28 @@ function evidenceOf(observed: ObservedPartition, {metadata}: ClusterSnapshot): P
 type Verdict = readonly [PartitionState, Message | null]
 
 function stateOf(evidence: PartitionEvidence, servers: ServerEvidence): Verdict {
-  const {placement, record, unreadable, raft} = evidence
-  if (unreadable === 'partition') return ['unknown', say('state.unreadable')]
+  const {placement, isRemoved, record, unreadable, raft} = evidence
+  if (unreadable === 'partition' && raft === null) return ['unknown', say('state.unreadable')]
   if (unreadable === 'space') return ['unknown', say('state.unreadableSpace')]
-  if (placement === null) return ['orphan', say('state.orphan')]
+  if (placement === null) return ['orphan', say(isRemoved ? 'state.removed' : 'state.orphan')]
   const replicas = membersIn(evidence)
   if (!placement.isServing && record === null) return ['leaderless', say('state.creating')]
   const isDown = (node: NodeId) => servers.contact(node) === 'down'
   const dead = replicas.filter(isDown)
-  if (dead.length === replicas.length) {
+  // Without a word from the group, nobody knows which of two lists is right.
+  const others = raft === null ? placement.replicas.filter((node) => !replicas.includes(node)) : []
+  if (dead.length === replicas.length && others.every(isDown)) {
     return ['lost', replicas.length === 0 ? say('state.noReplicas') : say('state.lost', {dead})]
   }
   // A leader that has lost its majority may still be recorded, and may not have noticed yet.
-  if (dead.length * 2 >= replicas.length) return ['leaderless', say('state.noMajority', {dead})]
+  if (others.length === 0 && dead.length * 2 >= replicas.length) return ['leaderless', say('state.noMajority', {dead})]
   const leader = leaderIn(evidence)
-  if (leader === null) return ['leaderless', say('state.noLeader')]
+  if (leader === null && raft === null && record === null) return ['mismatch', say('state.unregistered')]
+  if (leader === null) {
+    const away = replicas.filter((node) => isDown(node) || servers.contact(node) === 'unreachable')
+    if (away.length * 2 >= replicas.length) return ['leaderless', say('state.noMajority', {dead: away})]
+    return ['leaderless', say(evidence.isElecting ? 'state.electing' : 'state.noLeader')]
+  }
   if (isDown(leader)) return ['leaderless', say('state.leaderDead', {leader})]
   return disagreement(evidence, servers, leader) ?? degradation(evidence, servers, dead, raft) ?? ['ok', null]
 }
@@ -140,11 +162,11 @@ function leaderIn({raft, record}: PartitionEvidence): NodeId | null {
 }
 
 function disagreement(
-  {placement, record, raft, info, unopened}: PartitionEvidence,
+  {placement, record, unreadable, raft, info, unopened}: PartitionEvidence,
   servers: ServerEvidence,
   leader: NodeId,
 ): Verdict | null {
-  if (record === null) return ['mismatch', say('state.unregistered')]
+  if (record === null) return ['mismatch', say(unreadable === 'partition' ? 'state.unreadable' : 'state.unregistered')]
   const recorded = record.leader_name || null
   if (recorded !== leader) return ['mismatch', say('state.otherLeader', {recorded, elected: leader})]
   const space = placement?.replicas ?? []
@@ -164,7 +186,7 @@ function disagreement(
 }
 
 function degradation(
-  {placement, record, info}: PartitionEvidence,
+  {placement, record, info, unconfirmedBy, isolatedMembers}: PartitionEvidence,
   {contact, raftDiffCount}: ServerEvidence,
   dead: readonly NodeId[],
   raft: ObservedRaft | null,
@@ -179,6 +201,11 @@ function degradation(
     if (error) return ['degraded', say('state.invalid', {node, error})]
     if (info(node)?.stalled) return ['degraded', say('state.stalled', {node})]
   }
+  if (record?.resourceExhausted === true)
+    return ['degraded', say('state.exhausted', {leader: record.leader_name || null})]
+  if (unconfirmedBy.length > 0) return ['degraded', say('state.unconfirmed', {nodes: unconfirmedBy})]
+  const isolated = isolatedMembers.filter((node) => contact(node) === 'up')
+  if (isolated.length > 0) return ['degraded', say('state.isolated', {nodes: isolated})]
   const behind = Object.entries(record?.status ?? {}).filter(([, state]) => state === ReplicaState.notReady)
   if (behind.length > 0) return ['degraded', say('state.behind', {nodes: behind.map(([node]) => node)})]
   const worst = lags(raft).sort((a, b) => b.lag - a.lag)[0]
@@ -202,22 +229,28 @@ const uncertain: ReadonlySet<Contact> = new Set(['notAsked', 'late'])
  * A partition is writable if its leader and a majority of its replicas answer and its resources are not exhausted.
  */
 function isWritable(evidence: PartitionEvidence, {contact}: ServerEvidence): boolean | null {
-  const {placement, record} = evidence
+  const {placement, record, unreadable} = evidence
   const leader = leaderIn(evidence)
+  if (unreadable === 'space') return null
   if (placement === null || record === null || record.resourceExhausted === true) return false
   const contacts = membersIn(evidence).map(contact)
   const up = contacts.filter((state) => state === 'up').length
   const possible = up + contacts.filter((state) => uncertain.has(state)).length
-  if (possible * 2 <= contacts.length || leader === null) return false
+  if (possible * 2 <= contacts.length) return false
+  if (leader === null) return evidence.isElecting ? null : false
   if (uncertain.has(contact(leader))) return null
   const info = evidence.info(leader)
-  if (info === null || info.error) return false
+  if (info === null || info.error || evidence.unconfirmedBy.length > 0) return false
   return up * 2 > contacts.length ? true : null
 }
 
-/** A partition is readable if a replica serves it that has caught up with what was acknowledged before its start. */
-function isReadable({placement, record, info}: PartitionEvidence, {contact}: ServerEvidence): boolean | null {
-  if (placement === null || record === null) return false
+/**
+ * A partition is readable if a replica serves it that has caught up with what was acknowledged before its start. Without a record of its
+ * own, routers find its replicas in the record of the space.
+ */
+function isReadable({placement, unreadable, info}: PartitionEvidence, {contact}: ServerEvidence): boolean | null {
+  if (unreadable === 'space') return null
+  if (placement === null) return false
   const {replicas} = placement
   const serves = (node: NodeId) => {
     const report = info(node)

@@ -1,9 +1,9 @@
 /** One row for each partition that any source names. */
 import type {NodeId, PartitionId} from '../../entity/ids.js'
+import {slotsIn} from '../../entity/partition-change.js'
 import type {PartitionInfo} from '../../entity/report.js'
-import {slotsAt} from '../../entity/slot.js'
 import type {Message} from '../messages/message.js'
-import type {ClusterSnapshot} from '../snapshot/cluster-snapshot.js'
+import {type ClusterSnapshot, dbNameOf} from '../snapshot/cluster-snapshot.js'
 import {docsOf, intendedReplicas, leaderOf, type ObservedPartition, sizeOf} from '../snapshot/observed-partition.js'
 import type {PartitionState} from './partition-health.js'
 import {lags, partitionHealth} from './partition-health.js'
@@ -34,8 +34,11 @@ export interface PartitionLine {
   readonly modRevision: number | null
 }
 
+/** Without partitions that were removed. */
 export function partitionLines(snapshot: ClusterSnapshot): PartitionLine[] {
-  return [...snapshot.partitions.values()].map((observed) => partitionLine(observed, snapshot))
+  return [...snapshot.partitions.values()]
+    .filter(({isRemoved}) => !isRemoved)
+    .map((observed) => partitionLine(observed, snapshot))
 }
 
 function partitionLine(observed: ObservedPartition, snapshot: ClusterSnapshot): PartitionLine {
@@ -48,9 +51,9 @@ function partitionLine(observed: ObservedPartition, snapshot: ClusterSnapshot): 
   const behind = lags(raft).map(({lag}) => lag)
   return {
     id: observed.id,
-    db: (dbOf === undefined ? undefined : snapshot.metadata.dbs.get(dbOf)?.value.name) ?? null,
+    db: dbOf === undefined ? null : dbNameOf(snapshot.metadata, dbOf),
     space: listing?.space.value.name ?? null,
-    slots: slotsOf(listing),
+    slots: listing === null ? null : slotsIn(listing.space.value, listing.position),
     leader,
     replicas: intendedReplicas(observed),
     state,
@@ -74,10 +77,4 @@ function indexOf({index_status, index_build_state = {}}: PartitionInfo): Partiti
   if (states.includes('FAILED')) return 'FAILED'
   if (states.includes('BUILDING') || index_status === 1) return 'BUILDING'
   return index_status === 0 ? 'UNINDEXED' : 'READY'
-}
-
-/** A partition that is being made owns no slots yet. */
-function slotsOf(listing: ObservedPartition['listing']): [number, number] | null {
-  const {partitions = []} = listing?.space.value ?? {}
-  return listing === null || listing.position >= partitions.length ? null : slotsAt(partitions, listing.position)
 }

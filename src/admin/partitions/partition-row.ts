@@ -11,10 +11,10 @@ export interface ReplicaMembership {
   readonly dbId: DbId
   readonly spaceId: SpaceId
   readonly replicas: readonly NodeId[]
-  /** False while the space is being created. */
+  /** False while the partition is being created. */
   readonly isServing: boolean
-  /** The first and the last slot. */
-  readonly slots: readonly [number, number]
+  /** The first and the last slot; null while it has none. */
+  readonly slots: readonly [number, number] | null
 }
 
 export interface PartitionRow {
@@ -49,10 +49,14 @@ export function partitionRow(facts: PartitionFacts): PartitionRow {
   const record = own?.record ?? null
   const evidence = {
     placement: membership,
+    isRemoved: false,
     record,
     unreadable: own !== null && record === null ? 'partition' : facts.hasBrokenSpace ? 'space' : null,
     raft: null,
     info: () => null,
+    unconfirmedBy: [],
+    isolatedMembers: [],
+    isElecting: false,
     unopened: () => null,
   } as const
   const contact = (node: NodeId) => (facts.alive.has(node) ? 'notAsked' : 'down')

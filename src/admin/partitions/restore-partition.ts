@@ -1,9 +1,11 @@
 /**
- * `partitions restore`: lets a partition whose replicas are lost begin anew, with the data that a server has in quarantine,
- * or empty. It then has one replica; more are added as to any other partition.
+ * `partitions restore`: brings back a partition that has lost the majority of its replicas for good. One that is left leads alone;
+ * if none is, the partition begins anew, with the data that a server has in quarantine, or empty. It then has one replica; more
+ * are added as to any other partition.
  */
 import type {NodeId, PartitionId} from '../../entity/ids.js'
 import {parseJson, stringifyJson} from '../../entity/json.js'
+import type {PartitionInfo} from '../../entity/report.js'
 import {sentence} from '../../entity/sentence.js'
 import type {Space} from '../../entity/space.js'
 import {CodedError} from '../../errors/coded-error.js'
@@ -16,7 +18,7 @@ import {Candidates} from '../plan/candidates.js'
 import type {Session} from '../session/session.js'
 import {type ClusterSnapshot, isAlive, isUnreachable} from '../snapshot/cluster-snapshot.js'
 import {collectSnapshot} from '../snapshot/collect-snapshot.js'
-import {intendedReplicas, type ObservedPartition} from '../snapshot/observed-partition.js'
+import {hasLostMajority, intendedReplicas, type ObservedPartition} from '../snapshot/observed-partition.js'
 import {type ListedPartition, running} from '../snapshot/replica-facts.js'
 import {listQuarantine, type QuarantineLine, usableCopies} from './quarantine.js'
 
@@ -42,13 +44,16 @@ export interface RestoreChoice {
 /** The time that a server may take to copy the data and to open it. */
 export const restoreMs = 300_000
 
-/** Errors: PARTITION_NOT_EXIST; NOT_FOUND if there is no copy; GUARD_FAILED if the partition still has documents. */
+/** Errors: PARTITION_NOT_EXIST; NOT_FOUND if there is no copy; GUARD_FAILED if the partition is not lost. */
 export async function preparePartitionRestore(
   session: Session,
   {partition, node, isEmpty}: RestoreChoice,
 ): Promise<PartitionRestore> {
   const snapshot = await collectSnapshot(session)
   const observed = lostPartition(snapshot, partition)
+  const subject = `partition ${partition}`
+  const left = survivor(snapshot, observed, {node, isEmpty})
+  if (left !== null) return leadingAlone(session, snapshot, observed, left)
   const {rows} = await listQuarantine(session, {node, partition})
   const copies = usableCopies(rows)
   const copy = isEmpty ? null : copies[0]
@@ -63,17 +68,32 @@ export async function preparePartitionRestore(
   }
   const target = copy?.node ?? node ?? emptyPlace(snapshot, observed)
   const source = copy === null ? 'without documents' : `with ${copy.documents} documents, as of ${copy.since}`
-  const subject = `partition ${partition}`
   const steps = [
     {step: `begin ${subject} anew on node ${target}, ${source}`, subject, before: null, after: copy, isInWords: true},
   ]
   const objections = [...awayObjections(snapshot, observed), ...(isEmpty ? copyObjections(copies) : [])]
   return {
     plan: proposal('partitions restore', steps, {isDestructive: true, objections}),
-    apply: (writer) => beginAnew(session, writer, observed, {target, directory: copy?.path ?? null}),
+    apply: (writer) => beginOn(session, writer, observed, {target, call: 'beginAnew', directory: copy?.path ?? null}),
   }
 }
 
+function leadingAlone(
+  session: Session,
+  snapshot: ClusterSnapshot,
+  observed: ListedPartition,
+  {node: target, info}: Survivor,
+): PartitionRestore {
+  const subject = `partition ${observed.id}`
+  const step = `let the replica on node ${target} lead ${subject} alone, with ${info.doc_num} documents; writes that only the others have are lost`
+  const steps = [{step, subject, before: null, after: {node: target, documents: info.doc_num}, isInWords: true}]
+  return {
+    plan: proposal('partitions restore', steps, {isDestructive: true, objections: awayObjections(snapshot, observed)}),
+    apply: (writer) => beginOn(session, writer, observed, {target, call: 'leadAlone'}),
+  }
+}
+
+/** Errors: PARTITION_NOT_EXIST; GUARD_FAILED if its replicas are being changed. */
 function lostPartition({partitions}: ClusterSnapshot, id: PartitionId): ListedPartition {
   const observed = partitions.get(id)
   const refused = (errorName: 'PARTITION_NOT_EXIST' | 'GUARD_FAILED', detail: ReturnType<typeof sentence>) =>
@@ -82,18 +102,49 @@ function lostPartition({partitions}: ClusterSnapshot, id: PartitionId): ListedPa
     throw refused('PARTITION_NOT_EXIST', sentence`partition ${id} belongs to no space`)
   if (observed.change !== null)
     throw refused('GUARD_FAILED', sentence`the replicas of partition ${id} are being changed`)
-  const [held] = running(observed).filter(({info}) => (info?.doc_num ?? 0) > 0)
-  if (held !== undefined)
-    throw refused(
-      'GUARD_FAILED',
-      sentence`partition ${id} is not lost: node ${held.node} has ${held.info?.doc_num} documents`,
-    )
   return observed as ListedPartition
+}
+
+interface Survivor {
+  readonly node: NodeId
+  readonly info: PartitionInfo
+}
+
+/**
+ * The replica that can lead alone: the most advanced one, on this node if one is given. Null if none has documents. Errors:
+ * GUARD_FAILED if there are documents, and a majority may still serve them or no replica with them could lead. One whose files were
+ * deleted while it was open has its documents until it is closed.
+ */
+export function survivor(
+  snapshot: ClusterSnapshot,
+  observed: ObservedPartition,
+  {node, isEmpty}: Pick<RestoreChoice, 'node' | 'isEmpty'>,
+): Survivor | null {
+  const progress = ({info: {raft_status: status}}: Survivor, field: 'Commit' | 'Index') => Number(status?.[field] ?? 0)
+  const holders = running(observed)
+    .flatMap((replica) =>
+      replica.info === null || replica.info.doc_num === 0 ? [] : [{...replica, info: replica.info}],
+    )
+    .sort((a, b) => progress(b, 'Commit') - progress(a, 'Commit') || progress(b, 'Index') - progress(a, 'Index'))
+  const [first] = holders
+  if (first === undefined) return null
+  const away = intendedReplicas(observed).filter((id) => isAway(snapshot, id))
+  const left = holders.find((replica) => !replica.info.error && (node === null || replica.node === node))
+  if (left !== undefined && !isEmpty && hasLostMajority(observed, away)) return left
+  throw new CodedError(
+    'GUARD_FAILED',
+    sentence`partition ${observed.id} is not lost: node ${first.node} has ${first.info.doc_num} documents`,
+    {hint: `vearchctl why partition ${observed.id}`},
+  )
+}
+
+function isAway(snapshot: ClusterSnapshot, node: NodeId): boolean {
+  return !isAlive(snapshot, node) || isUnreachable(snapshot, node)
 }
 
 function emptyPlace(snapshot: ClusterSnapshot, observed: ObservedPartition): NodeId {
   const [node] = [
-    ...intendedReplicas(observed).filter((id) => isAlive(snapshot, id) && !isUnreachable(snapshot, id)),
+    ...intendedReplicas(observed).filter((id) => !isAway(snapshot, id)),
     ...new Candidates(snapshot).forReplica(observed),
   ]
   if (node !== undefined) return node
@@ -105,7 +156,7 @@ function emptyPlace(snapshot: ClusterSnapshot, observed: ObservedPartition): Nod
 /** A server that is away may return with everything. */
 function awayObjections(snapshot: ClusterSnapshot, observed: ObservedPartition): Objection[] {
   return intendedReplicas(observed)
-    .filter((node) => !isAlive(snapshot, node) || isUnreachable(snapshot, node))
+    .filter((node) => isAway(snapshot, node))
     .map((node) => {
       const start = startCommand(node, snapshot)
       const reason =
@@ -122,11 +173,15 @@ function copyObjections([copy]: readonly QuarantineLine[]): Objection[] {
   return [{guard: 'last-copy', reason: sentence`node ${node} has a copy with ${documents} documents in quarantine`}]
 }
 
-async function beginAnew(
+type Beginning =
+  | {readonly target: NodeId; readonly call: 'leadAlone'}
+  | {readonly target: NodeId; readonly call: 'beginAnew'; readonly directory: string | null}
+
+async function beginOn(
   session: Session,
   writer: GuardedWriter,
   {id, listing, record, replicas}: ListedPartition,
-  {target, directory}: {readonly target: NodeId; readonly directory: string | null},
+  {target, ...beginning}: Beginning,
 ): Promise<RestoredPartition> {
   const meta = await session.readAnew()
   const {servers} = await registeredServers(meta, [])
@@ -143,7 +198,15 @@ async function beginAnew(
   const action = 'partitions restore'
   await writer.apply(action, [{key: listing.space.key, before, after: stringifyJson(space)}])
   const nodes = await session.nodes({workMs: restoreMs})
-  // An empty replica that is left elsewhere would go on as a group of its own.
+  const {value} = await writer.request({action, request: `${beginning.call} ${id} of node ${target}`}, () =>
+    beginning.call === 'leadAlone'
+      ? nodes.demand(address, 'leadAlone', {partitionId: id, space})
+      : nodes.demand(address, 'beginAnew', {
+          ...{partitionId: id, space, directory: beginning.directory},
+          term: record?.value.term ?? 0,
+        }),
+  )
+  // Another replica that is left would go on as a group of its own. It keeps its data until the chosen one leads.
   for (const {node, info} of replicas.values()) {
     const other = addresses.get(node)
     if (info === null || node === target || other === undefined) continue
@@ -152,10 +215,6 @@ async function beginAnew(
       nodes.demand(other, 'retireReplica', {partitionId: id, change: Number.MAX_SAFE_INTEGER, reason}),
     )
   }
-  const request = {partitionId: id, space, directory, term: record?.value.term ?? 0}
-  const {value} = await writer.request({action, request: `beginAnew ${id} of node ${target}`}, () =>
-    nodes.demand(address, 'beginAnew', request),
-  )
   return {partition: id, node: target, documents: value.documents}
 }
 

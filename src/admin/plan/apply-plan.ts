@@ -149,10 +149,13 @@ async function openSteps(session: Session, steps: readonly Step[], catalogue: Ca
   })
 }
 
-function stopped(plan: Plan, {done, of}: RunResult, {errorName, detail, outcome}: CodedError): CodedError {
-  return new CodedError(errorName, sentence`plan ${plan.id} stopped after ${done} of ${of} steps: ${detail}`, {
+/** A step that failed would fail again, so the cause comes first. The error of a cancelled run says what to do by itself. */
+function stopped({id}: Plan, {state, done, of}: RunResult, error: CodedError): CodedError {
+  if (state === 'cancelled') return error
+  const {errorName, detail, outcome} = error
+  return new CodedError(errorName, sentence`plan ${id} stopped after ${done} of ${of} steps: ${detail}`, {
     outcome,
-    hint: sentence`to continue: vearchctl plan resume ${plan.id}`,
+    hint: sentence`remove the cause (see vearchctl doctor), then continue: vearchctl plan resume ${id}`,
   })
 }
 

@@ -3,7 +3,7 @@ import {CodedError} from '../../errors/coded-error.js'
 import type {GuardedWriter} from '../changes/guarded-writer.js'
 import type {Session} from '../session/session.js'
 import {planJournal} from './apply-plan.js'
-import type {Step} from './plan.js'
+import {changedPartition} from './plan.js'
 import type {PlanHistory} from './plan-journal.js'
 
 /**
@@ -16,8 +16,9 @@ export async function cancelPlan(session: Session, writer: GuardedWriter, histor
     throw new CodedError('GUARD_FAILED', sentence`plan ${plan.id} is already applied`, {
       hint: 'there is nothing to cancel',
     })
-  const begun = events.some(({event, step}) => event === 'begun' && step === done)
-  const partition = begun ? partitionOf(plan.steps[done]) : null
+  const current = plan.steps[done]
+  const hasBegun = events.some(({event, step}) => event === 'begun' && step === done)
+  const partition = current !== undefined && hasBegun ? changedPartition(current) : null
   if (partition !== null) {
     const path = `/schedule/replica_changes/${partition}`
     const masters = await session.masters()
@@ -30,10 +31,6 @@ export async function cancelPlan(session: Session, writer: GuardedWriter, histor
   const at = new Date(session.env.clock.wallMs()).toISOString()
   await journal.record(plan.id, {at, event: 'cancelled', step: done})
   return journal.read(plan.id)
-}
-
-function partitionOf(step: Step | undefined): number | null {
-  return step !== undefined && 'partition' in step && step.do !== 'transferLeader' ? step.partition : null
 }
 
 /** Ignores a refusal, which means that no change is in flight or that it can no longer be cancelled. */

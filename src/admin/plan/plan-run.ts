@@ -19,7 +19,7 @@ import {examine} from '../doctor/doctor.js'
 import {findingText} from '../doctor/finding.js'
 import type {Message} from '../messages/message.js'
 import type {ClusterSnapshot} from '../snapshot/cluster-snapshot.js'
-import {inverseOf, type Plan, planId, type Step} from './plan.js'
+import {changedPartition, inverseOf, type Plan, planId, type Step} from './plan.js'
 import type {PlanEvent, PlanHistory, PlanJournal} from './plan-journal.js'
 import {isDone, type StaleKey, staleKeys, unmet} from './progress.js'
 import {executeStep, type StepExecutor} from './step-executor.js'
@@ -153,7 +153,7 @@ class PlanRun {
       const error = await this.#execute(step, at)
       if (error === null) continue
       if (deadline?.aborted && !signal.aborted) return this.#paused(at, deadlineReason)
-      return signal.aborted ? this.#cancelled(at) : this.#ended('failed', at, error)
+      return signal.aborted ? this.#cancelled(at, step) : this.#ended('failed', at, error)
     }
     const failures = unmet(this.#plan, await this.parts.look())
     await this.#record({event: 'verified', step: steps.length})
@@ -225,14 +225,20 @@ class PlanRun {
     return this.#paused(at, reason, error)
   }
 
-  async #cancelled(at: number): Promise<RunResult> {
+  /** `begun` is the step that was interrupted. The masters complete what they have begun. */
+  async #cancelled(at: number, begun: Step | null = null): Promise<RunResult> {
     await this.#record({event: 'cancelled', step: at})
-    const {id} = this.#plan
+    const {id, steps} = this.#plan
     const {errorName, outcome} = toCodedError(this.parts.signal.reason)
-    const error = new CodedError(errorName, sentence`cancelled after ${at} of ${this.#plan.steps.length} steps`, {
-      outcome,
-      hint: sentence`to continue: vearchctl plan resume ${id}`,
-    })
+    const goesOn = begun !== null && begun.do !== 'writeRecord'
+    const detail = goesOn
+      ? sentence`cancelled after ${at} of ${steps.length} steps; the masters complete the step that they have begun`
+      : sentence`cancelled after ${at} of ${steps.length} steps`
+    const hint =
+      goesOn && changedPartition(begun) !== null
+        ? sentence`to stop that step as well: vearchctl plan cancel ${id}; to continue: vearchctl plan resume ${id}`
+        : sentence`to continue: vearchctl plan resume ${id}`
+    const error = new CodedError(errorName, detail, {outcome, hint})
     return this.#ended('cancelled', at, error)
   }
 

@@ -102,6 +102,11 @@ export function planId(content: Omit<Plan, 'id' | 'madeAt'>): string {
   return `p${createHash('sha256').update(stringifyJson(content)).digest('hex').slice(0, 10)}`
 }
 
+/** The partition whose replicas the masters change in this step. Such a step can be cancelled after it has begun; null for others. */
+export function changedPartition(step: Step): PartitionId | null {
+  return step.do === 'moveReplica' || step.do === 'addReplica' || step.do === 'removeReplica' ? step.partition : null
+}
+
 export function inverseOf(step: Step): Step | null {
   switch (step.do) {
     case 'moveReplica':

@@ -4,7 +4,8 @@
  */
 
 import {sameNodes} from '../../entity/partition.js'
-import {checkOf, findingsOf} from '../doctor/doctor.js'
+import {checkOf} from '../doctor/doctor.js'
+import {findingsOf} from '../doctor/examination.js'
 import {subjectText} from '../doctor/finding.js'
 import {type Message, texts} from '../messages/message.js'
 import {asWritten} from '../meta/value-fault.js'

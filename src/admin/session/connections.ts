@@ -41,6 +41,9 @@ export interface ConnectionsEnv extends Env {
 
 const registeredTimeoutMs = 1_000
 
+/** The second question to a server that is silent still waits for the connection of the first. */
+const connectTimeoutMs = 10_000
+
 export class Connections {
   #config: Promise<Config> | null = null
   #store: Promise<MetaStore> | null = null
@@ -74,7 +77,7 @@ export class Connections {
   async place(): Promise<string> {
     const {snapshot} = this.target
     if (snapshot !== null) return `snapshot ${basename(snapshot)}`
-    return `etcd ${(await this.#etcdEndpoints()).join(',')}`
+    return `etcd ${(await this.etcdEndpoints()).join(',')}`
   }
 
   store(): Promise<MetaStore> {
@@ -208,9 +211,10 @@ export class Connections {
   nodes(): Promise<RpcClient> {
     this.#nodes ??= (async () => {
       const [{RpcClient}, {global, tls}] = await Promise.all([import('../../rpc/client.js'), this.config()])
-      if (tls === null) return new RpcClient(this.env, {authKey: global.signkey})
+      const options = {authKey: global.signkey, connectTimeoutMs}
+      if (tls === null) return new RpcClient(this.env, options)
       const {callerTls} = await import('../../node/node-tls.js')
-      return new RpcClient(this.env, {authKey: global.signkey, tls: await callerTls(this.env.disk, tls)})
+      return new RpcClient(this.env, {...options, tls: await callerTls(this.env.disk, tls)})
     })()
     return this.#nodes
   }
@@ -230,7 +234,8 @@ export class Connections {
     ])
   }
 
-  async #etcdEndpoints(): Promise<readonly string[]> {
+  /** As `host:port`. */
+  async etcdEndpoints(): Promise<readonly string[]> {
     const {etcd} = this.target
     if (etcd !== null) return etcd
     const {etcdAddress} = await import('../../node/etcd-address.js')
@@ -239,7 +244,7 @@ export class Connections {
 
   async #etcdAddress(): Promise<EtcdStoreOptions> {
     const {conf, etcdUser, etcdPasswordFile, etcd} = this.target
-    const endpoints = await this.#etcdEndpoints()
+    const endpoints = await this.etcdEndpoints()
     const tls = await this.#tlsFiles()
     const withTls = tls?.ca == null ? {} : {tls: etcdTls(tls, tls.ca)}
     if (etcdUser !== null) {

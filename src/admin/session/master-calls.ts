@@ -10,6 +10,7 @@ import {isObject, parseJson, stringifyJson} from '../../entity/json.js'
 import {sentence} from '../../entity/sentence.js'
 import {CodedError} from '../../errors/coded-error.js'
 import {errorNameOf} from '../../errors/codes.js'
+import {etcdRefusal, isStoreFull} from '../../meta/etcd-refusal.js'
 import {type HttpCall, type HttpReply, type HttpTls, httpCall} from './http-call.js'
 
 export interface MasterReply {
@@ -109,7 +110,9 @@ function dataOf({status, body}: HttpReply): unknown {
       hint: sentence`set the user with --user and --password-file`,
     })
   }
-  throw new CodedError(errorNameOf(envelope.code), detail)
+  // The answer has only the text of the refusal, and not what to do about it.
+  const ofStore = etcdRefusal(detail, undefined)
+  throw isStoreFull(ofStore) ? ofStore : new CodedError(errorNameOf(envelope.code), detail)
 }
 
 function readJson(text: string): unknown {

@@ -64,6 +64,11 @@ export class Session {
     setMaxListeners(0, this.signal, options.interrupt)
   }
 
+  /** The time that the command has left; null while it waits for the user. */
+  get leftMs(): number | null {
+    return this.#deadline.leftMs
+  }
+
   get env(): Env {
     return this.connections.env
   }
@@ -252,7 +257,7 @@ export class Session {
       password,
       tls,
       signal,
-      leftMs: () => this.#deadline.leftMs,
+      leftMs: () => this.leftMs,
       onAsk: this.#noteRequests(`masters ${masters.join(', ')}`),
     })
   }

@@ -2,6 +2,7 @@
  * The answer to a request, or the reason why there is none. A missing answer is a fact of its own and never means that
  * all is well.
  */
+import type {PortState} from '../../env/net/port-state.js'
 import {type CodedError, toCodedError} from '../../errors/coded-error.js'
 import type {Source} from './source.js'
 
@@ -19,6 +20,17 @@ export interface NoAnswer {
    */
   readonly reason: 'notAsked' | 'late' | 'unreachable' | 'refused' | 'impostor'
   readonly detail: string
+  /** What each address that was asked does with a connection, by `host:port`. Absent if that was not tried. */
+  readonly ports?: Readonly<Record<string, PortState>>
+  /** Set if another program listens at the address. What should be there has ended, and cannot start until the port is free. */
+  readonly isTaken?: boolean
+  /** Set if it did not answer a second time either, when it had more time. Only then may somebody be told to kill it. */
+  readonly wasAskedAgain?: boolean
+}
+
+/** Whether a process accepts connections where the answer is missing. It is then busy or frozen, and not down. */
+export function isThere({ports = {}, isTaken = false}: NoAnswer): boolean {
+  return !isTaken && Object.values(ports).includes('open')
 }
 
 /** The detail of a missing answer if no server accepts the signkey of this client, which therefore cannot ask any. */

@@ -13,9 +13,10 @@
  * Reading order: source, answer, record, metadata, snapshot-facts, this file, observed-partition, collect.
  */
 
-import type {NodeId, PartitionId} from '../../entity/ids.js'
+import type {DbId, NodeId, PartitionId} from '../../entity/ids.js'
 import {sentence, type Text} from '../../entity/sentence.js'
 import type {Space} from '../../entity/space.js'
+import type {Metadata} from './metadata.js'
 import {type ObservedPartition, observedPartitions} from './observed-partition.js'
 import type {SnapshotFacts} from './snapshot-facts.js'
 
@@ -64,10 +65,15 @@ export function hasNodeReports({nodes}: Pick<SnapshotFacts, 'nodes'>): boolean {
   return false
 }
 
+/** The name of a db, also if only the index of names still has it. */
+export function dbNameOf({dbs, dbNames}: Pick<Metadata, 'dbs' | 'dbNames'>, id: DbId): string | null {
+  return dbs.get(id)?.value.name ?? dbNames.get(id)?.value ?? null
+}
+
 /** For example `web/img`. If the db has no name, its id is used. */
 export function spaceName(
   {metadata}: Pick<SnapshotFacts, 'metadata'>,
   {db_id, name}: Pick<Space, 'db_id' | 'name'>,
 ): string {
-  return `${metadata.dbs.get(db_id)?.value.name ?? `#${db_id}`}/${name}`
+  return `${dbNameOf(metadata, db_id) ?? `#${db_id}`}/${name}`
 }

@@ -6,8 +6,11 @@
 
 import type {NodeId} from '../../entity/ids.js'
 import {sentence} from '../../entity/sentence.js'
+import {addressIn, portState} from '../../env/net/port-state.js'
 import {CodedError} from '../../errors/coded-error.js'
 import {quotaIn} from '../../meta/etcd-quota.js'
+import type {MetaReading} from '../../meta/reading.js'
+import type {Deletion} from '../changes/deletions.js'
 import {loadedConfig} from '../config/loaded-config.js'
 import {bundledSnapshot} from '../debug/bundle.js'
 import {lastBackup} from '../meta/backup-log.js'
@@ -19,8 +22,9 @@ import {collect} from './collect.js'
 import {readDataDirectories} from './disk-reading.js'
 import type {MasterSource} from './master-answers.js'
 import {RememberingReading, rememberedMetadata} from './remembered-metadata.js'
-import {strandedPartitions, unrecordedData} from './replica-facts.js'
+import {lostSpaces, metadataLoss, spacesWithoutDb, strandedPartitions, unrecordedPartitions} from './replica-facts.js'
 import {type RouterReport, routerReportIn} from './reports.js'
+import type {FormerRecords} from './snapshot-facts.js'
 
 export interface CollectOptions {
   /** Data directories on this machine to read, one list for each server. */
@@ -32,6 +36,8 @@ export interface CollectOptions {
    * state and change nothing.
    */
   readonly canUseRemembered?: boolean
+  /** Asks what is silent a second time. For commands that say what to do about a process that does not answer. */
+  readonly isPatient?: boolean
 }
 
 /**
@@ -51,7 +57,7 @@ export async function collectSnapshot(session: Session, options: CollectOptions 
 
 async function observe(
   session: Session,
-  {dataDirectories = [], isAsked = () => true, canUseRemembered = false}: CollectOptions,
+  {dataDirectories = [], isAsked = () => true, canUseRemembered = false, isPatient = false}: CollectOptions,
 ): Promise<ClusterSnapshot> {
   const {env, target, signal, options, connections} = session
   const bundled = target.snapshot === null ? null : await bundledSnapshot(session, target.snapshot)
@@ -69,6 +75,9 @@ async function observe(
   const sources = {
     ...{metadata, store, masters, nodes, disks, isAsked, clock: env.clock},
     router: isLive && namesMasters(session) ? await routerAsker(session) : null,
+    portState: (address: string) => portState(addressIn(address), portTimeoutMs),
+    ...(isPatient ? {patienceMs: () => patienceMs(session)} : {}),
+    storeEndpoints: isLive ? await connections.etcdEndpoints() : [],
     quotaBytes: (endpoint: string, until: AbortSignal) => askQuota(session, endpoint, until),
     ...(config === null ? {} : {config}),
     ...(backup === null ? {} : {lastBackup: backup}),
@@ -78,13 +87,22 @@ async function observe(
   const reading = new RememberingReading(metadata)
   const timeout = canUseRemembered ? {metadataTimeoutMs} : {}
   try {
-    const snapshot = await collect({...sources, metadata: reading, ...timeout}, limits)
-    if (snapshot.metadata.bytes === 0 && canUseRemembered) {
+    const collected = await collect({...sources, metadata: reading, ...timeout}, limits)
+    const {spaces, partitions} = collected.metadata
+    const hasNone = spaces.size + partitions.size === 0
+    const snapshot = {
+      ...collected,
+      ...(hasNone ? {former: await former(session, metadata)} : {}),
+      ...(hasNone || unrecordedPartitions(collected).length > 0 ? {deletions: await deletions(session)} : {}),
+    }
+    if (snapshot.metadata.bytes === 0 && canUseRemembered && metadataLoss(snapshot) === null) {
       const {absentCluster} = await import('../meta/absent-cluster.js')
       throw await absentCluster(metadata)
     }
     await reading.save(session, {isWhole: isWhole(snapshot)})
-    return snapshot
+    if (lostSpaces(snapshot).length === 0) return snapshot
+    const {rememberedSpaceNames} = await import('./remembered-space-names.js')
+    return {...snapshot, spaceNames: await rememberedSpaceNames(session, metadata)}
   } catch (thrown) {
     if (!canUseRemembered || !isEtcdSilent(thrown)) throw thrown
     const remembered = await rememberedMetadata(session, metadata)
@@ -94,10 +112,30 @@ async function observe(
   }
 }
 
-/** Whether every record can be read and none of a space is missing. */
+async function deletions(session: Session): Promise<ReadonlyMap<string, Deletion>> {
+  const [{deletionsIn}, journal] = await Promise.all([import('../changes/deletions.js'), session.journal()])
+  return deletionsIn(await journal.changes(session.env.disk).catch(() => []))
+}
+
+async function former(session: Session, metadata: MetaReading): Promise<FormerRecords> {
+  const {formerRecords} = await import('./former-records.js')
+  return formerRecords(session, metadata)
+}
+
+/** The operating system answers, however busy the process is. */
+const portTimeoutMs = 500
+
+/** The time that is left to the command after the second question. */
+const reserveMs = 1_500
+
+function patienceMs({options, leftMs}: Session): number {
+  return Math.min(options.nodeTimeoutMs, (leftMs ?? Number.POSITIVE_INFINITY) - reserveMs)
+}
+
+/** Whether every record can be read and none of a database or space is missing. */
 function isWhole(snapshot: ClusterSnapshot): boolean {
-  const isMissingNone = strandedPartitions(snapshot).length === 0 && unrecordedData(snapshot).length === 0
-  return snapshot.metadata.broken.size === 0 && isMissingNone
+  const isMissingNone = strandedPartitions(snapshot).length === 0 && metadataLoss(snapshot) === null
+  return snapshot.metadata.broken.size === 0 && isMissingNone && spacesWithoutDb(snapshot).length === 0
 }
 
 /** The time that etcd has for the first page of the metadata, so that there is time left to ask the servers. */

@@ -13,12 +13,13 @@
 import {setMaxListeners} from 'node:events'
 import type {LoadedConfig} from '../../config/loaded.js'
 import type {NodeId} from '../../entity/ids.js'
-import type {Server} from '../../entity/server.js'
 import type {Clock} from '../../env/clock.js'
+import type {PortState} from '../../env/net/port-state.js'
 import type {Keys} from '../../meta/keys.js'
 import type {KeyValue, LeaseId, MetaStatus, MetaStore} from '../../meta/store.js'
+import {authorityOf} from '../../node/etcd-spec.js'
 import type {PsCaller} from '../../rpc/ps-api.js'
-import {type Answer, answered, otherSignkey, unanswered} from './answer.js'
+import {type Answer, answered, isNotResponding, isThere, type NoAnswer, otherSignkey, unanswered} from './answer.js'
 import {type AskOptions, answer, each, within} from './asking.js'
 import {type ClusterSnapshot, clusterSnapshot, hasNodeReports} from './cluster-snapshot.js'
 import {knownRouters} from './known-routers.js'
@@ -28,6 +29,7 @@ import {MetadataReader} from './metadata-reader.js'
 import {withAnswers} from './overtaken-records.js'
 import type {StoredRecord} from './record.js'
 import type {DiskReport, NodeReport, RouterReport} from './reports.js'
+import {isPortTaken, type ServerAddress} from './server-ports.js'
 import {type ClusterSettings, clusterSettingsDefault, type SnapshotFacts} from './snapshot-facts.js'
 import type {Source} from './source.js'
 
@@ -50,6 +52,15 @@ export interface SnapshotSources {
   readonly nodes: PsCaller | null
   /** Asks the router at `host:port`; null if routers cannot be asked. */
   readonly router?: ((address: string, signal: AbortSignal) => Promise<RouterReport>) | null
+  /** Tries whether a process listens at a `host:port` or URL from which no answer came; absent if that cannot be tried. */
+  readonly portState?: (address: string) => Promise<PortState>
+  /**
+   * The time for a second question to a process that accepts connections and has not answered in time; 0 for none. A busy machine
+   * must not make a healthy process look frozen.
+   */
+  readonly patienceMs?: () => number
+  /** Where etcd answers clients. */
+  readonly storeEndpoints?: readonly string[]
   /** Asks etcd for its quota if its status lacks it; null if it does not tell. */
   readonly quotaBytes?: (endpoint: string, signal: AbortSignal) => Promise<number | null>
   /** Selects the servers that are asked; by default all. */
@@ -76,7 +87,19 @@ export async function collect(sources: SnapshotSources, {signal, nodeTimeoutMs}:
   const [store, leases, masters, {nodes, isSignkeyRefused}, failedNodes, routers, disks] = await Promise.all([
     askStore(sources, options),
     askLeases(sources, metadata, options),
-    each(sources.masters, (master) => masterReport(master, clock, (ask) => within(ask, sources, options))),
+    each(sources.masters, (master) =>
+      patiently(
+        async (limits) =>
+          withPorts(
+            await masterReport(master, clock, (ask) => within(ask, sources, limits)),
+            [master.url],
+            sources,
+            isHttpTaken,
+          ),
+        sources,
+        options,
+      ),
+    ),
     askNodes(sources, metadata, options),
     askFailedNodes(sources, metadata, options),
     askRouters(sources, metadata, options),
@@ -102,6 +125,43 @@ export async function collect(sources: SnapshotSources, {signal, nodeTimeoutMs}:
   }
   return clusterSnapshot(metadata.rememberedAtMs === undefined ? facts : withAnswers(facts))
 }
+
+/** Asks a process that is there and silent once more. */
+async function patiently<T>(
+  ask: (options: AskOptions) => Promise<Answer<T>>,
+  {patienceMs = () => 0}: Pick<SnapshotSources, 'patienceMs'>,
+  options: AskOptions,
+): Promise<Answer<T>> {
+  const isSilent = (given: Answer<T>) => !given.answered && isThere(given.noAnswer)
+  const first = await ask(options)
+  const nodeTimeoutMs = isSilent(first) ? patienceMs() : 0
+  if (nodeTimeoutMs <= 0) return first
+  const second = await ask({...options, nodeTimeoutMs})
+  if (second.answered || !isSilent(second)) return second
+  return {...second, noAnswer: {...second.noAnswer, wasAskedAgain: true}}
+}
+
+/**
+ * Adds what tells a busy or frozen process from a machine that is down. `isTaken` is asked whether something else listens
+ * there.
+ */
+async function withPorts<T>(
+  given: Answer<T>,
+  addresses: readonly string[],
+  {portState}: Pick<SnapshotSources, 'portState'>,
+  isTaken: IsTaken = async () => false,
+): Promise<Answer<T>> {
+  if (given.answered || !isNotResponding(given.noAnswer) || portState === undefined) return given
+  const tried = await Promise.all(addresses.map(async (address) => [address, await portState(address)] as const))
+  const noAnswer = {...given.noAnswer, ports: Object.fromEntries(tried)}
+  const isOther = isThere(noAnswer) && (await isTaken(noAnswer, portState))
+  return {...given, noAnswer: isOther ? {...noAnswer, reason: 'unreachable', isTaken: true} : noAnswer}
+}
+
+type IsTaken = (noAnswer: NoAnswer, portOf: (address: string) => Promise<PortState>) => Promise<boolean>
+
+/** A frozen master or router accepts a request and is silent. What hangs up or answers something else is another program. */
+const isHttpTaken: IsTaken = async ({reason}) => reason === 'unreachable'
 
 const noConfig: Source = {from: 'config', path: '--conf', line: null}
 const noJournal: Source = {from: 'journal', path: 'meta backup'}
@@ -144,7 +204,7 @@ async function askStore(sources: SnapshotSources, options: AskOptions): Promise<
     const quotaBytes = await askQuota(status.endpoint, signal).catch(() => null)
     return quotaBytes === null ? status : {...status, quotaBytes}
   }
-  return answer(source, ask, sources, options)
+  return withPorts(await answer(source, ask, sources, options), sources.storeEndpoints ?? [], sources)
 }
 
 async function askLeases(
@@ -215,14 +275,30 @@ function withoutKeyFaults(nodes: ReadonlyMap<NodeId, Answer<NodeReport>>): Reado
 /** The answer tells whether a server without a lease has ended, does not respond, or runs without reaching etcd. */
 async function askFailedNodes(
   sources: SnapshotSources,
-  {keys, servers, failServers}: Metadata,
+  metadata: Metadata,
   options: AskOptions,
 ): Promise<ReadonlyMap<NodeId, Answer<NodeReport>>> {
-  const failed = [...failServers].filter(([node, {value}]) => !servers.has(node) && value.server.ip !== '')
-  const asked = await each(failed, async ([node, {value}]) => {
-    return [node, await askNode(sources, keys.cluster, node, value.server, options)] as const
+  const asked = await each([...lastAddresses(metadata)], async ([node, address]) => {
+    return [node, await askNode(sources, metadata.keys.cluster, node, address, options)] as const
   })
   return new Map(asked)
+}
+
+/** Of the servers that should hold replicas and have no lease. Until a master notices, only the record of their start tells. */
+function lastAddresses({
+  servers,
+  failServers,
+  startedServers,
+  partitions,
+}: Metadata): ReadonlyMap<NodeId, ServerAddress> {
+  const failed = [...failServers].map(([node, {value}]): [NodeId, ServerAddress] => [node, value.server])
+  const isMissing = (node: NodeId) => !servers.has(node) && !failServers.has(node) && startedServers.has(node)
+  const missing = [...partitions.values()].flatMap(({value}) => (value.replicas ?? []).filter(isMissing))
+  const started = [...new Set(missing)].flatMap((node): [NodeId, ServerAddress][] => {
+    const record = startedServers.get(node)?.value
+    return record === undefined ? [] : [[node, record]]
+  })
+  return new Map([...failed, ...started].filter(([node, {ip}]) => !servers.has(node) && ip !== ''))
 }
 
 async function askRouters(
@@ -235,7 +311,17 @@ async function askRouters(
     async ([name, address]): Promise<[string, Answer<RouterReport>]> => {
       const source: Source = {from: 'router', router: address, question: 'GET /'}
       if (router === null) return [name, unanswered('notAsked', 'not available in this mode', source)]
-      const given = await answer(source, (signal) => router(address, signal), sources, options)
+      const given = await patiently(
+        async (limits) =>
+          withPorts(
+            await answer(source, (signal) => router(address, signal), sources, limits),
+            [address],
+            sources,
+            isHttpTaken,
+          ),
+        sources,
+        options,
+      )
       const isOther = given.answered && !['', metadata.keys.cluster].includes(given.value.cluster)
       return [name, isOther ? unanswered('impostor', `router of cluster ${given.value.cluster}`, source) : given]
     },
@@ -255,29 +341,37 @@ async function askNode(
   sources: SnapshotSources,
   cluster: string,
   node: NodeId,
-  {ip: host, rpc_port: port}: Server,
+  server: ServerAddress,
   options: AskOptions,
 ): Promise<Answer<NodeReport>> {
+  const {ip: host, rpc_port: port} = server
   const {nodes, isAsked = () => true} = sources
   if (nodes === null || !isAsked(node)) return notAsked(node)
   const source: Source = {from: 'node', node, question: `partitionInfo at ${host}:${port}`}
-  const asked = await answer(
-    source,
-    async (signal) => {
-      const call = {timeoutMs: options.nodeTimeoutMs, signal}
-      const [identity, {partitions, unopened = []}, stats] = await Promise.all([
-        nodes.call({host, port}, 'ping', {}, call).then((pong) => ({...pong, aheadMs: aheadOf(pong, sources.clock)})),
-        nodes.call({host, port}, 'partitionInfo', {partitionIds: [], detail: true}, call),
-        nodes.call({host, port}, 'stats', {}, call).catch(() => null),
-      ])
-      const {nodeId, cluster: name, aheadMs} = identity
-      return {identity: {node: nodeId, cluster: name}, partitions, stats, aheadMs, unopened}
-    },
+  const ask = async (signal: AbortSignal, timeoutMs: number): Promise<NodeReport> => {
+    const call = {timeoutMs, signal}
+    const [identity, {partitions, unopened = []}, stats] = await Promise.all([
+      nodes.call({host, port}, 'ping', {}, call).then((pong) => ({...pong, aheadMs: aheadOf(pong, sources.clock)})),
+      nodes.call({host, port}, 'partitionInfo', {partitionIds: [], detail: true}, call),
+      nodes.call({host, port}, 'stats', {}, call).catch(() => null),
+    ])
+    const {nodeId, cluster: name, aheadMs} = identity
+    return {identity: {node: nodeId, cluster: name}, partitions, stats, aheadMs, unopened}
+  }
+  const asked = await patiently(
+    async (limits) =>
+      withPorts(
+        await answer(source, (signal) => ask(signal, limits.nodeTimeoutMs), sources, limits),
+        [authorityOf(host, port)],
+        sources,
+        (_, portOf) => isPortTaken(server, portOf),
+      ),
     sources,
     options,
   )
   const {identity} = asked.answered ? asked.value : {identity: null}
-  if (identity === null || (identity.node === node && identity.cluster === cluster)) return asked
+  if (identity === null) return asked
+  if (identity.node === node && identity.cluster === cluster) return asked
   return unanswered('impostor', `node ${identity.node} of cluster ${identity.cluster}`, source)
 }
 

@@ -1,6 +1,7 @@
 import {type SequenceName, sequences} from '../../meta/keys.js'
 import type {ClusterSnapshot} from './cluster-snapshot.js'
 import type {StoredRecord} from './record.js'
+import {holdersOf} from './replica-facts.js'
 
 export interface SequenceUse {
   readonly sequence: SequenceName
@@ -15,7 +16,13 @@ export interface SequenceUse {
 export function idsInUse({metadata, partitions}: Pick<ClusterSnapshot, 'metadata' | 'partitions'>): SequenceUse[] {
   const {servers, failServers, spaces, dbs, dbNames, keys} = metadata
   const holders = new Set<number>()
-  for (const {replicas} of partitions.values()) for (const node of replicas.keys()) holders.add(node)
+  for (const observed of partitions.values()) {
+    const members = observed.raft?.members ?? []
+    const held = new Set(holdersOf(observed).map(({node}) => node))
+    // A node that only a record names, and that the raft group does not have, is an error in that record.
+    for (const node of observed.replicas.keys())
+      if (members.length === 0 || members.includes(node) || held.has(node)) holders.add(node)
+  }
   const inUse: Readonly<Record<SequenceName, readonly Iterable<number>[]>> = {
     node: [servers.keys(), failServers.keys(), holders],
     space: [spaces.keys()],

@@ -3,6 +3,7 @@ import type {NodeId} from '../../entity/ids.js'
 import {isObject} from '../../entity/json.js'
 import type {PartitionInfo, ServerStats} from '../../entity/report.js'
 import type {Clock} from '../../env/clock.js'
+import {toCodedError} from '../../errors/coded-error.js'
 import {type Answer, answered, failed, unanswered} from './answer.js'
 import type {MasterReport, NodeReport, ReportedMember, ReportedMemberErrors} from './reports.js'
 import type {Source} from './source.js'
@@ -32,14 +33,16 @@ export async function masterReport(
 ): Promise<Answer<MasterReport>> {
   const source: Source = {from: 'master', master: master.url, question: 'GET /'}
   try {
-    const [{data, clockMs = null}, members, stats] = await ask((signal) =>
-      Promise.all([
-        master.get('/', signal),
-        master.get('/members', signal),
-        // The master asks every etcd member in turn, so a dead member may delay this answer.
-        master.get('/members/stats', signal).catch(() => ({data: []})),
-      ]),
-    )
+    // A master that answers is well, even if etcd, which it asks for its members, does not answer it in time.
+    const unlessRefused = (thrown: unknown) => {
+      if (toCodedError(thrown).errorName === 'AUTHENTICATION_FAILED') throw thrown
+      return {data: []}
+    }
+    const [{data, clockMs = null}, members, stats] = await Promise.all([
+      ask((signal) => master.get('/', signal)),
+      ask((signal) => master.get('/members', signal)).catch(unlessRefused),
+      ask((signal) => master.get('/members/stats', signal)).catch(() => ({data: []})),
+    ])
     if (!isObject(data) || typeof data.name !== 'string')
       return unanswered('impostor', 'the server at this address is not a master', source)
     const version = isObject(data.version) ? String(data.version.build_version ?? '') : ''

@@ -14,7 +14,7 @@ import type {User} from '../../entity/user.js'
 import type {Keys, SequenceName} from '../../meta/keys.js'
 import type {StoredRecord, UnreadableRecord} from './record.js'
 
-export interface MasterMember {
+export interface MasterMember extends Pick<StartedServer, 'command' | 'conf' | 'unit' | 'pid'> {
   readonly name: string
   readonly address?: string
   readonly api_port?: number

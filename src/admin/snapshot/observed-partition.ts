@@ -18,6 +18,8 @@ export interface ObservedPartition {
   readonly id: PartitionId
   /** The space that lists the partition; null if none does. */
   readonly listing: SpaceListing | null
+  /** Whether it was removed from its space, or with it, and servers may still have to delete their replicas. */
+  readonly isRemoved: boolean
   /** Further spaces that list the partition, which is a fault. */
   readonly moreListings: readonly SpaceListing[]
   readonly record: StoredRecord<Partition> | null
@@ -64,6 +66,7 @@ export interface ObservedRaft {
 interface Draft {
   readonly id: PartitionId
   listing: SpaceListing | null
+  isRemoved: boolean
   readonly moreListings: SpaceListing[]
   record: StoredRecord<Partition> | null
   broken: UnreadableRecord | null
@@ -80,6 +83,7 @@ export function observedPartitions(facts: SnapshotFacts): ReadonlyMap<PartitionI
     const draft: Draft = {
       id,
       listing: null,
+      isRemoved: false,
       moreListings: [],
       record: null,
       broken: null,
@@ -113,6 +117,13 @@ export function observedPartitions(facts: SnapshotFacts): ReadonlyMap<PartitionI
       replicaOf(partitionId(onDisk.id), disk.value.identity.node).onDisk = onDisk
   }
   for (const draft of drafts.values()) draft.raft = raftOf(draft.replicas)
+  for (const {key, value} of facts.metadata.others) {
+    if (facts.metadata.keys.parse(key).kind !== 'removal') continue
+    for (const id of removedPartitions(value)) {
+      const draft = drafts.get(id)
+      if (draft?.listing === null) draft.isRemoved = true
+    }
+  }
   return new Map([...drafts].sort(([a], [b]) => a - b))
 }
 
@@ -144,6 +155,12 @@ function readRecords(
     const parsed = metadata.keys.parse(broken.key)
     if (parsed.kind === 'partition') draftOf(parsed.id).broken = broken
   }
+}
+
+/** The partitions that a removal record lists. */
+export function removedPartitions(removal: unknown): readonly PartitionId[] {
+  const {pending} = Object(removal) as {readonly pending?: unknown}
+  return Array.isArray(pending) ? pending.map(({partition}: {partition: number}) => partitionId(partition)) : []
 }
 
 /**
@@ -200,10 +217,18 @@ export function leaderOf(observed: ObservedPartition): NodeId | null {
   return observed.raft?.leader ?? (observed.record?.value.leader_name || null)
 }
 
-/** Whether the server that leads is up, as far as its lease tells. */
+/**
+ * Whether the server that leads is up, as far as its lease tells. Members that know no leader take precedence over the record: the
+ * last leader may be up without a majority.
+ */
 export function hasLeader(observed: ObservedPartition, {metadata}: Pick<SnapshotFacts, 'metadata'>): boolean {
-  const leader = leaderOf(observed)
+  const leader = observed.raft === null ? leaderOf(observed) : observed.raft.leader
   return leader !== null && metadata.servers.has(leader)
+}
+
+/** Whether the partition has no leader and can elect none without these servers. If they are lost for good, a replica has to lead alone. */
+export function hasLostMajority(observed: ObservedPartition, away: readonly NodeId[]): boolean {
+  return observed.raft?.leader == null && away.length * 2 >= intendedReplicas(observed).length
 }
 
 export function docsOf(observed: ObservedPartition): number | null {

@@ -38,9 +38,9 @@ export function hasVanished(observed: ObservedPartition, snapshot: ClusterSnapsh
   return running(observed).length === 0 && nodes.length > 0 && nodes.every((node) => hasReport(snapshot, node))
 }
 
-/** Commands that change the metadata. */
+/** Commands that change the metadata, or work on current records only. */
 const needsStore =
-  /^vearchctl (?:repair|meta recover|partitions (?:move|salvage|transfer-leader|add-replica)|node (?:recover|replace|forget|uncordon)) /
+  /^vearchctl (?:repair|meta recover|partitions (?:move|restore|salvage|transfer-leader|add-replica)|node (?:recover|replace|forget|uncordon|ping)) /
 
 /** The command to run next. While etcd does not answer, nothing in the metadata can be changed, so it comes first. */
 export function possibleNow(next: string, snapshot: Pick<SnapshotFacts, 'metadata'>): string {
@@ -49,7 +49,9 @@ export function possibleNow(next: string, snapshot: Pick<SnapshotFacts, 'metadat
 
 /** Corrects remembered records by what the servers answered. */
 export function withAnswers(facts: SnapshotFacts): SnapshotFacts {
-  const returned = [...facts.failedNodes].filter(([, answer]) => answer.answered)
+  const returned = [...facts.failedNodes].filter(
+    ([node, answer]) => answer.answered && facts.metadata.failServers.has(node),
+  )
   const nodes = new Map([...facts.nodes, ...returned])
   const failedNodes = new Map([...facts.failedNodes].filter(([node]) => !nodes.has(node)))
   const metadata = withServers(facts.metadata, new Set(returned.map(([node]) => node)))

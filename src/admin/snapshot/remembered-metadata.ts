@@ -81,6 +81,7 @@ class RememberedMetadata extends ContentReading {
     private readonly store: MetaReading,
     content: MetaContent,
     readonly rememberedAtMs: number,
+    readonly path: string,
   ) {
     const at = new Date(rememberedAtMs).toISOString()
     super(store.keys, `${store.place} does not respond; metadata as of ${at}`, content)
@@ -115,7 +116,7 @@ async function copyOf(
   if (bytes === null) return null
   try {
     const {readMetaBackup} = await import('../../meta/offline/meta-backup.js')
-    return new RememberedMetadata(current, readMetaBackup(bytes), await takenAtMs(env.disk, path))
+    return new RememberedMetadata(current, readMetaBackup(bytes), await takenAtMs(env.disk, path), path)
   } catch {
     // A copy that was being written when the machine went down is worth nothing.
     return null

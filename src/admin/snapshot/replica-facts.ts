@@ -1,11 +1,18 @@
 /** Questions about a partition that several commands share. */
 import type {NodeId, PartitionId} from '../../entity/ids.js'
 import type {Partition} from '../../entity/partition.js'
-import {partitionChangeUnderWay} from '../../entity/partition-change.js'
+import {isBeingMade, partitionChangeUnderWay} from '../../entity/partition-change.js'
 import {PartitionStatus} from '../../entity/report.js'
-import type {Space} from '../../entity/space.js'
+import {isBeingCreated, type Space} from '../../entity/space.js'
 import type {ClusterSnapshot} from './cluster-snapshot.js'
-import {docsOf, type ObservedPartition, type ObservedReplica, type SpaceListing} from './observed-partition.js'
+import type {Metadata} from './metadata.js'
+import {
+  docsOf,
+  leaderOf,
+  type ObservedPartition,
+  type ObservedReplica,
+  type SpaceListing,
+} from './observed-partition.js'
 import type {StoredRecord} from './record.js'
 
 export interface ListedPartition extends ObservedPartition {
@@ -13,15 +20,17 @@ export interface ListedPartition extends ObservedPartition {
 }
 
 /**
- * Whether the partition belongs to a space that has been ready. While a space is being created, its partitions have no
- * leaders and no records.
+ * Whether the partition takes requests if nothing is wrong with it. While it is being created, alone or with its space, it may
+ * have no leader and no record.
  */
 export function isServing(observed: ObservedPartition): observed is ListedPartition {
-  return observed.listing !== null && isServingSpace(observed.listing.space.value)
+  const {listing} = observed
+  return listing !== null && servesAt(listing.space.value, listing.position)
 }
 
-export function isServingSpace({version, enabled}: Pick<Space, 'version' | 'enabled'>): boolean {
-  return version > 1 || enabled === true
+/** `position` is that of the partition in `everyPartition`. */
+export function servesAt(space: Space, position: number): boolean {
+  return !isBeingCreated(space) && !isBeingMade(space, position)
 }
 
 /** The replicas that are in their servers' reports. */
@@ -112,16 +121,94 @@ export function strandedPartitions({metadata, partitions}: ClusterSnapshot): Str
 }
 
 /**
- * The partitions with data on the servers of a cluster that has no record of any space or partition, as after the loss of all
- * metadata. Leaves out empty replicas, which the creation of the first space makes, and clusters whose last space is being removed.
+ * The key of the damaged record of the partition's space, or null if that is not damaged. A partition without a record of its own
+ * may belong to any space that cannot be read.
  */
-export function unrecordedData({metadata, partitions}: ClusterSnapshot): PartitionId[] {
-  const {keys, spaces, broken, others, rememberedAtMs} = metadata
-  if (spaces.size > 0 || metadata.partitions.size > 0 || rememberedAtMs !== undefined) return []
+export function damagedSpaceOf(
+  {listing, isRemoved, record}: ObservedPartition,
+  {keys, broken}: Pick<Metadata, 'keys' | 'broken'>,
+): string | null {
+  if (listing !== null || isRemoved || broken.size === 0) return null
+  if (record === null) return [...broken.keys()].find((key) => keys.parse(key).kind === 'space') ?? null
+  const key = keys.space(record.value.db_id, record.value.space_id)
+  return broken.has(key) ? key : null
+}
+
+/** The spaces whose database has no record, so that routers do not find them. */
+export function spacesWithoutDb({metadata}: Pick<ClusterSnapshot, 'metadata'>): readonly StoredRecord<Space>[] {
+  const {spaces, dbs, broken, keys} = metadata
+  return [...spaces.values()].filter(({value: {db_id: db}}) => !dbs.has(db) && !broken.has(keys.db(db)))
+}
+
+/** A space without a record that can be read. */
+export interface LostSpace {
+  readonly key: string
+  /** As it was last known, or else its key. */
+  readonly name: string
+  /** Whether there is a record. Running routers remember what it was before, and new ones do not find the space. */
+  readonly isDamaged: boolean
+  readonly partitions: readonly PartitionId[]
+}
+
+export function lostSpaces(snapshot: ClusterSnapshot): LostSpace[] {
+  const {metadata, partitions, spaceNames} = snapshot
+  const damaged = [...metadata.broken.keys()].filter((key) => metadata.keys.parse(key).kind === 'space')
+  const lost = new Map<string, PartitionId[]>(damaged.map((key) => [key, []]))
+  for (const {id, missing} of strandedPartitions(snapshot)) {
+    if (missing !== null) lost.set(missing, [...(lost.get(missing) ?? []), id])
+  }
+  if (damaged.length > 0) {
+    for (const observed of partitions.values()) lost.get(damagedSpaceOf(observed, metadata) ?? '')?.push(observed.id)
+  }
+  return [...lost].map(([key, ids]) => ({
+    ...{key, name: spaceNames?.get(key) ?? key},
+    ...{isDamaged: metadata.broken.has(key), partitions: ids},
+  }))
+}
+
+/** The partitions that servers have although the metadata has no record of them. */
+export function unrecordedPartitions({partitions}: Pick<ClusterSnapshot, 'partitions'>): ObservedPartition[] {
+  return [...partitions.values()].filter((observed) => {
+    const {isRemoved, record, broken, replicas, listing} = observed
+    // A partition that is being created is registered when it has a leader.
+    if (isRemoved || record !== null || broken !== null || (listing !== null && !isServing(observed))) return false
+    return [...replicas.values()].some(isOnServer)
+  })
+}
+
+export function isOnServer({info, inServerRecord}: ObservedReplica): boolean {
+  return info !== null || inServerRecord
+}
+
+/** The loss of the records of all spaces and partitions. */
+export interface MetadataLoss {
+  /** The partitions that servers have data of; if no server tells of any, those that had a record before. */
+  readonly partitions: readonly PartitionId[]
+  /** When their records were last seen, in wall-clock milliseconds; null if it is known from the servers. */
+  readonly seenAtMs: number | null
+  /** The command that restores a backup or undoes the change that deleted the records, to be run while the partition servers are stopped. */
+  readonly restore: string
+}
+
+/**
+ * Null if nothing shows that there were records. Leaves out empty replicas, which the creation of the first space makes, and clusters
+ * whose last space is being removed.
+ */
+export function metadataLoss({metadata, partitions, former, deletions}: ClusterSnapshot): MetadataLoss | null {
+  const {keys, spaces, broken, others, sequences, rememberedAtMs} = metadata
+  if (spaces.size > 0 || metadata.partitions.size > 0 || rememberedAtMs !== undefined) return null
   const left = [...broken.keys(), ...others.map(({key}) => key)].map((key) => keys.parse(key).kind)
-  if (left.some((kind) => ['space', 'partition', 'removal'].includes(kind))) return []
+  if (left.some((kind) => ['space', 'partition', 'removal'].includes(kind))) return null
   const hasData = ({info, unopened}: ObservedReplica) => (info?.doc_num ?? 0) > 0 || unopened?.needs_restart === true
-  return [...partitions.values()].filter(({replicas}) => [...replicas.values()].some(hasData)).map(({id}) => id)
+  const stored = [...partitions.values()].filter(({replicas}) => [...replicas.values()].some(hasData)).map(({id}) => id)
+  const [undone] = [...stored, ...(former?.partitions ?? [])].flatMap((id) => deletions?.get(keys.partition(id)) ?? [])
+  // The newest backup may be the old one whose restoration deleted the records.
+  const restore =
+    undone === undefined ? (former?.restore ?? 'vearchctl meta restore FILE') : `vearchctl meta undo ${undone.txn}`
+  if (stored.length > 0) return {partitions: stored, seenAtMs: null, restore}
+  // Deleting the last space leaves the sequences of ids, and a new cluster has one from its first server on.
+  if (former === undefined || former.partitions.length === 0 || sequences.size > 0) return null
+  return {partitions: former.partitions, seenAtMs: former.seenAtMs, restore}
 }
 
 /**
@@ -137,7 +224,7 @@ const averageMin = 50
 export function emptiedPartitions({metadata, partitions}: ClusterSnapshot): ReadonlyMap<PartitionId, number> {
   const emptied = new Map<PartitionId, number>()
   for (const {value: space} of metadata.spaces.values()) {
-    if (!isServingSpace(space) || partitionChangeUnderWay(space) !== null) continue
+    if (isBeingCreated(space) || partitionChangeUnderWay(space) !== null) continue
     for (const name of new Set(space.partitions.map((partition) => partition.name))) {
       const counts = space.partitions
         .filter((partition) => partition.name === name)
@@ -155,4 +242,33 @@ export function emptiedPartitions({metadata, partitions}: ClusterSnapshot): Read
 function docsIn(observed: ObservedPartition | undefined): number | null {
   const isServed = [...(observed?.replicas.values() ?? [])].some(({info}) => info !== null && !info.error)
   return observed === undefined || !isServed ? null : docsOf(observed)
+}
+
+/**
+ * The members that have no contact with their leader, so that they get no new documents. If their servers answer commands,
+ * something blocks the raft ports between them.
+ */
+export function isolatedMembers(observed: ObservedPartition): readonly NodeId[] {
+  const leader = leaderOf(observed)
+  if (leader === null) return []
+  const unreachable = observed.replicas.get(leader)?.info?.unreachable ?? []
+  // It looks for a leader because it hears none, although the leader may hear it.
+  const isSearching = (node: NodeId) => /Candidate/.test(observed.replicas.get(node)?.info?.raft_status?.State ?? '')
+  const members = observed.raft?.members ?? []
+  return members.filter((node) => node !== leader && (unreachable.includes(node) || isSearching(node)))
+}
+
+/** An election takes a second or two; on a busy machine, or after a server was paused, it may have to be repeated. */
+const electionMaxMs = 10_000
+
+/** Whether the group had a leader a moment ago, so that an election explains why it has none. */
+export function isElecting({raft, replicas}: Pick<ObservedPartition, 'raft' | 'replicas'>): boolean {
+  const leaderless = [...replicas.values()].flatMap(({info}) => info?.leaderless_ms ?? [])
+  return raft !== null && raft.leader === null && leaderless.some((ms) => ms < electionMaxMs)
+}
+
+/** The nodes whose replicas store nothing new, if the leader confirms no writes for that reason. */
+export function unconfirmedBy(observed: ObservedPartition): readonly NodeId[] {
+  const leader = leaderOf(observed)
+  return (leader === null ? undefined : observed.replicas.get(leader)?.info?.unconfirmed_by) ?? []
 }

@@ -1,8 +1,9 @@
 /** What was observed of a cluster, by source. `ClusterSnapshot` adds the partitions, which several sources describe. */
 import type {LoadedConfig} from '../../config/loaded.js'
-import type {NodeId} from '../../entity/ids.js'
+import type {NodeId, PartitionId} from '../../entity/ids.js'
 import type {AntiAffinity} from '../../master/placement.js'
 import type {LeaseId, MetaStatus} from '../../meta/store.js'
+import type {Deletion} from '../changes/deletions.js'
 import type {Answer} from './answer.js'
 import type {Metadata} from './metadata.js'
 import type {DiskReport, MasterReport, NodeReport, RouterReport} from './reports.js'
@@ -29,6 +30,28 @@ export interface SnapshotFacts {
   /** The time of the last metadata backup in wall-clock milliseconds; null if there was none. */
   readonly lastBackup: Answer<number | null>
   readonly settings: ClusterSettings
+  /**
+   * The last known names of spaces, as `db/space` by the keys of their records. Read only if the record of a space is missing or
+   * damaged.
+   */
+  readonly spaceNames?: ReadonlyMap<string, string>
+  /**
+   * The changes from this machine that deleted records, by their keys. Read only if servers have partitions that the metadata does not
+   * have.
+   */
+  readonly deletions?: ReadonlyMap<string, Deletion>
+  /** Read only if there is no record of any space or partition. */
+  readonly former?: FormerRecords
+}
+
+/** What this machine knows of the records that there were before. */
+export interface FormerRecords {
+  /** The partitions with a record when a command on this machine last saw any; empty if none did. */
+  readonly partitions: readonly PartitionId[]
+  /** When that was, in wall-clock milliseconds. */
+  readonly seenAtMs: number
+  /** The command that restores the newest backup; null if this machine knows none. */
+  readonly restore: string | null
 }
 
 /** The settings of the cluster's configuration that the checks depend on. */

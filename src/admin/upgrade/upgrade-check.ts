@@ -5,11 +5,12 @@
  *
  * Reading order: this file, format-changes, upgrade-steps, check-upgrade (which asks the servers).
  */
+import {shellCommand} from '../../entity/shell-word.js'
 import type {StoredFormats} from '../../entity/stored-formats.js'
 import type {exitCode} from '../../errors/codes.js'
 import {vc128} from '../doctor/checks/vc128-versions.js'
 import {vc129} from '../doctor/checks/vc129-dead-config-key.js'
-import {findingsOf} from '../doctor/doctor.js'
+import {findingsOf} from '../doctor/examination.js'
 import {type Finding, ofCluster, ofNode, ofRouter, type Subject, severities, subjectText} from '../doctor/finding.js'
 import {type Health, healthOf} from '../health/health.js'
 import {firstExamples} from '../messages/first-examples.js'
@@ -185,7 +186,7 @@ function quorumFindings(snapshot: ClusterSnapshot, {nodes}: ServerProcess): Find
   const canHaveMore = snapshot.metadata.servers.size >= replicasWanted
   const next =
     few !== undefined && few !== null && canHaveMore
-      ? `vearchctl space replicas set ${spaceName(snapshot, few.space.value)} ${replicasWanted}`
+      ? shellCommand`vearchctl space replicas set ${spaceName(snapshot, few.space.value)} ${replicasWanted}`
       : `vearchctl why partition ${first.id}`
   const ids = lost.map(({id}) => id)
   return [

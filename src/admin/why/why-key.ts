@@ -1,4 +1,5 @@
 /** Explains the purpose of a metadata key, who writes it, and whether its record is valid. */
+import {shellCommand} from '../../entity/shell-word.js'
 import type {ParsedKey} from '../../meta/keys.js'
 import {evidence} from '../doctor/finding.js'
 import {texts} from '../messages/message.js'
@@ -29,7 +30,7 @@ function presence({metadata}: ClusterSnapshot, key: string): Cause {
     const says = [evidence(sourceOfRecord(broken), {bytes: broken.value.length})]
     return cause(say('why.key.broken', {reason: broken.reason}), {
       evidence: says,
-      next: `vearchctl meta history ${key}`,
+      next: shellCommand`vearchctl meta history ${key}`,
     })
   }
   const known = readableAt(metadata, key)

@@ -1,22 +1,28 @@
 import type {NodeId} from '../../entity/ids.js'
+import type {Server} from '../../entity/server.js'
+import type {LeaseId} from '../../meta/store.js'
 import {vc123} from '../doctor/checks/vc123-resources.js'
-import {type Evidence, evidence, recordEvidence} from '../doctor/finding.js'
-import {returnCommand} from '../health/return-command.js'
+import {type Evidence, evidence, ofNode, recordEvidence, type Subject, subjectText} from '../doctor/finding.js'
+import {nextForSilent, returnCommand} from '../health/return-command.js'
 import {type Message, texts} from '../messages/message.js'
 import {hasReplicaToRebuild} from '../nodes/has-replica-to-rebuild.js'
 import {nextForDamaged} from '../nodes/next-for-damaged.js'
 import {
   absenceOf,
   emptyNodeState,
+  endedWithoutLog,
   type LiveNodeState,
   nextForFailed,
   nodeState,
+  portHolderCommand,
   startCommand,
 } from '../nodes/node-state.js'
 import type {ClusterSnapshot} from '../snapshot/cluster-snapshot.js'
 import {leadersByNode, replicasByNode} from '../snapshot/node-load.js'
 import {hasLeader, intendedReplicas} from '../snapshot/observed-partition.js'
-import {successorAtAddress} from '../snapshot/successor-at-address.js'
+import {recordsAsOf} from '../snapshot/overtaken-records.js'
+import type {StoredRecord} from '../snapshot/record.js'
+import {successorAtAddress, successorInDirectory} from '../snapshot/successor-at-address.js'
 import {type Cause, cause, withPossibleCommands} from './cause.js'
 
 const say = texts({
@@ -24,7 +30,7 @@ const say = texts({
   'why.node.damaged':
     'node {node} runs, but {file} was deleted: what the node holds is lost when it stops, so it gets no new replicas',
   'why.node.restart':
-    'when it has no only copy of a partition any more, stop it and start it again: it returns under a new id, and `vearchctl node replace {node} NEW` gives that its replicas',
+    'when it has no only copy of a partition any more, stop it and start a server on a new, empty directory: that gets a new id, and `vearchctl node replace {node} NEW` gives it the replicas',
   'why.node.leased': 'node {node} has a valid lease; it was not asked',
   'why.node.failed': 'node {node} is down: its lease expired, noticed at {at}',
   'why.node.ghost':
@@ -36,16 +42,29 @@ const say = texts({
   'why.node.cordoned': 'it is cordoned, so it gets no replicas before this',
   'why.node.forget': 'if it will not come back, its records can be deleted',
   'why.node.silent': 'node {node} has a valid lease but does not respond: {detail}',
+  'why.node.silentSince':
+    'node {node} does not respond: {detail}; whether its lease is valid cannot be told, because etcd does not respond either',
+  'why.node.leasedAt': 'node {node} had a valid lease at {at}; it was not asked',
+  'why.node.leaseEnded': 'the lease of node {node} expired, noticed at {at}',
   'why.node.impostor': 'another server answers at the address of node {node}: {detail}',
   'why.node.ended': 'nothing listens at its address: the process is not running',
+  'why.node.displaced':
+    'another program listens at its address, and its own process is not running: end that program or change ps.rpc_port, then start the server',
+  'why.node.stuck':
+    'its address accepts connections, so its process is there: it is busy or frozen; if this lasts, end it and start it again',
   'why.node.unresponsive': 'no response from its address: the machine is down or cut off, or the process is frozen',
   'why.node.withoutLease': 'it runs at its address, but its lease expired: it does not reach etcd',
-  'why.node.return': 'it keeps its data, so bring it back first',
-  'why.node.emptied': 'its files were deleted while it was running: started again, it returns empty and under a new id',
+  'why.node.return': 'it returns with the data on its disk, so bring it back first',
+  'why.node.emptyDirectory':
+    'its data directory {directory} was empty when node {successor} started there: if the disk is not mounted or the directory was moved, stop node {successor}, put the directory back and start the server again',
+  'why.node.newDisk':
+    'if its disk was replaced, it returns empty and under a new id, and `vearchctl node replace {node} NEW` makes its replicas there',
+  'why.node.emptied':
+    'its log was deleted while it was running, so it cannot return: start a server on a new, empty directory (--data-dir, or global.data in its configuration file); that gets a new id[, and `vearchctl node replace {node} NEW` gives it the replicas]',
   'why.node.rebuild': 'if it cannot come back, its replicas can be rebuilt on other servers',
   'why.node.moved':
     'its address changed from {before} to {now}; it cannot register from the new address until the old lease expires',
-  'why.node.successor': 'its address {ip} now belongs to node {successor}',
+  'why.node.successor': 'its address {ip} now belongs to node {successor}, which started there without its data',
   'why.node.lease': 'its lease expires in {ttl} s',
   'why.node.onlyHere': '{count|partition|partitions} {ids} {count|has|have} no leader without it',
   'why.node.holds': 'it has {count} {count|replica|replicas} and leads {leaders}',
@@ -60,11 +79,18 @@ export function whyNode(snapshot: ClusterSnapshot, node: NodeId): Cause {
   const leaders = leadersByNode(snapshot).get(node) ?? 0
   const because = [
     ...root.because,
-    ...fullCauses(snapshot, node),
+    ...(count > 0 && keepsData(snapshot, node) ? [cause(say('why.node.newDisk', {node}))] : []),
+    ...fullCauses(snapshot, ofNode(node)),
     cause(say('why.node.holds', {count, leaders})),
     ...onlyHere(snapshot, node),
   ]
   return withPossibleCommands({...root, because}, snapshot)
+}
+
+/** Whether a server that is down returns with what it holds, unless its disk was replaced. */
+function keepsData(snapshot: ClusterSnapshot, node: NodeId): boolean {
+  const isDown = nodeState(node, snapshot) === 'failed' && startCommand(node, snapshot) !== null
+  return isDown && !endedWithoutLog(node, snapshot.metadata)
 }
 
 /** Explains a server that is not registered and holds nothing, which is no fault. */
@@ -79,22 +105,28 @@ function stoppedCause({metadata}: ClusterSnapshot, node: NodeId): Cause {
       ? say('why.node.stopped', {node, at: at(stoppedMs)})
       : say('why.node.gone', {node, at: goneMs === undefined ? null : at(goneMs)})
   const start = startCommand(node, {metadata})
+  const isEmptied = endedWithoutLog(node, metadata)
   return cause(message, {
     evidence: [record, cordon].flatMap((one) => (one === undefined ? [] : [recordEvidence(one, {...one.value})])),
     because: [
-      ...(start === null ? [] : [cause(say('why.node.again'), {next: start})]),
-      ...(cordon === undefined ? [] : [cause(say('why.node.cordoned'), {next: `vearchctl node uncordon ${node}`})]),
+      ...(start === null
+        ? []
+        : [cause(isEmptied ? say('why.node.emptied', {node: null}) : say('why.node.again'), {next: start})]),
+      ...addressCauses({metadata}, node, false),
+      ...(cordon === undefined || isEmptied
+        ? []
+        : [cause(say('why.node.cordoned'), {next: `vearchctl node uncordon ${node}`})]),
       cause(say('why.node.forget'), {next: `vearchctl node forget ${node}`}),
     ],
   })
 }
 
 /** A full disk or memory, in the words and with the next command of the doctor. */
-function fullCauses(snapshot: ClusterSnapshot, node: NodeId): Cause[] {
+export function fullCauses(snapshot: ClusterSnapshot, wanted: Subject): Cause[] {
   return vc123
     .check(snapshot)
     .flatMap(({subject, message, evidence: evidences, next}) =>
-      subject.kind === 'node' && subject.name === String(node) ? [cause(message, {evidence: evidences, next})] : [],
+      subjectText(subject) === subjectText(wanted) ? [cause(message, {evidence: evidences, next})] : [],
     )
 }
 
@@ -124,7 +156,7 @@ export function nodeCause(
   const evidences: Evidence[] = [
     ...(live === undefined
       ? [evidence({from: 'metadata', key: keys.server(node), revision}, {record: null})]
-      : [recordEvidence(live, {ip: live.value.ip, rpc_port: live.value.rpc_port, lease: live.lease})]),
+      : [recordEvidence(live, {ip: live.value.ip, rpc_port: live.value.rpc_port, ...leaseIn(live, snapshot)})]),
     ...(failed === undefined
       ? []
       : [recordEvidence(failed, {time_stamp: failed.value.time_stamp, ip: failed.value.server.ip})]),
@@ -141,7 +173,14 @@ export function nodeCause(
   })
 }
 
-function nodeStateMessage(state: LiveNodeState, {metadata, nodes}: ClusterSnapshot, node: NodeId): Message {
+/** The lease of a remembered record may have ended since. */
+function leaseIn({lease}: StoredRecord<Server>, snapshot: ClusterSnapshot): {readonly lease?: LeaseId | null} {
+  return recordsAsOf(snapshot) === null ? {lease} : {}
+}
+
+function nodeStateMessage(state: LiveNodeState, snapshot: ClusterSnapshot, node: NodeId): Message {
+  const {metadata, nodes} = snapshot
+  const asOf = recordsAsOf(snapshot)
   const answer = nodes.get(node)
   const detail = answer?.answered === false ? answer.noAnswer.detail : ''
   switch (state) {
@@ -150,9 +189,9 @@ function nodeStateMessage(state: LiveNodeState, {metadata, nodes}: ClusterSnapsh
     case 'damaged':
       return say('why.node.damaged', {node, file: metadata.servers.get(node)?.value.deleted_file ?? ''})
     case 'leased':
-      return say('why.node.leased', {node})
+      return asOf === null ? say('why.node.leased', {node}) : say('why.node.leasedAt', {node, at: asOf})
     case 'silent':
-      return say('why.node.silent', {node, detail})
+      return asOf === null ? say('why.node.silent', {node, detail}) : say('why.node.silentSince', {node, detail})
     case 'impostor':
       return say('why.node.impostor', {node, detail})
     case 'ghost':
@@ -160,7 +199,9 @@ function nodeStateMessage(state: LiveNodeState, {metadata, nodes}: ClusterSnapsh
       return say('why.node.ghost', {node})
     case 'failed': {
       const seconds = metadata.failServers.get(node)?.value.time_stamp ?? 0
-      return say('why.node.failed', {node, at: new Date(seconds * 1000).toISOString()})
+      const at = new Date(seconds * 1000).toISOString()
+      const isThere = ['stuck', 'withoutLease'].includes(absenceOf(node, snapshot) ?? '')
+      return isThere ? say('why.node.leaseEnded', {node, at}) : say('why.node.failed', {node, at})
     }
   }
 }
@@ -168,13 +209,17 @@ function nodeStateMessage(state: LiveNodeState, {metadata, nodes}: ClusterSnapsh
 function nextOf(state: LiveNodeState, node: NodeId, snapshot: ClusterSnapshot, canRebuild: boolean): string | null {
   switch (state) {
     case 'failed':
-      // Otherwise `absenceCauses` names the command that brings it back.
-      return startCommand(node, snapshot) === null && canRebuild ? nextForFailed(node, snapshot) : null
+      // Otherwise `absenceCauses` names the command that brings it back, or `addressCauses` the one that replaces it.
+      return startCommand(node, snapshot) === null && successorAtAddress(snapshot.metadata, node) === null && canRebuild
+        ? nextForFailed(node, snapshot)
+        : null
     case 'ghost':
-      return startCommand(node, snapshot) ?? `vearchctl node recover ${node}`
+      if (successorAtAddress(snapshot.metadata, node) !== null) return null
+      return startCommand(node, snapshot) === null ? `vearchctl node recover ${node}` : returnCommand(node, snapshot)
     case 'damaged':
       return nextForDamaged(node, snapshot)
     case 'silent':
+      return nextForSilent(node, snapshot)
     case 'impostor':
       return `vearchctl node ping ${node}`
     default:
@@ -185,18 +230,31 @@ function nextOf(state: LiveNodeState, node: NodeId, snapshot: ClusterSnapshot, c
 /** A server that returns keeps its data, so bringing it back comes before rebuilding its replicas. */
 function absenceCauses(snapshot: ClusterSnapshot, node: NodeId, canRebuild: boolean): Cause[] {
   const absence = absenceOf(node, snapshot)
+  const start = nodeState(node, snapshot) === 'failed' ? startCommand(node, snapshot) : null
+  // The port has to be free before the server can be started.
+  const before = absence === 'displaced' && start !== null ? portHolderCommand(node, snapshot) : null
   const source = (snapshot.nodes.get(node) ?? snapshot.failedNodes.get(node))?.source
   const causes =
     absence === null || source === undefined
       ? []
-      : [cause(say(`why.node.${absence}`), {evidence: [evidence(source, {state: absence})]})]
-  if (nodeState(node, snapshot) !== 'failed' || startCommand(node, snapshot) === null) return causes
-  const isEmptied = snapshot.metadata.failServers.get(node)?.value.server.deleted_file !== undefined
+      : [cause(say(`why.node.${absence}`), {evidence: [evidence(source, {state: absence})], next: before})]
+  if (start === null) return causes
+  const isEmptied = endedWithoutLog(node, snapshot.metadata)
+  const empty = emptyDirectory(snapshot, node)
   return [
     ...causes,
-    cause(say(isEmptied ? 'why.node.emptied' : 'why.node.return'), {next: returnCommand(node, snapshot)}),
+    cause(isEmptied ? say('why.node.emptied', {node}) : (empty ?? say('why.node.return')), {
+      next: before === null ? returnCommand(node, snapshot) : start,
+    }),
     ...(canRebuild ? [cause(say('why.node.rebuild'), {next: `vearchctl node recover ${node}`})] : []),
   ]
+}
+
+/** What to do first about a server whose data was not in its directory at a later start. Null if there was no such start. */
+function emptyDirectory({metadata}: Pick<ClusterSnapshot, 'metadata'>, node: NodeId): Message | null {
+  const successor = successorInDirectory(metadata, node)
+  const [directory = ''] = metadata.startedServers.get(node)?.value.data ?? []
+  return successor === null ? null : say('why.node.emptyDirectory', {directory, successor})
 }
 
 function leaseCause({metadata, leases}: ClusterSnapshot, node: NodeId): Cause[] {
@@ -210,22 +268,23 @@ function leaseCause({metadata, leases}: ClusterSnapshot, node: NodeId): Cause[] 
  * Vearch identifies servers by address. So a server that moved, or whose address another server has taken, explains
  * many failures.
  */
-function addressCauses({metadata}: ClusterSnapshot, node: NodeId, canRebuild: boolean): Cause[] {
+function addressCauses({metadata}: Pick<ClusterSnapshot, 'metadata'>, node: NodeId, canRebuild: boolean): Cause[] {
   const failed = metadata.failServers.get(node)
   const before = failed?.value.server.ip ?? ''
-  if (failed === undefined || before === '') return []
   const live = metadata.servers.get(node)
   if (live !== undefined) {
-    if (live.value.ip === before) return []
+    if (failed === undefined || before === '' || live.value.ip === before) return []
     const says = [recordEvidence(failed, {ip: before}), recordEvidence(live, {ip: live.value.ip})]
     return [cause(say('why.node.moved', {before, now: live.value.ip}), {evidence: says})]
   }
   const successor = successorAtAddress(metadata, node)
   if (successor === null) return []
   const [id, record] = successor
+  const empty = emptyDirectory({metadata}, node)
   return [
-    cause(say('why.node.successor', {successor: id, ip: before}), {
-      evidence: [recordEvidence(record, {ip: before})],
+    ...(empty === null ? [] : [cause(empty, {next: `vearchctl node stop ${id}`})]),
+    cause(say('why.node.successor', {successor: id, ip: record.value.ip}), {
+      evidence: [recordEvidence(record, {ip: record.value.ip, rpc_port: record.value.rpc_port})],
       next: canRebuild ? `vearchctl node replace ${node} ${id} --by id` : null,
     }),
   ]

@@ -1,14 +1,19 @@
 import type {NodeId, PartitionId} from '../../entity/ids.js'
+import {shellCommand} from '../../entity/shell-word.js'
 import {keepRunning} from '../doctor/checks/vc137-damaged-replica.js'
-import {type Evidence, evidence, raftEvidence, recordEvidence} from '../doctor/finding.js'
+import {type Evidence, evidence, ofPartition, raftEvidence, recordEvidence} from '../doctor/finding.js'
+import {observedStoreFault} from '../masters/store-fault.js'
 import {texts} from '../messages/message.js'
-import {nodeState} from '../nodes/node-state.js'
+import {contactWith, nodeState} from '../nodes/node-state.js'
+import {blockedReplicaCommand} from '../partitions/blocked-replicas.js'
+import {membersRepair} from '../partitions/members-repair.js'
 import {partitionHealth} from '../partitions/partition-health.js'
 import {type QuarantineLine, usableCopies} from '../partitions/quarantine.js'
 import {awaitsRestart, replicaRemedy} from '../partitions/replica-remedy.js'
-import {type ClusterSnapshot, isAlive, spaceName} from '../snapshot/cluster-snapshot.js'
+import {type ClusterSnapshot, spaceName} from '../snapshot/cluster-snapshot.js'
 import {
   hasLeader,
+  hasLostMajority,
   intendedReplicas,
   leaderOf,
   type ObservedPartition,
@@ -17,6 +22,7 @@ import {
 import {isOvertaken, recordsAsOf} from '../snapshot/overtaken-records.js'
 import {sourceOfRecord} from '../snapshot/record.js'
 import {
+  damagedSpaceOf,
   emptiedPartitions,
   hasOnlyOpenFiles,
   hasReport,
@@ -26,7 +32,7 @@ import {
 } from '../snapshot/replica-facts.js'
 import {successorAtAddress} from '../snapshot/successor-at-address.js'
 import {type Cause, cause, withPossibleCommands} from './cause.js'
-import {nodeCause} from './why-node.js'
+import {fullCauses, nodeCause} from './why-node.js'
 
 const say = texts({
   'why.partition': 'partition {id}[ of {space}] is {state}',
@@ -50,6 +56,9 @@ const say = texts({
   'why.partition.overtaken':
     'the state of partition {id} is unknown: etcd does not respond, and the servers disagree with its records as of {at}',
   'why.majority': '{live} of {all} {all|replica|replicas} up; electing a leader needs {needed}',
+  'why.majorityLost':
+    'only if {dead|node|nodes} {dead} {dead|is|are} lost for good: a replica that is left can lead alone',
+  'why.startFirst': 'a server that starts waits for a master and for etcd, so bring these back first',
   'why.noElection':
     'a majority is up but has no leader: the replicas cannot reach each other, or an election is running (term {term})',
 })
@@ -132,9 +141,11 @@ function explained(snapshot: ClusterSnapshot, id: PartitionId): Cause {
     return cause(message, {evidence: evidences})
   }
   const open = lastOpenReplica(observed)
+  const full = reason?.id === 'state.exhausted' ? fullCauses(snapshot, ofPartition(id)) : []
   const because = [
+    ...full,
     ...(open === null ? [] : [cause(keepRunning(observed, open.node), {next: rescueCommand(observed)})]),
-    ...(reason === null || (open !== null && state === 'degraded')
+    ...(reason === null || full.length > 0 || (open !== null && state === 'degraded')
       ? []
       : [
           cause(reason, {
@@ -149,7 +160,9 @@ function explained(snapshot: ClusterSnapshot, id: PartitionId): Cause {
     next:
       replicasOf(observed)
         .map((replica) => replicaRemedy(observed, replica, snapshot))
-        .find(Boolean) ?? nextOf(observed, state, because.some(namesCommand)),
+        .find(Boolean) ??
+      blockedReplicaCommand(observed, snapshot) ??
+      nextOf(observed, state, snapshot, because.some(namesCommand)),
   })
 }
 
@@ -164,7 +177,10 @@ function namesCommand({next, because}: Cause): boolean {
 function quorum(observed: ObservedPartition, snapshot: ClusterSnapshot): Cause[] {
   const replicas = intendedReplicas(observed)
   const unserved = replicasOf(observed).filter((replica) => replica.info?.error || awaitsRestart(replica))
-  const live = replicas.filter((node) => isAlive(snapshot, node)).length - unserved.length
+  const dead = replicas.filter((node) => ['down', 'unreachable'].includes(contactWith(node, snapshot)))
+  // Frozen ones take no part in an election.
+  const silent = replicas.filter((node) => contactWith(node, snapshot) === 'late')
+  const live = replicas.length - dead.length - silent.length - unserved.length
   const needed = Math.floor(replicas.length / 2) + 1
   const unhealthy = [
     ...unhealthyNodes(observed, snapshot),
@@ -180,7 +196,15 @@ function quorum(observed: ObservedPartition, snapshot: ClusterSnapshot): Cause[]
       ),
     ),
   ]
-  if (live < needed) return [cause(say('why.majority', {live, all: replicas.length, needed}), {because: unhealthy})]
+  if (live < needed) {
+    const majority = cause(say('why.majority', {live, all: replicas.length, needed}), {because: unhealthy})
+    const fault = dead.length === 0 ? null : observedStoreFault(snapshot)
+    if (fault !== null)
+      return [cause(say('why.startFirst'), {because: [cause(fault.message, {next: fault.next})]}), majority]
+    if (lacksDocuments(observed) || !hasLostMajority(observed, dead)) return [majority]
+    const next = `vearchctl partitions restore ${observed.id} --force=down`
+    return [majority, cause(say('why.majorityLost', {dead}), {next})]
+  }
   const term = observed.raft?.term ?? observed.record?.value.term ?? null
   return [...unhealthy, cause(say('why.noElection', {term}), {next: `vearchctl node ping ${replicas.join(' ')}`})]
 }
@@ -211,9 +235,19 @@ function dataLocations(observed: ObservedPartition): Cause[] {
   })
 }
 
-function nextOf({id, record, listing}: ObservedPartition, state: string, isExplained: boolean): string | null {
+function nextOf(
+  observed: ObservedPartition,
+  state: string,
+  {metadata}: ClusterSnapshot,
+  isExplained: boolean,
+): string | null {
+  const {id, record, broken, listing, isRemoved} = observed
+  const damaged = damagedSpaceOf(observed, metadata)
+  if (damaged !== null) return shellCommand`vearchctl meta recover ${damaged}`
+  if (broken !== null) return shellCommand`vearchctl meta recover ${broken.key}`
   if (listing !== null && record === null) return `vearchctl repair VC105 ${id}`
-  if (state === 'mismatch') return `vearchctl partitions list --sources --filter 'id == ${id}'`
-  if (state === 'orphan') return `vearchctl doctor VC106`
+  if (state === 'mismatch')
+    return membersRepair(observed) ?? `vearchctl partitions list --sources --filter 'id == ${id}'`
+  if (state === 'orphan') return isRemoved ? null : `vearchctl doctor VC106`
   return isExplained ? null : `vearchctl partitions show ${id}`
 }

@@ -83,9 +83,14 @@ function conflict({parse}: LibraryError, parameters: Parameters): Text | null {
   return null
 }
 
-/** A value that is not one of those that its flag or argument has. */
+/** A value that is not one of those that its flag or argument has; the library takes unknown short flags for such values. */
 function otherOption(argv: readonly string[], {flags, args}: Parameters): Text | null {
-  const {given, words} = lineOf(argv, flags)
+  const chars = new Set(Object.values(flags).map(({char}) => String(char)))
+  const unknown = argv.find((word) => /^-\w/.test(word) && !chars.has(word.charAt(1)))
+  if (unknown !== undefined) return sentence`nonexistent flag: ${unknown}`
+  const line = lineOf(argv, flags)
+  if (line === null) return null
+  const {given, words} = line
   for (const [at, {options}] of Object.values(args).entries()) {
     const word = words[at]
     if (word !== undefined && options?.includes(word) === false) {

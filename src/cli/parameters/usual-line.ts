@@ -44,7 +44,7 @@ export async function usualLine(
   environment: Environment,
 ): Promise<Parsed | null> {
   try {
-    const {given, words} = lineOf(argv, parameters.flags)
+    const {given, words} = split(argv, parameters.flags)
     const flags = await flagValues(given, parameters.flags, environment)
     return {flags, ...(await argValues(words, parameters)), typed: new Set(given.keys())}
   } catch {
@@ -53,8 +53,17 @@ export async function usualLine(
   }
 }
 
+/** Returns null if the line does not have the usual form. */
+export function lineOf(argv: readonly string[], flags: Parameters['flags']): Line | null {
+  try {
+    return split(argv, flags)
+  } catch {
+    return null
+  }
+}
+
 /** Errors: Unusual. */
-export function lineOf(argv: readonly string[], flags: Parameters['flags']): Line {
+function split(argv: readonly string[], flags: Parameters['flags']): Line {
   const given = new Map<string, string[]>()
   const words: string[] = []
   let takesWords = false

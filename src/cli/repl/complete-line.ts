@@ -1,6 +1,6 @@
 /** Completion for the REPL: commands as in a shell, then variables, their fields, stages and columns. Pure. */
 import {type Candidate, type Completable, completeWords, matching} from '../completion/completer.js'
-import {lastPart} from './line.js'
+import {lastPart, typedWords} from './line.js'
 import {isRow, valueText} from './rows-view.js'
 import {stages} from './stages.js'
 import type {Variables} from './variables.js'
@@ -13,8 +13,7 @@ export interface LineCompletion {
 
 export function completeLine(line: string, completable: Completable, variables: Variables): LineCompletion {
   const {part, isStage} = lastPart(line)
-  const words = part.split(/\s+/)
-  const typed = words.pop() ?? ''
+  const {words, typed} = typedWords(part)
   const reference = /\$[\w.[\]]*$/.exec(typed)?.[0]
   if (reference !== undefined) return {candidates: referenceCandidates(reference, variables), typed: reference}
   if (!isStage) {

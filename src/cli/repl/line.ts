@@ -61,6 +61,26 @@ export function lastPart(text: string): {readonly part: string; readonly isStage
   return {part: (isStage ? part : part.replace(/^\s*\$\w+\s*=(?![=~])/, '')).trimStart(), isStage}
 }
 
+/**
+ * The finished words of an unfinished command, and the text that is being typed. Within the quotes of a filter, that is the last name
+ * there: several fields can be in it.
+ */
+export function typedWords(part: string): {readonly words: readonly string[]; readonly typed: string} {
+  const {bare, isOpen} = quotingOf(part)
+  const words = ['']
+  for (let at = 0; at < part.length; at++) {
+    const character = part[at] ?? ''
+    if (bare.has(at) && /\s/.test(character)) words.push('')
+    else words.push(`${words.pop()}${character}`)
+  }
+  const typed = words.pop() ?? ''
+  const isFilter = isOpen && words.at(-1) === '--filter'
+  return {
+    words: words.filter((word) => word !== ''),
+    typed: isFilter ? (/[\p{L}\p{N}_-]*$/u.exec(typed)?.[0] ?? '') : typed,
+  }
+}
+
 function parseLoop(line: string, bare: ReadonlySet<number>): ReplLine {
   const [head = '', name = '', items = line] = /^for\s+\$?(\w+)\s+in\s+(.*)$/s.exec(line) ?? []
   const from = line.length - items.length

@@ -1,7 +1,6 @@
 /** Columns of each pane. The most important ones come first, because a narrow screen shows only as many as fit. */
 
 import {type NodeLine, nodeLines} from '../../admin/nodes/node-line.js'
-import type {LiveNodeState} from '../../admin/nodes/node-state.js'
 import {type PartitionLine, partitionLines} from '../../admin/partitions/partition-line.js'
 import {type RateFigures, type RouterFigures, rateFigures} from '../../admin/requests/rate-figures.js'
 import type {ClusterSnapshot} from '../../admin/snapshot/cluster-snapshot.js'
@@ -10,13 +9,14 @@ import {partitionTones} from '../partition-view.js'
 import type {Result, Tone, View} from '../view.js'
 import type {TopPane} from './top-state.js'
 
-const nodeTones: Readonly<Record<LiveNodeState, Tone>> = {
+const nodeTones: Readonly<Record<NodeLine['state'], Tone>> = {
   up: 'good',
   damaged: 'bad',
   leased: 'good',
   silent: 'bad',
   impostor: 'bad',
   failed: 'bad',
+  frozen: 'bad',
   ghost: 'bad',
   stopped: 'uncertain',
 }

@@ -101,7 +101,7 @@ export const systemNetwork: Network = {
 export function listenError(error: NodeJS.ErrnoException, host: string, port: number): Error {
   if (error.code !== 'EADDRINUSE') return error
   return new CodedError('PORT_TAKEN', `${host}:${port} is in use`, {
-    hint: sentence`Stop the process that uses the port, or choose another port in the configuration.`,
+    hint: sentence`Stop the process that uses the port, or choose another port in the configuration or by a flag.`,
     cause: error,
   })
 }

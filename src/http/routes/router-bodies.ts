@@ -12,25 +12,44 @@ import type {SearchRequest} from '../../router/search-request.js'
 import type {TextQuery} from '../../router/text-queries.js'
 import type {UpsertRequest} from '../../router/upsert-service.js'
 import {bindFault, HttpFault} from '../envelope.js'
-import {type JsonReader, jsonType, readWhole} from '../json-reader.js'
+import {JsonReader, jsonType, readWhole} from '../json-reader.js'
 
 const limitDefault = 50
 const scrollLimitDefault = 1_000
 
 export function upsertRequest(body: unknown): UpsertRequest {
-  return readWhole(body, 'DocumentRequest', (reader) => {
+  const read = (reader: JsonReader) => {
     const names = spaceNames(reader)
     return {
       documents: reader.list('documents') ?? [],
       partitions: reader.integers('partitions', 'uint32') ?? [],
       ...names,
     }
-  })
+  }
+  // Clients of Vearch send the object of a query or delete again, with `documents` added.
+  return readWhole(body, 'DocumentRequest', read, {ignored: ['document_ids']})
 }
 
+// Vearch's own tests and Python SDK send the last two, which it ignores.
+const ignoredInSearches = ['l2_sqrt', 'trace', 'get_by_query']
+
 export function searchRequest(body: unknown): SearchRequest {
-  // Vearch's own tests and Python SDK send the last two, which it ignores.
-  return readWhole(body, 'SearchDocumentRequest', readSearch, {ignored: ['l2_sqrt', 'trace', 'get_by_query']})
+  return readWhole(body, 'SearchDocumentRequest', readSearch, {ignored: ignoredInSearches})
+}
+
+/**
+ * The body of a query or a delete. Clients of Vearch send documents that they have, with `document_ids` added. The values
+ * of the fields are let pass there, because the ids choose the documents; an object may be a filter that is misspelt.
+ */
+export function selectionRequest(body: unknown): SearchRequest {
+  const reader = new JsonReader(body, 'SearchDocumentRequest')
+  const request = readSearch(reader)
+  return reader.whole(request, ignoredInSearches, (value) => request.documentIds.length > 0 && isFieldValue(value))
+}
+
+function isFieldValue(value: unknown): boolean {
+  const isSingle = (each: unknown) => typeof each !== 'object'
+  return Array.isArray(value) ? value.every(isSingle) : isSingle(value)
 }
 
 export function scrollRequest(body: unknown): ScrollRequest {

@@ -96,9 +96,9 @@ function documentRoutes({upserts, queries, scrolls, searches, deletes, layouts, 
       }),
       list: 'documents',
     },
-    document('delete', 'write', ({body}, context) => deletes.delete(read.searchRequest(body), context)),
+    document('delete', 'write', ({body}, context) => deletes.delete(read.selectionRequest(body), context)),
     document('query', 'read', ({body, query}, context) =>
-      queries.query(onlyId(query.queryOnlyId, read.searchRequest(body)), context),
+      queries.query(onlyId(query.queryOnlyId, read.selectionRequest(body)), context),
     ),
     document('scroll', 'read', ({body, query}, context) =>
       scrolls.scroll(onlyId(query.queryOnlyId, read.scrollRequest(body)), context),
@@ -176,7 +176,7 @@ function requestRoutes({requests}: Router): RouteSpec[] {
 function processRoutes({options}: Router): RouteSpec[] {
   const {config, version} = options
   return [
-    get('/', () => ({name: config.global.name, version})),
+    get('/', () => ({name: config.global.name, version, vector_formats: ['array', 'base64']})),
     // Accepted because clients send it. It switches timings in Vearch's log, which do not exist here.
     post('/config/trace', ({body}) => read.traceRequest(body)),
   ]

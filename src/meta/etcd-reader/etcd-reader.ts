@@ -11,7 +11,7 @@ import {type ClientHttp2Session, connect} from 'node:http2'
 import type {Env} from '../../env/env.js'
 import {CodedError} from '../../errors/coded-error.js'
 import {type KeyRange, keysWithPrefix, singleKey} from '../embedded/key-range.js'
-import {asksForLogin, etcdRefusal, isDenial, isStaleToken} from '../etcd-refusal.js'
+import {asksForLogin, etcdRefusal, isDenial, isStaleToken, refusesLogin} from '../etcd-refusal.js'
 import type {EtcdStoreOptions, EtcdTls} from '../etcd-store.js'
 import {encodeMessage, keyValueIn, ProtobufMessage} from '../protobuf.js'
 import type {ReadStore} from '../reading.js'
@@ -145,6 +145,10 @@ export class EtcdReader implements ReadStore, Pick<MetaStore, 'status' | 'leaseT
         signal?.throwIfAborted()
         if (isAnonymous && isGrpcFault(thrown, asksForLogin)) {
           this.#logsIn = true
+          continue
+        }
+        if (!isAnonymous && this.options.onlyIfAsked === true && isGrpcFault(thrown, refusesLogin)) {
+          this.#logsIn = false
           continue
         }
         if (!hasRenewed && this.#token !== null && isGrpcFault(thrown, isStaleToken)) {

@@ -69,6 +69,8 @@ export class RaftReplica<Result> {
   #core: Raft | null = null
   #phase: Phase = 'new'
   #role: RaftRole = 'follower'
+  /** Since when no leader is known, unless one is. */
+  #leaderlessSinceMs: number
   /** Wall time of the last message from each node, for operators. */
   readonly #lastMessageAt = new Map<NodeId, number>()
   #failure: Error | null = null
@@ -77,6 +79,7 @@ export class RaftReplica<Result> {
 
   constructor(private readonly parts: RaftReplicaParts<Result>) {
     const {env, log, machine, tickSchedule, state} = parts
+    this.#leaderlessSinceMs = env.clock.nowMs()
     this.#window = new EntryWindow(log)
     this.#barriers = new ReadBarriers(env.random, this.#name, tickSchedule.electionTicks)
     this.#catchUp = new CatchUp(env.clock, this.#leadership)
@@ -87,7 +90,7 @@ export class RaftReplica<Result> {
     })
     this.#writer = new ReadyWriter(log, env.clock, {
       durable: (ready) => this.#drive.durable(ready),
-      refused: (error) => this.#refused(error),
+      refused: (error, isFirst) => this.#refused(error, isFirst),
       lost: (error) => this.#fail('replica.log.failed', error),
       install: (ready) => this.#install(ready),
     })
@@ -167,6 +170,11 @@ export class RaftReplica<Result> {
 
   get leadership(): Leadership {
     return this.#leadership.current
+  }
+
+  /** For how long no leader has been known; null if one is known. */
+  get leaderlessMs(): number | null {
+    return this.leadership.leader === null ? this.parts.env.clock.nowMs() - this.#leaderlessSinceMs : null
   }
 
   onLeadership(listener: (leadership: Leadership) => void): () => void {
@@ -274,6 +282,11 @@ export class RaftReplica<Result> {
     return Math.max(0, Math.max(leaderCommit, log.commit) - this.parts.machine.appliedIndex)
   }
 
+  /** Whether a change of the members waits because the disk is full. */
+  get isHoldingChange(): boolean {
+    return this.#writer.isHoldingChange
+  }
+
   /** The error that ended this replica; null while it runs or after a regular stop. */
   get failure(): Error | null {
     return this.#failure
@@ -319,8 +332,8 @@ export class RaftReplica<Result> {
   }
 
   /** The disk is full, so another voter should lead. */
-  #refused(error: CodedError): void {
-    this.parts.env.log.warn('replica.log.refused', {partitionId: this.group, error: error.message})
+  #refused(error: CodedError, isFirst: boolean): void {
+    if (isFirst) this.parts.env.log.warn('replica.log.refused', {partitionId: this.group, error: error.message})
     this.#endStart(error)
     this.resign()
   }
@@ -363,6 +376,7 @@ export class RaftReplica<Result> {
     const {node} = this.parts
     if (this.leadership.leader === node && role !== 'leader')
       this.#proposals.abandon(leadershipLost(this.#name, leader))
+    if (this.leadership.leader !== null) this.#leaderlessSinceMs = this.parts.env.clock.nowMs()
     this.#leadership.publish({term, leader})
     if (role === this.#role) return
     this.parts.env.log.info('raft.role', {partitionId: this.group, from: this.#role, to: role, term})

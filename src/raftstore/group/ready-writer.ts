@@ -16,8 +16,8 @@ const retryMs = 500
 export interface ReadyWriterEvents {
   /** This ready batch and all before it are durable. */
   durable(ready: Ready): void
-  /** The disk is full; the writer retries until the write succeeds. */
-  refused(error: CodedError): void
+  /** The disk is full; the writer retries until the write succeeds. `isFirst` is false for the refusals of such retries. */
+  refused(error: CodedError, isFirst: boolean): void
   /** The log can no longer be trusted. */
   lost(error: CodedError): void
   /** Installs the batch's snapshot durably. No later batch is written meanwhile. */
@@ -55,6 +55,11 @@ export class ReadyWriter {
   /** Whether the disk refuses writes; new proposals should then be refused too. */
   get isFull(): boolean {
     return this.#isFull
+  }
+
+  /** Whether a change of the members waits for room on the disk. */
+  get isHoldingChange(): boolean {
+    return this.#isFull && this.#queue.some(({ready}) => ready.entries.some(({kind}) => kind === 'membership'))
   }
 
   write(ready: Ready): void {
@@ -132,8 +137,9 @@ export class ReadyWriter {
       this.events.lost(error)
       return
     }
+    const isFirst = !this.#isFull
     this.#isFull = true
-    this.events.refused(error)
+    this.events.refused(error, isFirst)
     this.#retry = this.clock.after(retryMs, () => {
       this.#retry = null
       this.#installed()

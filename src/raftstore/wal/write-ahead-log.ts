@@ -64,6 +64,8 @@ const batchRecordsMin = 16
 const batchWaitMs = 1
 /** After this idle time a trailing marker is written, which proves that the last write was synced. */
 const markerAfterMs = 1_000
+/** While the disk is full, every write is tried again twice a second. */
+const refusalNoteMs = 60_000
 /** Limit on the changes that wait to be written; above it a change is refused. */
 export const queueBytesMax = 64 * 1024 * 1024
 
@@ -88,6 +90,7 @@ export class WriteAheadLog implements SharedLog {
   #writing: Promise<void> | null = null
   #markerTimer: Timer | null = null
   #isMarkerDue = false
+  #refusalNotedAt = Number.NEGATIVE_INFINITY
   #failure: Error | null = null
   #changes = 0
   #syncs = 0
@@ -330,7 +333,11 @@ export class WriteAheadLog implements SharedLog {
 
   /** Changes that were queued after the refused ones may rely on them, so they are refused too. */
   #refuse(batch: readonly Change[], error: CodedError): void {
-    this.#env.log.warn('wal.refused', {error})
+    const nowMs = this.#env.clock.nowMs()
+    if (nowMs - this.#refusalNotedAt >= refusalNoteMs) {
+      this.#refusalNotedAt = nowMs
+      this.#env.log.warn('wal.refused', {error})
+    }
     for (const change of [...batch, ...this.#takeQueue()]) change.reject(error)
     for (const group of this.#handles.values()) group.forgetAccepted()
   }

@@ -5,9 +5,12 @@
  */
 import {describe, expect, test} from 'vitest'
 import {catalogue} from '../../../src/admin/doctor/catalogue.js'
-import {checkOf, examine, findingsOf} from '../../../src/admin/doctor/doctor.js'
+import {checkOf, examine} from '../../../src/admin/doctor/doctor.js'
+import {findingsOf} from '../../../src/admin/doctor/examination.js'
 import {subjectText} from '../../../src/admin/doctor/finding.js'
+import {healthOf} from '../../../src/admin/health/health.js'
 import {messageText} from '../../../src/admin/messages/message.js'
+import {planRepair} from '../../../src/admin/plan/repair.js'
 import {answered, unanswered} from '../../../src/admin/snapshot/answer.js'
 import {dbId, nodeId, partitionId, spaceId} from '../../../src/entity/ids.js'
 import {
@@ -165,7 +168,7 @@ const rows: readonly Row[] = [
     'a space of a database that has no record',
     'VC107',
     (cluster) => cluster.records.delete(keys.db(dbId(1))),
-    ['space #1/img'],
+    ['space web/img'],
     ['a database record that cannot be parsed', (cluster) => cluster.records.set(keys.db(dbId(1)), '[]')],
   ],
   [
@@ -318,6 +321,33 @@ const rows: readonly Row[] = [
     'VC143',
     (cluster) => cluster.edit(keys.server(nodeId(4)), {deleted_file: '/data/raft/log_id.txt'}),
     ['node 4'],
+    nothing,
+  ],
+  [
+    'a follower that stores nothing, without which no write is confirmed',
+    'VC147',
+    (cluster) => cluster.changeInfo(1, 1, {unconfirmed_by: [nodeId(2)]}),
+    ['partition 1'],
+    nothing,
+  ],
+  [
+    'a server that its leaders do not hear',
+    'VC148',
+    (cluster) => cluster.cutOff(1, 1, [3]),
+    ['node 3'],
+    [
+      'a server that is down',
+      (cluster) => {
+        cluster.cutOff(1, 1, [3])
+        cluster.fail(3)
+      },
+    ],
+  ],
+  [
+    'a server that hears no leader although there is one',
+    'VC148',
+    (cluster) => cluster.raft(3, 1, {Leader: 0, State: 'StatePreCandidate'}),
+    ['node 3'],
     nothing,
   ],
   [
@@ -866,6 +896,13 @@ describe('a doctor check does not report a similar cluster without the fault:', 
   )
 })
 
+test.each(rows)('health and doctor agree about %s (%s)', (_, __, broken) => {
+  const snapshot = fixture(broken)
+  const {word} = healthOf(snapshot)
+  const isCritical = examine(snapshot).findings.some(({severity}) => severity === 'critical')
+  expect(isCritical ? word !== 'OK' : word !== 'CRITICAL').toBe(true)
+})
+
 test('every doctor check has a test in this file', () => {
   expect(new Set(rows.map(([, code]) => code))).toEqual(new Set(catalogue.map(({code}) => code)))
 })
@@ -900,11 +937,51 @@ test('a full server passes on what others can lead, and has to give up an only r
   expect(nextFor(keepAllAlone)).toBe('vearchctl partitions move 1 --from 1')
 })
 
+test('wrong replicas in the record of a partition lead to one repair, whatever check finds them', () => {
+  const wrong = fixture((cluster) => cluster.editPartition(1, {replicas: [9]}))
+  const {findings} = examine({...wrong, disks: []})
+  expect([...new Set(findings.map(({code}) => code))].sort()).toEqual(['VC102', 'VC104', 'VC110'])
+  expect(new Set(findings.map(({next}) => next))).toEqual(new Set(['vearchctl repair VC104 1']))
+  expect(planRepair(wrong, 'VC104', '1').blocked).toEqual([])
+})
+
 test('after the loss of all metadata, every critical finding says to restore a backup first', () => {
   const {findings} = examine({...fixture((cluster) => cluster.loseMetadata()), disks: []})
   const critical = findings.filter(({severity}) => severity === 'critical')
   expect(new Set(critical.map(({code}) => code))).toEqual(new Set(['VC109', 'VC114', 'VC146']))
   expect(critical.filter(({next}) => !next.startsWith('vearchctl meta restore FILE'))).toEqual([])
+})
+
+test('the command for a space without a database survives a shell', () => {
+  const snapshot = fixture((cluster) => {
+    for (const key of [keys.db(dbId(1)), keys.dbName(dbId(1)), keys.dbId('web')]) cluster.records.delete(key)
+  })
+  expect(findingsOf(checkOf('VC107'), snapshot).map(({next}) => next)).toEqual(["vearchctl repair VC107 '#1/img'"])
+})
+
+test('a master or router that accepts connections and does not answer is ended before it is started again', () => {
+  const started = {command: 'node start router --conf /etc/r.toml', pid: 88, sinceMs: nowMs}
+  const router = '10.0.0.8:9001'
+  const noAnswer = {reason: 'late', detail: 'late', wasAskedAgain: true} as const
+  const snapshot = fixture((cluster) => {
+    const [master, url] = [keys.member('18446744073709551557'), 'http://10.0.0.9:8817']
+    cluster.edit(master, {command: 'node start master --conf /etc/m.toml', unit: 'vearch@master.service', pid: 99})
+    const source = {from: 'master', master: url, question: 'GET /'} as const
+    cluster.masters = [{answered: false, noAnswer: {...noAnswer, ports: {[url]: 'open'}}, source}]
+    cluster.records.set(keys.startedRouter(router), started)
+    cluster.records.delete(keys.router('10.0.0.8'))
+    cluster.records.set(keys.router(router), router)
+    cluster.routers.set(router, {
+      answered: false,
+      noAnswer: {...noAnswer, ports: {[router]: 'open'}},
+      source: {from: 'router', router, question: 'GET /'},
+    })
+  })
+  const next = ['VC138', 'VC140'].flatMap((code) => findingsOf(checkOf(code), snapshot).map((found) => found.next))
+  expect(next).toEqual([
+    "ps -o args= -p 88 | grep -q 'node start' && kill -9 88; vearchctl node start router --conf /etc/r.toml  # on 10.0.0.8",
+    'systemctl restart vearch@master.service  # on 10.0.0.9',
+  ])
 })
 
 test('a router that crashed is started with the command and file that started it', () => {
@@ -916,4 +993,44 @@ test('a router that crashed is started with the command and file that started it
     cluster.routers.set(router, unanswered('unreachable', 'refused', {from: 'router', router, question: 'GET /'}))
   })
   expect(findingsOf(checkOf('VC138'), crashed).map(({next}) => next)).toEqual([`vearchctl ${command}  # on 10.0.0.8`])
+})
+
+test('records that a change from this machine deleted are brought back by undoing it', () => {
+  const deletion = {txn: 'be1b2b0f6157', action: 'meta restore', at: '2026-12-24T12:00:00.000Z'}
+  const next = (code: string, change: (cluster: ClusterFixture) => void) => {
+    const snapshot = fixture(change)
+    const deletions = new Map([1, 77].map((id) => [keys.partition(partitionId(id)), deletion]))
+    return [snapshot, {...snapshot, deletions}].map((each) => findingsOf(checkOf(code), each)[0]?.next)
+  }
+  const undo = 'vearchctl meta undo be1b2b0f6157'
+  const unrecorded = (cluster: ClusterFixture) => cluster.putInfo(4, infoOf(77, 4, {leader: 4, members: [4]}))
+  expect(next('VC109', unrecorded)).toEqual(['vearchctl partitions disk --node 4', undo])
+  const lost = (cluster: ClusterFixture) => {
+    for (const key of cluster.records.keys()) if (/space|partition/.test(key)) cluster.records.delete(key)
+  }
+  const whileStopped = '  # with the partition servers stopped'
+  expect(next('VC146', lost)).toEqual([`vearchctl meta restore FILE${whileStopped}`, `${undo}${whileStopped}`])
+})
+
+test('a server that may not open enough files is restarted with a higher limit, in its unit or in the shell', () => {
+  const error = (limit: number) =>
+    `the process may have ${limit} files open and has ${limit}, which leaves none for another partition; start it with a higher limit: LimitNOFILE=65536`
+  const next = (limit: number, started: object) => {
+    const snapshot = fixture((cluster) => {
+      cluster.changeInfo(3, 1, {error: error(limit)})
+      const record = {ip: '10.0.0.3', rpc_port: 8081, data: ['/data'], conf: '/etc/ps.toml', sinceMs: nowMs, ...started}
+      cluster.records.set(keys.startedServer(nodeId(3)), record)
+    })
+    return findingsOf(checkOf('VC139'), snapshot).map((found) => found.next)
+  }
+  expect(next(1_024, {})).toEqual(['ulimit -n 65536; vearchctl node restart /etc/ps.toml  # on 10.0.0.3'])
+  expect(next(65_536, {})).toEqual(['ulimit -n 131072; vearchctl node restart /etc/ps.toml  # on 10.0.0.3'])
+  const inUnit = (directory: string, user: string, restart: string) =>
+    `mkdir -p ${directory} && printf '[Service]\\nLimitNOFILE=65536\\n' > ${directory}/files.conf && systemctl${user} daemon-reload && systemctl restart ${restart}  # on 10.0.0.3`
+  expect(next(1_024, {unit: 'vearch@ps.service'})).toEqual([
+    inUnit('/etc/systemd/system/vearch@ps.service.d', '', 'vearch@ps.service'),
+  ])
+  expect(next(1_024, {unit: '--user v.service'})).toEqual([
+    inUnit('~/.config/systemd/user/v.service.d', ' --user', '--user v.service'),
+  ])
 })

@@ -1,6 +1,7 @@
 /** The results of an examination: order of findings, mutes, exit codes, and output formats for other programs. */
 import {describe, expect, test} from 'vitest'
-import {examinationExit, examine} from '../../../src/admin/doctor/doctor.js'
+import {examine} from '../../../src/admin/doctor/doctor.js'
+import {examinationExit} from '../../../src/admin/doctor/examination.js'
 import {subjectText} from '../../../src/admin/doctor/finding.js'
 import {expiredMutes, muteKey, muteRecord} from '../../../src/admin/doctor/mutes.js'
 import {junitOf} from '../../../src/admin/doctor/output/junit.js'
@@ -17,6 +18,21 @@ const faulty: Change = (cluster) => {
   cluster.fail(3)
   cluster.records.delete(keys.partition(partitionId(1)))
 }
+
+test('what servers wait for when they start comes first: etcd and the masters', () => {
+  const away = 'connect ECONNREFUSED'
+  const {findings} = examine(
+    fixture((cluster) => {
+      cluster.silenceStore()
+      cluster.masters = [unanswered('unreachable', away, {from: 'master', master: 'http://m1:8817', question: 'GET /'})]
+      for (const node of [1, 2, 3, 4]) cluster.noAnswer(node, 'unreachable', away)
+      const router = '10.0.0.8'
+      cluster.routers.set(router, unanswered('unreachable', away, {from: 'router', router, question: 'GET /'}))
+    }),
+  )
+  const order = new Set(findings.map(({subject: {kind}}) => kind))
+  expect([...order]).toEqual(['cluster', 'master', 'node', 'router'])
+})
 
 test('findings are sorted by severity, then by code', () => {
   const {findings} = examine(fixture(faulty))

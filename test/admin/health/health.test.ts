@@ -1,11 +1,13 @@
 import {expect, test} from 'vitest'
+import {checkOf, examine} from '../../../src/admin/doctor/doctor.js'
+import {findingsOf} from '../../../src/admin/doctor/examination.js'
 import {healthExit, healthOf} from '../../../src/admin/health/health.js'
 import {nagiosExit, nagiosText} from '../../../src/admin/health/nagios.js'
 import {prometheusText} from '../../../src/admin/health/prometheus.js'
 import {statusCard} from '../../../src/admin/health/status-card.js'
 import {messageText} from '../../../src/admin/messages/message.js'
 import {otherSignkey, unanswered} from '../../../src/admin/snapshot/answer.js'
-import {dbId, partitionId, spaceId} from '../../../src/entity/ids.js'
+import {dbId, nodeId, partitionId, spaceId} from '../../../src/entity/ids.js'
 import {type ClusterFixture, fixture, infoOf, keys, statsOf} from '../cluster-fixture.js'
 
 type Change = (cluster: ClusterFixture) => void
@@ -73,6 +75,14 @@ test.each<[string, Change, string, writable: string, readable: string]>([
     '2/2',
     '2/2',
   ],
+  ['no record of the database', (cluster) => cluster.records.delete(keys.db(dbId(1))), 'CRITICAL', '2/2', '2/2'],
+  [
+    'an id sequence that was set back',
+    (cluster) => cluster.records.set(keys.sequence('partition'), '1'),
+    'DEGRADED',
+    '2/2',
+    '2/2',
+  ],
   ['no router', (cluster) => cluster.records.delete(keys.router('10.0.0.8')), 'CRITICAL', '2/2', '2/2'],
   ['the only router does not answer', (cluster) => cluster.routers.set('10.0.0.8', noRouter), 'CRITICAL', '2/2', '2/2'],
   [
@@ -106,11 +116,31 @@ test.each<[string, Change, string, writable: string, readable: string]>([
     '2/2',
     '2/2',
   ],
+  [
+    'new partitions of a space are being created',
+    (cluster) => cluster.beginSplit([3, 4, 5], {areNew: true}),
+    'DEGRADED',
+    '2/2',
+    '2/2',
+  ],
+  [
+    'replaced partitions are being deleted',
+    (cluster) => {
+      cluster.addPartition({id: 7, space_id: 1, db_id: 1, replicas: [1, 2, 3]} as {id: number}, 1)
+      cluster.records.set(keys.removal(spaceId(1)), {space_id: 1, pending: [{partition: 7, nodes: [1, 2, 3]}]})
+    },
+    'OK',
+    '2/2',
+    '2/2',
+  ],
+  ['new partitions of a space get their documents', (cluster) => cluster.beginSplit([3, 4, 5]), 'OK', '2/2', '2/2'],
 ])('the health of a cluster: %s', (_, change, word, writable, readable) => {
   const health = healthOf(fixture(change))
   const share = ({count, of}: {count: number; of: number}) => `${count}/${of}`
   expect([health.word, share(health.writable), share(health.readable)]).toEqual([word, writable, readable])
   expect(health.reasons.length > 0).toBe(word !== 'OK')
+  const isCritical = examine(fixture(change)).findings.some(({severity}) => severity === 'critical')
+  expect(isCritical ? word !== 'OK' : word !== 'CRITICAL').toBe(true)
 })
 
 test('a server whose lease has ended is reported as ghost until its failure is recorded', () => {
@@ -168,7 +198,7 @@ test('a full server refuses writes only to partitions that it leads, and says so
   expect(said()).toEqual(['DEGRADED', 2, ...full])
   expect(said((cluster) => cluster.editPartition(1, {resourceExhausted: true}))).toEqual([
     ...['CRITICAL', 1],
-    ...full.map((text) => `${text}: partitions that it leads refuse writes`),
+    ...full.map((text) => `${text}: partitions on it refuse writes`),
   ])
 })
 
@@ -178,7 +208,7 @@ test('without the record of a space, no request reaches its documents, unless it
   const {word, reasons} = healthOf(fixture(lost))
   expect([word, messageText(reasons[0] ?? {id: '', parameters: {}})]).toEqual([
     'CRITICAL',
-    `1 space record is missing, so no request reaches the documents: ${key}`,
+    `1 space record is missing, so no request reaches the documents: ${key}; to put it back: vearchctl meta recover ${key}`,
   ])
   const removed: Change = (cluster) => cluster.records.set(keys.removal(spaceId(1)), {space_id: 1, pending: []})
   expect(healthOf(fixture(lost, removed)).word).toBe('DEGRADED')
@@ -220,6 +250,33 @@ test('while etcd does not answer, older records prove nothing, and what servers 
   }
   expect(healthWhile(withoutRouter)[0]).toBe('CRITICAL')
   expect(healthWhile(withoutRouter, days).slice(0, 3)).toEqual(['DEGRADED', 2, 2])
+})
+
+test('a server that accepts connections is never down, whether it has its lease or lost it', () => {
+  const alone = (change: (cluster: ClusterFixture) => void) =>
+    fixture((cluster) => {
+      for (const partition of [1, 2]) cluster.keepOnly(3, partition)
+      change(cluster)
+    })
+  const stuck = alone((cluster) => cluster.stick(3))
+  const withoutLease = alone((cluster) => {
+    cluster.fail(3)
+    cluster.stick(3)
+  })
+  for (const snapshot of [stuck, withoutLease]) {
+    const {word, writable, readable, reasons} = healthOf(snapshot)
+    expect([word, writable, readable]).toEqual([
+      'UNKNOWN',
+      {count: 0, of: 2, unknown: 2},
+      {count: 0, of: 2, unknown: 2},
+    ])
+    const texts = reasons.map((reason) => messageText(reason))
+    expect(texts).toContain('node 3 accepts connections but does not respond: it is busy or frozen')
+    expect(texts.filter((text) => / down/.test(text))).toEqual([])
+    expect(findingsOf(checkOf('VC134'), snapshot)).toMatchObject([{severity: 'warning', subject: {name: '3'}}])
+    for (const code of ['VC101', 'VC103']) expect(findingsOf(checkOf(code), snapshot)).toEqual([])
+    expect(statusCard(snapshot).servers).toEqual({alive: 3, failed: 1, stuck: 1})
+  }
 })
 
 test('with another signkey than the cluster’s, its state is unknown', () => {
@@ -281,5 +338,22 @@ test('the status card of a healthy cluster has all figures', () => {
 test('the status card of a snapshot from a file has no figures that only servers know', () => {
   expect(statusCard(fixture((cluster) => cluster.metadataOnly()))).toMatchObject({docs: null, store: null})
   const silent = fixture((cluster) => cluster.noAnswer(2, 'unreachable'))
-  expect(statusCard(silent).servers).toEqual({alive: 3, failed: 1})
+  expect(statusCard(silent).servers).toEqual({alive: 3, failed: 1, stuck: 0})
+})
+
+test('the loss of all metadata is known while no server runs, from what there was before', () => {
+  const former = {partitions: [partitionId(1), partitionId(2)], seenAtMs: 0, restore: 'vearchctl meta restore b.jsonl'}
+  const emptied = (change: Change) => {
+    const without = fixture((cluster) => {
+      cluster.loseMetadata()
+      for (const node of [1, 2, 3, 4]) cluster.records.delete(keys.server(nodeId(node)))
+      change(cluster)
+    })
+    return healthOf({...without, former})
+  }
+  const lost = emptied(() => {})
+  expect(lost.word).toBe('CRITICAL')
+  expect(lost.reasons.map((reason) => messageText(reason)).join()).toContain('vearchctl meta restore b.jsonl')
+  // The deletion of the last space leaves the sequences.
+  expect(emptied((cluster) => cluster.records.set(keys.sequence('space'), '1')).word).not.toBe('CRITICAL')
 })

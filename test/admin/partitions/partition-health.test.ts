@@ -73,15 +73,15 @@ test.each<[string, Change, string, string | null, writable: boolean | null, read
     'mismatch',
     'its partition record is missing',
     false,
-    false,
+    true,
   ],
   [
     'a record that cannot be read, and a leader',
     (cluster) => cluster.records.set(keys.partition(partitionId(1)), '{'),
     'mismatch',
-    'its partition record is missing',
+    'its metadata record cannot be read',
     false,
-    false,
+    true,
   ],
   [
     'no space',
@@ -96,10 +96,17 @@ test.each<[string, Change, string, string | null, writable: boolean | null, read
     (cluster) => cluster.records.set(keys.space(dbId(1), spaceId(1)), '['),
     'unknown',
     'the metadata record of its space cannot be read',
-    false,
-    false,
+    null,
+    null,
   ],
-  ['no room', (cluster) => cluster.editPartition(1, {resourceExhausted: true}), 'ok', null, false, true],
+  [
+    'no room',
+    (cluster) => cluster.editPartition(1, {resourceExhausted: true}),
+    'degraded',
+    'it refuses writes: its leader, node 1, is out of disk space or memory, or has reached its resource_limit_rate',
+    false,
+    true,
+  ],
   [
     'behind',
     (cluster) => cluster.editPartition(1, {status: {1: 1, 2: 1, 3: 2}}),
@@ -117,6 +124,43 @@ test.each<[string, Change, string, string | null, writable: boolean | null, read
     true,
   ],
   ['metadata only', (cluster) => cluster.metadataOnly(), 'ok', null, null, null],
+  [
+    'no leader since a moment ago',
+    (cluster) => {
+      for (const node of [1, 2, 3]) {
+        cluster.raft(node, 1, {Leader: 0, State: 'StateFollower', Replicas: {}})
+        cluster.changeInfo(node, 1, {leaderless_ms: 4_000})
+      }
+    },
+    'leaderless',
+    'it is electing a leader',
+    null,
+    true,
+  ],
+  [
+    'no leader for long',
+    (cluster) => {
+      for (const node of [1, 2, 3]) {
+        cluster.raft(node, 1, {Leader: 0, State: 'StateFollower', Replicas: {}})
+        cluster.changeInfo(node, 1, {leaderless_ms: 40_000})
+      }
+    },
+    'leaderless',
+    'no leader is known',
+    false,
+    true,
+  ],
+  [
+    'metadata only, and replicas in its record that do not exist',
+    (cluster) => {
+      cluster.editPartition(1, {replicas: [9]})
+      cluster.metadataOnly()
+    },
+    'mismatch',
+    'its leader, node 1, is not in its replica list 9',
+    false,
+    null,
+  ],
   [
     'metadata only, and two of three down',
     (cluster) => {

@@ -42,7 +42,7 @@ test.each<[string, Partial<PartitionFacts>, string, string | null]>([
   ['one replica behind', own({status: {1: 1, 2: 2, 3: 1}}), 'degraded', 'node 2 is not ready'],
   ['the leader down', {alive: new Set(nodes(2, 3))}, 'leaderless', 'its leader, node 1, is down'],
   ['no leader yet', own({leader_name: nodeId(0)}), 'leaderless', 'no leader is known'],
-  ['no record of its own', {own: null}, 'leaderless', 'no leader is known'],
+  ['no record of its own', {own: null}, 'mismatch', 'its partition record is missing'],
   ['everybody down', {alive: new Set()}, 'lost', 'all replicas are down: nodes 1, 2, 3'],
   [
     'it has no replicas',

@@ -162,6 +162,34 @@ test('a cancelled run ends between two steps and has a hint how to resume', asyn
   expect(resumed.executor.taken).toEqual(['moveReplica 2'])
 })
 
+test('a run that is cancelled during a step says that the masters complete it, and how to stop them', async () => {
+  const run = prepare()
+  run.executor.after = () => {
+    run.cancel.abort(new CodedError('CANCELED', 'interrupted'))
+    throw new CodedError('CANCELED', 'interrupted', {outcome: 'unknown'})
+  }
+  const {error} = await run.apply(drain())
+  expect([error?.detail, error?.hint].map(String)).toEqual([
+    'cancelled after 0 of 2 steps; the masters complete the step that they have begun',
+    `to stop that step as well: vearchctl plan cancel ${drain().id}; to continue: vearchctl plan resume ${drain().id}`,
+  ])
+})
+
+test('a run that is cancelled during a step that cannot be stopped does not offer to stop it', async () => {
+  const run = prepare()
+  run.executor.after = () => {
+    run.cancel.abort(new CodedError('CANCELED', 'interrupted'))
+    throw new CodedError('CANCELED', 'interrupted', {outcome: 'unknown'})
+  }
+  const plan = drain()
+  const steps = [
+    {do: 'transferLeader', partition: partitionId(1), from: nodeId(1), to: nodeId(2)},
+    ...plan.steps,
+  ] as const
+  const {error} = await run.apply({...plan, steps})
+  expect(`${error?.hint}`).toBe(`to continue: vearchctl plan resume ${plan.id}`)
+})
+
 test('a run stops after the maximum number of steps, and the next run continues', async () => {
   const run = prepare()
   expect(await run.apply(drain(), {stepsMax: 1})).toMatchObject({

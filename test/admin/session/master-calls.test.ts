@@ -130,3 +130,11 @@ test('an answer that is not from a master is refused', async () => {
     detail: expect.stringMatching(/not a master; .*not a master; .*ECONNREFUSED/),
   })
 })
+
+test('a change that etcd refuses because it is full names the alarm and the next command', async () => {
+  const {url} = await master(respondsWith({code: 1, msg: 'etcdserver: mvcc: database space exceeded'}, 500))
+  await expect(calls([url]).call('POST', '/dbs/web')).rejects.toMatchObject({
+    exitCode: 6,
+    hint: expect.stringMatching(/vearchctl master etcd compact.*alarm NOSPACE/),
+  })
+})

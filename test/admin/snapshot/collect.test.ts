@@ -12,8 +12,11 @@ import {collect, type SnapshotSources} from '../../../src/admin/snapshot/collect
 import type {MasterSource} from '../../../src/admin/snapshot/master-answers.js'
 import {metadataSource} from '../../../src/admin/snapshot/metadata-source.js'
 import {type NodeId, nodeId, partitionId} from '../../../src/entity/ids.js'
+import type {Server} from '../../../src/entity/server.js'
 import {silentLog} from '../../../src/env/log.js'
+import {addressIn, portState} from '../../../src/env/net/port-state.js'
 import {systemEnv} from '../../../src/env/system-env.js'
+import {CodedError} from '../../../src/errors/coded-error.js'
 import {EmbeddedStore} from '../../../src/meta/embedded/embedded-store.js'
 import {putRecord} from '../../../src/meta/repository.js'
 import {RpcClient} from '../../../src/rpc/client.js'
@@ -170,6 +173,53 @@ test('a master without a valid answer is an impostor, and one without any answer
   expect(masters.map((answer) => !answer.answered && answer.noAnswer.reason)).toEqual(['impostor', 'late'])
 })
 
+test('a master that cannot ask etcd for its members answers all the same', async () => {
+  const silent = new Promise<never>(() => {})
+  const well = master({'/': {name: 'vearch'}})
+  const get: MasterSource['get'] = (path, signal) => (path === '/' ? well.get(path, signal) : silent)
+  const {masters} = await takeSnapshot({masters: [{url: 'http://m1:8817', get}]})
+  expect(masters).toMatchObject([{answered: true, value: {cluster: 'vearch', members: []}}])
+})
+
+test('what does not answer in time is tried for a connection', async () => {
+  const frozen: MasterSource = {url: 'http://m2:8817', get: () => new Promise(() => {})}
+  const {masters} = await takeSnapshot({masters: [frozen], portState: async () => 'open'})
+  expect(masters).toMatchObject([{noAnswer: {reason: 'late', ports: {'http://m2:8817': 'open'}}}])
+})
+
+test('what accepts connections and is silent is asked once more, so that a busy process is not taken for a frozen one', async () => {
+  const frozen: MasterSource = {url: 'http://m2:8817', get: () => new Promise(() => {})}
+  const well = master({'/': {name: 'vearch'}})
+  let questions = 0
+  const get: MasterSource['get'] = (path, signal) => {
+    if (path !== '/') return well.get(path, signal)
+    questions += 1
+    return questions === 1 ? new Promise(() => {}) : well.get(path, signal)
+  }
+  const {masters} = await takeSnapshot({
+    masters: [frozen, {url: 'http://m1:8817', get}],
+    portState: async () => 'open',
+    patienceMs: () => nodeTimeoutMs,
+  })
+  expect(masters).toMatchObject([{noAnswer: {reason: 'late', wasAskedAgain: true}}, {answered: true}])
+})
+
+test('another program at the address of a server that is down is not taken for the server', async () => {
+  const [rpc_port, free, used] = [await freeze(), await refused(), await freeze()]
+  await record(1, rpc_port, {raft_heartbeat_port: free, raft_replicate_port: free})
+  await record(2, rpc_port, {raft_heartbeat_port: used, raft_replicate_port: used})
+  const {nodes} = await takeSnapshot({portState: (address) => portState(addressIn(address), nodeTimeoutMs)})
+  expect(nodes.get(nodeId(1))).toMatchObject({noAnswer: {reason: 'unreachable', isTaken: true}})
+  expect(nodes.get(nodeId(2))).toMatchObject({noAnswer: {reason: 'late', ports: {[`127.0.0.1:${rpc_port}`]: 'open'}}})
+})
+
+test('another program at the address of a master or router gives answers that are not theirs', async () => {
+  const refusal = new CodedError('SERVICE_UNAVAILABLE', 'status 404, not a master')
+  const other: MasterSource = {url: 'http://m2:8817', get: () => Promise.reject(refusal)}
+  const {masters} = await takeSnapshot({masters: [other], portState: async () => 'open'})
+  expect(masters).toMatchObject([{noAnswer: {reason: 'unreachable', isTaken: true}}])
+})
+
 test('an interrupt ends the collection at once, even if a source ignores the interrupt', async () => {
   const interrupt = new AbortController()
   const unresponsive: MasterSource = {
@@ -205,9 +255,10 @@ function noAnswerReason(
   return nodes.get(nodeId(node))?.noAnswer?.reason
 }
 
-async function record(node: number, rpc_port: number): Promise<void> {
+async function record(node: number, rpc_port: number, ports: Partial<Server> = {}): Promise<void> {
   const {id} = await store.grantLease(60)
-  const server = {name: node, ip: '127.0.0.1', rpc_port, resource_name: 'default', private: false, version: null}
+  const fields = {name: node, ip: '127.0.0.1', rpc_port, resource_name: 'default', private: false, version: null}
+  const server = {...fields, ...ports}
   await store.transact({then: [putRecord(keys.server(nodeId(node)), server, id)]})
 }
 

@@ -31,7 +31,9 @@ beforeAll(async () => {
   expect(created.code).toBe(0)
   // A cluster without a router is not healthy.
   const router = {type: 'put', key: harness.keys.router('127.0.0.1'), value: '127.0.0.1:9001'} as const
-  await harness.master.store.transact({then: [router]})
+  // The test servers choose their node ids themselves.
+  const sequence = {type: 'put', key: harness.keys.sequence('node'), value: '9'} as const
+  await harness.master.store.transact({then: [router, sequence]})
 })
 afterAll(async () => {
   await harness.stop()
@@ -70,8 +72,7 @@ test.each<[string, Partial<SnapshotSources>]>([
   const partitions = chosenPartitions(snapshot, {space: 'web/img', state: 'ok'})
   expect(partitions.map((observed) => docsOf(observed))).toEqual([7, 7])
   expect(healthOf(snapshot)).toMatchObject({word: 'OK', writable: {count: 2, of: 2}})
-  // The test servers chose their node ids themselves, so the sequence is behind.
-  expect(examine(snapshot).findings.map(({code, subject}) => `${code} ${subject.name}`)).toEqual(['VC114 node'])
+  expect(examine(snapshot).findings).toEqual([])
 })
 
 test('after a server has stopped, its lease ends and its partitions are reported', async () => {

@@ -4,7 +4,8 @@
  */
 import {expect, test} from 'vitest'
 import {catalogue} from '../../../src/admin/doctor/catalogue.js'
-import {examine, findingsOf} from '../../../src/admin/doctor/doctor.js'
+import {examine} from '../../../src/admin/doctor/doctor.js'
+import {findingsOf} from '../../../src/admin/doctor/examination.js'
 import {healthOf} from '../../../src/admin/health/health.js'
 import {statusCard} from '../../../src/admin/health/status-card.js'
 import {nodeLines} from '../../../src/admin/nodes/node-line.js'
@@ -156,8 +157,9 @@ test.each<[string, (snapshot: ClusterSnapshot) => unknown, number?]>([
         (snapshot: ClusterSnapshot) => unknown,
       ],
   ),
-  ['health', healthOf],
-  ['status', statusCard],
+  // The health rests on several checks.
+  ['health', healthOf, 12],
+  ['status', statusCard, 12],
   ['partitions list', (snapshot) => chosenPartitions(snapshot, {})],
   ['partitions disk', (snapshot) => diskLines(snapshot)],
   ['node list', nodeLines],

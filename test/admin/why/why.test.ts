@@ -1,13 +1,15 @@
 /** The explanations as a user reads them: a tree of sentences, with two spaces for each level. */
 import {expect, test} from 'vitest'
-import {checkOf, examine, findingsOf} from '../../../src/admin/doctor/doctor.js'
+import {checkOf, examine} from '../../../src/admin/doctor/doctor.js'
+import {findingsOf} from '../../../src/admin/doctor/examination.js'
+import {healthOf} from '../../../src/admin/health/health.js'
 import {messageText} from '../../../src/admin/messages/message.js'
 import type {Cause} from '../../../src/admin/why/cause.js'
 import {explainPlacement} from '../../../src/admin/why/placement.js'
 import {whyKey} from '../../../src/admin/why/why-key.js'
 import {whyNode} from '../../../src/admin/why/why-node.js'
 import {whyPartition} from '../../../src/admin/why/why-partition.js'
-import {spaceToExplain, whyMissingSpace, whySpace} from '../../../src/admin/why/why-space.js'
+import {spaceToExplain, whyLostSpace, whySpace} from '../../../src/admin/why/why-space.js'
 import {dbId, nodeId, partitionId, spaceId} from '../../../src/entity/ids.js'
 import {type ClusterFixture, fixture, infoOf, keys, nowMs, statsOf} from '../cluster-fixture.js'
 
@@ -36,13 +38,53 @@ partition 1 of web/img has no leader
   too few replicas are up: nodes 1, 3 are down
     1 of 3 replicas up; electing a leader needs 2
       node 1 is down: its lease expired, noticed at 2026-08-01T11:55:00.000Z
-        it keeps its data, so bring it back first
+        it returns with the data on its disk, so bring it back first
       node 3 is down: its lease expired, noticed at 2026-08-01T11:55:00.000Z
-        its address 10.0.0.3 now belongs to node 5
+        its address 10.0.0.3 now belongs to node 5, which started there without its data
+    only if nodes 1, 3 are lost for good: a replica that is left can lead alone
   node 2 has its data: 50 documents`.trim(),
   )
   // The replica of node 3 can be rebuilt only when there is a leader again.
-  expect(commands(cause)).toEqual(['vearchctl node start ps --conf FILE  # on 10.0.0.1'])
+  const restore = 'vearchctl partitions restore 1 --force=down'
+  expect(commands(cause)).toEqual(['vearchctl node start ps --conf FILE  # on 10.0.0.1', restore])
+})
+
+test('a partition whose leader lost its majority for good is not offered a replacement, which needs a leader', () => {
+  const replaced: Change = (cluster) => {
+    cluster.editSpace({replica_num: 2})
+    cluster.editListed(1, {replicas: [2, 3]})
+    cluster.editPartition(1, {replicas: [2, 3], leader_name: 2})
+    cluster.infos.get(1)?.delete(1)
+    cluster.fail(3)
+    cluster.raft(2, 1, {Leader: 0, Term: 9, State: 'StateCandidate', Replicas: {}})
+  }
+  const found = (...changes: Change[]) => {
+    const snapshot = fixture(replaced, ...changes)
+    const next = findingsOf(checkOf('VC103'), snapshot).map(({next}) => next)
+    return [next[0], ...commands(whyPartition(snapshot, partitionId(1)))]
+  }
+  const [start, restore] = [
+    'vearchctl node start ps --conf FILE  # on 10.0.0.3',
+    'vearchctl partitions restore 1 --force=down',
+  ]
+  expect(found()).toEqual([start, start, restore])
+  expect(found((cluster) => cluster.addServer(5, {ip: '10.0.0.3'}))).toEqual([restore, restore])
+})
+
+test('a server that does not answer is no part of a majority, also while its lease cannot be read', () => {
+  const snapshot = fixture((cluster) => {
+    cluster.silenceStore()
+    cluster.editSpace({replica_num: 2})
+    cluster.editListed(1, {replicas: [2, 3]})
+    cluster.editPartition(1, {replicas: [2, 3], leader_name: 2})
+    cluster.infos.get(1)?.delete(1)
+    cluster.raft(2, 1, {Leader: 0, Term: 3, State: 'StateFollower', Replicas: {}})
+    cluster.noAnswer(3, 'unreachable', 'connect ECONNREFUSED')
+  })
+  const cause = whyPartition(snapshot, partitionId(1))
+  expect(tree(cause)).toContain('too few replicas are up: node 3 is down')
+  expect(tree(cause)).toContain('1 of 2 replicas up; electing a leader needs 2')
+  expect(commands(cause).at(-1)).toBe('vearchctl node start ps --conf FILE  # on 10.0.0.3')
 })
 
 test('while etcd does not answer, what servers answer is not cited as a revision of the records', () => {
@@ -66,6 +108,18 @@ test('a partition without a leader whose majority is alive is explained by elect
   expect(tree(whyPartition(snapshot, partitionId(1)))).toContain(
     'a majority is up but has no leader: the replicas cannot reach each other, or an election is running (term 116534)',
   )
+})
+
+test('a partition without a leader whose servers are frozen or down lacks a majority', () => {
+  const snapshot = fixture((cluster) => {
+    cluster.raft(1, 1, {Leader: 0, State: 'StatePreCandidate', Replicas: {}})
+    cluster.fail(2)
+    cluster.fail(3)
+    cluster.stick(3)
+  })
+  const cause = whyPartition(snapshot, partitionId(1))
+  expect(tree(cause)).toContain('1 of 3 replicas up; electing a leader needs 2')
+  expect(commands(cause).join()).not.toContain('partitions restore')
 })
 
 test('a partition whose replica was not opened, or lost a part of its log, is explained with what repairs it', () => {
@@ -106,21 +160,97 @@ test('the only copy of a partition, whose files were deleted, is explained with 
   ])
 })
 
+test('a server in whose directory another one started is brought back with its directory', () => {
+  const place = {ip: '10.0.0.3', rpc_port: 8081, data: ['/data']}
+  const snapshot = fixture((cluster) => {
+    cluster.fail(3)
+    cluster.records.set(keys.startedServer(nodeId(3)), {...place, sinceMs: nowMs - 9_000})
+    cluster.records.set(keys.startedServer(nodeId(9)), {...place, sinceMs: nowMs})
+  })
+  const text = tree(whyPartition(snapshot, partitionId(1)))
+  expect(text).toContain('its data directory /data was empty when node 9 started there: if the disk is not mounted')
+  expect(text).not.toContain('it returns with the data on its disk')
+})
+
+test('a server whose log was deleted is replaced by one on a new directory, because its own is refused', () => {
+  const start = {
+    ...{ip: '10.0.0.3', rpc_port: 8081, data: ['/data', '/data2'], sinceMs: nowMs},
+    command: "node start ps --conf /etc/ps3.toml --data-dir /data --data-dir '/data 2'",
+  }
+  const deleted_file = '/data/raft/log_id.txt'
+  const again = 'vearchctl node start ps --conf /etc/ps3.toml --data-dir /data.new  # on 10.0.0.3'
+  const crashed = fixture((cluster) => {
+    cluster.edit(keys.server(nodeId(3)), {deleted_file})
+    cluster.fail(3)
+    cluster.records.set(keys.startedServer(nodeId(3)), start)
+  })
+  expect(commands(whyNode(crashed, nodeId(3)))).toEqual([again, 'vearchctl node recover 3'])
+  const stopped = fixture((cluster) => {
+    cluster.records.set(keys.startedServer(nodeId(9)), {...start, ip: '10.0.0.9', stoppedMs: nowMs, deleted_file})
+    cluster.records.set(keys.cordon(nodeId(9)), {reason: 'node drain 9', sinceMs: nowMs})
+  })
+  expect(commands(whyNode(stopped, nodeId(9)))).toEqual([
+    again.replace('10.0.0.3', '10.0.0.9'),
+    'vearchctl node forget 9',
+  ])
+})
+
 test('a server that is down is brought back before its replicas are rebuilt, by what is known of its process', () => {
   const commandsFor = (change: Change) => commands(whyPartition(fixture(change), partitionId(1)))
   const frozen: Change = (cluster) => {
     cluster.fail(3)
     cluster.noAnswer(3, 'late')
   }
+  const stuck: Change = (cluster) => {
+    cluster.fail(3)
+    cluster.stick(3)
+    const start = {command: 'node start ps --conf /etc/ps3.toml', pid: 77, sinceMs: nowMs}
+    cluster.records.set(keys.startedServer(nodeId(3)), {ip: '10.0.0.3', rpc_port: 8081, data: ['/data'], ...start})
+  }
   const ended: Change = (cluster) => {
     cluster.fail(3)
     cluster.noAnswer(3, 'unreachable', 'connect ECONNREFUSED')
   }
   expect(commandsFor(ended)).toEqual(['vearchctl node start ps --conf FILE  # on 10.0.0.3', 'vearchctl node recover 3'])
-  expect(commandsFor(frozen)).toEqual(['vearchctl node restart FILE  # on 10.0.0.3', 'vearchctl node recover 3'])
+  expect(commandsFor(frozen)).toEqual(commandsFor(ended))
+  expect(commandsFor(stuck)).toEqual([
+    "ps -o args= -p 77 | grep -q 'node start' && kill -9 77; vearchctl node start ps --conf /etc/ps3.toml  # on 10.0.0.3",
+    'vearchctl node recover 3',
+  ])
+  const once: Change = (cluster) => {
+    stuck(cluster)
+    cluster.stick(3, {wasAskedAgain: false})
+  }
+  expect(commandsFor(once)).toEqual(['vearchctl node ping 3', 'vearchctl node recover 3'])
+  const displaced: Change = (cluster) => {
+    stuck(cluster)
+    cluster.stick(3, {reason: 'unreachable', isTaken: true})
+  }
+  expect(commandsFor(displaced)).toEqual([
+    "ss -ltnp 'sport = :8081'  # on 10.0.0.3",
+    'vearchctl node start ps --conf /etc/ps3.toml  # on 10.0.0.3',
+    'vearchctl node recover 3',
+  ])
+  expect(findingsOf(checkOf('VC134'), fixture(displaced))).toMatchObject([
+    {severity: 'critical', next: "ss -ltnp 'sport = :8081'  # on 10.0.0.3"},
+  ])
   const findings = findingsOf(checkOf('VC103'), fixture(frozen))
   expect(findings.map(({message, next}) => `${messageText(message)}: ${next}`)[0]).toBe(
-    '2 of 3 replicas up; node 3 does not respond: down, cut off or frozen: vearchctl node restart FILE  # on 10.0.0.3',
+    '2 of 3 replicas up; node 3 does not respond: down, cut off or frozen: vearchctl node start ps --conf FILE  # on 10.0.0.3',
+  )
+})
+
+test('while etcd does not answer, a lease in its old records is not called valid', () => {
+  const [now, before] = [false, true].map((isSilent) =>
+    fixture((cluster) => {
+      cluster.noAnswer(3, 'late', 'no response')
+      if (isSilent) cluster.silenceStore()
+    }),
+  )
+  const said = (snapshot = fixture()) => messageText(whyNode(snapshot, nodeId(3)).message)
+  expect(said(now)).toBe('node 3 has a valid lease but does not respond: no response')
+  expect(said(before)).toBe(
+    'node 3 does not respond: no response; whether its lease is valid cannot be told, because etcd does not respond either',
   )
 })
 
@@ -206,18 +336,42 @@ test('the explanation of a space begins with its worst partitions', () => {
 test('a space whose record was deleted is explained, and its record can be recovered', () => {
   const key = keys.space(dbId(1), spaceId(1))
   const snapshot = fixture((cluster) => cluster.records.delete(key))
-  const found = whyMissingSpace(snapshot, 'web/img')
+  const found = whyLostSpace(snapshot, 'web/img')
   expect(found === null ? null : [tree(found), ...commands(found)]).toEqual([
-    `there is no record of space web/img
+    `there is no valid record of space web/img
   the record ${key} of a space is missing: no request reaches partitions 1, 2 with 100 documents`,
     `vearchctl meta recover ${key}`,
   ])
-  expect(whyMissingSpace(snapshot, 'other/img')).toBeNull()
-  expect(whyMissingSpace(snapshot, 'web/img', () => 'text')).toBeNull()
+  expect(whyLostSpace(snapshot, 'other/img')).toBeNull()
+  expect(whyLostSpace({...snapshot, spaceNames: new Map([[key, 'web/text']])}, 'web/img')).toBeNull()
+})
+
+test('a damaged record of a space is named, with the command that puts it back, also for a partition without a record', () => {
+  const key = keys.space(dbId(1), spaceId(1))
+  const damaged = fixture((cluster) => {
+    cluster.records.set(key, '{"id":1,"name":"im')
+    cluster.records.delete(keys.partition(partitionId(1)))
+  })
+  const snapshot = {...damaged, spaceNames: new Map([[key, 'web/img']])}
+  const found = whyLostSpace(snapshot, 'img')
+  expect(found === null ? null : tree(found)).toBe(`there is no valid record of space img
+  the record ${key} of a space is damaged: routers that start now do not find partitions 1, 2 with 100 documents`)
+  const {word, writable, reasons} = healthOf(snapshot)
+  expect([word, writable]).toEqual(['CRITICAL', {count: 0, of: 2, unknown: 2}])
+  expect(reasons.map((reason) => messageText(reason))[0]).toBe(
+    `1 space record is damaged, so routers that start now do not find the documents: web/img; to put it back: vearchctl meta recover ${key}`,
+  )
+  for (const id of [1, 2])
+    expect(commands(whyPartition(snapshot, partitionId(id)))).toEqual([`vearchctl meta recover ${key}`])
 })
 
 test.each<[string, Change, RegExp]>([
   ['being created', (cluster) => cluster.editSpace({version: 1, enabled: false}), /it is being created/],
+  [
+    'getting new partitions',
+    (cluster) => cluster.beginSplit([3, 4]),
+    /partitions 3, 4 are being made for it, to take the place of 1, 2/,
+  ],
   ['disabled', (cluster) => cluster.editSpace({enabled: false}), /it was disabled by an administrator/],
   ['without its db', (cluster) => cluster.records.delete(keys.db(dbId(1))), /its database record is missing/],
 ])('the explanation of a space that is %s', (_, change, text) => {
@@ -340,6 +494,53 @@ test('a full disk is among the facts about its server, with the way to make room
     fixture((cluster) => cluster.stats.set(2, statsOf(2, 0.95))),
     nodeId(2),
   )
-  expect(tree(cause)).toContain('disk 95% full, above the limit of 90%')
+  expect(tree(cause)).toContain('disk 95% full, above the limit of 90% (resource_limit_rate)')
   expect(commands(cause)).toContain('vearchctl partitions transfer-leader --from 2')
+})
+
+test('a low resource_limit_rate is named as the reason for refused writes, with the command that raises it', () => {
+  const low: Change = (cluster) => {
+    cluster.stats.set(1, {...statsOf(1, 0.4), resource_limit_rate: 0.3})
+    cluster.editPartition(1, {resourceExhausted: true})
+    const start = {command: 'node start ps --conf /etc/ps1.toml', conf: '/etc/ps1.toml', sinceMs: nowMs}
+    cluster.records.set(keys.startedServer(nodeId(1)), {ip: '10.0.0.1', rpc_port: 8081, data: ['/data'], ...start})
+  }
+  const snapshot = fixture(low)
+  const raise =
+    'vearchctl config set global.resource_limit_rate 0.9 --conf /etc/ps1.toml && vearchctl node restart /etc/ps1.toml  # on 10.0.0.1'
+  const cause = whyPartition(snapshot, partitionId(1))
+  expect(tree(cause)).toMatch(
+    /^partition 1 of web\/img is degraded\n {2}it refuses writes: the disk of its leader, node 1, is 40% full, above the limit of 30% \(resource_limit_rate\)$/m,
+  )
+  expect(commands(cause)).toEqual([raise])
+  expect(findingsOf(checkOf('VC123'), snapshot).map(({next}) => next)).toEqual([raise, raise, raise])
+  const only = fixture((cluster) => cluster.keepOnly(1, 1), low)
+  expect(commands(whyPartition(only, partitionId(1)))).toEqual([raise.replace('  #', ' --force=quorum  #')])
+})
+
+test('a server that returned with an empty disk has a new id, which gets the replicas of the old one', () => {
+  const started = {
+    ip: '10.0.0.3',
+    rpc_port: 8081,
+    data: ['/data'],
+    command: 'node start ps --conf c.toml',
+    sinceMs: nowMs,
+  }
+  const replaced = (recorded: boolean) =>
+    fixture((cluster) => {
+      cluster.records.set(keys.startedServer(nodeId(3)), started)
+      cluster.fail(3, {recorded})
+      cluster.addServer(5, {ip: '10.0.0.3'})
+    })
+  for (const recorded of [true, false]) {
+    const cause = whyNode(replaced(recorded), nodeId(3))
+    expect(tree(cause)).toMatch('its address 10.0.0.3 now belongs to node 5, which started there without its data')
+    expect(commands(cause)).toEqual(['vearchctl node replace 3 5 --by id'])
+  }
+  const empty = fixture((cluster) => {
+    cluster.records.set(keys.startedServer(nodeId(4)), {...started, ip: '10.0.0.4'})
+    cluster.fail(4, {recorded: false})
+    cluster.addServer(5, {ip: '10.0.0.4'})
+  })
+  expect(commands(whyNode(empty, nodeId(4)))).toEqual(['vearchctl node forget 4'])
 })

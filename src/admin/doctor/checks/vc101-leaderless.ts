@@ -1,9 +1,9 @@
 import {ReplicaState} from '../../../entity/partition.js'
 import {texts} from '../../messages/message.js'
-import {isAlive} from '../../snapshot/cluster-snapshot.js'
+import {type Contact, contactWith} from '../../nodes/node-state.js'
 import {intendedReplicas} from '../../snapshot/observed-partition.js'
 import {sourceOfRecord} from '../../snapshot/record.js'
-import {isServing} from '../../snapshot/replica-facts.js'
+import {isElecting, isServing} from '../../snapshot/replica-facts.js'
 import type {Check} from '../check.js'
 import {evidence, ofPartition, raftEvidence, recordEvidence} from '../finding.js'
 
@@ -11,7 +11,8 @@ const say = texts({
   'VC101.title': 'partition without a leader',
   'VC101.explain':
     'Without a leader the partition cannot be written, and reads may return old data. Electing a leader needs a majority of the replicas up and able to reach each other. Start the missing servers first: that loses no data. `vearchctl why partition ID` shows which servers are missing and why.',
-  VC101: 'no leader[ (last known: node {leader})]; replicas on nodes {replicas}[; down: {dead}]',
+  VC101:
+    'no leader[ (last known: node {leader})]; replicas on nodes {replicas}[; down: {dead}][; not responding: {silent}]',
 })
 
 export const vc101: Check = {
@@ -27,16 +28,19 @@ export const vc101: Check = {
       const {raft} = observed
       const recorded = observed.record?.value.leader_name || null
       const leader = raft === null ? recorded : raft.leader
-      if (leader !== null && isAlive(snapshot, leader)) return []
+      if (leader !== null && contactWith(leader, snapshot) !== 'down') return []
       const replicas = intendedReplicas(observed)
-      const dead = replicas.filter((node) => !isAlive(snapshot, node))
+      const withContact = (contact: Contact) => replicas.filter((node) => contactWith(node, snapshot) === contact)
+      const [dead, silent] = [withContact('down'), withContact('late')]
       const {id, record, listing} = observed
       const ready = Object.entries(record?.value.status ?? {}).filter(([, state]) => state === ReplicaState.ok)
       const own = {leader: recorded, term: record?.value.term ?? null, ready: ready.map(([node]) => node)}
       return [
         {
+          // An election that has just begun explains it as well, unless too few replicas are up for one.
+          severity: isElecting(observed) && dead.length * 2 < replicas.length ? 'warning' : 'critical',
           subject: ofPartition(id),
-          message: say('VC101', {leader: leader ?? null, dead, replicas}),
+          message: say('VC101', {leader: leader ?? null, dead, silent, replicas}),
           evidence: [
             ...(record === null ? [] : [recordEvidence(record, own)]),
             ...(listing === null ? [] : [evidence(sourceOfRecord(listing.space), {replicas})]),

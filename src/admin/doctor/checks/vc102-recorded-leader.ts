@@ -1,4 +1,5 @@
 import {texts} from '../../messages/message.js'
+import {membersRepair} from '../../partitions/members-repair.js'
 import type {Check} from '../check.js'
 import {ofPartition, raftEvidence, recordEvidence} from '../finding.js'
 
@@ -35,10 +36,13 @@ export const vc102: Check = {
       if (message === null) return []
       return [
         {
+          // Nothing can be written through a leader without a replica.
+          severity: replicas.includes(elected ?? recorded) ? ('warning' as const) : ('critical' as const),
           subject: ofPartition(id),
           message,
           evidence: [recordEvidence(record, {leader_name: recorded, replicas, term}), ...raftEvidence(raft)],
-          next: `vearchctl repair VC102 ${id}`,
+          // The leader may be right, and the replicas wrong.
+          next: (elected === recorded ? membersRepair(observed) : null) ?? `vearchctl repair VC102 ${id}`,
         },
       ]
     })

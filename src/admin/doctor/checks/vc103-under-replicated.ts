@@ -1,9 +1,9 @@
 import type {NodeId, PartitionId} from '../../../entity/ids.js'
 import {returnCommand} from '../../health/return-command.js'
 import {texts} from '../../messages/message.js'
-import {absenceOf} from '../../nodes/node-state.js'
+import {type Absence, absenceOf, contactWith, startCommand} from '../../nodes/node-state.js'
+import {leadAloneCommand} from '../../partitions/lead-alone.js'
 import {Candidates} from '../../plan/candidates.js'
-import {isAlive} from '../../snapshot/cluster-snapshot.js'
 import {intendedReplicas} from '../../snapshot/observed-partition.js'
 import {sourceOfRecord} from '../../snapshot/record.js'
 import {isServing} from '../../snapshot/replica-facts.js'
@@ -15,7 +15,7 @@ const say = texts({
   'VC103.explain':
     'Fewer replicas are up than the space requires. Losing another one may make the partition unavailable or lose data. Start the servers again, or rebuild their replicas on other servers with `vearchctl node recover`.',
   VC103:
-    '{live} of {wanted} {wanted|replica|replicas} up[; {dead|node|nodes} {dead} {dead|is|are} down][; {silent|node|nodes} {silent} {silent|does|do} not respond: down, cut off or frozen]',
+    '{live} of {wanted} {wanted|replica|replicas} up[; {dead|node|nodes} {dead} {dead|is|are} down][; {leaseless|node|nodes} {leaseless} {leaseless|runs|run} without a lease][; {silent|node|nodes} {silent} {silent|does|do} not respond: down, cut off or frozen]',
 })
 
 export const vc103: Check = {
@@ -30,21 +30,25 @@ export const vc103: Check = {
     return [...snapshot.partitions.values()].filter(isServing).flatMap((observed) => {
       const {space} = observed.listing
       const replicas = intendedReplicas(observed)
-      const dead = replicas.filter((node) => !isAlive(snapshot, node))
-      const silent = dead.filter((node) => absenceOf(node, snapshot) === 'unresponsive')
+      const dead = replicas.filter((node) => contactWith(node, snapshot) === 'down')
+      const withAbsence = (absence: Absence) => dead.filter((node) => absenceOf(node, snapshot) === absence)
+      const [silent, leaseless] = [withAbsence('unresponsive'), withAbsence('withoutLease')]
+      const down = dead.filter((node) => ![...silent, ...leaseless].includes(node))
       const live = replicas.length - dead.length
       const wanted = space.value.replica_num
-      const [lost] = dead
+      const lost = dead.find((node) => startCommand(node, snapshot) !== null) ?? dead[0]
       // Without any replica there is no leader, which is VC101.
       if (live === 0 && lost !== undefined) return []
       if (live >= wanted || (lost === undefined && observed.change?.add !== undefined)) return []
       return [
         {
           subject: ofPartition(observed.id),
-          message: say('VC103', {live, wanted, dead: dead.filter((node) => !silent.includes(node)), silent}),
+          message: say('VC103', {live, wanted, dead: down, leaseless, silent}),
           evidence: [evidence(sourceOfRecord(space), {replica_num: wanted, replicas})],
           next:
-            lost === undefined ? addition(observed.id, candidates.forReplica(observed)) : returnCommand(lost, snapshot),
+            lost === undefined
+              ? addition(observed.id, candidates.forReplica(observed))
+              : (leadAloneCommand(observed, snapshot) ?? returnCommand(lost, snapshot)),
         },
       ]
     })

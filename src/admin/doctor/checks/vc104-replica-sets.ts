@@ -1,6 +1,7 @@
 import type {NodeId} from '../../../entity/ids.js'
 import {sameNodes} from '../../../entity/partition.js'
 import {texts} from '../../messages/message.js'
+import {membersRepair} from '../../partitions/members-repair.js'
 import {awaitsRestart} from '../../partitions/replica-remedy.js'
 import {intendedReplicas, isChanging} from '../../snapshot/observed-partition.js'
 import {sourceOfRecord} from '../../snapshot/record.js'
@@ -62,7 +63,7 @@ export const vc104: Check = {
             ...raftEvidence(raft),
             ...reports,
           ],
-          next: `vearchctl partitions show ${observed.id}`,
+          next: membersRepair(observed) ?? `vearchctl partitions show ${observed.id}`,
         },
       ]
     })

@@ -7,7 +7,7 @@ import {evidence, ofPartition} from '../finding.js'
 const say = texts({
   'VC105.title': 'partition record is missing',
   'VC105.explain':
-    'Routers find a partition by its own record. Without the record they answer partition_not_exist although the data exists. Do not create the space again. Let the leader register, or restore the record from the record of the space.',
+    'Routers learn from this record which server leads the partition. Without it, they refuse writes and read from the replicas that the record of the space names; those of Vearch answer partition_not_exist to both. The data exists, so do not create the space again: put the record back.',
   VC105: 'the space lists it, but {key} does not exist[; data is on {nodes|node|nodes} {nodes}]',
 })
 
@@ -36,7 +36,7 @@ export const vc105: Check = {
               source === null || info === null ? [] : [evidence(source, {has: id, doc_num: info.doc_num})],
             ),
           ],
-          next: `vearchctl why partition ${id}`,
+          next: `vearchctl repair VC105 ${id}`,
         },
       ]
     })

@@ -1,3 +1,4 @@
+import {shellCommand} from '../../../entity/shell-word.js'
 import {texts} from '../../messages/message.js'
 import {docsOf} from '../../snapshot/observed-partition.js'
 import {strandedPartitions} from '../../snapshot/replica-facts.js'
@@ -29,7 +30,10 @@ export const vc106: Check = {
         subject: ofPartition(id),
         message: say(missing === null ? 'VC106.unlisted' : 'VC106', {db, space, docs}),
         evidence: [recordEvidence(record, {db_id: db, space_id: space, replicas})],
-        next: missing === null ? `vearchctl meta get ${record.key}` : `vearchctl meta recover ${missing}`,
+        next:
+          missing === null
+            ? shellCommand`vearchctl meta get ${record.key}`
+            : shellCommand`vearchctl meta recover ${missing}`,
       }
     })
   },

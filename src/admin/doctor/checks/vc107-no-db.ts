@@ -1,12 +1,14 @@
+import {shellCommand} from '../../../entity/shell-word.js'
 import {texts} from '../../messages/message.js'
 import {spaceName} from '../../snapshot/cluster-snapshot.js'
+import {spacesWithoutDb} from '../../snapshot/replica-facts.js'
 import type {Check} from '../check.js'
 import {ofSpace, recordEvidence} from '../finding.js'
 
 const say = texts({
   'VC107.title': 'space without a database',
   'VC107.explain':
-    'Vearch’s clean_task deletes a space whose database record is missing. Restore the database record: its id and name are in the two index keys or in a backup.',
+    'Requests to the space are refused, and Vearch’s clean_task deletes a space whose database record is missing. Restore the database record: its id and name are in the two index keys or in a backup.',
   VC107: 'the database record {key} is missing; clean_task would delete the space with partitions {partitions}',
 })
 
@@ -18,19 +20,15 @@ export const vc107: Check = {
   explanation: say('VC107.explain'),
   needs: ['metadata'],
   check(snapshot) {
-    const {spaces, dbs, broken, keys, dbNames} = snapshot.metadata
-    return [...spaces.values()].flatMap((space) => {
+    const {keys, dbNames} = snapshot.metadata
+    return spacesWithoutDb(snapshot).map((space) => {
       const {db_id: db, partitions} = space.value
-      const key = keys.db(db)
-      if (dbs.has(db) || broken.has(key)) return []
-      return [
-        {
-          subject: ofSpace(spaceName(snapshot, space.value)),
-          message: say('VC107', {key, partitions: partitions.map(({id}) => id)}),
-          evidence: [recordEvidence(space, {db_id: db, name: dbNames.get(db)?.value ?? null})],
-          next: `vearchctl repair VC107 ${spaceName(snapshot, space.value)}`,
-        },
-      ]
+      return {
+        subject: ofSpace(spaceName(snapshot, space.value)),
+        message: say('VC107', {key: keys.db(db), partitions: partitions.map(({id}) => id)}),
+        evidence: [recordEvidence(space, {db_id: db, name: dbNames.get(db)?.value ?? null})],
+        next: shellCommand`vearchctl repair VC107 ${spaceName(snapshot, space.value)}`,
+      }
     })
   },
 }

@@ -1,4 +1,5 @@
 import {dbId} from '../../../entity/ids.js'
+import {shellCommand} from '../../../entity/shell-word.js'
 import {texts} from '../../messages/message.js'
 import type {Check} from '../check.js'
 import {type Evidence, recordEvidence} from '../finding.js'
@@ -44,7 +45,7 @@ export const vc108: Check = {
           subject: {kind: 'db', name: dbName === '' ? String(id) : dbName},
           message: absent.length > 0 ? say('VC108.absent', {absent}) : say('VC108', {id, called: dbName}),
           evidence,
-          next: `vearchctl repair VC108 ${dbName === '' ? id : dbName}`,
+          next: shellCommand`vearchctl repair VC108 ${dbName === '' ? id : dbName}`,
         },
       ]
     })

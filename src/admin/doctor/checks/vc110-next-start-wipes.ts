@@ -1,5 +1,6 @@
 import type {NodeId} from '../../../entity/ids.js'
 import {texts} from '../../messages/message.js'
+import {membersRepair} from '../../partitions/members-repair.js'
 import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
 import {intendedReplicas, isChanging} from '../../snapshot/observed-partition.js'
 import {holdersOf} from '../../snapshot/replica-facts.js'
@@ -34,6 +35,7 @@ export const vc110: Check = {
       const owners = record.value.replicas ?? []
       const holders = holdersOf(observed)
       const isCopy = (node: number) => holders.some((holder) => holder.node === node)
+      const isMember = (node: NodeId) => observed.raft?.members.includes(node) === true
       const safe = intendedReplicas(observed).filter((node) => owners.includes(node) && isCopy(node))
       return holders
         .filter(({node}) => !owners.includes(node) && !isChanging(observed, node))
@@ -51,7 +53,7 @@ export const vc110: Check = {
               ? say(isKept ? 'VC110.lastQuarantine' : 'VC110.lastCopy', {node, owners})
               : say(isKept ? 'VC110.quarantine' : 'VC110', {node, owners, safe}),
             evidence: [recordEvidence(record, {replicas: owners}), ...found],
-            next: `vearchctl partitions disk --node ${node}`,
+            next: (isMember(node) ? membersRepair(observed) : null) ?? `vearchctl partitions disk --node ${node}`,
           }
         })
     })

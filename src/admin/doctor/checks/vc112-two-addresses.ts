@@ -1,4 +1,5 @@
 import type {NodeId} from '../../../entity/ids.js'
+import {shellCommand} from '../../../entity/shell-word.js'
 import {texts} from '../../messages/message.js'
 import type {Check} from '../check.js'
 import {type Found, ofNode, recordEvidence} from '../finding.js'
@@ -27,7 +28,7 @@ export const vc112: Check = {
       const subject = ofNode(node)
       if (name !== node) {
         const message = say('VC112.name', {key: record.key, name})
-        found.push({subject, message, evidence: [says], next: `vearchctl meta get ${record.key}`})
+        found.push({subject, message, evidence: [says], next: shellCommand`vearchctl meta get ${record.key}`})
       }
       const address = `${ip}:${rpc_port}`
       const other = byAddress.get(address)

@@ -1,3 +1,4 @@
+import {shellCommand} from '../../../entity/shell-word.js'
 import {texts} from '../../messages/message.js'
 import type {Check} from '../check.js'
 import {recordEvidence} from '../finding.js'
@@ -27,7 +28,7 @@ export const vc115: Check = {
           subject: {kind: 'lock', name: value.name},
           message: lease === null ? say('VC115.noLease') : say('VC115', {lease}),
           evidence: [recordEvidence(lock, {lease})],
-          next: `vearchctl locks release ${key}`,
+          next: shellCommand`vearchctl locks release ${key}`,
         },
       ]
     })

@@ -1,3 +1,4 @@
+import {shellCommand} from '../../../entity/shell-word.js'
 import {texts} from '../../messages/message.js'
 import {spaceName} from '../../snapshot/cluster-snapshot.js'
 import type {Check} from '../check.js'
@@ -28,7 +29,7 @@ export const vc116: Check = {
           subject: {kind: 'alias', name},
           message: say('VC116', {target}),
           evidence: [recordEvidence(alias, {db_name, space_name})],
-          next: `vearchctl alias delete ${name}`,
+          next: shellCommand`vearchctl alias delete ${name}`,
         },
       ]
     })

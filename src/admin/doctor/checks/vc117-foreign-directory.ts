@@ -1,3 +1,4 @@
+import {shellCommand} from '../../../entity/shell-word.js'
 import {texts} from '../../messages/message.js'
 import type {Check} from '../check.js'
 import {evidence, type Found} from '../finding.js'
@@ -27,7 +28,7 @@ export const vc117: Check = {
       const {identity, partitions} = disk.value
       const path = disk.source.from === 'disk' ? disk.source.path : ''
       const subject = {kind: 'config', name: path} as const
-      const next = `vearchctl node preflight --data-dir ${path}`
+      const next = shellCommand`vearchctl node preflight --data-dir ${path}`
       const found = (message: Found['message']): Found[] => [
         {
           subject,

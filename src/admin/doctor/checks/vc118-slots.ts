@@ -1,3 +1,4 @@
+import {shellCommand} from '../../../entity/shell-word.js'
 import {texts} from '../../messages/message.js'
 import {spaceName} from '../../snapshot/cluster-snapshot.js'
 import type {Check} from '../check.js'
@@ -35,7 +36,7 @@ export const vc118: Check = {
           subject: ofSpace(spaceName(snapshot, space.value)),
           message: wrong === 0 ? say('VC118.gap', {partition: id, slot}) : say('VC118', {partition: id, slot, before}),
           evidence: [recordEvidence(space, {partition: id, partition_slot: slot, before})],
-          next: `vearchctl partitions list --space ${spaceName(snapshot, {db_id: space.value.db_id, name})}`,
+          next: shellCommand`vearchctl partitions list --space ${spaceName(snapshot, {db_id: space.value.db_id, name})}`,
         },
       ]
     })

@@ -1,22 +1,34 @@
 import type {NodeId} from '../../../entity/ids.js'
-import {fullResources, refusingServers} from '../../health/conditions.js'
+import {shellCommand} from '../../../entity/shell-word.js'
+import {fullResources, isLimitLow, refusingServers} from '../../health/conditions.js'
 import {percent, texts} from '../../messages/message.js'
+import {restartCommand} from '../../nodes/node-state.js'
+import {stopObjections} from '../../nodes/stop-objections.js'
 import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
 import {intendedReplicas, leaderOf} from '../../snapshot/observed-partition.js'
+import {clusterSettingsDefault} from '../../snapshot/snapshot-facts.js'
 import type {Check} from '../check.js'
 import {evidence, type Found, ofNode, ofPartition, recordEvidence} from '../finding.js'
 
 const say = texts({
   'VC123.title': 'disk or memory nearly full',
   'VC123.explain':
-    'Above resource_limit_rate, partitions refuse writes until space is freed. Delete data, move partitions away or add disks before that limit is reached.',
-  'VC123.disk': 'disk {used} full; at {limit} its partitions refuse writes',
-  'VC123.diskOver': 'disk {used} full, above the limit of {limit}; no partition refuses writes for it now',
-  'VC123.diskRefusing': 'disk {used} full (limit {limit}): partitions that it leads refuse writes',
-  'VC123.memory': 'memory {used} full; at {limit} its partitions refuse writes',
-  'VC123.memoryOver': 'memory {used} full, above the limit of {limit}; no partition refuses writes for it now',
-  'VC123.memoryRefusing': 'memory {used} full (limit {limit}): partitions that it leads refuse writes',
+    'Above resource_limit_rate, partitions refuse writes until space is freed. Delete data, move partitions away or add disks before that limit is reached. A server takes the limit from its own configuration file; one that is far below 0.9 can be raised there.',
+  'VC123.disk': 'disk {used} full; at {limit} (resource_limit_rate) its partitions refuse writes',
+  'VC123.diskOver':
+    'disk {used} full, above the limit of {limit} (resource_limit_rate); no partition refuses writes for it now',
+  'VC123.diskRefusing':
+    'disk {used} full, above the limit of {limit} (resource_limit_rate): partitions on it refuse writes',
+  'VC123.memory': 'memory {used} full; at {limit} (resource_limit_rate) its partitions refuse writes',
+  'VC123.memoryOver':
+    'memory {used} full, above the limit of {limit} (resource_limit_rate); no partition refuses writes for it now',
+  'VC123.memoryRefusing':
+    'memory {used} full, above the limit of {limit} (resource_limit_rate): partitions on it refuse writes',
   'VC123.closed': 'it refuses writes: its leader, node {leader}, is out of disk space or memory',
+  'VC123.diskClosed':
+    'it refuses writes: the disk of its leader, node {leader}, is {used} full, above the limit of {limit} (resource_limit_rate)',
+  'VC123.memoryClosed':
+    'it refuses writes: the memory of its leader, node {leader}, is {used} full, above the limit of {limit} (resource_limit_rate)',
 })
 
 export const vc123: Check = {
@@ -28,9 +40,10 @@ export const vc123: Check = {
   needs: ['metadata', 'nodes'],
   restsOnAnswers: true,
   check(snapshot) {
-    const limit = percent(snapshot.settings.resourceLimitRate)
     const refusing = refusingServers(snapshot)
-    const full = fullResources(snapshot).map(({node, resource, share, isOver, usedBytes, totalBytes}): Found => {
+    const uses = fullResources(snapshot)
+    const full = uses.map((use): Found => {
+      const {node, resource, share, limit, isOver, usedBytes, totalBytes} = use
       const isRefusing = isOver && refusing.has(node)
       const id = isRefusing
         ? (`VC123.${resource}Refusing` as const)
@@ -41,24 +54,34 @@ export const vc123: Check = {
       return {
         severity: isRefusing ? 'critical' : 'warning',
         subject: ofNode(node),
-        message: say(id, {used: percent(share), limit}),
+        message: say(id, {used: percent(share), limit: percent(limit)}),
         evidence: [evidence({from: 'node', node, question: 'stats'}, says)],
-        next: (isOver ? unblocking(node, snapshot) : null) ?? usageOf(node, resource),
+        next: isLimitLow(use)
+          ? raisedLimit(node, snapshot)
+          : ((isOver ? unblocking(node, snapshot) : null) ?? usageOf(node, resource)),
       }
     })
-    const exhausted = [...snapshot.partitions.values()].flatMap(({id, record}): Found[] =>
-      record?.value.resourceExhausted === true
-        ? [
-            {
-              severity: 'critical',
-              subject: ofPartition(id),
-              message: say('VC123.closed', {leader: record.value.leader_name || null}),
-              evidence: [recordEvidence(record, {resourceExhausted: true})],
-              next: `vearchctl partitions disk --node ${record.value.leader_name ?? ''}`.trimEnd(),
-            },
-          ]
-        : [],
-    )
+    const exhausted = [...snapshot.partitions.values()].flatMap(({id, record}): Found[] => {
+      if (record?.value.resourceExhausted !== true) return []
+      const leader = record.value.leader_name || null
+      const use = uses.find(({node, isOver}) => isOver && node === leader)
+      const [used, limit] = [percent(use?.share ?? 0), percent(use?.limit ?? 0)]
+      return [
+        {
+          severity: 'critical',
+          subject: ofPartition(id),
+          message:
+            use === undefined
+              ? say('VC123.closed', {leader})
+              : say(`VC123.${use.resource}Closed`, {leader, used, limit}),
+          evidence: [recordEvidence(record, {resourceExhausted: true})],
+          next:
+            use !== undefined && isLimitLow(use)
+              ? raisedLimit(use.node, snapshot)
+              : `vearchctl partitions disk --node ${leader ?? ''}`.trimEnd(),
+        },
+      ]
+    })
     return [...full, ...exhausted]
   },
 }
@@ -74,6 +97,14 @@ function unblocking(node: NodeId, {partitions}: Pick<ClusterSnapshot, 'partition
   }
   const [only] = led
   return only === undefined ? null : `vearchctl partitions move ${only.id} --from ${node}`
+}
+
+/** A server reads its limit when it starts. */
+function raisedLimit(node: NodeId, snapshot: ClusterSnapshot): string {
+  const {conf = 'FILE'} = snapshot.metadata.startedServers.get(node)?.value ?? {}
+  const rate = clusterSettingsDefault.resourceLimitRate
+  const set = shellCommand`vearchctl config set global.resource_limit_rate ${rate} --conf ${conf}`
+  return `${set} && ${restartCommand(node, snapshot, {isForced: stopObjections(snapshot, [node]).length > 0})}`
 }
 
 function usageOf(node: NodeId, resource: 'disk' | 'memory'): string {

@@ -1,3 +1,4 @@
+import {shellCommand} from '../../../entity/shell-word.js'
 import {texts} from '../../messages/message.js'
 import type {Check} from '../check.js'
 import {evidence, type Found, recordEvidence} from '../finding.js'
@@ -33,7 +34,7 @@ export const vc126: Check = {
                 recordEvidence(record, {name: record.value.name}),
                 evidence(source, {members: [...ofEtcd.keys()]}),
               ],
-              next: `vearchctl meta get ${record.key}`,
+              next: shellCommand`vearchctl meta get ${record.key}`,
             },
           ],
     )

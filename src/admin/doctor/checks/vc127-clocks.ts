@@ -1,3 +1,4 @@
+import {shellCommand} from '../../../entity/shell-word.js'
 import {clockSkews, skewMaxMs} from '../../health/conditions.js'
 import {texts} from '../../messages/message.js'
 import type {Check} from '../check.js'
@@ -35,7 +36,7 @@ export const vc127: Check = {
       if (aheadMs <= skewMaxMs) return []
       const message = say('VC127.future', {seconds: seconds(aheadMs)})
       const says = recordEvidence(record, {time_stamp: record.value.time_stamp, here: iso(takenAtMs)})
-      return [{subject: ofNode(node), message, evidence: [says], next: `vearchctl meta get ${record.key}`}]
+      return [{subject: ofNode(node), message, evidence: [says], next: shellCommand`vearchctl meta get ${record.key}`}]
     })
     return [...skews, ...ofFailures, ...newest(metadata, takenAtMs)]
   },
@@ -54,7 +55,12 @@ function newest({partitions}: Parameters<Check['check']>[0]['metadata'], takenAt
     const says = recordEvidence(record, {update_time: record.value.update_time ?? 0, here: iso(takenAtMs)})
     latest = {
       atMs,
-      found: {subject: ofPartition(id), message, evidence: [says], next: `vearchctl meta get ${record.key}`},
+      found: {
+        subject: ofPartition(id),
+        message,
+        evidence: [says],
+        next: shellCommand`vearchctl meta get ${record.key}`,
+      },
     }
   }
   return latest === null ? [] : [latest.found]

@@ -1,3 +1,4 @@
+import {shellCommand} from '../../../entity/shell-word.js'
 import {texts} from '../../messages/message.js'
 import type {Check} from '../check.js'
 import {evidence, type Found} from '../finding.js'
@@ -27,7 +28,7 @@ export const vc129: Check = {
         // `text` and `hint` come from the parser of the configuration file.
         message: say('VC129', {text: String(text), hint: String(hint)}),
         evidence: [evidence({from: 'config', path, line}, {key})],
-        next: `vearchctl config lint ${path}`,
+        next: shellCommand`vearchctl config lint ${path}`,
       }),
     )
   },

@@ -1,4 +1,5 @@
 import {lintConfig} from '../../../config/lint.js'
+import {shellCommand} from '../../../entity/shell-word.js'
 import {texts} from '../../messages/message.js'
 import type {Check} from '../check.js'
 import {evidence, type Found} from '../finding.js'
@@ -31,7 +32,7 @@ export const vc130: Check = {
           subject: {kind: 'config', name: key},
           message: key === 'global.skip_auth' ? say('VC130.skipAuth') : say('VC130'),
           evidence: [evidence({from: 'config', path, line}, {key})],
-          next: `vearchctl config lint ${path}`,
+          next: shellCommand`vearchctl config lint ${path}`,
         }),
       )
   },

@@ -1,3 +1,4 @@
+import {shellCommand} from '../../../entity/shell-word.js'
 import {texts} from '../../messages/message.js'
 import {spaceName} from '../../snapshot/cluster-snapshot.js'
 import type {Check} from '../check.js'
@@ -27,7 +28,7 @@ export const vc132: Check = {
           subject: ofSpace(spaceName(snapshot, space.value)),
           message: say('VC132', {has: partitions.length, wanted: partition_num * ranges}),
           evidence: [recordEvidence(space, {partitions: partitions.length, partition_num, ranges})],
-          next: `vearchctl meta get ${space.key}`,
+          next: shellCommand`vearchctl meta get ${space.key}`,
         },
       ]
     })

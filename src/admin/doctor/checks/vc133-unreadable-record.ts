@@ -1,3 +1,4 @@
+import {shellCommand} from '../../../entity/shell-word.js'
 import {texts} from '../../messages/message.js'
 import type {Check} from '../check.js'
 import {recordEvidence} from '../finding.js'
@@ -6,7 +7,7 @@ const say = texts({
   'VC133.title': 'unreadable metadata record',
   'VC133.explain':
     'The value does not match its key: it is not JSON, or its fields have the wrong types. Programs that read the record fail or skip it. Check the history of the key and restore the last valid value.',
-  VC133: 'it cannot be read: {reason}',
+  VC133: 'it cannot be read: {reason}[; it is the record of space {space}]',
 })
 
 export const vc133: Check = {
@@ -16,12 +17,12 @@ export const vc133: Check = {
   title: say('VC133.title'),
   explanation: say('VC133.explain'),
   needs: ['metadata'],
-  check({metadata}) {
+  check({metadata, spaceNames}) {
     return [...metadata.broken.values()].map((record) => ({
       subject: {kind: 'key', name: record.key} as const,
-      message: say('VC133', {reason: record.reason}),
+      message: say('VC133', {reason: record.reason, space: spaceNames?.get(record.key) ?? null}),
       evidence: [recordEvidence(record, {bytes: record.value.length})],
-      next: `vearchctl meta recover ${record.key}`,
+      next: shellCommand`vearchctl meta recover ${record.key}`,
     }))
   },
 }

@@ -1,13 +1,19 @@
-import {texts} from '../../messages/message.js'
-import {absenceOf, startCommand} from '../../nodes/node-state.js'
+import {nextForSilent} from '../../health/return-command.js'
+import {type Message, texts} from '../../messages/message.js'
+import {absenceOf} from '../../nodes/node-state.js'
+import {isThere, type NoAnswer} from '../../snapshot/answer.js'
 import type {Check} from '../check.js'
 import {evidence, type Found, ofNode, recordEvidence} from '../finding.js'
 
 const say = texts({
-  'VC134.title': 'server has a lease but does not respond',
+  'VC134.title': 'server runs but does not respond',
   'VC134.explain':
-    'The lease of the server is valid, but the server does not respond. A frozen process keeps its lease as long as one of its threads renews it, and requests to it hang. Check the process and its log, then restart it.',
+    'The server has a valid lease, or accepts connections, but does not respond. A busy machine explains that, and so does a frozen process. A frozen process keeps its lease as long as one of its threads renews it, and requests to it hang. Check the process and its log, then restart it.',
   VC134: 'not responding at {address}: {detail}',
+  'VC134.stuck':
+    '{address} accepts connections but does not respond: the process is busy or frozen, and requests to it hang; if this lasts, end it and start it again',
+  'VC134.taken':
+    'it is not running, and another program listens at its address {address}: end that or change ps.rpc_port, then start the server',
   'VC134.late': 'no response from {address} in time; the process may be frozen, and requests to it hang',
 })
 
@@ -20,27 +26,37 @@ export const vc134: Check = {
   needs: ['metadata', 'nodes'],
   restsOnAnswers: true,
   check(snapshot) {
-    const {nodes, metadata} = snapshot
-    return [...nodes].flatMap(([node, answer]): Found[] => {
+    const {nodes, failedNodes, metadata} = snapshot
+    const withoutLease = [...failedNodes].filter(([node]) =>
+      ['stuck', 'displaced'].includes(absenceOf(node, snapshot) ?? ''),
+    )
+    return [...nodes, ...withoutLease].flatMap(([node, answer]): Found[] => {
       if (answer.answered || !['late', 'unreachable', 'refused'].includes(answer.noAnswer.reason)) return []
       const record = metadata.servers.get(node)
-      const address = record === undefined ? null : `${record.value.ip}:${record.value.rpc_port}`
+      const place =
+        record?.value ?? metadata.failServers.get(node)?.value.server ?? metadata.startedServers.get(node)?.value
+      const address = place === undefined ? null : `${place.ip}:${place.rpc_port}`
       const {reason, detail} = answer.noAnswer
       return [
         {
           // A busy machine explains a late answer as well as a frozen process does.
           severity: reason === 'late' ? 'warning' : 'critical',
           subject: ofNode(node),
-          message: reason === 'late' ? say('VC134.late', {address}) : say('VC134', {address, detail}),
+          message: messageOf(answer.noAnswer, address),
           evidence: [
             evidence(answer.source, {noAnswer: reason, detail}),
             ...(record === undefined ? [] : [recordEvidence(record, {lease: record.lease})]),
           ],
-          next:
-            (absenceOf(node, snapshot) === 'ended' ? startCommand(node, snapshot) : null) ??
-            `vearchctl node ping ${node}`,
+          next: nextForSilent(node, snapshot),
         },
       ]
     })
   },
+}
+
+function messageOf(noAnswer: NoAnswer, address: string | null): Message {
+  const {reason, detail, isTaken = false} = noAnswer
+  if (isTaken) return say('VC134.taken', {address})
+  if (reason !== 'late') return say('VC134', {address, detail})
+  return isThere(noAnswer) ? say('VC134.stuck', {address}) : say('VC134.late', {address})
 }

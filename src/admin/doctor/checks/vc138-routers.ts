@@ -1,5 +1,7 @@
 import {lacksRouters, routerFaults} from '../../health/conditions.js'
 import {texts} from '../../messages/message.js'
+import {nextForSilentProcess, usualStart} from '../../nodes/start-commands.js'
+import {isThere} from '../../snapshot/answer.js'
 import type {Check} from '../check.js'
 import {evidence, type Found, ofCluster, ofRouter} from '../finding.js'
 
@@ -8,7 +10,12 @@ const say = texts({
   'VC138.explain':
     'Clients reach documents only through a router. Routers have no data: start the router again on its machine, or start one on another machine and point the clients to it. `vearchctl router forget` removes one that will not come back.',
   VC138: 'not responding: {detail}; start it again',
-  'VC138.none': 'no router is running, so clients cannot reach the documents',
+  'VC138.stuck':
+    'accepts connections but does not respond: the process is busy or frozen; if this lasts, end it and start it again',
+  'VC138.taken':
+    'it is not running, and another program listens at its address ({detail}): end that or change router.port, then start the router',
+  'VC138.none':
+    'no router is running, so clients cannot reach the documents[; {placeholder} stands for the configuration file of the cluster]',
 })
 
 export const vc138: Check = {
@@ -20,32 +27,38 @@ export const vc138: Check = {
   needs: ['metadata', 'routers'],
   restsOnAnswers: true,
   check(snapshot) {
-    const {metadata, routers} = snapshot
+    const {metadata, routers, config} = snapshot
+    const startRouter = usualStart('router', snapshot)
     const isCritical = lacksRouters(snapshot)
     if (routers.size === 0 && isCritical) {
       const records = evidence(
         {from: 'metadata', key: metadata.keys.routerPrefix, revision: metadata.revision},
         {records: 0},
       )
-      const message = say('VC138.none')
+      const message = say('VC138.none', {placeholder: config.answered ? null : 'FILE'})
       return [
         {severity: 'critical', subject: ofCluster, message, evidence: [records], next: `vearchctl ${startRouter}`},
       ]
     }
     return routerFaults(snapshot).map(
-      ({address, detail, source}): Found => ({
+      ({address, detail, noAnswer, source}): Found => ({
         severity: isCritical ? 'critical' : 'warning',
         subject: ofRouter(address),
-        message: say('VC138', {detail}),
+        message:
+          noAnswer.isTaken === true
+            ? say('VC138.taken', {detail})
+            : isThere(noAnswer)
+              ? say('VC138.stuck')
+              : say('VC138', {detail}),
         evidence: [evidence(source, {noAnswer: detail})],
-        next: `vearchctl ${metadata.startedRouters.get(address)?.value.command ?? startRouter}  # on ${machineOf(address)}`,
+        next: nextForSilentProcess(noAnswer, address, metadata.startedRouters.get(address)?.value ?? {}, {
+          usual: startRouter,
+          machine: machineOf(address),
+        }),
       }),
     )
   },
 }
-
-/** `FILE` stands for the configuration file of a router that left no record of it. */
-const startRouter = 'node start router --conf FILE'
 
 /** Without the port. An address of version 6 stays whole, because that of a Vearch router has no port. */
 function machineOf(address: string): string {

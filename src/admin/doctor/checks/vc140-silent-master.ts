@@ -1,5 +1,8 @@
+import {registeredMaster} from '../../masters/registered-master.js'
+import {observedStoreFault} from '../../masters/store-fault.js'
 import {texts} from '../../messages/message.js'
-import {isNotResponding} from '../../snapshot/answer.js'
+import {nextForSilentProcess, usualStart} from '../../nodes/start-commands.js'
+import {isNotResponding, isThere} from '../../snapshot/answer.js'
 import type {Check} from '../check.js'
 import {evidence, type Found, ofCluster} from '../finding.js'
 
@@ -8,7 +11,10 @@ const say = texts({
   'VC140.explain':
     'Without etcd, documents can be written and read, but nothing in the metadata can be changed and no failed server is replaced. A master that manages an etcd member starts it again, with its data.',
   VC140: 'not responding: {detail}',
-  'VC140.store': 'etcd does not respond, so metadata cannot be read or changed: {detail}',
+  'VC140.stuck':
+    'accepts connections but does not respond: the process is busy or frozen; if this lasts, end it and start it again',
+  'VC140.taken':
+    'it is not running, and another program listens at its address ({detail}): end that or change api_port, then start the master',
 })
 
 export const vc140: Check = {
@@ -19,33 +25,42 @@ export const vc140: Check = {
   explanation: say('VC140.explain'),
   needs: ['metadata'],
   restsOnAnswers: true,
-  check({masters, store}) {
+  isOfMasters: true,
+  check(snapshot) {
+    const {masters, store, metadata} = snapshot
     const silent = masters.flatMap((answer): Found[] => {
       if (answer.answered || !isNotResponding(answer.noAnswer)) return []
       const {source, noAnswer} = answer
       const name = source.from === 'master' ? source.master : ''
+      const started = registeredMaster(name, 'api_port', metadata) ?? {}
       return [
         {
           subject: {kind: 'master', name},
-          message: say('VC140', {detail: noAnswer.detail}),
+          message:
+            noAnswer.isTaken === true
+              ? say('VC140.taken', {detail: noAnswer.detail})
+              : isThere(noAnswer)
+                ? say('VC140.stuck')
+                : say('VC140', {detail: noAnswer.detail}),
           evidence: [evidence(source, {noAnswer: noAnswer.detail})],
-          next:
-            noAnswer.reason === 'late'
-              ? 'vearchctl master members list'
-              : `vearchctl node start master  # on ${hostIn(name)}`,
+          next: nextForSilentProcess(noAnswer, name, started, {
+            usual: usualStart('master', snapshot),
+            machine: hostIn(name),
+          }),
         },
       ]
     })
-    if (store.answered || !isNotResponding(store.noAnswer)) return silent
+    const fault = observedStoreFault(snapshot)
+    if (fault === null || store.answered || !isNotResponding(store.noAnswer)) return silent
     const {detail} = store.noAnswer
     return [
-      ...silent,
       {
         subject: ofCluster,
-        message: say('VC140.store', {detail}),
+        message: fault.message,
         evidence: [evidence(store.source, {noAnswer: detail})],
-        next: 'vearchctl master etcd status',
+        next: fault.next,
       },
+      ...silent,
     ]
   },
 }

@@ -6,7 +6,7 @@ import {ofNode, recordEvidence} from '../finding.js'
 const say = texts({
   'VC143.title': 'files of a running server were deleted',
   'VC143.explain':
-    'Somebody deleted the log of a server while it was running. The server still has the files open and answers reads, but what it holds is lost when it stops, so it refuses writes and new replicas. Move away every partition of which it has the only copy, then stop it and start it again. It returns under a new id, which takes over the other replicas with `vearchctl node replace`.',
+    'Somebody deleted the log of a server while it was running. The server still has the files open and answers reads, but what it holds is lost when it stops, so it refuses writes and new replicas. Move away every partition of which it has the only copy, then stop it and start a server on a new, empty directory. That gets a new id, which takes over the other replicas with `vearchctl node replace`.',
   VC143: '{file} was deleted while the server was running: what it holds is lost when it stops',
 })
 

@@ -1,3 +1,4 @@
+import {shellCommand} from '../../../entity/shell-word.js'
 import {missingRoot} from '../../health/conditions.js'
 import {texts} from '../../messages/message.js'
 import type {Check} from '../check.js'
@@ -26,7 +27,7 @@ export const vc145: Check = {
         subject: {kind: 'key', name: key},
         message: say('VC145'),
         evidence: [evidence(source, {value: null})],
-        next: `vearchctl meta recover ${key}`,
+        next: shellCommand`vearchctl meta recover ${key}`,
       },
     ]
   },

@@ -3,7 +3,7 @@
  * is skipped.
  */
 import {type Catalogue, messageText} from '../../messages/message.js'
-import type {CheckResult, Examination} from '../doctor.js'
+import type {CheckResult, Examination} from '../examination.js'
 import {type Finding, subjectText} from '../finding.js'
 import {evidenceText} from './sarif.js'
 

@@ -16,7 +16,7 @@ export const doctorChinese = {
   'VC101.title': '分区没有主副本',
   'VC101.explain':
     '没有主副本时分区不可写，读到的可能是旧数据。选出主副本需要多数副本在线且能互相通信。请先启动缺失的服务器：这样不会丢失数据。`vearchctl why partition ID` 显示缺少哪些服务器及原因。',
-  VC101: '没有主副本[（上次已知在节点 {leader}）]；副本在节点 {replicas}[；已下线：{dead}]',
+  VC101: '没有主副本[（上次已知在节点 {leader}）]；副本在节点 {replicas}[；已下线：{dead}][；无响应：{silent}]',
   'VC102.title': '记录的主副本有误',
   'VC102.explain':
     'router 把写请求发给记录中的主副本。如果实际的主副本在其他节点，或记录的节点没有副本，每次写入都会被转发或失败。主副本收到请求后会重新注册。',
@@ -25,7 +25,8 @@ export const doctorChinese = {
   'VC103.title': '在线副本少于要求',
   'VC103.explain':
     '在线的副本少于空间的要求。再失去一个副本就可能不可用或丢失数据。请重新启动服务器，或用 `vearchctl node recover` 在其他服务器上重建副本。',
-  VC103: '{wanted} 个副本中有 {live} 个在线[；节点 {dead} 已下线][；节点 {silent} 无响应：已停机、断网或冻结]',
+  VC103:
+    '{wanted} 个副本中有 {live} 个在线[；节点 {dead} 已下线][；节点 {leaseless} 在运行，但没有租约][；节点 {silent} 无响应：已停机、断网或冻结]',
   'VC104.title': '元数据、raft 与服务器的副本列表不一致',
   'VC104.explain':
     '分区的副本记录在四处：空间记录（放置）、分区记录（路由）、raft 组（有投票权的成员）和服务器（数据）。成员变更中途停止会使它们不一致。以 raft 组为准，其余三处据此更正。',
@@ -33,7 +34,7 @@ export const doctorChinese = {
     '副本列表不一致：空间记录 {space}，分区记录 {record}，raft {raft}，有数据的服务器 {running}[；缺少 {missing}][；多出 {extra}]',
   'VC105.title': '缺少分区记录',
   'VC105.explain':
-    'router 通过分区自己的记录查找分区。没有记录时，即使数据存在，也返回 partition_not_exist。不要重新创建空间。请让主副本重新注册，或根据空间记录恢复该记录。',
+    'router 从该记录得知哪台服务器是分区的主副本。没有记录时，它们拒绝写入，并从空间记录所列的副本读取；Vearch 的 router 对两者都返回 partition_not_exist。数据仍然存在，因此不要重新创建空间，而应恢复该记录。',
   VC105: '空间列出了它，但 {key} 不存在[；数据在节点 {nodes}]',
   'VC106.title': '分区记录不属于任何空间',
   'VC106.explain':
@@ -42,7 +43,7 @@ export const doctorChinese = {
   'VC106.unlisted': '数据库 {db} 的空间 {space} 没有列出它；它有 {docs} 个文档',
   'VC107.title': '空间没有所属的数据库',
   'VC107.explain':
-    'Vearch 的 clean_task 会删除缺少数据库记录的空间。请恢复数据库记录：其编号和名称在两个索引键或备份中。',
+    '对该空间的请求会被拒绝，Vearch 的 clean_task 会删除缺少数据库记录的空间。请恢复数据库记录：其编号和名称在两个索引键或备份中。',
   VC107: '缺少数据库记录 {key}；clean_task 会删除该空间及其分区 {partitions}',
   'VC108.title': '数据库的键互相矛盾',
   'VC108.explain':
@@ -52,7 +53,8 @@ export const doctorChinese = {
   'VC109.title': '服务器上有元数据中不存在的分区',
   'VC109.explain':
     'Vearch 的 clean_task 会立即在每台服务器上删除没有记录的分区的数据。如果需要这些数据，请在运行 clean_task 之前恢复记录（见 VC105）。',
-  VC109: '{count} 个分区没有元数据记录，clean_task 会删除其数据：{partitions}[，另有 {more} 个]',
+  VC109:
+    '{count} 个分区没有元数据记录，clean_task 会删除其数据：{partitions}[，另有 {more} 个][；`{action}` 于 {at} 删除了这些记录]',
   'VC110.title': '服务器下次启动会移除数据',
   'VC110.explain':
     '原版 Vearch 服务器启动时，会删除记录中不含该服务器的分区目录。如果记录有误，数据就会丢失。vearchctl 服务器会把目录移入隔离区，并保留 `ps.quarantine_days` 天。请在服务器重启之前更正记录，或把目录移走。',
@@ -113,14 +115,16 @@ export const doctorChinese = {
   'VC122.leaders': '节点 {node} 有 {most} 个主副本，节点 {other} 有 {least} 个（资源池 {pool}）',
   'VC123.title': '磁盘或内存将满',
   'VC123.explain':
-    '超过 resource_limit_rate 后，分区拒绝写入，直到空间释放。请在达到该限制之前删除数据、移走分区或增加磁盘。',
-  'VC123.disk': '磁盘已用 {used}；达到 {limit} 时其分区拒绝写入',
-  'VC123.diskOver': '磁盘已用 {used}，超过上限 {limit}；目前没有分区因此拒绝写入',
-  'VC123.diskRefusing': '磁盘已用 {used}（上限 {limit}）：由它主导的分区拒绝写入',
-  'VC123.memory': '内存已用 {used}；达到 {limit} 时其分区拒绝写入',
-  'VC123.memoryOver': '内存已用 {used}，超过上限 {limit}；目前没有分区因此拒绝写入',
-  'VC123.memoryRefusing': '内存已用 {used}（上限 {limit}）：由它主导的分区拒绝写入',
+    '超过 resource_limit_rate 后，分区拒绝写入，直到空间释放。请在达到该限制之前删除数据、移走分区或增加磁盘。每个服务器从自己的配置文件读取该限制；如果它远低于 0.9，可以在那里调高。',
+  'VC123.disk': '磁盘已用 {used}；达到 {limit}（resource_limit_rate）时其分区拒绝写入',
+  'VC123.diskOver': '磁盘已用 {used}，超过上限 {limit}（resource_limit_rate）；目前没有分区因此拒绝写入',
+  'VC123.diskRefusing': '磁盘已用 {used}，超过上限 {limit}（resource_limit_rate）：其上的分区拒绝写入',
+  'VC123.memory': '内存已用 {used}；达到 {limit}（resource_limit_rate）时其分区拒绝写入',
+  'VC123.memoryOver': '内存已用 {used}，超过上限 {limit}（resource_limit_rate）；目前没有分区因此拒绝写入',
+  'VC123.memoryRefusing': '内存已用 {used}，超过上限 {limit}（resource_limit_rate）：其上的分区拒绝写入',
   'VC123.closed': '拒绝写入：主副本所在的节点 {leader} 磁盘空间或内存不足',
+  'VC123.diskClosed': '拒绝写入：主副本所在的节点 {leader} 磁盘已用 {used}，超过上限 {limit}（resource_limit_rate）',
+  'VC123.memoryClosed': '拒绝写入：主副本所在的节点 {leader} 内存已用 {used}，超过上限 {limit}（resource_limit_rate）',
   'VC124.title': '索引缺失或构建失败',
   'VC124.explain': '没有索引时，搜索会逐一比较每个向量。构建失败的索引在重建之前不会恢复。',
   VC124: '节点 {node}：索引 {indexes} 构建失败',
@@ -166,11 +170,13 @@ export const doctorChinese = {
   'VC133.title': '元数据记录无法读取',
   'VC133.explain':
     '值与键不符：不是 JSON，或字段类型有误。读取该记录的程序会失败或跳过它。请查看该键的历史，并恢复最后一个有效的值。',
-  VC133: '无法读取：{reason}',
-  'VC134.title': '服务器租约有效但无响应',
+  VC133: '无法读取：{reason}[；这是空间 {space} 的记录]',
+  'VC134.title': '服务器在运行但无响应',
   'VC134.explain':
-    '服务器的租约有效，但服务器无响应。冻结的进程只要还有线程续约，租约就一直有效，而发给它的请求会挂起。请查看进程和日志，然后重启它。',
+    '服务器的租约有效，或者它接受连接，但无响应。机器繁忙或进程冻结都会如此。冻结的进程只要还有线程续约，租约就一直有效，而发给它的请求会挂起。请查看进程和日志，然后重启它。',
   VC134: '{address} 无响应：{detail}',
+  'VC134.stuck': '{address} 接受连接但无响应：进程繁忙或已冻结，发给它的请求会挂起；如果持续如此，请结束它并重新启动',
+  'VC134.taken': '它没有运行，其地址 {address} 被另一个程序占用：请结束该程序或修改 ps.rpc_port，然后启动服务器',
   'VC134.late': '{address} 未及时响应；进程可能已冻结，发给它的请求会挂起',
   'VC135.title': '该地址由其他节点应答',
   'VC135.explain':
@@ -193,7 +199,9 @@ export const doctorChinese = {
   'VC138.explain':
     '客户端只能通过路由节点访问文档。路由节点不保存数据：请在其机器上重新启动，或在另一台机器上启动一个并让客户端改用它。不会恢复的路由节点用 `vearchctl router forget` 移除。',
   VC138: '无响应：{detail}；请重新启动',
-  'VC138.none': '没有运行中的路由节点，客户端无法访问文档',
+  'VC138.stuck': '接受连接但无响应：进程繁忙或已冻结；如果持续如此，请结束它并重新启动',
+  'VC138.taken': '它没有运行，其地址被另一个程序占用（{detail}）：请结束该程序或修改 router.port，然后启动路由节点',
+  'VC138.none': '没有运行中的路由节点，客户端无法访问文档[；{placeholder} 代表集群的配置文件]',
   'VC139.title': '服务器没有打开它已有的副本',
   'VC139.explain':
     '服务器在启动时打开元数据为其列出的副本。如果当时记录有误或缺失，数据会留在磁盘上而不被打开。请重启该服务器：不会丢失任何数据。',
@@ -203,7 +211,8 @@ export const doctorChinese = {
   'VC140.explain':
     '没有 etcd 时，文档仍可读写，但元数据无法更改，失效的服务器也不会被替换。管理 etcd 成员的 master 会用其原有数据重新启动它。',
   VC140: '无响应：{detail}',
-  'VC140.store': 'etcd 无响应，元数据无法读取或更改：{detail}',
+  'VC140.stuck': '接受连接但无响应：进程繁忙或已冻结；如果持续如此，请结束它并重新启动',
+  'VC140.taken': '它没有运行，其地址被另一个程序占用（{detail}）：请结束该程序或修改 api_port，然后启动 master',
   'VC141.title': '分区的副本正在变更',
   'VC141.explain':
     '某个 master 正在移动、添加或移除副本，例如执行 `vearchctl partitions move`。完成之前，记录、raft 组和服务器列出的副本不同，这不是故障。该分区可以读写。',
@@ -216,11 +225,11 @@ export const doctorChinese = {
   VC142: '自 {since} 起不接收新副本[（{reason}）]，也没有副本正从它移走',
   'VC143.title': '运行中的服务器的文件被删除',
   'VC143.explain':
-    '有人在服务器运行时删除了它的日志。服务器仍打开着这些文件，可以应答读取，但它停止时，所保存的数据就会丢失，因此它拒绝写入和新副本。请先移走唯一副本在该服务器上的每个分区，再停止并重新启动它。它会以新的编号恢复，并通过 `vearchctl node replace` 接管其余副本。',
+    '有人在服务器运行时删除了它的日志。服务器仍打开着这些文件，可以应答读取，但它停止时，所保存的数据就会丢失，因此它拒绝写入和新副本。请先移走唯一副本在该服务器上的每个分区，再停止它，并在新的空目录上启动一个服务器。后者会得到新的编号，并通过 `vearchctl node replace` 接管其余副本。',
   VC143: '{file} 在服务器运行时被删除：服务器停止时，所保存的数据就会丢失',
   'VC144.title': '没有文档的分区',
   'VC144.explain':
-    '文档均匀分布在空间的各个分区中。如果某个分区没有文档，而其他分区有很多，则它的文档已丢失，例如唯一的副本丢失后重新开始。`vearchctl why partition` 会列出服务器仍保留的副本。如果没有，请恢复该空间的备份，或重新导入文档。如果文档是有意删除的，请屏蔽此结果。',
+    '文档均匀分布在空间的各个分区中。如果某个分区没有文档，而其他分区有很多，则它的文档已丢失，例如唯一的副本丢失后重新开始。`vearchctl why partition` 会列出服务器仍保留的副本。如果没有，请恢复该空间的备份，或重新导入文档。如果文档是有意删除的，请屏蔽此结果。分区只与同一空间或同一范围内的其他分区比较，因此无法发现唯一分区丢失文档的情况：它看起来像一个新空间。只要有服务器在隔离区中保留副本，`vearchctl why partition` 就能发现。',
   VC144: '它没有文档，而相邻分区平均有 {average} 个：它的文档已丢失或被删除',
   'VC145.title': '账户 root 缺失',
   'VC145.explain':
@@ -230,4 +239,13 @@ export const doctorChinese = {
   'VC146.explain':
     '服务器上有数据，但没有任何空间的记录，例如 master 的目录已丢失。请停止分区服务器，恢复元数据的备份，再重新启动它们。在此之前不要创建任何空间：新分区可能会得到旧分区的编号。如果空间是有意删除的，请屏蔽此结果。',
   VC146: '服务器上有 {count} 个分区的数据，但没有任何空间的记录：{partitions}[，另有 {more} 个]',
+  'VC146.gone': '{age} 前还有 {count} 个分区的记录，现在都不见了：{partitions}[，另有 {more} 个]',
+  'VC147.title': '写入未得到确认',
+  'VC147.explain':
+    '多数副本保存了写入，写入才算确认。这里主副本在线，但保存新数据的副本不足，因此拒绝写入。通常是磁盘已满：请在那些服务器上腾出空间，例如使用 `vearchctl partitions quarantine clear`，写入随后会自动恢复。在此之前无法移动副本，因为变更也要由多数副本保存。',
+  VC147: '它拒绝写入：节点 {nodes} 上的副本没有保存任何新数据',
+  'VC148.title': '服务器与主副本失去联系',
+  'VC148.explain':
+    '该服务器能响应命令，但与其分区的主副本失去联系，因此它的副本得不到新文档。服务器之间的 raft 端口可能被阻断，例如被防火墙拦截。`vearchctl node ping` 会从本机逐个测试端口；请同时在主副本所在的服务器上测试。',
+  VC148: '它能响应命令，但与 {count} 个分区的主副本失去联系：{examples}[，另有 {more} 个]',
 }

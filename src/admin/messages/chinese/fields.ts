@@ -32,7 +32,9 @@ export const fieldsChinese = {
   'field.leased': '租约有效；未向服务器查询',
   'field.silent': '租约有效，但服务器无响应',
   'field.impostor': '该地址由其他服务器应答：另一个节点，或另一集群的节点',
-  'field.failed': '服务器持有分区时租约过期；请用 node recover 恢复，或用 node forget 清除',
+  'field.frozen': '租约已过期，但进程仍接受连接：它已冻结或非常繁忙',
+  'field.failed':
+    '服务器持有分区时租约过期，或其地址没有进程监听；请重新启动它，用 node recover 重建其副本，或用 node forget 移除',
   'field.ghost': '有分区列出该节点编号，但没有服务器以此编号注册',
   'field.degraded': '分区可用，但有副本已下线、无响应或落后很多',
   'field.leaderless': '分区没有主副本，不可写；其副本可能仍存在',

@@ -10,4 +10,5 @@ export const backupSentences: Readonly<Record<string, string>> = {
   'no backup of {} in {}': '{1} 中没有 {0} 的备份',
   'to see what is there: vearchctl backup list --from …': '查看已有的备份：vearchctl backup list --from …',
   'the {} of {}/{} has failed: {}': '{1}/{2} 的 {0} 失败：{3}',
+  'start more servers, or restore fewer replicas: --replicas 1': '请启动更多服务器，或恢复较少的副本：--replicas 1',
 }

@@ -1,5 +1,14 @@
 /** Errors, hints and warnings of commands, by their English template. */
 export const commandSentences: Readonly<Record<string, string>> = {
+  'without {}, no request reaches the documents in partitions {}': '没有 {0}，任何请求都无法访问分区 {1} 中的文档',
+  'without {}, a partition of space {} refuses writes': '没有 {0}，空间 {1} 的一个分区会拒绝写入',
+  'without {}, no request reaches its spaces: {}': '没有 {0}，任何请求都无法访问其空间：{1}',
+  'without {}, ids up to {} are assigned again, although they are in use':
+    '没有 {0}，直到 {1} 的编号虽在使用，仍会被再次分配',
+  'without {}, node {}, which is up, gets no requests until it registers again':
+    '没有 {0}，在线的节点 {1} 在重新注册之前收不到请求',
+  'without {}, requests of root are refused': '没有 {0}，root 的请求会被拒绝',
+  '{} more of them are in use': '其中还有 {0} 条记录正在使用',
   '--conf is missing': '缺少 --conf',
   'example: --conf config.toml': '例如：--conf config.toml',
   'changes are not allowed: read-only by --read-only': '不允许更改：因 --read-only 只读',
@@ -71,8 +80,8 @@ export const commandSentences: Readonly<Record<string, string>> = {
   'key {} does not exist': '键 {0} 不存在',
   'check the current value: vearchctl meta get {}': '查看当前值：vearchctl meta get {0}',
   'your text is saved in {}': '您编辑的内容保存在 {0}',
-  'stored, but a server does not use it yet; repeat this when it runs again: {}':
-    '已保存，但有服务器尚未使用；请在它恢复运行后重复此操作：{0}',
+  'stored, but a server does not use it yet, and will when it is started: {}':
+    '已保存，但有服务器尚未使用，它启动后会使用：{0}',
   '{} has no records of cluster {}, only of {}': '{0} 中没有集群 {1} 的记录，只有 {2} 的',
   'select the cluster with --cluster {}, --conf or --context': '请用 --cluster {0}、--conf 或 --context 选择集群',
   'no metadata of cluster {} found ({})': '没有找到集群 {0} 的元数据 ({1})',
@@ -117,6 +126,8 @@ export const commandSentences: Readonly<Record<string, string>> = {
   'no server that is up has partition {}': '没有在线的服务器拥有分区 {0}',
   'directory {} does not exist': '目录 {0} 不存在',
   'plan {} stopped after {} of {} steps: {}': '计划 {0} 在完成 {1}/{2} 步后停止：{3}',
+  'remove the cause (see vearchctl doctor), then continue: vearchctl plan resume {}':
+    '先排除原因（见 vearchctl doctor），再继续执行：vearchctl plan resume {0}',
   'to continue: vearchctl plan resume {}': '继续执行：vearchctl plan resume {0}',
   'plan {} is already applied': '计划 {0} 已执行',
   '{} does not contain a plan': '{0} 中没有计划',
@@ -139,6 +150,12 @@ export const commandSentences: Readonly<Record<string, string>> = {
   'only {} of {} steps were done; make a new plan: vearchctl {}': '只执行了 {0}/{1} 步；请重新制定计划：vearchctl {2}',
   'a new critical problem appeared: {}': '出现了新的严重问题：{0}',
   'cancelled after {} of {} steps': '在完成 {0}/{1} 步后取消',
+  'cancelled after {} of {} steps; the masters complete the step that they have begun':
+    '在完成 {0}/{1} 步后取消；master 会完成已经开始的那一步',
+  'to stop that step as well: vearchctl plan cancel {}; to continue: vearchctl plan resume {}':
+    '要同时停止那一步：vearchctl plan cancel {0}；继续执行：vearchctl plan resume {1}',
+  '{} never have the state {}': '{0} 没有状态 {1}',
+  'the states are {}': '可用的状态：{0}',
   '{} has no finding': '{0} 没有发现问题',
   '{} has no finding for {}': '{0} 对 {1} 没有发现问题',
   '{} cannot be repaired automatically; you have to decide': '{0} 无法自动修复，需要您来决定',

@@ -33,6 +33,9 @@ export const configurationSentences: Readonly<Record<string, string>> = {
     '服务器在 {0} 毫秒后即视为已下线，而选出新的主副本可能需要 {1} 毫秒',
   'increase it, or decrease ps.heartbeat_interval': '请调大此值，或调小 ps.heartbeat_interval',
   'too little space is left to compact and rebuild data': '剩余空间不足以压缩和重建数据',
+  'writes are refused as soon as {} % of the disk or of the memory is in use':
+    '磁盘或内存的使用率达到 {0} % 时就会拒绝写入',
+  'use 0.9': '请使用 0.9',
   'use 0.9 or less': '请使用 0.9 或更小的值',
   'level {} logs every repeated attempt': '{0} 级别会记录每次重试',
   'use INFO in production': '生产环境请使用 INFO',

@@ -56,6 +56,8 @@ pwsh：在 $PROFILE 中加入 vearchctl completion pwsh | Out-String | Invoke-Ex
   'documents:upsert': '对已有的文档，只更改给出的字段。包含许多文档的文件请用 vearchctl documents import 导入。',
   'documents:import': `读取 CSV、TSV、JSON、JSON Lines、Parquet、.npy、.fvecs 和 .ivecs，也可以是 gzip 压缩的；- 表示标准输入。列写入同名的字段，列 id 或 _id 作为文档编号。--create 为文件提出空间的方案，确认后创建。
 
+--limit 100 只导入前 100 行，用于试验。
+
 无法写入的行不影响其他行：会报告，并保存在 FILE.rejected.jsonl 中。有这样的行时退出码为 8。中断的导入可用 --resume 继续。`,
   'doctor:list': 'REPAIR yes：vearchctl repair 可以修复该检查发现的问题。',
   'doctor:mute': '对检查此集群的所有人有效，最长 30 天。doctor 仍会报告屏蔽了多少问题。',
@@ -96,7 +98,8 @@ pwsh：在 $PROFILE 中加入 vearchctl completion pwsh | Out-String | Invoke-Ex
   'meta:backup': `文件中每个键一行 JSON，末尾有 SHA-256 校验和。只有所有者可读，因为其中含有存储的密码。只读命令可以用 --snapshot FILE 读取它。使用 --etcd-snapshot 时改为保存整个 etcd 数据库，包括历史和其他集群，如同 etcdctl snapshot save。
 
 --encrypt-to 以 AES-256-GCM 加密文件；密钥由口令经 scrypt 得出。读取时请使用 --passphrase-file。丢失口令后备份无法恢复。`,
-  'meta:delete': '在一个事务中删除所有记录，且仅当期间没有任何记录被更改。要撤销，请运行 vearchctl meta undo。',
+  'meta:delete':
+    '在一个事务中删除所有记录，且仅当期间没有任何记录被更改。如果空间、分区或服务器需要某条记录，命令会先说明没有它什么会停止工作。要撤销，请运行 vearchctl meta undo。',
   'meta:diff': `每一侧可以是：live、@REVISION、@TIME（例如 @2h-ago 或 @14:02：该时刻的状态）、文件（etcd 快照或备份，也可写 FILE@REVISION），或上下文名。
 
 --format patch 输出一个把前一状态变为后一状态的计划；用 vearchctl plan apply 执行。计划不含用户、服务器以及其他带租约的记录。如果期间有相关记录被更改，则拒绝执行。
@@ -132,7 +135,7 @@ pwsh：在 $PROFILE 中加入 vearchctl completion pwsh | Out-String | Invoke-Ex
     '会先隔离（cordon）该服务器，使其不再获得新副本；用 vearchctl node uncordon 取消。无法移动的副本会连同原因列出，其余照常移动，退出码为 8。到 --deadline 仍在进行的移动由 master 完成；其余用 vearchctl plan resume 继续。',
   'node:forget':
     '仍有分区的副本在该服务器上时拒绝；请先用 vearchctl node recover 移走。恢复上线的服务器会自动重新注册。',
-  'node:list': `只读取元数据，不连接节点。STATE up：租约有效。damaged：在运行，但其日志文件已被删除。failed：服务器持有分区时租约过期。ghost：有分区列出该节点，但它未注册。known：有记录但没有租约，例如已停止且没有副本的服务器，直到用 vearchctl node forget 清除。
+  'node:list': `读取元数据；有配置文件时，还会尝试节点是否接受连接。STATE up：租约有效，或 master 接受连接。damaged：在运行，但其日志文件已被删除。failed：服务器持有分区时租约过期，或其进程没有运行。frozen：租约已过期，但进程仍接受连接。ghost：有分区列出该节点，但它未注册。known：有记录但没有租约且未尝试连接，或是已停止且没有副本的服务器，直到用 vearchctl node forget 清除。
 
 --live 还会向 master、router 和分区服务器查询，显示其文档数、内存、磁盘和落后量。STATE up：有响应。leased：租约有效，但未向它查询。silent：无响应。impostor：该地址由其他服务器应答。announced：已注册但未向它查询的 master。stopped：已停止且没有副本的服务器。`,
   'node:log-level':
@@ -151,7 +154,7 @@ pwsh：在 $PROFILE 中加入 vearchctl completion pwsh | Out-String | Invoke-Ex
 使用 --role router 时，只检查本机能否作为 router 被接受，以及 master 看到的地址。不写入任何内容。`,
   'node:replace': '适用于故障的和在线的服务器。服务器以编号指定，因为两者可能先后使用过同一地址。',
   'node:restart':
-    '每台服务器先停止，再在后台启动；其上所有分区恢复健康后才轮到下一台。主副本最少的服务器先重启。--max-unavailable 允许同时停止多台。会使分区失去多数派时拒绝。要重启其他机器上的服务器，如果那里有进程管理器会重新启动它，请使用 vearchctl node stop ID。',
+    '每台服务器先停止，再在后台启动；其上所有分区恢复健康后才轮到下一台。主副本最少的服务器先重启。一个文件代表所有用它启动的服务器，包括使用其他数据目录的。--max-unavailable 允许同时停止多台。会使分区失去多数派时拒绝。要重启其他机器上的服务器，如果那里有进程管理器会重新启动它，请使用 vearchctl node stop ID。',
   'node:start': `不使用 --conf 时，在本机回环上启动一个完整的集群，数据位于 ./vearch-data，无需 etcd。使用 --ps 3 时有三台分区服务器，因此空间可以有副本。增加的服务器使用数据目录下的子目录（ps2、ps3），端口依次高 10、20。
 
 每个进程由一个线程应答所有请求。--processes 4 启动四个进程，每个进程各有一台分区服务器和一个 router，因此可用满四个核心；--processes auto 为每个核心启动一个。所有 router 共用配置的端口。分区服务器的目录和端口与 --ps 相同。崩溃的进程会重新启动。分区或副本分布在多台服务器上时，搜索才会用到所有进程。
@@ -177,7 +180,7 @@ pwsh：在 $PROFILE 中加入 vearchctl completion pwsh | Out-String | Invoke-Ex
   'partitions:locate': '分区由文档的 _id 决定。如果空间还按日期划分范围，则每个范围各显示一个分区。',
   'partitions:move': `先创建新副本并等待其跟上；如果旧副本是主副本，则切换主副本；然后移除旧副本。不指定 --to 时由放置规则选择服务器。需要 vearchctl 的 master；原版 Vearch 的 master 不支持。
 
---rate 限制复制速度；之后的写入照常通过 raft 日志到达。10 分钟内未完成的复制会重新开始，因此所选速率应能在此时间内复制整个分区。`,
+--rate 限制分区文件的复制速度。主副本的 raft 日志中仍有的内容会通过日志全速到达；只要日志条目还没有被删除过（见 ps.raft_truncate_count），就是整个分区。10 分钟内未完成的复制会重新开始，因此所选速率应能在此时间内复制整个分区。`,
   'partitions:rebalance': '除非使用 --apply 或 --yes，否则只制定计划。前后的得分表示负载最高的服务器高出平均值多少。',
   'partitions:remove-replica':
     '如果该副本是主副本，则先切换主副本。如果是最后一个副本，或其余副本没有多数在线，则拒绝。',
@@ -187,7 +190,7 @@ pwsh：在 $PROFILE 中加入 vearchctl completion pwsh | Out-String | Invoke-Ex
   'partitions:quarantine:clear':
     '先显示将删除的内容，再询问确认。如果某个分区在别处没有文档，则拒绝删除其最新的副本；要连它一起删除，请加 --force last-copy。需要 vearchctl 服务器；原版 Vearch 服务器不支持。',
   'partitions:restore':
-    '用于所有副本都已没有文档的分区。使用服务器隔离区中最新的副本；之后的写入不在其中。该分区随后只有一个副本：请用 vearchctl repair VC103 添加更多。使用 --empty 时，它从没有文档的状态开始，这样其空间可以重新写入。需要 vearchctl 服务器；原版 Vearch 服务器不支持。',
+    '让进度最新的副本单独担任主副本。如果没有剩余的副本，分区会用服务器隔离区中最新的副本重新开始；之后的写入不在其中。使用 --empty 时从没有文档的状态开始，使其空间可以再次写入。此后该分区只有一个副本：请用 vearchctl repair VC103 添加更多。需要 vearchctl 服务器；原版 Vearch 服务器不支持。',
   'partitions:salvage':
     '用于唯一的服务器因磁盘损坏而丢失部分日志的分区。先显示丢失了哪些日志条目，再询问确认。所有其他写入都会保留。只有两个副本时，损坏的副本也可以这样恢复工作：另一个副本拥有全部数据。有三个或更多副本时会被拒绝，因为服务器会从主副本恢复其副本。需要 vearchctl 服务器；原版 Vearch 服务器不支持。',
   'partitions:transfer-leader':

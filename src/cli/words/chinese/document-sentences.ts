@@ -1,6 +1,7 @@
 /** What the commands for documents say, by their English template. */
 export const documentSentences: Readonly<Record<string, string>> = {
   '--encoding {} is not a known encoding': '--encoding {0} 不是已知的编码',
+  '--{} does not choose what this command changes': '--{0} 不能选择此命令更改的内容',
   '--into is missing: the space that gets the documents': '缺少 --into：接收文档的空间',
   '--map {} has no column': '--map {0} 中没有列名',
   '--map: there is no column {}': '--map：没有名为 {0} 的列',

@@ -290,7 +290,8 @@ export const parameters: Readonly<Record<string, string>> = {
   'id or name of one record': '某条记录的编号或名称',
   'show only keys below this one; without a leading / it is relative to the cluster':
     '只显示此键之下的键；不以 / 开头则相对于集群',
-  'limit for copying the replica, in bytes per second': '复制副本的速率上限，每秒字节数',
+  'limit for copying the files of the partition, in bytes per second; what the raft log has is not limited':
+    '复制分区文件的速率上限，每秒字节数；raft 日志中仍有的内容不受限制',
   'change id from vearchctl audit list; default: the last change':
     'vearchctl audit list 中的更改编号；默认为最后一次更改',
   'only records of this kind': '仅此类记录',
@@ -372,6 +373,6 @@ export const parameters: Readonly<Record<string, string>> = {
   'fields to export; all by default': '要导出的字段；默认为全部',
   'write the vectors to this file: .npy or .fvecs': '把向量写入此文件：.npy 或 .fvecs',
   'continue an export that was interrupted': '继续中断的导出',
-  'use the copy on this server, or begin there': '使用该服务器上的副本，或在其上开始',
+  'use the replica or the copy on this server, or begin there': '使用该服务器上的副本或隔离区中的副本，或在其上开始',
   'accept the loss, and begin without documents': '接受丢失，从没有文档的状态开始',
 }

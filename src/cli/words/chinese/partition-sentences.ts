@@ -14,11 +14,11 @@ export const partitionSentences: Readonly<Record<string, string>> = {
   'node {} was replaced; if its old data directory still exists, first start a server on it':
     '节点 {0} 已被替换；如果其旧数据目录仍在，请先在其上启动服务器',
   'node {} serves partition {} with {} documents': '节点 {0} 正在提供分区 {1}，有 {2} 个文档',
+  'partition {} has a leader: node {}': '分区 {0} 有主副本：节点 {1}',
   'partition {} is not lost: node {} has {} documents': '分区 {0} 没有丢失：节点 {1} 有 {2} 个文档',
   'restore a backup of its space, or let it begin without documents: vearchctl partitions restore {} --empty':
     '请恢复其空间的备份，或让它从没有文档的状态开始：vearchctl partitions restore {0} --empty',
-  'the fields or indexes of space {} have changed since partition {} was put into {}':
-    '分区 {1} 移入 {2} 之后，空间 {0} 的字段或索引已更改',
+  'the documents in {} have other fields than space {}: {}': '{0} 中的文档与空间 {1} 的字段不同：{2}',
   'the partitions of space {} are being changed': '空间 {0} 的分区正在变更',
   '{} has no usable state of partition {}': '{0} 中没有分区 {1} 的可用状态',
 }

@@ -1,5 +1,11 @@
 /** Errors and hints of servers and of etcd, by their English template. */
 export const serverSentences: Readonly<Record<string, string>> = {
+  '{} is an old copy of the data of node {}: it lacks what the node acknowledged since':
+    '{0} 是节点 {1} 数据的旧副本：缺少该节点此后确认的内容',
+  'put the current directory back; if that is lost, start the server with an empty one and run vearchctl node replace {} NEW. To go on with the copy all the same, for partitions that are nowhere else: vearchctl meta delete {}':
+    '请放回当前的目录；如果它已丢失，请用空目录启动服务器，并运行 vearchctl node replace {0} NEW。如果仍要使用该副本（用于别处没有的分区）：vearchctl meta delete {1}',
+  'node {} has no data in {}, where node {} had its replicas: if the disk is not mounted or the directory was moved, stop this server, put the directory back and start again; if the data is lost, run vearchctl node replace {} {} --by id':
+    '节点 {0} 在 {1} 中没有数据，而节点 {2} 的副本曾在那里：如果磁盘未挂载或目录被移走，请停止此服务器，放回该目录后再启动；如果数据已丢失，请运行 vearchctl node replace {3} {4} --by id',
   'it runs already, as process {}; if that does not respond, end it and start again':
     '它已在运行，进程为 {0}；如果它没有响应，请结束该进程后再启动',
   'the data in {} belongs to {}, who could not open files that root writes':
@@ -15,11 +21,11 @@ export const serverSentences: Readonly<Record<string, string>> = {
   '{} is in use by process {}': '{0} 正被进程 {1} 使用',
   'Stop that process, or use another data directory for this one.': '请停止该进程，或为此进程使用其他数据目录。',
   'Set the same global.signkey on all nodes of the cluster.': '请在集群的所有节点上设置相同的 global.signkey。',
-  'Stop the process that uses the port, or choose another port in the configuration.':
-    '请停止占用该端口的进程，或在配置中选择其他端口。',
+  'Stop the process that uses the port, or choose another port in the configuration or by a flag.':
+    '请停止占用该端口的进程，或在配置中或用参数选择其他端口。',
   "to find the process that uses it: ss -ltnp 'sport = :{}'": "查找占用它的进程：ss -ltnp 'sport = :{0}'",
-  'etcd is full: run vearchctl master etcd compact, then master etcd defrag, then master etcd alarm --disarm':
-    'etcd 已满：请依次运行 vearchctl master etcd compact、master etcd defrag 和 master etcd alarm --disarm',
+  'etcd is full: run vearchctl master etcd compact, then master etcd defrag, then master etcd alarm --disarm, which clears the alarm NOSPACE':
+    'etcd 已满：请依次运行 vearchctl master etcd compact、master etcd defrag 和 master etcd alarm --disarm，以清除 NOSPACE 告警',
   'name the configuration file of the cluster with --conf, or the user root and a file with the signkey with --etcd-user and --etcd-password-file; for users that were created in etcd, set support_etcd_auth = true, and user_name and password in [etcd]':
     '请用 --conf 指定集群的配置文件，或用 --etcd-user 和 --etcd-password-file 指定用户 root 和含有 signkey 的文件；若用户是在 etcd 中创建的，请设置 support_etcd_auth = true，并在 [etcd] 中设置 user_name 和 password',
   'set user_name and password in [etcd]; without them, the signkey is sent, which has to be that of the master':
@@ -55,8 +61,8 @@ export const serverSentences: Readonly<Record<string, string>> = {
   '{} belongs to cluster {}, but the configuration is for cluster {}': '{0} 属于集群 {1}，但配置的集群是 {2}',
   'Correct global.name, or set global.data to another directory.':
     '请更正 global.name，或把 global.data 设为其他目录。',
-  'Without this log, its earlier votes are unknown, so it must not run as node {}. Move the original raft directory back.':
-    '没有此日志就无法得知它先前的投票，因此不能作为节点 {0} 运行。请把原来的 raft 目录移回原处。',
+  'Without this log, its earlier votes are unknown, so it must not run as node {}. Move the original raft directory back. If it is lost, start a server on a new, empty directory (--data-dir), and then run: vearchctl node replace {} NEW':
+    '没有此日志就无法得知它先前的投票，因此不能作为节点 {0} 运行。请把原来的 raft 目录移回原处。如果它已丢失，请在新的空目录上启动一个服务器（--data-dir），然后运行：vearchctl node replace {1} NEW',
   '{} contains no partitions. Keep it anyway, and start with another, empty directory (--data-dir).':
     '{0} 中没有分区。仍请保留它，并用另一个空目录启动（--data-dir）。',
   'Do not delete, empty or reuse {}, which contains {}. Keep it as it is, and make a backup copy.':

@@ -116,7 +116,7 @@ export const summaries: Readonly<Record<string, string>> = {
   'partitions:show': '显示分区的每个副本及其 raft 角色和落后量。',
   'partitions:quarantine': '列出服务器隔离保存的数据，及其大小和原因。',
   'partitions:quarantine:clear': '删除服务器隔离保存的数据。',
-  'partitions:restore': '让丢失的分区重新开始，使用隔离区中的副本，或不含文档。',
+  'partitions:restore': '恢复永久失去多数副本的分区。',
   'partitions:salvage': '打开分区，放弃损坏的日志中丢失的写入。',
   'partitions:transfer-leader': '把主副本切换到另一个副本。',
   'partitions:verify': '检查分区的各副本内容是否相同。',

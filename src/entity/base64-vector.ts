@@ -1,6 +1,6 @@
 /**
- * Reads vectors that are sent as text: base64 of 32-bit floats, in little-endian order. A text of 1,536 numbers is
- * read in 18 µs, and an array with nine digits for each in 137 µs.
+ * Vectors as text: base64 of 32-bit floats, in little-endian order. A text of 1,536 numbers is read in 18 µs, and an
+ * array with nine digits for each in 137 µs.
  */
 import {Buffer} from 'node:buffer'
 
@@ -16,4 +16,8 @@ export function floatsOfBase64(text: string): Float32Array | null {
   const floats = new Float32Array(bytes.length / floatBytes)
   bytes.copy(new Uint8Array(floats.buffer))
   return floats
+}
+
+export function base64OfFloats(floats: Float32Array): string {
+  return Buffer.from(floats.buffer, floats.byteOffset, floats.byteLength).toString('base64')
 }

@@ -1,0 +1,46 @@
+import {addressIn, portState} from '../../env/net/port-state.js'
+import type {CodedError} from '../../errors/coded-error.js'
+import {exitCode as exitCodes} from '../../errors/codes.js'
+import {authorityOf} from '../../node/etcd-spec.js'
+import {readConfig} from '../config/read-config.js'
+import {recordsUnder} from '../entities/records.js'
+import type {Message} from '../messages/message.js'
+import type {Session} from '../session/session.js'
+import {rememberedMetadata} from '../snapshot/remembered-metadata.js'
+import {registeredMaster} from './registered-master.js'
+import {storeFault, unnamedCluster} from './store-fault.js'
+
+/** The operating system answers, however busy etcd is. */
+const portTimeoutMs = 500
+
+/**
+ * What to do about an error that etcd caused, also if a master reported it. Null if etcd has no part in it.
+ */
+export async function storeAdvice(
+  session: Session,
+  {errorName, exitCode, detail}: CodedError,
+): Promise<Message | null> {
+  // Masters report what etcd did to them as an internal error. All other errors come from an etcd that answers.
+  if (!session.isLive || (exitCode !== exitCodes.unreachable && errorName !== 'INTERNAL_ERROR')) return null
+  const {connections, target} = session
+  const endpoints = await connections.etcdEndpoints()
+  const isNamed = [target.conf, target.etcd, target.masters, target.routers].some((given) => given !== null)
+  const isOfStore = errorName === 'META_UNREACHABLE' || endpoints.some((endpoint) => detail.includes(endpoint))
+  if (isNamed && !isOfStore) return null
+  const ports = await Promise.all(
+    endpoints.map(async (endpoint) => [endpoint, await portState(addressIn(endpoint), portTimeoutMs)] as const),
+  )
+  if (!isNamed && ports.every(([, state]) => state === 'closed')) return unnamedCluster(endpoints)
+  if (!isOfStore) return null
+  const loaded = target.conf === null ? null : await readConfig(session.env, target.conf)
+  const naming = target.etcd === null ? loaded : null
+  const {global, masters} = loaded?.config ?? {global: null, masters: []}
+  if (global?.self_manage_etcd === true) return storeFault(Object.fromEntries(ports), () => null, naming).advice
+  const known = await rememberedMetadata(session, await session.reading())
+  const records = known === null ? null : await recordsUnder(known, [known.keys.memberPrefix])
+  const hostOf = (endpoint: string) =>
+    (records === null ? null : registeredMaster(endpoint, 'etcd_client_port', records)) ??
+    masters.find(({address, etcd_client_port}) => authorityOf(address, etcd_client_port) === endpoint) ??
+    null
+  return storeFault(Object.fromEntries(ports), hostOf, naming).advice
+}

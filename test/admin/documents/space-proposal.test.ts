@@ -1,0 +1,45 @@
+/** The types that `documents import --create` proposes for the columns of a file. */
+import {expect, test} from 'vitest'
+import {proposeSpace} from '../../../src/admin/documents/space-proposal.js'
+import type {DecimalSign} from '../../../src/admin/documents/written-number.js'
+
+test.each<[readonly string[], DecimalSign | null, string]>([
+  [['12', '999'], null, 'long'],
+  [['1,000,000', '12'], null, 'long'],
+  [['12.5', '3'], null, 'double'],
+  [['0,750', '1,234'], null, 'double'],
+  [['12', '1,234'], null, 'double'],
+  [['12', '1,234'], '.', 'long'],
+  [['12', '1,234'], ',', 'double'],
+  [['01.02.2024', '31.12.2024'], null, 'date'],
+  [['01/02/2024', '12/31/2024'], null, 'date'],
+  [['2024-02-01', '2024-12-31'], null, 'date'],
+  [['01067', '80331'], null, 'string'],
+  [['0912345678', '1712345678'], null, 'string'],
+  [['red', '7'], null, 'string'],
+])('%j with the decimal sign %s is proposed as %s', (cells, decimal, type) => {
+  expect(
+    typesOf(
+      ['x'],
+      cells.map((cell) => [cell]),
+      decimal,
+    ),
+  ).toEqual([type])
+})
+
+test('a column of numbers shows how those of another one are written', () => {
+  const rows = [
+    ['12.50', '1,234'],
+    ['3.99', '12'],
+  ]
+  expect(typesOf(['price', 'stock'], rows, null)).toEqual(['double', 'long'])
+})
+
+function typesOf(columns: readonly string[], rows: readonly (readonly string[])[], decimal: DecimalSign | null) {
+  const {fields} = proposeSpace({
+    ...{space: 'items', path: 'items.csv', columns, map: new Map(), skip: [], decimal, servers: 1},
+    rows: rows.map((cells, at) => ({cells, place: at + 2})),
+    vectors: {field: 'v', sample: [[1, 2]]},
+  })
+  return fields.flatMap(({name, type}) => (name === 'v' ? [] : [type]))
+}

@@ -1,0 +1,33 @@
+import {expect, test} from 'vitest'
+import {survivor} from '../../../src/admin/partitions/restore-partition.js'
+import {nodeId, partitionId} from '../../../src/entity/ids.js'
+import {type ClusterFixture, fixture} from '../cluster-fixture.js'
+
+type Change = (cluster: ClusterFixture) => void
+
+const anywhere = {node: null, isEmpty: false}
+
+function chosen(choice: Parameters<typeof survivor>[2], ...changes: Change[]) {
+  const snapshot = fixture(...changes)
+  const observed = snapshot.partitions.get(partitionId(1))
+  if (observed === undefined) throw new Error('there is partition 1')
+  return survivor(snapshot, observed, choice)?.node ?? null
+}
+
+const lostMajority: Change = (cluster) => {
+  for (const node of [1, 3]) cluster.fail(node)
+  cluster.raft(2, 1, {Leader: 0, State: 'StateCandidate'})
+}
+
+test('a replica leads alone only if the majority is lost and it is sound', () => {
+  expect(chosen(anywhere, lostMajority)).toBe(2)
+  const refused = /partition 1 is not lost: node \d has 50 documents/
+  expect(() => chosen(anywhere)).toThrow(refused)
+  expect(() => chosen({...anywhere, isEmpty: true}, lostMajority)).toThrow(refused)
+  expect(() => chosen({...anywhere, node: nodeId(3)}, lostMajority)).toThrow(refused)
+  // It can be read until it is closed.
+  const deleted: Change = (cluster) => cluster.changeInfo(2, 1, {error: 'its files were deleted'})
+  expect(() => chosen(anywhere, lostMajority, deleted)).toThrow(refused)
+  const empty: Change = (cluster) => cluster.changeInfo(2, 1, {doc_num: 0})
+  expect(chosen(anywhere, lostMajority, empty)).toBeNull()
+})
