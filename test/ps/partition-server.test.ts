@@ -1,8 +1,8 @@
-import {cp, mkdir, mkdtemp, readdir, readFile, rm, writeFile} from 'node:fs/promises'
+import {mkdir, mkdtemp, readdir, readFile, rm, writeFile} from 'node:fs/promises'
 import {createServer, type IncomingMessage, type Server} from 'node:http'
 import {type AddressInfo, createServer as createTcpServer} from 'node:net'
 import {tmpdir} from 'node:os'
-import {basename, join} from 'node:path'
+import {join} from 'node:path'
 import {afterAll, afterEach, beforeAll, beforeEach, expect} from 'vitest'
 import type {Config} from '../../src/config/config.js'
 import {openZvecEngine} from '../../src/engine/zvec-engine.js'
@@ -21,6 +21,7 @@ import {decodeHeader, segmentHeaderBytes, segmentNames} from '../../src/raftstor
 import {RpcClient} from '../../src/rpc/client.js'
 import {encodeDocuments} from '../../src/rpc/document-codec.js'
 import type {PsMethod, PsRequest} from '../../src/rpc/ps-api.js'
+import {copyAtRest} from '../harness/copy-at-rest.js'
 import {startEtcd, type TestEtcd} from '../harness/etcd.js'
 import {until} from '../harness/until.js'
 import {describe, it} from '../harness/with-etcd.js'
@@ -289,7 +290,7 @@ describe('a start is refused, and nothing on disk is changed, when', () => {
   it('an old copy of the data took its place, and others have replicas of its partitions', async () => {
     const [data, copy] = [join(root, 'data'), join(root, 'copy')]
     const first = await started()
-    await cp(data, copy, {recursive: true, filter: (path) => !basename(path).startsWith('LOCK.')})
+    copyAtRest(data, copy)
     await first.stop()
     const space = testSpace()
     const listedOn = (...replicas: number[]) => {
@@ -551,7 +552,7 @@ describe('a server whose log is damaged', () => {
       }
     }
     const copy = join(root, 'copy')
-    await cp(join(root, 'data'), copy, {recursive: true, filter: (path) => !basename(path).startsWith('LOCK.')})
+    copyAtRest(join(root, 'data'), copy)
     await first.stop()
     master.p_ids = [one, two]
     return copy

@@ -1,7 +1,6 @@
-import {cpSync} from 'node:fs'
 import {cp, mkdtemp, readdir, readFile, rename, rm, stat, truncate, writeFile} from 'node:fs/promises'
 import {tmpdir} from 'node:os'
-import {basename, join} from 'node:path'
+import {join} from 'node:path'
 import {afterEach, describe, expect, it} from 'vitest'
 import type {OpenEngine} from '../../src/engine/engine.js'
 import {openZvecEngine} from '../../src/engine/zvec-engine.js'
@@ -15,6 +14,7 @@ import {Partitions} from '../../src/ps/partitions.js'
 import {segmentNames} from '../../src/raftstore/wal/segment.js'
 import {WriteAheadLog, type WriteAheadLogOptions} from '../../src/raftstore/wal/write-ahead-log.js'
 import {encodeDocuments} from '../../src/rpc/document-codec.js'
+import {copyAtRest} from '../harness/copy-at-rest.js'
 import {ModelEngine} from '../harness/model-engine.js'
 import {until} from '../harness/until.js'
 import {alone, here, hnswSpace, part, testConfig, testEnv, testSpace, whole} from './fixtures.js'
@@ -63,14 +63,10 @@ class Node {
     await this.log.close()
   }
 
-  /**
-   * Copies the disk as a kill at this moment would leave it, and returns the path of the copy. The copy is made synchronously, so the
-   * server, which runs in this process, starts no further operation on the disk meanwhile.
-   */
+  /** Copies the disk as a kill at this moment would leave it, and returns the path of the copy. */
   async killed(): Promise<string> {
     const root = await newRoot()
-    const isClaim = (path: string) => basename(path).startsWith('LOCK.')
-    cpSync(this.root, root, {recursive: true, filter: (path) => !isClaim(path)})
+    copyAtRest(this.root, root)
     return root
   }
 
