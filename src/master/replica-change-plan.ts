@@ -7,12 +7,14 @@
  * - A new member is a learner with an empty replica until it has nearly all of the log. Before that, no majority depends
  *   on it.
  * - If one member replaces another, one joint change does both, so that a larger majority is never needed.
- * - The member that removals is not the leader: leadership is transferred first.
+ * - The member that leaves is not the leader: leadership is transferred first.
  * - A step that would leave the group without a majority that answers is not taken; the change waits. Leases do not
  *   decide this, because they only show which servers were alive a moment ago.
  */
+
 import type {NodeId} from '../entity/ids.js'
 import type {ReplicaChange} from '../entity/replica-change.js'
+import type {JoinPoint} from '../raft/join-point.js'
 import {isJoint, type MemberChange, type Membership} from '../raft/membership.js'
 import type {ReplicaReport} from '../rpc/ps-messages.js'
 import type {Holding} from './observe-group.js'
@@ -42,7 +44,12 @@ interface GroupStep {
 export type NextStep =
   | {readonly step: 'wait'; readonly at: ReplicaChange['step']; readonly for: string}
   /** Creates an empty replica on the node, and adds the node to the group as a learner unless it is one already. */
-  | (GroupStep & {readonly step: 'learn'; readonly node: NodeId; readonly isLearner: boolean})
+  | (GroupStep & {
+      readonly step: 'learn'
+      readonly node: NodeId
+      readonly isLearner: boolean
+      readonly joinPoint: JoinPoint
+    })
   | (GroupStep & {readonly step: 'promote' | 'remove'; readonly changes: readonly MemberChange[]})
   | {readonly step: 'transfer'; readonly leader: NodeId; readonly to: NodeId}
   | {readonly step: 'record'; readonly replicas: readonly NodeId[]}
@@ -89,12 +96,13 @@ function reasonToCancel(
 }
 
 function addMember(add: NodeId, remove: NodeId | undefined, leader: ReplicaReport, observed: ObservedGroup): NextStep {
-  const {membership, members, commit} = leader
+  const {membership, members, term, commit, commitTerm = 0} = leader
   const {isAlive, holdings} = observed
   if (!isAlive(add)) return wait('learn', `node ${add} to be up`)
   const isLearner = membership.learners.includes(add)
   if (!isLearner || holdings.get(add) === 'none') {
-    return {step: 'learn', leader: leader.node, from: membership, node: add, isLearner}
+    const joinPoint = {term, leader: leader.node, committed: {index: commit, term: commitTerm}}
+    return {step: 'learn', leader: leader.node, from: membership, node: add, isLearner, joinPoint}
   }
   const progress = members.find(({node}) => node === add)
   if (progress?.isCaughtUp !== true) {

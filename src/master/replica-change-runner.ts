@@ -191,7 +191,7 @@ export class ReplicaChangeRunner {
    * it.
    */
   async #learn(
-    {node, leader, from, isLearner}: Extract<NextStep, {step: 'learn'}>,
+    {node, leader, from, isLearner, joinPoint}: Extract<NextStep, {step: 'learn'}>,
     change: ReplicaChange,
     space: Space,
     call: Call,
@@ -200,7 +200,7 @@ export class ReplicaChangeRunner {
     const {partition_id: partitionId, id} = change
     const newMember = liveServer(dependencies, node)
     try {
-      const request = {partitionId, space, voters: from.voters, change: id}
+      const request = {partitionId, space, voters: from.voters, change: id, joinPoint}
       await callServer(dependencies, newMember, 'joinPartition', request, call, joinTimeoutMs)
     } catch (thrown) {
       const error = toCodedError(thrown)

@@ -4,7 +4,7 @@
  *     <root>/meta/<id>/meta.txt        the space, in Vearch's format, for people; the partition exists if this file exists
  *     <root>/meta/<id>/settings.json   settings that an operator made for this replica alone
  *     <root>/meta/<id>/discard         exists while the partition is being created or removed: its files do not count
- *     <root>/meta/<id>/joined.json     the replica change that added this replica; absent if it is an original member
+ *     <root>/meta/<id>/joined.json     the replica change that added this replica, and its join point; absent if it is an original member
  *     <root>/meta/<id>/aside.json      why and to where the replica is being moved into quarantine: see `quarantine.ts`
  *     <root>/data/<id>/live/           the engine in use
  *     <root>/data/<id>/clean.json      the image that `live` holds; exists only between a clean stop and the next start
@@ -13,12 +13,14 @@
  *     <root>/data/<id>/checkpoints/    see `checkpoints.ts`
  *     <root>/data/<id>/live.broken-<n> engines that could not be opened, kept for diagnosis
  */
+
 import {join} from 'node:path'
 import type {PartitionId} from '../entity/ids.js'
 import type {QuarantinedReplica} from '../entity/report.js'
 import type {Space, SpaceConfig} from '../entity/space.js'
 import type {Disk} from '../env/disk.js'
 import {isDamage, readSealed, writeSealed} from '../env/sealed-file.js'
+import type {JoinPoint} from '../raft/join-point.js'
 import {encodeJson, writeJson} from './json-file.js'
 import type {SavedImage} from './partition-state-machine.js'
 
@@ -26,6 +28,13 @@ export interface PartitionSettings {
   readonly config: SpaceConfig
   /** An operator has closed the partition to upserts. */
   readonly exhausted: boolean
+}
+
+/** How a replica was added to an existing group. */
+export interface Joining {
+  /** The id of the replica change. */
+  readonly change: number
+  readonly joinPoint?: JoinPoint | undefined
 }
 
 /** Limit on the kept engines that could not be opened. */
@@ -71,9 +80,21 @@ export class PartitionFiles {
 
   /** Returns the replica change that added this replica; 0 for an original member of its group. */
   async joinedBy(): Promise<number> {
-    return (await readSealed<{change: number}>(this.disk, join(this.meta, 'joined.json')))?.change ?? 0
+    return (await this.#readJoined())?.change ?? 0
   }
-  writeJoined = (change: number) => writeSealed(this.disk, join(this.meta, 'joined.json'), {change})
+
+  /** A damaged file counts as absent: the point matters only until the replica has caught up, and must not keep it closed for ever. */
+  async joinPoint(): Promise<JoinPoint | undefined> {
+    return (await this.#readJoined().catch(absentIfDamaged))?.joinPoint
+  }
+
+  /** For a replica that goes on alone with what it has, which may be less than its join point. */
+  async forgetJoinPoint(): Promise<void> {
+    if ((await this.joinPoint()) !== undefined) await this.writeJoined({change: await this.joinedBy()})
+  }
+
+  #readJoined = () => readSealed<Joining>(this.disk, join(this.meta, 'joined.json'))
+  writeJoined = (joining: Joining) => writeSealed(this.disk, join(this.meta, 'joined.json'), joining)
 
   /** Returns the paths that an open partition needs, of those that exist: a new engine has no files yet. */
   async needed(): Promise<readonly string[]> {
@@ -122,10 +143,7 @@ export class PartitionFiles {
   async takeClean(): Promise<SavedImage | null> {
     const path = join(this.data, 'clean.json')
     if (!(await this.disk.exists(path))) return null
-    const image = await readSealed<SavedImage>(this.disk, path).catch((thrown: unknown) => {
-      if (isDamage(thrown)) return null
-      throw thrown
-    })
+    const image = await readSealed<SavedImage>(this.disk, path).catch(absentIfDamaged)
     await this.disk.remove(path)
     await this.disk.syncDirectory(this.data)
     return image
@@ -133,10 +151,7 @@ export class PartitionFiles {
 
   /** Returns that image and leaves its file in place. Errors: DATA_TOO_NEW. */
   async readClean(): Promise<SavedImage | null> {
-    return readSealed<SavedImage>(this.disk, join(this.data, 'clean.json')).catch((thrown: unknown) => {
-      if (isDamage(thrown)) return null
-      throw thrown
-    })
+    return readSealed<SavedImage>(this.disk, join(this.data, 'clean.json')).catch(absentIfDamaged)
   }
 
   diedOpening = () => this.disk.exists(join(this.data, 'opening'))
@@ -180,6 +195,11 @@ export class PartitionFiles {
     await this.disk.syncDirectory(join(directory, '..'))
     await this.disk.syncDirectory(this.root)
   }
+}
+
+function absentIfDamaged(thrown: unknown): null {
+  if (isDamage(thrown)) return null
+  throw thrown
 }
 
 /** Returns the ids of all partitions that have files below the data directories, in ascending order. */

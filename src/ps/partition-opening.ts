@@ -98,6 +98,7 @@ export async function openPartition(
 ): Promise<OpenPartition & {readonly source: Restored['source']; readonly restoredIndex: number}> {
   const {id, host, files, checkpoints, log, events, lostThrough, checkpoint, renew, superseded} = parts
   const {env, config, raft, nodeId} = host
+  const joinPoint = await files.joinPoint()
   const {engine, image, source} = await restoreState({...host, files, checkpoints, log, events, lostThrough})
   // The state includes the lost entries, and no other replica must ever get what stands in their place.
   if (lostThrough >= log.firstIndex) await log.truncatePrefix(lostThrough)
@@ -131,6 +132,7 @@ export async function openPartition(
     log,
     machine: state,
     state: appliedStateOf(parts, image),
+    joinPoint,
     snapshots,
     tickSchedule: raft.tickSchedule,
     preferred: firstMembers(id, state.space, nodeId)[0] ?? null,

@@ -21,7 +21,7 @@ import type {LogLoss} from '../rpc/ps-messages.js'
 import {Checkpoints} from './checkpoints.js'
 import {acceptLoss, type DamagedReplicaParts, lossFor, makeWhole} from './make-whole.js'
 import type {FirstState} from './partition-backup.js'
-import {PartitionFiles} from './partition-files.js'
+import {type Joining, PartitionFiles} from './partition-files.js'
 import {firstMembership, type PartitionHost} from './partition-opening.js'
 import {PartitionReplica} from './partition-replica.js'
 import {listQuarantined, quarantine, removeQuarantined} from './quarantine.js'
@@ -147,23 +147,28 @@ export class ReplicaLifecycle {
         `this node already has data or a log of partition ${id}, but its meta.txt is missing`,
       )
     const membership = firstMembership(id, space, host.nodeId)
-    if (begin === undefined) await this.#begin(space, membership, 0)
-    else await this.#restoring(async (signal) => this.#begin(space, membership, 0, await begin(signal)))
+    if (begin === undefined) await this.#begin(space, membership, null)
+    else await this.#restoring(async (signal) => this.#begin(space, membership, null, await begin(signal)))
   }
 
   /**
    * Creates an empty replica for an existing group. A replica from an earlier membership goes into quarantine; one that
    * this change or a later one created is kept.
    */
-  async join({space, voters, change}: PsRequest<'joinPartition'>): Promise<void> {
+  async join({space, voters, change, joinPoint}: PsRequest<'joinPartition'>): Promise<void> {
     const {files} = this
     if (await files.isDiscarded()) await this.removeFiles()
     if ((await files.hasSpace()) && (await files.joinedBy()) >= change) {
+      // The first request may have come from the report of a leader that had been replaced.
+      if ((joinPoint?.term ?? 0) > this.host.sharedLog.group(this.id).hardState.term) {
+        await files.writeJoined({change: await files.joinedBy(), joinPoint})
+        await this.#close()
+      }
       if (this.#partition === null) await this.#open()
       return
     }
     await this.quarantine(`replica change ${change} starts with an empty replica on this node`)
-    await this.#begin(space, membershipOf(voters, [this.host.nodeId]), change)
+    await this.#begin(space, membershipOf(voters, [this.host.nodeId]), {change, joinPoint})
   }
 
   /**
@@ -187,7 +192,7 @@ export class ReplicaLifecycle {
     await this.quarantine('the partition began anew', directory)
     // Without files there was nothing to move, but there may be a log.
     await sharedLog.dropGroup(id)
-    await this.#begin(space, firstMembership(id, space, host.nodeId), 0, first)
+    await this.#begin(space, firstMembership(id, space, host.nodeId), null, first)
     return first.documents
   }
 
@@ -199,6 +204,7 @@ export class ReplicaLifecycle {
     const {leadership} = this.#partition ?? (await this.#open())
     if (leadership.leader !== null)
       throw new CodedError('GUARD_FAILED', sentence`partition ${this.id} has a leader: node ${leadership.leader}`)
+    await this.files.forgetJoinPoint()
     await this.#close()
     const partition = await this.#open({isAlone: true})
     await partition.writes.updateSpace(space)
@@ -234,6 +240,7 @@ export class ReplicaLifecycle {
     const loss = await this.logLoss()
     const parts = this.#restoreParts()
     await this.#close()
+    await this.files.forgetJoinPoint()
     await acceptLoss(parts, loss)
     await this.host.damage?.healed(this.id)
     parts.events.warn('partition.salvaged', {...loss})
@@ -251,7 +258,7 @@ export class ReplicaLifecycle {
   }
 
   /** Creates the partition completely or not at all; its files must not exist yet. */
-  async #begin(space: Space, membership: Membership, joinedBy: number, first?: FirstState): Promise<void> {
+  async #begin(space: Space, membership: Membership, joining: Joining | null, first?: FirstState): Promise<void> {
     const {id, files, host} = this
     const {failpoints} = host.env
     if (await isOutOfResources(host, files.root)) {
@@ -267,7 +274,7 @@ export class ReplicaLifecycle {
     try {
       await failpoints.hit('partition.create.before')
       await partition.initialise(space, membership, first)
-      if (joinedBy > 0) await files.writeJoined(joinedBy)
+      if (joining !== null) await files.writeJoined(joining)
       await partition.start()
       await failpoints.hit('partition.create.after')
       await files.keep()

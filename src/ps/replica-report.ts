@@ -6,7 +6,7 @@ import type {ReplicaReport} from '../rpc/ps-messages.js'
 
 /** A member is behind from `diffMax` entries on, the setting `ps.raft_diff_count`. */
 export function replicaReport(
-  {id, term, leader, commit, membership, members}: RaftReport,
+  {id, term, leader, commit, commitTerm, membership, members}: RaftReport,
   diffMax: number,
 ): ReplicaReport {
   return {
@@ -14,6 +14,7 @@ export function replicaReport(
     term,
     leader,
     commit,
+    commitTerm,
     membership,
     members: members.map(({node, match, mode}) => ({
       node,

@@ -26,7 +26,11 @@ export function campaignAtOnce(core: Core): void {
 }
 
 export function handleVoteRequest(core: Core, request: VoteRequest): void {
-  const last = {lastIndex: lastIndex(core), lastTerm: lastTermOf(core.log.termIndex)}
+  const {joinedAfter} = core
+  const last = {
+    lastIndex: Math.max(lastIndex(core), joinedAfter.index),
+    lastTerm: Math.max(lastTermOf(core.log.termIndex), joinedAfter.term),
+  }
   const {isGranted} = decideVote({term: core.term, vote: core.vote, leader: core.leader, ...last}, request)
   if (request.type === 'pre-vote') {
     const term = isGranted ? request.term : core.term
@@ -105,10 +109,11 @@ function requests(core: Core, type: VoteRequest['type'], isTransfer: boolean): O
 
 /**
  * A node must not campaign while a committed membership change is not yet in force on it: a quorum of the membership
- * before last need not overlap with a quorum of the current one.
+ * before last need not overlap with a quorum of the current one. For the same reason it must have passed its join point.
  */
 function mayCampaign(core: Core): boolean {
   if (core.role === 'leader' || !isPromotable(core)) return false
   const {termIndex, applying, commit} = core.log
+  if (applying < core.joinedAfter.index) return false
   return !termIndex.changes.some((index) => index > applying && index <= commit)
 }

@@ -21,7 +21,7 @@
  * These messages wait for the disk: vote requests, granted votes, and every statement about what a log holds. A
  * leader's appends do not wait, because the leader counts itself only up to its own durable index.
  *
- * Reading order: state, log, step, election (vote, role), replicate (progress, inflight, quorum), follow, proposal
+ * Reading order: state, log, step, election (vote, role, join-point), replicate (progress, inflight, quorum), follow, proposal
  * (membership), read-only, transfer, tick, take-ready.
  */
 import type {NodeId} from '../entity/ids.js'

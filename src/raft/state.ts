@@ -2,10 +2,12 @@
  * The whole state of a core as plain data; the other files are functions on it. Plain data can be copied, which lets
  * the explorer in the tests follow every branch of a run.
  */
+
 import type {NodeId} from '../entity/ids.js'
 import {assert} from '../errors/assert.js'
 import type {LogReader, RaftConfig} from './config.js'
 import type {HardState} from './entry.js'
+import type {JoinPoint} from './join-point.js'
 import {copyLog, newLog, type RaftLog} from './log.js'
 import type {Membership} from './membership.js'
 import type {RaftMessage} from './message.js'
@@ -23,6 +25,8 @@ export interface RaftStart {
   readonly applied: number
   /** The membership in force at `applied`. It has no voters on a node that is being added to an existing group. */
   readonly membership: Membership
+  /** Absent on the first members of a group. */
+  readonly joinPoint?: JoinPoint | undefined
 }
 
 export interface Transfer {
@@ -78,18 +82,18 @@ export interface RaftState {
 export interface Core extends RaftState {
   readonly config: RaftConfig
   readonly reader: LogReader
+  /** The entry of the join point; index and term are 0 on the first members of a group. */
+  readonly joinedAfter: JoinPoint['committed']
 }
 
 export function newCore(config: RaftConfig, reader: LogReader, start: RaftStart): Core {
   assert(config.heartbeatTicks < config.electionTicks, 'followers hear their leader before they miss it')
   const log = newLog(start.termIndex, start.applied, start.hardState.commit)
-  // A torn write may have kept entries of a new term but lost the hard state with that term. No vote was granted in it.
-  const isTorn = lastTermOf(start.termIndex) > start.hardState.term
-  const term = isTorn ? lastTermOf(start.termIndex) : start.hardState.term
-  const vote = isTorn ? null : start.hardState.vote
+  const {term, vote} = firstTermAndVote(start)
   return {
     config,
     reader,
+    joinedAfter: start.joinPoint?.committed ?? {index: 0, term: 0},
     term,
     vote,
     role: 'follower',
@@ -117,6 +121,15 @@ export function newCore(config: RaftConfig, reader: LogReader, start: RaftStart)
     durableHardState: start.hardState,
     reportedSoftState: {role: 'follower', leader: null, term},
   }
+}
+
+function firstTermAndVote({hardState, termIndex, joinPoint}: RaftStart): Pick<HardState, 'term' | 'vote'> {
+  // A torn write may have kept entries of a new term but lost the hard state with that term. No vote was granted in it.
+  const isTorn = lastTermOf(termIndex) > hardState.term
+  const stored = isTorn ? {term: lastTermOf(termIndex), vote: null} : hardState
+  if (joinPoint === undefined || stored.term > joinPoint.term) return stored
+  const isSameTerm = stored.term === joinPoint.term
+  return {term: joinPoint.term, vote: (isSameTerm ? stored.vote : null) ?? joinPoint.leader}
 }
 
 /** The copy shares nothing mutable with the original. */
@@ -162,5 +175,5 @@ export function sendAfter(core: Core, message: Unaddressed<RaftMessage>): void {
 }
 
 function addressed(core: Core, message: Unaddressed<RaftMessage>): RaftMessage {
-  return {...message, from: core.config.id, term: message.term ?? core.term}
+  return {from: core.config.id, term: core.term, ...message}
 }

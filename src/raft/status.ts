@@ -1,9 +1,11 @@
 /** The state of a core as an operator sees it. */
+
 import type {NodeId} from '../entity/ids.js'
 import type {Membership} from './membership.js'
 import type {Progress} from './progress.js'
 import type {RaftRole} from './ready.js'
 import type {Core} from './state.js'
+import {termAt} from './term-index.js'
 
 export interface RaftReport {
   readonly id: NodeId
@@ -15,6 +17,8 @@ export interface RaftReport {
   readonly lastIndex: number
   readonly durable: number
   readonly commit: number
+  /** The term of the entry at `commit`. */
+  readonly commitTerm: number
   readonly applied: number
   readonly membership: Membership
   /** The node that leadership is being transferred to. */
@@ -48,6 +52,7 @@ export function report(core: Core): RaftReport {
     lastIndex: log.termIndex.lastIndex,
     durable: log.durable,
     commit: log.commit,
+    commitTerm: termAt(log.termIndex, log.commit) ?? 0,
     applied: log.applied,
     membership: core.membership,
     transferTo: core.transfer?.to ?? null,

@@ -31,6 +31,7 @@ import type {LogFilter, LogPart, LogPosition} from '../env/log-lines.js'
 import type {ProcessFacts} from '../env/own-process.js'
 import type {ProfileKind} from '../env/profile.js'
 import type {CodedError} from '../errors/coded-error.js'
+import type {JoinPoint} from '../raft/join-point.js'
 import type {MemberChange, Membership} from '../raft/membership.js'
 import type {WireHit} from './document-codec.js'
 import type {
@@ -90,9 +91,10 @@ export interface PsApi {
   /**
    * Creates an empty replica that is to be a learner of an existing group with these voters. If the node has a replica
    * from an earlier membership, it is quarantined. A replica that this change or a later one has created stays as it is.
+   * Masters of earlier versions send no `joinPoint`.
    */
   joinPartition: {
-    request: {partitionId: PartitionId; space: Space; voters: readonly NodeId[]; change: number}
+    request: {partitionId: PartitionId; space: Space; voters: readonly NodeId[]; change: number; joinPoint?: JoinPoint}
     response: Record<string, never>
   }
   /**

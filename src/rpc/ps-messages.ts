@@ -34,6 +34,8 @@ export interface ReplicaReport {
   readonly term: number
   readonly leader: NodeId | null
   readonly commit: number
+  /** The term of the entry at `commit`; servers of earlier versions do not report it. */
+  readonly commitTerm?: number
   /** The membership in force, which is committed. A member that is cut off may have an old one. */
   readonly membership: Membership
   /** What the leader knows about the other members; empty on other servers. */

@@ -77,55 +77,55 @@ export function installProbes(): void {
 
 function observeReplica(replica: RaftReplica<unknown>, parts: Parts, observer: ProcessObserver): void {
   const {node, group, log, machine} = parts
-  const at = () => ({atMs: observer.nowMs(), node, group})
   const report = (observation: Observation) => {
     if (observer.process.isAlive) observer.report(observation)
   }
-  const reportHardState = () => report({...at(), kind: 'hard-state', ...log.hardState})
+  const reportHardState = () => report({atMs: observer.nowMs(), node, group, kind: 'hard-state', ...log.hardState})
   let reported: Membership | null = null
   const reportMembers = (index: number, membership: Membership) => {
     if (membership === reported) return
     reported = membership
     const {voters, votersOutgoing, learners} = membership
-    report({...at(), kind: 'members', index, voters, votersOutgoing, learners})
+    report({atMs: observer.nowMs(), node, group, kind: 'members', index, voters, votersOutgoing, learners})
   }
   const reportState = () => {
     const index = machine.appliedIndex
-    if (machine instanceof PartitionStateMachine) report({...at(), kind: 'state', index, hash: stateHash(machine)})
+    if (machine instanceof PartitionStateMachine)
+      report({atMs: observer.nowMs(), node, group, kind: 'state', index, hash: stateHash(machine)})
   }
   const reportLog = (from: number) => {
     const terms = Array.from({length: Math.max(0, log.lastIndex - from + 1)}, (_, at) => log.term(from + at) ?? 0)
-    report({...at(), kind: 'log', from, terms})
+    report({atMs: observer.nowMs(), node, group, kind: 'log', from, terms})
   }
   // A later call may already have removed these entries again.
   observedLogs.set(log, {hardState: reportHardState, entries: (from) => reportLog(Math.min(from, log.lastIndex + 1))})
   reportHardState()
   reportLog(log.firstIndex)
-  report({...at(), kind: 'restored', index: machine.appliedIndex})
+  report({atMs: observer.nowMs(), node, group, kind: 'restored', index: machine.appliedIndex})
   reportMembers(machine.appliedIndex, parts.state.membership)
   reportState()
   let ledTerm = 0
   replica.onLeadership(({term, leader}) => {
     if (leader !== node || term === ledTerm) return
     ledTerm = term
-    report({...at(), kind: 'led', term, commit: replica.status().Commit})
+    report({atMs: observer.nowMs(), node, group, kind: 'led', term, commit: replica.status().Commit})
   })
   const {propose, readBarrier} = replica
   replica.propose = async (payload) => {
     const result = await propose.call(replica, payload)
-    report({...at(), kind: 'acknowledged', index: machine.appliedIndex})
+    report({atMs: observer.nowMs(), node, group, kind: 'acknowledged', index: machine.appliedIndex})
     return result
   }
   replica.readBarrier = async (scope = 'committed') => {
     const read = ++reads
-    report({...at(), kind: 'read-began', read, scope})
+    report({atMs: observer.nowMs(), node, group, kind: 'read-began', read, scope})
     await readBarrier.call(replica, scope)
-    report({...at(), kind: 'read-served', read, applied: machine.appliedIndex})
+    report({atMs: observer.nowMs(), node, group, kind: 'read-served', read, applied: machine.appliedIndex})
   }
   const {send} = parts
   Reflect.set(parts, 'send', (message: Parameters<Parts['send']>[0]) => {
     const isVote = message.type === 'vote-reply' && message.isGranted
-    if (isVote) report({...at(), kind: 'voted', term: message.term, to: message.to})
+    if (isVote) report({atMs: observer.nowMs(), node, group, kind: 'voted', term: message.term, to: message.to})
     send(message)
   })
   const {apply} = machine
@@ -135,7 +135,16 @@ function observeReplica(replica: RaftReplica<unknown>, parts: Parts, observer: P
     const results = await apply.call(machine, entries)
     for (const {index, term, payload} of entries) {
       const digest = `${payload.length}-${crc32(payload).toString(16)}`
-      report({...at(), kind: 'applied', index, term, digest, writes: writesOf(machine, payload)})
+      report({
+        atMs: observer.nowMs(),
+        node,
+        group,
+        kind: 'applied',
+        index,
+        term,
+        digest,
+        writes: writesOf(machine, payload),
+      })
       // The new members commit the entries after a membership change, even those in the same batch.
       reportMembers(index, replica.appliedStateAt(index).membership)
     }

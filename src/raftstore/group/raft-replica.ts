@@ -12,12 +12,14 @@
  * Reading order: `entry-payload.ts`, `entry-window.ts` (the log as the core sees it), `ready-writer.ts`,
  * `proposals.ts`, `read-barriers.ts`, `drive.ts`, this file; `raft-host.ts` holds all groups of a node.
  */
+
 import type {NodeId, PartitionId} from '../../entity/ids.js'
 import type {RaftStatus} from '../../entity/report.js'
 import type {Env} from '../../env/env.js'
 import {assert} from '../../errors/assert.js'
 import {CodedError, toCodedError} from '../../errors/coded-error.js'
 import type {Entry} from '../../raft/entry.js'
+import type {JoinPoint} from '../../raft/join-point.js'
 import type {Membership, MembershipChange} from '../../raft/membership.js'
 import type {RaftMessage} from '../../raft/message.js'
 import type {ChangeProposalRefusal, ProposalRefusal} from '../../raft/proposal.js'
@@ -47,6 +49,8 @@ export interface RaftReplicaParts<Result> extends DriveParts {
   readonly log: GroupLog
   readonly machine: StateMachine<Result>
   readonly state: AppliedState
+  /** Absent on the first members of a group. */
+  readonly joinPoint?: JoinPoint | undefined
   readonly tickSchedule: TickSchedule
   /** The node that campaigns at once while the group is new; null if none should. */
   readonly preferred: NodeId | null
@@ -123,7 +127,7 @@ export class RaftReplica<Result> {
    */
   async start(): Promise<void> {
     assert(this.#phase === 'new', 'a replica is started once')
-    const {node, log, machine, state, snapshots, env, tickSchedule, preferred} = this.parts
+    const {node, log, machine, state, snapshots, env, tickSchedule, preferred, joinPoint} = this.parts
     const config = coreConfig(node, tickSchedule, env.random)
     const reader = {
       entries: (from: number, to: number, bytesMax: number) => this.#window.entries(from, to, bytesMax),
@@ -134,10 +138,17 @@ export class RaftReplica<Result> {
     const hardState = {term, vote: vote === 0 ? null : (vote as NodeId), commit}
     const {membership} = state
     if (this.#phase !== 'new') return
-    this.#core = Raft.start(config, reader, {hardState, termIndex, applied: machine.appliedIndex, membership})
+    this.#core = Raft.start(config, reader, {
+      hardState,
+      termIndex,
+      applied: machine.appliedIndex,
+      membership,
+      joinPoint,
+    })
     this.#phase = 'running'
     const {voters} = membership
-    const isSoleVoter = voters.length === 1 && voters[0] === node
+    const hasJoined = machine.appliedIndex >= (joinPoint?.committed.index ?? 0)
+    const isSoleVoter = hasJoined && voters.length === 1 && voters[0] === node
     // Neither a sole voter nor the preferred node of a new group has a leader to wait for.
     if (isSoleVoter || (termIndex.lastIndex === 0 && preferred === node)) this.#core.campaign()
     const caughtUp = this.#catchUp.run(() => this.readBarrier(), this.#stopped.signal)

@@ -3,9 +3,11 @@
  *
  * Ready batches wait in `writing` until they are persisted one by one, so a test decides what a crash loses.
  */
+
 import {type NodeId, nodeId} from '../../../src/entity/ids.js'
 import type {LogReader, RaftConfig} from '../../../src/raft/config.js'
 import {type Entry, type HardState, type SnapshotMeta, withinBytes} from '../../../src/raft/entry.js'
+import type {JoinPoint} from '../../../src/raft/join-point.js'
 import type {Membership} from '../../../src/raft/membership.js'
 import type {RaftMessage} from '../../../src/raft/message.js'
 import {Raft} from '../../../src/raft/raft.js'
@@ -48,6 +50,8 @@ export const defaultConfig: Omit<RaftConfig, 'id' | 'electionJitter'> = {
 }
 
 export class TestNode {
+  /** Takes effect at the next start. */
+  joinPoint: JoinPoint | undefined
   raft: Raft
   readonly config: RaftConfig
   disk: Disk
@@ -205,7 +209,13 @@ export class TestNode {
     const termIndex = emptyTermIndex(beforeIndex, beforeTerm)
     for (const entry of entries) pushEntry(termIndex, entry)
     const {index, membership} = checkpoint
-    return Raft.start(this.config, this.#reader(), {hardState, termIndex, applied: index, membership})
+    return Raft.start(this.config, this.#reader(), {
+      hardState,
+      termIndex,
+      applied: index,
+      membership,
+      joinPoint: this.joinPoint,
+    })
   }
 
   #reader(): LogReader {

@@ -246,6 +246,11 @@ const table: readonly Row[] = [
     found: 'P1 a new leader lacks an applied entry',
   },
   {
+    name: 'a candidate wins a term that has passed, without the newest entries',
+    stream: [...three, applied(1, 2), voted(1, 3, 2), led(2, 3), voted(2, 2, 3), led(3, 2)],
+    found: null,
+  },
+  {
     name: 'an applied entry is removed from a log',
     stream: [...three, applied(2, 2), log(1, 1, 1)],
     found: 'P1 a disk lost an applied entry',

@@ -41,6 +41,7 @@ export class CommitChecker implements Checker {
         return []
       case 'led':
         this.#leaderships.set(`${observation.group} ${observation.node}`, observation)
+        if (observation.term < (this.#newestLeaderships.get(observation.group)?.term ?? 0)) return []
         this.#newestLeaderships.set(observation.group, observation)
         return this.#checkCompleteness(observation)
       case 'hard-state':
@@ -60,7 +61,8 @@ export class CommitChecker implements Checker {
 
   /**
    * Leader completeness (figure 3 of the raft paper): a new leader has every committed entry. It has them on disk,
-   * because its vote for itself waits for the disk.
+   * because its vote for itself waits for the disk. This holds for later terms only: votes that were held up can still elect a
+   * candidate whose term has passed, and it can commit nothing.
    */
   #checkCompleteness({group, node, term}: LeaderElected): Finding[] {
     const index = this.#lastApplied.get(group) ?? 0
