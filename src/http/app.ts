@@ -85,6 +85,11 @@ const pathParameterLengthMax = 4_096
 /** How long a server that closes waits for answers under way. */
 export const closeGraceMs = 5_000
 
+/** Routes check their own input. Without this, Fastify loads its schema compilers at every start, which takes 70 ms. */
+function noSchemas(): never {
+  throw new Error('routes have no schemas for Fastify')
+}
+
 export function createApp(options: AppOptions): App {
   const bodyBytesMax = options.bodyBytesMax ?? limits.routerBody.max
   const {tls} = options
@@ -92,6 +97,7 @@ export function createApp(options: AppOptions): App {
     ...(tls === undefined ? {} : {https: tls as object}),
     requestTimeout: receiveTimeoutMs,
     exposeHeadRoutes: false,
+    schemaController: {compilersFactory: {buildValidator: noSchemas, buildSerializer: noSchemas}},
     forceCloseConnections: 'idle',
     routerOptions: {ignoreTrailingSlash: true, maxParamLength: pathParameterLengthMax},
     genReqId: (request) => requestId(request.headers['x-request-id'], options.random),
