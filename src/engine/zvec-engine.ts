@@ -12,6 +12,7 @@
  * - Only `optimize` takes minutes. Meanwhile everything else continues, except closing, checkpoints and index changes,
  *   which wait for it.
  */
+
 import {rename, rm} from 'node:fs/promises'
 import type {ZVecCollection} from '@zvec/zvec'
 import type {StoredDocument} from '../entity/document.js'
@@ -41,6 +42,7 @@ import {isWasteful} from './index-policy.js'
 import {indexStates} from './index-states.js'
 import {primaryKey} from './primary-key.js'
 import {pageOfDocuments, queryDocuments} from './query-documents.js'
+import {vectorIndexOf} from './space-indexes.js'
 import {Successor} from './successor.js'
 import {searchText} from './text/search-text.js'
 import {WordCounts} from './text/word-counts.js'
@@ -249,7 +251,12 @@ class ZvecEngine implements VectorEngine {
       documents,
       indexed,
       indexStatus: building ? 1 : indexed > 0 ? 2 : 0,
-      indexes: indexStates(this.space, building || isOutdated, this.#buildFault),
+      indexes: indexStates(
+        this.space,
+        building || isOutdated,
+        this.#buildFault,
+        (field) => this.#live.planOf(field)?.note,
+      ),
       isOutdated,
       bytesOnDisk: this.#bytesOnDisk,
       obsolete: this.#obsolete,
@@ -266,11 +273,12 @@ class ZvecEngine implements VectorEngine {
   }
 
   /**
-   * zvec decides by itself which indexes to build again, and does so after many deletes, so `rebuild` makes no
-   * difference here.
+   * zvec decides by itself which indexes to build again, and does so after many deletes, so `rebuild` only
+   * compresses an index that an earlier version has built.
    */
-  async buildIndex({onlyStructure = false}: BuildOptions = {}): Promise<void> {
+  async buildIndex({rebuild = false, onlyStructure = false}: BuildOptions = {}): Promise<void> {
     while (this.#building !== null) await this.#building
+    if (rebuild) for (const {field} of this.columns.vectors) this.#live.requireCompression(field)
     this.#building = this.#build(onlyStructure).finally(() => {
       this.#building = null
       this.#counted = null
@@ -283,9 +291,13 @@ class ZvecEngine implements VectorEngine {
   /** The indexes are derived from the space, so repeating a change also completes one that a crash interrupted. */
   async changeIndexes(space: Space): Promise<void> {
     while (this.#building !== null) await this.#building
+    const retyped = this.columns.vectors.filter(
+      ({field}) => vectorIndexOf(space, field).type !== vectorIndexOf(this.space, field).type,
+    )
     this.space = space
     const live = this.#live
     await live.alone(() => live.matchIndexes(space))
+    for (const {field} of retyped) live.requireCompression(field)
   }
 
   async checkpoint(directory: string): Promise<void> {

@@ -6,21 +6,31 @@
  * while it blocks the JavaScript thread (5 s for 20,000 documents), so the engine writes a new collection instead
  * (`successor.ts`) and closes this one when its last search has ended.
  */
+
 import {existsSync} from 'node:fs'
+import {isDeepStrictEqual} from 'node:util'
 import {type ZVecCollection, ZVecCreateAndOpen, ZVecOpen} from '@zvec/zvec'
 import type {StoredDocument} from '../entity/document.js'
 import type {Space} from '../entity/space.js'
 import {CodedError} from '../errors/coded-error.js'
-import {type Columns, columnsOf} from './columns.js'
+import {type Columns, columnsOf, type VectorColumn} from './columns.js'
 import {emptyDirectory} from './directory-image.js'
+import {indexPlanOf} from './index-plan.js'
+import type {Params} from './index-types/index-type.js'
 import {vectorIndexType} from './index-types/registry.js'
 import {indexMetric} from './metric.js'
 import {ReadGate} from './read-gate.js'
-import {indexedScalars, vectorIndexOf} from './space-indexes.js'
+import type {SearchPlan} from './search-plan.js'
+import {hasVectorIndexOn, indexedScalars, vectorIndexOf} from './space-indexes.js'
 import {ZvecReads} from './zvec-reads.js'
 import {RowReader, rowOf} from './zvec-rows.js'
-import {hasStructureOf, presentIndex, scalarIndexParams, zvecSchema} from './zvec-schema.js'
-import type {SearchPlan} from './zvec-search.js'
+import {hasTextsOf, presentIndex, scalarIndexParams, zvecSchema} from './zvec-schema.js'
+
+interface FieldPlan extends SearchPlan {
+  /** How the collection's structure compares with what the space wants. A field without an index may have any. */
+  readonly fit: 'wanted' | 'uncompressed' | 'outdated'
+  readonly note: string | undefined
+}
 
 export class ZvecGeneration {
   readonly reads: ZvecReads
@@ -28,7 +38,7 @@ export class ZvecGeneration {
   /** Counts whole operations, each of which may read several times. */
   readonly #uses = new ReadGate()
   readonly #rowReads = new ReadGate()
-  #plans: ReadonlyMap<string, SearchPlan> = new Map()
+  #plans: ReadonlyMap<string, FieldPlan> = new Map()
   #isOutdated = false
 
   /** Errors: DATA_CORRUPT if the existing files do not open. */
@@ -59,7 +69,7 @@ export class ZvecGeneration {
     return this.#uses.run(operation)
   }
 
-  planOf(field: string): SearchPlan | undefined {
+  planOf(field: string): FieldPlan | undefined {
     return this.#plans.get(field)
   }
 
@@ -78,8 +88,13 @@ export class ZvecGeneration {
       }
       if (!wanted.has(field) && present.has(fieldName)) this.zvec.dropIndexSync(fieldName)
     }
-    this.#isOutdated = !hasStructureOf(this.zvec.schema, space, this.columns)
-    this.#plans = new Map(this.columns.vectors.map(({name, field}) => [field, this.#planFor(space, name, field)]))
+    this.#plans = new Map(this.columns.vectors.map((column) => [column.field, this.#planFor(space, column)]))
+    this.#isOutdated = !hasTextsOf(space, this.columns) || [...this.#plans.values()].some(({fit}) => fit === 'outdated')
+  }
+
+  /** Makes the collection outdated if the index of this field could be compressed, and is not. */
+  requireCompression(field: string): void {
+    this.#isOutdated ||= this.#plans.get(field)?.fit === 'uncompressed'
   }
 
   /** Runs `task`, which needs the whole collection, while nobody reads it. */
@@ -132,14 +147,24 @@ export class ZvecGeneration {
     await emptyDirectory(path)
   }
 
-  #planFor(space: Space, column: string, field: string): SearchPlan {
+  #planFor(space: Space, {name: column, field, dimension}: VectorColumn): FieldPlan {
     const index = vectorIndexOf(space, field)
     const type = vectorIndexType(index.type)
     const metric = indexMetric(index)
-    const wanted = type.plan({params: index.params, metric}).structure
+    const wanted = indexPlanOf(space, field)
     const {structure, metric: ranked} = presentIndex(this.zvec.schema, column)
-    const by = ranked !== metric ? 'scores' : structure.kind !== wanted.kind ? 'scan' : 'index'
-    return {column, metric, structure, by, effort: (request) => type.effort(request, index.params)}
+    const has = (other: unknown) => ranked === metric && isDeepStrictEqual(structure, other)
+    const plan = {column, dimension, metric, structure, effort: (request: Params) => type.effort(request, index.params)}
+    if (has(wanted.uncompressed))
+      return {
+        ...plan,
+        by: 'index',
+        fit: 'uncompressed',
+        note: `uses ${structure.kind} with full vectors; a rebuild compresses them`,
+      }
+    const by = ranked !== metric ? 'scores' : structure.kind !== wanted.structure.kind ? 'scan' : 'index'
+    const fit = has(wanted.structure) || !hasVectorIndexOn(space, field) ? 'wanted' : 'outdated'
+    return {...plan, by, fit, note: wanted.note}
   }
 }
 

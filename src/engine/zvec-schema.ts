@@ -1,4 +1,5 @@
 /** Converts a space's schema to zvec's schema. */
+
 import {
   ZVecCollectionSchema,
   ZVecDataType,
@@ -19,10 +20,11 @@ import {
   type StoredType,
   type VectorColumn,
 } from './columns.js'
+import {indexPlanOf} from './index-plan.js'
+import {bitsPerDimension} from './index-types/compressed.js'
 import type {Structure} from './index-types/index-type.js'
-import {vectorIndexType} from './index-types/registry.js'
 import {indexMetric} from './metric.js'
-import {hasVectorIndexOn, indexedScalars, textFieldsOf, vectorIndexOf} from './space-indexes.js'
+import {indexedScalars, textFieldsOf, vectorIndexOf} from './space-indexes.js'
 
 const dataTypes = {
   INT32: ZVecDataType.INT32,
@@ -66,27 +68,13 @@ function vectorSchema(space: Space, {name, field, dimension}: VectorColumn): ZVe
 }
 
 function wantedIndex(space: Space, field: string): VectorIndexParams {
-  const index = vectorIndexOf(space, field)
-  const metric = indexMetric(index)
-  return indexParams(vectorIndexType(index.type).plan({params: index.params, metric}).structure, metric)
+  return indexParams(indexPlanOf(space, field).structure, indexMetric(vectorIndexOf(space, field)))
 }
 
-/**
- * Whether a collection has a column for each full-text index of the space and for no other, and each vector index of the
- * space its structure. Vector fields without an index may have any structure.
- */
-export function hasStructureOf(schema: ZVecCollectionSchema, space: Space, columns: Columns): boolean {
+/** Whether there is a column for each full-text index of the space and for no other. */
+export function hasTextsOf(space: Space, columns: Columns): boolean {
   const wanted = textFieldsOf(space)
-  const hasTexts = columns.texts.length === wanted.size && columns.texts.every(({field}) => wanted.has(field))
-  return hasTexts && hasVectorIndexes(schema, space, columns)
-}
-
-function hasVectorIndexes(schema: ZVecCollectionSchema, space: Space, columns: Columns): boolean {
-  return columns.vectors.every(({name, field}) => {
-    const present: Readonly<Record<string, unknown>> = {...schema.vector(name).indexParams}
-    const wanted = Object.entries(wantedIndex(space, field))
-    return !hasVectorIndexOn(space, field) || wanted.every(([key, value]) => present[key] === value)
-  })
+  return columns.texts.length === wanted.size && columns.texts.every(({field}) => wanted.has(field))
 }
 
 /** Returns the structure and the metric that a vector column has in a collection. */
@@ -101,6 +89,8 @@ export function presentIndex(
       return {metric, structure: {kind: 'HNSW', m: params.m ?? 0, efConstruction: params.efConstruction ?? 0}}
     case ZVecIndexType.IVF:
       return {metric, structure: {kind: 'IVF', nList: params.nList ?? 1}}
+    case ZVecIndexType.IVF_RABITQ:
+      return {metric, structure: {kind: 'IVF_RABITQ', nList: params.nList ?? 1}}
     default:
       return {metric, structure: {kind: 'FLAT'}}
   }
@@ -115,5 +105,7 @@ function indexParams(structure: Structure, metric: MetricType): VectorIndexParam
       return {indexType: ZVecIndexType.HNSW, metricType, m: structure.m, efConstruction: structure.efConstruction}
     case 'IVF':
       return {indexType: ZVecIndexType.IVF, metricType, nList: structure.nList}
+    case 'IVF_RABITQ':
+      return {indexType: ZVecIndexType.IVF_RABITQ, metricType, nList: structure.nList, totalBits: bitsPerDimension}
   }
 }

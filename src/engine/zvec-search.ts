@@ -6,9 +6,9 @@
  * every match is found. A search for more than `candidatesMax` hits scans from the beginning (`deep-scan.ts`), and so
  * does one whose bounds on the score exclude that many of the nearest documents.
  */
-import {type ZVecDoc, ZVecIndexType, type ZVecQuery} from '@zvec/zvec'
+
+import type {ZVecDoc} from '@zvec/zvec'
 import type {StoredDocument} from '../entity/document.js'
-import type {MetricType} from '../entity/field.js'
 import {assert} from '../errors/assert.js'
 import {CodedError} from '../errors/coded-error.js'
 import {BestHits} from './best-hits.js'
@@ -17,29 +17,14 @@ import {deepScan} from './deep-scan.js'
 import type {Hit, VectorSearch} from './engine.js'
 import {both, type EngineFilter} from './filter/compile.js'
 import {matches} from './filter/evaluate.js'
-import type {Effort, Params, Structure} from './index-types/index-type.js'
+import {rerankMax} from './index-types/compressed.js'
 import {scoreOf} from './metric.js'
 import {idOfKey} from './primary-key.js'
 import {Ranking} from './ranking.js'
+import {candidatesMax, candidatesOf, queryParams, type SearchPlan} from './search-plan.js'
 import {type DocidWindow, rowsMax, windowExpression, type ZvecReads} from './zvec-reads.js'
 import {projected, RowReader, vectorOf} from './zvec-rows.js'
 
-/** How a vector field is searched. */
-export interface SearchPlan {
-  readonly column: string
-  readonly metric: MetricType
-  /** The structure that the collection has, which may be that of an earlier index. */
-  readonly structure: Structure
-  /**
-   * What finds the nearest documents. Until the collection has the structure that the space wants, it is a scan, or, if
-   * the metric is another one too, a comparison with every vector outside zvec.
-   */
-  readonly by: 'index' | 'scan' | 'scores'
-  effort(request: Params): Effort
-}
-
-/** zvec refuses a larger `ef`, so an index is never asked for more hits. */
-const candidatesMax = 2_048
 /** If `topK` is above this share of all documents, a scan costs less than an index search. */
 const scanShare = 0.25
 /**
@@ -147,10 +132,10 @@ export class ZvecSearch {
   async #one(vector: Float32Array, k: number, filter: EngineFilter): Promise<readonly Hit[]> {
     const scan = this.search.exact || this.plan.by !== 'index' || k > this.partition.documentsAtMost() * scanShare
     this.#note(k, scan)
-    const found = await this.#hits(vector, k, filter, scan)
+    const found = await (scan ? this.#scan(vector, k, filter) : this.#hits(vector, k, filter, false))
     if (found.length >= k || scan) return found
     this.#note(k, true)
-    return this.#hits(vector, k, filter, true)
+    return this.#scan(vector, k, filter)
   }
 
   #note(k: number, scan: boolean): void {
@@ -158,7 +143,7 @@ export class ZvecSearch {
     if (notes === undefined) return
     const {structure} = this.plan
     if (scan || structure.kind === 'FLAT') notes.scanned()
-    else notes.indexed(structure.kind === 'HNSW' ? breadth(this.plan.effort(params), k) : null)
+    else notes.indexed(candidatesOf(this.plan, params, k))
   }
 
   /** Returns the best `topK` hits within the bounds on the score, which are expected among the best `among`. */
@@ -171,9 +156,27 @@ export class ZvecSearch {
     const reads = this.alternatives.map((filter) => (window: DocidWindow, count: number) => {
       const isWhole = window.from === whole.from && window.to === whole.to
       const inWindow = isWhole ? filter : both(filter, windowExpression(window))
-      return this.#hits(vector, count, inWindow, true, this.#lightReader)
+      return this.#scan(vector, count, inWindow, this.#lightReader)
     })
     return deepScan(whole, {wanted: topK, among, readMax}, this.#ranking, reads)
+  }
+
+  /** Compares every match. A compressed index does that by taking all as candidates, so it reads a window of them at a time. */
+  async #scan(
+    vector: Float32Array,
+    count: number,
+    filter: EngineFilter,
+    reader = this.#reader,
+  ): Promise<readonly Hit[]> {
+    const ceiling = this.partition.ceiling()
+    if (this.plan.structure.kind !== 'IVF_RABITQ' || this.partition.documentsAtMost() <= rerankMax)
+      return this.#hits(vector, count, filter, true, reader)
+    const best = new BestHits(count, this.#ranking)
+    for (let from = 0; from < ceiling; from += rerankMax) {
+      const inWindow = both(filter, windowExpression({from, to: from + rerankMax}))
+      best.add(await this.#hits(vector, count, inWindow, true, reader))
+    }
+    return best.inOrder()
   }
 
   async #hits(
@@ -186,7 +189,7 @@ export class ZvecSearch {
     if (this.plan.by === 'scores') return this.#scoreMatches(vector, count, filter)
     const {ids} = this.partition
     const onlyKeys = this.search.onlyIds === true && reader === this.#reader && !ids.areInColumn
-    const params = queryParams(this.plan.structure, this.plan.effort(this.search.params), count, scan)
+    const params = queryParams(this.plan, this.search.params, count, scan)
     const hitOf = (row: ZVecDoc): Hit => ({document: reader.read(row), score: row.score})
     try {
       const rows = await this.partition.reads.rows({
@@ -264,20 +267,4 @@ function hitsOfKeys(rows: readonly ZVecDoc[]): readonly Hit[] | null {
  */
 function cannotScore(thrown: unknown): boolean {
   return thrown instanceof Error && thrown.message.includes('Failed to search vector')
-}
-
-function queryParams(structure: Structure, effort: Effort, topk: number, isLinear: boolean): ZVecQuery['params'] {
-  switch (structure.kind) {
-    case 'FLAT':
-      return undefined
-    case 'HNSW':
-      return {indexType: ZVecIndexType.HNSW, isLinear, ef: breadth(effort, topk)}
-    case 'IVF':
-      return {indexType: ZVecIndexType.IVF, isLinear, nprobe: Math.min(effort.nprobe ?? 1, structure.nList)}
-  }
-}
-
-/** The number of candidates that a search of a graph keeps. */
-function breadth({ef = 0}: Effort, topk: number): number {
-  return Math.min(Math.max(ef, topk), candidatesMax)
 }

@@ -459,7 +459,8 @@ export function vectorEngineContract(name: string, open: OpenEngine): void {
     describe.each(kinds.flatMap((kind) => metrics.map((metric) => [kind, metric] as const)))(
       '%s by %s',
       (kind, metric) => {
-        const dimension = 16
+        // Fewer dimensions are not compressed.
+        const dimension = 64
         it('gives exact scores and finds every document, before and after the index is built, and with a filter', async () => {
           await use(
             spaceOf([

@@ -12,7 +12,8 @@ import type {Space} from '../../src/entity/space.js'
 import {SeededRandom, testSeed} from '../harness/random.js'
 import {spaceOf, vectorField} from './spaces.js'
 
-const dimension = 16
+/** Fewer dimensions are not compressed. */
+const dimension = 64
 const histories = 3
 const seed = testSeed()
 

@@ -2,6 +2,7 @@ import {describe, expect, it} from 'vitest'
 import {servedIndexTypes, vectorIndexFault, vectorIndexType} from '../../src/engine/index-types/registry.js'
 import {metricOf} from '../../src/engine/metric.js'
 import {indexedScalars, indexesOf} from '../../src/engine/space-indexes.js'
+import {hasAvx2} from '../../src/env/has-avx2.js'
 import {indexed, spaceOf, vectorField} from './spaces.js'
 
 describe('vector index types', () => {
@@ -13,10 +14,15 @@ describe('vector index types', () => {
     ['DISKANN_STATIC', {R: 32}, {kind: 'HNSW', m: 16, efConstruction: 100}],
     ['FLAT', {}, {kind: 'FLAT'}],
   ])('%s with %j is built as %j', (type, params, structure) => {
-    expect(vectorIndexType(type).plan({params, metric: 'L2'}).structure).toEqual(structure)
+    expect(vectorIndexType(type).plan({params, dimension: 16}).structure).toEqual(structure)
+  })
+  it.runIf(hasAvx2()).each(['IVFPQ', 'IVFRABITQ', 'DISKANN'])('%s compresses 64 to 4,095 dimensions', (type) => {
+    const isCompressed = (dimension: number) =>
+      vectorIndexType(type).plan({params: {}, dimension}).structure.kind === 'IVF_RABITQ'
+    expect([63, 64, 4_095, 4_096].filter(isCompressed)).toEqual([64, 4_095])
   })
   it.each(['IVFPQ', 'IVFRABITQ', 'DISKANN_STATIC'])('%s has a note that another structure serves it', (type) => {
-    expect(vectorIndexType(type).plan({params: {}, metric: 'InnerProduct'}).note).toMatch(/^uses /)
+    expect(vectorIndexType(type).plan({params: {}, dimension: 16}).note).toMatch(/^uses /)
   })
   it.each([
     ['HNSW', {}, {}, {ef: 64}],
@@ -24,7 +30,8 @@ describe('vector index types', () => {
     ['HNSW', {efSearch: 200}, {efSearch: 100}, {ef: 200}],
     ['IVFFLAT', {}, {}, {nprobe: 80}],
     ['IVFFLAT', {nprobe: 3}, {nprobe: 5}, {nprobe: 3}],
-    ['DISKANN_STATIC', {l_search: 7}, {}, {ef: 7}],
+    ['DISKANN_STATIC', {l_search: 7}, {}, {ef: 7, nprobe: 7}],
+    ['IVFPQ', {recall_num: 50}, {}, {nprobe: 80, rerank: 50}],
   ])('%s takes its search effort from the request %j, or else from the index %j', (type, request, index, effort) => {
     expect(vectorIndexType(type).effort(request, index)).toEqual(effort)
   })

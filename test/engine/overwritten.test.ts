@@ -2,6 +2,7 @@
  * Reads of documents that are overwritten during the read. Each document must be returned exactly once, in its old or
  * its new version.
  */
+
 import {mkdtemp, rm} from 'node:fs/promises'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
@@ -11,9 +12,10 @@ import {columnsOf} from '../../src/engine/columns.js'
 import type {VectorEngine, VectorSearch} from '../../src/engine/engine.js'
 import type {EngineFilter} from '../../src/engine/filter/compile.js'
 import {ReadGate} from '../../src/engine/read-gate.js'
+import type {SearchPlan} from '../../src/engine/search-plan.js'
 import {openZvecEngine} from '../../src/engine/zvec-engine.js'
 import {ZvecReads} from '../../src/engine/zvec-reads.js'
-import {type SearchPlan, ZvecSearch} from '../../src/engine/zvec-search.js'
+import {ZvecSearch} from '../../src/engine/zvec-search.js'
 import type {Filter, StoredDocument} from '../../src/entity/document.js'
 import {documentOf, indexed, spaceOf, vectorField} from './spaces.js'
 
@@ -151,7 +153,7 @@ it('a search returns a document once even if zvec finds its old row and its new 
   const rowsFound = [row(0), row(0), ...all.slice(1).map(row)]
   const reads = {rows: async ({topk = 0}) => rowsFound.slice(0, topk)} as unknown as ZvecReads
   const structure = {kind: 'FLAT'} as const
-  const plan: SearchPlan = {column: 'feature', metric: 'L2', structure, by: 'index', effort: () => ({})}
+  const plan: SearchPlan = {column: 'feature', dimension: 2, metric: 'L2', structure, by: 'index', effort: () => ({})}
   const query: VectorSearch = {
     field: 'feature',
     queries: [],

@@ -4,6 +4,7 @@
  * It keeps its documents in memory and writes its image to one file, so checkpoints, copies and reopening are real. The
  * contract suite of the engines compares it with zvec. The tests of partitions and the simulator use it.
  */
+
 import {join} from 'node:path'
 import {
   type EngineStatus,
@@ -19,7 +20,7 @@ import {
   type VectorSearch,
   writeBatchMax,
 } from '../../src/engine/engine.js'
-import {vectorIndexType} from '../../src/engine/index-types/registry.js'
+import {indexPlanOf} from '../../src/engine/index-plan.js'
 import {compareScores, metricOf} from '../../src/engine/metric.js'
 import {indexesOf, type SpaceIndex} from '../../src/engine/space-indexes.js'
 import {textMatch} from '../../src/engine/text/search-text.js'
@@ -207,10 +208,10 @@ export class ModelEngine implements VectorEngine {
     await file.close()
   }
 
-  #stateOf({type, fields, params}: SpaceIndex): EngineStatus['indexes'][string] {
+  #stateOf({type, fields}: SpaceIndex): EngineStatus['indexes'][string] {
     const state = this.#isBuilding ? 'BUILDING' : 'READY'
     if (isScalarIndexType(type)) return {state}
-    const {note} = vectorIndexType(type).plan({params, metric: metricOf(this.space, fields[0] ?? '')})
+    const {note} = indexPlanOf(this.space, fields[0] ?? '')
     return note === undefined ? {state} : {state, note}
   }
 

@@ -5,28 +5,40 @@
  * A plan names the structure that serves the type. If that is not what the type's name promises, the plan has a note,
  * which the status of the index shows.
  */
-import type {MetricType} from '../../entity/field.js'
 
 export type Structure =
   | {readonly kind: 'FLAT'}
   | {readonly kind: 'HNSW'; readonly m: number; readonly efConstruction: number}
   | {readonly kind: 'IVF'; readonly nList: number}
+  | {readonly kind: 'IVF_RABITQ'; readonly nList: number}
 
 /** The effort of a search: `ef` of a graph, or the number of lists to probe. */
 export interface Effort {
   readonly ef?: number
   readonly nprobe?: number
+  /** How many of the best documents by their codes are compared by their full vectors. */
+  readonly rerank?: number
 }
 
 export interface IndexPlan {
   readonly structure: Structure
+  /**
+   * What earlier versions, and machines that cannot compress, build instead. A collection keeps it until the index is rebuilt, so
+   * that an upgrade rewrites nothing.
+   */
+  readonly uncompressed?: Structure
   readonly note?: string
 }
 
 export type Params = Readonly<Record<string, unknown>>
 
+export interface IndexedField {
+  readonly params: Params
+  readonly dimension: number
+}
+
 export interface VectorIndexType {
-  plan(index: {readonly params: Params; readonly metric: MetricType}): IndexPlan
+  plan(field: IndexedField): IndexPlan
   /** `request` holds the parameters of one search, which take precedence over those of the index. */
   effort(request: Params, index: Params): Effort
   /** The number of documents from which the index is built automatically; until then searches scan. */

@@ -1,11 +1,12 @@
-import {positive, type VectorIndexType} from './index-type.js'
+import {type Params, positive, type VectorIndexType} from './index-type.js'
 
-const centroidsDefault = 2048
+export function listsOf(params: Params): number {
+  return positive(params, 'ncentroids', 2048)
+}
 
 export const ivfFlat: VectorIndexType = {
-  plan: ({params}) => ({structure: {kind: 'IVF', nList: positive(params, 'ncentroids', centroidsDefault)}}),
+  plan: ({params}) => ({structure: {kind: 'IVF', nList: listsOf(params)}}),
   effort: (request, index) => ({nprobe: positive(request, 'nprobe', positive(index, 'nprobe', 80))}),
-  trainingThreshold: (params) =>
-    positive(params, 'training_threshold', positive(params, 'ncentroids', centroidsDefault) * 200),
+  trainingThreshold: (params) => positive(params, 'training_threshold', listsOf(params) * 200),
   automatic: true,
 }

@@ -4,14 +4,14 @@ import {flat} from './flat.js'
 import {hnsw} from './hnsw.js'
 import type {VectorIndexType} from './index-type.js'
 import {ivfFlat} from './ivf-flat.js'
-import {ivfPq} from './ivf-pq.js'
 import {ivfRabitq} from './ivf-rabitq.js'
 
 const served: ReadonlyMap<string, VectorIndexType> = new Map([
   ['FLAT', flat],
   ['HNSW', hnsw],
   ['IVFFLAT', ivfFlat],
-  ['IVFPQ', ivfPq],
+  // zvec has no product quantiser for IVF.
+  ['IVFPQ', ivfRabitq],
   ['IVFRABITQ', ivfRabitq],
   ['DISKANN_STATIC', diskannStatic],
   ['DISKANN', diskannStatic],
