@@ -9,6 +9,7 @@ import {boolean, integer, string} from '../../src/cli/parameters/flags.js'
 import {partitionView} from '../../src/cli/partition-view.js'
 import {type Result, shown} from '../../src/cli/view.js'
 import {nodeId} from '../../src/entity/ids.js'
+import {sentence} from '../../src/entity/sentence.js'
 
 export default class PartitionsList extends BaseCommand<typeof PartitionsList> {
   static override summary = 'List partitions, their replicas and their state.'
@@ -68,6 +69,9 @@ export default class PartitionsList extends BaseCommand<typeof PartitionsList> {
     const meta = await this.session.reading()
     const listing = await listPartitions(meta, filter)
     if (listing.rows.length === 0 && filter.nodeId !== undefined) await requireNode(meta, filter.nodeId)
-    return shown(listing, partitionView)
+    if (!this.session.isLive || !listing.rows.some(({state}) => state === 'lost')) return shown(listing, partitionView)
+    const caveat = sentence`lost means that no server of the partition has a lease; with --live, they are asked whether they still run`
+    const exit = listing.exit ?? (listing.warnings.length === 0 ? 'ok' : 'partial')
+    return shown({...listing, warnings: [...listing.warnings, caveat], exit}, partitionView)
   }
 }

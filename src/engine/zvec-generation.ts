@@ -20,11 +20,11 @@ import type {Params} from './index-types/index-type.js'
 import {vectorIndexType} from './index-types/registry.js'
 import {indexMetric} from './metric.js'
 import {ReadGate} from './read-gate.js'
-import type {SearchPlan} from './search-plan.js'
 import {hasVectorIndexOn, indexedScalars, vectorIndexOf} from './space-indexes.js'
 import {ZvecReads} from './zvec-reads.js'
 import {RowReader, rowOf} from './zvec-rows.js'
 import {hasTextsOf, presentIndex, scalarIndexParams, zvecSchema} from './zvec-schema.js'
+import type {SearchPlan} from './zvec-search-plan.js'
 
 interface FieldPlan extends SearchPlan {
   /** How the collection's structure compares with what the space wants. A field without an index may have any. */

@@ -21,9 +21,9 @@ import {rerankMax} from './index-types/compressed.js'
 import {scoreOf} from './metric.js'
 import {idOfKey} from './primary-key.js'
 import {Ranking} from './ranking.js'
-import {candidatesMax, candidatesOf, queryParams, type SearchPlan} from './search-plan.js'
 import {type DocidWindow, rowsMax, windowExpression, type ZvecReads} from './zvec-reads.js'
 import {projected, RowReader, vectorOf} from './zvec-rows.js'
+import {candidatesMax, candidatesOf, queryParams, type SearchPlan} from './zvec-search-plan.js'
 
 /** If `topK` is above this share of all documents, a scan costs less than an index search. */
 const scanShare = 0.25

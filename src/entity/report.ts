@@ -49,6 +49,8 @@ export interface PartitionInfo {
   readonly unconfirmed_by?: readonly NodeId[]
   /** For how long the replica has known no leader; absent while it knows one, and in reports of Vearch. */
   readonly leaderless_ms?: number
+  /** By the name of an index: which structure serves it, if its type does not say that, or why its build failed. */
+  readonly index_notes?: Readonly<Record<string, string>>
   /** Set while log entries are being applied: the figures may include entries after `raft_status.Applied`. */
   readonly applying?: true
 }
@@ -181,4 +183,12 @@ export interface ServerStats {
   readonly resource_limit_rate?: number
   /** Absent in reports of Vearch and of versions that do not measure it. */
   readonly requests?: RequestRates
+}
+
+/** A partition server that does not answer a router. */
+export interface UnreachedServer {
+  readonly node_id: NodeId
+  readonly error: string
+  /** It did not answer in time, which a busy machine explains too. */
+  readonly late: boolean
 }

@@ -1,6 +1,7 @@
 /**
  * Room in the log for the way off a full disk. A replica can leave its server only after the log has taken the change of
- * the members, which a completely full disk would prevent for ever. So the server keeps a file that it can delete then.
+ * the members, which a completely full disk would prevent for ever. So the server keeps a file that it can delete then. A change
+ * needs a leader, and a leader may need this server's vote, so there is a second file for votes.
  */
 import {join} from 'node:path'
 import type {Env} from '../env/env.js'
@@ -18,9 +19,10 @@ export class LogReserve {
   constructor(
     private readonly env: Pick<Env, 'disk' | 'log'>,
     root: string,
+    name: 'reserve' | 'reserve-votes',
   ) {
     this.#directory = raftDirectory(root)
-    this.#path = join(this.#directory, 'reserve')
+    this.#path = join(this.#directory, name)
   }
 
   /** Writes the file if it is missing and there is room for it. */

@@ -18,6 +18,7 @@ export function partitionInfo(
   const leads = replica.leadership.leader === report.id
   const {leaderlessMs} = replica
   const unreachable = report.members.filter(({isSilent}) => isSilent).map(({node}) => node)
+  const notes = Object.entries(indexes).flatMap(([name, {note}]) => (note === undefined ? [] : [[name, note]]))
   return {
     pid: id,
     name: listed?.name ?? '',
@@ -38,6 +39,7 @@ export function partitionInfo(
     ...(confirmation.missing.length === 0 ? {} : {unconfirmed_by: confirmation.missing}),
     ...(leaderlessMs === null ? {} : {leaderless_ms: leaderlessMs}),
     ...(state.visibleIndex === Number(raftStatus.Applied) ? {} : {applying: true}),
+    ...(notes.length === 0 ? {} : {index_notes: Object.fromEntries(notes)}),
     index_build_state: Object.fromEntries(Object.entries(indexes).map(([name, {state}]) => [name, state])),
   }
 }

@@ -215,6 +215,11 @@ export class PartitionReplica {
     return this.#open?.replica.isHoldingChange ?? false
   }
 
+  /** As `RaftReplica.isHoldingVote`. */
+  get isHoldingVote(): boolean {
+    return this.#open?.replica.isHoldingVote ?? false
+  }
+
   get leadership(): Leadership {
     return this.#opened().replica.leadership
   }

@@ -64,11 +64,13 @@ export class Partitions {
   #isCheckingDisk = false
   readonly #ownFiles: OwnFiles
   readonly #reserve: LogReserve
+  readonly #voteReserve: LogReserve
   #expiredAt = -Infinity
 
   constructor(private readonly host: PartitionHost) {
     this.#ownFiles = new OwnFiles(host, () => this.#changed())
-    this.#reserve = new LogReserve(host.env, host.config.global.data[0] ?? '')
+    this.#reserve = new LogReserve(host.env, host.config.global.data[0] ?? '', 'reserve')
+    this.#voteReserve = new LogReserve(host.env, host.config.global.data[0] ?? '', 'reserve-votes')
   }
 
   /** Opens every partition that the master lists for this node; resolves when each one was opened or has failed. */
@@ -330,6 +332,8 @@ export class Partitions {
       // The change may be the one by which a replica leaves this server.
       if (this.opened().some(({isHoldingChange}) => isHoldingChange)) await this.#reserve.release()
       else await this.#reserve.keep()
+      if (this.opened().some(({isHoldingVote}) => isHoldingVote)) await this.#voteReserve.release()
+      else await this.#voteReserve.keep()
     }
     void check()
       .catch((thrown) => this.host.env.log.warn('ps.disk.unchecked', {error: String(thrown)}))

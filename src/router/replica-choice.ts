@@ -60,6 +60,11 @@ export class ReplicaChoice {
     this.#faultyUntilMs.set(node, this.clock.nowMs() + faultyMs)
   }
 
+  /** Whether the last call did not reach the node, a short while ago. */
+  isFaulty(node: NodeId): boolean {
+    return (this.#faultyUntilMs.get(node) ?? -1) > this.clock.nowMs()
+  }
+
   markReached(node: NodeId): void {
     this.#faultyUntilMs.delete(node)
   }
@@ -94,7 +99,7 @@ export class ReplicaChoice {
   }
 
   #faultyLast(servers: readonly Server[]): readonly Server[] {
-    const isFaulty = ({name}: Server) => (this.#faultyUntilMs.get(name) ?? -1) > this.clock.nowMs()
+    const isFaulty = ({name}: Server) => this.isFaulty(name)
     return [...servers.filter((server) => !isFaulty(server)), ...servers.filter(isFaulty)]
   }
 

@@ -14,8 +14,10 @@
  * - Equal requests to an unchanged space get equal answers: no result depends on which partition was faster.
  * - An answer to which some partitions did not contribute says so.
  */
+
 import type {Config} from '../config/config.js'
 import {stringifyJson} from '../entity/json.js'
+import type {UnreachedServer} from '../entity/report.js'
 import type {BuildVersion} from '../entity/server.js'
 import type {Env} from '../env/env.js'
 import type {StartedWith} from '../env/own-process.js'
@@ -43,6 +45,7 @@ import {ScrollService} from './scroll-service.js'
 import {SearchService} from './search-service.js'
 import {SlowLimits} from './slow-limits.js'
 import {SpaceLookup} from './space-lookup.js'
+import {unreachedServers} from './unreached-servers.js'
 import {UpsertService} from './upsert-service.js'
 import {ViewAccounts} from './view-accounts.js'
 
@@ -84,6 +87,7 @@ export class Router {
   readonly proxy: MasterProxy
   /** The requests for documents and indexes that run, and the slow ones. */
   readonly requests: RequestLog
+  readonly unreachedServers: () => Promise<readonly UnreachedServer[]>
   #keeper: LeaseKeeper | null = null
   /** The key that tells of this router until it is stopped. */
   #startKey: string | null = null
@@ -97,6 +101,7 @@ export class Router {
     const scatter = new Scatter({view, rpc, env, replicas, watermark})
     const spaces = new SpaceLookup(view, clock)
     this.view = view
+    this.unreachedServers = () => unreachedServers(view, rpc, replicas)
     this.accounts = new ViewAccounts(view, clock)
     this.spaces = spaces
     const layouts = new LayoutChanges({view, clock})

@@ -42,6 +42,7 @@ export class Peer {
     this.#inFlight += 1
     try {
       if (this.#link !== null) return await this.#link.request(method, body, options)
+      if (options.isProbe === true) this.#retryAtMs = 0
       const startMs = this.#env.clock.nowMs()
       const link = await this.#whileWaiting(this.#dial(), method, options)
       const timeoutMs = options.timeoutMs - (this.#env.clock.nowMs() - startMs)

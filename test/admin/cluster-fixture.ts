@@ -213,6 +213,12 @@ export class ClusterFixture {
     this.changeInfo(leader, partition, {unreachable: nodes.map(nodeId)})
   }
 
+  /** The router does not reach the node. */
+  cutOffRouter(node: number, {late = false} = {}): void {
+    const unreached = [{node_id: nodeId(node), error: 'connect ECONNREFUSED', late}]
+    this.routers.set('10.0.0.8', routerAnswer('10.0.0.8', {unreached}))
+  }
+
   edit(key: string, change: Fields): void {
     const record = this.records.get(key)
     if (record === undefined) throw new Error(`there is no ${key}`)
@@ -321,8 +327,8 @@ export class ClusterFixture {
   }
 }
 
-function routerAnswer(router: string): Answer<RouterReport> {
-  return answered({cluster: keys.cluster, version: '3.5.2'}, {from: 'router', router, question: 'GET /'})
+function routerAnswer(router: string, more: Partial<RouterReport> = {}): Answer<RouterReport> {
+  return answered({cluster: keys.cluster, version: '3.5.2', ...more}, {from: 'router', router, question: 'GET /'})
 }
 
 export function fixture(...changes: readonly ((cluster: ClusterFixture) => void)[]): ClusterSnapshot {

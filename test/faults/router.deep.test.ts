@@ -1,3 +1,5 @@
+import {readFile, writeFile} from 'node:fs/promises'
+import {join} from 'node:path'
 import {afterEach, expect} from 'vitest'
 import {until} from '../harness/until.js'
 import {test} from '../harness/with-etcd.js'
@@ -6,7 +8,9 @@ import {ClusterUnderFault} from './cluster-under-fault.js'
 let under: ClusterUnderFault
 afterEach(() => under?.stop())
 
-test('a busy machine is no fault, and the only router is killed', {timeout: 180_000}, async () => {
+test('a busy machine is no fault; the only router is killed, and returns with a wrong key', {
+  timeout: 180_000,
+}, async () => {
   under = await ClusterUnderFault.start({ps: 1})
   const {cluster, operator} = under
   const [router] = cluster.routers
@@ -24,6 +28,20 @@ test('a busy machine is no fault, and the only router is killed', {timeout: 180_
   await operator.says(['doctor'], /VC138 +critical .* vearchctl node start router/)
   router?.process.start()
   await operator.isHealthyAfter('vearchctl node start router')
+
+  const conf = join(cluster.directory, 'router1', 'config.toml')
+  const right = await readFile(conf, 'utf8')
+  const restartWith = async (text: string) => {
+    await router?.process.end()
+    await writeFile(conf, text)
+    router?.process.start()
+  }
+  await restartWith(right.replace('"secret"', '"another"'))
+  await until('the router is ready', () => /^READY/m.test(router?.process.output ?? ''), 60_000)
+  await operator.names('the router reaches no server', question, /^CRITICAL\n.*does not reach node 1: .*signkey/s)
+  await operator.says(['doctor'], new RegExp(`VC149 +critical .* vearchctl node ping 1 --conf ${conf}`))
+  await restartWith(right)
+  await operator.isHealthyAfter('correcting its signkey')
 })
 
 test('one of two routers is killed, and its lease ends', {timeout: 180_000}, async () => {

@@ -14,6 +14,9 @@ export default class SpacePartitionsSet extends RequestCommand<typeof SpaceParti
     count: integer({description: 'number of partitions, of each range if there are any', min: 1, required: true}),
   }
 
+  /** Documents are copied meanwhile. */
+  protected override timeoutMs = 600_000
+
   async run(): Promise<Result<unknown>> {
     const {rows} = await showSpace(await this.session.reading(), this.args.space)
     return this.ask(...rows.map((row) => setPartitions(row, this.args.count)))

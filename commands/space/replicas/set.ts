@@ -14,6 +14,9 @@ export default class SpaceReplicasSet extends RequestCommand<typeof SpaceReplica
     count: integer({description: 'number of replicas of each partition', min: 1, max: 255, required: true}),
   }
 
+  /** Documents are copied meanwhile. */
+  protected override timeoutMs = 600_000
+
   async run(): Promise<Result<unknown>> {
     const {rows} = await showSpace(await this.session.reading(), this.args.space)
     return this.ask(...rows.flatMap((row) => setReplicas(row, this.args.count)))

@@ -1,4 +1,5 @@
 /** Every check, by code. A new check is a file in `checks`, with its texts, and a line here. */
+
 import type {Check} from './check.js'
 import {vc101} from './checks/vc101-leaderless.js'
 import {vc102} from './checks/vc102-recorded-leader.js'
@@ -48,6 +49,7 @@ import {vc145} from './checks/vc145-missing-root.js'
 import {vc146} from './checks/vc146-lost-metadata.js'
 import {vc147} from './checks/vc147-unconfirmed-writes.js'
 import {vc148} from './checks/vc148-raft-contact.js'
+import {vc149} from './checks/vc149-router-contact.js'
 
 export const catalogue: readonly Check[] = [
   vc101,
@@ -98,4 +100,5 @@ export const catalogue: readonly Check[] = [
   vc146,
   vc147,
   vc148,
+  vc149,
 ]

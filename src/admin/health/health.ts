@@ -5,6 +5,7 @@
  * server stops. `UNKNOWN` means that no server that knows has answered. It takes precedence over `DEGRADED` and `OK`,
  * because a cluster is never healthy merely because no server answers.
  */
+
 import type {NodeId, PartitionId} from '../../entity/ids.js'
 import {shellWord} from '../../entity/shell-word.js'
 import {exitCode} from '../../errors/codes.js'
@@ -21,7 +22,7 @@ import {
   partitionStates,
 } from '../partitions/partition-health.js'
 import {otherSignkey} from '../snapshot/answer.js'
-import {type ClusterSnapshot, hasNodeReports, spaceName} from '../snapshot/cluster-snapshot.js'
+import {areRecordsOld, type ClusterSnapshot, hasNodeReports, spaceName} from '../snapshot/cluster-snapshot.js'
 import {intendedReplicas, type ObservedPartition} from '../snapshot/observed-partition.js'
 import {hasVanished, isOvertaken, recordsAsOf} from '../snapshot/overtaken-records.js'
 import {
@@ -50,6 +51,7 @@ import {
   storeErrors,
   storeUse,
 } from './conditions.js'
+import {cutOffRouters} from './cut-off-routers.js'
 import {unjudgedChecks} from './unjudged-checks.js'
 
 const say = texts({
@@ -90,6 +92,7 @@ const say = texts({
   'health.node': 'node {node} is {state}',
   'health.node.failed': 'node {node} is down',
   'health.node.ended': 'node {node} is down: its process is not running',
+  'health.node.waiting': 'node {node} is down: its process is not running, or waits for etcd or a master',
   'health.node.displaced': 'node {node} is down, and another program listens at its address',
   'health.node.stuck': 'node {node} accepts connections but does not respond: it is busy or frozen',
   'health.node.unresponsive': 'node {node} does not respond: down, cut off or frozen',
@@ -107,6 +110,7 @@ const say = texts({
   'health.storeNearlyFull': 'etcd uses {used} of its quota; when it is full, metadata cannot be changed',
   'health.noRouter': 'no router serves, so clients cannot reach the documents',
   'health.router': 'router {router} is not responding: {detail}',
+  'health.routerCutOff': 'router {address} does not reach {nodes|node|nodes} {nodes}: {detail}',
   'health.disk': 'the disk of node {node} is {used} full[, above the limit of {limit} (resource_limit_rate)]',
   'health.diskRefusing':
     'the disk of node {node} is {used} full[, above the limit of {limit} (resource_limit_rate)]: partitions on it refuse writes',
@@ -158,7 +162,10 @@ export function healthOf(snapshot: ClusterSnapshot): Health {
   const lost = lostSpaces(snapshot)
   const withoutDb = spacesWithoutDb(snapshot).map(({value}) => spaceName(snapshot, value))
   const silence = silenceReasons(snapshot)
+  const cutOff = cutOffRouters(snapshot)
+  const isOutOfReach = hasNoRouter || cutOff.some(({isCritical}) => isCritical)
   const others = [
+    ...cutOff.map(({address, nodes, detail}) => say('health.routerCutOff', {address, nodes, detail})),
     ...checkReasons(snapshot),
     ...sourceReasons(snapshot),
     ...storeReasons(snapshot),
@@ -169,7 +176,7 @@ export function healthOf(snapshot: ClusterSnapshot): Health {
   const noReports = hasNoReports ? [say(hasOtherKey ? 'health.signkey' : 'health.unheard')] : []
   return {
     word:
-      hasNoRouter || root !== null || loss !== null || stranded.length + lost.length + withoutDb.length > 0
+      isOutOfReach || root !== null || loss !== null || stranded.length + lost.length + withoutDb.length > 0
         ? 'CRITICAL'
         : wordOf(count, hasNoReports, silence.length + others.length > 0),
     writable: count.writable,
@@ -323,8 +330,11 @@ function countNodes(snapshot: ClusterSnapshot): {byState: Record<LiveNodeState, 
   for (const node of nodes) {
     const state = nodeState(node, snapshot)
     byState[state]++
-    if (state !== 'up' && state !== 'leased')
-      reasons.push(say('health.node', {node, state: absenceOf(node, snapshot) ?? state}))
+    if (state === 'up' || state === 'leased') continue
+    const absence = absenceOf(node, snapshot)
+    // A server listens only after it has registered.
+    const mayWait = absence === 'ended' && (areRecordsOld(snapshot) || !snapshot.masters.some(({answered}) => answered))
+    reasons.push(say('health.node', {node, state: mayWait ? 'waiting' : (absence ?? state)}))
   }
   return {byState, reasons}
 }

@@ -1,6 +1,6 @@
 import {contactWith, startCommand} from '../nodes/node-state.js'
 import type {ClusterSnapshot} from '../snapshot/cluster-snapshot.js'
-import {hasLostMajority, intendedReplicas, type ObservedPartition} from '../snapshot/observed-partition.js'
+import {hasLostMajority, type ObservedPartition, votingReplicas} from '../snapshot/observed-partition.js'
 import {running} from '../snapshot/replica-facts.js'
 
 /**
@@ -9,7 +9,7 @@ import {running} from '../snapshot/replica-facts.js'
  * can be started again, or if no documents are left.
  */
 export function leadAloneCommand(observed: ObservedPartition, snapshot: ClusterSnapshot): string | null {
-  const dead = intendedReplicas(observed).filter((node) => contactWith(node, snapshot) === 'down')
+  const dead = votingReplicas(observed).filter((node) => contactWith(node, snapshot) === 'down')
   const isForGood = dead.length > 0 && dead.every((node) => startCommand(node, snapshot) === null)
   const hasDocuments = running(observed).some(({info}) => (info?.doc_num ?? 0) > 0)
   const isLost = isForGood && hasDocuments && hasLostMajority(observed, dead)

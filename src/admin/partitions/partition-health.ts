@@ -232,7 +232,7 @@ function isWritable(evidence: PartitionEvidence, {contact}: ServerEvidence): boo
   const {placement, record, unreadable} = evidence
   const leader = leaderIn(evidence)
   if (unreadable === 'space') return null
-  if (placement === null || record === null || record.resourceExhausted === true) return false
+  if (placement === null || (record === null && unreadable === null) || record?.resourceExhausted === true) return false
   const contacts = membersIn(evidence).map(contact)
   const up = contacts.filter((state) => state === 'up').length
   const possible = up + contacts.filter((state) => uncertain.has(state)).length
@@ -241,7 +241,8 @@ function isWritable(evidence: PartitionEvidence, {contact}: ServerEvidence): boo
   if (uncertain.has(contact(leader))) return null
   const info = evidence.info(leader)
   if (info === null || info.error || evidence.unconfirmedBy.length > 0) return false
-  return up * 2 > contacts.length ? true : null
+  // Routers that run keep the last record that they could read; those that start have none.
+  return up * 2 > contacts.length && unreadable === null ? true : null
 }
 
 /**

@@ -3,8 +3,10 @@
  * if none is, the partition begins anew, with the data that a server has in quarantine, or empty. It then has one replica; more
  * are added as to any other partition.
  */
+
 import type {NodeId, PartitionId} from '../../entity/ids.js'
 import {parseJson, stringifyJson} from '../../entity/json.js'
+import {isUnderWay, type ReplicaChange} from '../../entity/replica-change.js'
 import type {PartitionInfo} from '../../entity/report.js'
 import {sentence} from '../../entity/sentence.js'
 import type {Space} from '../../entity/space.js'
@@ -18,7 +20,12 @@ import {Candidates} from '../plan/candidates.js'
 import type {Session} from '../session/session.js'
 import {type ClusterSnapshot, isAlive, isUnreachable} from '../snapshot/cluster-snapshot.js'
 import {collectSnapshot} from '../snapshot/collect-snapshot.js'
-import {hasLostMajority, intendedReplicas, type ObservedPartition} from '../snapshot/observed-partition.js'
+import {
+  hasLostMajority,
+  intendedReplicas,
+  type ObservedPartition,
+  votingReplicas,
+} from '../snapshot/observed-partition.js'
 import {type ListedPartition, running} from '../snapshot/replica-facts.js'
 import {listQuarantine, type QuarantineLine, usableCopies} from './quarantine.js'
 
@@ -93,14 +100,14 @@ function leadingAlone(
   }
 }
 
-/** Errors: PARTITION_NOT_EXIST; GUARD_FAILED if its replicas are being changed. */
-function lostPartition({partitions}: ClusterSnapshot, id: PartitionId): ListedPartition {
-  const observed = partitions.get(id)
+/** Errors: PARTITION_NOT_EXIST; GUARD_FAILED if its replicas are being changed, and that can go on. */
+function lostPartition(snapshot: ClusterSnapshot, id: PartitionId): ListedPartition {
+  const observed = snapshot.partitions.get(id)
   const refused = (errorName: 'PARTITION_NOT_EXIST' | 'GUARD_FAILED', detail: ReturnType<typeof sentence>) =>
     new CodedError(errorName, detail, {hint: `vearchctl why partition ${id}`})
   if (observed === undefined || observed.listing === null)
     throw refused('PARTITION_NOT_EXIST', sentence`partition ${id} belongs to no space`)
-  if (observed.change !== null)
+  if (observed.change !== null && !hasLostMajority(observed, awayFrom(snapshot, observed)))
     throw refused('GUARD_FAILED', sentence`the replicas of partition ${id} are being changed`)
   return observed as ListedPartition
 }
@@ -128,7 +135,7 @@ export function survivor(
     .sort((a, b) => progress(b, 'Commit') - progress(a, 'Commit') || progress(b, 'Index') - progress(a, 'Index'))
   const [first] = holders
   if (first === undefined) return null
-  const away = intendedReplicas(observed).filter((id) => isAway(snapshot, id))
+  const away = awayFrom(snapshot, observed)
   const left = holders.find((replica) => !replica.info.error && (node === null || replica.node === node))
   if (left !== undefined && !isEmpty && hasLostMajority(observed, away)) return left
   throw new CodedError(
@@ -136,6 +143,10 @@ export function survivor(
     sentence`partition ${observed.id} is not lost: node ${first.node} has ${first.info.doc_num} documents`,
     {hint: `vearchctl why partition ${observed.id}`},
   )
+}
+
+function awayFrom(snapshot: ClusterSnapshot, observed: ObservedPartition): NodeId[] {
+  return votingReplicas(observed).filter((node) => isAway(snapshot, node))
 }
 
 function isAway(snapshot: ClusterSnapshot, node: NodeId): boolean {
@@ -155,16 +166,14 @@ function emptyPlace(snapshot: ClusterSnapshot, observed: ObservedPartition): Nod
 
 /** A server that is away may return with everything. */
 function awayObjections(snapshot: ClusterSnapshot, observed: ObservedPartition): Objection[] {
-  return intendedReplicas(observed)
-    .filter((node) => isAway(snapshot, node))
-    .map((node) => {
-      const start = startCommand(node, snapshot)
-      const reason =
-        start === null
-          ? sentence`node ${node} was replaced; if its old data directory still exists, first start a server on it`
-          : sentence`node ${node} is down and may still have all documents; first try to bring it back: ${start}`
-      return {guard: 'down', reason}
-    })
+  return awayFrom(snapshot, observed).map((node) => {
+    const start = startCommand(node, snapshot)
+    const reason =
+      start === null
+        ? sentence`node ${node} was replaced; if its old data directory still exists, first start a server on it`
+        : sentence`node ${node} is down and may still have all documents; first try to bring it back: ${start}`
+    return {guard: 'down', reason}
+  })
 }
 
 function copyObjections([copy]: readonly QuarantineLine[]): Objection[] {
@@ -196,7 +205,8 @@ async function beginOn(
       sentence`the partitions of space ${listing.space.value.name} are being changed`,
     )
   const action = 'partitions restore'
-  await writer.apply(action, [{key: listing.space.key, before, after: stringifyJson(space)}])
+  const change = await meta.get(meta.keys.replicaChange(id))
+  await writer.apply(action, [{key: listing.space.key, before, after: stringifyJson(space)}, ...cancellationOf(change)])
   const nodes = await session.nodes({workMs: restoreMs})
   const {value} = await writer.request({action, request: `${beginning.call} ${id} of node ${target}`}, () =>
     beginning.call === 'leadAlone'
@@ -216,6 +226,14 @@ async function beginOn(
     )
   }
   return {partition: id, node: target, documents: value.documents}
+}
+
+/** A change of the replicas that has lost its majority can never end by itself, and means nothing to the new group. */
+function cancellationOf(before: KeyValue | null): {key: string; before: KeyValue; after: string}[] {
+  if (before === null) return []
+  const change = parseJson(new TextDecoder().decode(before.value)) as ReplicaChange
+  const cancelled: ReplicaChange = {...change, state: 'cancelled', step: 'end', waits_for: '', ended: change.since}
+  return isUnderWay(change) ? [{key: before.key, before, after: stringifyJson(cancelled)}] : []
 }
 
 /** The record of the space with the node as the only replica of the partition; null if it does not list the partition. */

@@ -181,7 +181,7 @@ async function routerAsker({connections}: Session): Promise<RouterAsker> {
   return async (address, signal) => {
     const masters = await connections.routerUrls([address])
     const calls = new MasterCalls({masters, user, password, tls, signal, kind: 'router', onAsk: () => {}})
-    return routerReportIn((await calls.get('/')).data)
+    return routerReportIn((await calls.get('/?ping=true')).data)
   }
 }
 

@@ -16,3 +16,8 @@ export function knownRouters({
   for (const address of startedRouters.keys()) if (!registered.has(address)) known.set(address, address)
   return known
 }
+
+/** Without the port. An address of version 6 stays whole, because that of a Vearch router has no port. */
+export function machineOfRouter(address: string): string {
+  return /^([^:]+):\d+$/.exec(address)?.[1] ?? address
+}

@@ -171,6 +171,15 @@ export function intendedReplicas({listing, record}: ObservedPartition): readonly
   return listing?.partition.replicas ?? record?.value.replicas ?? []
 }
 
+/** The nodes whose majority elects a leader. During a move, the new replica votes before any record lists it. */
+export function votingReplicas(observed: ObservedPartition): readonly NodeId[] {
+  const listed = intendedReplicas(observed)
+  const added = observed.change?.add
+  if (added === undefined || listed.includes(added)) return listed
+  const isPromoted = [...observed.replicas.values()].some(({info}) => (info?.replica_num ?? 0) > listed.length)
+  return isPromoted ? [...listed, added] : listed
+}
+
 /** Whether the node gets or gives up a replica right now, so that the sources may differ about it. */
 export function isChanging({change}: ObservedPartition, node: NodeId): boolean {
   return change !== null && (change.add === node || change.remove === node)
@@ -228,7 +237,7 @@ export function hasLeader(observed: ObservedPartition, {metadata}: Pick<Snapshot
 
 /** Whether the partition has no leader and can elect none without these servers. If they are lost for good, a replica has to lead alone. */
 export function hasLostMajority(observed: ObservedPartition, away: readonly NodeId[]): boolean {
-  return observed.raft?.leader == null && away.length * 2 >= intendedReplicas(observed).length
+  return observed.raft?.leader == null && away.length * 2 >= votingReplicas(observed).length
 }
 
 export function docsOf(observed: ObservedPartition): number | null {

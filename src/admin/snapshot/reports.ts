@@ -1,6 +1,6 @@
 import type {NodeId} from '../../entity/ids.js'
 import {isObject} from '../../entity/json.js'
-import type {PartitionInfo, ServerStats, UnopenedReplica} from '../../entity/report.js'
+import type {PartitionInfo, ServerStats, UnopenedReplica, UnreachedServer} from '../../entity/report.js'
 
 /** The report of a partition server, received directly or through a master. */
 export interface NodeReport {
@@ -21,12 +21,18 @@ export interface NodeReport {
 export interface RouterReport {
   readonly cluster: string
   readonly version: string
+  /** Absent if the router does not tell, as those of Vearch and of earlier versions. */
+  readonly unreached?: readonly UnreachedServer[]
 }
 
 /** Reads what a router answers to `GET /`. */
 export function routerReportIn(data: unknown): RouterReport {
-  const {name = '', version = ''} = isObject(data) ? data : {}
-  return {cluster: String(name), version: isObject(version) ? String(version.build_version ?? '') : String(version)}
+  const {name = '', version = '', unreached} = isObject(data) ? data : {}
+  return {
+    cluster: String(name),
+    version: isObject(version) ? String(version.build_version ?? '') : String(version),
+    ...(Array.isArray(unreached) ? {unreached} : {}),
+  }
 }
 
 /** The report of a master about itself and the metadata store that it uses. */

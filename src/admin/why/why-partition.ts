@@ -2,6 +2,7 @@ import type {NodeId, PartitionId} from '../../entity/ids.js'
 import {shellCommand} from '../../entity/shell-word.js'
 import {keepRunning} from '../doctor/checks/vc137-damaged-replica.js'
 import {type Evidence, evidence, ofPartition, raftEvidence, recordEvidence} from '../doctor/finding.js'
+import {fullResources} from '../health/conditions.js'
 import {observedStoreFault} from '../masters/store-fault.js'
 import {texts} from '../messages/message.js'
 import {contactWith, nodeState} from '../nodes/node-state.js'
@@ -18,6 +19,7 @@ import {
   leaderOf,
   type ObservedPartition,
   type ObservedReplica,
+  votingReplicas,
 } from '../snapshot/observed-partition.js'
 import {isOvertaken, recordsAsOf} from '../snapshot/overtaken-records.js'
 import {sourceOfRecord} from '../snapshot/record.js'
@@ -59,9 +61,13 @@ const say = texts({
   'why.majorityLost':
     'only if {dead|node|nodes} {dead} {dead|is|are} lost for good: a replica that is left can lead alone',
   'why.startFirst': 'a server that starts waits for a master and for etcd, so bring these back first',
+  'why.noVote': 'the disk of node {node} is full, so it cannot store a vote: free some space there first',
   'why.noElection':
     'a majority is up but has no leader: the replicas cannot reach each other, or an election is running (term {term})',
 })
+
+/** From this share of a disk on, even the log may find no room. */
+const fullShare = 0.999
 
 /** `copies` is what servers have of the partition in quarantine, if they were asked. */
 export function whyPartition(
@@ -175,7 +181,7 @@ function namesCommand({next, because}: Cause): boolean {
  * election.
  */
 function quorum(observed: ObservedPartition, snapshot: ClusterSnapshot): Cause[] {
-  const replicas = intendedReplicas(observed)
+  const replicas = votingReplicas(observed)
   const unserved = replicasOf(observed).filter((replica) => replica.info?.error || awaitsRestart(replica))
   const dead = replicas.filter((node) => ['down', 'unreachable'].includes(contactWith(node, snapshot)))
   // Frozen ones take no part in an election.
@@ -205,6 +211,14 @@ function quorum(observed: ObservedPartition, snapshot: ClusterSnapshot): Cause[]
     const next = `vearchctl partitions restore ${observed.id} --force=down`
     return [majority, cause(say('why.majorityLost', {dead}), {next})]
   }
+  const full = fullResources(snapshot).filter(
+    ({node, resource, share}) => resource === 'disk' && share >= fullShare && replicas.includes(node),
+  )
+  if (live - full.length < needed)
+    return [
+      ...unhealthy,
+      ...full.map(({node}) => cause(say('why.noVote', {node}), {next: `vearchctl partitions disk --node ${node}`})),
+    ]
   const term = observed.raft?.term ?? observed.record?.value.term ?? null
   return [...unhealthy, cause(say('why.noElection', {term}), {next: `vearchctl node ping ${replicas.join(' ')}`})]
 }
@@ -215,7 +229,7 @@ function replicasOf(observed: ObservedPartition): readonly ObservedReplica[] {
 
 /** The causes for every replica whose node is not healthy. */
 function unhealthyNodes(observed: ObservedPartition, snapshot: ClusterSnapshot): Cause[] {
-  return intendedReplicas(observed)
+  return votingReplicas(observed)
     .filter((node) => !['up', 'leased'].includes(nodeState(node, snapshot)))
     .map((node) => nodeCause(snapshot, node, {canRebuild: hasLeader(observed, snapshot)}))
 }

@@ -173,10 +173,15 @@ function requestRoutes({requests}: Router): RouteSpec[] {
   ]
 }
 
-function processRoutes({options}: Router): RouteSpec[] {
+function processRoutes({options, unreachedServers}: Router): RouteSpec[] {
   const {config, version} = options
   return [
-    get('/', () => ({name: config.global.name, version, vector_formats: ['array', 'base64']})),
+    get('/', async ({query}) => ({
+      name: config.global.name,
+      version,
+      vector_formats: ['array', 'base64'],
+      ...(query.ping === 'true' ? {unreached: await unreachedServers()} : {}),
+    })),
     // Accepted because clients send it. It switches timings in Vearch's log, which do not exist here.
     post('/config/trace', ({body}) => read.traceRequest(body)),
   ]

@@ -298,6 +298,11 @@ export class RaftReplica<Result> {
     return this.#writer.isHoldingChange
   }
 
+  /** Whether an election may be waiting for this member, whose disk is full. */
+  get isHoldingVote(): boolean {
+    return this.#writer.isFull && this.leadership.leader === null
+  }
+
   /** The error that ended this replica; null while it runs or after a regular stop. */
   get failure(): Error | null {
     return this.#failure

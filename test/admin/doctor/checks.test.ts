@@ -331,6 +331,19 @@ const rows: readonly Row[] = [
     nothing,
   ],
   [
+    'a router that does not reach a server',
+    'VC149',
+    (cluster) => cluster.cutOffRouter(3),
+    ['router 10.0.0.8'],
+    [
+      'a server that nobody reaches',
+      (cluster) => {
+        cluster.cutOffRouter(3)
+        cluster.noAnswer(3, 'unreachable')
+      },
+    ],
+  ],
+  [
     'a server that its leaders do not hear',
     'VC148',
     (cluster) => cluster.cutOff(1, 1, [3]),
@@ -931,6 +944,13 @@ test('a full server passes on what others can lead, and has to give up an only r
     return findingsOf(checkOf('VC123'), full).map(({next}) => next)[0]
   }
   expect(nextFor(() => {})).toBe('vearchctl partitions transfer-leader --from 1')
+  expect(nextFor((cluster) => cluster.changeInfo(2, 2, {unconfirmed_by: [nodeId(1)]}))).toBe(
+    'vearchctl partitions move 2 --from 1',
+  )
+  const loseLeader = (cluster: ClusterFixture) => {
+    for (const node of [1, 2, 3]) cluster.raft(node, 1, {Leader: 0})
+  }
+  expect(nextFor(loseLeader)).toBe('vearchctl partitions disk --node 1')
   const keepAllAlone = (cluster: ClusterFixture) => {
     for (const partition of [1, 2]) cluster.keepOnly(1, partition)
   }

@@ -357,3 +357,11 @@ test('the loss of all metadata is known while no server runs, from what there wa
   // The deletion of the last space leaves the sequences.
   expect(emptied((cluster) => cluster.records.set(keys.sequence('space'), '1')).word).not.toBe('CRITICAL')
 })
+
+test.each([
+  ['a leader', 1, false, 'CRITICAL'],
+  ['a leader in time', 1, true, 'DEGRADED'],
+  ['a follower', 3, false, 'DEGRADED'],
+])('the only router does not reach %s', (_, node, late, word) => {
+  expect(healthOf(fixture((cluster) => cluster.cutOffRouter(node, {late}))).word).toBe(word)
+})

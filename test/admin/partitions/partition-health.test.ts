@@ -80,7 +80,7 @@ test.each<[string, Change, string, string | null, writable: boolean | null, read
     (cluster) => cluster.records.set(keys.partition(partitionId(1)), '{'),
     'mismatch',
     'its metadata record cannot be read',
-    false,
+    null,
     true,
   ],
   [

@@ -544,3 +544,14 @@ test('a server that returned with an empty disk has a new id, which gets the rep
   })
   expect(commands(whyNode(empty, nodeId(4)))).toEqual(['vearchctl node forget 4'])
 })
+
+test('an election that needs the vote of a full disk is not blamed on the network', () => {
+  const snapshot = fixture((cluster) => {
+    for (const node of [1, 2, 3]) cluster.raft(node, 1, {Leader: 0, Replicas: {}})
+    for (const node of [2, 3]) cluster.stats.set(node, statsOf(node, 1))
+  })
+  expect(commands(whyPartition(snapshot, partitionId(1)))).toEqual([
+    'vearchctl partitions disk --node 2',
+    'vearchctl partitions disk --node 3',
+  ])
+})

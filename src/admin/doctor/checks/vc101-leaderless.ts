@@ -1,7 +1,7 @@
 import {ReplicaState} from '../../../entity/partition.js'
 import {texts} from '../../messages/message.js'
 import {type Contact, contactWith} from '../../nodes/node-state.js'
-import {intendedReplicas} from '../../snapshot/observed-partition.js'
+import {votingReplicas} from '../../snapshot/observed-partition.js'
 import {sourceOfRecord} from '../../snapshot/record.js'
 import {isElecting, isServing} from '../../snapshot/replica-facts.js'
 import type {Check} from '../check.js'
@@ -29,16 +29,18 @@ export const vc101: Check = {
       const recorded = observed.record?.value.leader_name || null
       const leader = raft === null ? recorded : raft.leader
       if (leader !== null && contactWith(leader, snapshot) !== 'down') return []
-      const replicas = intendedReplicas(observed)
+      const replicas = votingReplicas(observed)
       const withContact = (contact: Contact) => replicas.filter((node) => contactWith(node, snapshot) === contact)
-      const [dead, silent] = [withContact('down'), withContact('late')]
+      const [dead, unreachable] = [withContact('down'), withContact('unreachable')]
+      const silent = [...unreachable, ...withContact('late')]
       const {id, record, listing} = observed
       const ready = Object.entries(record?.value.status ?? {}).filter(([, state]) => state === ReplicaState.ok)
       const own = {leader: recorded, term: record?.value.term ?? null, ready: ready.map(([node]) => node)}
       return [
         {
           // An election that has just begun explains it as well, unless too few replicas are up for one.
-          severity: isElecting(observed) && dead.length * 2 < replicas.length ? 'warning' : 'critical',
+          severity:
+            isElecting(observed) && (dead.length + unreachable.length) * 2 < replicas.length ? 'warning' : 'critical',
           subject: ofPartition(id),
           message: say('VC101', {leader: leader ?? null, dead, silent, replicas}),
           evidence: [

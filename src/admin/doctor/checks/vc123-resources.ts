@@ -5,7 +5,8 @@ import {percent, texts} from '../../messages/message.js'
 import {restartCommand} from '../../nodes/node-state.js'
 import {stopObjections} from '../../nodes/stop-objections.js'
 import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
-import {intendedReplicas, leaderOf} from '../../snapshot/observed-partition.js'
+import {hasLeader, intendedReplicas, leaderOf} from '../../snapshot/observed-partition.js'
+import {unconfirmedBy} from '../../snapshot/replica-facts.js'
 import {clusterSettingsDefault} from '../../snapshot/snapshot-facts.js'
 import type {Check} from '../check.js'
 import {evidence, type Found, ofNode, ofPartition, recordEvidence} from '../finding.js'
@@ -87,11 +88,14 @@ export const vc123: Check = {
 }
 
 /**
- * A leader on a full server refuses its partition's writes. Another replica can take them; the only one has to move. Null
- * if the server leads nothing.
+ * A replica without which no write is confirmed has to move. A leader on a full server refuses its partition's writes: another
+ * replica can take them, and the only one has to move. Null if the server holds up nothing that has a leader.
  */
-function unblocking(node: NodeId, {partitions}: Pick<ClusterSnapshot, 'partitions'>): string | null {
-  const led = [...partitions.values()].filter((observed) => observed.listing !== null && leaderOf(observed) === node)
+function unblocking(node: NodeId, snapshot: ClusterSnapshot): string | null {
+  const serving = [...snapshot.partitions.values()].filter((one) => one.listing !== null && hasLeader(one, snapshot))
+  const blocked = serving.find((observed) => unconfirmedBy(observed).includes(node))
+  if (blocked !== undefined) return `vearchctl partitions move ${blocked.id} --from ${node}`
+  const led = serving.filter((observed) => leaderOf(observed) === node)
   if (led.some((observed) => intendedReplicas(observed).length > 1)) {
     return `vearchctl partitions transfer-leader --from ${node}`
   }

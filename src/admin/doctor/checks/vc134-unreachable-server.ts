@@ -57,6 +57,6 @@ export const vc134: Check = {
 function messageOf(noAnswer: NoAnswer, address: string | null): Message {
   const {reason, detail, isTaken = false} = noAnswer
   if (isTaken) return say('VC134.taken', {address})
-  if (reason !== 'late') return say('VC134', {address, detail})
+  if (reason !== 'late') return say('VC134', {address, detail: detail.replace(`${address}: `, '')})
   return isThere(noAnswer) ? say('VC134.stuck', {address}) : say('VC134.late', {address})
 }

@@ -2,6 +2,7 @@ import {lacksRouters, routerFaults} from '../../health/conditions.js'
 import {texts} from '../../messages/message.js'
 import {nextForSilentProcess, usualStart} from '../../nodes/start-commands.js'
 import {isThere} from '../../snapshot/answer.js'
+import {machineOfRouter} from '../../snapshot/known-routers.js'
 import type {Check} from '../check.js'
 import {evidence, type Found, ofCluster, ofRouter} from '../finding.js'
 
@@ -53,14 +54,9 @@ export const vc138: Check = {
         evidence: [evidence(source, {noAnswer: detail})],
         next: nextForSilentProcess(noAnswer, address, metadata.startedRouters.get(address)?.value ?? {}, {
           usual: startRouter,
-          machine: machineOf(address),
+          machine: machineOfRouter(address),
         }),
       }),
     )
   },
-}
-
-/** Without the port. An address of version 6 stays whole, because that of a Vearch router has no port. */
-function machineOf(address: string): string {
-  return /^([^:]+):\d+$/.exec(address)?.[1] ?? address
 }

@@ -19,6 +19,7 @@ export const whyChinese = {
   'why.majority': '{all} 个副本中有 {live} 个在线；选出主副本需要 {needed} 个',
   'why.majorityLost': '仅当节点 {dead} 已永久丢失时：可让剩余的副本单独担任主副本',
   'why.startFirst': '服务器启动时会等待 master 和 etcd，请先让它们恢复',
+  'why.noVote': '节点 {node} 的磁盘已满，无法保存投票：请先在该节点上释放一些空间',
   'why.noElection': '多数副本在线，但没有主副本：副本之间无法通信，或正在选举（任期 {term}）',
   'why.node.up': '节点 {node} 在线',
   'why.node.damaged': '节点 {node} 在运行，但 {file} 已被删除：节点停止时，所保存的数据就会丢失，因此它不再接收新副本',

@@ -1,0 +1,29 @@
+/** Finds out which partition servers a router cannot reach. An operator's machine may reach them all the same. */
+import type {UnreachedServer} from '../entity/report.js'
+import {toCodedError} from '../errors/coded-error.js'
+import type {LiveView} from '../meta/live-view.js'
+import type {PsCaller} from '../rpc/ps-api.js'
+import type {ReplicaChoice} from './replica-choice.js'
+
+/** Well below the time that commands give a router. */
+const timeoutMs = 500
+
+/** Pings every registered server. One that is only late counts if the last request of a client did not reach it either. */
+export async function unreachedServers(
+  view: LiveView,
+  rpc: PsCaller,
+  replicas: ReplicaChoice,
+): Promise<readonly UnreachedServer[]> {
+  const found = [...view.servers.values()].map(async ({name, ip, rpc_port}): Promise<UnreachedServer[]> => {
+    try {
+      await rpc.call({host: ip, port: rpc_port}, 'ping', {}, {timeoutMs, isProbe: true})
+      replicas.markReached(name)
+      return []
+    } catch (thrown) {
+      const {errorName, detail} = toCodedError(thrown)
+      const late = errorName === 'TIMEOUT' || errorName === 'SERVICE_UNAVAILABLE'
+      return late && !replicas.isFaulty(name) ? [] : [{node_id: name, error: detail, late}]
+    }
+  })
+  return (await Promise.all(found)).flat()
+}
