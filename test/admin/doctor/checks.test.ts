@@ -945,7 +945,7 @@ test('a full server passes on what others can lead, and has to give up an only r
   }
   expect(nextFor(() => {})).toBe('vearchctl partitions transfer-leader --from 1')
   expect(nextFor((cluster) => cluster.changeInfo(2, 2, {unconfirmed_by: [nodeId(1)]}))).toBe(
-    'vearchctl partitions move 2 --from 1',
+    'vearchctl partitions disk --node 1',
   )
   const loseLeader = (cluster: ClusterFixture) => {
     for (const node of [1, 2, 3]) cluster.raft(node, 1, {Leader: 0})

@@ -88,13 +88,12 @@ export const vc123: Check = {
 }
 
 /**
- * A replica without which no write is confirmed has to move. A leader on a full server refuses its partition's writes: another
- * replica can take them, and the only one has to move. Null if the server holds up nothing that has a leader.
+ * A leader on a full server refuses its partition's writes. Another replica can take them; the only one has to move. Null if the
+ * server leads nothing, or if even its log has no room: only free space is sure to help then.
  */
 function unblocking(node: NodeId, snapshot: ClusterSnapshot): string | null {
   const serving = [...snapshot.partitions.values()].filter((one) => one.listing !== null && hasLeader(one, snapshot))
-  const blocked = serving.find((observed) => unconfirmedBy(observed).includes(node))
-  if (blocked !== undefined) return `vearchctl partitions move ${blocked.id} --from ${node}`
+  if (serving.some((observed) => unconfirmedBy(observed).includes(node))) return null
   const led = serving.filter((observed) => leaderOf(observed) === node)
   if (led.some((observed) => intendedReplicas(observed).length > 1)) {
     return `vearchctl partitions transfer-leader --from ${node}`
