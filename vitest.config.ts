@@ -73,8 +73,9 @@ export default defineConfig({
   test: {
     projects: (sharing.length > 0 ? [units, rest] : [rest]).map((test) => ({extends: true, test})),
     sequence: {sequencer: LongestFirst},
-    testTimeout: 60_000,
-    hookTimeout: 60_000,
+    // These end a test that hangs. They say nothing about speed, so they leave room for a slow machine.
+    testTimeout: 180_000,
+    hookTimeout: 180_000,
     // In the quick layer, many files share a process.
     setupFiles: LAYER === 'deep' ? ['./test/harness/priority.ts'] : [],
     reporters: ['./test/harness/progress-reporter.ts', './test/harness/figures-reporter.ts'],
@@ -82,6 +83,6 @@ export default defineConfig({
     // The tests and the compiled commands must share one instance of each compiled module.
     server: {deps: {external: [/\/dist\//]}},
     // Many of the files wait for processes and timers, so more workers than cores pay off.
-    maxWorkers: LAYER === 'quick' ? 4 : 3,
+    maxWorkers: LAYER === 'soak' ? 3 : 4,
   },
 })

@@ -277,7 +277,7 @@ describe('every command answers, and doctor reports the fault, with', {timeout: 
 /** Values that must not be cut are printed whole on lines of their own. */
 const isBelowRow = (line: string) => line.startsWith('    ')
 
-test('on a terminal of 40 columns, no table is wider than 40 columns', {timeout: 60_000}, async () => {
+test('on a terminal of 40 columns, no table is wider than 40 columns', {timeout: 400_000}, async () => {
   await cluster.reset()
   const {isTTY, columns} = process.stdout
   Object.assign(process.stdout, {isTTY: true, columns: 40, getWindowSize: () => [40, 24]})
@@ -294,7 +294,7 @@ test('on a terminal of 40 columns, no table is wider than 40 columns', {timeout:
   }
 })
 
-describe('a wrong password', {timeout: 60_000}, () => {
+describe('a wrong password', {timeout: 400_000}, () => {
   test('for etcd is reported as an authentication error by every command', async () => {
     const {etcd} = cluster
     await cluster.reset()

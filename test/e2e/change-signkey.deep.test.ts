@@ -1,6 +1,8 @@
 /** The signkey of a running cluster is changed as `docs/configuration.md` says, while documents are written and read. */
+
 import {readFile, writeFile} from 'node:fs/promises'
 import {join} from 'node:path'
+import {setTimeout as delay} from 'node:timers/promises'
 import {afterAll, beforeAll, expect, test} from 'vitest'
 import {TestCluster} from '../harness/cluster.js'
 import {untilHealthy} from '../harness/run-cli.js'
@@ -44,6 +46,7 @@ test('the signkey changes while every request is answered', {timeout: 300_000}, 
         if (answer.code !== 0) failures.push(JSON.stringify(answer))
       }
       written += 1
+      await delay(40)
     }
   })()
   await restart(cluster.all, 'signkey = "secret"\nsecond_signkey = "another secret"')

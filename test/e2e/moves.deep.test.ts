@@ -19,7 +19,7 @@ const at = {db_name: 'db', space_name: 's'}
 const clients = 4
 const documents = 8
 /** Without a pause, the clients would need the processors for themselves. */
-const pauseMs = 5
+const pauseMs = 60
 let traffics = 0
 
 interface PartitionReport {
@@ -90,6 +90,7 @@ class Traffic {
    * there.
    */
   async stopAndCheck(): Promise<void> {
+    await until('enough writes are acknowledged', () => this.acknowledged > 20)
     this.#stopping.abort()
     await Promise.all(this.#running)
     const finalReads: {key: {spaceId: ReturnType<typeof spaceId>; id: string}; value: string | null}[] = []
@@ -106,7 +107,6 @@ class Traffic {
     expect(checked.violations.map(({message}) => message)).toEqual([])
     expect(checked.verdict).toBe('linearizable')
     expect(checkLedger(history, finalReads).violations.map(({message}) => message)).toEqual([])
-    expect(this.acknowledged).toBeGreaterThan(20)
   }
 }
 

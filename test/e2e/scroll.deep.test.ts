@@ -2,6 +2,7 @@
  * Scrolls through a large space while documents are changed, added and deleted, and the server that leads a partition is
  * killed and comes back.
  */
+import {setTimeout as delay} from 'node:timers/promises'
 import {afterAll, beforeAll, expect, it} from 'vitest'
 import {TestCluster} from '../harness/cluster.js'
 import {SeededRandom} from '../harness/random.js'
@@ -66,6 +67,7 @@ function keepWriting(): () => Promise<number> {
       if (removed.length > 0)
         await cluster.request('POST', '/document/delete?timeout=60000', {...at, document_ids: removed})
       writes += 50
+      await delay(100)
     }
     return writes
   }

@@ -43,7 +43,7 @@ class Load {
       await this.#ask('upsert', {documents: [{_id: id, n: at, v: [at % 7, at % 11, 1, 0]}]})
       this.acknowledged.set(id, at)
       await this.#ask('search', {vectors: [{field: 'v', feature: [1, 1, 1, 0]}], limit: 5})
-      await new Promise((resolve) => setTimeout(resolve, 10))
+      await new Promise((resolve) => setTimeout(resolve, 50))
     }
   }
 

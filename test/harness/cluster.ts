@@ -138,7 +138,7 @@ export class TestCluster {
   async whenReady(): Promise<void> {
     try {
       // Requests without a pause would take the processor from the nodes that start.
-      await until('every node is ready', () => this.#isReady(), 60_000, 100)
+      await until('every node is ready', () => this.#isReady(), 90_000, 200)
     } catch (thrown) {
       const printed = this.all.map(({process: {label, output}}) => `--- ${label}\n${output.slice(-3_000)}`).join('\n')
       throw new Error(`${(thrown as Error).message}\n${printed}`)

@@ -5,6 +5,6 @@
 import {setPriority} from 'node:os'
 import {expect} from 'vitest'
 
-const computing = /\/test\/(?:check|contract|engine|install|raft|sim)\//
+const computing = /\/test\/(?:check|contract|engine|raft|sim)\//
 
 if (computing.test(expect.getState().testPath ?? '')) setPriority(5)

@@ -2,7 +2,7 @@ import {setTimeout as delay} from 'node:timers/promises'
 
 /** The pause grows to this share of the time that has passed, and no further than `pauseMsMax`. */
 const pauseShare = 0.05
-const pauseMsMax = 25
+const pauseMsMax = 200
 
 /**
  * Waits until a condition is true, and checks it every `everyMs`. During a long wait, a check that returns a promise is made less
