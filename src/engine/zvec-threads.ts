@@ -40,7 +40,8 @@ export function startZvec(): void {
   // Arrow reads these variables at its first use, and creates its threads when it needs them.
   process.env.OMP_NUM_THREADS = String(readsMax + sparePoolThreads)
   delete process.env.OMP_THREAD_LIMIT
-  const optimizeThreads = Math.max(1, Math.floor(cores / 2))
+  // Only Linux has a priority for each thread. Elsewhere, half of the cores are left to requests.
+  const optimizeThreads = process.platform === 'linux' ? cores : Math.max(1, Math.floor(cores / 2))
   const before = new Set(threadIds())
   ZVecInitialize({queryThreads: cores, optimizeThreads, logLevel: ZVecLogLevel.FATAL})
   // zvec creates the threads of its two pools during this call, those for index builds last
