@@ -228,7 +228,7 @@ async function handle(app: App, spec: RouteSpec, request: FastifyRequest, exchan
       : await deadline.within(() => BodyPieces.of(rawBody, list, app.options.clock))
   const {clock} = app.options
   const parse = () => (spec.body === 'raw' ? undefined : parseBody(rawBody, spec))
-  const body = pieces !== null ? pieces.rest : await inParseTurn(rawBody.length, {clock, signal: context.signal}, parse)
+  const body = pieces !== null ? pieces.rest : await inParseTurn(rawBody.length, {clock, signal: deadline.stop}, parse)
   if (isObject(body) && typeof body.name === 'string') subject.name = body.name
   const routeRequest: RouteRequest = {
     params: request.params as Record<string, string>,
