@@ -70,8 +70,7 @@ export default class PartitionsList extends BaseCommand<typeof PartitionsList> {
     const listing = await listPartitions(meta, filter)
     if (listing.rows.length === 0 && filter.nodeId !== undefined) await requireNode(meta, filter.nodeId)
     if (!this.session.isLive || !listing.rows.some(({state}) => state === 'lost')) return shown(listing, partitionView)
-    const caveat = sentence`lost means that no server of the partition has a lease; with --live, they are asked whether they still run`
-    const exit = listing.exit ?? (listing.warnings.length === 0 ? 'ok' : 'partial')
-    return shown({...listing, warnings: [...listing.warnings, caveat], exit}, partitionView)
+    const footnote = sentence`lost means that no server of the partition has a lease; with --live, they are asked whether they still run`
+    return {...shown(listing, partitionView), footnote}
   }
 }

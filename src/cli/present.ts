@@ -49,7 +49,7 @@ export async function present<Row>(result: Result<Row>, options: PresentOptions)
   await warn(warnings.slice(0, leadingWarnings), options)
   await write(await resultText({...result, rows}, options))
   await warn(warnings.slice(leadingWarnings), options)
-  comment(result, {rows: rows.length, hidden}, options)
+  await comment(result, {rows: rows.length, hidden}, options)
 }
 
 /** Everything that is written to stdout. */
@@ -86,14 +86,15 @@ async function warn(warnings: readonly Text[], {format, words}: PresentOptions):
   for (const warning of warnings) notify(`${words.warning}: ${translated(warning)}`)
 }
 
-function comment<Row>(
-  {source, exit = 'ok'}: Result<Row>,
+async function comment<Row>(
+  {source, footnote, exit = 'ok'}: Result<Row>,
   {rows, hidden}: {rows: number; hidden: number},
   {format, hasSource, words}: PresentOptions,
-): void {
+): Promise<void> {
   if (format !== 'table' && format !== 'wide') return
   // An incomplete answer without rows does not mean that there are none.
   if (rows === 0 && exit !== 'partial' && exit !== 'unreachable') notify(words.none)
   if (hidden > 0) notify(words.moreRows(hidden))
+  if (footnote !== undefined) notify((await translatorFor(words.language))(footnote))
   if (hasSource && source !== null) notify(`${words.source}: ${source}`)
 }

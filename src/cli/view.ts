@@ -1,5 +1,7 @@
 /** How the rows of a command are shown. Commands return rows as data; a view defines the columns. */
+
 import type {Listing} from '../admin/listing.js'
+import type {Text} from '../entity/sentence.js'
 
 export type Tone = 'good' | 'uncertain' | 'bad'
 
@@ -31,6 +33,8 @@ export interface Result<Row> extends Listing<Row> {
   readonly view: View<Row>
   /** Text that replaces the plain table. */
   readonly text?: string
+  /** Stands below a table, for people. It is no warning: scripts and the exit code do not see it. */
+  readonly footnote?: Text
   /** The first warnings, this many, concern all rows, and are shown before them. */
   readonly leadingWarnings?: number
   /** The rows have already been shown. */
