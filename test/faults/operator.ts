@@ -1,7 +1,11 @@
 /** An operator who asks the tool about a fault until it names it, and repairs it. */
+import assert from 'node:assert/strict'
+import {existsSync} from 'node:fs'
 import {mkdtemp, rm} from 'node:fs/promises'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
+import type {Health} from '../../src/admin/health/health.js'
+import {exitCode} from '../../src/errors/codes.js'
 import {reportFault} from '../harness/fault-figures.js'
 import {type CliRun, runCli} from '../harness/run-cli.js'
 import {until} from '../harness/until.js'
@@ -9,6 +13,7 @@ import {until} from '../harness/until.js'
 const waitMs = 60_000
 
 export class Operator {
+  #bundles = 0
   #named: {readonly fault: string; readonly seconds: number; readonly question: string} | null = null
 
   private constructor(
@@ -47,7 +52,29 @@ export class Operator {
     const askedAt = performance.now()
     const run = await this.says(args, pattern)
     this.#named = {fault, seconds: (performance.now() - askedAt) / 1_000, question: `vearchctl ${args.join(' ')}`}
+    await this.#checkAgreement()
     return run
+  }
+
+  /** All commands say the same about the fault. They read one bundle, because a live cluster changes between two commands. */
+  async #checkAgreement(): Promise<void> {
+    const bundle = join(this.home, `bundle-${++this.#bundles}.jsonl`)
+    const written = await this.run('debug', 'bundle', bundle, '--no-logs', '--node-timeout', '1s', '--timeout', '5s')
+    // There is no bundle without metadata.
+    if (!existsSync(bundle) && [exitCode.unreachable, exitCode.notFound].some((code) => code === written.code)) return
+    const rows = async <Row>(...args: string[]): Promise<Row[]> => {
+      const {stdout} = await this.run(...args, '--snapshot', bundle, '--json')
+      return JSON.parse(stdout).data ?? assert.fail(stdout)
+    }
+    const [health] = await rows<Health>('health')
+    const [status] = await rows<{health: Health}>('status')
+    assert.deepEqual(status?.health, health)
+    const isCritical = (await rows<{severity: string}>('doctor')).some(({severity}) => severity === 'critical')
+    assert.notEqual(health?.word, isCritical ? 'OK' : 'CRITICAL')
+    const listed = await rows<{state: string}>('partitions', 'list', '--live')
+    // The list also has partitions that are being deleted, as orphans.
+    for (const [state, count] of Object.entries(health?.partitions ?? {}))
+      if (state !== 'orphan') assert.equal(listed.filter((row) => row.state === state).length, count, state)
   }
 
   /** Runs a command that changes something, and fails with its output if it fails. */
