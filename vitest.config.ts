@@ -19,17 +19,19 @@ const layers = {
   quick: {
     include: ['test/**/*.test.ts'],
     exclude: deepTests,
+    workers: 6,
     settings: {EXPLORER_STATES: 12_000, FUZZ_SEQUENCES: 8, FUZZ_OPERATIONS: 500, HISTORIES: 100, RAFT_SEEDS: 5},
   },
   deep: {
     include: [...deepTests, ...testsThatAcceptEffort()],
     exclude: [],
+    workers: 4,
     settings: {
       ...{PROPERTY_RUNS: 3_500, EXPLORER_STATES: 300_000, FUZZ_SEQUENCES: 200, FUZZ_OPERATIONS: 12_000},
       ...{CLI_PROCESSES: 1, SWEEP_STRIDE: 3},
     },
   },
-  soak: {include: ['test/soak/*.soak.ts'], exclude: [], settings: {CLI_PROCESSES: 1}},
+  soak: {include: ['test/soak/*.soak.ts'], exclude: [], workers: 3, settings: {CLI_PROCESSES: 1}},
 }
 
 const {LAYER = 'quick'} = process.env
@@ -83,6 +85,6 @@ export default defineConfig({
     // The tests and the compiled commands must share one instance of each compiled module.
     server: {deps: {external: [/\/dist\//]}},
     // Many of the files wait for processes and timers, so more workers than cores pay off.
-    maxWorkers: LAYER === 'soak' ? 3 : 4,
+    maxWorkers: layer.workers,
   },
 })
