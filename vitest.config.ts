@@ -19,7 +19,7 @@ const layers = {
   quick: {
     include: ['test/**/*.test.ts'],
     exclude: deepTests,
-    workers: 6,
+    workers: 4,
     settings: {EXPLORER_STATES: 12_000, FUZZ_SEQUENCES: 8, FUZZ_OPERATIONS: 500, HISTORIES: 100, RAFT_SEEDS: 5},
   },
   deep: {
