@@ -59,6 +59,7 @@ export class BackupTasks {
   async begin({kind, ...subject}: TaskSubject, call: Call): Promise<RunningTask> {
     const {repository} = this.dependencies
     const key = repository.keys.backupTask(kind, subject.db_name, subject.space_name)
+    await this.session.renew({signal: call.signal})
     const lease = this.session.leaseId
     const claim = `${repository.keys.lock('backup')}/${lease}-${++this.#claims}`
     const options = {signal: call.signal}

@@ -9,7 +9,7 @@ import type {Clock} from '../env/clock.js'
 import type {Log} from '../env/log.js'
 import {CodedError, toCodedError} from '../errors/coded-error.js'
 import type {MetaRepository} from '../meta/repository.js'
-import type {LeaseId} from '../meta/store.js'
+import type {CallOptions, LeaseId} from '../meta/store.js'
 
 const ttlSecondsDefault = 15
 const renewalsPerTtl = 3
@@ -64,6 +64,18 @@ export class MasterSession {
     return this.#lease
   }
 
+  /** Renews the lease, or replaces one that has expired, as after a long pause of etcd or of this process. */
+  async renew(options: CallOptions): Promise<void> {
+    const {store} = this.repository
+    const known = this.leaseId
+    if ((await store.renewLease(known, options)) > 0) return
+    const {id} = await store.grantLease(this.ttlSeconds, options)
+    // If another call has replaced it meanwhile, keys may depend on that lease already.
+    if (this.#lease !== known) return
+    this.#lease = id
+    this.log.warn('master.session.renewed', {reason: 'the lease had expired'})
+  }
+
   claim(): Claim {
     const lease = this.leaseId
     const key = `${this.repository.keys.lock('space')}/${lease}-${++this.#claims}`
@@ -83,17 +95,12 @@ export class MasterSession {
 
   async #keepAlive(): Promise<void> {
     const {signal} = this.#stopping
-    const {store} = this.repository
     let waitMs = (this.ttlSeconds * 1_000) / renewalsPerTtl
     for (;;) {
       await this.clock.sleep(waitMs, signal).catch(() => {})
       if (signal.aborted) return
       try {
-        const left = this.#lease === null ? 0 : await store.renewLease(this.#lease, {signal})
-        if (left === 0) {
-          this.#lease = (await store.grantLease(this.ttlSeconds, {signal})).id
-          this.log.warn('master.session.renewed', {reason: 'the lease had expired'})
-        }
+        await this.renew({signal})
         waitMs = (this.ttlSeconds * 1_000) / renewalsPerTtl
       } catch (thrown) {
         if (signal.aborted) return

@@ -71,7 +71,8 @@ export class SpaceCreation {
   /** Creates a space, with documents if there is a content. It is published when every replica has them. */
   async createPlanned(dbName: string, plan: SpacePlan, content: SpaceContent | null, call: Call): Promise<Space> {
     const servers = await this.#liveCandidates(dbName, plan, call)
-    const claim = (content?.session ?? this.session).claim()
+    const session = content?.session ?? this.session
+    const claim = session.claim()
     let reserved: Space | null = null
     try {
       const {store} = this.dependencies.repository
@@ -84,6 +85,11 @@ export class SpaceCreation {
     } catch (thrown) {
       // This is also done if the outcome of the reservation is unknown. There may then be nothing to remove.
       if (reserved !== null || isUnknown(thrown)) this.removal.undoCreation(claim)
+      else if (thrown instanceof CodedError && thrown.errorName === 'META_REFUSED') {
+        // The lease may have expired since its last renewal. Nothing was written, so the creation can begin again.
+        await session.renew({signal: call.signal})
+        if (session.leaseId !== claim.lease) return await this.createPlanned(dbName, plan, content, call)
+      }
       throw thrown
     } finally {
       claim.release()

@@ -30,6 +30,15 @@ async function untilNothingIsLeft(): Promise<void> {
 }
 
 describe('creating a space', () => {
+  test('succeeds right after the lease of the master has expired', async () => {
+    await withDb(1)
+    const {store} = harness.master
+    const leases = async () => (await store.range(harness.keys.duty(''))).kvs.flatMap(({lease}) => lease ?? [])
+    await until('the master has taken a task under its lease', async () => (await leases()).length > 0)
+    for (const lease of await leases()) await store.revokeLease(lease)
+    expect(await harness.call('POST', '/dbs/d/spaces', spaceBody('s'))).toMatchObject({code: 0})
+  })
+
   test('answers once every partition has a leader, with the stored record', async () => {
     await withDb(2)
     const created = await harness.call('POST', '/dbs/d/spaces', spaceBody('s', {partitions: [{id: 99}], extra: 1}))
