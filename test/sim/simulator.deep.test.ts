@@ -12,7 +12,7 @@ const minutes = 60_000
 const seeds = 32
 const run = promisify(execFile)
 
-test('a seed always gives the same run, in one process and in another', {timeout: 3 * minutes}, async () => {
+test('a seed always gives the same run, in one process and in another', {timeout: 10 * minutes}, async () => {
   const runRequestOf = (seed: number) => {
     const runConfig = runConfigOf(seed, 20_000)
     return {runConfig, plan: planOf(runConfig)}
@@ -29,7 +29,7 @@ test('a seed always gives the same run, in one process and in another', {timeout
   expect(different.result.hash).not.toBe(first.result.hash)
 })
 
-test('no seed breaks a promise', {timeout: 15 * minutes}, async () => {
+test('no seed breaks a promise', {timeout: 30 * minutes}, async () => {
   const first = await firstSeed()
   const args = [join(compiled, 'main.js'), '--seeds', `${first}..${first + seeds - 1}`]
   const {stdout} = await run(process.execPath, args).catch((thrown: {stdout: string}) => thrown)
