@@ -5,12 +5,13 @@
  */
 
 import type {NodeId, PartitionId} from '../../entity/ids.js'
-import {parseJson, stringifyJson} from '../../entity/json.js'
+import {stringifyJson} from '../../entity/json.js'
 import {isUnderWay, type ReplicaChange} from '../../entity/replica-change.js'
 import type {PartitionInfo} from '../../entity/report.js'
 import {sentence} from '../../entity/sentence.js'
 import type {Space} from '../../entity/space.js'
 import {CodedError} from '../../errors/coded-error.js'
+import {decodeRecord} from '../../meta/repository.js'
 import type {KeyValue} from '../../meta/store.js'
 import type {GuardedWriter} from '../changes/guarded-writer.js'
 import {type Objection, type Proposal, proposal} from '../changes/proposal.js'
@@ -100,7 +101,7 @@ function leadingAlone(
   }
 }
 
-/** Errors: PARTITION_NOT_EXIST; GUARD_FAILED if its replicas are being changed, and that can go on. */
+/** Errors: PARTITION_NOT_EXIST; GUARD_FAILED if its replicas are being changed and a majority of them is up. */
 function lostPartition(snapshot: ClusterSnapshot, id: PartitionId): ListedPartition {
   const observed = snapshot.partitions.get(id)
   const refused = (errorName: 'PARTITION_NOT_EXIST' | 'GUARD_FAILED', detail: ReturnType<typeof sentence>) =>
@@ -231,14 +232,14 @@ async function beginOn(
 /** A change of the replicas that has lost its majority can never end by itself, and means nothing to the new group. */
 function cancellationOf(before: KeyValue | null): {key: string; before: KeyValue; after: string}[] {
   if (before === null) return []
-  const change = parseJson(new TextDecoder().decode(before.value)) as ReplicaChange
+  const change = decodeRecord<ReplicaChange>(before.value)
   const cancelled: ReplicaChange = {...change, state: 'cancelled', step: 'end', waits_for: '', ended: change.since}
   return isUnderWay(change) ? [{key: before.key, before, after: stringifyJson(cancelled)}] : []
 }
 
 /** The record of the space with the node as the only replica of the partition; null if it does not list the partition. */
 function placedOn({value}: KeyValue, id: PartitionId, node: NodeId): Space | null {
-  const space = parseJson(new TextDecoder().decode(value)) as Space
+  const space = decodeRecord<Space>(value)
   if (!space.partitions.some((partition) => partition.id === id)) return null
   const partitions = space.partitions.map((each) => (each.id === id ? {...each, replicas: [node]} : each))
   return {...space, partitions}

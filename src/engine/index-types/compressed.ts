@@ -1,5 +1,5 @@
 /**
- * The structure of the types that save memory: inverted lists of RaBitQ codes (Gao and Long, 2024). A search scans codes, and reads
+ * The structure of the types that save memory: inverted lists of RaBitQ codes. A search scans codes, and reads
  * the full vectors of its best candidates only, which give exact scores.
  *
  * It is the one compressed index of zvec 0.7.0 that keeps every document and can also search exactly.
