@@ -1,5 +1,5 @@
 import {requireNode} from '../../src/admin/nodes/registered.js'
-import {listPartitions} from '../../src/admin/partitions/list-partitions.js'
+import {listConfirmed} from '../../src/admin/partitions/list-confirmed.js'
 import {partitionStates} from '../../src/admin/partitions/partition-health.js'
 import type {PartitionLine} from '../../src/admin/partitions/partition-line.js'
 import type {PartitionRow} from '../../src/admin/partitions/partition-row.js'
@@ -9,12 +9,11 @@ import {boolean, integer, string} from '../../src/cli/parameters/flags.js'
 import {partitionView} from '../../src/cli/partition-view.js'
 import {type Result, shown} from '../../src/cli/view.js'
 import {nodeId} from '../../src/entity/ids.js'
-import {sentence} from '../../src/entity/sentence.js'
 
 export default class PartitionsList extends BaseCommand<typeof PartitionsList> {
   static override summary = 'List partitions, their replicas and their state.'
   static override description =
-    `Reads only the metadata and does not contact the servers. -o wide shows why a partition is not ok.
+    `Reads the metadata. With a configuration file, it asks the servers before it calls a partition lost or leaderless. -o wide shows why a partition is not ok.
 
 --live also asks the servers, and shows documents, size, index and the lag of the slowest replica of each partition; -o wide adds the raft state.
 
@@ -66,11 +65,9 @@ export default class PartitionsList extends BaseCommand<typeof PartitionsList> {
       ])
       return shown(await listLive(this.session, filter), livePartitionView(await this.catalogue()))
     }
-    const meta = await this.session.reading()
-    const listing = await listPartitions(meta, filter)
-    if (listing.rows.length === 0 && filter.nodeId !== undefined) await requireNode(meta, filter.nodeId)
-    if (!this.session.isLive || !listing.rows.some(({state}) => state === 'lost')) return shown(listing, partitionView)
-    const footnote = sentence`lost means that no server of the partition has a lease; with --live, they are asked whether they still run`
-    return {...shown(listing, partitionView), footnote}
+    const listing = await listConfirmed(this.session, filter)
+    if (listing.rows.length === 0 && filter.nodeId !== undefined)
+      await requireNode(await this.session.reading(), filter.nodeId)
+    return shown(listing, partitionView)
   }
 }

@@ -46,6 +46,20 @@ describe('partition servers', {timeout: 120_000}, () => {
     await operator.isHealthyAfter('vearchctl node restart')
   })
 
+  test('two are frozen: the list of partitions does not take their expired leases for proof', async () => {
+    const {operator} = under
+    const frozen = (await under.holders(1)).slice(0, 2)
+    for (const {process} of frozen) process.signal('SIGSTOP')
+    await operator.says(['node', 'list'], /frozen.*frozen/s)
+    const stateIn = async (...flags: string[]) =>
+      JSON.parse((await operator.run('partitions', 'list', '--json', ...flags)).stdout).data[0]
+    const [listed, live] = [await stateIn(), await stateIn('--live')]
+    expect(listed.state).toBe(live.state)
+    expect(listed.reason).not.toContain('down')
+    for (const {process} of frozen) process.signal('SIGCONT')
+    await operator.isHealthyAfter('waiting')
+  })
+
   test.each([
     {role: 'master', code: 'VC140', process: () => under.cluster.masters[0]?.process},
     {role: 'router', code: 'VC138', process: () => under.cluster.routers[0]?.process},

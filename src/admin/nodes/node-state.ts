@@ -55,9 +55,9 @@ export function nodeState(id: NodeId, {metadata, nodes}: Observed): LiveNodeStat
 }
 
 /**
- * What a snapshot proves about a server's ability to serve. `down` has no lease; `unreachable` certainly does not serve
- * at its address; `late` did not answer in time, which a busy machine explains as well as a frozen process. Such a machine may
- * also have been too late to renew the lease.
+ * What a snapshot proves about a server's ability to serve. `down` has no lease or no process; `unreachable`
+ * certainly does not serve at its address; `late` did not answer in time, which a busy machine explains as well as a
+ * frozen process. Such a machine may also have been too late to renew the lease.
  */
 export type Contact = 'up' | 'notAsked' | 'late' | 'unreachable' | 'down'
 
@@ -68,6 +68,7 @@ export function contactWith(id: NodeId, snapshot: ClusterSnapshot): Contact {
   const answer = nodes.get(id)
   if (answer === undefined) return 'notAsked'
   if (answer.answered) return 'up'
+  if (absenceOf(id, snapshot) === 'ended') return 'down'
   const {reason} = answer.noAnswer
   return reason === 'notAsked' || reason === 'late' ? reason : 'unreachable'
 }

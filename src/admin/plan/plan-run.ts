@@ -231,9 +231,11 @@ class PlanRun {
     const {id, steps} = this.#plan
     const {errorName, outcome} = toCodedError(this.parts.signal.reason)
     const goesOn = begun !== null && begun.do !== 'writeRecord'
-    const detail = goesOn
-      ? sentence`cancelled after ${at} of ${steps.length} steps; the masters complete the step that they have begun`
-      : sentence`cancelled after ${at} of ${steps.length} steps`
+    const ended =
+      errorName === 'TIMEOUT'
+        ? sentence`timed out after ${at} of ${steps.length} steps`
+        : sentence`cancelled after ${at} of ${steps.length} steps`
+    const detail = goesOn ? sentence`${ended}; the masters complete the step that they have begun` : ended
     const hint =
       goesOn && changedPartition(begun) !== null
         ? sentence`to stop that step as well: vearchctl plan cancel ${id}; to continue: vearchctl plan resume ${id}`

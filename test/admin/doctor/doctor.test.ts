@@ -31,7 +31,7 @@ test('what servers wait for when they start comes first: etcd and the masters', 
     }),
   )
   const order = new Set(findings.map(({subject: {kind}}) => kind))
-  expect([...order]).toEqual(['cluster', 'master', 'node', 'router'])
+  expect([...order]).toEqual(['cluster', 'master', 'partition', 'node', 'router'])
 })
 
 test('findings are sorted by severity, then by code', () => {

@@ -155,7 +155,12 @@ test('a cancelled run ends between two steps and has a hint how to resume', asyn
     state: 'cancelled',
     done: 1,
     of: 2,
-    error: {errorName: 'TIMEOUT', outcome: 'unknown', hint: `to continue: vearchctl plan resume ${drain().id}`},
+    error: {
+      errorName: 'TIMEOUT',
+      detail: 'timed out after 1 of 2 steps',
+      outcome: 'unknown',
+      hint: `to continue: vearchctl plan resume ${drain().id}`,
+    },
   })
   const resumed = prepare(run.executor.snapshot, run.disk)
   expect(await resumed.apply(drain())).toMatchObject({state: 'applied', done: 2})

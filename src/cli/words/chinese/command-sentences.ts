@@ -150,8 +150,8 @@ export const commandSentences: Readonly<Record<string, string>> = {
   'only {} of {} steps were done; make a new plan: vearchctl {}': '只执行了 {0}/{1} 步；请重新制定计划：vearchctl {2}',
   'a new critical problem appeared: {}': '出现了新的严重问题：{0}',
   'cancelled after {} of {} steps': '在完成 {0}/{1} 步后取消',
-  'cancelled after {} of {} steps; the masters complete the step that they have begun':
-    '在完成 {0}/{1} 步后取消；master 会完成已经开始的那一步',
+  'timed out after {} of {} steps': '在完成 {0}/{1} 步后超时',
+  '{}; the masters complete the step that they have begun': '{0}；master 会完成已经开始的那一步',
   'to stop that step as well: vearchctl plan cancel {}; to continue: vearchctl plan resume {}':
     '要同时停止那一步：vearchctl plan cancel {0}；继续执行：vearchctl plan resume {1}',
   '{} never have the state {}': '{0} 没有状态 {1}',

@@ -2,8 +2,6 @@
 export const partitionSentences: Readonly<Record<string, string>> = {
   '{}/{} has {} partitions, and cannot get fewer': '{0}/{1} 有 {2} 个分区，不能减少',
   '{}/{} has no range {}': '{0}/{1} 没有范围 {2}',
-  'lost means that no server of the partition has a lease; with --live, they are asked whether they still run':
-    'lost 表示该分区的服务器都没有租约；加上 --live 可查询它们是否仍在运行',
   'its ranges are {}': '它的范围是 {0}',
   '{}/{} is not partitioned by date': '{0}/{1} 不是按日期分区的',
   'a space gets its ranges when it is created, with "partition_rule"': '空间的范围在创建时由 "partition_rule" 指定',
