@@ -25,10 +25,7 @@ export function partitionRuleFault(rule: unknown, fields: readonly FieldSpec[], 
   return total > partitionsTotalMax ? `partitions:[${total}] should not exceed ${partitionsTotalMax}` : null
 }
 
-/**
- * Returns why these ranges cannot join the rule, or null, which means that they are a list of `PartitionRange`. A range
- * must end after all others: documents with an earlier date already are in the partitions of another range.
- */
+/** Returns why these ranges cannot join the rule, or null, which means that they are a list of `PartitionRange`. */
 export function newRangesFault(
   rule: PartitionRule,
   ranges: readonly PartitionRange[],
@@ -38,13 +35,23 @@ export function newRangesFault(
   const known = new Set(rule.ranges.map(({name}) => name))
   const taken = ranges.find((range) => isObject(range) && known.has(String(range.name)))
   if (taken !== undefined) return `range partition name [${taken.name}] already exists`
-  const fault = rangesFault([...rule.ranges, ...ranges])
+  const fault = rangesFault(ranges) ?? rangesFault(inOrder([...rule.ranges, ...ranges]))
   if (fault !== null) return fault
   const total = (rule.ranges.length + ranges.length) * partitionNum
   return total > partitionsTotalMax ? `partitions:[${total}] should not exceed ${partitionsTotalMax}` : null
 }
 
-/** New ranges by the time of their end, as far as they have one. They are not checked yet. */
+/**
+ * The ranges of a later rule among which the dates of the named range are divided: the new ones that directly precede
+ * it, and last the range itself.
+ */
+export function rangeParts(name: string, before: PartitionRule, {ranges}: PartitionRule): readonly PartitionRange[] {
+  const previous = before.ranges[before.ranges.findIndex((range) => range.name === name) - 1]
+  const after = (named: string | undefined) => ranges.findIndex((range) => range.name === named) + 1
+  return ranges.slice(after(previous?.name), after(name))
+}
+
+/** Ranges by the time of their end, as far as they have one. They are not checked yet. */
 export function inOrder(ranges: unknown): readonly PartitionRange[] {
   if (!Array.isArray(ranges)) return []
   const endOf = (range: unknown) => (isObject(range) ? parseTimestamp(String(range.value)) : null) ?? 0n

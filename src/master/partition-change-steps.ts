@@ -11,7 +11,7 @@
  * | `switching` | both are told; then the record lists only the new partitions    | refuse everything    | serve              |
  * | `undoing`   | the old partitions are told; then the new ones are removed      | serve                | are removed        |
  *
- * A space that only gets ranges goes from `creating` to `switching`.
+ * A space that only gets ranges after its last one goes from `creating` to `switching`.
  *
  * - A partition learns its part from the record of its space, which goes through the log of its group
  *   (`ps/transfer-account.ts`). It ignores records with an older version. A step waits until the leader of every

@@ -8,8 +8,14 @@
 import {type PartitionId, partitionId} from '../entity/ids.js'
 import type {Partition} from '../entity/partition.js'
 import {partitionChangeUnderWay, withPartitions} from '../entity/partition-change.js'
-import {inOrder, newRangesFault, partitionsTotalMax} from '../entity/partition-rule.js'
-import {isBeingCreated, type PartitionChange, type PartitionRule, type Space} from '../entity/space.js'
+import {inOrder, newRangesFault, partitionsTotalMax, rangeParts} from '../entity/partition-rule.js'
+import {
+  isBeingCreated,
+  type PartitionChange,
+  type PartitionRange,
+  type PartitionRule,
+  type Space,
+} from '../entity/space.js'
 import {partitionNumMax} from '../entity/space-request.js'
 import {CodedError, paramError} from '../errors/coded-error.js'
 import {errorCodes, errorNameOf} from '../errors/codes.js'
@@ -49,6 +55,24 @@ interface NewLayout {
   readonly replaces?: readonly PartitionId[]
   readonly partition_num: number
   readonly partition_rule?: PartitionRule
+  readonly needs?: Ability
+}
+
+/** What the servers must say that they can do. */
+type Ability = 'replacesPartitions' | 'dividesRanges'
+
+/** A new range that ends before another one takes some of its documents, so that one gets new partitions as well. */
+function layoutWithRanges(
+  {partitions, partition_num}: Space,
+  rule: PartitionRule,
+  added: readonly PartitionRange[],
+): NewLayout {
+  const partition_rule = {...rule, ranges: inOrder([...rule.ranges, ...added])}
+  const divided = rule.ranges.filter(({name}) => rangeParts(name, rule, partition_rule).length > 1)
+  const names = [...added, ...divided].flatMap(({name}) => Array.from({length: partition_num}, () => name))
+  const replaces = partitions.filter(({name}) => divided.some((range) => range.name === name)).map(({id}) => id)
+  const layout = {names, partition_num, partition_rule}
+  return replaces.length === 0 ? layout : {...layout, replaces, needs: 'dividesRanges'}
 }
 
 export class PartitionChanges {
@@ -165,13 +189,7 @@ export class PartitionChanges {
         const added = inOrder(ranges)
         const fault = newRangesFault(rule, added, stored.value.partition_num)
         if (fault !== null) throw paramError(fault)
-        const names = added.flatMap((range) => Array.from({length: stored.value.partition_num}, () => range.name))
-        const layout = {
-          names,
-          partition_num: stored.value.partition_num,
-          partition_rule: {...rule, ranges: [...rule.ranges, ...added]},
-        }
-        return this.#begin(dbName, stored, layout, call)
+        return this.#begin(dbName, stored, layoutWithRanges(stored.value, rule, added), call)
       },
       call,
     )
@@ -182,7 +200,7 @@ export class PartitionChanges {
   async #begin(
     dbName: string,
     stored: Stored<Space>,
-    {names, ...after}: NewLayout,
+    {names, needs = 'replacesPartitions', ...after}: NewLayout,
     call: Call,
   ): Promise<Amendment<Space>> {
     const {dependencies} = this
@@ -209,7 +227,7 @@ export class PartitionChanges {
         resourceExhausted: false,
       }),
     )
-    await this.#requireCurrentServers([...stored.value.partitions, ...made], call)
+    await this.#requireCurrentServers([...stored.value.partitions, ...made], needs, call)
     const {partitions} = withPartitions(stored.value, made)
     const began = Math.floor(dependencies.clock.wallMs() / 1_000)
     const change: PartitionChange = {id: version + 1, state: 'creating', partitions, ...after, began}
@@ -221,8 +239,8 @@ export class PartitionChanges {
     return {transaction, result: space}
   }
 
-  /** A server of an earlier version would go on to take writes for a partition that has been replaced. */
-  async #requireCurrentServers(partitions: readonly Partition[], call: Call): Promise<void> {
+  /** A server of an earlier version would take writes for a replaced partition, or copy documents to the wrong range. */
+  async #requireCurrentServers(partitions: readonly Partition[], needs: Ability, call: Call): Promise<void> {
     const {dependencies} = this
     const nodes = [...new Set(partitions.flatMap(({replicas = []}) => replicas))]
     const live = nodes.filter((node) => dependencies.view.servers.has(node))
@@ -231,7 +249,7 @@ export class PartitionChanges {
     )
     const old = live.filter((_, position) => {
       const ping = pings[position]
-      return ping?.ok === true && ping.value.replacesPartitions !== true
+      return ping?.ok === true && ping.value[needs] !== true
     })
     if (old.length === 0) return
     throw new CodedError('GUARD_FAILED', `nodes [${old}] run an earlier version, which can not change partitions`, {

@@ -8,13 +8,13 @@
  */
 import type {Document, FieldValue} from '../entity/document.js'
 import type {PartitionId} from '../entity/ids.js'
-import {ownerByHash, partitionChangeUnderWay} from '../entity/partition-change.js'
 import {type Clock, nextTurn} from '../env/clock.js'
 import {Turns} from '../env/turns.js'
 import {CodedError} from '../errors/coded-error.js'
 import {encodeDocuments} from '../rpc/document-codec.js'
 import type {PsCaller, PsRequest, PsResponse} from '../rpc/ps-api.js'
 import {encodeCommand} from './command.js'
+import {copyShares} from './copy-shares.js'
 import type {PartitionStateMachine} from './partition-state-machine.js'
 import type {CopyPosition} from './transfer-account.js'
 
@@ -152,17 +152,8 @@ export class DocumentCopying {
   }
 
   async #send({since, until, documents, gone}: Part, {targets}: Request, signal: AbortSignal): Promise<void> {
-    const {id: source, rpc} = this.parts
-    const ownerOf = this.#newOwner()
-    const parts = new Map<PartitionId, {documents: Document[]; gone: string[]}>()
-    const partOf = (id: string) => {
-      const owner = ownerOf(id)
-      const part = parts.get(owner) ?? {documents: [], gone: []}
-      parts.set(owner, part)
-      return part
-    }
-    for (const document of documents) partOf(document.id).documents.push(document)
-    for (const id of gone) partOf(id).gone.push(id)
+    const {id: source, rpc, state} = this.parts
+    const parts = copyShares(state.space, source, {documents, gone})
     await Promise.all(
       [...parts].map(async ([partitionId, part]) => {
         const target = targets.find(({partition}) => partition === partitionId)
@@ -172,33 +163,6 @@ export class DocumentCopying {
         await rpc.call(target, 'takeDocuments', request, {timeoutMs: takeTimeoutMs, signal})
       }),
     )
-  }
-
-  /** Returns which of the new partitions gets a document. */
-  #newOwner(): (documentId: string) => PartitionId {
-    const {id: source, state} = this.parts
-    const {partitions, partition_rule: rule} = state.space
-    const hasRanges = rule !== undefined
-    const range = partitions.find(({id}) => id === source)?.name
-    const made = partitionChangeUnderWay(state.space)?.partitions ?? []
-    const before = ownerByHash(
-      partitions.filter(({name}) => name === range),
-      {hasRanges},
-    )
-    const after = ownerByHash(
-      made.filter(({name}) => name === range),
-      {hasRanges},
-    )
-    return (documentId) => {
-      const owner = after(documentId)
-      if (owner === undefined) throw noLeader(source)
-      if (before(documentId) === source) return owner
-      throw new CodedError(
-        'GUARD_FAILED',
-        `document [${documentId}] is in partition ${source}, where an upsert with "partitions" has put it; another partition may have a document with the same id`,
-        {hint: 'delete such documents, and upsert them without "partitions"'},
-      )
-    }
   }
 }
 

@@ -80,6 +80,7 @@ export class Services {
         cluster: config.global.name,
         clockMs: this.parts.env.clock.wallMs(),
         replacesPartitions: true as const,
+        dividesRanges: true as const,
         formats: storedFormats,
       })),
       configuration: this.#calls.serve('configuration', async () => ({values: valuesInForce(config)})),

@@ -60,6 +60,7 @@ export interface PsApi {
       cluster: string
       clockMs?: number
       replacesPartitions?: true
+      dividesRanges?: true
       formats?: StoredFormats
     }
   }

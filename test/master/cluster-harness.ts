@@ -310,7 +310,7 @@ export class FakeServer {
       max_docid: 6,
     })
     return {
-      ping: async () => ({nodeId: nodeId(this.node), cluster: '', replacesPartitions: true}),
+      ping: async () => ({nodeId: nodeId(this.node), cluster: '', replacesPartitions: true, dividesRanges: true}),
       followSpace: async ({partitionId, space}) => ({role: partitionRole(space, partitionId)}),
       createPartition: async ({partitionId, space}) => {
         this.partitions.add(partitionId)

@@ -53,6 +53,16 @@ describe('the ranges of a space', () => {
     expect(report.data.errors).toBeUndefined()
   })
 
+  test('a range between others replaces the partitions of the one that it divides, if all servers can do that', async () => {
+    await withMonths()
+    const added = await add({name: 'august', value: '2024-09-01'}, {name: 'early', value: '2024-06-15'})
+    expect([...new Set(namesOf(added))]).toEqual(['may', 'early', 'june', 'july', 'august'])
+    expect(added.data.partitions.map(({id}: {id: number}) => id)).toEqual([1, 2, 7, 8, 11, 12, 5, 6, 9, 10])
+    for (const {behaviour, node} of harness.servers)
+      behaviour.ping = async () => ({nodeId: node as never, cluster: '', replacesPartitions: true})
+    expect((await add({name: 'april', value: '2024-05-01'})).msg).toContain('run an earlier version')
+  })
+
   test('a dropped range loses its partitions and their data, and its name is free again', async () => {
     await withMonths()
     const dropped = await drop('june')
@@ -98,7 +108,7 @@ describe('the ranges of a space', () => {
     ['add', {}, /ranges can not be empty/],
     ['add', {partition_rule: {ranges: [{name: 'may', value: '2025-01-01'}]}}, /partition name \[may\] already exists/],
     ['add', {partition_rule: {ranges: [{name: 'x', value: 'soon'}]}}, /value \[soon\] can not be parsed as date/],
-    ['add', {partition_rule: {ranges: [{name: 'x', value: '2024-06-15'}]}}, /2024-06-15 follows 2024-08-01/],
+    ['add', {partition_rule: {ranges: [{name: 'x', value: '2024-07-01'}]}}, /2024-07-01 follows 2024-07-01/],
     ['add', {partition_rule: {ranges: 'x'}}, /ranges can not be empty/],
     ['rename', {partition_name: 'may'}, /operator_type:\[RENAME\] should be ADD or DROP/],
   ])('refuses to %s with %j', async (operator, more, message) => {

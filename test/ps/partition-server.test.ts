@@ -178,6 +178,7 @@ describe('a start of a partition server', () => {
       cluster: repository.keys.cluster,
       clockMs: expect.any(Number),
       replacesPartitions: true,
+      dividesRanges: true,
       formats: storedFormats,
     })
   })

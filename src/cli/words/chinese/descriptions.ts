@@ -238,7 +238,8 @@ PHASES（毫秒），在 router 上：receive（直到收到完整的请求）�
   'space:partitions:cancel': '空间保留原有分区，新分区会被删除。',
   'space:partitions:set':
     '新分区接管全部文档，因此期间空间需要两倍的磁盘。若超时，master 会继续完成。space partitions cancel 可放弃变更。',
-  'space:ranges:add': '范围包含从上一个范围结束到 UNTIL 之前的文档，分区数与其他范围相同。',
+  'space:ranges:add':
+    '范围包含从上一个范围结束到 UNTIL 之前的文档，分区数与其他范围相同。如果后面的范围中有这些日期的文档，它们会移入新范围。',
   'space:ranges:drop': '文档无法恢复。这些日期的新文档进入下一个范围。',
   'space:replicas:set': '对所有分区逐个增加或移除副本，每一步都等待完成：请设置较长的 --timeout。',
   'space:schema': '只读取元数据，因此也可与 --snapshot 和 --at 一起使用。',
