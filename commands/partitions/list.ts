@@ -13,7 +13,7 @@ import {nodeId} from '../../src/entity/ids.js'
 export default class PartitionsList extends BaseCommand<typeof PartitionsList> {
   static override summary = 'List partitions, their replicas and their state.'
   static override description =
-    `Reads the metadata. With a configuration file, it asks the servers before it calls a partition lost or leaderless. -o wide shows why a partition is not ok.
+    `Reads the metadata. With a configuration file and up to 1,000 partitions, it also asks the servers, so that STATE is what health counts. -o wide shows why a partition is not ok.
 
 --live also asks the servers, and shows documents, size, index and the lag of the slowest replica of each partition; -o wide adds the raft state.
 

@@ -40,6 +40,7 @@ import {isOutOfResources} from './resources.js'
 const tickMs = 1_000
 /** Vearch measures every minute. A measurement costs microseconds, and a disk can fill up within a minute. */
 const measureMs = 5_000
+const checkWaitMs = 200
 /** How often old data is removed from quarantine. */
 const expiryMs = 3_600_000
 /** Limit on concurrent checkpoints and index builds of one node. */
@@ -61,7 +62,7 @@ export class Partitions {
   #loop: Promise<void> = Promise.resolve()
   #maintenanceRunning = 0
   #measuredAt = -Infinity
-  #isCheckingDisk = false
+  #checkingDisk: Promise<void> | null = null
   readonly #ownFiles: OwnFiles
   readonly #reserve: LogReserve
   readonly #voteReserve: LogReserve
@@ -307,13 +308,18 @@ export class Partitions {
     }
   }
 
+  /** Looks for deleted files before an operator is answered, without waiting long for the disk. */
+  async checkFiles(): Promise<void> {
+    await Promise.race([this.#checkDisk(), this.host.env.clock.sleep(checkWaitMs)])
+  }
+
   async #tickUntilStopped(): Promise<void> {
     const {env} = this.host
     while (!this.#stop.signal.aborted) {
       const now = env.clock.nowMs()
       if (now - this.#measuredAt >= measureMs) {
         await this.measure().catch((thrown) => env.log.warn('ps.measure.failed', {error: String(thrown)}))
-        this.#checkDisk()
+        void this.#checkDisk()
       }
       const pinning = new Set(this.host.sharedLog.pinned().map(({group}) => group))
       for (const [id, lifecycle] of this.#lifecycles) this.#tick(id, lifecycle, {now, isPinning: pinning.has(id)})
@@ -322,9 +328,7 @@ export class Partitions {
   }
 
   /** Runs beside the loop, because a disk may have thousands of partitions, or may hang. */
-  #checkDisk(): void {
-    if (this.#isCheckingDisk) return
-    this.#isCheckingDisk = true
+  #checkDisk(): Promise<void> {
     const check = async () => {
       await this.#ownFiles.check()
       for (const partition of this.opened()) await partition.checkFiles(this.deletedFile)
@@ -335,11 +339,12 @@ export class Partitions {
       if (this.opened().some(({isHoldingVote}) => isHoldingVote)) await this.#voteReserve.release()
       else await this.#voteReserve.keep()
     }
-    void check()
+    this.#checkingDisk ??= check()
       .catch((thrown) => this.host.env.log.warn('ps.disk.unchecked', {error: String(thrown)}))
       .finally(() => {
-        this.#isCheckingDisk = false
+        this.#checkingDisk = null
       })
+    return this.#checkingDisk
   }
 
   async #removeExpired(): Promise<void> {

@@ -88,10 +88,11 @@ export class Services {
         done(partitions.create(partitionId, space)),
       ),
       deletePartition: this.#calls.serve('deletePartition', ({partitionId}) => done(partitions.remove(partitionId))),
-      partitionInfo: this.#calls.serve('partitionInfo', async ({partitionIds, detail}) => ({
-        partitions: partitions.info(partitionIds, detail),
-        ...(partitionIds.length === 0 ? {unopened: await partitions.unopened()} : {}),
-      })),
+      partitionInfo: this.#calls.serve('partitionInfo', async ({partitionIds, detail}) => {
+        if (partitionIds.length > 0) return {partitions: partitions.info(partitionIds, detail)}
+        if (detail) await partitions.checkFiles()
+        return {partitions: partitions.info([], detail), unopened: await partitions.unopened()}
+      }),
       stats: this.#calls.serve('stats', async () => ({
         ...(await machine.read(ip)),
         resource_limit_rate: config.global.resource_limit_rate,

@@ -160,7 +160,7 @@ describe('commands for entities', () => {
     const visits = {replica_num: 1, partition_rule, fields: [...fields, {name: 'at', type: 'date'}]}
     expect((await command('space create web/visits', JSON.stringify(visits), '-y')).code).toBe(0)
     expect((await command('space ranges add web/visits june 2026-07-01', '-y')).code).toBe(0)
-    expect((await command('space ranges add web/visits april 2026-05-01', '-y')).code).toBe(2)
+    expect((await command('space ranges add web/visits again 2026-07-01', '-y')).code).toBe(2)
     expect(await rowsOf('space list web', 'name', 'partitions')).toContainEqual(['visits', 2])
     const dry = await command('space ranges drop web/visits may', '--dry-run')
     expect([dry.code, dry.body.data?.[0]?.step]).toEqual([0, expect.stringMatching(/^drop range may .*all their doc/)])

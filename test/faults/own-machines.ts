@@ -137,6 +137,7 @@ async function fillDisk(cluster: ChaosCluster, operator: Operator): Promise<void
   assert.doesNotMatch(plan.stdout, new RegExp(`to node ${id}\\b`))
   await cluster.askOrThrow('POST', '/document/upsert?timeout=20000', {...items, documents})
   await readsSeeWrites(cluster)
+  await operator.says(['partitions', 'list', '-o', 'wide'], /degraded .*its disk may be full/)
   await rm(ballast)
   await operator.isHealthyAfter(`${makeRoom}, then making room`)
   assert(await areAllReadable(cluster))

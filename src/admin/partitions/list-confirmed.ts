@@ -1,24 +1,34 @@
 /**
- * `partitions list`: the metadata alone, as long as it shows no outage. A server that is only frozen or busy loses its
- * lease as well, so `lost` and `leaderless` are judged again from a snapshot of the cluster, as `health` does.
+ * `partitions list`: the rows of the metadata, with the states that `health` counts. The metadata alone can be wrong in
+ * both directions: a frozen server loses its lease as a dead one does, and one with a full disk keeps it.
  */
+import {sentence, type Text} from '../../entity/sentence.js'
 import type {Listing} from '../listing.js'
 import {messageText} from '../messages/message.js'
 import type {Session} from '../session/session.js'
+import {leaderOf} from '../snapshot/observed-partition.js'
 import {listPartitions} from './list-partitions.js'
 import {matchesPartitionFilter, type PartitionFilter} from './partition-filter.js'
 import {partitionHealth} from './partition-health.js'
 import type {PartitionRow} from './partition-row.js'
 
-export async function listConfirmed(session: Session, filter: PartitionFilter): Promise<Listing<PartitionRow>> {
-  const listing = await listPartitions(await session.reading(), {...filter, state: undefined})
-  const canAsk = session.isLive && session.target.conf !== null
-  const rows = canAsk && listing.rows.some(isOutage) ? await confirmed(session, listing.rows) : listing.rows
-  return {...listing, rows: rows.filter((row) => matchesPartitionFilter(row, filter))}
-}
+/** A snapshot of a larger cluster would make the list several times slower. */
+const confirmedMax = 1_000
 
-function isOutage({state}: PartitionRow): boolean {
-  return state === 'lost' || state === 'leaderless'
+/** The footnote says that the servers could have been asked, and were not. */
+export async function listConfirmed(
+  session: Session,
+  filter: PartitionFilter,
+): Promise<Listing<PartitionRow> & {readonly footnote?: Text}> {
+  const meta = await session.reading()
+  if (!session.isLive || session.target.conf === null) return listPartitions(meta, filter)
+  const listing = await listPartitions(meta)
+  const matches = (row: PartitionRow) => matchesPartitionFilter(row, filter)
+  if (listing.rows.length === 0) return listing
+  if (listing.rows.length <= confirmedMax)
+    return {...listing, rows: (await confirmed(session, listing.rows)).filter(matches)}
+  const footnote = sentence`STATE is from the metadata alone; --live asks the servers`
+  return {...listing, rows: listing.rows.filter(matches), footnote}
 }
 
 async function confirmed(session: Session, rows: readonly PartitionRow[]): Promise<PartitionRow[]> {
@@ -26,8 +36,8 @@ async function confirmed(session: Session, rows: readonly PartitionRow[]): Promi
   const snapshot = await collectSnapshot(session)
   return rows.map((row) => {
     const observed = snapshot.partitions.get(row.id)
-    if (!isOutage(row) || observed === undefined) return row
+    if (observed === undefined) return row
     const {state, reason} = partitionHealth(observed, snapshot)
-    return {...row, state, reason: reason === null ? null : messageText(reason)}
+    return {...row, leader: leaderOf(observed), state, reason: reason === null ? null : messageText(reason)}
   })
 }

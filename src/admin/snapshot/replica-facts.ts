@@ -244,6 +244,9 @@ function docsIn(observed: ObservedPartition | undefined): number | null {
   return observed === undefined || !isServed ? null : docsOf(observed)
 }
 
+/** A member also looks for a leader for a moment when a busy one is late with its heartbeats. */
+const searchMinMs = 2_000
+
 /**
  * The members that have no contact with their leader, so that they get no new documents. If their servers answer commands,
  * something blocks the raft ports between them.
@@ -253,7 +256,10 @@ export function isolatedMembers(observed: ObservedPartition): readonly NodeId[] 
   if (leader === null) return []
   const unreachable = observed.replicas.get(leader)?.info?.unreachable ?? []
   // It looks for a leader because it hears none, although the leader may hear it.
-  const isSearching = (node: NodeId) => /Candidate/.test(observed.replicas.get(node)?.info?.raft_status?.State ?? '')
+  const isSearching = (node: NodeId) => {
+    const {raft_status: status, leaderless_ms: ms = searchMinMs} = observed.replicas.get(node)?.info ?? {}
+    return /Candidate/.test(status?.State ?? '') && ms >= searchMinMs
+  }
   const members = observed.raft?.members ?? []
   return members.filter((node) => node !== leader && (unreachable.includes(node) || isSearching(node)))
 }

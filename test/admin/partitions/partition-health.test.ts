@@ -248,3 +248,14 @@ test('a document is located by its slot', () => {
       : {id: 2, range: '', leader: 2, replicas: [1, 2, 3]},
   ])
 })
+
+test.each([
+  [100, 'ok'],
+  [5_000, 'degraded'],
+])('a partition with a follower that has looked for its leader for %i ms is %s', (leaderless_ms, state) => {
+  const snapshot = fixture((cluster) => {
+    cluster.raft(3, 1, {Leader: 0, State: 'StatePreCandidate'})
+    cluster.changeInfo(3, 1, {leaderless_ms})
+  })
+  expect(partitionHealth(observedIn(snapshot), snapshot).state).toBe(state)
+})

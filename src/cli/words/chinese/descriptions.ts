@@ -172,7 +172,7 @@ pwsh：在 $PROFILE 中加入 vearchctl completion pwsh | Out-String | Invoke-Ex
 
 --verify 在 --conf 或 --data-dir 的目录中，用校验和检查已停止的服务器的文件（日志记录、检查点和小文件）。不作任何更改，也不查询服务器。最近使用的引擎文件没有校验和。STATE torn：未确认的写入，下次启动时会移除。有文件损坏时退出码为 11。`,
   'partitions:explain': '等同于 vearchctl why partition ID --placement。',
-  'partitions:list': `读取元数据。如果有配置文件，在判定分区为 lost 或 leaderless 之前会先询问服务器。-o wide 显示分区不正常的原因。
+  'partitions:list': `读取元数据。如果有配置文件且分区不超过 1,000 个，还会询问服务器，因此 STATE 与 health 的统计一致。-o wide 显示分区不正常的原因。
 
 --live 还会向服务器查询，显示每个分区的文档数、大小、索引和最慢副本的落后量；-o wide 还显示 raft 状态。
 
