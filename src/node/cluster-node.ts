@@ -17,6 +17,7 @@ import type {RoleName} from '../config/key.js'
 import {serverConfig} from '../config/own-servers.js'
 import type {NodeId} from '../entity/ids.js'
 import type {Env} from '../env/env.js'
+import {MemoryRelease} from '../env/memory-release.js'
 import {nodeRequest} from '../env/net/node-request.js'
 import type {OwnProcess} from '../env/own-process.js'
 import type {CodedError} from '../errors/coded-error.js'
@@ -125,6 +126,11 @@ export async function startNode(given: NodeOptions): Promise<RunningNode> {
     }
     if (roles.includes('router'))
       addresses.push(await startRouter(parts, {console: options.console?.(parts) ?? null, shared: options.shared}))
+    if (process !== undefined) {
+      const release = new MemoryRelease(env)
+      release.start()
+      stack.push('memory', async () => release.stop())
+    }
     monitoring.isReady = true
     return {
       addresses,

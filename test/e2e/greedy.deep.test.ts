@@ -3,6 +3,6 @@ import {expect, test} from 'vitest'
 import {faultsOf, mixedLoad} from '../harness/mixed-load.js'
 
 test('a polite client gets every answer beside ten greedy ones', async () => {
-  const load = await mixedLoad({quietMs: 500, busyMs: 5_000})
+  const load = await mixedLoad({quietMs: 500, busyMs: 5_000, restMs: 0})
   expect(faultsOf(load)).toEqual([])
 }, 240_000)

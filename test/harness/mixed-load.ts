@@ -1,4 +1,6 @@
 /** A polite client asks alone, then beside greedy ones, on processes with a small heap. */
+import {spawnSync} from 'node:child_process'
+import {setTimeout as delay} from 'node:timers/promises'
 import {TestCluster} from './cluster.js'
 import {GreedyClients, PoliteClient} from './greedy-clients.js'
 
@@ -13,6 +15,8 @@ export interface MixedLoad {
   readonly answers: ReadonlyMap<string, number>
   /** The processes that ended meanwhile, with what they printed last. */
   readonly lost: readonly string[]
+  /** The resident memory of each process at its start, after the load, and `restMs` after the space was dropped. */
+  readonly memory: readonly string[]
 }
 
 /** Lost processes, wrong answers to the polite client, and requests of greedy ones that nobody answered. */
@@ -31,9 +35,14 @@ export async function startWithSmallHeaps(): Promise<TestCluster> {
   })
 }
 
-export async function mixedLoad({quietMs, busyMs}: {quietMs: number; busyMs: number}): Promise<MixedLoad> {
+export async function mixedLoad({
+  quietMs,
+  busyMs,
+  restMs,
+}: Record<'quietMs' | 'busyMs' | 'restMs', number>): Promise<MixedLoad> {
   const cluster = await startWithSmallHeaps()
   try {
+    const memory = [memoryOf(cluster)]
     const fields = [{name: 'n', type: 'integer', index: {name: 'by_n', type: 'INVERTED'}}]
     await cluster.createSpace({name: 'space', partition_num: 1, replica_num: 1, dimension, fields})
     const target = {url: cluster.routers[0]?.url ?? '', db_name: 'db', space_name: 'space', dimension}
@@ -57,8 +66,25 @@ export async function mixedLoad({quietMs, busyMs}: {quietMs: number; busyMs: num
     await busy.askFor(busyMs)
     await greedy.stop()
     const lost = cluster.all.filter(({process}) => !process.isRunning)
-    return {quiet, busy, answers: greedy.answers, lost: lost.map(({process}) => `${process.label}: ${process.output}`)}
+    memory.push(memoryOf(cluster))
+    if (lost.length === 0 && restMs > 0) {
+      await cluster.ask('DELETE', '/dbs/db/spaces/space?timeout=60000')
+      await delay(restMs)
+      memory.push(memoryOf(cluster))
+    }
+    return {
+      quiet,
+      busy,
+      memory,
+      answers: greedy.answers,
+      lost: lost.map(({process}) => `${process.label}: ${process.output}`),
+    }
   } finally {
     await cluster.stop()
   }
+}
+
+function memoryOf({all}: TestCluster): string {
+  const kibOf = (pid: unknown) => Number(spawnSync('ps', ['-o', 'rss=', '-p', String(pid)], {encoding: 'utf8'}).stdout)
+  return all.map(({process: {label, pid}}) => `${label} ${Math.round(kibOf(pid) / 1_024)} MiB`).join(', ')
 }

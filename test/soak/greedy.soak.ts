@@ -7,11 +7,12 @@ const busyMs = Number(process.env.GREEDY_MINUTES ?? 10) * 60_000
 test(
   'a polite client gets every answer beside ten greedy ones, for a long time',
   async () => {
-    const load = await mixedLoad({quietMs: 30_000, busyMs})
+    const load = await mixedLoad({quietMs: 30_000, busyMs, restMs: 90_000})
     const waited = (client: typeof load.busy) =>
       [0.5, 0.99, 1].map((share) => `${Math.round(client.quantileMs(share))} ms`).join(', ')
     process.stderr.write(`p50, p99 and most: alone ${waited(load.quiet)}; beside greedy clients ${waited(load.busy)}\n`)
     process.stderr.write(`${[...load.answers].map(([answer, times]) => `${times} × ${answer}`).join('\n')}\n`)
+    process.stderr.write(`memory at the start, after the load, and without the space:\n${load.memory.join('\n')}\n`)
     expect(faultsOf(load)).toEqual([])
   },
   busyMs + 600_000,
