@@ -57,6 +57,8 @@ export interface PartitionHost {
   readonly probeEngine: ProbeEngine
   /** What damage to the shared log has cost the partitions; absent if the log was never damaged. */
   readonly damage?: LogDamage
+  /** How long to wait for a partition that applies its log; null or absent for as long as that takes. */
+  readonly replayWaitMs?: () => number | null
 }
 
 export interface OpeningParts {
@@ -141,7 +143,7 @@ export async function openPartition(
   })
   raft.add(replica)
   try {
-    await replica.start()
+    await replica.start(host.replayWaitMs?.())
   } catch (thrown) {
     raft.remove(id)
     await engine.close()

@@ -110,6 +110,8 @@ const drainMs = 3_000
 const leadershipTransferMs = 2_000
 /** Time limit for reading the transfer rate of a checkpoint. */
 const rateTimeoutMs = 5_000
+/** A start waits this long for partitions to apply their logs. Then each is served when it is ready. */
+const replayWaitMs = {all: 3_000, each: 500}
 /** Queue limit, larger than the number of partitions that a server may have. */
 const waitingMax = 10_000
 
@@ -378,6 +380,7 @@ export class PartitionServer {
     this.#log = sharedLog
     // A stop that came meanwhile has found no log to close.
     if (this.#stopping.signal.aborted) await sharedLog.close()
+    const servesAtMs = env.clock.nowMs() + replayWaitMs.all
     const partitions = new Partitions({
       env,
       config,
@@ -397,6 +400,8 @@ export class PartitionServer {
       openEngine,
       probeEngine,
       damage,
+      replayWaitMs: () =>
+        this.#services === null ? Math.max(replayWaitMs.each, servesAtMs - env.clock.nowMs()) : null,
     })
     this.#partitions = partitions
     await partitions.recover(registration)

@@ -72,7 +72,9 @@ export class PartitionWrites {
    */
   async deleteByFilter(filter: Filter, limit: number): Promise<{deleted: readonly string[]; more: boolean}> {
     this.parts.assertLeader()
-    const {state, reads} = this.parts.opened()
+    const {state, reads, replica} = this.parts.opened()
+    // While the log is applied after a start, the filter would meet old versions of the documents.
+    if (!replica.hasCaughtUp) await replica.readBarrier()
     if (!state.takesWrites) throw replacedError(this.parts.id)
     const found = await reads.query({filter, offset: 0, limit: limit + 1, projection: {fields: [], vectors: []}})
     const chosen = found.slice(0, limit).map(({id}) => id)

@@ -31,7 +31,7 @@ export class NodeProcess {
   constructor(
     readonly label: string,
     private readonly args: readonly string[],
-    private readonly environment: NodeJS.ProcessEnv = {},
+    public environment: NodeJS.ProcessEnv = {},
     /** The program to start next, which may be another build than the one under test. */
     public program = binary,
   ) {}

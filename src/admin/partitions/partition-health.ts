@@ -36,6 +36,7 @@ const say = texts({
   'state.silent': '{nodes|node|nodes} {nodes} {nodes|is|are} not responding',
   'state.invalid': 'node {node} cannot serve it: {error}',
   'state.behind': '{nodes|node|nodes} {nodes} {nodes|is|are} not ready',
+  'state.replaying': 'node {node} answers no reads until it has applied its log: entry {applied} of {commit}',
   'state.stalled': 'node {node} applies no new entries, and answers no reads: its disk may be full',
   'state.unconfirmed':
     'it refuses writes, because too few replicas store them: {nodes|node|nodes} {nodes} {nodes|stores|store} nothing new',
@@ -200,6 +201,8 @@ function degradation(
     const error = info(node)?.error
     if (error) return ['degraded', say('state.invalid', {node, error})]
     if (info(node)?.stalled) return ['degraded', say('state.stalled', {node})]
+    const replay = replayOf(info(node))
+    if (replay !== null) return ['degraded', say('state.replaying', {node, ...replay})]
   }
   if (record?.resourceExhausted === true)
     return ['degraded', say('state.exhausted', {leader: record.leader_name || null})]
@@ -210,6 +213,13 @@ function degradation(
   if (behind.length > 0) return ['degraded', say('state.behind', {nodes: behind.map(([node]) => node)})]
   const worst = lags(raft).sort((a, b) => b.lag - a.lag)[0]
   return worst === undefined || worst.lag <= raftDiffCount ? null : ['degraded', say('state.lag', worst)]
+}
+
+/** How far a replica has come that applies its log after a start; null if it does not. */
+export function replayOf(info: PartitionInfo | null): {readonly applied: number; readonly commit: number} | null {
+  if (info?.catching_up !== true || info.raft_status === undefined) return null
+  const [applied, commit] = [Number(info.raft_status.Applied), Number(info.raft_status.Commit)]
+  return applied < commit ? {applied, commit} : null
 }
 
 /** The number of committed entries that each member lacks, according to the leader. */
@@ -241,6 +251,8 @@ function isWritable(evidence: PartitionEvidence, {contact}: ServerEvidence): boo
   if (uncertain.has(contact(leader))) return null
   const info = evidence.info(leader)
   if (info === null || info.error || evidence.unconfirmedBy.length > 0) return false
+  // Writes are answered when the leader has reached them, which may be in time or not.
+  if (replayOf(info) !== null) return null
   // Routers that run keep the last record that they could read; those that start have none.
   return up * 2 > contacts.length && unreadable === null ? true : null
 }

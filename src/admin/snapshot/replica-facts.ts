@@ -238,10 +238,11 @@ export function emptiedPartitions({metadata, partitions}: ClusterSnapshot): Read
   return emptied
 }
 
-/** Null if no replica is served. One that is not open reports 0 documents. */
+/** Null if no replica is served. One that is not open, or has not applied its log, reports 0 documents. */
 function docsIn(observed: ObservedPartition | undefined): number | null {
   const isServed = [...(observed?.replicas.values() ?? [])].some(({info}) => info !== null && !info.error)
-  return observed === undefined || !isServed ? null : docsOf(observed)
+  const isCatchingUp = [...(observed?.replicas.values() ?? [])].some(({info}) => info?.catching_up === true)
+  return observed === undefined || !isServed || isCatchingUp ? null : docsOf(observed)
 }
 
 /** A member also looks for a leader for a moment when a busy one is late with its heartbeats. */

@@ -124,8 +124,10 @@ export class RaftReplica<Result> {
    * machine is out of disk space. Otherwise it resolves as soon as the replica takes part in the group. Errors:
    * DATA_CORRUPT if the log does not continue from the state; PARTITION_RESOURCE_EXHAUSTED if an only voter cannot
    * write; PARTITION_IS_CLOSED; any error that the state machine threw.
+   *
+   * After `replayWaitMs`, an only voter applies the rest of its log in the background, as other replicas do.
    */
-  async start(): Promise<void> {
+  async start(replayWaitMs: number | null = null): Promise<void> {
     assert(this.#phase === 'new', 'a replica is started once')
     const {node, log, machine, state, snapshots, env, tickSchedule, preferred, joinPoint} = this.parts
     const config = coreConfig(node, tickSchedule, env.random)
@@ -153,17 +155,18 @@ export class RaftReplica<Result> {
     if (isSoleVoter || (termIndex.lastIndex === 0 && preferred === node)) this.#core.campaign()
     const caughtUp = this.#catchUp.run(() => this.readBarrier(), this.#stopped.signal)
     this.#drive.now()
-    if (isSoleVoter) await this.#unlessRefused(caughtUp)
+    if (isSoleVoter) await this.#unlessRefused(caughtUp, replayWaitMs)
   }
 
   /**
    * Waits until the log is applied. The start fails if the disk is full, because a sole voter that cannot write is of
    * no use.
    */
-  async #unlessRefused(replayed: Promise<void>): Promise<void> {
+  async #unlessRefused(replayed: Promise<void>, waitMs: number | null): Promise<void> {
     const ended = new Promise<void>((resolve, reject) => {
       this.#endStart = (error) => (error === null ? resolve() : reject(error))
     })
+    const timer = waitMs === null ? null : this.parts.env.clock.after(waitMs, () => this.#endStart(null))
     try {
       await Promise.race([ended, replayed])
       this.#running()
@@ -171,6 +174,7 @@ export class RaftReplica<Result> {
       await this.stop()
       throw thrown
     } finally {
+      timer?.cancel()
       this.#endStart = () => {}
     }
   }
