@@ -26,7 +26,8 @@ export async function queryDocuments(
       const byDocid = new Map(documents.map((document) => [document.docid, document]))
       return docids.map((docid): Match => ({docid, document: byDocid.get(docid) ?? null}))
     },
-    itemOf: (document) => {
+    itemOf: (document, last) => {
+      if (last !== undefined && document.docid > last.docid) return null
       const isFound = filter === null || matches(filter, document, scalarByField)
       return isFound ? {docid: document.docid, document: projected(document, projection)} : null
     },

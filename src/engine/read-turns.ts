@@ -9,6 +9,8 @@ import {CodedError} from '../errors/coded-error.js'
 export interface Caller {
   /** Nobody waits for the request any more, so no further read is made for it. */
   readonly aborted: boolean
+  /** Whether the request is a large one that has to leave cores to small ones at the moment. */
+  givesWay?(): boolean
 }
 
 /** The reads of one request. */

@@ -15,8 +15,8 @@ const readsMax = 4
 export interface OrderedRead<Item> {
   /** Returns fewer than `count` items only if there are no more. */
   read(count: number): Promise<readonly Item[]>
-  /** Returns the document's item, or null if the document does not belong to the list. */
-  itemOf(document: StoredDocument): Item | null
+  /** Returns the document's item, or null if the document does not belong to the list. Those after `last` are not needed. */
+  itemOf(document: StoredDocument, last: Item | undefined): Item | null
   isOf(item: Item, written: Written): boolean
   compare(a: Item, b: Item): number
 }
@@ -102,10 +102,10 @@ function withWritten<Item>(
   isAll: boolean,
   listing: OrderedRead<Item>,
 ): Item[] {
-  const last = found.at(-1)
+  const last = isAll ? undefined : found.at(-1)
   const current = written.documents.flatMap((document) => {
-    const item = listing.itemOf(document)
-    const isKnown = item !== null && (isAll || last === undefined || listing.compare(item, last) <= 0)
+    const item = listing.itemOf(document, last)
+    const isKnown = item !== null && (last === undefined || listing.compare(item, last) <= 0)
     return isKnown ? [item] : []
   })
   return [...found.filter((item) => !listing.isOf(item, written)), ...current].sort(listing.compare)

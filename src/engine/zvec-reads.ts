@@ -14,7 +14,7 @@ import {both, type EngineFilter} from './filter/compile.js'
 import type {ReadGate} from './read-gate.js'
 import type {Caller, EngineReader} from './read-turns.js'
 import {areWhole, docidOf, RowReader} from './zvec-rows.js'
-import {readTurns} from './zvec-threads.js'
+import {givingWay, readTurns} from './zvec-threads.js'
 
 /** zvec refuses to return more rows. */
 export const rowsMax = 100_000
@@ -86,7 +86,8 @@ export class ZvecReads {
   }
 
   rows(query: ZVecQuery): Promise<ZVecDoc[]> {
-    return this.gate.run(() => this.#query(query))
+    const read = () => this.gate.run(() => this.#query(query))
+    return this.reader?.caller?.givesWay?.() ? givingWay.run(this.reader, read) : read()
   }
 
   async #query(query: ZVecQuery, attempts = 1): Promise<ZVecDoc[]> {

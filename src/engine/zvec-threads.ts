@@ -24,6 +24,8 @@ const readsWaitingMax = 10_000
 const sparePoolThreads = 4
 
 export const readTurns = new ReadTurns({running: readsMax, waiting: readsWaitingMax})
+/** Reads that give way wait here first, so that together they take half of the cores at most. */
+export const givingWay = new ReadTurns({running: Math.ceil(cores / 2), waiting: readsWaitingMax})
 
 /**
  * With this priority an index build gets about a tenth of the processor time of a request, and all time that is

@@ -23,6 +23,7 @@ import type {Clock} from '../env/clock.js'
 import type {Log} from '../env/log.js'
 import type {TlsListenOptions} from '../env/net/network.js'
 import type {Random} from '../env/random.js'
+import {threadShare} from '../env/thread-share.js'
 import {CodedError} from '../errors/coded-error.js'
 import {errorCodes} from '../errors/codes.js'
 import type {RequestLog} from '../requests/request-log.js'
@@ -110,7 +111,12 @@ export function createApp(options: AppOptions): App {
   http.removeAllContentTypeParsers()
   http.addContentTypeParser('*', async ({raw, routeOptions}: FastifyRequest) => {
     const {bodyWeight: weight = 1, bodyBytesMax: ofRoute = bodyBytesMax} = routeOptions.config as BodyConfig
-    return readBody(raw, {bytesMax: Math.min(ofRoute, bodyBytesMax), weight, memory: bodyMemory})
+    return readBody(raw, {
+      bytesMax: Math.min(ofRoute, bodyBytesMax),
+      weight,
+      memory: bodyMemory,
+      thread: threadShare(options.clock),
+    })
   })
   http.addHook('onRequest', async (request, reply) => {
     reply.header('X-Request-Id', request.id)

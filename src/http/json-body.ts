@@ -17,8 +17,8 @@ const surrogateEscape = /\\u[dD][89a-fA-F]/
 const halfOfPair = /\p{Cs}/u
 
 /** Throws SyntaxError. */
-export function parseJsonBody(bytes: Uint8Array, containersMax?: number): unknown {
-  assertShallow(bytes, containersMax)
+export function parseJsonBody(bytes: Uint8Array): unknown {
+  assertShallow(bytes)
   const text = decoded(bytes)
   const body = parseJson(text)
   if (!surrogateEscape.test(text)) return body

@@ -9,12 +9,9 @@ const backslash = 0x5c
 const [listBegin, listEnd, objectBegin, objectEnd] = [0x5b, 0x5d, 0x7b, 0x7d]
 const wordBytes = 4
 
-/** Refuses JSON that is nested too deep, or has more lists and objects than `containersMax`. Throws SyntaxError. */
-export function assertShallow(bytes: Uint8Array, containersMax = Number.POSITIVE_INFINITY): void {
-  if (!mayBeDeep(bytes)) return
-  const {depth, containers} = shapeOf(bytes, containersMax)
-  if (depth > limits.depth.max) throw tooDeep()
-  if (containers > containersMax) throw new SyntaxError(`there are more than ${containersMax} lists and objects`)
+/** Throws SyntaxError. */
+export function assertShallow(bytes: Uint8Array): void {
+  if (mayBeDeep(bytes) && isTooDeep(bytes)) throw tooDeep()
 }
 
 export function tooDeep(): SyntaxError {
@@ -33,21 +30,17 @@ function mayBeDeep(bytes: Uint8Array): boolean {
 }
 
 /** Looks no further than to the first bracket that is too much. */
-function shapeOf(bytes: Uint8Array, containersMax: number): {readonly depth: number; readonly containers: number} {
+function isTooDeep(bytes: Uint8Array): boolean {
   const numbers = new NumberRuns(bytes)
   const end = bytes.length
   let depth = 0
-  let containers = 0
   for (let at = numbers.skip(0); at < end; at = numbers.skip(at + 1)) {
     const byte = bytes[at]
     if (byte === quote) at = endOfString(bytes, at)
-    else if (byte === listBegin || byte === objectBegin) {
-      depth++
-      containers++
-      if (depth > limits.depth.max || containers > containersMax) break
-    } else if (byte === listEnd || byte === objectEnd) depth--
+    else if (byte === listEnd || byte === objectEnd) depth--
+    else if ((byte === listBegin || byte === objectBegin) && ++depth > limits.depth.max) return true
   }
-  return {depth, containers}
+  return false
 }
 
 /** The position of the quote that ends the string, or the end of the bytes. */

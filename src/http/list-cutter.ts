@@ -4,18 +4,18 @@
  */
 import {Buffer} from 'node:buffer'
 import {limits} from '../entity/limits.js'
-import {type Clock, nextTurn} from '../env/clock.js'
 import {bindFault} from './envelope.js'
 import {parseJsonBody} from './json-body.js'
 import {endOfString, NumberRuns, tooDeep} from './json-depth.js'
-import {inParseTurn} from './parse-turns.js'
 
 /** Bodies up to this size are parsed at once, in about 20 ms. */
 export const wholeBytesMax = 512 * 1024
 /** By default, a piece ends with the element that reaches this size. */
 const pieceBytesUsual = 256 * 1024
+/** Small documents cost more for their number than for their bytes. */
+const pieceElementsMax = 500
 /** Others get a turn after this many bytes were looked at. */
-const scanBytes = 2 * 1024 * 1024
+const scanBytes = 256 * 1024
 
 const code = (character: string) => character.charCodeAt(0)
 const [quote, comma] = [code('"'), code(',')]
@@ -32,21 +32,24 @@ export class BodyPieces {
   private constructor(
     private readonly bytes: Buffer,
     private readonly lists: readonly CutList[],
-    private readonly clock: Pick<Clock, 'soon'>,
+    private readonly turn: () => Promise<void>,
     /** The parsed body, in which the list is empty. */
     readonly rest: unknown,
     private readonly pieceBytes: number,
   ) {}
 
-  /** `key` names the list, whose letter case does not matter. Throws the fault of a body that the route does not take. */
+  /**
+   * `key` names the list, whose letter case does not matter. `turn` is awaited before each step. Throws the fault of a body
+   * that the route does not take.
+   */
   static async of(
     bytes: Buffer,
     key: string,
-    clock: Pick<Clock, 'soon'>,
+    turn: () => Promise<void>,
     pieceBytes = pieceBytesUsual,
   ): Promise<BodyPieces> {
     const cutter = new ListCutter(bytes, key, pieceBytes)
-    while (cutter.goOn(scanBytes)) await nextTurn(clock)
+    while (cutter.goOn(scanBytes)) await turn()
     const {lists} = cutter
     const kept: Buffer[] = []
     let from = 0
@@ -58,7 +61,7 @@ export class BodyPieces {
     if (rest.length > wholeBytesMax) {
       throw bindFault(`the body has ${rest.length} bytes beside its ${key}, but at most ${wholeBytesMax} are read`)
     }
-    return new BodyPieces(bytes, lists, clock, parsed(rest, ''), pieceBytes)
+    return new BodyPieces(bytes, lists, turn, parsed(rest, ''), pieceBytes)
   }
 
   /**
@@ -80,10 +83,9 @@ export class BodyPieces {
     if (to - from > limits.document.max + this.pieceBytes) {
       throw bindFault(`an element of the list has ${to - from} bytes, but at most ${limits.document.max} are allowed`)
     }
+    await this.turn()
     const list = Buffer.concat([Buffer.of(listBegin), this.bytes.subarray(from, to), Buffer.of(listEnd)])
-    const place = `, counted from byte ${from} of the body`
-    const elements = await inParseTurn(list.length, {clock: this.clock}, () => parsed(list, place))
-    return elements as readonly unknown[]
+    return parsed(list, `, counted from byte ${from} of the body`) as readonly unknown[]
   }
 }
 
@@ -105,6 +107,8 @@ class ListCutter {
   readonly #numbers: NumberRuns
   #at = 0
   #depth = 0
+  /** Of the current piece. */
+  #elements = 0
   /** Whether the next string in the body's object is a key, and the last one that was. */
   #isKeyNext = false
   #key = ''
@@ -157,7 +161,9 @@ class ListCutter {
   #comma(at: number): void {
     if (this.#depth === inBody) this.#isKeyNext = true
     const list = this.#list
-    if (this.#depth !== inList || list === null || at - list.pieceFrom < this.pieceBytes) return
+    if (this.#depth !== inList || list === null) return
+    if (++this.#elements < pieceElementsMax && at - list.pieceFrom < this.pieceBytes) return
+    this.#elements = 0
     list.pieces.push({from: list.pieceFrom, to: at})
     list.pieceFrom = at + 1
   }

@@ -5,6 +5,7 @@ import type {FastifyReply, FastifyRequest} from 'fastify'
 import {isObject, stringifyJson} from '../entity/json.js'
 import {limits} from '../entity/limits.js'
 import type {RequestContext} from '../entity/request.js'
+import {threadShare} from '../env/thread-share.js'
 import {CodedError} from '../errors/coded-error.js'
 import type {RequestStart, RunningRequest} from '../requests/running-request.js'
 import {type App, sendFault, sendJson} from './app.js'
@@ -13,8 +14,8 @@ import {Deadline, parseTimeout} from './deadline.js'
 import {bindFault, type ErrorStatus, faultOf, HttpFault, successBody} from './envelope.js'
 import {HttpContext} from './http-context.js'
 import {parseJsonBody} from './json-body.js'
+import {parseInSteps, stepBytes} from './json-steps.js'
 import {BodyPieces, wholeBytesMax} from './list-cutter.js'
-import {inParseTurn} from './parse-turns.js'
 import {type Needed, privilegeNeeded} from './privilege.js'
 
 export interface RouteRequest {
@@ -221,14 +222,10 @@ async function handle(app: App, spec: RouteSpec, request: FastifyRequest, exchan
   const {deadline, context, remoteAddress, running, subject} = exchange
   running?.workBegins()
   const rawBody = Buffer.isBuffer(request.body) ? request.body : Buffer.alloc(0)
-  const {list} = spec
-  const pieces =
-    list === undefined || rawBody.length <= wholeBytesMax
-      ? null
-      : await deadline.within(() => BodyPieces.of(rawBody, list, app.options.clock))
-  const {clock} = app.options
-  const parse = () => (spec.body === 'raw' ? undefined : parseBody(rawBody, spec))
-  const body = pieces !== null ? pieces.rest : await inParseTurn(rawBody.length, {clock, signal: deadline.stop}, parse)
+  const {body, pieces} =
+    spec.body === 'raw' || rawBody.length <= stepBytes
+      ? {body: parseBody(rawBody, spec), pieces: null}
+      : await deadline.within(() => parseLargeBody(rawBody, spec, app, deadline))
   if (isObject(body) && typeof body.name === 'string') subject.name = body.name
   const routeRequest: RouteRequest = {
     params: request.params as Record<string, string>,
@@ -246,7 +243,30 @@ async function handle(app: App, spec: RouteSpec, request: FastifyRequest, exchan
   return result
 }
 
+async function parseLargeBody(
+  bytes: Buffer,
+  spec: RouteSpec,
+  {options}: App,
+  {stop}: Deadline,
+): Promise<Pick<RouteRequest, 'body' | 'pieces'>> {
+  const turn = async () => {
+    await threadShare(options.clock).step()
+    stop.throwIfAborted()
+  }
+  if (spec.list === undefined) {
+    const body = await parseInSteps(bytes, turn).catch((thrown: unknown) => {
+      throw thrown instanceof SyntaxError ? bindFault(thrown.message) : thrown
+    })
+    return {body, pieces: null}
+  }
+  await turn()
+  if (bytes.length <= wholeBytesMax) return {body: parseBody(bytes, spec), pieces: null}
+  const pieces = await BodyPieces.of(bytes, spec.list, turn)
+  return {body: pieces.rest, pieces}
+}
+
 function parseBody(body: Buffer, spec: RouteSpec): unknown {
+  if (spec.body === 'raw') return undefined
   if (body.length === 0) {
     const required =
       spec.body === 'required' || (spec.body === undefined && (spec.method === 'POST' || spec.method === 'PUT'))
@@ -254,7 +274,7 @@ function parseBody(body: Buffer, spec: RouteSpec): unknown {
     return undefined
   }
   try {
-    return parseJsonBody(body, spec.list === undefined ? limits.containers.max : undefined)
+    return parseJsonBody(body)
   } catch (thrown) {
     throw bindFault((thrown as Error).message)
   }

@@ -7,14 +7,17 @@
  */
 import type {Config} from '../config/config.js'
 import {valuesInForce} from '../config/in-force.js'
+import type {Caller} from '../engine/read-turns.js'
 import type {PartitionId} from '../entity/ids.js'
 import type {StopSignal} from '../entity/stop-signal.js'
 import type {OwnProcess} from '../env/own-process.js'
 import {Pool} from '../env/pool.js'
+import {threadShare} from '../env/thread-share.js'
 import {CodedError} from '../errors/coded-error.js'
 import type {RunningRequest} from '../requests/running-request.js'
 import {type PsHandlers, type PsRequest, profileMsMax} from '../rpc/ps-api.js'
 import type {ReadMode} from '../rpc/ps-messages.js'
+import {isLargeRead, type ReadSize} from '../rpc/read-cost.js'
 import type {PartitionReads} from './partition-reads.js'
 import type {PartitionReplica} from './partition-replica.js'
 import {withReport} from './search-report.js'
@@ -229,7 +232,7 @@ export class Services {
 
   #reading() {
     const read = <T extends object>(
-      request: Addressed & ReadMode,
+      request: Addressed & ReadMode & ReadSize,
       signal: StopSignal,
       running: RunningRequest,
       task: (reads: PartitionReads) => Promise<T>,
@@ -239,7 +242,7 @@ export class Services {
         running.workBegins()
         running.callBegins()
         const partition = await this.#readable(request).finally(() => running.callEnds())
-        const answer = await task(partition.reads.of(signal))
+        const answer = await task(partition.reads.of(this.#callerOf(request, signal)))
         return {shown: partition.visibleIndex, ...answer}
       }, signal)
     return {
@@ -290,6 +293,20 @@ export class Services {
         ),
       ),
     }
+  }
+
+  #callerOf(request: ReadSize, signal: StopSignal): Caller {
+    const thread = threadShare(this.parts.env.clock)
+    if (isLargeRead(request)) {
+      return {
+        get aborted() {
+          return signal.aborted
+        },
+        givesWay: () => thread.hasSmallRequests,
+      }
+    }
+    thread.noteSmallRequest()
+    return signal
   }
 
   #maintenance() {

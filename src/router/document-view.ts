@@ -4,7 +4,8 @@ import type {FieldValue, StoredDocument} from '../entity/document.js'
 import {FieldType} from '../entity/field.js'
 import {shortest} from '../entity/field-number.js'
 import type {Space} from '../entity/space.js'
-import {type Clock, nextTurn} from '../env/clock.js'
+import type {Clock} from '../env/clock.js'
+import {threadShare} from '../env/thread-share.js'
 
 export type DocumentJson = Record<string, unknown>
 
@@ -17,12 +18,12 @@ export class DocumentView {
   constructor(private readonly space: Schema) {}
 
   /** Renders any number of documents, in steps between which others are answered. */
-  async renderAll(documents: readonly StoredDocument[], clock: Pick<Clock, 'soon'>): Promise<DocumentJson[]> {
+  async renderAll(documents: readonly StoredDocument[], clock: Clock): Promise<DocumentJson[]> {
     const rendered: DocumentJson[] = []
     let values = 0
     for (const document of documents) {
       if (values >= valuesOfStep) {
-        await nextTurn(clock)
+        await threadShare(clock).step()
         values = 0
       }
       rendered.push(this.render(document))

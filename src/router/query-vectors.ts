@@ -21,7 +21,7 @@ export interface VectorQuery {
   readonly format: string
 }
 
-export interface QueryVectors {
+export interface QueryVectors extends Pick<WireSearch, 'isPiece'> {
   readonly vectors: WireSearch['vectors']
   readonly weights: readonly number[]
   /** The number of queries in each of the vectors. */

@@ -20,11 +20,13 @@ import type {RequestContext, TracedCall} from '../entity/request.js'
 import type {Server} from '../entity/server.js'
 import type {Space} from '../entity/space.js'
 import type {Env} from '../env/env.js'
+import {threadShare} from '../env/thread-share.js'
 import {CodedError, toCodedError} from '../errors/coded-error.js'
 import type {ErrorName} from '../errors/codes.js'
 import type {LiveView} from '../meta/live-view.js'
 import {waitForView} from '../meta/view-wait.js'
 import type {PsCaller, PsMethod, PsRequest, PsResponse} from '../rpc/ps-api.js'
+import {isLargeRead, type ReadSize} from '../rpc/read-cost.js'
 import {isReplaced} from './layout-changes.js'
 import type {ItemOutcome} from './outcome.js'
 import type {ReadWatermark} from './read-watermark.js'
@@ -214,11 +216,17 @@ export class Scatter {
   ): Promise<PsResponse<M>> {
     const {watermark} = this.parts
     const wire = request(partition, watermark?.of(partition) ?? 0)
+    const thread = threadShare(this.parts.env.clock)
+    const isRead = 'projection' in wire
+    const isLarge = isRead && isLargeRead(wire as ReadSize)
+    if (isRead && !isLarge) thread.noteSmallRequest()
     const traced = context.notes?.trace?.call(method, callAttributes(server, partition))
     const answer = await (traced === undefined
       ? this.#call(server, method, wire, context)
       : withTrace(traced, () => this.#call(server, method, {traceparent: traced.traceparent, ...wire}, context)))
     watermark?.note(partition, answer)
+    // The answer is merged and rendered in this step.
+    if (isLarge) await thread.step()
     return answer
   }
 

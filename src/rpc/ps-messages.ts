@@ -105,6 +105,8 @@ export interface WireSearch {
   }[]
   readonly weights: readonly number[]
   readonly queries: number
+  /** Set if these are some of the vectors of a larger search. */
+  readonly isPiece?: boolean
   readonly topK: number
   readonly offset: number
   readonly filter: Filter | null

@@ -10,13 +10,13 @@ import {loadConfig} from '../../src/config/load.js'
 import {tomlPlaces} from '../../src/config/toml-lines.js'
 import {parseToml, plainToml} from '../../src/config/toml-syntax.js'
 import {isObject} from '../../src/entity/json.js'
-import {systemClock} from '../../src/env/clock.js'
 import {type Frame, FrameParser} from '../../src/env/net/frame.js'
 import {CodedError} from '../../src/errors/coded-error.js'
 import type {ErrorName} from '../../src/errors/codes.js'
 import {JsonCutter} from '../../src/formats/json-elements.js'
 import {HttpFault} from '../../src/http/envelope.js'
 import {parseJsonBody} from '../../src/http/json-body.js'
+import {parseInSteps} from '../../src/http/json-steps.js'
 import {BodyPieces} from '../../src/http/list-cutter.js'
 import {readContent} from '../../src/meta/offline/content-file.js'
 import {correctedRecordAt, encodeBatch, walRecordAt} from '../../src/raftstore/wal/record.js'
@@ -95,6 +95,27 @@ export const fuzzTargets: Readonly<Record<string, FuzzTarget>> = {
       if (others.length > 0) return
       const list = listed === undefined ? [] : whole[listed]
       assert.deepEqual(cut.elements, Array.isArray(list) ? list : [])
+    },
+  },
+  /** A body that is parsed in steps has the value of the whole, and is refused if that is. */
+  steps: {
+    seeds: [
+      '{"a":[1,-2.5e3,"x,]",[3,4,5,6],{}],"__proto__":{"b":[[7,8,9,10]] ,"1":null},"a":[0,1,2,3]}',
+      ' [[1,2,3,4],[5,6,7,8]] ',
+    ],
+    async fuzz(input) {
+      // With long integers or surrogates, it depends on the pieces whether a key may come twice.
+      if (/\d{16}|\\u[dD]/.test(input.toString('latin1'))) return
+      const whole = accepted(
+        () => parseJsonBody(input),
+        () => true,
+      )
+      for (const pieceBytes of [1, 5]) {
+        const value = await parseInSteps(input, async () => {}, pieceBytes).catch((thrown: unknown) => {
+          if (!(thrown instanceof SyntaxError)) throw thrown
+        })
+        assert.deepEqual(value, whole)
+      }
     },
   },
   /** JSON objects in a file are found whatever the pieces in which the file is read. */
@@ -190,7 +211,7 @@ export const fuzzTargets: Readonly<Record<string, FuzzTarget>> = {
 }
 
 async function inPieces(input: Buffer) {
-  const pieces = await BodyPieces.of(input, 'documents', systemClock, 8)
+  const pieces = await BodyPieces.of(input, 'documents', async () => {}, 8)
   const elements: unknown[] = []
   for await (const piece of pieces) elements.push(...piece)
   return {rest: pieces.rest, elements}

@@ -112,7 +112,7 @@ describe('a large body', () => {
   async function read(body: string | Buffer): Promise<{rest: unknown; pieces: (readonly unknown[])[]}> {
     const bytes = Buffer.from(body)
     expect(bytes.length).toBeGreaterThan(wholeBytesMax)
-    const cut = await BodyPieces.of(bytes, 'documents', systemClock)
+    const cut = await BodyPieces.of(bytes, 'documents', async () => {})
     const pieces: (readonly unknown[])[] = []
     for await (const piece of cut) pieces.push(piece)
     return {rest: cut.rest, pieces}

@@ -20,6 +20,7 @@ import {idleServices, openApi} from '../openapi.js'
 import {type Handler, RawReply, type RouteSpec, route, StreamedData} from '../route.js'
 import {type Console, consoleRoutes} from './console.js'
 import {masterRoutes} from './master.js'
+import {pageReply} from './page-reply.js'
 import {requestId} from './request-id.js'
 import * as read from './router-bodies.js'
 
@@ -78,7 +79,8 @@ function withRefusalStatus(handler: Handler): Handler {
   }
 }
 
-function documentRoutes({upserts, queries, scrolls, searches, deletes, layouts, limiter, memory}: Router): RouteSpec[] {
+function documentRoutes(router: Router): RouteSpec[] {
+  const {upserts, queries, scrolls, searches, deletes, layouts, limiter, memory, options} = router
   const document = (verb: string, kind: RequestKind, handler: Handler): RouteSpec => ({
     ...post(`/document/${verb}`, (request, context) => {
       memory.admit(request.rawBody.length)
@@ -97,11 +99,14 @@ function documentRoutes({upserts, queries, scrolls, searches, deletes, layouts, 
       list: 'documents',
     },
     document('delete', 'write', ({body}, context) => deletes.delete(read.selectionRequest(body), context)),
-    document('query', 'read', ({body, query}, context) =>
-      queries.query(onlyId(query.queryOnlyId, read.selectionRequest(body)), context),
+    document('query', 'read', async ({body, query}, context) =>
+      pageReply(
+        await queries.query(onlyId(query.queryOnlyId, read.selectionRequest(body)), context),
+        options.env.clock,
+      ),
     ),
-    document('scroll', 'read', ({body, query}, context) =>
-      scrolls.scroll(onlyId(query.queryOnlyId, read.scrollRequest(body)), context),
+    document('scroll', 'read', async ({body, query}, context) =>
+      pageReply(await scrolls.scroll(onlyId(query.queryOnlyId, read.scrollRequest(body)), context), options.env.clock),
     ),
     document('search', 'read', async ({body, query}, context) => {
       const reply = await searches.search(onlyId(query.queryOnlyId, read.searchRequest(body)), context)
