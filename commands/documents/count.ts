@@ -18,7 +18,7 @@ export default class DocumentsCount extends DocumentsCommand<typeof DocumentsCou
   async run(): Promise<Result<unknown>> {
     const {calls, schema} = await this.open(this.args.space)
     const {filters} = await this.selection(schema, this.flags)
-    const documents = filters === null ? schema.documents : await countDocuments(calls, schema, filters)
+    const documents = (filters === null ? schema.documents : null) ?? (await countDocuments(calls, schema, filters))
     const rows = [{space: this.args.space, documents}]
     return {rows, source: null, warnings: [], view: documentCountView}
   }

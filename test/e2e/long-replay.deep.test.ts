@@ -35,6 +35,10 @@ test('a server that applies a long log serves its other partitions meanwhile, an
   const filters = {operator: 'AND', conditions: [{field: 'n', operator: '=', value: 9_999}]}
   const deleted = cluster.ask('POST', '/document/delete?timeout=1000', {db_name: 'db', space_name: 'long', filters})
   await expect(deleted).rejects.toThrow(/time ?out/)
+  expect(await operator.run('documents', 'count', 'db/long', '--timeout', '3s')).toMatchObject({
+    stdout: '',
+    stderr: expect.stringContaining('error'),
+  })
   await restart('')
   await operator.says(['documents', 'count', 'db/long'], /10000/)
 }, 240_000)

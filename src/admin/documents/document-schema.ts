@@ -25,8 +25,8 @@ export interface DocumentField {
 /** What a document of a space can have. */
 export interface DocumentSchema extends SpaceName {
   readonly fields: readonly DocumentField[]
-  /** Documents that the partitions report. */
-  readonly documents: number
+  /** Documents that the partitions report; null if one of them is missing, or has not applied its log yet. */
+  readonly documents: number | null
 }
 
 /** Errors: NOT_FOUND; those of the router. */
@@ -39,9 +39,11 @@ export async function documentSchema(calls: MasterCalls, {db, space}: SpaceName)
       hint: sentence`to see all: vearchctl space list; to make one from a file: vearchctl documents import FILE --into ${shellWord(db)}/${shellWord(space)} --create`,
     })
   })
-  const {schema, doc_num: documents = 0} = isObject(data) ? data : {}
+  const {schema, doc_num: documents = 0, partition_num: expected = 0, partitions} = isObject(data) ? data : {}
   const {fields = [], indexes = []} = isObject(schema) ? schema : {}
-  return {db, space, documents: Number(documents), fields: documentFields(fields, indexes)}
+  const isCounted =
+    listOf(partitions).filter(({error, catching_up}) => !error && !catching_up).length >= Number(expected)
+  return {db, space, documents: isCounted ? Number(documents) : null, fields: documentFields(fields, indexes)}
 }
 
 export function documentFields(fields: unknown, indexes: unknown): DocumentField[] {
