@@ -21,6 +21,7 @@ test('a server is lost for good while its only replica moves, and both replicas 
 
   const advice = /1 of 2 replicas up.*vearchctl partitions restore 1 --force=down/s
   await operator.names('a server is lost while its only replica moves', ['why', 'partition', '1'], advice)
+  await operator.says(['why', 'partition', '1'], /its lease expired.*vearchctl partitions restore 1 --force=down/s)
   await operator.does('partitions', 'restore', '1', '--force=down')
   await cluster.ask('POST', '/document/upsert?timeout=30000', {...items, documents: [{_id: 'later', v: [1, 1]}]})
   crashed()?.process.start()

@@ -11,7 +11,12 @@ import type {PartitionInfo} from '../../entity/report.js'
 import {type Message, texts} from '../messages/message.js'
 import {type Contact, contactWith} from '../nodes/node-state.js'
 import type {ClusterSnapshot} from '../snapshot/cluster-snapshot.js'
-import {intendedReplicas, type ObservedPartition, type ObservedRaft} from '../snapshot/observed-partition.js'
+import {
+  intendedReplicas,
+  type ObservedPartition,
+  type ObservedRaft,
+  votingReplicas,
+} from '../snapshot/observed-partition.js'
 import {damagedSpaceOf, isElecting, isolatedMembers, isServing, unconfirmedBy} from '../snapshot/replica-facts.js'
 
 const say = texts({
@@ -81,6 +86,7 @@ export interface PartitionEvidence {
   readonly unconfirmedBy: readonly NodeId[]
   readonly isolatedMembers: readonly NodeId[]
   readonly isElecting: boolean
+  readonly votingReplicas: readonly NodeId[]
   /** Why a server has the replica on its disk and did not open it; null if that is not the case. */
   unopened(node: NodeId): string | null
 }
@@ -116,6 +122,7 @@ function evidenceOf(observed: ObservedPartition, {metadata}: ClusterSnapshot): P
     unconfirmedBy: unconfirmedBy(observed),
     isolatedMembers: isolatedMembers(observed),
     isElecting: isElecting(observed),
+    votingReplicas: votingReplicas(observed),
     unopened: (node) => replicas.get(node)?.unopened?.reason ?? null,
   }
 }
@@ -133,7 +140,8 @@ function stateOf(evidence: PartitionEvidence, servers: ServerEvidence): Verdict 
   const dead = replicas.filter(isDown)
   // Without a word from the group, nobody knows which of two lists is right.
   const others = raft === null ? placement.replicas.filter((node) => !replicas.includes(node)) : []
-  if (dead.length === replicas.length && others.every(isDown)) {
+  const joined = evidence.votingReplicas.filter((node) => !placement.replicas.includes(node))
+  if (dead.length === replicas.length && [...others, ...joined].every(isDown)) {
     return ['lost', replicas.length === 0 ? say('state.noReplicas') : say('state.lost', {dead})]
   }
   // A leader that has lost its majority may still be recorded, and may not have noticed yet.

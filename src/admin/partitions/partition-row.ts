@@ -57,6 +57,7 @@ export function partitionRow(facts: PartitionFacts): PartitionRow {
     unconfirmedBy: [],
     isolatedMembers: [],
     isElecting: false,
+    votingReplicas: [],
     unopened: () => null,
   } as const
   const contact = (node: NodeId) => (facts.alive.has(node) ? 'notAsked' : 'down')

@@ -148,6 +148,8 @@ function explained(snapshot: ClusterSnapshot, id: PartitionId): Cause {
   }
   const open = lastOpenReplica(observed)
   const full = reason?.id === 'state.exhausted' ? fullCauses(snapshot, ofPartition(id)) : []
+  // A replica that was still joining may have documents when all members are down.
+  const lacksQuorum = state === 'leaderless' || (state === 'lost' && !lacksDocuments(observed))
   const because = [
     ...full,
     ...(open === null ? [] : [cause(keepRunning(observed, open.node), {next: rescueCommand(observed)})]),
@@ -155,7 +157,7 @@ function explained(snapshot: ClusterSnapshot, id: PartitionId): Cause {
       ? []
       : [
           cause(reason, {
-            because: state === 'leaderless' ? quorum(observed, snapshot) : unhealthyNodes(observed, snapshot),
+            because: lacksQuorum ? quorum(observed, snapshot) : unhealthyNodes(observed, snapshot),
           }),
         ]),
     ...dataLocations(observed),
