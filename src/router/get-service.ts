@@ -33,7 +33,8 @@ export interface GetRequest {
   readonly context: RequestContext
 }
 
-type Found = ReadonlyMap<string, StoredDocument>
+/** Each range of a space can have a document with the same id. */
+type Found = ReadonlyMap<string, readonly StoredDocument[]>
 /** Ids whose partition could not be asked, with its error. */
 type FailedIds = ReadonlyMap<string, CodedError>
 
@@ -52,10 +53,7 @@ export class GetService {
     const [error] = failed.values()
     if (error !== undefined) throw error
     const view = new DocumentView(request.space)
-    const documents = request.ids.flatMap((id) => {
-      const document = found.get(id)
-      return document === undefined ? [] : [view.render(document)]
-    })
+    const documents = request.ids.flatMap((id) => found.get(id) ?? []).map((document) => view.render(document))
     return {total: documents.length, documents}
   }
 
@@ -66,7 +64,7 @@ export class GetService {
     const view = new DocumentView(request.space)
     return withMisses(
       request.ids.map((id) => {
-        const document = found.get(id)
+        const document = found.get(id)?.at(-1)
         return document === undefined ? missed(id, failed.get(id)) : view.render(document)
       }),
     )
@@ -157,11 +155,12 @@ export class GetService {
       })
       return this.scatter.read(space, partition, 'get', ask, {loadBalance, context})
     })
-    const found = new Map<string, StoredDocument>()
+    const found = new Map<string, readonly StoredDocument[]>()
     const failed = new Map<string, CodedError>()
     for (const outcome of outcomes) {
       if ('answer' in outcome) {
-        for (const document of outcome.answer.documents) found.set(document.id, document)
+        for (const document of outcome.answer.documents)
+          found.set(document.id, [...(found.get(document.id) ?? []), document])
       } else if (isReplaced(outcome.error)) throw outcome.error
       else for (const id of idsByPartition.get(outcome.partition) ?? []) failed.set(id, outcome.error)
     }
