@@ -280,18 +280,22 @@ export abstract class BaseCommand<C extends Parameters> {
   async #fail(thrown: unknown): Promise<void> {
     const cut = this.#session?.signal
     const cause = cut?.aborted === true && !knowsBetter(thrown, cut.reason) ? cut.reason : thrown
-    const failure = failureOf(cause, this.words)
-    const hint = await this.#storeHint(cause).catch(() => null)
+    const {error, hint} = await this.#examined(cause).catch(() => ({error: cause, hint: null}))
+    const failure = failureOf(error, this.words)
     await this.#host.fail(hint === null ? failure : {...failure, hint}, this.argv, this.words)
     if (this.argv.includes('--debug') && thrown instanceof Error) notify(thrown.stack ?? '')
   }
 
-  /** What to do if etcd caused the error. */
-  async #storeHint(cause: unknown): Promise<string | null> {
-    if (this.#session === null || !(cause instanceof CodedError)) return null
-    const {storeAdvice} = await import('../admin/masters/store-advice.js')
-    const advice = await storeAdvice(this.#session, cause)
-    return advice === null ? null : messageText(advice, wantsJson(this.argv) ? {} : await this.catalogue())
+  /** Finds out whether etcd caused the error. The hint says what to do then. */
+  async #examined(cause: unknown): Promise<{readonly error: unknown; readonly hint: string | null}> {
+    if (this.#session === null || !(cause instanceof CodedError)) return {error: cause, hint: null}
+    const {checkedTimeout, storeAdvice} = await import('../admin/masters/store-advice.js')
+    const error = await checkedTimeout(this.#session, cause)
+    const advice = await storeAdvice(this.#session, error)
+    return {
+      error,
+      hint: advice === null ? null : messageText(advice, wantsJson(this.argv) ? {} : await this.catalogue()),
+    }
   }
 
   #begin(interrupt: AbortSignal): Session {

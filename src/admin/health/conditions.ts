@@ -46,6 +46,12 @@ export function lacksRouters(snapshot: ClusterSnapshot): boolean {
   return isServingAny && hasNodeReports(snapshot) && dead.length === snapshot.routers.size && !areRecordsOld(snapshot)
 }
 
+/** Whether no router has answered, and one of them may only be busy. Nobody knows then whether clients are served. */
+export function areRoutersLate(snapshot: ClusterSnapshot): boolean {
+  const faults = routerFaults(snapshot)
+  return faults.length === snapshot.routers.size && faults.some(({isCertain}) => !isCertain)
+}
+
 type AccountSources = Pick<ClusterSnapshot, 'metadata' | 'store' | 'config' | 'masters'>
 
 /**

@@ -2,7 +2,8 @@
  * The health of a cluster: one word, the share of partitions that can be written and read, and the reasons.
  *
  * `CRITICAL` needs proof, namely a partition that certainly cannot be written or read, or whose last copy is lost when its
- * server stops. `UNKNOWN` means that no server that knows has answered. It takes precedence over `DEGRADED` and `OK`,
+ * server stops. `UNKNOWN` means that no router, or no server that knows, has answered.
+ * It takes precedence over `DEGRADED` and `OK`,
  * because a cluster is never healthy merely because no server answers.
  */
 
@@ -39,6 +40,7 @@ import {
   strandedPartitions,
 } from '../snapshot/replica-facts.js'
 import {
+  areRoutersLate,
   clockSkews,
   fullResources,
   isLimitLow,
@@ -178,7 +180,7 @@ export function healthOf(snapshot: ClusterSnapshot): Health {
     word:
       isOutOfReach || root !== null || loss !== null || stranded.length + lost.length + withoutDb.length > 0
         ? 'CRITICAL'
-        : wordOf(count, hasNoReports, silence.length + others.length > 0),
+        : wordOf(count, hasNoReports || areRoutersLate(snapshot), silence.length + others.length > 0),
     writable: count.writable,
     readable: count.readable,
     partitions: count.byState,
@@ -216,12 +218,12 @@ function lostReasons(id: 'health.missingSpaces' | 'health.damagedSpaces', lost: 
 
 function wordOf(
   {writable, readable, byState, isLosing}: PartitionCount,
-  hasNoReports: boolean,
+  lacksAnswers: boolean,
   hasReasons: boolean,
 ): HealthWord {
   const certainlyNot = ({count, of, unknown}: HealthShare) => of - unknown - count
   if (isLosing || certainlyNot(writable) > 0 || certainlyNot(readable) > 0) return 'CRITICAL'
-  if (hasNoReports || writable.unknown > 0 || readable.unknown > 0) return 'UNKNOWN'
+  if (lacksAnswers || writable.unknown > 0 || readable.unknown > 0) return 'UNKNOWN'
   const isWhole = partitionStates.every((state) => state === 'ok' || byState[state] === 0)
   return isWhole && !hasReasons ? 'OK' : 'DEGRADED'
 }

@@ -1,17 +1,46 @@
+import {sentence} from '../../entity/sentence.js'
 import {addressIn, portState} from '../../env/net/port-state.js'
-import type {CodedError} from '../../errors/coded-error.js'
+import {CodedError} from '../../errors/coded-error.js'
 import {exitCode as exitCodes} from '../../errors/codes.js'
+import {Keys} from '../../meta/keys.js'
 import {authorityOf} from '../../node/etcd-spec.js'
 import {readConfig} from '../config/read-config.js'
 import {recordsUnder} from '../entities/records.js'
 import type {Message} from '../messages/message.js'
 import type {Session} from '../session/session.js'
+import {within} from '../snapshot/asking.js'
 import {rememberedMetadata} from '../snapshot/remembered-metadata.js'
 import {registeredMaster} from './registered-master.js'
 import {storeFault, unnamedCluster} from './store-fault.js'
 
 /** The operating system answers, however busy etcd is. */
 const portTimeoutMs = 500
+
+const probeTimeoutMs = 500
+
+/**
+ * The timeout of a command names what was asked last, and most commands ask etcd beside everything else. If etcd answers now, it
+ * is not to blame, and nobody must be told to restart it.
+ */
+export async function checkedTimeout(session: Session, error: CodedError): Promise<CodedError> {
+  const {connections, env, options, isLive} = session
+  if (!isLive || error !== session.signal.reason || !error.detail.includes(await connections.place())) return error
+  const read = async (signal: AbortSignal) => {
+    const {memberPrefix} = new Keys(await session.cluster())
+    for await (const _ of (await connections.reader()).pages(memberPrefix, {signal})) break
+    return true
+  }
+  if (!(await within(read, env, {signal: options.interrupt, nodeTimeoutMs: probeTimeoutMs}).catch(() => false)))
+    return error
+  return new CodedError(
+    'TIMEOUT',
+    sentence`the command did not end within ${options.timeoutMs} ms, although etcd responds`,
+    {
+      outcome: error.outcome,
+      hint: sentence`to see what does not respond: vearchctl health --explain`,
+    },
+  )
+}
 
 /**
  * What to do about an error that etcd caused, also if a master reported it. Null if etcd has no part in it.

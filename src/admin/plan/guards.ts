@@ -47,7 +47,7 @@ export function replicaSetFault(
     )
   if (leader === null || !isAlive(snapshot, leader)) {
     return refused(
-      sentence`partition ${observed.id} has no leader, which is needed to change its replicas`,
+      sentence`partition ${observed.id} has no leader that responds, which is needed to change its replicas`,
       `vearchctl why partition ${observed.id}`,
     )
   }

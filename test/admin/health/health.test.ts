@@ -86,6 +86,13 @@ test.each<[string, Change, string, writable: string, readable: string]>([
   ['no router', (cluster) => cluster.records.delete(keys.router('10.0.0.8')), 'CRITICAL', '2/2', '2/2'],
   ['the only router does not answer', (cluster) => cluster.routers.set('10.0.0.8', noRouter), 'CRITICAL', '2/2', '2/2'],
   [
+    'the only router is late',
+    (cluster) => cluster.routers.set('10.0.0.8', unanswered('late', '', noRouter.source)),
+    'UNKNOWN',
+    '2/2',
+    '2/2',
+  ],
+  [
     'one of two routers does not answer',
     (cluster) => {
       cluster.records.set(keys.router('10.0.0.9'), '10.0.0.9')

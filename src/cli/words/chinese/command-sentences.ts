@@ -135,7 +135,8 @@ export const commandSentences: Readonly<Record<string, string>> = {
   'partition {} already has a replica on node {}': '分区 {0} 在节点 {1} 上已有副本',
   'nothing to do': '无需任何操作',
   'partition {} has no replica on node {}': '分区 {0} 在节点 {1} 上没有副本',
-  'partition {} has no leader, which is needed to change its replicas': '分区 {0} 没有主副本，无法变更其副本',
+  'partition {} has no leader that responds, which is needed to change its replicas':
+    '分区 {0} 没有可响应的主副本，无法变更其副本',
   'to override: --force={}': '要忽略此检查：--force={0}',
   'node {} is up': '节点 {0} 在线',
   'to move replicas off a node that is up: vearchctl node drain {}': '移走在线节点上的副本：vearchctl node drain {0}',
@@ -181,6 +182,8 @@ export const commandSentences: Readonly<Record<string, string>> = {
   'write host:port': '写法：host:port',
   'pass the passphrase with --passphrase-file': '用 --passphrase-file 提供',
   'no response from {} within {} ms': '{0} 在 {1} 毫秒内无响应',
+  'the command did not end within {} ms, although etcd responds': '命令未在 {0} 毫秒内结束，但 etcd 响应正常',
+  'to see what does not respond: vearchctl health --explain': '查看哪个节点没有响应：vearchctl health --explain',
   'wait longer with --timeout 60s': '用 --timeout 60s 等待更久',
   'no {} responded to {} {}: {}': '没有 {0} 响应 {1} {2}：{3}',
   'check that they are running with vearchctl context test, or choose others with --{}':
