@@ -25,6 +25,9 @@ test('a server that applies a long log serves its other partitions meanwhile, an
       process.start()
     }
   }
+  await restart('wal.recover.before=delay:100000')
+  await operator.says(['health', '--explain'], /node 1 is starting/)
+  await operator.says(['why', 'node', '1'], /vearchctl health --wait ok/)
   await restart('apply.write.before=delay:2000')
   await operator.says(['documents', 'get', 'db/short', 'd0'], /^d0\b/m)
   await operator.says(['partitions', 'list', '-o', 'wide'], /long .* degraded .*applied its log: entry \d+ of \d+/)

@@ -15,7 +15,7 @@ import {registeredMaster} from '../masters/registered-master.js'
 import {observedStoreFault} from '../masters/store-fault.js'
 import {firstExamples} from '../messages/first-examples.js'
 import {elapsedText, type Message, percent, texts} from '../messages/message.js'
-import {absenceOf, type LiveNodeState, nodeState} from '../nodes/node-state.js'
+import {absenceOf, contactWith, type LiveNodeState, nodeState} from '../nodes/node-state.js'
 import {
   type PartitionHealth,
   type PartitionState,
@@ -94,6 +94,7 @@ const say = texts({
   'health.node': 'node {node} is {state}',
   'health.node.failed': 'node {node} is down',
   'health.node.ended': 'node {node} is down: its process is not running',
+  'health.node.starting': 'node {node} is starting: it opens its partitions',
   'health.node.waiting': 'node {node} is down: its process is not running, or waits for etcd or a master',
   'health.node.displaced': 'node {node} is down, and another program listens at its address',
   'health.node.stuck': 'node {node} accepts connections but does not respond: it is busy or frozen',
@@ -175,7 +176,11 @@ export function healthOf(snapshot: ClusterSnapshot): Health {
     ...machineReasons(snapshot),
   ]
   const hasOtherKey = [...snapshot.nodes.values()].some((one) => !one.answered && one.noAnswer.detail === otherSignkey)
-  const noReports = hasNoReports ? [say(hasOtherKey ? 'health.signkey' : 'health.unheard')] : []
+  const areAllDown = [...snapshot.nodes.keys()].every((node) => contactWith(node, snapshot) === 'down')
+  const noReports =
+    hasNoReports && !(areAllDown && count.byState.lost > 0)
+      ? [say(hasOtherKey ? 'health.signkey' : 'health.unheard')]
+      : []
   return {
     word:
       isOutOfReach || root !== null || loss !== null || stranded.length + lost.length + withoutDb.length > 0

@@ -10,6 +10,8 @@ export function returnCommand(node: NodeId, snapshot: ClusterSnapshot): string {
   const start = startCommand(node, snapshot)
   if (start === null) return nextForFailed(node, snapshot)
   switch (absenceOf(node, snapshot)) {
+    case 'starting':
+      return 'vearchctl health --wait ok --timeout 10m'
     case 'displaced':
       return portHolderCommand(node, snapshot) ?? start
     case 'stuck':
@@ -26,7 +28,7 @@ export function returnCommand(node: NodeId, snapshot: ClusterSnapshot): string {
 
 /** For a server that has a lease and does not answer. */
 export function nextForSilent(node: NodeId, snapshot: ClusterSnapshot): string {
-  const isKnown = ['ended', 'displaced', 'stuck'].includes(absenceOf(node, snapshot) ?? '')
+  const isKnown = ['ended', 'starting', 'displaced', 'stuck'].includes(absenceOf(node, snapshot) ?? '')
   return isKnown ? returnCommand(node, snapshot) : `vearchctl node ping ${node}`
 }
 

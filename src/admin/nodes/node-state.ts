@@ -55,7 +55,7 @@ export function nodeState(id: NodeId, {metadata, nodes}: Observed): LiveNodeStat
 }
 
 /**
- * What a snapshot proves about a server's ability to serve. `down` has no lease or no process; `unreachable`
+ * What a snapshot proves about a server's ability to serve. `down` has no lease, has ended or is starting; `unreachable`
  * certainly does not serve at its address; `late` did not answer in time, which a busy machine explains as well as a
  * frozen process. Such a machine may also have been too late to renew the lease.
  */
@@ -68,7 +68,7 @@ export function contactWith(id: NodeId, snapshot: ClusterSnapshot): Contact {
   const answer = nodes.get(id)
   if (answer === undefined) return 'notAsked'
   if (answer.answered) return 'up'
-  if (absenceOf(id, snapshot) === 'ended') return 'down'
+  if (['ended', 'starting'].includes(absenceOf(id, snapshot) ?? '')) return 'down'
   const {reason} = answer.noAnswer
   return reason === 'notAsked' || reason === 'late' ? reason : 'unreachable'
 }
@@ -86,22 +86,32 @@ function isReturning(id: NodeId, snapshot: ClusterSnapshot): boolean {
  * Why a server does not serve, as far as its address tells. Null if it serves, or if it was not asked.
  *
  * - `ended`: nothing listens at its address, so its process is not running.
+ * - `starting`: it is opening its partitions.
  * - `displaced`: its process is not running, and another program listens at its address.
  * - `stuck`: it accepts connections and does not answer. The process is there, and busy or frozen.
  * - `unresponsive`: no answer. The machine may be down or cut off, or the process frozen.
  * - `withoutLease`: it answers, but its lease expired, because it does not reach etcd.
  */
-export type Absence = 'ended' | 'displaced' | 'stuck' | 'unresponsive' | 'withoutLease'
+export type Absence = 'ended' | 'starting' | 'displaced' | 'stuck' | 'unresponsive' | 'withoutLease'
 
 export function absenceOf(id: NodeId, {metadata, nodes, failedNodes}: ClusterSnapshot): Absence | null {
   const answer = nodes.get(id) ?? failedNodes.get(id)
   if (answer === undefined) return null
   if (answer.answered) return metadata.servers.has(id) ? null : 'withoutLease'
-  const {reason, detail, isTaken = false} = answer.noAnswer
+  const {reason, detail, isTaken = false, isStarting = false} = answer.noAnswer
+  if (isStarting && !hasLostRaftPort(id, metadata)) return 'starting'
   if (isTaken) return 'displaced'
   if (reason === 'late') return isThere(answer.noAnswer) ? 'stuck' : 'unresponsive'
   if (reason !== 'unreachable') return null
   return /ECONNREFUSED/.test(detail) ? 'ended' : 'unresponsive'
+}
+
+/** Whether another server is registered with the port for raft that this one had. */
+function hasLostRaftPort(id: NodeId, {servers, failServers}: Metadata): boolean {
+  const own = failServers.get(id)?.value.server
+  return [...servers].some(
+    ([node, {value}]) => node !== id && value.ip === own?.ip && value.raft_heartbeat_port === own.raft_heartbeat_port,
+  )
 }
 
 /**

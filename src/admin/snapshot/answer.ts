@@ -24,6 +24,8 @@ export interface NoAnswer {
   readonly ports?: Readonly<Record<string, PortState>>
   /** Set if another program listens at the address. What should be there has ended, and cannot start until the port is free. */
   readonly isTaken?: boolean
+  /** Set if a partition server listens at its ports for raft, and not yet at this one. */
+  readonly isStarting?: boolean
   /** Set if it did not answer a second time either, when it had more time. Only then may somebody be told to kill it. */
   readonly wasAskedAgain?: boolean
 }

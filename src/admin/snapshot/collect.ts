@@ -29,7 +29,7 @@ import {MetadataReader} from './metadata-reader.js'
 import {withAnswers} from './overtaken-records.js'
 import type {StoredRecord} from './record.js'
 import type {DiskReport, NodeReport, RouterReport} from './reports.js'
-import {isPortTaken, type ServerAddress} from './server-ports.js'
+import {isPortTaken, type ServerAddress, withStart} from './server-ports.js'
 import {type ClusterSettings, clusterSettingsDefault, type SnapshotFacts} from './snapshot-facts.js'
 import type {Source} from './source.js'
 
@@ -370,7 +370,7 @@ async function askNode(
     options,
   )
   const {identity} = asked.answered ? asked.value : {identity: null}
-  if (identity === null) return asked
+  if (identity === null) return withStart(asked, server, sources.portState)
   if (identity.node === node && identity.cluster === cluster) return asked
   return unanswered('impostor', `node ${identity.node} of cluster ${identity.cluster}`, source)
 }

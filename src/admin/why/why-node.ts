@@ -47,6 +47,7 @@ const say = texts({
   'why.node.leasedAt': 'node {node} had a valid lease at {at}; it was not asked',
   'why.node.leaseEnded': 'the lease of node {node} expired, noticed at {at}',
   'why.node.impostor': 'another server answers at the address of node {node}: {detail}',
+  'why.node.starting': 'it listens at its ports for raft only: it is starting, and opens its partitions',
   'why.node.ended': 'nothing listens at its address: the process is not running',
   'why.node.displaced':
     'another program listens at its address, and its own process is not running: end that program or change ps.rpc_port, then start the server',
@@ -200,7 +201,7 @@ function nodeStateMessage(state: LiveNodeState, snapshot: ClusterSnapshot, node:
     case 'failed': {
       const seconds = metadata.failServers.get(node)?.value.time_stamp ?? 0
       const at = new Date(seconds * 1000).toISOString()
-      const isThere = ['stuck', 'withoutLease'].includes(absenceOf(node, snapshot) ?? '')
+      const isThere = ['starting', 'stuck', 'withoutLease'].includes(absenceOf(node, snapshot) ?? '')
       return isThere ? say('why.node.leaseEnded', {node, at}) : say('why.node.failed', {node, at})
     }
   }

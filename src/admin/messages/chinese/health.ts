@@ -30,6 +30,7 @@ export const healthChinese = {
   'health.node': '节点 {node} 处于 {state} 状态',
   'health.node.failed': '节点 {node} 已下线',
   'health.node.waiting': '节点 {node} 已下线：其进程没有运行，或正在等待 etcd 或 master',
+  'health.node.starting': '节点 {node} 正在启动：正在打开其分区',
   'health.node.ended': '节点 {node} 已下线：其进程没有运行',
   'health.node.displaced': '节点 {node} 已下线，其地址被另一个程序占用',
   'health.node.stuck': '节点 {node} 接受连接但无响应：进程繁忙或已冻结',

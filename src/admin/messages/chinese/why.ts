@@ -39,6 +39,7 @@ export const whyChinese = {
   'why.node.leasedAt': '节点 {node} 在 {at} 时租约有效；未向它查询',
   'why.node.leaseEnded': '节点 {node} 的租约已过期，于 {at} 发现',
   'why.node.impostor': '节点 {node} 的地址由其他服务器应答：{detail}',
+  'why.node.starting': '它只在 raft 端口上监听：正在启动并打开其分区',
   'why.node.ended': '其地址没有进程监听：进程没有运行',
   'why.node.displaced': '其地址被另一个程序占用，它自己的进程没有运行：请结束该程序或修改 ps.rpc_port，然后启动服务器',
   'why.node.stuck': '其地址接受连接，说明进程还在：它繁忙或已冻结；如果持续如此，请结束它并重新启动',
