@@ -58,9 +58,11 @@ export function proposeSpace(input: ProposalInput): ProposedSpace {
     const sample = rows.map(({cells}) => parts.map((part) => Number(cells[columns.indexOf(part)])))
     fields.push(vectorField(nameByColumn.get(column) ?? nameByColumn.get(`${column}*`) ?? (column || 'vector'), sample))
   }
+  const names = columns.map((column) => nameByColumn.get(column) ?? column)
+  const idName = names.find((name) => /^_?id$/.test(name)) ?? names.find((name) => /^_?id$/i.test(name))
   const scalars = columns.flatMap((column, at) => {
     const name = nameByColumn.get(column) ?? column
-    const isId = name === '_id' || name === 'id'
+    const isId = name === '_id' || name === 'id' || name === idName
     if (column === '' || isId || skip.includes(column) || vectorStems.parts.has(column)) return []
     const cells = rows.flatMap((row) => (isAbsent(row.cells[at]) || row.fault !== undefined ? [] : [row.cells[at]]))
     return [{name: validName(name), cells}]

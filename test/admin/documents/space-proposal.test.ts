@@ -35,6 +35,11 @@ test('a column of numbers shows how those of another one are written', () => {
   expect(typesOf(['price', 'stock'], rows, null)).toEqual(['double', 'long'])
 })
 
+test('a column ID has the ids and becomes no field, unless another one has them', () => {
+  expect(typesOf(['ID', 'n'], [['a', '1']], null)).toEqual(['long'])
+  expect(typesOf(['ID', '_id'], [['a', '1']], null)).toEqual(['string'])
+})
+
 function typesOf(columns: readonly string[], rows: readonly (readonly string[])[], decimal: DecimalSign | null) {
   const {fields} = proposeSpace({
     ...{space: 'items', path: 'items.csv', columns, map: new Map(), skip: [], decimal, servers: 1},
