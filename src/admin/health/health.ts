@@ -72,6 +72,7 @@ const say = texts({
     '{count} {count|partition has|partitions have} no leader: {examples}[ and {more} more]',
   'health.partitions.mismatch':
     'metadata and servers disagree about {count} {count|partition|partitions}: {examples}[ and {more} more]',
+  'health.creating': '{count} {count|partition is|partitions are} being created: {examples}[ and {more} more]',
   'health.unwritable': '{count} {count|partition|partitions} cannot be written: {examples}[ and {more} more]',
   'health.unreadable': '{count} {count|partition|partitions} cannot be read: {examples}[ and {more} more]',
   'health.missingSpaces':
@@ -257,8 +258,10 @@ function countPartitions(snapshot: ClusterSnapshot): PartitionCount {
   const lastOpen = new Map<PartitionId, NodeId>()
   const vanished: PartitionId[] = []
   const unrecorded: PartitionId[] = []
+  const creating: PartitionId[] = []
   const groupOf = (observed: ObservedPartition, health: PartitionHealth) => {
     if (health === unknownHealth) return hasVanished(observed, snapshot) ? vanished : null
+    if (health.state !== 'ok' && observed.listing !== null && !isServing(observed)) return creating
     return health.reason?.id === 'state.unregistered' ? unrecorded : null
   }
   for (const observed of snapshot.partitions.values()) {
@@ -285,6 +288,7 @@ function countPartitions(snapshot: ClusterSnapshot): PartitionCount {
     ...(writable.failed.length === 0 ? [] : [say('health.unwritable', shown(writable.failed))]),
     ...(readable.failed.length === 0 ? [] : [say('health.unreadable', shown(readable.failed))]),
     ...(unrecorded.length === 0 ? [] : [say('health.missingPartitions', shown(unrecorded))]),
+    ...(creating.length === 0 ? [] : [say('health.creating', shown(creating))]),
     ...(vanished.length === 0 ? [] : [say('health.vanished', shown(vanished))]),
     ...partitionStates
       .filter((state) => state !== 'ok' && ids.has(state))

@@ -14,10 +14,11 @@ import type {Deletion} from '../changes/deletions.js'
 import {loadedConfig} from '../config/loaded-config.js'
 import {bundledSnapshot} from '../debug/bundle.js'
 import {lastBackup} from '../meta/backup-log.js'
+import {partitionHealth} from '../partitions/partition-health.js'
 import {httpCall} from '../session/http-call.js'
 import {MasterCalls} from '../session/master-calls.js'
 import type {Session} from '../session/session.js'
-import type {ClusterSnapshot} from './cluster-snapshot.js'
+import {type ClusterSnapshot, hasNodeReports} from './cluster-snapshot.js'
 import {collect} from './collect.js'
 import {readDataDirectories} from './disk-reading.js'
 import type {MasterSource} from './master-answers.js'
@@ -45,7 +46,9 @@ export interface CollectOptions {
  * cannot be read.
  */
 export async function collectSnapshot(session: Session, options: CollectOptions = {}): Promise<ClusterSnapshot> {
-  const snapshot = await observe(session, options)
+  let snapshot = await observe(session, options)
+  for (let repeats = 0; repeats < repeatsMax && (await isTorn(session, snapshot)); repeats++)
+    snapshot = await observe(session, options)
   if (snapshot.isSignkeyRefused === true) {
     const file = session.target.conf ?? sentence`your configuration file`
     session.warn(
@@ -53,6 +56,23 @@ export async function collectSnapshot(session: Session, options: CollectOptions 
     )
   }
   return snapshot
+}
+
+const repeatsMax = 2
+
+/**
+ * Whether a partition may look faulty only because the cluster changed between the questions to etcd and to the servers,
+ * as when a space is created or deleted. If somebody was late, there is no time to ask again.
+ */
+async function isTorn(session: Session, snapshot: ClusterSnapshot): Promise<boolean> {
+  const {metadata, store, masters, nodes, failedNodes, routers, partitions} = snapshot
+  const answers = [...masters, ...nodes.values(), ...failedNodes.values(), ...routers.values()]
+  if (!session.isLive || !store.answered || !hasNodeReports(snapshot)) return false
+  if (answers.some((one) => !one.answered && one.noAnswer.reason === 'late')) return false
+  if ([...partitions.values()].every((observed) => partitionHealth(observed, snapshot).state === 'ok')) return false
+  const reading = await session.readingAt(null)
+  await reading.get(metadata.keys.sequence('partition'))
+  return reading.revision !== metadata.revision
 }
 
 async function observe(

@@ -8,6 +8,7 @@ export const healthChinese = {
   'health.partitions.lost': '{count} 个分区的所有副本都已下线：{examples}[，另有 {more} 个]',
   'health.partitions.leaderless': '{count} 个分区没有主副本：{examples}[，另有 {more} 个]',
   'health.partitions.mismatch': '{count} 个分区的元数据与服务器不一致：{examples}[，另有 {more} 个]',
+  'health.creating': '{count} 个分区正在创建：{examples}[，另有 {more} 个]',
   'health.unwritable': '{count} 个分区不可写：{examples}[，另有 {more} 个]',
   'health.unreadable': '{count} 个分区不可读：{examples}[，另有 {more} 个]',
   'health.missingPartitions':
