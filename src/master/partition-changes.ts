@@ -71,8 +71,9 @@ function layoutWithRanges(
   const divided = rule.ranges.filter(({name}) => rangeParts(name, rule, partition_rule).length > 1)
   const names = [...added, ...divided].flatMap(({name}) => Array.from({length: partition_num}, () => name))
   const replaces = partitions.filter(({name}) => divided.some((range) => range.name === name)).map(({id}) => id)
-  const layout = {names, partition_num, partition_rule}
-  return replaces.length === 0 ? layout : {...layout, replaces, needs: 'dividesRanges'}
+  if (replaces.length === 0) return {names, partition_num, partition_rule}
+  const divisions = (rule.divisions ?? 0) + 1
+  return {names, partition_num, partition_rule: {...partition_rule, divisions}, replaces, needs: 'dividesRanges'}
 }
 
 export class PartitionChanges {

@@ -72,11 +72,12 @@ export function readCursor(cursor: string, scope: ScrollScope): ScrollPosition {
 
 function digestsOf({cluster, space, selection}: ScrollScope) {
   const fields = Object.entries(space.space_properties).map(([name, {field_type}]) => [name, field_type])
-  // Ranges can come and go without a document changing its partition, unless their number of partitions changes.
+  // Ranges can come and go without a document changing its partition, unless they are divided or get more partitions.
+  const {divisions} = space.partition_rule ?? {}
   const slots =
     space.partition_rule === undefined
       ? space.partitions.map(({id, partition_slot}) => [id, partition_slot])
-      : [space.partition_num]
+      : [space.partition_num, ...(divisions === undefined ? [] : [divisions])]
   return {
     space: digest(stringifyJson([cluster, space.id, fields])),
     partitions: digest(stringifyJson(slots)),

@@ -22,6 +22,7 @@ test('a date range is divided under writes: every document is once in the range 
     written.push(...documents)
   }
   await write(1_500)
+  const {cursor} = await cluster.ask<{cursor: string}>('POST', '/document/scroll', {...space, limit: 700})
   let hasEnded = false
   const request = {operator_type: 'ADD', partition_rule: {ranges: [february]}}
   const change = cluster.ask('PUT', '/dbs/db/spaces/s?timeout=100000', request).finally(() => {
@@ -30,6 +31,7 @@ test('a date range is divided under writes: every document is once in the range 
   while (!hasEnded) await write(3)
   await change
   await write(3)
+  await expect(cluster.ask('POST', '/document/scroll', {...space, cursor})).rejects.toThrow(/have moved/)
   for (const month of months) {
     const page = {...space, partition_names: [month], limit: 10_000}
     const {documents} = await cluster.ask<{documents: {_id: string}[]}>('POST', '/document/scroll', page)
