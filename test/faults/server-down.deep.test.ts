@@ -68,7 +68,9 @@ describe('partition servers', {timeout: 120_000}, () => {
     process()?.signal('SIGSTOP')
     const next = new RegExp(`${code} .* kill -9 (\\d+); vearchctl node start ${role} --conf \\S+`)
     const {stdout} = await operator.names(`a ${role} is frozen`, ['doctor', code], next)
-    await operator.says(['documents', 'count', 'db/items', '--timeout', '2s'], /although etcd responds/)
+    // A frozen router may have lost its lease by now, and is then not asked at all.
+    if (role === 'master')
+      await operator.says(['documents', 'count', 'db/items', '--timeout', '2s'], /although etcd responds/)
     expect(Number(next.exec(stdout)?.[1])).toBe(process()?.pid)
     await process()?.end('SIGKILL')
     process()?.start()
