@@ -4,9 +4,9 @@
  */
 import {limits} from '../entity/limits.js'
 
-const quote = 0x22
+export const [quote, comma] = [0x22, 0x2c]
 const backslash = 0x5c
-const [listBegin, listEnd, objectBegin, objectEnd] = [0x5b, 0x5d, 0x7b, 0x7d]
+export const [listBegin, listEnd, objectBegin, objectEnd] = [0x5b, 0x5d, 0x7b, 0x7d]
 const wordBytes = 4
 
 /** Throws SyntaxError. */

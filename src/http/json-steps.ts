@@ -5,14 +5,10 @@
 import {Buffer} from 'node:buffer'
 import {limits} from '../entity/limits.js'
 import {parseJsonBody} from './json-body.js'
-import {endOfString, tooDeep} from './json-depth.js'
+import {comma, endOfString, listBegin, listEnd, objectBegin, objectEnd, quote, tooDeep} from './json-depth.js'
 
 /** A body or a piece of this size is parsed in about a millisecond. */
 export const stepBytes = 64 * 1024
-
-const code = (character: string) => character.charCodeAt(0)
-const [quote, comma] = [code('"'), code(',')]
-const [listBegin, listEnd, objectBegin, objectEnd] = [code('['), code(']'), code('{'), code('}')]
 
 /** A list or an object whose end has not been reached. */
 interface Open {

@@ -6,7 +6,17 @@ import {Buffer} from 'node:buffer'
 import {limits} from '../entity/limits.js'
 import {bindFault} from './envelope.js'
 import {parseJsonBody} from './json-body.js'
-import {endOfString, NumberRuns, tooDeep} from './json-depth.js'
+import {
+  comma,
+  endOfString,
+  listBegin,
+  listEnd,
+  NumberRuns,
+  objectBegin,
+  objectEnd,
+  quote,
+  tooDeep,
+} from './json-depth.js'
 
 /** Bodies up to this size are parsed at once, in about 20 ms. */
 export const wholeBytesMax = 512 * 1024
@@ -17,9 +27,6 @@ const pieceElementsMax = 500
 /** Others get a turn after this many bytes were looked at. */
 const scanBytes = 256 * 1024
 
-const code = (character: string) => character.charCodeAt(0)
-const [quote, comma] = [code('"'), code(',')]
-const [listBegin, listEnd, objectBegin, objectEnd] = [code('['), code(']'), code('{'), code('}')]
 /** The depths inside the body's object, and inside the list. */
 const [inBody, inList] = [1, 2]
 

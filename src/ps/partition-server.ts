@@ -110,7 +110,7 @@ const drainMs = 3_000
 const leadershipTransferMs = 2_000
 /** Time limit for reading the transfer rate of a checkpoint. */
 const rateTimeoutMs = 5_000
-/** A start waits this long for partitions to apply their logs. Then each is served when it is ready. */
+/** How long a start waits for logs to be applied: for all partitions together, and at least for each one. */
 const replayWaitMs = {all: 3_000, each: 500}
 /** Queue limit, larger than the number of partitions that a server may have. */
 const waitingMax = 10_000

@@ -2,9 +2,8 @@
  * The health of a cluster: one word, the share of partitions that can be written and read, and the reasons.
  *
  * `CRITICAL` needs proof, namely a partition that certainly cannot be written or read, or whose last copy is lost when its
- * server stops. `UNKNOWN` means that no router, or no server that knows, has answered.
- * It takes precedence over `DEGRADED` and `OK`,
- * because a cluster is never healthy merely because no server answers.
+ * server stops. `UNKNOWN` means that no router, or no server that knows, has answered. It takes precedence over
+ * `DEGRADED` and `OK`, because a cluster is never healthy merely because no server answers.
  */
 
 import type {NodeId, PartitionId} from '../../entity/ids.js'

@@ -259,7 +259,7 @@ function isWritable(evidence: PartitionEvidence, {contact}: ServerEvidence): boo
   if (uncertain.has(contact(leader))) return null
   const info = evidence.info(leader)
   if (info === null || info.error || evidence.unconfirmedBy.length > 0) return false
-  // Writes are answered when the leader has reached them, which may be in time or not.
+  // New writes wait until the leader has applied its log, so they may time out.
   if (replayOf(info) !== null) return null
   // Routers that run keep the last record that they could read; those that start have none.
   return up * 2 > contacts.length && unreadable === null ? true : null
