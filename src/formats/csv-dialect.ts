@@ -9,6 +9,8 @@ import {CodedError} from '../errors/coded-error.js'
 export interface CsvDialect {
   readonly delimiter: string
   readonly newline: '\r\n' | '\n' | '\r'
+  /** Whether spaces behind a separator are not part of the cell. */
+  readonly isPadded: boolean
   /** Rows up to and including the header. */
   readonly rowsAbove: number
   /** Empty for a column without a name. */
@@ -24,6 +26,7 @@ export interface DialectWishes {
 /** In this order of preference. */
 const delimiters = [',', ';', '\t', '|'] as const
 const rowsMax = 200
+const paddingSampleMax = 64 * 1024
 
 /** `sample` is the beginning of the file. Errors: USAGE if it has no rows. */
 export function csvDialect(sample: string, {path, delimiter: wanted, names}: DialectWishes): CsvDialect {
@@ -31,15 +34,17 @@ export function csvDialect(sample: string, {path, delimiter: wanted, names}: Dia
   // Excel writes and reads this line.
   const [, declared] = /^"?sep=(.)"?\r?\n/.exec(sample) ?? []
   const delimiter = wanted ?? declared ?? withSpace(bestDelimiter(sample, newline), sample, newline)
-  const rows = rowsOf(sample, delimiter, newline)
+  const isPadded = hasPadding(sample, delimiter, newline)
+  const layout = {delimiter, newline, isPadded}
+  const rows = rowsOf(isPadded ? withoutPadding(sample, delimiter) : sample, delimiter, newline)
   const width = usualWidth(rows)
   if (width === 0) throw new CodedError('USAGE', sentence`${path} has no rows`)
   if (names !== null) {
-    if (names.length === width) return {delimiter, newline, rowsAbove: declared === undefined ? 0 : 1, columns: names}
+    if (names.length === width) return {...layout, rowsAbove: declared === undefined ? 0 : 1, columns: names}
     throw new CodedError('USAGE', sentence`--names has ${names.length} names, and ${path} has ${width} columns`)
   }
   const header = rows.findIndex((row) => row.length >= width && filled(row) * 2 > width)
-  return {delimiter, newline, rowsAbove: header + 1, columns: distinct(rows[header] ?? [])}
+  return {...layout, rowsAbove: header + 1, columns: distinct(rows[header] ?? [])}
 }
 
 function newlineOf(sample: string): CsvDialect['newline'] {
@@ -61,11 +66,36 @@ function bestDelimiter(sample: string, newline: CsvDialect['newline']): string {
   return best.delimiter
 }
 
-/** Some programs write a space behind each separator, and then also before quotes, which would be letters there. */
+/** Where a space follows every separator, the same sign without a space is part of a cell, as in `lamp, 30,5`. */
 function withSpace(delimiter: string, sample: string, newline: CsvDialect['newline']): string {
+  if (sample.includes(`${delimiter}"`)) return delimiter
   const wide = rowsOf(sample, `${delimiter} `, newline).filter((row) => filled(row) > 0)
   const width = usualWidth(wide)
   return width > 1 && wide.every(({length}) => length === width) ? `${delimiter} ` : delimiter
+}
+
+/**
+ * A file that was typed has spaces behind some separators only. It is recognised by a header in which all separators
+ * have one, or by a space before an opening quote.
+ */
+function hasPadding(sample: string, delimiter: string, newline: CsvDialect['newline']): boolean {
+  const rows = rowsOf(sample, delimiter, newline)
+  const width = usualWidth(rows)
+  const [, ...names] = rows.find((row) => filled(row) * 2 > width) ?? []
+  if (names.length > 0 && names.every((name) => name.startsWith(' '))) return true
+  const starts = sample.slice(0, paddingSampleMax).matchAll(cellStarts(delimiter))
+  return [...starts].some(([, , spaces, quoted]) => spaces !== '' && quoted !== undefined)
+}
+
+/** `text` begins with a row. Spaces inside quotes stay. */
+export function withoutPadding(text: string, delimiter: string): string {
+  return text.replace(cellStarts(delimiter), '$1$3')
+}
+
+/** Matches what stands before a cell, the spaces behind that, and the cell itself if it is in quotes. */
+function cellStarts(delimiter: string): RegExp {
+  const literal = delimiter.replace(/[$()*+.?[\\\]^{|}]/g, '\\$&')
+  return new RegExp(`(${literal}|[\\r\\n]|^)( *)("[^"]*(?:""[^"]*)*"?)?`, 'g')
 }
 
 function rowsOf(sample: string, delimiter: string, newline: CsvDialect['newline']): string[][] {

@@ -4,7 +4,7 @@
  */
 import papa from 'papaparse'
 import {sentence, type Text} from '../entity/sentence.js'
-import {type CsvDialect, csvDialect, type DialectWishes} from './csv-dialect.js'
+import {type CsvDialect, csvDialect, type DialectWishes, withoutPadding} from './csv-dialect.js'
 import type {Row} from './row-source.js'
 
 /** No row is longer. Beyond that, a quote was opened and never closed. */
@@ -28,7 +28,7 @@ export async function csvRows(text: AsyncGenerator<string>, wishes: DialectWishe
   const first = await text.next()
   const sample = first.done === true ? '' : first.value
   const dialect = csvDialect(sample, wishes)
-  return {columns: dialect.columns, usesSemicolons: dialect.delimiter === ';', pieces: pieces(sample, text, dialect)}
+  return {columns: dialect.columns, usesSemicolons: dialect.delimiter[0] === ';', pieces: pieces(sample, text, dialect)}
 }
 
 async function* pieces(
@@ -37,7 +37,8 @@ async function* pieces(
   dialect: CsvDialect,
 ): AsyncGenerator<readonly Row[]> {
   const reader = new PieceReader(dialect)
-  let pending = sample
+  const prepared = (rows: string) => (dialect.isPadded ? withoutPadding(rows, dialect.delimiter) : rows)
+  let pending = prepared(sample)
   for await (const more of text) {
     yield reader.read(pending, false)
     pending = pending.slice(reader.consumed)
@@ -45,7 +46,7 @@ async function* pieces(
       yield reader.skipLine(pending)
       pending = pending.slice(reader.consumed)
     }
-    pending += more
+    pending = prepared(pending + more)
   }
   yield reader.read(pending, true)
 }

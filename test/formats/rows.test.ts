@@ -59,6 +59,8 @@ describe('CSV', () => {
     ['with semicolons', 'id;name\n1;Küche\n2;"a ""b"", c\nd"\n'],
     ['with tabs', 'id\tname\n1\tKüche\n2\t"a ""b"", c\nd"\n'],
     ['with a space behind each separator', 'id, name\n1, Küche\n2, "a ""b"", c\nd"\n'],
+    ['with a space behind each separator, but not before a quote', 'id, name\n1, Küche\n2,"a ""b"", c\nd"\n'],
+    ['with spaces before a quote only', 'id,name\n1,Küche\n2,  "a ""b"", c\nd"\n'],
     ['with the separator that Excel declares', `sep=,\r\n${plain.replaceAll('\n', '\r\n').replace('c\r\n', 'c\n')}`],
     [
       'with a title, empty rows and a column without a name',
@@ -69,6 +71,23 @@ describe('CSV', () => {
   ])('%s', async (_, content, options) => {
     const [columns = [], ...cells] = await cellsOf('a.csv', content, options)
     expect([columns.slice(0, 2), ...cells.map((row) => row.slice(0, 2))]).toEqual(rows)
+  })
+
+  test('spaces at the start of a cell are kept in a file that has no others', async () => {
+    expect(await cellsOf('s.csv', 'id,name\n1, a\n2," b, ""c"""\n')).toEqual([
+      ['id', 'name'],
+      ['1', ' a'],
+      ['2', ' b, "c"'],
+    ])
+  })
+
+  test('spaces behind separators are dropped wherever a piece of a long file ends', async () => {
+    const [, ...cells] = await cellsOf('l.csv', `id, name, v\n${'1,  a," [1, 2]"\n2, b, " [1, 2]"\n'.repeat(80_000)}`)
+    expect([cells.length, ...new Set(cells.map((row) => row.join('|')))]).toEqual([
+      160_000,
+      '1|a| [1, 2]',
+      '2|b| [1, 2]',
+    ])
   })
 
   test('a quote inside a cell costs its own line only', async () => {
