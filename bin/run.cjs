@@ -5,7 +5,7 @@
  *
  * It is CommonJS, because the loader of ES modules already uses the threads whose number is set here.
  */
-const {existsSync, readFileSync} = require('node:fs')
+const {existsSync, readdirSync, readFileSync} = require('node:fs')
 const {enableCompileCache} = require('node:module')
 const {availableParallelism} = require('node:os')
 const {join} = require('node:path')
@@ -36,9 +36,10 @@ if (argv.length === 1 && ['--version', '-V', 'version'].includes(argv[0])) {
 } else {
   // Node 22.8 and later can keep compiled code between runs.
   enableCompileCache?.()
-  // What a server loads is in a few files of its own (`bin/server.js`).
-  const isServer = argv[0] === 'node' && argv[1] === 'start'
-  import(isServer ? '../dist/server/main.js' : '../dist/src/cli/run.js').then(({runCommandLine, loaded}) =>
-    runCommandLine(argv, root, loaded),
+  // What some commands load is in a few files of their own (`bin/bundles.js`).
+  const bundles = readdirSync(join(root, 'dist', 'bundles'))
+  const bundle = bundles.find((name) => name.split('-').every((word, at) => word === argv[at]))
+  import(bundle === undefined ? '../dist/src/cli/run.js' : `../dist/bundles/${bundle}/main.js`).then(
+    ({runCommandLine, loaded}) => runCommandLine(argv, root, loaded),
   )
 }

@@ -2,17 +2,42 @@
  * JSON that preserves 64-bit integers: an integer that does not fit a double is read as a bigint, and a bigint is
  * written as digits.
  *
- * Most texts have no such number, so the built-in parser is used unless the text has a long enough run of digits.
+ * The built-in parser is several times faster than the library, so it is used wherever it gives the same result.
  */
 import {parse, stringify} from 'lossless-json'
 
 /** Matches where an integer of 16 digits or more may be. A false match makes parsing slower, but not wrong. */
 const longInteger = /(?:^|[:,[\s-])\d{16,}(?![\d.eE])/
 
+/** Matches such an integer where it is a whole value, and what looks like that inside a string. */
+const longValues = /(^|[:,[\s])(-?[1-9]\d{15,})(?=\s*(?:[,\]}]|$))/g
+const mark = '\\u0000'
+
 /** Throws SyntaxError. */
 export function parseJson(text: string): unknown {
   if (!longInteger.test(text)) return JSON.parse(text)
-  return parse(text, undefined, {parseNumber})
+  return parsedWithMarks(text) ?? parse(text, undefined, {parseNumber})
+}
+
+/**
+ * Passes the long integers through the built-in parser as strings that begin with a mark. Returns null if that fails. A
+ * match inside a string always fails: the quote ends the string, and the backslash of the mark is not allowed behind it.
+ */
+function parsedWithMarks(text: string): unknown {
+  if (text.includes(mark)) return null
+  try {
+    return unmarked(JSON.parse(text.replace(longValues, `$1"${mark}$2"`)))
+  } catch {
+    return null
+  }
+}
+
+/** Changes objects and lists in place. */
+function unmarked(value: unknown): unknown {
+  if (typeof value === 'string') return value[0] === '\0' ? parseNumber(value.slice(1)) : value
+  if (Array.isArray(value)) for (let at = 0; at < value.length; at++) value[at] = unmarked(value[at])
+  else if (isObject(value)) for (const name in value) (value as Record<string, unknown>)[name] = unmarked(value[name])
+  return value
 }
 
 function parseNumber(digits: string): number | bigint {

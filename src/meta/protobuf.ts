@@ -10,8 +10,9 @@ const smallBits = 49n
 const scaleMax = 2 ** 42
 
 export class ProtobufMessage {
-  readonly #numbers = new Map<number, number | bigint>()
-  readonly #bytes = new Map<number, Buffer[]>()
+  /** Both by the number of the field. */
+  readonly #numbers: (number | bigint)[] = []
+  readonly #bytes: Buffer[][] = []
 
   /** Errors: MessageFault. */
   constructor(message: Buffer) {
@@ -40,15 +41,15 @@ export class ProtobufMessage {
       const tag = Number(varint())
       const [field, type] = [tag >> 3, tag & 7]
       if (type === 0) {
-        this.#numbers.set(field, varint())
+        this.#numbers[field] = varint()
         continue
       }
       if (type !== 2) throw new MessageFault(`a message has a field of type ${type}`)
       const length = Number(varint())
       if (at + length > message.length) throw new MessageFault('a message is cut off')
-      const known = this.#bytes.get(field)
+      const known = this.#bytes[field]
       const piece = message.subarray(at, at + length)
-      if (known === undefined) this.#bytes.set(field, [piece])
+      if (known === undefined) this.#bytes[field] = [piece]
       else known.push(piece)
       at += length
     }
@@ -56,20 +57,20 @@ export class ProtobufMessage {
 
   /** 0 if the field is absent. */
   number(field: number): number {
-    const value = this.#numbers.get(field) ?? 0
+    const value = this.#numbers[field] ?? 0
     return typeof value === 'number' ? value : Number(this.long(field))
   }
 
   long(field: number): bigint {
-    return BigInt.asIntN(64, BigInt(this.#numbers.get(field) ?? 0))
+    return BigInt.asIntN(64, BigInt(this.#numbers[field] ?? 0))
   }
 
   bytes(field: number): Buffer {
-    return this.#bytes.get(field)?.at(-1) ?? Buffer.alloc(0)
+    return this.#bytes[field]?.at(-1) ?? Buffer.alloc(0)
   }
 
   repeated(field: number): readonly Buffer[] {
-    return this.#bytes.get(field) ?? []
+    return this.#bytes[field] ?? []
   }
 }
 
@@ -94,13 +95,12 @@ function varint(value: number | bigint | boolean): Buffer {
 /** Decodes `mvccpb.KeyValue`. Throws MessageFault. */
 export function keyValueIn(bytes: Buffer): KeyValue {
   const message = new ProtobufMessage(bytes)
-  const lease = message.long(6)
   return {
     key: message.bytes(1).toString('utf8'),
     value: message.bytes(5),
     createRevision: message.number(2),
     modRevision: message.number(3),
     version: message.number(4),
-    lease: lease === 0n ? null : leaseId(String(lease)),
+    lease: message.number(6) === 0 ? null : leaseId(String(message.long(6))),
   }
 }

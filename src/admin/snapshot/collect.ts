@@ -243,7 +243,7 @@ async function askNodes(
     return [node, await askNode(sources, keys.cluster, node, value, options)] as const
   })
   const nodes = new Map(asked)
-  if (hasNodeReports({nodes})) return {nodes, isSignkeyRefused: false}
+  if (nodes.size === 0 || hasNodeReports({nodes})) return {nodes, isSignkeyRefused: false}
   const isSignkeyRefused = [...nodes.values()].some(refusesSignkey)
   const patient = {...options, nodeTimeoutMs: options.nodeTimeoutMs * masterTimeoutFactor}
   for (const master of sources.masters) {

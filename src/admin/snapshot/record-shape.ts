@@ -5,7 +5,7 @@
 import {isObject} from '../../entity/json.js'
 
 type Fields = Readonly<Record<string, unknown>>
-/** Returns the normalized value. Throws TypeError with the fault. */
+/** Returns the normalized value, which may be the given one with changes. Throws TypeError with the fault. */
 export type Shape = (value: unknown) => unknown
 
 const isText = (value: unknown): value is string => typeof value === 'string'
@@ -30,7 +30,15 @@ function list(fields: Fields, name: string): readonly unknown[] {
 
 export const partitionShape: Shape = (value) => {
   const fields = fieldsOf(value)
-  const {id, space_id = 0, db_id = 0, partition_slot = 0, leader_name = 0, name = ''} = fields
+  const {
+    id,
+    space_id = 0,
+    db_id = 0,
+    partition_slot = 0,
+    leader_name = 0,
+    name = '',
+    resourceExhausted = false,
+  } = fields
   const [replicas, status] = [list(fields, 'replicas'), fields.status ?? {}]
   demand(isId(id), 'id is not a number')
   demand(isId(space_id) && isId(db_id), 'space_id or db_id is not a number')
@@ -38,7 +46,8 @@ export const partitionShape: Shape = (value) => {
   demand(isId(partition_slot), 'partition_slot is not a number')
   demand(isIds(replicas), 'replicas is not a list of node ids')
   demand(isObject(status), 'status is not an object')
-  return {resourceExhausted: false, ...fields, space_id, db_id, partition_slot, name, replicas, status}
+  // No copy is made: a large cluster has tens of thousands of these.
+  return Object.assign(fields, {resourceExhausted, space_id, db_id, partition_slot, name, replicas, status})
 }
 
 export const spaceShape: Shape = (value) => {

@@ -54,17 +54,32 @@ export class EtcdReader implements ReadStore, Pick<MetaStore, 'status' | 'leaseT
     return {kv: kvs[0] ?? null, revision: options.revision ?? revision}
   }
 
+  /** etcd reads the next page while the caller works on the current one. */
   async *pages(prefix: string, options: RangeOptions): AsyncGenerator<Snapshot> {
     const {key, end} = keysWithPrefix(prefix)
-    let at = options.revision ?? 0
-    let from = key
-    for (;;) {
-      const page = await this.#range({key: from, end}, at, options)
-      if (at === 0) at = page.revision
-      yield {kvs: page.kvs, revision: at}
-      if (!page.more) return
-      from = page.next
+    let page = await this.#range({key, end}, options.revision ?? 0, options)
+    const revision = options.revision || page.revision
+    const done = new AbortController()
+    const signal = options.signal === undefined ? done.signal : AbortSignal.any([options.signal, done.signal])
+    try {
+      while (page.more) {
+        const next = this.#range({key: page.next, end}, revision, {...options, signal})
+        // A caller that stops early never sees this page or its error.
+        next.catch(() => {})
+        await this.#untilSent()
+        yield {kvs: page.kvs, revision}
+        page = await next
+      }
+    } finally {
+      if (page.more) done.abort()
     }
+    yield {kvs: page.kvs, revision}
+  }
+
+  /** Node writes a request in the turn of the event loop after the one in which it was made. */
+  #untilSent(): Promise<void> {
+    const {clock} = this.env
+    return new Promise((resolve) => clock.soon(() => clock.soon(resolve)))
   }
 
   /** The whole database of the member that answers, followed by its SHA-256. Errors: META_UNREACHABLE, META_REFUSED. */
