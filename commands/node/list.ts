@@ -1,24 +1,21 @@
 import type {AskedNode} from '../../src/admin/nodes/list-asked-nodes.js'
-import {listNodes, type NodeRow, nodeRoles, nodeStates} from '../../src/admin/nodes/list-nodes.js'
+import {type NodeRow, nodeListing, nodeRoles, nodeStates} from '../../src/admin/nodes/list-nodes.js'
 import {askedStates} from '../../src/admin/nodes/node-state.js'
+import {collectSnapshot} from '../../src/admin/snapshot/collect-snapshot.js'
 import {BaseCommand} from '../../src/cli/base-command.js'
 import type {OutputFormat} from '../../src/cli/global-flags.js'
 import {nodeView} from '../../src/cli/node-view.js'
 import {boolean, string} from '../../src/cli/parameters/flags.js'
 import {type Result, shown, withColumns} from '../../src/cli/view.js'
 import {sentence} from '../../src/entity/sentence.js'
-import {addressIn, portState} from '../../src/env/net/port-state.js'
 import {CodedError} from '../../src/errors/coded-error.js'
-
-/** The operating system answers, however busy the process is. */
-const portTimeoutMs = 500
 
 export default class NodeList extends BaseCommand<typeof NodeList> {
   static override summary = 'List masters, routers and partition servers, including failed ones.'
   static override description =
-    `Reads the metadata and, with a configuration file, tries whether the nodes accept connections. STATE up: the lease is valid, or a master accepts connections. damaged: it runs, but files of its log were deleted. failed: the lease expired while the server held partitions, or its process is not running. frozen: the lease expired, but the process accepts connections. ghost: partitions list the node, but it is not registered. known: it has a record without a lease and was not tried, or it is a stopped server without replicas, which is listed until vearchctl node forget.
+    `Reads the metadata and asks the nodes, as health does. STATE up: it responded, or it cannot be asked and its lease is valid. damaged: it runs, but files of its log were deleted. silent: it did not respond. impostor: another server answers at its address. failed: the lease expired while the server held partitions, or its process is not running. frozen: the lease expired, but the process accepts connections. ghost: partitions list the node, but it is not registered. known: it has a record without a lease and was not asked, or it is a stopped server without replicas, which is listed until vearchctl node forget.
 
---live also asks the masters, routers and partition servers, and shows their documents, memory, disk and lag. STATE up: it responded. leased: its lease is valid, but it was not asked. silent: it did not respond. impostor: another server answers at its address. announced: a registered master that was not asked. stopped: a server that was stopped and has no replicas.`
+--live shows documents, memory, disk and lag. There, a process that is not running is silent until a master records its failure, and STATE has three more values. leased: its lease is valid, but it was not asked. announced: a registered master that was not asked. stopped: a server that was stopped and has no replicas.`
   static override examples = [
     '<%= config.bin %> node list',
     '<%= config.bin %> node list --role ps --state failed',
@@ -32,7 +29,7 @@ export default class NodeList extends BaseCommand<typeof NodeList> {
       options: [...new Set<string>([...nodeStates, ...askedStates])],
     }),
     zone: string({description: 'only servers in this zone', helpValue: 'NAME'}),
-    live: boolean({description: 'also ask the masters, routers and servers themselves'}),
+    live: boolean({description: 'show documents, memory, disk and lag'}),
     wide: boolean({description: 'same as --output wide'}),
   }
 
@@ -51,9 +48,7 @@ export default class NodeList extends BaseCommand<typeof NodeList> {
       return shown(await listAskedNodes(this.session, {role, zone, state: this.#state(askedStates)}), askedNodeView)
     }
     const filter = {role, zone, state: this.#state(nodeStates)}
-    const {isLive, target} = this.session
-    const portOf = (address: string) => portState(addressIn(address), portTimeoutMs)
-    const nodes = await listNodes(await this.session.reading(), filter, isLive && target.conf !== null ? portOf : null)
+    const nodes = nodeListing(await collectSnapshot(this.session), filter)
     const isAnyDown = nodes.rows.some(({downSince}) => downSince !== null)
     return shown(nodes, isAnyDown ? withColumns(nodeView, ['down-since']) : nodeView)
   }

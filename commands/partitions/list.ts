@@ -1,9 +1,10 @@
 import {requireNode} from '../../src/admin/nodes/registered.js'
-import {listConfirmed} from '../../src/admin/partitions/list-confirmed.js'
+import {partitionListing} from '../../src/admin/partitions/list-partitions.js'
 import {partitionStates} from '../../src/admin/partitions/partition-health.js'
 import type {PartitionLine} from '../../src/admin/partitions/partition-line.js'
 import type {PartitionRow} from '../../src/admin/partitions/partition-row.js'
 import type {ReplicaLine} from '../../src/admin/partitions/replica-line.js'
+import {collectSnapshot} from '../../src/admin/snapshot/collect-snapshot.js'
 import {BaseCommand} from '../../src/cli/base-command.js'
 import {boolean, integer, string} from '../../src/cli/parameters/flags.js'
 import {partitionView} from '../../src/cli/partition-view.js'
@@ -13,9 +14,9 @@ import {nodeId} from '../../src/entity/ids.js'
 export default class PartitionsList extends BaseCommand<typeof PartitionsList> {
   static override summary = 'List partitions, their replicas and their state.'
   static override description =
-    `Reads the metadata. With a configuration file and up to 1,000 partitions, it also asks the servers, so that STATE is what health counts. -o wide shows why a partition is not ok.
+    `Reads the metadata and asks the servers, so STATE is what health counts. With --etcd alone or a snapshot file, it can only compare the records. -o wide shows why a partition is not ok.
 
---live also asks the servers, and shows documents, size, index and the lag of the slowest replica of each partition; -o wide adds the raft state.
+--live shows documents, size, index and the lag of the slowest replica of each partition; -o wide adds the raft state.
 
 --sources lists every replica with what each source says about it: space record, partition record, raft group and server.`
   static override examples = [
@@ -37,8 +38,8 @@ export default class PartitionsList extends BaseCommand<typeof PartitionsList> {
       dependsOn: ['node'],
     }),
     unhealthy: boolean({description: 'only partitions that are not ok'}),
-    live: boolean({description: 'ask the servers, and show documents, sizes, indexes and lag', exclusive: ['sources']}),
-    sources: boolean({description: 'ask the servers, and list each replica with what every source says about it'}),
+    live: boolean({description: 'show documents, sizes, indexes and lag', exclusive: ['sources']}),
+    sources: boolean({description: 'list each replica with what every source says about it'}),
   }
 
   async run(): Promise<Result<PartitionRow> | Result<PartitionLine> | Result<ReplicaLine>> {
@@ -65,7 +66,7 @@ export default class PartitionsList extends BaseCommand<typeof PartitionsList> {
       ])
       return shown(await listLive(this.session, filter), livePartitionView(await this.catalogue()))
     }
-    const listing = await listConfirmed(this.session, filter)
+    const listing = partitionListing(await collectSnapshot(this.session), filter)
     if (listing.rows.length === 0 && filter.nodeId !== undefined)
       await requireNode(await this.session.reading(), filter.nodeId)
     return shown(listing, partitionView)

@@ -10,6 +10,8 @@ import type {Words} from './words/words.js'
 const tones: Readonly<Record<NodeState, Tone | null>> = {
   up: 'good',
   damaged: 'bad',
+  silent: 'uncertain',
+  impostor: 'bad',
   failed: 'bad',
   frozen: 'bad',
   ghost: 'bad',

@@ -24,7 +24,7 @@ export interface ScanOptions {
 }
 
 /** The source of an answer: `etcd 10.0.0.1:2370, cluster vearch, revision 88`. */
-export function sourceOf({place, keys, revision}: MetaReading): string {
+export function sourceOf({place, keys, revision}: Pick<MetaReading, 'place' | 'keys' | 'revision'>): string {
   return `${place}, cluster ${keys.cluster}, revision ${revision}`
 }
 

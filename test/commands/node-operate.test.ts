@@ -125,7 +125,7 @@ describe('node list', {timeout: 120_000}, () => {
       /^ID +ROLE +ADDRESS +STATE +LEASE-TTL +VERSION +ZONE +PARTS +LEADERS +DOCS +MEM% +DISK% +LAG$/m,
     )
     expect((await json('node', 'list', '--live', '--state', 'silent')).body.data).toEqual([])
-    expect((await run('node', 'list', '--state', 'silent')).code).toBe(2)
+    expect((await run('node', 'list', '--state', 'leased')).code).toBe(2)
     expect((await run('node', 'list', '--live', '--state', 'known')).code).toBe(2)
   })
 })

@@ -259,9 +259,11 @@ describe('node list', () => {
     ).toEqual([
       ['m1', 'master', '10.0.0.1:8817', 'known', null, null],
       ['10.0.0.5', 'router', '10.0.0.5', 'up', null, null],
-      ['1', 'ps', '10.0.0.1:8081', 'up', 4, 3],
-      ['2', 'ps', '10.0.0.2:8081', 'up', 2, 0],
+      // The records of the spaces count where those of the partitions differ, as in `node show`.
+      ['1', 'ps', '10.0.0.1:8081', 'up', 4, 2],
+      ['2', 'ps', '10.0.0.2:8081', 'up', 3, 0],
       ['3', 'ps', '10.0.0.3', 'failed', 2, 1],
+      ['9', 'ps', null, 'ghost', 1, 0],
     ])
     expect(body.data?.[2]).toMatchObject({version: 'v3.5.9', failedAt: null})
     expect(body.data?.[4]).toMatchObject({failedAt: '2023-11-14T22:13:20.000Z'})
@@ -292,7 +294,7 @@ describe('node list', () => {
     await etcd.ctl('put', '/vearch/partition/90', '{"id":90,"replicas":[12],"leader_name":12}')
     const {stdout} = await runCli(['node', 'list', '--state', 'ghost', '-q', ...target()])
     await etcd.ctl('del', '/vearch/partition/90')
-    expect(stdout).toBe('12\n')
+    expect(stdout).toBe('9\n12\n')
   })
 })
 

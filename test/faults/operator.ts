@@ -71,10 +71,15 @@ export class Operator {
     assert.deepEqual(status?.health, health)
     const isCritical = (await rows<{severity: string}>('doctor')).some(({severity}) => severity === 'critical')
     assert.notEqual(health?.word, isCritical ? 'OK' : 'CRITICAL')
-    const listed = await rows<{state: string}>('partitions', 'list', '--live')
-    // The list also has partitions that are being deleted, as orphans.
-    for (const [state, count] of Object.entries(health?.partitions ?? {}))
-      if (state !== 'orphan') assert.equal(listed.filter((row) => row.state === state).length, count, state)
+    for (const more of [[], ['--live']]) {
+      const listed = await rows<{state: string}>('partitions', 'list', ...more)
+      // The list also has partitions that are being deleted, as orphans.
+      for (const [state, count] of Object.entries(health?.partitions ?? {}))
+        if (state !== 'orphan') assert.equal(listed.filter((row) => row.state === state).length, count, state)
+    }
+    const serversUp = async (...more: string[]) =>
+      (await rows<{id: string}>('node', 'list', '--role', 'ps', '--state', 'up', ...more)).map(({id}) => id)
+    assert.deepEqual(await serversUp(), await serversUp('--live'))
   }
 
   /** Runs a command that changes something, and fails with its output if it fails. */

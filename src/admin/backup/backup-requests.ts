@@ -8,7 +8,6 @@ import {CodedError} from '../../errors/coded-error.js'
 import type {GuardedWriter} from '../changes/guarded-writer.js'
 import {dbPath, type MasterRequest, spacePath} from '../entities/master-request.js'
 import type {SpaceName} from '../entities/space-row.js'
-import type {Listing} from '../listing.js'
 import type {Session} from '../session/session.js'
 
 export interface BackupTaskRow {
@@ -176,8 +175,4 @@ function rowOf(task: BackupTaskRow['task'], space: string, data: unknown): SeenT
     error: String(error),
     isInterrupted: interrupted === true,
   }
-}
-
-export function taskListing(rows: readonly BackupTaskRow[], place: string): Listing<BackupTaskRow> {
-  return {rows, source: place, warnings: []}
 }

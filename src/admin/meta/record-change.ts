@@ -17,6 +17,7 @@ import {type Objection, type Proposal, type ProposedStep, proposal} from '../cha
 import {recordsUnder} from '../entities/records.js'
 import type {Listing} from '../listing.js'
 import {counted} from '../messages/counted.js'
+import {recordsAlone} from '../snapshot/cluster-snapshot.js'
 import {shownValue, wholeKey} from './show-meta.js'
 import {asWritten, requireOwnKey, valueFault} from './value-fault.js'
 
@@ -130,7 +131,7 @@ async function needs(meta: MetaReading, found: readonly KeyValue[]): Promise<rea
   const {keys} = meta
   const candidates = found.filter(({key}) => neededKinds.has(keys.parse(key).kind))
   if (candidates.length === 0) return []
-  const [{recordsAlone}, {needOf}] = await Promise.all([import('./validation.js'), import('./record-need.js')])
+  const {needOf} = await import('./record-need.js')
   const snapshot = recordsAlone(await recordsUnder(meta, [keys.all]))
   const reasons = candidates.flatMap(({key}) => needOf(key, snapshot) ?? [])
   const more = reasons.length - needsShownMax

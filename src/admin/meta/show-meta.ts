@@ -46,7 +46,7 @@ export async function summarizeMeta(meta: MetaReading): Promise<Listing<KindSumm
   return {rows: [...summaries.values()], source: sourceOf(meta), warnings: []}
 }
 
-export function noMetadata(meta: MetaReading): CodedError {
+export function noMetadata(meta: Pick<MetaReading, 'place' | 'keys' | 'revision'>): CodedError {
   return new CodedError('NOT_FOUND', sentence`no metadata of cluster ${meta.keys.cluster} found (${sourceOf(meta)})`, {
     hint: sentence`check the cluster name (global.name in the configuration of the masters), and set it with --cluster or --conf`,
   })

@@ -11,11 +11,9 @@ import {examine} from '../doctor/doctor.js'
 import {type Finding, type Severity, subjectText} from '../doctor/finding.js'
 import type {Listing} from '../listing.js'
 import {messageText} from '../messages/message.js'
-import {unanswered} from '../snapshot/answer.js'
-import {clusterSnapshot} from '../snapshot/cluster-snapshot.js'
+import {recordsAlone} from '../snapshot/cluster-snapshot.js'
 import type {Metadata} from '../snapshot/metadata.js'
 import {MetadataReader} from '../snapshot/metadata-reader.js'
-import {clusterSettingsDefault} from '../snapshot/snapshot-facts.js'
 import {isForeign, type Schema, unknownFields} from './known-fields.js'
 import {noMetadata} from './show-meta.js'
 
@@ -99,23 +97,4 @@ function jsonIn(value: Uint8Array): unknown {
   } catch {
     return null
   }
-}
-
-/** A snapshot without the answers of servers, which proves nothing about them. */
-export function recordsAlone(metadata: Metadata) {
-  const notAsked = unanswered('notAsked', 'only records are checked', {from: 'store', question: 'records'})
-  return clusterSnapshot({
-    takenAtMs: 0,
-    metadata,
-    store: notAsked,
-    leases: notAsked,
-    masters: [],
-    nodes: new Map(),
-    failedNodes: new Map(),
-    routers: new Map(),
-    disks: [],
-    config: notAsked,
-    lastBackup: notAsked,
-    settings: clusterSettingsDefault,
-  })
 }

@@ -6,7 +6,7 @@ import type {Listing} from '../listing.js'
 import type {Session} from '../session/session.js'
 import {type ClusterSnapshot, originOf, unreachableWarnings} from '../snapshot/cluster-snapshot.js'
 import {collectSnapshot} from '../snapshot/collect-snapshot.js'
-import type {NodeRole} from './list-nodes.js'
+import {matchesNodeFilter, type NodeFilter, type NodeRole} from './list-nodes.js'
 import {type NodeLine, nodeLines} from './node-line.js'
 import type {AskedState} from './node-state.js'
 import {type ProcessLine, processLines} from './process-line.js'
@@ -21,29 +21,15 @@ export interface AskedNode extends Omit<NodeLine, 'id' | 'role' | 'state' | 'par
   readonly leaders: number | null
 }
 
-export interface AskedFilter {
-  readonly role: NodeRole | undefined
-  readonly state: AskedState | undefined
-  readonly zone: string | undefined
-}
-
-export async function listAskedNodes(session: Session, filter: AskedFilter): Promise<Listing<AskedNode>> {
+export async function listAskedNodes(session: Session, filter: NodeFilter<AskedState>): Promise<Listing<AskedNode>> {
   const snapshot = await collectSnapshot(session, {canUseRemembered: true})
-  const rows = askedNodes(snapshot).filter((node) => matches(node, filter))
+  const rows = askedNodes(snapshot).filter((node) => matchesNodeFilter(node, filter))
   return {rows, source: originOf(snapshot), warnings: unreachableWarnings(snapshot)}
 }
 
 export function askedNodes(snapshot: ClusterSnapshot): AskedNode[] {
   const servers = nodeLines(snapshot).map((line) => ({...line, id: String(line.id)}))
   return [...processLines(snapshot).map(withoutServer), ...servers]
-}
-
-function matches(node: AskedNode, {role, state, zone}: AskedFilter): boolean {
-  return (
-    (role === undefined || node.role === role) &&
-    (state === undefined || node.state === state) &&
-    (zone === undefined || node.zone === zone)
-  )
 }
 
 function withoutServer({name, ...line}: ProcessLine): AskedNode {

@@ -1,7 +1,4 @@
-/**
- * `node list --live`: every node that any source names. These are live nodes, failed nodes, and ghosts, which are nodes
- * that hold replicas but have no record.
- */
+/** One line for each partition server that any source names, whether it is up or not. Pure. */
 import type {NodeId} from '../../entity/ids.js'
 import type {Server} from '../../entity/server.js'
 import {lags} from '../partitions/partition-health.js'
@@ -42,8 +39,12 @@ interface Tally {
 
 export function nodeLines(snapshot: ClusterSnapshot): NodeLine[] {
   const tallies = tallyOf(snapshot)
-  const {servers, failServers, startedServers} = snapshot.metadata
-  const ids = new Set([...servers.keys(), ...failServers.keys(), ...startedServers.keys(), ...tallies.keys()])
+  const {servers, failServers, startedServers, cordons, broken, keys} = snapshot.metadata
+  const ids = new Set([servers, failServers, startedServers, cordons, tallies].flatMap((byId) => [...byId.keys()]))
+  for (const key of broken.keys()) {
+    const parsed = keys.parse(key)
+    if (parsed.kind === 'server' || parsed.kind === 'failServer') ids.add(parsed.id)
+  }
   return [...ids].sort((a, b) => a - b).map((id) => nodeLine(id, tallies.get(id), snapshot))
 }
 
@@ -59,6 +60,8 @@ function tallyOf({partitions}: ClusterSnapshot): ReadonlyMap<NodeId, Tally> {
   }
   for (const observed of partitions.values()) {
     for (const node of intendedReplicas(observed)) tally(node).partitions++
+    // A node that only the partition's own record names gets a line too.
+    for (const node of observed.record?.value.replicas ?? []) tally(node)
     const leader = observed.listing === null ? null : leaderOf(observed)
     if (leader !== null) tally(leader).leaders++
     for (const {node, lag} of lags(observed.raft)) tally(node).lag = Math.max(tally(node).lag ?? 0, lag)
@@ -67,7 +70,7 @@ function tallyOf({partitions}: ClusterSnapshot): ReadonlyMap<NodeId, Tally> {
 }
 
 function nodeLine(id: NodeId, tally: Tally | undefined, snapshot: ClusterSnapshot): NodeLine {
-  const {servers, failServers} = snapshot.metadata
+  const {servers, failServers, cordons} = snapshot.metadata
   const live = servers.get(id)
   const failed = failServers.get(id)
   const started = snapshot.metadata.startedServers.get(id)?.value
@@ -79,11 +82,10 @@ function nodeLine(id: NodeId, tally: Tally | undefined, snapshot: ClusterSnapsho
   return {
     id,
     role: 'ps',
-    address: !server?.ip ? null : `${server.ip}:${server.rpc_port}`,
+    address: hostPort(server?.ip, server?.rpc_port) ?? cordons.get(id)?.value.address ?? null,
     state: state === 'failed' && absenceOf(id, snapshot) === 'stuck' ? 'frozen' : state,
     leaseTtl: lease === null || !snapshot.leases.answered ? null : (snapshot.leases.value.get(lease) ?? null),
-    failedAt:
-      live === undefined && failed !== undefined ? new Date(failed.value.time_stamp * 1000).toISOString() : null,
+    failedAt: live === undefined && failed !== undefined ? isoTime(failed.value.time_stamp) : null,
     version: server?.version?.build_version || null,
     zone: server?.host_zone || null,
     rack: server?.host_rack || null,
@@ -95,4 +97,14 @@ function nodeLine(id: NodeId, tally: Tally | undefined, snapshot: ClusterSnapsho
     diskPercent: report?.stats?.fs.used_percent ?? null,
     lag: tally?.lag ?? null,
   }
+}
+
+export function hostPort(host = '', port = 0): string | null {
+  if (host === '') return null
+  return port === 0 ? host : `${host}:${port}`
+}
+
+/** Null if the number is no plausible time. */
+export function isoTime(seconds: number): string | null {
+  return seconds > 0 && seconds < 1e11 ? new Date(seconds * 1_000).toISOString() : null
 }

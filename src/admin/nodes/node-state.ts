@@ -46,12 +46,18 @@ export function emptyNodeState(id: NodeId, snapshot: Observed): LiveNodeState {
 }
 
 export function nodeState(id: NodeId, {metadata, nodes}: Observed): LiveNodeState {
-  if (!metadata.servers.has(id)) return metadata.failServers.has(id) ? 'failed' : 'ghost'
+  const {failServers, broken, keys} = metadata
+  if (!hasLease(id, metadata)) return failServers.has(id) || broken.has(keys.failServer(id)) ? 'failed' : 'ghost'
   const isDamaged = metadata.servers.get(id)?.value.deleted_file !== undefined
   const answer = nodes.get(id)
   if (answer?.answered) return isDamaged ? 'damaged' : 'up'
   if (answer === undefined || answer.noAnswer.reason === 'notAsked') return isDamaged ? 'damaged' : 'leased'
   return answer.noAnswer.reason === 'impostor' ? 'impostor' : 'silent'
+}
+
+/** The key of a server ends with its lease, so a record that cannot be read counts too. */
+function hasLease(id: NodeId, {servers, broken, keys}: Metadata): boolean {
+  return servers.has(id) || (broken.size > 0 && broken.has(keys.server(id)))
 }
 
 /**
@@ -63,8 +69,7 @@ export type Contact = 'up' | 'notAsked' | 'late' | 'unreachable' | 'down'
 
 export function contactWith(id: NodeId, snapshot: ClusterSnapshot): Contact {
   const {metadata, nodes} = snapshot
-  if (!metadata.servers.has(id))
-    return absenceOf(id, snapshot) === 'stuck' || isReturning(id, snapshot) ? 'late' : 'down'
+  if (!hasLease(id, metadata)) return absenceOf(id, snapshot) === 'stuck' || isReturning(id, snapshot) ? 'late' : 'down'
   const answer = nodes.get(id)
   if (answer === undefined) return 'notAsked'
   if (answer.answered) return 'up'

@@ -1,7 +1,10 @@
 /** Lists masters and routers; `node-line.ts` lists the partition servers. */
+
 import type {Answer} from '../snapshot/answer.js'
 import type {ClusterSnapshot} from '../snapshot/cluster-snapshot.js'
 import {knownRouters} from '../snapshot/known-routers.js'
+import type {StoredRecord} from '../snapshot/record.js'
+import {hostPort} from './node-line.js'
 import type {AskedState} from './node-state.js'
 
 /**
@@ -21,31 +24,37 @@ export interface ProcessLine {
   readonly version: string | null
 }
 
+/** A line with what it was made from. */
+export interface ObservedProcess {
+  readonly line: ProcessLine
+  readonly record: StoredRecord<unknown> | undefined
+  readonly answer: Answer<unknown> | undefined
+}
+
 export function processLines(snapshot: ClusterSnapshot): ProcessLine[] {
-  return [...masterLines(snapshot), ...routerLines(snapshot)]
+  return observedProcesses(snapshot).map(({line}) => line)
+}
+
+export function observedProcesses(snapshot: ClusterSnapshot): ObservedProcess[] {
+  return [...observedMasters(snapshot), ...observedRouters(snapshot)]
 }
 
 /** Lists the masters that have a record, and those that were asked but have none. */
-function masterLines({metadata, masters}: ClusterSnapshot): ProcessLine[] {
+function observedMasters({metadata, masters}: ClusterSnapshot): ObservedProcess[] {
   const asked = new Map(
     masters.flatMap((answer) => (answer.source.from === 'master' ? [[addressIn(answer.source.master), answer]] : [])),
   )
-  const announced = [...metadata.members.values()].map(({value}): ProcessLine => {
-    const address = value.address === undefined ? null : `${value.address}:${value.api_port ?? ''}`
-    const answer = address === null ? undefined : asked.get(address)
-    if (address !== null) asked.delete(address)
-    return masterLine(value.name, address, answer)
+  const observed = (name: string, address: string | null, record?: StoredRecord<unknown>): ObservedProcess => {
+    const answer = asked.get(address ?? '')
+    asked.delete(address ?? '')
+    const state = processState(answer, 'announced')
+    return {line: {name, role: 'master', address, state, leaseTtl: null, version: versionIn(answer)}, record, answer}
+  }
+  const announced = [...metadata.members.values()].map((record) => {
+    const {name, address, api_port: port} = record.value
+    return observed(name, hostPort(address, port), record)
   })
-  return [...announced, ...[...asked].map(([address, answer]) => masterLine(address, address, answer))]
-}
-
-function masterLine(
-  name: string,
-  address: string | null,
-  answer: ClusterSnapshot['masters'][number] | undefined,
-): ProcessLine {
-  const state = processState(answer, 'announced')
-  return {name, role: 'master', address, state, leaseTtl: null, version: versionIn(answer)}
+  return [...announced, ...[...asked.keys()].map((address) => observed(address, address))]
 }
 
 /** A process that refuses the request, for example because of its password, is up. */
@@ -62,18 +71,19 @@ function versionIn(answer: Answer<{readonly version: string}> | undefined): stri
   return answer?.answered === true ? answer.value.version || null : null
 }
 
-function routerLines({metadata, leases, routers}: ClusterSnapshot): ProcessLine[] {
+function observedRouters({metadata, leases, routers}: ClusterSnapshot): ObservedProcess[] {
   return [...knownRouters(metadata)].map(([name, address]) => {
-    const record = metadata.routers.get(name)
-    const lease = record?.lease ?? null
-    return {
+    const [registered, answer] = [metadata.routers.get(name), routers.get(name)]
+    const lease = registered?.lease ?? null
+    const line: ProcessLine = {
       name,
       role: 'router',
       address,
-      state: processState(routers.get(name), record === undefined ? 'announced' : 'leased'),
+      state: processState(answer, registered === undefined ? 'announced' : 'leased'),
       leaseTtl: lease === null || !leases.answered ? null : (leases.value.get(lease) ?? null),
-      version: versionIn(routers.get(name)),
+      version: versionIn(answer),
     }
+    return {line, record: registered ?? metadata.startedRouters.get(address), answer}
   })
 }
 

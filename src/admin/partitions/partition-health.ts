@@ -6,7 +6,7 @@
  * the members, raft's own status takes precedence over the records.
  */
 import {type NodeId, nodeId} from '../../entity/ids.js'
-import {type Partition, ReplicaState, sameNodes} from '../../entity/partition.js'
+import {ReplicaState, sameNodes} from '../../entity/partition.js'
 import type {PartitionInfo} from '../../entity/report.js'
 import {type Message, texts} from '../messages/message.js'
 import {type Contact, contactWith} from '../nodes/node-state.js'
@@ -64,130 +64,78 @@ export interface PartitionHealth {
   readonly readable: boolean | null
 }
 
-/** What is known of one partition. */
-export interface PartitionEvidence {
-  /** The placement in its space's record; null if no space lists it. */
-  readonly placement: {
-    readonly replicas: readonly NodeId[]
-    /** False while the partition is being created. */
-    readonly isServing: boolean
-  } | null
-  /** Whether its removal is under way. */
-  readonly isRemoved: boolean
-  /** The partition's own record. */
-  readonly record: Partition | null
-  /** The record that cannot be read, if there is one. */
-  readonly unreadable: 'partition' | 'space' | null
-  /** Null if no member reported its raft status. */
-  readonly raft: ObservedRaft | null
-  /** The report of a server about its replica; null if there is none. */
-  info(node: NodeId): PartitionInfo | null
-  /** As the functions of these names. */
-  readonly unconfirmedBy: readonly NodeId[]
-  readonly isolatedMembers: readonly NodeId[]
-  readonly isElecting: boolean
-  readonly votingReplicas: readonly NodeId[]
-  /** Why a server has the replica on its disk and did not open it; null if that is not the case. */
-  unopened(node: NodeId): string | null
-}
-
-/** What is known of the servers. */
-export interface ServerEvidence {
-  contact(node: NodeId): Contact
-  /** A replica that lacks more log entries is behind. */
-  readonly raftDiffCount: number
-}
-
 export function partitionHealth(observed: ObservedPartition, snapshot: ClusterSnapshot): PartitionHealth {
-  return judgePartition(evidenceOf(observed, snapshot), {
-    contact: (node) => contactWith(node, snapshot),
-    raftDiffCount: snapshot.settings.raftDiffCount,
-  })
+  if (observed.broken === null && damagedSpaceOf(observed, snapshot.metadata) !== null)
+    return {state: 'unknown', reason: say('state.unreadableSpace'), writable: null, readable: null}
+  const contact: ContactWith = (node) => contactWith(node, snapshot)
+  const [state, reason] = stateOf(observed, contact, snapshot.settings.raftDiffCount)
+  return {state, reason, writable: isWritable(observed, contact), readable: isReadable(observed, contact)}
 }
 
-export function judgePartition(evidence: PartitionEvidence, servers: ServerEvidence): PartitionHealth {
-  const [state, reason] = stateOf(evidence, servers)
-  return {state, reason, writable: isWritable(evidence, servers), readable: isReadable(evidence, servers)}
-}
-
-function evidenceOf(observed: ObservedPartition, {metadata}: ClusterSnapshot): PartitionEvidence {
-  const {listing, isRemoved, record, broken, raft, replicas} = observed
-  return {
-    placement: listing === null ? null : {replicas: intendedReplicas(observed), isServing: isServing(observed)},
-    isRemoved,
-    record: record?.value ?? null,
-    unreadable: broken !== null ? 'partition' : damagedSpaceOf(observed, metadata) !== null ? 'space' : null,
-    raft,
-    info: (node) => replicas.get(node)?.info ?? null,
-    unconfirmedBy: unconfirmedBy(observed),
-    isolatedMembers: isolatedMembers(observed),
-    isElecting: isElecting(observed),
-    votingReplicas: votingReplicas(observed),
-    unopened: (node) => replicas.get(node)?.unopened?.reason ?? null,
-  }
-}
-
+type ContactWith = (node: NodeId) => Contact
 type Verdict = readonly [PartitionState, Message | null]
 
-function stateOf(evidence: PartitionEvidence, servers: ServerEvidence): Verdict {
-  const {placement, isRemoved, record, unreadable, raft} = evidence
-  if (unreadable === 'partition' && raft === null) return ['unknown', say('state.unreadable')]
-  if (unreadable === 'space') return ['unknown', say('state.unreadableSpace')]
-  if (placement === null) return ['orphan', say(isRemoved ? 'state.removed' : 'state.orphan')]
-  const replicas = membersIn(evidence)
-  if (!placement.isServing && record === null) return ['leaderless', say('state.creating')]
-  const isDown = (node: NodeId) => servers.contact(node) === 'down'
+/** A replica that lacks more than `lagMax` log entries is behind. */
+function stateOf(observed: ObservedPartition, contact: ContactWith, lagMax: number): Verdict {
+  const {listing, isRemoved, record, broken, raft} = observed
+  if (broken !== null && raft === null) return ['unknown', say('state.unreadable')]
+  if (listing === null) return ['orphan', say(isRemoved ? 'state.removed' : 'state.orphan')]
+  if (!isServing(observed) && record === null) return ['leaderless', say('state.creating')]
+  const [placed, replicas] = [intendedReplicas(observed), membersIn(observed)]
+  const isDown = (node: NodeId) => contact(node) === 'down'
   const dead = replicas.filter(isDown)
   // Without a word from the group, nobody knows which of two lists is right.
-  const others = raft === null ? placement.replicas.filter((node) => !replicas.includes(node)) : []
-  const joined = evidence.votingReplicas.filter((node) => !placement.replicas.includes(node))
+  const others = raft === null ? placed.filter((node) => !replicas.includes(node)) : []
+  const joined = votingReplicas(observed).filter((node) => !placed.includes(node))
   if (dead.length === replicas.length && [...others, ...joined].every(isDown)) {
     return ['lost', replicas.length === 0 ? say('state.noReplicas') : say('state.lost', {dead})]
   }
   // A leader that has lost its majority may still be recorded, and may not have noticed yet.
   if (others.length === 0 && dead.length * 2 >= replicas.length) return ['leaderless', say('state.noMajority', {dead})]
-  const leader = leaderIn(evidence)
+  const leader = leaderIn(observed)
   if (leader === null && raft === null && record === null) return ['mismatch', say('state.unregistered')]
   if (leader === null) {
-    const away = replicas.filter((node) => isDown(node) || servers.contact(node) === 'unreachable')
+    const away = replicas.filter((node) => isDown(node) || contact(node) === 'unreachable')
     if (away.length * 2 >= replicas.length) return ['leaderless', say('state.noMajority', {dead: away})]
-    return ['leaderless', say(evidence.isElecting ? 'state.electing' : 'state.noLeader')]
+    return ['leaderless', say(isElecting(observed) ? 'state.electing' : 'state.noLeader')]
   }
   if (isDown(leader)) return ['leaderless', say('state.leaderDead', {leader})]
-  return disagreement(evidence, servers, leader) ?? degradation(evidence, servers, dead, raft) ?? ['ok', null]
+  return disagreement(observed, contact, leader) ?? degradation(observed, contact, dead, lagMax) ?? ['ok', null]
 }
 
 /**
  * The nodes whose majority elects a leader: the members that the leader reports, else those that the last leader
  * registered, else the placement.
  */
-function membersIn({placement, record, raft}: PartitionEvidence): readonly NodeId[] {
+function membersIn(observed: ObservedPartition): readonly NodeId[] {
+  const {record, raft} = observed
   if (raft !== null && raft.members.length > 0) return raft.members
-  return record?.replicas?.length ? record.replicas : (placement?.replicas ?? [])
+  return record?.value.replicas?.length ? record.value.replicas : intendedReplicas(observed)
 }
 
-function leaderIn({raft, record}: PartitionEvidence): NodeId | null {
-  return raft === null ? record?.leader_name || null : raft.leader
+function leaderIn({raft, record}: ObservedPartition): NodeId | null {
+  return raft === null ? record?.value.leader_name || null : raft.leader
 }
 
-function disagreement(
-  {placement, record, unreadable, raft, info, unopened}: PartitionEvidence,
-  servers: ServerEvidence,
-  leader: NodeId,
-): Verdict | null {
-  if (record === null) return ['mismatch', say(unreadable === 'partition' ? 'state.unreadable' : 'state.unregistered')]
-  const recorded = record.leader_name || null
+function reportOf(node: NodeId, {replicas}: ObservedPartition): PartitionInfo | null {
+  return replicas.get(node)?.info ?? null
+}
+
+function disagreement(observed: ObservedPartition, contact: ContactWith, leader: NodeId): Verdict | null {
+  const {record, broken, raft} = observed
+  if (record === null) return ['mismatch', say(broken === null ? 'state.unregistered' : 'state.unreadable')]
+  const recorded = record.value.leader_name || null
   if (recorded !== leader) return ['mismatch', say('state.otherLeader', {recorded, elected: leader})]
-  const space = placement?.replicas ?? []
-  const own = record.replicas ?? []
+  const space = intendedReplicas(observed)
+  const own = record.value.replicas ?? []
   if (!own.includes(leader)) return ['mismatch', say('state.foreignLeader', {leader, replicas: own})]
   const members = raft?.members ?? []
   if (!sameNodes(space, own) || (members.length > 0 && !sameNodes(space, members))) {
     return ['mismatch', say('state.otherReplicas', {space, record: own, raft: members})]
   }
-  const absent = space.find((node) => servers.contact(node) === 'up' && info(node) === null)
+  const absent = space.find((node) => contact(node) === 'up' && reportOf(node, observed) === null)
   if (absent === undefined) return null
-  const reason = unopened(absent)
+  const reason = observed.replicas.get(absent)?.unopened?.reason ?? null
   return [
     'mismatch',
     reason === null ? say('state.absent', {node: absent}) : say('state.unopened', {node: absent, reason}),
@@ -195,32 +143,33 @@ function disagreement(
 }
 
 function degradation(
-  {placement, record, info, unconfirmedBy, isolatedMembers}: PartitionEvidence,
-  {contact, raftDiffCount}: ServerEvidence,
+  observed: ObservedPartition,
+  contact: ContactWith,
   dead: readonly NodeId[],
-  raft: ObservedRaft | null,
+  lagMax: number,
 ): Verdict | null {
-  const replicas = placement?.replicas ?? []
+  const [replicas, record] = [intendedReplicas(observed), observed.record?.value]
   const down = [...new Set([...dead, ...replicas.filter((node) => contact(node) === 'down')])]
   if (down.length > 0) return ['degraded', say('state.dead', {dead: down})]
   const nodes = replicas.filter((node) => ['unreachable', 'late'].includes(contact(node)))
   if (nodes.length > 0) return ['degraded', say('state.silent', {nodes})]
   for (const node of replicas) {
-    const error = info(node)?.error
-    if (error) return ['degraded', say('state.invalid', {node, error})]
-    if (info(node)?.stalled) return ['degraded', say('state.stalled', {node})]
-    const replay = replayOf(info(node))
+    const report = reportOf(node, observed)
+    if (report?.error) return ['degraded', say('state.invalid', {node, error: report.error})]
+    if (report?.stalled) return ['degraded', say('state.stalled', {node})]
+    const replay = replayOf(report)
     if (replay !== null) return ['degraded', say('state.replaying', {node, ...replay})]
   }
   if (record?.resourceExhausted === true)
     return ['degraded', say('state.exhausted', {leader: record.leader_name || null})]
-  if (unconfirmedBy.length > 0) return ['degraded', say('state.unconfirmed', {nodes: unconfirmedBy})]
-  const isolated = isolatedMembers.filter((node) => contact(node) === 'up')
+  const unconfirmed = unconfirmedBy(observed)
+  if (unconfirmed.length > 0) return ['degraded', say('state.unconfirmed', {nodes: unconfirmed})]
+  const isolated = isolatedMembers(observed).filter((node) => contact(node) === 'up')
   if (isolated.length > 0) return ['degraded', say('state.isolated', {nodes: isolated})]
   const behind = Object.entries(record?.status ?? {}).filter(([, state]) => state === ReplicaState.notReady)
   if (behind.length > 0) return ['degraded', say('state.behind', {nodes: behind.map(([node]) => node)})]
-  const worst = lags(raft).sort((a, b) => b.lag - a.lag)[0]
-  return worst === undefined || worst.lag <= raftDiffCount ? null : ['degraded', say('state.lag', worst)]
+  const worst = lags(observed.raft).sort((a, b) => b.lag - a.lag)[0]
+  return worst === undefined || worst.lag <= lagMax ? null : ['degraded', say('state.lag', worst)]
 }
 
 /** How far a replica has come that applies its log after a start; null if it does not. */
@@ -246,35 +195,33 @@ const uncertain: ReadonlySet<Contact> = new Set(['notAsked', 'late'])
 /**
  * A partition is writable if its leader and a majority of its replicas answer and its resources are not exhausted.
  */
-function isWritable(evidence: PartitionEvidence, {contact}: ServerEvidence): boolean | null {
-  const {placement, record, unreadable} = evidence
-  const leader = leaderIn(evidence)
-  if (unreadable === 'space') return null
-  if (placement === null || (record === null && unreadable === null) || record?.resourceExhausted === true) return false
-  const contacts = membersIn(evidence).map(contact)
+function isWritable(observed: ObservedPartition, contact: ContactWith): boolean | null {
+  const {listing, record, broken} = observed
+  const leader = leaderIn(observed)
+  if (listing === null || (record === null && broken === null) || record?.value.resourceExhausted === true) return false
+  const contacts = membersIn(observed).map(contact)
   const up = contacts.filter((state) => state === 'up').length
   const possible = up + contacts.filter((state) => uncertain.has(state)).length
   if (possible * 2 <= contacts.length) return false
-  if (leader === null) return evidence.isElecting ? null : false
+  if (leader === null) return isElecting(observed) ? null : false
   if (uncertain.has(contact(leader))) return null
-  const info = evidence.info(leader)
-  if (info === null || info.error || evidence.unconfirmedBy.length > 0) return false
+  const info = reportOf(leader, observed)
+  if (info === null || info.error || unconfirmedBy(observed).length > 0) return false
   // New writes wait until the leader has applied its log, so they may time out.
   if (replayOf(info) !== null) return null
   // Routers that run keep the last record that they could read; those that start have none.
-  return up * 2 > contacts.length && unreadable === null ? true : null
+  return up * 2 > contacts.length && broken === null ? true : null
 }
 
 /**
  * A partition is readable if a replica serves it that has caught up with what was acknowledged before its start. Without a record of its
  * own, routers find its replicas in the record of the space.
  */
-function isReadable({placement, unreadable, info}: PartitionEvidence, {contact}: ServerEvidence): boolean | null {
-  if (unreadable === 'space') return null
-  if (placement === null) return false
-  const {replicas} = placement
+function isReadable(observed: ObservedPartition, contact: ContactWith): boolean | null {
+  if (observed.listing === null) return false
+  const replicas = intendedReplicas(observed)
   const serves = (node: NodeId) => {
-    const report = info(node)
+    const report = reportOf(node, observed)
     return report !== null && !report.error && report.catching_up !== true
   }
   if (replicas.some((node) => contact(node) === 'up' && serves(node))) return true

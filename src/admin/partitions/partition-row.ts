@@ -1,21 +1,10 @@
-/** One partition as its records describe it. Pure. */
+/** One row of `partitions list`. Pure. */
 import type {DbId, NodeId, PartitionId, SpaceId} from '../../entity/ids.js'
-import type {Partition} from '../../entity/partition.js'
+import {slotsIn} from '../../entity/partition-change.js'
 import {messageText} from '../messages/message.js'
-import {judgePartition, type PartitionState} from './partition-health.js'
-
-/** The membership of a partition according to its space's record. */
-export interface ReplicaMembership {
-  readonly db: string | null
-  readonly space: string
-  readonly dbId: DbId
-  readonly spaceId: SpaceId
-  readonly replicas: readonly NodeId[]
-  /** False while the partition is being created. */
-  readonly isServing: boolean
-  /** The first and the last slot; null while it has none. */
-  readonly slots: readonly [number, number] | null
-}
+import {type ClusterSnapshot, dbNameOf} from '../snapshot/cluster-snapshot.js'
+import {intendedReplicas, leaderOf, type ObservedPartition} from '../snapshot/observed-partition.js'
+import {type PartitionState, partitionHealth} from './partition-health.js'
 
 export interface PartitionRow {
   readonly id: PartitionId
@@ -35,47 +24,24 @@ export interface PartitionRow {
   readonly modRevision: number | null
 }
 
-export interface PartitionFacts {
-  readonly id: PartitionId
-  /** The partition's own key, if it exists; `record` is null if it cannot be read. */
-  readonly own: {readonly record: Partition | null; readonly modRevision: number} | null
-  readonly membership: ReplicaMembership | null
-  readonly hasBrokenSpace: boolean
-  readonly alive: ReadonlySet<NodeId>
-}
-
-export function partitionRow(facts: PartitionFacts): PartitionRow {
-  const {id, own, membership} = facts
-  const record = own?.record ?? null
-  const evidence = {
-    placement: membership,
-    isRemoved: false,
-    record,
-    unreadable: own !== null && record === null ? 'partition' : facts.hasBrokenSpace ? 'space' : null,
-    raft: null,
-    info: () => null,
-    unconfirmedBy: [],
-    isolatedMembers: [],
-    isElecting: false,
-    votingReplicas: [],
-    unopened: () => null,
-  } as const
-  const contact = (node: NodeId) => (facts.alive.has(node) ? 'notAsked' : 'down')
-  const {state, reason} = judgePartition(evidence, {contact, raftDiffCount: Number.POSITIVE_INFINITY})
+export function partitionRow(observed: ObservedPartition, snapshot: ClusterSnapshot): PartitionRow {
+  const {id, listing, broken} = observed
+  const [space, record] = [listing?.space.value, observed.record?.value]
+  const {state, reason} = partitionHealth(observed, snapshot)
   return {
     id,
-    db: membership?.db ?? null,
-    space: membership?.space ?? null,
-    dbId: membership?.dbId ?? record?.db_id ?? null,
-    spaceId: membership?.spaceId ?? record?.space_id ?? null,
-    slots: membership?.slots ?? null,
-    leader: record?.leader_name || null,
-    replicas: record?.replicas ?? membership?.replicas ?? [],
+    db: space === undefined ? null : dbNameOf(snapshot.metadata, space.db_id),
+    space: space?.name ?? null,
+    dbId: space?.db_id ?? record?.db_id ?? null,
+    spaceId: space?.id ?? record?.space_id ?? null,
+    slots: listing === null ? null : slotsIn(listing.space.value, listing.position),
+    leader: leaderOf(observed),
+    replicas: record?.replicas ?? intendedReplicas(observed),
     state,
     reason: reason === null ? null : messageText(reason),
     term: record?.term ?? null,
     updatedAt: isoTime(record?.update_time),
-    modRevision: own?.modRevision ?? null,
+    modRevision: (observed.record ?? broken)?.modRevision ?? null,
   }
 }
 

@@ -35,6 +35,11 @@ export function isThere({ports = {}, isTaken = false}: NoAnswer): boolean {
   return !isTaken && Object.values(ports).includes('open')
 }
 
+/** Whether the process is certainly not running: its port is closed, or another program has it. */
+export function hasEnded({ports = {}, isTaken = false}: NoAnswer): boolean {
+  return isTaken || Object.values(ports).includes('closed')
+}
+
 /** The detail of a missing answer if no server accepts the signkey of this client, which therefore cannot ask any. */
 export const otherSignkey = 'your signkey is not the cluster’s'
 

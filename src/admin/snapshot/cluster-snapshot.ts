@@ -16,9 +16,10 @@
 import type {DbId, NodeId, PartitionId} from '../../entity/ids.js'
 import {sentence, type Text} from '../../entity/sentence.js'
 import type {Space} from '../../entity/space.js'
+import {unanswered} from './answer.js'
 import type {Metadata} from './metadata.js'
 import {type ObservedPartition, observedPartitions} from './observed-partition.js'
-import type {SnapshotFacts} from './snapshot-facts.js'
+import {clusterSettingsDefault, type SnapshotFacts} from './snapshot-facts.js'
 
 export interface ClusterSnapshot extends SnapshotFacts {
   /** Every partition that any source names, by id. */
@@ -27,6 +28,25 @@ export interface ClusterSnapshot extends SnapshotFacts {
 
 export function clusterSnapshot(facts: SnapshotFacts): ClusterSnapshot {
   return {...facts, partitions: observedPartitions(facts)}
+}
+
+/** A snapshot without the answers of servers, which proves nothing about them. */
+export function recordsAlone(metadata: Metadata): ClusterSnapshot {
+  const notAsked = unanswered('notAsked', 'only records are checked', {from: 'store', question: 'records'})
+  return clusterSnapshot({
+    takenAtMs: 0,
+    metadata,
+    store: notAsked,
+    leases: notAsked,
+    masters: [],
+    nodes: new Map(),
+    failedNodes: new Map(),
+    routers: new Map(),
+    disks: [],
+    config: notAsked,
+    lastBackup: notAsked,
+    settings: clusterSettingsDefault,
+  })
 }
 
 /** The source of a listing that is made from this snapshot. */

@@ -124,7 +124,9 @@ export function observedPartitions(facts: SnapshotFacts): ReadonlyMap<PartitionI
       if (draft?.listing === null) draft.isRemoved = true
     }
   }
-  return new Map([...drafts].sort(([a], [b]) => a - b))
+  const sorted = new Map<PartitionId, Draft>()
+  for (const draft of [...drafts.values()].sort((a, b) => a.id - b.id)) sorted.set(draft.id, draft)
+  return sorted
 }
 
 function readRecords(
@@ -158,7 +160,7 @@ function readRecords(
 }
 
 /** The partitions that a removal record lists. */
-export function removedPartitions(removal: unknown): readonly PartitionId[] {
+function removedPartitions(removal: unknown): readonly PartitionId[] {
   const {pending} = Object(removal) as {readonly pending?: unknown}
   return Array.isArray(pending) ? pending.map(({partition}: {partition: number}) => partitionId(partition)) : []
 }

@@ -25,12 +25,8 @@ export interface ListedPartition extends ObservedPartition {
  */
 export function isServing(observed: ObservedPartition): observed is ListedPartition {
   const {listing} = observed
-  return listing !== null && servesAt(listing.space.value, listing.position)
-}
-
-/** `position` is that of the partition in `everyPartition`. */
-export function servesAt(space: Space, position: number): boolean {
-  return !isBeingCreated(space) && !isBeingMade(space, position)
+  if (listing === null) return false
+  return !isBeingCreated(listing.space.value) && !isBeingMade(listing.space.value, listing.position)
 }
 
 /** The replicas that are in their servers' reports. */

@@ -1,15 +1,38 @@
 import {expect, test} from 'vitest'
-import {type NodeRow, stateByPort} from '../../../src/admin/nodes/list-nodes.js'
-import type {PortState} from '../../../src/env/net/port-state.js'
+import {type NodeState, nodeListing} from '../../../src/admin/nodes/list-nodes.js'
+import type {Answer} from '../../../src/admin/snapshot/answer.js'
+import type {Source} from '../../../src/admin/snapshot/source.js'
+import {nodeId} from '../../../src/entity/ids.js'
+import {ClusterFixture, keys} from '../cluster-fixture.js'
 
-test.each<[string, Pick<NodeRow, 'role' | 'state'>, PortState, NodeRow['state']]>([
-  ['a killed router whose lease is still valid', {role: 'router', state: 'up'}, 'closed', 'failed'],
-  ['a killed router whose lease has ended', {role: 'router', state: 'known'}, 'closed', 'failed'],
-  ['a killed master', {role: 'master', state: 'known'}, 'closed', 'failed'],
-  ['a master that runs', {role: 'master', state: 'known'}, 'open', 'up'],
-  ['a frozen server whose lease has ended', {role: 'ps', state: 'failed'}, 'open', 'frozen'],
-  ['a server that was stopped and holds nothing', {role: 'ps', state: 'known'}, 'closed', 'known'],
-  ['a server that this machine cannot reach', {role: 'ps', state: 'up'}, 'silent', 'up'],
-])('%s', (_, row, port, state) => {
-  expect(stateByPort(row, port)).toBe(state)
+const router = '10.0.0.8'
+const closed = {reason: 'unreachable', detail: 'connect ECONNREFUSED', ports: {address: 'closed'}} as const
+const ended = (source: Source): Answer<never> => ({answered: false, noAnswer: closed, source})
+
+test.each<[string, (cluster: ClusterFixture) => unknown, string, NodeState]>([
+  ['a server that answers', () => {}, '1', 'up'],
+  ['a server with a lease that cannot be asked', (cluster) => cluster.metadataOnly(), '1', 'up'],
+  ['a server whose record cannot be read', (cluster) => cluster.records.set(keys.server(nodeId(4)), '{'), '4', 'up'],
+  ['a killed server whose lease is still valid', (cluster) => cluster.stick(1, closed), '1', 'failed'],
+  ['a frozen server whose lease is still valid', (cluster) => cluster.stick(1), '1', 'silent'],
+  ['a frozen server whose lease has ended', (cluster) => [cluster.fail(1), cluster.stick(1)], '1', 'frozen'],
+  ['a server at whose address another one answers', (cluster) => cluster.noAnswer(1, 'impostor'), '1', 'impostor'],
+  ['a server that only a partition names', (cluster) => cluster.editPartition(1, {replicas: [1, 9]}), '9', 'ghost'],
+  [
+    'a killed router whose lease is still valid',
+    ({routers}) => routers.set(router, ended({from: 'router', router, question: 'GET /'})),
+    router,
+    'failed',
+  ],
+  [
+    'a killed master',
+    ({masters}) => masters.push(ended({from: 'master', master: 'http://10.0.0.9:8817', question: 'GET /'})),
+    'm1',
+    'failed',
+  ],
+  ['a master that cannot be asked', (cluster) => cluster.metadataOnly(), 'm1', 'known'],
+])('%s', (_, change, node, state) => {
+  const cluster = new ClusterFixture()
+  change(cluster)
+  expect(nodeListing(cluster.snapshot()).rows.find(({id}) => id === node)?.state).toBe(state)
 })

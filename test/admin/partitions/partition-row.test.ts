@@ -1,78 +1,67 @@
 import {expect, test} from 'vitest'
-import {type PartitionFacts, partitionRow, type ReplicaMembership} from '../../../src/admin/partitions/partition-row.js'
+import {partitionListing} from '../../../src/admin/partitions/list-partitions.js'
 import {dbId, nodeId, partitionId, spaceId} from '../../../src/entity/ids.js'
-import type {Partition} from '../../../src/entity/partition.js'
+import {ClusterFixture, keys} from '../cluster-fixture.js'
 
-const nodes = (...ids: number[]) => ids.map(nodeId)
+type Change = (cluster: ClusterFixture) => unknown
 
-const record: Partition = {
-  id: partitionId(7),
-  name: '',
-  space_id: spaceId(2),
-  db_id: dbId(1),
-  partition_slot: 0,
-  leader_name: nodeId(1),
-  replicas: nodes(1, 2, 3),
-  resourceExhausted: false,
+/** Partition 1 according to the records alone. */
+function rowAfter(...changes: readonly Change[]) {
+  const cluster = new ClusterFixture()
+  cluster.metadataOnly()
+  for (const change of changes) change(cluster)
+  return partitionListing(cluster.snapshot()).rows[0]
 }
 
-const healthyMembership: ReplicaMembership = {
-  db: 'd',
-  space: 's',
-  dbId: dbId(1),
-  spaceId: spaceId(2),
-  replicas: nodes(3, 2, 1),
-  slots: [0, 9],
-  isServing: true,
-}
+const own =
+  (fields: Record<string, unknown>): Change =>
+  (cluster) =>
+    cluster.editPartition(1, fields)
+const placed =
+  (...replicas: number[]): Change =>
+  (cluster) =>
+    cluster.editListed(1, {replicas})
+const down =
+  (node: number): Change =>
+  (cluster) =>
+    cluster.fail(node)
+const without =
+  (key: string): Change =>
+  (cluster) =>
+    cluster.records.delete(key)
+const broken =
+  (key: string): Change =>
+  (cluster) =>
+    cluster.records.set(key, '{')
+const [ownKey, spaceKey] = [keys.partition(partitionId(1)), keys.space(dbId(1), spaceId(1))]
 
-const healthy: PartitionFacts = {
-  id: partitionId(7),
-  own: {record, modRevision: 5},
-  membership: healthyMembership,
-  hasBrokenSpace: false,
-  alive: new Set(nodes(1, 2, 3)),
-}
-
-const own = (change: Partial<Partition>) => ({own: {record: {...record, ...change}, modRevision: 5}})
-
-test.each<[string, Partial<PartitionFacts>, string, string | null]>([
-  ['all alive, in whatever order', {}, 'ok', null],
-  ['one replica down', {alive: new Set(nodes(1, 2))}, 'degraded', 'node 3 is down'],
-  ['one replica behind', own({status: {1: 1, 2: 2, 3: 1}}), 'degraded', 'node 2 is not ready'],
-  ['the leader down', {alive: new Set(nodes(2, 3))}, 'leaderless', 'its leader, node 1, is down'],
-  ['no leader yet', own({leader_name: nodeId(0)}), 'leaderless', 'no leader is known'],
-  ['no record of its own', {own: null}, 'mismatch', 'its partition record is missing'],
-  ['everybody down', {alive: new Set()}, 'lost', 'all replicas are down: nodes 1, 2, 3'],
-  [
-    'it has no replicas',
-    {...own({replicas: []}), membership: {...healthyMembership, replicas: []}},
-    'lost',
-    'it has no replicas',
-  ],
+test.each<[string, readonly Change[], string, string | null]>([
+  ['all alive, in whatever order', [placed(3, 2, 1)], 'ok', null],
+  ['a server with a lease whose record is broken', [broken(keys.server(nodeId(3)))], 'ok', null],
+  ['one replica down', [down(3)], 'degraded', 'node 3 is down'],
+  ['one replica behind', [own({status: {1: 1, 2: 2, 3: 1}})], 'degraded', 'node 2 is not ready'],
+  ['the leader down', [down(1)], 'leaderless', 'its leader, node 1, is down'],
+  ['no leader yet', [own({leader_name: 0})], 'leaderless', 'no leader is known'],
+  ['no record of its own', [without(ownKey)], 'mismatch', 'its partition record is missing'],
+  ['everybody down', [1, 2, 3].map(down), 'lost', 'all replicas are down: nodes 1, 2, 3'],
+  ['it has no replicas', [own({replicas: []}), placed()], 'lost', 'it has no replicas'],
   [
     'a leader from elsewhere',
-    {...own({leader_name: nodeId(9)}), alive: new Set(nodes(1, 2, 3, 9))},
+    [own({leader_name: 4})],
     'mismatch',
-    'its leader, node 9, is not in its replica list 1, 2, 3',
+    'its leader, node 4, is not in its replica list 1, 2, 3',
   ],
   [
     'records that differ',
-    own({replicas: nodes(1, 2)}),
+    [own({replicas: [1, 2]})],
     'mismatch',
-    'replicas differ: space record 3, 2, 1, partition record 1, 2',
+    'replicas differ: space record 1, 2, 3, partition record 1, 2',
   ],
-  ['no space', {membership: null}, 'orphan', 'no space lists it'],
-  ['a broken record', {own: {record: null, modRevision: 5}}, 'unknown', 'its metadata record cannot be read'],
-  [
-    'a broken space',
-    {membership: null, hasBrokenSpace: true},
-    'unknown',
-    'the metadata record of its space cannot be read',
-  ],
-])('the state of a partition row: %s', (_, change, state, reason) => {
-  const row = partitionRow({...healthy, ...change})
-  expect([row.state, row.reason]).toEqual([state, reason])
+  ['no space', [without(spaceKey)], 'orphan', 'no space lists it'],
+  ['a broken record', [broken(ownKey)], 'unknown', 'its metadata record cannot be read'],
+  ['a broken space', [broken(spaceKey)], 'unknown', 'the metadata record of its space cannot be read'],
+])('the state of a partition row: %s', (_, changes, state, reason) => {
+  expect(rowAfter(...changes)).toMatchObject({state, reason})
 })
 
 test.each<[bigint | undefined, string | null]>([
@@ -83,6 +72,6 @@ test.each<[bigint | undefined, string | null]>([
 ])(
   'the update time %s is converted to ISO 8601, or to null if it is missing or out of range',
   (update_time, expected) => {
-    expect(partitionRow({...healthy, ...own(update_time === undefined ? {} : {update_time})}).updatedAt).toBe(expected)
+    expect(rowAfter(own({update_time}))?.updatedAt).toBe(expected)
   },
 )

@@ -135,9 +135,9 @@ pwsh：在 $PROFILE 中加入 vearchctl completion pwsh | Out-String | Invoke-Ex
     '会先隔离（cordon）该服务器，使其不再获得新副本；用 vearchctl node uncordon 取消。无法移动的副本会连同原因列出，其余照常移动，退出码为 8。到 --deadline 仍在进行的移动由 master 完成；其余用 vearchctl plan resume 继续。',
   'node:forget':
     '仍有分区的副本在该服务器上时拒绝；请先用 vearchctl node recover 移走。恢复上线的服务器会自动重新注册。',
-  'node:list': `读取元数据；有配置文件时，还会尝试节点是否接受连接。STATE up：租约有效，或 master 接受连接。damaged：在运行，但其日志文件已被删除。failed：服务器持有分区时租约过期，或其进程没有运行。frozen：租约已过期，但进程仍接受连接。ghost：有分区列出该节点，但它未注册。known：有记录但没有租约且未尝试连接，或是已停止且没有副本的服务器，直到用 vearchctl node forget 清除。
+  'node:list': `与 health 一样，读取元数据并询问各节点。STATE up：有响应，或无法询问但租约有效。damaged：在运行，但其日志文件已被删除。silent：无响应。impostor：该地址由其他服务器应答。failed：服务器持有分区时租约过期，或其进程没有运行。frozen：租约已过期，但进程仍接受连接。ghost：有分区列出该节点，但它未注册。known：有记录但没有租约且未向它查询，或是已停止且没有副本的服务器，直到用 vearchctl node forget 清除。
 
---live 还会向 master、router 和分区服务器查询，显示其文档数、内存、磁盘和落后量。STATE up：有响应。leased：租约有效，但未向它查询。silent：无响应。impostor：该地址由其他服务器应答。announced：已注册但未向它查询的 master。stopped：已停止且没有副本的服务器。`,
+--live 显示文档数、内存、磁盘和落后量。此时，没有运行的进程在 master 记录其故障之前显示为 silent，STATE 另有三个取值。leased：租约有效，但未向它查询。announced：已注册但未向它查询的 master。stopped：已停止且没有副本的服务器。`,
   'node:log-level':
     '更改在进程结束前有效；之后重新使用配置文件中的 global.level。需要 vearchctl 服务器；原版 Vearch 服务器不支持。',
   'node:logs':
@@ -172,9 +172,9 @@ pwsh：在 $PROFILE 中加入 vearchctl completion pwsh | Out-String | Invoke-Ex
 
 --verify 在 --conf 或 --data-dir 的目录中，用校验和检查已停止的服务器的文件（日志记录、检查点和小文件）。不作任何更改，也不查询服务器。最近使用的引擎文件没有校验和。STATE torn：未确认的写入，下次启动时会移除。有文件损坏时退出码为 11。`,
   'partitions:explain': '等同于 vearchctl why partition ID --placement。',
-  'partitions:list': `读取元数据。如果有配置文件且分区不超过 1,000 个，还会询问服务器，因此 STATE 与 health 的统计一致。-o wide 显示分区不正常的原因。
+  'partitions:list': `读取元数据并询问服务器，因此 STATE 与 health 的统计一致。只指定 --etcd 或使用快照文件时，只能比较各条记录。-o wide 显示分区不正常的原因。
 
---live 还会向服务器查询，显示每个分区的文档数、大小、索引和最慢副本的落后量；-o wide 还显示 raft 状态。
+--live 显示每个分区的文档数、大小、索引和最慢副本的落后量；-o wide 还显示 raft 状态。
 
 --sources 逐个列出副本以及各来源的说法：空间记录、分区记录、raft 组和服务器。`,
   'partitions:locate': '分区由文档的 _id 决定。如果空间还按日期划分范围，则每个范围各显示一个分区。',
