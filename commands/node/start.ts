@@ -18,7 +18,7 @@ import {everyRole, type RoleName} from '../../src/config/key.js'
 import type {ConfigFinding} from '../../src/config/loaded.js'
 import {type StartPlace, serverData, serversMax, startData} from '../../src/config/own-servers.js'
 import {type NodeId, nodeId} from '../../src/entity/ids.js'
-import {isDetached} from '../../src/env/detached.js'
+import {isDetached, tellProgress} from '../../src/env/detached.js'
 import {writePrivately} from '../../src/env/private-file.js'
 import {SystemdUnit, supervisionOf} from '../../src/env/systemd.js'
 import {endWithStarter, workerNumber} from '../../src/env/worker-process.js'
@@ -156,8 +156,8 @@ A partition server keeps the node id of its data directory; a new server gets th
     const translated = await translatorFor(this.words.language)
     const hooks = {
       onFinding: (found: ConfigFinding) => this.#tell(findingLine(found, translated)),
-      onStep: (step: NodeStep) => notify(stepLine({...step, role: `${step.role}${number ? number + 1 : ''}`})),
-      onWait: (wait: NodeWait) => notify(waitLines(wait, this.words, translated)),
+      onStep: (step: NodeStep) => showProgress(stepLine({...step, role: `${step.role}${number ? number + 1 : ''}`})),
+      onWait: (wait: NodeWait) => showProgress(waitLines(wait, this.words, translated)),
     }
     try {
       const node = await this.#startNode(request, hooks)
@@ -186,7 +186,7 @@ A partition server keeps the node id of its data directory; a new server gets th
 
   /** What each of several processes would repeat is left to the one that started them. */
   #tell(line: string): void {
-    if (workerNumber(process.env) === null) notify(line)
+    if (workerNumber(process.env) === null) showProgress(line)
   }
 
   /** The words that start this node, without some flags with a value and without those of a start in the background. */
@@ -219,6 +219,7 @@ A partition server keeps the node id of its data directory; a new server gets th
       words: this.#wordsWithout('preflight'),
       output: this.flags['log-file'] ?? null,
       waitMs: this.flags.wait ?? waitMsDefault,
+      onProgress: notify,
     }
     const ready = await startInBackground<ReadyNode>(this.env, request, this.interrupt)
     return readyResult(ready)
@@ -301,4 +302,10 @@ A partition server keeps the node id of its data directory; a new server gets th
 /** The node serves in spite of its warnings, so systemd must not see its end as a failure. */
 function readyResult({warnings = [], ...ready}: ReadyNode): Result<ReadyNode> {
   return {...shown({rows: [ready], source: null, warnings}, startedView), exit: 'ok'}
+}
+
+/** A process in the background has no terminal, so the command that started it shows the lines. */
+function showProgress(lines: string): void {
+  notify(lines)
+  tellProgress(process.env, lines)
 }

@@ -66,7 +66,7 @@ export default class PartitionsList extends BaseCommand<typeof PartitionsList> {
       ])
       return shown(await listLive(this.session, filter), livePartitionView(await this.catalogue()))
     }
-    const listing = partitionListing(await collectSnapshot(this.session), filter)
+    const listing = partitionListing(await collectSnapshot(this.session, {canUseRemembered: true}), filter)
     if (listing.rows.length === 0 && filter.nodeId !== undefined)
       await requireNode(await this.session.reading(), filter.nodeId)
     return shown(listing, partitionView)

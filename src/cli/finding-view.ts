@@ -53,6 +53,8 @@ export function gapLines({results, muted}: Examination, {isComplete = true} = {}
     if (verdict === 'ok') continue
     for (const gap of gaps) {
       if (gap.flag !== undefined && !isComplete) continue
+      // The check was not skipped: that a whole source is missing may be its finding.
+      if (verdict === 'found' && gap.subject === null && gap.flag === undefined) continue
       const text = String(gapText(gap, []))
       const known = byText.get(text)
       if (known === undefined) byText.set(text, {gap, codes: [check.code]})

@@ -10,6 +10,7 @@ const tones: Readonly<Record<ReplicaVerdict, Tone>> = {
   missing: 'bad',
   doomed: 'bad',
   closed: 'bad',
+  damaged: 'bad',
   extra: 'uncertain',
   unrecorded: 'uncertain',
   unknown: 'uncertain',

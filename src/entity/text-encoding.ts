@@ -25,8 +25,12 @@ export interface TextTraits {
   readonly isSecret?: boolean
 }
 
+const utf32Marks = ['fffe0000', '0000feff']
+
 /** Throws an EncodingError that says what is wrong, and where. */
 export function decodeFileText(bytes: Uint8Array, {isSecret = false}: TextTraits = {}): string {
+  if (utf32Marks.includes(Buffer.from(bytes.subarray(0, 4)).toString('hex')))
+    throw new EncodingError(sentence`it is in UTF-32`)
   const utf16 = utf16Of(bytes)
   const text = utf16 === null ? decodeUtf8(bytes) : decodeUtf16(bytes, utf16)
   const lineAt = (index: number) => text.slice(0, index).split('\n').length

@@ -1,6 +1,6 @@
 /**
- * Starts this program again in the background. The new process sends one message to the one that started it, over a
- * separate pipe: that it is ready, or why it failed.
+ * Starts this program again in the background. The new process reports to the one that started it over a separate
+ * pipe: lines of progress, then one message without a line end, which says that it is ready or why it failed.
  */
 import {type ChildProcess, spawn} from 'node:child_process'
 import {closeSync, openSync, writeSync} from 'node:fs'
@@ -12,6 +12,8 @@ const pipe = 3
 /** Set in the environment of such a process, and of those that it starts. */
 const detachedVariable = 'VEARCHCTL_DETACHED'
 
+export type OnProgress = (line: string) => void
+
 export interface Detached {
   readonly pid: number
   /** The message; null if the process ended without one. */
@@ -21,7 +23,11 @@ export interface Detached {
 }
 
 /** Starts a process that continues after this one ends. Its output is appended to the file `output`, or discarded. */
-export function startDetached(words: readonly string[], output: string | null = null): Detached {
+export function startDetached(
+  words: readonly string[],
+  output: string | null = null,
+  onProgress: OnProgress = () => {},
+): Detached {
   const [, program = ''] = process.argv
   const file = output === null ? 'ignore' : openSync(output, 'a', 0o600)
   const child = spawn(process.execPath, [program, ...words], {
@@ -31,7 +37,7 @@ export function startDetached(words: readonly string[], output: string | null = 
   })
   if (file !== 'ignore') closeSync(file)
   const line = child.stdio[pipe] as Readable
-  const word = wordFrom(child, line)
+  const word = wordFrom(child, line, onProgress)
   const leave = () => {
     line.destroy()
     child.unref()
@@ -45,11 +51,13 @@ export function isDetached(environment: NodeJS.ProcessEnv): boolean {
 }
 
 /** The message that the process sends over this pipe; null if it ends without one, or could not be started. */
-export function wordFrom(child: ChildProcess, line: Readable): Promise<string | null> {
+export function wordFrom(child: ChildProcess, line: Readable, onProgress: OnProgress): Promise<string | null> {
   return new Promise((resolve) => {
     let text = ''
     line.setEncoding('utf8').on('data', (piece: string) => {
-      text += piece
+      const lines = (text + piece).split('\n')
+      text = lines.pop() ?? ''
+      for (const progress of lines) onProgress(progress)
     })
     line.on('close', () => resolve(text === '' ? null : text))
     line.on('error', () => {})
@@ -62,12 +70,22 @@ export function wordFrom(child: ChildProcess, line: Readable): Promise<string | 
  * process has ended.
  */
 export function tellStarter(environment: NodeJS.ProcessEnv, word: string): void {
-  const fd = Number(environment[pipeVariable])
-  delete environment[pipeVariable]
-  if (!(fd > 0)) return
-  try {
+  withPipe(environment, (fd) => {
     writeSync(fd, word)
     closeSync(fd)
+  })
+  delete environment[pipeVariable]
+}
+
+/** Nothing happens after `tellStarter`. */
+export function tellProgress(environment: NodeJS.ProcessEnv, lines: string): void {
+  withPipe(environment, (fd) => writeSync(fd, `${lines}\n`))
+}
+
+function withPipe(environment: NodeJS.ProcessEnv, use: (fd: number) => void): void {
+  const fd = Number(environment[pipeVariable])
+  try {
+    if (fd > 0) use(fd)
   } catch {
     // the other process no longer reads the pipe
   }

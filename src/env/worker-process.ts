@@ -8,7 +8,7 @@ import {fork} from 'node:child_process'
 import {once} from 'node:events'
 import {createServer, type Socket} from 'node:net'
 import type {Readable} from 'node:stream'
-import {pipeVariable, wordFrom} from './detached.js'
+import {pipeVariable, tellProgress, wordFrom} from './detached.js'
 import {listenError} from './net/network.js'
 
 /** The variable that tells a process its number, counted from 0. */
@@ -58,7 +58,7 @@ export function startWorker(
   })
   return {
     pid: child.pid ?? 0,
-    word: wordFrom(child, child.stdio[pipe] as Readable),
+    word: wordFrom(child, child.stdio[pipe] as Readable, (line) => tellProgress(process.env, line)),
     ended,
     give: (connection) => {
       given.set(++lastId, connection)

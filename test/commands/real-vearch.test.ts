@@ -260,7 +260,7 @@ describe('node list', () => {
       ['m1', 'master', '10.0.0.1:8817', 'known', null, null],
       ['10.0.0.5', 'router', '10.0.0.5', 'up', null, null],
       // The records of the spaces count where those of the partitions differ, as in `node show`.
-      ['1', 'ps', '10.0.0.1:8081', 'up', 4, 2],
+      ['1', 'ps', '10.0.0.1:8081', 'up', 4, 3],
       ['2', 'ps', '10.0.0.2:8081', 'up', 3, 0],
       ['3', 'ps', '10.0.0.3', 'failed', 2, 1],
       ['9', 'ps', null, 'ghost', 1, 0],

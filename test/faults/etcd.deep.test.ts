@@ -83,13 +83,13 @@ describe('etcd', {timeout: 120_000}, () => {
       await delay(20)
     }
     await operator.names('etcd is near its quota', ['health', '--explain'], /^DEGRADED\n.*\n- etcd uses [89]\d/)
-    await operator.says(['doctor', 'VC125'], /critical .* vearchctl master etcd compact/)
+    await operator.says(['doctor', 'VC125'], /critical .* vearchctl master etcd compact --reclaim/)
     await operator.does('master', 'etcd', 'compact')
     await operator.does('master', 'etcd', 'defrag')
     await operator.isHealthyAfter('vearchctl master etcd compact, defrag')
   })
 
-  test('has reached its quota: a master starts all the same, and three commands repair it', async () => {
+  test('has reached its quota: a master starts all the same, and one command repairs it', async () => {
     const {cluster, operator} = under
     await until('etcd is full', async () => {
       return client
@@ -106,7 +106,7 @@ describe('etcd', {timeout: 120_000}, () => {
       /etcd has reached its quota/,
     )
     expect([health.code, health.stdout]).toEqual([10, expect.stringContaining('WRITABLE 2/2   READABLE 2/2')])
-    await operator.says(['doctor', 'VC125'], /critical .* vearchctl master etcd compact/)
+    await operator.says(['doctor', 'VC125'], /critical .* vearchctl master etcd compact --reclaim/)
     const space =
       '{"name": "more", "partition_num": 1, "replica_num": 1, "fields": [{"name": "v", "type": "vector", "dimension": 2}]}'
     await operator.says(['space', 'create', 'db/more', space, '--check'], /store .*refused .*NOSPACE/)
@@ -118,9 +118,9 @@ describe('etcd', {timeout: 120_000}, () => {
       /etcd is full: run vearchctl master etcd compact/.test(master?.process.output ?? ''),
     )
     await operator.does('master', 'etcd', 'compact')
-    await operator.does('master', 'etcd', 'defrag')
-    await operator.does('master', 'etcd', 'alarm', '--disarm')
-    await operator.isHealthyAfter('vearchctl master etcd compact, defrag, alarm --disarm')
+    // The command of the doctor also finishes a repair that was begun.
+    await operator.does('master', 'etcd', 'compact', '--reclaim')
+    await operator.isHealthyAfter('vearchctl master etcd compact --reclaim')
     await cluster.ask('POST', '/dbs/another')
   })
 

@@ -1,10 +1,16 @@
-import {compact, compactPlan} from '../../../src/admin/masters/etcd-space.js'
+import {
+  compact,
+  compactPlan,
+  defragment,
+  defragTimeoutMs,
+  disarm,
+  reclaimPlan,
+} from '../../../src/admin/masters/etcd-space.js'
 import {BaseCommand} from '../../../src/cli/base-command.js'
-import {compactedView} from '../../../src/cli/etcd-view.js'
+import {compactedView, defragmentedView} from '../../../src/cli/etcd-view.js'
 import {integer} from '../../../src/cli/parameters/args.js'
+import {boolean} from '../../../src/cli/parameters/flags.js'
 import {shown} from '../../../src/cli/view.js'
-
-const compactTimeoutMs = 60_000
 
 export default class MasterEtcdCompact extends BaseCommand<typeof MasterEtcdCompact> {
   static override summary = 'Delete the metadata history before a revision.'
@@ -12,17 +18,28 @@ export default class MasterEtcdCompact extends BaseCommand<typeof MasterEtcdComp
     'Current data stays. Older revisions are no longer available to --at, meta history, meta diff and events. Masters that run etcd themselves do this every hour. To shrink the file, run vearchctl master etcd defrag afterwards.'
   static override examples = [
     '<%= config.bin %> master etcd compact',
+    '<%= config.bin %> master etcd compact --reclaim',
     '<%= config.bin %> master etcd compact 88000 --dry-run',
   ]
   static override args = {revision: integer({description: 'oldest revision to keep; default: the current one', min: 1})}
-  protected override readonly timeoutMs = compactTimeoutMs
+  static override flags = {reclaim: boolean({description: 'also defragment etcd and clear its NOSPACE alarm'})}
+  protected override readonly timeoutMs = defragTimeoutMs
 
   async run() {
     const etcd = await this.session.maintenance()
     const {signal} = this.session
     const revision = this.args.revision ?? (await (await this.session.observed()).status({signal})).revision
-    return this.carryOut(compactPlan(revision), async (writer) =>
-      shown(await compact(etcd, writer, revision, {signal, timeoutMs: compactTimeoutMs}), compactedView),
-    )
+    const options = {signal, timeoutMs: defragTimeoutMs}
+    if (!this.flags.reclaim)
+      return this.carryOut(compactPlan(revision), async (writer) =>
+        shown(await compact(etcd, writer, revision, options), compactedView),
+      )
+    const alarms = (await etcd.alarms({signal})).filter(({alarm}) => alarm === 'NOSPACE')
+    return this.carryOut(reclaimPlan(revision, etcd.endpoints, alarms), async (writer) => {
+      await compact(etcd, writer, revision, options)
+      const sizes = await defragment(etcd, writer, etcd.endpoints, options)
+      await disarm(etcd, writer, alarms, options)
+      return shown(sizes, defragmentedView)
+    })
   }
 }

@@ -1,11 +1,8 @@
-import {defragment, defragPlan} from '../../../src/admin/masters/etcd-space.js'
+import {defragment, defragPlan, defragTimeoutMs} from '../../../src/admin/masters/etcd-space.js'
 import {BaseCommand} from '../../../src/cli/base-command.js'
 import {defragmentedView} from '../../../src/cli/etcd-view.js'
 import {string} from '../../../src/cli/parameters/args.js'
 import {shown} from '../../../src/cli/view.js'
-
-/** Defragmenting a full etcd of 8 GB takes minutes. */
-const defragTimeoutMs = 600_000
 
 export default class MasterEtcdDefrag extends BaseCommand<typeof MasterEtcdDefrag> {
   static override strict = false

@@ -115,7 +115,9 @@ export function storeErrors({store, masters, metadata}: StoreSources): StoreErro
       // A member that does not answer does not tell its id either.
       const member = id === '0' && endpoint !== '' ? endpoint : id
       const master = registeredMaster(endpoint, 'etcd_client_port', metadata)
-      const hasEnded = isSilent && (isStoreSilent || (master !== null && silentMasters.includes(master)))
+      // A master that was removed has neither a record nor a member.
+      const hasEnded =
+        isSilent && (isStoreSilent || ((master !== null || id === '0') && silentMasters.includes(master)))
       if (errors.length > 0 && !hasEnded && !found.has(member))
         found.set(member, {member, master: master?.name ?? null, errors, isSilent, source: answer.source})
     }

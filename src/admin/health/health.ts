@@ -20,11 +20,12 @@ import {
   type PartitionState,
   partitionHealth,
   partitionStates,
+  unknownHealth,
 } from '../partitions/partition-health.js'
 import {otherSignkey} from '../snapshot/answer.js'
 import {areRecordsOld, type ClusterSnapshot, hasNodeReports, spaceName} from '../snapshot/cluster-snapshot.js'
 import {intendedReplicas, type ObservedPartition} from '../snapshot/observed-partition.js'
-import {hasVanished, isOvertaken, recordsAsOf} from '../snapshot/overtaken-records.js'
+import {hasVanished, recordsAsOf} from '../snapshot/overtaken-records.js'
 import {
   asServed,
   damagedSpaceOf,
@@ -265,7 +266,7 @@ function countPartitions(snapshot: ClusterSnapshot): PartitionCount {
   }
   for (const observed of snapshot.partitions.values()) {
     if (observed.isRemoved) continue
-    const health = isOvertaken(observed, snapshot) ? unknownHealth : partitionHealth(observed, snapshot)
+    const health = partitionHealth(observed, snapshot)
     byState[health.state]++
     const ofState = groupOf(observed, health) ?? ids.get(health.state)
     if (ofState === undefined) ids.set(health.state, [observed.id])
@@ -295,8 +296,6 @@ function countPartitions(snapshot: ClusterSnapshot): PartitionCount {
   ]
   return {writable: writable.share(), readable: readable.share(), byState, isLosing: lastOpen.size > 0, reasons}
 }
-
-const unknownHealth: PartitionHealth = {state: 'unknown', reason: null, writable: null, readable: null}
 
 class Tally {
   readonly failed: PartitionId[] = []

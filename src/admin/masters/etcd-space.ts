@@ -2,11 +2,15 @@
  * Frees space in the metadata store in three steps: remove history (compact), release free space (defrag), and clear
  * the alarm that a full store has raised (alarm). Every change is journalled.
  */
+import {toCodedError} from '../../errors/coded-error.js'
 import type {EtcdAlarm, EtcdMaintenance} from '../../meta/etcd-store-maintenance.js'
 import type {CallOptions} from '../../meta/store.js'
 import type {GuardedWriter} from '../changes/guarded-writer.js'
 import {type Proposal, proposal} from '../changes/proposal.js'
 import type {Listing} from '../listing.js'
+
+/** Defragmenting a full etcd of 8 GB takes minutes. */
+export const defragTimeoutMs = 600_000
 
 export interface Defragmented {
   readonly endpoint: string
@@ -56,7 +60,12 @@ export async function compact(
   options: CallOptions,
 ): Promise<Listing<{readonly revision: number}>> {
   const request = {action: 'master etcd compact', request: `Compact ${revision}`}
-  await writer.request(request, () => etcd.compact(revision, options))
+  await writer.request(request, () =>
+    etcd.compact(revision, options).catch((thrown: unknown) => {
+      // The history before this revision is gone already.
+      if (toCodedError(thrown).errorName !== 'META_COMPACTED') throw thrown
+    }),
+  )
   return {rows: [{revision}], source: null, warnings: []}
 }
 
@@ -80,4 +89,10 @@ export async function disarm(
     const request = {action: 'master etcd alarm', request: `Disarm ${alarm.alarm} of ${alarm.member}`}
     await writer.request(request, () => etcd.disarm(alarm, options))
   }
+}
+
+/** All three steps. */
+export function reclaimPlan(revision: number, endpoints: readonly string[], alarms: readonly EtcdAlarm[]): Proposal {
+  const first = compactPlan(revision)
+  return {...first, steps: [first, defragPlan(endpoints), disarmPlan(alarms)].flatMap(({steps}) => steps)}
 }

@@ -52,9 +52,10 @@ export async function listNodes(meta: MetaReading, filter: NodeFilter = {}): Pro
 
 export function nodeListing(snapshot: ClusterSnapshot, filter: NodeFilter = {}): Listing<NodeRow> {
   const {metadata} = snapshot
+  // A master that answers and has no record is a registered one under another address.
   const all = [
     ...observedProcesses(snapshot)
-      .filter(({record}) => record !== undefined)
+      .filter(({record, line}) => record !== undefined || line.state === 'silent')
       .map(processRow),
     ...nodeLines(snapshot).map((line) => serverRow(line, snapshot)),
   ]

@@ -1,9 +1,9 @@
 /** One line for each partition server that any source names, whether it is up or not. Pure. */
 import type {NodeId} from '../../entity/ids.js'
 import type {Server} from '../../entity/server.js'
-import {lags} from '../partitions/partition-health.js'
+import {lags, presentLeader} from '../partitions/partition-health.js'
 import type {ClusterSnapshot} from '../snapshot/cluster-snapshot.js'
-import {intendedReplicas, leaderOf} from '../snapshot/observed-partition.js'
+import {intendedReplicas} from '../snapshot/observed-partition.js'
 import {absenceOf, emptyNodeState, type LiveNodeState, nodeState} from './node-state.js'
 
 export interface NodeLine {
@@ -49,7 +49,7 @@ export function nodeLines(snapshot: ClusterSnapshot): NodeLine[] {
 }
 
 /** Counts in one pass over all partitions. */
-function tallyOf({partitions}: ClusterSnapshot): ReadonlyMap<NodeId, Tally> {
+function tallyOf(snapshot: ClusterSnapshot): ReadonlyMap<NodeId, Tally> {
   const tallies = new Map<NodeId, Tally>()
   const tally = (node: NodeId): Tally => {
     const known = tallies.get(node)
@@ -58,11 +58,11 @@ function tallyOf({partitions}: ClusterSnapshot): ReadonlyMap<NodeId, Tally> {
     tallies.set(node, fresh)
     return fresh
   }
-  for (const observed of partitions.values()) {
+  for (const observed of snapshot.partitions.values()) {
     for (const node of intendedReplicas(observed)) tally(node).partitions++
     // A node that only the partition's own record names gets a line too.
     for (const node of observed.record?.value.replicas ?? []) tally(node)
-    const leader = observed.listing === null ? null : leaderOf(observed)
+    const leader = presentLeader(observed, snapshot)
     if (leader !== null) tally(leader).leaders++
     for (const {node, lag} of lags(observed.raft)) tally(node).lag = Math.max(tally(node).lag ?? 0, lag)
   }

@@ -2,7 +2,7 @@
 
 import {isObject, parseJson, stringifyJson} from '../../entity/json.js'
 import {sentence} from '../../entity/sentence.js'
-import {startDetached, tellStarter} from '../../env/detached.js'
+import {type OnProgress, startDetached, tellStarter} from '../../env/detached.js'
 import type {Env} from '../../env/env.js'
 import {CodedError, toCodedError} from '../../errors/coded-error.js'
 import {errorData, errorFrom} from '../../errors/error-data.js'
@@ -13,6 +13,7 @@ export interface DetachRequest {
   /** The file for the process's output. */
   readonly output: string | null
   readonly waitMs: number
+  readonly onProgress?: OnProgress
 }
 
 /**
@@ -20,10 +21,10 @@ export interface DetachRequest {
  */
 export async function startInBackground<Ready>(
   {clock}: Pick<Env, 'clock'>,
-  {words, output, waitMs}: DetachRequest,
+  {words, output, waitMs, onProgress}: DetachRequest,
   interrupt: AbortSignal,
 ): Promise<Ready> {
-  const {pid, word: message, leave} = startDetached(words, output)
+  const {pid, word: message, leave} = startDetached(words, output, onProgress)
   const settled = new AbortController()
   const timeout = clock.sleep(waitMs, AbortSignal.any([interrupt, settled.signal])).then(() => 'late' as const)
   try {

@@ -5,11 +5,12 @@
  * was not asked, or did not answer in time, is unknown: it never proves that a partition is broken. For the leader and
  * the members, raft's own status takes precedence over the records.
  */
+
 import {type NodeId, nodeId} from '../../entity/ids.js'
 import {ReplicaState, sameNodes} from '../../entity/partition.js'
 import type {PartitionInfo} from '../../entity/report.js'
 import {type Message, texts} from '../messages/message.js'
-import {type Contact, contactWith} from '../nodes/node-state.js'
+import {absenceOf, type Contact, contactWith} from '../nodes/node-state.js'
 import type {ClusterSnapshot} from '../snapshot/cluster-snapshot.js'
 import {
   intendedReplicas,
@@ -17,7 +18,15 @@ import {
   type ObservedRaft,
   votingReplicas,
 } from '../snapshot/observed-partition.js'
-import {damagedSpaceOf, isElecting, isolatedMembers, isServing, unconfirmedBy} from '../snapshot/replica-facts.js'
+import {isOvertaken} from '../snapshot/overtaken-records.js'
+import {
+  damagedSpaceOf,
+  hasOnlyOpenFiles,
+  isElecting,
+  isolatedMembers,
+  isServing,
+  unconfirmedBy,
+} from '../snapshot/replica-facts.js'
 
 const say = texts({
   'state.unreadable': 'its metadata record cannot be read',
@@ -51,7 +60,7 @@ const say = texts({
   'state.lag': 'node {node} is {lag} log {lag|entry|entries} behind',
 })
 
-/** From worst to best. `unknown` means that a record which is needed to judge cannot be read. */
+/** From worst to best. `unknown` means that a record cannot be read, or that no replica has answered in time. */
 export const partitionStates = ['unknown', 'orphan', 'lost', 'leaderless', 'mismatch', 'degraded', 'ok'] as const
 export type PartitionState = (typeof partitionStates)[number]
 
@@ -64,9 +73,13 @@ export interface PartitionHealth {
   readonly readable: boolean | null
 }
 
+/** The health of a partition whose remembered records may be out of date. */
+export const unknownHealth: PartitionHealth = {state: 'unknown', reason: null, writable: null, readable: null}
+
 export function partitionHealth(observed: ObservedPartition, snapshot: ClusterSnapshot): PartitionHealth {
+  if (isOvertaken(observed, snapshot)) return unknownHealth
   if (observed.broken === null && damagedSpaceOf(observed, snapshot.metadata) !== null)
-    return {state: 'unknown', reason: say('state.unreadableSpace'), writable: null, readable: null}
+    return {...unknownHealth, reason: say('state.unreadableSpace')}
   const contact: ContactWith = (node) => contactWith(node, snapshot)
   const [state, reason] = stateOf(observed, contact, snapshot.settings.raftDiffCount)
   return {state, reason, writable: isWritable(observed, contact), readable: isReadable(observed, contact)}
@@ -100,6 +113,9 @@ function stateOf(observed: ObservedPartition, contact: ContactWith, lagMax: numb
     return ['leaderless', say(isElecting(observed) ? 'state.electing' : 'state.noLeader')]
   }
   if (isDown(leader)) return ['leaderless', say('state.leaderDead', {leader})]
+  const error = openingError(leader, observed)
+  if (error !== null) return ['leaderless', say('state.invalid', {node: leader, error})]
+  if (replicas.every((node) => contact(node) === 'late')) return ['unknown', say('state.silent', {nodes: replicas})]
   return disagreement(observed, contact, leader) ?? degradation(observed, contact, dead, lagMax) ?? ['ok', null]
 }
 
@@ -115,6 +131,20 @@ function membersIn(observed: ObservedPartition): readonly NodeId[] {
 
 function leaderIn({raft, record}: ObservedPartition): NodeId | null {
   return raft === null ? record?.value.leader_name || null : raft.leader
+}
+
+/** The server that leads now. The recorded leader is not shown if it was asked and is down. */
+export function presentLeader(observed: ObservedPartition, snapshot: ClusterSnapshot): NodeId | null {
+  const leader = leaderIn(observed)
+  if (leader === null || observed.isRemoved || openingError(leader, observed) !== null) return null
+  return absenceOf(leader, snapshot) !== null && contactWith(leader, snapshot) === 'down' ? null : leader
+}
+
+/** Why the replica on this node does not run; null if it does. */
+function openingError(node: NodeId, {replicas}: ObservedPartition): string | null {
+  const replica = replicas.get(node)
+  if (replica?.info == null || replica.info.raft_status !== undefined || hasOnlyOpenFiles(replica)) return null
+  return replica.info.error || null
 }
 
 function reportOf(node: NodeId, {replicas}: ObservedPartition): PartitionInfo | null {

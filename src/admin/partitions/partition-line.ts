@@ -4,9 +4,9 @@ import {slotsIn} from '../../entity/partition-change.js'
 import type {PartitionInfo} from '../../entity/report.js'
 import type {Message} from '../messages/message.js'
 import {type ClusterSnapshot, dbNameOf} from '../snapshot/cluster-snapshot.js'
-import {docsOf, intendedReplicas, leaderOf, type ObservedPartition, sizeOf} from '../snapshot/observed-partition.js'
+import {docsOf, intendedReplicas, type ObservedPartition, sizeOf} from '../snapshot/observed-partition.js'
 import type {PartitionState} from './partition-health.js'
-import {lags, partitionHealth} from './partition-health.js'
+import {lags, partitionHealth, presentLeader} from './partition-health.js'
 
 export interface PartitionLine {
   readonly id: PartitionId
@@ -45,7 +45,7 @@ function partitionLine(observed: ObservedPartition, snapshot: ClusterSnapshot): 
   const {listing, record} = observed
   const {state, reason, writable} = partitionHealth(observed, snapshot)
   const {raft} = observed
-  const leader = leaderOf(observed)
+  const leader = presentLeader(observed, snapshot)
   const ofLeader = (leader === null ? null : observed.replicas.get(leader)?.info) ?? null
   const dbOf = listing?.space.value.db_id ?? record?.value.db_id
   const behind = lags(raft).map(({lag}) => lag)

@@ -3,8 +3,8 @@ import type {DbId, NodeId, PartitionId, SpaceId} from '../../entity/ids.js'
 import {slotsIn} from '../../entity/partition-change.js'
 import {messageText} from '../messages/message.js'
 import {type ClusterSnapshot, dbNameOf} from '../snapshot/cluster-snapshot.js'
-import {intendedReplicas, leaderOf, type ObservedPartition} from '../snapshot/observed-partition.js'
-import {type PartitionState, partitionHealth} from './partition-health.js'
+import {intendedReplicas, type ObservedPartition} from '../snapshot/observed-partition.js'
+import {type PartitionState, partitionHealth, presentLeader} from './partition-health.js'
 
 export interface PartitionRow {
   readonly id: PartitionId
@@ -35,7 +35,7 @@ export function partitionRow(observed: ObservedPartition, snapshot: ClusterSnaps
     dbId: space?.db_id ?? record?.db_id ?? null,
     spaceId: space?.id ?? record?.space_id ?? null,
     slots: listing === null ? null : slotsIn(listing.space.value, listing.position),
-    leader: leaderOf(observed),
+    leader: presentLeader(observed, snapshot),
     replicas: record?.replicas ?? intendedReplicas(observed),
     state,
     reason: reason === null ? null : messageText(reason),

@@ -2,8 +2,10 @@
  * `partitions list --sources` and `partitions show`: one row for each replica, with what each of the four sources says
  * of it, and the verdict that follows.
  */
+
 import type {NodeId, PartitionId} from '../../entity/ids.js'
-import {type ClusterSnapshot, isAlive} from '../snapshot/cluster-snapshot.js'
+import {contactWith} from '../nodes/node-state.js'
+import type {ClusterSnapshot} from '../snapshot/cluster-snapshot.js'
 import {
   intendedReplicas,
   type ObservedPartition,
@@ -16,11 +18,21 @@ import {hasOnlyOpenFiles, hasReport} from '../snapshot/replica-facts.js'
  * - `missing`: the node should have the replica, but does not.
  * - `extra`: the node has the replica, but should not.
  * - `closed`: the server has the replica and cannot open it.
+ * - `damaged`: its files were deleted, and it can be read until the server stops.
  * - `doomed`: the next start of a Vearch server deletes the replica.
  * - `unrecorded`: the replica is a raft member but is missing from a record, or the reverse.
  * - `unknown`: the server did not answer.
  */
-export type ReplicaVerdict = 'ok' | 'down' | 'missing' | 'extra' | 'doomed' | 'unrecorded' | 'closed' | 'unknown'
+export type ReplicaVerdict =
+  | 'ok'
+  | 'down'
+  | 'missing'
+  | 'extra'
+  | 'doomed'
+  | 'unrecorded'
+  | 'closed'
+  | 'damaged'
+  | 'unknown'
 
 export interface ReplicaLine {
   readonly partition: PartitionId
@@ -111,9 +123,9 @@ function verdictOf({replica, spaceRecord, partitionRecord, role}: Facts, snapsho
   const isMember = role === 'leader' || role === 'follower'
   if (isThere && partitionRecord === false) return isMember ? 'unrecorded' : 'doomed'
   if (isThere && !spaceRecord) return 'extra'
-  if (!isAlive(snapshot, node)) return 'down'
+  if (contactWith(node, snapshot) === 'down') return 'down'
   if (!hasReport(snapshot, node)) return 'unknown'
   if (info === null) return 'missing'
-  if (info.error && !hasOnlyOpenFiles(replica)) return 'closed'
+  if (info.error) return hasOnlyOpenFiles(replica) ? 'damaged' : 'closed'
   return partitionRecord === null || role === 'none' ? 'unrecorded' : 'ok'
 }

@@ -17,8 +17,9 @@ import {
   portHolderCommand,
   startCommand,
 } from '../nodes/node-state.js'
+import {presentLeader} from '../partitions/partition-health.js'
 import type {ClusterSnapshot} from '../snapshot/cluster-snapshot.js'
-import {leadersByNode, replicasByNode} from '../snapshot/node-load.js'
+import {replicasByNode} from '../snapshot/node-load.js'
 import {hasLeader, intendedReplicas} from '../snapshot/observed-partition.js'
 import {recordsAsOf} from '../snapshot/overtaken-records.js'
 import type {StoredRecord} from '../snapshot/record.js'
@@ -68,6 +69,7 @@ const say = texts({
   'why.node.successor': 'its address {ip} now belongs to node {successor}, which started there without its data',
   'why.node.lease': 'its lease expires in {ttl} s',
   'why.node.onlyHere': '{count|partition|partitions} {ids} {count|has|have} no leader without it',
+  'why.node.faulty': 'it reports a fault of {ids|partition|partitions} {ids}',
   'why.node.holds': 'it has {count} {count|replica|replicas} and leads {leaders}',
 })
 
@@ -77,12 +79,13 @@ export function whyNode(snapshot: ClusterSnapshot, node: NodeId): Cause {
   if (count === 0 && emptyNodeState(node, snapshot) === 'stopped')
     return withPossibleCommands(stoppedCause(snapshot, node), snapshot)
   const root = nodeCause(snapshot, node)
-  const leaders = leadersByNode(snapshot).get(node) ?? 0
+  const leaders = [...snapshot.partitions.values()].filter((one) => presentLeader(one, snapshot) === node).length
   const because = [
     ...root.because,
     ...(count > 0 && keepsData(snapshot, node) ? [cause(say('why.node.newDisk', {node}))] : []),
     ...fullCauses(snapshot, ofNode(node)),
     cause(say('why.node.holds', {count, leaders})),
+    ...faultyReplicas(snapshot, node),
     ...onlyHere(snapshot, node),
   ]
   return withPossibleCommands({...root, because}, snapshot)
@@ -129,6 +132,16 @@ export function fullCauses(snapshot: ClusterSnapshot, wanted: Subject): Cause[] 
     .flatMap(({subject, message, evidence: evidences, next}) =>
       subjectText(subject) === subjectText(wanted) ? [cause(message, {evidence: evidences, next})] : [],
     )
+}
+
+/** A server whose log is damaged has a cause of its own, which covers all of its replicas. */
+function faultyReplicas(snapshot: ClusterSnapshot, node: NodeId): Cause[] {
+  const ids = [...snapshot.partitions.values()]
+    .filter(({replicas}) => replicas.get(node)?.info?.error)
+    .map(({id}) => id)
+  return ids.length === 0 || nodeState(node, snapshot) === 'damaged'
+    ? []
+    : [cause(say('why.node.faulty', {ids}), {next: `vearchctl why partition ${ids[0]}`})]
 }
 
 /** The partitions that are lost with the server, because nothing can be copied from other replicas. */

@@ -1,6 +1,6 @@
 import type {NodeId, PartitionId} from '../../entity/ids.js'
 import {shellCommand} from '../../entity/shell-word.js'
-import {keepRunning} from '../doctor/checks/vc137-damaged-replica.js'
+import {keepRunning, vc137} from '../doctor/checks/vc137-damaged-replica.js'
 import {type Evidence, evidence, ofPartition, raftEvidence, recordEvidence} from '../doctor/finding.js'
 import {fullResources} from '../health/conditions.js'
 import {observedStoreFault} from '../masters/store-fault.js'
@@ -26,11 +26,11 @@ import {sourceOfRecord} from '../snapshot/record.js'
 import {
   damagedSpaceOf,
   emptiedPartitions,
-  hasOnlyOpenFiles,
   hasReport,
   lastOpenReplica,
   rescueCommand,
   running,
+  soundReplicas,
 } from '../snapshot/replica-facts.js'
 import {successorAtAddress} from '../snapshot/successor-at-address.js'
 import {type Cause, cause, withPossibleCommands} from './cause.js'
@@ -169,9 +169,17 @@ function explained(snapshot: ClusterSnapshot, id: PartitionId): Cause {
       replicasOf(observed)
         .map((replica) => replicaRemedy(observed, replica, snapshot))
         .find(Boolean) ??
+      repairOfDamage(observed, snapshot) ??
       blockedReplicaCommand(observed, snapshot) ??
       nextOf(observed, state, snapshot, because.some(namesCommand)),
   })
+}
+
+/** The command of the doctor for a damaged replica that can be copied from the leader. */
+function repairOfDamage(observed: ObservedPartition, snapshot: ClusterSnapshot): string | null {
+  if (!hasLeader(observed, snapshot) || soundReplicas(observed).length === 0) return null
+  const [found] = vc137.check({...snapshot, partitions: new Map([[observed.id, observed]])})
+  return found?.next ?? null
 }
 
 function namesCommand({next, because}: Cause): boolean {
@@ -240,8 +248,8 @@ function unhealthyNodes(observed: ObservedPartition, snapshot: ClusterSnapshot):
 function dataLocations(observed: ObservedPartition): Cause[] {
   return running(observed).flatMap((replica) => {
     const {node, info, source} = replica
-    // A replica that is not open reports 0 documents, whatever it has.
-    return info === null || source === null || (info.error && !hasOnlyOpenFiles(replica))
+    // A replica that is not open reports 0 documents, whatever it has. Deleted files count only as the last copy.
+    return info === null || source === null || (info.error && replica !== lastOpenReplica(observed))
       ? []
       : [
           cause(say('why.partition.data', {node, docs: info.doc_num}), {

@@ -46,7 +46,7 @@ function memberErrors(snapshot: Pick<ClusterSnapshot, 'store' | 'masters' | 'met
     subject: {kind: 'master', name: master ?? member},
     message: isSilent ? say('VC125.silent', {errors}) : say(isFull ? 'VC125.full' : 'VC125.errors', {errors}),
     evidence: [evidence(source, {member_id: member, errors})],
-    next: `vearchctl master etcd ${isSilent ? 'status' : isFull ? 'compact' : 'alarm'}`,
+    next: `vearchctl master etcd ${isSilent ? 'status' : isFull ? 'compact --reclaim' : 'alarm'}`,
   }))
 }
 
@@ -65,7 +65,7 @@ function size({store, metadata}: Pick<ClusterSnapshot, 'store' | 'metadata'>): F
   ]
   if (share >= warnFrom) {
     const message = say('VC125', {used: percent(share), bytes: dbBytes})
-    return found(share >= criticalFrom ? 'critical' : 'warning', message, 'vearchctl master etcd compact')
+    return found(share >= criticalFrom ? 'critical' : 'warning', message, 'vearchctl master etcd compact --reclaim')
   }
   const isFragmented = dbBytes > fragmentedBytesMin && dbBytes > metadata.bytes * fragmentedFactor
   return isFragmented

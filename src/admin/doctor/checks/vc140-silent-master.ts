@@ -11,6 +11,8 @@ const say = texts({
   'VC140.explain':
     'Without etcd, documents can be written and read, but nothing in the metadata can be changed and no failed server is replaced. A master that manages an etcd member starts it again, with its data.',
   VC140: 'not responding: {detail}',
+  'VC140.unregistered':
+    'not responding, and no master is registered at this address ({detail}): start it, or take it out of the configuration files if it was removed',
   'VC140.stuck':
     'accepts connections but does not respond: the process is busy or frozen; if this lasts, end it and start it again',
   'VC140.taken':
@@ -32,7 +34,8 @@ export const vc140: Check = {
       if (answer.answered || !isNotResponding(answer.noAnswer)) return []
       const {source, noAnswer} = answer
       const name = source.from === 'master' ? source.master : ''
-      const started = registeredMaster(name, 'api_port', metadata) ?? {}
+      const started = registeredMaster(name, 'api_port', metadata)
+      const isUnregistered = started === null && masters.some(({answered}) => answered)
       return [
         {
           subject: {kind: 'master', name},
@@ -41,9 +44,9 @@ export const vc140: Check = {
               ? say('VC140.taken', {detail: noAnswer.detail})
               : isThere(noAnswer)
                 ? say('VC140.stuck')
-                : say('VC140', {detail: noAnswer.detail}),
+                : say(isUnregistered ? 'VC140.unregistered' : 'VC140', {detail: noAnswer.detail}),
           evidence: [evidence(source, {noAnswer: noAnswer.detail})],
-          next: nextForSilentProcess(noAnswer, name, started, {
+          next: nextForSilentProcess(noAnswer, name, started ?? {}, {
             usual: usualStart('master', snapshot),
             machine: hostIn(name),
           }),

@@ -212,6 +212,8 @@ export const doctorChinese = {
   'VC140.explain':
     '没有 etcd 时，文档仍可读写，但元数据无法更改，失效的服务器也不会被替换。管理 etcd 成员的 master 会用其原有数据重新启动它。',
   VC140: '无响应：{detail}',
+  'VC140.unregistered':
+    '无响应，且该地址没有注册任何 master（{detail}）：请启动它；如果它已被移除，请将其从配置文件中删去',
   'VC140.stuck': '接受连接但无响应：进程繁忙或已冻结；如果持续如此，请结束它并重新启动',
   'VC140.taken': '它没有运行，其地址被另一个程序占用（{detail}）：请结束该程序或修改 api_port，然后启动 master',
   'VC141.title': '分区的副本正在变更',

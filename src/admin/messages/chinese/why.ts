@@ -57,6 +57,7 @@ export const whyChinese = {
   'why.node.successor': '它的地址 {ip} 现在属于节点 {successor}，后者启动时没有它的数据',
   'why.node.lease': '它的租约将在 {ttl} 秒后过期',
   'why.node.onlyHere': '没有它，分区 {ids} 就没有主副本',
+  'why.node.faulty': '它报告分区 {ids} 有故障',
   'why.node.holds': '它有 {count} 个副本，其中 {leaders} 个是主副本',
   'why.space': '空间 {space}：{count} 个分区中有 {ok} 个正常',
   'why.space.creating': '正在创建；每个分区都有主副本后即可使用',

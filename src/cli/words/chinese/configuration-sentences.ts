@@ -111,6 +111,7 @@ export const configurationSentences: Readonly<Record<string, string>> = {
   'the full-width character {}': '全角字符 {0}',
   'this line marks code in Markdown': '此行是 Markdown 的代码标记',
   'delete such lines': '请删除这样的行',
+  'it is in UTF-32': '它使用 UTF-32 编码',
   'line {} is in UTF-16, which >> of Windows PowerShell appends to any file':
     '第 {0} 行是 UTF-16，Windows PowerShell 的 >> 会这样追加',
   'line {} mixes alphabets, as GBK does if it is read as UTF-8': '第 {0} 行混有不同的字母，像是把 GBK 当作 UTF-8 读取',

@@ -237,6 +237,7 @@ export const parameters: Readonly<Record<string, string>> = {
   'with --detach: file for the output of the process': '与 --detach 连用：进程输出写入的文件',
   'zone of this machine; default VEARCH_HOST_ZONE': '本机所在可用区；默认取自 VEARCH_HOST_ZONE',
   'version whose record format is expected': '按哪个版本的记录格式检查',
+  'also defragment etcd and clear its NOSPACE alarm': '同时对 etcd 进行碎片整理并清除其 NOSPACE 告警',
   'clear the alarms': '解除告警',
   'ask only these servers': '仅查询这些服务器',
   'do not ask these servers': '不查询这些服务器',
