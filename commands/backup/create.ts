@@ -36,11 +36,15 @@ A directory must be shared by all masters and partition servers, at the same pat
     const {requestPlan} = await import('../../src/admin/entities/master-request.js')
     const spaces = await this.#spaces()
     const how = {isFull: this.flags.full, bytesPerSecond: this.flags.rate}
-    const requests = spaces.map((space) => ({space, request: backupRequest(space, body, how)}))
-    const plan = {...requestPlan(requests.map(({request}) => request)), needsApproval: false}
+    const plan = {...requestPlan(spaces.map((space) => backupRequest(space, body, how))), needsApproval: false}
     return this.carryOut(plan, async (writer) => {
       const rows: BackupTaskRow[] = []
-      for (const one of requests) rows.push(await carryOutTask(this.session, writer, one, taskProgress))
+      for (const space of spaces) {
+        // All spaces of a db get the version of the first, so that they can be restored together.
+        const version = rows[0] === undefined ? {} : {version_id: rows[0].version}
+        const request = backupRequest(space, {...body, ...version}, how)
+        rows.push(await carryOutTask(this.session, writer, {space, request}, taskProgress))
+      }
       return {rows, source: store.place, warnings: [], view: backupTaskView}
     })
   }

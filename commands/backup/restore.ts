@@ -4,8 +4,10 @@ import {
   createDbRequest,
   restoreRequest,
 } from '../../src/admin/backup/backup-requests.js'
+import {backedUpSpaces} from '../../src/admin/backup/list-backups.js'
 import {listDbs} from '../../src/admin/entities/db-row.js'
-import {spaceNamed} from '../../src/admin/entities/space-row.js'
+import {listSpaces, type SpaceName, spaceNamed} from '../../src/admin/entities/space-row.js'
+import type {ObjectStore} from '../../src/backup/object-calls.js'
 import {BaseCommand} from '../../src/cli/base-command.js'
 import {backupTaskView} from '../../src/cli/document-backup-view.js'
 import {string} from '../../src/cli/parameters/args.js'
@@ -13,9 +15,11 @@ import {integer, string as text} from '../../src/cli/parameters/flags.js'
 import {namedStorage, storageFlags} from '../../src/cli/storage-flags.js'
 import {taskProgress} from '../../src/cli/task-progress.js'
 import type {Result} from '../../src/cli/view.js'
+import {sentence} from '../../src/entity/sentence.js'
+import {CodedError} from '../../src/errors/coded-error.js'
 
 export default class BackupRestore extends BaseCommand<typeof BackupRestore> {
-  static override summary = 'Restore a space from a backup of its documents.'
+  static override summary = 'Restore a space, or all spaces of a db, from a backup of its documents.'
   static override description =
     `Makes a new space, and its db if there is none. An existing space is never overwritten: choose another name with --as. The space answers when all its replicas have their documents; if the restore fails, nothing is left of it.
 
@@ -24,38 +28,64 @@ For a backup of another cluster, name that cluster with --of-cluster.`
     '<%= config.bin %> backup restore web/images --from /mnt/backups --as web/images2',
     '<%= config.bin %> backup restore web/images --from s3://backups/prod --of-cluster prod --replicas 1',
   ]
-  static override args = {name: string({description: 'DB/SPACE that was backed up', required: true})}
+  static override args = {name: string({description: 'DB/SPACE or DB that was backed up', required: true})}
   static override flags = {
     from: text({description: 'directory, or s3://BUCKET/PREFIX', helpValue: 'STORAGE', required: true}),
     ...storageFlags,
     'of-cluster': text({description: 'cluster that made the backup; default: this one', helpValue: 'NAME'}),
     'backup-version': text({description: 'version of the backup; default: the newest', helpValue: 'VERSION'}),
-    as: text({description: 'name of the new space; default: as before', helpValue: 'DB/SPACE'}),
+    as: text({description: 'name of the new space or db; default: as before', helpValue: 'DB/SPACE'}),
     replicas: integer({description: 'replicas of each partition; default: as before', min: 1, max: 255}),
   }
 
   protected override timeoutMs = 60_000
 
   async run(): Promise<Result<unknown>> {
-    const {
-      from,
-      as: newName,
-      'of-cluster': cluster = null,
-      'backup-version': version = null,
-      replicas = null,
-    } = this.flags
-    const source = spaceNamed(this.args.name)
-    const space = newName === undefined ? source : spaceNamed(newName)
+    const {from, 'of-cluster': cluster = null, 'backup-version': version = null, replicas = null} = this.flags
     const {body, store} = await namedStorage(from, this.flags, this.env, this.environment)
     const {requestPlan, sendRequests} = await import('../../src/admin/entities/master-request.js')
+    const {db, wanted, present} = this.args.name.includes('/') ? this.#oneSpace() : await this.#wholeDb(store)
     const {rows: dbs} = await listDbs(await this.session.reading())
-    const first = dbs.some(({name}) => name === space.db) ? [] : [createDbRequest(space.db)]
-    const request = restoreRequest(space, body, {cluster, source, version, replicas})
-    const plan = {...requestPlan([...first, request]), needsApproval: false}
+    const first = dbs.some(({name}) => name === db) ? [] : [createDbRequest(db)]
+    const tasks = wanted.map(({source, space}) => ({
+      space,
+      request: restoreRequest(space, body, {cluster, source, version, replicas}),
+    }))
+    const plan = {...requestPlan([...first, ...tasks.map(({request}) => request)]), needsApproval: false}
     return this.carryOut(plan, async (writer) => {
       await sendRequests(this.session, writer, first)
-      const row: BackupTaskRow = await carryOutTask(this.session, writer, {request, space}, taskProgress)
-      return {rows: [row], source: store.place, warnings: [], view: backupTaskView}
+      const rows: BackupTaskRow[] = []
+      for (const task of tasks) rows.push(await carryOutTask(this.session, writer, task, taskProgress))
+      const warnings = present.map((space) => sentence`space ${`${db}/${space}`} exists already, and was not restored`)
+      return {rows, source: store.place, warnings, view: backupTaskView}
     })
   }
+
+  #oneSpace(): Restored {
+    const [source, space] = [spaceNamed(this.args.name), spaceNamed(this.flags.as ?? this.args.name)]
+    return {db: space.db, wanted: [{source, space}], present: []}
+  }
+
+  /** Spaces that exist are left out, so the same command continues a restore that was interrupted. */
+  async #wholeDb(store: ObjectStore): Promise<Restored> {
+    const meta = await this.session.reading()
+    const {name} = this.args
+    const {as: db = name, 'of-cluster': cluster = meta.keys.cluster, 'backup-version': version = null} = this.flags
+    if (db.includes('/')) throw new CodedError('USAGE', sentence`--as ${db} names a space, but a whole db is restored`)
+    const sources = (await backedUpSpaces(store, {cluster, db: name, space: null, version})).map(spaceNamed)
+    const {rows} = await listSpaces(meta, null)
+    const isPresent = ({space}: SpaceName) => rows.some((row) => row.db === db && row.name === space)
+    return {
+      db,
+      wanted: sources.filter((source) => !isPresent(source)).map((source) => ({source, space: {...source, db}})),
+      present: sources.filter(isPresent).map(({space}) => space),
+    }
+  }
+}
+
+interface Restored {
+  readonly db: string
+  readonly wanted: readonly {readonly source: SpaceName; readonly space: SpaceName}[]
+  /** The names of spaces that have a backup and exist. */
+  readonly present: readonly string[]
 }

@@ -24,7 +24,7 @@ export default class DocumentsExport extends DocumentsCommand<typeof DocumentsEx
     to: string({description: 'file to write', helpValue: 'FILE'}),
     filter: filterFlag,
     fields: list({description: 'fields to export; all by default'}),
-    vectors: string({description: 'write the vectors to this file: .npy or .fvecs', helpValue: 'FILE'}),
+    vectors: string({description: 'write the vectors to this file: .npy, .fvecs or .ivecs', helpValue: 'FILE'}),
     format: string({
       options: [...fileFormats],
       description: 'format, if the name of the file does not tell',

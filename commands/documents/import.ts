@@ -2,11 +2,12 @@ import {setFlagsFromString} from 'node:v8'
 import {creationFor} from '../../src/admin/documents/create-for-file.js'
 import {type DocumentSchema, documentSchema} from '../../src/admin/documents/document-schema.js'
 import {type ImportOptions, previewFile} from '../../src/admin/documents/file-documents.js'
-import {type ImportRow, importFile} from '../../src/admin/documents/import-file.js'
+import {forgetImport, type ImportRow, importFile} from '../../src/admin/documents/import-file.js'
 import {type OpenedFile, openFile} from '../../src/admin/documents/opened-file.js'
-import {routerCalls} from '../../src/admin/documents/router-calls.js'
+import {routerCalls, routerUrls} from '../../src/admin/documents/router-calls.js'
 import {requestPlan, sendRequests} from '../../src/admin/entities/master-request.js'
 import {type SpaceName, spaceNamed} from '../../src/admin/entities/space-row.js'
+import type {MasterCalls} from '../../src/admin/session/master-calls.js'
 import {BaseCommand} from '../../src/cli/base-command.js'
 import {refuseFlags} from '../../src/cli/documents-command.js'
 import {DocumentsProgress, refusedText} from '../../src/cli/documents-progress.js'
@@ -85,7 +86,8 @@ A row that cannot be written does not stop the others: it is reported, and kept 
 
   async #importAll(files: readonly string[], into: SpaceName, watcher: DocumentsProgress): Promise<Result<unknown>> {
     const given = this.#options()
-    const calls = await routerCalls(this.session)
+    const routers = await routerUrls(this.session)
+    const calls = await routerCalls(this.session, routers)
     const rows: ImportRow[] = []
     const warnings: Text[] = []
     for (const [index, path] of files.entries()) {
@@ -95,12 +97,12 @@ A row that cannot be written does not stop the others: it is reported, and kept 
       const options = {...given, rowsMax}
       const file = await openFile(this.env, path, options.reading, process.stdin)
       try {
-        if (this.flags.create && index === 0) {
+        if (index === 0 && (await this.#isToCreate(calls, into))) {
           const {space, requests} = await creationFor(this.session, calls, {file, into, options})
-          for (const {name, type, dimension, index: own} of space.fields) {
+          for (const {name, type, dimension, nullable, index: own} of space.fields) {
             const metric = own?.params?.metric_type ?? ''
             notify(
-              `  ${[name, type, dimension, own === undefined ? '' : `index ${own.type}`, metric].filter((part) => part !== undefined && part !== '').join('  ')}`,
+              `  ${[name, type, dimension, nullable && 'nullable', own === undefined ? '' : `index ${own.type}`, metric].filter((part) => part !== undefined && part !== '').join('  ')}`,
             )
           }
           const created = await this.carryOut(requestPlan(requests), async (writer) =>
@@ -111,7 +113,7 @@ A row that cannot be written does not stop the others: it is reported, and kept 
         const schema = await documentSchema(calls, into)
         // refuses a read-only context, and is null on a dry run
         if ((await this.session.writer()) === null) return await this.#preview(file, schema, options)
-        const work = () => importFile(this.session, {file, schema, options, watcher})
+        const work = () => importFile(this.session, {file, schema, options, watcher, routers, isFirst: index === 0})
         const row = await (this.typedFlags.has('timeout') ? work() : this.session.onItsOwnTime(work))
         rows.push(row)
         if (row.refusedFile !== null)
@@ -120,7 +122,15 @@ A row that cannot be written does not stop the others: it is reported, and kept 
         await file.close()
       }
     }
+    for (const {file} of rows) await forgetImport(this.session, routers, file, into)
     return shown({rows, source: null, warnings}, importView)
+  }
+
+  /** An import that was interrupted may have created the space already. */
+  async #isToCreate(calls: MasterCalls, into: SpaceName): Promise<boolean> {
+    const {create, resume} = this.flags
+    if (!create || !resume) return create
+    return (await documentSchema(calls, into).catch(() => null)) === null
   }
 
   /** The first rows as documents. */

@@ -92,6 +92,18 @@ export function withoutPadding(text: string, delimiter: string): string {
   return text.replace(cellStarts(delimiter), '$1$3')
 }
 
+/** Stands for a cell `""`, which the library does not tell from an empty one. No decoded text has half a character. */
+export const emptyText = '\ud800'
+
+/** `text` begins with a row. Quotes at its very end stay, because the cell may go on. */
+export function withEmptyTexts(text: string, delimiter: string): string {
+  if (!text.includes('""')) return text
+  const cellEnds = [delimiter[0], '\r', '\n']
+  return text.replace(cellStarts(delimiter), (whole: string, before: string, _spaces, _quoted, at: number) =>
+    whole === `${before}""` && cellEnds.includes(text[at + whole.length]) ? before + emptyText : whole,
+  )
+}
+
 /** Matches what stands before a cell, the spaces behind that, and the cell itself if it is in quotes. */
 function cellStarts(delimiter: string): RegExp {
   const literal = delimiter.replace(/[$()*+.?[\\\]^{|}]/g, '\\$&')

@@ -4,7 +4,14 @@
  */
 import papa from 'papaparse'
 import {sentence, type Text} from '../entity/sentence.js'
-import {type CsvDialect, csvDialect, type DialectWishes, withoutPadding} from './csv-dialect.js'
+import {
+  type CsvDialect,
+  csvDialect,
+  type DialectWishes,
+  emptyText,
+  withEmptyTexts,
+  withoutPadding,
+} from './csv-dialect.js'
 import type {Row} from './row-source.js'
 
 /** No row is longer. Beyond that, a quote was opened and never closed. */
@@ -37,7 +44,8 @@ async function* pieces(
   dialect: CsvDialect,
 ): AsyncGenerator<readonly Row[]> {
   const reader = new PieceReader(dialect)
-  const prepared = (rows: string) => (dialect.isPadded ? withoutPadding(rows, dialect.delimiter) : rows)
+  const {delimiter, newline, isPadded} = dialect
+  const prepared = (rows: string) => withEmptyTexts(isPadded ? withoutPadding(rows, delimiter) : rows, delimiter)
   let pending = prepared(sample)
   for await (const more of text) {
     yield reader.read(pending, false)
@@ -48,7 +56,7 @@ async function* pieces(
     }
     pending = prepared(pending + more)
   }
-  yield reader.read(pending, true)
+  yield reader.read(prepared(pending + newline), true)
 }
 
 class PieceReader {
@@ -96,7 +104,7 @@ class PieceReader {
     if (end < 0 && !isLast) return false
     const line = text.slice(this.consumed, end < 0 ? undefined : end)
     const fault = sentence`a quote is not closed, or stands inside a cell`
-    rows.push({place: this.#line++, cells: line.split(delimiter), fault})
+    rows.push({place: this.#line++, cells: line.replaceAll(emptyText, '""').split(delimiter), fault})
     this.#rows++
     this.consumed = end < 0 ? text.length : end + newline.length
     return true
@@ -117,19 +125,20 @@ class PieceReader {
     // a file whose lines end in different ways
     const whole = newline === '\n' && last.endsWith('\r') ? [...cells.slice(0, -1), last.slice(0, -1)] : cells
     const fault = widthFault(whole, columns.length)
-    return fault === null ? {place, cells: whole} : {place, cells: whole, fault}
+    const values = whole.map((cell) => (cell === emptyText ? '' : cell || undefined))
+    return fault === null ? {place, cells: values} : {place, cells: values, fault}
   }
 }
 
 /** Spreadsheets leave out empty cells at the end of a row, or add some. */
 function widthFault(cells: readonly string[], width: number): Text | null {
   if (cells.length === 1 && width > 1) return sentence`it has only one cell`
-  if (cells.length <= width || cells.slice(width).every((cell) => cell === '')) return null
+  if (cells.length <= width || isEmpty(cells.slice(width))) return null
   return sentence`it has ${cells.length} cells, and the header has ${width}`
 }
 
 function isEmpty(cells: readonly string[]): boolean {
-  return cells.every((cell) => cell === '' || cell.trim() === '')
+  return cells.every((cell) => cell === emptyText || cell.trim() === '')
 }
 
 function linesWithin(cells: readonly string[]): number {

@@ -41,8 +41,8 @@ async function encoderOf(
     case 'csv':
     case 'tsv': {
       const sign = format === 'csv' ? ',' : '\t'
-      const line = (cells: readonly string[]) => `${cells.map((cell) => quoted(cell, sign)).join(sign)}\n`
-      const document = (each: EncodedDocument) => line(columns.map(({name}) => cellOf(each[name])))
+      const line = (values: readonly unknown[]) => `${values.map((value) => cellOf(value, sign)).join(sign)}\n`
+      const document = (each: EncodedDocument) => line(columns.map(({name}) => each[name]))
       return new TextEncoding({begin: line(columns.map(({name}) => name)), document, end: ''})
     }
     case 'parquet': {
@@ -108,12 +108,10 @@ function packed(bytes: Uint8Array): Uint8Array {
   return bytes.length === 0 ? bytes : gzipSync(bytes)
 }
 
-function cellOf(value: unknown): string {
+/** As in PostgreSQL, null is an empty cell, and an empty text has quotes. */
+function cellOf(value: unknown, sign: string): string {
   if (value === undefined || value === null) return ''
-  return typeof value === 'string' ? value : stringifyJson(value)
-}
-
-function quoted(cell: string, sign: string): string {
-  const isPlain = !cell.includes(sign) && !/["\n\r]|^\s|\s$/.test(cell)
+  const cell = typeof value === 'string' ? value : stringifyJson(value)
+  const isPlain = !cell.includes(sign) && !/["\n\r]|^\s|\s$|^$/.test(cell)
   return isPlain ? cell : `"${cell.replaceAll('"', '""')}"`
 }

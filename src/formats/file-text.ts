@@ -51,8 +51,11 @@ function newDecoder(label: string) {
 function checkHead({path, head}: FileBytes): void {
   const end = head.lastIndexOf(0x0a)
   if (end <= 0 || foreignBytes(head) > foreignBytesMax) return
+  const lines = head.subarray(0, end)
+  // A cell may have a NUL character. In UTF-16, every second byte is one.
+  const isWide = /(?:\0[^\0]){4}/.test(lines.toString('latin1'))
   try {
-    decodeFileText(head.subarray(0, end))
+    decodeFileText(isWide ? lines : lines.filter((byte) => byte !== 0))
   } catch (cause) {
     const {fault} = cause as EncodingError
     // NUL characters, which UTF-16 has between the letters

@@ -1,8 +1,10 @@
-/** Reads JSON Lines, and JSON with a list of objects. The names in the objects are the columns. */
+/** Reads JSON Lines, and JSON with a list of objects. The names in the objects are the columns; a list of numbers is a vector. */
+
 import {isObject, parseJson} from '../entity/json.js'
 import {sentence} from '../entity/sentence.js'
 import {CodedError} from '../errors/coded-error.js'
 import {type Element, JsonCutter} from './json-elements.js'
+import {matrixColumn} from './matrix-rows.js'
 import type {Row} from './row-source.js'
 
 /** No document is larger, so a bracket or a quote is missing. */
@@ -64,6 +66,7 @@ class ObjectReader {
     } catch (thrown) {
       return {place: line, cells: [text], fault: sentence`it is not JSON: ${(thrown as Error).message.slice(0, 200)}`}
     }
+    if (Array.isArray(value) && typeof value[0] === 'number') value = {[matrixColumn]: value}
     if (!isObject(value)) return {place: line, cells: [text], fault: sentence`it is not an object`}
     const cells: unknown[] = new Array(this.columns.length).fill(undefined)
     for (const name of Object.keys(value)) cells[this.#position(name)] = value[name]

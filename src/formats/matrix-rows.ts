@@ -2,11 +2,13 @@
  * Reads matrices of numbers, one vector in each row: NumPy's `.npy`, and the `.fvecs` and `.ivecs` of vector benchmarks, in which each
  * vector follows its length. The formats are small enough to be read here.
  */
+
 import {Buffer} from 'node:buffer'
 import {sentence} from '../entity/sentence.js'
+import type {DiskFile} from '../env/disk.js'
 import {CodedError} from '../errors/coded-error.js'
 import type {FileBytes} from './file-bytes.js'
-import type {Row} from './row-source.js'
+import type {Row, RowSource} from './row-source.js'
 
 export type NumberArray = Float32Array | Float64Array | Int32Array
 
@@ -42,9 +44,17 @@ const elementTypes: Readonly<Record<string, ElementType>> = {
 
 export const matrixColumn = 'vector'
 
-/** Errors: USAGE. */
-export function npyRows(file: FileBytes): MatrixRows {
-  const {type, rows, width, start} = npyHeader(file)
+export interface NpyHeader {
+  readonly type: ElementType
+  readonly rows: number
+  readonly width: number
+  /** The position of the first element. */
+  readonly start: number
+  /** Whether it is stored column by column, as matrices from pandas are. */
+  readonly isByColumns: boolean
+}
+
+export function npyRows(file: FileBytes, {type, rows, width, start}: NpyHeader): MatrixRows {
   const bytes = width * type.bytes
   const vectors = async function* () {
     let pending: Buffer = Buffer.alloc(0)
@@ -64,6 +74,33 @@ export function npyRows(file: FileBytes): MatrixRows {
     if (place <= rows) throw cutOff(file.path, place - 1, rows)
   }
   return {columns: [matrixColumn], rows, pieces: vectors()}
+}
+
+const blockMax = {rows: 4_096, bytes: 16 * 1024 * 1024}
+
+/** Reads a matrix that is stored column by column, in blocks of rows. `bytes.read` follows the rows. */
+export function npyColumns(
+  file: DiskFile,
+  {path, bytes}: Pick<FileBytes, 'path' | 'bytes'>,
+  {type, rows, width, start}: NpyHeader,
+): MatrixRows & Pick<RowSource, 'close'> {
+  const step = Math.min(blockMax.rows, Math.ceil(blockMax.bytes / (width * type.bytes)))
+  const vectors = async function* () {
+    if ((await file.size()) < start + rows * width * type.bytes) throw cutOff(path, 0, rows)
+    for (let first = 0; first < rows; first += step) {
+      const block = Array.from({length: Math.min(step, rows - first)}, () => new type.array(width))
+      const part = Buffer.allocUnsafe(block.length * type.bytes)
+      for (let column = 0; column < width; column++) {
+        await file.read(part, start + (column * rows + first) * type.bytes)
+        block.forEach((vector, row) => {
+          vector[column] = type.read(part, row * type.bytes)
+        })
+      }
+      bytes.read = Math.round(((bytes.total ?? 0) * (first + block.length)) / rows)
+      yield block.map((vector, row) => ({place: first + row + 1, cells: [vector]}))
+    }
+  }
+  return {columns: [matrixColumn], rows, pieces: vectors(), close: () => file.close()}
 }
 
 export function vecsRows(file: FileBytes, format: 'fvecs' | 'ivecs'): MatrixRows {
@@ -105,8 +142,9 @@ function cutOff(path: string, whole: number, rows: number | null): CodedError {
     : new CodedError('USAGE', sentence`${path} is cut off after ${whole} of ${rows} vectors`)
 }
 
-function npyHeader({head, path}: FileBytes): {type: ElementType; rows: number; width: number; start: number} {
-  const isNpy = head.toString('latin1', 0, 6) === '\x93NUMPY'
+/** An array with one dimension is one vector. Errors: USAGE. */
+export function npyHeader({head, path}: FileBytes): NpyHeader {
+  const isNpy = head.toString('latin1', 0, 6) === '\x93NUMPY' && head.length >= 12
   if (!isNpy) throw new CodedError('USAGE', sentence`${path} is not in the format npy`)
   const isFirstVersion = head[6] === 1
   const length = isFirstVersion ? head.readUInt16LE(8) : head.readUInt32LE(8)
@@ -114,7 +152,7 @@ function npyHeader({head, path}: FileBytes): {type: ElementType; rows: number; w
   const header = head.toString('latin1', from, from + length)
   const [, name = ''] = /'descr': *'([^']*)'/.exec(header) ?? []
   const [, shape = ''] = /'shape': *\(([^)]*)\)/.exec(header) ?? []
-  const [rows = 1, width = 1, ...more] = shape.split(',').flatMap((part) => (part.trim() === '' ? [] : [Number(part)]))
+  const [width = 1, rows = 1, ...more] = (shape.match(/\d+/g) ?? []).map(Number).reverse()
   const type = Object.hasOwn(elementTypes, name) ? elementTypes[name] : undefined
   if (type === undefined) {
     throw new CodedError(
@@ -125,12 +163,12 @@ function npyHeader({head, path}: FileBytes): {type: ElementType; rows: number; w
       },
     )
   }
-  if (more.length > 0 || /'fortran_order': *True/.test(header)) {
+  if (more.length > 0) {
     throw new CodedError('USAGE', sentence`${path} is not a matrix with one vector in each row`, {
       hint: sentence`save it in NumPy with numpy.ascontiguousarray(array.reshape(len(array), -1))`,
     })
   }
-  return {type, rows, width, start: from + length}
+  return {type, rows, width, start: from + length, isByColumns: /'fortran_order': *True/.test(header)}
 }
 
 function vectorAt(bytes: Buffer, offset: number, width: number, {bytes: size, read, array}: ElementType): NumberArray {

@@ -3,10 +3,10 @@ import {sentence} from '../entity/sentence.js'
 import type {Env} from '../env/env.js'
 import {CodedError} from '../errors/coded-error.js'
 import {csvRows} from './csv-rows.js'
-import {type FileBytes, openBytes} from './file-bytes.js'
+import {type FileBytes, openBytes, openForReading} from './file-bytes.js'
 import {textOfFile} from './file-text.js'
 import {jsonLineRows, jsonListRows} from './json-rows.js'
-import {npyRows, vecsRows} from './matrix-rows.js'
+import {npyColumns, npyHeader, npyRows, vecsRows} from './matrix-rows.js'
 import {type FileFormat, fileFormats, type ReadingOptions, type RowSource} from './row-source.js'
 import {spooled} from './spooled-file.js'
 
@@ -37,6 +37,12 @@ async function rowsOf(
   const {bytes, path, close} = file
   const format = options.format ?? formatNamed(path) ?? formatOf(file)
   const text = () => textOfFile(file, options.encoding)
+  // A format that is not read from beginning to end needs a file that is unpacked.
+  const fromFile = async <T>(open: (path: string) => Promise<T>): Promise<T> => {
+    const rows = await (isInput || file.isPacked ? spooled({disk, random}, file, open) : open(path))
+    await close()
+    return rows
+  }
   switch (format) {
     case 'csv':
     case 'tsv': {
@@ -47,19 +53,18 @@ async function rowsOf(
       return {format, bytes, close, hasLines: true, ...jsonListRows(text(), path)}
     case 'jsonl':
       return {format, bytes, close, hasLines: true, ...jsonLineRows(text())}
-    case 'npy':
-      return {format, bytes, close, hasLines: false, ...npyRows(file)}
+    case 'npy': {
+      const header = npyHeader(file)
+      if (!header.isByColumns) return {format, bytes, close, hasLines: false, ...npyRows(file, header)}
+      const whole = await fromFile((name) => openForReading(disk, name))
+      return {format, bytes, hasLines: false, ...npyColumns(whole, file, header)}
+    }
     case 'fvecs':
     case 'ivecs':
       return {format, bytes, close, hasLines: false, ...vecsRows(file, format)}
     case 'parquet': {
       const {parquetRows} = await import('./parquet-rows.js')
-      // The description of a Parquet file is at its end, so a packed one has to be unpacked first.
-      const isReady = !isInput && !file.isPacked
-      const rows = isReady
-        ? await parquetRows(disk, path, bytes)
-        : await spooled({disk, random}, file, (copy) => parquetRows(disk, copy, {read: 0}))
-      await close()
+      const rows = await fromFile((name) => parquetRows(disk, name, bytes))
       return {format, bytes, hasLines: false, ...rows}
     }
   }

@@ -2,13 +2,14 @@
  * Reads Parquet with hyparquet, one row group at a time: that is the smallest part of such a file that can be unpacked, unless it has
  * an index of its pages.
  */
+import {isUtf8} from 'node:buffer'
 import type {AsyncBuffer, FileMetaData} from 'hyparquet'
 import {renderDate} from '../entity/date.js'
 import {sentence} from '../entity/sentence.js'
 import type {Disk, DiskFile} from '../env/disk.js'
 import {CodedError} from '../errors/coded-error.js'
 import {openForReading} from './file-bytes.js'
-import type {Row} from './row-source.js'
+import type {Row, RowSource} from './row-source.js'
 
 /** Rows that are unpacked at a time if the file has an index of its pages. */
 const rowsAtOnce = 10_000
@@ -22,7 +23,7 @@ export interface ParquetRows {
 }
 
 /** `bytes.read` follows the rows. Errors: USAGE. */
-export async function parquetRows(disk: Disk, path: string, bytes: {read: number}): Promise<ParquetRows> {
+export async function parquetRows(disk: Disk, path: string, bytes: RowSource['bytes']): Promise<ParquetRows> {
   const {parquetMetadataAsync, parquetSchema} = await import('hyparquet')
   const file = await openForReading(disk, path)
   try {
@@ -43,7 +44,7 @@ interface Opened {
   readonly buffer: AsyncBuffer
   readonly metadata: FileMetaData
   readonly columns: readonly string[]
-  readonly bytes: {read: number}
+  readonly bytes: RowSource['bytes']
 }
 
 async function* pieces({path, buffer, metadata, columns, bytes}: Opened): AsyncGenerator<readonly Row[]> {
@@ -63,7 +64,7 @@ async function* pieces({path, buffer, metadata, columns, bytes}: Opened): AsyncG
       await parquetRead({...read, onComplete: (rows) => (found = rows)}).catch((cause: unknown) => {
         throw damaged(path, cause)
       })
-      bytes.read = Math.round((buffer.byteLength * rowEnd) / rowsOfFile)
+      bytes.read = Math.round(((bytes.total ?? 0) * rowEnd) / rowsOfFile)
       yield found.map((cells, index) => ({place: rowStart + index + 1, cells}))
     }
     groupStart = groupEnd
@@ -72,10 +73,19 @@ async function* pieces({path, buffer, metadata, columns, bytes}: Opened): AsyncG
 
 /** Dates become text with all their digits. The library's own would be rounded to milliseconds. */
 const parsers = {
+  stringFromBytes: (bytes: Uint8Array | undefined) => bytes && exactText(bytes),
   timestampFromMilliseconds: (millis: bigint) => renderDate(millis * 1_000_000n),
   timestampFromMicroseconds: (micros: bigint) => renderDate(micros * 1_000n),
   timestampFromNanoseconds: (nanos: bigint) => renderDate(nanos),
   dateFromDays: (days: number) => renderDate(BigInt(days) * 86_400_000_000_000n),
+}
+
+const utf8 = new TextDecoder('utf-8', {ignoreBOM: true})
+
+/** Keeps a leading U+FEFF. Invalid bytes become half a character, for which the row is refused. */
+function exactText(bytes: Uint8Array): string {
+  const text = utf8.decode(bytes)
+  return text.includes('\ufffd') && !isUtf8(bytes) ? text.replaceAll('\ufffd', '\ud800') : text
 }
 
 function bufferOf(file: DiskFile, byteLength: number): AsyncBuffer {

@@ -1,5 +1,7 @@
-/** Writes vectors as `.npy` or `.fvecs`, of 32-bit floats. */
+/** Writes vectors as `.npy`, `.fvecs` or `.ivecs`, of 32-bit numbers, plain or gzipped. */
+
 import {Buffer} from 'node:buffer'
+import {gzipSync} from 'node:zlib'
 import {sentence} from '../entity/sentence.js'
 import {CodedError} from '../errors/coded-error.js'
 import {formatNamed} from './open-rows.js'
@@ -7,37 +9,50 @@ import {formatNamed} from './open-rows.js'
 const headerBytes = 128
 
 export class VectorEncoder {
-  readonly #isNpy: boolean
+  readonly #format: 'npy' | 'fvecs' | 'ivecs'
+  readonly #isPacked: boolean
 
   /** Errors: USAGE if the name has another ending. */
   constructor(
     path: string,
     private readonly dimension: number,
   ) {
-    const format = path.endsWith('.gz') ? null : formatNamed(path)
-    if (format !== 'npy' && format !== 'fvecs') {
-      throw new CodedError('USAGE', sentence`--vectors ${path} ends neither with .npy nor with .fvecs`)
+    const format = formatNamed(path)
+    if (format !== 'npy' && format !== 'fvecs' && format !== 'ivecs') {
+      throw new CodedError('USAGE', sentence`--vectors ${path} does not end with .npy, .fvecs or .ivecs`)
     }
-    this.#isNpy = format === 'npy'
+    this.#format = format
+    this.#isPacked = path.endsWith('.gz')
   }
 
   /** The beginning of the file. It is written again at the end, when the number of vectors is known. */
   header(vectors: number): Uint8Array {
-    if (!this.#isNpy) return Buffer.alloc(0)
+    if (this.#format !== 'npy') return Buffer.alloc(0)
     const text = `{'descr': '<f4', 'fortran_order': False, 'shape': (${vectors}, ${this.dimension}), }`
     const start = Buffer.from([0x93, ...Buffer.from('NUMPY'), 1, 0, headerBytes - 10, 0])
-    return Buffer.concat([start, Buffer.from(`${text.padEnd(headerBytes - 11)}\n`)])
+    const header = Buffer.concat([start, Buffer.from(`${text.padEnd(headerBytes - 11)}\n`)])
+    // Without compression, it has the same length both times.
+    return this.#isPacked ? gzipSync(header, {level: 0}) : header
   }
 
   add(vectors: readonly (readonly number[])[]): Uint8Array {
-    const before = this.#isNpy ? 0 : 4
+    const before = this.#format === 'npy' ? 0 : 4
     const width = before + this.dimension * 4
     const bytes = Buffer.alloc(vectors.length * width)
     for (const [row, vector] of vectors.entries()) {
       const start = row * width
-      if (!this.#isNpy) bytes.writeInt32LE(this.dimension, start)
-      for (const [index, element] of vector.entries()) bytes.writeFloatLE(Number(element), start + before + index * 4)
+      if (this.#format !== 'npy') bytes.writeInt32LE(this.dimension, start)
+      for (const [index, element] of vector.entries()) this.#write(bytes, Number(element), start + before + index * 4)
     }
-    return bytes
+    return this.#isPacked ? gzipSync(bytes) : bytes
+  }
+
+  #write(bytes: Buffer, element: number, at: number): void {
+    if (this.#format !== 'ivecs') bytes.writeFloatLE(element, at)
+    else if ((element | 0) === element) bytes.writeInt32LE(element, at)
+    else
+      throw new CodedError('USAGE', sentence`ivecs takes whole numbers of 32 bits, not ${element}`, {
+        hint: sentence`write .fvecs or .npy`,
+      })
   }
 }

@@ -92,10 +92,12 @@ export class JsonReader {
     throw this.#unknownKey(unknown, nearestName(unknown.toLowerCase(), this.#known))
   }
 
-  /** As `whole`, but of the keys that were not read it refuses only those that look like a misspelt one. */
+  /** As `whole`, but of the keys that were not read it refuses only those that look like a misspelt or shortened one. */
   wellSpelt<T>(value: T, ignored: readonly string[] = []): T {
     for (const key of this.#others(ignored)) {
-      const nearest = nearestName(key.toLowerCase(), this.#known)
+      const name = key.toLowerCase()
+      const nearest =
+        nearestName(name, this.#known) ?? this.#known.find((known) => known.startsWith(`${name}_`)) ?? null
       if (nearest !== null) throw this.#unknownKey(key, nearest)
     }
     return value
@@ -153,10 +155,11 @@ export function readWhole<T>(
  * key that looks like a misspelt one, which would stay without effect, and unseen.
  */
 export function withSpelling(value: unknown, struct: string, known: readonly string[]): unknown {
-  if (!isObject(value)) return value
+  if (!isObject(value) || value instanceof BodyProbe || Object.keys(value).every((key) => known.includes(key)))
+    return value
   const reader = new JsonReader(value, struct)
   for (const key of known) reader.any(key)
-  const knownAs = (key: string) => known.find((each) => each === key.toLowerCase()) ?? key
+  const knownAs = (key: string) => known.find((each) => each.toLowerCase() === key.toLowerCase()) ?? key
   return reader.wellSpelt(Object.fromEntries(Object.entries(value).map(([key, each]) => [knownAs(key), each])))
 }
 

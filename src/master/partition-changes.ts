@@ -119,8 +119,12 @@ export class PartitionChanges {
     )
   }
 
-  /** All partitions are replaced by new ones, which divide the slots evenly. */
+  /** All partitions are replaced by new ones, which divide the slots evenly. A request that is repeated waits for the same change. */
   async #setNumber(dbName: string, name: string, wanted: number, call: Call): Promise<Space> {
+    const {value: space} = await this.#find(dbName, name, call)
+    const running = partitionChangeUnderWay(space)
+    if (running?.partition_num === wanted && wanted > space.partition_num && running.state !== 'undoing')
+      return this.#whenEnded(space, call)
     const begun = await amend(
       this.dependencies.repository.store,
       async () => {

@@ -1,5 +1,5 @@
 /** Exports of a live cluster, each of which has to give the same documents again. */
-import {mkdtemp, readFile, rm, stat} from 'node:fs/promises'
+import {mkdtemp, readFile, rm, stat, writeFile} from 'node:fs/promises'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {afterAll, beforeAll, expect, test} from 'vitest'
@@ -19,9 +19,28 @@ const fields = [
   {name: 'd', type: 'double'},
   {name: 'when', type: 'date'},
   {name: 'tags', type: 'string_array'},
+  {name: 'note', type: 'string', nullable: true},
   {name: 'v', type: 'vector', dimension: 3, index: {type: 'FLAT'}},
 ]
-const odd = ['', ' ', ' a ', 'a,b;c\td', '"', 'x\r\ny\n', 'NULL', '007', '厨房 ü', 'Ωé', '[1', '\u2028', "it's", '=1+1']
+const odd = [
+  '',
+  ' ',
+  ' a ',
+  'a,b;c\td',
+  '"',
+  'x\r\ny\n',
+  'NULL',
+  '007',
+  '厨房 ü',
+  'Ωé',
+  '[1',
+  '\u2028',
+  "it's",
+  '=1+1',
+  '\ufeffx',
+  'a,",b',
+  '","',
+]
 const documents = Array.from({length: 1_000}, (_, at) => ({
   _id: `${odd[at % odd.length]}${at}`,
   t: odd[(at + 3) % odd.length],
@@ -31,6 +50,7 @@ const documents = Array.from({length: 1_000}, (_, at) => ({
   d: Math.cos(at) / 3 ** (at % 50),
   when: `20${10 + (at % 80)}-02-03T04:05:06.${String(at * 7 + 1).padStart(9, '0')}Z`,
   tags: at % 3 === 0 ? [''] : [odd[at % odd.length] ?? '', 'b'],
+  note: ['', null, 'a\0b'][at % 3],
   v: [Math.fround(at / 7), Math.fround(-at * 1e17), Math.fround(1e-20 * at)],
 }))
 
@@ -79,11 +99,42 @@ test.each(['csv', 'jsonl.gz', 'parquet'])('%s gives the same documents again', a
   await expectSame(file)
 })
 
-test('vectors can have a file of their own', async () => {
-  const flags = ['--vectors', path('v.npy')]
-  expect((await command('export', 'db/from', '--to', path('rest.csv'), ...flags)).code).toBe(0)
-  expect((await readFile(path('rest.csv'), 'utf8')).split('\n')[0]).toBe('_id,t,i,l,f,d,when,tags')
-  await expectSame(path('rest.csv'), ...flags)
+test.each(['npy', 'npy.gz', 'fvecs.gz'])('vectors can have a file of their own: %s', async (ending) => {
+  const [rest, flags] = [path(`rest-${ending}.csv`), ['--vectors', path(`v.${ending}`)]]
+  expect((await command('export', 'db/from', '--to', rest, ...flags)).code).toBe(0)
+  expect((await readFile(rest, 'utf8')).split('\n')[0]).toBe('_id,t,i,l,f,d,when,tags,note')
+  await expectSame(rest, ...flags)
+})
+
+test('an empty text and null replace what a document had', async () => {
+  for (const values of [
+    {t: 'old', note: 'old'},
+    {t: '', note: null},
+  ]) {
+    await writeFile(path('one.jsonl'), JSON.stringify({_id: 'one', v: [1, 2, 3], ...values}))
+    await command('import', path('one.jsonl'), '--into', 'db/to')
+    expect((await command('get', 'db/to', 'one')).body.data).toMatchObject([values])
+  }
+  await command('delete', 'db/to', 'one', '--yes')
+})
+
+test.each(['[0,0,0]', '[[0,0,0],[1,1,1]]', '{"tags":["a"],"v":[0,0,0]}'])(
+  'a search reads the vector in %s',
+  async (json) => {
+    await writeFile(path('query.json'), json)
+    const {body} = await command('search', 'db/from', '--vector-file', path('query.json'), '--limit', '1')
+    expect(body.data).toMatchObject([{_score: 0}])
+  },
+)
+
+test('all spaces of a db are backed up as one version, and restored where they are missing', async () => {
+  const backup = (...words: string[]) => runJson(['backup', ...words, '--conf', cluster.conf])
+  const version = (await backup('create', 'db', '--to', directory)).body.data?.[0]?.version
+  const restore = ['restore', 'db', '--from', directory, '--as', 'copy', '--backup-version', String(version)]
+  expect((await backup(...restore)).body.data).toMatchObject([{space: 'copy/from'}, {space: 'copy/to'}])
+  expect((await command('count', 'copy/from')).body.data).toMatchObject([{documents: documents.length}])
+  const again = await backup(...restore)
+  expect([again.code, again.body.data, again.body.warnings?.length]).toEqual([8, [], 2])
 })
 
 test('a filter and fields choose what is exported', async () => {
@@ -111,9 +162,7 @@ test('an export that was killed continues, and is complete only then', async () 
   expect(killed.code).toBeNull()
   await expect(stat(path('killed.json.gz'))).rejects.toThrow()
   const again = await runCli([...words, '--resume'], {environment})
-  // It was killed before anything was worth remembering.
-  if (again.code === 3) expect((await runCli(words, {environment})).code).toBe(0)
-  else expect(again.code).toBe(0)
+  expect(again.code).toBe(0)
   await expectSame(path('killed.json.gz'))
 })
 

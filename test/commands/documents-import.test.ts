@@ -60,7 +60,7 @@ test('a file becomes a space and its documents, and what is wrong is kept aside'
       tags: ['light'],
       embedding: [0.1, 0.2, 0.25],
     },
-    {_id: 'd', title: 'Shelf', price: 0, made: '1970-01-01T00:00:00Z', tags: [''], embedding: [0.5, 0.5, 0.5]},
+    {_id: 'd', title: 'Shelf', price: null, made: null, tags: [''], embedding: [0.5, 0.5, 0.5]},
   ])
   const refused = (await readFile(path('products.csv.rejected.jsonl'), 'utf8')).trim().split('\n')
   expect(refused.map((line) => JSON.parse(line) as unknown)).toMatchObject([
@@ -171,6 +171,16 @@ describe('into a space that exists', () => {
     }
     expect((await count()) - before).toBe(rows)
     expect((await importing(path('long.csv'), '--into', 'shop/items', '--resume')).code).toBe(3)
+  })
+
+  test('the same command with --resume goes on in a later file, also with --create', async () => {
+    const command = [path('part1.csv'), path('part2.csv'), '--into', 'shop/parts', '--create']
+    await writeFile(path('part1.csv'), 'n,v\n1,"[1,2]"\n')
+    expect((await importing(...command)).body.error?.message).toMatch(/part2.csv does not exist/)
+    await writeFile(path('part2.csv'), 'n,v\n2,"[1,2]"\n')
+    expect((await importing(...command, '--resume')).body.data).toMatchObject([{written: 1}, {written: 1}])
+    expect(await cluster.ask('GET', '/dbs/shop/spaces/parts')).toMatchObject({doc_num: 2})
+    expect((await importing(...command, '--resume')).code).toBe(3)
   })
 
   test('an import waits while the router is away', async () => {

@@ -215,7 +215,7 @@ describe('matrices', () => {
   test('what is no matrix of numbers is refused', async () => {
     const data = bytes(new Float32Array([1, 2, 3, 4]))
     expect(await refusal('b.npy', npy('|O', '2, 2', data))).toMatch(/elements of the type \|O, not numbers/)
-    expect(await refusal('c.npy', npy('<f4', '2, 2', data, 'True'))).toMatch(/not a matrix with one vector in each row/)
+    expect(await refusal('c.npy', npy('<f4', '1, 2, 2', data))).toMatch(/not a matrix with one vector in each row/)
     expect(await refusal('d.npy', npy('<f4', '3, 2', data))).toMatch(/cut off after 2 of 3 vectors/)
   })
 })
@@ -238,4 +238,33 @@ test('Parquet, also gzipped and without an ending that tells', async () => {
   expect(await cellsOf('a.parquet', content)).toEqual(expected)
   expect(await cellsOf('b.data', gzipSync(content))).toEqual(expected)
   expect(await refusal('c.parquet', content.subarray(0, 60))).toMatch(/cannot be read as Parquet/)
+})
+
+test('in CSV, two quotes are an empty text, and an empty cell is nothing', async () => {
+  const [, ...cells] = await cellsOf('e.csv', 'a,b,c\n"",,"x,"",y"\n"","",""\n1,"""",""')
+  expect(cells).toEqual([
+    ['', undefined, 'x,",y'],
+    ['1', '"', ''],
+  ])
+})
+
+test.each([
+  ['False', '6,', [[1, 2, 3, 4, 5, 6]]],
+  [
+    'True',
+    '2, 3',
+    [
+      [1, 3, 5],
+      [2, 4, 6],
+    ],
+  ],
+])('an npy file with fortran_order %s and the shape (%s)', async (order, shape, vectors) => {
+  const header = `{'descr': '<f4', 'fortran_order': ${order}, 'shape': (${shape}), }\n`
+  const start = Buffer.from(`\x93NUMPY\x01\x00${String.fromCharCode(header.length)}\x00${header}`, 'latin1')
+  const npy = Buffer.concat([start, new Uint8Array(Float32Array.of(1, 2, 3, 4, 5, 6).buffer)])
+  for (const content of [npy, gzipSync(npy)]) {
+    const {rows} = await read('m.npy', content)
+    expect(rows.map(({cells}) => cells[0])).toEqual(vectors.map((vector) => Float32Array.from(vector)))
+  }
+  await expect(read('m.npy', npy.subarray(0, -1))).rejects.toThrow(/is cut off/)
 })

@@ -75,6 +75,13 @@ export async function listDocumentBackups(
   return {rows, source: store.place, warnings: []}
 }
 
+/** The spaces that have a complete backup, as `DB/SPACE`. Errors: NOT_FOUND if there is none. */
+export async function backedUpSpaces(store: ObjectStore, wanted: WantedBackups): Promise<string[]> {
+  const {rows} = await listDocumentBackups(store, wanted)
+  if (rows.length === 0) throw noBackups(store, wanted)
+  return [...new Set(rows.map(({space}) => space))]
+}
+
 /** Errors: NOT_FOUND. */
 export async function listBackedUpPartitions(
   store: ObjectStore,

@@ -22,14 +22,17 @@ const nothing = /^(?:null|none|nil|na|n\/a|#n\/a|nan|nat|-+|\\n|\?)$/i
 
 export type CellReader = (cell: unknown) => string | null
 
-/** The reader returns JSON, or null if the cell has no value. It throws a CellFault. */
+/** The reader returns JSON, or null if the cell sets nothing. It throws a CellFault. */
 export function cellReader(
   field: DocumentField,
   conventions: Conventions,
   writeVector: VectorWriter = vectorArray,
 ): CellReader {
   const read = field.type === FieldType.vector ? vectorReader(field, writeVector) : typedReader(field, conventions)
-  return (cell) => (cell === undefined || cell === null || cell === '' ? null : read(cell))
+  return (cell) => {
+    if (cell === null) return field.isNullable === true ? 'null' : null
+    return cell === undefined || (cell === '' && field.type !== FieldType.string) ? null : read(cell)
+  }
 }
 
 function typedReader(field: DocumentField, conventions: Conventions): CellReader {

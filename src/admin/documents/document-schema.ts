@@ -20,6 +20,7 @@ export interface DocumentField {
   readonly hasTextIndex: boolean
   /** A field with an index of its own takes shorter texts. */
   readonly hasOwnIndex: boolean
+  readonly isNullable?: boolean
 }
 
 /** What a document of a space can have. */
@@ -65,6 +66,7 @@ export function documentFields(fields: unknown, indexes: unknown): DocumentField
       isIndexed: types.some((each) => each !== 'FTS'),
       hasTextIndex: types.includes('FTS'),
       hasOwnIndex: isObject(field.index),
+      isNullable: field.nullable === true,
     }
   })
 }

@@ -8,7 +8,7 @@ import {Buffer} from 'node:buffer'
 import {createHash} from 'node:crypto'
 import {join, resolve} from 'node:path'
 import {FieldType} from '../../entity/field.js'
-import {isObject, parseJson, stringifyJson} from '../../entity/json.js'
+import {parseJson, stringifyJson} from '../../entity/json.js'
 import {sentence} from '../../entity/sentence.js'
 import {type Disk, type DiskFile, writeFileAtomic} from '../../env/disk.js'
 import {CodedError, toCodedError} from '../../errors/coded-error.js'
@@ -64,6 +64,8 @@ export async function exportFile(
   const {env} = session
   const {path, vectorsPath, filters} = options
   const startedAtMs = env.clock.nowMs()
+  const statePath = exportStatePath(session, path)
+  if (options.resume) await undoHalfCompletion(env.disk, statePath, options)
   for (const each of [path, vectorsPath]) {
     if (each === null || !(await env.disk.exists(each))) continue
     throw new CodedError('GUARD_FAILED', sentence`file ${each} already exists`, {
@@ -74,7 +76,6 @@ export async function exportFile(
   const vectorField = vectorsPath === null ? null : ownVectors(fields)
   const columns = [{name: '_id', type: 'text' as const}, ...fields.filter((each) => each !== vectorField).map(columnOf)]
   const selection: Selection = {filters, fields: ['_id', ...fields.map(({name}) => name)], hasVectors: true}
-  const statePath = exportStatePath(session, path)
   const digest = createHash('sha256')
     .update(stringifyJson([schema.db, schema.space, selection, vectorsPath, options.format]))
     .digest('hex')
@@ -92,6 +93,7 @@ export async function exportFile(
   const run = new ExportRun({calls, schema, selection, file, vectorFile, encoder, vectors, vectorField, digest})
   try {
     const save = (state: ExportState) => saveState(env.disk, statePath, state)
+    await save(start)
     const documents = await run.all(start, {save, nowMs: () => env.clock.nowMs(), onProgress: options.onProgress})
     await file.complete()
     await vectorFile?.complete()
@@ -195,6 +197,16 @@ class OutputFile {
     const file = await disk.open(`${path}.part`, {create: true}).catch((thrown: unknown) => {
       throw new CodedError('USAGE', sentence`${path} cannot be written: ${(thrown as Error).message}`, {cause: thrown})
     })
+    if ((await file.size()) < bytes) {
+      await file.close()
+      throw new CodedError(
+        'GUARD_FAILED',
+        sentence`${`${path}.part`} is shorter than when the export was interrupted`,
+        {
+          hint: sentence`begin again with --force=unfinished`,
+        },
+      )
+    }
     await file.truncate(bytes)
     return new OutputFile(disk, path, file, bytes)
   }
@@ -279,6 +291,13 @@ async function saveState(disk: Disk, path: string, state: ExportState): Promise<
   await writeFileAtomic(disk, path, Buffer.from(stringifyJson(state)))
 }
 
+/** An export may have been killed when only the first of its two files had its name. */
+async function undoHalfCompletion(disk: Disk, statePath: string, {path, vectorsPath}: ExportOptions): Promise<void> {
+  if (vectorsPath === null || (await disk.exists(`${path}.part`))) return
+  const found = await Promise.all([statePath, path, `${vectorsPath}.part`].map((each) => disk.exists(each)))
+  if (found.every(Boolean)) await disk.rename(path, `${path}.part`)
+}
+
 /** Errors: GUARD_FAILED, NOT_FOUND. */
 async function startingState(
   disk: Disk,
@@ -288,15 +307,14 @@ async function startingState(
 ): Promise<ExportState> {
   const bytes = await disk.readFile(statePath)
   const earlier = bytes === null ? null : (parseJson(new TextDecoder().decode(bytes)) as ExportState)
-  const isThere = isObject(earlier) && (await disk.exists(`${path}.part`))
   const fresh = {cursor: null, documents: 0, bytes: 0, vectorBytes: 0, encoder: null, selection}
-  if (!isThere || earlier === null) {
+  if (!(await disk.exists(`${path}.part`))) {
     if (!resume) return fresh
     throw new CodedError('NOT_FOUND', sentence`no export to ${path} was interrupted`, {
       hint: sentence`leave out --resume`,
     })
   }
-  if (startsAgain) return fresh
+  if (startsAgain || earlier === null || earlier.documents === 0) return fresh
   if (resume && earlier.selection === selection) return earlier
   throw resume
     ? new CodedError(

@@ -4,6 +4,7 @@
  * Rows are read in pieces, built into documents (`file-documents.ts`), and sent in batches, several at a time (`upsert-calls.ts`,
  * `upsert-window.ts`). A row that is wrong does not stop the others (`import-ledger.ts`).
  */
+
 import {setMaxListeners} from 'node:events'
 import {resolve} from 'node:path'
 import {FieldType} from '../../entity/field.js'
@@ -11,6 +12,7 @@ import {parseJson} from '../../entity/json.js'
 import {sentence} from '../../entity/sentence.js'
 import {CodedError, toCodedError} from '../../errors/coded-error.js'
 import type {Row} from '../../formats/row-source.js'
+import type {SpaceName} from '../entities/space-row.js'
 import type {Session} from '../session/session.js'
 import type {DocumentBuilder, RowFault} from './document-builder.js'
 import type {DocumentSchema} from './document-schema.js'
@@ -18,7 +20,7 @@ import {builderFor, checkLengths, type ImportOptions} from './file-documents.js'
 import {ImportLedger, importStatePath, type RefusedRow} from './import-ledger.js'
 import {startingState} from './import-start.js'
 import type {OpenedFile} from './opened-file.js'
-import {routerUrls, takeBase64} from './router-calls.js'
+import {takeBase64} from './router-calls.js'
 import {type DocumentText, UpsertCalls} from './upsert-calls.js'
 import {UpsertWindow} from './upsert-window.js'
 import {VectorFeed} from './vector-feed.js'
@@ -54,15 +56,23 @@ const batchLimit = {documents: 500, characters: 1024 * 1024}
 /** If so many rows are refused before any is taken, the file and the space do not fit together. */
 const refusedAtFirstMax = 1_000
 
-/** Errors: USAGE, NOT_FOUND, GUARD_FAILED; SERVICE_UNAVAILABLE and CANCELED, after which the import can be resumed. */
+export interface FileImport {
+  readonly file: OpenedFile
+  readonly schema: DocumentSchema
+  readonly options: ImportOptions
+  readonly watcher: ImportWatcher
+  readonly routers: readonly string[]
+  /** Whether it is the first file of its command. */
+  readonly isFirst: boolean
+}
+
+/**
+ * The file is remembered as done until `forgetImport`, so that a command with several files can be resumed in any of them.
+ * Errors: USAGE, NOT_FOUND, GUARD_FAILED; SERVICE_UNAVAILABLE and CANCELED, after which the import can be resumed.
+ */
 export async function importFile(
   session: Session,
-  {
-    file,
-    schema,
-    options,
-    watcher,
-  }: {file: OpenedFile; schema: DocumentSchema; options: ImportOptions; watcher: ImportWatcher},
+  {file, schema, options, watcher, routers, isFirst}: FileImport,
 ): Promise<ImportRow> {
   const {env} = session
   const startedAtMs = env.clock.nowMs()
@@ -70,14 +80,13 @@ export async function importFile(
   const isFile = path !== 'stdin'
   let idPrefix = ''
   const newId = (row: number) => (options.usesRowNumbers ? String(row) : `${idPrefix}${row}`)
-  const routers = await routerUrls(session)
   const writeVector = (await takeBase64(session, routers)) ? vectorBase64 : vectorArray
   const builder = builderFor(file, schema, options, newId, writeVector)
   if (options.vectors !== null && isFile) await checkLengths(session, path, options)
 
-  const into = `${schema.db}/${schema.space} at ${routers[0]}`
-  const statePath = importStatePath(session.options.stateDirectory, resolve(path), into)
-  const start = await startingState(session, {path, statePath, isFile, options})
+  const statePath = statePathOf(session, routers, path, schema)
+  const mayBegin = !options.resume || !isFirst || schema.documents === 0
+  const start = await startingState(session, {path, statePath, isFile, mayBegin, options})
   idPrefix = start.idPrefix
   const refusedPath = `${path}.rejected.jsonl`
   if (start.rows === 0) await env.disk.remove(refusedPath)
@@ -101,7 +110,7 @@ export async function importFile(
   if (isFile) await ledger.save()
   try {
     await run.all({from: start.rows, to: options.rowsMax ?? Number.POSITIVE_INFINITY}, vectors)
-    await ledger.complete()
+    await (isFile ? ledger.save() : ledger.complete())
   } catch (thrown) {
     await run.settled()
     const {rows, refused} = ledger.state
@@ -119,6 +128,19 @@ export async function importFile(
     perSecond: Math.round((rows - start.rows) / Math.max(seconds, 0.001)),
     refusedFile: refused === 0 ? null : refusedPath,
   }
+}
+
+export function forgetImport(
+  session: Session,
+  routers: readonly string[],
+  path: string,
+  into: SpaceName,
+): Promise<void> {
+  return session.env.disk.remove(statePathOf(session, routers, path, into))
+}
+
+function statePathOf(session: Session, [router]: readonly string[], path: string, {db, space}: SpaceName): string {
+  return importStatePath(session.options.stateDirectory, resolve(path), `${db}/${space} at ${router}`)
 }
 
 interface Batch {
@@ -143,6 +165,8 @@ interface RunParts {
 class ImportRun {
   readonly #underWay = new Set<Promise<void>>()
   #batches = 0
+  /** The rows in the part of the file that was read. */
+  #rowsRead = 0
   #failure: {readonly thrown: unknown} | null = null
 
   constructor(private readonly parts: RunParts) {}
@@ -155,6 +179,7 @@ class ImportRun {
     for await (const piece of file.pieces) {
       signal.throwIfAborted()
       if (number >= to) break
+      this.#rowsRead = Math.max(file.head.length, number + piece.length)
       for (const row of piece.slice(0, to - number)) {
         const vector = vectors === null ? null : await vectors.next()
         if (number++ < from) continue
@@ -226,7 +251,7 @@ class ImportRun {
       file: path,
       rows,
       refused: refusedRows,
-      share: total === null ? null : read / Math.max(1, total),
+      share: total === null ? null : (read / Math.max(1, total)) * (rows / this.#rowsRead),
     })
   }
 

@@ -7,10 +7,19 @@ import type {Session} from '../session/session.js'
 import type {ImportOptions} from './file-documents.js'
 import {type ImportState, readImportState} from './import-ledger.js'
 
+interface ImportStart {
+  readonly path: string
+  readonly statePath: string
+  readonly isFile: boolean
+  /** Whether the import begins at the first row if nothing of an earlier one is known. */
+  readonly mayBegin: boolean
+  readonly options: ImportOptions
+}
+
 /** Where an import begins: at the first row, or where an earlier one was interrupted. Errors: GUARD_FAILED, NOT_FOUND. */
 export async function startingState(
   {env}: Session,
-  {path, statePath, isFile, options}: {path: string; statePath: string; isFile: boolean; options: ImportOptions},
+  {path, statePath, isFile, mayBegin, options}: ImportStart,
 ): Promise<ImportState> {
   const fresh = async (): Promise<ImportState> => {
     const idPrefix = `${Buffer.from(env.random.bytes(5)).toString('hex')}-`
@@ -23,7 +32,7 @@ export async function startingState(
   }
   const earlier = isFile ? await readImportState(env.disk, statePath) : null
   if (earlier === null) {
-    if (!options.resume) return fresh()
+    if (mayBegin) return fresh()
     throw new CodedError('NOT_FOUND', sentence`no import of ${path} into this space was interrupted`, {
       hint: sentence`leave out --resume`,
     })

@@ -17,6 +17,7 @@ export interface ProposedField {
   readonly name: string
   readonly type: string
   readonly dimension?: number
+  readonly nullable?: true
   readonly index?: {readonly type: string; readonly params?: Readonly<Record<string, unknown>>}
 }
 
@@ -64,11 +65,11 @@ export function proposeSpace(input: ProposalInput): ProposedSpace {
     const name = nameByColumn.get(column) ?? column
     const isId = name === '_id' || name === 'id' || name === idName
     if (column === '' || isId || skip.includes(column) || vectorStems.parts.has(column)) return []
-    const cells = rows.flatMap((row) => (isAbsent(row.cells[at]) || row.fault !== undefined ? [] : [row.cells[at]]))
-    return [{name: validName(name), cells}]
+    const all = rows.filter(({fault}) => fault === undefined).map((row) => row.cells[at])
+    return [{name: validName(name), all, cells: all.filter((cell) => !isAbsent(cell))}]
   })
   const decimal = input.decimal ?? provedSign(scalars.map(({cells}) => cells))
-  for (const {name, cells} of scalars) fields.push(fieldOf(name, cells, decimal))
+  for (const {name, all, cells} of scalars) fields.push(withNulls(fieldOf(name, cells, decimal), all))
   if (vectors !== null) fields.push(vectorField(vectors.field, vectors.sample))
   if (!fields.some(({type}) => type === 'vector')) {
     throw new CodedError('USAGE', sentence`${path} has no vectors, and a space needs them`, {
@@ -113,6 +114,14 @@ function fieldOf(name: string, cells: readonly unknown[], decimal: DecimalSign |
   const type = scalarType(cells, decimal)
   const isLong = type === 'string' && cells.some((cell) => String(cell).length > indexedCharactersMax)
   return isLong ? {name, type} : {name, type, index: {type: 'INVERTED'}}
+}
+
+/** Otherwise a missing number would be 0, and a missing date 1970. */
+function withNulls(field: ProposedField, cells: readonly unknown[]): ProposedField {
+  if (field.type === 'vector') return field
+  const isValue = (cell: unknown) => !isAbsent(cell) && !Number.isNaN(cell) && (isNumber(cell) || isDate(cell))
+  const hasGaps = field.type.startsWith('string') ? cells.includes(null) : !cells.every(isValue)
+  return hasGaps ? {...field, nullable: true} : field
 }
 
 function vectorField(name: string, vectors: readonly ArrayLike<unknown>[]): ProposedField {

@@ -18,10 +18,11 @@ export class VectorFeed {
   /** Errors: NOT_FOUND; USAGE if the file is no matrix. */
   static async open(env: Pick<Env, 'disk' | 'random'>, path: string): Promise<VectorFeed> {
     const {columns, pieces, close} = await openRows(env, path, plainReading)
-    if (columns.length === 1) return new VectorFeed(path, pieces[Symbol.asyncIterator](), close)
+    // JSON has no columns before it is read.
+    if (columns.length <= 1) return new VectorFeed(path, pieces[Symbol.asyncIterator](), close)
     await close()
     throw new CodedError('USAGE', sentence`${path} is not a matrix: it has ${columns.length} columns`, {
-      hint: sentence`--vectors takes .npy, .fvecs and .ivecs`,
+      hint: sentence`vectors are read from .npy, .fvecs, .ivecs and JSON`,
     })
   }
 
@@ -33,9 +34,15 @@ export class VectorFeed {
       this.#piece = value
       this.#at = 0
     }
-    const [vector] = this.#piece[this.#at++]?.cells ?? []
-    return vector as ArrayLike<unknown>
+    const {cells = [], place = 0} = this.#piece[this.#at++] ?? {}
+    const vector = cells.find(isVector)
+    if (vector === undefined) throw new CodedError('USAGE', sentence`row ${place} of ${this.path} has no vector`)
+    return vector
   }
+}
+
+function isVector(cell: unknown): cell is ArrayLike<unknown> {
+  return ArrayBuffer.isView(cell) || (Array.isArray(cell) && ['number', 'bigint'].includes(typeof cell[0]))
 }
 
 /** The number of rows in a file, by reading it once. */

@@ -47,7 +47,7 @@ export async function checkedTimeout(session: Session, error: CodedError): Promi
  */
 export async function storeAdvice(
   session: Session,
-  {errorName, exitCode, detail}: CodedError,
+  {errorName, exitCode, detail, outcome}: CodedError,
 ): Promise<Message | null> {
   // Masters report what etcd did to them as an internal error. All other errors come from an etcd that answers.
   if (!session.isLive || (exitCode !== exitCodes.unreachable && errorName !== 'INTERNAL_ERROR')) return null
@@ -59,7 +59,9 @@ export async function storeAdvice(
   const ports = await Promise.all(
     endpoints.map(async (endpoint) => [endpoint, await portState(addressIn(endpoint), portTimeoutMs)] as const),
   )
-  if (!isNamed && ports.every(([, state]) => state === 'closed')) return unnamedCluster(endpoints)
+  // A change with an unknown outcome has reached a cluster.
+  if (!isNamed && outcome !== 'unknown' && ports.every(([, state]) => state === 'closed'))
+    return unnamedCluster(endpoints)
   if (!isOfStore) return null
   const loaded = target.conf === null ? null : await readConfig(session.env, target.conf)
   const naming = target.etcd === null ? loaded : null

@@ -1,4 +1,5 @@
 /** Reads the bodies and parameters of a master's routes into the types of its services. */
+
 import type {Alias} from '../../entity/alias.js'
 import type {MemoryLimit, RequestLimit, SlowSearchIsolation} from '../../entity/cluster-config.js'
 import {dbId, type NodeId, nodeId, type PartitionId, partitionId, spaceId} from '../../entity/ids.js'
@@ -15,6 +16,7 @@ import type {SpaceUpdate} from '../../master/spaces.js'
 import type {UserChange} from '../../master/users.js'
 import {bindFault} from '../envelope.js'
 import {JsonReader, withoutUndefined, withSpelling} from '../json-reader.js'
+import {indexParams} from './index-params.js'
 
 /** Keys of a space that the server sets. Clients may send a space as they have read it. */
 const serverKeys = ['id', 'version', 'db_id', 'enabled', 'partitions', 'space_properties']
@@ -56,14 +58,21 @@ function fieldSpecs(fields: unknown): unknown {
     const place = `fields[${position}]`
     const spelt = withSpelling(field, place, fieldKeys)
     return isObject(spelt) && isObject(spelt.index)
-      ? {...spelt, index: withSpelling(spelt.index, `${place}.index`, indexKeys)}
+      ? {...spelt, index: indexSpec(spelt.index, `${place}.index`)}
       : spelt
   })
 }
 
 function indexSpecs(indexes: unknown): unknown {
   if (!Array.isArray(indexes)) return indexes
-  return indexes.map((index, position) => withSpelling(index, `indexes[${position}]`, indexKeys))
+  return indexes.map((index, position) => indexSpec(index, `indexes[${position}]`))
+}
+
+function indexSpec(index: unknown, place: string): unknown {
+  const spelt = withSpelling(index, place, indexKeys)
+  return isObject(spelt) && isObject(spelt.params)
+    ? {...spelt, params: indexParams(spelt.params, `${place}.params`)}
+    : spelt
 }
 
 export function spaceUpdate(body: unknown): SpaceUpdate {
@@ -85,7 +94,7 @@ export function spaceUpdate(body: unknown): SpaceUpdate {
 
 export function indexes(body: unknown): unknown {
   const reader = new JsonReader(body, 'Space')
-  return reader.wellSpelt(reader.any('indexes'), spaceKeys)
+  return reader.wellSpelt(indexSpecs(reader.any('indexes')), spaceKeys)
 }
 
 /** Reads Vearch's `method`: 0 adds, 1 removes. */

@@ -1,4 +1,5 @@
 /** Reads the bodies of a router's own routes into the types of its services (`docs/documents.md`). */
+
 import type {ClientCondition, ClientFilter} from '../../engine/filter/parse.js'
 import {tooManyConditions} from '../../engine/filter/size.js'
 import {isObject} from '../../entity/json.js'
@@ -12,7 +13,8 @@ import type {SearchRequest} from '../../router/search-request.js'
 import type {TextQuery} from '../../router/text-queries.js'
 import type {UpsertRequest} from '../../router/upsert-service.js'
 import {bindFault, HttpFault} from '../envelope.js'
-import {JsonReader, jsonType, readWhole} from '../json-reader.js'
+import {JsonReader, jsonType, readWhole, withSpelling} from '../json-reader.js'
+import {indexParams} from './index-params.js'
 
 const limitDefault = 50
 const scrollLimitDefault = 1_000
@@ -84,10 +86,10 @@ function readSearch(reader: JsonReader): SearchRequest {
     vectorValue: reader.boolean('vector_value') ?? false,
     vectors: partsOf(reader, 'vectors').map(vectorQuery),
     texts: partsOf(reader, 'texts').map(textQuery),
-    indexParams: reader.any('index_params'),
+    indexParams: indexParams(reader.any('index_params'), 'index_params'),
     // 1 is brute force, and 2 is "auto", which Vearch's engine treats as the same.
     bruteForce: (reader.integer('is_brute_search', 'int32') ?? 0) !== 0,
-    ranker: reader.any('ranker'),
+    ranker: withSpelling(reader.any('ranker'), 'ranker', ['type', 'params']),
     sort: reader.any('sort'),
     loadBalance: reader.string('load_balance') ?? '',
     partitionNames: reader.texts('partition_names') ?? [],

@@ -9,7 +9,7 @@ export const summaries: Readonly<Record<string, string>> = {
   'backup:create': '备份一个空间或一个数据库中所有空间的文档。',
   'backup:delete': '删除文档的备份，以及其他备份不需要的文件。',
   'backup:list': '列出存储中的文档备份。',
-  'backup:restore': '从文档的备份恢复空间。',
+  'backup:restore': '从文档的备份恢复一个空间，或一个数据库的全部空间。',
   'backup:show': '显示备份包含每个分区的哪个状态。',
   'backup:verify': '检查文档的备份是否完整。',
   cheat: '在一屏内显示最常用的命令、管道、变量和按键。',
