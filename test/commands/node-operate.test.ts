@@ -159,6 +159,11 @@ describe('node start --detach', {timeout: 120_000}, () => {
     await expect(readFile(pidFile)).rejects.toThrow()
   })
 
+  test('shows the progress of the process in the background', async () => {
+    const {stderr} = await runCli(['node', 'start', 'ps', '--detach', '--conf', conf])
+    expect(stderr).toMatch(/^ +\d+ ms {2}.*^error: /ms)
+  })
+
   test('returns when the server is ready, applies its flags, and the server can be stopped from another machine', async () => {
     const [rpc = 0, heartbeat = 0, replicate = 0] = await freePorts(3)
     const ports = [

@@ -212,6 +212,15 @@ describe('matrices', () => {
     expect(await refusal('c.fvecs', 'some text here')).toMatch(/is not in the format fvecs: vector 1 has the length/)
   })
 
+  test.each([
+    ['False', '4,', '1,2,3,4'],
+    ['True', '2, 2', '1,3 2,4'],
+  ])('npy with fortran_order %s and the shape (%s)', async (order, shape, expected) => {
+    const file = npy('<f4', shape, bytes(Float32Array.of(1, 2, 3, 4)), order)
+    for (const content of [file, gzipSync(file)]) expect(vectors(await read('m.npy', content)).join(' ')).toBe(expected)
+    expect(await refusal('m.npy', file.subarray(0, -1))).toMatch(/is cut off/)
+  })
+
   test('what is no matrix of numbers is refused', async () => {
     const data = bytes(new Float32Array([1, 2, 3, 4]))
     expect(await refusal('b.npy', npy('|O', '2, 2', data))).toMatch(/elements of the type \|O, not numbers/)
@@ -246,25 +255,4 @@ test('in CSV, two quotes are an empty text, and an empty cell is nothing', async
     ['', undefined, 'x,",y'],
     ['1', '"', ''],
   ])
-})
-
-test.each([
-  ['False', '6,', [[1, 2, 3, 4, 5, 6]]],
-  [
-    'True',
-    '2, 3',
-    [
-      [1, 3, 5],
-      [2, 4, 6],
-    ],
-  ],
-])('an npy file with fortran_order %s and the shape (%s)', async (order, shape, vectors) => {
-  const header = `{'descr': '<f4', 'fortran_order': ${order}, 'shape': (${shape}), }\n`
-  const start = Buffer.from(`\x93NUMPY\x01\x00${String.fromCharCode(header.length)}\x00${header}`, 'latin1')
-  const npy = Buffer.concat([start, new Uint8Array(Float32Array.of(1, 2, 3, 4, 5, 6).buffer)])
-  for (const content of [npy, gzipSync(npy)]) {
-    const {rows} = await read('m.npy', content)
-    expect(rows.map(({cells}) => cells[0])).toEqual(vectors.map((vector) => Float32Array.from(vector)))
-  }
-  await expect(read('m.npy', npy.subarray(0, -1))).rejects.toThrow(/is cut off/)
 })

@@ -235,6 +235,20 @@ describe('more partitions', () => {
     expect(await asked).toMatchObject({code: 0, data: {partition_num: 3}})
   })
 
+  test('are waited for by a request that is repeated, and another number is refused meanwhile', async () => {
+    await withMonths()
+    let isStuck = true
+    for (const server of harness.servers) {
+      server.behaviour.copyDocuments = async () => ({docid: 9, nextDocid: 9, waiting: isStuck ? 1 : 0, isSealed: true})
+    }
+    const first = change({partition_num: 3})
+    await untilState('sealed')
+    const second = change({partition_num: 3})
+    expect((await change({partition_num: 4})).msg).toContain('by another request')
+    isStuck = false
+    for (const asked of [first, second]) expect(await asked).toMatchObject({code: 0, data: {partition_num: 3}})
+  })
+
   test('serve when their indexes are built, so that searches stay fast', async () => {
     await withMonths()
     let indexed = 0
