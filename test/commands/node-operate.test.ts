@@ -159,9 +159,9 @@ describe('node start --detach', {timeout: 120_000}, () => {
     await expect(readFile(pidFile)).rejects.toThrow()
   })
 
-  test('shows the progress of the process in the background', async () => {
+  test('shows what the process in the background says during its start', async () => {
     const {stderr} = await runCli(['node', 'start', 'ps', '--detach', '--conf', conf])
-    expect(stderr).toMatch(/^ +\d+ ms {2}.*^error: /ms)
+    expect(stderr).toMatch(/^warning: .*temporary directory.*^error: /ms)
   })
 
   test('returns when the server is ready, applies its flags, and the server can be stopped from another machine', async () => {
