@@ -96,6 +96,19 @@ export class Checkpoints {
     }
   }
 
+  /**
+   * Puts back the newest checkpoint if a crash came while another one of the same index was taking its place. It may be the
+   * only one. No checkpoint may be under way.
+   */
+  async recover(): Promise<void> {
+    const names = await this.disk.list(this.directory)
+    const indexes = names.filter((name) => /^\d+(?:\.replaced)?$/.test(name)).map((name) => Number.parseInt(name, 10))
+    const newest = String(Math.max(...indexes))
+    if (!names.includes(`${newest}.replaced`) || names.includes(newest) || names.includes(`${newest}.broken`)) return
+    await this.disk.rename(join(this.directory, `${newest}.replaced`), join(this.directory, newest))
+    await this.disk.syncDirectory(this.directory)
+  }
+
   /** Errors: PARTITION_RESOURCE_EXHAUSTED if the disk has no room for another image of this size. */
   assertRoom(bytes: number): Promise<void> {
     return assertDiskRoom(this.disk, this.directory, bytes)

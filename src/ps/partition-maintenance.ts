@@ -6,7 +6,7 @@
  * that the build need not be repeated.
  */
 import type {BuildOptions, EngineStatus} from '../engine/engine.js'
-import {indexDue, isRested} from '../engine/index-policy.js'
+import {indexDue, isRested, isWasteful} from '../engine/index-policy.js'
 import type {Space} from '../entity/space.js'
 import type {Clock} from '../env/clock.js'
 import type {Log} from '../env/log.js'
@@ -55,6 +55,8 @@ export class PartitionMaintenance {
   #failedAt = -Infinity
   #policy: IndexPolicy | null = null
   #building = false
+  /** Whether the older checkpoint still has the rows that the last build has freed. */
+  #isOlderWasteful = false
   /** The last index build, with its checkpoints. */
   #lastBuild = {ms: 0, endedAt: 0}
   #running: Promise<void> | null = null
@@ -104,7 +106,8 @@ export class PartitionMaintenance {
       const {state, checkpoints, events, clock} = this.parts
       await this.#checkpoint(false)
       // a build writes the indexed data anew
-      await checkpoints.assertRoom(state.engine.status().bytesOnDisk)
+      const before = state.engine.status()
+      await checkpoints.assertRoom(before.bytesOnDisk)
       const startedAt = clock.nowMs()
       this.#settledIndex = -1
       events.info('partition.index.started', {documents: state.engine.status().documents, ...options})
@@ -117,6 +120,7 @@ export class PartitionMaintenance {
       const {indexed} = state.engine.status()
       events.info('partition.index.built', {indexed, ms: Math.round(clock.nowMs() - startedAt)})
       await this.#checkpoint(true)
+      this.#isOlderWasteful ||= isWasteful(before)
       const endedAt = clock.nowMs()
       this.#lastBuild = {ms: endedAt - startedAt, endedAt}
     })
@@ -131,9 +135,12 @@ export class PartitionMaintenance {
     const {state, clock, intervalMs} = this.parts
     const {appliedIndex, changedIndex} = state
     const isSettled = changedIndex <= this.#checkpointedIndex && appliedIndex === this.#settledIndex
-    if (isSettled && !isPinning) return null
     const now = clock.nowMs()
     if (now - this.#failedAt < retryMs) return null
+    if (isSettled && !isPinning) {
+      const isDue = this.#isOlderWasteful && now - this.#checkpointedAt >= intervalMs
+      return isDue ? () => this.#turns.run(() => this.#removeOlder()) : null
+    }
     if (isPinning) return () => this.#turns.run(() => this.#unpin())
     const status = state.engine.status()
     if (status.isOutdated) return () => this.buildIndex({rebuild: false, onlyStructure: true})
@@ -184,6 +191,16 @@ export class PartitionMaintenance {
     events.info('partition.log.unpinned', {checkpointedIndex: this.#checkpointedIndex})
   }
 
+  /** Without further writes, no checkpoint would ever replace the older one. It goes if the newest is intact. */
+  async #removeOlder(): Promise<void> {
+    const {checkpoints, release} = this.parts
+    this.#isOlderWasteful = false
+    const [newest] = await checkpoints.list()
+    if (newest === undefined) return
+    await checkpoints.verify(newest)
+    await release(await checkpoints.prune(1), false)
+  }
+
   async #makeCheckpoint(): Promise<void> {
     const {state, checkpoints, appliedStateAt, clock, events} = this.parts
     await checkpoints.assertRoom(state.engine.status().bytesOnDisk)
@@ -198,6 +215,7 @@ export class PartitionMaintenance {
     const pausedMs = Math.round(clock.nowMs() - startedAt)
     const {appliedIndex} = await finish()
     this.parts.checkpointed(appliedIndex, appliedState)
+    if (appliedIndex > this.#checkpointedIndex) this.#isOlderWasteful = false
     this.#checkpointedIndex = appliedIndex
     this.#checkpointedBytes = bytes
     this.#checkpointedAt = clock.nowMs()

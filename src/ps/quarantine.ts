@@ -7,7 +7,7 @@
  * group stays in the log, because a replica that returns must not vote twice in a term.
  */
 import {join} from 'node:path'
-import type {PartitionId} from '../entity/ids.js'
+import {type PartitionId, partitionId} from '../entity/ids.js'
 import type {QuarantinedReplica} from '../entity/report.js'
 import type {Env} from '../env/env.js'
 import {readSealed, writeSealed} from '../env/sealed-file.js'
@@ -78,17 +78,24 @@ export async function removeQuarantined(files: PartitionFiles): Promise<void> {
   for (const number of await numbersOf(files)) await files.disk.remove(quarantinePath(files, number))
 }
 
-/** Returns the notes of all replicas in quarantine below the data directories, except unreadable ones. */
+/** Returns the notes of all replicas in quarantine below the data directories. A damaged note has the time 0. */
 export async function listQuarantined(disk: Env['disk'], roots: readonly string[]): Promise<QuarantinedReplica[]> {
   const notes: QuarantinedReplica[] = []
   for (const root of roots) {
     for (const name of await disk.list(join(root, 'aside'))) {
       const directory = join(root, 'aside', name)
-      const note = await readSealed<QuarantinedReplica>(disk, join(directory, noteName)).catch(() => null)
+      const note = await readSealed<QuarantinedReplica>(disk, join(directory, noteName)).catch(() => damagedNote(name))
       if (note !== null) notes.push({...note, directory})
     }
   }
   return notes
+}
+
+function damagedNote(directory: string): QuarantinedReplica | null {
+  const [, id] = /^(\d+)-\d+$/.exec(directory) ?? []
+  return id === undefined
+    ? null
+    : {partition_id: partitionId(Number(id)), directory, reason: 'its note is damaged', time_stamp: 0}
 }
 
 async function copyLog({env, sharedLog}: QuarantineParts, id: PartitionId, directory: string): Promise<void> {

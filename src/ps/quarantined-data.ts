@@ -31,7 +31,7 @@ export async function quarantinedData(disk: Disk, roots: readonly string[]): Pro
 }
 
 /**
- * Returns what is older than `days`. The newest copy of each partition is kept, and damaged logs are kept while a
+ * Returns what is older than `days`. The newest copy of each partition is kept, as is one of unknown age. Damaged logs are kept while a
  * partition still lacks something that was in them. With 0 days nothing expires.
  */
 export function expired(
@@ -44,7 +44,7 @@ export function expired(
   )
   return data.filter(({partition_id, directory, time_stamp}) => {
     const isOld = nowMs / 1_000 - time_stamp > days * daySeconds
-    return isOld && (partition_id === null ? isLogWhole : newest.get(partition_id) !== directory)
+    return isOld && (partition_id === null ? isLogWhole : time_stamp > 0 && newest.get(partition_id) !== directory)
   })
 }
 

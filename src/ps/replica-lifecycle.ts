@@ -380,6 +380,7 @@ export class ReplicaLifecycle {
         `the metadata lists partition ${id} on this node, but ${files.meta} contains no partition`,
       )
     }
+    await this.#restoreParts().checkpoints.recover()
     const damage = host.damage?.of(id) ?? null
     const lostThrough =
       damage === null

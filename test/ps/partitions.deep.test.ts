@@ -21,6 +21,7 @@ import {alone, here, hnswSpace, part, testConfig, testEnv, testSpace, whole} fro
 
 interface NodeShape extends Pick<WriteAheadLogOptions, 'segmentBytes' | 'segmentsMax'> {
   readonly openEngine?: OpenEngine
+  readonly ps?: Partial<PartitionHost['config']['ps']>
   readonly membersOf?: PartitionHost['membersOf']
 }
 
@@ -37,7 +38,7 @@ class Node {
   static async start(
     root: string,
     p_ids: readonly PartitionId[] = [],
-    {openEngine = openZvecEngine, membersOf = alone.membersOf, ...segments}: NodeShape = {},
+    {openEngine = openZvecEngine, membersOf = alone.membersOf, ps, ...segments}: NodeShape = {},
   ): Promise<Node> {
     const log = new WriteAheadLog(testEnv, {directory: join(root, 'raft'), ...segments})
     await log.start()
@@ -46,7 +47,7 @@ class Node {
       ...alone,
       membersOf,
       env: testEnv,
-      config,
+      config: {...config, ps: {...config.ps, ...ps}},
       nodeId: here,
       sharedLog: log,
       openEngine,
@@ -294,6 +295,21 @@ describe('the log on disk', () => {
   })
 })
 
+it('the checkpoint with deleted documents goes without further writes, and the only one left survives a crash while it is replaced', async () => {
+  const node = await Node.start(await newRoot(), [], {ps: {flush_time_interval: 1}})
+  await node.partitions.create(one, testSpace())
+  await node.write(0, 2_000)
+  await node.partitions.get(one).writes.delete(named(100, 2_000))
+  node.partitions.start()
+  await until('the log is released', () => node.log.group(one).firstIndex > 1, 60_000)
+  const names = await node.files('data/1/checkpoints')
+  expect(names).toEqual([expect.stringMatching(/^[1-9]\d*$/)])
+  const root = await node.killed()
+  const only = join(root, 'data/1/checkpoints', names[0] ?? '')
+  await rename(only, `${only}.replaced`)
+  expect(await (await Node.start(root, [one])).ids()).toEqual(named(0, 100))
+})
+
 describe('creating a partition', () => {
   it('twice succeeds for the same space, and fails with PARTITION_EXIST for another', async () => {
     const {partitions} = await nodeWith(1)
@@ -398,6 +414,8 @@ describe('a replica that has left its group', () => {
     expect(await before.partitions.diskUsage()).toEqual([
       {partition_id: 1, engine_bytes: 0, checkpoint_bytes: 0, log_bytes: 0, quarantined_bytes: expect.any(Number)},
     ])
+    await writeFile(join(directory ?? '', 'aside.json'), 'damaged')
+    expect(await before.partitions.quarantinedData()).toMatchObject([{partition_id: 1, reason: 'its note is damaged'}])
     await expect(before.partitions.clearQuarantine([before.root])).rejects.toMatchObject({errorName: 'PARAM_ERROR'})
     expect(await before.partitions.clearQuarantine([directory ?? ''])).toHaveLength(1)
     expect(await before.files('aside')).toEqual([])
