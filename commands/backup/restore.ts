@@ -7,7 +7,6 @@ import {
 import {backedUpSpaces} from '../../src/admin/backup/list-backups.js'
 import {listDbs} from '../../src/admin/entities/db-row.js'
 import {listSpaces, type SpaceName, spaceNamed} from '../../src/admin/entities/space-row.js'
-import type {ObjectStore} from '../../src/backup/object-calls.js'
 import {BaseCommand} from '../../src/cli/base-command.js'
 import {backupTaskView} from '../../src/cli/document-backup-view.js'
 import {string} from '../../src/cli/parameters/args.js'
@@ -67,7 +66,7 @@ For a backup of another cluster, name that cluster with --of-cluster.`
   }
 
   /** Spaces that exist are left out, so the same command continues a restore that was interrupted. */
-  async #wholeDb(store: ObjectStore): Promise<Restored> {
+  async #wholeDb(store: Parameters<typeof backedUpSpaces>[0]): Promise<Restored> {
     const meta = await this.session.reading()
     const {name} = this.args
     const {as: db = name, 'of-cluster': cluster = meta.keys.cluster, 'backup-version': version = null} = this.flags

@@ -65,7 +65,7 @@ async function* pieces({path, buffer, metadata, columns, bytes}: Opened): AsyncG
         throw damaged(path, cause)
       })
       bytes.read = Math.round(((bytes.total ?? 0) * rowEnd) / rowsOfFile)
-      yield found.map((cells, index) => ({place: rowStart + index + 1, cells}))
+      yield found.map((cells, index) => rowOf(rowStart + index + 1, cells))
     }
     groupStart = groupEnd
   }
@@ -82,10 +82,23 @@ const parsers = {
 
 const utf8 = new TextDecoder('utf-8', {ignoreBOM: true})
 
-/** Keeps a leading U+FEFF. Invalid bytes become half a character, for which the row is refused. */
-function exactText(bytes: Uint8Array): string {
+/** Bytes in a column of texts that are not UTF-8. */
+class InvalidText {
+  constructor(readonly shown: string) {}
+}
+
+/** The library would drop a leading U+FEFF, and replace invalid bytes. */
+function exactText(bytes: Uint8Array): string | InvalidText {
   const text = utf8.decode(bytes)
-  return text.includes('\ufffd') && !isUtf8(bytes) ? text.replaceAll('\ufffd', '\ud800') : text
+  return text.includes('\ufffd') && !isUtf8(bytes) ? new InvalidText(text) : text
+}
+
+function rowOf(place: number, read: readonly unknown[]): Row {
+  const isInvalid = (value: unknown) => value instanceof InvalidText
+  // The library reads a list that is null as undefined.
+  const cells = read.map((cell) => (isInvalid(cell) ? cell.shown : (cell ?? null)))
+  const isWhole = !read.some((cell) => isInvalid(cell) || (Array.isArray(cell) && cell.some(isInvalid)))
+  return isWhole ? {place, cells} : {place, cells, fault: sentence`it has a text that is not UTF-8`}
 }
 
 function bufferOf(file: DiskFile, byteLength: number): AsyncBuffer {

@@ -149,7 +149,9 @@ export class Master {
     this.databases = new Databases(dependencies, {limitedDbNum})
     const {replica_anti_affinity_strategy: antiAffinity, replica_auto_recover_time: afterSeconds} = config.ps
     this.creation = new SpaceCreation(dependencies, this.#session, removal, {limitedReplicaNum, antiAffinity})
-    this.partitionChanges = new PartitionChanges(dependencies, removal, antiAffinity)
+    this.partitionChanges = new PartitionChanges(dependencies, removal, antiAffinity, (space) =>
+      this.#partitionRunner.delayOf(space),
+    )
     this.spaces = new Spaces(dependencies, removal, this.partitionChanges)
     this.#partitionRunner = new PartitionChangeRunner(
       dependencies,

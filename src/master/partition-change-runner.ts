@@ -30,6 +30,8 @@ export class PartitionChangeRunner {
   readonly #advancing = new Map<SpaceId, Promise<void>>()
   /** When the last step of each change succeeded. */
   readonly #advanced = new Map<SpaceId, {readonly change: number; readonly atMs: number}>()
+  /** Why the last step of each change has failed. */
+  readonly #delays = new Map<SpaceId, string>()
 
   constructor(
     private readonly dependencies: Dependencies,
@@ -53,6 +55,11 @@ export class PartitionChangeRunner {
   async stop(): Promise<void> {
     await this.#rounds.stop()
     await Promise.all(this.#advancing.values())
+  }
+
+  /** Null if the last step succeeded, or if another master takes the steps. */
+  delayOf(space: SpaceId): string | null {
+    return this.#delays.get(space) ?? null
   }
 
   #matters(changes: readonly ViewChange[]): boolean {
@@ -103,11 +110,14 @@ export class PartitionChangeRunner {
     try {
       const next = await this.steps.take(stored, change, call())
       this.#advanced.set(id, {change: change.id, atMs: clock.nowMs()})
+      this.#delays.delete(id)
       return next
     } catch (thrown) {
       if (this.#rounds.signal.aborted) return null
       const error = toCodedError(thrown)
-      log.warn('master.partitions.delayed', {space: name, id, change: change.id, error: error.message})
+      if (this.#delays.get(id) !== error.message)
+        log.warn('master.partitions.delayed', {space: name, id, change: change.id, error: error.message})
+      this.#delays.set(id, error.message)
       const isLost = staysFailed(error) || this.#isStuck(change, id)
       return isLost && mayBeUndone(change) ? this.steps.undo(stored, error, call()) : null
     }

@@ -81,6 +81,7 @@ export class PartitionChanges {
     private readonly dependencies: Dependencies,
     private readonly removal: SpaceRemoval,
     private readonly antiAffinity: AntiAffinity,
+    private readonly delayOf: (space: Space['id']) => string | null,
   ) {}
 
   /**
@@ -300,7 +301,9 @@ export class PartitionChanges {
     const timeoutMs = Math.max(0, remainingMs() - answerMs)
     await waitForView({view, clock}, isOver, {timeoutMs, signal}).catch(() => {})
     if (isBehind() || isWaiting()) {
-      throw new CodedError('TIMEOUT', `the partitions of space:[${name}] are still being changed`, {
+      const delay = this.delayOf(id)
+      const why = delay === null ? '' : `; the last step failed: ${delay}`
+      throw new CodedError('TIMEOUT', `the partitions of space:[${name}] are still being changed${why}`, {
         outcome: 'unknown',
         hint: 'the masters go on; "partition_change" in the record of the space says how it ends',
       })

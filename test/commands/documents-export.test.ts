@@ -1,5 +1,5 @@
 /** Exports of a live cluster, each of which has to give the same documents again. */
-import {mkdtemp, readFile, rm, stat, writeFile} from 'node:fs/promises'
+import {mkdtemp, readdir, readFile, rm, stat, writeFile} from 'node:fs/promises'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {afterAll, beforeAll, expect, test} from 'vitest'
@@ -104,6 +104,12 @@ test.each(['npy', 'npy.gz', 'fvecs.gz'])('vectors can have a file of their own: 
   expect((await command('export', 'db/from', '--to', rest, ...flags)).code).toBe(0)
   expect((await readFile(rest, 'utf8')).split('\n')[0]).toBe('_id,t,i,l,f,d,when,tags,note')
   await expectSame(rest, ...flags)
+})
+
+test('fractions are refused for ivecs, and no file is left', async () => {
+  const {body} = await command('export', 'db/from', '--to', path('whole.csv'), '--vectors', path('whole.ivecs'))
+  expect(body.error?.message).toMatch(/ivecs takes whole numbers/)
+  expect((await readdir(directory)).filter((name) => name.startsWith('whole'))).toEqual([])
 })
 
 test('an empty text and null replace what a document had', async () => {

@@ -102,6 +102,9 @@ export async function exportFile(
     return {file: path, documents, bytes: file.bytes, seconds}
   } catch (thrown) {
     const error = toCodedError(thrown)
+    // The same command would be refused again, so there is nothing to resume.
+    if (error.errorName === 'USAGE')
+      await Promise.all([file.discard(), vectorFile?.discard(), env.disk.remove(statePath)])
     if (!['CANCELED', 'SERVICE_UNAVAILABLE', 'TIMEOUT', 'INTERNAL_ERROR'].includes(error.errorName)) throw thrown
     throw new CodedError(error.errorName, error.said.detail, {
       cause: thrown,
@@ -229,6 +232,11 @@ class OutputFile {
     await this.close()
     await this.disk.rename(`${this.path}.part`, this.path)
     await this.disk.syncDirectory(join(resolve(this.path), '..'))
+  }
+
+  async discard(): Promise<void> {
+    await this.close()
+    await this.disk.remove(`${this.path}.part`)
   }
 
   async close(): Promise<void> {

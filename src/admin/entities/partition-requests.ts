@@ -9,7 +9,8 @@ import type {SpaceRow} from './space-row.js'
 /** Errors: USAGE if the space has as many already. */
 export function setPartitions({db, name, record}: SpaceRow, wanted: number): MasterRequest {
   const {partition_num: before} = record
-  if (wanted <= before) {
+  if (wanted === before) throw new CodedError('USAGE', sentence`${`${db}/${name}`} has ${before} partitions already`)
+  if (wanted < before) {
     throw new CodedError('USAGE', sentence`${db}/${name} has ${before} partitions, and cannot get fewer`)
   }
   return {

@@ -55,6 +55,7 @@ export const documentSentences: Readonly<Record<string, string>> = {
   'write .fvecs or .npy': '请写为 .fvecs 或 .npy',
   'space {} exists already, and was not restored': '空间 {0} 已存在，未恢复',
   '--as {} names a space, but a whole db is restored': '--as {0} 指定的是空间，但恢复的是整个数据库',
+  'it has a text that is not UTF-8': '其中有不是 UTF-8 的文本',
   'leave out --resume': '请去掉 --resume',
   'line {}: {} {} can be read in two ways': '第 {0} 行：{1} {2} 有两种读法',
   'name it with --format: {}': '用 --format 指定：{0}',
