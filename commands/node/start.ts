@@ -218,7 +218,7 @@ A partition server keeps the node id of its data directory; a new server gets th
     const request = {
       words: this.#wordsWithout('preflight'),
       output: this.flags['log-file'] ?? null,
-      waitMs: this.flags.wait ?? waitMsDefault,
+      waitMs: this.flags.wait ?? (this.typedFlags.has('timeout') ? this.globals.timeout : null) ?? waitMsDefault,
       onProgress: notify,
     }
     const ready = await startInBackground<ReadyNode>(this.env, request, this.interrupt)

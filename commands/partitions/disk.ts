@@ -1,3 +1,5 @@
+import {fullResources} from '../../src/admin/health/conditions.js'
+import {percent} from '../../src/admin/messages/message.js'
 import type {DiskUsageLine} from '../../src/admin/partitions/disk-usage.js'
 import type {VerifiedFile} from '../../src/admin/partitions/verify-disk.js'
 import {collectSnapshot} from '../../src/admin/snapshot/collect-snapshot.js'
@@ -6,6 +8,7 @@ import {boolean, integer, string} from '../../src/cli/parameters/flags.js'
 import {diskView, verifiedFileView} from '../../src/cli/replica-view.js'
 import {type Result, shown} from '../../src/cli/view.js'
 import {nodeId} from '../../src/entity/ids.js'
+import {sentence} from '../../src/entity/sentence.js'
 
 export default class PartitionsDisk extends BaseCommand<typeof PartitionsDisk> {
   static override summary = 'List the partition data on each server, and whether the metadata knows it.'
@@ -42,6 +45,10 @@ export default class PartitionsDisk extends BaseCommand<typeof PartitionsDisk> {
     const only = node === undefined ? undefined : nodeId(node)
     const rows = await diskUsageLines(this.session, snapshot, {only, directories})
     const warnings = snapshot.disks.flatMap((disk) => (disk.answered ? [] : [disk.noAnswer.detail]))
-    return shown({rows, source: snapshot.metadata.place, warnings}, diskView)
+    const result = shown({rows, source: snapshot.metadata.place, warnings}, diskView)
+    const full = fullResources(snapshot).find((use) => use.resource === 'disk' && use.node === (only ?? use.node))
+    if (full === undefined) return result
+    const footnote = sentence`the disk of node ${full.node} is ${percent(full.share)} full: delete other files on it, run vearchctl partitions quarantine clear, or move replicas with vearchctl partitions move ID --from ${full.node} and then clear their quarantine`
+    return {...result, footnote}
   }
 }

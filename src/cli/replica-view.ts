@@ -11,6 +11,7 @@ const tones: Readonly<Record<ReplicaVerdict, Tone>> = {
   doomed: 'bad',
   closed: 'bad',
   damaged: 'bad',
+  stalled: 'bad',
   extra: 'uncertain',
   unrecorded: 'uncertain',
   unknown: 'uncertain',

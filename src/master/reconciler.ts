@@ -135,12 +135,21 @@ export class Reconciler {
     }))
   }
 
+  /** Of a server that ended while no master was running, only the record of its start has the address. */
+  async #withAddress(server: Server, node: NodeId, call: Call): Promise<Server> {
+    if (server.ip !== '') return server
+    const {repository} = this.dependencies
+    const started = await repository.record<StartedServer>(repository.keys.startedServer(node), call).catch(() => null)
+    return started === null ? server : {...server, ip: started.value.ip, rpc_port: started.value.rpc_port}
+  }
+
   async #act(action: Action, call: Call): Promise<void> {
     const {repository, clock, log} = this.dependencies
     const {keys, store} = repository
     switch (action.type) {
       case 'markFailed': {
-        const {node, server} = action
+        const {node} = action
+        const server = await this.#withAddress(action.server, node, call)
         const record: FailServer = {nodeID: node, time_stamp: Math.floor(clock.wallMs() / 1_000), server}
         const key = keys.failServer(node)
         const transaction = {compare: [absent(keys.server(node)), absent(key)], then: [putRecord(key, record)]}

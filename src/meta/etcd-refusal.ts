@@ -52,7 +52,7 @@ export function etcdRefusal(message: string, cause: unknown): CodedError {
       cause,
       exit: 'guardFailed',
       facts: {alarm: 'NOSPACE'},
-      hint: sentence`etcd is full: run vearchctl master etcd compact, then master etcd defrag, then master etcd alarm --disarm, which clears the alarm NOSPACE`,
+      hint: sentence`etcd is full: run vearchctl master etcd compact --reclaim, which also clears the alarm NOSPACE`,
     })
   }
   if (asksForLogin(detail)) {

@@ -63,6 +63,7 @@ export class EtcdSupervisor {
   #command: readonly string[] = []
   #earlyDeaths = 0
   readonly #lastLines: string[] = []
+  #wasRemoved = false
   readonly #stopping = new AbortController()
   #watching: Promise<void> | null = null
 
@@ -186,6 +187,7 @@ export class EtcdSupervisor {
     this.#child = child
     const ended = exited(child)
     createInterface({input: child.stderr}).on('line', (line) => {
+      this.#wasRemoved ||= line.includes('data-dir used by this member must be removed')
       this.#lastLines.push(line)
       if (this.#lastLines.length > lastLinesMax) this.#lastLines.shift()
       const {level, message, fields} = parseLine(line)
@@ -300,6 +302,11 @@ export class EtcdSupervisor {
   }
 
   #gaveUp(reason: string): CodedError {
+    if (this.#wasRemoved) {
+      return new CodedError('META_UNREACHABLE', sentence`this master was removed from the cluster`, {
+        hint: sentence`to join again, start it with an empty data directory`,
+      })
+    }
     const lastWords = this.#lastMessage()
     const errorName = /crc mismatch|corrupt/i.test(lastWords) ? 'DATA_CORRUPT' : 'META_UNREACHABLE'
     return new CodedError(errorName, `etcd ${reason} ${earlyDeathsMax} times in a row: ${lastWords}`, {

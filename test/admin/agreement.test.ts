@@ -65,3 +65,8 @@ test('the files of a replica are deleted: every command names it, and leads to t
   expect(whyNode(snapshot, nodeId(3)).because.map(({next}) => next)).toContain('vearchctl why partition 1')
   expect(nodeCard(snapshot, nodeId(3)).replicas.map(({verdict}) => verdict)).toEqual(['damaged', 'ok'])
 })
+
+test('an alias is not called dangling while the record of its space is damaged', () => {
+  const snapshot = snapshotWith(({records}) => records.set(keys.space(dbId(1), spaceId(1)), '{'))
+  expect(examine(snapshot, {codes: ['VC116']}).findings).toEqual([])
+})

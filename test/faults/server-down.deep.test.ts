@@ -28,6 +28,18 @@ describe('partition servers', {timeout: 120_000}, () => {
     await operator.isHealthyAfter('vearchctl node start ps')
   })
 
+  test('one ended while no master was running: its address is still known', async () => {
+    const {cluster, operator} = under
+    const [[master], [server]] = [cluster.masters, await under.holders(1)]
+    await master?.process.end()
+    await server?.process.end()
+    master?.process.start()
+    await operator.says(['node', 'list'], /ps +127\.0\.0\.1:\d+ +failed/)
+    await operator.says(['doctor'], /vearchctl node start ps --conf \S+config\.toml/)
+    server?.process.start()
+    await operator.isHealthyAfter('vearchctl node start ps')
+  })
+
   test('one is frozen: it does not respond, and is never taken for healthy', async () => {
     const {cluster, operator} = under
     const [first] = cluster.servers

@@ -37,13 +37,14 @@ export function routerFaults({routers}: Pick<ClusterSnapshot, 'routers'>): Route
 }
 
 /**
- * Whether the cluster serves documents but no router can reach them for clients. Without an answer of any partition
+ * Whether the cluster serves documents but no router can reach them for clients. Without an answer of any master or
  * server, as with a snapshot file, nothing is known of routers either; nor of new ones while the records are old.
  */
 export function lacksRouters(snapshot: ClusterSnapshot): boolean {
   const isServingAny = [...snapshot.partitions.values()].some(isServing)
   const dead = routerFaults(snapshot).filter(({isCertain}) => isCertain)
-  return isServingAny && hasNodeReports(snapshot) && dead.length === snapshot.routers.size && !areRecordsOld(snapshot)
+  const isAnswered = hasNodeReports(snapshot) || snapshot.masters.some(({answered}) => answered)
+  return isServingAny && isAnswered && dead.length === snapshot.routers.size && !areRecordsOld(snapshot)
 }
 
 /** Whether no router has answered, and one of them may only be busy. Nobody knows then whether clients are served. */

@@ -101,6 +101,7 @@ const say = texts({
   'health.node.stuck': 'node {node} accepts connections but does not respond: it is busy or frozen',
   'health.node.unresponsive': 'node {node} does not respond: down, cut off or frozen',
   'health.node.withoutLease': 'node {node} runs, but does not reach etcd',
+  'health.node.storeFull': 'node {node} runs, but cannot register while etcd is full',
   'health.node.silent': 'node {node} is not responding',
   'health.node.impostor': 'another server answers at the address of node {node}',
   'health.node.damaged': 'files of node {node} were deleted while it was running: what it holds is lost when it stops',

@@ -21,6 +21,8 @@ export function returnCommand(node: NodeId, snapshot: ClusterSnapshot): string {
         : `vearchctl node ping ${node}`
     case 'withoutLease':
       return `vearchctl master etcd status${start.slice(start.lastIndexOf('  #'))}`
+    case 'storeFull':
+      return 'vearchctl master etcd compact --reclaim'
     default:
       return start
   }

@@ -2,8 +2,10 @@
  * The state of one partition server, judged from its records and its own answer. Every command that names such a state
  * uses this file. Pure.
  */
+
 import type {NodeId} from '../../entity/ids.js'
 import {shellWord} from '../../entity/shell-word.js'
+import {isQuotaReached} from '../health/conditions.js'
 import {isThere} from '../snapshot/answer.js'
 import type {ClusterSnapshot} from '../snapshot/cluster-snapshot.js'
 import type {Metadata} from '../snapshot/metadata.js'
@@ -96,13 +98,15 @@ function isReturning(id: NodeId, snapshot: ClusterSnapshot): boolean {
  * - `stuck`: it accepts connections and does not answer. The process is there, and busy or frozen.
  * - `unresponsive`: no answer. The machine may be down or cut off, or the process frozen.
  * - `withoutLease`: it answers, but its lease expired, because it does not reach etcd.
+ * - `storeFull`: it answers, but cannot register, because etcd is full.
  */
-export type Absence = 'ended' | 'starting' | 'displaced' | 'stuck' | 'unresponsive' | 'withoutLease'
+export type Absence = 'ended' | 'starting' | 'displaced' | 'stuck' | 'unresponsive' | 'withoutLease' | 'storeFull'
 
-export function absenceOf(id: NodeId, {metadata, nodes, failedNodes}: ClusterSnapshot): Absence | null {
+export function absenceOf(id: NodeId, snapshot: ClusterSnapshot): Absence | null {
+  const {metadata, nodes, failedNodes} = snapshot
   const answer = nodes.get(id) ?? failedNodes.get(id)
   if (answer === undefined) return null
-  if (answer.answered) return metadata.servers.has(id) ? null : 'withoutLease'
+  if (answer.answered) return metadata.servers.has(id) ? null : isQuotaReached(snapshot) ? 'storeFull' : 'withoutLease'
   const {reason, detail, isTaken = false, isStarting = false} = answer.noAnswer
   if (isStarting && !hasLostRaftPort(id, metadata)) return 'starting'
   if (isTaken) return 'displaced'

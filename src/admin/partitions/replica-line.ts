@@ -19,6 +19,7 @@ import {hasOnlyOpenFiles, hasReport} from '../snapshot/replica-facts.js'
  * - `extra`: the node has the replica, but should not.
  * - `closed`: the server has the replica and cannot open it.
  * - `damaged`: its files were deleted, and it can be read until the server stops.
+ * - `stalled`: it applies no new entries, as on a full disk.
  * - `doomed`: the next start of a Vearch server deletes the replica.
  * - `unrecorded`: the replica is a raft member but is missing from a record, or the reverse.
  * - `unknown`: the server did not answer.
@@ -32,6 +33,7 @@ export type ReplicaVerdict =
   | 'unrecorded'
   | 'closed'
   | 'damaged'
+  | 'stalled'
   | 'unknown'
 
 export interface ReplicaLine {
@@ -127,5 +129,6 @@ function verdictOf({replica, spaceRecord, partitionRecord, role}: Facts, snapsho
   if (!hasReport(snapshot, node)) return 'unknown'
   if (info === null) return 'missing'
   if (info.error) return hasOnlyOpenFiles(replica) ? 'damaged' : 'closed'
+  if (info.stalled) return 'stalled'
   return partitionRecord === null || role === 'none' ? 'unrecorded' : 'ok'
 }

@@ -49,9 +49,7 @@ export function possibleNow(next: string, snapshot: Pick<SnapshotFacts, 'metadat
 
 /** Corrects remembered records by what the servers answered. */
 export function withAnswers(facts: SnapshotFacts): SnapshotFacts {
-  const returned = [...facts.failedNodes].filter(
-    ([node, answer]) => answer.answered && facts.metadata.failServers.has(node),
-  )
+  const returned = [...facts.failedNodes].filter(([, answer]) => answer.answered)
   const nodes = new Map([...facts.nodes, ...returned])
   const failedNodes = new Map([...facts.failedNodes].filter(([node]) => !nodes.has(node)))
   const metadata = withServers(facts.metadata, new Set(returned.map(([node]) => node)))
@@ -112,7 +110,7 @@ function withServers(metadata: Metadata, returned: ReadonlySet<NodeId>): Metadat
   const failServers = new Map(metadata.failServers)
   for (const node of returned) {
     const failed = failServers.get(node)
-    if (failed !== undefined) servers.set(node, {...failed, value: failed.value.server})
+    servers.set(node, failed === undefined ? newServer(node, metadata) : {...failed, value: failed.value.server})
     failServers.delete(node)
   }
   return {...metadata, servers, failServers}

@@ -56,6 +56,7 @@ const say = texts({
     'its address accepts connections, so its process is there: it is busy or frozen; if this lasts, end it and start it again',
   'why.node.unresponsive': 'no response from its address: the machine is down or cut off, or the process is frozen',
   'why.node.withoutLease': 'it runs at its address, but its lease expired: it does not reach etcd',
+  'why.node.storeFull': 'it runs at its address, but cannot register while etcd is full',
   'why.node.return': 'it returns with the data on its disk, so bring it back first',
   'why.node.emptyDirectory':
     'its data directory {directory} was empty when node {successor} started there: if the disk is not mounted or the directory was moved, stop node {successor}, put the directory back and start the server again',
@@ -214,7 +215,7 @@ function nodeStateMessage(state: LiveNodeState, snapshot: ClusterSnapshot, node:
     case 'failed': {
       const seconds = metadata.failServers.get(node)?.value.time_stamp ?? 0
       const at = new Date(seconds * 1000).toISOString()
-      const isThere = ['starting', 'stuck', 'withoutLease'].includes(absenceOf(node, snapshot) ?? '')
+      const isThere = ['starting', 'stuck', 'withoutLease', 'storeFull'].includes(absenceOf(node, snapshot) ?? '')
       return isThere ? say('why.node.leaseEnded', {node, at}) : say('why.node.failed', {node, at})
     }
   }

@@ -98,6 +98,7 @@ function framed(message: Buffer): Buffer {
 function faultIn(headers: IncomingHttpHeaders): Error | null {
   const status = headers['grpc-status']
   if (status === '0') return null
+  if (status === undefined && headers[':status'] === undefined) return new Error('no response')
   if (status === undefined) return new Error(`not a gRPC response (HTTP status ${headers[':status']})`)
   return new GrpcFault(Number(status), decodeURIComponent(String(headers['grpc-message'] ?? '')))
 }

@@ -68,7 +68,7 @@ test('a master or router that does not answer is no longer up, and has a finding
   expect(masters.map(({name}) => name)).toEqual(['m1', 'm2'])
   const nextOf = (code: string) => findings.find((finding) => finding.code === code)?.examples[0]?.next
   expect(nextOf('VC138')).toBe('vearchctl node start router --conf cluster.toml  # on 10.0.0.2')
-  expect(nextOf('VC140')).toBe('vearchctl node start master --conf cluster.toml  # on 10.0.0.2')
+  expect(nextOf('VC140')).toBe('vearchctl node start master --conf cluster.toml --master m2  # on 10.0.0.2')
   expect(findings.find(({code}) => code === 'VC140')?.examples[0]?.subject).toBe('master m2')
 })
 

@@ -1,6 +1,7 @@
 import {shellCommand} from '../../../entity/shell-word.js'
 import {texts} from '../../messages/message.js'
 import {spaceName} from '../../snapshot/cluster-snapshot.js'
+import {lostSpaces, spacesWithoutDb} from '../../snapshot/replica-facts.js'
 import type {Check} from '../check.js'
 import {recordEvidence} from '../finding.js'
 
@@ -18,6 +19,8 @@ export const vc116: Check = {
   explanation: say('VC116.explain'),
   needs: ['metadata'],
   check(snapshot) {
+    // The alias may be that of a space whose record can be put back.
+    if (lostSpaces(snapshot).length + spacesWithoutDb(snapshot).length > 0) return []
     const {aliases, spaces} = snapshot.metadata
     const names = new Set([...spaces.values()].map(({value}) => spaceName(snapshot, value)))
     return [...aliases].flatMap(([name, alias]) => {

@@ -1,6 +1,7 @@
 import type {NodeId} from '../../../entity/ids.js'
 import {texts} from '../../messages/message.js'
 import {planRebalance} from '../../plan/rebalance.js'
+import {isAlive} from '../../snapshot/cluster-snapshot.js'
 import {leadersByNode, replicasByNode} from '../../snapshot/node-load.js'
 import type {Check} from '../check.js'
 import {type Found, ofCluster, recordEvidence} from '../finding.js'
@@ -28,6 +29,8 @@ export const vc122: Check = {
   explanation: say('VC122.explain'),
   needs: ['metadata', 'nodes'],
   check(snapshot) {
+    // Servers that are down come first, and their return changes the balance.
+    if ([...replicasByNode(snapshot).keys()].some((node) => !isAlive(snapshot, node))) return []
     const pools = new Map<string, NodeId[]>()
     for (const [node, {value}] of snapshot.metadata.servers) {
       if (!value.private) pools.set(value.resource_name, [...(pools.get(value.resource_name) ?? []), node])

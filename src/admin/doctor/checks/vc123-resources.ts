@@ -1,4 +1,4 @@
-import type {NodeId} from '../../../entity/ids.js'
+import type {NodeId, PartitionId} from '../../../entity/ids.js'
 import {shellCommand} from '../../../entity/shell-word.js'
 import {fullResources, isLimitLow, refusingServers} from '../../health/conditions.js'
 import {percent, texts} from '../../messages/message.js'
@@ -17,9 +17,9 @@ const say = texts({
     'Above resource_limit_rate, partitions refuse writes until space is freed. Delete data, move partitions away or add disks before that limit is reached. A server takes the limit from its own configuration file; one that is far below 0.9 can be raised there.',
   'VC123.disk': 'disk {used} full; at {limit} (resource_limit_rate) its partitions refuse writes',
   'VC123.diskOver':
-    'disk {used} full, above the limit of {limit} (resource_limit_rate); no partition refuses writes for it now',
+    'disk {used} full, above the limit of {limit} (resource_limit_rate); no partition refuses writes for it now[; stuck on it: {stuck|partition|partitions} {stuck}]',
   'VC123.diskRefusing':
-    'disk {used} full, above the limit of {limit} (resource_limit_rate): partitions on it refuse writes',
+    'disk {used} full, above the limit of {limit} (resource_limit_rate): partitions on it refuse writes[; stuck on it: {stuck|partition|partitions} {stuck}]',
   'VC123.memory': 'memory {used} full; at {limit} (resource_limit_rate) its partitions refuse writes',
   'VC123.memoryOver':
     'memory {used} full, above the limit of {limit} (resource_limit_rate); no partition refuses writes for it now',
@@ -55,7 +55,7 @@ export const vc123: Check = {
       return {
         severity: isRefusing ? 'critical' : 'warning',
         subject: ofNode(node),
-        message: say(id, {used: percent(share), limit: percent(limit)}),
+        message: say(id, {used: percent(share), limit: percent(limit), stuck: stuckOn(node, snapshot)}),
         evidence: [evidence({from: 'node', node, question: 'stats'}, says)],
         next: isLimitLow(use)
           ? raisedLimit(node, snapshot)
@@ -100,6 +100,10 @@ function unblocking(node: NodeId, snapshot: ClusterSnapshot): string | null {
   }
   const [only] = led
   return only === undefined ? null : `vearchctl partitions move ${only.id} --from ${node}`
+}
+
+function stuckOn(node: NodeId, {partitions}: ClusterSnapshot): PartitionId[] {
+  return [...partitions.values()].filter(({replicas}) => replicas.get(node)?.info?.stalled).map(({id}) => id)
 }
 
 /** A server reads its limit when it starts. */

@@ -1,8 +1,11 @@
+import {shellWord} from '../../../entity/shell-word.js'
+import {authorityOf} from '../../../node/etcd-spec.js'
 import {registeredMaster} from '../../masters/registered-master.js'
 import {observedStoreFault} from '../../masters/store-fault.js'
 import {texts} from '../../messages/message.js'
 import {nextForSilentProcess, usualStart} from '../../nodes/start-commands.js'
 import {isNotResponding, isThere} from '../../snapshot/answer.js'
+import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
 import type {Check} from '../check.js'
 import {evidence, type Found, ofCluster} from '../finding.js'
 
@@ -12,7 +15,7 @@ const say = texts({
     'Without etcd, documents can be written and read, but nothing in the metadata can be changed and no failed server is replaced. A master that manages an etcd member starts it again, with its data.',
   VC140: 'not responding: {detail}',
   'VC140.unregistered':
-    'not responding, and no master is registered at this address ({detail}): start it, or take it out of the configuration files if it was removed',
+    'not responding, and no master is registered at this address ({detail}): start it; if it was removed, that needs an empty data directory, or take it out of the configuration files',
   'VC140.stuck':
     'accepts connections but does not respond: the process is busy or frozen; if this lasts, end it and start it again',
   'VC140.taken':
@@ -47,7 +50,7 @@ export const vc140: Check = {
                 : say(isUnregistered ? 'VC140.unregistered' : 'VC140', {detail: noAnswer.detail}),
           evidence: [evidence(source, {noAnswer: noAnswer.detail})],
           next: nextForSilentProcess(noAnswer, name, started ?? {}, {
-            usual: usualStart('master', snapshot),
+            usual: `${usualStart('master', snapshot)}${masterFlag(name, snapshot)}`,
             machine: hostIn(name),
           }),
         },
@@ -70,4 +73,11 @@ export const vc140: Check = {
 
 function hostIn(url: string): string {
   return URL.canParse(url) ? new URL(url).hostname : url
+}
+
+/** Several masters may share a machine, where the address does not tell which one is to start. */
+function masterFlag(url: string, {config}: ClusterSnapshot): string {
+  const listed = config.answered ? (config.value.config?.masters ?? []) : []
+  const own = listed.find(({address, api_port}) => url.endsWith(`/${authorityOf(address, api_port)}`))
+  return listed.length > 1 && own !== undefined ? ` --master ${shellWord(own.name)}` : ''
 }

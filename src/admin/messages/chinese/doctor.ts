@@ -118,8 +118,10 @@ export const doctorChinese = {
   'VC123.explain':
     '超过 resource_limit_rate 后，分区拒绝写入，直到空间释放。请在达到该限制之前删除数据、移走分区或增加磁盘。每个服务器从自己的配置文件读取该限制；如果它远低于 0.9，可以在那里调高。',
   'VC123.disk': '磁盘已用 {used}；达到 {limit}（resource_limit_rate）时其分区拒绝写入',
-  'VC123.diskOver': '磁盘已用 {used}，超过上限 {limit}（resource_limit_rate）；目前没有分区因此拒绝写入',
-  'VC123.diskRefusing': '磁盘已用 {used}，超过上限 {limit}（resource_limit_rate）：其上的分区拒绝写入',
+  'VC123.diskOver':
+    '磁盘已用 {used}，超过上限 {limit}（resource_limit_rate）；目前没有分区因此拒绝写入[；其上停滞的分区：{stuck}]',
+  'VC123.diskRefusing':
+    '磁盘已用 {used}，超过上限 {limit}（resource_limit_rate）：其上的分区拒绝写入[；其上停滞的分区：{stuck}]',
   'VC123.memory': '内存已用 {used}；达到 {limit}（resource_limit_rate）时其分区拒绝写入',
   'VC123.memoryOver': '内存已用 {used}，超过上限 {limit}（resource_limit_rate）；目前没有分区因此拒绝写入',
   'VC123.memoryRefusing': '内存已用 {used}，超过上限 {limit}（resource_limit_rate）：其上的分区拒绝写入',
@@ -213,7 +215,7 @@ export const doctorChinese = {
     '没有 etcd 时，文档仍可读写，但元数据无法更改，失效的服务器也不会被替换。管理 etcd 成员的 master 会用其原有数据重新启动它。',
   VC140: '无响应：{detail}',
   'VC140.unregistered':
-    '无响应，且该地址没有注册任何 master（{detail}）：请启动它；如果它已被移除，请将其从配置文件中删去',
+    '无响应，且该地址没有注册任何 master（{detail}）：请启动它；如果它已被移除，需要使用空的数据目录，或将其从配置文件中删去',
   'VC140.stuck': '接受连接但无响应：进程繁忙或已冻结；如果持续如此，请结束它并重新启动',
   'VC140.taken': '它没有运行，其地址被另一个程序占用（{detail}）：请结束该程序或修改 api_port，然后启动 master',
   'VC141.title': '分区的副本正在变更',

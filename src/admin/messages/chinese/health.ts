@@ -36,6 +36,7 @@ export const healthChinese = {
   'health.node.displaced': '节点 {node} 已下线，其地址被另一个程序占用',
   'health.node.stuck': '节点 {node} 接受连接但无响应：进程繁忙或已冻结',
   'health.node.unresponsive': '节点 {node} 无响应：已停机、断网或冻结',
+  'health.node.storeFull': '节点 {node} 仍在运行，但 etcd 已满，无法注册',
   'health.node.withoutLease': '节点 {node} 仍在运行，但无法连接 etcd',
   'health.node.silent': '节点 {node} 无响应',
   'health.node.impostor': '节点 {node} 的地址由其他服务器应答',

@@ -44,6 +44,7 @@ export const whyChinese = {
   'why.node.displaced': '其地址被另一个程序占用，它自己的进程没有运行：请结束该程序或修改 ps.rpc_port，然后启动服务器',
   'why.node.stuck': '其地址接受连接，说明进程还在：它繁忙或已冻结；如果持续如此，请结束它并重新启动',
   'why.node.unresponsive': '其地址无响应：机器已停机或断网，或者进程被冻结',
+  'why.node.storeFull': '它仍在其地址运行，但 etcd 已满，无法注册',
   'why.node.withoutLease': '它仍在其地址运行，但租约已过期：它无法连接 etcd',
   'why.node.return': '它会带着磁盘上的数据恢复，请先让它恢复',
   'why.node.emptyDirectory':

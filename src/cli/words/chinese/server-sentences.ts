@@ -24,8 +24,10 @@ export const serverSentences: Readonly<Record<string, string>> = {
   'Stop the process that uses the port, or choose another port in the configuration or by a flag.':
     '请停止占用该端口的进程，或在配置中或用参数选择其他端口。',
   "to find the process that uses it: ss -ltnp 'sport = :{}'": "查找占用它的进程：ss -ltnp 'sport = :{0}'",
-  'etcd is full: run vearchctl master etcd compact, then master etcd defrag, then master etcd alarm --disarm, which clears the alarm NOSPACE':
-    'etcd 已满：请依次运行 vearchctl master etcd compact、master etcd defrag 和 master etcd alarm --disarm，以清除 NOSPACE 告警',
+  'this master was removed from the cluster': '该 master 已从集群中移除',
+  'to join again, start it with an empty data directory': '要重新加入，请用空的数据目录启动它',
+  'etcd is full: run vearchctl master etcd compact --reclaim, which also clears the alarm NOSPACE':
+    'etcd 已满：请运行 vearchctl master etcd compact --reclaim，它也会清除 NOSPACE 告警',
   'name the configuration file of the cluster with --conf, or the user root and a file with the signkey with --etcd-user and --etcd-password-file; for users that were created in etcd, set support_etcd_auth = true, and user_name and password in [etcd]':
     '请用 --conf 指定集群的配置文件，或用 --etcd-user 和 --etcd-password-file 指定用户 root 和含有 signkey 的文件；若用户是在 etcd 中创建的，请设置 support_etcd_auth = true，并在 [etcd] 中设置 user_name 和 password',
   'set user_name and password in [etcd]; without them, the signkey is sent, which has to be that of the master':
