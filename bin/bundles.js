@@ -20,9 +20,9 @@ function bundle(words) {
   return build({
     stdin: {
       contents: `
-      export {runCommandLine} from './src/cli/run.js'
-      export const loaded = {'${words.join(':')}': () => import('./commands/${words.join('/')}.js')}
-    `,
+        export {runCommandLine} from './src/cli/run.js'
+        export const loaded = {'${words.join(':')}': () => import('./commands/${words.join('/')}.js')}
+      `,
       resolveDir: root,
       sourcefile: 'main.js',
     },

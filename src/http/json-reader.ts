@@ -5,6 +5,8 @@ import {bindFault, type HttpFault} from './envelope.js'
 
 /** A key may be as long as the body, so an error message shows only its beginning. */
 const shownKeyMax = 100
+/** Each unknown key is compared with all known ones, on the thread that answers everybody. */
+const speltKeysMax = 200
 
 /**
  * Reads typed values from a request's JSON. A value of another type is answered with a 400 and the text of Vearch's
@@ -155,8 +157,11 @@ export function readWhole<T>(
  * key that looks like a misspelt one, which would stay without effect, and unseen.
  */
 export function withSpelling(value: unknown, struct: string, known: readonly string[]): unknown {
-  if (!isObject(value) || value instanceof BodyProbe || Object.keys(value).every((key) => known.includes(key)))
-    return value
+  if (!isObject(value) || value instanceof BodyProbe) return value
+  const keys = Object.keys(value)
+  if (keys.every((key) => known.includes(key))) return value
+  if (keys.length > speltKeysMax)
+    throw bindFault(`json: ${struct} has ${keys.length} keys; known are ${known.join(', ')}`)
   const reader = new JsonReader(value, struct)
   for (const key of known) reader.any(key)
   const knownAs = (key: string) => known.find((each) => each.toLowerCase() === key.toLowerCase()) ?? key

@@ -14,3 +14,8 @@ test.each([
 test('the letter case does not matter, and a parameter that resembles none is kept', () => {
   expect(indexParams({efsearch: 9, comment: 'x'}, 'params')).toEqual({efSearch: 9, comment: 'x'})
 })
+
+test('thousands of parameters are refused without comparing each', () => {
+  const params = Object.fromEntries(Array.from({length: 5_000}, (_, at) => [`parameter${at}`, 1]))
+  expect(() => indexParams(params, 'params')).toThrow('params has 5000 keys')
+})
