@@ -38,6 +38,7 @@ export const limits = {
   depth: {what: 'lists and objects within each other in a request', max: 100},
   document: {what: 'a document', max: 16 * mib, unit: 'bytes'},
   containers: {what: 'lists and objects in a request without documents', max: 100_000},
+  keys: {what: 'keys of an object in a request', max: 20_000},
   readBody: {what: 'a request to a router without documents', max: 32 * mib, unit: 'bytes'},
   routerBody: {what: 'an upsert', max: 256 * mib, unit: 'bytes'},
   masterBody: {what: 'a request to a master', max: 16 * mib, unit: 'bytes'},

@@ -16,6 +16,7 @@ interface Open {
   /** Where the members begin that are not parsed yet, and where the last of them begins. */
   from: number
   memberFrom: number
+  commas: number
   /** The members so far; null until it is cut. */
   value: object | null
   /** The value of the last member, if that was cut itself. */
@@ -73,12 +74,15 @@ class PieceParser {
     if (this.#open.length === limits.depth.max) throw tooDeep()
     if (++this.#containers > limits.containers.max)
       throw new SyntaxError(`there are more than ${limits.containers.max} lists and objects`)
-    this.#open.push({begin: at, from: at + 1, memberFrom: at + 1, value: null, inner: null})
+    this.#open.push({begin: at, from: at + 1, memberFrom: at + 1, commas: 0, value: null, inner: null})
   }
 
   #comma(at: number): void {
     const open = this.#open.at(-1)
     if (open === undefined) return
+    // Listing the keys of a larger object would block the thread, and that cannot be done in steps.
+    if (++open.commas === limits.keys.max && this.bytes[open.begin] === objectBegin)
+      throw new SyntaxError(`an object has more than ${limits.keys.max} keys`)
     if (open.inner !== null || at - open.from >= this.pieceBytes) this.#cut(open, at)
     open.memberFrom = at + 1
   }

@@ -2,6 +2,7 @@
  * Cuts a large body into pieces that are parsed one by one: the elements of one of its lists, and the rest of the body
  * without them. Between two pieces others are answered, and only one piece is in the JavaScript heap at a time.
  */
+
 import {Buffer} from 'node:buffer'
 import {limits} from '../entity/limits.js'
 import {bindFault} from './envelope.js'
@@ -17,6 +18,7 @@ import {
   quote,
   tooDeep,
 } from './json-depth.js'
+import {parseInSteps} from './json-steps.js'
 
 /** Bodies up to this size are parsed at once, in about 20 ms. */
 export const wholeBytesMax = 512 * 1024
@@ -92,7 +94,14 @@ export class BodyPieces {
     }
     await this.turn()
     const list = Buffer.concat([Buffer.of(listBegin), this.bytes.subarray(from, to), Buffer.of(listEnd)])
-    return parsed(list, `, counted from byte ${from} of the body`) as readonly unknown[]
+    if (list.length <= wholeBytesMax)
+      return parsed(list, `, counted from byte ${from} of the body`) as readonly unknown[]
+    // One element is very large.
+    return (await parseInSteps(list, this.turn).catch((thrown: unknown) => {
+      throw thrown instanceof SyntaxError
+        ? bindFault(`${thrown.message}, in the elements from byte ${from} on`)
+        : thrown
+    })) as readonly unknown[]
   }
 }
 

@@ -153,6 +153,11 @@ export const limitCases: Readonly<Record<LimitName, LimitCase>> = {
     accepted: /unknown key/,
     refusal: /100000/,
   },
+  keys: {
+    request: (count) => withOther(`{${times(count, (at) => `"k${at}":0`)}}`),
+    accepted: /unknown key/,
+    refusal: /20000 keys/,
+  },
   readBody: {
     request: (bytes) => padded(toDocuments('query', {document_ids: ['0']}), bytes),
     refusal: /^413 /,
