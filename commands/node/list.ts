@@ -1,7 +1,7 @@
 import type {AskedNode} from '../../src/admin/nodes/list-asked-nodes.js'
 import {type NodeRow, nodeListing, nodeRoles, nodeStates} from '../../src/admin/nodes/list-nodes.js'
 import {askedStates} from '../../src/admin/nodes/node-state.js'
-import {collectSnapshot} from '../../src/admin/snapshot/collect-snapshot.js'
+import {listedSnapshot} from '../../src/admin/snapshot/listed-snapshot.js'
 import {BaseCommand} from '../../src/cli/base-command.js'
 import type {OutputFormat} from '../../src/cli/global-flags.js'
 import {nodeView} from '../../src/cli/node-view.js'
@@ -48,7 +48,7 @@ export default class NodeList extends BaseCommand<typeof NodeList> {
       return shown(await listAskedNodes(this.session, {role, zone, state: this.#state(askedStates)}), askedNodeView)
     }
     const filter = {role, zone, state: this.#state(nodeStates)}
-    const nodes = nodeListing(await collectSnapshot(this.session, {canUseRemembered: true}), filter)
+    const nodes = nodeListing(await listedSnapshot(this.session, () => this.catalogue()), filter)
     const isAnyDown = nodes.rows.some(({downSince}) => downSince !== null)
     return shown(nodes, isAnyDown ? withColumns(nodeView, ['down-since']) : nodeView)
   }

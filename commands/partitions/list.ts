@@ -4,7 +4,7 @@ import {partitionStates} from '../../src/admin/partitions/partition-health.js'
 import type {PartitionLine} from '../../src/admin/partitions/partition-line.js'
 import type {PartitionRow} from '../../src/admin/partitions/partition-row.js'
 import type {ReplicaLine} from '../../src/admin/partitions/replica-line.js'
-import {collectSnapshot} from '../../src/admin/snapshot/collect-snapshot.js'
+import {listedSnapshot} from '../../src/admin/snapshot/listed-snapshot.js'
 import {BaseCommand} from '../../src/cli/base-command.js'
 import {boolean, integer, string} from '../../src/cli/parameters/flags.js'
 import {partitionView} from '../../src/cli/partition-view.js'
@@ -66,7 +66,7 @@ export default class PartitionsList extends BaseCommand<typeof PartitionsList> {
       ])
       return shown(await listLive(this.session, filter), livePartitionView(await this.catalogue()))
     }
-    const listing = partitionListing(await collectSnapshot(this.session, {canUseRemembered: true}), filter)
+    const listing = partitionListing(await listedSnapshot(this.session, () => this.catalogue()), filter)
     if (listing.rows.length === 0 && filter.nodeId !== undefined)
       await requireNode(await this.session.reading(), filter.nodeId)
     return shown(listing, partitionView)
