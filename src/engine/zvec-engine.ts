@@ -49,6 +49,7 @@ import {WordCounts} from './text/word-counts.js'
 import {WriteWatch} from './write-watch.js'
 import {createElsewhere} from './zvec-creation.js'
 import {ZvecGeneration} from './zvec-generation.js'
+import {docidFilter} from './zvec-reads.js'
 import {areWhole, docidOf, projected, RowReader, rowOf} from './zvec-rows.js'
 import {ZvecSearch} from './zvec-search.js'
 import {readsMax, startZvec} from './zvec-threads.js'
@@ -404,7 +405,7 @@ class ZvecEngine implements VectorEngine {
 
   async #findCeiling(): Promise<number> {
     const existsFrom = async (docid: number) => {
-      const filter = `${docidColumn} >= ${docid}`
+      const filter = docidFilter(`>= ${docid}`)
       return (await this.#live.reads.rows({filter, topk: 1, outputFields: [docidColumn]})).length > 0
     }
     let ceiling = this.#count().docCount

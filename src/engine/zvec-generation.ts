@@ -13,7 +13,7 @@ import {type ZVecCollection, ZVecCreateAndOpen, ZVecOpen} from '@zvec/zvec'
 import type {StoredDocument} from '../entity/document.js'
 import type {Space} from '../entity/space.js'
 import {CodedError} from '../errors/coded-error.js'
-import {type Columns, columnsOf, type VectorColumn} from './columns.js'
+import {type Columns, columnsOf, docidColumn, type VectorColumn} from './columns.js'
 import {emptyDirectory} from './directory-image.js'
 import {indexPlanOf} from './index-plan.js'
 import type {Params} from './index-types/index-type.js'
@@ -38,6 +38,8 @@ export class ZvecGeneration {
   /** Counts whole operations, each of which may read several times. */
   readonly #uses = new ReadGate()
   readonly #rowReads = new ReadGate()
+  /** The columns with a scalar index. */
+  readonly #indexed = new Set([docidColumn])
   #plans: ReadonlyMap<string, FieldPlan> = new Map()
   #isOutdated = false
 
@@ -60,7 +62,10 @@ export class ZvecGeneration {
     /** Greater than every docid. */
     ceiling: () => number,
   ) {
-    this.reads = new ZvecReads(zvec, columns, this.#rowReads, ceiling)
+    this.reads = new ZvecReads(zvec, columns, this.#rowReads, {
+      ceiling,
+      isIndexed: (column) => this.#indexed.has(column),
+    })
     this.matchIndexes(space)
   }
 
@@ -87,6 +92,8 @@ export class ZvecGeneration {
         this.zvec.createIndexSync({fieldName, indexParams: scalarIndexParams})
       }
       if (!wanted.has(field) && present.has(fieldName)) this.zvec.dropIndexSync(fieldName)
+      if (wanted.has(field)) this.#indexed.add(fieldName)
+      else this.#indexed.delete(fieldName)
     }
     this.#plans = new Map(this.columns.vectors.map((column) => [column.field, this.#planFor(space, column)]))
     this.#isOutdated = !hasTextsOf(space, this.columns) || [...this.#plans.values()].some(({fit}) => fit === 'outdated')

@@ -10,7 +10,7 @@ import type {ZVecCollection, ZVecDoc, ZVecQuery} from '@zvec/zvec'
 import type {StoredDocument} from '../entity/document.js'
 import {type Columns, docidColumn, longIdColumn, noText} from './columns.js'
 import type {Projection} from './engine.js'
-import {both, type EngineFilter} from './filter/compile.js'
+import {both, type EngineFilter, everything, filteredColumns, filterText} from './filter/engine-filter.js'
 import type {ReadGate} from './read-gate.js'
 import type {Caller, EngineReader} from './read-turns.js'
 import {areWhole, docidOf, RowReader} from './zvec-rows.js'
@@ -42,6 +42,15 @@ const attemptsMax = 30
 /** The columns that zvec returns for each row. */
 export type RowColumns = Required<Pick<ZVecQuery, 'outputFields' | 'includeVector'>>
 
+type RowQuery = Omit<ZVecQuery, 'filter'> & {readonly filter?: EngineFilter}
+
+/** What changes about a collection while it is open. */
+export interface CollectionState {
+  /** Greater than every docid. */
+  ceiling(): number
+  isIndexed(column: string): boolean
+}
+
 export interface DocidWindow {
   readonly from: number
   /** Exclusive. */
@@ -52,9 +61,9 @@ export interface DocidWindow {
  * A condition that is always true and makes zvec filter by rows everywhere. If a filter matches almost all rows of one
  * segment, zvec ignores its index there and filters by rows. If it uses the index in another segment, it may fail to
  * combine the two results. A condition on a column that never has an index prevents this. (A query without a vector
- * avoids the problem by another means: see `EngineFilter.columns`.)
+ * avoids the problem by another means: see `filteredColumns`.)
  */
-const onRows = `${longIdColumn} != '${noText}'`
+const onRows = {column: longIdColumn, text: `${longIdColumn} != '${noText}'`}
 
 function isMixedPlan(thrown: unknown): boolean {
   return thrown instanceof Error && /mismatching schema size|must be identically typed/.test(thrown.message)
@@ -74,33 +83,35 @@ export class ZvecReads {
     private readonly collection: ZVecCollection,
     private readonly columns: Columns,
     private readonly gate: ReadGate,
-    /** Greater than every docid. */
-    private readonly ceiling: () => number,
+    private readonly state: CollectionState,
     /** The request that reads; null if every read is a request of its own. */
     private readonly reader: EngineReader | null = null,
   ) {}
 
   /** The same reads, which take turns with those of other requests, and end when the caller has gone. */
   of(caller: Caller | null = null): ZvecReads {
-    return new ZvecReads(this.collection, this.columns, this.gate, this.ceiling, {caller, turns: 0})
+    return new ZvecReads(this.collection, this.columns, this.gate, this.state, {caller, turns: 0})
   }
 
-  rows(query: ZVecQuery): Promise<ZVecDoc[]> {
+  rows(query: RowQuery): Promise<ZVecDoc[]> {
     const read = () => this.gate.run(() => this.#query(query))
     return this.reader?.caller?.givesWay?.() ? givingWay.run(this.reader, read) : read()
   }
 
-  async #query(query: ZVecQuery, attempts = 1): Promise<ZVecDoc[]> {
+  /** Runs within the gate, so no index is added or dropped between writing the filter and using it. */
+  async #query(query: RowQuery, attempts = 1): Promise<ZVecDoc[]> {
+    const {filter = everything, ...unfiltered} = query
+    const asked = filter.length === 0 ? unfiltered : {filter: filterText(filter, this.state.isIndexed), ...unfiltered}
     try {
-      const rows = await readTurns.run(this.reader ?? {caller: null, turns: 0}, () => this.collection.query(query))
+      const rows = await readTurns.run(this.reader ?? {caller: null, turns: 0}, () => this.collection.query(asked))
       if (areWhole(rows, query.outputFields ?? []) || attempts >= attemptsMax) return rows
     } catch (thrown) {
       if (isOvertaken(thrown) && attempts < attemptsMax) {
         await pause(attempts)
         return this.#query(query, attempts + 1)
       }
-      if (!query.filter || query.filter.endsWith(onRows) || !isMixedPlan(thrown)) throw thrown
-      return this.#query({...query, filter: `${query.filter} AND ${onRows}`}, attempts)
+      if (filter.length === 0 || filter.includes(onRows) || !isMixedPlan(thrown)) throw thrown
+      return this.#query({...query, filter: [...filter, onRows]}, attempts)
     }
     return this.#query(query, attempts + 1)
   }
@@ -109,7 +120,7 @@ export class ZvecReads {
    * Returns all rows of a query that matches at most `documents` documents. zvec may find both the old and the new row
    * of a document that is written meanwhile. Room for exactly one row each would then leave out another document.
    */
-  async all(query: Omit<ZVecQuery, 'topk'>, documents: number): Promise<ZVecDoc[]> {
+  async all(query: Omit<RowQuery, 'topk'>, documents: number): Promise<ZVecDoc[]> {
     for (let topk = 2 * documents; ; topk *= 2) {
       const rows = await this.rows({...query, topk: Math.min(topk, rowsMax)})
       if (rows.length < topk || topk >= rowsMax) return rows
@@ -119,8 +130,8 @@ export class ZvecReads {
   /** Returns the docids of the matches from number `offset` to `offset + limit`, in docid order. */
   async matching(alternatives: readonly EngineFilter[], offset: number, limit: number): Promise<number[]> {
     if (limit <= 0) return []
-    const end = Math.min(offset + limit, this.ceiling())
-    return (await this.#first(alternatives, {from: 0, to: this.ceiling()}, end)).slice(offset, end)
+    const end = Math.min(offset + limit, this.state.ceiling())
+    return (await this.#first(alternatives, {from: 0, to: this.state.ceiling()}, end)).slice(offset, end)
   }
 
   /** Returns the first `limit` matches of the range, and the docid before which it has no others. */
@@ -130,7 +141,7 @@ export class ZvecReads {
     limit: number,
     projection: Projection,
   ): Promise<{readonly documents: readonly StoredDocument[]; readonly end: number}> {
-    const isEverything = alternatives.some(({text}) => text === '')
+    const isEverything = alternatives.some(({length}) => length === 0)
     const documents = isEverything ? await this.range(range, limit, projection) : null
     const docids = documents?.map(({docid}) => docid) ?? (await this.#first(alternatives, this.#bounded(range), limit))
     const last = docids.length < limit ? undefined : docids.at(-1)
@@ -174,7 +185,7 @@ export class ZvecReads {
     const width = includeVector ? vectorRowsMax : pageMax
     for (let at = 0; at < docids.length; at += width) {
       const some = docids.slice(at, at + width)
-      const filter = `${docidColumn} IN (${some.join(',')})`
+      const filter = docidFilter(`IN (${some.join(',')})`)
       yield await this.all({filter, outputFields, includeVector}, some.length)
     }
   }
@@ -186,7 +197,7 @@ export class ZvecReads {
     const documents: StoredDocument[] = []
     for (const window of windows(this.#bounded(range), limit)) {
       const {outputFields, includeVector} = reader
-      const filter = windowExpression(window).text
+      const filter = windowExpression(window)
       const rows = await this.all({filter, outputFields, includeVector}, width(window))
       documents.push(...inDocidOrder(rows, reader))
       if (documents.length >= limit) break
@@ -195,7 +206,7 @@ export class ZvecReads {
   }
 
   #bounded({from, to}: DocidWindow): DocidWindow {
-    return {from: Math.max(0, from), to: Math.min(to, this.ceiling())}
+    return {from: Math.max(0, from), to: Math.min(to, this.state.ceiling())}
   }
 
   /** Returns all matching docids of the range in order, or null if there are more than a few. */
@@ -221,12 +232,17 @@ export class ZvecReads {
 }
 
 /** A query for the docids of the matches. */
-function docidsOf({text, columns}: EngineFilter): Pick<ZVecQuery, 'filter' | 'outputFields'> {
-  return {filter: text, outputFields: [...new Set([docidColumn, ...columns])]}
+function docidsOf(filter: EngineFilter): Pick<RowQuery, 'filter' | 'outputFields'> {
+  return {filter, outputFields: [...new Set([docidColumn, ...filteredColumns(filter)])]}
+}
+
+/** Each comparison is an operator with its value, such as `>= 5`. */
+export function docidFilter(...comparisons: readonly string[]): EngineFilter {
+  return comparisons.map((comparison) => ({column: docidColumn, text: `${docidColumn} ${comparison}`}))
 }
 
 export function windowExpression({from, to}: DocidWindow): EngineFilter {
-  return {text: `${docidColumn} >= ${from} AND ${docidColumn} < ${to}`, columns: [docidColumn]}
+  return docidFilter(`>= ${from}`, `< ${to}`)
 }
 
 /** Yields windows that cover the range in order; each is twice as wide as the previous one, up to zvec's limit. */

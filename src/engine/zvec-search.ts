@@ -15,7 +15,7 @@ import {BestHits} from './best-hits.js'
 import type {Columns} from './columns.js'
 import {deepScan} from './deep-scan.js'
 import type {Hit, VectorSearch} from './engine.js'
-import {both, type EngineFilter} from './filter/compile.js'
+import {both, type EngineFilter} from './filter/engine-filter.js'
 import {matches} from './filter/evaluate.js'
 import {rerankMax} from './index-types/compressed.js'
 import {scoreOf} from './metric.js'
@@ -198,8 +198,8 @@ export class ZvecSearch {
         topk: count,
         outputFields: onlyKeys ? [] : reader.outputFields,
         includeVector: reader.includeVector,
+        filter,
         ...(params === undefined ? {} : {params}),
-        ...(filter.text === '' ? {} : {filter: filter.text}),
       })
       if (!onlyKeys) return rows.map(hitOf)
       const hits = hitsOfKeys(rows)

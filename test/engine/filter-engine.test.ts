@@ -1,13 +1,13 @@
 /**
  * Compares the engine's answers to filters with a direct evaluation of the filter: random documents, updates, deletes,
  * index builds and reopened engines, and random filters over every type and every kind of index. `SEED=<n>` replays a
- * run.
+ * run, and `FILTERS=<n>` makes it longer.
  */
 import {mkdtemp, rm} from 'node:fs/promises'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {afterAll, beforeAll, describe, expect, it} from 'vitest'
-import {columnsOf} from '../../src/engine/columns.js'
+import {columnsOf, type ScalarColumn} from '../../src/engine/columns.js'
 import type {VectorEngine} from '../../src/engine/engine.js'
 import {matches} from '../../src/engine/filter/evaluate.js'
 import {openZvecEngine} from '../../src/engine/zvec-engine.js'
@@ -19,7 +19,7 @@ import {documentOf, indexed, spaceOf, vectorField} from './spaces.js'
 
 const ids = {fields: [], vectors: []} as const
 const rounds = 4
-const filtersPerRound = 40
+const filtersPerRound = Number(process.env.FILTERS ?? 40)
 const documentsPerRound = 300
 
 const space = spaceOf(
@@ -47,6 +47,7 @@ const space = spaceOf(
 )
 const {scalarByField} = columnsOf(space)
 const fields = [...scalarByField.values()]
+const integerFields = fields.filter(({type}) => type === FieldType.int)
 
 const ints = [0, 1, -1, 2, 3, 7, 100, 2 ** 31 - 1, -(2 ** 31), 2 ** 30]
 const longs = [
@@ -129,7 +130,7 @@ function randomDocument(docid: number, random: SeededRandom): StoredDocument {
   )
 }
 
-function randomCondition(random: SeededRandom, {field, type} = random.pick(fields)): Condition {
+function randomCondition(random: SeededRandom, {field, type}: ScalarColumn): Condition {
   if (type === FieldType.string || type === FieldType.stringArray) {
     const value = Array.from({length: random.below(20) === 0 ? 2_000 : random.below(4)}, (_, index) =>
       index > 3 ? `value ${index}` : randomText(random),
@@ -145,11 +146,15 @@ function randomCondition(random: SeededRandom, {field, type} = random.pick(field
 }
 
 function randomFilter(random: SeededRandom, depth = 1): Filter {
-  const only = random.below(3) === 0 ? random.pick(fields) : undefined
+  // Several conditions on one field become a list or a range, and only integers are numbers for the engine.
+  const few = random.below(2) === 0 ? [random.pick(fields)] : integerFields
+  const chosen = random.below(2) === 0 ? few : fields
   return {
     operator: random.pick(['AND', 'OR']),
     conditions: Array.from({length: 1 + random.below(4)}, () =>
-      depth < 3 && random.below(4) === 0 ? randomFilter(random, depth + 1) : randomCondition(random, only),
+      depth < 3 && random.below(4) === 0
+        ? randomFilter(random, depth + 1)
+        : randomCondition(random, random.pick(chosen)),
     ),
   }
 }
@@ -159,6 +164,17 @@ function shown(filter: Filter): string {
   return JSON.stringify(filter, (_, value: unknown) =>
     typeof value === 'bigint' ? `${value}n` : typeof value === 'string' ? value.slice(0, 60) : value,
   ).slice(0, 2_000)
+}
+
+function orders([a, b, c]: readonly [string, string, string]): (readonly [string, string, string])[] {
+  return [
+    [a, b, c],
+    [a, c, b],
+    [b, a, c],
+    [b, c, a],
+    [c, a, b],
+    [c, b, a],
+  ]
 }
 
 const seed = testSeed()
@@ -230,6 +246,36 @@ describe(`filters, seed ${seed}`, () => {
     }
     const everything = await engine.scan(0, next, next, {fields: 'all', vectors: ['feature']})
     expect(everything).toEqual([...model.values()].sort((a, b) => a.docid - b.docid))
+  })
+
+  it('keep lists of integers in any order of indexed and other fields, also after indexes have changed', async () => {
+    const compared = (field: string, operator: '=' | '!=' | '>', value: number): Condition => ({field, operator, value})
+    const anyOf = (field: string): Filter => ({
+      operator: 'OR',
+      conditions: [0, 1, 7].map((n) => compared(field, '=', n)),
+    })
+    const noneOf = (field: string): Filter => ({
+      operator: 'AND',
+      conditions: [2, 3].map((n) => compared(field, '!=', n)),
+    })
+    const checkAll = async () => {
+      for (const [first, second, third] of orders(['int_bare', 'int_inverted', 'int_bitmap'])) {
+        for (const listOf of [anyOf, noneOf]) {
+          const conditions = [compared(first, '>', -1), compared(second, '!=', 100), listOf(third)]
+          await check({operator: 'AND', conditions})
+          await check({operator: 'AND', conditions: [listOf(first), listOf(second), listOf(third)]})
+        }
+      }
+    }
+    await checkAll()
+    const others = space.fields.filter(({name}) => name !== 'int_bare' && name !== 'int_inverted')
+    const changed = spaceOf(
+      [...others, indexed('int_bare', 'integer'), {name: 'int_inverted', type: 'integer'}],
+      space.indexes,
+    )
+    await engine.changeIndexes(changed, {add: [], remove: []})
+    await checkAll()
+    await engine.changeIndexes(space, {add: [], remove: []})
   })
 
   it('work up to the limits of their size, and are refused beyond them', async () => {

@@ -189,7 +189,7 @@ describe('a filter', () => {
     const row = new Map(
       [...scalarByField.values()].map((column) => [column.name, column.encode(values[column.field] ?? 0)]),
     )
-    const isFound = alternatives.some(({text: expression}) => expression === '' || isTrue(expression, row))
+    const isFound = alternatives.some((alternative) => alternative.every(({text: condition}) => isTrue(condition, row)))
     expect(isFound).toBe(matches(asked, {fields: values}, scalarByField))
   })
 
@@ -201,7 +201,9 @@ describe('a filter', () => {
       assert(column !== undefined, `${field} is a field`)
       const row = new Map([[column.name, column.encode(value)]])
       const alternatives = compileFilter(asked, nullableByField)
-      const isFound = alternatives.some(({text: expression}) => expression === '' || isTrue(expression, row))
+      const isFound = alternatives.some((alternative) =>
+        alternative.every(({text: condition}) => isTrue(condition, row)),
+      )
       expect(isFound).toBe(matches(asked, {fields: {[field]: value}}, nullableByField))
     },
   )

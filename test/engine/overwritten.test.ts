@@ -10,7 +10,7 @@ import type {ZVecCollection, ZVecDoc} from '@zvec/zvec'
 import {afterAll, beforeAll, describe, expect, it} from 'vitest'
 import {columnsOf} from '../../src/engine/columns.js'
 import type {VectorEngine, VectorSearch} from '../../src/engine/engine.js'
-import type {EngineFilter} from '../../src/engine/filter/compile.js'
+import {everything} from '../../src/engine/filter/engine-filter.js'
 import {ReadGate} from '../../src/engine/read-gate.js'
 import {openZvecEngine} from '../../src/engine/zvec-engine.js'
 import {ZvecReads} from '../../src/engine/zvec-reads.js'
@@ -113,6 +113,11 @@ describe.each(['FLAT', 'HNSW'])('a document that is overwritten during a read, w
   }, 60_000)
 })
 
+function readsOf(collection: ZVecCollection, ceiling: number): ZvecReads {
+  const state = {ceiling: () => ceiling, isIndexed: () => false}
+  return new ZvecReads(collection, columnsOf(spaceOf([vectorField(2)])), new ReadGate(), state)
+}
+
 it('a read is repeated if zvec has lost the vectors of a row to a concurrent write', async () => {
   let failures = 3
   const query = async () => {
@@ -120,7 +125,7 @@ it('a read is repeated if zvec has lost the vectors of a row to a concurrent wri
     return [{id: 'k0'}]
   }
   const collection = {query} as unknown as ZVecCollection
-  const reads = new ZvecReads(collection, columnsOf(spaceOf([vectorField(2)])), new ReadGate(), () => 1)
+  const reads = readsOf(collection, 1)
   expect(await reads.rows({topk: 1, includeVector: true})).toEqual([{id: 'k0'}])
 })
 
@@ -130,7 +135,7 @@ it('a read is repeated if zvec returns a row without one of its columns', async 
     {id: 'k0', fields: {docid: 0, long_id: ''}},
   ]
   const collection = {query: async () => [found.shift()]} as unknown as ZVecCollection
-  const reads = new ZvecReads(collection, columnsOf(spaceOf([vectorField(2)])), new ReadGate(), () => 1)
+  const reads = readsOf(collection, 1)
   const rows = await reads.rows({topk: 1, outputFields: ['docid', 'long_id']})
   expect(rows).toEqual([{id: 'k0', fields: {docid: 0, long_id: ''}}])
 })
@@ -142,7 +147,7 @@ it.each([
   const rowsFound = [...Array.from({length: copies}, () => 0), ...all.slice(1)].map((docid) => ({fields: {docid}}))
   const query = async ({topk = 0}) => rowsFound.slice(0, topk)
   const collection = {query} as unknown as ZVecCollection
-  const reads = new ZvecReads(collection, columnsOf(spaceOf([vectorField(2)])), new ReadGate(), () => documents)
+  const reads = readsOf(collection, documents)
   expect((await reads.all({}, all.length)).length).toBe(rowsFound.length)
 })
 
@@ -170,7 +175,7 @@ it('a search returns a document once even if zvec finds its old row and its new 
     ceiling: () => documents,
     ids: {areInColumn: false},
   }
-  const search = new ZvecSearch(partition, plan, query, [{text: ''} as EngineFilter])
+  const search = new ZvecSearch(partition, plan, query, [everything])
   const hits = await search.nearest(new Float32Array(2), 10)
   expect(hits.map(({document}) => document.docid)).toEqual(all.slice(0, 10))
 })

@@ -12,23 +12,12 @@ import {assert} from '../../errors/assert.js'
 import {nullText, type ScalarColumn} from '../columns.js'
 import {quoteText} from '../safe-text.js'
 import {boundOf, isNullTest, isTerms, type NullCondition} from './bound.js'
+import {both, type EngineFilter, everything} from './engine-filter.js'
 import {mergeAll, mergeAny, type Test, type TestedValue} from './merge-tests.js'
 import {checkFilterSize} from './size.js'
 
-export interface EngineFilter {
-  /** Empty if every document matches. */
-  readonly text: string
-  /**
-   * The columns that the text refers to. A query without a vector must return them: otherwise zvec fails ("mismatching
-   * schema size") when it uses the index of one segment and the rows of another.
-   */
-  readonly columns: readonly string[]
-}
-
 /** zvec refuses longer lists after CONTAIN_ANY. */
 const containMax = 32
-
-export const everything: EngineFilter = {text: '', columns: []}
 
 export function compileFilter(
   filter: Filter | null,
@@ -71,18 +60,11 @@ function flat({operator, conditions}: Filter): readonly (Condition | Filter)[] {
 
 function filterOf({name}: ScalarColumn, text: boolean | string): readonly EngineFilter[] {
   if (typeof text === 'boolean') return text ? [everything] : []
-  return [{text, columns: [name]}]
+  return [[{column: name, text}]]
 }
 
 function combined(left: readonly EngineFilter[], right: readonly EngineFilter[]): readonly EngineFilter[] {
   return left.flatMap((one) => right.map((other) => both(one, other)))
-}
-
-/** Returns a filter for the documents that meet both. */
-export function both(left: EngineFilter, right: EngineFilter): EngineFilter {
-  if (left.text === '') return right
-  if (right.text === '') return left
-  return {text: `${left.text} AND ${right.text}`, columns: [...new Set([...left.columns, ...right.columns])]}
 }
 
 function textOfAll(column: ScalarColumn, conditions: readonly Condition[]): boolean | string {

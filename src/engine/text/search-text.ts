@@ -11,6 +11,7 @@ import {CodedError, paramError} from '../../errors/coded-error.js'
 import type {TextColumn} from '../columns.js'
 import type {TextFindings, TextHit, TextSearch} from '../engine.js'
 import {compileFilter} from '../filter/compile.js'
+import {filteredColumns} from '../filter/engine-filter.js'
 import {matches} from '../filter/evaluate.js'
 import type {WriteWatch} from '../write-watch.js'
 import type {ZvecGeneration} from '../zvec-generation.js'
@@ -83,14 +84,14 @@ async function candidates(
 ): Promise<TextHit[]> {
   const reader = new RowReader(columns, projection)
   const found = new Map<string, TextHit>()
-  for (const {text, columns: ofFilter} of compileFilter(filter, columns.scalarByField)) {
+  for (const alternative of compileFilter(filter, columns.scalarByField)) {
     const rows = await reads.rows({
       fieldName: name,
       fts: {matchString: words.join(' ')},
       topk: wanted * candidatesEach + candidatesMore,
-      outputFields: [...new Set([...reader.outputFields, name, ...ofFilter])],
+      outputFields: [...new Set([...reader.outputFields, name, ...filteredColumns(alternative)])],
       includeVector: reader.includeVector,
-      ...(text === '' ? {} : {filter: text}),
+      filter: alternative,
     })
     notes?.indexed(rows.length)
     for (const row of rows) found.set(row.id, hitOf(reader.read(row), String(row.fields[name])))

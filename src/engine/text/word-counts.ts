@@ -7,7 +7,7 @@
  * written, so that a common word costs its queries once.
  */
 import {docidColumn, type TextColumn} from '../columns.js'
-import type {ZvecReads} from '../zvec-reads.js'
+import {docidFilter, type ZvecReads} from '../zvec-reads.js'
 
 const exactMax = 200
 /** The factor by which the counted part shrinks while it has too many documents with the word. */
@@ -60,7 +60,7 @@ async function shareOf(word: string, column: string, {reads, documents, ceiling}
       fts: {matchString: word},
       topk: exactMax,
       outputFields: [docidColumn],
-      ...(width === ceiling ? {} : {filter: `${docidColumn} >= ${ceiling - width}`}),
+      ...(width === ceiling ? {} : {filter: docidFilter(`>= ${ceiling - width}`)}),
     })
     if (found.length < exactMax || width <= exactMax) {
       const part = Math.max(1, (documents * width) / ceiling)
@@ -73,7 +73,7 @@ async function shareOf(word: string, column: string, {reads, documents, ceiling}
 async function lengthOf(column: string, {reads, documents, ceiling}: Counted): Promise<number> {
   const width = Math.ceil((exactMax * ceiling) / Math.max(1, documents))
   const rows = await reads.rows({
-    filter: `${docidColumn} >= ${Math.max(0, ceiling - width)}`,
+    filter: docidFilter(`>= ${Math.max(0, ceiling - width)}`),
     topk: exactMax,
     outputFields: [docidColumn, column],
   })
