@@ -1,7 +1,7 @@
 import type {DocumentSchema} from '../admin/documents/document-schema.js'
+import type {OpenSpace} from '../admin/documents/open-space.js'
 import type {DocumentRecord, Selection} from '../admin/documents/read-documents.js'
 import {spaceNamed} from '../admin/entities/space-row.js'
-import type {MasterCalls} from '../admin/session/master-calls.js'
 import {sentence, type Text} from '../entity/sentence.js'
 import {CodedError} from '../errors/coded-error.js'
 import {BaseCommand} from './base-command.js'
@@ -37,13 +37,9 @@ export abstract class DocumentsCommand<C extends Parameters> extends BaseCommand
     return {...super.presentation, filter: null, limit: null}
   }
 
-  protected async open(space: string): Promise<{readonly calls: MasterCalls; readonly schema: DocumentSchema}> {
-    const [{routerCalls}, {documentSchema}] = await Promise.all([
-      import('../admin/documents/router-calls.js'),
-      import('../admin/documents/document-schema.js'),
-    ])
-    const calls = await routerCalls(this.session)
-    return {calls, schema: await documentSchema(calls, spaceNamed(space))}
+  protected async open(space: string): Promise<OpenSpace> {
+    const {openSpace} = await import('../admin/documents/open-space.js')
+    return openSpace(this.session, spaceNamed(space))
   }
 
   protected async selection(

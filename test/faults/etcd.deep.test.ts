@@ -49,6 +49,7 @@ describe('etcd', {timeout: 120_000}, () => {
       expect(health.stdout).toContain(advice)
       expect((await operator.run('doctor', 'VC140')).stdout).toMatch(new RegExp(`cluster .*${advice}\n$`))
       expect((await operator.run('partitions', 'list')).stderr).toContain(advice)
+      expect((await operator.run('documents', 'count', 'db/items')).stdout).toMatch(/^db\/items +100$/m)
       expect(await under.documents()).toHaveLength(100)
     } finally {
       await repair()
@@ -106,7 +107,7 @@ describe('etcd', {timeout: 120_000}, () => {
       /etcd has reached its quota/,
     )
     expect([health.code, health.stdout]).toEqual([10, expect.stringContaining('WRITABLE 2/2   READABLE 2/2')])
-    await operator.says(['doctor', 'VC125'], /critical .* vearchctl master etcd compact --reclaim/)
+    await operator.says(['doctor', 'VC125'], /critical +cluster +etcd has reached .* compact --reclaim/)
     const space =
       '{"name": "more", "partition_num": 1, "replica_num": 1, "fields": [{"name": "v", "type": "vector", "dimension": 2}]}'
     await operator.says(['space', 'create', 'db/more', space, '--check'], /store .*refused .*NOSPACE/)

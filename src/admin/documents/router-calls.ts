@@ -1,6 +1,7 @@
 import {isObject} from '../../entity/json.js'
 import {sentence} from '../../entity/sentence.js'
 import {CodedError} from '../../errors/coded-error.js'
+import type {MetaReading} from '../../meta/reading.js'
 import {MasterCalls} from '../session/master-calls.js'
 import type {Session} from '../session/session.js'
 import {within} from '../snapshot/asking.js'
@@ -12,7 +13,7 @@ export async function routerUrls(session: Session): Promise<readonly string[]> {
       hint: sentence`remove --snapshot and --at`,
     })
   }
-  const addresses = session.target.routers ?? (await registeredRouters(session))
+  const addresses = session.target.routers ?? (await registeredRouters(await session.reading()))
   if (addresses.length > 0) return session.connections.routerUrls(addresses)
   await session.requireCluster()
   throw new CodedError('NOT_FOUND', sentence`no router is registered`, {
@@ -20,23 +21,18 @@ export async function routerUrls(session: Session): Promise<readonly string[]> {
   })
 }
 
-async function registeredRouters(session: Session): Promise<string[]> {
-  const reading = await session.reading()
+export async function registeredRouters(reading: MetaReading): Promise<string[]> {
   const addresses: string[] = []
   for await (const {value} of reading.scan(reading.keys.routerPrefix)) addresses.push(new TextDecoder().decode(value))
   return addresses
 }
 
 /** The routers' own API. They are asked one after the other until one answers. */
-export async function routerCalls(session: Session, routers?: readonly string[]): Promise<MasterCalls> {
+export async function routerCalls(session: Session, routers: readonly string[]): Promise<MasterCalls> {
   const {connections, signal, options} = session
-  const [masters, {user, password}, tls] = await Promise.all([
-    routers ?? routerUrls(session),
-    connections.credentials(),
-    connections.httpTls(),
-  ])
+  const [{user, password}, tls] = await Promise.all([connections.credentials(), connections.httpTls()])
   const onAsk = (question: string) => options.onAsk?.(question)
-  return new MasterCalls({masters, user, password, tls, signal, kind: 'router', onAsk})
+  return new MasterCalls({masters: routers, user, password, tls, signal, kind: 'router', onAsk})
 }
 
 /** Whether all of the routers take vectors as base64. One that does not answer counts as if it did not. */

@@ -82,10 +82,15 @@ function remedy(endpoint: string, state: PortState, host: Host | null): string {
   return state === 'open' ? endAndStartAgain(started, place) : startAgain(started, place)
 }
 
+/** Whether etcd is known to run on its own, and not under the masters. */
+export function hasExternalStore({config}: Pick<ClusterSnapshot, 'config'>): boolean {
+  return config.answered && config.value.config?.global.self_manage_etcd === true
+}
+
 /** Null if etcd answers, or was not asked. */
 export function observedStoreFault({store, metadata, config}: ClusterSnapshot): StoreFault | null {
   if (store.answered || store.noAnswer.reason === 'notAsked') return null
-  const isExternal = config.answered && config.value.config?.global.self_manage_etcd === true
+  const isExternal = hasExternalStore({config})
   const hostOf = (endpoint: string) => (isExternal ? null : registeredMaster(endpoint, 'etcd_client_port', metadata))
   return storeFault(store.noAnswer.ports ?? {}, hostOf, config.answered ? config.value : null)
 }

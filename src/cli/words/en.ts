@@ -91,6 +91,7 @@ export const englishWords: Words = {
       'vearchctl health and vearchctl node list --live ask the servers meanwhile; vearchctl context test checks the connection',
     META_COMPACTED: 'etcd no longer has this revision; read an older snapshot with --snapshot FILE',
     AUTHENTICATION_FAILED: 'set the user with --user and --password-file',
+    PARTITION_NO_LEADER: 'vearchctl doctor',
     SPACE_NOT_EXIST: 'vearchctl space list',
     DB_NOT_EXIST: 'vearchctl db list',
     ALIAS_NOT_EXIST: 'vearchctl alias list',

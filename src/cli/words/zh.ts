@@ -118,6 +118,7 @@ export const chineseWords: Words = {
       '在此期间 vearchctl health 和 vearchctl node list --live 会直接询问服务器；用 vearchctl context test 检查连接',
     META_COMPACTED: 'etcd 中已没有该修订版本；请用 --snapshot FILE 读取较早的快照',
     AUTHENTICATION_FAILED: '用 --user 和 --password-file 指定用户',
+    PARTITION_NO_LEADER: 'vearchctl doctor',
     SPACE_NOT_EXIST: 'vearchctl space list',
     DB_NOT_EXIST: 'vearchctl db list',
     ALIAS_NOT_EXIST: 'vearchctl alias list',

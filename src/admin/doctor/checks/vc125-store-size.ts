@@ -1,4 +1,5 @@
 import {isQuotaReached, storeErrors, storeUse} from '../../health/conditions.js'
+import {hasExternalStore} from '../../masters/store-fault.js'
 import {percent, texts} from '../../messages/message.js'
 import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
 import type {Check} from '../check.js'
@@ -33,17 +34,17 @@ export const vc125: Check = {
   explanation: say('VC125.explain'),
   needs: ['store', 'masters'],
   restsOnAnswers: true,
-  check({store, metadata, masters}) {
-    return [...memberErrors({store, masters, metadata}), ...size({store, metadata})]
+  check(snapshot) {
+    return [...memberErrors(snapshot), ...size(snapshot)]
   },
 }
 
-function memberErrors(snapshot: Pick<ClusterSnapshot, 'store' | 'masters' | 'metadata'>): Found[] {
+function memberErrors(snapshot: ClusterSnapshot): Found[] {
   const isFull = isQuotaReached(snapshot)
   return storeErrors(snapshot).map(({member, master, errors, isSilent, source}) => ({
     // The other members go on without one that does not answer.
     severity: isSilent ? 'warning' : 'critical',
-    subject: {kind: 'master', name: master ?? member},
+    subject: hasExternalStore(snapshot) ? ofCluster : {kind: 'master', name: master ?? member},
     message: isSilent ? say('VC125.silent', {errors}) : say(isFull ? 'VC125.full' : 'VC125.errors', {errors}),
     evidence: [evidence(source, {member_id: member, errors})],
     next: `vearchctl master etcd ${isSilent ? 'status' : isFull ? 'compact --reclaim' : 'alarm'}`,
