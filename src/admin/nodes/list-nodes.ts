@@ -52,10 +52,12 @@ export async function listNodes(meta: MetaReading, filter: NodeFilter = {}): Pro
 
 export function nodeListing(snapshot: ClusterSnapshot, filter: NodeFilter = {}): Listing<NodeRow> {
   const {metadata} = snapshot
-  // A master that answers and has no record is a registered one under another address.
+  const processes = observedProcesses(snapshot)
+  // A master that answers and has no record may be a registered one that was asked under another address.
+  const hasUnasked = processes.some(({line, answer}) => line.role === 'master' && answer === undefined)
   const all = [
-    ...observedProcesses(snapshot)
-      .filter(({record, line}) => record !== undefined || line.state === 'silent')
+    ...processes
+      .filter(({record, line}) => record !== undefined || line.state === 'silent' || !hasUnasked)
       .map(processRow),
     ...nodeLines(snapshot).map((line) => serverRow(line, snapshot)),
   ]

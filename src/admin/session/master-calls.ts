@@ -85,7 +85,10 @@ export class MasterCalls {
       sentence`no ${kind} responded to ${method} ${path}: ${failures.join('; ')}`,
       {
         outcome: mayHaveActed ? 'unknown' : 'rejected',
-        hint: sentence`check that they are running with vearchctl context test, or choose others with --${kind}`,
+        hint:
+          mayHaveActed && kind === 'master'
+            ? sentence`the change may have been made, or may go on when a master runs again: look at its object before you repeat it`
+            : sentence`check that they are running with vearchctl context test, or choose others with --${kind}`,
       },
     )
   }

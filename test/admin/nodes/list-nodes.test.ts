@@ -3,7 +3,7 @@ import {type NodeState, nodeListing} from '../../../src/admin/nodes/list-nodes.j
 import type {Answer} from '../../../src/admin/snapshot/answer.js'
 import type {Source} from '../../../src/admin/snapshot/source.js'
 import {nodeId} from '../../../src/entity/ids.js'
-import {ClusterFixture, keys} from '../cluster-fixture.js'
+import {ClusterFixture, fromMaster, keys} from '../cluster-fixture.js'
 
 const router = '10.0.0.8'
 const closed = {reason: 'unreachable', detail: 'connect ECONNREFUSED', ports: {address: 'closed'}} as const
@@ -35,4 +35,13 @@ test.each<[string, (cluster: ClusterFixture) => unknown, string, NodeState]>([
   const cluster = new ClusterFixture()
   change(cluster)
   expect(nodeListing(cluster.snapshot()).rows.find(({id}) => id === node)?.state).toBe(state)
+})
+
+test('a master without a record is listed, unless it may be a registered one under another address', () => {
+  const cluster = new ClusterFixture()
+  cluster.masters = [fromMaster('http://localhost:8817', {})]
+  const masters = () => nodeListing(cluster.snapshot(), {role: 'master'}).rows.map(({id, state}) => `${id} ${state}`)
+  expect(masters()).toEqual(['m1 known'])
+  for (const key of cluster.records.keys()) if (key.startsWith(keys.memberPrefix)) cluster.records.delete(key)
+  expect(masters()).toEqual(['localhost:8817 up'])
 })

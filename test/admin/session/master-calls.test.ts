@@ -93,6 +93,7 @@ describe('a write request', () => {
     await expect(calls([broken.url, spare.url]).call('POST', '/dbs/a')).rejects.toMatchObject({
       errorName: 'SERVICE_UNAVAILABLE',
       outcome: 'unknown',
+      hint: expect.stringContaining('may have been made'),
       exitCode: 4,
       detail: expect.stringContaining(broken.url),
     })

@@ -186,6 +186,8 @@ export const commandSentences: Readonly<Record<string, string>> = {
   'to see what does not respond: vearchctl health --explain': '查看哪个节点没有响应：vearchctl health --explain',
   'wait longer with --timeout 60s': '用 --timeout 60s 等待更久',
   'no {} responded to {} {}: {}': '没有 {0} 响应 {1} {2}：{3}',
+  'the change may have been made, or may go on when a master runs again: look at its object before you repeat it':
+    '更改可能已经完成，也可能在 master 恢复后继续：重试之前请先查看相关对象',
   'check that they are running with vearchctl context test, or choose others with --{}':
     '用 vearchctl context test 检查它们是否在运行，或用 --{0} 选择其他地址',
   'set the user with --user and --password-file': '用 --user 和 --password-file 指定用户',
