@@ -134,14 +134,14 @@ export class PartitionMaintenance {
   #due(refreshIntervalMs: number, isPinning: boolean): (() => Promise<void>) | null {
     const {state, clock, intervalMs} = this.parts
     const {appliedIndex, changedIndex} = state
-    const isSettled = changedIndex <= this.#checkpointedIndex && appliedIndex === this.#settledIndex
     const now = clock.nowMs()
     if (now - this.#failedAt < retryMs) return null
-    if (isSettled && !isPinning) {
-      const isDue = this.#isOlderWasteful && now - this.#checkpointedAt >= intervalMs
-      return isDue ? () => this.#turns.run(() => this.#removeOlder()) : null
-    }
     if (isPinning) return () => this.#turns.run(() => this.#unpin())
+    if (changedIndex <= this.#checkpointedIndex) {
+      if (this.#isOlderWasteful && now - this.#checkpointedAt >= intervalMs)
+        return () => this.#turns.run(() => this.#removeOlder())
+      if (appliedIndex === this.#settledIndex) return null
+    }
     const status = state.engine.status()
     if (status.isOutdated) return () => this.buildIndex({rebuild: false, onlyStructure: true})
     if (now - this.#policyCheckedAt >= refreshIntervalMs && this.#isIndexDue(status, refreshIntervalMs)) {
