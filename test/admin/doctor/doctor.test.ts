@@ -19,6 +19,17 @@ const faulty: Change = (cluster) => {
   cluster.records.delete(keys.partition(partitionId(1)))
 }
 
+test('a replica on a server that does not answer is not counted as up', () => {
+  const snapshot = fixture((cluster) => {
+    cluster.fail(3)
+    cluster.stick(2)
+  })
+  const {findings} = examine(snapshot, {codes: ['VC103']})
+  expect(findings.map(({message}) => messageText(message))).toContain(
+    '1 of 3 replicas up; node 3 is down; no answer from node 2',
+  )
+})
+
 test('what servers wait for when they start comes first: etcd and the masters', () => {
   const away = 'connect ECONNREFUSED'
   const {findings} = examine(

@@ -15,7 +15,7 @@ const say = texts({
   'VC103.explain':
     'Fewer replicas are up than the space requires. Losing another one may make the partition unavailable or lose data. Start the servers again, or rebuild their replicas on other servers with `vearchctl node recover`.',
   VC103:
-    '{live} of {wanted} {wanted|replica|replicas} up[; {dead|node|nodes} {dead} {dead|is|are} down][; {leaseless|node|nodes} {leaseless} {leaseless|runs|run} without a lease][; {silent|node|nodes} {silent} {silent|does|do} not respond: down, cut off or frozen]',
+    '{live} of {wanted} {wanted|replica|replicas} up[; {dead|node|nodes} {dead} {dead|is|are} down][; {leaseless|node|nodes} {leaseless} {leaseless|runs|run} without a lease][; {silent|node|nodes} {silent} {silent|does|do} not respond: down, cut off or frozen][; no answer from {unanswered|node|nodes} {unanswered}]',
 })
 
 export const vc103: Check = {
@@ -40,10 +40,12 @@ export const vc103: Check = {
       // Without any replica there is no leader, which is VC101.
       if (live === 0 && lost !== undefined) return []
       if (live >= wanted || (lost === undefined && observed.change?.add !== undefined)) return []
+      // These alone are no finding, because a busy machine explains them. They are not known to be up either.
+      const unanswered = replicas.filter((node) => ['late', 'unreachable'].includes(contactWith(node, snapshot)))
       return [
         {
           subject: ofPartition(observed.id),
-          message: say('VC103', {live, wanted, dead: down, leaseless, silent}),
+          message: say('VC103', {live: live - unanswered.length, wanted, dead: down, leaseless, silent, unanswered}),
           evidence: [evidence(sourceOfRecord(space), {replica_num: wanted, replicas})],
           next:
             lost === undefined

@@ -26,7 +26,7 @@ export const doctorChinese = {
   'VC103.explain':
     '在线的副本少于空间的要求。再失去一个副本就可能不可用或丢失数据。请重新启动服务器，或用 `vearchctl node recover` 在其他服务器上重建副本。',
   VC103:
-    '{wanted} 个副本中有 {live} 个在线[；节点 {dead} 已下线][；节点 {leaseless} 在运行，但没有租约][；节点 {silent} 无响应：已停机、断网或冻结]',
+    '{wanted} 个副本中有 {live} 个在线[；节点 {dead} 已下线][；节点 {leaseless} 在运行，但没有租约][；节点 {silent} 无响应：已停机、断网或冻结][；节点 {unanswered} 未应答]',
   'VC104.title': '元数据、raft 与服务器的副本列表不一致',
   'VC104.explain':
     '分区的副本记录在四处：空间记录（放置）、分区记录（路由）、raft 组（有投票权的成员）和服务器（数据）。成员变更中途停止会使它们不一致。以 raft 组为准，其余三处据此更正。',
