@@ -76,7 +76,7 @@ export function vectorFieldsOf(space: SpaceInfo): readonly VectorField[] {
       const index = indexes.find(({fields}) => fields.includes(name))
       if (index === undefined) return []
       const [, parameter, usual] = efforts.find(([type]) => type.test(index.type.toUpperCase())) ?? []
-      const {metric_type: metric = 'L2'} = index.params ?? {}
+      const {metric_type: metric = index.type.toUpperCase() === 'HNSW' ? 'L2' : 'InnerProduct'} = index.params ?? {}
       const effort =
         parameter === undefined ? null : {parameter, usual: Number(index.params?.[parameter] ?? usual) || (usual ?? 1)}
       return [{name, metric: String(metric), effort}]
