@@ -5,6 +5,7 @@
 
 import {partitionsLostWithout} from '../nodes/stop-objections.js'
 import type {ClusterSnapshot} from '../snapshot/cluster-snapshot.js'
+import {machineOfRouter} from '../snapshot/known-routers.js'
 import {leadersByNode} from '../snapshot/node-load.js'
 import type {ServerProcess} from './server-process.js'
 
@@ -32,7 +33,7 @@ export function upgradeSteps(
   const shared = processes.filter(({roles}) => roles.some((role) => role !== 'ps'))
   const hosts = (role: string) => new Set(shared.filter(({roles}) => roles.includes(role)).map(({host}) => host))
   const masters = [...metadata.members.values()].map(({value}) => value.address ?? value.name)
-  const routers = [...metadata.routers.keys()]
+  const routers = [...new Set([...metadata.routers.keys()].map(machineOfRouter))]
   const [mastersElsewhere, routersElsewhere] = [hosts('master'), hosts('router')]
   const commands: Command[] = [
     {command: 'vearchctl meta backup before-upgrade.jsonl', machine: null},

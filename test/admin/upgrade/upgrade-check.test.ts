@@ -8,7 +8,7 @@ import {type UpgradeFacts, upgradeCheck} from '../../../src/admin/upgrade/upgrad
 import {nodeId} from '../../../src/entity/ids.js'
 import {storedFormats} from '../../../src/ps/stored-formats.js'
 import {testConfig} from '../../ps/fixtures.js'
-import {ClusterFixture} from '../cluster-fixture.js'
+import {ClusterFixture, keys} from '../cluster-fixture.js'
 
 function processOf(node: number, changes: Partial<ServerProcess> = {}): ServerProcess {
   return {nodes: [nodeId(node)], host: `10.0.0.${node}`, roles: ['ps'], formats: storedFormats, ...changes}
@@ -34,6 +34,16 @@ describe('the check of an upgrade', () => {
     expect(at('vearch@master')).toBeLessThan(at('node stop'))
     expect(at('vearch@router')).toBeGreaterThan(commands.lastIndexOf(stops.at(-1) ?? ''))
     expect(steps.map(({step}) => step)).toEqual(steps.map((_, index) => index + 1))
+  })
+
+  it('names the machine of routers once, and without their ports', () => {
+    const fixture = new ClusterFixture()
+    for (const address of ['10.0.0.7:9001', '10.0.0.7:9011'])
+      fixture.records.set(`${keys.routerPrefix}${address}`, address)
+    const machines = check(fixture).steps.flatMap(({command, machine}) =>
+      command.includes('@router') ? [machine] : [],
+    )
+    expect(machines.filter((machine) => machine?.startsWith('10.0.0.7'))).toEqual(['10.0.0.7'])
   })
 
   it('names the partitions that lose their majority, and accepts the pause in the command', () => {
