@@ -12,21 +12,33 @@ import type {RunRequest, WorkerReply} from './worker.js'
  */
 const runMsMax = 600_000
 
+/**
+ * A simulated process that is killed leaves listeners on signals of `AbortSignal.any`. Node.js keeps such signals for ever, and
+ * with them about 25 MB of each run. So a worker is replaced after this many.
+ */
+const runsMax = 40
+
+interface Worker {
+  readonly child: ChildProcess
+  runs: number
+}
+
 export class WorkerPool {
-  readonly #idle: ChildProcess[] = []
+  readonly #idle: Worker[] = []
 
   /** `program` is the compiled `worker.ts`. */
   constructor(private readonly program = join(import.meta.dirname, 'worker.js')) {}
 
   async run(request: RunRequest): Promise<WorkerReply> {
-    const worker = this.#idle.pop() ?? launchWorker(this.program)
-    const reply = await replyFrom(worker, request)
-    this.#idle.push(worker)
+    const worker = this.#idle.pop() ?? {child: launchWorker(this.program), runs: 0}
+    const reply = await replyFrom(worker.child, request)
+    if (++worker.runs < runsMax) this.#idle.push(worker)
+    else worker.child.disconnect()
     return reply
   }
 
   stop(): void {
-    for (const worker of this.#idle) worker.disconnect()
+    for (const {child} of this.#idle) child.disconnect()
   }
 }
 
