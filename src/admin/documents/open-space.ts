@@ -25,6 +25,8 @@ export async function openSpace(session: Session, name: SpaceName): Promise<Open
 /** Tries `fallback` if the usual source is late or cannot be reached. If that has nothing either, the usual source decides. */
 async function withFallback<T>(session: Session, usual: Promise<T>, fallback: () => Promise<T | null>): Promise<T> {
   const {env, signal, options} = session
+  // An interrupted command no longer waits for it.
+  usual.catch(() => {})
   try {
     return await within(() => usual, env, {signal, nodeTimeoutMs: options.nodeTimeoutMs})
   } catch (thrown) {

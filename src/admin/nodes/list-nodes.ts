@@ -55,9 +55,10 @@ export function nodeListing(snapshot: ClusterSnapshot, filter: NodeFilter = {}):
   const processes = observedProcesses(snapshot)
   // A master that answers and has no record may be a registered one that was asked under another address.
   const hasUnasked = processes.some(({line, answer}) => line.role === 'master' && answer === undefined)
+  const listsUnrecorded = !hasUnasked && metadata.bytes > 0
   const all = [
     ...processes
-      .filter(({record, line}) => record !== undefined || line.state === 'silent' || !hasUnasked)
+      .filter(({record, line}) => record !== undefined || line.state === 'silent' || listsUnrecorded)
       .map(processRow),
     ...nodeLines(snapshot).map((line) => serverRow(line, snapshot)),
   ]
