@@ -195,6 +195,8 @@ describe('every command', {timeout: 400_000}, () => {
       if (asksNobody.has(id)) return code !== healthyExits.get(id)
       // These commands ask the servers that were there when etcd last answered.
       if (isFrozen && usesRemembered.has(id)) return code === healthyExits.get(id) && code !== 0
+      // These ask the routers that were there, if they have time left (`test/faults/etcd.deep.test.ts` expects their answer).
+      if (isFrozen && id.startsWith('documents:') && code === healthyExits.get(id)) return false
       return code !== (id === 'wait' ? 124 : 4)
     })
     expect(wrong).toEqual([])
