@@ -45,7 +45,7 @@ export type RowColumns = Required<Pick<ZVecQuery, 'outputFields' | 'includeVecto
 type RowQuery = Omit<ZVecQuery, 'filter'> & {readonly filter?: EngineFilter}
 
 /** What changes about a collection while it is open. */
-export interface ReadState {
+export interface ColumnState {
   /** Greater than every docid. */
   ceiling(): number
   isIndexed(column: string): boolean
@@ -83,7 +83,7 @@ export class ZvecReads {
     private readonly collection: ZVecCollection,
     private readonly columns: Columns,
     private readonly gate: ReadGate,
-    private readonly state: ReadState,
+    private readonly state: ColumnState,
     /** The request that reads; null if every read is a request of its own. */
     private readonly reader: EngineReader | null = null,
   ) {}
