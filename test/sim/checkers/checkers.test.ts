@@ -205,6 +205,11 @@ const table: readonly Row[] = [
     found: null,
   },
   {
+    name: 'the old leader stores its commit with a vote that arrives after the election',
+    stream: [...three, voted(2, 1, 3), led(3, 1), voted(2, 2, 1), kept(3, 2, 1, 2), led(1, 2, 1), applied(1, 2)],
+    found: null,
+  },
+  {
     name: 'a leader is informed of a commit only by nodes that have its own entries',
     stream: [...three, voted(2, 2, 1), led(1, 2, 1), log(2, 3, 2), kept(2, 2, 1, 2), applied(1, 2)],
     found: 'P1 a leader committed an entry of an older term by counting replicas',

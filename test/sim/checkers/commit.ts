@@ -145,11 +145,12 @@ export class CommitChecker implements Checker {
 
   /**
    * A node may be slow to apply what it knows to be committed. It may then inform the next leader first, together with
-   * its vote.
+   * its vote. That vote may be stored before the election ends, and arrive after it.
    */
-  #rememberCommit({group, node, commit}: HardStateStored): void {
+  #rememberCommit({group, node, term, commit}: HardStateStored): void {
     const leadership = this.#newestLeaderships.get(group)
-    if (leadership === undefined || this.#logs.get(`${group} ${node}`)?.terms.includes(leadership.term)) return
+    if (leadership === undefined) return
+    if (this.#logs.get(`${group} ${node}`)?.terms.includes(Math.max(term, leadership.term))) return
     this.#committed.set(group, Math.max(commit, this.#committed.get(group) ?? 0))
   }
 
