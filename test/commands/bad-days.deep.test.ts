@@ -45,6 +45,10 @@ const operatesNode3 = ['node:log-level', 'node:logs', 'node:stop']
 const usesRemembered = new Set(
   'doctor health status top node:show partitions:show router:list why:node why:partition why:space'.split(' '),
 )
+/** These commands ask the routers that were there when etcd last answered. They first wait for etcd, so they get more time. */
+const usesRememberedRouters = new Set(
+  ['count', 'delete', 'export', 'get', 'sample', 'search', 'upsert'].map((verb) => `documents:${verb}`),
+)
 /** These commands run other commands. */
 const runsOthers = new Set(['run'])
 
@@ -114,10 +118,11 @@ async function everyCommand({isSilent = false, ...options}: DayOptions = {}) {
   for (const name of ['config', 'ps1', 'ps2', 'ps3']) await copyFile(conf, `${name}.toml`)
   const answers = new Map<string, Answers>()
   const waiting = [...exampleLines()].filter(([id]) => !endless.has(id) && (isSilent || !waitsForMore.has(id))).values()
-  const common = ['--timeout', `${timeoutMs}ms`, '--node-timeout', `${nodeTimeoutMs}ms`, ...flags]
+  const timeoutMsOf = (id: string) => (usesRememberedRouters.has(id) ? Math.max(timeoutMs, 60_000) : timeoutMs)
+  const common = ['--node-timeout', `${nodeTimeoutMs}ms`, ...flags]
   const next = async () => {
     for (const [id, words] of waiting) {
-      const args = [...words.filter((word) => !flags.includes(word)), ...common]
+      const args = [...words.filter((word) => !flags.includes(word)), '--timeout', `${timeoutMsOf(id)}ms`, ...common]
       if (!words.includes('--conf')) args.push('--conf', conf)
       const text = await room.run(args, environment())
       const json = await room.run([...args, '--json'], environment())
@@ -126,7 +131,7 @@ async function everyCommand({isSilent = false, ...options}: DayOptions = {}) {
   }
   await Promise.all(Array.from({length: isSilent ? answersMax : atOnce}, next))
   const faults = [...answers].flatMap(([id, answer]) =>
-    [...faultsOf(id, answer, timeoutMs)].map((fault) => `${id}: ${fault}`),
+    [...faultsOf(id, answer, timeoutMsOf(id))].map((fault) => `${id}: ${fault}`),
   )
   expect(faults).toEqual([])
   return answers
@@ -195,8 +200,7 @@ describe('every command', {timeout: 400_000}, () => {
       if (asksNobody.has(id)) return code !== healthyExits.get(id)
       // These commands ask the servers that were there when etcd last answered.
       if (isFrozen && usesRemembered.has(id)) return code === healthyExits.get(id) && code !== 0
-      // These ask the routers that were there, if they have time left (`test/faults/etcd.deep.test.ts` expects their answer).
-      if (isFrozen && id.startsWith('documents:') && code === healthyExits.get(id)) return false
+      if (isFrozen && usesRememberedRouters.has(id)) return code !== healthyExits.get(id)
       return code !== (id === 'wait' ? 124 : 4)
     })
     expect(wrong).toEqual([])
