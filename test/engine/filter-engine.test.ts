@@ -10,6 +10,7 @@ import {afterAll, beforeAll, describe, expect, it} from 'vitest'
 import {columnsOf, type ScalarColumn} from '../../src/engine/columns.js'
 import type {VectorEngine} from '../../src/engine/engine.js'
 import {matches} from '../../src/engine/filter/evaluate.js'
+import {checkFilterSize} from '../../src/engine/filter/size.js'
 import {openZvecEngine} from '../../src/engine/zvec-engine.js'
 import type {Condition, FieldValue, Filter, StoredDocument} from '../../src/entity/document.js'
 import {FieldType} from '../../src/entity/field.js'
@@ -159,6 +160,19 @@ function randomFilter(random: SeededRandom, depth = 1): Filter {
   }
 }
 
+/** A few random filters are beyond the limits of their size, which have a test of their own. */
+function allowedFilter(random: SeededRandom): Filter {
+  for (;;) {
+    const filter = randomFilter(random)
+    try {
+      checkFilterSize(filter)
+      return filter
+    } catch (thrown) {
+      expect(thrown).toMatchObject({errorName: 'PARAM_ERROR'})
+    }
+  }
+}
+
 /** Shortens a filter for the messages of failed assertions, because a replay does not need its full text. */
 function shown(filter: Filter): string {
   return JSON.stringify(filter, (_, value: unknown) =>
@@ -242,7 +256,7 @@ describe(`filters, seed ${seed}`, () => {
         await engine.close()
         engine = await openZvecEngine(join(directory, 'live'), space)
       }
-      for (let count = 0; count < filtersPerRound; count++) await check(randomFilter(random))
+      for (let count = 0; count < filtersPerRound; count++) await check(allowedFilter(random))
     }
     const everything = await engine.scan(0, next, next, {fields: 'all', vectors: ['feature']})
     expect(everything).toEqual([...model.values()].sort((a, b) => a.docid - b.docid))
