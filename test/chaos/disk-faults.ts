@@ -58,7 +58,8 @@ export async function writeUntilFull(path: string, leave: number): Promise<void>
   }
 }
 
-const isOfLog = (call: string) => /<[^>]*\/raft\/[^>]*>/.test(call)
+/** Other files are in the log's directory too, such as the count of starts. No write is acknowledged on the strength of them. */
+const isOfLog = (call: string) => /<[^>]*\/raft\/[^>]*\.wal\b[^>]*>/.test(call)
 
 /** Makes every sync fail until the server has noticed. */
 export async function syncError(arena: Arena, fault: Fault): Promise<StartedFault> {
@@ -80,7 +81,8 @@ export async function syncError(arena: Arena, fault: Fault): Promise<StartedFaul
   if (wasInjected) arena.count('fsync EIO')
   // An engine that cannot sync is not opened until later. That is allowed, because no write is acknowledged on the
   // strength of its files.
-  if (injected.some(isOfLog) && !hasDied) arena.broken.push(`P1: ${place} went on after a failed sync`)
+  const ofLog = injected.find(isOfLog)
+  if (ofLog !== undefined && !hasDied) arena.broken.push(`P1: ${place} went on after a failed sync: ${ofLog}`)
   if (!hasDied) await daemon.kill()
   daemon.start()
   release()

@@ -5,7 +5,7 @@ import {expect} from 'vitest'
 
 const main = join(import.meta.dirname, '..', '..', 'dist', 'test', 'chaos', 'main.js')
 
-/** Runs the chaos program as an operator would, and fails with all of its output. */
+/** Runs the chaos program as an operator would, and fails with all of its output, the violations first. */
 export async function keepsItsPromises(seed: number, minutes: number): Promise<void> {
   const args = [main, '--seed', String(seed), '--minutes', String(minutes)]
   const child = spawn(process.execPath, args, {stdio: ['ignore', 'pipe', 'inherit']})
@@ -14,5 +14,6 @@ export async function keepsItsPromises(seed: number, minutes: number): Promise<v
     said += text
   })
   const [code] = await once(child, 'close')
-  expect(code, said).toBe(0)
+  const [faults, ...verdict] = said.split(/^(?=chaos: \d|the run failed)/m)
+  expect(code, [...verdict, faults].join('')).toBe(0)
 }
