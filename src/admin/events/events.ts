@@ -44,7 +44,7 @@ export async function* clusterEvents(session: Session, options: EventOptions): A
   const streams = (signal: AbortSignal) => [
     metadataEvents(session, {...options, signal}),
     planEvents(journal, {catalogue, clock, signal}),
-    ...(withRoles ? [roleEvents(session, {signal})] : []),
+    ...(withRoles ? [roleEvents(session, signal)] : []),
   ]
   for await (const event of merged(options.signal, streams)) {
     if (isWanted(event)) yield event

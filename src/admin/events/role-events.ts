@@ -20,10 +20,7 @@ interface Reader {
 }
 
 /** Yields new events, until the signal is aborted. */
-export async function* roleEvents(
-  session: Session,
-  {signal}: {readonly signal: AbortSignal},
-): AsyncGenerator<ClusterEvent> {
+export async function* roleEvents(session: Session, signal: AbortSignal): AsyncGenerator<ClusterEvent> {
   const {clock} = session.env
   const nodes = await session.nodes()
   const readers = new Map<NodeId, Reader>()

@@ -16,18 +16,14 @@ export async function waitHealthy(session: Session, wanted: 'ok' | 'degraded'): 
       if (last.word === 'OK' || (last.word === 'DEGRADED' && wanted === 'degraded')) return last
     } catch (thrown) {
       // The metadata may become readable again during the wait.
-      if (!(thrown instanceof CodedError) || thrown.errorName !== 'META_UNREACHABLE') {
-        if (!signal.aborted) throw thrown
-      }
+      const isUnreadable = thrown instanceof CodedError && thrown.errorName === 'META_UNREACHABLE'
+      if (!isUnreadable && !signal.aborted) throw thrown
     }
     await env.clock.sleep(everyMs, signal).catch(() => {})
   }
   options.interrupt.throwIfAborted()
-  throw new CodedError(
-    'NOT_YET',
-    sentence`the cluster is not ${wanted}: ${last?.word ?? 'its metadata cannot be read'}`,
-    {
-      hint: 'vearchctl health --explain',
-    },
-  )
+  const state = last?.word ?? 'its metadata cannot be read'
+  throw new CodedError('NOT_YET', sentence`the cluster is not ${wanted}: ${state}`, {
+    hint: 'vearchctl health --explain',
+  })
 }

@@ -87,21 +87,13 @@ export async function collect(sources: SnapshotSources, {signal, nodeTimeoutMs}:
   const [store, leases, masters, {nodes, isSignkeyRefused}, failedNodes, routers, disks] = await Promise.all([
     askStore(sources, options),
     askLeases(sources, metadata, options),
-    each(sources.masters, (master) =>
-      patiently(
-        async (limits) =>
-          withPorts(
-            await masterReport(master, clock, (ask) => within(ask, sources, limits)),
-            [master.url],
-            sources,
-            isHttpTaken,
-          ),
-        sources,
-        options,
-      ),
-    ),
+    each(sources.masters, (master) => {
+      const ask = (limits: AskOptions) => masterReport(master, clock, (get) => within(get, sources, limits))
+      return askProcess(ask, master.url, isHttpTaken, sources, options)
+    }),
     askNodes(sources, metadata, options),
-    askFailedNodes(sources, metadata, options),
+    // The answer tells whether a server without a lease has ended, does not respond, or runs without reaching etcd.
+    askEachNode(sources, metadata.keys.cluster, [...lastAddresses(metadata)], options),
     askRouters(sources, metadata, options),
     Promise.all((sources.disks ?? []).map((read) => read())),
   ])
@@ -126,17 +118,19 @@ export async function collect(sources: SnapshotSources, {signal, nodeTimeoutMs}:
   return clusterSnapshot(metadata.rememberedAtMs === undefined ? facts : withAnswers(facts))
 }
 
-/** Asks a process that is there and silent once more. */
-async function patiently<T>(
+/** Asks a master, router or server, and once more if its process is there and silent. */
+async function askProcess<T>(
   ask: (options: AskOptions) => Promise<Answer<T>>,
-  {patienceMs = () => 0}: Pick<SnapshotSources, 'patienceMs'>,
+  address: string,
+  isTaken: IsTaken,
+  sources: SnapshotSources,
   options: AskOptions,
 ): Promise<Answer<T>> {
   const isSilent = (given: Answer<T>) => !given.answered && isThere(given.noAnswer)
-  const first = await ask(options)
-  const nodeTimeoutMs = isSilent(first) ? patienceMs() : 0
+  const first = await withPorts(await ask(options), [address], sources, isTaken)
+  const nodeTimeoutMs = isSilent(first) ? (sources.patienceMs?.() ?? 0) : 0
   if (nodeTimeoutMs <= 0) return first
-  const second = await ask({...options, nodeTimeoutMs})
+  const second = await withPorts(await ask({...options, nodeTimeoutMs}), [address], sources, isTaken)
   if (second.answered || !isSilent(second)) return second
   return {...second, noAnswer: {...second.noAnswer, wasAskedAgain: true}}
 }
@@ -167,7 +161,7 @@ const noConfig: Source = {from: 'config', path: '--conf', line: null}
 const noJournal: Source = {from: 'journal', path: 'meta backup'}
 
 /** The settings of the configuration file, or Vearch's defaults without one. */
-export function settingsOf(config: Answer<LoadedConfig>): ClusterSettings {
+function settingsOf(config: Answer<LoadedConfig>): ClusterSettings {
   if (!config.answered || config.value.config === null) return clusterSettingsDefault
   const {ps, global} = config.value.config
   return {
@@ -217,21 +211,16 @@ async function askLeases(
   if (store === null) return unanswered('notAsked', sources.metadata.place, source)
   const records: readonly StoredRecord<unknown>[] = [...servers.values(), ...routers.values(), ...locks]
   const leases = [...new Set(records.flatMap(({lease}) => (lease === null ? [] : [lease])))]
-  const asked = await each(leases, (lease) =>
-    answer(
-      source,
-      (signal) => store.leaseTimeToLive(lease, {signal, timeoutMs: options.nodeTimeoutMs}),
-      sources,
-      options,
-    ),
-  )
-  const failure = asked.find((one) => !one.answered)
-  if (failure?.answered === false) return failure
-  return answered(new Map(leases.map((lease, at) => [lease, valueOrNull(asked[at])])), source)
-}
-
-function valueOrNull<T>(given: Answer<T> | undefined): T | null {
-  return given?.answered === true ? given.value : null
+  const asked = await each(leases, async (lease) => {
+    const ask = (signal: AbortSignal) => store.leaseTimeToLive(lease, {signal, timeoutMs: options.nodeTimeoutMs})
+    return [lease, await answer(source, ask, sources, options)] as const
+  })
+  const left = new Map<LeaseId, number | null>()
+  for (const [lease, given] of asked) {
+    if (!given.answered) return given
+    left.set(lease, given.value)
+  }
+  return answered(left, source)
 }
 
 async function askNodes(
@@ -239,10 +228,8 @@ async function askNodes(
   {keys, servers}: Metadata,
   options: AskOptions,
 ): Promise<{readonly nodes: ReadonlyMap<NodeId, Answer<NodeReport>>; readonly isSignkeyRefused: boolean}> {
-  const asked = await each([...servers], async ([node, {value}]) => {
-    return [node, await askNode(sources, keys.cluster, node, value, options)] as const
-  })
-  const nodes = new Map(asked)
+  const addresses = [...servers].map(([node, {value}]) => [node, value] as const)
+  const nodes = await askEachNode(sources, keys.cluster, addresses, options)
   if (nodes.size === 0 || hasNodeReports({nodes})) return {nodes, isSignkeyRefused: false}
   const isSignkeyRefused = [...nodes.values()].some(refusesSignkey)
   const patient = {...options, nodeTimeoutMs: options.nodeTimeoutMs * masterTimeoutFactor}
@@ -272,25 +259,21 @@ function withoutKeyFaults(nodes: ReadonlyMap<NodeId, Answer<NodeReport>>): Reado
   )
 }
 
-/** The answer tells whether a server without a lease has ended, does not respond, or runs without reaching etcd. */
-async function askFailedNodes(
+async function askEachNode(
   sources: SnapshotSources,
-  metadata: Metadata,
+  cluster: string,
+  addresses: readonly (readonly [NodeId, ServerAddress])[],
   options: AskOptions,
-): Promise<ReadonlyMap<NodeId, Answer<NodeReport>>> {
-  const asked = await each([...lastAddresses(metadata)], async ([node, address]) => {
-    return [node, await askNode(sources, metadata.keys.cluster, node, address, options)] as const
+): Promise<Map<NodeId, Answer<NodeReport>>> {
+  const asked = await each(addresses, async ([node, address]) => {
+    return [node, await askNode(sources, cluster, node, address, options)] as const
   })
   return new Map(asked)
 }
 
 /** Of the servers that should hold replicas and have no lease. Until a master notices, only the record of their start tells. */
-function lastAddresses({
-  servers,
-  failServers,
-  startedServers,
-  partitions,
-}: Metadata): ReadonlyMap<NodeId, ServerAddress> {
+function lastAddresses(metadata: Metadata): ReadonlyMap<NodeId, ServerAddress> {
+  const {servers, failServers, startedServers, partitions} = metadata
   const failed = [...failServers].map(([node, {value}]): [NodeId, ServerAddress] => [node, value.server])
   const isMissing = (node: NodeId) => !servers.has(node) && !failServers.has(node) && startedServers.has(node)
   const missing = [...partitions.values()].flatMap(({value}) => (value.replicas ?? []).filter(isMissing))
@@ -302,39 +285,24 @@ function lastAddresses({
 }
 
 async function askRouters(
-  {router = null, ...sources}: SnapshotSources,
+  sources: SnapshotSources,
   metadata: Metadata,
   options: AskOptions,
 ): Promise<ReadonlyMap<string, Answer<RouterReport>>> {
-  const asked = await each(
-    [...knownRouters(metadata)],
-    async ([name, address]): Promise<[string, Answer<RouterReport>]> => {
-      const source: Source = {from: 'router', router: address, question: 'GET /'}
-      if (router === null) return [name, unanswered('notAsked', 'not available in this mode', source)]
-      const given = await patiently(
-        async (limits) =>
-          withPorts(
-            await answer(source, (signal) => router(address, signal), sources, limits),
-            [address],
-            sources,
-            isHttpTaken,
-          ),
-        sources,
-        options,
-      )
-      const isOther = given.answered && !['', metadata.keys.cluster].includes(given.value.cluster)
-      return [name, isOther ? unanswered('impostor', `router of cluster ${given.value.cluster}`, source) : given]
-    },
-  )
+  const {router = null} = sources
+  const asked = await each([...knownRouters(metadata)], async ([name, address]) => {
+    const source: Source = {from: 'router', router: address, question: 'GET /'}
+    if (router === null) return [name, unanswered('notAsked', 'not available in this mode', source)] as const
+    const ask = (limits: AskOptions) => answer(source, (signal) => router(address, signal), sources, limits)
+    const given = await askProcess(ask, address, isHttpTaken, sources, options)
+    const isOther = given.answered && !['', metadata.keys.cluster].includes(given.value.cluster)
+    return [name, isOther ? unanswered('impostor', `router of cluster ${given.value.cluster}`, source) : given] as const
+  })
   return new Map(asked)
 }
 
 function isIdentityMismatch(given: Answer<NodeReport> | undefined): boolean {
   return given?.answered === false && given.noAnswer.reason === 'impostor'
-}
-
-function notAsked(node: NodeId): Answer<NodeReport> {
-  return unanswered('notAsked', 'not available in this mode', {from: 'node', node, question: 'partitionInfo'})
 }
 
 async function askNode(
@@ -346,7 +314,8 @@ async function askNode(
 ): Promise<Answer<NodeReport>> {
   const {ip: host, rpc_port: port} = server
   const {nodes, isAsked = () => true} = sources
-  if (nodes === null || !isAsked(node)) return notAsked(node)
+  if (nodes === null || !isAsked(node))
+    return unanswered('notAsked', 'not available in this mode', {from: 'node', node, question: 'partitionInfo'})
   const source: Source = {from: 'node', node, question: `partitionInfo at ${host}:${port}`}
   const ask = async (signal: AbortSignal, timeoutMs: number): Promise<NodeReport> => {
     const call = {timeoutMs, signal}
@@ -358,14 +327,10 @@ async function askNode(
     const {nodeId, cluster: name, aheadMs} = identity
     return {identity: {node: nodeId, cluster: name}, partitions, stats, aheadMs, unopened}
   }
-  const asked = await patiently(
-    async (limits) =>
-      withPorts(
-        await answer(source, (signal) => ask(signal, limits.nodeTimeoutMs), sources, limits),
-        [authorityOf(host, port)],
-        sources,
-        (_, portOf) => isPortTaken(server, portOf),
-      ),
+  const asked = await askProcess(
+    (limits) => answer(source, (signal) => ask(signal, limits.nodeTimeoutMs), sources, limits),
+    authorityOf(host, port),
+    (_, portOf) => isPortTaken(server, portOf),
     sources,
     options,
   )

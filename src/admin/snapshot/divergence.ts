@@ -3,7 +3,7 @@
  * rightly differ, so they are never compared. Neither are those that are applying entries at that moment.
  */
 import type {NodeId} from '../../entity/ids.js'
-import type {ObservedPartition} from './observed-partition.js'
+import type {ObservedPartition, ObservedReplica} from './observed-partition.js'
 import type {Source} from './source.js'
 
 export interface Divergence {
@@ -27,7 +27,7 @@ export function divergence({replicas}: ObservedPartition): Divergence[] {
 }
 
 /** Groups the replicas that can be compared with each other. */
-export function contentsByApplied(replicas: Iterable<ReplicaOf>): Map<number, ReplicaContent[]> {
+export function contentsByApplied(replicas: Iterable<ObservedReplica>): Map<number, ReplicaContent[]> {
   const groups = new Map<number, ReplicaContent[]>()
   for (const {node, info, source} of replicas) {
     if (info?.raft_status === undefined || info.applying === true || source === null) continue
@@ -39,5 +39,3 @@ export function contentsByApplied(replicas: Iterable<ReplicaOf>): Map<number, Re
   }
   return groups
 }
-
-type ReplicaOf = ObservedPartition['replicas'] extends ReadonlyMap<NodeId, infer Replica> ? Replica : never

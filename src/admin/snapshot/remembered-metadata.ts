@@ -17,6 +17,7 @@ import {ContentReading, type MetaContent, type MetaReading} from '../../meta/rea
 import type {KeyValue} from '../../meta/store.js'
 import {elapsedText} from '../messages/message.js'
 import type {Session} from '../session/session.js'
+import type {MetadataSource} from './collect.js'
 
 const bytesMax = 16 * 1024 * 1024
 /** Writing more than this takes a noticeable time, so a copy of that size is replaced only when it is a minute old. */
@@ -24,7 +25,7 @@ const quickBytesMax = 1024 * 1024
 const freshMs = 60_000
 
 /** Reads the metadata and remembers it. A copy that cannot be written is no reason to fail. */
-export class RememberingReading implements MetaReading {
+export class RememberingReading implements MetadataSource {
   readonly #kvs = new Map<string, KeyValue>()
   #bytes = 0
 
@@ -40,10 +41,6 @@ export class RememberingReading implements MetaReading {
 
   get revision(): number {
     return this.reading.revision
-  }
-
-  get(key: string): Promise<KeyValue | null> {
-    return this.reading.get(key)
   }
 
   async *scan(prefix: string): AsyncGenerator<KeyValue> {
