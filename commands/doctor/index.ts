@@ -7,7 +7,7 @@ import {junitOf} from '../../src/admin/doctor/output/junit.js'
 import {sarifOf} from '../../src/admin/doctor/output/sarif.js'
 import type {Catalogue} from '../../src/admin/messages/message.js'
 import {planJournal} from '../../src/admin/plan/apply-plan.js'
-import type {ClusterSnapshot} from '../../src/admin/snapshot/cluster-snapshot.js'
+import {type ClusterSnapshot, originOf} from '../../src/admin/snapshot/cluster-snapshot.js'
 import {collectSnapshot} from '../../src/admin/snapshot/collect-snapshot.js'
 import {BaseCommand} from '../../src/cli/base-command.js'
 import {findingView, gapLines} from '../../src/cli/finding-view.js'
@@ -79,7 +79,6 @@ Exit code 0: no problems, or notes only; 10: warnings; 11: critical problems; 8:
     const {findings, unchecked} = examination
     if (file !== undefined) await this.#writeFixes(file, snapshot, findings)
     const catalogue = await this.catalogue()
-    const {place, revision} = snapshot.metadata
     const text = reportText(output?.report ?? null, examination, catalogue)
     const gone =
       baseline === null || baseline.gone.length === 0
@@ -87,7 +86,7 @@ Exit code 0: no problems, or notes only; 10: warnings; 11: critical problems; 8:
         : [sentence`fixed since that plan: ${baseline.gone.join(', ')}`]
     return {
       rows: findings,
-      source: `${place}, revision ${revision}`,
+      source: originOf(snapshot),
       warnings: [
         ...gapLines(examination, {isComplete: this.globals.verbose || this.presentation.format !== 'table'}),
         ...gone,

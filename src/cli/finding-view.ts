@@ -1,6 +1,6 @@
 import type {Check, Gap} from '../admin/doctor/check.js'
-import type {CheckResult, Examination} from '../admin/doctor/examination.js'
-import {type Finding, type Severity, subjectText} from '../admin/doctor/finding.js'
+import type {Examination} from '../admin/doctor/examination.js'
+import {type Finding, findingText, type Severity, subjectText} from '../admin/doctor/finding.js'
 import type {MuteRow} from '../admin/doctor/mute-finding.js'
 import {evidenceText} from '../admin/doctor/output/sarif.js'
 import {type Catalogue, messageText, texts} from '../admin/messages/message.js'
@@ -17,7 +17,7 @@ const tones: Readonly<Record<Severity, Tone | null>> = {critical: 'bad', warning
 
 export function findingView(catalogue: Catalogue): View<Finding> {
   return {
-    name: ({code, subject}) => `${code} ${subjectText(subject)}`,
+    name: findingText,
     columns: {
       code: {get: ({code}) => code},
       severity: {get: ({severity}) => severity, tone: ({severity}) => tones[severity]},
@@ -75,7 +75,7 @@ function gapText({source, subject, why, flag}: Gap, codes: readonly string[]): T
   return sentence`skipped ${checks} (${source} unavailable: ${why})`
 }
 
-export function explainedCheck({code, title, explanation, needs}: CheckResult['check'], catalogue: Catalogue): string {
+export function explainedCheck({code, title, explanation, needs}: Check, catalogue: Catalogue): string {
   const sources = say('doctor.sources', {sources: [...new Set(['metadata', ...needs])]})
   const repair = isRepairable(code) ? [say('doctor.repair', {command: `vearchctl repair ${code}`})] : []
   const lines = [sources, ...repair].map((message) => `${messageText(message, catalogue)}\n`).join('')

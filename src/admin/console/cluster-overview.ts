@@ -7,9 +7,9 @@ import {partitionChangeUnderWay} from '../../entity/partition-change.js'
 import {shellCommand} from '../../entity/shell-word.js'
 import {catalogue as doctorChecks} from '../doctor/catalogue.js'
 import {examine} from '../doctor/doctor.js'
-import {type Severity, type Subject, severities} from '../doctor/finding.js'
+import {bySeverity, type Severity, type Subject, severities} from '../doctor/finding.js'
 import {processFault} from '../health/conditions.js'
-import type {HealthShare, HealthWord} from '../health/health.js'
+import type {Health} from '../health/health.js'
 import {statusCard} from '../health/status-card.js'
 import {registeredMaster} from '../masters/registered-master.js'
 import {type Catalogue, messageText, texts} from '../messages/message.js'
@@ -17,21 +17,16 @@ import {type LiveNodeState, nodeState} from '../nodes/node-state.js'
 import {type PartitionState, partitionHealth} from '../partitions/partition-health.js'
 import {type ReplicaLine, replicaLines} from '../partitions/replica-line.js'
 import {rateFigures} from '../requests/rate-figures.js'
-import type {Answer} from '../snapshot/answer.js'
+import {type Answer, masterUrlOf} from '../snapshot/answer.js'
 import {type ClusterSnapshot, spaceName} from '../snapshot/cluster-snapshot.js'
-import {docsOf, intendedReplicas, type ObservedPartition} from '../snapshot/observed-partition.js'
-import {isServing} from '../snapshot/replica-facts.js'
+import {docsOf, type ObservedPartition} from '../snapshot/observed-partition.js'
+import {isServing, namedNodes} from '../snapshot/replica-facts.js'
 
 export interface ClusterOverview {
   readonly cluster: string
   /** ISO 8601. */
   readonly takenAt: string
-  readonly health: {
-    readonly word: HealthWord
-    readonly writable: HealthShare
-    readonly readable: HealthShare
-    readonly reasons: readonly string[]
-  }
+  readonly health: Pick<Health, 'word' | 'writable' | 'readable'> & {readonly reasons: readonly string[]}
   readonly docs: number | null
   readonly masters: readonly ShownProcess[]
   readonly routers: readonly ShownProcess[]
@@ -156,7 +151,7 @@ export function* overviewSteps(
     },
     docs,
     masters: snapshot.masters.map((answer) => {
-      const url = answer.source.from === 'master' ? answer.source.master : ''
+      const url = masterUrlOf(answer)
       const name = registeredMaster(url, 'api_port', snapshot.metadata)?.name
       return {...(name === undefined ? {} : {name}), ...shownProcess(url, answer)}
     }),
@@ -194,10 +189,8 @@ function shownProcess(address: string, answer: Answer<unknown>): ShownProcess {
 }
 
 function shownNodes(snapshot: ClusterSnapshot): ShownNode[] {
-  const {metadata, nodes, partitions} = snapshot
-  const ids = new Set([...metadata.servers.keys(), ...metadata.failServers.keys()])
-  for (const observed of partitions.values()) for (const node of intendedReplicas(observed)) ids.add(node)
-  return [...ids]
+  const {metadata, nodes} = snapshot
+  return [...namedNodes(snapshot)]
     .sort((a, b) => a - b)
     .map((id) => {
       const server = metadata.servers.get(id)?.value ?? metadata.failServers.get(id)?.value.server
@@ -265,7 +258,7 @@ function* shownFindings(snapshot: ClusterSnapshot, catalogue: Catalogue): Genera
     }
     yield
   }
-  return shown.sort((a, b) => severities.indexOf(a.severity) - severities.indexOf(b.severity))
+  return shown.sort(bySeverity)
 }
 
 function shownSubject({kind, name}: Subject, {metadata}: ClusterSnapshot, catalogue: Catalogue): string {

@@ -2,23 +2,21 @@
  * One check of the doctor: a pure function of the cluster snapshot. It declares the sources that it needs, so that its
  * result without them is "not checked" and never "ok".
  */
-import type {Message} from '../messages/message.js'
-import type {Answer} from '../snapshot/answer.js'
+import {type Message, texts} from '../messages/message.js'
+import {type Answer, masterUrlOf} from '../snapshot/answer.js'
 import type {ClusterSnapshot} from '../snapshot/cluster-snapshot.js'
-import type {Found, Severity, Subject} from './finding.js'
+import {type Found, ofMaster, ofNode, ofRouter, type Severity, type Subject} from './finding.js'
 
-export const sourceKinds = [
-  'metadata',
-  'store',
-  'leases',
-  'masters',
-  'nodes',
-  'routers',
-  'disks',
-  'config',
-  'backups',
-] as const
-export type SourceKind = (typeof sourceKinds)[number]
+export type SourceKind =
+  | 'metadata'
+  | 'store'
+  | 'leases'
+  | 'masters'
+  | 'nodes'
+  | 'routers'
+  | 'disks'
+  | 'config'
+  | 'backups'
 
 export const groups = ['partitions', 'metadata', 'nodes', 'resources', 'configuration'] as const
 export type CheckGroup = (typeof groups)[number]
@@ -38,7 +36,16 @@ export interface Check {
   readonly restsOnAnswers?: true
   /** Whether the findings are about etcd and the masters, for which servers and routers that start wait. */
   readonly isOfMasters?: true
-  check(snapshot: ClusterSnapshot): readonly Found[]
+  check(snapshot: ClusterSnapshot): Iterable<Found>
+}
+
+type CheckInEnglish = Omit<Check, 'title' | 'explanation'> & {readonly title: string; readonly explanation: string}
+
+/** Translations of the title and the explanation have the ids `VC101.title` and `VC101.explain`. */
+export function doctorCheck(check: CheckInEnglish): Check {
+  const [title, explanation] = [`${check.code}.title`, `${check.code}.explain`]
+  const say = texts({[title]: check.title, [explanation]: check.explanation})
+  return {...check, title: say(title), explanation: say(explanation)}
 }
 
 /** A source that a check needs and that did not answer. */
@@ -53,8 +60,13 @@ export interface Gap {
 
 /** Returns the parts of a source that did not answer. */
 export function gapsOf(snapshot: ClusterSnapshot, kind: SourceKind): readonly Gap[] {
-  const one = (answer: Answer<unknown>): Gap[] =>
-    answer.answered ? [] : [{source: kind, subject: null, why: `${answer.noAnswer.detail}`}]
+  const one = (answer: Answer<unknown>, subject: Subject | null = null): Gap[] =>
+    answer.answered ? [] : [{source: kind, subject, why: answer.noAnswer.detail}]
+  // If no server of a source answered, that is reported as one gap instead of one for each.
+  const several = (asked: readonly (readonly [Answer<unknown>, Subject])[]): Gap[] => {
+    const gaps = asked.flatMap(([answer, subject]) => one(answer, subject))
+    return gaps[0] !== undefined && gaps.length === asked.length ? [{...gaps[0], subject: null}] : gaps
+  }
   const unnamed = (flag: string): Gap[] => [{source: kind, subject: null, why: `needs ${flag}`, flag}]
   switch (kind) {
     case 'metadata':
@@ -69,32 +81,13 @@ export function gapsOf(snapshot: ClusterSnapshot, kind: SourceKind): readonly Ga
       return one(snapshot.lastBackup)
     case 'disks':
       if (snapshot.disks.length === 0) return unnamed('--data-dir')
-      return snapshot.disks.flatMap(one)
-    case 'masters': {
+      return snapshot.disks.flatMap((disk) => one(disk))
+    case 'masters':
       if (snapshot.masters.length === 0) return unnamed('--master')
-      const named = snapshot.masters.flatMap((answer) => {
-        const name = answer.source.from === 'master' ? answer.source.master : ''
-        return one(answer).map((gap): Gap => ({...gap, subject: {kind: 'master', name}}))
-      })
-      return allOrSome(named, snapshot.masters.length)
-    }
-    case 'routers': {
-      const faults = [...snapshot.routers].flatMap(([name, answer]) =>
-        one(answer).map((gap): Gap => ({...gap, subject: {kind: 'router', name}})),
-      )
-      return allOrSome(faults, snapshot.routers.size)
-    }
-    case 'nodes': {
-      const unreachable = [...snapshot.nodes].flatMap(([node, answer]) =>
-        one(answer).map((gap): Gap => ({...gap, subject: {kind: 'node', name: String(node)}})),
-      )
-      return allOrSome(unreachable, snapshot.nodes.size)
-    }
+      return several(snapshot.masters.map((answer) => [answer, ofMaster(masterUrlOf(answer))]))
+    case 'routers':
+      return several([...snapshot.routers].map(([name, answer]) => [answer, ofRouter(name)]))
+    case 'nodes':
+      return several([...snapshot.nodes].map(([node, answer]) => [answer, ofNode(node)]))
   }
-}
-
-/** If no server of a source answered, that is reported as one gap instead of one for each. */
-function allOrSome(gaps: readonly Gap[], asked: number): readonly Gap[] {
-  const [first] = gaps
-  return first !== undefined && gaps.length === asked ? [{...first, subject: null}] : gaps
 }

@@ -5,8 +5,8 @@ import {exitCode} from '../../errors/codes.js'
 import type {ClusterSnapshot} from '../snapshot/cluster-snapshot.js'
 import {isOvertaken, possibleNow, recordsAsOf} from '../snapshot/overtaken-records.js'
 import {type Check, type Gap, gapsOf, type SourceKind} from './check.js'
-import {type Finding, findingText, type Severity, severities} from './finding.js'
-import {isMuted, type Mute, mutesIn} from './mutes.js'
+import {bySeverity, type Finding, findingText, type Severity} from './finding.js'
+import {isMuted, mutesIn} from './mutes.js'
 
 export interface Examination {
   readonly results: readonly CheckResult[]
@@ -48,17 +48,22 @@ export function examineBy(
       return {check, verdict: 'notChecked', findings: 0, gaps: [{source: 'metadata', subject: null, why}]}
     }
     const found = findingsOf(check, snapshot).filter(
-      (finding) => isAtLeast(finding.severity, severity) && !known.has(findingText(finding)),
+      (finding) => bySeverity(finding, {severity}) <= 0 && !known.has(findingText(finding)),
     )
-    const [hidden, shown] = split(found, mutes)
-    append(findings, shown)
-    append(muted, hidden)
+    let shown = 0
+    for (const finding of found) {
+      if (isMuted(finding, mutes)) muted.push(finding)
+      else {
+        findings.push(finding)
+        shown++
+      }
+    }
     const missing = check.needs.flatMap((kind) => {
       const ofKind = gaps.get(kind) ?? gapsOf(snapshot, kind)
       gaps.set(kind, ofKind)
       return ofKind
     })
-    return {check, verdict: verdictOf(shown.length, missing), findings: shown.length, gaps: missing}
+    return {check, verdict: verdictOf(shown, missing), findings: shown, gaps: missing}
   })
   const first = hasNoMaster(given) ? checks.filter(({isOfMasters}) => isOfMasters === true) : []
   const isFirst = ({code}: Finding) => first.some((check) => check.code === code)
@@ -67,7 +72,7 @@ export function examineBy(
 }
 
 export function findingsOf({code, severity, check}: Check, snapshot: ClusterSnapshot): Finding[] {
-  return check(snapshot).map((found) => ({severity, ...found, next: possibleNow(found.next, snapshot), code}))
+  return Array.from(check(snapshot), (found) => ({severity, ...found, next: possibleNow(found.next, snapshot), code}))
 }
 
 /** While etcd does not answer, nothing can be changed, and partitions that may have moved or gone are not judged. */
@@ -88,10 +93,9 @@ function isOffline({store}: ClusterSnapshot): boolean {
 
 /** Sources that only need another flag, and files on this machine, do not count. */
 function isUnanswered({verdict, gaps}: CheckResult): boolean {
-  const ofCluster = gaps.filter(({source, subject, flag}) => {
-    return subject === null && flag === undefined && !['disks', 'config', 'backups'].includes(source)
-  })
-  return verdict === 'notChecked' && ofCluster.length > 0
+  const isOfCluster = ({source, subject, flag}: Gap) =>
+    subject === null && flag === undefined && !['disks', 'config', 'backups'].includes(source)
+  return verdict === 'notChecked' && gaps.some(isOfCluster)
 }
 
 /**
@@ -106,34 +110,16 @@ export function examinationExit({findings, results, unchecked}: Examination): nu
   return unchecked.length > 0 ? exitCode.partial : exitCode.ok
 }
 
-export function isAtLeast(severity: Severity, threshold: Severity): boolean {
-  return severities.indexOf(severity) <= severities.indexOf(threshold)
-}
-
 function verdictOf(findings: number, gaps: readonly Gap[]): CheckResult['verdict'] {
   if (findings > 0) return 'found'
   if (gaps.length === 0) return 'ok'
   return gaps.some(({subject}) => subject === null) ? 'notChecked' : 'partlyChecked'
 }
 
-function split(findings: readonly Finding[], mutes: readonly Mute[]): [hidden: Finding[], shown: Finding[]] {
-  const [hidden, shown]: [Finding[], Finding[]] = [[], []]
-  for (const finding of findings) (isMuted(finding, mutes) ? hidden : shown).push(finding)
-  return [hidden, shown]
-}
-
-/** Spreading 100,000 findings into `push` would overflow the stack. */
-function append<T>(to: T[], items: readonly T[]): void {
-  for (const item of items) to.push(item)
-}
-
 /** By severity, then by code, after those that have to be repaired first. */
 function sorted(findings: readonly Finding[], isFirst: (finding: Finding) => boolean): Finding[] {
-  const rank = new Map(severities.map((severity, at) => [severity, at]))
   return findings.toSorted(
     (a, b) =>
-      Number(isFirst(b)) - Number(isFirst(a)) ||
-      (rank.get(a.severity) ?? 0) - (rank.get(b.severity) ?? 0) ||
-      (a.code < b.code ? -1 : a.code > b.code ? 1 : 0),
+      Number(isFirst(b)) - Number(isFirst(a)) || bySeverity(a, b) || (a.code < b.code ? -1 : a.code > b.code ? 1 : 0),
   )
 }

@@ -1,7 +1,7 @@
 import type {PartitionId} from '../../entity/ids.js'
 import type {Message, Plain} from '../messages/message.js'
 import type {ObservedRaft} from '../snapshot/observed-partition.js'
-import {type StoredRecord, sourceOfRecord} from '../snapshot/record.js'
+import type {StoredRecord} from '../snapshot/record.js'
 import type {Source} from '../snapshot/source.js'
 
 /**
@@ -11,6 +11,11 @@ import type {Source} from '../snapshot/source.js'
  */
 export const severities = ['critical', 'warning', 'note'] as const
 export type Severity = (typeof severities)[number]
+
+/** Sorts the worst first. */
+export function bySeverity(a: {readonly severity: Severity}, b: {readonly severity: Severity}): number {
+  return severities.indexOf(a.severity) - severities.indexOf(b.severity)
+}
 
 export interface Subject {
   readonly kind:
@@ -60,6 +65,7 @@ export function findingText({code, subject}: Pick<Finding, 'code' | 'subject'>):
 
 export const ofPartition = (id: PartitionId): Subject => ({kind: 'partition', name: String(id)})
 export const ofNode = (id: number): Subject => ({kind: 'node', name: String(id)})
+export const ofMaster = (name: string): Subject => ({kind: 'master', name})
 export const ofRouter = (address: string): Subject => ({kind: 'router', name: address})
 export const ofSpace = (name: string): Subject => ({kind: 'space', name})
 export const ofCluster: Subject = {kind: 'cluster', name: ''}
@@ -69,10 +75,10 @@ export function evidence(source: Source, says: Evidence['says']): Evidence {
 }
 
 export function recordEvidence(
-  record: Pick<StoredRecord<unknown>, 'key' | 'modRevision'>,
+  {key, modRevision}: Pick<StoredRecord<unknown>, 'key' | 'modRevision'>,
   says: Evidence['says'],
 ): Evidence {
-  return {source: sourceOfRecord(record), says}
+  return evidence({from: 'metadata', key, revision: modRevision}, says)
 }
 
 /** Empty if no member answered. */

@@ -20,10 +20,6 @@ export function mutesIn({metadata, takenAtMs}: Pick<ClusterSnapshot, 'metadata' 
   return metadata.mutes.filter(({value}) => value.untilMs > takenAtMs)
 }
 
-export function expiredMutes({metadata, takenAtMs}: Pick<ClusterSnapshot, 'metadata' | 'takenAtMs'>): readonly Mute[] {
-  return metadata.mutes.filter(({value}) => value.untilMs <= takenAtMs)
-}
-
 export function isMuted({code, subject}: Pick<Finding, 'code' | 'subject'>, mutes: readonly Mute[]): boolean {
   return mutes.some(
     ({value}) => value.code === code && (value.subject === null || value.subject === subjectText(subject)),

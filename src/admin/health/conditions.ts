@@ -4,7 +4,7 @@
  */
 import type {NodeId} from '../../entity/ids.js'
 import {registeredMaster} from '../masters/registered-master.js'
-import {type Answer, isNotResponding, type NoAnswer} from '../snapshot/answer.js'
+import {type Answer, isNotResponding, masterUrlOf, type NoAnswer} from '../snapshot/answer.js'
 import {areRecordsOld, type ClusterSnapshot, hasNodeReports} from '../snapshot/cluster-snapshot.js'
 import {leaderOf} from '../snapshot/observed-partition.js'
 import {isServing, unconfirmedBy} from '../snapshot/replica-facts.js'
@@ -196,7 +196,7 @@ export const skewMaxMs = 10_000
 export function clockSkews({masters, nodes}: Pick<ClusterSnapshot, 'masters' | 'nodes'>): ClockSkew[] {
   const ofMasters = masters.flatMap((answer): ClockSkew[] => {
     if (!answer.answered || answer.value.aheadMs === null) return []
-    const name = answer.source.from === 'master' ? answer.source.master : ''
+    const name = masterUrlOf(answer)
     return [{subject: {kind: 'master', name}, aheadMs: answer.value.aheadMs, source: answer.source}]
   })
   const ofNodes = [...nodes].flatMap(([node, answer]): ClockSkew[] => {

@@ -24,7 +24,7 @@ import {
 } from '../partitions/partition-health.js'
 import {otherSignkey} from '../snapshot/answer.js'
 import {areRecordsOld, type ClusterSnapshot, hasNodeReports, spaceName} from '../snapshot/cluster-snapshot.js'
-import {intendedReplicas, type ObservedPartition} from '../snapshot/observed-partition.js'
+import type {ObservedPartition} from '../snapshot/observed-partition.js'
 import {hasVanished, recordsAsOf} from '../snapshot/overtaken-records.js'
 import {
   asServed,
@@ -36,6 +36,7 @@ import {
   lostSpaces,
   type MetadataLoss,
   metadataLoss,
+  namedNodes,
   spacesWithoutDb,
   strandedPartitions,
 } from '../snapshot/replica-facts.js'
@@ -146,6 +147,10 @@ export interface HealthShare {
   readonly unknown: number
 }
 
+export function certainlyNot({count, of, unknown}: HealthShare): number {
+  return of - unknown - count
+}
+
 const examplesMax = 5
 
 export const healthExit: Readonly<Record<HealthWord, number>> = {
@@ -158,13 +163,13 @@ export const healthExit: Readonly<Record<HealthWord, number>> = {
 export function healthOf(snapshot: ClusterSnapshot): Health {
   const count = countPartitions(snapshot)
   const nodes = countNodes(snapshot)
-  const {reasons: nodeReasons} = nodes
   const hasNoReports = snapshot.metadata.servers.size > 0 && !hasNodeReports(snapshot)
   const hasNoRouter = lacksRouters(snapshot)
   const root = missingRoot(snapshot)
   const stranded = strandedPartitions(snapshot)
   const loss = metadataLoss(snapshot)
   const lost = lostSpaces(snapshot)
+  const [damaged, missing] = [lost.filter(({isDamaged}) => isDamaged), lost.filter(({isDamaged}) => !isDamaged)]
   const withoutDb = spacesWithoutDb(snapshot).map(({value}) => spaceName(snapshot, value))
   const silence = silenceReasons(snapshot)
   const cutOff = cutOffRouters(snapshot)
@@ -174,7 +179,7 @@ export function healthOf(snapshot: ClusterSnapshot): Health {
     ...checkReasons(snapshot),
     ...sourceReasons(snapshot),
     ...storeReasons(snapshot),
-    ...nodeReasons,
+    ...nodes.reasons,
     ...machineReasons(snapshot),
   ]
   const hasOtherKey = [...snapshot.nodes.values()].some((one) => !one.answered && one.noAnswer.detail === otherSignkey)
@@ -194,20 +199,16 @@ export function healthOf(snapshot: ClusterSnapshot): Health {
     nodes: nodes.byState,
     // What the tool could not ask comes first, because it limits what all the others mean.
     reasons: [
-      ...[...silence, ...noReports],
+      ...silence,
+      ...noReports,
       ...(hasNoRouter ? [say('health.noRouter')] : []),
       ...(root === null ? [] : [say('health.root', {key: shellWord(root)})]),
       ...(loss === null ? [] : [lossReason(loss, snapshot)]),
-      ...lostReasons(
-        'health.missingSpaces',
-        lost.filter(({isDamaged}) => !isDamaged),
-      ),
+      ...lostReasons('health.missingSpaces', missing),
       ...(withoutDb.length === 0 ? [] : [say('health.missingDbs', shown(withoutDb))]),
-      ...lostReasons(
-        'health.damagedSpaces',
-        lost.filter(({isDamaged}) => isDamaged),
-      ),
-      ...[...count.reasons, ...others],
+      ...lostReasons('health.damagedSpaces', damaged),
+      ...count.reasons,
+      ...others,
     ],
   }
 }
@@ -228,7 +229,6 @@ function wordOf(
   lacksAnswers: boolean,
   hasReasons: boolean,
 ): HealthWord {
-  const certainlyNot = ({count, of, unknown}: HealthShare) => of - unknown - count
   if (isLosing || certainlyNot(writable) > 0 || certainlyNot(readable) > 0) return 'CRITICAL'
   if (lacksAnswers || writable.unknown > 0 || readable.unknown > 0) return 'UNKNOWN'
   const isWhole = partitionStates.every((state) => state === 'ok' || byState[state] === 0)
@@ -318,10 +318,6 @@ function shown<Item>(items: readonly Item[]) {
   return {count: items.length, ...firstExamples(items, examplesMax)}
 }
 
-/**
- * Also counts nodes that only partitions name. Such a node's lease has ended, but no master has recorded the failure
- * yet.
- */
 function countNodes(snapshot: ClusterSnapshot): {byState: Record<LiveNodeState, number>; reasons: readonly Message[]} {
   const byState: Record<LiveNodeState, number> = {
     up: 0,
@@ -334,10 +330,7 @@ function countNodes(snapshot: ClusterSnapshot): {byState: Record<LiveNodeState, 
     stopped: 0,
   }
   const reasons: Message[] = []
-  const {servers, failServers} = snapshot.metadata
-  const nodes = new Set([...servers.keys(), ...failServers.keys()])
-  for (const observed of snapshot.partitions.values()) for (const node of intendedReplicas(observed)) nodes.add(node)
-  for (const node of nodes) {
+  for (const node of namedNodes(snapshot)) {
     const state = nodeState(node, snapshot)
     byState[state]++
     if (state === 'up' || state === 'leased') continue

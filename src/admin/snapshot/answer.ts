@@ -48,6 +48,11 @@ export function isNotResponding({reason}: NoAnswer): boolean {
   return reason === 'late' || reason === 'unreachable'
 }
 
+/** The URL at which a master was asked. */
+export function masterUrlOf({source}: Answer<unknown>): string {
+  return source.from === 'master' ? source.master : ''
+}
+
 export function answered<T>(value: T, source: Source): Answer<T> {
   return {answered: true, value, source}
 }

@@ -63,16 +63,11 @@ export interface ObservedRaft {
   readonly status: RaftStatus
 }
 
-interface Draft {
-  readonly id: PartitionId
-  listing: SpaceListing | null
-  isRemoved: boolean
+type Mutable<T> = {-readonly [Field in keyof T]: T[Field]}
+
+interface Draft extends Mutable<ObservedPartition> {
   readonly moreListings: SpaceListing[]
-  record: StoredRecord<Partition> | null
-  broken: UnreadableRecord | null
-  raft: ObservedRaft | null
-  change: ReplicaChange | null
-  readonly replicas: Map<NodeId, {-readonly [Field in keyof ObservedReplica]: ObservedReplica[Field]}>
+  readonly replicas: Map<NodeId, Mutable<ObservedReplica>>
 }
 
 export function observedPartitions(facts: SnapshotFacts): ReadonlyMap<PartitionId, ObservedPartition> {
@@ -94,13 +89,13 @@ export function observedPartitions(facts: SnapshotFacts): ReadonlyMap<PartitionI
     drafts.set(id, draft)
     return draft
   }
-  const replicaOf = (id: PartitionId, node: NodeId) => {
+  const replicaOf = (id: PartitionId, node: NodeId): Mutable<ObservedReplica> => {
     const {replicas} = draftOf(id)
     const known = replicas.get(node)
     if (known !== undefined) return known
     const replica = {node, info: null, source: null, inServerRecord: false, onDisk: null, unopened: null}
     replicas.set(node, replica)
-    return replica as NonNullable<typeof known>
+    return replica
   }
   readRecords(facts, draftOf, replicaOf)
   for (const [node, {value}] of facts.metadata.servers) {
@@ -171,6 +166,11 @@ function removedPartitions(removal: unknown): readonly PartitionId[] {
  */
 export function intendedReplicas({listing, record}: ObservedPartition): readonly NodeId[] {
   return listing?.partition.replicas ?? record?.value.replicas ?? []
+}
+
+/** What the sources say of the intended replicas. */
+export function listedReplicas(observed: ObservedPartition): readonly ObservedReplica[] {
+  return intendedReplicas(observed).flatMap((node) => observed.replicas.get(node) ?? [])
 }
 
 /** The nodes whose majority elects a leader. During a move, the new replica votes before any record lists it. */

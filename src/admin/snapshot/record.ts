@@ -1,6 +1,5 @@
 /** A record of the metadata as it was read. */
 import type {LeaseId} from '../../meta/store.js'
-import type {Source} from './source.js'
 
 export interface StoredRecord<T> {
   readonly value: T
@@ -16,8 +15,4 @@ export interface StoredRecord<T> {
  */
 export interface UnreadableRecord extends Omit<StoredRecord<Uint8Array>, 'lease'> {
   readonly reason: string
-}
-
-export function sourceOfRecord({key, modRevision}: Pick<StoredRecord<unknown>, 'key' | 'modRevision'>): Source {
-  return {from: 'metadata', key, revision: modRevision}
 }

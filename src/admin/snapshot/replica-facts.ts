@@ -2,18 +2,20 @@
 import type {NodeId, PartitionId} from '../../entity/ids.js'
 import type {Partition} from '../../entity/partition.js'
 import {isBeingMade, partitionChangeUnderWay} from '../../entity/partition-change.js'
-import {PartitionStatus} from '../../entity/report.js'
+import {type PartitionInfo, PartitionStatus} from '../../entity/report.js'
 import {isBeingCreated, type Space} from '../../entity/space.js'
 import type {ClusterSnapshot} from './cluster-snapshot.js'
 import type {Metadata} from './metadata.js'
 import {
   docsOf,
+  intendedReplicas,
   leaderOf,
   type ObservedPartition,
   type ObservedReplica,
   type SpaceListing,
 } from './observed-partition.js'
 import type {StoredRecord} from './record.js'
+import type {Source} from './source.js'
 
 export interface ListedPartition extends ObservedPartition {
   readonly listing: SpaceListing
@@ -29,14 +31,23 @@ export function isServing(observed: ObservedPartition): observed is ListedPartit
   return !isBeingCreated(listing.space.value) && !isBeingMade(listing.space.value, listing.position)
 }
 
-/** The replicas that are in their servers' reports. */
-export function running({replicas}: ObservedPartition): readonly ObservedReplica[] {
-  return [...replicas.values()].filter(({info}) => info !== null)
+export function servingPartitions({partitions}: Pick<ClusterSnapshot, 'partitions'>): ListedPartition[] {
+  return [...partitions.values()].filter(isServing)
+}
+
+/** A replica that is in its server's report, which is then its source. */
+export interface RunningReplica extends ObservedReplica {
+  readonly info: PartitionInfo
+  readonly source: Source
+}
+
+export function running({replicas}: ObservedPartition): readonly RunningReplica[] {
+  return [...replicas.values()].filter((replica): replica is RunningReplica => replica.info !== null)
 }
 
 /** The replicas whose servers report damaged data, and therefore do not serve them. */
-export function damagedReplicas(observed: ObservedPartition): readonly ObservedReplica[] {
-  return running(observed).filter(({info}) => /corrupt/i.test(info?.error ?? ''))
+export function damagedReplicas(observed: ObservedPartition): readonly RunningReplica[] {
+  return running(observed).filter(({info}) => /corrupt/i.test(info.error ?? ''))
 }
 
 /**
@@ -75,7 +86,7 @@ export function rescueCommand(observed: ObservedPartition): string | null {
 
 /** The replicas that can be copied from. */
 export function soundReplicas(observed: ObservedPartition): readonly ObservedReplica[] {
-  return running(observed).filter(({info}) => info?.error === undefined)
+  return running(observed).filter(({info}) => info.error === undefined)
 }
 
 /** The replicas that a node actually holds according to any source, not only those that are intended. */
@@ -88,6 +99,16 @@ export function holdersOf({replicas}: ObservedPartition): readonly ObservedRepli
 /** Whether the server answered. If it did, a replica that is not in its report does not exist there. */
 export function hasReport({nodes}: Pick<ClusterSnapshot, 'nodes'>, node: NodeId): boolean {
   return nodes.get(node)?.answered === true
+}
+
+/**
+ * The servers that are registered or recorded as failed, and those that only partitions name. Such a node's lease has ended, but no
+ * master has recorded the failure yet.
+ */
+export function namedNodes({metadata, partitions}: Pick<ClusterSnapshot, 'metadata' | 'partitions'>): Set<NodeId> {
+  const nodes = new Set([...metadata.servers.keys(), ...metadata.failServers.keys()])
+  for (const observed of partitions.values()) for (const node of intendedReplicas(observed)) nodes.add(node)
+  return nodes
 }
 
 /** A partition with a record that no space lists, so that no request reaches its documents. */
@@ -236,9 +257,10 @@ export function emptiedPartitions({metadata, partitions}: ClusterSnapshot): Read
 
 /** Null if no replica is served. One that is not open, or has not applied its log, reports 0 documents. */
 function docsIn(observed: ObservedPartition | undefined): number | null {
-  const isServed = [...(observed?.replicas.values() ?? [])].some(({info}) => info !== null && !info.error)
-  const isCatchingUp = [...(observed?.replicas.values() ?? [])].some(({info}) => info?.catching_up === true)
-  return observed === undefined || !isServed || isCatchingUp ? null : docsOf(observed)
+  if (observed === undefined) return null
+  const reports = running(observed)
+  const isServed = reports.some(({info}) => !info.error)
+  return isServed && !reports.some(({info}) => info.catching_up === true) ? docsOf(observed) : null
 }
 
 /** A member also looks for a leader for a moment when a busy one is late with its heartbeats. */

@@ -1,7 +1,7 @@
 /** What becomes of stored data when this version takes over, and whether the version before can read it afterwards. */
 import {firstFormats, type StoredFormats} from '../../entity/stored-formats.js'
 import type {FoundFormats} from '../../ps/stored-formats.js'
-import type {Finding, Severity} from '../doctor/finding.js'
+import {type Finding, ofCluster, type Severity} from '../doctor/finding.js'
 import {type Message, texts} from '../messages/message.js'
 import type {ServerProcess} from './server-process.js'
 
@@ -79,5 +79,5 @@ function diskFindings(directory: string, kind: 'log' | 'files', range: FoundForm
 }
 
 function found(severity: Severity, message: Message, next: string): Finding[] {
-  return [{code: 'format', severity, subject: {kind: 'cluster', name: ''}, message, evidence: [], next}]
+  return [{code: 'format', severity, subject: ofCluster, message, evidence: [], next}]
 }

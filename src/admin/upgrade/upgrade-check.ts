@@ -11,12 +11,21 @@ import type {exitCode} from '../../errors/codes.js'
 import {vc128} from '../doctor/checks/vc128-versions.js'
 import {vc129} from '../doctor/checks/vc129-dead-config-key.js'
 import {findingsOf} from '../doctor/examination.js'
-import {type Finding, ofCluster, ofNode, ofRouter, type Subject, severities, subjectText} from '../doctor/finding.js'
+import {
+  bySeverity,
+  type Finding,
+  ofCluster,
+  ofMaster,
+  ofNode,
+  ofRouter,
+  type Subject,
+  subjectText,
+} from '../doctor/finding.js'
 import {type Health, healthOf} from '../health/health.js'
 import {firstExamples} from '../messages/first-examples.js'
 import {texts} from '../messages/message.js'
 import {partitionsLostWithout} from '../nodes/stop-objections.js'
-import type {Answer} from '../snapshot/answer.js'
+import {type Answer, masterUrlOf} from '../snapshot/answer.js'
 import {type ClusterSnapshot, spaceName} from '../snapshot/cluster-snapshot.js'
 import {intendedReplicas} from '../snapshot/observed-partition.js'
 import {changedKeys} from './changed-keys.js'
@@ -41,9 +50,8 @@ export interface UpgradeFacts {
   readonly formats: StoredFormats
 }
 
-export const upgradeWords = ['READY', 'POSSIBLE', 'BLOCKED', 'UNKNOWN'] as const
 /** `POSSIBLE`: something is worth a look first, for example a pause in writing. */
-export type UpgradeWord = (typeof upgradeWords)[number]
+export type UpgradeWord = 'READY' | 'POSSIBLE' | 'BLOCKED' | 'UNKNOWN'
 
 export interface RunningVersion {
   readonly version: string
@@ -83,7 +91,7 @@ export function upgradeCheck(facts: UpgradeFacts): UpgradeCheck {
     ...processes.flatMap((process) => quorumFindings(snapshot, process)),
     ...findingsOf(vc129, snapshot),
     ...changedKeys(snapshot, processes),
-  ].sort((a, b) => severities.indexOf(a.severity) - severities.indexOf(b.severity))
+  ].sort(bySeverity)
   return {
     word: wordOf(health, findings),
     version,
@@ -115,10 +123,7 @@ function runningNodes({snapshot, processes, version: own}: UpgradeFacts): Runnin
     return {subject, version: answer.answered ? answer.value.version : '', isEarlierBuild: false}
   }
   return [
-    ...masters.map((answer) => {
-      const {source} = answer
-      return told({kind: 'master', name: source.from === 'master' ? source.master : ''}, answer)
-    }),
+    ...masters.map((answer) => told(ofMaster(masterUrlOf(answer)), answer)),
     ...[...metadata.servers].map(([id, {value}]): RunningNode => {
       const version = value.version?.build_version ?? ''
       return {subject: ofNode(id), version, isEarlierBuild: version === own && silent.has(id)}
@@ -143,7 +148,7 @@ function versionFindings(snapshot: ClusterSnapshot, nodes: readonly RunningNode[
   const foreign = [...snapshot.nodes].filter(([, answer]) => answer.answered && answer.value.identity === null)
   return [
     // A cluster of Vearch has versions of its own.
-    ...(foreign.length > 0 ? [] : newer).map(({version, subject}): Finding => {
+    ...(foreign.length > 0 ? [] : newer).map(({version, subject}) => {
       const message = say('upgrade.newer', {version, own})
       return finding('newer', subject, message, 'vearchctl node list --columns id,role,version')
     }),

@@ -3,17 +3,16 @@
  * particular), and how its partitions came to be placed on it.
  */
 
-import type {NodeId, PartitionId} from '../../entity/ids.js'
+import type {PartitionId} from '../../entity/ids.js'
 import {sentence} from '../../entity/sentence.js'
 import {CodedError} from '../../errors/coded-error.js'
 import {eligibleServers} from '../../master/placement.js'
-import {evidence, raftEvidence, recordEvidence} from '../doctor/finding.js'
-import {type Message, texts} from '../messages/message.js'
+import {raftEvidence, recordEvidence} from '../doctor/finding.js'
+import {texts} from '../messages/message.js'
 import {labelNames} from '../plan/candidates.js'
 import {type ClusterSnapshot, spaceName} from '../snapshot/cluster-snapshot.js'
 import {replicasByNode} from '../snapshot/node-load.js'
 import {intendedReplicas, leaderOf, type ObservedPartition, type SpaceListing} from '../snapshot/observed-partition.js'
-import {sourceOfRecord} from '../snapshot/record.js'
 import {type Cause, cause} from './cause.js'
 import {nodeCause} from './why-node.js'
 
@@ -50,7 +49,7 @@ export function explainPlacement(snapshot: ClusterSnapshot, id: PartitionId): Ca
   const {listing} = observed
   const space = spaceName(snapshot, listing.space.value)
   return cause(say('placement.title', {id, space}), {
-    evidence: [evidence(sourceOfRecord(listing.space), {replicas: intendedReplicas(observed)})],
+    evidence: [recordEvidence(listing.space, {replicas: intendedReplicas(observed)})],
     because: [
       routers(snapshot),
       chosen(snapshot, listing, space),
@@ -110,7 +109,7 @@ function replicas(snapshot: ClusterSnapshot, observed: ObservedPartition, {space
     const isEligible = eligibleServers([record.value], {resourceName, dbServers, cordoned: new Set()}).length > 0
     const {ip, rpc_port, resource_name: pool, private: isPrivate} = record.value
     const address = `${ip}:${rpc_port}`
-    const message: Message = isEligible
+    const message = isEligible
       ? say('placement.replica.eligible', {node, address, pool, load: load.get(node) ?? 0})
       : say('placement.replica.moved', {node, pool, isPrivate})
     return cause(message, {evidence: [recordEvidence(record, {resource_name: pool, private: isPrivate, ip})]})
@@ -118,14 +117,12 @@ function replicas(snapshot: ClusterSnapshot, observed: ObservedPartition, {space
 }
 
 function leader(observed: ObservedPartition): Cause[] {
-  const now: NodeId | null = leaderOf(observed)
+  const now = leaderOf(observed)
   if (now === null) return []
   const {record, raft} = observed
   const term = raft?.term ?? record?.value.term ?? null
   const isPreferred = intendedReplicas(observed)[0] === now
   const own = record === null ? [] : [recordEvidence(record, {leader_name: record.value.leader_name ?? null, term})]
-  const message = isPreferred
-    ? say('placement.leader.preferred', {leader: now, term})
-    : say('placement.leader', {leader: now, term})
+  const message = say(isPreferred ? 'placement.leader.preferred' : 'placement.leader', {leader: now, term})
   return [cause(message, {evidence: [...own, ...raftEvidence(raft)]})]
 }

@@ -1,10 +1,9 @@
 /** Explains the purpose of a metadata key, who writes it, and whether its record is valid. */
 import {shellCommand} from '../../entity/shell-word.js'
 import type {ParsedKey} from '../../meta/keys.js'
-import {evidence} from '../doctor/finding.js'
+import {evidence, recordEvidence} from '../doctor/finding.js'
 import {texts} from '../messages/message.js'
 import type {ClusterSnapshot} from '../snapshot/cluster-snapshot.js'
-import {sourceOfRecord} from '../snapshot/record.js'
 import {readableAt} from '../snapshot/record-at.js'
 import {purposeOf} from '../snapshot/record-kinds.js'
 import {type Cause, cause} from './cause.js'
@@ -27,7 +26,7 @@ function presence({metadata}: ClusterSnapshot, key: string): Cause {
   const {revision} = metadata
   const broken = metadata.broken.get(key)
   if (broken !== undefined) {
-    const says = [evidence(sourceOfRecord(broken), {bytes: broken.value.length})]
+    const says = [recordEvidence(broken, {bytes: broken.value.length})]
     return cause(say('why.key.broken', {reason: broken.reason}), {
       evidence: says,
       next: shellCommand`vearchctl meta history ${key}`,
@@ -40,7 +39,7 @@ function presence({metadata}: ClusterSnapshot, key: string): Cause {
     })
   }
   const {createRevision: created, modRevision: changed, lease} = known
-  return cause(say('why.key.present', {created, changed}), {evidence: [evidence(sourceOfRecord(known), {lease})]})
+  return cause(say('why.key.present', {created, changed}), {evidence: [recordEvidence(known, {lease})]})
 }
 
 /** Explains the node or the partition that the key is about. */

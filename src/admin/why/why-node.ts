@@ -1,6 +1,4 @@
 import type {NodeId} from '../../entity/ids.js'
-import type {Server} from '../../entity/server.js'
-import type {LeaseId} from '../../meta/store.js'
 import {vc123} from '../doctor/checks/vc123-resources.js'
 import {type Evidence, evidence, ofNode, recordEvidence, type Subject, subjectText} from '../doctor/finding.js'
 import {nextForSilent, returnCommand} from '../health/return-command.js'
@@ -22,7 +20,6 @@ import type {ClusterSnapshot} from '../snapshot/cluster-snapshot.js'
 import {replicasByNode} from '../snapshot/node-load.js'
 import {hasLeader, intendedReplicas} from '../snapshot/observed-partition.js'
 import {recordsAsOf} from '../snapshot/overtaken-records.js'
-import type {StoredRecord} from '../snapshot/record.js'
 import {successorAtAddress, successorInDirectory} from '../snapshot/successor-at-address.js'
 import {type Cause, cause, withPossibleCommands} from './cause.js'
 
@@ -128,11 +125,9 @@ function stoppedCause({metadata}: ClusterSnapshot, node: NodeId): Cause {
 
 /** A full disk or memory, in the words and with the next command of the doctor. */
 export function fullCauses(snapshot: ClusterSnapshot, wanted: Subject): Cause[] {
-  return vc123
-    .check(snapshot)
-    .flatMap(({subject, message, evidence: evidences, next}) =>
-      subjectText(subject) === subjectText(wanted) ? [cause(message, {evidence: evidences, next})] : [],
-    )
+  return [...vc123.check(snapshot)]
+    .filter(({subject}) => subjectText(subject) === subjectText(wanted))
+    .map(({message, evidence, next}) => cause(message, {evidence, next}))
 }
 
 /** A server whose log is damaged has a cause of its own, which covers all of its replicas. */
@@ -168,10 +163,12 @@ export function nodeCause(
   const {servers, failServers, keys, revision} = snapshot.metadata
   const state = nodeState(node, snapshot)
   const [live, failed] = [servers.get(node), failServers.get(node)]
+  // The lease of a remembered record may have ended since.
+  const lease = recordsAsOf(snapshot) === null ? {lease: live?.lease ?? null} : {}
   const evidences: Evidence[] = [
     ...(live === undefined
       ? [evidence({from: 'metadata', key: keys.server(node), revision}, {record: null})]
-      : [recordEvidence(live, {ip: live.value.ip, rpc_port: live.value.rpc_port, ...leaseIn(live, snapshot)})]),
+      : [recordEvidence(live, {ip: live.value.ip, rpc_port: live.value.rpc_port, ...lease})]),
     ...(failed === undefined
       ? []
       : [recordEvidence(failed, {time_stamp: failed.value.time_stamp, ip: failed.value.server.ip})]),
@@ -186,11 +183,6 @@ export function nodeCause(
     ],
     next: nextOf(state, node, snapshot, canRebuild),
   })
-}
-
-/** The lease of a remembered record may have ended since. */
-function leaseIn({lease}: StoredRecord<Server>, snapshot: ClusterSnapshot): {readonly lease?: LeaseId | null} {
-  return recordsAsOf(snapshot) === null ? {lease} : {}
 }
 
 function nodeStateMessage(state: LiveNodeState, snapshot: ClusterSnapshot, node: NodeId): Message {

@@ -17,12 +17,11 @@ import {
   hasLostMajority,
   intendedReplicas,
   leaderOf,
+  listedReplicas,
   type ObservedPartition,
-  type ObservedReplica,
   votingReplicas,
 } from '../snapshot/observed-partition.js'
 import {isOvertaken, recordsAsOf} from '../snapshot/overtaken-records.js'
-import {sourceOfRecord} from '../snapshot/record.js'
 import {
   damagedSpaceOf,
   emptiedPartitions,
@@ -86,7 +85,7 @@ export function whyPartition(
 
 /** Whether no replica serves documents of the partition, so that copies in quarantine matter. */
 export function lacksDocuments(observed: ObservedPartition): boolean {
-  return !running(observed).some(({info}) => (info?.doc_num ?? 0) > 0)
+  return !running(observed).some(({info}) => info.doc_num > 0)
 }
 
 /** What is left of a partition that has no documents, and how to go on with it. */
@@ -105,8 +104,8 @@ function lossCauses(
     return [cause(say('why.partition.quarantined', {node, docs: documents, since}), {next})]
   }
   if (average !== undefined) return [cause(say('why.partition.emptied', {average}))]
-  const isServed = running(observed).some(({info}) => !info?.error)
-  const isExplained = replicasOf(observed).some((replica) => replicaRemedy(observed, replica, snapshot) !== null)
+  const isServed = running(observed).some(({info}) => !info.error)
+  const isExplained = listedReplicas(observed).some((replica) => replicaRemedy(observed, replica, snapshot) !== null)
   const isReplaced = (node: NodeId) => successorAtAddress(snapshot.metadata, node) !== null
   const nodes = intendedReplicas(observed)
   if (copies === null || isServed || isExplained) return []
@@ -120,7 +119,7 @@ function explained(snapshot: ClusterSnapshot, id: PartitionId): Cause {
   if (observed === undefined) {
     return cause(say('why.partition.nowhere', {id}), {next: 'vearchctl partitions disk'})
   }
-  const {listing, record} = observed
+  const {listing, record, raft} = observed
   if (isOvertaken(observed, snapshot)) {
     const message = say('why.partition.overtaken', {id, at: recordsAsOf(snapshot)})
     return cause(message, {next: 'vearchctl master etcd status', because: dataLocations(observed)})
@@ -128,9 +127,8 @@ function explained(snapshot: ClusterSnapshot, id: PartitionId): Cause {
   const {state, reason} = partitionHealth(observed, snapshot)
   const space = listing === null ? null : spaceName(snapshot, listing.space.value)
   const replicas = intendedReplicas(observed)
-  const {raft} = observed
   const evidences: Evidence[] = [
-    ...(listing === null ? [] : [evidence(sourceOfRecord(listing.space), {replicas})]),
+    ...(listing === null ? [] : [recordEvidence(listing.space, {replicas})]),
     ...(record === null
       ? []
       : [
@@ -166,7 +164,7 @@ function explained(snapshot: ClusterSnapshot, id: PartitionId): Cause {
     evidence: evidences,
     because,
     next:
-      replicasOf(observed)
+      listedReplicas(observed)
         .map((replica) => replicaRemedy(observed, replica, snapshot))
         .find(Boolean) ??
       repairOfDamage(observed, snapshot) ??
@@ -192,7 +190,7 @@ function namesCommand({next, because}: Cause): boolean {
  */
 function quorum(observed: ObservedPartition, snapshot: ClusterSnapshot): Cause[] {
   const replicas = votingReplicas(observed)
-  const unserved = replicasOf(observed).filter((replica) => replica.info?.error || awaitsRestart(replica))
+  const unserved = listedReplicas(observed).filter((replica) => replica.info?.error || awaitsRestart(replica))
   const dead = replicas.filter((node) => ['down', 'unreachable'].includes(contactWith(node, snapshot)))
   // Frozen ones take no part in an election.
   const silent = replicas.filter((node) => contactWith(node, snapshot) === 'late')
@@ -200,17 +198,11 @@ function quorum(observed: ObservedPartition, snapshot: ClusterSnapshot): Cause[]
   const needed = Math.floor(replicas.length / 2) + 1
   const unhealthy = [
     ...unhealthyNodes(observed, snapshot),
-    ...unserved.map((replica) =>
-      cause(
-        say('why.partition.unserved', {
-          node: replica.node,
-          error: replica.info?.error ?? replica.unopened?.reason ?? '',
-        }),
-        {
-          next: replicaRemedy(observed, replica, snapshot),
-        },
-      ),
-    ),
+    ...unserved.map((replica) => {
+      const {node, info, unopened} = replica
+      const message = say('why.partition.unserved', {node, error: info?.error ?? unopened?.reason ?? ''})
+      return cause(message, {next: replicaRemedy(observed, replica, snapshot)})
+    }),
   ]
   if (live < needed) {
     const majority = cause(say('why.majority', {live, all: replicas.length, needed}), {because: unhealthy})
@@ -233,10 +225,6 @@ function quorum(observed: ObservedPartition, snapshot: ClusterSnapshot): Cause[]
   return [...unhealthy, cause(say('why.noElection', {term}), {next: `vearchctl node ping ${replicas.join(' ')}`})]
 }
 
-function replicasOf(observed: ObservedPartition): readonly ObservedReplica[] {
-  return intendedReplicas(observed).flatMap((node) => observed.replicas.get(node) ?? [])
-}
-
 /** The causes for every replica whose node is not healthy. */
 function unhealthyNodes(observed: ObservedPartition, snapshot: ClusterSnapshot): Cause[] {
   return votingReplicas(observed)
@@ -246,17 +234,14 @@ function unhealthyNodes(observed: ObservedPartition, snapshot: ClusterSnapshot):
 
 /** The replicas that still hold data, which an operator needs to recover a lost partition. */
 function dataLocations(observed: ObservedPartition): Cause[] {
-  return running(observed).flatMap((replica) => {
-    const {node, info, source} = replica
-    // A replica that is not open reports 0 documents, whatever it has. Deleted files count only as the last copy.
-    return info === null || source === null || (info.error && replica !== lastOpenReplica(observed))
-      ? []
-      : [
-          cause(say('why.partition.data', {node, docs: info.doc_num}), {
-            evidence: [evidence(source, {doc_num: info.doc_num, max_docid: info.max_docid, path: info.path ?? null})],
-          }),
-        ]
-  })
+  // A replica that is not open reports 0 documents, whatever it has. Deleted files count only as the last copy.
+  return running(observed)
+    .filter((replica) => !replica.info.error || replica === lastOpenReplica(observed))
+    .map(({node, info, source}) =>
+      cause(say('why.partition.data', {node, docs: info.doc_num}), {
+        evidence: [evidence(source, {doc_num: info.doc_num, max_docid: info.max_docid, path: info.path ?? null})],
+      }),
+    )
 }
 
 function nextOf(

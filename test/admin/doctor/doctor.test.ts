@@ -3,7 +3,7 @@ import {describe, expect, test} from 'vitest'
 import {examine} from '../../../src/admin/doctor/doctor.js'
 import {examinationExit} from '../../../src/admin/doctor/examination.js'
 import {subjectText} from '../../../src/admin/doctor/finding.js'
-import {expiredMutes, muteKey, muteRecord} from '../../../src/admin/doctor/mutes.js'
+import {muteKey, muteRecord, mutesIn} from '../../../src/admin/doctor/mutes.js'
 import {junitOf} from '../../../src/admin/doctor/output/junit.js'
 import {sarifOf} from '../../../src/admin/doctor/output/sarif.js'
 import {healthOf} from '../../../src/admin/health/health.js'
@@ -185,7 +185,7 @@ describe('a mute', () => {
     const snapshot = fixture((cluster) => cluster.fail(3), mute({code: 'VC103', subject: null}))
     const later = {...snapshot, takenAtMs: nowMs + 3_600_001}
     expect(examine(later, {codes: ['VC103']}).findings).toHaveLength(2)
-    expect(expiredMutes(later)).toHaveLength(1)
+    expect([mutesIn(snapshot).length, mutesIn(later).length]).toEqual([1, 0])
   })
 
   test('needs a reason and an end within 30 days', () => {

@@ -46,7 +46,8 @@ test('a message has another text in another language, and its English one where 
 })
 
 test('every Chinese text belongs to a message with the same parameters', async () => {
-  const messages = await definedMessages()
+  const ofChecks = catalogue.flatMap(({title, explanation}) => [title, explanation])
+  const messages = [...(await definedMessages()), ...ofChecks.map((one) => [one.id, messageText(one)] as const)]
   const english = new Map([
     ...messages,
     ...Object.entries(fieldMeanings).map(([word, text]) => [`field.${word}`, text] as const),

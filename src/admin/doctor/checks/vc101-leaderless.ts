@@ -2,55 +2,49 @@ import {ReplicaState} from '../../../entity/partition.js'
 import {texts} from '../../messages/message.js'
 import {type Contact, contactWith} from '../../nodes/node-state.js'
 import {votingReplicas} from '../../snapshot/observed-partition.js'
-import {sourceOfRecord} from '../../snapshot/record.js'
-import {isElecting, isServing} from '../../snapshot/replica-facts.js'
-import type {Check} from '../check.js'
-import {evidence, ofPartition, raftEvidence, recordEvidence} from '../finding.js'
+import {isElecting, servingPartitions} from '../../snapshot/replica-facts.js'
+import {doctorCheck} from '../check.js'
+import {ofPartition, raftEvidence, recordEvidence} from '../finding.js'
 
 const say = texts({
-  'VC101.title': 'partition without a leader',
-  'VC101.explain':
-    'Without a leader the partition cannot be written, and reads may return old data. Electing a leader needs a majority of the replicas up and able to reach each other. Start the missing servers first: that loses no data. `vearchctl why partition ID` shows which servers are missing and why.',
   VC101:
     'no leader[ (last known: node {leader})]; replicas on nodes {replicas}[; down: {dead}][; not responding: {silent}]',
 })
 
-export const vc101: Check = {
+export const vc101 = doctorCheck({
   code: 'VC101',
   group: 'partitions',
   severity: 'critical',
-  title: say('VC101.title'),
-  explanation: say('VC101.explain'),
+  title: 'partition without a leader',
+  explanation:
+    'Without a leader the partition cannot be written, and reads may return old data. Electing a leader needs a majority of the replicas up and able to reach each other. Start the missing servers first: that loses no data. `vearchctl why partition ID` shows which servers are missing and why.',
   needs: ['metadata', 'nodes'],
   restsOnAnswers: true,
-  check(snapshot) {
-    return [...snapshot.partitions.values()].filter(isServing).flatMap((observed) => {
-      const {raft} = observed
-      const recorded = observed.record?.value.leader_name || null
+  *check(snapshot) {
+    for (const observed of servingPartitions(snapshot)) {
+      const {id, record, listing, raft} = observed
+      const recorded = record?.value.leader_name || null
       const leader = raft === null ? recorded : raft.leader
-      if (leader !== null && contactWith(leader, snapshot) !== 'down') return []
+      if (leader !== null && contactWith(leader, snapshot) !== 'down') continue
       const replicas = votingReplicas(observed)
       const withContact = (contact: Contact) => replicas.filter((node) => contactWith(node, snapshot) === contact)
       const [dead, unreachable] = [withContact('down'), withContact('unreachable')]
       const silent = [...unreachable, ...withContact('late')]
-      const {id, record, listing} = observed
       const ready = Object.entries(record?.value.status ?? {}).filter(([, state]) => state === ReplicaState.ok)
       const own = {leader: recorded, term: record?.value.term ?? null, ready: ready.map(([node]) => node)}
-      return [
-        {
-          // An election that has just begun explains it as well, unless too few replicas are up for one.
-          severity:
-            isElecting(observed) && (dead.length + unreachable.length) * 2 < replicas.length ? 'warning' : 'critical',
-          subject: ofPartition(id),
-          message: say('VC101', {leader: leader ?? null, dead, silent, replicas}),
-          evidence: [
-            ...(record === null ? [] : [recordEvidence(record, own)]),
-            ...(listing === null ? [] : [evidence(sourceOfRecord(listing.space), {replicas})]),
-            ...raftEvidence(raft),
-          ],
-          next: `vearchctl why partition ${id}`,
-        },
-      ]
-    })
+      yield {
+        // An election that has just begun explains it as well, unless too few replicas are up for one.
+        severity:
+          isElecting(observed) && (dead.length + unreachable.length) * 2 < replicas.length ? 'warning' : 'critical',
+        subject: ofPartition(id),
+        message: say('VC101', {leader, dead, silent, replicas}),
+        evidence: [
+          ...(record === null ? [] : [recordEvidence(record, own)]),
+          recordEvidence(listing.space, {replicas}),
+          ...raftEvidence(raft),
+        ],
+        next: `vearchctl why partition ${id}`,
+      }
+    }
   },
-}
+})

@@ -2,24 +2,22 @@ import {shellCommand} from '../../../entity/shell-word.js'
 import {texts} from '../../messages/message.js'
 import {docsOf} from '../../snapshot/observed-partition.js'
 import {strandedPartitions} from '../../snapshot/replica-facts.js'
-import type {Check} from '../check.js'
+import {doctorCheck} from '../check.js'
 import {ofPartition, recordEvidence} from '../finding.js'
 
 const say = texts({
-  'VC106.title': 'partition record belongs to no space',
-  'VC106.explain':
-    'No request reaches this partition, and Vearch’s clean_task deletes such a record. If the space was deleted on purpose, that is fine. If the record of the space was lost, restore it from a backup first.',
   VC106:
     'space {space} of db {db} does not exist; clean_task would delete this partition with {docs} {docs|document|documents}',
   'VC106.unlisted': 'space {space} of db {db} does not list it; it has {docs} {docs|document|documents}',
 })
 
-export const vc106: Check = {
+export const vc106 = doctorCheck({
   code: 'VC106',
   group: 'metadata',
   severity: 'critical',
-  title: say('VC106.title'),
-  explanation: say('VC106.explain'),
+  title: 'partition record belongs to no space',
+  explanation:
+    'No request reaches this partition, and Vearch’s clean_task deletes such a record. If the space was deleted on purpose, that is fine. If the record of the space was lost, restore it from a backup first.',
   needs: ['metadata'],
   check(snapshot) {
     return strandedPartitions(snapshot).map(({id, record, missing}) => {
@@ -37,4 +35,4 @@ export const vc106: Check = {
       }
     })
   },
-}
+})

@@ -2,22 +2,20 @@ import {shellCommand} from '../../../entity/shell-word.js'
 import {texts} from '../../messages/message.js'
 import {spaceName} from '../../snapshot/cluster-snapshot.js'
 import {spacesWithoutDb} from '../../snapshot/replica-facts.js'
-import type {Check} from '../check.js'
+import {doctorCheck} from '../check.js'
 import {ofSpace, recordEvidence} from '../finding.js'
 
 const say = texts({
-  'VC107.title': 'space without a database',
-  'VC107.explain':
-    'Requests to the space are refused, and Vearch’s clean_task deletes a space whose database record is missing. Restore the database record: its id and name are in the two index keys or in a backup.',
   VC107: 'the database record {key} is missing; clean_task would delete the space with partitions {partitions}',
 })
 
-export const vc107: Check = {
+export const vc107 = doctorCheck({
   code: 'VC107',
   group: 'metadata',
   severity: 'critical',
-  title: say('VC107.title'),
-  explanation: say('VC107.explain'),
+  title: 'space without a database',
+  explanation:
+    'Requests to the space are refused, and Vearch’s clean_task deletes a space whose database record is missing. Restore the database record: its id and name are in the two index keys or in a backup.',
   needs: ['metadata'],
   check(snapshot) {
     const {keys, dbNames} = snapshot.metadata
@@ -31,4 +29,4 @@ export const vc107: Check = {
       }
     })
   },
-}
+})

@@ -1,35 +1,33 @@
 import {dbId} from '../../../entity/ids.js'
 import {shellCommand} from '../../../entity/shell-word.js'
 import {texts} from '../../messages/message.js'
-import type {Check} from '../check.js'
+import {doctorCheck} from '../check.js'
 import {type Evidence, recordEvidence} from '../finding.js'
 
 const say = texts({
-  'VC108.title': 'keys of a database contradict each other',
-  'VC108.explain':
-    'A database has three keys: name by id, id by name, and the database record. They are written together. If they differ, a write was interrupted or the keys were edited by hand. The database record is right.',
   VC108: 'the keys for id {id} and name {called} contradict each other',
   'VC108.absent': 'missing: {absent}',
 })
 
-export const vc108: Check = {
+export const vc108 = doctorCheck({
   code: 'VC108',
   group: 'metadata',
   severity: 'warning',
-  title: say('VC108.title'),
-  explanation: say('VC108.explain'),
+  title: 'keys of a database contradict each other',
+  explanation:
+    'A database has three keys: name by id, id by name, and the database record. They are written together. If they differ, a write was interrupted or the keys were edited by hand. The database record is right.',
   needs: ['metadata'],
-  check({metadata}) {
+  *check({metadata}) {
     const {dbs, dbNames, dbIds, broken, keys} = metadata
     const named = [...dbIds.values()].map(({value}) => dbId(Number(value)))
     const ids = new Set([...dbs.keys(), ...dbNames.keys(), ...named])
-    return [...ids].flatMap((id) => {
-      if (broken.has(keys.db(id))) return []
+    for (const id of ids) {
+      if (broken.has(keys.db(id))) continue
       const [body, name] = [dbs.get(id), dbNames.get(id)]
       const dbName =
         body?.value.name ?? name?.value ?? [...dbIds].find(([, {value}]) => Number(value) === id)?.[0] ?? ''
       const index = dbIds.get(dbName)
-      if (body?.value.name === name?.value && body !== undefined && Number(index?.value) === id) return []
+      if (body?.value.name === name?.value && body !== undefined && Number(index?.value) === id) continue
       const evidence: Evidence[] = [
         ...(body === undefined ? [] : [recordEvidence(body, {id, name: body.value.name})]),
         ...(name === undefined ? [] : [recordEvidence(name, {name: name.value})]),
@@ -40,14 +38,12 @@ export const vc108: Check = {
         ...(name === undefined ? [keys.dbName(id)] : []),
         ...(index === undefined ? [keys.dbId(dbName)] : []),
       ]
-      return [
-        {
-          subject: {kind: 'db', name: dbName === '' ? String(id) : dbName},
-          message: absent.length > 0 ? say('VC108.absent', {absent}) : say('VC108', {id, called: dbName}),
-          evidence,
-          next: shellCommand`vearchctl repair VC108 ${dbName === '' ? id : dbName}`,
-        },
-      ]
-    })
+      yield {
+        subject: {kind: 'db', name: dbName === '' ? String(id) : dbName},
+        message: absent.length > 0 ? say('VC108.absent', {absent}) : say('VC108', {id, called: dbName}),
+        evidence,
+        next: shellCommand`vearchctl repair VC108 ${dbName === '' ? id : dbName}`,
+      }
+    }
   },
-}
+})

@@ -3,14 +3,11 @@ import {shellCommand} from '../../../entity/shell-word.js'
 import {firstExamples} from '../../messages/first-examples.js'
 import {texts} from '../../messages/message.js'
 import {isOnServer, lostSpaces, unrecordedPartitions} from '../../snapshot/replica-facts.js'
-import type {Check} from '../check.js'
+import {doctorCheck} from '../check.js'
 import {evidence, ofNode} from '../finding.js'
 import {restoreFirst} from './vc146-lost-metadata.js'
 
 const say = texts({
-  'VC109.title': 'server has partitions that are not in the metadata',
-  'VC109.explain':
-    'Vearch’s clean_task deletes the data of partitions without a record, immediately and on every server. If you need the data, restore the record (see VC105) before anyone runs clean_task. If they were lost when an older backup was restored, `vearchctl meta undo` undoes that on the machine where it was done.',
   VC109:
     '{count} {count|partition has|partitions have} no metadata record; clean_task would delete the data: {partitions}[ and {more} more][; `{action}` deleted the records at {at}]',
 })
@@ -18,12 +15,13 @@ const say = texts({
 /** The number of ids that the message names for each node; it also states their total. */
 const idsShownMax = 20
 
-export const vc109: Check = {
+export const vc109 = doctorCheck({
   code: 'VC109',
   group: 'metadata',
   severity: 'critical',
-  title: say('VC109.title'),
-  explanation: say('VC109.explain'),
+  title: 'server has partitions that are not in the metadata',
+  explanation:
+    'Vearch’s clean_task deletes the data of partitions without a record, immediately and on every server. If you need the data, restore the record (see VC105) before anyone runs clean_task. If they were lost when an older backup was restored, `vearchctl meta undo` undoes that on the machine where it was done.',
   needs: ['metadata', 'nodes'],
   check(snapshot) {
     const {partitions, metadata, deletions} = snapshot
@@ -59,4 +57,4 @@ export const vc109: Check = {
       }
     })
   },
-}
+})

@@ -1,36 +1,32 @@
 import {shellCommand} from '../../../entity/shell-word.js'
 import {texts} from '../../messages/message.js'
-import type {Check} from '../check.js'
+import {doctorCheck} from '../check.js'
 import {recordEvidence} from '../finding.js'
 
 const say = texts({
-  'VC115.title': 'abandoned lock',
-  'VC115.explain':
-    'Requests that need the lock wait until the lock is deleted. Locks that a running process holds are not listed here and must stay.',
   VC115: 'its lease {lease} has expired',
   'VC115.noLease': 'it has no lease, so it never expires',
 })
 
-export const vc115: Check = {
+export const vc115 = doctorCheck({
   code: 'VC115',
   group: 'metadata',
   severity: 'warning',
-  title: say('VC115.title'),
-  explanation: say('VC115.explain'),
+  title: 'abandoned lock',
+  explanation:
+    'Requests that need the lock wait until the lock is deleted. Locks that a running process holds are not listed here and must stay.',
   needs: ['metadata', 'leases'],
-  check({metadata, leases}) {
-    return metadata.locks.flatMap((lock) => {
+  *check({metadata, leases}) {
+    for (const lock of metadata.locks) {
       const {key, lease, value} = lock
       const left = lease === null || !leases.answered ? undefined : leases.value.get(lease)
-      if (lease !== null && left !== null) return []
-      return [
-        {
-          subject: {kind: 'lock', name: value.name},
-          message: lease === null ? say('VC115.noLease') : say('VC115', {lease}),
-          evidence: [recordEvidence(lock, {lease})],
-          next: shellCommand`vearchctl locks release ${key}`,
-        },
-      ]
-    })
+      if (lease !== null && left !== null) continue
+      yield {
+        subject: {kind: 'lock', name: value.name},
+        message: lease === null ? say('VC115.noLease') : say('VC115', {lease}),
+        evidence: [recordEvidence(lock, {lease})],
+        next: shellCommand`vearchctl locks release ${key}`,
+      }
+    }
   },
-}
+})

@@ -1,44 +1,40 @@
 import {shellCommand} from '../../../entity/shell-word.js'
 import {texts} from '../../messages/message.js'
 import {spaceName} from '../../snapshot/cluster-snapshot.js'
-import type {Check} from '../check.js'
+import {doctorCheck} from '../check.js'
 import {ofSpace, recordEvidence} from '../finding.js'
 
 const say = texts({
-  'VC118.title': 'slots of a space have gaps or overlaps',
-  'VC118.explain':
-    'A document belongs to the last partition whose first slot is not above the slot of the document. If the order is wrong, some documents cannot be found. Restore the record of the space from a backup.',
   VC118:
     'partition {partition} starts at slot {slot}, but the previous one starts at {before}; documents go to the wrong partition',
   'VC118.gap': 'the first partition, {partition}, starts at slot {slot} instead of 0',
 })
 
-export const vc118: Check = {
+export const vc118 = doctorCheck({
   code: 'VC118',
   group: 'metadata',
   severity: 'critical',
-  title: say('VC118.title'),
-  explanation: say('VC118.explain'),
+  title: 'slots of a space have gaps or overlaps',
+  explanation:
+    'A document belongs to the last partition whose first slot is not above the slot of the document. If the order is wrong, some documents cannot be found. Restore the record of the space from a backup.',
   needs: ['metadata'],
-  check(snapshot) {
-    return [...snapshot.metadata.spaces.values()].flatMap((space) => {
-      const {partitions, partition_rule, name} = space.value
+  *check(snapshot) {
+    for (const space of snapshot.metadata.spaces.values()) {
+      const {partitions, partition_rule} = space.value
       // With a range rule, documents are routed by range and order, and the slots are not used.
-      if (partition_rule !== undefined || partitions.length === 0) return []
+      if (partition_rule !== undefined || partitions.length === 0) continue
       const slots = partitions.map(({partition_slot}) => partition_slot)
       const wrong = slots.findIndex((slot, at) => (at === 0 ? slot !== 0 : slot <= (slots[at - 1] ?? 0)))
       const partition = partitions[wrong]
-      if (partition === undefined) return []
+      if (partition === undefined) continue
       const {id, partition_slot: slot} = partition
       const before = wrong === 0 ? null : (slots[wrong - 1] ?? null)
-      return [
-        {
-          subject: ofSpace(spaceName(snapshot, space.value)),
-          message: wrong === 0 ? say('VC118.gap', {partition: id, slot}) : say('VC118', {partition: id, slot, before}),
-          evidence: [recordEvidence(space, {partition: id, partition_slot: slot, before})],
-          next: shellCommand`vearchctl partitions list --space ${spaceName(snapshot, {db_id: space.value.db_id, name})}`,
-        },
-      ]
-    })
+      yield {
+        subject: ofSpace(spaceName(snapshot, space.value)),
+        message: wrong === 0 ? say('VC118.gap', {partition: id, slot}) : say('VC118', {partition: id, slot, before}),
+        evidence: [recordEvidence(space, {partition: id, partition_slot: slot, before})],
+        next: shellCommand`vearchctl partitions list --space ${spaceName(snapshot, space.value)}`,
+      }
+    }
   },
-}
+})

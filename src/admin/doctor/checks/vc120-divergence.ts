@@ -1,21 +1,19 @@
 import {texts} from '../../messages/message.js'
 import {divergence} from '../../snapshot/divergence.js'
-import type {Check} from '../check.js'
-import {ofPartition} from '../finding.js'
+import {doctorCheck} from '../check.js'
+import {evidence, ofPartition} from '../finding.js'
 
 const say = texts({
-  'VC120.title': 'replicas have different content',
-  'VC120.explain':
-    'Replicas that have applied the same log entry must have the same content. If they differ, one of them has lost or gained data (corrupt disk, copied directory). Verify with --deep, keep the replica of the leader and rebuild the other one.',
   VC120: 'replicas differ after log entry {applied}: documents {docs}, highest docid {maxDocids}',
 })
 
-export const vc120: Check = {
+export const vc120 = doctorCheck({
   code: 'VC120',
   group: 'partitions',
   severity: 'critical',
-  title: say('VC120.title'),
-  explanation: say('VC120.explain'),
+  title: 'replicas have different content',
+  explanation:
+    'Replicas that have applied the same log entry must have the same content. If they differ, one of them has lost or gained data (corrupt disk, copied directory). Verify with --deep, keep the replica of the leader and rebuild the other one.',
   needs: ['nodes'],
   restsOnAnswers: true,
   check({partitions}) {
@@ -27,12 +25,11 @@ export const vc120: Check = {
           docs: replicas.map(({node, docs}) => `${node}:${docs}`),
           maxDocids: replicas.map(({node, maxDocid}) => `${node}:${maxDocid}`),
         }),
-        evidence: replicas.map(({source, docs, maxDocid}) => ({
-          source,
-          says: {Applied: applied, doc_num: docs, max_docid: maxDocid},
-        })),
+        evidence: replicas.map(({source, docs, maxDocid}) =>
+          evidence(source, {Applied: applied, doc_num: docs, max_docid: maxDocid}),
+        ),
         next: `vearchctl partitions verify ${observed.id} --deep`,
       })),
     )
   },
-}
+})

@@ -1,30 +1,27 @@
 import {texts} from '../../messages/message.js'
 import {labelNames, labelOf, serverOf} from '../../plan/candidates.js'
 import {intendedReplicas} from '../../snapshot/observed-partition.js'
-import {sourceOfRecord} from '../../snapshot/record.js'
-import {isServing} from '../../snapshot/replica-facts.js'
-import type {Check} from '../check.js'
-import {evidence, ofPartition} from '../finding.js'
+import {servingPartitions} from '../../snapshot/replica-facts.js'
+import {doctorCheck} from '../check.js'
+import {ofPartition, recordEvidence} from '../finding.js'
 
 const say = texts({
-  'VC121.title': 'replicas share a host, rack or zone',
-  'VC121.explain':
-    'The configured strategy keeps replicas on different hosts, racks or zones. Here a single failure stops several replicas. Move one of them.',
   VC121: 'the replicas on nodes {nodes} share {name} {label}',
 })
 
-export const vc121: Check = {
+export const vc121 = doctorCheck({
   code: 'VC121',
   group: 'partitions',
   severity: 'warning',
-  title: say('VC121.title'),
-  explanation: say('VC121.explain'),
+  title: 'replicas share a host, rack or zone',
+  explanation:
+    'The configured strategy keeps replicas on different hosts, racks or zones. Here a single failure stops several replicas. Move one of them.',
   needs: ['metadata', 'config'],
-  check(snapshot) {
+  *check(snapshot) {
     const {antiAffinity} = snapshot.settings
     const name = labelNames[antiAffinity]
-    if (name === null) return []
-    return [...snapshot.partitions.values()].filter(isServing).flatMap((observed) => {
+    if (name === null) return
+    for (const observed of servingPartitions(snapshot)) {
       const byLabel = new Map<string, number[]>()
       for (const node of intendedReplicas(observed)) {
         const server = serverOf(snapshot, node)
@@ -32,18 +29,14 @@ export const vc121: Check = {
         if (label !== '') byLabel.set(label, [...(byLabel.get(label) ?? []), node])
       }
       const shared = [...byLabel].find(([, nodes]) => nodes.length > 1)
-      if (shared === undefined) return []
+      if (shared === undefined) continue
       const [label, nodes] = shared
-      return [
-        {
-          subject: ofPartition(observed.id),
-          message: say('VC121', {nodes, name, label}),
-          evidence: [
-            evidence(sourceOfRecord(observed.listing.space), {replicas: intendedReplicas(observed), [name]: label}),
-          ],
-          next: `vearchctl partitions move ${observed.id} --from ${nodes.at(-1)} --dry-run`,
-        },
-      ]
-    })
+      yield {
+        subject: ofPartition(observed.id),
+        message: say('VC121', {nodes, name, label}),
+        evidence: [recordEvidence(observed.listing.space, {replicas: intendedReplicas(observed), [name]: label})],
+        next: `vearchctl partitions move ${observed.id} --from ${nodes.at(-1)} --dry-run`,
+      }
+    }
   },
-}
+})

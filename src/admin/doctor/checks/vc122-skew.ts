@@ -3,13 +3,10 @@ import {texts} from '../../messages/message.js'
 import {planRebalance} from '../../plan/rebalance.js'
 import {isAlive} from '../../snapshot/cluster-snapshot.js'
 import {leadersByNode, replicasByNode} from '../../snapshot/node-load.js'
-import type {Check} from '../check.js'
-import {type Found, ofCluster, recordEvidence} from '../finding.js'
+import {doctorCheck} from '../check.js'
+import {ofCluster, recordEvidence} from '../finding.js'
 
 const say = texts({
-  'VC122.title': 'load is unbalanced',
-  'VC122.explain':
-    'A server with many more replicas or leaders than the others is a bottleneck, and losing it has the largest impact. Vearch does not move replicas by itself: rebalance.',
   'VC122.replicas': 'node {node} has {most} {most|replica|replicas}, node {other} has {least} (pool {pool})',
   'VC122.leaders': 'node {node} leads {most} {most|partition|partitions}, node {other} leads {least} (pool {pool})',
 })
@@ -21,49 +18,41 @@ const say = texts({
 const skewFactor = 1.5
 const differenceMin = 3
 
-export const vc122: Check = {
+export const vc122 = doctorCheck({
   code: 'VC122',
   group: 'resources',
   severity: 'note',
-  title: say('VC122.title'),
-  explanation: say('VC122.explain'),
+  title: 'load is unbalanced',
+  explanation:
+    'A server with many more replicas or leaders than the others is a bottleneck, and losing it has the largest impact. Vearch does not move replicas by itself: rebalance.',
   needs: ['metadata', 'nodes'],
-  check(snapshot) {
+  *check(snapshot) {
+    const replicas = replicasByNode(snapshot)
     // Servers that are down come first, and their return changes the balance.
-    if ([...replicasByNode(snapshot).keys()].some((node) => !isAlive(snapshot, node))) return []
+    if ([...replicas.keys()].some((node) => !isAlive(snapshot, node))) return
     const pools = new Map<string, NodeId[]>()
     for (const [node, {value}] of snapshot.metadata.servers) {
       if (!value.private) pools.set(value.resource_name, [...(pools.get(value.resource_name) ?? []), node])
     }
-    const [replicas, leaders] = [replicasByNode(snapshot), leadersByNode(snapshot)]
-    return [...pools].flatMap(([pool, nodes]): Found[] => [
-      ...skewOf(pool, nodes, replicas, 'count'),
-      ...skewOf(pool, nodes, leaders, 'leaders'),
-    ])
-
-    function skewOf(
-      pool: string,
-      nodes: readonly NodeId[],
-      counts: ReadonlyMap<NodeId, number>,
-      by: 'count' | 'leaders',
-    ): Found[] {
-      const loads = nodes.map((node) => ({node, load: counts.get(node) ?? 0})).sort((a, b) => a.load - b.load)
-      const [least, most] = [loads[0], loads.at(-1)]
-      if (least === undefined || most === undefined) return []
-      const average = loads.reduce((sum, {load}) => sum + load, 0) / loads.length
-      if (most.load <= average * skewFactor || most.load - least.load < differenceMin) return []
-      // Nothing may be able to move: a leader without other replicas, or a server that is full, cordoned or damaged.
-      if (planRebalance(snapshot, {by, maxMoves: 1}).plan.steps.length === 0) return []
-      const record = snapshot.metadata.servers.get(most.node)
-      const numbers = {most: most.load, node: most.node, least: least.load, other: least.node, pool}
-      return [
-        {
+    const counts = {count: replicas, leaders: leadersByNode(snapshot)}
+    for (const [pool, nodes] of pools) {
+      for (const by of ['count', 'leaders'] as const) {
+        const loads = nodes.map((node) => ({node, load: counts[by].get(node) ?? 0})).sort((a, b) => a.load - b.load)
+        const [least, most] = [loads[0], loads.at(-1)]
+        if (least === undefined || most === undefined) continue
+        const average = loads.reduce((sum, {load}) => sum + load, 0) / loads.length
+        if (most.load <= average * skewFactor || most.load - least.load < differenceMin) continue
+        // Nothing may be able to move: a leader without other replicas, or a server that is full, cordoned or damaged.
+        if (planRebalance(snapshot, {by, maxMoves: 1}).plan.steps.length === 0) continue
+        const record = snapshot.metadata.servers.get(most.node)
+        const numbers = {most: most.load, node: most.node, least: least.load, other: least.node, pool}
+        yield {
           subject: ofCluster,
           message: by === 'count' ? say('VC122.replicas', numbers) : say('VC122.leaders', numbers),
           evidence: record === undefined ? [] : [recordEvidence(record, {[by]: most.load})],
           next: `vearchctl partitions rebalance --by ${by}`,
-        },
-      ]
+        }
+      }
     }
   },
-}
+})

@@ -8,13 +8,10 @@ import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
 import {hasLeader, intendedReplicas, leaderOf} from '../../snapshot/observed-partition.js'
 import {unconfirmedBy} from '../../snapshot/replica-facts.js'
 import {clusterSettingsDefault} from '../../snapshot/snapshot-facts.js'
-import type {Check} from '../check.js'
-import {evidence, type Found, ofNode, ofPartition, recordEvidence} from '../finding.js'
+import {doctorCheck} from '../check.js'
+import {evidence, ofNode, ofPartition, recordEvidence} from '../finding.js'
 
 const say = texts({
-  'VC123.title': 'disk or memory nearly full',
-  'VC123.explain':
-    'Above resource_limit_rate, partitions refuse writes until space is freed. Delete data, move partitions away or add disks before that limit is reached. A server takes the limit from its own configuration file; one that is far below 0.9 can be raised there.',
   'VC123.disk': 'disk {used} full; at {limit} (resource_limit_rate) its partitions refuse writes',
   'VC123.diskOver':
     'disk {used} full, above the limit of {limit} (resource_limit_rate); no partition refuses writes for it now[; stuck on it: {stuck|partition|partitions} {stuck}]',
@@ -32,27 +29,24 @@ const say = texts({
     'it refuses writes: the memory of its leader, node {leader}, is {used} full, above the limit of {limit} (resource_limit_rate)',
 })
 
-export const vc123: Check = {
+export const vc123 = doctorCheck({
   code: 'VC123',
   group: 'resources',
   severity: 'warning',
-  title: say('VC123.title'),
-  explanation: say('VC123.explain'),
+  title: 'disk or memory nearly full',
+  explanation:
+    'Above resource_limit_rate, partitions refuse writes until space is freed. Delete data, move partitions away or add disks before that limit is reached. A server takes the limit from its own configuration file; one that is far below 0.9 can be raised there.',
   needs: ['metadata', 'nodes'],
   restsOnAnswers: true,
-  check(snapshot) {
+  *check(snapshot) {
     const refusing = refusingServers(snapshot)
     const uses = fullResources(snapshot)
-    const full = uses.map((use): Found => {
+    for (const use of uses) {
       const {node, resource, share, limit, isOver, usedBytes, totalBytes} = use
       const isRefusing = isOver && refusing.has(node)
-      const id = isRefusing
-        ? (`VC123.${resource}Refusing` as const)
-        : isOver
-          ? (`VC123.${resource}Over` as const)
-          : (`VC123.${resource}` as const)
+      const id = `VC123.${resource}${isRefusing ? 'Refusing' : isOver ? 'Over' : ''}` as const
       const says = {total_in_bytes: totalBytes, used_in_bytes: usedBytes}
-      return {
+      yield {
         severity: isRefusing ? 'critical' : 'warning',
         subject: ofNode(node),
         message: say(id, {used: percent(share), limit: percent(limit), stuck: stuckOn(node, snapshot)}),
@@ -61,31 +55,27 @@ export const vc123: Check = {
           ? raisedLimit(node, snapshot)
           : ((isOver ? unblocking(node, snapshot) : null) ?? usageOf(node, resource)),
       }
-    })
-    const exhausted = [...snapshot.partitions.values()].flatMap(({id, record}): Found[] => {
-      if (record?.value.resourceExhausted !== true) return []
+    }
+    for (const {id, record} of snapshot.partitions.values()) {
+      if (record?.value.resourceExhausted !== true) continue
       const leader = record.value.leader_name || null
       const use = uses.find(({node, isOver}) => isOver && node === leader)
-      const [used, limit] = [percent(use?.share ?? 0), percent(use?.limit ?? 0)]
-      return [
-        {
-          severity: 'critical',
-          subject: ofPartition(id),
-          message:
-            use === undefined
-              ? say('VC123.closed', {leader})
-              : say(`VC123.${use.resource}Closed`, {leader, used, limit}),
-          evidence: [recordEvidence(record, {resourceExhausted: true})],
-          next:
-            use !== undefined && isLimitLow(use)
-              ? raisedLimit(use.node, snapshot)
-              : `vearchctl partitions disk --node ${leader ?? ''}`.trimEnd(),
-        },
-      ]
-    })
-    return [...full, ...exhausted]
+      yield {
+        severity: 'critical',
+        subject: ofPartition(id),
+        message:
+          use === undefined
+            ? say('VC123.closed', {leader})
+            : say(`VC123.${use.resource}Closed`, {leader, used: percent(use.share), limit: percent(use.limit)}),
+        evidence: [recordEvidence(record, {resourceExhausted: true})],
+        next:
+          use !== undefined && isLimitLow(use)
+            ? raisedLimit(use.node, snapshot)
+            : `vearchctl partitions disk --node ${leader ?? ''}`.trimEnd(),
+      }
+    }
   },
-}
+})
 
 /**
  * A leader on a full server refuses its partition's writes. Another replica can take them; the only one has to move. Null if the

@@ -4,13 +4,10 @@ import {nodeState} from '../../nodes/node-state.js'
 import {replicaRemedy} from '../../partitions/replica-remedy.js'
 import {intendedReplicas, type ObservedPartition, type ObservedReplica} from '../../snapshot/observed-partition.js'
 import {damagedReplicas, hasOnlyOpenFiles, rescueCommand, soundReplicas} from '../../snapshot/replica-facts.js'
-import type {Check} from '../check.js'
-import {evidence, type Found, ofPartition} from '../finding.js'
+import {doctorCheck} from '../check.js'
+import {evidence, ofPartition} from '../finding.js'
 
 const say = texts({
-  'VC137.title': 'damaged replica',
-  'VC137.explain':
-    'No stored copy of the replica matches its checksums: the disk is faulty, or power failed. A vearchctl server copies the replica from another one by itself if one responds. The repair removes the replica and adds it again, copied from the leader; it is refused for the last copy. If somebody deleted the files under a running server, it still has them open: move the replica to another server before it stops. Check the disk with `vearchctl partitions disk --verify`.',
   VC137: 'node {node} cannot open its replica: the data on disk is damaged',
   'VC137.last':
     'node {node} cannot open its replica, and no intact replica was found[; {others|node|nodes} {others} may have one]',
@@ -19,38 +16,35 @@ const say = texts({
     'do not stop or restart node {node}: it has the only copy, which can be read until it stops, because its files were deleted[; {others|node|nodes} {others} may have another]',
 })
 
-export const vc137: Check = {
+export const vc137 = doctorCheck({
   code: 'VC137',
   group: 'partitions',
   severity: 'warning',
-  title: say('VC137.title'),
-  explanation: say('VC137.explain'),
+  title: 'damaged replica',
+  explanation:
+    'No stored copy of the replica matches its checksums: the disk is faulty, or power failed. A vearchctl server copies the replica from another one by itself if one responds. The repair removes the replica and adds it again, copied from the leader; it is refused for the last copy. If somebody deleted the files under a running server, it still has them open: move the replica to another server before it stops. Check the disk with `vearchctl partitions disk --verify`.',
   needs: ['nodes'],
   restsOnAnswers: true,
-  check(snapshot) {
-    return [...snapshot.partitions.values()].flatMap((observed) => {
-      const isLast = soundReplicas(observed).length === 0
-      return damagedReplicas(observed).flatMap((replica): Found[] => {
-        const {info, source} = replica
-        if (info === null || source === null) return []
+  *check(snapshot) {
+    for (const observed of snapshot.partitions.values()) {
+      for (const replica of damagedReplicas(observed)) {
+        const isLast = soundReplicas(observed).length === 0
         // VC143 tells what to do with the server.
-        if (!isLast && nodeState(replica.node, snapshot) === 'damaged') return []
-        return [
-          {
-            ...(isLast ? {severity: 'critical'} : {}),
-            subject: ofPartition(observed.id),
-            message: messageOf(observed, replica, isLast),
-            evidence: [evidence(source, {error: info.error ?? ''})],
-            next:
-              rescueCommand(observed) ??
-              replicaRemedy(observed, replica, snapshot) ??
-              (isLast ? `vearchctl why partition ${observed.id}` : `vearchctl repair VC137 ${observed.id}`),
-          },
-        ]
-      })
-    })
+        if (!isLast && nodeState(replica.node, snapshot) === 'damaged') continue
+        yield {
+          severity: isLast ? 'critical' : 'warning',
+          subject: ofPartition(observed.id),
+          message: messageOf(observed, replica, isLast),
+          evidence: [evidence(replica.source, {error: replica.info.error ?? ''})],
+          next:
+            rescueCommand(observed) ??
+            replicaRemedy(observed, replica, snapshot) ??
+            (isLast ? `vearchctl why partition ${observed.id}` : `vearchctl repair VC137 ${observed.id}`),
+        }
+      }
+    }
   },
-}
+})
 
 function messageOf(observed: ObservedPartition, replica: ObservedReplica, isLast: boolean): Message {
   const {node} = replica

@@ -3,13 +3,10 @@ import {texts} from '../../messages/message.js'
 import {nextForSilentProcess, usualStart} from '../../nodes/start-commands.js'
 import {isThere} from '../../snapshot/answer.js'
 import {machineOfRouter} from '../../snapshot/known-routers.js'
-import type {Check} from '../check.js'
-import {evidence, type Found, ofCluster, ofRouter} from '../finding.js'
+import {doctorCheck} from '../check.js'
+import {evidence, ofCluster, ofRouter} from '../finding.js'
 
 const say = texts({
-  'VC138.title': 'router does not serve',
-  'VC138.explain':
-    'Clients reach documents only through a router. Routers have no data: start the router again on its machine, or start one on another machine and point the clients to it. `vearchctl router forget` removes one that will not come back.',
   VC138: 'not responding: {detail}; start it again',
   'VC138.stuck':
     'accepts connections but does not respond: the process is busy or frozen; if this lasts, end it and start it again',
@@ -19,12 +16,13 @@ const say = texts({
     'no router is running, so clients cannot reach the documents[; {placeholder} stands for the configuration file of the cluster]',
 })
 
-export const vc138: Check = {
+export const vc138 = doctorCheck({
   code: 'VC138',
   group: 'nodes',
   severity: 'warning',
-  title: say('VC138.title'),
-  explanation: say('VC138.explain'),
+  title: 'router does not serve',
+  explanation:
+    'Clients reach documents only through a router. Routers have no data: start the router again on its machine, or start one on another machine and point the clients to it. `vearchctl router forget` removes one that will not come back.',
   needs: ['metadata', 'routers'],
   restsOnAnswers: true,
   check(snapshot) {
@@ -41,22 +39,20 @@ export const vc138: Check = {
         {severity: 'critical', subject: ofCluster, message, evidence: [records], next: `vearchctl ${startRouter}`},
       ]
     }
-    return routerFaults(snapshot).map(
-      ({address, detail, noAnswer, source}): Found => ({
-        severity: isCritical ? 'critical' : 'warning',
-        subject: ofRouter(address),
-        message:
-          noAnswer.isTaken === true
-            ? say('VC138.taken', {detail})
-            : isThere(noAnswer)
-              ? say('VC138.stuck')
-              : say('VC138', {detail}),
-        evidence: [evidence(source, {noAnswer: detail})],
-        next: nextForSilentProcess(noAnswer, address, metadata.startedRouters.get(address)?.value ?? {}, {
-          usual: startRouter,
-          machine: machineOfRouter(address),
-        }),
+    return routerFaults(snapshot).map(({address, detail, noAnswer, source}) => ({
+      severity: isCritical ? 'critical' : 'warning',
+      subject: ofRouter(address),
+      message:
+        noAnswer.isTaken === true
+          ? say('VC138.taken', {detail})
+          : isThere(noAnswer)
+            ? say('VC138.stuck')
+            : say('VC138', {detail}),
+      evidence: [evidence(source, {noAnswer: detail})],
+      next: nextForSilentProcess(noAnswer, address, metadata.startedRouters.get(address)?.value ?? {}, {
+        usual: startRouter,
+        machine: machineOfRouter(address),
       }),
-    )
+    }))
   },
-}
+})

@@ -4,15 +4,12 @@ import {registeredMaster} from '../../masters/registered-master.js'
 import {observedStoreFault} from '../../masters/store-fault.js'
 import {texts} from '../../messages/message.js'
 import {nextForSilentProcess, usualStart} from '../../nodes/start-commands.js'
-import {isNotResponding, isThere} from '../../snapshot/answer.js'
+import {isNotResponding, isThere, masterUrlOf} from '../../snapshot/answer.js'
 import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
-import type {Check} from '../check.js'
-import {evidence, type Found, ofCluster} from '../finding.js'
+import {doctorCheck} from '../check.js'
+import {evidence, ofCluster, ofMaster} from '../finding.js'
 
 const say = texts({
-  'VC140.title': 'master or etcd does not respond',
-  'VC140.explain':
-    'Without etcd, documents can be written and read, but nothing in the metadata can be changed and no failed server is replaced. A master that manages an etcd member starts it again, with its data.',
   VC140: 'not responding: {detail}',
   'VC140.unregistered':
     'not responding, and no master is registered at this address ({detail}): start it; if it was removed, that needs an empty data directory, or take it out of the configuration files',
@@ -22,54 +19,46 @@ const say = texts({
     'it is not running, and another program listens at its address ({detail}): end that or change api_port, then start the master',
 })
 
-export const vc140: Check = {
+export const vc140 = doctorCheck({
   code: 'VC140',
   group: 'nodes',
   severity: 'warning',
-  title: say('VC140.title'),
-  explanation: say('VC140.explain'),
+  title: 'master or etcd does not respond',
+  explanation:
+    'Without etcd, documents can be written and read, but nothing in the metadata can be changed and no failed server is replaced. A master that manages an etcd member starts it again, with its data.',
   needs: ['metadata'],
   restsOnAnswers: true,
   isOfMasters: true,
-  check(snapshot) {
+  *check(snapshot) {
     const {masters, store, metadata} = snapshot
-    const silent = masters.flatMap((answer): Found[] => {
-      if (answer.answered || !isNotResponding(answer.noAnswer)) return []
+    const fault = observedStoreFault(snapshot)
+    if (fault !== null && !store.answered && isNotResponding(store.noAnswer)) {
+      const says = evidence(store.source, {noAnswer: store.noAnswer.detail})
+      yield {subject: ofCluster, message: fault.message, evidence: [says], next: fault.next}
+    }
+    for (const answer of masters) {
+      if (answer.answered || !isNotResponding(answer.noAnswer)) continue
       const {source, noAnswer} = answer
-      const name = source.from === 'master' ? source.master : ''
+      const name = masterUrlOf(answer)
       const started = registeredMaster(name, 'api_port', metadata)
       const isUnregistered = started === null && masters.some(({answered}) => answered)
-      return [
-        {
-          subject: {kind: 'master', name},
-          message:
-            noAnswer.isTaken === true
-              ? say('VC140.taken', {detail: noAnswer.detail})
-              : isThere(noAnswer)
-                ? say('VC140.stuck')
-                : say(isUnregistered ? 'VC140.unregistered' : 'VC140', {detail: noAnswer.detail}),
-          evidence: [evidence(source, {noAnswer: noAnswer.detail})],
-          next: nextForSilentProcess(noAnswer, name, started ?? {}, {
-            usual: `${usualStart('master', snapshot)}${masterFlag(name, snapshot)}`,
-            machine: hostIn(name),
-          }),
-        },
-      ]
-    })
-    const fault = observedStoreFault(snapshot)
-    if (fault === null || store.answered || !isNotResponding(store.noAnswer)) return silent
-    const {detail} = store.noAnswer
-    return [
-      {
-        subject: ofCluster,
-        message: fault.message,
-        evidence: [evidence(store.source, {noAnswer: detail})],
-        next: fault.next,
-      },
-      ...silent,
-    ]
+      yield {
+        subject: ofMaster(name),
+        message:
+          noAnswer.isTaken === true
+            ? say('VC140.taken', {detail: noAnswer.detail})
+            : isThere(noAnswer)
+              ? say('VC140.stuck')
+              : say(isUnregistered ? 'VC140.unregistered' : 'VC140', {detail: noAnswer.detail}),
+        evidence: [evidence(source, {noAnswer: noAnswer.detail})],
+        next: nextForSilentProcess(noAnswer, name, started ?? {}, {
+          usual: `${usualStart('master', snapshot)}${masterFlag(name, snapshot)}`,
+          machine: hostIn(name),
+        }),
+      }
+    }
   },
-}
+})
 
 function hostIn(url: string): string {
   return URL.canParse(url) ? new URL(url).hostname : url

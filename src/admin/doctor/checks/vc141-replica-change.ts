@@ -1,26 +1,24 @@
 import {texts} from '../../messages/message.js'
-import type {Check} from '../check.js'
-import {evidence, type Found, ofPartition} from '../finding.js'
+import {doctorCheck} from '../check.js'
+import {evidence, ofPartition} from '../finding.js'
 
 const say = texts({
-  'VC141.title': 'replicas of a partition are changing',
-  'VC141.explain':
-    'A master is moving, adding or removing a replica, for example for `vearchctl partitions move`. Until it has finished, the records, the raft group and the servers list different replicas, which is no fault. The partition can be written and read.',
   VC141: 'is moving from node {from} to node {to}[; it waits for {waits}]',
   'VC141.add': 'gets a replica on node {to}[; it waits for {waits}]',
   'VC141.remove': 'gives up its replica on node {from}[; it waits for {waits}]',
 })
 
-export const vc141: Check = {
+export const vc141 = doctorCheck({
   code: 'VC141',
   group: 'partitions',
   severity: 'note',
-  title: say('VC141.title'),
-  explanation: say('VC141.explain'),
+  title: 'replicas of a partition are changing',
+  explanation:
+    'A master is moving, adding or removing a replica, for example for `vearchctl partitions move`. Until it has finished, the records, the raft group and the servers list different replicas, which is no fault. The partition can be written and read.',
   needs: ['metadata'],
-  check({partitions, metadata}) {
-    return [...partitions.values()].flatMap(({id, change}): Found[] => {
-      if (change === null) return []
+  *check({partitions, metadata}) {
+    for (const {id, change} of partitions.values()) {
+      if (change === null) continue
       const {add: to = null, remove: from = null, step, waits_for: waits = ''} = change
       const message =
         from === null
@@ -29,14 +27,12 @@ export const vc141: Check = {
             ? say('VC141.remove', {from, waits})
             : say('VC141', {from, to, waits})
       const source = {from: 'metadata', key: metadata.keys.replicaChange(id), revision: metadata.revision} as const
-      return [
-        {
-          subject: ofPartition(id),
-          message,
-          evidence: [evidence(source, {add: to, remove: from, step})],
-          next: `vearchctl partitions show ${id}`,
-        },
-      ]
-    })
+      yield {
+        subject: ofPartition(id),
+        message,
+        evidence: [evidence(source, {add: to, remove: from, step})],
+        next: `vearchctl partitions show ${id}`,
+      }
+    }
   },
-}
+})

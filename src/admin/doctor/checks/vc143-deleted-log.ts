@@ -1,34 +1,30 @@
 import {texts} from '../../messages/message.js'
 import {nextForDamaged} from '../../nodes/next-for-damaged.js'
-import type {Check} from '../check.js'
+import {doctorCheck} from '../check.js'
 import {ofNode, recordEvidence} from '../finding.js'
 
 const say = texts({
-  'VC143.title': 'files of a running server were deleted',
-  'VC143.explain':
-    'Somebody deleted the log of a server while it was running. The server still has the files open and answers reads, but what it holds is lost when it stops, so it refuses writes and new replicas. Move away every partition of which it has the only copy, then stop it and start a server on a new, empty directory. That gets a new id, which takes over the other replicas with `vearchctl node replace`.',
   VC143: '{file} was deleted while the server was running: what it holds is lost when it stops',
 })
 
-export const vc143: Check = {
+export const vc143 = doctorCheck({
   code: 'VC143',
   group: 'nodes',
   severity: 'critical',
-  title: say('VC143.title'),
-  explanation: say('VC143.explain'),
+  title: 'files of a running server were deleted',
+  explanation:
+    'Somebody deleted the log of a server while it was running. The server still has the files open and answers reads, but what it holds is lost when it stops, so it refuses writes and new replicas. Move away every partition of which it has the only copy, then stop it and start a server on a new, empty directory. That gets a new id, which takes over the other replicas with `vearchctl node replace`.',
   needs: ['metadata'],
-  check(snapshot) {
-    return [...snapshot.metadata.servers].flatMap(([node, record]) => {
+  *check(snapshot) {
+    for (const [node, record] of snapshot.metadata.servers) {
       const {deleted_file: file} = record.value
-      if (file === undefined) return []
-      return [
-        {
-          subject: ofNode(node),
-          message: say('VC143', {file}),
-          evidence: [recordEvidence(record, {deleted_file: file})],
-          next: nextForDamaged(node, snapshot),
-        },
-      ]
-    })
+      if (file === undefined) continue
+      yield {
+        subject: ofNode(node),
+        message: say('VC143', {file}),
+        evidence: [recordEvidence(record, {deleted_file: file})],
+        next: nextForDamaged(node, snapshot),
+      }
+    }
   },
-}
+})

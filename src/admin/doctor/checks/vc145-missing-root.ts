@@ -1,34 +1,30 @@
 import {shellCommand} from '../../../entity/shell-word.js'
 import {missingRoot} from '../../health/conditions.js'
 import {texts} from '../../messages/message.js'
-import type {Check} from '../check.js'
+import {doctorCheck} from '../check.js'
 import {evidence} from '../finding.js'
 
 const say = texts({
-  'VC145.title': 'the account root is missing',
-  'VC145.explain':
-    'With authentication, clients and commands log in as this account. Write its record back. If the history of etcd no longer has it, restart a master: it creates the account again, with the signkey as the password.',
   VC145: 'its record is missing, so its requests are refused',
 })
 
-export const vc145: Check = {
+export const vc145 = doctorCheck({
   code: 'VC145',
   group: 'metadata',
   severity: 'critical',
-  title: say('VC145.title'),
-  explanation: say('VC145.explain'),
+  title: 'the account root is missing',
+  explanation:
+    'With authentication, clients and commands log in as this account. Write its record back. If the history of etcd no longer has it, restart a master: it creates the account again, with the signkey as the password.',
   needs: ['metadata', 'config'],
-  check(snapshot) {
+  *check(snapshot) {
     const key = missingRoot(snapshot)
-    if (key === null) return []
+    if (key === null) return
     const source = {from: 'metadata', key, revision: snapshot.metadata.revision} as const
-    return [
-      {
-        subject: {kind: 'key', name: key},
-        message: say('VC145'),
-        evidence: [evidence(source, {value: null})],
-        next: shellCommand`vearchctl meta recover ${key}`,
-      },
-    ]
+    yield {
+      subject: {kind: 'key', name: key},
+      message: say('VC145'),
+      evidence: [evidence(source, {value: null})],
+      next: shellCommand`vearchctl meta recover ${key}`,
+    }
   },
-}
+})

@@ -2,13 +2,10 @@ import {firstExamples} from '../../messages/first-examples.js'
 import {elapsedText, texts} from '../../messages/message.js'
 import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
 import {type MetadataLoss, metadataLoss} from '../../snapshot/replica-facts.js'
-import type {Check} from '../check.js'
+import {doctorCheck} from '../check.js'
 import {evidence, ofCluster} from '../finding.js'
 
 const say = texts({
-  'VC146.title': 'the records of all spaces are lost',
-  'VC146.explain':
-    'Servers have data, but there is no record of any space, for example because the directory of the master was lost. Stop the partition servers, restore a backup of the metadata, and start them again. Create no space before: a new partition could get the id of an old one. If the spaces were deleted on purpose, mute this finding.',
   VC146:
     'servers have data of {count} {count|partition|partitions}, but there is no record of any space: {partitions}[ and {more} more]',
   'VC146.gone':
@@ -17,32 +14,31 @@ const say = texts({
 
 const idsShownMax = 20
 
-export const vc146: Check = {
+export const vc146 = doctorCheck({
   code: 'VC146',
   group: 'metadata',
   severity: 'critical',
-  title: say('VC146.title'),
-  explanation: say('VC146.explain'),
+  title: 'the records of all spaces are lost',
+  explanation:
+    'Servers have data, but there is no record of any space, for example because the directory of the master was lost. Stop the partition servers, restore a backup of the metadata, and start them again. Create no space before: a new partition could get the id of an old one. If the spaces were deleted on purpose, mute this finding.',
   needs: ['metadata', 'nodes'],
-  check(snapshot) {
+  *check(snapshot) {
     const loss = metadataLoss(snapshot)
-    if (loss === null) return []
+    if (loss === null) return
     const {partitions: ids, seenAtMs} = loss
     const {keys, revision} = snapshot.metadata
     const {examples: partitions, more} = firstExamples(ids, idsShownMax)
-    return [
-      {
-        subject: ofCluster,
-        message:
-          seenAtMs === null
-            ? say('VC146', {count: ids.length, partitions, more})
-            : say('VC146.gone', {count: ids.length, partitions, more, age: elapsedText(snapshot.takenAtMs - seenAtMs)}),
-        evidence: [evidence({from: 'metadata', key: keys.spacePrefix, revision}, {records: 0})],
-        next: whileStopped(loss),
-      },
-    ]
+    yield {
+      subject: ofCluster,
+      message:
+        seenAtMs === null
+          ? say('VC146', {count: ids.length, partitions, more})
+          : say('VC146.gone', {count: ids.length, partitions, more, age: elapsedText(snapshot.takenAtMs - seenAtMs)}),
+      evidence: [evidence({from: 'metadata', key: keys.spacePrefix, revision}, {records: 0})],
+      next: whileStopped(loss),
+    }
   },
-}
+})
 
 function whileStopped({restore}: MetadataLoss): string {
   return `${restore}  # with the partition servers stopped`

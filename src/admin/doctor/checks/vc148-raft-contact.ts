@@ -3,23 +3,21 @@ import {firstExamples} from '../../messages/first-examples.js'
 import {texts} from '../../messages/message.js'
 import {contactWith} from '../../nodes/node-state.js'
 import {isolatedMembers} from '../../snapshot/replica-facts.js'
-import type {Check} from '../check.js'
+import {doctorCheck} from '../check.js'
 import {evidence, ofNode} from '../finding.js'
 
 const say = texts({
-  'VC148.title': 'server without contact to leaders',
-  'VC148.explain':
-    'The server answers commands, but it has no contact with the leaders of its partitions, so its replicas get no new documents. Something between the servers blocks the raft ports, for example a firewall. `vearchctl node ping` tries each port from this machine; try them also from the leaders.',
   VC148:
     'it answers commands, but has no contact with the leaders of {count} {count|partition|partitions}: {examples}[ and {more} more]',
 })
 
-export const vc148: Check = {
+export const vc148 = doctorCheck({
   code: 'VC148',
   group: 'nodes',
   severity: 'warning',
-  title: say('VC148.title'),
-  explanation: say('VC148.explain'),
+  title: 'server without contact to leaders',
+  explanation:
+    'The server answers commands, but it has no contact with the leaders of its partitions, so its replicas get no new documents. Something between the servers blocks the raft ports, for example a firewall. `vearchctl node ping` tries each port from this machine; try them also from the leaders.',
   needs: ['nodes'],
   restsOnAnswers: true,
   check(snapshot) {
@@ -38,4 +36,4 @@ export const vc148: Check = {
       next: `vearchctl node ping ${node}`,
     }))
   },
-}
+})

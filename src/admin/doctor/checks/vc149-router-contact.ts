@@ -1,21 +1,19 @@
 import {cutOffRouters} from '../../health/cut-off-routers.js'
 import {texts} from '../../messages/message.js'
-import type {Check} from '../check.js'
+import {doctorCheck} from '../check.js'
 import {evidence, ofRouter} from '../finding.js'
 
 const say = texts({
-  'VC149.title': 'router without contact to servers',
-  'VC149.explain':
-    'The servers answer commands, but not this router, so its clients get errors or partial answers. Either the router has another global.signkey or [tls] than the servers, or something blocks their rpc_port for its machine. `vearchctl node ping` on that machine, with the configuration file of the router, shows which.',
   VC149: 'it does not reach {nodes|node|nodes} {nodes}: {detail}',
 })
 
-export const vc149: Check = {
+export const vc149 = doctorCheck({
   code: 'VC149',
   group: 'nodes',
   severity: 'warning',
-  title: say('VC149.title'),
-  explanation: say('VC149.explain'),
+  title: 'router without contact to servers',
+  explanation:
+    'The servers answer commands, but not this router, so its clients get errors or partial answers. Either the router has another global.signkey or [tls] than the servers, or something blocks their rpc_port for its machine. `vearchctl node ping` on that machine, with the configuration file of the router, shows which.',
   needs: ['metadata', 'routers', 'nodes'],
   restsOnAnswers: true,
   check: (snapshot) =>
@@ -26,4 +24,4 @@ export const vc149: Check = {
       evidence: [evidence(source, {unreached: nodes})],
       next,
     })),
-}
+})

@@ -5,16 +5,10 @@
 import {type Catalogue, messageText} from '../../messages/message.js'
 import type {CheckResult, Examination} from '../examination.js'
 import {type Finding, subjectText} from '../finding.js'
-import {evidenceText} from './sarif.js'
+import {evidenceText, gapReason} from './sarif.js'
 
 export function junitOf({results, findings}: Examination, catalogue?: Catalogue): string {
-  const byCode = new Map<string, Finding[]>()
-  for (const finding of findings) {
-    const known = byCode.get(finding.code)
-    if (known === undefined) byCode.set(finding.code, [finding])
-    else known.push(finding)
-  }
-  const cases = results.map((result) => testCase(result, byCode.get(result.check.code) ?? [], catalogue))
+  const cases = results.map((result) => testCase(result, findings, catalogue))
   const failures = results.filter(({verdict}) => verdict === 'found').length
   const skipped = results.filter(isSkipped).length
   return [
@@ -34,15 +28,13 @@ function testCase(result: CheckResult, findings: readonly Finding[], catalogue?:
   const {check, gaps} = result
   const name = `${check.code} ${messageText(check.title, catalogue)}`
   const open = `  <testcase classname="${escaped(check.group)}" name="${escaped(name)}">`
-  const failures = findings.map(({severity, subject, message, evidence, next}) => {
+  const own = findings.filter(({code}) => code === check.code)
+  const failures = own.map(({severity, subject, message, evidence, next}) => {
     const lines = [messageText(message, catalogue), ...evidence.map(evidenceText), next]
     const head = `${subjectText(subject)}: ${messageText(message, catalogue)}`
     return `    <failure type="${severity}" message="${escaped(head)}">${escaped(lines.join('\n'))}</failure>`
   })
-  const why = gaps.map(
-    ({source, subject, why}) => `${source}${subject === null ? '' : ` ${subjectText(subject)}`}: ${why}`,
-  )
-  const skips = isSkipped(result) ? [`    <skipped message="${escaped(why.join('; '))}"/>`] : []
+  const skips = isSkipped(result) ? [`    <skipped message="${escaped(gaps.map(gapReason).join('; '))}"/>`] : []
   return [open, ...failures, ...skips, '  </testcase>'].join('\n')
 }
 

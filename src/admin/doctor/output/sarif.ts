@@ -1,6 +1,7 @@
 /** Writes SARIF 2.1.0, which code-scanning dashboards read. */
 import {type Catalogue, messageText, plainText} from '../../messages/message.js'
 import {sourceText} from '../../snapshot/source.js'
+import type {Gap} from '../check.js'
 import type {Examination} from '../examination.js'
 import {type Evidence, type Finding, type Severity, subjectText} from '../finding.js'
 
@@ -14,9 +15,9 @@ export function sarifOf({results, findings, muted}: Examination, catalogue?: Cat
     defaultConfiguration: {level: levels[check.severity]},
   }))
   const notifications = results.flatMap(({check, gaps}) =>
-    gaps.map(({source, subject, why}) => ({
+    gaps.map((gap) => ({
       level: 'warning',
-      message: {text: `${check.code}: ${source}${subject === null ? '' : ` ${subjectText(subject)}`}: ${why}`},
+      message: {text: `${check.code}: ${gapReason(gap)}`},
       associatedRule: {id: check.code},
     })),
   )
@@ -47,6 +48,10 @@ function resultOf({code, severity, subject, message, evidence, next}: Finding, c
       message: {text: evidenceText(one)},
     })),
   }
+}
+
+export function gapReason({source, subject, why}: Gap): string {
+  return `${source}${subject === null ? '' : ` ${subjectText(subject)}`}: ${why}`
 }
 
 /** For example `leader=4 replicas=1, 2, 3 (/vearch/partition/7@12)`. */
