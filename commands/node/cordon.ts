@@ -17,9 +17,6 @@ export default class NodeCordon extends BaseCommand<typeof NodeCordon> {
   async run() {
     const nowMs = this.env.clock.wallMs()
     const change = await cordon(await this.session.reading(), nodeId(this.args.id), this.flags.reason, nowMs)
-    return this.carryOut(change.plan, async (writer) => {
-      await change.apply(writer)
-      return shown({rows: [change.row], source: null, warnings: []}, cordonView)
-    })
+    return this.carryOut(change.plan, async (writer) => shown(await change.apply(writer), cordonView))
   }
 }

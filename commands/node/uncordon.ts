@@ -12,9 +12,6 @@ export default class NodeUncordon extends BaseCommand<typeof NodeUncordon> {
 
   async run() {
     const change = await uncordon(await this.session.reading(), nodeId(this.args.id))
-    return this.carryOut(change.plan, async (writer) => {
-      await change.apply(writer)
-      return shown({rows: [change.row], source: null, warnings: []}, cordonView)
-    })
+    return this.carryOut(change.plan, async (writer) => shown(await change.apply(writer), cordonView))
   }
 }

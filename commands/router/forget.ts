@@ -13,9 +13,6 @@ export default class RouterForget extends BaseCommand<typeof RouterForget> {
 
   async run() {
     const removal = await forgetRouter(await this.session.reading(), this.args.address)
-    return this.carryOut(removal.plan, async (writer) => {
-      await removal.apply(writer)
-      return shown({rows: [removal.row], source: null, warnings: []}, forgottenRouterView)
-    })
+    return this.carryOut(removal.plan, async (writer) => shown(await removal.apply(writer), forgottenRouterView))
   }
 }

@@ -1,19 +1,6 @@
 import type {AskedNode} from '../admin/nodes/list-asked-nodes.js'
-import type {AskedState} from '../admin/nodes/node-state.js'
-import type {Tone, View} from './view.js'
-
-const tones: Readonly<Record<AskedState, Tone | null>> = {
-  up: 'good',
-  damaged: 'bad',
-  leased: 'good',
-  announced: null,
-  silent: 'bad',
-  impostor: 'bad',
-  failed: 'bad',
-  frozen: 'bad',
-  ghost: 'bad',
-  stopped: null,
-}
+import {nodeTones} from './node-view.js'
+import type {View} from './view.js'
 
 const percent = (value: number | null) => (value === null ? null : Math.round(value))
 
@@ -23,7 +10,7 @@ export const askedNodeView: View<AskedNode> = {
     id: {get: ({id}) => id},
     role: {get: ({role}) => role},
     address: {get: ({address}) => address},
-    state: {get: ({state}) => state, tone: ({state}) => tones[state]},
+    state: {get: ({state}) => state, tone: ({state}) => nodeTones[state]},
     'lease-ttl': {get: ({leaseTtl}) => leaseTtl, narrow: 'hide'},
     version: {get: ({version}) => version, narrow: 'hide'},
     zone: {get: ({zone}) => zone, narrow: 'hide'},

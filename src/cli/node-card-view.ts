@@ -7,7 +7,7 @@ import type {PingLine} from '../admin/nodes/ping.js'
 import type {PreflightLine} from '../admin/nodes/preflight.js'
 import type {RestartedNode} from '../admin/nodes/restart-nodes.js'
 import type {StoppedNode} from '../admin/nodes/stop-node.js'
-import type {View} from './view.js'
+import type {Column, View} from './view.js'
 
 export const nodeCardView: View<NodeCard> = {
   name: ({node}) => String(node.id),
@@ -60,15 +60,9 @@ export const pingView: View<PingLine> = {
   columns: {
     id: {get: ({node}) => node},
     address: {get: ({host}) => host},
-    rpc: {get: ({rpc}) => rpc.word, tone: ({rpc}) => (rpc.word === 'ok' ? 'good' : 'bad')},
-    'raft-hb': {
-      get: ({heartbeat}) => heartbeat.word,
-      tone: ({heartbeat}) => (heartbeat.word === 'ok' ? 'good' : 'bad'),
-    },
-    'raft-repl': {
-      get: ({replicate}) => replicate.word,
-      tone: ({replicate}) => (replicate.word === 'ok' ? 'good' : 'bad'),
-    },
+    rpc: portColumn('rpc'),
+    'raft-hb': portColumn('heartbeat'),
+    'raft-repl': portColumn('replicate'),
     rtt: {get: rttText},
     answered: {get: ({answered, asked}) => `${answered}/${asked}`, wide: true},
     detail: {
@@ -76,6 +70,10 @@ export const pingView: View<PingLine> = {
       narrow: 'below',
     },
   },
+}
+
+function portColumn(port: 'rpc' | 'heartbeat' | 'replicate'): Column<PingLine> {
+  return {get: (line) => line[port].word, tone: (line) => (line[port].word === 'ok' ? 'good' : 'bad')}
 }
 
 function rttText({rtt, asked}: PingLine): string | null {

@@ -1,4 +1,5 @@
 import type {NodeRow, NodeState} from '../admin/nodes/list-nodes.js'
+import type {AskedState} from '../admin/nodes/node-state.js'
 import type {RegisteredNode} from '../admin/nodes/register-node.js'
 import type {ReadyNode} from '../admin/nodes/start-node.js'
 import {type ConfigFinding, describeFinding} from '../config/loaded.js'
@@ -7,16 +8,20 @@ import type {Tone, View} from './view.js'
 import type {Translate} from './words/translation.js'
 import type {Words} from './words/words.js'
 
-const tones: Readonly<Record<NodeState, Tone | null>> = {
+export const nodeTones: Readonly<Record<AskedState, Tone | null>> = {
   up: 'good',
   damaged: 'bad',
-  silent: 'uncertain',
+  leased: 'good',
+  announced: null,
+  silent: 'bad',
   impostor: 'bad',
   failed: 'bad',
   frozen: 'bad',
   ghost: 'bad',
-  known: null,
+  stopped: null,
 }
+
+const tones: Readonly<Record<NodeState, Tone | null>> = {...nodeTones, silent: 'uncertain', known: null}
 
 export const nodeView: View<NodeRow> = {
   name: ({id}) => id,

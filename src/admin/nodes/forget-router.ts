@@ -5,26 +5,18 @@
 import {sentence} from '../../entity/sentence.js'
 import {CodedError} from '../../errors/coded-error.js'
 import type {MetaReading} from '../../meta/reading.js'
-import type {GuardedWriter} from '../changes/guarded-writer.js'
-import {type Proposal, proposal} from '../changes/proposal.js'
+import {type RecordChange, recordChange} from './record-change.js'
 import {registrationOf} from './router-registration.js'
 
 export interface ForgottenRouter {
   readonly address: string
 }
 
-export interface RouterRemoval {
-  readonly plan: Proposal
-  readonly row: ForgottenRouter
-  apply(writer: GuardedWriter): Promise<unknown>
-}
-
 /** Errors: NOT_FOUND, GUARD_FAILED. */
-export async function forgetRouter(meta: MetaReading, address: string): Promise<RouterRemoval> {
+export async function forgetRouter(meta: MetaReading, address: string): Promise<RecordChange<ForgottenRouter>> {
   const {keys} = meta
   const key = keys.startedRouter(address)
   const [before, registered] = [await meta.get(key), await registrationOf(meta, address)]
-  const textOf = (value: Uint8Array) => new TextDecoder().decode(value)
   if (before === null) {
     throw new CodedError('NOT_FOUND', sentence`no router was started at ${address}`, {hint: 'vearchctl router list'})
   }
@@ -34,15 +26,5 @@ export async function forgetRouter(meta: MetaReading, address: string): Promise<
     })
   }
   const action = `router forget ${address}`
-  return {
-    plan: proposal(
-      action,
-      [{step: `forget router ${address}`, subject: key, before: textOf(before.value), after: null}],
-      {
-        needsApproval: false,
-      },
-    ),
-    row: {address},
-    apply: (writer) => writer.apply(action, [{key, before, after: null}]),
-  }
+  return recordChange({action, step: `forget router ${address}`, row: {address}}, {key, before, after: null})
 }

@@ -4,7 +4,7 @@
  */
 import type {Listing} from '../listing.js'
 import type {Session} from '../session/session.js'
-import {type ClusterSnapshot, originOf, unreachableWarnings} from '../snapshot/cluster-snapshot.js'
+import {originOf, unreachableWarnings} from '../snapshot/cluster-snapshot.js'
 import {collectSnapshot} from '../snapshot/collect-snapshot.js'
 import {matchesNodeFilter, type NodeFilter, type NodeRole} from './list-nodes.js'
 import {type NodeLine, nodeLines} from './node-line.js'
@@ -23,13 +23,10 @@ export interface AskedNode extends Omit<NodeLine, 'id' | 'role' | 'state' | 'par
 
 export async function listAskedNodes(session: Session, filter: NodeFilter<AskedState>): Promise<Listing<AskedNode>> {
   const snapshot = await collectSnapshot(session, {canUseRemembered: true})
-  const rows = askedNodes(snapshot).filter((node) => matchesNodeFilter(node, filter))
-  return {rows, source: originOf(snapshot), warnings: unreachableWarnings(snapshot)}
-}
-
-export function askedNodes(snapshot: ClusterSnapshot): AskedNode[] {
   const servers = nodeLines(snapshot).map((line) => ({...line, id: String(line.id)}))
-  return [...processLines(snapshot).map(withoutServer), ...servers]
+  const nodes: AskedNode[] = [...processLines(snapshot).map(withoutServer), ...servers]
+  const rows = nodes.filter((node) => matchesNodeFilter(node, filter))
+  return {rows, source: originOf(snapshot), warnings: unreachableWarnings(snapshot)}
 }
 
 function withoutServer({name, ...line}: ProcessLine): AskedNode {

@@ -1,13 +1,12 @@
 /** `node show`: one server, its partitions, and the findings about them. */
 
-import type {NodeId, PartitionId} from '../../entity/ids.js'
-import {sentence} from '../../entity/sentence.js'
-import {CodedError} from '../../errors/coded-error.js'
+import type {NodeId} from '../../entity/ids.js'
 import {examine} from '../doctor/doctor.js'
 import {type Finding, ofNode, subjectText} from '../doctor/finding.js'
 import {type ReplicaLine, replicaLines} from '../partitions/replica-line.js'
 import type {ClusterSnapshot} from '../snapshot/cluster-snapshot.js'
 import {type NodeLine, nodeLines} from './node-line.js'
+import {unknownNode} from './registered.js'
 
 export interface NodeCard {
   readonly node: NodeLine
@@ -22,20 +21,13 @@ export interface NodeCard {
 /** Errors: PARTITION_SERVER_NOT_EXIST. */
 export function nodeCard(snapshot: ClusterSnapshot, id: NodeId): NodeCard {
   const node = nodeLines(snapshot).find((line) => line.id === id)
-  if (node === undefined) {
-    throw new CodedError('PARTITION_SERVER_NOT_EXIST', sentence`node ${id} does not exist`, {
-      hint: 'vearchctl node list',
-    })
-  }
+  if (node === undefined) throw unknownNode(id)
   const answer = snapshot.nodes.get(id)
   const cordon = snapshot.metadata.cordons.get(id)?.value
   const replicas = [...snapshot.partitions.values()].flatMap((observed) =>
     observed.replicas.has(id) ? replicaLines(observed, snapshot).filter((line) => line.node === id) : [],
   )
-  const about = subjects(
-    id,
-    replicas.map(({partition}) => partition),
-  )
+  const about = new Set([subjectText(ofNode(id)), ...replicas.map(({partition}) => `partition ${partition}`)])
   return {
     node,
     silence: answer?.answered === false ? answer.noAnswer.detail : null,
@@ -43,8 +35,4 @@ export function nodeCard(snapshot: ClusterSnapshot, id: NodeId): NodeCard {
     replicas,
     findings: examine(snapshot).findings.filter(({subject}) => about.has(subjectText(subject))),
   }
-}
-
-function subjects(node: NodeId, partitions: readonly PartitionId[]): ReadonlySet<string> {
-  return new Set([subjectText(ofNode(node)), ...partitions.map((id) => `partition ${id}`)])
 }

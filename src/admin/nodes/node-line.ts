@@ -4,7 +4,7 @@ import type {Server} from '../../entity/server.js'
 import {lags, presentLeader} from '../partitions/partition-health.js'
 import type {ClusterSnapshot} from '../snapshot/cluster-snapshot.js'
 import {intendedReplicas} from '../snapshot/observed-partition.js'
-import {absenceOf, emptyNodeState, type LiveNodeState, nodeState} from './node-state.js'
+import {absenceOf, emptyNodeState, type LiveNodeState, lastKnown, nodeState} from './node-state.js'
 
 export interface NodeLine {
   readonly id: NodeId
@@ -73,8 +73,7 @@ function nodeLine(id: NodeId, tally: Tally | undefined, snapshot: ClusterSnapsho
   const {servers, failServers, cordons} = snapshot.metadata
   const live = servers.get(id)
   const failed = failServers.get(id)
-  const started = snapshot.metadata.startedServers.get(id)?.value
-  const server: Partial<Server> | undefined = live?.value ?? failed?.value.server ?? started
+  const server: Partial<Server> | undefined = lastKnown(id, snapshot.metadata)
   const answer = snapshot.nodes.get(id)
   const report = answer?.answered === true ? answer.value : null
   const lease = live?.lease ?? null

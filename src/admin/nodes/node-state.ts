@@ -10,7 +10,7 @@ import {isThere} from '../snapshot/answer.js'
 import type {ClusterSnapshot} from '../snapshot/cluster-snapshot.js'
 import type {Metadata} from '../snapshot/metadata.js'
 import {successorAtAddress} from '../snapshot/successor-at-address.js'
-import {endAndStartAgain, type ProcessPlace, portHolder, type Started, startAgain} from './start-commands.js'
+import {endAndStartAgain, on, type ProcessPlace, portHolder, type Started, startAgain} from './start-commands.js'
 
 /** The states of masters, routers and partition servers that were asked, for `node list --live`. */
 export const askedStates = [
@@ -152,8 +152,7 @@ export function endAndStartCommand(id: NodeId, {metadata}: Pick<ClusterSnapshot,
 
 /** The command that shows which program has the RPC port of a server that is down; null if no record has its address. */
 export function portHolderCommand(id: NodeId, {metadata}: Pick<ClusterSnapshot, 'metadata'>): string | null {
-  const {servers, failServers, startedServers} = metadata
-  const place = servers.get(id)?.value ?? failServers.get(id)?.value.server ?? startedServers.get(id)?.value
+  const place = lastKnown(id, metadata)
   return place === undefined ? null : portHolder(place.rpc_port, place.ip)
 }
 
@@ -168,7 +167,7 @@ export function restartCommand(
     unit === undefined
       ? `vearchctl node restart ${shellWord(conf)}${isForced ? ' --force=quorum' : ''}`
       : `systemctl restart ${unit}`
-  return machine === '' ? command : `${command}  # on ${machine}`
+  return on(machine, command)
 }
 
 /** As in the systemd unit of the packages. */
@@ -195,10 +194,14 @@ export function raisedFileLimit(
   return `mkdir -p ${directory} && ${setting} && systemctl${user} daemon-reload && ${restart}`
 }
 
+/** What the newest record says of a server: its registration, else its failure, else its start. */
+export function lastKnown(id: NodeId, {servers, failServers, startedServers}: Metadata) {
+  return servers.get(id)?.value ?? failServers.get(id)?.value.server ?? startedServers.get(id)?.value
+}
+
 function startOf(id: NodeId, metadata: Metadata): [Started, ProcessPlace] {
-  const {servers, failServers, startedServers} = metadata
-  const started = startedServers.get(id)?.value
-  const {ip = ''} = servers.get(id)?.value ?? failServers.get(id)?.value.server ?? started ?? {}
+  const started = metadata.startedServers.get(id)?.value
+  const {ip = ''} = lastKnown(id, metadata) ?? {}
   const place = {usual: 'node start ps --conf FILE', machine: ip}
   if (!endedWithoutLog(id, metadata)) return [started ?? {}, place]
   const command = inNewDirectory(started?.command ?? place.usual, started?.data[0])

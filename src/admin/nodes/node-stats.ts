@@ -1,9 +1,8 @@
-import type {NodeId} from '../../entity/ids.js'
 import {sentence, type Text} from '../../entity/sentence.js'
-import {CodedError} from '../../errors/coded-error.js'
 import {type RateFigures, rateFigures} from '../requests/rate-figures.js'
 import type {ClusterSnapshot} from '../snapshot/cluster-snapshot.js'
 import {type NodeLine, nodeLines} from './node-line.js'
+import {unknownNode} from './registered.js'
 
 export interface NodeStats
   extends Pick<NodeLine, 'id' | 'address' | 'partitions' | 'leaders' | 'docs' | 'lag'>,
@@ -33,9 +32,9 @@ export function nodeStats(snapshot: ClusterSnapshot, ids: readonly number[]): {r
 }
 
 function lineOf(lines: readonly NodeLine[], id: number): NodeLine {
-  const line = lines.find((each) => each.id === (id as NodeId))
+  const line = lines.find((each) => each.id === id)
   if (line !== undefined) return line
-  throw new CodedError('PARTITION_SERVER_NOT_EXIST', sentence`node ${id} does not exist`, {hint: 'vearchctl node list'})
+  throw unknownNode(id)
 }
 
 function statsOf({nodes}: ClusterSnapshot, {id, address, partitions, leaders, docs, lag}: NodeLine): NodeStats | null {

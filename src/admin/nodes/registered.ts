@@ -54,6 +54,12 @@ export async function requireNode(meta: MetaReading, id: NodeId): Promise<void> 
   })
 }
 
+export function unknownNode(id: number): CodedError {
+  return new CodedError('PARTITION_SERVER_NOT_EXIST', sentence`node ${id} does not exist`, {
+    hint: 'vearchctl node list',
+  })
+}
+
 function absent(id: NodeId, metadata: Metadata): never {
   const {failServers, cordons, startedServers} = metadata
   const failed = failServers.get(id)?.value

@@ -62,6 +62,6 @@ export function nextForSilentProcess(
   return (isFrozen ? endAndStartAgain : startAgain)(started, place)
 }
 
-function on(machine: string, command: string): string {
+export function on(machine: string, command: string): string {
   return machine === '' ? command : `${command}  # on ${machine}`
 }

@@ -12,7 +12,6 @@ import type {NodeId} from '../../entity/ids.js'
 import {sentence} from '../../entity/sentence.js'
 import {openFilesOf} from '../../env/directory-claim.js'
 import {askToStop, directoriesOf, findHolder, holderOf} from '../../env/directory-lock.js'
-import type {ProcessFacts} from '../../env/own-process.js'
 import {CodedError} from '../../errors/coded-error.js'
 import type {GuardedWriter} from '../changes/guarded-writer.js'
 import {type Objection, type Proposal, proposal} from '../changes/proposal.js'
@@ -22,6 +21,7 @@ import type {ClusterSnapshot} from '../snapshot/cluster-snapshot.js'
 import {readDataDirectories} from '../snapshot/disk-reading.js'
 import {readText} from '../text-file.js'
 import {rolesInLogName} from './log-name.js'
+import {processOf} from './operate-node.js'
 import {registeredServer, rpcAddress} from './registered.js'
 import {stopObjections} from './stop-objections.js'
 
@@ -125,7 +125,7 @@ async function damagedNodes(
   const found: NodeId[] = []
   for (const [node, {value}] of metadata.servers) {
     const isHere = directories.some((directory) => value.deleted_file?.startsWith(join(directory, '/')))
-    if (isHere && (await processFactsOf(session, node).catch(() => null))?.pid === pid) found.push(node)
+    if (isHere && (await processOf(session, node).catch(() => null))?.pid === pid) found.push(node)
   }
   return found
 }
@@ -161,15 +161,10 @@ async function rolesOf(session: Session, pid: number, nodes: readonly NodeId[]):
     if (roles !== null) return roles
   }
   for (const node of nodes) {
-    const facts = await processFactsOf(session, node).catch(() => null)
+    const facts = await processOf(session, node).catch(() => null)
     if (facts?.pid === pid) return facts.roles
   }
   return []
-}
-
-async function processFactsOf(session: Session, node: NodeId): Promise<ProcessFacts> {
-  const server = await registeredServer(await session.reading(), node)
-  return (await session.nodes()).demand(rpcAddress(server), 'processFacts', {})
 }
 
 /**

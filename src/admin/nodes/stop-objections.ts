@@ -31,24 +31,16 @@ export function stopObjections(snapshot: ClusterSnapshot, nodes: readonly NodeId
     nodes.some((node) => lastOpenReplica(observed)?.node === node),
   )
   const lost = partitionsLostWithout(snapshot, nodes).filter((observed) => !ended.includes(observed))
-  return [
-    ...(ended.length === 0
-      ? []
-      : [
-          {
-            guard: 'last-copy',
-            reason: `${description} has the only copy of ${counted(ended.length, 'partition')}, whose files were deleted: it is lost when the server stops: ${firstOf(ended)}`,
-          },
-        ]),
-    ...(lost.length === 0
-      ? []
-      : [
-          {
-            guard: 'quorum',
-            reason: `without ${description}, ${counted(lost.length, 'partition loses its', 'partitions lose their')} majority: ${firstOf(lost)}`,
-          },
-        ]),
-  ]
+  const objections: Objection[] = []
+  if (ended.length > 0) {
+    const reason = `${description} has the only copy of ${counted(ended.length, 'partition')}, whose files were deleted: it is lost when the server stops: ${firstOf(ended)}`
+    objections.push({guard: 'last-copy', reason})
+  }
+  if (lost.length > 0) {
+    const reason = `without ${description}, ${counted(lost.length, 'partition loses its', 'partitions lose their')} majority: ${firstOf(lost)}`
+    objections.push({guard: 'quorum', reason})
+  }
+  return objections
 }
 
 function firstOf(partitions: readonly ObservedPartition[]): string {

@@ -1,7 +1,8 @@
 /** `partitions disk`: one directory of a replica, and whether the metadata knows of it. */
 import type {NodeId, PartitionId} from '../../entity/ids.js'
 import type {ClusterSnapshot} from '../snapshot/cluster-snapshot.js'
-import {intendedReplicas} from '../snapshot/observed-partition.js'
+import {intendedReplicas, type ObservedPartition} from '../snapshot/observed-partition.js'
+import {holdersOf} from '../snapshot/replica-facts.js'
 
 export interface DiskLine {
   readonly node: NodeId
@@ -21,29 +22,24 @@ export interface DiskLine {
 export function diskLines(snapshot: ClusterSnapshot, only?: NodeId): DiskLine[] {
   const lines: DiskLine[] = []
   for (const observed of snapshot.partitions.values()) {
-    for (const {node, info, onDisk, inServerRecord} of observed.replicas.values()) {
+    for (const {node, info, onDisk} of holdersOf(observed)) {
       if (only !== undefined && node !== only) continue
-      if (info === null && onDisk === null && !inServerRecord) continue
-      const owners = observed.record?.value.replicas
-      const isListed = intendedReplicas(observed).includes(node)
       lines.push({
         node,
         partition: observed.id,
         path: onDisk?.path ?? info?.path ?? null,
         dataBytes: onDisk?.dataBytes ?? info?.size ?? null,
         raftBytes: onDisk?.raftBytes ?? null,
-        verdict:
-          owners === undefined
-            ? isListed
-              ? 'ok'
-              : 'orphan'
-            : !owners.includes(node)
-              ? 'doomed'
-              : isListed
-                ? 'ok'
-                : 'extra',
+        verdict: verdictOf(observed, node),
       })
     }
   }
   return lines.sort((a, b) => a.node - b.node || a.partition - b.partition)
+}
+
+function verdictOf(observed: ObservedPartition, node: NodeId): DiskLine['verdict'] {
+  const owners = observed.record?.value.replicas
+  if (owners !== undefined && !owners.includes(node)) return 'doomed'
+  if (intendedReplicas(observed).includes(node)) return 'ok'
+  return owners === undefined ? 'orphan' : 'extra'
 }

@@ -93,18 +93,10 @@ async function askServers(
     nodes.askAll(addresses, 'quarantine', () => ({})),
   ])
   const quarantined = new Map(quarantines.map((answer) => [answer.node, answer.answered ? answer.value.data : []]))
-  return new Map(
-    sizes.flatMap((answer) =>
-      answer.answered
-        ? [
-            [
-              answer.node,
-              {partitions: answer.value.partitions, quarantined: quarantined.get(answer.node) ?? [], log: null},
-            ] as const,
-          ]
-        : [],
-    ),
-  )
+  const usages = new Map<NodeId, Usage>()
+  for (const {node, value} of sizes.filter((answer) => answer.answered))
+    usages.set(node, {partitions: value.partitions, quarantined: quarantined.get(node) ?? [], log: null})
+  return usages
 }
 
 async function readUsage(disk: Disk, directories: readonly string[]): Promise<Usage> {

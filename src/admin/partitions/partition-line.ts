@@ -1,22 +1,15 @@
 /** One row for each partition that any source names. */
-import type {NodeId, PartitionId} from '../../entity/ids.js'
+import type {NodeId} from '../../entity/ids.js'
 import {slotsIn} from '../../entity/partition-change.js'
 import type {PartitionInfo} from '../../entity/report.js'
 import type {Message} from '../messages/message.js'
 import {type ClusterSnapshot, dbNameOf} from '../snapshot/cluster-snapshot.js'
 import {docsOf, intendedReplicas, type ObservedPartition, sizeOf} from '../snapshot/observed-partition.js'
-import type {PartitionState} from './partition-health.js'
 import {lags, partitionHealth, presentLeader} from './partition-health.js'
+import type {PartitionRow} from './partition-row.js'
 
-export interface PartitionLine {
-  readonly id: PartitionId
-  readonly db: string | null
-  readonly space: string | null
-  /** The first and the last slot. */
-  readonly slots: readonly [number, number] | null
-  readonly leader: NodeId | null
-  readonly replicas: readonly NodeId[]
-  readonly state: PartitionState
+export interface PartitionLine
+  extends Pick<PartitionRow, 'id' | 'db' | 'space' | 'slots' | 'leader' | 'replicas' | 'state'> {
   readonly reason: Message | null
   readonly writable: boolean | null
   /** This and the following fields are null if no server that knows them answered. */
@@ -42,9 +35,8 @@ export function partitionLines(snapshot: ClusterSnapshot): PartitionLine[] {
 }
 
 function partitionLine(observed: ObservedPartition, snapshot: ClusterSnapshot): PartitionLine {
-  const {listing, record} = observed
+  const {listing, record, raft} = observed
   const {state, reason, writable} = partitionHealth(observed, snapshot)
-  const {raft} = observed
   const leader = presentLeader(observed, snapshot)
   const ofLeader = (leader === null ? null : observed.replicas.get(leader)?.info) ?? null
   const dbOf = listing?.space.value.db_id ?? record?.value.db_id

@@ -12,6 +12,7 @@ export interface PartitionRow {
   readonly space: string | null
   readonly dbId: DbId | null
   readonly spaceId: SpaceId | null
+  /** The first and the last slot. */
   readonly slots: readonly [number, number] | null
   readonly leader: NodeId | null
   readonly replicas: readonly NodeId[]

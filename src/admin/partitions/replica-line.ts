@@ -61,18 +61,13 @@ export interface ReplicaLine {
 }
 
 export function replicaLines(observed: ObservedPartition, snapshot: ClusterSnapshot): ReplicaLine[] {
-  const {raft} = observed
   return [...observed.replicas.values()]
-    .map((replica) => replicaLine(observed, replica, raft, snapshot))
+    .map((replica) => replicaLine(observed, replica, snapshot))
     .sort((a, b) => a.node - b.node)
 }
 
-function replicaLine(
-  observed: ObservedPartition,
-  replica: ObservedReplica,
-  raft: ObservedRaft | null,
-  snapshot: ClusterSnapshot,
-): ReplicaLine {
+function replicaLine(observed: ObservedPartition, replica: ObservedReplica, snapshot: ClusterSnapshot): ReplicaLine {
+  const {raft} = observed
   const {node, info, onDisk} = replica
   const progress = raft?.status.Replicas?.[String(node)]
   const match = progress === undefined ? null : Number(progress.Match)
@@ -96,7 +91,7 @@ function replicaLine(
     index: info?.index_build_state ?? {},
     path: info?.path ?? onDisk?.path ?? null,
     error: info?.error ?? null,
-    verdict: verdictOf({replica, spaceRecord, partitionRecord, role}, snapshot),
+    verdict: verdictOf(replica, {spaceRecord, partitionRecord, raft: role}, snapshot),
   }
 }
 
@@ -112,14 +107,11 @@ function roleOf(raft: ObservedRaft | null, node: NodeId): ReplicaLine['raft'] {
   return raft.members.includes(node) ? 'follower' : 'none'
 }
 
-interface Facts {
-  readonly replica: ObservedReplica
-  readonly spaceRecord: boolean
-  readonly partitionRecord: boolean | null
-  readonly role: ReplicaLine['raft']
-}
-
-function verdictOf({replica, spaceRecord, partitionRecord, role}: Facts, snapshot: ClusterSnapshot): ReplicaVerdict {
+function verdictOf(
+  replica: ObservedReplica,
+  {spaceRecord, partitionRecord, raft: role}: Pick<ReplicaLine, 'spaceRecord' | 'partitionRecord' | 'raft'>,
+  snapshot: ClusterSnapshot,
+): ReplicaVerdict {
   const {node, info, onDisk, inServerRecord} = replica
   const isThere = info !== null || onDisk !== null || inServerRecord
   const isMember = role === 'leader' || role === 'follower'

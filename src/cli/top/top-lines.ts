@@ -204,5 +204,5 @@ function lineText(spans: readonly Span[], {size, colors, widthOf}: TopScene): st
 function inPaint(text: string, paint: Paint | null): string {
   if (text === '' || paint === null) return text
   if (paint === 'dim') return `\u001B[2m${text}\u001B[22m`
-  return paint === 'reverse' ? `\u001B[7m${text}\u001B[27m` : painted(text, paint)
+  return paint === 'reverse' ? reversed(text) : painted(text, paint)
 }

@@ -5,27 +5,16 @@ import {type PartitionLine, partitionLines} from '../../admin/partitions/partiti
 import {type RateFigures, type RouterFigures, rateFigures} from '../../admin/requests/rate-figures.js'
 import type {ClusterSnapshot} from '../../admin/snapshot/cluster-snapshot.js'
 import {rateColumns, routerFiguresView} from '../node-stats-view.js'
+import {nodeTones} from '../node-view.js'
 import {partitionTones} from '../partition-view.js'
-import type {Result, Tone, View} from '../view.js'
+import type {Result, View} from '../view.js'
 import type {TopPane} from './top-state.js'
-
-const nodeTones: Readonly<Record<NodeLine['state'], Tone>> = {
-  up: 'good',
-  damaged: 'bad',
-  leased: 'good',
-  silent: 'bad',
-  impostor: 'bad',
-  failed: 'bad',
-  frozen: 'bad',
-  ghost: 'bad',
-  stopped: 'uncertain',
-}
 
 const nodeView: View<NodeLine & RateFigures> = {
   name: ({id}) => String(id),
   columns: {
     id: {get: ({id}) => id},
-    state: {get: ({state}) => state, tone: ({state}) => nodeTones[state]},
+    state: {get: ({state}) => state, tone: ({state}) => (state === 'stopped' ? 'uncertain' : nodeTones[state])},
     parts: {get: ({partitions}) => partitions},
     leaders: {get: ({leaders}) => leaders},
     docs: {get: ({docs}) => docs},

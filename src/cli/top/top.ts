@@ -6,10 +6,11 @@
  * - All decisions are pure functions: `top-state.ts` for keys, `top-lines.ts` for the content of the screen. `screen.ts` is the
  *   terminal, and this file is the loop between them.
  */
+import {once} from 'node:events'
 import {healthOf} from '../../admin/health/health.js'
 import {type Catalogue, messageText} from '../../admin/messages/message.js'
 import type {RouterFigures} from '../../admin/requests/rate-figures.js'
-import type {ClusterSnapshot} from '../../admin/snapshot/cluster-snapshot.js'
+import {type ClusterSnapshot, originOf} from '../../admin/snapshot/cluster-snapshot.js'
 import {type Clock, nextTurn} from '../../env/clock.js'
 import {errorText} from '../error-text.js'
 import {failureOf} from '../failure.js'
@@ -110,7 +111,7 @@ class Top {
     try {
       this.#paint()
       const running = Promise.all([this.#refresh(signal), this.#growOlder(signal)])
-      await ended(signal)
+      if (!signal.aborted) await once(signal, 'abort')
       this.#screen.close()
       // a refresh that is still running would reopen the connections that the command closes
       await running
@@ -139,15 +140,13 @@ class Top {
       const {snapshot, routers} = await readCluster(signal)
       // the user paused to read the current content
       if (this.#state.isPaused) return
-      const {metadata} = snapshot
       // with a hundred thousand partitions each of these steps takes time, so keys are handled in between
       await nextTurn(clock)
       const health = healthOf(snapshot)
       await nextTurn(clock)
       const [reason] = health.reasons
-      const place = `${metadata.place}, revision ${metadata.revision}`
       const summary = {
-        ...{cluster: metadata.keys.cluster, place, health},
+        ...{cluster: snapshot.metadata.keys.cluster, place: originOf(snapshot), health},
         reason: reason === undefined ? null : messageText(reason, catalogue),
       }
       this.#seen = {snapshot, routers, summary, atMs}
@@ -240,13 +239,6 @@ class Top {
     this.#arranged = {of, rows: order === null ? kept : sortRows(kept, view, `${order.column}:${direction}`)}
     return this.#arranged.rows
   }
-}
-
-function ended(signal: AbortSignal): Promise<void> {
-  return new Promise((resolve) => {
-    if (signal.aborted) resolve()
-    else signal.addEventListener('abort', () => resolve(), {once: true})
-  })
 }
 
 function orderOf(sort: string | null): RowOrder {
