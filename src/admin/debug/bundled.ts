@@ -22,16 +22,8 @@ export interface Bundled extends Pick<SnapshotFacts, 'takenAtMs' | 'settings'> {
 }
 
 /** Extracts what comes from other sources than the metadata. */
-export function bundled({
-  takenAtMs,
-  store,
-  masters,
-  settings,
-  nodes,
-  failedNodes,
-  routers,
-  leases,
-}: ClusterSnapshot): Bundled {
+export function bundled(snapshot: ClusterSnapshot): Bundled {
+  const {takenAtMs, store, masters, settings, nodes, failedNodes, routers, leases} = snapshot
   return {
     takenAtMs,
     store: storedAnswer(store),

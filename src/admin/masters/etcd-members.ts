@@ -3,7 +3,6 @@
  * a majority of the new membership, because then nothing could be written until another member runs.
  */
 
-import {isObject, parseJson} from '../../entity/json.js'
 import {sentence} from '../../entity/sentence.js'
 import {shellWord} from '../../entity/shell-word.js'
 import {CodedError, paramError} from '../../errors/coded-error.js'
@@ -13,6 +12,7 @@ import type {CallOptions, KeyValue} from '../../meta/store.js'
 import type {GuardedWriter} from '../changes/guarded-writer.js'
 import {type Objection, type Proposal, proposal} from '../changes/proposal.js'
 import type {Listing} from '../listing.js'
+import {objectIn} from '../stored-json.js'
 
 /** Etcd refuses a membership change until its members have been connected for five seconds. */
 export const changeTimeoutMs = 20_000
@@ -115,19 +115,9 @@ export async function removeMember(
 async function recordsOf(meta: MetaReading, {id, name}: Pick<EtcdMember, 'id' | 'name'>): Promise<KeyValue[]> {
   const found: KeyValue[] = []
   for await (const kv of meta.scan(meta.keys.memberPrefix)) {
-    if (kv.key === meta.keys.member(id) || (name !== '' && nameIn(kv) === name)) found.push(kv)
+    if (kv.key === meta.keys.member(id) || (name !== '' && objectIn(kv.value)?.name === name)) found.push(kv)
   }
   return found
-}
-
-/** The name of the master, or null if the record cannot be read. */
-function nameIn({value}: KeyValue): unknown {
-  try {
-    const record = parseJson(new TextDecoder().decode(value))
-    return isObject(record) ? record.name : null
-  } catch {
-    return null
-  }
 }
 
 /** Returns no objection if a majority of the new membership answers at its announced addresses. */

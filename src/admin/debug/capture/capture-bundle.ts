@@ -2,6 +2,7 @@
 
 import {Buffer} from 'node:buffer'
 import {sentence} from '../../../entity/sentence.js'
+import type {DirectoryLock} from '../../../env/directory-lock.js'
 import type {Env} from '../../../env/env.js'
 import {writePrivately} from '../../../env/private-file.js'
 import {CodedError} from '../../../errors/coded-error.js'
@@ -10,11 +11,31 @@ import {backupLines, keyValuesIn} from '../../../meta/offline/meta-backup.js'
 import {lastSampledState} from '../../../meta/offline/samples.js'
 import {ContentReading} from '../../../meta/reading.js'
 import type {Captured, CaptureEnd} from './captured.js'
-import {type Capture, type CaptureOutcome, countsOf, recordEnd, samplesOf} from './captures.js'
+import {type Capture, type CaptureRow, captureRow, countsOf, recordEnd, removeIfEmpty, samplesOf} from './captures.js'
 import {bundledIn} from './snapshot-parts.js'
 
-/** The caller must hold the capture's lock. Errors: NOT_FOUND if the capture ended before its first sample. */
-export async function bundleCapture(disk: Env['disk'], capture: Capture, ended: CaptureEnd): Promise<CaptureOutcome> {
+/**
+ * Writes the bundle when the capture has ended, and releases its lock. After an error, a capture without samples is
+ * removed. Errors: those of `ending`; NOT_FOUND if the capture ended before its first sample.
+ */
+export async function finishCapture(
+  disk: Env['disk'],
+  capture: Capture,
+  lock: DirectoryLock,
+  ending: CaptureEnd | Promise<CaptureEnd>,
+): Promise<CaptureRow> {
+  try {
+    await bundleCapture(disk, capture, await ending)
+    return await captureRow(disk, capture)
+  } catch (thrown) {
+    await removeIfEmpty(disk, capture)
+    throw thrown
+  } finally {
+    await lock.release()
+  }
+}
+
+async function bundleCapture(disk: Env['disk'], capture: Capture, ended: CaptureEnd): Promise<void> {
   const {id, cluster, place, file, startedAt, everyMs} = capture.request
   const samples = await samplesOf(disk, capture)
   const last = lastSampledState(samples)
@@ -29,7 +50,5 @@ export async function bundleCapture(disk: Env['disk'], capture: Capture, ended: 
   const unfinished = `${file}.partial`
   await writePrivately(unfinished, text)
   await disk.rename(unfinished, file)
-  const outcome = {ended, ...countsOf(samples), bytes: Buffer.byteLength(text)}
-  await recordEnd(disk, capture, outcome)
-  return outcome
+  await recordEnd(disk, capture, {ended, ...countsOf(samples), bytes: Buffer.byteLength(text)})
 }

@@ -9,13 +9,15 @@
  * Reading order: `meta/offline/samples.ts` (the changes between samples), snapshot-parts, captured (the bundle's
  * fields), this file, run-capture (the loop), capture-bundle, stop-capture, captured-timeline.
  */
+
 import {Buffer} from 'node:buffer'
 import {join} from 'node:path'
-import {isObject, parseJson, stringifyJson} from '../../../entity/json.js'
+import {stringifyJson} from '../../../entity/json.js'
 import {type DirectoryLock, holderOf} from '../../../env/directory-lock.js'
 import type {Env} from '../../../env/env.js'
 import {appendPrivately, writePrivately} from '../../../env/private-file.js'
 import type {Session} from '../../session/session.js'
+import {objectIn, wholeLines} from '../../stored-json.js'
 import type {CapturedSample, CaptureEnd} from './captured.js'
 
 export interface CaptureRequest {
@@ -111,7 +113,6 @@ export class Captures {
 const requestFile = 'capture.json'
 const samplesFile = 'samples.jsonl'
 const endedFile = 'ended.json'
-const newline = 0x0a
 
 export function appendSample({directory}: Capture, line: string): Promise<void> {
   return appendPrivately(join(directory, samplesFile), line)
@@ -120,15 +121,7 @@ export function appendSample({directory}: Capture, line: string): Promise<void> 
 /** Reads the samples up to an incomplete line. */
 export async function samplesOf(disk: Env['disk'], {directory}: Capture): Promise<readonly CapturedSample[]> {
   const bytes = (await disk.readFile(join(directory, samplesFile))) ?? new Uint8Array()
-  const samples: CapturedSample[] = []
-  let from = 0
-  for (let end = bytes.indexOf(newline); end >= 0; end = bytes.indexOf(newline, from)) {
-    const sample = objectIn(bytes.subarray(from, end))
-    if (sample === null) break
-    samples.push(sample as unknown as CapturedSample)
-    from = end + 1
-  }
-  return samples
+  return wholeLines(bytes, objectIn).lines as unknown as CapturedSample[]
 }
 
 /** Removes a capture that has no samples. */
@@ -140,10 +133,6 @@ export async function removeIfEmpty(disk: Env['disk'], capture: Capture): Promis
 export async function recordEnd(disk: Env['disk'], {directory}: Capture, outcome: CaptureOutcome): Promise<void> {
   await writePrivately(join(directory, endedFile), stringifyJson(outcome))
   await disk.remove(join(directory, samplesFile))
-}
-
-export async function outcomeOf(disk: Env['disk'], {directory}: Capture): Promise<CaptureOutcome | null> {
-  return objectIn(await disk.readFile(join(directory, endedFile))) as CaptureOutcome | null
 }
 
 export function countsOf(samples: readonly CapturedSample[]): Pick<CaptureRow, 'samples' | 'failed' | 'events'> {
@@ -158,19 +147,9 @@ export async function captureRow(disk: Env['disk'], capture: Capture): Promise<C
   const {place, ...request} = capture.request
   // The lock is read before the outcome. In the other order, a capture that ends in between would look killed.
   const pid = await holderOf(capture.directory)
-  const outcome = await outcomeOf(disk, capture)
+  const outcome = objectIn(await disk.readFile(join(capture.directory, endedFile))) as CaptureOutcome | null
   if (outcome !== null) return {...request, state: 'ended', pid: null, ...outcome}
   const samples = await samplesOf(disk, capture)
   const bytes = Buffer.byteLength(samples.map((sample) => stringifyJson(sample)).join('\n'))
   return {...request, state: pid === null ? 'cut off' : 'running', pid, ...countsOf(samples), bytes, ended: null}
-}
-
-function objectIn(bytes: Uint8Array | null): Readonly<Record<string, unknown>> | null {
-  try {
-    const value = bytes === null ? null : parseJson(new TextDecoder().decode(bytes))
-    return isObject(value) ? value : null
-  } catch {
-    // A crash cut the file off.
-    return null
-  }
 }

@@ -15,9 +15,9 @@ import type {Catalogue} from '../../messages/message.js'
 import {Session} from '../../session/session.js'
 import {collectSnapshot} from '../../snapshot/collect-snapshot.js'
 import type {Redaction} from '../redaction.js'
-import {bundleCapture} from './capture-bundle.js'
+import {finishCapture} from './capture-bundle.js'
 import {type CapturedSample, type CaptureEnd, nothingChanged} from './captured.js'
-import {appendSample, type Capture, type CaptureRow, Captures, captureRow, removeIfEmpty} from './captures.js'
+import {appendSample, type Capture, type CaptureRow, Captures, captureRow} from './captures.js'
 import {EventTap} from './event-tap.js'
 import {partsOf} from './snapshot-parts.js'
 
@@ -55,16 +55,7 @@ export async function runCapture(session: Session, options: CaptureOptions): Pro
   }
   const place = redaction.said(await session.connections.place())
   const {capture, lock} = await captures.begin({cluster, place, file, startedAt, everyMs, forMs, sizeMax})
-  try {
-    const ended = await takeSamples(session, capture, options)
-    await bundleCapture(env.disk, capture, ended)
-    return await captureRow(env.disk, capture)
-  } catch (thrown) {
-    await removeIfEmpty(env.disk, capture)
-    throw thrown
-  } finally {
-    await lock.release()
-  }
+  return finishCapture(env.disk, capture, lock, takeSamples(session, capture, options))
 }
 
 async function takeSamples(session: Session, capture: Capture, options: CaptureOptions): Promise<CaptureEnd> {

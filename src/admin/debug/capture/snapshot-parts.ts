@@ -47,17 +47,13 @@ export function bundledIn({sample, parts}: SampledState): Bundled {
     const answer = part as StoredAnswer<NodeReport>
     const partitions = (infos.get(node) ?? []).sort((a, b) => a.pid - b.pid)
     const stats = (parts.get(`stats ${node}`) ?? null) as ServerStats | null
-    const value = answer.told ? {...answer.value, partitions, stats} : null
-    nodes.push([Number(node) as NodeId, answer.told && value !== null ? {...answer, value} : answer])
+    nodes.push([
+      Number(node) as NodeId,
+      answer.told ? {...answer, value: {...answer.value, partitions, stats}} : answer,
+    ])
   }
-  const {
-    store,
-    masters,
-    settings,
-    leases,
-    failedNodes = [],
-    routers = [],
-  } = Object.fromEntries(parts) as unknown as Bundled
+  const others = Object.fromEntries(parts) as unknown as Bundled
+  const {store, masters, settings, leases, failedNodes = [], routers = []} = others
   nodes.sort(([a], [b]) => a - b)
   return {takenAtMs: Date.parse(sample.at), store, masters, settings, leases, failedNodes, routers, nodes}
 }

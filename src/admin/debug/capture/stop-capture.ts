@@ -2,15 +2,18 @@ import {sentence} from '../../../entity/sentence.js'
 import {askToStop, holderOf} from '../../../env/directory-lock.js'
 import {CodedError} from '../../../errors/coded-error.js'
 import type {Session} from '../../session/session.js'
-import {bundleCapture} from './capture-bundle.js'
-import {type Capture, type CaptureRow, Captures, captureRow, removeIfEmpty} from './captures.js'
+import {finishCapture} from './capture-bundle.js'
+import {type Capture, type CaptureRow, Captures, captureRow} from './captures.js'
 
 const everyMs = 100
 
 /** Returns the named capture, or the only one that has not ended. Errors: NOT_FOUND; USAGE if there are several. */
-export async function captureToStop(session: Session, id: string | null): Promise<Capture> {
+export async function captureToStop(session: Session, named: string | null): Promise<Capture> {
   const captures = await Captures.of(session)
-  return captureNamed(captures, id ?? (await onlyOne(captures)))
+  const id = named ?? (await onlyOne(captures))
+  const capture = await captures.find(id)
+  if (capture !== null) return capture
+  throw new CodedError('NOT_FOUND', sentence`capture ${id} does not exist`, {hint: 'vearchctl debug capture status'})
 }
 
 /**
@@ -26,22 +29,7 @@ export async function stopCapture(session: Session, capture: Capture): Promise<C
   }
   const row = await captureRow(env.disk, capture)
   if (row.state === 'ended') return row
-  const lock = await env.disk.lock(capture.directory)
-  try {
-    await bundleCapture(env.disk, capture, 'cut off')
-  } catch (thrown) {
-    await removeIfEmpty(env.disk, capture)
-    throw thrown
-  } finally {
-    await lock.release()
-  }
-  return captureRow(env.disk, capture)
-}
-
-async function captureNamed(captures: Captures, id: string): Promise<Capture> {
-  const capture = await captures.find(id)
-  if (capture !== null) return capture
-  throw new CodedError('NOT_FOUND', sentence`capture ${id} does not exist`, {hint: 'vearchctl debug capture status'})
+  return finishCapture(env.disk, capture, await env.disk.lock(capture.directory), 'cut off')
 }
 
 async function onlyOne(captures: Captures): Promise<string> {
