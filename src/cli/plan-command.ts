@@ -6,7 +6,7 @@
 
 import type {InferredFlags} from '@oclif/core/interfaces'
 import type {GuardedWriter} from '../admin/changes/guarded-writer.js'
-import {type Proposal, type ProposedStep, proposalListing} from '../admin/changes/proposal.js'
+import type {Proposal, ProposedStep} from '../admin/changes/proposal.js'
 import {findingText} from '../admin/doctor/finding.js'
 import {type Catalogue, messageText, texts} from '../admin/messages/message.js'
 import {type AppliedStep, type ApplyOptions, applyPlan, planJournal, proposalOf} from '../admin/plan/apply-plan.js'
@@ -83,10 +83,7 @@ export abstract class PlanCommand<C extends Parameters> extends BaseCommand<C> {
   ): Promise<Result<Row> | Result<ProposedStep>> {
     const catalogue = await this.catalogue()
     const plan = make(snapshot)
-    if (plan.blocked.length > 0) {
-      const reasons = plan.blocked.map((reason) => messageText(reason, catalogue))
-      throw new CodedError('GUARD_FAILED', reasons.join('; '), {hint: sentence`nothing was changed`})
-    }
+    if (plan.blocked.length > 0) throw blockedPlan(plan, catalogue)
     if (plan.steps.length === 0) return this.carryOut(rest, act)
     await this.#keep(plan, snapshot)
     const first = proposalOf(plan, catalogue)
@@ -111,19 +108,17 @@ export abstract class PlanCommand<C extends Parameters> extends BaseCommand<C> {
   ): Promise<Result<AppliedStep | ProposedStep | PlanHistory>> {
     const catalogue = await this.catalogue()
     const blocked = plan.blocked.map((reason) => messageText(reason, catalogue))
-    if (plan.steps.length === 0 && blocked.length > 0) {
-      throw new CodedError('GUARD_FAILED', blocked.join('; '), {hint: sentence`nothing was changed`})
-    }
+    if (plan.steps.length === 0 && blocked.length > 0) throw blockedPlan(plan, catalogue)
     if (plan.steps.length > 0) await this.#keep(plan, snapshot)
+    const proposal = proposalOf(plan, catalogue, {done, ...run})
     if (isOnlyPlanned) {
       if (plan.steps.length > 0) notify(this.words.toApply(`vearchctl plan apply ${plan.id}`))
       notify(this.words.planned)
-      const {rows, ...rest} = proposalListing(proposalOf(plan, catalogue, {done, ...run}), [])
-      return shown({...rest, rows, warnings: blocked, exit: blocked.length > 0 ? 'partial' : 'ok'}, planView)
+      const exit = blocked.length > 0 ? 'partial' : 'ok'
+      return shown({rows: proposal.steps, source: null, warnings: blocked, exit}, planView)
     }
-    if (plan.steps.length === 0) return shown(nothing, appliedView(catalogue))
+    if (plan.steps.length === 0) return shown({rows: [], source: null, warnings: []}, appliedView(catalogue))
     for (const reason of blocked) notify(`${this.words.warning}: ${reason}`)
-    const proposal = proposalOf(plan, catalogue, {done, ...run})
     const question = {plan, proposal, catalogue, make, since: plan.revision}
     // a plan made earlier is first compared with the current cluster
     const {revision: since} = snapshot === undefined ? await this.#showChanges(question) : plan
@@ -187,23 +182,15 @@ export abstract class PlanCommand<C extends Parameters> extends BaseCommand<C> {
   }
 
   /** Shows what has changed since a revision. Errors: GUARD_FAILED if the plan can no longer be applied. */
-  async #showChanges({
-    plan,
-    since,
-    catalogue,
-  }: Omit<Question, 'proposal'>): Promise<{count: number; revision: number; harmless: ReadonlyMap<string, number>}> {
+  async #showChanges({plan, since, catalogue}: Question) {
     const {session} = this
     refuseOtherCluster(plan, await session.cluster())
     const history = await (await planJournal(session)).keep(plan)
     const journal = await (await session.journal()).changes(this.env.disk)
     const [then, now] = await Promise.all([session.readingAt(since), session.readAnew()])
     const {broken, notes, harmless} = await changesUnder(plan, {fromStep: firstCondition(history), then, now, journal})
-    if (broken.length > 0) {
-      throw stalePlan(
-        history,
-        broken.map((each) => messageText(each)),
-      )
-    }
+    const reasons = broken.map((each) => messageText(each))
+    if (reasons.length > 0) throw stalePlan(history, reasons)
     for (const each of notes) notify(`${this.words.warning}: ${messageText(each, catalogue)}`)
     return {count: notes.length, revision: Math.max(since, now.revision), harmless}
   }
@@ -239,6 +226,11 @@ interface CarryOutOptions extends RunOptions {
   readonly make?: ((snapshot: ClusterSnapshot) => Plan) | undefined
 }
 
+function blockedPlan({blocked}: Plan, catalogue: Catalogue): CodedError {
+  const reasons = blocked.map((reason) => messageText(reason, catalogue))
+  return new CodedError('GUARD_FAILED', reasons.join('; '), {hint: sentence`nothing was changed`})
+}
+
 /** Includes the flags that answer the confirmation, because the user has already confirmed here. */
 function goesAlong(name: string): boolean {
   return isOfTarget(name) || name === 'confirm' || name === 'force'
@@ -253,5 +245,3 @@ interface Question {
   /** Changes up to this revision have already been shown. */
   readonly since: number
 }
-
-const nothing = {rows: [], source: null, warnings: []}

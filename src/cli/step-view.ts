@@ -1,6 +1,6 @@
 import {type Catalogue, messageText} from '../admin/messages/message.js'
 import type {AppliedStep} from '../admin/plan/apply-plan.js'
-import {type Plan, planStepMessage} from '../admin/plan/plan.js'
+import {planStepMessage} from '../admin/plan/plan.js'
 import type {PlanEvent, PlanHistory} from '../admin/plan/plan-journal.js'
 import type {View} from './view.js'
 
@@ -41,7 +41,7 @@ export function planText(history: PlanHistory, catalogue: Catalogue): string {
     `${plan.id}  ${plan.action}`,
     `cluster ${plan.cluster}, revision ${plan.revision}, made ${plan.madeAt}, ${state}, ${done} of ${plan.steps.length} steps done`,
     ...steps,
-    ...blockedLines(plan, catalogue),
+    ...plan.blocked.map((reason) => `blocked: ${messageText(reason, catalogue)}`),
     ...events.flatMap(endLine),
     ...nextLines(history),
     '',
@@ -56,20 +56,6 @@ function endLine(event: PlanEvent): string[] {
 }
 
 function nextLines({plan: {id}, state}: PlanHistory): string[] {
-  switch (state) {
-    case 'new':
-      return [`next: vearchctl plan apply ${id}`]
-    case 'paused':
-    case 'failed':
-    case 'cancelled':
-    case 'interrupted':
-      return [`next: vearchctl plan resume ${id}`]
-    case 'running':
-    case 'applied':
-      return []
-  }
-}
-
-export function blockedLines({blocked}: Plan, catalogue: Catalogue): string[] {
-  return blocked.map((reason) => `blocked: ${messageText(reason, catalogue)}`)
+  if (state === 'running' || state === 'applied') return []
+  return [`next: vearchctl plan ${state === 'new' ? 'apply' : 'resume'} ${id}`]
 }

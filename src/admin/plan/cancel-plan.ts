@@ -4,21 +4,20 @@ import type {GuardedWriter} from '../changes/guarded-writer.js'
 import type {Session} from '../session/session.js'
 import {planJournal} from './apply-plan.js'
 import {changedPartition} from './plan.js'
-import type {PlanHistory} from './plan-journal.js'
+import {hasBegunNext, type PlanHistory} from './plan-journal.js'
 
 /**
  * Cancels a plan. A process that applies it stops before the next step. If masters have begun the current step, they
  * are asked to cancel it, which may be too late.
  */
 export async function cancelPlan(session: Session, writer: GuardedWriter, history: PlanHistory): Promise<PlanHistory> {
-  const {plan, done, state, events} = history
+  const {plan, done, state} = history
   if (state === 'applied')
     throw new CodedError('GUARD_FAILED', sentence`plan ${plan.id} is already applied`, {
       hint: 'there is nothing to cancel',
     })
   const current = plan.steps[done]
-  const hasBegun = events.some(({event, step}) => event === 'begun' && step === done)
-  const partition = current !== undefined && hasBegun ? changedPartition(current) : null
+  const partition = current !== undefined && hasBegunNext(history) ? changedPartition(current) : null
   if (partition !== null) {
     const path = `/schedule/replica_changes/${partition}`
     const masters = await session.masters()

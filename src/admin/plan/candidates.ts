@@ -37,18 +37,19 @@ export class Candidates {
 
   /** Sorted by load, then by id. `leaving` is a replica that is being removed, so its label is free again. */
   forReplica(observed: ObservedPartition, leaving: NodeId | null = null): readonly NodeId[] {
-    const {antiAffinity} = this.snapshot.settings
     const staying = intendedReplicas(observed).filter((node) => node !== leaving)
-    const labels = new Set(
-      staying
-        .map((node) => serverOf(this.snapshot, node))
-        .map((server) => (server === null ? '' : labelOf(server, antiAffinity))),
-    )
+    const labels = new Set(staying.map((node) => this.labelAt(node)).filter((label) => label !== ''))
     return this.#eligibleFor(observed)
-      .filter(({name}) => !this.isFull(name) && !intendedReplicas(observed).includes(name))
-      .filter((server) => labelOf(server, antiAffinity) === '' || !labels.has(labelOf(server, antiAffinity)))
       .map(({name}) => name)
+      .filter((node) => !this.isFull(node) && !intendedReplicas(observed).includes(node))
+      .filter((node) => !labels.has(this.labelAt(node)))
       .sort((a, b) => this.loadOf(a) - this.loadOf(b) || a - b)
+  }
+
+  /** As `labelOf`, by the strategy of the cluster. */
+  labelAt(node: NodeId): string {
+    const server = serverOf(this.snapshot, node)
+    return server === null ? '' : labelOf(server, this.snapshot.settings.antiAffinity)
   }
 
   isEligible(observed: ObservedPartition, node: NodeId): boolean {

@@ -9,7 +9,6 @@
 import type {NodeId} from '../../entity/ids.js'
 import {isObject, parseJson, stringifyJson} from '../../entity/json.js'
 import {CodedError} from '../../errors/coded-error.js'
-import type {Keys} from '../../meta/keys.js'
 import type {MetaReading} from '../../meta/reading.js'
 import type {KeyValue} from '../../meta/store.js'
 import {changedRecordMessage, recordRead} from '../changes/changed-record.js'
@@ -59,8 +58,10 @@ export async function changesUnder(plan: Plan, options: UnderOptions): Promise<C
   })
   const conditional = new Set(plan.preconditions.map(({key}) => key))
   const nodes = [...new Set(plan.steps.slice(fromStep).flatMap(nodesOf))]
-  const related = nodes.flatMap((node) => relatedKeys(node, now.keys)).filter(({key}) => !conditional.has(key))
-  const notes = await each(related, (relatedKey) => note(relatedKey, options))
+  const {keys} = now
+  const related = nodes.flatMap((node) => [keys.server(node), keys.failServer(node), keys.cordon(node)])
+  const unconditional = related.filter((key) => !conditional.has(key))
+  const notes = await each(unconditional, (key) => note(key, options))
   return {broken: broken.filter((one) => one !== null), notes: notes.filter((one) => one !== null), harmless}
 }
 
@@ -88,24 +89,12 @@ function decided({value}: KeyValue, ignored: ReadonlySet<string>): string {
   return stringifyJson(Object.fromEntries(Object.entries(record).filter(([field]) => !ignored.has(field))))
 }
 
-interface RelatedKey {
-  readonly key: string
-  /** Whether only the existence of the key is compared, or also its value. */
-  readonly isPresenceOnly: boolean
-}
-
-function relatedKeys(node: NodeId, keys: Keys): RelatedKey[] {
-  return [
-    {key: keys.server(node), isPresenceOnly: true},
-    {key: keys.failServer(node), isPresenceOnly: true},
-    {key: keys.cordon(node), isPresenceOnly: false},
-  ]
-}
-
-async function note({key, isPresenceOnly}: RelatedKey, {then, now, journal}: UnderOptions): Promise<Message | null> {
+/** Of a cordon the value is compared, of the other records of a server only their existence. */
+async function note(key: string, {then, now, journal}: UnderOptions): Promise<Message | null> {
   const [before, after] = await Promise.all([asItWas(key, then), now.get(key)])
   if (before === undefined) return null
-  const isSame = isPresenceOnly ? (before === null) === (after === null) : before?.modRevision === after?.modRevision
+  const isCordon = key.startsWith(now.keys.cordonPrefix)
+  const isSame = isCordon ? before?.modRevision === after?.modRevision : (before === null) === (after === null)
   return isSame ? null : changedRecordMessage(recordRead(key, before), after, journal)
 }
 

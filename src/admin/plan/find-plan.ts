@@ -1,7 +1,8 @@
-import {isObject, parseJson} from '../../entity/json.js'
+import {isObject} from '../../entity/json.js'
 import {sentence} from '../../entity/sentence.js'
 import {CodedError} from '../../errors/coded-error.js'
 import type {Session} from '../session/session.js'
+import {jsonIn} from '../stored-json.js'
 import {readText} from '../text-file.js'
 import {planJournal} from './apply-plan.js'
 import type {Plan} from './plan.js'
@@ -16,7 +17,7 @@ export async function findPlan(session: Session, named: string): Promise<PlanHis
 }
 
 function planIn(text: string, path: string): Plan {
-  const found = outermost(parsed(text))
+  const found = outermost(jsonIn(text))
   if (isObject(found) && found.kind === 'Plan' && Array.isArray(found.steps)) return found as unknown as Plan
   throw new CodedError('PARAM_ERROR', sentence`${path} does not contain a plan`, {
     hint: 'create a plan file with vearchctl plan show ID --json',
@@ -28,12 +29,4 @@ function outermost(value: unknown): unknown {
   if (!isObject(value) || !Array.isArray(value.data)) return value
   const [first] = value.data
   return isObject(first) && isObject(first.plan) ? first.plan : first
-}
-
-function parsed(text: string): unknown {
-  try {
-    return parseJson(text)
-  } catch {
-    return null
-  }
 }

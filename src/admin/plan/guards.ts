@@ -8,7 +8,7 @@ import {sentence, type Text} from '../../entity/sentence.js'
 import {CodedError} from '../../errors/coded-error.js'
 import {type ClusterSnapshot, isAlive} from '../snapshot/cluster-snapshot.js'
 import type {ObservedPartition} from '../snapshot/observed-partition.js'
-import {type Candidates, labelOf, serverOf} from './candidates.js'
+import {type Candidates, serverOf} from './candidates.js'
 import type {PartitionPlacement} from './placements.js'
 
 export const forcibleGuards = ['quorum', 'placement', 'anti-affinity'] as const
@@ -25,102 +25,84 @@ export interface GuardContext {
   readonly force: ReadonlySet<ForcibleGuard>
 }
 
-/** Returns null if the change is allowed. */
-export function replicaSetFault(
+/** Errors: GUARD_FAILED if the change is not allowed. */
+export function guardReplicaSet(
   observed: ObservedPartition,
-  placement: PartitionPlacement,
-  change: ReplicaSetChange,
+  {replicas, leader}: PartitionPlacement,
+  {add, remove}: ReplicaSetChange,
   context: GuardContext,
-): CodedError | null {
-  const {snapshot, force} = context
-  const {add, remove} = change
-  const of = `partition ${observed.id}`
-  const {replicas, leader} = placement
-  if (observed.listing === null)
-    return refused(sentence`partition ${observed.id} belongs to no space`, `vearchctl why partition ${observed.id}`)
+): void {
+  const {snapshot} = context
+  const {id} = observed
+  const why = `vearchctl why partition ${id}`
+  if (observed.listing === null) throw refused(sentence`partition ${id} belongs to no space`, why)
   if (add !== undefined && replicas.includes(add))
-    return refused(sentence`partition ${observed.id} already has a replica on node ${add}`, sentence`nothing to do`)
+    throw refused(sentence`partition ${id} already has a replica on node ${add}`, sentence`nothing to do`)
   if (remove !== undefined && !replicas.includes(remove))
-    return refused(
-      sentence`partition ${observed.id} has no replica on node ${remove}`,
-      `vearchctl partitions show ${observed.id}`,
-    )
-  if (leader === null || !isAlive(snapshot, leader)) {
-    return refused(
-      sentence`partition ${observed.id} has no leader that responds, which is needed to change its replicas`,
-      `vearchctl why partition ${observed.id}`,
-    )
-  }
+    throw refused(sentence`partition ${id} has no replica on node ${remove}`, `vearchctl partitions show ${id}`)
+  if (leader === null || !isAlive(snapshot, leader))
+    throw refused(sentence`partition ${id} has no leader that responds, which is needed to change its replicas`, why)
   const live = replicas.filter((node) => isAlive(snapshot, node))
   if (live.length * 2 <= replicas.length) {
-    return refused(
-      `${of}: only ${live.length} of its replicas (nodes ${replicas.join(', ')}) ${live.length === 1 ? 'is' : 'are'} up; changing them needs a majority`,
-      `vearchctl why partition ${observed.id}`,
+    throw refused(
+      `partition ${id}: only ${live.length} of its replicas (nodes ${replicas.join(', ')}) ${live.length === 1 ? 'is' : 'are'} up; changing them needs a majority`,
+      why,
     )
   }
-  if (add !== undefined && !isAlive(snapshot, add)) return refused(sentence`node ${add} is down`, 'vearchctl node list')
+  if (add !== undefined) requireAlive(snapshot, add)
   if (add !== undefined && serverOf(snapshot, add)?.deleted_file !== undefined)
-    return refused(
+    throw refused(
       sentence`files of node ${add} were deleted while it was running, so it takes no replicas`,
       `vearchctl why node ${add}`,
     )
   const after = [...replicas.filter((node) => node !== remove), ...(add === undefined ? [] : [add])]
   if (after.length === 0)
-    return refused(
-      `${of}: its last replica is on node ${remove}`,
-      `first add another replica: vearchctl partitions add-replica ${observed.id}`,
+    throw refused(
+      `partition ${id}: its last replica is on node ${remove}`,
+      `first add another replica: vearchctl partitions add-replica ${id}`,
     )
-  return (
-    quorumFault(of, after, remove, context, force) ??
-    (add === undefined ? null : placeFault(observed, after, add, context))
-  )
+  guardQuorum(observed, after, remove, context)
+  if (add !== undefined) guardPlace(observed, after, add, context)
 }
 
-function quorumFault(
-  of: string,
+function guardQuorum(
+  {id}: ObservedPartition,
   after: readonly NodeId[],
   remove: NodeId | undefined,
-  {snapshot}: GuardContext,
-  force: ReadonlySet<ForcibleGuard>,
-): CodedError | null {
+  {snapshot, force}: GuardContext,
+): void {
   const live = after.filter((node) => isAlive(snapshot, node)).length
-  if (live === 0)
-    return refused(
-      `${of}: all remaining replicas (nodes ${after.join(', ')}) are down`,
-      'first start one of these nodes',
-    )
-  if (remove === undefined || live * 2 > after.length || force.has('quorum')) return null
-  return forcible(
-    'quorum',
-    `${of}: only ${live} of the remaining replicas (nodes ${after.join(', ')}) would be up, which is not a majority`,
-  )
+  const remaining = `remaining replicas (nodes ${after.join(', ')})`
+  if (live === 0) throw refused(`partition ${id}: all ${remaining} are down`, 'first start one of these nodes')
+  if (remove === undefined || live * 2 > after.length || force.has('quorum')) return
+  throw forcible('quorum', `partition ${id}: only ${live} of the ${remaining} would be up, which is not a majority`)
 }
 
-function placeFault(
+function guardPlace(
   observed: ObservedPartition,
   after: readonly NodeId[],
   add: NodeId,
-  {snapshot, candidates, force}: GuardContext,
-): CodedError | null {
+  {candidates, force}: GuardContext,
+): void {
   const of = `partition ${observed.id}`
   if (!candidates.isEligible(observed, add) && !force.has('placement')) {
-    return forcible(
+    throw forcible(
       'placement',
       `${of}: node ${add} cannot be used for its space (check resource_name, private, the servers of the db, and cordon)`,
     )
   }
-  const {antiAffinity} = snapshot.settings
-  const labelAt = (node: NodeId) => {
-    const server = serverOf(snapshot, node)
-    return server === null ? '' : labelOf(server, antiAffinity)
-  }
-  const label = labelAt(add)
-  const conflicting = after.find((node) => node !== add && label !== '' && labelAt(node) === label)
-  if (conflicting === undefined || force.has('anti-affinity')) return null
-  return forcible('anti-affinity', `${of}: nodes ${add} and ${conflicting} are both in ${label}`)
+  const label = candidates.labelAt(add)
+  const conflicting = after.find((node) => node !== add && label !== '' && candidates.labelAt(node) === label)
+  if (conflicting === undefined || force.has('anti-affinity')) return
+  throw forcible('anti-affinity', `${of}: nodes ${add} and ${conflicting} are both in ${label}`)
 }
 
-function refused(detail: Text, hint: Text): CodedError {
+/** Errors: GUARD_FAILED. */
+export function requireAlive(snapshot: ClusterSnapshot, node: NodeId): void {
+  if (!isAlive(snapshot, node)) throw refused(sentence`node ${node} is down`, 'vearchctl node list')
+}
+
+export function refused(detail: Text, hint: Text): CodedError {
   return new CodedError('GUARD_FAILED', detail, {hint})
 }
 

@@ -7,8 +7,8 @@ import {CodedError} from '../../errors/coded-error.js'
 import type {Keys} from '../../meta/keys.js'
 import type {KeyValue} from '../../meta/store.js'
 import type {Step} from './plan.js'
+import type {StepExecutor} from './plan-run.js'
 import {decodedText} from './record-text.js'
-import type {StepExecutor} from './step-executor.js'
 
 export interface MasterCaller {
   call(method: 'POST' | 'DELETE', path: string, body: unknown, signal: AbortSignal): Promise<unknown>
@@ -35,33 +35,14 @@ export class MasterStepExecutor implements StepExecutor {
     private readonly action: string,
   ) {}
 
-  async moveReplica(
-    {partition, from, to, force = false, bytesPerSecond}: Step & {readonly do: 'moveReplica'},
-    signal: AbortSignal,
-  ): Promise<void> {
-    const rate = bytesPerSecond === undefined ? {} : {bytes_per_second: bytesPerSecond}
-    const body = {partition_ids: [partition], from, to, force, ...rate, wait: true}
-    await this.master.call('POST', '/partitions/move_replica', body, signal)
+  async execute(step: Step, modRevision: number | null, signal: AbortSignal): Promise<void> {
+    if (step.do === 'writeRecord') return this.#write(step, modRevision, signal)
+    if (step.do === 'forgetNode') return this.#forgetNode(step.node, signal)
+    const [route, fields] = requestOf(step)
+    await this.master.call('POST', `/partitions/${route}`, {partition_ids: [step.partition], ...fields}, signal)
   }
 
-  addReplica(
-    partition: PartitionId,
-    node: NodeId,
-    {force}: {readonly force: boolean},
-    signal: AbortSignal,
-  ): Promise<void> {
-    return this.#changeMember(partition, node, {method: memberMethods.add, force}, signal)
-  }
-
-  removeReplica(partition: PartitionId, node: NodeId, signal: AbortSignal): Promise<void> {
-    return this.#changeMember(partition, node, {method: memberMethods.remove}, signal)
-  }
-
-  async transferLeader(partition: PartitionId, to: NodeId, signal: AbortSignal): Promise<void> {
-    await this.master.call('POST', '/partitions/transfer_leader', {partition_ids: [partition], node_id: to}, signal)
-  }
-
-  async forgetNode(node: NodeId, signal: AbortSignal): Promise<void> {
+  async #forgetNode(node: NodeId, signal: AbortSignal): Promise<void> {
     try {
       await this.master.call('DELETE', `/schedule/fail_server/${node}`, undefined, signal)
     } catch (thrown) {
@@ -70,7 +51,7 @@ export class MasterStepExecutor implements StepExecutor {
     }
   }
 
-  async write(
+  async #write(
     {key, before, after}: Step & {readonly do: 'writeRecord'},
     modRevision: number | null,
     signal: AbortSignal,
@@ -87,18 +68,20 @@ export class MasterStepExecutor implements StepExecutor {
     }
     await this.writer.apply(this.action, [{key, before: kv, after}])
   }
+}
 
-  async #changeMember(
-    partition: PartitionId,
-    node: NodeId,
-    more: Readonly<Record<string, unknown>>,
-    signal: AbortSignal,
-  ): Promise<void> {
-    await this.master.call(
-      'POST',
-      '/partitions/change_member',
-      {partition_ids: [partition], node_id: node, ...more},
-      signal,
-    )
+function requestOf(step: Extract<Step, {readonly partition: PartitionId}>): [route: string, fields: object] {
+  switch (step.do) {
+    case 'moveReplica': {
+      const {from, to, force = false, bytesPerSecond} = step
+      const rate = bytesPerSecond === undefined ? {} : {bytes_per_second: bytesPerSecond}
+      return ['move_replica', {from, to, force, ...rate, wait: true}]
+    }
+    case 'addReplica':
+      return ['change_member', {node_id: step.node, method: memberMethods.add, force: step.force ?? false}]
+    case 'removeReplica':
+      return ['change_member', {node_id: step.node, method: memberMethods.remove}]
+    case 'transferLeader':
+      return ['transfer_leader', {node_id: step.to}]
   }
 }

@@ -8,11 +8,13 @@ import {stringifyJson} from '../../entity/json.js'
 import {sentence} from '../../entity/sentence.js'
 import {CodedError} from '../../errors/coded-error.js'
 import {cordonRecord} from '../nodes/cordon.js'
+import {unknownNode} from '../nodes/registered.js'
 import {type ClusterSnapshot, isAlive} from '../snapshot/cluster-snapshot.js'
 import {leadersByNode} from '../snapshot/node-load.js'
 import type {ObservedPartition} from '../snapshot/observed-partition.js'
+import {refused, requireAlive} from './guards.js'
 import {blockedBy, type Plan} from './plan.js'
-import {type DraftOptions, PlanDraft} from './plan-draft.js'
+import {type DraftOptions, flagsText, PlanDraft} from './plan-draft.js'
 
 type Options = Pick<DraftOptions, 'force'>
 type EmptyOptions = Options & {readonly to?: NodeId | null}
@@ -57,8 +59,7 @@ export function planTransferFrom(
   {to, max}: {readonly to: NodeId | null; readonly max: number | null},
 ): Plan {
   requireKnown(snapshot, node)
-  const flags = `${to === null ? '' : ` --to ${to}`}${max === null ? '' : ` --max ${max}`}`
-  const draft = new PlanDraft(snapshot, {action: `partitions transfer-leader --from ${node}${flags}`})
+  const draft = new PlanDraft(snapshot, {action: `partitions transfer-leader${flagsText({from: node, to, max})}`})
   transferLeaders(draft, node, {to, max})
   return draft.build()
 }
@@ -75,22 +76,19 @@ export function planDecommission(snapshot: ClusterSnapshot, node: NodeId, option
  */
 export function planReplace(snapshot: ClusterSnapshot, node: NodeId, target: NodeId, options: Options = {}): Plan {
   requireKnown(snapshot, node)
-  if (!isAlive(snapshot, target)) {
-    throw new CodedError('GUARD_FAILED', sentence`node ${target} is down`, {hint: 'vearchctl node list'})
-  }
+  requireAlive(snapshot, target)
   return emptied(snapshot, node, {action: `node replace ${node} ${target}`, to: target, ...options})
 }
 
 /** Rebuilds the replicas of a failed node on other nodes. Errors: GUARD_FAILED if the node is alive. */
 export function planRecover(snapshot: ClusterSnapshot, node: NodeId, options: EmptyOptions = {}): Plan {
-  const {to = null} = options
   requireKnown(snapshot, node)
   if (isAlive(snapshot, node)) {
     throw new CodedError('GUARD_FAILED', sentence`node ${node} is up`, {
       hint: sentence`to move replicas off a node that is up: vearchctl node drain ${node}`,
     })
   }
-  return emptied(snapshot, node, {action: `node recover ${node}${to === null ? '' : ` --to ${to}`}`, ...options})
+  return emptied(snapshot, node, {action: `node recover ${node}${flagsText({to: options.to})}`, ...options})
 }
 
 function emptied(snapshot: ClusterSnapshot, node: NodeId, {to = null, ...rest}: EmptyOptions & DraftOptions): Plan {
@@ -110,12 +108,9 @@ export function planForget(snapshot: ClusterSnapshot, node: NodeId, options: Opt
   const draft = new PlanDraft(snapshot, {action: `node forget ${node}`, ...options})
   const left = held(draft, node)
   if (left.length > 0 && !isAlive(snapshot, node)) {
-    throw new CodedError(
-      'GUARD_FAILED',
+    throw refused(
       sentence`partitions ${left.map(({id}) => id).join(', ')} still have replicas on node ${node}`,
-      {
-        hint: sentence`first move them: vearchctl node recover ${node}`,
-      },
+      sentence`first move them: vearchctl node recover ${node}`,
     )
   }
   // With its failure record, a master deletes the others too.
@@ -178,16 +173,7 @@ function forgetIfFailed(draft: PlanDraft, node: NodeId): void {
 function requireKnown({metadata, partitions}: ClusterSnapshot, node: NodeId): void {
   if (metadata.servers.has(node) || metadata.failServers.has(node)) return
   for (const {replicas} of partitions.values()) if (replicas.has(node)) return
-  if (metadata.startedServers.has(node) || metadata.cordons.has(node)) {
-    throw new CodedError(
-      'PARTITION_SERVER_NOT_EXIST',
-      sentence`node ${node} is stopped and has no replicas, so there is nothing to move`,
-      {
-        hint: `vearchctl why node ${node}`,
-      },
-    )
-  }
-  throw new CodedError('PARTITION_SERVER_NOT_EXIST', sentence`node ${node} does not exist`, {
-    hint: 'vearchctl node list',
-  })
+  if (!metadata.startedServers.has(node) && !metadata.cordons.has(node)) throw unknownNode(node)
+  const detail = sentence`node ${node} is stopped and has no replicas, so there is nothing to move`
+  throw new CodedError('PARTITION_SERVER_NOT_EXIST', detail, {hint: `vearchctl why node ${node}`})
 }

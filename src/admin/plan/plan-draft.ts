@@ -10,9 +10,9 @@ import type {ObservedPartition} from '../snapshot/observed-partition.js'
 import type {StoredRecord} from '../snapshot/record.js'
 import {recordAt} from '../snapshot/record-at.js'
 import {Candidates} from './candidates.js'
-import {type ForcibleGuard, type ReplicaSetChange, replicaSetFault} from './guards.js'
+import {type ForcibleGuard, guardReplicaSet, type ReplicaSetChange, requireAlive} from './guards.js'
 import {type PartitionPlacement, Placements} from './placements.js'
-import {blockedBy, inverseOf, type Plan, type Precondition, planId, type Step, type Verify} from './plan.js'
+import {blockedBy, type Plan, type Precondition, planOf, type Step, type Verify} from './plan.js'
 
 type RecordStep = Step & {readonly do: 'writeRecord'}
 
@@ -20,6 +20,13 @@ export interface DraftOptions {
   /** The name of the command: `node drain 4`. */
   readonly action: string
   readonly force?: readonly ForcibleGuard[]
+}
+
+/** The flags that have a value, for an action: ` --from 4 --to 2`. */
+export function flagsText(flags: Readonly<Record<string, number | null | undefined>>): string {
+  return Object.entries(flags)
+    .map(([name, value]) => (value == null ? '' : ` --${name} ${value}`))
+    .join('')
 }
 
 export class PlanDraft {
@@ -68,16 +75,8 @@ export class PlanDraft {
   /** Transfers the leadership first if the node leads the partition. */
   remove(partition: PartitionId, node: NodeId): void {
     this.#guard(partition, {remove: node})
-    const {placement} = this.observed(partition)
-    if (placement.leader === node) {
-      const target = this.nextLeader(partition, node)
-      if (target === null)
-        throw new CodedError(
-          'GUARD_FAILED',
-          sentence`partition ${partition}: no other replica is up that could become leader`,
-        )
-      this.transfer(partition, target)
-    }
+    const {leader} = this.observed(partition).placement
+    if (leader === node) this.transfer(partition, this.nextLeader(partition, node) ?? noNextLeader(partition))
     this.#add({do: 'removeReplica', partition, node})
   }
 
@@ -85,8 +84,7 @@ export class PlanDraft {
     const {placement} = this.observed(partition)
     if (!placement.replicas.includes(to))
       throw new CodedError('GUARD_FAILED', sentence`partition ${partition} has no replica on node ${to}`)
-    if (!isAlive(this.snapshot, to))
-      throw new CodedError('GUARD_FAILED', sentence`node ${to} is down`, {hint: 'vearchctl node list'})
+    requireAlive(this.snapshot, to)
     this.#add({do: 'transferLeader', partition, from: placement.leader, to})
     this.#leaders.set(partition, to)
   }
@@ -123,14 +121,16 @@ export class PlanDraft {
     this.#blocked.push(reason)
   }
 
-  /** A refusal by a guard is recorded in `blocked` with its reason. */
-  attempt(partition: PartitionId, change: () => void): void {
+  /** Returns false if a guard refuses the change, which is recorded in `blocked` with the reason. */
+  attempt(partition: PartitionId, change: () => void): boolean {
     try {
       change()
+      return true
     } catch (thrown) {
       if (!(thrown instanceof CodedError) || thrown.errorName !== 'GUARD_FAILED') throw thrown
       const reason = thrown.detail.replace(`partition ${partition}: `, '')
       this.block(blockedBy('plan.blocked.refused', {partition, reason}))
+      return false
     }
   }
 
@@ -138,7 +138,11 @@ export class PlanDraft {
    * The live replica that leads the fewest partitions in this plan; null if there is none. One whose server is full is
    * the last choice.
    */
-  nextLeader(partition: PartitionId, leaving: NodeId, leading: ReadonlyMap<NodeId, number> = new Map()): NodeId | null {
+  nextLeader(
+    partition: PartitionId,
+    leaving: NodeId | null,
+    leading: ReadonlyMap<NodeId, number> = new Map(),
+  ): NodeId | null {
     const {placement} = this.observed(partition)
     const burden = (node: NodeId) => (this.candidates.isFull(node) ? Number.MAX_SAFE_INTEGER : (leading.get(node) ?? 0))
     const [target] = placement.replicas
@@ -150,26 +154,24 @@ export class PlanDraft {
   build(): Plan {
     const {metadata, takenAtMs} = this.snapshot
     const content = {
-      apiVersion: 'vearchctl/v1',
-      kind: 'Plan',
       action: this.options.action,
       cluster: metadata.keys.cluster,
       revision: metadata.revision,
       preconditions: this.#preconditions(),
       steps: this.#steps,
-      inverse: this.#steps.map(inverseOf),
       verify: [...this.#placementsExpected(), ...this.#recordsExpected(), ...this.#verify],
       blocked: this.#blocked,
-    } as const
-    const {apiVersion, kind, ...rest} = content
-    return {apiVersion, kind, id: planId(content), madeAt: new Date(takenAtMs).toISOString(), ...rest}
+    }
+    return planOf(content, takenAtMs)
   }
 
   #guard(partition: PartitionId, change: ReplicaSetChange): void {
     const {observed, placement} = this.observed(partition)
-    const {snapshot, candidates} = this
-    const fault = replicaSetFault(observed, placement, change, {snapshot, candidates, force: this.#force})
-    if (fault !== null) throw fault
+    guardReplicaSet(observed, placement, change, {
+      snapshot: this.snapshot,
+      candidates: this.candidates,
+      force: this.#force,
+    })
   }
 
   #forced(): {force?: boolean} {
@@ -215,4 +217,11 @@ export class PlanDraft {
       ]
     })
   }
+}
+
+export function noNextLeader(partition: PartitionId): never {
+  throw new CodedError(
+    'GUARD_FAILED',
+    sentence`partition ${partition}: no other replica is up that could become leader`,
+  )
 }

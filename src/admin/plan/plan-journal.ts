@@ -6,12 +6,14 @@
  * had not begun or is checked again when the plan is resumed.
  */
 
+import {isUtf8} from 'node:buffer'
 import {join} from 'node:path'
-import {isObject, parseJson, stringifyJson} from '../../entity/json.js'
+import {stringifyJson} from '../../entity/json.js'
 import {sentence} from '../../entity/sentence.js'
 import type {Disk} from '../../env/disk.js'
 import {isIdentityAlive, ownIdentity} from '../../env/process-identity.js'
 import {CodedError} from '../../errors/coded-error.js'
+import {jsonIn, objectIn, wholeLines} from '../stored-json.js'
 import type {Plan} from './plan.js'
 
 export type PlanEvent =
@@ -38,6 +40,11 @@ export interface PlanHistory {
   readonly state: PlanState
   /** The number of steps that are done, which is also the index of the next one. */
   readonly done: number
+}
+
+/** Whether the first step that is not done has begun, so that it may have happened. */
+export function hasBegunNext({events, done}: PlanHistory): boolean {
+  return events.some(({event, step}) => event === 'begun' && step === done)
 }
 
 /** The directory for the plans of one cluster. */
@@ -74,7 +81,7 @@ export class PlanJournal {
     if (!/^p[0-9a-f]{1,40}$/.test(id)) return null
     const bytes = await this.disk.readFile(this.#path(id))
     if (bytes === null) return null
-    const [plan, ...events] = wholeLines(bytes).lines
+    const [plan, ...events] = wholeLines(bytes, readLine).lines
     if (plan?.kind !== 'Plan') return null
     const history = historyOf(plan as unknown as Plan, events as unknown as PlanEvent[])
     const last = history.events.at(-1)
@@ -105,16 +112,11 @@ export class PlanJournal {
     }
   }
 
-  /** Null if no findings were stored. */
+  /** Null if no findings were stored, or if a crash cut the file off. */
   async findings(id: string): Promise<readonly string[] | null> {
     const bytes = await this.disk.readFile(this.#findingsPath(id))
-    try {
-      const findings = bytes === null ? null : parseJson(utf8.decode(bytes))
-      return Array.isArray(findings) ? findings.map(String) : null
-    } catch {
-      // A crash cut the file off, which counts as no findings.
-      return null
-    }
+    const findings = bytes !== null && isUtf8(bytes) ? jsonIn(bytes) : null
+    return Array.isArray(findings) ? findings.map(String) : null
   }
 
   async record(id: string, event: PlanEvent): Promise<void> {
@@ -134,7 +136,7 @@ export class PlanJournal {
   async #append(id: string, line: unknown): Promise<void> {
     const path = this.#path(id)
     const kept = (await this.disk.readFile(path)) ?? new Uint8Array()
-    const {end} = wholeLines(kept)
+    const {end} = wholeLines(kept, readLine)
     const file = await this.disk.open(path, {create: true})
     try {
       if (end < kept.length) await file.truncate(end)
@@ -148,32 +150,10 @@ export class PlanJournal {
 
 /** Findings beyond this limit are not stored, so they later count as new. */
 const findingsMax = 10_000
-const newline = 0x0a
-const utf8 = new TextDecoder('utf-8', {fatal: true})
-
-/** Returns the lines before the first invalid one, and the offset where that begins. */
-function wholeLines(bytes: Uint8Array): {
-  readonly lines: readonly Readonly<Record<string, unknown>>[]
-  readonly end: number
-} {
-  const lines: Readonly<Record<string, unknown>>[] = []
-  let end = 0
-  for (let next = bytes.indexOf(newline); next >= 0; next = bytes.indexOf(newline, end)) {
-    const line = readLine(bytes.subarray(end, next))
-    if (line === null) break
-    lines.push(line)
-    end = next + 1
-  }
-  return {lines, end}
-}
 
 function readLine(bytes: Uint8Array): Readonly<Record<string, unknown>> | null {
-  try {
-    const value = parseJson(utf8.decode(bytes))
-    return isObject(value) && ('event' in value || 'kind' in value) ? value : null
-  } catch {
-    return null
-  }
+  const line = isUtf8(bytes) ? objectIn(bytes) : null
+  return line !== null && ('event' in line || 'kind' in line) ? line : null
 }
 
 function historyOf(plan: Plan, events: readonly PlanEvent[]): PlanHistory {
@@ -184,18 +164,8 @@ function historyOf(plan: Plan, events: readonly PlanEvent[]): PlanHistory {
 }
 
 function stateOf(events: readonly PlanEvent[]): PlanState {
-  switch (events.at(-1)?.event) {
-    case undefined:
-      return 'new'
-    case 'failed':
-      return 'failed'
-    case 'cancelled':
-      return 'cancelled'
-    case 'paused':
-      return 'paused'
-    case 'verified':
-      return 'applied'
-    default:
-      return 'running'
-  }
+  const last = events.at(-1)?.event
+  if (last === undefined) return 'new'
+  if (last === 'failed' || last === 'cancelled' || last === 'paused') return last
+  return last === 'verified' ? 'applied' : 'running'
 }

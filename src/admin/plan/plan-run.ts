@@ -19,10 +19,22 @@ import {examine} from '../doctor/doctor.js'
 import {findingText} from '../doctor/finding.js'
 import type {Message} from '../messages/message.js'
 import type {ClusterSnapshot} from '../snapshot/cluster-snapshot.js'
-import {changedPartition, inverseOf, type Plan, planId, type Step} from './plan.js'
-import type {PlanEvent, PlanHistory, PlanJournal} from './plan-journal.js'
+import {changedPartition, inverseOf, type Plan, planOf, type Step} from './plan.js'
+import {hasBegunNext, type PlanEvent, type PlanHistory, type PlanJournal} from './plan-journal.js'
 import {isDone, type StaleKey, staleKeys, unmet} from './progress.js'
-import {executeStep, type StepExecutor} from './step-executor.js'
+
+/**
+ * Executes the steps of a plan: by requests to a master, which completes them even if this process ends, and by guarded
+ * writes of metadata.
+ */
+export interface StepExecutor {
+  /**
+   * Idempotent. Resolves when the change is complete, not when it has begun. A record that is written must still be at
+   * `modRevision`. If that is null, because the plan itself has changed the key, its value must equal `before`. Errors:
+   * those of the master; GUARD_FAILED for a record.
+   */
+  execute(step: Step, modRevision: number | null, signal: AbortSignal): Promise<void>
+}
 
 export interface RunParts {
   readonly journal: PlanJournal
@@ -92,8 +104,8 @@ export function refuseOtherCluster(plan: Plan, cluster: string): void {
 }
 
 /** The first step whose preconditions must hold. A step that has begun may already have changed its records. */
-export function firstCondition({events, done}: PlanHistory): number {
-  return events.some(({event, step}) => event === 'begun' && step === done) ? done + 1 : done
+export function firstCondition(history: PlanHistory): number {
+  return hasBegunNext(history) ? history.done + 1 : history.done
 }
 
 /** `changes` describes the preconditions that do not hold any more. */
@@ -162,8 +174,7 @@ class PlanRun {
 
   async #execute(step: Step, at: number): Promise<CodedError | null> {
     const of = this.#plan.steps.length
-    const mayHaveHappened =
-      at === this.history.done && this.history.events.some(({event, step: begun}) => event === 'begun' && begun === at)
+    const mayHaveHappened = at === this.history.done && hasBegunNext(this.history)
     const {executor, signal, late: deadline} = this.parts
     const stopSignal = deadline === undefined ? signal : AbortSignal.any([signal, deadline])
     try {
@@ -178,7 +189,7 @@ class PlanRun {
     await this.#record({event: 'begun', step: at})
     this.parts.onStep?.({step, at, of, state: 'begun'})
     try {
-      await executeStep(step, executor, this.#revisionFor(step, at), stopSignal)
+      await executor.execute(step, this.#revisionFor(step, at), stopSignal)
     } catch (thrown) {
       const error = toCodedError(thrown)
       if (!stopSignal.aborted) {
@@ -271,18 +282,6 @@ export function undoPlan({plan, done}: PlanHistory, nowMs: number): Plan {
     if (inverse === null) throw new CodedError('GUARD_FAILED', `plan ${plan.id}: step ${step.do} cannot be undone`)
     return inverse
   })
-  const content = {
-    apiVersion: plan.apiVersion,
-    kind: plan.kind,
-    action: `plan undo ${plan.id}`,
-    cluster: plan.cluster,
-    revision: plan.revision,
-    preconditions: [],
-    steps: steps.toReversed(),
-    inverse: steps.toReversed().map(inverseOf),
-    verify: [],
-    blocked: [],
-  }
-  const {apiVersion, kind, ...rest} = content
-  return {apiVersion, kind, id: planId(content), madeAt: new Date(nowMs).toISOString(), ...rest}
+  const action = `plan undo ${plan.id}`
+  return planOf({...plan, action, preconditions: [], steps: steps.toReversed(), verify: [], blocked: []}, nowMs)
 }

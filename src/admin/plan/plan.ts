@@ -102,6 +102,18 @@ export function planId(content: Omit<Plan, 'id' | 'madeAt'>): string {
   return `p${createHash('sha256').update(stringifyJson(content)).digest('hex').slice(0, 10)}`
 }
 
+type PlanContent = Pick<Plan, 'action' | 'cluster' | 'revision' | 'preconditions' | 'steps' | 'verify' | 'blocked'>
+
+/** The order of the fields counts for the id. */
+export function planOf(
+  {action, cluster, revision, preconditions, steps, verify, blocked}: PlanContent,
+  nowMs: number,
+): Plan {
+  const head = {apiVersion: 'vearchctl/v1', kind: 'Plan'} as const
+  const body = {action, cluster, revision, preconditions, steps, inverse: steps.map(inverseOf), verify, blocked}
+  return {...head, id: planId({...head, ...body}), madeAt: new Date(nowMs).toISOString(), ...body}
+}
+
 /** The partition whose replicas the masters change in this step. Such a step can be cancelled after it has begun; null for others. */
 export function changedPartition(step: Step): PartitionId | null {
   return step.do === 'moveReplica' || step.do === 'addReplica' || step.do === 'removeReplica' ? step.partition : null

@@ -90,7 +90,7 @@ class Balance {
   /** Partitions of other spaces count towards the load but are not moved. */
   #addLoad(node: NodeId, observed: ObservedPartition, weight: number): void {
     if (!this.#load.has(node)) return
-    this.#load.set(node, (this.#load.get(node) ?? 0) + weight)
+    this.#load.set(node, this.#loadOf(node) + weight)
     const isWanted =
       this.space === null ||
       (observed.listing !== null && spaceName(this.draft.snapshot, observed.listing.space.value) === this.space)
@@ -101,6 +101,10 @@ class Balance {
     const loads = [...this.#load.values()]
     const average = loads.reduce((sum, load) => sum + load, 0) / loads.length
     return average > 0 ? Math.max(...loads) / average - 1 : 0
+  }
+
+  #loadOf(node: NodeId): number {
+    return this.#load.get(node) ?? 0
   }
 
   loads(): ReadonlyMap<NodeId, number> {
@@ -120,7 +124,7 @@ class Balance {
       const to = this.#targetOf(partition, from, load - weight)
       if (to === null || weight === 0 || !this.#move(partition, from, to)) continue
       this.#load.set(from, load - weight)
-      this.#load.set(to, (this.#load.get(to) ?? 0) + weight)
+      this.#load.set(to, this.#loadOf(to) + weight)
       this.#held.get(from)?.delete(partition)
       this.#held.get(to)?.set(partition, weight)
       return true
@@ -134,26 +138,18 @@ class Balance {
     const takers =
       this.by === 'leaders'
         ? placement.replicas.filter((node) => node !== from && !this.draft.candidates.isFull(node))
-        : this.draft.candidates.forReplica(observed, from)
+        : this.draft.candidates.forReplica(observed, from).filter((node) => !placement.replicas.includes(node))
     const [best] = takers
-      .flatMap((node) => {
-        const load = this.#load.get(node)
-        return load === undefined || load >= kept || placement.replicas.includes(node) !== (this.by === 'leaders')
-          ? []
-          : [{node, load}]
-      })
-      .sort((a, b) => a.load - b.load || a.node - b.node)
-    return best?.node ?? null
+      .filter((node) => this.#load.has(node) && this.#loadOf(node) < kept)
+      .sort((a, b) => this.#loadOf(a) - this.#loadOf(b) || a - b)
+    return best ?? null
   }
 
   #move(partition: PartitionId, from: NodeId, to: NodeId): boolean {
-    let isPlanned = false
-    this.draft.attempt(partition, () => {
-      if (this.by === 'leaders') this.draft.transfer(partition, to)
-      else this.draft.move(partition, from, to)
-      isPlanned = true
-    })
-    return isPlanned
+    const {draft, by} = this
+    return draft.attempt(partition, () =>
+      by === 'leaders' ? draft.transfer(partition, to) : draft.move(partition, from, to),
+    )
   }
 }
 

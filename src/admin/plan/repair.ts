@@ -18,6 +18,7 @@ import {idsInUse} from '../snapshot/ids-in-use.js'
 import {docsOf, intendedReplicas, type ObservedPartition} from '../snapshot/observed-partition.js'
 import type {StoredRecord} from '../snapshot/record.js'
 import {damagedReplicas, hasReport, lastOpenReplica, rescueCommand, soundReplicas} from '../snapshot/replica-facts.js'
+import {refused} from './guards.js'
 import {blockedBy, type Plan} from './plan.js'
 import {type DraftOptions, PlanDraft} from './plan-draft.js'
 import {recordText} from './record-text.js'
@@ -68,12 +69,8 @@ export type FindingName = Pick<Finding, 'code' | 'subject'>
  * Plans the repair of many findings at once. Findings that cannot be repaired or do not exist any more are reported as
  * blocked, with the reason.
  */
-export function planRepairs(
-  snapshot: ClusterSnapshot,
-  wanted: readonly FindingName[],
-  {action, force}: Pick<DraftOptions, 'action' | 'force'>,
-): Plan {
-  const draft = new PlanDraft(snapshot, {action, ...(force === undefined ? {} : {force})})
+export function planRepairs(snapshot: ClusterSnapshot, wanted: readonly FindingName[], options: DraftOptions): Plan {
+  const draft = new PlanDraft(snapshot, options)
   const found = new Map<string, Finding>()
   for (const code of new Set(wanted.map((finding) => finding.code))) {
     for (const finding of findingsOf(checkOf(code), snapshot)) found.set(findingText(finding), finding)
@@ -174,12 +171,9 @@ function rebuildReplica(draft: PlanDraft, finding: Finding): void {
   }
   if (soundReplicas(observed).length === 0) {
     const isAlone = intendedReplicas(observed).length < 2
-    throw new CodedError(
-      'GUARD_FAILED',
+    throw refused(
       `partition ${observed.id}: no other replica is intact, so this may be the last copy`,
-      {
-        hint: `${isAlone ? 'restore a backup' : 'start the servers with the other replicas, or restore a backup'}: vearchctl why partition ${observed.id}`,
-      },
+      `${isAlone ? 'restore a backup' : 'start the servers with the other replicas, or restore a backup'}: vearchctl why partition ${observed.id}`,
     )
   }
   for (const {node} of damagedReplicas(observed)) {
@@ -230,17 +224,9 @@ function dropPartition(draft: PlanDraft, finding: Finding): void {
   const unreachable = intendedReplicas(observed).filter((node) => !hasReport(draft.snapshot, node))
   const documents = docsOf(observed) ?? 0
   const hint = `restore its space from a backup, or first check: vearchctl why partition ${id}`
-  if (documents > 0)
-    throw new CodedError('GUARD_FAILED', `partition ${id} has ${counted(documents, 'document')}`, {hint})
-  if (unreachable.length > 0) {
-    throw new CodedError(
-      'GUARD_FAILED',
-      `partition ${id} may have documents on nodes ${unreachable.join(', ')}, which do not respond`,
-      {
-        hint,
-      },
-    )
-  }
+  if (documents > 0) throw refused(`partition ${id} has ${counted(documents, 'document')}`, hint)
+  if (unreachable.length > 0)
+    throw refused(`partition ${id} may have documents on nodes ${unreachable.join(', ')}, which do not respond`, hint)
   draft.write(record.key, stringifyJson(record.value), null)
 }
 

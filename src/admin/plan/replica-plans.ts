@@ -6,7 +6,7 @@ import {CodedError} from '../../errors/coded-error.js'
 import type {ClusterSnapshot} from '../snapshot/cluster-snapshot.js'
 import {leadersByNode} from '../snapshot/node-load.js'
 import type {Plan} from './plan.js'
-import {type DraftOptions, PlanDraft} from './plan-draft.js'
+import {type DraftOptions, flagsText, noNextLeader, PlanDraft} from './plan-draft.js'
 
 type Options = Pick<DraftOptions, 'force'>
 
@@ -17,11 +17,8 @@ export function planMove(
   {from, to, rate}: {readonly from: NodeId; readonly to: NodeId | null; readonly rate?: number | undefined},
   options: Options = {},
 ): Plan {
-  const target = to === null ? '' : ` --to ${to}`
-  const draft = new PlanDraft(snapshot, {
-    action: `partitions move ${partition} --from ${from}${target}${rate === undefined ? '' : ` --rate ${rate}`}`,
-    ...options,
-  })
+  const action = `partitions move ${partition}${flagsText({from, to, rate})}`
+  const draft = new PlanDraft(snapshot, {action, ...options})
   draft.move(partition, from, to ?? targetOf(draft, partition, from), rate)
   return draft.build()
 }
@@ -32,10 +29,7 @@ export function planAddReplica(
   to: NodeId | null,
   options: Options = {},
 ): Plan {
-  const draft = new PlanDraft(snapshot, {
-    action: `partitions add-replica ${partition}${to === null ? '' : ` --to ${to}`}`,
-    ...options,
-  })
+  const draft = new PlanDraft(snapshot, {action: `partitions add-replica ${partition}${flagsText({to})}`, ...options})
   draft.add(partition, to ?? targetOf(draft, partition, null))
   return draft.build()
 }
@@ -53,17 +47,12 @@ export function planRemoveReplica(
 
 /** If `to` is null, the replica whose node leads the fewest partitions is chosen. */
 export function planTransfer(snapshot: ClusterSnapshot, partition: PartitionId, to: NodeId | null): Plan {
-  const draft = new PlanDraft(snapshot, {
-    action: `partitions transfer-leader ${partition}${to === null ? '' : ` --to ${to}`}`,
-  })
+  const draft = new PlanDraft(snapshot, {action: `partitions transfer-leader ${partition}${flagsText({to})}`})
   const {leader} = draft.observed(partition).placement
-  const target = to ?? draft.nextLeader(partition, leader ?? (0 as NodeId), leadersByNode(snapshot))
-  if (target === null)
-    throw new CodedError(
-      'GUARD_FAILED',
-      sentence`partition ${partition}: no other replica is up that could become leader`,
-    )
-  draft.transfer(partition, target)
+  draft.transfer(
+    partition,
+    to ?? draft.nextLeader(partition, leader, leadersByNode(snapshot)) ?? noNextLeader(partition),
+  )
   return draft.build()
 }
 

@@ -6,14 +6,12 @@ import {type NodeId, nodeId, type PartitionId} from '../../entity/ids.js'
 import type {PartitionInfo, RaftStatus} from '../../entity/report.js'
 import type {Server} from '../../entity/server.js'
 import type {Space} from '../../entity/space.js'
-import type {Answer} from '../snapshot/answer.js'
 import {type ClusterSnapshot, clusterSnapshot} from '../snapshot/cluster-snapshot.js'
 import type {Metadata} from '../snapshot/metadata.js'
 import {MetadataReader} from '../snapshot/metadata-reader.js'
 import type {ObservedPartition} from '../snapshot/observed-partition.js'
 import type {StoredRecord} from '../snapshot/record.js'
 import {soundReplicas} from '../snapshot/replica-facts.js'
-import type {NodeReport} from '../snapshot/reports.js'
 import {type PartitionPlacement, Placements} from './placements.js'
 import type {Step} from './plan.js'
 
@@ -113,16 +111,9 @@ function nodesAfter(
   }
   for (const [node, partitions] of kept) {
     const answer = nodes.get(node)
-    if (answer?.answered === true) nodes.set(node, withPartitions(answer, partitions))
+    if (answer?.answered === true) nodes.set(node, {...answer, value: {...answer.value, partitions}})
   }
   return nodes
-}
-
-function withPartitions(
-  answer: Answer<NodeReport> & {readonly answered: true},
-  partitions: readonly PartitionInfo[],
-): Answer<NodeReport> {
-  return {...answer, value: {...answer.value, partitions}}
 }
 
 /** The node's own report of the replica, or for a new replica that of any healthy one; null if there is no report. */
@@ -136,11 +127,10 @@ function infoAt(
   const model = own ?? soundReplicas(observed)[0]?.info ?? null
   if (model === null) return null
   const {raft_status} = model
-  const leads = placement.leader === node
   return {
     ...model,
     node_id: node,
-    ...(raft_status === undefined ? {} : {raft_status: raftAfter(raft_status, observed, node, placement, leads)}),
+    ...(raft_status === undefined ? {} : {raft_status: raftAfter(raft_status, observed, node, placement)}),
   }
 }
 
@@ -149,7 +139,6 @@ function raftAfter(
   observed: ObservedPartition,
   node: NodeId,
   {replicas, leader}: PartitionPlacement,
-  leads: boolean,
 ): RaftStatus {
   const known = [...observed.replicas.values()].find(
     ({info}) => Object.keys(info?.raft_status?.Replicas ?? {}).length > 0,
@@ -161,6 +150,7 @@ function raftAfter(
     const own = progress[String(member)] ?? caughtUp
     return own === undefined ? [] : [[String(member), own] as const]
   })
+  const leads = leader === node
   const State = leads ? 'StateLeader' : 'StateFollower'
   return {...status, NodeID: node, Leader: leader ?? 0, State, Replicas: leads ? Object.fromEntries(members) : {}}
 }

@@ -5,7 +5,6 @@
 import {expect, test} from 'vitest'
 import {MasterStepExecutor} from '../../../src/admin/plan/master-step-executor.js'
 import type {Step} from '../../../src/admin/plan/plan.js'
-import {executeStep} from '../../../src/admin/plan/step-executor.js'
 import {nodeId, partitionId} from '../../../src/entity/ids.js'
 import {CodedError} from '../../../src/errors/coded-error.js'
 import {ClusterFixture, keys} from '../cluster-fixture.js'
@@ -57,19 +56,14 @@ test.each<[Step, string]>([
   [{do: 'forgetNode', node: nodeId(3)}, 'DELETE /schedule/fail_server/3'],
 ])('the request for the step %o', async (step, request) => {
   const {executor, sent} = executorFor()
-  await executeStep(step, executor, null, signal)
+  await executor.execute(step, null, signal)
   expect(sent).toEqual([request])
 })
 
 test('a node that is already forgotten is not an error, but another refusal is', async () => {
   const step: Step = {do: 'forgetNode', node: nodeId(3)}
-  await executeStep(step, executorFor(undefined, new CodedError('PARTITION_SERVER_NOT_EXIST')).executor, null, signal)
-  const refused = executeStep(
-    step,
-    executorFor(undefined, new CodedError('AUTHENTICATION_FAILED')).executor,
-    null,
-    signal,
-  )
+  await executorFor(undefined, new CodedError('PARTITION_SERVER_NOT_EXIST')).executor.execute(step, null, signal)
+  const refused = executorFor(undefined, new CodedError('AUTHENTICATION_FAILED')).executor.execute(step, null, signal)
   await expect(refused).rejects.toMatchObject({errorName: 'AUTHENTICATION_FAILED'})
 })
 
@@ -79,7 +73,7 @@ const raise: Step = {do: 'writeRecord', key, before: '9', after: '12'}
 test('a record is written if it still has the expected revision', async () => {
   const {executor, written} = executorFor()
   const revision = new ClusterFixture().kvs().find((kv) => kv.key === key)?.modRevision ?? 0
-  await executeStep(raise, executor, revision, signal)
+  await executor.execute(raise, revision, signal)
   expect(written).toEqual([{action: 'plan apply p1', changes: [[key, revision, '12']]}])
 })
 
@@ -89,7 +83,7 @@ test.each<[string, Step, number | null]>([
   ['changed to another value', {...raise, before: '8'}, null],
 ])('a record is not written if it is %s', async (_, step, revision) => {
   const {executor, written} = executorFor()
-  await expect(executeStep(step, executor, revision, signal)).rejects.toMatchObject({errorName: 'GUARD_FAILED'})
+  await expect(executor.execute(step, revision, signal)).rejects.toMatchObject({errorName: 'GUARD_FAILED'})
   expect(written).toEqual([])
 })
 
@@ -99,6 +93,6 @@ test('a record value is compared as JSON, so its spaces do not matter', async ()
   cluster.records.set(alias, '{ "name":"pictures",  "db_name":"web","space_name":"img" }')
   const {executor, written} = executorFor(cluster)
   const before = '{"name":"pictures","db_name":"web","space_name":"img"}'
-  await executeStep({do: 'writeRecord', key: alias, before, after: null}, executor, null, signal)
+  await executor.execute({do: 'writeRecord', key: alias, before, after: null}, null, signal)
   expect(written).toHaveLength(1)
 })

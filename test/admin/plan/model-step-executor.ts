@@ -4,12 +4,11 @@
  */
 
 import type {Step} from '../../../src/admin/plan/plan.js'
+import type {StepExecutor} from '../../../src/admin/plan/plan-run.js'
 import {isDone} from '../../../src/admin/plan/progress.js'
 import {simulatePlan} from '../../../src/admin/plan/simulation.js'
-import type {StepExecutor} from '../../../src/admin/plan/step-executor.js'
 import type {ClusterSnapshot} from '../../../src/admin/snapshot/cluster-snapshot.js'
 import {clusterSnapshot} from '../../../src/admin/snapshot/cluster-snapshot.js'
-import type {NodeId, PartitionId} from '../../../src/entity/ids.js'
 import {paramError} from '../../../src/errors/coded-error.js'
 
 export class ModelStepExecutor implements StepExecutor {
@@ -21,15 +20,7 @@ export class ModelStepExecutor implements StepExecutor {
 
   constructor(public snapshot: ClusterSnapshot) {}
 
-  moveReplica = async (step: Step & {readonly do: 'moveReplica'}) => this.#take(step)
-  addReplica = async (partition: PartitionId, node: NodeId) => this.#take({do: 'addReplica', partition, node})
-  removeReplica = async (partition: PartitionId, node: NodeId) => this.#take({do: 'removeReplica', partition, node})
-  transferLeader = async (partition: PartitionId, to: NodeId) =>
-    this.#take({do: 'transferLeader', partition, from: null, to})
-  forgetNode = async (node: NodeId) => this.#take({do: 'forgetNode', node})
-  write = async (step: Step & {readonly do: 'writeRecord'}) => this.#take(step)
-
-  #take(step: Step): void {
+  execute = async (step: Step): Promise<void> => {
     this.before(step)
     if (isDone(step, this.snapshot)) throw paramError(`${step.do} is done already`)
     this.taken.push(step.do + ('partition' in step ? ` ${step.partition}` : ''))

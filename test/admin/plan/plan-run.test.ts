@@ -238,15 +238,15 @@ describe('a run whose deadline has passed', () => {
   test('leaves the current step to the master, and the next run recognises it as done', async () => {
     const run = prepare()
     const late = new AbortController()
-    const {moveReplica} = run.executor
-    run.executor.moveReplica = async (step) => {
+    const {execute} = run.executor
+    run.executor.execute = async (step) => {
       late.abort()
-      await moveReplica(step)
+      await execute(step)
       // The caller has stopped waiting for the answer.
       throw late.signal.reason
     }
     expect(await run.apply(drain(), {late: late.signal})).toMatchObject({state: 'paused', done: 0, error: null})
-    run.executor.moveReplica = moveReplica
+    run.executor.execute = execute
     expect(await run.apply(drain())).toMatchObject({state: 'applied', done: 2})
     expect(run.seen.map(({at, state}) => `${at} ${state}`)).toEqual(['0 begun', '0 found done', '1 begun', '1 done'])
   })
@@ -254,13 +254,13 @@ describe('a run whose deadline has passed', () => {
   test('waits in the next run for a step that the master is still executing, and does not request it again', async () => {
     const run = prepare()
     const late = new AbortController()
-    const {moveReplica} = run.executor
-    run.executor.moveReplica = async () => {
+    const {execute} = run.executor
+    run.executor.execute = async () => {
       late.abort()
       throw late.signal.reason
     }
     await run.apply(drain(), {late: late.signal})
-    run.executor.moveReplica = moveReplica
+    run.executor.execute = execute
     const whenEnded = async () => 'done' as const
     expect(await run.apply(drain(), {whenEnded})).toMatchObject({state: 'applied', done: 2})
     expect(run.executor.taken).toEqual(['moveReplica 2'])
@@ -363,8 +363,8 @@ test('a record is written only at the revision that was read for the plan', asyn
   const plan = planRepair(snapshot, 'VC102', null)
   const run = prepare(snapshot)
   const revisions: (number | null)[] = []
-  const write = run.executor.write
-  run.executor.write = async (step, revision?: number | null) => {
+  const write = run.executor.execute
+  run.executor.execute = async (step, revision?: number | null) => {
     revisions.push(revision ?? null)
     await write(step)
   }
