@@ -1,12 +1,10 @@
 import type {AuditedField, AuditRow} from '../admin/changes/audit.js'
-import type {View} from './view.js'
+import {fieldColumns, type View} from './view.js'
 
 export const auditView: View<AuditRow> = {
   name: ({txn}) => txn,
   columns: {
-    txn: {get: ({txn}) => txn},
-    at: {get: ({at}) => at},
-    action: {get: ({action}) => action},
+    ...fieldColumns('txn', 'at', 'action'),
     outcome: {
       get: ({outcome}) => outcome,
       tone: ({outcome}) => (outcome === 'done' ? 'good' : outcome === 'failed' ? 'bad' : 'uncertain'),
@@ -21,10 +19,5 @@ export const auditView: View<AuditRow> = {
 
 export const auditedFieldView: View<AuditedField> = {
   name: ({key}) => key,
-  columns: {
-    key: {get: ({key}) => key},
-    field: {get: ({field}) => field},
-    before: {get: ({before}) => before},
-    after: {get: ({after}) => after},
-  },
+  columns: fieldColumns('key', 'field', 'before', 'after'),
 }

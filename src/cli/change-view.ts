@@ -1,12 +1,7 @@
 import type {ChangedKey} from '../admin/meta/record-change.js'
-import type {View} from './view.js'
+import {fieldColumns, type View} from './view.js'
 
 export const changedView: View<ChangedKey> = {
   name: ({key}) => key,
-  columns: {
-    key: {get: ({key}) => key},
-    change: {get: ({change}) => change},
-    revision: {get: ({revision}) => revision},
-    txn: {get: ({txn}) => txn},
-  },
+  columns: fieldColumns('key', 'change', 'revision', 'txn'),
 }

@@ -4,7 +4,7 @@
  */
 
 import type {Language} from './global-flags.js'
-import type {View} from './view.js'
+import {fieldColumns, type View} from './view.js'
 
 export interface CheatLine {
   readonly about: 'look' | 'pipe' | 'variable' | 'script' | 'safety' | 'key'
@@ -52,8 +52,7 @@ export async function cheatView(language: Language): Promise<View<CheatLine>> {
   const translated = language === 'zh' ? (await import('./words/chinese/cheat.js')).cheats : {}
   return {
     columns: {
-      about: {get: ({about}) => about},
-      type: {get: ({type}) => type},
+      ...fieldColumns('about', 'type'),
       does: {get: ({type, does}) => translated[type] ?? does},
     },
     name: ({type}) => type,

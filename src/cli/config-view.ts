@@ -3,14 +3,13 @@ import type {ConfigDifference} from '../admin/config/config-difference.js'
 import type {ConfigRow} from '../admin/config/show-config.js'
 import type {Listing} from '../admin/listing.js'
 import {type ConfigFinding, type EnglishFinding, englishFinding} from '../config/loaded.js'
-import {type Result, shown, type View} from './view.js'
+import {fieldColumns, type Result, shown, type View} from './view.js'
 import type {Translate} from './words/translation.js'
 
 export const configView: View<ConfigRow> = {
   name: ({key}) => key,
   columns: {
-    key: {get: ({key}) => key},
-    value: {get: ({value}) => value},
+    ...fieldColumns('key', 'value'),
     origin: {get: ({origin, line}) => (line === null ? origin : `line ${line}`)},
     why: {get: ({why}) => why, wide: true},
   },
@@ -30,8 +29,7 @@ export function findingResult(
         get: ({severity}) => severity,
         tone: ({severity}) => (severity === 'error' ? 'bad' : severity === 'warning' ? 'uncertain' : null),
       },
-      line: {get: ({line}) => line},
-      key: {get: ({key}) => key},
+      ...fieldColumns('line', 'key'),
       finding: {get: (row) => translated(said(row).text), narrow: 'below'},
       'what to do': {get: (row) => translated(said(row).hint), narrow: 'below'},
     },
@@ -42,23 +40,17 @@ export function findingResult(
 export const configChangeView: View<ConfigChange> = {
   name: ({key}) => key,
   columns: {
-    key: {get: ({key}) => key},
-    before: {get: ({before}) => before},
-    after: {get: ({after}) => after},
+    ...fieldColumns('key', 'before', 'after'),
     file: {get: ({file}) => file, wide: true},
   },
 }
 
 export const configDifferenceView: View<ConfigDifference> = {
   name: ({key}) => key,
-  columns: {
-    key: {get: ({key}) => key},
-    before: {get: ({before}) => before},
-    after: {get: ({after}) => after},
-  },
+  columns: fieldColumns('key', 'before', 'after'),
 }
 
 export const lineView: View<{readonly line: string}> = {
   name: ({line}) => line,
-  columns: {line: {get: ({line}) => line}},
+  columns: fieldColumns('line'),
 }

@@ -1,6 +1,6 @@
 import type {CreationRow} from '../admin/entities/creation-check.js'
 import {type Catalogue, messageText} from '../admin/messages/message.js'
-import type {Tone, View} from './view.js'
+import {fieldColumns, type Tone, type View} from './view.js'
 
 const tones: Readonly<Record<CreationRow['verdict'], Tone>> = {
   ok: 'good',
@@ -14,8 +14,7 @@ export function creationView(catalogue: Catalogue): View<CreationRow> {
   return {
     name: ({subject}) => subject,
     columns: {
-      check: {get: ({check}) => check},
-      subject: {get: ({subject}) => subject},
+      ...fieldColumns('check', 'subject'),
       verdict: {get: ({verdict}) => verdict, tone: ({verdict}) => tones[verdict]},
       detail: {get: ({detail}) => messageText(detail, catalogue), narrow: 'below'},
     },

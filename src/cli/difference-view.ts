@@ -2,17 +2,13 @@ import type {RecordDifference} from '../admin/meta/difference.js'
 import type {HistoryRow} from '../admin/meta/history.js'
 import type {MetaEvent} from '../admin/meta/watching.js'
 import type {Plan} from '../admin/plan/plan.js'
-import type {Tone, View} from './view.js'
+import {fieldColumns, type Tone, type View} from './view.js'
 
 export const differenceView: View<RecordDifference> = {
   name: ({key}) => key,
   columns: {
     change: {get: ({change}) => change, tone: ({change}) => tones[change]},
-    kind: {get: ({kind}) => kind},
-    key: {get: ({key}) => key},
-    field: {get: ({field}) => field},
-    before: {get: ({before}) => before},
-    after: {get: ({after}) => after},
+    ...fieldColumns('kind', 'key', 'field', 'before', 'after'),
   },
 }
 
@@ -23,24 +19,16 @@ export const historyView: View<HistoryRow> = {
   columns: {
     revision: {get: ({revision}) => revision},
     version: {get: ({version}) => version, wide: true},
-    change: {get: ({change}) => change},
-    field: {get: ({field}) => field},
-    before: {get: ({before}) => before},
-    after: {get: ({after}) => after},
+    ...fieldColumns('change', 'field', 'before', 'after'),
   },
 }
 
 export const eventView: View<MetaEvent> = {
   name: ({key}) => key,
   columns: {
-    at: {get: ({at}) => at},
-    revision: {get: ({revision}) => revision},
-    event: {get: ({event}) => event},
+    ...fieldColumns('at', 'revision', 'event'),
     kind: {get: ({kind}) => kind, wide: true},
-    key: {get: ({key}) => key},
-    field: {get: ({field}) => field},
-    before: {get: ({before}) => before},
-    after: {get: ({after}) => after},
+    ...fieldColumns('key', 'field', 'before', 'after'),
   },
 }
 

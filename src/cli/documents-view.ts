@@ -4,7 +4,7 @@ import type {ImportRow} from '../admin/documents/import-file.js'
 import type {ExplainedSearch} from '../admin/documents/read-documents.js'
 import {isObject} from '../entity/json.js'
 import type {OutputFormat} from './global-flags.js'
-import type {Column, View} from './view.js'
+import {type Column, fieldColumns, type View} from './view.js'
 
 /** Numbers of a vector that a table shows. */
 const elementsShown = 3
@@ -32,13 +32,7 @@ function brief(value: unknown): unknown {
 export const explainedSearchView: View<ExplainedSearch> = {
   name: ({partition}) => String(partition),
   columns: {
-    partition: {get: ({partition}) => partition},
-    node: {get: ({node}) => node},
-    field: {get: ({field}) => field},
-    by: {get: ({by}) => by},
-    candidates: {get: ({candidates}) => candidates},
-    documents: {get: ({documents}) => documents},
-    indexed: {get: ({indexed}) => indexed},
+    ...fieldColumns('partition', 'node', 'field', 'by', 'candidates', 'documents', 'indexed'),
     engine_ms: {get: ({engineMs}) => engineMs},
     ms: {get: ({ms}) => ms},
   },
@@ -47,9 +41,7 @@ export const explainedSearchView: View<ExplainedSearch> = {
 export const importView: View<ImportRow> = {
   name: ({file}) => file,
   columns: {
-    file: {get: ({file}) => file},
-    rows: {get: ({rows}) => rows},
-    written: {get: ({written}) => written},
+    ...fieldColumns('file', 'rows', 'written'),
     refused: {get: ({refused}) => refused, tone: ({refused}) => (refused > 0 ? 'uncertain' : null)},
     seconds: {get: ({seconds}) => seconds},
     per_second: {get: ({perSecond}) => perSecond},
@@ -59,12 +51,12 @@ export const importView: View<ImportRow> = {
 
 export const documentCountView: View<{readonly space: string; readonly documents: number}> = {
   name: ({documents}) => String(documents),
-  columns: {space: {get: ({space}) => space}, documents: {get: ({documents}) => documents}},
+  columns: fieldColumns('space', 'documents'),
 }
 
 export const deletedView: View<{readonly space: string; readonly deleted: number}> = {
   name: ({deleted}) => String(deleted),
-  columns: {space: {get: ({space}) => space}, deleted: {get: ({deleted}) => deleted}},
+  columns: fieldColumns('space', 'deleted'),
 }
 
 export const writtenView: View<WrittenDocument> = {
@@ -77,10 +69,5 @@ export const writtenView: View<WrittenDocument> = {
 
 export const exportView: View<ExportRow> = {
   name: ({file}) => file,
-  columns: {
-    file: {get: ({file}) => file},
-    documents: {get: ({documents}) => documents},
-    bytes: {get: ({bytes}) => bytes},
-    seconds: {get: ({seconds}) => seconds},
-  },
+  columns: fieldColumns('file', 'documents', 'bytes', 'seconds'),
 }

@@ -1,5 +1,5 @@
 import {exitCode} from '../errors/codes.js'
-import type {View} from './view.js'
+import {fieldColumns, type View} from './view.js'
 import type {Words} from './words/words.js'
 
 export interface ExitRow {
@@ -13,5 +13,5 @@ export function exitRows({exits}: Words): ExitRow[] {
 
 export const exitView: View<ExitRow> = {
   name: ({exit}) => String(exit),
-  columns: {exit: {get: ({exit}) => exit}, meaning: {get: ({meaning}) => meaning}},
+  columns: fieldColumns('exit', 'meaning'),
 }

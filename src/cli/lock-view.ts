@@ -1,5 +1,5 @@
 import type {LockRow} from '../admin/meta/lock-list.js'
-import type {View} from './view.js'
+import {fieldColumns, type View} from './view.js'
 
 export const lockView: View<LockRow> = {
   name: ({key}) => key,
@@ -7,8 +7,7 @@ export const lockView: View<LockRow> = {
     key: {get: ({key}) => key},
     name: {get: ({name}) => name, wide: true},
     owner: {get: ({owner}) => owner, wide: true},
-    lease: {get: ({lease}) => lease},
-    ttl: {get: ({ttl}) => ttl},
+    ...fieldColumns('lease', 'ttl'),
     state: {
       get: ({state}) => state,
       tone: ({state}) => (state === 'held' ? 'good' : state === 'abandoned' ? 'bad' : 'uncertain'),

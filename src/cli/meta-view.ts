@@ -2,14 +2,12 @@ import type {MetaBranch} from '../admin/meta/meta-tree.js'
 import type {KindSummary, MetaRecord} from '../admin/meta/show-meta.js'
 import {type MetaKind, shownFields} from '../admin/snapshot/record-kinds.js'
 import {inertLines} from './render.js'
-import type {Column, View} from './view.js'
+import {type Column, fieldColumns, type View} from './view.js'
 
 export const summaryView: View<KindSummary> = {
   name: ({kind}) => kind,
   columns: {
-    kind: {get: ({kind}) => kind},
-    count: {get: ({count}) => count},
-    bytes: {get: ({bytes}) => bytes},
+    ...fieldColumns('kind', 'count', 'bytes'),
     broken: {get: ({broken}) => broken, tone: ({broken}) => (broken > 0 ? 'bad' : null)},
     revision: {get: ({modRevision}) => modRevision},
   },
@@ -56,8 +54,7 @@ export const treeView: View<MetaBranch> = {
   columns: {
     key: {get: ({branch}) => branch},
     path: {get: ({path}) => path, wide: true},
-    keys: {get: ({keys}) => keys},
-    bytes: {get: ({bytes}) => bytes},
+    ...fieldColumns('keys', 'bytes'),
   },
 }
 
@@ -71,8 +68,7 @@ export const keyView: View<MetaRecord> = {
     },
     created: {get: ({createRevision}) => createRevision},
     revision: {get: ({modRevision}) => modRevision},
-    version: {get: ({version}) => version},
-    lease: {get: ({lease}) => lease},
+    ...fieldColumns('version', 'lease'),
     broken: {get: ({broken}) => broken, wide: true, tone: () => 'bad'},
   },
 }

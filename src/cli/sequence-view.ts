@@ -1,13 +1,12 @@
 import type {AllocatedId, SequenceRow} from '../admin/meta/sequence-ids.js'
-import type {View} from './view.js'
+import {fieldColumns, type View} from './view.js'
 
 export const sequenceView: View<SequenceRow> = {
   name: ({next}) => String(next ?? ''),
   columns: {
     sequence: {get: ({sequence}) => sequence},
     key: {get: ({key}) => key, wide: true},
-    last: {get: ({last}) => last},
-    next: {get: ({next}) => next},
+    ...fieldColumns('last', 'next'),
     'max-in-use': {get: ({maxInUse}) => maxInUse},
     status: {get: ({status}) => status, tone: ({status}) => (status === 'ok' ? 'good' : 'bad')},
   },
@@ -24,5 +23,5 @@ export const sequenceDetailView: View<SequenceRow> = {
 
 export const allocatedView: View<AllocatedId> = {
   name: ({id}) => String(id),
-  columns: {sequence: {get: ({sequence}) => sequence}, id: {get: ({id}) => id}},
+  columns: fieldColumns('sequence', 'id'),
 }

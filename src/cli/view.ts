@@ -47,6 +47,11 @@ export function shown<Row>(listing: Listing<Row>, view: View<Row>): Result<Row> 
   return {...listing, view}
 }
 
+/** Columns that show the fields of the same names as they are. */
+export function fieldColumns<Row>(...names: NoInfer<keyof Row & string>[]): View<Row>['columns'] {
+  return Object.fromEntries(names.map((name) => [name, {get: (row: Row) => row[name]}]))
+}
+
 /** The same view, with these columns also in the plain table. */
 export function withColumns<Row>(view: View<Row>, names: readonly string[]): View<Row> {
   const columns = Object.entries(view.columns).map(
