@@ -1,32 +1,10 @@
 /** The fixed texts of help pages, and how the texts of the commands are looked up, in each language. */
 import type {ManifestCommand} from '../manifest.js'
 
-export interface HelpWords {
-  readonly headers: {
-    readonly version: string
-    readonly usage: string
-    readonly topics: string
-    readonly commands: string
-    readonly arguments: string
-    readonly description: string
-    readonly aliases: string
-    readonly examples: string
-    /** Header of a group of flags; null: flags of the command itself. */
-    readonly flags: (group: string | null) => string
-  }
-  readonly required: string
-  readonly initially: (value: string) => string
-  readonly oneOf: (options: string) => string
-  /** Description of the program. */
-  readonly about: (english: string) => string
-  readonly topic: (name: string, english: string) => string
-  readonly summary: (command: ManifestCommand) => string
-  readonly description: (command: ManifestCommand) => string
-  /** Meaning of a flag or an argument. */
-  readonly parameter: (english: string) => string
-}
+/** Every language has the texts that English has. */
+export type HelpWords = Readonly<typeof englishHelp>
 
-export const englishHelp: HelpWords = {
+export const englishHelp = {
   headers: {
     version: 'VERSION',
     usage: 'USAGE',
@@ -36,14 +14,17 @@ export const englishHelp: HelpWords = {
     description: 'DESCRIPTION',
     aliases: 'ALIASES',
     examples: 'EXAMPLES',
-    flags: (group) => (group === null ? 'FLAGS' : `${group} FLAGS`),
+    /** Header of a group of flags; null: flags of the command itself. */
+    flags: (group: string | null): string => (group === null ? 'FLAGS' : `${group} FLAGS`),
   },
   required: '(required) ',
-  initially: (value) => `default: ${value}`,
-  oneOf: (options) => `<options: ${options}>`,
-  about: (english) => english,
-  topic: (_name, english) => english,
-  summary: ({summary = ''}) => summary,
-  description: ({description = ''}) => description,
-  parameter: (english) => english,
+  initially: (value: string) => `default: ${value}`,
+  oneOf: (options: string) => `<options: ${options}>`,
+  /** Description of the program. */
+  about: (english: string) => english,
+  topic: (_name: string, english: string) => english,
+  summary: ({summary = ''}: ManifestCommand) => summary,
+  description: ({description = ''}: ManifestCommand) => description,
+  /** Meaning of a flag or an argument. */
+  parameter: (english: string) => english,
 }

@@ -1,30 +1,33 @@
-import type {Words} from './words.js'
+import type {ErrorName, exitCode} from '../../errors/codes.js'
 
-export const englishWords: Words = {
-  language: 'en',
+export const englishWords = {
+  language: 'en' as const,
   error: 'error',
   hint: 'hint',
   warning: 'warning',
   source: 'source',
   none: 'none',
-  moreRows: (count) => `${count} more rows hidden by --limit`,
+  moreRows: (count: number) => `${count} more rows hidden by --limit`,
+  /** For a change that is not shown as a list of steps. */
   dryRun: 'Dry run, nothing changed.',
+  /** Before the list of steps. */
   planned: 'Dry run, nothing changed. Planned:',
-  toApply: (command) => `To apply this plan: ${command}`,
-  toContinue: (command) => `To continue this plan: ${command}`,
-  waiting: (seconds, reason) => `waiting for ${seconds} s: ${reason}`,
-  toFollow: (command) => `Running in the background. To follow it: ${command}`,
+  toApply: (command: string) => `To apply this plan: ${command}`,
+  toContinue: (command: string) => `To continue this plan: ${command}`,
+  waiting: (seconds: number, reason: string) => `waiting for ${seconds} s: ${reason}`,
+  toFollow: (command: string) => `Running in the background. To follow it: ${command}`,
   confirmChange: 'Continue?',
-  typeCluster: (cluster) => `To continue, type the cluster name ${cluster}:`,
+  typeCluster: (cluster: string) => `To continue, type the cluster name ${cluster}:`,
   declined: 'cancelled, nothing was changed',
   noTerminal: 'this change needs a confirmation, and there is no terminal to ask for it',
   addYes: 'to skip the confirmation, add --yes',
-  protectedContext: (context) => `context ${context} is protected: a destructive change needs the cluster name`,
-  addConfirm: (cluster) => `to confirm it, add --confirm ${cluster}`,
+  protectedContext: (context: string) => `context ${context} is protected: a destructive change needs the cluster name`,
+  addConfirm: (cluster: string) => `to confirm it, add --confirm ${cluster}`,
   editAgain: 'Someone else changed the record. The editor opens again with both changes.',
-  password: (of) => `Password for ${of}:`,
+  password: (of: string) => `Password for ${of}:`,
   ownFault: 'this is a bug in vearchctl; run the command again with --debug for details',
   welcome: 'Tab completes, cheat shows common commands, Ctrl-D exits',
+  /** Below the help, at the prompt. */
   promptHelp: 'At this prompt: .help lists settings, history shows earlier lines, | where and | grep filter rows.',
   interruptAgain: 'still stopping; press Ctrl-C again to stop waiting for it',
   recordHelp: 'Record the following lines to a file for vearchctl run; off stops recording',
@@ -33,7 +36,7 @@ export const englishWords: Words = {
   setHelp: 'Set a flag for every line, for example .set output json; without a value, unset it',
   readOnlyHelp: 'Refuse all changes in this session; off allows them again',
   undoHelp: 'Undo the last change made from this machine',
-  recordsTo: (path) => `recording to ${path}; to stop: .record off`,
+  recordsTo: (path: string) => `recording to ${path}; to stop: .record off`,
   recordedNothing: 'recording is off',
   exits: {
     ok: 'success: done, healthy or no difference',
@@ -59,7 +62,7 @@ export const englishWords: Words = {
     dataTooNew: 'data on disk was written by a newer version',
     timedOut: 'timed out while waiting for a condition',
     interrupted: 'interrupted',
-  },
+  } satisfies Record<keyof typeof exitCode, string>,
   titles: {
     META_UNREACHABLE: 'cannot reach etcd',
     USER_NOT_EXIST: 'no such user',
@@ -85,7 +88,7 @@ export const englishWords: Words = {
     NOT_FOUND: 'not found',
     TIMEOUT: 'timed out',
     CANCELED: 'interrupted',
-  },
+  } satisfies Partial<Record<ErrorName, string>>,
   nextSteps: {
     META_UNREACHABLE:
       'vearchctl health and vearchctl node list --live ask the servers meanwhile; vearchctl context test checks the connection',
@@ -98,5 +101,5 @@ export const englishWords: Words = {
     USER_NOT_EXIST: 'vearchctl user list',
     ROLE_NOT_EXIST: 'vearchctl role list',
     DB_NOT_EMPTY: 'first delete its spaces: vearchctl space list',
-  },
+  } satisfies Partial<Record<ErrorName, string>>,
 }
