@@ -1,9 +1,10 @@
 import {deleteBackupRequest} from '../../src/admin/backup/backup-requests.js'
+import {namedStorage} from '../../src/admin/backup/storage.js'
 import {spaceNamed} from '../../src/admin/entities/space-row.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {string as text} from '../../src/cli/parameters/flags.js'
 import {RequestCommand} from '../../src/cli/request-command.js'
-import {namedStorage, storageFlags} from '../../src/cli/storage-flags.js'
+import {storageFlags} from '../../src/cli/storage-flags.js'
 import type {Result} from '../../src/cli/view.js'
 
 export default class BackupDelete extends RequestCommand<typeof BackupDelete> {

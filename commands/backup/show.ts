@@ -1,9 +1,10 @@
 import {listBackedUpPartitions, wantedBackups} from '../../src/admin/backup/list-backups.js'
+import {namedStorage} from '../../src/admin/backup/storage.js'
 import {BaseCommand} from '../../src/cli/base-command.js'
 import {backedUpPartitionView} from '../../src/cli/document-backup-view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {string as text} from '../../src/cli/parameters/flags.js'
-import {namedStorage, storageFlags} from '../../src/cli/storage-flags.js'
+import {storageFlags} from '../../src/cli/storage-flags.js'
 import {type Result, shown} from '../../src/cli/view.js'
 
 export default class BackupShow extends BaseCommand<typeof BackupShow> {

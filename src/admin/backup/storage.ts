@@ -11,12 +11,12 @@ import type {Env} from '../../env/env.js'
 import {CodedError} from '../../errors/coded-error.js'
 import {readText} from '../text-file.js'
 
+/** The flags beside the one that names the storage. */
 export interface StorageWords {
-  readonly place: string
-  readonly endpoint: string | null
-  readonly region: string | null
+  readonly endpoint?: string | undefined
+  readonly region?: string | undefined
   /** A file in the format of `~/.aws/credentials`, of which the first profile is read. */
-  readonly credentialsFile: string | null
+  readonly credentials?: string | undefined
 }
 
 /** The variables that the tools of Amazon use too. */
@@ -27,11 +27,29 @@ export interface StorageVariables {
   readonly AWS_REGION?: string | undefined
 }
 
+export interface NamedStorage {
+  /** For a request to a master. */
+  readonly body: object
+  /** For reading it from here. */
+  readonly store: ObjectStore
+}
+
 /** Errors: USAGE, NOT_FOUND. */
-export async function storageNamed(
-  {place, endpoint, region, credentialsFile}: StorageWords,
+export async function namedStorage(
+  place: string,
+  words: StorageWords,
+  env: Env,
   variables: StorageVariables,
-  {disk}: Pick<Env, 'disk'>,
+): Promise<NamedStorage> {
+  const storage = await storageAt(place, words, env, variables)
+  return {body: storageBody(storage), store: openObjectStore(storage, env)}
+}
+
+async function storageAt(
+  place: string,
+  {endpoint, region, credentials}: StorageWords,
+  {disk}: Env,
+  variables: StorageVariables,
 ): Promise<BackupStorage> {
   const [, scheme] = /^(\w+):\/\//.exec(place) ?? []
   if (scheme === undefined) return {kind: 'directory', path: resolve(place)}
@@ -45,9 +63,9 @@ export async function storageNamed(
   const [, protocol = 'http', host] = /^(?:(https?):\/\/)?([^/\s]+)\/?$/.exec(url) ?? []
   if (host === undefined) throw new CodedError('USAGE', sentence`--endpoint ${url} is not an address`)
   const {accessKey, secretKey} =
-    credentialsFile === null
+    credentials === undefined
       ? {accessKey: variables.AWS_ACCESS_KEY_ID ?? '', secretKey: variables.AWS_SECRET_ACCESS_KEY ?? ''}
-      : credentialsIn(await readText(disk, credentialsFile, {isSecret: true}))
+      : credentialsIn(await readText(disk, credentials, {isSecret: true}))
   if (accessKey === '' || secretKey === '') {
     throw new CodedError('USAGE', sentence`there are no credentials for ${place}`, {
       hint: sentence`set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or name a file with --credentials`,
@@ -66,12 +84,8 @@ function credentialsIn(text: string): {accessKey: string; secretKey: string} {
   return {accessKey: settingOf('aws_access_key_id'), secretKey: settingOf('aws_secret_access_key')}
 }
 
-export function openStorage(storage: BackupStorage, env: Pick<Env, 'disk' | 'clock' | 'random'>): ObjectStore {
-  return openObjectStore(storage, env)
-}
-
 /** The keys of a request to a master that name the storage. */
-export function storageBody(storage: BackupStorage): object {
+function storageBody(storage: BackupStorage): object {
   if (storage.kind === 'directory') return {directory: storage.path}
   const {endpoint, isSecure: use_ssl, region, bucket: bucket_name, prefix, accessKey: access_key, secretKey} = storage
   return {s3_param: {endpoint, use_ssl, region, bucket_name, prefix, access_key, secret_key: secretKey}}
