@@ -5,7 +5,7 @@
 import {resolve} from 'node:path'
 import type {InferredFlags} from '@oclif/core/interfaces'
 import type {Contexts} from '../admin/contexts/contexts.js'
-import {chooseTarget, type Target, type TargetFields} from '../admin/contexts/target.js'
+import {chooseTarget, type Target, type TargetFields, targetFields} from '../admin/contexts/target.js'
 import {type Context, contextFiles, contextKeys} from '../config/context.js'
 import type {globalFlags} from './global-flags.js'
 
@@ -33,26 +33,8 @@ function pick(globals: Globals, isWanted: (name: string) => boolean): Partial<Gl
 }
 
 function fieldsOf(flags: Partial<Globals>): TargetFields {
-  const {cacert, cert, key} = flags
-  const isInsecure = flags['insecure-skip-verify'] === true
-  const hasTls = cacert !== undefined || cert !== undefined || isInsecure
-  const tls = {ca: cacert ?? null, certificate: cert ?? null, key: key ?? null, isInsecure}
-  return {
-    conf: flags.conf,
-    cluster: flags.cluster,
-    etcd: flags.etcd,
-    etcdUser: flags['etcd-user'],
-    etcdPasswordFile: flags['etcd-password-file'],
-    masters: flags.master,
-    routers: flags.router,
-    user: flags.user,
-    passwordFile: flags['password-file'],
-    tls: hasTls ? tls : undefined,
-    snapshot: flags.snapshot,
-    passphraseFile: flags['passphrase-file'],
-    ...pointInTimeOf(flags.at),
-    isReadOnly: flags['read-only'] === true ? true : undefined,
-  }
+  const {snapshot, 'passphrase-file': passphraseFile, at} = flags
+  return {...targetFields(flags), snapshot, passphraseFile, ...pointInTimeOf(at)}
 }
 
 /** Returns only one of the two fields, so that a flag also replaces the other field from the environment. */

@@ -16,7 +16,7 @@ import {writePrivately} from '../../env/private-file.js'
 import {CodedError} from '../../errors/coded-error.js'
 import {stateDirectory} from '../changes/journal.js'
 import type {Listing} from '../listing.js'
-import {noContext, type TargetFields} from './target.js'
+import {noContext, type TargetFields, targetFields} from './target.js'
 
 type Environment = Readonly<Record<string, string | undefined>>
 
@@ -153,29 +153,12 @@ export class Contexts {
 
   #fields(context: Context): TargetFields {
     const files = Object.fromEntries(contextFiles.map((key) => [key, this.#file(context[key])]))
-    const {cacert = null, cert = null, key = null} = files
-    const isInsecure = context['insecure-skip-verify'] === true
-    const hasTls = cacert !== null || cert !== null || isInsecure
-    return {
-      conf: files.conf,
-      cluster: context.cluster,
-      etcd: context.etcd,
-      etcdUser: context['etcd-user'],
-      etcdPasswordFile: files['etcd-password-file'],
-      masters: context.master,
-      routers: context.router,
-      user: context.user,
-      passwordFile: files['password-file'],
-      tls: hasTls ? {ca: cacert, certificate: cert, key, isInsecure} : null,
-      isProtected: context.protected,
-      isReadOnly: context['read-only'],
-      language: context.lang,
-    }
+    return {...targetFields({...context, ...files}), isProtected: context.protected, language: context.lang}
   }
 
   /** `~` is the home directory. Other relative paths are relative to the directory of `contexts.toml`. */
-  #file(path: string | undefined): string | null {
-    if (path === undefined) return null
+  #file(path: string | undefined): string | undefined {
+    if (path === undefined) return undefined
     return path.startsWith('~/') ? join(homedir(), path.slice(2)) : resolve(dirname(this.path), path)
   }
 }

@@ -7,6 +7,7 @@
  * combine one cluster's name with another's endpoints.
  */
 
+import type {Context} from '../../config/context.js'
 import {nearestName} from '../../config/nearest.js'
 import {sentence} from '../../entity/sentence.js'
 import {CodedError} from '../../errors/coded-error.js'
@@ -101,6 +102,26 @@ export function chooseTarget({named, flags, environment, inUse, contexts}: Targe
   })
   const readOnlyBecause = ofFlags ? '--read-only' : ofBase ? `context ${context}` : null
   return {...emptyTarget, ...rest, ...over, context, readOnlyBecause}
+}
+
+/** The fields that flags and contexts set alike, because a context has the names of the flags. */
+export function targetFields(given: {readonly [Key in keyof Context]?: Context[Key] | undefined}): TargetFields {
+  const {cacert = null, cert = null, key = null} = given
+  const isInsecure = given['insecure-skip-verify'] === true
+  const hasTls = cacert !== null || cert !== null || isInsecure
+  return {
+    conf: given.conf,
+    cluster: given.cluster,
+    etcd: given.etcd,
+    etcdUser: given['etcd-user'],
+    etcdPasswordFile: given['etcd-password-file'],
+    masters: given.master,
+    routers: given.router,
+    user: given.user,
+    passwordFile: given['password-file'],
+    tls: hasTls ? {ca: cacert, certificate: cert, key, isInsecure} : undefined,
+    isReadOnly: given['read-only'] === true ? true : undefined,
+  }
 }
 
 function definedFields(fields: TargetFields): Partial<Target> & {isReadOnly?: boolean} {
