@@ -1,4 +1,3 @@
-import {newConfig} from '../../src/admin/config/change-config.js'
 import {BaseCommand} from '../../src/cli/base-command.js'
 import {lineView} from '../../src/cli/config-view.js'
 import {string} from '../../src/cli/parameters/args.js'
@@ -12,7 +11,8 @@ export default class ConfigTemplate extends BaseCommand<typeof ConfigTemplate> {
   static override args = {role: string({description: 'role; default: all', options: [...everyRole]})}
 
   async run(): Promise<Result<{readonly line: string}>> {
-    const text = await newConfig(everyRole.find((role) => role === this.args.role) ?? null)
+    const {configTemplate} = await import('../../src/config/template.js')
+    const text = configTemplate(everyRole.find((role) => role === this.args.role) ?? null)
     const rows = text
       .trimEnd()
       .split('\n')

@@ -44,3 +44,11 @@ export async function readBytes(disk: Disk, path: string): Promise<Uint8Array> {
   if (bytes === null) throw new CodedError('NOT_FOUND', sentence`file ${path} does not exist`)
   return bytes
 }
+
+/** Errors: GUARD_FAILED. */
+export async function requireNewFile(disk: Pick<Disk, 'exists'>, path: string): Promise<void> {
+  if (!(await disk.exists(path))) return
+  throw new CodedError('GUARD_FAILED', sentence`file ${path} already exists`, {
+    hint: sentence`choose another name; existing files are never overwritten`,
+  })
+}

@@ -1,4 +1,6 @@
 /** Tells on stderr how far an import is, and which rows were refused. */
+
+import type {RowFault} from '../admin/documents/document-builder.js'
 import type {ImportProgress, ImportWatcher} from '../admin/documents/import-file.js'
 import type {RefusedRow} from '../admin/documents/import-ledger.js'
 import {joined, sentence, type Text} from '../entity/sentence.js'
@@ -49,11 +51,7 @@ export class DocumentsProgress implements ImportWatcher {
 }
 
 /** `products.csv, line 7: price 12 Euro: it is not a number`. */
-export function refusedText(
-  {place, field, value, reason}: Pick<RefusedRow, 'place' | 'field' | 'value' | 'reason'>,
-  file: string,
-  hasLines: boolean,
-): Text {
+export function refusedText({place, field, value, reason}: RowFault, file: string, hasLines: boolean): Text {
   const cell = cellText(value, '')
   const shown = cell.length > valueCharactersMax ? `${cell.slice(0, valueCharactersMax)}…` : cell
   const where = hasLines ? sentence`${file}, line ${place}` : sentence`${file}, row ${place}`

@@ -44,10 +44,9 @@ export async function showAudit(journal: Journal, disk: Disk, keys: Keys, txn: s
     })
   }
   const {changes, request = null} = change.begun
-  const rows = changes.flatMap(({key, before, after}) => {
-    const is = after === null && request !== null ? null : valueIn(after)
-    return recordChanges(valueIn(before), is).map((field) => ({key: shortKey(keys, key), ...field}))
-  })
+  const rows = changes.flatMap(({key, before, after}) =>
+    recordChanges(valueIn(before), valueIn(after)).map((field) => ({key: shortKey(keys, key), ...field})),
+  )
   const requested = request === null ? [] : [{key: request, field: '(request)', before: null, after: null}]
   return {rows: [...requested, ...rows], source: journal.path, warnings: []}
 }

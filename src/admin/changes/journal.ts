@@ -98,7 +98,7 @@ export function journalPath(directory: string, cluster: string): string {
 
 export function journalValue(value: string | Uint8Array, modRevision?: number): JournalValue {
   const revision = modRevision === undefined ? {} : {modRevision}
-  const bytes = typeof value === 'string' ? Buffer.from(value) : Buffer.from(value)
+  const bytes = Buffer.from(value)
   const text = bytes.toString('utf8')
   return Buffer.from(text).equals(bytes) ? {...revision, text} : {...revision, base64: bytes.toString('base64')}
 }

@@ -1,5 +1,4 @@
-/** Changes one value in a configuration file, or returns a template for a new one. */
-import type {RoleName} from '../../config/key.js'
+/** Changes one value in a configuration file. */
 import type {Env} from '../../env/env.js'
 import {writePrivately} from '../../env/private-file.js'
 import type {Listing} from '../listing.js'
@@ -28,8 +27,4 @@ export async function setConfigValue(
   const isSecret = values.some((known) => known.isSecret && known.key === key.toLowerCase())
   const hide = (literal: string | null) => (isSecret && literal !== null ? '***' : literal)
   return {rows: [{file, key, before: hide(before), after: hide(after) ?? ''}], source: file, warnings: []}
-}
-
-export async function newConfig(role: RoleName | null): Promise<string> {
-  return (await import('../../config/template.js')).configTemplate(role)
 }

@@ -3,9 +3,10 @@
  * one without an answer does not hide the results of the others.
  */
 
-import {isObject, parseJson} from '../../entity/json.js'
+import {isObject} from '../../entity/json.js'
 import {type CodedError, toCodedError} from '../../errors/coded-error.js'
 import type {Listing} from '../listing.js'
+import {objectOrNull} from '../loose-json.js'
 import type {HttpReply} from '../session/http-call.js'
 import type {Session} from '../session/session.js'
 
@@ -80,19 +81,11 @@ async function masterParts(session: Session): Promise<TestedPart[]> {
 
 /** The name and the version that a master returns for `GET /`. */
 function describeMaster({status, body}: HttpReply): string {
-  const {name, version} = dataIn(body)
+  const data = objectOrNull(body)?.data
+  const {name, version} = isObject(data) ? data : {}
   if (typeof name !== 'string') return `HTTP status ${status}, not a response of a master`
   const build = isObject(version) ? version.build_version : undefined
   return typeof build === 'string' && build !== '' ? `cluster ${name}, version ${build}` : `cluster ${name}`
-}
-
-function dataIn(body: string): Readonly<Record<string, unknown>> {
-  try {
-    const envelope = parseJson(body)
-    return isObject(envelope) && isObject(envelope.data) ? envelope.data : {}
-  } catch {
-    return {}
-  }
 }
 
 function timeLimit({env}: Session): AbortSignal {

@@ -5,9 +5,10 @@
 import {Buffer} from 'node:buffer'
 import {FieldType} from '../../entity/field.js'
 import {readDouble, readFloat, readInt, readLong} from '../../entity/field-number.js'
-import {isObject, parseJson} from '../../entity/json.js'
+import {isObject} from '../../entity/json.js'
 import {limits} from '../../entity/limits.js'
 import {sentence, type Text} from '../../entity/sentence.js'
+import {jsonOrNull} from '../loose-json.js'
 import {CellFault} from './cell-fault.js'
 import type {Conventions} from './conventions.js'
 import type {DocumentField} from './document-schema.js'
@@ -28,7 +29,8 @@ export function cellReader(
   conventions: Conventions,
   writeVector: VectorWriter = vectorArray,
 ): CellReader {
-  const read = field.type === FieldType.vector ? vectorReader(field, writeVector) : typedReader(field, conventions)
+  const read =
+    field.type === FieldType.vector ? vectorReader(field.dimension, writeVector) : typedReader(field, conventions)
   return (cell) => {
     if (cell === null) return field.isNullable === true ? 'null' : null
     return cell === undefined || (cell === '' && field.type !== FieldType.string) ? null : read(cell)
@@ -78,12 +80,8 @@ function textsOf(cell: unknown): string[] {
 }
 
 function parsedList(text: string): unknown[] | null {
-  try {
-    const value = parseJson(text)
-    return Array.isArray(value) ? value : null
-  } catch {
-    return null
-  }
+  const value = jsonOrNull(text)
+  return Array.isArray(value) ? value : null
 }
 
 function dateIn(cell: unknown, {dates}: Conventions): string | null {
@@ -133,7 +131,7 @@ function checked(read: () => string): string {
   }
 }
 
-function vectorReader({dimension}: DocumentField, write: VectorWriter): CellReader {
+export function vectorReader(dimension: number, write: VectorWriter): CellReader {
   return (cell) => write(numbersIn(cell), dimension)
 }
 

@@ -3,7 +3,9 @@ import {isObject} from '../../entity/json.js'
 import {sentence, type Text} from '../../entity/sentence.js'
 import type {SpaceName} from '../entities/space-row.js'
 import type {Listing} from '../listing.js'
+import {objectsAmong} from '../loose-json.js'
 import type {MasterCalls} from '../session/master-calls.js'
+import {idsAtOnce} from './read-documents.js'
 
 export interface WrittenDocument {
   readonly id: string
@@ -18,8 +20,7 @@ export async function upsertDocuments(
   documents: readonly unknown[],
 ): Promise<Listing<WrittenDocument>> {
   const {data} = await calls.call('POST', '/document/upsert', {db_name: db, space_name: space, documents})
-  const items =
-    isObject(data) && Array.isArray(data.document_ids) ? (data.document_ids as unknown[]).filter(isObject) : []
+  const items = objectsAmong(isObject(data) ? data.document_ids : [])
   const rows = items.map(({_id: id, code = 0, msg}): WrittenDocument => {
     return {id: String(id), error: code === 0 ? null : String(msg ?? `code ${code}`)}
   })
@@ -30,7 +31,6 @@ export async function upsertDocuments(
 
 /** One request deletes so many documents in each partition at most. */
 const deletedAtOnce = 5_000
-const idsAtOnce = 400
 
 /** Returns how many documents were deleted. */
 export async function deleteByIds(calls: MasterCalls, {db, space}: SpaceName, ids: readonly string[]): Promise<number> {

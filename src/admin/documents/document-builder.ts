@@ -30,7 +30,7 @@ export interface BuilderOptions {
 
 type Placement =
   | {readonly type: 'id' | 'skip' | 'unknown'}
-  | {readonly type: 'value'; readonly name: string; readonly key: string; readonly read: CellReader}
+  | {readonly type: 'value'; readonly key: string; readonly read: CellReader}
   | {readonly type: 'element'; readonly elements: ElementCells; readonly index: number}
 
 /** A vector whose elements are in columns of their own. */
@@ -83,11 +83,8 @@ export class DocumentBuilder {
   }
 
   #placement(at: number): Placement {
-    const known = this.#placements[at]
-    if (known !== undefined) return known
-    const placement = this.#newPlacement(this.options.columns[at] ?? '')
-    this.#placements[at] = placement
-    return placement
+    this.#placements[at] ??= this.#newPlacement(this.options.columns[at] ?? '')
+    return this.#placements[at]
   }
 
   #newPlacement(column: string): Placement {
@@ -95,12 +92,8 @@ export class DocumentBuilder {
     if (use === null) return {type: 'unknown'}
     if (use.type === 'field') {
       const {field} = use
-      return {
-        type: 'value',
-        name: field.name,
-        key: JSON.stringify(field.name),
-        read: cellReader(field, this.options.conventions, this.options.writeVector),
-      }
+      const read = cellReader(field, this.options.conventions, this.options.writeVector)
+      return {type: 'value', key: JSON.stringify(field.name), read}
     }
     if (use.type !== 'element') return use
     const {field, index} = use

@@ -5,13 +5,12 @@ import {shellWord} from '../../entity/shell-word.js'
 import {CodedError} from '../../errors/coded-error.js'
 import {spacePath} from '../entities/master-request.js'
 import type {SpaceName} from '../entities/space-row.js'
+import {objectsAmong} from '../loose-json.js'
 import type {MasterCalls} from '../session/master-calls.js'
 
 export interface DocumentField {
   readonly name: string
   readonly type: FieldType
-  /** The name of the type as the space has it. */
-  readonly typeName: string
   /** 0 if it is not a vector. */
   readonly dimension: number
   /** Whether a filter can use the field. */
@@ -43,25 +42,24 @@ export async function documentSchema(calls: MasterCalls, {db, space}: SpaceName)
   const {schema, doc_num: documents = 0, partition_num: expected = 0, partitions} = isObject(data) ? data : {}
   const {fields = [], indexes = []} = isObject(schema) ? schema : {}
   const isCounted =
-    listOf(partitions).filter(({error, catching_up}) => !error && !catching_up).length >= Number(expected)
+    objectsAmong(partitions).filter(({error, catching_up}) => !error && !catching_up).length >= Number(expected)
   return {db, space, documents: isCounted ? Number(documents) : null, fields: documentFields(fields, indexes)}
 }
 
 export function documentFields(fields: unknown, indexes: unknown): DocumentField[] {
   const indexesOf = (name: string, own: unknown) => [
     ...(isObject(own) ? [own] : []),
-    ...listOf(indexes).filter(({field_name: one, field_names: several}) =>
+    ...objectsAmong(indexes).filter(({field_name: one, field_names: several}) =>
       Array.isArray(several) ? several.includes(name) : one === name,
     ),
   ]
-  return listOf(fields).map((field) => {
+  return objectsAmong(fields).map((field) => {
     const type = fieldTypeOf(field as FieldSpec)
     const name = String(field.name)
     const types = indexesOf(name, field.index).map((index) => index.type)
     return {
       name,
       type,
-      typeName: String(field.type),
       dimension: type === FieldType.vector ? Number(field.dimension ?? 0) : 0,
       isIndexed: types.some((each) => each !== 'FTS'),
       hasTextIndex: types.includes('FTS'),
@@ -69,8 +67,4 @@ export function documentFields(fields: unknown, indexes: unknown): DocumentField
       isNullable: field.nullable === true,
     }
   })
-}
-
-function listOf(value: unknown): Readonly<Record<string, unknown>>[] {
-  return Array.isArray(value) ? (value as unknown[]).filter(isObject) : []
 }

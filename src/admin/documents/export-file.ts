@@ -8,9 +8,10 @@ import {Buffer} from 'node:buffer'
 import {createHash} from 'node:crypto'
 import {join, resolve} from 'node:path'
 import {FieldType} from '../../entity/field.js'
-import {parseJson, stringifyJson} from '../../entity/json.js'
+import {stringifyJson} from '../../entity/json.js'
 import {sentence} from '../../entity/sentence.js'
-import {type Disk, type DiskFile, writeFileAtomic} from '../../env/disk.js'
+import type {Clock} from '../../env/clock.js'
+import type {Disk, DiskFile} from '../../env/disk.js'
 import {CodedError, toCodedError} from '../../errors/coded-error.js'
 import type {EncodedColumn, FileEncoder} from '../../formats/encoder.js'
 import {fileEncoder} from '../../formats/file-encoder.js'
@@ -18,8 +19,10 @@ import type {FileFormat} from '../../formats/row-source.js'
 import {VectorEncoder} from '../../formats/vector-encoder.js'
 import type {MasterCalls} from '../session/master-calls.js'
 import type {Session} from '../session/session.js'
+import {requireNewFile} from '../text-file.js'
 import type {DocumentField, DocumentSchema} from './document-schema.js'
 import {type DocumentPage, type DocumentRecord, documentPage, type Selection} from './read-documents.js'
+import {readTransferState, saveTransferState, transferStatePath} from './transfer-state.js'
 
 export interface ExportOptions {
   readonly path: string
@@ -64,14 +67,9 @@ export async function exportFile(
   const {env} = session
   const {path, vectorsPath, filters} = options
   const startedAtMs = env.clock.nowMs()
-  const statePath = exportStatePath(session, path)
+  const statePath = transferStatePath(session.options.stateDirectory, 'exports', resolve(path))
   if (options.resume) await undoHalfCompletion(env.disk, statePath, options)
-  for (const each of [path, vectorsPath]) {
-    if (each === null || !(await env.disk.exists(each))) continue
-    throw new CodedError('GUARD_FAILED', sentence`file ${each} already exists`, {
-      hint: sentence`choose another name; existing files are never overwritten`,
-    })
-  }
+  for (const each of [path, vectorsPath]) if (each !== null) await requireNewFile(env.disk, each)
   const fields = exportedFields(schema, options.fields)
   const vectorField = vectorsPath === null ? null : ownVectors(fields)
   const columns = [{name: '_id', type: 'text' as const}, ...fields.filter((each) => each !== vectorField).map(columnOf)]
@@ -90,11 +88,12 @@ export async function exportFile(
 
   const file = await OutputFile.open(env.disk, path, start.bytes)
   const vectorFile = vectorsPath === null ? null : await OutputFile.open(env.disk, vectorsPath, start.vectorBytes)
-  const run = new ExportRun({calls, schema, selection, file, vectorFile, encoder, vectors, vectorField, digest})
+  const pageAt = (cursor: string | null) => documentPage(calls, schema, selection, {cursor, limit: pageDocuments})
+  const save = (state: ExportState) => saveTransferState(env.disk, statePath, state)
   try {
-    const save = (state: ExportState) => saveState(env.disk, statePath, state)
     await save(start)
-    const documents = await run.all(start, {save, nowMs: () => env.clock.nowMs(), onProgress: options.onProgress})
+    const run = {file, vectorFile, encoder, vectors, vectorField, pageAt, save, clock: env.clock}
+    const documents = await writePages(run, start, options.onProgress)
     await file.complete()
     await vectorFile?.complete()
     await env.disk.remove(statePath)
@@ -116,73 +115,54 @@ export async function exportFile(
   }
 }
 
-interface RunParts {
-  readonly calls: MasterCalls
-  readonly schema: DocumentSchema
-  readonly selection: Selection
+interface ExportRun {
   readonly file: OutputFile
   readonly vectorFile: OutputFile | null
   readonly encoder: FileEncoder
   readonly vectors: VectorEncoder | null
   readonly vectorField: DocumentField | null
-  readonly digest: string
+  readonly clock: Clock
+  pageAt(cursor: string | null): Promise<DocumentPage>
+  save(state: ExportState): Promise<void>
 }
 
-class ExportRun {
-  constructor(private readonly parts: RunParts) {}
-
-  async all(
-    start: ExportState,
-    {
-      save,
-      nowMs,
-      onProgress,
-    }: {save(state: ExportState): Promise<void>; nowMs(): number; onProgress(documents: number): void},
-  ): Promise<number> {
-    const {file, vectorFile, encoder, vectors, digest} = this.parts
-    let {documents} = start
-    if (start.bytes === 0) {
-      await file.append(await encoder.begin())
-      if (vectors !== null) await vectorFile?.append(vectors.header(0))
-    }
-    let savedAtMs = nowMs()
-    let next: Promise<DocumentPage> | null = this.#page(start.cursor)
-    while (next !== null) {
-      const page: DocumentPage = await next
-      next = page.cursor === null ? null : this.#page(page.cursor)
-      // a failure is thrown when the page is awaited
-      next?.catch(() => {})
-      await this.#write(page.documents)
-      documents += page.documents.length
-      onProgress(documents)
-      if (next === null || nowMs() - savedAtMs < saveEveryMs) continue
-      savedAtMs = nowMs()
-      await file.sync()
-      await vectorFile?.sync()
-      const [bytes, vectorBytes] = [file.bytes, vectorFile?.bytes ?? 0]
-      const state = encoder.state?.toString('base64') ?? null
-      await save({cursor: page.cursor, documents, bytes, vectorBytes, encoder: state, selection: digest})
-    }
-    await file.append(await encoder.end())
-    if (vectors !== null) await vectorFile?.replaceStart(vectors.header(documents))
-    return documents
+/** Returns the number of documents in the file. */
+async function writePages(run: ExportRun, start: ExportState, onProgress: (count: number) => void): Promise<number> {
+  const {file, vectorFile, encoder, vectors, clock, pageAt, save} = run
+  let {documents} = start
+  if (start.bytes === 0) {
+    await file.append(await encoder.begin())
+    if (vectors !== null) await vectorFile?.append(vectors.header(0))
   }
-
-  #page(cursor: string | null): Promise<DocumentPage> {
-    const {calls, schema, selection} = this.parts
-    return documentPage(calls, schema, selection, {cursor, limit: pageDocuments})
+  let savedAtMs = clock.nowMs()
+  let next: Promise<DocumentPage> | null = pageAt(start.cursor)
+  while (next !== null) {
+    const page: DocumentPage = await next
+    next = page.cursor === null ? null : pageAt(page.cursor)
+    // a failure is thrown when the page is awaited
+    next?.catch(() => {})
+    await writePage(run, page.documents)
+    documents += page.documents.length
+    onProgress(documents)
+    if (next === null || clock.nowMs() - savedAtMs < saveEveryMs) continue
+    savedAtMs = clock.nowMs()
+    await file.sync()
+    await vectorFile?.sync()
+    const [bytes, vectorBytes] = [file.bytes, vectorFile?.bytes ?? 0]
+    const state = encoder.state?.toString('base64') ?? null
+    await save({...start, cursor: page.cursor, documents, bytes, vectorBytes, encoder: state})
   }
+  await file.append(await encoder.end())
+  if (vectors !== null) await vectorFile?.replaceStart(vectors.header(documents))
+  return documents
+}
 
-  async #write(documents: readonly DocumentRecord[]): Promise<void> {
-    const {file, vectorFile, encoder, vectors, vectorField} = this.parts
-    if (vectors === null || vectorField === null) {
-      await file.append(await encoder.add(documents))
-      return
-    }
-    const {name} = vectorField
-    await file.append(await encoder.add(documents.map(({[name]: _, ...rest}) => rest)))
-    await vectorFile?.append(vectors.add(documents.map((document) => document[name] as readonly number[])))
-  }
+async function writePage(run: ExportRun, documents: readonly DocumentRecord[]): Promise<void> {
+  const {file, vectorFile, encoder, vectors, vectorField} = run
+  if (vectors === null || vectorField === null) return file.append(await encoder.add(documents))
+  const {name} = vectorField
+  await file.append(await encoder.add(documents.map(({[name]: _, ...rest}) => rest)))
+  await vectorFile?.append(vectors.add(documents.map((document) => document[name] as readonly number[])))
 }
 
 /** A file that has its name only when it is complete. */
@@ -289,16 +269,6 @@ function columnOf({name, type}: DocumentField): EncodedColumn {
   return {name, type: columnTypes[type] ?? 'text'}
 }
 
-function exportStatePath(session: Session, path: string): string {
-  const name = createHash('sha256').update(resolve(path)).digest('hex').slice(0, 32)
-  return join(session.options.stateDirectory, 'exports', `${name}.json`)
-}
-
-async function saveState(disk: Disk, path: string, state: ExportState): Promise<void> {
-  await disk.makeDirectory(join(path, '..'))
-  await writeFileAtomic(disk, path, Buffer.from(stringifyJson(state)))
-}
-
 /** An export may have been killed when only the first of its two files had its name. */
 async function undoHalfCompletion(disk: Disk, statePath: string, {path, vectorsPath}: ExportOptions): Promise<void> {
   if (vectorsPath === null || (await disk.exists(`${path}.part`))) return
@@ -313,8 +283,7 @@ async function startingState(
   selection: string,
   {path, resume, startsAgain}: ExportOptions,
 ): Promise<ExportState> {
-  const bytes = await disk.readFile(statePath)
-  const earlier = bytes === null ? null : (parseJson(new TextDecoder().decode(bytes)) as ExportState)
+  const earlier = (await readTransferState(disk, statePath)) as ExportState | null
   const fresh = {cursor: null, documents: 0, bytes: 0, vectorBytes: 0, encoder: null, selection}
   if (!(await disk.exists(`${path}.part`))) {
     if (!resume) return fresh

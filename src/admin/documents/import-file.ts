@@ -17,10 +17,11 @@ import type {Session} from '../session/session.js'
 import type {DocumentBuilder, RowFault} from './document-builder.js'
 import type {DocumentSchema} from './document-schema.js'
 import {builderFor, checkLengths, type ImportOptions} from './file-documents.js'
-import {ImportLedger, importStatePath, type RefusedRow} from './import-ledger.js'
+import {ImportLedger, type RefusedRow} from './import-ledger.js'
 import {startingState} from './import-start.js'
 import type {OpenedFile} from './opened-file.js'
 import {takeBase64} from './router-calls.js'
+import {transferStatePath} from './transfer-state.js'
 import {type DocumentText, UpsertCalls} from './upsert-calls.js'
 import {UpsertWindow} from './upsert-window.js'
 import {VectorFeed} from './vector-feed.js'
@@ -140,7 +141,7 @@ export function forgetImport(
 }
 
 function statePathOf(session: Session, [router]: readonly string[], path: string, {db, space}: SpaceName): string {
-  return importStatePath(session.options.stateDirectory, resolve(path), `${db}/${space} at ${router}`)
+  return transferStatePath(session.options.stateDirectory, 'imports', `${resolve(path)}\n${db}/${space} at ${router}`)
 }
 
 interface Batch {
@@ -151,14 +152,11 @@ interface Batch {
   readonly faults: RefusedRow[]
 }
 
-interface RunParts {
-  readonly file: OpenedFile
-  readonly schema: DocumentSchema
+interface RunParts extends Pick<FileImport, 'file' | 'schema' | 'watcher'> {
   readonly ledger: ImportLedger
   readonly builder: DocumentBuilder
   readonly calls: UpsertCalls
   readonly window: UpsertWindow
-  readonly watcher: ImportWatcher
   readonly signal: AbortSignal
 }
 

@@ -3,12 +3,11 @@
  * remembers the last row before which everything is done, so that an interrupted import can go on there, even after `kill -9`.
  */
 import {Buffer} from 'node:buffer'
-import {createHash} from 'node:crypto'
-import {join} from 'node:path'
-import {isObject, parseJson, stringifyJson} from '../../entity/json.js'
-import type {Text} from '../../entity/sentence.js'
+import {isObject, stringifyJson} from '../../entity/json.js'
 import type {Clock} from '../../env/clock.js'
-import {type Disk, type DiskFile, writeFileAtomic} from '../../env/disk.js'
+import type {Disk, DiskFile} from '../../env/disk.js'
+import type {RowFault} from './document-builder.js'
+import {readTransferState, saveTransferState} from './transfer-state.js'
 
 export interface ImportState {
   /** Rows from the beginning of the file that were written or refused. */
@@ -22,11 +21,7 @@ export interface ImportState {
   readonly content: string
 }
 
-export interface RefusedRow {
-  readonly place: number
-  readonly field: string | null
-  readonly value: unknown
-  readonly reason: Text
+export interface RefusedRow extends RowFault {
   readonly document: unknown
 }
 
@@ -67,9 +62,7 @@ export class ImportLedger {
   }
 
   async save(): Promise<void> {
-    const {disk, statePath} = this.options
-    await disk.makeDirectory(join(statePath, '..'))
-    await writeFileAtomic(disk, statePath, Buffer.from(stringifyJson(this.#state)))
+    await saveTransferState(this.options.disk, this.options.statePath, this.#state)
   }
 
   /** Forgets the state, because the import is complete. */
@@ -115,16 +108,8 @@ export class ImportLedger {
   }
 }
 
-/** Where the state of an import is kept. `into` names the space and its cluster. */
-export function importStatePath(stateDirectory: string, path: string, into: string): string {
-  const name = createHash('sha256').update(`${path}\n${into}`).digest('hex').slice(0, 32)
-  return join(stateDirectory, 'imports', `${name}.json`)
-}
-
 /** Null if there is none. */
 export async function readImportState(disk: Disk, path: string): Promise<ImportState | null> {
-  const bytes = await disk.readFile(path)
-  if (bytes === null) return null
-  const value = parseJson(new TextDecoder().decode(bytes))
+  const value = await readTransferState(disk, path)
   return isObject(value) && typeof value.rows === 'number' ? (value as unknown as ImportState) : null
 }

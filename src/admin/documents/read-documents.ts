@@ -4,6 +4,7 @@ import {sentence} from '../../entity/sentence.js'
 import type {Random} from '../../env/random.js'
 import {CodedError} from '../../errors/coded-error.js'
 import type {SpaceName} from '../entities/space-row.js'
+import {objectsAmong} from '../loose-json.js'
 import type {MasterCalls} from '../session/master-calls.js'
 
 export type DocumentRecord = Readonly<Record<string, unknown>>
@@ -16,10 +17,8 @@ export interface Selection {
   readonly hasVectors: boolean
 }
 
-export const allDocuments: Selection = {filters: null, fields: null, hasVectors: false}
-
 /** One request takes fewer than 500 ids. */
-const idsAtOnce = 400
+export const idsAtOnce = 400
 const pageSize = 5_000
 
 function bodyOf({db, space}: SpaceName, {filters, fields, hasVectors}: Selection): Record<string, unknown> {
@@ -82,9 +81,9 @@ export async function searchDocuments(
   const {documents, explain, failed_partitions: failed} = isObject(data) ? data : {}
   const [found] = Array.isArray(documents) ? (documents as unknown[]) : []
   return {
-    documents: recordsIn(found),
-    explained: Array.isArray(explain) ? recordsIn(explain).map(explainedSearch) : null,
-    failed: recordsIn(failed).map(({partition_id: id, msg}) => ({partition: Number(id), reason: String(msg)})),
+    documents: objectsAmong(found),
+    explained: Array.isArray(explain) ? objectsAmong(explain).map(explainedSearch) : null,
+    failed: objectsAmong(failed).map(({partition_id: id, msg}) => ({partition: Number(id), reason: String(msg)})),
   }
 }
 
@@ -109,13 +108,13 @@ export async function getDocuments(
   calls: MasterCalls,
   space: SpaceName,
   ids: readonly string[],
-  selection: Selection = allDocuments,
+  selection: Selection,
 ): Promise<readonly DocumentRecord[]> {
   const found: DocumentRecord[] = []
   for (let at = 0; at < ids.length; at += idsAtOnce) {
     const body = {...bodyOf(space, selection), document_ids: ids.slice(at, at + idsAtOnce)}
     const {data} = await calls.call('POST', '/document/query', body)
-    found.push(...recordsIn(isObject(data) ? data.documents : []))
+    found.push(...objectsAmong(isObject(data) ? data.documents : []))
   }
   return found
 }
@@ -143,10 +142,10 @@ export async function documentPage(
     })
   })
   const {documents, cursor: next = null} = isObject(data) ? data : {}
-  return {documents: recordsIn(documents), cursor: typeof next === 'string' ? next : null}
+  return {documents: objectsAmong(documents), cursor: typeof next === 'string' ? next : null}
 }
 
-export async function* documentPages(
+async function* documentPages(
   calls: MasterCalls,
   space: SpaceName,
   selection: Selection,
@@ -182,8 +181,4 @@ export async function sampleDocuments(
     }
   }
   return getDocuments(calls, space, ids, {...selection, filters: null})
-}
-
-function recordsIn(value: unknown): DocumentRecord[] {
-  return Array.isArray(value) ? (value as unknown[]).filter(isObject) : []
 }

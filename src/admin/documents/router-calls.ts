@@ -8,11 +8,7 @@ import {within} from '../snapshot/asking.js'
 
 /** URLs of the routers that the target names, or else of those that are registered. Errors: GUARD_FAILED, NOT_FOUND. */
 export async function routerUrls(session: Session): Promise<readonly string[]> {
-  if (!session.isLive) {
-    throw new CodedError('GUARD_FAILED', sentence`a snapshot or an old revision has no documents`, {
-      hint: sentence`remove --snapshot and --at`,
-    })
-  }
+  session.requireLive(sentence`a snapshot or an old revision has no documents`)
   const addresses = session.target.routers ?? (await registeredRouters(await session.reading()))
   if (addresses.length > 0) return session.connections.routerUrls(addresses)
   await session.requireCluster()

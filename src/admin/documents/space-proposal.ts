@@ -2,14 +2,13 @@
  * Proposes a space for the rows of a file: a type for each column, an index where a filter may want one, and the dimension and metric of
  * the vectors. Pure, except that the number of servers is passed in.
  */
-import {FieldType} from '../../entity/field.js'
 import {isObject} from '../../entity/json.js'
 import {sentence} from '../../entity/sentence.js'
 import {CodedError} from '../../errors/coded-error.js'
 import type {Row} from '../../formats/row-source.js'
-import {cellReader} from './cell-value.js'
+import {vectorReader} from './cell-value.js'
 import {numbered} from './column-match.js'
-import type {DocumentField} from './document-schema.js'
+import {vectorArray} from './vector-writer.js'
 import {writtenDate} from './written-date.js'
 import {type DecimalSign, decimalSignIn, writtenNumber} from './written-number.js'
 
@@ -188,19 +187,9 @@ function vectorOf(text: string): readonly number[] | null {
     .trim()
     .split(/[\s,]+/)
     .map(Number)
-  const field: DocumentField = {
-    ...{
-      name: '',
-      type: FieldType.vector,
-      typeName: '',
-      dimension: numbers.length,
-      isIndexed: false,
-      hasTextIndex: false,
-      hasOwnIndex: false,
-    },
-  }
   try {
-    return cellReader(field, {decimal: '.', dates: null})(text) === null ? null : numbers
+    vectorReader(numbers.length, vectorArray)(text)
+    return numbers
   } catch {
     return null
   }

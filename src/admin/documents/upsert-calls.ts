@@ -5,14 +5,15 @@
  * delayed, such as a partition without a leader, is sent again: an upsert with the same `_id` can be repeated without harm.
  */
 import {basicAuth} from '../../entity/basic-auth.js'
-import {isObject, parseJson} from '../../entity/json.js'
+import {isObject} from '../../entity/json.js'
 import {sentence, type Text} from '../../entity/sentence.js'
 import type {Clock} from '../../env/clock.js'
 import {CodedError} from '../../errors/coded-error.js'
 import {errorNameOf} from '../../errors/codes.js'
 import {passingErrors} from '../../errors/passing-errors.js'
 import type {SpaceName} from '../entities/space-row.js'
-import {type HttpTls, httpCall} from '../session/http-call.js'
+import {type HttpReply, type HttpTls, httpCall} from '../session/http-call.js'
+import {envelopeIn, refusedAccount} from '../session/master-calls.js'
 import type {UpsertWindow} from './upsert-window.js'
 
 export interface DocumentText {
@@ -121,7 +122,7 @@ export class UpsertCalls {
       const url = `${router}/document/upsert?timeout=${answerMs}`
       const reply = await httpCall(url, {method: 'POST', headers: this.#headers, body, tls, signal})
       window.noteAnswer((clock.nowMs() - startedAtMs) / documents.length)
-      return answerIn(reply.status, reply.body)
+      return answerIn(reply)
     } catch (thrown) {
       if (thrown instanceof CodedError) throw thrown
       signal.throwIfAborted()
@@ -130,37 +131,23 @@ export class UpsertCalls {
   }
 }
 
-function answerIn(status: number, body: string): Answer {
+function answerIn(reply: HttpReply): Answer {
+  const {status, body} = reply
   if (status === 413) return {type: 'too large'}
-  const envelope = parsed(body)
-  if (!isObject(envelope) || typeof envelope.code !== 'number') {
-    return {type: 'delayed', reason: `status ${status}: ${body.slice(0, 200)}`, waitMs: null}
-  }
-  const {code, data} = envelope
-  const reason = typeof envelope.msg === 'string' ? envelope.msg : `status ${status}`
+  const envelope = envelopeIn(reply)
+  if (envelope === null) return {type: 'delayed', reason: `status ${status}: ${body.slice(0, 200)}`, waitMs: null}
+  const {code, data, detail: reason} = envelope
   if (code === 0) {
     const items = isObject(data) && Array.isArray(data.document_ids) ? data.document_ids : []
     return {type: 'taken', items}
   }
   const name = errorNameOf(code)
-  if (status === 401 || status === 403 || name === 'AUTHENTICATION_FAILED') {
-    throw new CodedError('AUTHENTICATION_FAILED', reason, {
-      hint: sentence`set the user with --user and --password-file`,
-    })
-  }
+  if (status === 401 || status === 403 || name === 'AUTHENTICATION_FAILED') throw refusedAccount(reason)
   if (/err:\[(?:db|space)_not_exist\]/.test(reason)) throw new CodedError('NOT_FOUND', reason)
   // Code 1 with status 500 is a limit on requests or memory.
   const isPassing =
     status === 429 || status === 503 || status === 504 || passingErrors.has(name) || (code === 1 && status >= 500)
   return isPassing ? {type: 'delayed', reason, waitMs: null} : {type: 'refused', reason: plain(reason)}
-}
-
-function parsed(text: string): unknown {
-  try {
-    return parseJson(text)
-  } catch {
-    return null
-  }
 }
 
 function itemFault(item: unknown): {reason: string; isPassing: boolean} | null {

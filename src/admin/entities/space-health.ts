@@ -2,6 +2,7 @@
 import {isObject} from '../../entity/json.js'
 import {CodedError} from '../../errors/coded-error.js'
 import type {Listing} from '../listing.js'
+import {objectsAmong} from '../loose-json.js'
 import type {Session} from '../session/session.js'
 import {spaceNamed} from './space-row.js'
 
@@ -24,7 +25,7 @@ export async function spaceHealth(session: Session, text: string): Promise<Listi
   const {data, master} = await masters.get(`/cluster/health?${query}`)
   const [answer] = Array.isArray(data) ? (data as readonly unknown[]) : []
   const ofDb = isObject(answer) ? answer : {}
-  const spaces = (Array.isArray(ofDb.spaces) ? (ofDb.spaces as readonly unknown[]) : []).filter(isObject)
+  const spaces = objectsAmong(ofDb.spaces)
   const found = spaces.find(({name, space_name: longName}) => name === space || longName === space)
   if (found === undefined) {
     throw new CodedError(

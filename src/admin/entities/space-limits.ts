@@ -1,9 +1,9 @@
 /** The limits that apply to a space: those of the cluster, and the space's partitions that accept no more documents. */
 import {defaultMemoryLimit, defaultRequestLimit, defaultSlowSearchIsolation} from '../../entity/cluster-config.js'
-import type {Partition} from '../../entity/partition.js'
+import {isObject} from '../../entity/json.js'
 import {type MetaReading, sourceOf} from '../../meta/reading.js'
-import {decodeRecord} from '../../meta/repository.js'
 import type {Listing} from '../listing.js'
+import {decodedOrNull} from '../meta/stored-value.js'
 import {readableRecord} from './records.js'
 import {showSpace} from './space-row.js'
 
@@ -40,9 +40,6 @@ export async function spaceLimits(meta: MetaReading, text: string): Promise<List
 
 /** A record that cannot be read counts as not exhausted. */
 function isExhausted(value: Uint8Array): boolean {
-  try {
-    return decodeRecord<Partition>(value).resourceExhausted === true
-  } catch {
-    return false
-  }
+  const record = decodedOrNull(value)
+  return isObject(record) && record.resourceExhausted === true
 }

@@ -5,7 +5,6 @@
 
 import {Buffer} from 'node:buffer'
 import {createHash} from 'node:crypto'
-import {sentence} from '../../entity/sentence.js'
 import type {Env} from '../../env/env.js'
 import {writePrivately} from '../../env/private-file.js'
 import {CodedError} from '../../errors/coded-error.js'
@@ -15,6 +14,7 @@ import type {Listing} from '../listing.js'
 import {passphraseIn} from '../session/content-bytes.js'
 import type {Session} from '../session/session.js'
 import {collectSnapshot} from '../snapshot/collect-snapshot.js'
+import {requireNewFile} from '../text-file.js'
 import {noMetadata} from './show-meta.js'
 
 export interface BackupRow {
@@ -58,11 +58,7 @@ export async function backUp(
   const {content, cluster, revision, keys, source, ending} = await take()
   const kept = passphrase === null ? content : await encrypted(content, passphrase, random)
   const path = file ?? `${encodeURIComponent(cluster)}-${revision}.${ending}${passphrase === null ? '' : '.sealed'}`
-  if (await disk.exists(path)) {
-    throw new CodedError('GUARD_FAILED', sentence`file ${path} already exists`, {
-      hint: sentence`choose another name; existing files are never overwritten`,
-    })
-  }
+  await requireNewFile(disk, path)
   const unfinished = `${path}.partial`
   await writePrivately(unfinished, kept)
   await disk.rename(unfinished, path)

@@ -9,10 +9,9 @@ import {sentence} from '../../entity/sentence.js'
 import {CodedError} from '../../errors/coded-error.js'
 import {type MetaReading, sourceOf} from '../../meta/reading.js'
 import type {KeyValue, LeaseId} from '../../meta/store.js'
-import {proposal} from '../changes/proposal.js'
 import type {Listing} from '../listing.js'
 import type {ObservedStore} from '../session/session.js'
-import {type PreparedChange, stepOf} from './record-change.js'
+import {type PreparedChange, preparedChange} from './record-change.js'
 import {wholeKey} from './show-meta.js'
 
 export interface LockRow {
@@ -49,17 +48,9 @@ export async function prepareRelease(
     })
   }
   const {state, ttl} = await lockRow(meta, before, store)
-  const objections =
-    state === 'held'
-      ? [
-          {
-            guard: 'held',
-            reason: `the lock is held (its lease expires in ${ttl} s), and its holder would continue without it`,
-          },
-        ]
-      : []
-  const change = {key, before, after: null}
-  return {plan: proposal('locks release', [stepOf(meta, change)], {objections}), changes: [change]}
+  const reason = `the lock is held (its lease expires in ${ttl} s), and its holder would continue without it`
+  const objections = state === 'held' ? [{guard: 'held', reason}] : []
+  return preparedChange('locks release', meta, [{key, before, after: null}], {objections})
 }
 
 async function lockRow({keys}: MetaReading, kv: KeyValue, store: ObservedStore | null): Promise<LockRow> {

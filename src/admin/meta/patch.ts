@@ -5,15 +5,15 @@
  * It leaves out what `meta restore` leaves out, and also users, because a plan is a file that may be passed on and must
  * not contain passwords.
  */
-import {Buffer} from 'node:buffer'
 import type {MetaReading} from '../../meta/reading.js'
 import type {KeyValue} from '../../meta/store.js'
 import type {Change} from '../changes/guarded-writer.js'
 import {inverseOf, type Plan, planId, type Step} from '../plan/plan.js'
-import {decodedText} from '../plan/record-text.js'
+import {decodedText, recordText} from '../plan/record-text.js'
 import {kindOf, metaKinds} from '../snapshot/record-kinds.js'
 import {metaDifference} from './difference.js'
 import {prepareRestore} from './restoration.js'
+import {exactText} from './stored-value.js'
 
 export interface PatchOptions {
   /** The name of the command, which is shown with the plan. */
@@ -51,7 +51,7 @@ export async function metaPatch(
       do: 'writeRecord',
       key,
       before: was === null ? null : decodedText(keys, was),
-      after: becomes === null ? null : textOf(becomes),
+      after: becomes === null ? null : recordText(becomes),
     }),
   )
   const content = {
@@ -89,9 +89,5 @@ async function leftOut(before: MetaReading, after: MetaReading, written: Readonl
 
 /** A plan is JSON, which cannot represent bytes that are not valid UTF-8. */
 function isText({after}: Change): boolean {
-  return after === null || typeof after === 'string' || Buffer.from(textOf(after)).equals(after)
-}
-
-function textOf(value: string | Uint8Array): string {
-  return typeof value === 'string' ? value : new TextDecoder().decode(value)
+  return after === null || typeof after === 'string' || exactText(after) !== null
 }

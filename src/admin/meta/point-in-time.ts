@@ -9,7 +9,7 @@ import {CodedError} from '../../errors/coded-error.js'
 import {Keys} from '../../meta/keys.js'
 import {ContentReading, type MetaReading} from '../../meta/reading.js'
 import type {Contexts} from '../contexts/contexts.js'
-import {chooseTarget} from '../contexts/target.js'
+import {chooseTarget, type TargetFields} from '../contexts/target.js'
 import {Connections} from '../session/connections.js'
 import {contentBytes} from '../session/content-bytes.js'
 import {Session} from '../session/session.js'
@@ -44,7 +44,7 @@ function withoutClose(reading: MetaReading, isOfCluster: boolean): PointInTime {
 async function pointInTimeOf(
   session: Session,
   context: string,
-  contexts: Awaited<ReturnType<Contexts['targets']>>,
+  contexts: ReadonlyMap<string, TargetFields>,
 ): Promise<PointInTime> {
   const target = chooseTarget({named: context, flags: {}, environment: {}, inUse: null, contexts})
   const other = new Session(new Connections(target, session.connections.env), session.options)

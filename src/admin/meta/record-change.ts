@@ -10,6 +10,7 @@ import {Buffer} from 'node:buffer'
 import {sentence, type Text} from '../../entity/sentence.js'
 import {shellWord} from '../../entity/shell-word.js'
 import {CodedError} from '../../errors/coded-error.js'
+import type {Keys} from '../../meta/keys.js'
 import type {MetaReading} from '../../meta/reading.js'
 import type {KeyValue, LeaseId} from '../../meta/store.js'
 import type {Change, GuardedWriter} from '../changes/guarded-writer.js'
@@ -71,11 +72,10 @@ export async function preparePut(meta: MetaReading, request: RecordPut): Promise
       reason: 'the expected current value is missing (--if-rev, --if-absent or --if-value)',
     })
   }
-  const fault = valueFault(keys, asWritten(key, request.value))
-  if (fault !== null) objections.push({guard: 'schema', reason: sentence`the value is invalid for ${key}: ${fault}`})
+  objections.push(...schemaObjections(keys, key, request.value))
   const lease = request.lease ?? before?.lease ?? undefined
   const change = {key, before, after: request.value, ...(lease === undefined ? {} : {lease})}
-  return {plan: proposal('meta put', [stepOf(meta, change)], {objections}), changes: [change]}
+  return preparedChange('meta put', meta, [change], {objections})
 }
 
 export interface RecordDeletion {
@@ -111,15 +111,7 @@ export async function prepareDelete(meta: MetaReading, request: RecordDeletion):
     })
   }
   const changes = found.map((kv) => ({key: kv.key, before: kv, after: null}))
-  return {
-    plan: proposal(
-      'meta delete',
-      changes.map((change) => stepOf(meta, change)),
-      {isDestructive: true},
-    ),
-    changes,
-    needs: await needs(meta, found),
-  }
+  return {...preparedChange('meta delete', meta, changes, {isDestructive: true}), needs: await needs(meta, found)}
 }
 
 /** Most records can be deleted without a look at the others. */
@@ -147,6 +139,22 @@ export async function applyChange(
     ({key, after}): ChangedKey => ({key, change: after === null ? 'deleted' : 'put', revision, txn}),
   )
   return {rows, source: null, warnings: []}
+}
+
+/** The proposal has one step for each key. */
+export function preparedChange(
+  action: string,
+  meta: Pick<MetaReading, 'keys'>,
+  changes: readonly Change[],
+  rest: Partial<Proposal> = {},
+): PreparedChange {
+  const steps = changes.map((change) => stepOf(meta, change))
+  return {plan: proposal(action, steps, rest), changes}
+}
+
+export function schemaObjections(keys: Keys, key: string, value: Uint8Array): Objection[] {
+  const fault = valueFault(keys, asWritten(key, value))
+  return fault === null ? [] : [{guard: 'schema', reason: sentence`the value is invalid for ${key}: ${fault}`}]
 }
 
 export function stepOf({keys}: Pick<MetaReading, 'keys'>, {key, before, after}: Change): ProposedStep {

@@ -10,13 +10,13 @@ import type {Keys} from '../../meta/keys.js'
 import {type MetaReading, sourceOf} from '../../meta/reading.js'
 import {decodeRecord, encodeRecord} from '../../meta/repository.js'
 import type {KeyValue} from '../../meta/store.js'
-import {type Objection, proposal} from '../changes/proposal.js'
 import type {Session} from '../session/session.js'
 import {isJsonKind, kindOf} from '../snapshot/record-kinds.js'
-import {type PreparedChange, stepOf} from './record-change.js'
+import {type PreparedChange, preparedChange, schemaObjections} from './record-change.js'
 import {wholeKey} from './show-meta.js'
+import {exactText} from './stored-value.js'
 import {hasMarks, mergedText} from './three-way.js'
-import {asWritten, requireOwnKey, valueFault} from './value-fault.js'
+import {requireOwnKey} from './value-fault.js'
 
 export interface EditableRecord {
   readonly keys: Keys
@@ -39,8 +39,8 @@ export async function editable(meta: MetaReading, asked: string): Promise<Editab
     throw new CodedError('NOT_FOUND', sentence`key ${key} does not exist (${source})`, {hint: 'vearchctl meta put'})
   const laidOut = isJsonKind(kindOf(keys.parse(key))) ? layOut(before.value) : null
   if (laidOut !== null) return {keys, before, text: laidOut, isJson: true, source}
-  const text = new TextDecoder().decode(before.value)
-  if (!Buffer.from(text).equals(before.value)) {
+  const text = exactText(before.value)
+  if (text === null) {
     throw new CodedError('USAGE', `the value of ${key} is binary`, {hint: 'vearchctl meta put KEY @FILE'})
   }
   return {keys, before, text, isJson: false, source}
@@ -68,11 +68,8 @@ export function prepareEdit({keys, before, text, isJson}: EditableRecord, edited
     })
   }
   const after = Buffer.from(isJson ? compact(key, kept) : kept)
-  const fault = valueFault(keys, asWritten(key, after))
-  const objections: Objection[] =
-    fault === null ? [] : [{guard: 'schema', reason: sentence`the value is invalid for ${key}: ${fault}`}]
   const change = {key, before, after, ...(before.lease === null ? {} : {lease: before.lease})}
-  return {plan: proposal('meta edit', [stepOf({keys}, change)], {objections}), changes: [change]}
+  return preparedChange('meta edit', {keys}, [change], {objections: schemaObjections(keys, key, after)})
 }
 
 /** Ensures that the edited text is never lost: if `write` fails, the file at `path` remains, and the error names it. */

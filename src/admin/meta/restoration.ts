@@ -15,10 +15,10 @@ import {ContentReading, type MetaContent, type MetaReading} from '../../meta/rea
 import {lastIdIn} from '../../meta/sequence.js'
 import type {KeyValue} from '../../meta/store.js'
 import type {Change, GuardedWriter} from '../changes/guarded-writer.js'
-import {type Objection, proposal} from '../changes/proposal.js'
 import type {Listing} from '../listing.js'
 import {kindOf, livesByLease, type MetaKind} from '../snapshot/record-kinds.js'
-import {type ChangedKey, keysMax, type PreparedChange, stepOf} from './record-change.js'
+import {applyChange, type ChangedKey, keysMax, type PreparedChange, preparedChange} from './record-change.js'
+import {asWritten} from './value-fault.js'
 
 export interface RestoreOptions {
   /** Null for all kinds that can be restored. */
@@ -53,24 +53,9 @@ export async function prepareRestore(
     } else if (isChange(live.keys, before, value)) puts.push({key, before, after: value})
   }
   for (const [key, after] of wanted) puts.push({key, before: null, after})
-  const changes = [...puts, ...deletes]
-  const objections: Objection[] =
-    aliveServers === 0
-      ? []
-      : [
-          {
-            guard: 'online',
-            reason: `${aliveServers} partition servers are up and may delete data after the restore; stop them first`,
-          },
-        ]
-  return {
-    plan: proposal(
-      'meta restore',
-      changes.map((change) => stepOf(live, change)),
-      {isDestructive: true, objections},
-    ),
-    changes,
-  }
+  const reason = `${aliveServers} partition servers are up and may delete data after the restore; stop them first`
+  const objections = aliveServers === 0 ? [] : [{guard: 'online', reason}]
+  return preparedChange('meta restore', live, [...puts, ...deletes], {isDestructive: true, objections})
 }
 
 /** The metadata as it would be after the changes. */
@@ -80,14 +65,8 @@ export async function afterwards(live: MetaReading, {changes}: PreparedChange): 
   for (const {key, before, after} of changes) {
     if (after === null) kvs.delete(key)
     else {
-      const {modRevision, createRevision, version, lease} = before ?? {
-        modRevision: 0,
-        createRevision: 0,
-        version: 0,
-        lease: null,
-      }
-      const value = typeof after === 'string' ? Buffer.from(after) : after
-      kvs.set(key, {key, value, modRevision, createRevision, version, lease})
+      const value = Buffer.from(after)
+      kvs.set(key, before === null ? asWritten(key, value) : {...before, value})
     }
   }
   return new ContentReading(live.keys, `${live.place}, restored`, {revision: live.revision, kvs})
@@ -96,13 +75,12 @@ export async function afterwards(live: MetaReading, {changes}: PreparedChange): 
 /** Errors: GUARD_FAILED if a key has changed meanwhile; the transactions before it remain. */
 export async function restoreRecords(
   writer: GuardedWriter,
-  {plan: {action}, changes}: PreparedChange,
+  {plan, changes}: PreparedChange,
 ): Promise<Listing<ChangedKey>> {
   const rows: ChangedKey[] = []
   for (let at = 0; at < changes.length; at += keysMax) {
-    const part = changes.slice(at, at + keysMax)
-    const {txn, value: revision} = await writer.apply(action, part)
-    for (const {key, after} of part) rows.push({key, change: after === null ? 'deleted' : 'put', revision, txn})
+    const part = await applyChange(writer, {plan, changes: changes.slice(at, at + keysMax)})
+    rows.push(...part.rows)
   }
   return {rows, source: null, warnings: []}
 }
@@ -133,7 +111,6 @@ function isRestored(keys: Keys, key: string, only: RestoreOptions['only']): bool
 function isChange(keys: Keys, {key, value: now}: KeyValue, saved: Uint8Array): boolean {
   if (Buffer.from(now).equals(saved)) return false
   if (keys.parse(key).kind !== 'sequence') return true
-  const last = (value: Uint8Array) => lastIdIn({key, value, createRevision: 0, modRevision: 0, version: 0, lease: null})
-  const [is, was] = [last(now), last(saved)]
+  const [is, was] = [lastIdIn(asWritten(key, now)), lastIdIn(asWritten(key, saved))]
   return was !== null && (is === null || was > is)
 }

@@ -7,7 +7,7 @@ import {lastIdIn} from '../../meta/sequence.js'
 import type {GuardedWriter} from '../changes/guarded-writer.js'
 import {type Proposal, proposal} from '../changes/proposal.js'
 import type {Listing} from '../listing.js'
-import {type PreparedChange, stepOf} from './record-change.js'
+import {type PreparedChange, preparedChange} from './record-change.js'
 
 export interface SequenceRow {
   readonly sequence: SequenceName
@@ -100,8 +100,7 @@ export async function prepareBump(meta: MetaReading, sequence: SequenceName, to:
       },
     )
   }
-  const change = {key, before, after: String(to)}
-  return {plan: proposal('ids bump', [stepOf(meta, change)]), changes: [change]}
+  return preparedChange('ids bump', meta, [{key, before, after: String(to)}])
 }
 
 /** The highest id in any key. For partitions, the spaces' records are searched too. */

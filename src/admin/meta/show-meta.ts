@@ -6,6 +6,7 @@
  */
 
 import {Buffer} from 'node:buffer'
+import {isObject} from '../../entity/json.js'
 import {sentence} from '../../entity/sentence.js'
 import {shellCommand} from '../../entity/shell-word.js'
 import {CodedError} from '../../errors/coded-error.js'
@@ -15,6 +16,7 @@ import {decodeRecord} from '../../meta/repository.js'
 import type {KeyValue} from '../../meta/store.js'
 import type {Listing} from '../listing.js'
 import {isJsonKind, kindOf, type MetaKind, prefixOf} from '../snapshot/record-kinds.js'
+import {exactText, textOrBase64} from './stored-value.js'
 
 export interface KindSummary {
   readonly kind: string
@@ -124,7 +126,7 @@ export async function getMeta(
   const kind = kindOf(meta.keys.parse(key))
   // A user's record is always decoded, because its raw value may contain a password.
   if (as !== 'auto' && kind !== 'users') {
-    const isBinary = as === 'text' && textOf(kv.value) === null
+    const isBinary = as === 'text' && exactText(kv.value) === null
     const warnings = isBinary
       ? [sentence`${key} is not text; its bytes are shown in base64, which meta put does not decode`]
       : []
@@ -146,7 +148,7 @@ function decodedAs(as: Exclude<Decoding, 'auto'>, {key, value}: KeyValue): unkno
     })
   switch (as) {
     case 'text':
-      return textOf(value) ?? base64Of(value)
+      return textOrBase64(value)
     case 'hex':
       return bytes.toString('hex')
     case 'u64le':
@@ -165,13 +167,12 @@ function lossless(value: bigint): number | bigint {
   return value <= BigInt(Number.MAX_SAFE_INTEGER) ? Number(value) : value
 }
 
-export function metaRecord(kv: KeyValue, kind: string): MetaRecord {
+function metaRecord(kv: KeyValue, kind: string): MetaRecord {
   const {key, createRevision, modRevision, version, lease} = kv
   const broken = isJsonKind(kind) ? reasonBroken(kv) : null
-  const text = textOf(kv.value)
-  const value = broken !== null ? null : isJsonKind(kind) ? decodeRecord(kv.value) : (text ?? base64Of(kv.value))
+  const value = broken !== null ? null : isJsonKind(kind) ? decodeRecord(kv.value) : textOrBase64(kv.value)
   // The raw value of a damaged user's record may still contain a password.
-  const raw = broken === null || kind === 'users' ? null : (text ?? base64Of(kv.value))
+  const raw = broken === null || kind === 'users' ? null : textOrBase64(kv.value)
   const id = key.slice(key.lastIndexOf('/') + 1)
   return {key, id, value: withoutPasswords(value), createRevision, modRevision, version, lease, broken, raw}
 }
@@ -183,19 +184,9 @@ export function shownValue(keys: Keys, key: string, value: Uint8Array): unknown 
   return record.broken === null ? record.value : (record.raw ?? '(hidden)')
 }
 
-function textOf(bytes: Uint8Array): string | null {
-  const text = new TextDecoder().decode(bytes)
-  return Buffer.from(text).equals(bytes) ? text : null
-}
-
-function base64Of(bytes: Uint8Array): string {
-  return `base64:${Buffer.from(bytes).toString('base64')}`
-}
-
 function reasonBroken({value}: KeyValue): string | null {
   try {
-    const record = decodeRecord<unknown>(value)
-    return typeof record === 'object' && record !== null && !Array.isArray(record) ? null : 'not a JSON object'
+    return isObject(decodeRecord(value)) ? null : 'not a JSON object'
   } catch (thrown) {
     return (thrown as Error).message
   }

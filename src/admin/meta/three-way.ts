@@ -3,7 +3,8 @@
  * changed a field, both values are kept between git's conflict markers, and the operator chooses.
  */
 import {stringify} from 'lossless-json'
-import {isObject, ownField, parseJson, stringifyJson} from '../../entity/json.js'
+import {isObject, ownField, stringifyJson} from '../../entity/json.js'
+import {objectOrNull} from '../loose-json.js'
 
 export interface ThreeTexts {
   readonly base: string
@@ -19,7 +20,7 @@ interface Conflict {
 const indent = 2
 
 export function mergedText(texts: ThreeTexts): string {
-  const [base, mine, theirs] = [texts.base, texts.mine, texts.theirs].map(objectIn)
+  const [base, mine, theirs] = [texts.base, texts.mine, texts.theirs].map(objectOrNull)
   if (base == null || mine == null || theirs == null) return marked([texts.mine], [texts.theirs])
   const conflicts: Conflict[] = []
   const merged = merge(base, mine, theirs, conflicts)
@@ -66,15 +67,6 @@ function withConflict(line: string, conflicts: readonly Conflict[]): string {
 function marked(mine: readonly string[], theirs: readonly string[]): string {
   const side = (lines: readonly string[]) => lines.map((line) => line.replace(/\n$/, ''))
   return ['<<<<<<< yours', ...side(mine), '=======', ...side(theirs), '>>>>>>> stored'].join('\n')
-}
-
-function objectIn(text: string): Readonly<Record<string, unknown>> | null {
-  try {
-    const value = parseJson(text)
-    return isObject(value) ? value : null
-  } catch {
-    return null
-  }
 }
 
 function isSame(one: unknown, other: unknown): boolean {

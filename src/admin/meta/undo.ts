@@ -71,9 +71,9 @@ export async function prepareUndo(
  */
 async function builtOn(meta: MetaReading, changes: readonly Change[], {end}: JournalledChange): Promise<string[]> {
   const revision = end?.phase === 'done' ? (end.revision ?? 0) : 0
-  const [now, then] = [new Map<string, KeyValue>(), new Map<string, KeyValue>()]
+  const now = new Map<string, KeyValue>()
   for await (const kv of meta.scan(meta.keys.all)) now.set(kv.key, kv)
-  for (const kv of now.values()) then.set(kv.key, kv)
+  const then = new Map(now)
   for (const {key, after} of changes) {
     if (after === null) then.delete(key)
     else then.set(key, asWritten(key, Buffer.from(after)))
@@ -84,11 +84,8 @@ async function builtOn(meta: MetaReading, changes: readonly Change[], {end}: Jou
 }
 
 /** The texts by check and subject: a text may have a figure that changes although the fault stays. */
-function faultsIn(
-  {keys, place, revision}: MetaReading,
-  kvs: ReadonlyMap<string, KeyValue>,
-): ReadonlyMap<string, string> {
-  const findings = recordFindings(metadataOf({keys, place, revision}, kvs.values()))
+function faultsIn(meta: MetaReading, kvs: ReadonlyMap<string, KeyValue>): ReadonlyMap<string, string> {
+  const findings = recordFindings(metadataOf(meta, kvs.values()))
   return new Map(
     findings.map(({code, subject, message}) => {
       const about = subjectText(subject)

@@ -5,7 +5,6 @@
 import {shellCommand} from '../../entity/shell-word.js'
 import type {Keys} from '../../meta/keys.js'
 import {type MetaReading, sourceOf} from '../../meta/reading.js'
-import {decodeRecord} from '../../meta/repository.js'
 import type {KeyValue} from '../../meta/store.js'
 import {examine} from '../doctor/doctor.js'
 import {type Finding, type Severity, subjectText} from '../doctor/finding.js'
@@ -16,6 +15,7 @@ import type {Metadata} from '../snapshot/metadata.js'
 import {MetadataReader} from '../snapshot/metadata-reader.js'
 import {isForeign, type Schema, unknownFields} from './known-fields.js'
 import {noMetadata} from './show-meta.js'
+import {decodedOrNull} from './stored-value.js'
 
 export interface RecordFault {
   /** The code of the doctor's check; null for other faults. */
@@ -51,15 +51,7 @@ export async function validateMeta(meta: MetaReading, schema: Schema): Promise<L
       fault: messageText(message),
       next,
     })),
-    ...metadata.strays.map(
-      ({key}): RecordFault => ({
-        code: null,
-        severity: 'note',
-        subject: `key ${key}`,
-        fault: 'no known release writes this key',
-        next: shellCommand`vearchctl meta get ${key}`,
-      }),
-    ),
+    ...metadata.strays.map(({key}) => noteOn(key, 'no known release writes this key')),
     ...unknownFieldFaults,
   ]
   const worst = rows.some(({severity}) => severity === 'critical')
@@ -77,24 +69,13 @@ export function recordFindings(metadata: Metadata): readonly Finding[] {
 
 function unknownFieldsIn(keys: Keys, {key, value}: KeyValue, schema: Schema): RecordFault[] {
   const {kind} = keys.parse(key)
-  const note = (fault: string): RecordFault => ({
-    code: null,
-    severity: 'note',
-    subject: `key ${key}`,
-    fault,
-    next: shellCommand`vearchctl meta get ${key}`,
-  })
-  if (isForeign(kind, schema)) return [note('this Vearch release does not have this key')]
-  return unknownFields(kind, jsonIn(value), schema).map(({path, nearest}) =>
-    note(`unknown field ${path}${nearest === null ? '' : `; did you mean ${nearest}?`}`),
+  if (isForeign(kind, schema)) return [noteOn(key, 'this Vearch release does not have this key')]
+  // Invalid JSON is reported by the doctor's checks.
+  return unknownFields(kind, decodedOrNull(value), schema).map(({path, nearest}) =>
+    noteOn(key, `unknown field ${path}${nearest === null ? '' : `; did you mean ${nearest}?`}`),
   )
 }
 
-/** Invalid JSON is reported by the doctor's checks. */
-function jsonIn(value: Uint8Array): unknown {
-  try {
-    return decodeRecord(value)
-  } catch {
-    return null
-  }
+function noteOn(key: string, fault: string): RecordFault {
+  return {code: null, severity: 'note', subject: `key ${key}`, fault, next: shellCommand`vearchctl meta get ${key}`}
 }

@@ -81,34 +81,25 @@ export class Connections {
   }
 
   store(): Promise<MetaStore> {
-    this.#store ??= (async () => {
-      const [address, {EtcdStore}] = await Promise.all([this.#etcdAddress(), import('../../meta/etcd-store.js')])
-      return new EtcdStore(address, this.env)
-    })()
+    this.#store ??= Promise.all([this.#etcdAddress(), import('../../meta/etcd-store.js')]).then(
+      ([address, {EtcdStore}]) => new EtcdStore(address, this.env),
+    )
     return this.#store
   }
 
   /** Supports only reads, and is ready sooner than `store()`. */
   reader(): Promise<EtcdReader> {
-    this.#reader ??= (async () => {
-      const [address, {EtcdReader}] = await Promise.all([
-        this.#etcdAddress(),
-        import('../../meta/etcd-reader/etcd-reader.js'),
-      ])
-      return new EtcdReader(address, this.env)
-    })()
+    this.#reader ??= Promise.all([this.#etcdAddress(), import('../../meta/etcd-reader/etcd-reader.js')]).then(
+      ([address, {EtcdReader}]) => new EtcdReader(address, this.env),
+    )
     return this.#reader
   }
 
   /** For the administration of etcd itself. */
   maintenance(): Promise<EtcdMaintenance> {
-    this.#maintenance ??= (async () => {
-      const [address, {EtcdMaintenance}] = await Promise.all([
-        this.#etcdAddress(),
-        import('../../meta/etcd-store-maintenance.js'),
-      ])
-      return new EtcdMaintenance(address, this.env)
-    })()
+    this.#maintenance ??= Promise.all([this.#etcdAddress(), import('../../meta/etcd-store-maintenance.js')]).then(
+      ([address, {EtcdMaintenance}]) => new EtcdMaintenance(address, this.env),
+    )
     return this.#maintenance
   }
 

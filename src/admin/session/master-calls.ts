@@ -6,11 +6,12 @@
  */
 
 import {basicAuth} from '../../entity/basic-auth.js'
-import {isObject, parseJson, stringifyJson} from '../../entity/json.js'
+import {stringifyJson} from '../../entity/json.js'
 import {sentence} from '../../entity/sentence.js'
 import {CodedError} from '../../errors/coded-error.js'
 import {errorNameOf} from '../../errors/codes.js'
 import {etcdRefusal, isStoreFull} from '../../meta/etcd-refusal.js'
+import {objectOrNull} from '../loose-json.js'
 import {type HttpCall, type HttpReply, type HttpTls, httpCall} from './http-call.js'
 
 export interface MasterReply {
@@ -69,8 +70,8 @@ export class MasterCalls {
       try {
         const url = `${master}${this.#withTimeout(path)}`
         const reply = await httpCall(url, {method, headers: this.#headers, body: text, tls, signal})
-        const data = dataOf(reply)
-        if (data !== notAMasterReply) return {master, data, clockMs: reply.clockMs}
+        const envelope = envelopeIn(reply)
+        if (envelope !== null) return {master, data: dataOf(reply.status, envelope), clockMs: reply.clockMs}
         failures.push(`${master}: status ${reply.status}, not a ${kind}`)
       } catch (thrown) {
         if (thrown instanceof CodedError) throw thrown
@@ -101,29 +102,28 @@ export class MasterCalls {
   }
 }
 
-const notAMasterReply = Symbol('not an answer of a master')
-
-function dataOf({status, body}: HttpReply): unknown {
-  const envelope = readJson(body)
-  if (!isObject(envelope) || typeof envelope.code !== 'number') return notAMasterReply
-  if (status === 200 && envelope.code === 0) return envelope.data
-  const detail = typeof envelope.msg === 'string' ? envelope.msg : `status ${status}`
-  if (status === 401 || status === 403) {
-    throw new CodedError('AUTHENTICATION_FAILED', detail, {
-      hint: sentence`set the user with --user and --password-file`,
-    })
-  }
-  // The answer has only the text of the refusal, and not what to do about it.
-  const ofStore = etcdRefusal(detail, undefined)
-  throw isStoreFull(ofStore) ? ofStore : new CodedError(errorNameOf(envelope.code), detail)
+interface Envelope {
+  readonly code: number
+  readonly data: unknown
+  readonly detail: string
 }
 
-function readJson(text: string): unknown {
-  try {
-    return parseJson(text)
-  } catch {
-    return null
-  }
+/** Null if the reply is not that of a master or a router. */
+export function envelopeIn({status, body}: HttpReply): Envelope | null {
+  const {code, data, msg} = objectOrNull(body) ?? {}
+  return typeof code === 'number' ? {code, data, detail: typeof msg === 'string' ? msg : `status ${status}`} : null
+}
+
+export function refusedAccount(detail: string): CodedError {
+  return new CodedError('AUTHENTICATION_FAILED', detail, {hint: sentence`set the user with --user and --password-file`})
+}
+
+function dataOf(status: number, {code, data, detail}: Envelope): unknown {
+  if (status === 200 && code === 0) return data
+  if (status === 401 || status === 403) throw refusedAccount(detail)
+  // The answer has only the text of the refusal, and not what to do about it.
+  const ofStore = etcdRefusal(detail, undefined)
+  throw isStoreFull(ofStore) ? ofStore : new CodedError(errorNameOf(code), detail)
 }
 
 function reasonOf(thrown: unknown): string {

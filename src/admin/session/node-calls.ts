@@ -4,6 +4,7 @@
  */
 import type {NodeId} from '../../entity/ids.js'
 import type {Env} from '../../env/env.js'
+import {someAtOnce} from '../../env/some-at-once.js'
 import {CodedError, toCodedError} from '../../errors/coded-error.js'
 import type {PsCaller, PsMethod, PsRequest, PsResponse} from '../../rpc/ps-api.js'
 
@@ -66,17 +67,11 @@ export class NodeCalls {
   }
 
   /** The answers are in the order of `nodes`. */
-  async askAll<M extends PsMethod>(
+  askAll<M extends PsMethod>(
     nodes: readonly NodeAddress[],
     method: M,
     request: (node: NodeId) => PsRequest<M>,
   ): Promise<NodeAnswer<PsResponse<M>>[]> {
-    const answers = new Array<NodeAnswer<PsResponse<M>>>(nodes.length)
-    const waiting = nodes.entries()
-    const askNext = async () => {
-      for (const [at, node] of waiting) answers[at] = await this.ask(node, method, request(node.id))
-    }
-    await Promise.all(Array.from({length: concurrentMax}, askNext))
-    return answers
+    return someAtOnce(nodes, concurrentMax, (node) => this.ask(node, method, request(node.id)))
   }
 }

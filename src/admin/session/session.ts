@@ -179,14 +179,15 @@ export class Session {
     return snapshot === null && at === null && atTime === null
   }
 
+  /** Errors: GUARD_FAILED with this reason, for a snapshot file or an old revision. */
+  requireLive(reason: Text): void {
+    if (!this.isLive) throw new CodedError('GUARD_FAILED', reason, {hint: sentence`remove --snapshot and --at`})
+  }
+
   /** Null on a dry run. Errors: GUARD_FAILED if the target is read-only. */
   async writer(): Promise<GuardedWriter | null> {
     const {readOnlyBecause, context} = this.target
-    if (!this.isLive) {
-      throw new CodedError('GUARD_FAILED', sentence`a snapshot or an old revision cannot be changed`, {
-        hint: sentence`remove --snapshot and --at`,
-      })
-    }
+    this.requireLive(sentence`a snapshot or an old revision cannot be changed`)
     if (this.options.isDryRun) return null
     if (readOnlyBecause !== null) {
       throw new CodedError('GUARD_FAILED', sentence`changes are not allowed: read-only by ${readOnlyBecause}`, {
@@ -286,11 +287,7 @@ export class Session {
 
   /** The administration interface of etcd. Errors: GUARD_FAILED for a snapshot file or an old revision. */
   async maintenance(): Promise<EtcdMaintenance> {
-    if (!this.isLive) {
-      throw new CodedError('GUARD_FAILED', sentence`this needs a running etcd, not a snapshot or an old revision`, {
-        hint: sentence`remove --snapshot and --at`,
-      })
-    }
+    this.requireLive(sentence`this needs a running etcd, not a snapshot or an old revision`)
     const place = await this.connections.place()
     this.#noteRequests(place)(`${place} itself`)
     return this.connections.maintenance()
