@@ -1,4 +1,5 @@
 import {spawn} from 'node:child_process'
+import {once} from 'node:events'
 import {readText} from '../admin/text-file.js'
 import {sentence, type Text} from '../entity/sentence.js'
 import {systemDisk} from '../env/disk.js'
@@ -8,12 +9,9 @@ import {CodedError} from '../errors/coded-error.js'
 /** Opens a file in the user's editor and waits until the editor exits. Errors: USAGE, UNCONFIRMED. */
 export async function editFile(path: string, environment: NodeJS.ProcessEnv): Promise<void> {
   const editor = editorOf(environment, sentence`set EDITOR, or open ${path} in an editor`)
-  const code = await new Promise<number | null>((resolve, reject) => {
-    // the variable may contain arguments, so the shell splits it, as git does
-    const child = spawn('sh', ['-c', `${editor} "$@"`, editor, path], {stdio: 'inherit'})
-    child.on('error', reject)
-    child.on('close', resolve)
-  })
+  // the variable may contain arguments, so the shell splits it, as git does
+  const child = spawn('sh', ['-c', `${editor} "$@"`, editor, path], {stdio: 'inherit'})
+  const [code] = await once(child, 'close')
   if (code !== 0) throw new CodedError('UNCONFIRMED', `the editor exited with code ${code}`)
 }
 

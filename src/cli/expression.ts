@@ -23,7 +23,8 @@ export type Expression =
   | {readonly type: 'and' | 'or'; readonly left: Expression; readonly right: Expression}
   | {readonly type: 'compare'; readonly operator: Operator; readonly left: Expression; readonly right: Expression}
 
-type Operator = '==' | '!=' | '<' | '<=' | '>' | '>=' | '=~' | '!~' | 'in' | 'contains'
+const operators = ['==', '!=', '<', '<=', '>', '>=', '=~', '!~', 'in', 'contains'] as const
+type Operator = (typeof operators)[number]
 
 interface Token {
   readonly type: 'number' | 'text' | 'name' | 'sign' | 'end'
@@ -32,9 +33,6 @@ interface Token {
 }
 
 const nestingMax = 64
-const operators: ReadonlyMap<string, Operator> = new Map(
-  (['==', '!=', '<', '<=', '>', '>=', '=~', '!~', 'in', 'contains'] as const).map((operator) => [operator, operator]),
-)
 const tokenPattern =
   /\s*(?:(?<number>-?\d+(?:\.\d+)?(?![\w.-]))|(?<text>"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*')|(?<name>[\p{L}_@$][\p{L}\p{N}_-]*)|(?<sign>==|!=|<=|>=|=~|!~|&&|\|\||[<>=!()[\].,]))/uy
 
@@ -92,9 +90,14 @@ export function isTrue(value: unknown): boolean {
 function stepInto(value: unknown, step: string | number): unknown {
   if (typeof step === 'number') return Array.isArray(value) ? value.at(step) : undefined
   if (step === 'length' && (Array.isArray(value) || typeof value === 'string')) return value.length
-  return typeof value === 'object' && value !== null && Object.hasOwn(value, step)
-    ? Reflect.get(value, step)
-    : undefined
+  return ownValue(value, step)
+}
+
+/** Undefined if `of` is no object or only inherits the name. */
+export function ownValue<T>(of: Readonly<Record<string, T>>, name: string): T | undefined
+export function ownValue(of: unknown, name: string): unknown
+export function ownValue(of: unknown, name: string): unknown {
+  return typeof of === 'object' && of !== null && Object.hasOwn(of, name) ? Reflect.get(of, name) : undefined
 }
 
 function holds(operator: Operator, left: unknown, right: unknown): boolean {
@@ -129,7 +132,7 @@ function equal(left: unknown, right: unknown): boolean {
 
 function inOrder(operator: '<' | '<=' | '>' | '>=', left: unknown, right: unknown): boolean {
   const [a, b] = bothNumbers(left, right) ?? [left, right]
-  const comparable = (typeof a === 'string' && typeof b === 'string') || (isNumber(a) && isNumber(b))
+  const comparable = (typeof a === 'string' && typeof b === 'string') || (isNumeric(a) && isNumeric(b))
   if (!comparable) return false
   if (operator === '<') return a < b
   if (operator === '<=') return a <= b
@@ -138,17 +141,17 @@ function inOrder(operator: '<' | '<=' | '>' | '>=', left: unknown, right: unknow
 
 /** Both values as numbers, if one is a number and the other can be read as one. */
 function bothNumbers(left: unknown, right: unknown): [number | bigint, number | bigint] | null {
-  if (!isNumber(left) && !isNumber(right)) return null
+  if (!isNumeric(left) && !isNumeric(right)) return null
   const [a, b] = [numberIn(left), numberIn(right)]
   return a === null || b === null ? null : [a, b]
 }
 
-function isNumber(value: unknown): value is number | bigint {
+export function isNumeric(value: unknown): value is number | bigint {
   return typeof value === 'number' || typeof value === 'bigint'
 }
 
 function numberIn(value: unknown): number | bigint | null {
-  if (isNumber(value)) return value
+  if (isNumeric(value)) return value
   if (typeof value !== 'string' || !/^-?\d+(\.\d+)?$/.test(value)) return null
   return numberOf(value)
 }
@@ -200,8 +203,8 @@ class Parser {
     if (depth > nestingMax) throw this.#unexpected(`no more than ${nestingMax} levels`)
     if (this.#take('!', 'not')) return {type: 'not', of: this.#not(depth + 1)}
     const left = this.#value(depth)
-    const operator =
-      this.#token.type === 'text' ? undefined : operators.get(this.#token.text === '=' ? '==' : this.#token.text)
+    const {type, text} = this.#token
+    const operator = type === 'text' ? undefined : operators.find((each) => each === (text === '=' ? '==' : text))
     if (operator === undefined) return left
     this.#advance()
     return {type: 'compare', operator, left, right: this.#value(depth)}

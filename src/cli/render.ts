@@ -3,21 +3,17 @@
  * the text. Pure, except that it loads libraries when they are needed.
  */
 
-import type {Cell} from './aligned-text.js'
+import type {AlignedTextOptions, Cell} from './aligned-text.js'
 import type {OutputFormat} from './global-flags.js'
 import {jsonText} from './json-text.js'
 import {columnNamed, type NamedColumn} from './row-fields.js'
 import type {View} from './view.js'
 
-export interface RenderOptions {
+export interface RenderOptions extends AlignedTextOptions {
   readonly format: Exclude<OutputFormat, 'json' | 'yaml'>
   /** Path of the format `jsonpath`. */
   readonly path?: string
   readonly columns: readonly string[] | null
-  readonly headers: boolean
-  readonly colors: boolean
-  /** Width of the terminal; null: nothing is shortened. */
-  readonly width: number | null
   /** Whether the output is a terminal, which would execute control characters. */
   readonly isTerminal?: boolean
 }

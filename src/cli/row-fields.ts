@@ -6,7 +6,7 @@
 import {nearestName} from '../config/nearest.js'
 import {sentence} from '../entity/sentence.js'
 import {CodedError} from '../errors/coded-error.js'
-import {evaluate, isTrue, parseExpression, rootNames} from './expression.js'
+import {evaluate, isNumeric, isTrue, ownValue, parseExpression, rootNames} from './expression.js'
 import type {Column, View} from './view.js'
 
 export type NamedColumn<Row> = readonly [name: string, column: Column<Row>]
@@ -57,10 +57,6 @@ function compare(a: unknown, b: unknown, texts: Intl.Collator): number {
   return texts.compare(String(a), String(b))
 }
 
-function isNumeric(value: unknown): value is number | bigint {
-  return typeof value === 'number' || typeof value === 'bigint'
-}
-
 /** Prefers the field of the row to the column, because a column may contain formatted text. */
 function fieldOf<Row>(row: Row, name: string, {columns}: View<Row>): unknown {
   const own = ownValue(row, name)
@@ -81,10 +77,4 @@ function noColumn(name: string, names: readonly string[]): CodedError {
   return new CodedError('USAGE', sentence`column ${name} does not exist`, {
     hint: nearest === null ? sentence`available: ${names.join(', ')}` : sentence`did you mean ${nearest}?`,
   })
-}
-
-function ownValue<T>(of: Readonly<Record<string, T>>, name: string): T | undefined
-function ownValue(of: unknown, name: string): unknown
-function ownValue(of: unknown, name: string): unknown {
-  return typeof of === 'object' && of !== null && Object.hasOwn(of, name) ? Reflect.get(of, name) : undefined
 }

@@ -100,32 +100,24 @@ function parameterCandidates(
 ): Iterable<Candidate> {
   const given = command.id === '' ? line : line.slice(command.id.split(':').length)
   const flags = Object.values(command.flags)
-  const [, name, value] = /^--([\w-]+)=(.*)$/s.exec(typed) ?? []
+  const words = positionals(given, flags)
+  const valuesOf = (parameter: ManifestParameter, isFlag: boolean, text: string): Iterable<Candidate> => {
+    if (parameter.options !== undefined) return parameter.options.map((value) => ({value, description: ''}))
+    const kind = valueKind({command: command.id, name: parameter.name, isFlag})
+    return kind === null ? [] : values(kind, text, words)
+  }
+  const [, name, value = ''] = /^--([\w-]+)=(.*)$/s.exec(typed) ?? []
   if (name !== undefined) {
     const flag = flags.find((each) => each.name === name)
-    const found = flag === undefined ? [] : valueCandidates({command, flag}, value ?? '', given, values)
-    return matching([...found], value ?? '').map((each) => ({...each, value: `--${name}=${each.value}`}))
+    const found = flag === undefined ? [] : valuesOf(flag, true, value)
+    return matching([...found], value).map((each) => ({...each, value: `--${name}=${each.value}`}))
   }
   const flag = flagAwaiting(given.at(-1), flags)
-  if (flag !== undefined) return valueCandidates({command, flag}, typed, given, values)
+  if (flag !== undefined) return valuesOf(flag, true, typed)
   if (typed.startsWith('-')) return flagCandidates(command, given)
   const args = Object.values(command.args)
-  const at = positionals(given, flags).length
-  const argument = args[at] ?? (args.at(-1)?.multiple ? args.at(-1) : undefined)
-  return argument === undefined ? [] : valueCandidates({command, argument}, typed, positionals(given, flags), values)
-}
-
-function valueCandidates(
-  {command, flag, argument}: {command: ManifestCommand; flag?: ManifestFlag; argument?: ManifestParameter},
-  typed: string,
-  among: readonly string[],
-  values: ValuesOf,
-): Iterable<Candidate> {
-  const parameter = flag ?? argument
-  if (parameter === undefined) return []
-  if (parameter.options !== undefined) return parameter.options.map((value) => ({value, description: ''}))
-  const kind = valueKind({command: command.id, name: parameter.name, isFlag: flag !== undefined})
-  return kind === null ? [] : values(kind, typed, positionals(among, Object.values(command.flags)))
+  const argument = args[words.length] ?? (args.at(-1)?.multiple ? args.at(-1) : undefined)
+  return argument === undefined ? [] : valuesOf(argument, false, typed)
 }
 
 function flagCandidates(command: ManifestCommand, given: readonly string[]): Candidate[] {

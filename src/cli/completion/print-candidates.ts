@@ -6,7 +6,7 @@
  */
 import {completableAt} from '../command-set.js'
 import {write} from '../output.js'
-import {type Completable, completeWords, type ValuesOf} from './completer.js'
+import {completeWords, type ValuesOf} from './completer.js'
 import type {ValueKind} from './value-kinds.js'
 
 export async function printCandidates(argv: readonly string[], root: string): Promise<void> {
@@ -14,21 +14,15 @@ export async function printCandidates(argv: readonly string[], root: string): Pr
   const words = argv.slice(0, -1)
   const typed = argv.at(-1) ?? ''
   const complete = (values: ValuesOf) => completeWords(words, typed, {...completable, values})
-  const candidates = await withValues(complete, {commands: completable.commands, words})
-  await write(candidates.map(({value, description}) => `${value}\t${description.replace(/\s+/g, ' ')}\n`).join(''))
-}
-
-/** Fetches values only if the current position needs them. */
-async function withValues(
-  complete: (values: ValuesOf) => ReturnType<typeof completeWords>,
-  line: {readonly commands: Completable['commands']; readonly words: readonly string[]},
-): Promise<ReturnType<typeof completeWords>> {
   let needed: ValueKind | null = null
-  const candidates = complete((kind) => {
+  let candidates = complete((kind) => {
     needed = kind
     return []
   })
-  if (needed === null || needed === 'file') return candidates
-  const {fetchValues} = await import('./fetch-values.js')
-  return complete(await fetchValues(needed, line))
+  // Values are fetched only if the current position needs them.
+  if (needed !== null && needed !== 'file') {
+    const {fetchValues} = await import('./fetch-values.js')
+    candidates = complete(await fetchValues(needed, {commands: completable.commands, words}))
+  }
+  await write(candidates.map(({value, description}) => `${value}\t${description.replace(/\s+/g, ' ')}\n`).join(''))
 }

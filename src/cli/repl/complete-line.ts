@@ -1,7 +1,9 @@
 /** Completion for the REPL: commands as in a shell, then variables, their fields, stages and columns. Pure. */
+
+import {isObject} from '../../entity/json.js'
 import {type Candidate, type Completable, completeWords, matching} from '../completion/completer.js'
 import {lastPart, typedWords} from './line.js'
-import {isRow, valueText} from './rows-view.js'
+import {valueText} from './rows-view.js'
 import {stages} from './stages.js'
 import type {Variables} from './variables.js'
 
@@ -39,7 +41,7 @@ function referenceCandidates(reference: string, variables: Variables): Candidate
   if (!variables.names.includes(name)) return []
   const [row] = variables.get(name).result.rows
   const before = reference.slice(0, reference.length - field.length)
-  const fields = isRow(row) ? Object.entries(row) : []
+  const fields = isObject(row) ? Object.entries(row) : []
   return fields
     .filter(([key]) => key.startsWith(field))
     .map(([key, value]) => ({value: before + key, description: valueText(value)}))
@@ -55,6 +57,6 @@ function columns({last}: Variables): Candidate[] {
   if (last === null) return []
   const {rows, view} = last.result
   const [row] = rows
-  const names = new Set([...Object.keys(view.columns), ...(isRow(row) ? Object.keys(row) : [])])
+  const names = new Set([...Object.keys(view.columns), ...(isObject(row) ? Object.keys(row) : [])])
   return [...names].map((value) => ({value, description: ''}))
 }

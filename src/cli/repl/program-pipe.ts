@@ -1,4 +1,5 @@
 import {spawn} from 'node:child_process'
+import {once} from 'node:events'
 import {CodedError} from '../../errors/coded-error.js'
 
 /** Runs a shell command with `input` as its stdin. Errors: USAGE if the command fails. */
@@ -7,9 +8,6 @@ export async function pipeToProgram(command: string, input: string): Promise<voi
   // the program may close its stdin before it has read everything
   child.stdin.on('error', () => {})
   child.stdin.end(input)
-  const code = await new Promise<number | null>((resolve, reject) => {
-    child.on('error', reject)
-    child.on('close', resolve)
-  })
+  const [code] = await once(child, 'close')
   if (code !== 0) throw new CodedError('USAGE', `${command} exited with code ${code}`)
 }

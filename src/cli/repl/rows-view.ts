@@ -1,4 +1,5 @@
 import type {Listing} from '../../admin/listing.js'
+import {isObject} from '../../entity/json.js'
 import {jsonText} from '../json-text.js'
 import {type Result, shown, type View} from '../view.js'
 
@@ -11,13 +12,13 @@ export function resultOf(
 }
 
 function fieldsOf(values: readonly unknown[]): string[] {
-  return [...new Set(values.flatMap((value) => (isRow(value) ? Object.keys(value) : [])))]
+  return [...new Set(values.flatMap((value) => (isObject(value) ? Object.keys(value) : [])))]
 }
 
 function viewOf(fields: readonly string[]): View<unknown> {
   if (fields.length === 0) return {columns: {value: {get: (value) => value}}, name: valueText}
   const naming = ['id', 'name'].find((field) => fields.includes(field)) ?? fields[0] ?? ''
-  const get = (value: unknown, field: string) => (isRow(value) ? value[field] : undefined)
+  const get = (value: unknown, field: string) => (isObject(value) ? value[field] : undefined)
   return {
     columns: Object.fromEntries(
       fields.map((field) => [field.toLowerCase(), {get: (value) => get(value, field), narrow: 'cut'}]),
@@ -28,8 +29,4 @@ function viewOf(fields: readonly string[]): View<unknown> {
 
 export function valueText(value: unknown): string {
   return typeof value === 'object' && value !== null ? jsonText(value) : String(value ?? '')
-}
-
-export function isRow(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value)
 }

@@ -1,7 +1,7 @@
 /** Flags that the session adds to each line: those it was started with, as changed by `.use`, `.set` and `.read-only`. */
 import type {Contexts} from '../../admin/contexts/contexts.js'
 import type {Target} from '../../admin/contexts/target.js'
-import type {CarriedFlags} from '../carried-flags.js'
+import {type CarriedFlags, isOfTarget} from '../carried-flags.js'
 import {globalFlags} from '../global-flags.js'
 import {parse} from '../parameters/parse.js'
 import {targetOf} from '../target-flags.js'
@@ -26,7 +26,7 @@ export class SessionFlags {
    * nothing changes.
    */
   async use(context: string): Promise<void> {
-    const others = [...this.current].filter(([name]) => groupOf(name) !== 'TARGET')
+    const others = [...this.current].filter(([name]) => !isOfTarget(name))
     await this.#change(new Map(context === '' ? others : [...others, ['context', [`--context=${context}`]]]))
   }
 
@@ -49,8 +49,4 @@ export class SessionFlags {
     const {flags: globals, typed} = await parse(words, {flags: globalFlags, args: {}, strict: true})
     return targetOf(globals as Parameters<typeof targetOf>[0], typed, this.contexts)
   }
-}
-
-function groupOf(name: string): string | undefined {
-  return Object.entries(globalFlags).find(([each]) => each === name)?.[1].helpGroup
 }
