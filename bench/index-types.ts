@@ -21,6 +21,7 @@ const ncentroids = 128
 const types: readonly (readonly [string, Readonly<Record<string, unknown>>])[] = [
   ['FLAT', {}],
   ['HNSW', {efSearch: 256}],
+  ['IVFFLAT', {ncentroids, nprobe: 12}],
   ['IVFFLAT', {ncentroids, nprobe: 32}],
   ['IVFPQ', {ncentroids, nprobe: 32}],
   ['IVFRABITQ', {ncentroids, nprobe: 32, recall_num: 50}],

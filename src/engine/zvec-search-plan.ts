@@ -21,6 +21,20 @@ export interface SearchPlan {
 /** zvec refuses a larger `ef`, so an index is never asked for more hits. */
 export const candidatesMax = 2_048
 
+/** zvec's IVF index has at most this many lists. */
+const listsMax = 1_024
+/** The share of its lists that zvec's IVF index probes by default. */
+const probedShare = 0.1
+
+/**
+ * Whether the index searches at least as thoroughly as requested. zvec 0.7.0 goes back to its default `nprobe` whenever a thread has
+ * searched another IVF index before, such as that of another partition. RaBitQ and HNSW keep their parameters.
+ */
+export function keepsEffort({structure, effort}: SearchPlan, request: Params): boolean {
+  if (structure.kind !== 'IVF') return true
+  return (effort(request).nprobe ?? 1) <= Math.max(1, Math.round(Math.min(structure.nList, listsMax) * probedShare))
+}
+
 export function queryParams(plan: SearchPlan, request: Params, topk: number, isLinear: boolean): ZVecQuery['params'] {
   const {structure} = plan
   if (structure.kind === 'FLAT') return undefined

@@ -23,7 +23,7 @@ import {idOfKey} from './primary-key.js'
 import {Ranking} from './ranking.js'
 import {type DocidWindow, rowsMax, windowExpression, type ZvecReads} from './zvec-reads.js'
 import {projected, RowReader, vectorOf} from './zvec-rows.js'
-import {candidatesMax, candidatesOf, queryParams, type SearchPlan} from './zvec-search-plan.js'
+import {candidatesMax, candidatesOf, keepsEffort, queryParams, type SearchPlan} from './zvec-search-plan.js'
 
 /** If `topK` is above this share of all documents, a scan costs less than an index search. */
 const scanShare = 0.25
@@ -130,7 +130,9 @@ export class ZvecSearch {
   }
 
   async #one(vector: Float32Array, k: number, filter: EngineFilter): Promise<readonly Hit[]> {
-    const scan = this.search.exact || this.plan.by !== 'index' || k > this.partition.documentsAtMost() * scanShare
+    const {plan, search, partition} = this
+    const isIndexUsable = plan.by === 'index' && keepsEffort(plan, search.params)
+    const scan = search.exact || !isIndexUsable || k > partition.documentsAtMost() * scanShare
     this.#note(k, scan)
     const found = await (scan ? this.#scan(vector, k, filter) : this.#hits(vector, k, filter, false))
     if (found.length >= k || scan) return found

@@ -13,7 +13,7 @@ const clusters = 50
 it.each([
   ['HNSW', {metric_type: 'L2'}, 0.95],
   ['HNSW', {metric_type: 'InnerProduct'}, 0.9],
-  ['IVFFLAT', {metric_type: 'L2', ncentroids: 64, nprobe: 16}, 0.9],
+  ['IVFFLAT', {metric_type: 'L2', ncentroids: 64, nprobe: 6}, 0.9],
 ])('%s with %j finds most of the nearest documents in clustered data', async (kind, params, wanted) => {
   const random = new SeededRandom(11)
   const directory = await mkdtemp(join(tmpdir(), 'engine-recall-'))

@@ -50,7 +50,8 @@ test.each([
   ['HNSW', {}, {exact: true}, 'scan', null],
   ['HNSW', {}, {topK: 600}, 'scan', null],
   ['HNSW', {}, {filter: rare}, 'index and scan', 64],
-  ['IVFFLAT', {ncentroids: 8, nprobe: 8, training_threshold: 256}, {}, 'index', null],
+  ['IVFFLAT', {ncentroids: 20, nprobe: 2, training_threshold: 256}, {}, 'index', null],
+  ['IVFFLAT', {ncentroids: 20, nprobe: 3, training_threshold: 256}, {}, 'scan', null],
   ['FLAT', {}, {}, 'scan', null],
 ])('%s %j searched with %j notes: by %s, %s candidates', async (type, params, search, by, candidates) => {
   const notes = await notesOf(type, params, search)
