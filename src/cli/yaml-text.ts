@@ -16,7 +16,7 @@ function block(value: unknown, indent: string): string {
     return value.map((item) => `\n${indent}- ${block(item, `${indent}  `).trimStart()}`).join('')
   }
   if (typeof value !== 'object' || value === null) return scalar(value)
-  const fields = Object.entries(value).filter(([, field]) => field !== undefined)
+  const fields = Object.entries(value).filter(([, field]) => field !== undefined && typeof field !== 'function')
   if (fields.length === 0) return '{}'
   return fields.map(([name, field]) => `\n${indent}${scalar(name)}:${after(field, indent)}`).join('')
 }

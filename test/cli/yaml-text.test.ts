@@ -13,6 +13,7 @@ test.each<[string, unknown, string]>([
   ],
   ['lists of lists', [[1, 2], []], '- - 1\n  - 2\n- []\n'],
   ['an empty list', [], '[]\n'],
+  ['no functions, as JSON', {code: 'VC101', check: () => []}, 'code: VC101\n'],
   [
     'strings that YAML would read as another type',
     ['yes', 'null', '1', '', ' a', 'a: b', '- x', '#', '{', "it's"],
