@@ -51,8 +51,11 @@ export interface PartitionInfo {
   readonly leaderless_ms?: number
   /** By the name of an index: which structure serves it, if its type does not say that, or why its build failed. */
   readonly index_notes?: Readonly<Record<string, string>>
-  /** Set while log entries are being applied: the figures may include entries after `raft_status.Applied`. */
-  readonly applying?: true
+  /**
+   * Whether log entries are being applied: the figures may then include entries after `raft_status.Applied`. Absent if the server does
+   * not tell, as those of Vearch and of earlier versions.
+   */
+  readonly applying?: boolean
 }
 
 export interface RaftStatus {

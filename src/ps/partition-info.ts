@@ -15,6 +15,7 @@ export function partitionInfo(
   const report = replica.report()
   const {replicas, status} = replicaStates(report, diffMax)
   const raftStatus = replica.status()
+  const applying = state.visibleIndex !== Number(raftStatus.Applied)
   const leads = replica.leadership.leader === report.id
   const {leaderlessMs} = replica
   const unreachable = report.members.filter(({isSilent}) => isSilent).map(({node}) => node)
@@ -38,7 +39,7 @@ export function partitionInfo(
     ...(replica.hasCaughtUp ? {} : {catching_up: true}),
     ...(confirmation.missing.length === 0 ? {} : {unconfirmed_by: confirmation.missing}),
     ...(leaderlessMs === null ? {} : {leaderless_ms: leaderlessMs}),
-    ...(state.visibleIndex === Number(raftStatus.Applied) ? {} : {applying: true}),
+    ...(applying || detailPath !== null ? {applying} : {}),
     ...(notes.length === 0 ? {} : {index_notes: Object.fromEntries(notes)}),
     index_build_state: Object.fromEntries(Object.entries(indexes).map(([name, {state}]) => [name, state])),
   }

@@ -21,6 +21,7 @@ import type {Session} from '../session/session.js'
 import {type ClusterSnapshot, hasNodeReports} from './cluster-snapshot.js'
 import {collect} from './collect.js'
 import {readDataDirectories} from './disk-reading.js'
+import {mayDiverge, withApplying} from './divergence.js'
 import type {MasterSource} from './master-answers.js'
 import {RememberingReading, rememberedMetadata} from './remembered-metadata.js'
 import {lostSpaces, metadataLoss, spacesWithoutDb, strandedPartitions, unrecordedPartitions} from './replica-facts.js'
@@ -49,6 +50,10 @@ export async function collectSnapshot(session: Session, options: CollectOptions 
   let snapshot = await observe(session, options)
   for (let repeats = 0; repeats < repeatsMax && (await isTorn(session, snapshot)); repeats++)
     snapshot = await observe(session, options)
+  if (hasTimeToRepeat(session, snapshot) && mayDiverge(snapshot)) {
+    await session.env.clock.sleep(applyingMs, session.signal)
+    snapshot = withApplying(await observe(session, options), snapshot)
+  }
   if (snapshot.isSignkeyRefused === true) {
     const file = session.target.conf ?? sentence`your configuration file`
     session.warn(
@@ -59,16 +64,22 @@ export async function collectSnapshot(session: Session, options: CollectOptions 
 }
 
 const repeatsMax = 2
+/** Longer than a server needs to apply a log entry. */
+const applyingMs = 300
+
+/** If somebody was late, there is no time to ask again. */
+function hasTimeToRepeat({isLive}: Session, {masters, nodes, failedNodes, routers}: ClusterSnapshot): boolean {
+  const answers = [...masters, ...nodes.values(), ...failedNodes.values(), ...routers.values()]
+  return isLive && !answers.some((one) => !one.answered && one.noAnswer.reason === 'late')
+}
 
 /**
  * Whether a partition may look faulty only because the cluster changed between the questions to etcd and to the servers,
- * as when a space is created or deleted. If somebody was late, there is no time to ask again.
+ * as when a space is created or deleted.
  */
 async function isTorn(session: Session, snapshot: ClusterSnapshot): Promise<boolean> {
-  const {metadata, store, masters, nodes, failedNodes, routers, partitions} = snapshot
-  const answers = [...masters, ...nodes.values(), ...failedNodes.values(), ...routers.values()]
-  if (!session.isLive || !store.answered || !hasNodeReports(snapshot)) return false
-  if (answers.some((one) => !one.answered && one.noAnswer.reason === 'late')) return false
+  const {metadata, store, partitions} = snapshot
+  if (!hasTimeToRepeat(session, snapshot) || !store.answered || !hasNodeReports(snapshot)) return false
   if ([...partitions.values()].every((observed) => partitionHealth(observed, snapshot).state === 'ok')) return false
   const reading = await session.readingAt(null)
   await reading.get(metadata.keys.sequence('partition'))

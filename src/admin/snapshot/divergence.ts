@@ -3,6 +3,8 @@
  * rightly differ, so they are never compared. Neither are those that are applying entries at that moment.
  */
 import type {NodeId} from '../../entity/ids.js'
+import type {PartitionInfo} from '../../entity/report.js'
+import {type ClusterSnapshot, clusterSnapshot} from './cluster-snapshot.js'
 import type {ObservedPartition, ObservedReplica} from './observed-partition.js'
 import type {Source} from './source.js'
 
@@ -38,4 +40,27 @@ export function contentsByApplied(replicas: Iterable<ObservedReplica>): Map<numb
     else group.push(content)
   }
   return groups
+}
+
+/** Whether replicas differ whose servers do not tell if they are applying entries. That proves nothing without a second reading. */
+export function mayDiverge({partitions}: ClusterSnapshot): boolean {
+  return [...partitions.values()].some(
+    (observed) =>
+      [...observed.replicas.values()].some(({info}) => info !== null && info.applying === undefined) &&
+      divergence(observed).length > 0,
+  )
+}
+
+/** Replicas whose servers do not tell count as applying entries if their figures have changed since the `earlier` reading. */
+export function withApplying(snapshot: ClusterSnapshot, earlier: ClusterSnapshot): ClusterSnapshot {
+  const figures = (info?: PartitionInfo | null) => `${info?.raft_status?.Applied} ${info?.doc_num} ${info?.max_docid}`
+  const nodes = [...snapshot.nodes].map(([node, answer]) => {
+    if (!answer.answered) return [node, answer] as const
+    const partitions = answer.value.partitions.map((info) => {
+      const before = earlier.partitions.get(info.pid)?.replicas.get(node)?.info
+      return {...info, applying: info.applying ?? figures(info) !== figures(before)}
+    })
+    return [node, {...answer, value: {...answer.value, partitions}}] as const
+  })
+  return clusterSnapshot({...snapshot, nodes: new Map(nodes)})
 }
