@@ -43,7 +43,7 @@ export default class DocumentsDelete extends DocumentsCommand<typeof DocumentsDe
         : await countDocuments(calls, schema, filters)
     if (matches === 0) return shown({rows: [{space, deleted: 0}], source: null, warnings: []}, deletedView)
     const step = `delete ${counted(matches, 'document')} of ${space}`
-    const plan = proposal('documents delete', [{step, subject: 'POST /document/delete', before: null, after: null}], {
+    const plan = proposal('documents delete', [{step, subject: 'POST /document/delete'}], {
       isDestructive: true,
     })
     return this.carryOut(plan, async () => {

@@ -30,7 +30,7 @@ export default class DocumentsUpsert extends DocumentsCommand<typeof DocumentsUp
     const documents = documentsIn(text)
     const {calls, schema} = await this.open(this.args.space)
     const step = `write ${counted(documents.length, 'document')} to ${this.args.space}`
-    const plan = proposal('documents upsert', [{step, subject: 'POST /document/upsert', before: null, after: null}], {
+    const plan = proposal('documents upsert', [{step, subject: 'POST /document/upsert'}], {
       needsApproval: false,
     })
     return this.carryOut(plan, async () => shown(await upsertDocuments(calls, schema, documents), writtenView))

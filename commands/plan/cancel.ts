@@ -19,8 +19,6 @@ export default class PlanCancel extends BaseCommand<typeof PlanCancel> {
     const step = {
       step: `cancel ${action} after ${history.done} of ${history.plan.steps.length} steps`,
       subject: id,
-      before: null,
-      after: null,
     }
     return this.carryOut(proposal(`plan cancel ${id}`, [step], {needsApproval: false}), async (writer) =>
       shown({rows: [await cancelPlan(this.session, writer, history)], source: null, warnings: []}, planHistoryView),

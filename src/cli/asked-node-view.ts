@@ -1,15 +1,13 @@
 import type {AskedNode} from '../admin/nodes/list-asked-nodes.js'
 import {nodeTones} from './node-view.js'
-import type {View} from './view.js'
+import {fieldColumns, type View} from './view.js'
 
 const percent = (value: number | null) => (value === null ? null : Math.round(value))
 
 export const askedNodeView: View<AskedNode> = {
   name: ({id}) => id,
   columns: {
-    id: {get: ({id}) => id},
-    role: {get: ({role}) => role},
-    address: {get: ({address}) => address},
+    ...fieldColumns('id', 'role', 'address'),
     state: {get: ({state}) => state, tone: ({state}) => nodeTones[state]},
     'lease-ttl': {get: ({leaseTtl}) => leaseTtl, narrow: 'hide'},
     version: {get: ({version}) => version, narrow: 'hide'},

@@ -1,13 +1,10 @@
 import type {WrittenBundle} from '../admin/debug/write-bundle.js'
-import type {View} from './view.js'
+import {fieldColumns, type View} from './view.js'
 
 export const bundleView: View<WrittenBundle> = {
   name: ({file}) => file,
   columns: {
-    file: {get: ({file}) => file},
-    bytes: {get: ({bytes}) => bytes},
-    revision: {get: ({revision}) => revision},
-    health: {get: ({health}) => health},
+    ...fieldColumns('file', 'bytes', 'revision', 'health'),
     heard: {get: ({nodesHeard, nodesAsked}) => `${nodesHeard} of ${nodesAsked}`},
     'log-lines': {get: ({logLines}) => logLines},
   },

@@ -1,7 +1,7 @@
 import type {CapturedSnapshot} from '../admin/debug/capture/captured-timeline.js'
 import type {CaptureRow} from '../admin/debug/capture/captures.js'
 import {type Catalogue, messageText} from '../admin/messages/message.js'
-import type {Tone, View} from './view.js'
+import {fieldColumns, type Tone, type View} from './view.js'
 
 const stateTones: Readonly<Partial<Record<CaptureRow['state'], Tone>>> = {running: 'good', 'cut off': 'bad'}
 
@@ -10,11 +10,7 @@ export const captureView: View<CaptureRow> = {
   columns: {
     id: {get: ({id}) => id},
     state: {get: ({state}) => state, tone: ({state}) => stateTones[state] ?? null},
-    file: {get: ({file}) => file},
-    samples: {get: ({samples}) => samples},
-    failed: {get: ({failed}) => failed},
-    events: {get: ({events}) => events},
-    bytes: {get: ({bytes}) => bytes},
+    ...fieldColumns('file', 'samples', 'failed', 'events', 'bytes'),
     started: {get: ({startedAt}) => startedAt},
     until: {get: ({startedAt, forMs}) => new Date(Date.parse(startedAt) + forMs).toISOString()},
     ended: {get: ({ended}) => ended},
@@ -31,14 +27,12 @@ export function capturedSnapshotView(catalogue: Catalogue): View<CapturedSnapsho
   return {
     name: ({at}) => at,
     columns: {
-      at: {get: ({at}) => at},
-      revision: {get: ({revision}) => revision},
+      ...fieldColumns('at', 'revision'),
       health: {
         get: ({health}) => health ?? 'no data',
         tone: ({health}) => (health === null ? 'bad' : (healthTones[health] ?? 'uncertain')),
       },
-      changed: {get: ({changed}) => changed},
-      events: {get: ({events}) => events},
+      ...fieldColumns('changed', 'events'),
       reasons: {
         get: ({reasons}) =>
           reasons.map((reason) => (typeof reason === 'string' ? reason : messageText(reason, catalogue))).join('; '),

@@ -3,13 +3,12 @@ import type {Defragmented} from '../admin/masters/etcd-space.js'
 import type {EtcdLine} from '../admin/masters/etcd-status.js'
 import type {EtcdAlarm, EtcdMember} from '../meta/etcd-store-maintenance.js'
 import type {MigratedMetadata} from '../node/etcd-migration.js'
-import type {View} from './view.js'
+import {fieldColumns, type View} from './view.js'
 
 export const etcdView: View<EtcdLine> = {
   name: ({endpoint}) => endpoint,
   columns: {
-    endpoint: {get: ({endpoint}) => endpoint},
-    name: {get: ({name}) => name},
+    ...fieldColumns('endpoint', 'name'),
     role: {
       get: ({role, silence}) => (silence === null ? role : '(no response)'),
       tone: ({role}) => (role === null || role === 'leaderless' ? 'bad' : null),
@@ -36,12 +35,7 @@ export const defragmentedView: View<Defragmented> = {
 
 export const migratedView: View<MigratedMetadata> = {
   name: ({master}) => master,
-  columns: {
-    master: {get: ({master}) => master},
-    records: {get: ({records}) => records},
-    etcd: {get: ({etcd}) => etcd},
-    before: {get: ({before}) => before},
-  },
+  columns: fieldColumns('master', 'records', 'etcd', 'before'),
 }
 
 export const compactedView: View<{readonly revision: number}> = {
@@ -60,8 +54,7 @@ export const alarmView: View<EtcdAlarm> = {
 export const memberView: View<EtcdMember & Partial<MemberRow>> = {
   name: ({id}) => id,
   columns: {
-    id: {get: ({id}) => id},
-    name: {get: ({name}) => name},
+    ...fieldColumns('id', 'name'),
     peers: {get: ({peerUrls}) => peerUrls},
     'initial-cluster': {get: ({initialCluster}) => initialCluster ?? null},
   },

@@ -1,5 +1,5 @@
 import type {ClusterEvent, EventKind} from '../admin/events/cluster-event.js'
-import type {Tone, View} from './view.js'
+import {fieldColumns, type Tone, type View} from './view.js'
 
 const tones: Readonly<Partial<Record<EventKind, Tone>>> = {leader: 'uncertain', history: 'bad'}
 
@@ -8,8 +8,7 @@ export const clusterEventView: View<ClusterEvent> = {
   columns: {
     time: {get: ({at}) => at},
     kind: {get: ({kind}) => kind, tone: ({kind}) => tones[kind] ?? null},
-    subject: {get: ({subject}) => subject},
-    change: {get: ({change}) => change},
+    ...fieldColumns('subject', 'change'),
     revision: {get: ({revision}) => revision, wide: true},
   },
 }

@@ -1,11 +1,10 @@
 import type {Explanation} from '../admin/explain.js'
-import type {View} from './view.js'
+import {fieldColumns, type View} from './view.js'
 
 export const explanationView: View<Explanation> = {
   name: ({word}) => word,
   columns: {
-    word: {get: ({word}) => word},
-    of: {get: ({of}) => of},
+    ...fieldColumns('word', 'of'),
     means: {get: ({means}) => means, narrow: 'below'},
     more: {get: ({more}) => more, wide: true, narrow: 'below'},
     next: {get: ({next}) => next, wide: true, narrow: 'below'},

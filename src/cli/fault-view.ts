@@ -1,5 +1,5 @@
 import type {RecordFault} from '../admin/meta/validation.js'
-import type {View} from './view.js'
+import {fieldColumns, type View} from './view.js'
 
 export const faultView: View<RecordFault> = {
   name: ({subject}) => subject,
@@ -8,8 +8,7 @@ export const faultView: View<RecordFault> = {
       get: ({severity}) => severity,
       tone: ({severity}) => (severity === 'critical' ? 'bad' : severity === 'warning' ? 'uncertain' : null),
     },
-    code: {get: ({code}) => code},
-    subject: {get: ({subject}) => subject},
+    ...fieldColumns('code', 'subject'),
     fault: {get: ({fault}) => fault, narrow: 'below'},
     next: {get: ({next}) => next, wide: true, narrow: 'below'},
   },

@@ -6,7 +6,7 @@ import {evidenceText} from '../admin/doctor/output/sarif.js'
 import {type Catalogue, messageText, texts} from '../admin/messages/message.js'
 import {isRepairable} from '../admin/plan/repair.js'
 import {sentence, type Text} from '../entity/sentence.js'
-import type {Tone, View} from './view.js'
+import {fieldColumns, type Tone, type View} from './view.js'
 
 const say = texts({
   'doctor.sources': 'Checked sources: {sources}',
@@ -84,9 +84,5 @@ export function explainedCheck({code, title, explanation, needs}: Check, catalog
 
 export const muteView: View<MuteRow> = {
   name: ({code}) => code,
-  columns: {
-    code: {get: ({code}) => code},
-    subject: {get: ({subject}) => subject},
-    until: {get: ({until}) => until},
-  },
+  columns: fieldColumns('code', 'subject', 'until'),
 }

@@ -1,7 +1,7 @@
 import type {Health, HealthShare, HealthWord} from '../admin/health/health.js'
 import type {StatusCard} from '../admin/health/status-card.js'
 import {type Catalogue, messageText} from '../admin/messages/message.js'
-import type {Tone, View} from './view.js'
+import {fieldColumns, type Tone, type View} from './view.js'
 
 export const healthTones: Readonly<Record<HealthWord, Tone>> = {
   OK: 'good',
@@ -33,9 +33,7 @@ export const statusView: View<StatusCard> = {
     cluster: {get: ({cluster}) => cluster},
     health: {get: ({health}) => health.word, tone: ({health}) => healthTones[health.word]},
     servers: {get: ({servers}) => servers.alive},
-    spaces: {get: ({spaces}) => spaces},
-    partitions: {get: ({partitions}) => partitions},
-    docs: {get: ({docs}) => docs},
+    ...fieldColumns('spaces', 'partitions', 'docs'),
   },
 }
 

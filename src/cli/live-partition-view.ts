@@ -1,19 +1,16 @@
 import {type Catalogue, messageText} from '../admin/messages/message.js'
 import type {PartitionLine} from '../admin/partitions/partition-line.js'
 import {partitionTones} from './partition-view.js'
-import type {View} from './view.js'
+import {fieldColumns, type View} from './view.js'
 
 /** Partitions with the data from the servers. */
 export function livePartitionView(catalogue: Catalogue): View<PartitionLine> {
   return {
     name: ({id}) => String(id),
     columns: {
-      id: {get: ({id}) => id},
-      db: {get: ({db}) => db},
-      space: {get: ({space}) => space},
+      ...fieldColumns('id', 'db', 'space'),
       slots: {get: ({slots}) => slots?.join('-'), narrow: 'hide'},
-      leader: {get: ({leader}) => leader},
-      replicas: {get: ({replicas}) => replicas},
+      ...fieldColumns('leader', 'replicas'),
       state: {get: ({state}) => state, tone: ({state}) => partitionTones[state]},
       docs: {get: ({docs}) => docs},
       size: {get: ({bytes}) => bytes, narrow: 'hide'},

@@ -1,5 +1,5 @@
 import type {Location} from '../admin/partitions/location.js'
-import type {View} from './view.js'
+import {fieldColumns, type View} from './view.js'
 
 export type LocatedRow = Location['partitions'][number] & {readonly slot: number}
 
@@ -8,8 +8,6 @@ export const locatedView: View<LocatedRow> = {
   columns: {
     slot: {get: ({slot}) => slot},
     partition: {get: ({id}) => id},
-    range: {get: ({range}) => range},
-    leader: {get: ({leader}) => leader},
-    replicas: {get: ({replicas}) => replicas},
+    ...fieldColumns('range', 'leader', 'replicas'),
   },
 }

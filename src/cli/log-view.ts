@@ -1,11 +1,10 @@
 import {fieldsText, type LoggedLine} from '../admin/nodes/read-logs.js'
-import type {View} from './view.js'
+import {fieldColumns, type View} from './view.js'
 
 export const logView: View<LoggedLine> = {
   name: ({time, event}) => `${time} ${event}`,
   columns: {
-    node: {get: ({node}) => node},
-    time: {get: ({time}) => time},
+    ...fieldColumns('node', 'time'),
     level: {
       get: ({level}) => level,
       tone: ({level}) => (level === 'warn' ? 'uncertain' : level === 'error' ? 'bad' : null),

@@ -7,7 +7,7 @@ import type {PingLine} from '../admin/nodes/ping.js'
 import type {PreflightLine} from '../admin/nodes/preflight.js'
 import type {RestartedNode} from '../admin/nodes/restart-nodes.js'
 import type {StoppedNode} from '../admin/nodes/stop-node.js'
-import type {Column, View} from './view.js'
+import {type Column, fieldColumns, type View} from './view.js'
 
 export const nodeCardView: View<NodeCard> = {
   name: ({node}) => String(node.id),
@@ -83,11 +83,7 @@ function rttText({rtt, asked}: PingLine): string | null {
 
 export const stoppedView: View<StoppedNode> = {
   name: ({pid}) => String(pid),
-  columns: {
-    node: {get: ({node}) => node},
-    pid: {get: ({pid}) => pid},
-    place: {get: ({place}) => place},
-  },
+  columns: fieldColumns('node', 'pid', 'place'),
 }
 
 export const preflightView: View<PreflightLine> = {
@@ -105,8 +101,7 @@ export const preflightView: View<PreflightLine> = {
 export const restartedView: View<RestartedNode> = {
   name: ({node}) => String(node),
   columns: {
-    node: {get: ({node}) => node},
-    conf: {get: ({conf}) => conf},
+    ...fieldColumns('node', 'conf'),
     ready: {get: ({ms}) => `in ${ms} ms`},
   },
 }
@@ -124,11 +119,5 @@ export const nodeProcessView: View<ProcessRow> = {
 
 export const profileView: View<ProfileRow> = {
   name: ({file}) => file,
-  columns: {
-    node: {get: ({node}) => node},
-    kind: {get: ({kind}) => kind},
-    host: {get: ({host}) => host},
-    file: {get: ({file}) => file},
-    bytes: {get: ({bytes}) => bytes},
-  },
+  columns: fieldColumns('node', 'kind', 'host', 'file', 'bytes'),
 }

@@ -1,6 +1,6 @@
 import type {NodeStats} from '../admin/nodes/node-stats.js'
 import type {RateFigures, RouterFigures} from '../admin/requests/rate-figures.js'
-import type {View} from './view.js'
+import {fieldColumns, type View} from './view.js'
 
 /** The last minute. The percentiles are in milliseconds. */
 export const rateColumns: View<RateFigures>['columns'] = {
@@ -24,9 +24,7 @@ export const nodeStatsView: View<NodeStats> = {
     'disk%': {get: ({diskPercent}) => diskPercent.toFixed(1)},
     'cpu%': {get: ({cpuPercent}) => cpuPercent.toFixed(1)},
     parts: {get: ({partitions}) => partitions},
-    leaders: {get: ({leaders}) => leaders},
-    docs: {get: ({docs}) => docs},
-    lag: {get: ({lag}) => lag},
+    ...fieldColumns('leaders', 'docs', 'lag'),
     ...rateColumns,
     memory: {get: ({memoryBytes}) => memoryBytes, wide: true},
     'disk-free': {get: ({diskFreeBytes}) => diskFreeBytes, wide: true},

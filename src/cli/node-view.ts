@@ -4,7 +4,7 @@ import type {RegisteredNode} from '../admin/nodes/register-node.js'
 import type {ReadyNode} from '../admin/nodes/start-node.js'
 import {type ConfigFinding, describeFinding} from '../config/loaded.js'
 import type {NodeStep, NodeWait} from '../node/cluster-node.js'
-import type {Tone, View} from './view.js'
+import {fieldColumns, type Tone, type View} from './view.js'
 import type {Translate} from './words/translation.js'
 import type {Words} from './words/words.js'
 
@@ -26,9 +26,7 @@ const tones: Readonly<Record<NodeState, Tone | null>> = {...nodeTones, silent: '
 export const nodeView: View<NodeRow> = {
   name: ({id}) => id,
   columns: {
-    id: {get: ({id}) => id},
-    role: {get: ({role}) => role},
-    address: {get: ({address}) => address},
+    ...fieldColumns('id', 'role', 'address'),
     state: {get: ({state}) => state, tone: ({state}) => tones[state]},
     zone: {get: ({zone}) => zone, narrow: 'hide'},
     version: {get: ({version}) => version, narrow: 'hide'},
@@ -46,12 +44,9 @@ export const nodeView: View<NodeRow> = {
 export const registeredView: View<RegisteredNode> = {
   name: ({node, ip}) => (node === null ? ip : String(node)),
   columns: {
-    node: {get: ({node}) => node},
-    role: {get: ({role}) => role},
+    ...fieldColumns('node', 'role'),
     address: {get: ({ip, port}) => `${ip}:${port}`},
-    lease: {get: ({lease}) => lease},
-    ttl: {get: ({ttl}) => ttl},
-    partitions: {get: ({partitions}) => partitions},
+    ...fieldColumns('lease', 'ttl', 'partitions'),
     new: {get: ({isNew}) => (isNew ? 'yes' : 'no')},
     master: {get: ({master}) => master},
   },

@@ -1,6 +1,6 @@
 import type {PartitionState} from '../admin/partitions/partition-health.js'
 import type {PartitionRow} from '../admin/partitions/partition-row.js'
-import type {Tone, View} from './view.js'
+import {fieldColumns, type Tone, type View} from './view.js'
 
 export const partitionTones: Readonly<Record<PartitionState, Tone>> = {
   ok: 'good',
@@ -19,8 +19,7 @@ export const partitionView: View<PartitionRow> = {
     db: {get: ({db, dbId}) => db ?? (dbId === null ? null : `#${dbId}`)},
     space: {get: ({space, spaceId}) => space ?? (spaceId === null ? null : `#${spaceId}`)},
     slots: {get: ({slots}) => slots?.join('-')},
-    leader: {get: ({leader}) => leader},
-    replicas: {get: ({replicas}) => replicas},
+    ...fieldColumns('leader', 'replicas'),
     state: {get: ({state}) => state, tone: ({state}) => partitionTones[state]},
     reason: {get: ({reason}) => reason, wide: true},
     term: {get: ({term}) => term, wide: true},

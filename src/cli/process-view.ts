@@ -2,13 +2,12 @@ import type {MasterLine} from '../admin/masters/master-line.js'
 import type {StoreFacts} from '../admin/masters/store-facts.js'
 import type {ForgottenRouter} from '../admin/nodes/forget-router.js'
 import type {ProcessLine} from '../admin/nodes/process-line.js'
-import type {View} from './view.js'
+import {fieldColumns, type View} from './view.js'
 
 export const processView: View<ProcessLine> = {
   name: ({name}) => name,
   columns: {
-    name: {get: ({name}) => name},
-    address: {get: ({address}) => address},
+    ...fieldColumns('name', 'address'),
     state: {
       get: ({state}) => state,
       tone: ({state}) => (state === 'up' || state === 'leased' ? 'good' : state === 'announced' ? null : 'bad'),
@@ -26,8 +25,7 @@ export const forgottenRouterView: View<ForgottenRouter> = {
 export const masterDutyView: View<MasterLine> = {
   name: ({master}) => master,
   columns: {
-    duty: {get: ({duty}) => duty},
-    master: {get: ({master}) => master},
+    ...fieldColumns('duty', 'master'),
     revision: {get: ({modRevision}) => modRevision},
   },
 }
@@ -35,9 +33,7 @@ export const masterDutyView: View<MasterLine> = {
 export const storeView: View<StoreFacts> = {
   name: ({endpoint}) => endpoint,
   columns: {
-    endpoint: {get: ({endpoint}) => endpoint},
-    backend: {get: ({backend}) => backend},
-    version: {get: ({version}) => version},
+    ...fieldColumns('endpoint', 'backend', 'version'),
     bytes: {get: ({dbBytes}) => dbBytes},
     content: {get: ({contentBytes}) => contentBytes},
     revision: {get: ({revision}) => revision},

@@ -2,7 +2,7 @@ import type {DiskUsageLine} from '../admin/partitions/disk-usage.js'
 import type {ReplicaLine, ReplicaVerdict} from '../admin/partitions/replica-line.js'
 import type {Verification} from '../admin/partitions/verification.js'
 import type {VerifiedFile} from '../admin/partitions/verify-disk.js'
-import type {Tone, View} from './view.js'
+import {fieldColumns, type Tone, type View} from './view.js'
 
 const tones: Readonly<Record<ReplicaVerdict, Tone>> = {
   ok: 'good',
@@ -39,10 +39,7 @@ export const replicaView: View<ReplicaLine> = {
     node: {get: ({node}) => node},
     role: {get: ({raft}) => raft},
     'raft-state': {get: ({raftState}) => raftState, narrow: 'hide'},
-    match: {get: ({match}) => match},
-    applied: {get: ({applied}) => applied},
-    lag: {get: ({lag}) => lag},
-    docs: {get: ({docs}) => docs},
+    ...fieldColumns('match', 'applied', 'lag', 'docs'),
     'max-docid': {get: ({maxDocid}) => maxDocid},
     'last-active': {get: ({lastActive}) => lastActive, wide: true},
     index: {get: ({index}) => Object.entries(index).map(([name, state]) => `${name} ${state}`)},

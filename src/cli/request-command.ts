@@ -2,7 +2,7 @@ import type {ProposedStep} from '../admin/changes/proposal.js'
 import type {MasterRequest, RequestRow} from '../admin/entities/master-request.js'
 import {BaseCommand} from './base-command.js'
 import type {Parameters} from './parameters/parameters.js'
-import {type Result, shown, type View} from './view.js'
+import {fieldColumns, type Result, shown, type View} from './view.js'
 
 /** A command whose change is made by a master. */
 export abstract class RequestCommand<C extends Parameters> extends BaseCommand<C> {
@@ -18,9 +18,7 @@ export abstract class RequestCommand<C extends Parameters> extends BaseCommand<C
 const requestView: View<RequestRow> = {
   name: ({txn}) => txn,
   columns: {
-    done: {get: ({done}) => done},
-    master: {get: ({master}) => master},
-    txn: {get: ({txn}) => txn},
+    ...fieldColumns('done', 'master', 'txn'),
     answer: {get: ({answer}) => answer, wide: true},
   },
 }

@@ -1,5 +1,5 @@
 import type {ListedRequest} from '../admin/requests/list-requests.js'
-import type {View} from './view.js'
+import {fieldColumns, type View} from './view.js'
 
 /** For example `queue 0.1, work 812`. */
 function phasesText({phases}: ListedRequest): string {
@@ -16,12 +16,7 @@ const later: View<ListedRequest>['columns'] = {
 }
 
 const first: View<ListedRequest>['columns'] = {
-  id: {get: ({id}) => id},
-  since: {get: ({since}) => since},
-  ms: {get: ({ms}) => ms},
-  route: {get: ({route}) => route},
-  space: {get: ({space}) => space},
-  client: {get: ({client}) => client},
+  ...fieldColumns('id', 'since', 'ms', 'route', 'space', 'client'),
   node: {get: ({role, node}) => `${role} ${node}`},
 }
 

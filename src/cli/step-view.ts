@@ -2,14 +2,13 @@ import {type Catalogue, messageText} from '../admin/messages/message.js'
 import type {AppliedStep} from '../admin/plan/apply-plan.js'
 import {planStepMessage} from '../admin/plan/plan.js'
 import type {PlanEvent, PlanHistory} from '../admin/plan/plan-journal.js'
-import type {View} from './view.js'
+import {fieldColumns, type View} from './view.js'
 
 export function appliedView(catalogue: Catalogue): View<AppliedStep> {
   return {
     name: ({plan}) => plan,
     columns: {
-      plan: {get: ({plan}) => plan},
-      step: {get: ({step}) => step},
+      ...fieldColumns('plan', 'step'),
       does: {get: ({does}) => messageText(planStepMessage(does), catalogue)},
       state: {get: ({state}) => state, tone: () => 'good'},
     },

@@ -21,8 +21,6 @@ export default class NodeDecommissionCancel extends BaseCommand<typeof NodeDecom
     const steps = partitions.map((id) => ({
       step: `cancel the move of partition ${id}`,
       subject: pathOf(id),
-      before: null,
-      after: null,
     }))
     return this.carryOut(proposal(action, steps, {needsApproval: steps.length > 0}), async (writer) => {
       const masters = await session.masters()

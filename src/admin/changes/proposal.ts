@@ -38,7 +38,11 @@ export interface Proposal {
   readonly needsApproval: boolean
 }
 
-export function proposal(action: string, steps: readonly ProposedStep[], rest: Partial<Proposal> = {}): Proposal {
+/** `before` and `after` are null unless they are given. */
+type DraftedStep = Pick<ProposedStep, 'step' | 'subject'> & Partial<ProposedStep>
+
+export function proposal(action: string, drafts: readonly DraftedStep[], rest: Partial<Proposal> = {}): Proposal {
+  const steps = drafts.map(({step, subject, ...others}) => ({step, subject, before: null, after: null, ...others}))
   return {action, steps, objections: [], isDestructive: false, needsApproval: true, ...rest}
 }
 

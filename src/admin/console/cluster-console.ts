@@ -10,7 +10,7 @@ import {join} from 'node:path'
 import type {Config} from '../../config/config.js'
 import type {LoadedConfig} from '../../config/loaded.js'
 import {basicAuth} from '../../entity/basic-auth.js'
-import {isObject, parseJson, stringifyJson} from '../../entity/json.js'
+import {isObject, stringifyJson} from '../../entity/json.js'
 import {nextTurn} from '../../env/clock.js'
 import type {Env} from '../../env/env.js'
 import type {NodeRequest} from '../../env/net/node-request.js'
@@ -22,6 +22,7 @@ import type {MetaStore} from '../../meta/store.js'
 import {authorityOf} from '../../node/etcd-spec.js'
 import {httpSend} from '../../router/http-send.js'
 import type {PsCaller} from '../../rpc/ps-api.js'
+import {jsonOrNull} from '../loose-json.js'
 import {chinese} from '../messages/chinese.js'
 import {answered} from '../snapshot/answer.js'
 import type {ClusterSnapshot} from '../snapshot/cluster-snapshot.js'
@@ -168,17 +169,9 @@ export class ClusterConsole implements Console {
 }
 
 function dataOf({body, status}: {readonly body: Uint8Array; readonly status: number}): unknown {
-  const envelope = jsonIn(body)
+  const envelope = jsonOrNull(body)
   if (!isObject(envelope) || typeof envelope.code !== 'number')
     throw new CodedError('SERVICE_UNAVAILABLE', `status ${status}, from another program`)
   if (envelope.code === 0) return envelope.data
   throw new CodedError(errorNameOf(envelope.code), typeof envelope.msg === 'string' ? envelope.msg : `status ${status}`)
-}
-
-function jsonIn(body: Uint8Array): unknown {
-  try {
-    return parseJson(Buffer.from(body).toString('utf8'))
-  } catch {
-    return null
-  }
 }

@@ -41,7 +41,7 @@ export async function unmuteFinding(meta: MetaReading, asked: string, subject: s
 
 function changeOf(action: string, change: Change, row: MuteRow): MuteChange {
   const of = row.subject === null ? row.code : `${row.code} ${row.subject}`
-  const step = {step: `${action} ${of}`, subject: change.key, before: null, after: row.until}
+  const step = {step: `${action} ${of}`, subject: change.key, after: row.until}
   return {
     plan: proposal(action, [step], {needsApproval: false}),
     row,

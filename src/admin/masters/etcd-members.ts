@@ -12,7 +12,7 @@ import type {CallOptions, KeyValue} from '../../meta/store.js'
 import type {GuardedWriter} from '../changes/guarded-writer.js'
 import {type Objection, type Proposal, proposal} from '../changes/proposal.js'
 import type {Listing} from '../listing.js'
-import {objectIn} from '../stored-json.js'
+import {objectOrNull} from '../loose-json.js'
 
 /** Etcd refuses a membership change until its members have been connected for five seconds. */
 export const changeTimeoutMs = 20_000
@@ -36,7 +36,7 @@ export async function additionPlan(etcd: EtcdMaintenance, peerUrl: string, optio
   }
   const voters = (await etcd.members(options)).filter(({isLearner}) => !isLearner)
   const objections = await quorumOf(etcd, voters, voters.length + 1, options)
-  const steps = [{step: 'add a member to etcd', subject: peerUrl, before: null, after: peerUrl}]
+  const steps = [{step: 'add a member to etcd', subject: peerUrl, after: peerUrl}]
   return proposal('master members add', steps, {objections})
 }
 
@@ -88,8 +88,6 @@ export async function prepareRemoval(
     ...records.map(({key}) => ({
       step: 'delete the record of its master',
       subject: key,
-      before: null,
-      after: null,
     })),
   ]
   return {member, records, plan: proposal('master members remove', steps, {objections, isDestructive: true})}
@@ -115,7 +113,7 @@ export async function removeMember(
 async function recordsOf(meta: MetaReading, {id, name}: Pick<EtcdMember, 'id' | 'name'>): Promise<KeyValue[]> {
   const found: KeyValue[] = []
   for await (const kv of meta.scan(meta.keys.memberPrefix)) {
-    if (kv.key === meta.keys.member(id) || (name !== '' && objectIn(kv.value)?.name === name)) found.push(kv)
+    if (kv.key === meta.keys.member(id) || (name !== '' && objectOrNull(kv.value)?.name === name)) found.push(kv)
   }
   return found
 }

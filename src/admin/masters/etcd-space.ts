@@ -23,8 +23,6 @@ export function defragPlan(endpoints: readonly string[]): Proposal {
   const steps = endpoints.map((subject) => ({
     step: 'free unused disk space; the endpoint does not respond meanwhile',
     subject,
-    before: null,
-    after: null,
   }))
   return proposal('master etcd defrag', steps)
 }
@@ -48,7 +46,7 @@ export async function defragment(
 
 export function compactPlan(revision: number): Proposal {
   const step = `delete the history before revision ${revision}; --at, meta history and events cannot read it any more`
-  return proposal('master etcd compact', [{step, subject: `revision ${revision}`, before: null, after: null}], {
+  return proposal('master etcd compact', [{step, subject: `revision ${revision}`}], {
     isDestructive: true,
   })
 }

@@ -27,8 +27,8 @@ export async function consequencesOf(session: Session, after: MetaReading): Prom
   const kvs = []
   for await (const kv of after.scan(after.keys.all)) kvs.push(kv)
   const then = clusterSnapshot({...now, metadata: metadataOf(after, kvs)})
-  const isAlready = new Set(nextAutomaticActions(now, null).map(nameOf))
-  return nextAutomaticActions(then, null).map((action) => {
+  const isAlready = new Set(nextAutomaticActions(now).map(nameOf))
+  return nextAutomaticActions(then).map((action) => {
     const loss = 'loses' in action ? action.loses : null
     return {
       job: action.job,

@@ -8,7 +8,7 @@
 import type {MetaReading} from '../../meta/reading.js'
 import type {KeyValue} from '../../meta/store.js'
 import type {Change} from '../changes/guarded-writer.js'
-import {inverseOf, type Plan, planId, type Step} from '../plan/plan.js'
+import {type Plan, planOf, type Step} from '../plan/plan.js'
 import {decodedText, recordText} from '../plan/record-text.js'
 import {kindOf, metaKinds} from '../snapshot/record-kinds.js'
 import {metaDifference} from './difference.js'
@@ -54,22 +54,11 @@ export async function metaPatch(
       after: becomes === null ? null : recordText(becomes),
     }),
   )
-  const content = {
-    apiVersion: 'vearchctl/v1',
-    kind: 'Plan',
-    action,
-    cluster: keys.cluster,
-    revision: before.revision,
-    preconditions: isOfCluster
-      ? written.map(({key, before: was}, step) => ({key, modRevision: was?.modRevision ?? 0, step}))
-      : [],
-    steps,
-    inverse: steps.map(inverseOf),
-    verify: [],
-    blocked: [],
-  } as const
-  const {apiVersion, kind, ...rest} = content
-  const plan = {apiVersion, kind, id: planId(content), madeAt: new Date(nowMs).toISOString(), ...rest}
+  const preconditions = isOfCluster
+    ? written.map(({key, before: was}, step) => ({key, modRevision: was?.modRevision ?? 0, step}))
+    : []
+  const {revision} = before
+  const plan = planOf({action, cluster: keys.cluster, revision, preconditions, steps, verify: [], blocked: []}, nowMs)
   return {plan, warnings: await leftOut(before, after, new Set(written.map(({key}) => key)))}
 }
 

@@ -62,8 +62,6 @@ export function allocationPlan(keys: Keys, sequence: SequenceName, count: number
   const step = {
     step: `reserve ${ids} of sequence ${sequence}`,
     subject: keys.sequence(sequence),
-    before: null,
-    after: null,
   }
   return proposal('ids next', [step], {needsApproval: false})
 }

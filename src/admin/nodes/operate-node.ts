@@ -32,7 +32,7 @@ export async function processOf(session: Session, id: NodeId): Promise<ProcessRo
 
 export function levelPlan(node: NodeId, level: LogLevel): Proposal {
   const step = {step: `set the log level of node ${node} to ${level} until it restarts`, subject: `node ${node}`}
-  return proposal('node log-level', [{...step, before: null, after: level}], {needsApproval: false})
+  return proposal('node log-level', [{...step, after: level}], {needsApproval: false})
 }
 
 export async function setLogLevel(
@@ -56,7 +56,7 @@ export interface ProfileRequest {
 
 export function profilePlan({id, kind, ms}: ProfileRequest): Proposal {
   const step = {step: `profile node ${id} (${kind}) for ${ms} ms, into a file next to its log`, subject: `node ${id}`}
-  return proposal('node profile', [{...step, before: null, after: null}], {needsApproval: false})
+  return proposal('node profile', [step], {needsApproval: false})
 }
 
 export async function profileNode(

@@ -43,7 +43,7 @@ function onDisk(snapshot: ClusterSnapshot, disk: ClusterSnapshot['disks'][number
     live === undefined
       ? {check: 'registration', verdict: 'ok', detail: `node ${node} is not registered at the moment`}
       : {check: 'registration', verdict: 'refused', detail: `node ${node} is already up at ${live.ip}:${live.rpc_port}`}
-  const wipes = nextAutomaticActions(snapshot, null).filter(
+  const wipes = nextAutomaticActions(snapshot).filter(
     (action): action is Wipe => action.job === 'server start' && action.node === node,
   )
   const kept = [...records.values()].filter(({value}) => (value.replicas ?? []).includes(node)).length

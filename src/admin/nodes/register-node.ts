@@ -88,11 +88,7 @@ export async function registrationPlan(session: Session, request: RegisterReques
     {step: `assign ${taken} of sequence node in cluster ${cluster}`, subject: keys.sequence('node')},
     {step: `store it in ${directory}`, subject: directory},
   ]
-  return proposal(
-    'node register',
-    steps.map((step) => ({...step, before: null, after: null})),
-    {objections},
-  )
+  return proposal('node register', steps, {objections})
 }
 
 /**

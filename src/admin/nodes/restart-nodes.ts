@@ -74,8 +74,6 @@ export async function restartsOf(
   const steps = restarts.map(({conf, node, process: {pid}}) => ({
     step: `restart node ${node} (process ${pid}) with ${conf}`,
     subject: conf,
-    before: null,
-    after: null,
   }))
   const objections = groups.flatMap((group) => stopObjections(snapshot, group.map(nodeOf)))
   return {plan: proposal('node restart', steps, {objections}), groups}

@@ -109,7 +109,7 @@ async function localProcess(
   const [place = ''] = directories
   const all = [...nodes].sort((a, b) => a - b)
   const nodesText = all.length === 0 ? 'a server without an id' : all.map((node) => `node ${node}`).join(', ')
-  const step = {step: `stop process ${pid}, ${nodesText}`, subject: place, before: null, after: null}
+  const step = {step: `stop process ${pid}, ${nodesText}`, subject: place}
   const roles = await rolesOf(session, pid, all)
   const objections = [...stopObjections(snapshot, all), ...roleObjections(roles)]
   return {nodes: all, pid, place, address: null, plan: proposal('node stop', [step], {objections})}
@@ -139,7 +139,7 @@ export async function remoteNode(session: Session, id: NodeId, snapshot: Cluster
   const address = rpcAddress(server)
   const {pid, roles} = await (await session.nodes()).demand(address, 'processFacts', {})
   const place = `${address.host}:${address.port}`
-  const step = {step: `stop node ${id}, process ${pid} at ${place}`, subject: `node ${id}`, before: null, after: null}
+  const step = {step: `stop node ${id}, process ${pid} at ${place}`, subject: `node ${id}`}
   const objections = [...stopObjections(snapshot, [id]), ...roleObjections(roles)]
   return {nodes: [id], pid, place, address, plan: proposal('node stop', [step], {objections})}
 }

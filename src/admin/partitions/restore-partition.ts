@@ -76,9 +76,7 @@ export async function preparePartitionRestore(
   }
   const target = copy?.node ?? node ?? emptyPlace(snapshot, observed)
   const source = copy === null ? 'without documents' : `with ${copy.documents} documents, as of ${copy.since}`
-  const steps = [
-    {step: `begin ${subject} anew on node ${target}, ${source}`, subject, before: null, after: copy, isInWords: true},
-  ]
+  const steps = [{step: `begin ${subject} anew on node ${target}, ${source}`, subject, after: copy, isInWords: true}]
   const objections = [...awayObjections(snapshot, observed), ...(isEmpty ? copyObjections(copies) : [])]
   return {
     plan: proposal('partitions restore', steps, {isDestructive: true, objections}),
@@ -94,7 +92,7 @@ function leadingAlone(
 ): PartitionRestore {
   const subject = `partition ${observed.id}`
   const step = `let the replica on node ${target} lead ${subject} alone, with ${info.doc_num} documents; writes that only the others have are lost`
-  const steps = [{step, subject, before: null, after: {node: target, documents: info.doc_num}, isInWords: true}]
+  const steps = [{step, subject, after: {node: target, documents: info.doc_num}, isInWords: true}]
   return {
     plan: proposal('partitions restore', steps, {isDestructive: true, objections: awayObjections(snapshot, observed)}),
     apply: (writer) => beginOn(session, writer, observed, {target, call: 'leadAlone'}),

@@ -3,12 +3,12 @@
  * uses it for the start of a server, and `meta restore --simulate` for restored metadata.
  *
  * The jobs (`docs/vearch.md`): a starting server deletes every partition directory whose record does not name the
- * server; clean_task deletes records and data that nothing refers to; auto-recovery moves replicas off a failed server.
+ * server; clean_task deletes records and data that nothing refers to.
  */
 
 import type {NodeId, PartitionId, SpaceId} from '../../entity/ids.js'
 import type {ClusterSnapshot} from '../snapshot/cluster-snapshot.js'
-import {docsOf, intendedReplicas, type ObservedPartition, sizeOf} from '../snapshot/observed-partition.js'
+import {docsOf, type ObservedPartition, sizeOf} from '../snapshot/observed-partition.js'
 import {holdersOf} from '../snapshot/replica-facts.js'
 
 export type AutomaticAction =
@@ -33,13 +33,6 @@ export type AutomaticAction =
       readonly node: NodeId
       readonly loses: Loss
     }
-  | {
-      readonly job: 'auto recovery'
-      readonly does: 'move'
-      readonly partition: PartitionId
-      readonly node: NodeId
-      readonly dueAt: string
-    }
 
 export interface Loss {
   /** Null if unknown. */
@@ -49,8 +42,7 @@ export interface Loss {
   readonly isLastCopy: boolean
 }
 
-/** `recoverAfterSeconds` is null if auto_recover_ps is off. */
-export function nextAutomaticActions(snapshot: ClusterSnapshot, recoverAfterSeconds: number | null): AutomaticAction[] {
+export function nextAutomaticActions(snapshot: ClusterSnapshot): AutomaticAction[] {
   const {dbs, spaces} = snapshot.metadata
   const spacesToWipe = [...spaces.values()].filter(({value}) => !dbs.has(value.db_id))
   return [
@@ -63,7 +55,6 @@ export function nextAutomaticActions(snapshot: ClusterSnapshot, recoverAfterSeco
         partitions: value.partitions.map(({id}) => id),
       }),
     ),
-    ...(recoverAfterSeconds === null ? [] : recoveries(snapshot, recoverAfterSeconds)),
   ]
 }
 
@@ -87,15 +78,4 @@ function actionsOn(observed: ObservedPartition, {metadata}: ClusterSnapshot): Au
     .map(({node}): AutomaticAction => ({job: 'server start', does: 'wipe', partition, node, loses: lossAt(node)}))
   const hasSpace = listing !== null || metadata.spaces.has(record.value.space_id)
   return hasSpace ? wiped : [...wiped, {job: 'clean_task', does: 'delete record', partition, loses: lossAt(null)}]
-}
-
-function recoveries({partitions, metadata}: ClusterSnapshot, afterSeconds: number): AutomaticAction[] {
-  return [...partitions.values()].flatMap((observed) =>
-    intendedReplicas(observed).flatMap((node): AutomaticAction[] => {
-      const failed = metadata.failServers.get(node)
-      if (failed === undefined || metadata.servers.has(node)) return []
-      const dueAt = new Date((failed.value.time_stamp + afterSeconds) * 1000).toISOString()
-      return [{job: 'auto recovery', does: 'move', partition: observed.id, node, dueAt}]
-    }),
-  )
 }

@@ -1,8 +1,8 @@
 import {isObject} from '../../entity/json.js'
 import {sentence} from '../../entity/sentence.js'
 import {CodedError} from '../../errors/coded-error.js'
+import {jsonOrNull} from '../loose-json.js'
 import type {Session} from '../session/session.js'
-import {jsonIn} from '../stored-json.js'
 import {readText} from '../text-file.js'
 import {planJournal} from './apply-plan.js'
 import type {Plan} from './plan.js'
@@ -17,7 +17,7 @@ export async function findPlan(session: Session, named: string): Promise<PlanHis
 }
 
 function planIn(text: string, path: string): Plan {
-  const found = outermost(jsonIn(text))
+  const found = outermost(jsonOrNull(text))
   if (isObject(found) && found.kind === 'Plan' && Array.isArray(found.steps)) return found as unknown as Plan
   throw new CodedError('PARAM_ERROR', sentence`${path} does not contain a plan`, {
     hint: 'create a plan file with vearchctl plan show ID --json',

@@ -3,7 +3,7 @@ import {sentence} from '../../entity/sentence.js'
 import type {Disk} from '../../env/disk.js'
 import {writePrivately} from '../../env/private-file.js'
 import {CodedError} from '../../errors/coded-error.js'
-import {objectIn} from '../stored-json.js'
+import {objectOrNull} from '../loose-json.js'
 import {readText} from '../text-file.js'
 import type {Plan} from './plan.js'
 import type {FindingName} from './repair.js'
@@ -20,7 +20,7 @@ export async function writePlan(disk: Pick<Disk, 'exists'>, path: string, plan: 
 
 /** Reads the output of `doctor --json`. Errors: NOT_FOUND, PARAM_ERROR. */
 export async function readFindings(disk: Disk, path: string): Promise<readonly FindingName[]> {
-  const rows = objectIn(await readText(disk, path))?.data
+  const rows = objectOrNull(await readText(disk, path))?.data
   if (Array.isArray(rows) && rows.every(isFindingName)) return rows
   throw new CodedError('PARAM_ERROR', sentence`${path} does not contain findings`, {
     hint: 'create the file with vearchctl doctor --json',

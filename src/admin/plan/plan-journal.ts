@@ -13,7 +13,7 @@ import {sentence} from '../../entity/sentence.js'
 import type {Disk} from '../../env/disk.js'
 import {isIdentityAlive, ownIdentity} from '../../env/process-identity.js'
 import {CodedError} from '../../errors/coded-error.js'
-import {jsonIn, objectIn, wholeLines} from '../stored-json.js'
+import {jsonOrNull, objectOrNull, wholeLines} from '../loose-json.js'
 import type {Plan} from './plan.js'
 
 export type PlanEvent =
@@ -115,7 +115,7 @@ export class PlanJournal {
   /** Null if no findings were stored, or if a crash cut the file off. */
   async findings(id: string): Promise<readonly string[] | null> {
     const bytes = await this.disk.readFile(this.#findingsPath(id))
-    const findings = bytes !== null && isUtf8(bytes) ? jsonIn(bytes) : null
+    const findings = bytes !== null && isUtf8(bytes) ? jsonOrNull(bytes) : null
     return Array.isArray(findings) ? findings.map(String) : null
   }
 
@@ -152,7 +152,7 @@ export class PlanJournal {
 const findingsMax = 10_000
 
 function readLine(bytes: Uint8Array): Readonly<Record<string, unknown>> | null {
-  const line = isUtf8(bytes) ? objectIn(bytes) : null
+  const line = isUtf8(bytes) ? objectOrNull(bytes) : null
   return line !== null && ('event' in line || 'kind' in line) ? line : null
 }
 

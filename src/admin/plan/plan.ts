@@ -98,7 +98,7 @@ export interface Plan {
 }
 
 /** Equal content has an equal id, so making a plan twice gives the same plan. */
-export function planId(content: Omit<Plan, 'id' | 'madeAt'>): string {
+function planId(content: Omit<Plan, 'id' | 'madeAt'>): string {
   return `p${createHash('sha256').update(stringifyJson(content)).digest('hex').slice(0, 10)}`
 }
 

@@ -15,11 +15,7 @@ export async function askMasters(
   path: string,
   {method = 'GET', until}: {readonly method?: HttpCall['method']; readonly until?: AbortSignal} = {},
 ): Promise<MasterReply> {
-  if (!session.isLive) {
-    throw new CodedError('GUARD_FAILED', sentence`a snapshot or an old revision has no requests`, {
-      hint: sentence`remove --snapshot and --at`,
-    })
-  }
+  session.requireLive(sentence`a snapshot or an old revision has no requests`)
   const masters = await session.masters()
   try {
     return await masters.call(method, path, undefined, until)

@@ -18,7 +18,7 @@ export async function prepareKill(session: Session, id: string): Promise<Proposa
   const on = space === null ? '' : ` on ${space}`
   const from = client === null ? '' : ` from ${client}`
   const step = `cancel ${route}${on}${from}, which has run for ${Math.round(ms)} ms`
-  return proposal(action, [{step, subject: pathOf(id), before: null, after: null}])
+  return proposal(action, [{step, subject: pathOf(id)}])
 }
 
 /**

@@ -54,13 +54,14 @@ export function mayDiverge({partitions}: ClusterSnapshot): boolean {
 /** Replicas whose servers do not tell count as applying entries if their figures have changed since the `earlier` reading. */
 export function withApplying(snapshot: ClusterSnapshot, earlier: ClusterSnapshot): ClusterSnapshot {
   const figures = (info?: PartitionInfo | null) => `${info?.raft_status?.Applied} ${info?.doc_num} ${info?.max_docid}`
-  const nodes = [...snapshot.nodes].map(([node, answer]) => {
-    if (!answer.answered) return [node, answer] as const
+  const nodes = new Map(snapshot.nodes)
+  for (const [node, answer] of snapshot.nodes) {
+    if (!answer.answered) continue
     const partitions = answer.value.partitions.map((info) => {
       const before = earlier.partitions.get(info.pid)?.replicas.get(node)?.info
       return {...info, applying: info.applying ?? figures(info) !== figures(before)}
     })
-    return [node, {...answer, value: {...answer.value, partitions}}] as const
-  })
-  return clusterSnapshot({...snapshot, nodes: new Map(nodes)})
+    nodes.set(node, {...answer, value: {...answer.value, partitions}})
+  }
+  return clusterSnapshot({...snapshot, nodes})
 }

@@ -7,7 +7,7 @@ import type {ClusterSnapshot} from '../../admin/snapshot/cluster-snapshot.js'
 import {rateColumns, routerFiguresView} from '../node-stats-view.js'
 import {nodeTones} from '../node-view.js'
 import {partitionTones} from '../partition-view.js'
-import type {Result, View} from '../view.js'
+import {fieldColumns, type Result, type View} from '../view.js'
 import type {TopPane} from './top-state.js'
 
 const nodeView: View<NodeLine & RateFigures> = {
@@ -16,8 +16,7 @@ const nodeView: View<NodeLine & RateFigures> = {
     id: {get: ({id}) => id},
     state: {get: ({state}) => state, tone: ({state}) => (state === 'stopped' ? 'uncertain' : nodeTones[state])},
     parts: {get: ({partitions}) => partitions},
-    leaders: {get: ({leaders}) => leaders},
-    docs: {get: ({docs}) => docs},
+    ...fieldColumns('leaders', 'docs'),
     'mem%': {get: ({memoryPercent}) => memoryPercent},
     'disk%': {get: ({diskPercent}) => diskPercent},
     lag: {get: ({lag}) => lag},
@@ -36,14 +35,7 @@ const partitionView: View<PartitionLine> = {
   columns: {
     id: {get: ({id}) => id},
     state: {get: ({state}) => state, tone: ({state}) => partitionTones[state]},
-    leader: {get: ({leader}) => leader},
-    docs: {get: ({docs}) => docs},
-    lag: {get: ({lag}) => lag},
-    bytes: {get: ({bytes}) => bytes},
-    index: {get: ({index}) => index},
-    db: {get: ({db}) => db},
-    space: {get: ({space}) => space},
-    replicas: {get: ({replicas}) => replicas},
+    ...fieldColumns('leader', 'docs', 'lag', 'bytes', 'index', 'db', 'space', 'replicas'),
     unreachable: {get: ({unreachable}) => unreachable, wide: true},
     term: {get: ({term}) => term, wide: true},
     commit: {get: ({commit}) => commit, wide: true},

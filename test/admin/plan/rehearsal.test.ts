@@ -6,7 +6,7 @@ import {rehearse} from '../../../src/admin/plan/rehearsal.js'
 import {planRemoveReplica} from '../../../src/admin/plan/replica-plans.js'
 import {simulatePlan} from '../../../src/admin/plan/simulation.js'
 import {dbId, nodeId, partitionId, spaceId} from '../../../src/entity/ids.js'
-import {type ClusterFixture, fixture, fromDisk, keys, nowMs} from '../cluster-fixture.js'
+import {type ClusterFixture, fixture, fromDisk, keys} from '../cluster-fixture.js'
 
 type Change = (cluster: ClusterFixture) => void
 
@@ -78,24 +78,12 @@ test.each<[string, Change, string[]]>([
     },
     ['clean_task: delete record 7', 'clean_task: delete space 1'],
   ],
-  [
-    'the replicas of a failed server are moved',
-    (cluster) => cluster.fail(3),
-    ['auto recovery: move 1 at 3', 'auto recovery: move 2 at 3'],
-  ],
 ])('the next automatic actions of Vearch: %s', (_, change, expected) => {
-  const actions = nextAutomaticActions(fixture(change), 1_800)
+  const actions = nextAutomaticActions(fixture(change))
   const texts = actions.map((action) => {
     const of = 'partition' in action ? action.partition : action.space
     const at = 'node' in action ? ` at ${action.node}` : ''
     return `${action.job}: ${action.does} ${of}${at}${'loses' in action && action.loses.isLastCopy ? ' (last copy)' : ''}`
   })
   expect(texts).toEqual(expected)
-})
-
-test('automatic recovery is due half an hour after the failure, and never if it is disabled', () => {
-  const snapshot = fixture((cluster) => cluster.fail(3))
-  const [action] = nextAutomaticActions(snapshot, 1_800)
-  expect(action).toMatchObject({dueAt: new Date(nowMs - 300_000 + 1_800_000).toISOString()})
-  expect(nextAutomaticActions(snapshot, null)).toEqual([])
 })

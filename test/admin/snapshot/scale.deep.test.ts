@@ -166,7 +166,7 @@ test.each<[string, (snapshot: ClusterSnapshot) => unknown, number?]>([
   ['why node', (snapshot) => whyNode(snapshot, nodeId(7))],
   ['node drain', (snapshot) => planDrain(snapshot, nodeId(7))],
   ['rebalance', (snapshot) => planRebalance(snapshot, {by: 'docs', threshold: 0})],
-  ['blast radius', (snapshot) => nextAutomaticActions(snapshot, 1_800)],
+  ['blast radius', (snapshot) => nextAutomaticActions(snapshot)],
   // A rehearsal runs all checks twice: before and after the plan.
   ['rehearsal', (snapshot) => rehearse(snapshot, planDrain(snapshot, nodeId(7))), 50],
 ])('%s iterates over all partitions a few times, not once for each partition', (_, work, passes = passesMax) => {

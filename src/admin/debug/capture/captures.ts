@@ -16,8 +16,8 @@ import {stringifyJson} from '../../../entity/json.js'
 import {type DirectoryLock, holderOf} from '../../../env/directory-lock.js'
 import type {Env} from '../../../env/env.js'
 import {appendPrivately, writePrivately} from '../../../env/private-file.js'
+import {objectOrNull, wholeLines} from '../../loose-json.js'
 import type {Session} from '../../session/session.js'
-import {objectIn, wholeLines} from '../../stored-json.js'
 import type {CapturedSample, CaptureEnd} from './captured.js'
 
 export interface CaptureRequest {
@@ -96,7 +96,7 @@ export class Captures {
     const captures: Capture[] = []
     for (const name of await this.env.disk.list(this.directory)) {
       const directory = join(this.directory, name)
-      const request = objectIn(await this.env.disk.readFile(join(directory, requestFile)))
+      const request = objectOrNull(await this.env.disk.readFile(join(directory, requestFile)))
       if (request !== null) captures.push({directory, request: request as unknown as CaptureRequest})
     }
     return captures.sort((a, b) => (a.request.startedAt < b.request.startedAt ? -1 : 1))
@@ -121,7 +121,7 @@ export function appendSample({directory}: Capture, line: string): Promise<void> 
 /** Reads the samples up to an incomplete line. */
 export async function samplesOf(disk: Env['disk'], {directory}: Capture): Promise<readonly CapturedSample[]> {
   const bytes = (await disk.readFile(join(directory, samplesFile))) ?? new Uint8Array()
-  return wholeLines(bytes, objectIn).lines as unknown as CapturedSample[]
+  return wholeLines(bytes, objectOrNull).lines as unknown as CapturedSample[]
 }
 
 /** Removes a capture that has no samples. */
@@ -147,7 +147,7 @@ export async function captureRow(disk: Env['disk'], capture: Capture): Promise<C
   const {place, ...request} = capture.request
   // The lock is read before the outcome. In the other order, a capture that ends in between would look killed.
   const pid = await holderOf(capture.directory)
-  const outcome = objectIn(await disk.readFile(join(capture.directory, endedFile))) as CaptureOutcome | null
+  const outcome = objectOrNull(await disk.readFile(join(capture.directory, endedFile))) as CaptureOutcome | null
   if (outcome !== null) return {...request, state: 'ended', pid: null, ...outcome}
   const samples = await samplesOf(disk, capture)
   const bytes = Buffer.byteLength(samples.map((sample) => stringifyJson(sample)).join('\n'))
