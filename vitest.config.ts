@@ -7,20 +7,24 @@
  * - `soak` (`npm run soak`): tests that take hours.
  */
 import {readdirSync, readFileSync} from 'node:fs'
-import {defineConfig} from 'vitest/config'
+import {dirname, join, relative} from 'node:path'
+import {defineConfig, type Plugin} from 'vitest/config'
 import {BaseSequencer, type TestSpecification} from 'vitest/node'
 
 const deepTests = ['test/**/*.deep.test.ts']
 
 /** Matches the text of a test that accepts a larger effort in the deep layer. */
-const acceptsEffort = /harness\/property\.js|process\.env\.(?:EXPLORER_STATES|FUZZ_\w+|HISTORIES|RAFT_SEEDS)/
+const acceptsEffort = /harness\/property\.js|process\.env\.(?:EXPLORER_STATES|FILTERS|FUZZ_\w+|HISTORIES|RAFT_SEEDS)/
 
 const layers = {
   quick: {
     include: ['test/**/*.test.ts'],
     exclude: deepTests,
     workers: 4,
-    settings: {EXPLORER_STATES: 12_000, FUZZ_SEQUENCES: 8, FUZZ_OPERATIONS: 500, HISTORIES: 100, RAFT_SEEDS: 5},
+    settings: {
+      ...{EXPLORER_STATES: 12_000, FUZZ_SEQUENCES: 8, FUZZ_OPERATIONS: 500},
+      ...{FILTERS: 10, HISTORIES: 100, RAFT_SEEDS: 5},
+    },
   },
   deep: {
     include: [...deepTests, ...testsThatAcceptEffort()],
@@ -50,9 +54,7 @@ class LongestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const sorted = await super.sort(files)
     const isLong = ({moduleId}: TestSpecification) =>
-      /\/test\/(?:sim|chaos|faults|contract|commands|install|e2e\/(?!limits)|golden|backup|ps\/crash|raft\/explorer)/.test(
-        moduleId,
-      )
+      /\/test\/(?:sim|chaos|faults|contract|commands|install|e2e|golden|backup|ps\/crash|raft\/explorer)/.test(moduleId)
     return [...sorted.filter(isLong), ...sorted.filter((file) => !isLong(file))]
   }
 }
@@ -71,7 +73,20 @@ const sharing =
 const units = {name: 'units', isolate: false, include: sharing, exclude: layer.exclude}
 const rest = {name: 'rest', include: layer.include, exclude: [...layer.exclude, ...sharing]}
 
+/** Lets tests import the compiled program, so that its sources are not compiled again and run at full speed. */
+const compiledProgram: Plugin = {
+  name: 'compiled-program',
+  enforce: 'pre',
+  resolveId(id, importer = '') {
+    const path = id.startsWith('.') ? relative(import.meta.dirname, join(dirname(importer), id)) : ''
+    return /^(?:src|commands)[\\/].*\.js$/.test(path) ? join(import.meta.dirname, 'dist', path) : null
+  },
+}
+/** These scripts compile first. With `npx vitest`, `dist` may be outdated. */
+const isCompiled = ['test', 'test:deep', 'soak'].includes(process.env.npm_lifecycle_event ?? '')
+
 export default defineConfig({
+  plugins: isCompiled ? [compiledProgram] : [],
   test: {
     projects: (sharing.length > 0 ? [units, rest] : [rest]).map((test) => ({extends: true, test})),
     sequence: {sequencer: LongestFirst},
@@ -82,6 +97,8 @@ export default defineConfig({
     setupFiles: LAYER === 'deep' ? ['./test/harness/priority.ts'] : [],
     reporters: ['./test/harness/progress-reporter.ts', './test/harness/figures-reporter.ts'],
     pool: 'forks',
+    // In processes that live for seconds, V8's optimiser costs more than it gains.
+    execArgv: ['--no-turbo-inlining', '--interrupt-budget=300000'],
     // The tests and the compiled commands must share one instance of each compiled module.
     server: {deps: {external: [/\/dist\//]}},
     // Many of the files wait for processes and timers, so more workers than cores pay off.

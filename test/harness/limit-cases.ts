@@ -11,8 +11,6 @@ export interface LimitCase {
   readonly accepted?: RegExp
   /** Numbers below, at, above and far above the limit, if they are not the obvious ones. */
   readonly counts?: readonly [number, number, number, number]
-  /** Whether it takes seconds of processor time, or much memory. */
-  readonly isHeavy?: true
   readonly isForMaster?: true
 }
 
@@ -73,7 +71,6 @@ export const limitCases: Readonly<Record<LimitName, LimitCase>> = {
       }),
     refusal: /128/,
     counts: [8, 128, 129, 1_280],
-    isHeavy: true,
   },
   partitions: {
     // a space that needs more servers than there are is refused for that reason, and costs nothing
@@ -113,7 +110,6 @@ export const limitCases: Readonly<Record<LimitName, LimitCase>> = {
     request: (count) => search(count, {limit: 1, fields: ['_id']}),
     refusal: /at most 10000/,
     counts: [1_000, 10_000, 10_001, 100_000],
-    isHeavy: true,
   },
   parts: {
     request: (count) => toDocuments('search', {limit: 1, vectors: times(count, () => ({field: 'v', feature: [1, 1]}))}),
@@ -128,7 +124,6 @@ export const limitCases: Readonly<Record<LimitName, LimitCase>> = {
     request: (bytes) => search(Math.ceil(bytes / 1e6), {limit: 50}),
     refusal: /more than 268435456 bytes/,
     counts: [20e6, 250e6, 280e6, 1_000e6],
-    isHeavy: true,
   },
   page: {
     request: (limit) => toDocuments('scroll', {limit, fields: ['_id']}),
@@ -146,7 +141,6 @@ export const limitCases: Readonly<Record<LimitName, LimitCase>> = {
     refusal: /at most 16777216/,
     // the size of a document is checked in steps
     counts: [8e6, 16e6, 24e6, 100e6],
-    isHeavy: true,
   },
   containers: {
     request: (count) => withOther(JSON.stringify(times(count - 3, () => []))),
@@ -162,7 +156,6 @@ export const limitCases: Readonly<Record<LimitName, LimitCase>> = {
     request: (bytes) => padded(toDocuments('query', {document_ids: ['0']}), bytes),
     refusal: /^413 /,
     counts: around(limits.readBody.max, 3),
-    isHeavy: true,
   },
   routerBody: {
     request: (bytes) => {
@@ -175,7 +168,6 @@ export const limitCases: Readonly<Record<LimitName, LimitCase>> = {
     },
     refusal: /^413 /,
     counts: around(limits.routerBody.max, 1.5),
-    isHeavy: true,
   },
   masterBody: {
     request: (bytes) => padded(space({}), bytes),

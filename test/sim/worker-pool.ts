@@ -44,8 +44,8 @@ export class WorkerPool {
 
 function launchWorker(program: string): ChildProcess {
   // Most objects of a run are garbage soon. With a large young generation, the garbage collector never has to copy
-  // them.
-  return fork(program, {execArgv: ['--max-semi-space-size=64'], serialization: 'advanced'})
+  // them. Inlining takes V8 longer than it saves in the few runs of a worker.
+  return fork(program, {execArgv: ['--max-semi-space-size=64', '--no-turbo-inlining'], serialization: 'advanced'})
 }
 
 function replyFrom(worker: ChildProcess, request: RunRequest): Promise<WorkerReply> {

@@ -1,3 +1,0 @@
-import {testLimits} from '../harness/test-limits.js'
-
-testLimits({isHeavy: false})
