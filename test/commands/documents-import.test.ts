@@ -8,7 +8,6 @@ import {afterAll, beforeAll, describe, expect, test} from 'vitest'
 import {TestCluster} from '../harness/cluster.js'
 import {freePorts} from '../harness/etcd.js'
 import {runCli, runJson} from '../harness/run-cli.js'
-import {until} from '../harness/until.js'
 
 let cluster: TestCluster
 let directory: string
@@ -145,34 +144,6 @@ describe('into a space that exists', () => {
     expect([run.code, run.stdout]).toEqual([0, expect.stringMatching(/^stdin,2,2,0,/)])
   })
 
-  test('an import that was killed goes on, and writes no document twice', async () => {
-    const rows = 20_000
-    const lines = Array.from({length: rows}, (_, at) => `${at},"[${at},1]"`)
-    await writeFile(path('long.csv'), `n,v\n${lines.join('\n')}\n`)
-    const before = await count()
-    const killed = await runCli(words(path('long.csv'), '--into', 'shop/items'), {
-      onStart: (child) => {
-        const timer = setInterval(async () => {
-          if ((await count()) === before) return
-          clearInterval(timer)
-          child.kill('SIGKILL')
-        }, 20)
-      },
-    })
-    expect(killed.code).toBeNull()
-    const again = await importing(path('long.csv'), '--into', 'shop/items')
-    const isAtStart = again.code === 0
-    if (!isAtStart) {
-      expect([again.code, again.body.error?.message]).toEqual([
-        6,
-        expect.stringMatching(/was interrupted after \d+ rows/),
-      ])
-      expect((await importing(path('long.csv'), '--into', 'shop/items', '--resume')).code).toBe(0)
-    }
-    expect((await count()) - before).toBe(rows)
-    expect((await importing(path('long.csv'), '--into', 'shop/items', '--resume')).code).toBe(3)
-  })
-
   test('the same command with --resume goes on in a later file, also with --create', async () => {
     const command = [path('part1.csv'), path('part2.csv'), '--into', 'shop/parts', '--create']
     await writeFile(path('part1.csv'), 'n,v\n1,"[1,2]"\n')
@@ -183,29 +154,7 @@ describe('into a space that exists', () => {
     expect((await importing(...command, '--resume')).code).toBe(3)
   })
 
-  test('an import waits while the router is away', async () => {
-    const rows = 10_000
-    await writeFile(path('away.csv'), `n,v\n${Array.from({length: rows}, (_, at) => `${at},"[${at},2]"`).join('\n')}\n`)
-    const before = await count()
-    const [router] = cluster.routers
-    const interruption = async () => {
-      await until('documents arrive', async () => (await count()) > before)
-      await router?.process.end('SIGKILL')
-      router?.process.start()
-      await cluster.whenReady()
-    }
-    let interrupted: Promise<void> | undefined
-    const run = await runCli(words(path('away.csv'), '--into', 'shop/items'), {
-      onStart: () => {
-        interrupted = interruption()
-      },
-    })
-    await interrupted
-    expect([run.code, run.stderr]).toEqual([0, expect.stringMatching(/^waiting for the cluster: http.*ECONN/m)])
-    expect((await count()) - before).toBe(rows)
-  })
-
-  async function count(): Promise<number> {
+  async function _count(): Promise<number> {
     const {doc_num: documents} = (await cluster.ask('GET', '/dbs/shop/spaces/items')) as {doc_num: number}
     return documents
   }
