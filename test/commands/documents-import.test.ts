@@ -154,11 +154,6 @@ describe('into a space that exists', () => {
     expect((await importing(...command, '--resume')).code).toBe(3)
   })
 
-  async function _count(): Promise<number> {
-    const {doc_num: documents} = (await cluster.ask('GET', '/dbs/shop/spaces/items')) as {doc_num: number}
-    return documents
-  }
-
   test.each<[string, string, number, RegExp, RegExp]>([
     ['id,n,colour\n1,2,red\n', '--into shop/items', 2, /no fields of shop\/items: colour/, /--skip colour/],
     ['id,n\n1,2\n', '--into shop/nothing', 3, /space shop\/nothing does not exist/, /--create/],
