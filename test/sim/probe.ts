@@ -47,11 +47,11 @@ let reads = 0
 
 export function installProbes(): void {
   const {start} = RaftReplica.prototype
-  RaftReplica.prototype.start = function (this: RaftReplica<unknown>) {
+  RaftReplica.prototype.start = function (this: RaftReplica<unknown>, ...given) {
     const parts = Reflect.get(this, 'parts') as Parts
     const observer = observers.get(parts.env.clock)
     if (observer !== undefined) observeReplica(this, parts, observer)
-    return start.call(this)
+    return start.call(this, ...given)
   }
   const {allocate} = Sequence.prototype
   Sequence.prototype.allocate = async function (this: Sequence, count = 1, options = {}) {

@@ -121,7 +121,7 @@ export class RaftReplica<Result> {
 
   /**
    * Starts the replica. If it is the only voter, this resolves when its whole log is applied, or earlier if the state
-   * machine is out of disk space. Otherwise it resolves as soon as the replica takes part in the group. Errors:
+   * machine is out of disk space or the log adds another voter. Otherwise it resolves as soon as the replica takes part in the group. Errors:
    * DATA_CORRUPT if the log does not continue from the state; PARTITION_RESOURCE_EXHAUSTED if an only voter cannot
    * write; PARTITION_IS_CLOSED; any error that the state machine threw.
    *
@@ -389,6 +389,8 @@ export class RaftReplica<Result> {
     const last = entries.at(-1)?.index ?? 0
     this.#core?.applied(last)
     this.#barriers.applied(last)
+    // With another voter, the rest of the log depends on a server that may be down, or waiting for this one to start.
+    if (entries.some((entry) => addsVoterBeside(this.parts.node, entry))) this.#endStart(null)
     this.#drive.soon()
   }
 
@@ -439,4 +441,8 @@ export class RaftReplica<Result> {
   get #name(): string {
     return `partition ${this.parts.group}`
   }
+}
+
+function addsVoterBeside(node: NodeId, entry: Entry): boolean {
+  return entry.kind === 'membership' && entry.membership.voters.some((voter) => voter !== node)
 }

@@ -114,6 +114,21 @@ describe('a replica without other members', () => {
     await replica.stop()
   })
 
+  it('starts without the other voter that an entry of its log adds', async () => {
+    const first = replicaOf(new TextStateMachine())
+    await first.start()
+    await first.changeMembership({kind: 'one', change: {action: 'add-voter', node: nodeId(4)}})
+    await until('the change is applied', () => first.membership.voters.length === 2)
+    await first.stop()
+    const {hardState, lastIndex} = log.group(group)
+    await log.group(group).saveHardState({...hardState, commit: lastIndex})
+
+    const second = replicaOf(new TextStateMachine())
+    await second.start()
+    expect([second.membership.voters.length, second.hasCaughtUp]).toEqual([2, false])
+    await second.stop()
+  })
+
   it('replays the entries that its state machine lacks, and begins a new term at each start', async () => {
     const first = replicaOf(new TextStateMachine())
     await first.start()
