@@ -16,6 +16,9 @@ const deepTests = ['test/**/*.deep.test.ts']
 /** Matches the text of a test that accepts a larger effort in the deep layer. */
 const acceptsEffort = /harness\/property\.js|process\.env\.(?:EXPLORER_STATES|FILTERS|FUZZ_\w+|HISTORIES|RAFT_SEEDS)/
 
+/** In processes that live for seconds, such as tests and their servers, V8's optimiser costs more than it gains. */
+const NODE_FLAGS = '--no-turbo-inlining --interrupt-budget=300000'
+
 const layers = {
   quick: {
     include: ['test/**/*.test.ts'],
@@ -23,7 +26,7 @@ const layers = {
     workers: 4,
     settings: {
       ...{EXPLORER_STATES: 12_000, FUZZ_SEQUENCES: 8, FUZZ_OPERATIONS: 500},
-      ...{FILTERS: 10, HISTORIES: 100, RAFT_SEEDS: 5},
+      ...{FILTERS: 10, HISTORIES: 100, RAFT_SEEDS: 5, NODE_FLAGS},
     },
   },
   deep: {
@@ -32,7 +35,7 @@ const layers = {
     workers: 4,
     settings: {
       ...{PROPERTY_RUNS: 3_500, EXPLORER_STATES: 300_000, FUZZ_SEQUENCES: 200, FUZZ_OPERATIONS: 12_000},
-      ...{CLI_PROCESSES: 1, SWEEP_STRIDE: 3},
+      ...{CLI_PROCESSES: 1, SWEEP_STRIDE: 3, NODE_FLAGS},
     },
   },
   soak: {include: ['test/soak/*.soak.ts'], exclude: [], workers: 3, settings: {CLI_PROCESSES: 1}},
@@ -97,8 +100,7 @@ export default defineConfig({
     setupFiles: LAYER === 'deep' ? ['./test/harness/priority.ts'] : [],
     reporters: ['./test/harness/progress-reporter.ts', './test/harness/figures-reporter.ts'],
     pool: 'forks',
-    // In processes that live for seconds, V8's optimiser costs more than it gains.
-    execArgv: ['--no-turbo-inlining', '--interrupt-budget=300000'],
+    execArgv: NODE_FLAGS.split(' '),
     // The tests and the compiled commands must share one instance of each compiled module.
     server: {deps: {external: [/\/dist\//]}},
     // Many of the files wait for processes and timers, so more workers than cores pay off.

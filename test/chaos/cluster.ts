@@ -4,7 +4,7 @@
  */
 import {readdir, rm, writeFile} from 'node:fs/promises'
 import {join} from 'node:path'
-import {type Answer, binary} from '../harness/cluster.js'
+import {type Answer, binary, nodeFlags} from '../harness/cluster.js'
 import {until} from '../harness/until.js'
 import type {PlaceName} from '../sim/plan.js'
 import {Daemon, type Exit} from './daemon.js'
@@ -61,7 +61,17 @@ export class ChaosCluster {
       return {
         place,
         host,
-        daemon: daemon(host, place, [process.execPath, binary, 'node', 'start', role, '--conf', conf, ...who]),
+        daemon: daemon(host, place, [
+          process.execPath,
+          ...nodeFlags,
+          binary,
+          'node',
+          'start',
+          role,
+          '--conf',
+          conf,
+          ...who,
+        ]),
       }
     }
     const nodes: ChaosNode[] = []

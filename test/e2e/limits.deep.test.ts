@@ -19,7 +19,7 @@ beforeAll(async () => {
   cluster = await startWithSmallHeaps()
   await cluster.createSpace(limitedSpace)
   const bare = 'x'.repeat(20_000)
-  const documents = Array.from({length: 50}, (_, n) => ({_id: `d${n}`, n, bare, v: [n, 0]}))
+  const documents = Array.from({length: 50}, (_, n) => ({_id: `d${n}`, n: n + 1, bare, v: [n, 0]}))
   await cluster.ask('POST', '/document/upsert?timeout=60000', {...at, documents})
   witness = new PoliteClient({...at, url: cluster.routers[0]?.url ?? '', dimension: 2}, 'd0')
   asking = witness.askWhile(() => !isOver)

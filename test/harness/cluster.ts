@@ -12,6 +12,9 @@ import {until} from './until.js'
 
 export const binary = join(packageRoot, 'bin', 'run.cjs')
 
+/** Flags for Node.js itself, which `vitest.config.ts` sets. Benchmarks have none. */
+export const nodeFlags = process.env.NODE_FLAGS?.split(' ').filter(Boolean) ?? []
+
 export interface Envelope {
   readonly code: number
   readonly msg?: string
@@ -38,7 +41,7 @@ export class NodeProcess {
 
   start(): void {
     this.output = ''
-    const child = spawn(process.execPath, [this.program, 'node', 'start', ...this.args], {
+    const child = spawn(process.execPath, [...nodeFlags, this.program, 'node', 'start', ...this.args], {
       stdio: ['ignore', 'pipe', 'pipe'],
       env: {...process.env, ...this.environment},
     })

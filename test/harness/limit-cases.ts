@@ -121,7 +121,11 @@ export const limitCases: Readonly<Record<LimitName, LimitCase>> = {
   },
   answer: {
     // each vector finds 50 documents of 20,000 bytes
-    request: (bytes) => search(Math.ceil(bytes / 1e6), {limit: 50}),
+    request: (bytes) =>
+      search(Math.ceil(bytes / 1e6), {
+        limit: 50,
+        filters: {operator: 'AND', conditions: [{...condition, operator: '>'}]},
+      }),
     refusal: /more than 268435456 bytes/,
     counts: [20e6, 250e6, 280e6, 1_000e6],
   },
