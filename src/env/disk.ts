@@ -57,7 +57,7 @@ export interface Disk {
   /** Makes the directory and everything in it durable. */
   syncTree(directory: string): Promise<void>
   syncDirectory(path: string): Promise<void>
-  space(path: string): Promise<{totalBytes: number; freeBytes: number}>
+  space(path: string): Promise<{totalBytes: number; freeBytes: number; device?: number}>
   /** Returns the files that this process has open; null if the system does not tell, or if none is a real one. */
   openFiles(): OpenFiles | null
   /** Locks the directory against all other processes, and creates it if necessary. Throws DATA_DIR_LOCKED. */
@@ -106,8 +106,8 @@ export const systemDisk: Disk = {
   syncTree,
   syncDirectory: syncPath,
   async space(path) {
-    const {blocks, bavail, bsize} = await statfs(path)
-    return {totalBytes: blocks * bsize, freeBytes: bavail * bsize}
+    const [{blocks, bavail, bsize}, {dev}] = await Promise.all([statfs(path), stat(path)])
+    return {totalBytes: blocks * bsize, freeBytes: bavail * bsize, device: dev}
   },
   openFiles() {
     if (process.platform !== 'linux') return null

@@ -54,10 +54,11 @@ export class MachineStats {
     return Object.fromEntries([...lines].map(([, name, kib]) => [name, Number(kib) * 1024]))
   }
 
-  /** Directories of one file system are counted once; they are recognised by their equal figures. */
+  /** Directories of one file system are counted once. They have the same device, or, as subvolumes do, the same figures. */
   async #disks() {
     const spaces = await Promise.all(this.directories.map((directory) => this.env.disk.space(directory)))
-    const distinct = [...new Map(spaces.map((space) => [`${space.totalBytes} ${space.freeBytes}`, space])).values()]
+    const ofDevices = [...new Map(spaces.map((space, at) => [space.device ?? `${at}`, space])).values()]
+    const distinct = [...new Map(ofDevices.map((space) => [`${space.totalBytes} ${space.freeBytes}`, space])).values()]
     const sum = (pick: (space: (typeof spaces)[number]) => number) =>
       distinct.reduce((total, space) => total + pick(space), 0)
     return usage(

@@ -224,6 +224,13 @@ describe('statistics of the machine', () => {
     expect(traffic(dev)).toEqual({inBytes: 107, outBytes: 35})
   })
 
+  it('count a disk once although it is written to between the readings of two directories', async () => {
+    let freeBytes = 50
+    const space = async (path: string) => ({totalBytes: 100, freeBytes: freeBytes--, device: path === '/c' ? 2 : 1})
+    const stats = new MachineStats({...testEnv, disk: {...testEnv.disk, space}}, ['/a', '/b', '/c'])
+    expect((await stats.read('10.0.0.1')).fs.total_in_bytes).toBe(200)
+  })
+
   it('include its memory and its disks', async () => {
     const stats = await new MachineStats(testEnv, ['/', '/']).read('10.0.0.1')
     expect(stats).toMatchObject({status: 200, ip: '10.0.0.1', fs: {paths: ['/', '/']}})
