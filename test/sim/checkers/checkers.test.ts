@@ -52,7 +52,7 @@ const state = (node: number, index: number, hash: string): Observation => ({
   index,
   hash,
 })
-const place = (kind: 'started' | 'wiped', node: number): Observation => {
+const place = (kind: 'started' | 'crashed' | 'wiped', node: number): Observation => {
   return {atMs: 0, kind, place: `ps/${node}`, node: nodeId(node)}
 }
 const id = (value: number): Observation => ({atMs: 0, kind: 'id', sequence: 'node', id: value})
@@ -499,6 +499,11 @@ const table: readonly Row[] = [
     name: 'writes to a full disk are refused with another code',
     stream: [...fullDisk, call('upsert', 'rejected', 143, 20_000)],
     found: 'P11 a write to a full disk was not refused with code 146',
+  },
+  {
+    name: 'a server that was restarted on a full disk has not opened the partition that it led',
+    stream: [...fullDisk, place('crashed', 1), place('started', 1), call('upsert', 'rejected', 144, 20_000)],
+    found: null,
   },
   {
     name: 'reads are refused while a disk is full',

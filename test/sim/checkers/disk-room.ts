@@ -30,6 +30,12 @@ export class DiskRoomChecker implements Checker {
       case 'led':
         this.#leaders.set(observation.group, {node: observation.node, sinceMs: observation.atMs})
         return []
+      case 'crashed':
+      case 'stopped':
+        // It leads nothing until it has opened its partitions again, which needs room.
+        for (const [group, {node}] of this.#leaders)
+          if (node === this.#nodes.get(observation.place)) this.#leaders.delete(group)
+        return []
       case 'disk-room':
         if (!observation.isFull) this.#full.delete(observation.place)
         else if (!this.#full.has(observation.place)) this.#full.set(observation.place, observation.atMs)
