@@ -18,9 +18,11 @@ export default class NodeRestart extends BaseCommand<typeof NodeRestart> {
   static override examples = [
     '<%= config.bin %> node restart ps1.toml ps2.toml --rolling --conf ps1.toml',
     '<%= config.bin %> node restart ps*.toml --max-unavailable 2 --conf ps1.toml',
-    '<%= config.bin %> node restart ps1.toml --dry-run --conf ps1.toml',
+    '<%= config.bin %> node restart 2 --dry-run --conf ps1.toml',
   ]
-  static override args = {file: string({description: 'configuration files of the servers', required: true})}
+  static override args = {
+    file: string({description: 'configuration files of the servers, or their node ids', required: true}),
+  }
   static override flags = {
     rolling: boolean({description: 'restart one server after the other (always the case)', default: true}),
     'max-unavailable': integer({
@@ -44,7 +46,7 @@ export default class NodeRestart extends BaseCommand<typeof NodeRestart> {
 
   async run() {
     if (this.argvWords.length === 0)
-      throw new CodedError('USAGE', sentence`a configuration file is missing`, {
+      throw new CodedError('USAGE', sentence`a node id or a configuration file is missing`, {
         hint: sentence`example: vearchctl node restart ps1.toml`,
       })
     const {'max-unavailable': unavailableMax, 'leaders-last': leadersLast, 'wait-healthy': waitHealthy} = this.flags

@@ -235,9 +235,10 @@ describe('a server', {timeout: 180_000}, () => {
       'node stop',
       'node restart',
     ])
-    const [empty = ''] = files
-    const again = await runCli(['node', 'restart', empty, '--no-wait-healthy', '-y', '--conf', cluster.conf])
-    expect([again.code, again.stderr]).toEqual([0, expect.not.stringContaining('error')])
+    const [emptyFile = '', empty] = [files[0], nodes[held.indexOf(0)]]
+    const twice = [String(empty), emptyFile, '--no-wait-healthy', '-y', '--conf', cluster.conf]
+    const again = await runJson(['node', 'restart', ...twice])
+    expect([again.code, again.body.data]).toEqual([0, [expect.objectContaining({node: empty, conf: emptyFile})]])
     await becomesHealthy()
     expect((await run('status')).stdout).toMatch(/^docs +60$/m)
   })

@@ -163,9 +163,13 @@ export function restartCommand(
   {isForced = false}: {readonly isForced?: boolean} = {},
 ): string {
   const [{conf = 'FILE', unit}, {machine}] = startOf(id, metadata)
+  // The file would restart every server of the machine that was started with it.
+  const isShared = [...metadata.startedServers].some(
+    ([other, {value}]) => other !== id && value.conf === conf && value.ip === machine,
+  )
   const command =
     unit === undefined
-      ? `vearchctl node restart ${shellWord(conf)}${isForced ? ' --force=quorum' : ''}`
+      ? `vearchctl node restart ${isShared ? id : shellWord(conf)}${isForced ? ' --force=quorum' : ''}`
       : `systemctl restart ${unit}`
   return on(machine, command)
 }

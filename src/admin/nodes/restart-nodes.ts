@@ -7,6 +7,7 @@
 import {resolve} from 'node:path'
 import {type NodeId, nodeId} from '../../entity/ids.js'
 import {sentence} from '../../entity/sentence.js'
+import type {StartedServer} from '../../entity/server.js'
 import {shellCommand, shellWord, wordsOfCommand} from '../../entity/shell-word.js'
 import {startDetached} from '../../env/detached.js'
 import {findHolder} from '../../env/directory-lock.js'
@@ -14,7 +15,6 @@ import {CodedError} from '../../errors/coded-error.js'
 import type {GuardedWriter} from '../changes/guarded-writer.js'
 import {overrule, type Proposal, proposal} from '../changes/proposal.js'
 import {readConfig} from '../config/read-config.js'
-import {recordsUnder} from '../entities/records.js'
 import type {Listing} from '../listing.js'
 import {partitionHealth} from '../partitions/partition-health.js'
 import type {Session} from '../session/session.js'
@@ -52,19 +52,25 @@ export interface RestartedNode {
 const everyMs = 250
 
 /**
- * Groups the servers that may be down together. Errors: NOT_FOUND if a server does not run; CONFIG_ERROR; GUARD_FAILED.
+ * Groups the servers that may be down together. Each name is a node id or a configuration file. Errors: NOT_FOUND if a server does
+ * not run; USAGE if it runs on another machine; CONFIG_ERROR; GUARD_FAILED.
  */
 export async function restartsOf(
   session: Session,
-  confs: readonly string[],
+  names: readonly string[],
   {unavailableMax, leadersLast}: RestartOptions,
 ): Promise<{plan: Proposal; groups: readonly (readonly Restart[])[]}> {
-  for (const conf of confs) await refuseId(session, conf)
   const snapshot = await collectSnapshot(session)
   const restarts: Restart[] = []
-  for (const conf of new Set(confs)) {
-    for (const place of await placesOf(session, conf, snapshot))
-      restarts.push(await restartOf(session, place, snapshot))
+  for (const name of names) {
+    const isId = /^[1-9]\d*$/.test(name) && !(await session.env.disk.exists(name))
+    const places = isId
+      ? [await placeOfNode(session, nodeId(Number(name)), snapshot)]
+      : await placesOfFile(session, name, snapshot)
+    for (const place of places) {
+      const restart = await restartOf(session, place, snapshot)
+      if (!restarts.some(({node}) => node === restart.node)) restarts.push(restart)
+    }
   }
   const leading = leadersByNode(snapshot)
   const leads = ({node}: Restart) => leading.get(node) ?? 0
@@ -79,36 +85,42 @@ export async function restartsOf(
   return {plan: proposal('node restart', steps, {objections}), groups}
 }
 
-/** Errors: those of an id that is not registered; USAGE for one that is, because only its file can start it again. */
-async function refuseId(session: Session, word: string): Promise<void> {
-  if (!/^[1-9]\d*$/.test(word) || (await session.env.disk.exists(word))) return
-  const [meta, id] = [await session.reading(), nodeId(Number(word))]
-  await registeredServer(meta, id)
-  const metadata = await recordsUnder(meta, [meta.keys.server(id), meta.keys.startedServer(id)])
-  throw new CodedError('USAGE', sentence`node ${word} is restarted with its configuration file, on its machine`, {
-    hint: restartCommand(id, {metadata}),
-  })
-}
-
 interface StartPlace extends Pick<Restart, 'conf' | 'words'> {
   readonly directory: string
+}
+
+/** Null if the server does not run on this machine, or if its record does not say how it was started. */
+async function placeHere({conf, command, pid, data: [directory]}: StartedServer): Promise<StartPlace | null> {
+  if (conf === undefined || command === undefined || directory === undefined) return null
+  const holder = await findHolder(directory)
+  // The same path may be in use on another machine.
+  if (holder === null || (pid !== undefined && holder.pid !== pid)) return null
+  return {conf, directory, words: wordsOfCommand(command).filter((word) => word !== '--detach')}
+}
+
+async function placeOfNode(session: Session, id: NodeId, snapshot: ClusterSnapshot): Promise<StartPlace> {
+  await registeredServer(await session.reading(), id)
+  const started = snapshot.metadata.startedServers.get(id)?.value
+  const place = started === undefined || started.unit !== undefined ? null : await placeHere(started)
+  if (place !== null) return place
+  throw new CodedError('USAGE', sentence`node ${id} runs on another machine, or was started by another program`, {
+    hint: restartCommand(id, snapshot),
+  })
 }
 
 /**
  * The servers that run here and were started with the file. Flags may have given them other data directories and ports than the file
  * has. Without a record of their start, the file tells.
  */
-async function placesOf(session: Session, conf: string, {metadata}: ClusterSnapshot): Promise<readonly StartPlace[]> {
-  const file = resolve(conf)
+async function placesOfFile(
+  session: Session,
+  conf: string,
+  {metadata}: ClusterSnapshot,
+): Promise<readonly StartPlace[]> {
   const places: StartPlace[] = []
   for (const {value} of metadata.startedServers.values()) {
-    const {command, pid, data} = value
-    const [directory] = data
-    if (value.conf !== file || command === undefined || directory === undefined) continue
-    const holder = await findHolder(directory)
-    // The same path may be in use on another machine.
-    if (holder === null || (pid !== undefined && holder.pid !== pid)) continue
-    places.push({conf, directory, words: wordsOfCommand(command).filter((word) => word !== '--detach')})
+    const place = value.conf === resolve(conf) ? await placeHere(value) : null
+    if (place !== null) places.push({...place, conf})
   }
   if (places.length > 0) return places
   const {config} = await readConfig(session.env, conf)

@@ -302,7 +302,7 @@ export const parameters: Readonly<Record<string, string>> = {
   'node id of the server that is down': '已下线服务器的节点编号',
   'node id of the server to replace': '被替换服务器的节点编号',
   'node id of the new server': '新服务器的节点编号',
-  'configuration files of the servers': '各服务器的配置文件',
+  'configuration files of the servers, or their node ids': '各服务器的配置文件或节点 ID',
   'roles to start; default: all': '要启动的角色；默认全部',
   'partition id': '分区编号',
   'partition ids; default: all': '分区编号；默认全部',
