@@ -43,9 +43,12 @@ export function checkView(catalogue: Catalogue): View<Check> {
   }
 }
 
+const namedChecksMax = 3
+
 /**
  * Checks without a result, which must not be mistaken for passed ones: `skipped VC128 (masters unavailable: …)`. Muted
- * findings are counted at the end. Checks that only need another flag are named if `isComplete` is set.
+ * findings are counted at the end. Unless `isComplete` is set, checks that only need another flag are left out, and
+ * only the first checks with the same reason are named.
  */
 export function gapLines({results, muted}: Examination, {isComplete = true} = {}): Text[] {
   const byText = new Map<string, {gap: Gap; codes: string[]}>()
@@ -55,21 +58,25 @@ export function gapLines({results, muted}: Examination, {isComplete = true} = {}
       if (gap.flag !== undefined && !isComplete) continue
       // The check was not skipped: that a whole source is missing may be its finding.
       if (verdict === 'found' && gap.subject === null && gap.flag === undefined) continue
-      const text = String(gapText(gap, []))
+      const text = String(gapText(gap, ''))
       const known = byText.get(text)
       if (known === undefined) byText.set(text, {gap, codes: [check.code]})
       else known.codes.push(check.code)
     }
   }
-  const lines = [...byText.values()].map(({gap, codes}) => gapText(gap, codes))
+  const lines = [...byText.values()].map(({gap, codes}) => gapText(gap, isComplete ? codes.join(', ') : firstOf(codes)))
   const mutedCodes = [...new Set(muted.map(({code}) => code))]
   return mutedCodes.length === 0
     ? lines
     : [...lines, sentence`muted findings: ${muted.length} (${mutedCodes.join(', ')})`]
 }
 
-function gapText({source, subject, why, flag}: Gap, codes: readonly string[]): Text {
-  const checks = codes.join(', ')
+function firstOf(codes: readonly string[]): Text {
+  const [named, more] = [codes.slice(0, namedChecksMax).join(', '), codes.length - namedChecksMax]
+  return more > 0 ? sentence`${named} and ${more} more` : named
+}
+
+function gapText({source, subject, why, flag}: Gap, checks: Text): Text {
   if (subject !== null) return sentence`incomplete ${checks} (${subjectText(subject)}: ${why})`
   if (flag !== undefined) return sentence`skipped ${checks} (needs ${flag})`
   return sentence`skipped ${checks} (${source} unavailable: ${why})`

@@ -9,6 +9,7 @@ import {sarifOf} from '../../../src/admin/doctor/output/sarif.js'
 import {healthOf} from '../../../src/admin/health/health.js'
 import {messageText} from '../../../src/admin/messages/message.js'
 import {unanswered} from '../../../src/admin/snapshot/answer.js'
+import {gapLines} from '../../../src/cli/finding-view.js'
 import {nodeId, partitionId} from '../../../src/entity/ids.js'
 import {type ClusterFixture, fixture, fromMaster, infoOf, keys, nowMs} from '../cluster-fixture.js'
 
@@ -18,6 +19,16 @@ const faulty: Change = (cluster) => {
   cluster.fail(3)
   cluster.records.delete(keys.partition(partitionId(1)))
 }
+
+test('a server that does not answer leaves many checks incomplete, of which a short report names three', () => {
+  const examination = examine(fixture((cluster) => cluster.stick(2)))
+  const lineWith = (isComplete: boolean) =>
+    gapLines(examination, {isComplete})
+      .map(String)
+      .find((line) => line.includes('node 2'))
+  const all = lineWith(true)?.match(/VC\d+/g) ?? []
+  expect(lineWith(false)).toContain(`incomplete ${all.slice(0, 3).join(', ')} and ${all.length - 3} more (node 2: `)
+})
 
 test('a replica on a server that does not answer is not counted as up', () => {
   const snapshot = fixture((cluster) => {
