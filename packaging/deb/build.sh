@@ -35,4 +35,4 @@ getent passwd vearch >/dev/null || useradd --system --home-dir /var/lib/vearch -
 [ ! -d /run/systemd/system ] || systemctl daemon-reload
 POSTINST
 chmod 755 "$root/DEBIAN/postinst"
-dpkg-deb -Zgzip --root-owner-group --build "$root" "vearchctl_${version}_$architecture.deb"
+dpkg-deb -Zgzip -z6 --root-owner-group --build "$root" "vearchctl_${version}_$architecture.deb"

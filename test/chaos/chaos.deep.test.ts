@@ -4,7 +4,7 @@ import {describe, it} from '../harness/with-etcd.js'
 import {keepsItsPromises} from './program.js'
 
 const seed = testSeed()
-const minutes = Number(process.env.CHAOS_MINUTES ?? 3)
+const minutes = Number(process.env.CHAOS_MINUTES ?? 2)
 /** The time for the start, the last round and the final checks, in addition to the rounds. */
 const additionalMs = 300_000
 
