@@ -8,8 +8,9 @@ import {examine} from '../../src/admin/doctor/doctor.js'
 import {healthOf} from '../../src/admin/health/health.js'
 import {MasterStepExecutor} from '../../src/admin/plan/master-step-executor.js'
 import {planDrain} from '../../src/admin/plan/node-plans.js'
+import {planOf} from '../../src/admin/plan/plan.js'
 import {PlanJournal} from '../../src/admin/plan/plan-journal.js'
-import {runPlan, undoPlan} from '../../src/admin/plan/plan-run.js'
+import {runPlan} from '../../src/admin/plan/plan-run.js'
 import {planTransfer} from '../../src/admin/plan/replica-plans.js'
 import type {ClusterSnapshot} from '../../src/admin/snapshot/cluster-snapshot.js'
 import {nodeId, partitionId} from '../../src/entity/ids.js'
@@ -70,7 +71,8 @@ describe('a plan on a cluster of four servers', () => {
     const run = parts()
     expect(await runPlan(plan, run)).toMatchObject({state: 'applied', error: null, unmet: []})
     expect(held(await look())).toEqual([])
-    const undo = undoPlan(await run.journal.read(plan.id), env.clock.wallMs())
+    const steps = plan.inverse.filter((step) => step !== null).toReversed()
+    const undo = planOf({...plan, preconditions: [], steps, verify: []}, env.clock.wallMs())
     expect(await runPlan(undo, run)).toMatchObject({state: 'applied', error: null})
     expect(held(await look()).map(({id}) => id)).toEqual(before)
   }, 120_000)

@@ -3,7 +3,7 @@ import {defaultMemoryLimit, defaultRequestLimit, defaultSlowSearchIsolation} fro
 import {isObject} from '../../entity/json.js'
 import {type MetaReading, sourceOf} from '../../meta/reading.js'
 import type {Listing} from '../listing.js'
-import {decodedOrNull} from '../meta/stored-value.js'
+import {jsonOrNull} from '../loose-json.js'
 import {readableRecord} from './records.js'
 import {showSpace} from './space-row.js'
 
@@ -40,6 +40,6 @@ export async function spaceLimits(meta: MetaReading, text: string): Promise<List
 
 /** A record that cannot be read counts as not exhausted. */
 function isExhausted(value: Uint8Array): boolean {
-  const record = decodedOrNull(value)
+  const record = jsonOrNull(value)
   return isObject(record) && record.resourceExhausted === true
 }

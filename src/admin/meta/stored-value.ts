@@ -1,6 +1,5 @@
 /** What the bytes at a key are, if they cannot be trusted to be a record. */
 import {Buffer} from 'node:buffer'
-import {decodeRecord} from '../../meta/repository.js'
 
 /** Null if the bytes are not text. */
 export function exactText(bytes: Uint8Array): string | null {
@@ -10,13 +9,4 @@ export function exactText(bytes: Uint8Array): string | null {
 
 export function textOrBase64(bytes: Uint8Array): string {
   return exactText(bytes) ?? `base64:${Buffer.from(bytes).toString('base64')}`
-}
-
-/** Null if the bytes are not JSON. */
-export function decodedOrNull(bytes: Uint8Array): unknown {
-  try {
-    return decodeRecord(bytes)
-  } catch {
-    return null
-  }
 }

@@ -9,13 +9,13 @@ import type {KeyValue} from '../../meta/store.js'
 import {examine} from '../doctor/doctor.js'
 import {type Finding, type Severity, subjectText} from '../doctor/finding.js'
 import type {Listing} from '../listing.js'
+import {jsonOrNull} from '../loose-json.js'
 import {messageText} from '../messages/message.js'
 import {recordsAlone} from '../snapshot/cluster-snapshot.js'
 import type {Metadata} from '../snapshot/metadata.js'
 import {MetadataReader} from '../snapshot/metadata-reader.js'
 import {isForeign, type Schema, unknownFields} from './known-fields.js'
 import {noMetadata} from './show-meta.js'
-import {decodedOrNull} from './stored-value.js'
 
 export interface RecordFault {
   /** The code of the doctor's check; null for other faults. */
@@ -71,7 +71,7 @@ function unknownFieldsIn(keys: Keys, {key, value}: KeyValue, schema: Schema): Re
   const {kind} = keys.parse(key)
   if (isForeign(kind, schema)) return [noteOn(key, 'this Vearch release does not have this key')]
   // Invalid JSON is reported by the doctor's checks.
-  return unknownFields(kind, decodedOrNull(value), schema).map(({path, nearest}) =>
+  return unknownFields(kind, jsonOrNull(value), schema).map(({path, nearest}) =>
     noteOn(key, `unknown field ${path}${nearest === null ? '' : `; did you mean ${nearest}?`}`),
   )
 }

@@ -8,7 +8,7 @@
  *   of the run's time limit has the same effect.
  * - A failed step always ends the run, because the later steps were planned on its result. A run also ends early when
  *   the requested number of steps is done or the cluster's health has become worse; the next run continues.
- * - Nothing is undone automatically. `undoPlan` creates a plan for that, which the operator can review first.
+ * - Nothing is undone automatically. The plan's `inverse` names the step that would undo each one.
  */
 
 import type {ReplicaChange} from '../../entity/replica-change.js'
@@ -19,7 +19,7 @@ import {examine} from '../doctor/doctor.js'
 import {findingText} from '../doctor/finding.js'
 import type {Message} from '../messages/message.js'
 import type {ClusterSnapshot} from '../snapshot/cluster-snapshot.js'
-import {changedPartition, inverseOf, type Plan, planOf, type Step} from './plan.js'
+import {changedPartition, type Plan, type Step} from './plan.js'
 import {hasBegunNext, type PlanEvent, type PlanHistory, type PlanJournal} from './plan-journal.js'
 import {isDone, type StaleKey, staleKeys, unmet} from './progress.js'
 
@@ -271,17 +271,3 @@ function criticalIn(snapshot: ClusterSnapshot): string[] {
 }
 
 type UndatedEvent = PlanEvent extends infer Event ? (Event extends PlanEvent ? Omit<Event, 'at'> : never) : never
-
-/**
- * Creates a plan that undoes the executed steps of another, last first. Errors: GUARD_FAILED if a step cannot be
- * undone.
- */
-export function undoPlan({plan, done}: PlanHistory, nowMs: number): Plan {
-  const steps = plan.steps.slice(0, done).map((step) => {
-    const inverse = inverseOf(step)
-    if (inverse === null) throw new CodedError('GUARD_FAILED', `plan ${plan.id}: step ${step.do} cannot be undone`)
-    return inverse
-  })
-  const action = `plan undo ${plan.id}`
-  return planOf({...plan, action, preconditions: [], steps: steps.toReversed(), verify: [], blocked: []}, nowMs)
-}

@@ -119,7 +119,7 @@ export function changedPartition(step: Step): PartitionId | null {
   return step.do === 'moveReplica' || step.do === 'addReplica' || step.do === 'removeReplica' ? step.partition : null
 }
 
-export function inverseOf(step: Step): Step | null {
+function inverseOf(step: Step): Step | null {
   switch (step.do) {
     case 'moveReplica':
       return {...step, from: step.to, to: step.from}

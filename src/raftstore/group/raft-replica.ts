@@ -121,9 +121,9 @@ export class RaftReplica<Result> {
 
   /**
    * Starts the replica. If it is the only voter, this resolves when its whole log is applied, or earlier if the state
-   * machine is out of disk space or the log adds another voter. Otherwise it resolves as soon as the replica takes part in the group. Errors:
-   * DATA_CORRUPT if the log does not continue from the state; PARTITION_RESOURCE_EXHAUSTED if an only voter cannot
-   * write; PARTITION_IS_CLOSED; any error that the state machine threw.
+   * machine is out of disk space or the log adds another voter. Otherwise it resolves as soon as the replica takes part
+   * in the group. Errors: DATA_CORRUPT if the log does not continue from the state; PARTITION_RESOURCE_EXHAUSTED if an
+   * only voter cannot write; PARTITION_IS_CLOSED; any error that the state machine threw.
    *
    * After `replayWaitMs`, an only voter applies the rest of its log in the background, as other replicas do.
    */

@@ -5,9 +5,9 @@
 import {describe, expect, test} from 'vitest'
 import {messageText} from '../../../src/admin/messages/message.js'
 import {planDrain, planRecover} from '../../../src/admin/plan/node-plans.js'
-import type {Plan} from '../../../src/admin/plan/plan.js'
+import {type Plan, planOf} from '../../../src/admin/plan/plan.js'
 import {PlanJournal} from '../../../src/admin/plan/plan-journal.js'
-import {type RunParts, type RunResult, runPlan, type StepProgress, undoPlan} from '../../../src/admin/plan/plan-run.js'
+import {type RunParts, type RunResult, runPlan, type StepProgress} from '../../../src/admin/plan/plan-run.js'
 import {planRepair} from '../../../src/admin/plan/repair.js'
 import {type ClusterSnapshot, clusterSnapshot} from '../../../src/admin/snapshot/cluster-snapshot.js'
 import {planText} from '../../../src/cli/step-view.js'
@@ -330,10 +330,11 @@ test('a plan without the expected result reports what is missing', async () => {
   ])
 })
 
-test('finished steps are undone in reverse order', async () => {
+test('the inverse steps of a plan undo it', async () => {
   const run = prepare()
   await run.apply(drain())
-  const undo = undoPlan(await new PlanJournal(run.disk, directory).read(drain().id), nowMs)
+  const steps = drain().inverse.filter((step) => step !== null)
+  const undo = planOf({...drain(), preconditions: [], steps: steps.toReversed(), verify: []}, nowMs)
   expect(undo.steps).toEqual([
     {do: 'moveReplica', partition: 2, from: 4, to: 1},
     {do: 'moveReplica', partition: 1, from: 4, to: 1},
@@ -349,13 +350,10 @@ test('finished steps are undone in reverse order', async () => {
   ])
 })
 
-test('a plan with a step that cannot be undone is not undone', async () => {
+test('a step that cannot be undone has no inverse', () => {
   const failed = fixture((cluster) => cluster.fail(3))
-  const run = prepare(failed)
-  const plan = planRecover(failed, nodeId(3))
-  await run.apply(plan)
-  const history = await new PlanJournal(run.disk, directory).read(plan.id)
-  expect(() => undoPlan(history, nowMs)).toThrow(/forgetNode cannot be undone/)
+  const {steps, inverse} = planRecover(failed, nodeId(3))
+  expect(inverse[steps.findIndex((step) => step.do === 'forgetNode')]).toBeNull()
 })
 
 test('a record is written only at the revision that was read for the plan', async () => {
