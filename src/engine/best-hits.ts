@@ -30,9 +30,7 @@ export class BestHits {
 
   /** Returns the last wanted hit; undefined if there are fewer. */
   worst(): Hit | undefined {
-    const hits = this.inOrder()
-    this.#keep(hits)
-    return hits[this.wanted - 1]
+    return this.inOrder()[this.wanted - 1]
   }
 
   #keep(hits: readonly Hit[]): void {

@@ -58,7 +58,7 @@ async function scanInto(
       const last = found.at(-1)
       if (last !== undefined && found.length >= count && width(window) > 1) unfinished.push({window, last})
     }
-    const worst = best.worst()
+    const worst = unfinished.length > 0 ? best.worst() : undefined
     const mayHaveMore = ({score}: Hit) =>
       !ranking.isTooBad(score) && (worst === undefined || ranking.isBetter(score, worst.score))
     windows = unfinished

@@ -3,14 +3,15 @@
  * of them comes before those who have had many. So a small request waits for the reads that run, and not for the
  * thousands that a large one still has to make.
  */
+import type {ThreadShare} from '../env/thread-share.js'
 import {CodedError} from '../errors/coded-error.js'
 
 /** What a request waits with. An `AbortSignal` is one. */
 export interface Caller {
   /** Nobody waits for the request any more, so no further read is made for it. */
   readonly aborted: boolean
-  /** Whether the request is a large one that has to leave cores to small ones at the moment. */
-  givesWay?(): boolean
+  /** Present if the request is a large one, which gives way to small ones. */
+  readonly share?: ThreadShare
 }
 
 /** The reads of one request. */

@@ -95,7 +95,10 @@ export class ZvecReads {
 
   rows(query: RowQuery): Promise<ZVecDoc[]> {
     const read = () => this.gate.run(() => this.#query(query))
-    return this.reader?.caller?.givesWay?.() ? givingWay.run(this.reader, read) : read()
+    const share = this.reader?.caller?.share
+    if (this.reader === null || !share?.hasSmallRequests) return read()
+    // The rows are worked on in a step of their own.
+    return givingWay.run(this.reader, read).finally(() => share.step())
   }
 
   /** Runs within the gate, so no index is added or dropped between writing the filter and using it. */

@@ -34,8 +34,8 @@ const scanShare = 0.25
 const widening = 4
 /** Limit on the documents that a search compares outside zvec, at 60 µs each. */
 const scoredMax = 2_000
-/** Rows of one read of a deep search; they hold the JavaScript thread for 15 ms. */
-const scanRowsMax = 5_000
+/** Rows of one read of a deep search; they hold the JavaScript thread for 6 ms. */
+const scanRowsMax = 2_000
 /**
  * zvec's IVF index cannot score a filtered tenth of the documents or fewer (`cannotScore`), so a deep search reads
  * larger parts of them.

@@ -2,21 +2,24 @@
  * Shares the thread that answers requests between small and large ones.
  *
  * Large work is done in steps, and the event loop turns between any two of them, so a small request waits for one step at
- * most, however many large ones there are. While small requests keep coming, each step is also followed by a pause
- * of its own length, which leaves them half of the thread. Without them, large work runs at full speed.
+ * most, however many large ones there are. While small requests keep coming, steps are also followed by pauses. A long step
+ * is what delays them, so the pause grows faster than the step: none below a millisecond, the step's own length up to two,
+ * and then a multiple of it. Without small requests, large work runs at full speed.
  */
 import type {Clock} from './clock.js'
 
 /** Small requests count as coming for this long after the last one. */
 const recentMs = 250
-/** A step that took longer was most likely interrupted, for example by a frozen machine. */
-const pauseMsMax = 100
+/** A step of n times this length is followed by a pause of n times its own. */
+const shortStepMs = 2
+const pauseFactorMax = 8
+/** Large work goes on even after a step that a frozen machine has interrupted. */
+const pauseMsMax = 250
 
 export class ThreadShare {
   readonly #waiting: (() => void)[] = []
   #smallAtMs = Number.NEGATIVE_INFINITY
-  /** Timers count whole milliseconds, so shorter pauses are added up. */
-  #owedMs = 0
+  #pausedUntilMs = Number.NEGATIVE_INFINITY
 
   constructor(private readonly clock: Clock) {}
 
@@ -35,14 +38,19 @@ export class ThreadShare {
     })
   }
 
+  /** Counts large work that cannot wait for its turn. The next step waits as if that work had been one. */
+  charge(tookMs: number): void {
+    if (!this.hasSmallRequests) return
+    const nowMs = this.clock.nowMs()
+    const pauseMs = tookMs * Math.min(pauseFactorMax, Math.max(1, tookMs / shortStepMs))
+    this.#pausedUntilMs = Math.min(Math.max(this.#pausedUntilMs, nowMs) + pauseMs, nowMs + pauseMsMax)
+  }
+
   async #giveTurns(): Promise<void> {
     for (let begin = this.#waiting[0]; begin !== undefined; begin = this.#waiting[0]) {
-      const tookMs = await this.#timed(begin)
-      if (this.hasSmallRequests) this.#owedMs += Math.min(tookMs, pauseMsMax)
-      if (this.#owedMs >= 1) {
-        await this.clock.sleep(this.#owedMs)
-        this.#owedMs = 0
-      }
+      const pauseMs = this.#pausedUntilMs - this.clock.nowMs()
+      if (pauseMs >= 1) await this.clock.sleep(pauseMs)
+      this.charge(await this.#timed(begin))
       this.#waiting.shift()
     }
   }

@@ -16,11 +16,13 @@ import type {PartitionId} from '../entity/ids.js'
 import type {Space} from '../entity/space.js'
 import {nextTurn} from '../env/clock.js'
 import type {Env} from '../env/env.js'
+import {threadShare} from '../env/thread-share.js'
 import {Turns} from '../env/turns.js'
 import {assert} from '../errors/assert.js'
 import type {Membership} from '../raft/membership.js'
 import type {LogEntry} from '../raftstore/log.js'
 import type {StateMachine} from '../raftstore/state-machine.js'
+import {isLargeWrite} from '../rpc/call-cost.js'
 import {decodeDocuments} from '../rpc/document-codec.js'
 import type {ItemResult} from '../rpc/ps-messages.js'
 import {type Command, decodeCommand, encodeCommand} from './command.js'
@@ -71,6 +73,11 @@ export class PartitionStateMachine implements StateMachine<CommandResult> {
   #changedIndex: number
   #visibleIndex: number
   #appliedBytes = 0
+  /**
+   * Whether the entries that are being applied have a large batch that this replica proposed. Only such writes count as
+   * large work: the server can make the next ones wait, but not those of other leaders.
+   */
+  #isOwnLargeWrite = false
   #failure: Error | null = null
 
   constructor(
@@ -169,6 +176,7 @@ export class PartitionStateMachine implements StateMachine<CommandResult> {
     const results: CommandResult[] = []
     let appliedIndex = this.appliedIndex
     this.#visibleIndex = appliedIndex + entries.length
+    this.#isOwnLargeWrite = entries.some(({payload}) => isLargeWrite(this.#decoded.get(payload)?.length ?? 0))
     for (const entry of entries) {
       assert(entry.index === appliedIndex + 1, `entry ${entry.index} follows ${appliedIndex}`)
       results.push(await this.#run(entry.payload))
@@ -333,7 +341,9 @@ export class PartitionStateMachine implements StateMachine<CommandResult> {
     if (this.#pending.size === 0) return
     await this.env.failpoints.hit('apply.write.before')
     await this.whenRoom()
+    const beganAtMs = this.env.clock.nowMs()
     this.engine.upsert([...this.#pending.values()])
+    if (this.#isOwnLargeWrite) threadShare(this.env.clock).charge(this.env.clock.nowMs() - beganAtMs)
     this.#pending.clear()
     await this.env.failpoints.hit('apply.write.after')
     await nextTurn(this.env.clock)

@@ -15,9 +15,10 @@ import {Pool} from '../env/pool.js'
 import {threadShare} from '../env/thread-share.js'
 import {CodedError} from '../errors/coded-error.js'
 import type {RunningRequest} from '../requests/running-request.js'
+import {isLargeRead, isLargeWrite, type ReadSize} from '../rpc/call-cost.js'
+import {batchLengthOf} from '../rpc/document-codec.js'
 import {type PsHandlers, type PsRequest, profileMsMax} from '../rpc/ps-api.js'
 import type {ReadMode} from '../rpc/ps-messages.js'
-import {isLargeRead, type ReadSize} from '../rpc/read-cost.js'
 import type {PartitionReads} from './partition-reads.js'
 import type {PartitionReplica} from './partition-replica.js'
 import {withReport} from './search-report.js'
@@ -206,7 +207,9 @@ export class Services {
           done(partition.writes.changeIndexes(request.space, request.add, request.remove)),
         ),
       ),
-      upsert: this.#calls.record('upsert', 'write', (request, signal, running) => {
+      upsert: this.#calls.record('upsert', 'write', async (request, signal, running) => {
+        const thread = threadShare(this.parts.env.clock)
+        if (thread.hasSmallRequests && isLargeWrite(batchLengthOf(request.documents))) await thread.step()
         const upsert = async (partition: PartitionReplica) => ({
           results: await partition.writes.upsert(request.documents),
           shown: partition.visibleIndex,
@@ -242,7 +245,10 @@ export class Services {
         running.workBegins()
         running.callBegins()
         const partition = await this.#readable(request).finally(() => running.callEnds())
-        const answer = await task(partition.reads.of(this.#callerOf(request, signal)))
+        const caller = this.#callerOf(request, signal)
+        const answer = await task(partition.reads.of(caller))
+        // The answer is encoded in this step.
+        if (caller.share?.hasSmallRequests) await caller.share.step()
         return {shown: partition.visibleIndex, ...answer}
       }, signal)
     return {
@@ -302,7 +308,7 @@ export class Services {
         get aborted() {
           return signal.aborted
         },
-        givesWay: () => thread.hasSmallRequests,
+        share: thread,
       }
     }
     thread.noteSmallRequest()

@@ -74,6 +74,11 @@ export function encodeHits(hits: readonly (readonly WireHit[])[]): Uint8Array {
   return batch.finish(Shape.hits, rows)
 }
 
+/** The number of documents that a batch says it has. */
+export function batchLengthOf(bytes: Uint8Array): number {
+  return bytes.length < headerBytes ? 0 : new DataView(bytes.buffer, bytes.byteOffset).getUint32(4, true)
+}
+
 /** Vectors are views of `bytes`, or of one copy if `bytes` is not aligned. Throws RPC_PARAM_ERROR. */
 export function decodeDocuments(bytes: Uint8Array): Document[] {
   return decoding(() => {

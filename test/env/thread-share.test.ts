@@ -30,9 +30,21 @@ test('large requests take turns, one step in each turn of the event loop, withou
   expect(events).toEqual(['a', 'b', 'a', 'b'])
 })
 
-test('they leave half of the thread for as long as small requests come', async () => {
+test('while small requests come, a short step is followed by a pause of its length, and a long one by a longer pause', async () => {
   const {share, events, work} = thread()
   share.noteSmallRequest()
-  await work('a', 0.5, 0.5, 20, 300, 20)
-  expect(events).toEqual(['a', 'a', 'pause 1', 'a', 'pause 20', 'a', 'a'])
+  await work('a', 2, 4, 20, 300, 20, 20)
+  expect(events).toEqual(['a', 'pause 2', 'a', 'pause 8', 'a', 'pause 160', 'a', 'a', 'a'])
+})
+
+test('work that could not wait for its turn delays the next step, up to a limit', async () => {
+  const {share, events, work} = thread()
+  share.charge(2)
+  await work('alone', 0)
+  share.noteSmallRequest()
+  for (const ms of [0.25, 0.75, 2]) share.charge(ms)
+  await work('a', 0)
+  for (let batch = 0; batch < 100; batch++) share.charge(10)
+  await work('b', 0)
+  expect(events).toEqual(['alone', 'pause 3', 'a', 'pause 250', 'b'])
 })

@@ -2,11 +2,13 @@ import {mkdtemp, rm} from 'node:fs/promises'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import fc from 'fast-check'
-import {afterAll, beforeAll, describe, expect, it} from 'vitest'
+import {afterAll, beforeAll, describe, expect, it, vi} from 'vitest'
 import type {Document} from '../../src/entity/document.js'
 import type {Space} from '../../src/entity/space.js'
+import {threadShare} from '../../src/env/thread-share.js'
 import type {Command} from '../../src/ps/command.js'
 import {type CommandResult, PartitionStateMachine} from '../../src/ps/partition-state-machine.js'
+import {encodeDocuments} from '../../src/rpc/document-codec.js'
 import {ModelEngine} from '../harness/model-engine.js'
 import {property} from '../harness/property.js'
 import {entries, part, remove, testEnv, testSpace, upsert, whole} from './fixtures.js'
@@ -31,14 +33,14 @@ class Story {
     readonly saved: Space[],
   ) {}
 
-  static async begin(): Promise<Story> {
+  static async begin(env = testEnv): Promise<Story> {
     const space = testSpace()
     const engine = await ModelEngine.open(join(root, String(made++)), space)
     const saved: Space[] = []
     const save = async (changed: Space) => void saved.push(changed)
     return new Story(
       engine,
-      new PartitionStateMachine(engine, {appliedIndex: 0, nextDocid: 0, space}, save, testEnv, async () => {}),
+      new PartitionStateMachine(engine, {appliedIndex: 0, nextDocid: 0, space}, save, env, async () => {}),
       saved,
     )
   }
@@ -58,6 +60,28 @@ class Story {
     return {documents, nextDocid: this.state.nextDocid, appliedIndex: this.state.appliedIndex}
   }
 }
+
+describe('while small requests come, large work pauses after', () => {
+  it.each([
+    ['a large batch that this replica has proposed', 50, true, [2]],
+    ['no small batch', 49, true, []],
+    ['no batch of another leader', 50, false, []],
+  ])('%s', async (_, count, isOwn, expected) => {
+    let nowMs = 0
+    const pauses: number[] = []
+    const clock = {...testEnv.clock, nowMs: () => nowMs, sleep: async (ms: number) => void pauses.push(ms)}
+    const {engine, state} = await Story.begin({...testEnv, clock})
+    vi.spyOn(engine, 'upsert').mockImplementation(() => {
+      nowMs += 2
+    })
+    const documents = encodeDocuments(Array.from({length: count}, (_, n) => whole(`d${n}`, n)))
+    const proposed = state.upsertCommand(documents)
+    threadShare(clock).noteSmallRequest()
+    await state.apply([{index: 1, term: 1, payload: isOwn ? proposed : Uint8Array.from(proposed)}])
+    await threadShare(clock).step()
+    expect(pauses).toEqual(expected)
+  })
+})
 
 describe('an upsert', () => {
   it('inserts with dense docids from 0, and zero values for what is missing', async () => {

@@ -1,6 +1,6 @@
 import {expect, test} from 'vitest'
 import type {Filter} from '../../src/entity/document.js'
-import {isLargeRead, type ReadSize} from '../../src/rpc/read-cost.js'
+import {isLargeRead, type ReadSize} from '../../src/rpc/call-cost.js'
 
 const among = (count: number): Filter => ({
   operator: 'AND',
