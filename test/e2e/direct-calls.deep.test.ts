@@ -55,6 +55,12 @@ beforeAll(async () => {
       v: random.vector(dimension),
     })),
   })
+  // The index rounds scores otherwise than a scan does, so no build may end between two answers that are compared.
+  await cluster.ask('POST', '/index/forcemerge', at)
+  await until('all documents are indexed', async () => {
+    const {partitions} = await cluster.ask<{partitions: {index_num?: number}[]}>('GET', '/dbs/db/spaces/s')
+    return partitions.reduce((sum, {index_num = 0}) => sum + index_num, 0) === documents
+  })
   const isReady = async () =>
     (await request(apartUrl, 'POST', '/document/query', {...at, document_ids: ['d1']}, root)).status
   await until('the other router answers', async () => (await isReady().catch(() => 0)) === 200, 60_000, 100)
