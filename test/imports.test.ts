@@ -56,7 +56,7 @@ const owners: Readonly<Record<string, RegExp>> = {
   aws4fetch: /^src\/backup\/s3-store\.ts$/,
   '@zvec/zvec': /^src\/engine\/zvec[^/]*\.ts$/,
   'prom-client': /^src\/metrics\//,
-  koffi: /^src\/env\/memory-release\.ts$/,
+  koffi: /^src\/env\/(?:memory-release|abrupt-exit)\.ts$/,
   lmdb: /^src\/meta\/embedded\//,
   fastify: /^src\/http\//,
   '@iarna/toml': /^src\/config\/toml-syntax\.ts$/,

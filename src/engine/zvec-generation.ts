@@ -12,6 +12,7 @@ import {isDeepStrictEqual} from 'node:util'
 import {type ZVecCollection, ZVecCreateAndOpen, ZVecOpen} from '@zvec/zvec'
 import type {StoredDocument} from '../entity/document.js'
 import type {Space} from '../entity/space.js'
+import {skipNativeCleanupAtExit} from '../env/abrupt-exit.js'
 import {CodedError} from '../errors/coded-error.js'
 import {type Columns, columnsOf, docidColumn, type VectorColumn} from './columns.js'
 import {emptyDirectory} from './directory-image.js'
@@ -140,7 +141,12 @@ export class ZvecGeneration {
   /** Refuses new reads, waits for the running ones, and closes the collection. */
   async close(): Promise<void> {
     await this.#rowReads.close()
-    this.zvec.closeSync()
+    try {
+      this.zvec.closeSync()
+    } catch (thrown) {
+      skipNativeCleanupAtExit()
+      throw thrown
+    }
   }
 
   /**
