@@ -97,7 +97,7 @@ export class ZvecReads {
     const read = () => this.gate.run(() => this.#query(query))
     const share = this.reader?.caller?.share
     if (this.reader === null || !share?.hasSmallRequests) return read()
-    // The rows are worked on in a step of their own.
+    // The caller processes the rows in a step of its own, so that small requests are answered first.
     return givingWay.run(this.reader, read).finally(() => share.step())
   }
 

@@ -16,6 +16,6 @@ export function skipNativeCleanupAtExit(): void {
     const exitAtOnce = koffi.load('libc.so.6').func('void _exit(int)')
     process.once('exit', (code) => exitAtOnce(Number(process.exitCode ?? code)))
   } catch {
-    // The process ends in the usual way, which mostly works.
+    // Without `_exit`, the process ends with the usual clean-up.
   }
 }

@@ -10,10 +10,10 @@ import type {Clock} from './clock.js'
 
 /** Small requests count as coming for this long after the last one. */
 const recentMs = 250
-/** A step of n times this length is followed by a pause of n times its own. */
+/** The pause after a step is its length times a factor, which is its length in units of this: 8 ms after a step of 4 ms. */
 const shortStepMs = 2
 const pauseFactorMax = 8
-/** Large work goes on even after a step that a frozen machine has interrupted. */
+/** Limits a pause, so that large work goes on even after a very long step, as on a machine that was frozen. */
 const pauseMsMax = 250
 
 export class ThreadShare {

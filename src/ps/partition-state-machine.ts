@@ -75,7 +75,7 @@ export class PartitionStateMachine implements StateMachine<CommandResult> {
   #appliedBytes = 0
   /**
    * Whether the entries that are being applied have a large batch that this replica proposed. Only such writes count as
-   * large work: the server can make the next ones wait, but not those of other leaders.
+   * large work, because a leader can delay its next large upsert, while a follower cannot delay what its leader sends.
    */
   #isOwnLargeWrite = false
   #failure: Error | null = null

@@ -55,7 +55,7 @@ beforeAll(async () => {
       v: random.vector(dimension),
     })),
   })
-  // The index rounds scores otherwise than a scan does, so no build may end between two answers that are compared.
+  // An index and a scan round scores differently, so no build may end between two answers that are compared.
   await cluster.ask('POST', '/index/forcemerge', at)
   await until('all documents are indexed', async () => {
     const {partitions} = await cluster.ask<{partitions: {index_num?: number}[]}>('GET', '/dbs/db/spaces/s')
