@@ -11,6 +11,7 @@ import {join, resolve} from 'node:path'
 import {openZvecEngine} from '../src/engine/zvec-engine.js'
 import type {Space} from '../src/entity/space.js'
 import {basic, binary} from '../test/harness/cluster.js'
+import {childrenOf} from '../test/harness/process-tree.js'
 import {until} from '../test/harness/until.js'
 import {WholeCluster} from '../test/harness/whole-cluster.js'
 import {Client, throughput} from './http.js'
@@ -117,10 +118,11 @@ function searchBody(query: Float32Array): Buffer {
   return Buffer.from(JSON.stringify({...at, limit: topK, fields: ['_id'], index_params: {efSearch}, vectors}))
 }
 
-/** Microseconds since the start of the process: of its main thread, which has the id of the process, and of all. */
+/** Microseconds since the start of the process: of its main thread, which has the id of the process, and of all, with those of its children. */
 export async function processorTime(pid: number | undefined): Promise<Cost> {
   const micros = async (thread: string) =>
     Number((await readFile(`/proc/${pid}/task/${thread}/schedstat`, 'utf8')).split(' ')[0]) / 1_000
   const times = await Promise.all((await readdir(`/proc/${pid}/task`)).map((thread) => micros(thread).catch(() => 0)))
-  return {thread: await micros(String(pid)), all: times.reduce((sum, time) => sum + time, 0)}
+  const ofChildren = await Promise.all(childrenOf(pid).map(async (child) => (await processorTime(child)).all))
+  return {thread: await micros(String(pid)), all: [...times, ...ofChildren].reduce((sum, time) => sum + time, 0)}
 }

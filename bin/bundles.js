@@ -1,7 +1,8 @@
 #!/usr/bin/env node
 /**
  * Puts what the most frequent commands load into a few files for each, in `dist/bundles`, as part of every build. Node.js
- * needs about a millisecond for each file that it loads: a server has some 700 of them, and `health` 200.
+ * needs about a millisecond for each file that it loads: a server has some 700 of them, and `health` 200. The program of
+ * the engine process becomes one file too.
  *
  * Packages are not included: they stay as npm installed them, so that `npm audit fix` reaches them.
  */
@@ -14,7 +15,22 @@ const root = join(dirname(fileURLToPath(import.meta.url)), '..')
 const bundles = join(root, 'dist', 'bundles')
 const commands = [['node', 'start'], ['node', 'list'], ['partitions', 'list'], ['health']]
 rmSync(bundles, {recursive: true, force: true})
-await Promise.all(commands.map(bundle))
+const options = {
+  bundle: true,
+  packages: 'external',
+  platform: 'node',
+  format: 'esm',
+  target: 'node20',
+  sourcemap: 'linked',
+  sourcesContent: false,
+  legalComments: 'none',
+  logLevel: 'warning',
+}
+const engine = join('src', 'engine-process')
+await Promise.all([
+  ...commands.map(bundle),
+  build({entryPoints: [join(root, engine, 'main.ts')], outfile: join(root, 'dist', engine, 'bundle.js'), ...options}),
+])
 
 function bundle(words) {
   return build({
@@ -28,15 +44,7 @@ function bundle(words) {
     },
     outdir: join(bundles, words.join('-')),
     entryNames: 'main',
-    bundle: true,
     splitting: true,
-    packages: 'external',
-    platform: 'node',
-    format: 'esm',
-    target: 'node20',
-    sourcemap: 'linked',
-    sourcesContent: false,
-    legalComments: 'none',
-    logLevel: 'warning',
+    ...options,
   })
 }

@@ -26,6 +26,7 @@ const layers: readonly (readonly string[])[] = [
   ['requests', 'metrics'],
   ['backup'],
   ['rpc'],
+  ['engine-process'],
   ['ps', 'master', 'router'],
   ['http'],
   ['node'],
@@ -43,6 +44,7 @@ const onlyThroughAdmin = [
   'metrics',
   'backup',
   'rpc',
+  'engine-process',
   'ps',
   'master',
   'router',
@@ -56,7 +58,7 @@ const owners: Readonly<Record<string, RegExp>> = {
   aws4fetch: /^src\/backup\/s3-store\.ts$/,
   '@zvec/zvec': /^src\/engine\/zvec[^/]*\.ts$/,
   'prom-client': /^src\/metrics\//,
-  koffi: /^src\/env\/(?:memory-release|abrupt-exit)\.ts$/,
+  koffi: /^src\/env\/(?:memory-release|skip-syncs)\.ts$/,
   lmdb: /^src\/meta\/embedded\//,
   fastify: /^src\/http\//,
   '@iarna/toml': /^src\/config\/toml-syntax\.ts$/,
@@ -81,12 +83,14 @@ const outsideAccess: Readonly<Record<string, RegExp>> = {
 const accessExceptions: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   clock: {
     'src/engine/successor.ts': 'gives way between two writes of zvec, which no simulation runs',
+    'src/engine/zvec-engine.ts': 'gives way between two seals of zvec, which no simulation runs',
     'src/engine/zvec-reads.ts': 'waits for threads of zvec, which no simulation runs',
     'src/cli/repl/terminal-gate.ts': 'restores keyboard input after Node’s own listener has run',
     'src/node/etcd-supervisor.ts':
       'limits the time of an HTTP request to a real child process, which no simulation runs',
   },
   disk: {
+    'src/engine-process/main.ts': 'waits for the end of its standard input',
     'src/engine/directory-image.ts': 'zvec owns the files of its directory and needs real paths',
     'src/engine/zvec-creation.ts': 'zvec owns the files of its directory and needs real paths',
     'src/engine/zvec-generation.ts': 'zvec owns the files of its directory and needs real paths',
@@ -95,6 +99,8 @@ const accessExceptions: Readonly<Record<string, Readonly<Record<string, string>>
     'src/node/roles.ts': 'reads the program’s own version from its package.json',
   },
   network: {
+    'src/engine-process/engine-process.ts': 'has pipes to a real child process, which no simulation runs',
+    'src/engine-process/main.ts': 'opens its end of such a pipe',
     'src/node/etcd-spec.ts': 'only checks whether a text is an IP address',
     'src/node/etcd-supervisor.ts': 'checks which ports are free for a real child process',
   },

@@ -18,7 +18,6 @@ import {everyRole, type RoleName} from '../../src/config/key.js'
 import type {ConfigFinding} from '../../src/config/loaded.js'
 import {type StartPlace, serverData, serversMax, startData} from '../../src/config/own-servers.js'
 import {type NodeId, nodeId} from '../../src/entity/ids.js'
-import {skipNativeCleanupAtExit} from '../../src/env/abrupt-exit.js'
 import {isDetached, tellProgress} from '../../src/env/detached.js'
 import {writePrivately} from '../../src/env/private-file.js'
 import {SystemdUnit, supervisionOf} from '../../src/env/systemd.js'
@@ -203,7 +202,6 @@ A partition server keeps the node id of its data directory; a new server gets th
   ): Result<ReadyNode> {
     const afterwards = async () => {
       const end = await Promise.race([signals.first, node.failed])
-      if (typeof end !== 'string') skipNativeCleanupAtExit()
       unit.stopping()
       this.#tell(typeof end === 'string' ? `${end}: stopping` : `stopping: ${end.message}`)
       await node.stop()

@@ -2,13 +2,13 @@
  * Copies and measures engine directories. It uses `node:fs` directly, because zvec owns the files of its directory and
  * needs real paths.
  */
-import {copyFile, lstat, mkdir, open, readdir, rm} from 'node:fs/promises'
+import {copyFile, lstat, mkdir, readdir, rm} from 'node:fs/promises'
 import {join} from 'node:path'
 
 /** zvec may remove files while they are copied; the copy is then started again. */
 const attemptsMax = 3
 
-/** Copies a directory durably. `target` must not exist. */
+/** Copies a directory, not durably. `target` must not exist. */
 export async function copyDirectory(source: string, target: string): Promise<void> {
   for (let attempt = 1; ; attempt++) {
     try {
@@ -26,20 +26,7 @@ async function copyInto(source: string, target: string): Promise<void> {
   for (const entry of await readdir(source, {withFileTypes: true})) {
     const [from, to] = [join(source, entry.name), join(target, entry.name)]
     if (entry.isDirectory()) await copyInto(from, to)
-    else {
-      await copyFile(from, to)
-      await sync(to)
-    }
-  }
-  await sync(target)
-}
-
-async function sync(path: string): Promise<void> {
-  const handle = await open(path, 'r')
-  try {
-    await handle.sync()
-  } finally {
-    await handle.close()
+    else await copyFile(from, to)
   }
 }
 

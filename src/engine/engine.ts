@@ -1,10 +1,10 @@
 /**
- * The interface between a replica and its vector engine. The implementation is zvec (`zvec-engine.ts`); the simulator
- * uses a model engine behind the same interface.
+ * The interface between a replica and its vector engine. The implementation is zvec (`zvec-engine.ts`), which a server
+ * reaches in another process (`../engine-process`); the simulator uses a model engine behind the same interface.
  *
  * An engine is derived state: the log and the checkpoints are authoritative. It guarantees no durability beyond
- * `checkpoint`. One replica uses it, which calls writes in log order and never concurrently. Reads may run at any time,
- * off the event loop; for a document that is written meanwhile they return one of its versions. All arguments were
+ * `checkpoint`. One replica uses it, which calls writes in log order; they and `docids` take effect in the order of the
+ * calls. Reads may run at any time; for a document that is written meanwhile they return one of its versions. All arguments were
  * validated before (finite vectors of the right dimension, values of the field's type), so an engine asserts them
  * instead of checking.
  */
@@ -128,17 +128,29 @@ export interface BuildOptions {
   readonly onlyStructure?: boolean
 }
 
-export interface VectorEngine {
-  /** Resolves when `upsert` does not have to wait for running reads. Absent if it never has to. */
-  prepareWrite?(): Promise<void>
+export interface IndexChanges {
+  readonly add: readonly IndexSpec[]
+  readonly remove: readonly string[]
+}
+
+type Awaitable<T> = T | Promise<T>
+
+/** An engine as its replica uses it, in this process or in another one. */
+export interface ReplicaEngine {
+  /** Why the engine is lost and must be opened again from a checkpoint; null or absent while it works. */
+  readonly failure?: Error | null
+  /** Whether calls have been waiting for seconds without any answer. */
+  readonly isUnresponsive?: boolean
+  /** Whether `status` may lack changes. */
+  readonly isStatusStale?: boolean
   /** Inserts documents or replaces them completely; at most `writeBatchMax` in one call. */
-  upsert(documents: readonly StoredDocument[]): void
+  upsert(documents: readonly StoredDocument[]): Awaitable<void>
   /** Returns how many of the ids existed; unknown ones are ignored. */
-  delete(ids: readonly string[]): number
+  delete(ids: readonly string[]): Awaitable<number>
   /** Returns the docids of the ids that exist; cheap, for distinguishing inserts from updates. */
-  docids(ids: readonly string[]): ReadonlyMap<string, number>
+  docids(ids: readonly string[]): Awaitable<ReadonlyMap<string, number>>
   /** Returns the documents that exist. */
-  fetch(ids: readonly string[], projection: Projection): ReadonlyMap<string, StoredDocument>
+  fetch(ids: readonly string[], projection: Projection): Awaitable<ReadonlyMap<string, StoredDocument>>
   /** Returns the documents in docid order. */
   query(query: FilterQuery): Promise<StoredDocument[]>
   /** Returns the first documents of a range that match. The cost does not depend on the documents before `from`. */
@@ -149,16 +161,15 @@ export interface VectorEngine {
   /** Returns at most `limit` documents with a docid in [from, to), in docid order. */
   scan(from: number, to: number, limit: number, projection: Projection): Promise<StoredDocument[]>
   status(): EngineStatus
+  /** Resolves when `status` includes all changes that were made before the call. Absent if it always does. */
+  refreshStatus?(): Promise<void>
   /** Indexes the documents that are not indexed yet; resolves when done. Writes and reads continue meanwhile. */
   buildIndex(options?: BuildOptions): Promise<void>
   /**
    * Adds or drops indexes. During the change of a scalar index, filters on its field scan; a changed vector index takes
    * effect with the next build.
    */
-  changeIndexes(
-    space: Space,
-    change: {readonly add: readonly IndexSpec[]; readonly remove: readonly string[]},
-  ): Promise<void>
+  changeIndexes(space: Space, changes: IndexChanges): Promise<void>
   /**
    * Copies a consistent image into `directory`, which must not exist; durable on return. The caller must prevent writes
    * meanwhile. Waits for a running index build, so it should be called before one.
@@ -168,7 +179,20 @@ export interface VectorEngine {
   close(): Promise<void>
 }
 
+/** An engine in this process, which writes and fetches on the calling thread. */
+export interface VectorEngine extends ReplicaEngine {
+  /** Resolves when `upsert` does not have to wait for running reads. Absent if it never has to. */
+  prepareWrite?(): Promise<void>
+  upsert(documents: readonly StoredDocument[]): void
+  delete(ids: readonly string[]): number
+  docids(ids: readonly string[]): ReadonlyMap<string, number>
+  fetch(ids: readonly string[], projection: Projection): ReadonlyMap<string, StoredDocument>
+}
+
 /** Opens the engine in a directory, or creates it there. Throws DATA_CORRUPT if the existing files do not open. */
+export type OpenReplicaEngine = (directory: string, space: Space) => Promise<ReplicaEngine>
 export type OpenEngine = (directory: string, space: Space) => Promise<VectorEngine>
 
 export const writeBatchMax = 100
+/** Limit on the hits of a text search. */
+export const textHitsMax = 10_000

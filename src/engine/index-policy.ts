@@ -8,7 +8,8 @@
  * build: 100 beside 100,000 of 128 dimensions take 1.3 s to index and 10 µs to scan. Single writes every few seconds
  * would look like an end of writing each time, so builds for a short tail take a limited share of the time.
  *
- * A build also frees the disk space of deleted and replaced documents, so many of them justify one too.
+ * A build also frees the disk space of deleted and replaced documents, so many of them justify one too. But if the
+ * same documents are replaced again and again, each build is soon in vain, so such builds take a limited share of the time as well.
  */
 import {isScalarIndexType} from '../entity/field.js'
 import type {Space} from '../entity/space.js'
@@ -32,6 +33,8 @@ export interface IndexingState {
   readonly quiet: boolean
   /** Whether the last build is long ago, compared with its duration. */
   readonly rested: boolean
+  /** Whether the last build freed many obsolete rows. */
+  readonly wasWasteful: boolean
 }
 
 /** Builds for a short tail take at most this share of the time, unless that would delay them by more than `restMsMax`. */
@@ -57,6 +60,8 @@ const tailRowsMax = 50_000
 const obsoleteMin = 1_000
 /** zvec frees the space of obsolete rows if they are 30 % of all. */
 const obsoleteShare = 0.35
+/** Scans pass over obsolete rows too, so a build does not wait with this many. */
+const obsoleteMax = 200_000
 
 /** Whether a build would free the space of deleted and replaced documents. */
 export function isWasteful({documents, obsolete}: Pick<EngineStatus, 'documents' | 'obsolete'>): boolean {
@@ -64,32 +69,35 @@ export function isWasteful({documents, obsolete}: Pick<EngineStatus, 'documents'
 }
 
 export function shouldBuild(state: IndexingState): boolean {
-  const {documents, indexed, trainingThreshold, automatic, refreshIntervalMs, quiet, rested} = state
+  const {documents, indexed, obsolete, trainingThreshold, automatic, refreshIntervalMs, quiet, rested, wasWasteful} =
+    state
   const tail = documents - indexed
   if (!automatic || refreshIntervalMs < 0) return false
-  if (isWasteful(state)) return true
+  if (isWasteful(state)) return rested || !wasWasteful || tail >= tailRowsMax || obsolete >= obsoleteMax
   if (tail <= 0 || documents < trainingThreshold) return false
   const isCheap = documents <= documentsCheap || tail >= documents * handfulShare
   if (quiet && isCheap && (rested || tail >= documents * tailShare)) return true
   return tail >= Math.min(tailRowsMax, Math.max(tailRowsMin, documents * tailShare))
 }
 
+export type IndexDue = (status: EngineStatus, lastBuild: Pick<IndexingState, 'rested' | 'wasWasteful'>) => boolean
+
 /**
  * Returns a predicate for one replica. It must be called once per refresh interval, because it compares the status with
  * that of the previous call.
  */
-export function indexDue(space: Space): (status: EngineStatus, rested: boolean) => boolean {
+export function indexDue(space: Space): IndexDue {
   const vectorIndexes = indexesOf(space).filter(({type}) => !isScalarIndexType(type))
   const types = vectorIndexes.map(({type, params}) => ({type: vectorIndexType(type), params}))
   const trainingThreshold = Math.max(0, ...types.map(({type, params}) => type.trainingThreshold(params)))
   const automatic = types.some(({type}) => type.automatic) || textFieldsOf(space).size > 0
   const refreshIntervalMs = space.refresh_interval ?? 0
   let seen = {documents: -1, indexed: -1}
-  return ({documents, indexed, obsolete, indexStatus}, rested) => {
+  return ({documents, indexed, obsolete, indexStatus}, lastBuild) => {
     const quiet = documents === seen.documents && indexed === seen.indexed
     seen = {documents, indexed}
     if (indexStatus === 1) return false
-    const progress = {documents, indexed, obsolete, quiet, rested}
+    const progress = {documents, indexed, obsolete, quiet, ...lastBuild}
     return shouldBuild({...{trainingThreshold, automatic, refreshIntervalMs}, ...progress})
   }
 }

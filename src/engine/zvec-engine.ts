@@ -14,6 +14,7 @@
  */
 
 import {rename, rm} from 'node:fs/promises'
+import {setTimeout as pause} from 'node:timers/promises'
 import type {ZVecCollection} from '@zvec/zvec'
 import type {StoredDocument} from '../entity/document.js'
 import type {Space} from '../entity/space.js'
@@ -60,6 +61,8 @@ import {readsMax, startZvec} from './zvec-threads.js'
  */
 const recentMax = 32_768
 
+const sealPauseMs = 5
+
 /** A text search counts the documents if there are at most this many, which takes 1 ms. */
 const countedMax = 50_000
 
@@ -89,6 +92,8 @@ class ZvecEngine implements VectorEngine {
   #textTail = 0
   /** Docids of the documents written since the last segment was sealed. */
   readonly #recent = new Map<string, number>()
+  /** The number of these writes; a document that is written twice has two rows. */
+  #recentRows = 0
   #ceiling = 0
   /** zvec's last statistics; null if something has changed since. */
   #counted: ZVecCollection['stats'] | null = null
@@ -123,13 +128,13 @@ class ZvecEngine implements VectorEngine {
   }
 
   async prepareWrite(): Promise<void> {
-    if (this.#recent.size + writeBatchMax > recentMax) await this.#sealAlone()
+    if (this.#recentRows + writeBatchMax > recentMax) await this.#sealAlone()
   }
 
   upsert(documents: readonly StoredDocument[]): void {
     assert(documents.length <= writeBatchMax, `at most ${writeBatchMax} documents at a call`)
     if (documents.length === 0) return
-    if (this.#recent.size + documents.length > recentMax) this.#seal()
+    if (this.#recentRows + documents.length > recentMax) this.#seal()
     const statuses = this.collection.upsertSync(documents.map((document) => rowOf(document, this.columns)))
     const refused = statuses.find(({ok}) => !ok)
     assert(refused === undefined, `zvec takes what was validated, not: ${refused?.message}`)
@@ -138,6 +143,7 @@ class ZvecEngine implements VectorEngine {
     this.#documentsAtMost += documents.length
     this.#wordCounts.written(documents.length)
     this.#textTail += documents.length
+    this.#recentRows += documents.length
     this.#watch.upserted(documents)
     for (const {id, docid} of documents) {
       this.#recent.set(id, docid)
@@ -238,7 +244,6 @@ class ZvecEngine implements VectorEngine {
 
   status(): EngineStatus {
     const {docCount: documents, indexCompleteness} = this.#count()
-    this.#measuring ??= this.#measure()
     const {isOutdated} = this.#live
     const shares = this.columns.vectors.map(({name, field}) =>
       this.#live.planOf(field)?.structure.kind === 'FLAT' ? 1 : (indexCompleteness[name] ?? 0),
@@ -262,6 +267,12 @@ class ZvecEngine implements VectorEngine {
       bytesOnDisk: this.#bytesOnDisk,
       obsolete: this.#obsolete,
     }
+  }
+
+  /** Only the size on disk needs this. */
+  refreshStatus(): Promise<void> {
+    this.#measuring ??= this.#measure()
+    return this.#measuring
   }
 
   /** To count, zvec walks over its rows on the calling thread: 23 µs for each 1,000 documents. */
@@ -301,6 +312,7 @@ class ZvecEngine implements VectorEngine {
     for (const {field} of retyped) live.requireCompression(field)
   }
 
+  /** The copy is not durable yet: the server syncs it (`../engine-process/remote-engine.ts`). */
   async checkpoint(directory: string): Promise<void> {
     while (this.#building !== null) await this.#building
     // an unsealed copy would hold wrong vectors for documents that were written during an index build
@@ -359,10 +371,15 @@ class ZvecEngine implements VectorEngine {
 
   async #optimize(): Promise<void> {
     const live = this.#live
-    const {textTail, optimized} = await live.alone(() => {
-      this.#recent.clear()
+    await live.alone(() => {
       const rewritten = live.split()
       if (rewritten !== null) this.#watch.upserted([rewritten])
+    })
+    // Reads that waited for one seal do not wait for the next one too.
+    await pause(sealPauseMs)
+    const {textTail, optimized} = await live.alone(() => {
+      this.#forgetRecent()
+      live.seal()
       return {textTail: this.#textTail, optimized: live.zvec.optimize()}
     })
     await optimized
@@ -388,7 +405,7 @@ class ZvecEngine implements VectorEngine {
       this.#successor = null
     }
     this.#live = next
-    this.#recent.clear()
+    this.#forgetRecent()
     this.#retired = present.retire()
   }
 
@@ -400,7 +417,12 @@ class ZvecEngine implements VectorEngine {
   #seal(): void {
     if (this.#building !== null) return
     this.#live.seal()
+    this.#forgetRecent()
+  }
+
+  #forgetRecent(): void {
     this.#recent.clear()
+    this.#recentRows = 0
   }
 
   async #findCeiling(): Promise<number> {

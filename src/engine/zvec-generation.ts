@@ -12,7 +12,6 @@ import {isDeepStrictEqual} from 'node:util'
 import {type ZVecCollection, ZVecCreateAndOpen, ZVecOpen} from '@zvec/zvec'
 import type {StoredDocument} from '../entity/document.js'
 import type {Space} from '../entity/space.js'
-import {skipNativeCleanupAtExit} from '../env/abrupt-exit.js'
 import {CodedError} from '../errors/coded-error.js'
 import {type Columns, columnsOf, docidColumn, type VectorColumn} from './columns.js'
 import {emptyDirectory} from './directory-image.js'
@@ -116,8 +115,8 @@ export class ZvecGeneration {
   }
 
   /**
-   * Ensures that the documents to be indexed are in at least two segments, by writing one document again between two
-   * seals. Returns that document; null if there is none.
+   * Ensures that the documents to be indexed are in at least two segments after the next seal: it seals, and writes one
+   * document again. Returns that document; null if there is none.
    *
    * zvec 0.7.0 assigns vectors to the wrong documents when it indexes a single segment from which documents were
    * deleted or updated: with 250 documents, one update and `optimize` left 245 with the vector of a neighbour. With two
@@ -134,19 +133,13 @@ export class ZvecGeneration {
     if (row === undefined) return null
     const document = reader.read(row)
     this.zvec.upsertSync([rowOf(document, this.columns)])
-    this.seal()
     return document
   }
 
   /** Refuses new reads, waits for the running ones, and closes the collection. */
   async close(): Promise<void> {
     await this.#rowReads.close()
-    try {
-      this.zvec.closeSync()
-    } catch (thrown) {
-      skipNativeCleanupAtExit()
-      throw thrown
-    }
+    this.zvec.closeSync()
   }
 
   /**

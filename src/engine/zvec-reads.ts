@@ -11,10 +11,11 @@ import type {StoredDocument} from '../entity/document.js'
 import {type Columns, docidColumn, longIdColumn, noText} from './columns.js'
 import type {Projection} from './engine.js'
 import {both, type EngineFilter, everything, filteredColumns, filterText} from './filter/engine-filter.js'
+import {InlineBudget, inlineAllowanceMs} from './inline-budget.js'
 import type {ReadGate} from './read-gate.js'
 import type {Caller, EngineReader} from './read-turns.js'
 import {areWhole, docidOf, RowReader} from './zvec-rows.js'
-import {givingWay, readTurns} from './zvec-threads.js'
+import {cores, givingWay, readTurns} from './zvec-threads.js'
 
 /** zvec refuses to return more rows. */
 export const rowsMax = 100_000
@@ -38,6 +39,11 @@ const rareShare = 32
  * one before, half a second in total.
  */
 const attemptsMax = 30
+
+/** zvec has made the objects of its rows on this thread before anybody could measure that; it takes about this long for each. */
+const [rowMs, vectorRowMs] = [0.004, 0.03]
+/** A scan of this many documents with 128 dimensions takes 20 ms. */
+const inlineScanMax = 200_000
 
 /** The columns that zvec returns for each row. */
 export type RowColumns = Required<Pick<ZVecQuery, 'outputFields' | 'includeVector'>>
@@ -86,19 +92,25 @@ export class ZvecReads {
     private readonly state: ColumnState,
     /** The request that reads; null if every read is a request of its own. */
     private readonly reader: EngineReader | null = null,
+    private readonly inline = new InlineBudget(),
   ) {}
 
   /** The same reads, which take turns with those of other requests, and end when the caller has gone. */
   of(caller: Caller | null = null): ZvecReads {
-    return new ZvecReads(this.collection, this.columns, this.gate, this.state, {caller, turns: 0})
+    return new ZvecReads(this.collection, this.columns, this.gate, this.state, {caller, turns: 0}, this.inline)
   }
 
   rows(query: RowQuery): Promise<ZVecDoc[]> {
     const read = () => this.gate.run(() => this.#query(query))
     const share = this.reader?.caller?.share
     if (this.reader === null || !share?.hasSmallRequests) return read()
-    // The caller processes the rows in a step of its own, so that small requests are answered first.
-    return givingWay.run(this.reader, read).finally(() => share.step())
+    return givingWay.run(this.reader, async () => {
+      const rows = await read()
+      share.charge(rows.length * (query.includeVector ? vectorRowMs : rowMs))
+      // The caller processes the rows in a step of its own, so that small requests are answered first.
+      await share.step()
+      return rows
+    })
   }
 
   /** Runs within the gate, so no index is added or dropped between writing the filter and using it. */
@@ -106,7 +118,7 @@ export class ZvecReads {
     const {filter = everything, ...unfiltered} = query
     const asked = filter.length === 0 ? unfiltered : {filter: filterText(filter, this.state.isIndexed), ...unfiltered}
     try {
-      const rows = await readTurns.run(this.reader ?? {caller: null, turns: 0}, () => this.collection.query(asked))
+      const rows = await readTurns.run(this.reader ?? {caller: null, turns: 0}, () => this.#ask(asked))
       if (areWhole(rows, query.outputFields ?? []) || attempts >= attemptsMax) return rows
     } catch (thrown) {
       if (isOvertaken(thrown) && attempts < attemptsMax) {
@@ -117,6 +129,25 @@ export class ZvecReads {
       return this.#query({...query, filter: [...filter, onRows]}, attempts)
     }
     return this.#query(query, attempts + 1)
+  }
+
+  async #ask(query: ZVecQuery): Promise<ZVecDoc[]> {
+    if (!this.#mayBeShort(query)) return this.collection.query(query)
+    // Calls that arrived together with this one begin their reads first, so that they are counted.
+    await null
+    const allowanceMs = inlineAllowanceMs(readTurns.running, cores)
+    const isInline = this.inline.allowsInline
+    const begunMs = performance.now()
+    const rows = isInline ? this.collection.querySync(query) : await this.collection.query(query)
+    this.inline.note(performance.now() - begunMs, allowanceMs, isInline)
+    return rows
+  }
+
+  /** Only the first search of a small request qualifies, and only if it cannot be a scan of many documents. */
+  #mayBeShort({vector, filter, params}: ZVecQuery): boolean {
+    if (vector === undefined || this.reader?.turns !== 1 || this.reader.caller?.share !== undefined) return false
+    const mayScan = filter !== undefined || (params as {isLinear?: boolean} | undefined)?.isLinear === true
+    return !mayScan || this.state.ceiling() <= inlineScanMax
   }
 
   /**

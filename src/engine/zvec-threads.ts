@@ -15,7 +15,7 @@ import {availableParallelism, setPriority} from 'node:os'
 import {ZVecInitialize, ZVecLogLevel} from '@zvec/zvec'
 import {ReadTurns} from './read-turns.js'
 
-const cores = availableParallelism()
+export const cores = availableParallelism()
 const libuvThreads = Number(process.env.UV_THREADPOOL_SIZE) || 4
 export const readsMax = Math.min(2 * cores, Math.ceil(libuvThreads / 2))
 /** Limit on waiting reads; above it a read is refused. */

@@ -58,8 +58,8 @@ export interface Disk {
   syncTree(directory: string): Promise<void>
   syncDirectory(path: string): Promise<void>
   space(path: string): Promise<{totalBytes: number; freeBytes: number; device?: number}>
-  /** Returns the files that this process has open; null if the system does not tell, or if none is a real one. */
-  openFiles(): OpenFiles | null
+  /** Returns the files that a process has open, by default this one; null if the system does not tell, or if none is a real one. */
+  openFiles(pid?: number): OpenFiles | null
   /** Locks the directory against all other processes, and creates it if necessary. Throws DATA_DIR_LOCKED. */
   lock(directory: string): Promise<DirectoryLock>
 }
@@ -109,10 +109,15 @@ export const systemDisk: Disk = {
     const [{blocks, bavail, bsize}, {dev}] = await Promise.all([statfs(path), stat(path)])
     return {totalBytes: blocks * bsize, freeBytes: bavail * bsize, device: dev}
   },
-  openFiles() {
-    if (process.platform !== 'linux') return null
-    const limit = /^Max open files +(\d+)/m.exec(readFileSync('/proc/self/limits', 'utf8'))?.[1]
-    return limit === undefined ? null : {open: readdirSync('/proc/self/fd').length, limit: Number(limit)}
+  openFiles(pid) {
+    const folder = `/proc/${pid ?? 'self'}`
+    try {
+      const limit = /^Max open files +(\d+)/m.exec(readFileSync(`${folder}/limits`, 'utf8'))?.[1]
+      return limit === undefined ? null : {open: readdirSync(`${folder}/fd`).length, limit: Number(limit)}
+    } catch {
+      // The system has no /proc, or the process has ended.
+      return null
+    }
   },
   lock: lockDirectory,
 }

@@ -89,6 +89,16 @@ export const families = {
     help: 'Replicas on the disks of a server that it has not opened.',
     labels: ['node'],
   },
+  vearch_engine_crashes_total: {
+    type: 'counter',
+    help: 'Engine processes that have crashed or were killed.',
+    labels: [],
+  },
+  vearch_engine_resident_memory_bytes: {
+    type: 'gauge',
+    help: 'Resident memory of the engine processes, on Linux.',
+    labels: [],
+  },
   vearch_quarantined_bytes: {type: 'gauge', help: 'Bytes in quarantine at a partition server.', labels: ['node']},
   vearch_disk_size_bytes: {
     type: 'gauge',

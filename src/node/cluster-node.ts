@@ -15,8 +15,10 @@ import {collectorUrl} from '../config/collector-url.js'
 import type {Config} from '../config/config.js'
 import type {RoleName} from '../config/key.js'
 import {serverConfig} from '../config/own-servers.js'
+import {RemoteEngines} from '../engine-process/remote-engines.js'
 import type {NodeId} from '../entity/ids.js'
 import type {Env} from '../env/env.js'
+import {collectHeapRarely} from '../env/heap-growth.js'
 import {MemoryRelease} from '../env/memory-release.js'
 import {nodeRequest} from '../env/net/node-request.js'
 import type {OwnProcess} from '../env/own-process.js'
@@ -34,6 +36,7 @@ import {httpPorts} from './node-ports.js'
 import {nodeTls} from './node-tls.js'
 import type {NodeTracing} from './node-tracing.js'
 import {ownMaster} from './own-master.js'
+import {engineMetrics} from './role-metrics.js'
 import {type NodeParts, type SharedPort, startMaster, startPartitionServer, startRouter, version} from './roles.js'
 import {type NodeStep, StartStack} from './start-stack.js'
 import {type NodeWait, StartWaits} from './start-waits.js'
@@ -114,8 +117,11 @@ export async function startNode(given: NodeOptions): Promise<RunningNode> {
     const request = nodeRequest(httpTls?.dial ?? null)
     const tracing = await startTracing(env, config)
     if (tracing !== null) stack.push('tracer', () => tracing.stop())
+    const engines = new RemoteEngines(env)
+    stack.push('engines', () => engines.stop())
+    if (roles.includes('ps')) monitoring.metrics.addSource(engineMetrics(engines, env.disk))
     const parts: NodeParts = {
-      ...{config, env, process, environment, store, keys, rpc, direct, tls, httpTls, request},
+      ...{config, env, process, environment, store, keys, rpc, direct, engines, tls, httpTls, request},
       ...{stack, monitoring, tracing, fail},
     }
     const addresses: string[] = []
@@ -127,6 +133,7 @@ export async function startNode(given: NodeOptions): Promise<RunningNode> {
     if (roles.includes('router'))
       addresses.push(await startRouter(parts, {console: options.console?.(parts) ?? null, shared: options.shared}))
     if (process !== undefined) {
+      collectHeapRarely()
       const release = new MemoryRelease(env)
       release.start()
       stack.push('memory', async () => release.stop())

@@ -1,6 +1,9 @@
 /** Where the metrics of each role come from. */
+
+import type {RemoteEngines} from '../engine-process/remote-engines.js'
 import type {DbId, NodeId} from '../entity/ids.js'
 import type {Clock} from '../env/clock.js'
+import type {Disk} from '../env/disk.js'
 import type {Master} from '../master/master.js'
 import type {MetaRepository} from '../meta/repository.js'
 import type {MetricSample, MetricSource} from '../metrics/metrics.js'
@@ -28,6 +31,7 @@ export function serverMetrics(
     const {partitions, nodeId, logStatistics, registrationAgeMs} = server
     if (partitions === null || nodeId === null) return
     const node = String(nodeId)
+    await partitions.refreshStatus()
     const replicas = partitions.opened()
     const unnamed = new Set(replicas.map(({space}) => space.db_id).filter((id) => !dbNames.has(id)))
     await Promise.all([...unnamed].map(readName))
@@ -47,6 +51,22 @@ export function serverMetrics(
     if (logStatistics === null) return
     sample('vearch_log_changes_total', logStatistics.changes, {node})
     sample('vearch_log_syncs_total', logStatistics.syncs, {node})
+  }
+}
+
+export function engineMetrics(engines: RemoteEngines, disk: Pick<Disk, 'readFile'>): MetricSource {
+  const residentBytes = async (pid: number) => {
+    const status = await disk.readFile(`/proc/${pid}/status`).catch(() => null)
+    return 1_024 * Number(/^VmRSS:\s+(\d+)/m.exec(new TextDecoder().decode(status ?? undefined))?.[1] ?? 0)
+  }
+  return async (sample) => {
+    const sizes = await Promise.all(engines.pids.map(residentBytes))
+    sample('vearch_engine_crashes_total', engines.crashes, {})
+    sample(
+      'vearch_engine_resident_memory_bytes',
+      sizes.reduce((sum, size) => sum + size, 0),
+      {},
+    )
   }
 }
 

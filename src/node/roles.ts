@@ -2,8 +2,8 @@
 import {readFileSync} from 'node:fs'
 import {join} from 'node:path'
 import type {Config, MasterConfig} from '../config/config.js'
-import {openZvecEngine} from '../engine/zvec-engine.js'
 import {probeEngine} from '../engine/zvec-probe.js'
+import type {RemoteEngines} from '../engine-process/remote-engines.js'
 import type {NodeId} from '../entity/ids.js'
 import type {BuildVersion} from '../entity/server.js'
 import type {Env} from '../env/env.js'
@@ -47,6 +47,8 @@ export interface NodeParts {
   readonly rpc: RpcClient
   /** As `rpc`, but for the partition servers of this process without the way over the network. */
   readonly direct: DirectCalls
+  /** The engines of all partition servers of this process. */
+  readonly engines: RemoteEngines
   /** Used for all connections between nodes. */
   readonly tls: Tls | undefined
   /** Used by masters and routers if they serve HTTPS. */
@@ -110,7 +112,8 @@ export async function startPartitionServer(
     listenHost: listenHost(config),
     tls,
     process,
-    openEngine: openZvecEngine,
+    openEngine: parts.engines.open,
+    enginePid: () => parts.engines.pids[0],
     probeEngine,
     namedId,
     onFatal: (error) => fail(toCodedError(error)),

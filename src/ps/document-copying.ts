@@ -132,7 +132,8 @@ export class DocumentCopying {
       const documents: Document[] = []
       for (let from = 0; from < changed.length; from += fetchMax) {
         if (from > 0) await nextTurn(clock)
-        documents.push(...state.engine.fetch(changed.slice(from, from + fetchMax), projection).values())
+        const fetched = await state.engine.fetch(changed.slice(from, from + fetchMax), projection)
+        documents.push(...fetched.values())
       }
       const present = new Set(documents.map(({id}) => id))
       const room = readMax - documents.length

@@ -1,21 +1,20 @@
 /**
- * Keeps partitions from using up the files that this process may open. Without a free one, the engine reports sound
- * data as damaged, and no client can connect.
+ * Keeps partitions from using up the files that the process of their engines may open. Without a free one, the engine
+ * reports sound data as damaged.
  */
-import type {Disk} from '../env/disk.js'
+import type {OpenFiles} from '../env/disk.js'
 import {CodedError} from '../errors/coded-error.js'
 
 /** What an open partition uses, with room for the segments that it gets while documents are written. */
 const filesEach = 24
-/** The share of the limit that connections, the log and other files keep. */
+/** The share of the limit that checkpoints, index builds and other work keep. */
 const othersShare = 0.1
 
 /** Partitions that are being opened, whose files are not open yet. */
 let opening = 0
 
-/** Runs `open` if there are files left for one more partition. Errors: PARTITION_RESOURCE_EXHAUSTED. */
-export async function withFilesLeft<T>(disk: Pick<Disk, 'openFiles'>, open: () => Promise<T>): Promise<T> {
-  const files = disk.openFiles()
+/** Runs `open` if `files` says that there are files left for one more partition. Errors: PARTITION_RESOURCE_EXHAUSTED. */
+export async function withFilesLeft<T>(files: OpenFiles | null, open: () => Promise<T>): Promise<T> {
   if (files === null) return await open()
   if (files.open + (opening + 1) * filesEach > files.limit * (1 - othersShare)) {
     throw new CodedError(

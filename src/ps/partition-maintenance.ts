@@ -6,7 +6,7 @@
  * that the build need not be repeated.
  */
 import type {BuildOptions, EngineStatus} from '../engine/engine.js'
-import {indexDue, isRested, isWasteful} from '../engine/index-policy.js'
+import {type IndexDue, indexDue, isRested, isWasteful} from '../engine/index-policy.js'
 import type {Space} from '../entity/space.js'
 import type {Clock} from '../env/clock.js'
 import type {Log} from '../env/log.js'
@@ -58,7 +58,7 @@ export class PartitionMaintenance {
   /** Whether the older checkpoint still has the rows that the last build has freed. */
   #isOlderWasteful = false
   /** The last index build, with its checkpoints. */
-  #lastBuild = {ms: 0, endedAt: 0}
+  #lastBuild = {ms: 0, endedAt: 0, wasWasteful: false}
   #running: Promise<void> | null = null
 
   constructor(private readonly parts: MaintenanceParts) {
@@ -106,11 +106,12 @@ export class PartitionMaintenance {
       const {state, checkpoints, events, clock} = this.parts
       await this.#checkpoint(false)
       // a build writes the indexed data anew
+      await state.engine.refreshStatus?.()
       const before = state.engine.status()
       await checkpoints.assertRoom(before.bytesOnDisk)
       const startedAt = clock.nowMs()
       this.#settledIndex = -1
-      events.info('partition.index.started', {documents: state.engine.status().documents, ...options})
+      events.info('partition.index.started', {documents: before.documents, ...options})
       this.#building = true
       try {
         await state.engine.buildIndex(options)
@@ -122,7 +123,7 @@ export class PartitionMaintenance {
       await this.#checkpoint(true)
       this.#isOlderWasteful ||= isWasteful(before)
       const endedAt = clock.nowMs()
-      this.#lastBuild = {ms: endedAt - startedAt, endedAt}
+      this.#lastBuild = {ms: endedAt - startedAt, endedAt, wasWasteful: isWasteful(before)}
     })
   }
 
@@ -165,7 +166,7 @@ export class PartitionMaintenance {
     }
     const now = this.parts.clock.nowMs()
     const rested = isRested(this.#lastBuild.ms, now - this.#lastBuild.endedAt)
-    const isDue = this.#policy.isDue(status, rested)
+    const isDue = this.#policy.isDue(status, {rested, wasWasteful: this.#lastBuild.wasWasteful})
     if (!isDue && rested && this.#policyCheckedIndex === appliedIndex) this.#settledIndex = appliedIndex
     this.#policyCheckedAt = now
     this.#policyCheckedIndex = appliedIndex
@@ -226,5 +227,5 @@ export class PartitionMaintenance {
 interface IndexPolicy {
   readonly space: Space
   readonly refreshIntervalMs: number
-  readonly isDue: (status: EngineStatus, rested: boolean) => boolean
+  readonly isDue: IndexDue
 }

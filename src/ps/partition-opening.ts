@@ -2,7 +2,7 @@
  * Opens a partition: restores its state from disk, starts its member of the raft group, and creates its maintenance.
  */
 import type {Config} from '../config/config.js'
-import type {OpenEngine} from '../engine/engine.js'
+import type {OpenReplicaEngine} from '../engine/engine.js'
 import type {NodeId, PartitionId} from '../entity/ids.js'
 import type {Space, SpaceConfig} from '../entity/space.js'
 import type {Env} from '../env/env.js'
@@ -53,8 +53,10 @@ export interface PartitionHost {
   readonly transfers: Pool
   /** Limits the reads of the log for replicas that are behind: `ps.raft_replica_concurrency`. */
   readonly catchingUp: Pool
-  readonly openEngine: OpenEngine
+  readonly openEngine: OpenReplicaEngine
   readonly probeEngine: ProbeEngine
+  /** The process that holds the files of engines; undefined or absent if that is this one, or if none runs. */
+  readonly enginePid?: (() => number | undefined) | undefined
   /** What damage to the shared log has cost the partitions; absent if the log was never damaged. */
   readonly damage?: LogDamage
   /** How long to wait for a partition that applies its log; null or absent for as long as that takes. */
@@ -110,10 +112,7 @@ export async function openPartition(
     image,
     (space) => writeSpaceFile(files, space, events),
     env,
-    async () => {
-      await room.wait()
-      await engine.prepareWrite?.()
-    },
+    () => room.wait(),
     id,
   )
   const snapshots = new PartitionSnapshots({

@@ -2,7 +2,7 @@
  * The reads that a replica answers from its engine. Values that came over the wire are checked here, because an engine
  * asserts its arguments and a client's mistake must not reach it.
  */
-import type {EngineStatus, Hit, Projection, TextFindings, TextSearch, VectorEngine} from '../engine/engine.js'
+import type {EngineStatus, Hit, Projection, ReplicaEngine, TextFindings, TextSearch} from '../engine/engine.js'
 import {compareScores, metricOf} from '../engine/metric.js'
 import type {Caller} from '../engine/read-turns.js'
 import type {SearchNotes} from '../engine/search-notes.js'
@@ -19,7 +19,7 @@ import {DocumentDigest} from './document-digest.js'
 import type {PartitionStateMachine} from './partition-state-machine.js'
 
 /**
- * An engine fetches documents on the event loop, at about 239 µs for a document with vectors, so they are fetched a few
+ * An engine fetches documents on its event loop, at about 239 µs for a document with vectors, so they are fetched a few
  * at a time.
  */
 const fetchChunk = 64
@@ -65,7 +65,7 @@ export class PartitionReads {
     this.#closed = true
   }
 
-  get #engine(): VectorEngine {
+  get #engine(): ReplicaEngine {
     if ((this.every ?? this).#closed) throw new CodedError('PARTITION_IS_CLOSED', '', {retryable: true})
     if (this.caller?.aborted) throw new CodedError('CANCELED', 'nobody waits for the read any more')
     return this.state.engine
@@ -99,7 +99,8 @@ export class PartitionReads {
   }
 
   /** Counting takes 23 ms for each million documents after a write. */
-  counts(): Pick<EngineStatus, 'documents' | 'indexed'> {
+  async counts(): Promise<Pick<EngineStatus, 'documents' | 'indexed'>> {
+    await this.#engine.refreshStatus?.()
     return this.#engine.status()
   }
 

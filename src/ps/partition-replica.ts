@@ -110,7 +110,8 @@ export class PartitionReplica {
         this.#superseded = new Error('a newer state came from another server')
       },
     }
-    const {source, restoredIndex, ...open} = await withFilesLeft(this.host.env.disk, () => openPartition(parts))
+    const files = this.host.env.disk.openFiles(this.host.enginePid?.())
+    const {source, restoredIndex, ...open} = await withFilesLeft(files, () => openPartition(parts))
     this.#open = open
     // They may have changed while the server was down. A replica serves before they are known.
     void this.settings.follow(async () => {
@@ -118,6 +119,7 @@ export class PartitionReplica {
       return this.stopped ? null : (current ?? null)
     })
     this.#neededFiles = await this.files.needed()
+    await this.refreshStatus()
     this.#events.info('partition.started', {
       source,
       restoredIndex,
@@ -305,14 +307,12 @@ export class PartitionReplica {
   }
 
   /** Lets another replica lead, because this one cannot take writes. */
-  resign(): void {
+  resign(reason: string): void {
     const now = this.host.env.clock.nowMs()
     if (this.failure !== null || now - this.#resignedAt < resignEveryMs) return
     if (this.leadership.leader !== this.host.nodeId) return
     this.#resignedAt = now
-    this.#events.info('partition.leader.resigned', {
-      reason: this.#deletedFile === null ? 'disk or memory is full' : 'its files were deleted',
-    })
+    this.#events.info('partition.leader.resigned', {reason})
     this.#opened().replica.resign()
   }
 
@@ -357,6 +357,10 @@ export class PartitionReplica {
     this.#noteReplay(this.#open)
     this.#freshness.isStalled(this.#open)
     this.#open.confirmation.note(this.#open.replica.report(), this.host.env.clock.nowMs())
+    if (this.#open.state.engine.isUnresponsive) {
+      this.resign('its engine does not answer')
+      return null
+    }
     // A checkpoint or an index build would open new files.
     if (this.#deletedFile !== null) return null
     // Entries that are not applied cannot be released. Without this condition checkpoints would be repeated without
@@ -382,7 +386,7 @@ export class PartitionReplica {
     if (this.stopped) return
     const isKnown = deleted === this.#deletedFile
     this.#deletedFile = deleted
-    if (deleted !== null) this.resign()
+    if (deleted !== null) this.resign('its files were deleted')
     if (isKnown) return
     if (deleted === null) this.#events.info('partition.files.back')
     else this.#events.error('partition.files.deleted', {path: deleted})
@@ -403,14 +407,24 @@ export class PartitionReplica {
     return leaderRecord(listed, this.#opened().replica.report(), this.host.config, this.settings.exhausted)
   }
 
+  /**
+   * Brings the figures of `info` up to date, and never rejects. Returns null if they are, or if the engine does not answer.
+   */
+  refreshStatus(): Promise<void> | null {
+    const engine = this.stopped ? undefined : this.#open?.state.engine
+    if (!engine?.isStatusStale || engine.isUnresponsive) return null
+    return engine.refreshStatus?.().catch(() => {}) ?? null
+  }
+
   info(detail: boolean): PartitionInfo {
     const diffMax = this.host.config.ps.raft_diff_count
     const opened = partitionInfo(this.id, this.#opened(), {diffMax, detailPath: detail ? this.files.root : null})
     const {backedUpBytes} = this.checkpoints
+    const isStalled = this.#freshness.isStalled(this.#opened()) || this.#opened().state.engine.isUnresponsive
     const info = {
       ...opened,
       ...(backedUpBytes === null ? {} : {backup_bytes: backedUpBytes}),
-      ...(this.#freshness.isStalled(this.#opened()) ? {stalled: true as const} : {}),
+      ...(isStalled ? {stalled: true as const} : {}),
     }
     return this.#deletedFile === null ? info : {...info, color: 'red', error: deletedWhileOpen(this.#deletedFile)}
   }

@@ -15,7 +15,7 @@
  * - A failed start closes everything that it opened and leaves the disk ready for the next start.
  */
 import type {Config} from '../config/config.js'
-import type {OpenEngine} from '../engine/engine.js'
+import type {OpenReplicaEngine} from '../engine/engine.js'
 import {type NodeId, type PartitionId, partitionId} from '../entity/ids.js'
 import {isUnderWay} from '../entity/replica-change.js'
 import type {Sentence} from '../entity/sentence.js'
@@ -72,8 +72,10 @@ export interface PartitionServerParts {
   readonly tls?: Tls | undefined
   /** For operators on other machines; absent if the server runs within another program. */
   readonly process?: OwnProcess | undefined
-  readonly openEngine: OpenEngine
+  readonly openEngine: OpenReplicaEngine
   readonly probeEngine: ProbeEngine
+  /** As in `PartitionHost`. */
+  readonly enginePid?: () => number | undefined
   /** The node id for a new server; it gets the next free one if absent. */
   readonly namedId?: NodeId | undefined
   /** Size of each file of the log; the log's own default applies if absent. */
@@ -357,7 +359,7 @@ export class PartitionServer {
     const orphans = partitions.orphans().length
     const replaying = partitions.opened().filter(({hasCaughtUp}) => !hasCaughtUp).length
     const late = replaying === 0 ? '' : `, ${replaying} still applying their log`
-    const files = this.parts.env.disk.openFiles()
+    const files = this.parts.env.disk.openFiles(this.parts.enginePid?.())
     const limit = files === null ? '' : `, ${files.open} of ${files.limit} files open`
     const quarantined = unlisted > orphans ? `, ${unlisted - orphans} moved to quarantine` : ''
     return {
@@ -367,7 +369,7 @@ export class PartitionServer {
   }
 
   async #openPartitions(nodeId: NodeId, registration: Registration, raft: RaftHost) {
-    const {env, config, openEngine, probeEngine, segmentBytes, onFatal} = this.parts
+    const {env, config, openEngine, probeEngine, enginePid, segmentBytes, onFatal} = this.parts
     const {data: directories} = config.global
     const {log: sharedLog, damage} = await openSharedLog(env, {
       directory: raftDirectory(directories[0] ?? ''),
@@ -399,6 +401,7 @@ export class PartitionServer {
       catchingUp: new Pool('reads of the log', {running: config.ps.raft_replica_concurrency, waiting: waitingMax}),
       openEngine,
       probeEngine,
+      enginePid,
       damage,
       replayWaitMs: () =>
         this.#services === null ? Math.max(replayWaitMs.each, servesAtMs - env.clock.nowMs()) : null,

@@ -6,11 +6,12 @@
  * - A new document gets the next docid, counted from 0, and docids are never reused. An update keeps the docid; a
  *   delete only frees the document's id.
  * - Consecutive upserts are written to the engine together: at most `writeBatchMax` documents at a time, with one
- *   version of each id. Between two such batches the event loop gets a turn, so that heartbeats and reads continue.
+ *   version of each id. The next batch is prepared while the engine writes. Between two batches the event loop gets a
+ *   turn, so that heartbeats and reads continue.
  * - An update reads only the parts of the old document that it does not contain itself. A complete document needs no
  *   read, because reading vectors is an engine's most expensive operation.
  */
-import {type VectorEngine, writeBatchMax} from '../engine/engine.js'
+import {type ReplicaEngine, writeBatchMax} from '../engine/engine.js'
 import type {Document, StoredDocument} from '../entity/document.js'
 import type {PartitionId} from '../entity/ids.js'
 import type {Space} from '../entity/space.js'
@@ -64,7 +65,9 @@ const unfit = {code: 404, msg: 'internal_error:add doc failed, err code -3'}
 
 export class PartitionStateMachine implements StateMachine<CommandResult> {
   readonly #turns = new Turns()
-  readonly #pending = new Map<string, StoredDocument>()
+  #pending = new Map<string, StoredDocument>()
+  /** The last write that the engine was given; resolves with the time at which it ended. */
+  #writing = Promise.resolve(0)
   /** Batches that were decoded before they were proposed, by the payload of their entry. */
   readonly #decoded = new WeakMap<Uint8Array, readonly Document[]>()
   #image: StateImage
@@ -81,7 +84,7 @@ export class PartitionStateMachine implements StateMachine<CommandResult> {
   #failure: Error | null = null
 
   constructor(
-    readonly engine: VectorEngine,
+    readonly engine: ReplicaEngine,
     image: StateImage,
     /** Writes a changed space durably to the file that people read. */
     private readonly saveSpace: (space: Space) => Promise<void>,
@@ -141,11 +144,11 @@ export class PartitionStateMachine implements StateMachine<CommandResult> {
   }
 
   /**
-   * The exception that interrupted an apply. The state is then incomplete and must be restored from an image and the
-   * log.
+   * The exception that interrupted an apply, or the loss of the engine. The state is then incomplete and must be restored
+   * from an image and the log.
    */
   get failure(): Error | null {
-    return this.#failure
+    return this.#failure ?? this.engine.failure ?? null
   }
 
   /**
@@ -194,6 +197,7 @@ export class PartitionStateMachine implements StateMachine<CommandResult> {
   whilePaused<T>(task: (image: StateImage & {readonly documents: number}) => Promise<T>): Promise<T> {
     return this.#turns.run(async () => {
       assert(this.#failure === null, 'no image is taken of a state that is half-way')
+      await this.engine.refreshStatus?.()
       return task({...this.#image, documents: this.engine.status().documents})
     })
   }
@@ -226,23 +230,26 @@ export class PartitionStateMachine implements StateMachine<CommandResult> {
     this.transfer.note(documents.map(({id}) => id))
     const items: ItemResult[] = []
     for (let from = 0; from < documents.length; ) {
-      if (this.#pending.size === writeBatchMax) await this.#writePending()
-      const chunk = documents.slice(from, from + writeBatchMax - this.#pending.size)
-      items.push(...this.#queueWrites(chunk))
+      const chunk = documents.slice(from, from + writeBatchMax - (this.#pending.size % writeBatchMax))
+      items.push(...(await this.#queueWrites(chunk)))
       from += chunk.length
     }
     return {kind: 'upserted', items}
   }
 
-  /** Adds documents to the pending writes, in order. */
-  #queueWrites(documents: readonly Document[]): ItemResult[] {
-    const unseen = documents.filter(({id}) => !this.#pending.has(id))
-    const docids = this.engine.docids(unseen.map(({id}) => id))
-    const before = this.#fetchLacking(unseen.filter(({id}) => docids.has(id)))
+  /** Adds documents to the pending writes, in order. If these are a full batch, the documents begin the next one. */
+  async #queueWrites(documents: readonly Document[]): Promise<ItemResult[]> {
+    const earlier = this.#pending
+    const unseen = documents.filter(({id}) => !earlier.has(id))
+    const [docids] = await Promise.all([
+      this.engine.docids(unseen.map(({id}) => id)),
+      earlier.size === writeBatchMax ? this.#beginWrite() : null,
+    ])
+    const before = await this.#fetchLacking(unseen.filter(({id}) => docids.has(id)))
     return documents.map((document) => {
       const {id} = document
       if (!this.#shape.fits(document)) return {id, ...unfit}
-      const present = this.#pending.get(id) ?? before.get(id)
+      const present = this.#pending.get(id) ?? earlier.get(id) ?? before.get(id)
       if (present !== undefined) {
         this.#pending.set(id, updated(present, document))
         return {id, code: 0}
@@ -256,7 +263,7 @@ export class PartitionStateMachine implements StateMachine<CommandResult> {
   }
 
   /** Returns the stored versions of the documents that are incomplete. */
-  #fetchLacking(documents: readonly Document[]): ReadonlyMap<string, StoredDocument> {
+  async #fetchLacking(documents: readonly Document[]): Promise<ReadonlyMap<string, StoredDocument>> {
     const withVectors: string[] = []
     const withoutVectors: string[] = []
     const vectors = new Set<string>()
@@ -267,8 +274,8 @@ export class PartitionStateMachine implements StateMachine<CommandResult> {
       else if (!this.#shape.hasEveryScalar(document)) withoutVectors.push(document.id)
     }
     return new Map([
-      ...(withoutVectors.length > 0 ? this.engine.fetch(withoutVectors, {fields: 'all', vectors: []}) : []),
-      ...(withVectors.length > 0 ? this.engine.fetch(withVectors, {fields: 'all', vectors: [...vectors]}) : []),
+      ...(withoutVectors.length > 0 ? await this.engine.fetch(withoutVectors, {fields: 'all', vectors: []}) : []),
+      ...(withVectors.length > 0 ? await this.engine.fetch(withVectors, {fields: 'all', vectors: [...vectors]}) : []),
     ])
   }
 
@@ -292,7 +299,7 @@ export class PartitionStateMachine implements StateMachine<CommandResult> {
     for (let from = 0; from < taken.length; from += writeBatchMax) {
       await this.#writePending()
       const some = taken.slice(from, from + writeBatchMax)
-      const docids = this.engine.docids(some.map(({id}) => id))
+      const docids = await this.engine.docids(some.map(({id}) => id))
       for (const document of some) {
         this.#pending.set(document.id, this.#shape.complete(document, docids.get(document.id) ?? this.#takeDocid()))
       }
@@ -305,8 +312,8 @@ export class PartitionStateMachine implements StateMachine<CommandResult> {
     const deleted: string[] = []
     for (let from = 0; from < ids.length; from += writeBatchMax) {
       if (from > 0) await nextTurn(this.env.clock)
-      const existing = [...this.engine.docids(ids.slice(from, from + writeBatchMax)).keys()]
-      const count = this.engine.delete(existing)
+      const existing = [...(await this.engine.docids(ids.slice(from, from + writeBatchMax))).keys()]
+      const count = await this.engine.delete(existing)
       assert(count === existing.length, 'an engine deletes what it said it has')
       deleted.push(...existing)
     }
@@ -338,14 +345,31 @@ export class PartitionStateMachine implements StateMachine<CommandResult> {
   }
 
   async #writePending(): Promise<void> {
-    if (this.#pending.size === 0) return
+    if (this.#pending.size > 0) await this.#beginWrite()
+    await this.#writing
+  }
+
+  /** Gives the pending documents to the engine, and waits only for the write before them. */
+  async #beginWrite(): Promise<void> {
+    const documents = [...this.#pending.values()]
+    this.#pending = new Map()
     await this.env.failpoints.hit('apply.write.before')
     await this.whenRoom()
-    const beganAtMs = this.env.clock.nowMs()
-    this.engine.upsert([...this.#pending.values()])
-    if (this.#isOwnLargeWrite) threadShare(this.env.clock).charge(this.env.clock.nowMs() - beganAtMs)
-    this.#pending.clear()
-    await this.env.failpoints.hit('apply.write.after')
+    const previous = this.#writing
+    this.#writing = this.#write(documents, previous)
+    // A failure is thrown where the write is waited for.
+    this.#writing.catch(() => {})
+    await previous
     await nextTurn(this.env.clock)
+  }
+
+  async #write(documents: readonly StoredDocument[], previous: Promise<number>): Promise<number> {
+    const {clock, failpoints} = this.env
+    const givenAtMs = clock.nowMs()
+    await this.engine.upsert(documents)
+    const endedAtMs = clock.nowMs()
+    if (this.#isOwnLargeWrite) threadShare(clock).charge(endedAtMs - Math.max(givenAtMs, await previous))
+    await failpoints.hit('apply.write.after')
+    return endedAtMs
   }
 }

@@ -41,6 +41,8 @@ const tickMs = 1_000
 /** Vearch measures every minute. A measurement costs microseconds, and a disk can fill up within a minute. */
 const measureMs = 5_000
 const checkWaitMs = 200
+/** Reports wait this long for the figures of engines, and then use earlier ones. */
+const statusWaitMs = 3_000
 /** How often old data is removed from quarantine. */
 const expiryMs = 3_600_000
 /** Limit on concurrent checkpoints and index builds of one node. */
@@ -284,6 +286,19 @@ export class Partitions {
     return found
   }
 
+  /** Brings the figures of `info` up to date, for all partitions if `ids` is empty. */
+  async refreshStatus(ids: readonly PartitionId[] = []): Promise<void> {
+    const named = this.opened().filter(({id}) => ids.length === 0 || ids.includes(id))
+    const refreshes = named.flatMap((partition) => partition.refreshStatus() ?? [])
+    if (refreshes.length === 0) return
+    await new Promise((resolve) => {
+      const timer = this.host.env.clock.after(statusWaitMs, () => resolve(null))
+      void Promise.all(refreshes)
+        .then(resolve)
+        .finally(() => timer.cancel())
+    })
+  }
+
   info(ids: readonly PartitionId[], detail: boolean): PartitionInfo[] {
     return (ids.length === 0 ? this.ids() : ids).map((id) => {
       try {
@@ -304,7 +319,7 @@ export class Partitions {
       const exhausted = byRoot.get(root) ?? (await isOutOfResources(this.host, root))
       byRoot.set(root, exhausted)
       partition.settings.measured(exhausted)
-      if (exhausted) partition.resign()
+      if (exhausted) partition.resign('disk or memory is full')
     }
   }
 
@@ -321,6 +336,7 @@ export class Partitions {
         await this.measure().catch((thrown) => env.log.warn('ps.measure.failed', {error: String(thrown)}))
         void this.#checkDisk()
       }
+      await this.refreshStatus()
       const pinning = new Set(this.host.sharedLog.pinned().map(({group}) => group))
       for (const [id, lifecycle] of this.#lifecycles) this.#tick(id, lifecycle, {now, isPinning: pinning.has(id)})
       await env.clock.sleep(tickMs, this.#stop.signal).catch(() => {})

@@ -6,7 +6,7 @@
  * crash: if zvec was killed while it sealed or optimised a segment, its files may not open, or may open with a wrong
  * number of documents.
  */
-import type {OpenEngine, VectorEngine} from '../engine/engine.js'
+import type {OpenReplicaEngine, ReplicaEngine} from '../engine/engine.js'
 import type {Space} from '../entity/space.js'
 import type {Env} from '../env/env.js'
 import type {Log} from '../env/log.js'
@@ -21,7 +21,7 @@ import {assertDiskRoom} from './resources.js'
 export type ProbeEngine = (directory: string, space: Space) => Promise<string | null>
 
 export interface Restored {
-  readonly engine: VectorEngine
+  readonly engine: ReplicaEngine
   readonly image: StateImage
   readonly source: 'clean stop' | 'checkpoint'
 }
@@ -31,7 +31,7 @@ export interface RestoreFrom {
   readonly files: PartitionFiles
   readonly checkpoints: Checkpoints
   readonly log: GroupLog
-  readonly openEngine: OpenEngine
+  readonly openEngine: OpenReplicaEngine
   readonly probeEngine: ProbeEngine
   readonly events: Log
   /** The last entry that the log has lost; the log can only continue an image that includes it. 0 if none is lost. */
@@ -95,15 +95,20 @@ async function fromCheckpoint(from: RestoreFrom, checkpoint: Checkpoint, suspect
   }
 }
 
-/** A full disk or a file of a newer version does not prove that the checkpoint is damaged. */
+/** A full disk, a file of a newer version or the loss of the engines' process does not prove that the checkpoint is damaged. */
 function isOfCheckpoint(thrown: unknown): boolean {
   const {code, errorName} = Object(thrown) as {code?: unknown; errorName?: unknown}
   return (
     code !== 'ENOSPC' &&
     code !== 'EDQUOT' &&
     errorName !== 'PARTITION_RESOURCE_EXHAUSTED' &&
-    errorName !== 'DATA_TOO_NEW'
+    errorName !== 'DATA_TOO_NEW' &&
+    !isEngineLoss(thrown)
   )
+}
+
+function isEngineLoss(thrown: unknown): boolean {
+  return thrown instanceof CodedError && thrown.errorName === 'CALL_RPCCLIENT_FAILED'
 }
 
 /**
@@ -128,24 +133,33 @@ function gap(
 }
 
 /** Returns the open engine, or its fault. A missing directory is an empty engine. */
-async function open(from: RestoreFrom, image: SavedImage, suspect: boolean): Promise<VectorEngine | string> {
+async function open(from: RestoreFrom, image: SavedImage, suspect: boolean): Promise<ReplicaEngine | string> {
   const {files} = from
   if (suspect && (await files.disk.exists(files.live))) {
     const fault = await from.probeEngine(files.live, image.space)
     if (fault !== null) return fault
   }
   await files.markOpening()
+  const opened = await openWhole(from, image)
+  await files.markOpened()
+  return opened
+}
+
+/**
+ * Throws if the process of the engines ends meanwhile. Another partition may have caused that, so the next attempt finds the
+ * mark of this one, and tries the files in a process of their own.
+ */
+async function openWhole(from: RestoreFrom, image: SavedImage): Promise<ReplicaEngine | string> {
   try {
     await from.env.failpoints.hit('restore.open.before')
-    const engine = await from.openEngine(files.live, image.space)
+    const engine = await from.openEngine(from.files.live, image.space)
     await from.env.failpoints.hit('restore.open.after')
     const {documents} = engine.status()
     if (documents === image.documents) return engine
     await engine.close()
     return `it contains ${documents} documents instead of ${image.documents}`
   } catch (thrown) {
+    if (isEngineLoss(thrown)) throw thrown
     return (thrown as Error).message
-  } finally {
-    await files.markOpened()
   }
 }

@@ -93,16 +93,20 @@ export class Services {
       ),
       deletePartition: this.#calls.serve('deletePartition', ({partitionId}) => done(partitions.remove(partitionId))),
       partitionInfo: this.#calls.serve('partitionInfo', async ({partitionIds, detail}) => {
+        if (partitionIds.length === 0 && detail) await partitions.checkFiles()
+        await partitions.refreshStatus(partitionIds)
         if (partitionIds.length > 0) return {partitions: partitions.info(partitionIds, detail)}
-        if (detail) await partitions.checkFiles()
         return {partitions: partitions.info([], detail), unopened: await partitions.unopened()}
       }),
-      stats: this.#calls.serve('stats', async () => ({
-        ...(await machine.read(ip)),
-        resource_limit_rate: config.global.resource_limit_rate,
-        partition_infos: partitions.info([], false),
-        requests: this.#calls.requests.rates.read(),
-      })),
+      stats: this.#calls.serve('stats', async () => {
+        await partitions.refreshStatus()
+        return {
+          ...(await machine.read(ip)),
+          resource_limit_rate: config.global.resource_limit_rate,
+          partition_infos: partitions.info([], false),
+          requests: this.#calls.requests.rates.read(),
+        }
+      }),
       requestRecords: this.#calls.serve('requestRecords', async ({which}) => ({
         requests: which === 'slow' ? this.#calls.requests.slow() : this.#calls.requests.running(),
       })),

@@ -6,8 +6,8 @@
  * is absent if all partitions answered. If all of them failed, the search fails.
  */
 
+import {textHitsMax} from '../engine/engine.js'
 import {metricOf} from '../engine/metric.js'
-import {textHitsMax} from '../engine/text/search-text.js'
 import type {PartitionId} from '../entity/ids.js'
 import type {RequestContext} from '../entity/request.js'
 import type {Space} from '../entity/space.js'

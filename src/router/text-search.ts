@@ -2,7 +2,7 @@
  * Searches texts in all partitions. Each partition returns its best documents with how they match, and the scores are
  * computed here, from the statistics of all partitions, so that they are comparable.
  */
-import {textHitsMax} from '../engine/text/search-text.js'
+import {textHitsMax} from '../engine/engine.js'
 import {textScorer} from '../engine/text/text-score.js'
 import type {PartitionId} from '../entity/ids.js'
 import type {RequestContext} from '../entity/request.js'

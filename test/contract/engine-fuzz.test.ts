@@ -1,5 +1,5 @@
 /**
- * Runs the same random operations on zvec and on the model engine, and compares every answer. The model finds its
+ * Runs the same random operations on zvec in an engine process and on the model engine, and compares every answer. The model finds its
  * answers by looking at every document. The simulator uses the model, so the two must agree.
  *
  * SEED=… replays a run, and FUZZ_SEQUENCES=… makes it longer.
@@ -7,10 +7,12 @@
 import {mkdtemp, rm} from 'node:fs/promises'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
-import {expect, test} from 'vitest'
-import type {Hit, OpenEngine, Page, PageQuery, Projection, VectorEngine} from '../../src/engine/engine.js'
-import {openZvecEngine} from '../../src/engine/zvec-engine.js'
+import {afterAll, expect, test} from 'vitest'
+import type {Hit, Page, PageQuery, Projection, ReplicaEngine} from '../../src/engine/engine.js'
+import {RemoteEngines} from '../../src/engine-process/remote-engines.js'
 import type {Condition, Filter, StoredDocument} from '../../src/entity/document.js'
+import {silentLog} from '../../src/env/log.js'
+import {systemEnv} from '../../src/env/system-env.js'
 import {documentOf, indexed, spaceOf, vectorField} from '../engine/spaces.js'
 import {reportFigures} from '../harness/figures.js'
 import {ModelEngine} from '../harness/model-engine.js'
@@ -39,6 +41,9 @@ const space = spaceOf([
   {...indexed('maybeTags', 'string_array'), nullable: true},
 ])
 
+const remote = new RemoteEngines(systemEnv(silentLog))
+afterAll(() => remote.stop())
+
 const nullable = ['maybeNumber', 'maybeDate', 'maybeRatio', 'maybeText', 'maybeTags']
 
 /** The hits of a search. Their scores are sums of floats, whose last bits two engines may round differently. */
@@ -64,10 +69,10 @@ function expectClose(score: number, theirs: number, message: string): void {
 }
 
 /** One operation that runs on either engine. The results are compared. */
-type Operation = (engine: VectorEngine, directory: string) => unknown
+type Operation = (engine: ReplicaEngine, directory: string) => unknown
 
 /** The documents of all pages. Where a page ends is up to the engine. */
-async function pages(engine: VectorEngine, query: PageQuery): Promise<StoredDocument[]> {
+async function pages(engine: ReplicaEngine, query: PageQuery): Promise<StoredDocument[]> {
   const documents: StoredDocument[] = []
   for (let from: number | null = query.from; from !== null; ) {
     const page: Page = await engine.page({...query, from})
@@ -100,11 +105,11 @@ class Operations {
       }
       case 4: {
         const wanted = [this.#id(), this.#id(), 'nobody']
-        return [`fetch ${wanted}`, (engine) => sorted(engine.fetch(wanted, everything))]
+        return [`fetch ${wanted}`, async (engine) => sorted(await engine.fetch(wanted, everything))]
       }
       case 5: {
         const wanted = [this.#id(), this.#id()]
-        return [`docids ${wanted}`, (engine) => [...engine.docids(wanted)].sort()]
+        return [`docids ${wanted}`, async (engine) => [...(await engine.docids(wanted))].sort()]
       }
       case 6:
       case 7: {
@@ -217,7 +222,7 @@ class Operations {
       'checkpoint',
       async (engine, directory) => {
         await engine.checkpoint(join(directory, name))
-        const copy = await (engine instanceof ModelEngine ? ModelEngine.open : openZvecEngine)(
+        const copy = await (engine instanceof ModelEngine ? ModelEngine.open : remote.open)(
           join(directory, name),
           space,
         )
@@ -232,8 +237,6 @@ class Operations {
 const sorted = (found: ReadonlyMap<string, StoredDocument>) => [...found].sort(([a], [b]) => (a < b ? -1 : 1))
 const shown = (filter: Filter | null) =>
   JSON.stringify(filter, (_, value) => (typeof value === 'bigint' ? `${value}n` : value))
-
-const engines: Readonly<Record<'zvec' | 'model', OpenEngine>> = {zvec: openZvecEngine, model: ModelEngine.open}
 
 /** After this time no other engine is opened, so that a slow machine runs fewer sequences instead of failing. */
 const openingMs = 60_000
@@ -250,8 +253,8 @@ test(`up to ${sequences} random sequences of ${operationsPerSequence} operations
     for (; first < sequences && performance.now() < endMs; first += sequencesPerEngine) {
       const operations = new Operations(new SeededRandom(seed + first))
       const places = {zvec: join(directory, `zvec${first}`), model: join(directory, `model${first}`)}
-      const zvec = await engines.zvec(join(places.zvec, 'live'), space)
-      const model = await engines.model(join(places.model, 'live'), space)
+      const zvec = await remote.open(join(places.zvec, 'live'), space)
+      const model = await ModelEngine.open(join(places.model, 'live'), space)
       try {
         for (let number = 0; number < sequencesPerEngine * operationsPerSequence; number++) {
           const [name, operation] = operations.next()
@@ -260,6 +263,7 @@ test(`up to ${sequences} random sequences of ${operationsPerSequence} operations
           if (ours instanceof Hits && theirs instanceof Hits) ours.expectLike(theirs, message)
           else expect(ours, message).toEqual(theirs)
         }
+        await zvec.refreshStatus()
         expect(model.status().documents).toBe(zvec.status().documents)
       } finally {
         await Promise.all([zvec.close(), model.close()])

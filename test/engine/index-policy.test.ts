@@ -7,6 +7,7 @@ const state: IndexingState = {
   documents: 100_000,
   indexed: 99_000,
   obsolete: 0,
+  wasWasteful: false,
   trainingThreshold: 0,
   automatic: true,
   refreshIntervalMs: 1000,
@@ -58,6 +59,17 @@ describe('shouldBuild', () => {
     ['returns false if the refresh interval of the space is negative', {indexed: 0, refreshIntervalMs: -1}, false],
     ['returns false if the index is built only on request', {indexed: 0, automatic: false}, false],
   ])('%s', (_, change, expected) => expect(shouldBuild({...state, ...change})).toBe(expected))
+
+  const churn = {...state, documents: 40_000, indexed: 20_000, obsolete: 40_000, rested: false, wasWasteful: true}
+  it.each<[string, Partial<IndexingState>, boolean]>([
+    ['waits', {}, false],
+    ['builds after a rest', {rested: true}, true],
+    ['builds the first time', {wasWasteful: false}, true],
+    ['builds if searches scan too many documents', {documents: 70_000}, true],
+    ['builds if there are very many obsolete rows', {obsolete: 200_000}, true],
+  ])('while the same documents are replaced again and again, %s', (_, change, expected) =>
+    expect(shouldBuild({...churn, ...change})).toBe(expected),
+  )
 })
 
 it('builds for a short tail take a fiftieth of the time, and wait a minute at most', () => {
@@ -75,21 +87,22 @@ describe('indexDue', () => {
     isOutdated: false,
     obsolete: 0,
   })
+  const last = {rested: true, wasWasteful: false}
 
   it('returns true when the status has not changed between two calls', () => {
     const due = indexDue(spaceOf([vectorField(4, 'HNSW')]))
-    expect([status(10, 0), status(20, 0), status(20, 0)].map((at) => due(at, true))).toEqual([false, false, true])
+    expect([status(10, 0), status(20, 0), status(20, 0)].map((at) => due(at, last))).toEqual([false, false, true])
   })
   it('returns false while a build runs', () => {
     const due = indexDue(spaceOf([vectorField(4, 'HNSW')]))
-    expect([status(20_000, 0, 1), status(20_000, 0, 1)].map((at) => due(at, true))).toEqual([false, false])
+    expect([status(20_000, 0, 1), status(20_000, 0, 1)].map((at) => due(at, last))).toEqual([false, false])
   })
   it('returns false for a static index', () => {
     const due = indexDue(spaceOf([vectorField(4, 'DISKANN_STATIC')]))
-    expect([status(20_000, 0), status(20_000, 0)].map((at) => due(at, true))).toEqual([false, false])
+    expect([status(20_000, 0), status(20_000, 0)].map((at) => due(at, last))).toEqual([false, false])
   })
   it('returns false until there are enough documents to train an inverted file', () => {
     const due = indexDue(spaceOf([vectorField(4, 'IVFFLAT', {ncentroids: 100})]))
-    expect([status(19_999, 0), status(20_000, 0)].map((at) => due(at, true))).toEqual([false, true])
+    expect([status(19_999, 0), status(20_000, 0)].map((at) => due(at, last))).toEqual([false, true])
   })
 })

@@ -1,8 +1,8 @@
 /** A polite client asks alone, then beside greedy ones, on processes with a small heap. */
-import {spawnSync} from 'node:child_process'
 import {setTimeout as delay} from 'node:timers/promises'
 import {TestCluster} from './cluster.js'
 import {GreedyClients, PoliteClient} from './greedy-clients.js'
+import {residentKiB} from './process-tree.js'
 
 const dimension = 16
 const documents = 20_000
@@ -85,6 +85,5 @@ export async function mixedLoad({
 }
 
 function memoryOf({all}: TestCluster): string {
-  const kibOf = (pid: unknown) => Number(spawnSync('ps', ['-o', 'rss=', '-p', String(pid)], {encoding: 'utf8'}).stdout)
-  return all.map(({process: {label, pid}}) => `${label} ${Math.round(kibOf(pid) / 1_024)} MiB`).join(', ')
+  return all.map(({process: {label, pid}}) => `${label} ${Math.round(residentKiB(pid) / 1_024)} MiB`).join(', ')
 }

@@ -1,16 +1,15 @@
 import {expect, test} from 'vitest'
-import {type OpenFiles, systemDisk} from '../../src/env/disk.js'
+import {systemDisk} from '../../src/env/disk.js'
 import {withFilesLeft} from '../../src/ps/files-left.js'
 
 const opened = async () => 'opened'
-const having = (files: OpenFiles | null) => ({openFiles: () => files})
 
 test.each([
   ['with room for one more', {open: 876, limit: 1_000}, true],
   ['with room for less than one more', {open: 877, limit: 1_000}, false],
   ['where the system does not tell', null, true],
 ])('a partition is opened only while the process may open its files: %s', async (_, files, isOpened) => {
-  const opening = withFilesLeft(having(files), opened)
+  const opening = withFilesLeft(files, opened)
   if (isOpened) expect(await opening).toBe('opened')
   else {
     await expect(opening).rejects.toMatchObject({
@@ -22,17 +21,17 @@ test.each([
 })
 
 test('partitions that are being opened count, and those that failed do not', async () => {
-  const disk = having({open: 850, limit: 1_000})
+  const files = {open: 850, limit: 1_000}
   let fail = (_: Error) => {}
-  const first = withFilesLeft(disk, () => new Promise((_, reject) => (fail = reject)))
-  const second = withFilesLeft(disk, opened)
+  const first = withFilesLeft(files, () => new Promise((_, reject) => (fail = reject)))
+  const second = withFilesLeft(files, opened)
   await expect(second).resolves.toBe('opened')
-  const third = withFilesLeft(disk, () => new Promise<void>((resolve) => setImmediate(resolve)))
-  await expect(withFilesLeft(disk, opened)).rejects.toThrow('leaves none')
+  const third = withFilesLeft(files, () => new Promise<void>((resolve) => setImmediate(resolve)))
+  await expect(withFilesLeft(files, opened)).rejects.toThrow('leaves none')
   fail(new Error('damaged'))
   await expect(first).rejects.toThrow('damaged')
   await third
-  expect(await withFilesLeft(disk, opened)).toBe('opened')
+  expect(await withFilesLeft(files, opened)).toBe('opened')
 })
 
 test.runIf(process.platform === 'linux')('Linux tells how many files are open', () => {

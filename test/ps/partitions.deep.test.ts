@@ -1,13 +1,14 @@
 import {cp, mkdtemp, readdir, readFile, rename, rm, stat, truncate, writeFile} from 'node:fs/promises'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
-import {afterEach, describe, expect, it} from 'vitest'
+import {afterEach, describe, expect, it, vi} from 'vitest'
 import type {OpenEngine} from '../../src/engine/engine.js'
 import {openZvecEngine} from '../../src/engine/zvec-engine.js'
 import {probeEngine} from '../../src/engine/zvec-probe.js'
 import {type NodeId, nodeId, type PartitionId, partitionId, spaceId} from '../../src/entity/ids.js'
 import type {Space} from '../../src/entity/space.js'
 import {systemDisk} from '../../src/env/disk.js'
+import {CodedError} from '../../src/errors/coded-error.js'
 import {PartitionFiles} from '../../src/ps/partition-files.js'
 import type {PartitionHost} from '../../src/ps/partition-opening.js'
 import {Partitions} from '../../src/ps/partitions.js'
@@ -561,5 +562,25 @@ describe('an open partition', () => {
     expect(after.partitions.get(one).space.version).toBe(3)
     const written = JSON.parse(await readFile(join(node.root, 'meta/1/meta.txt'), 'utf8'))
     expect(written.version).toBe(3)
+  })
+})
+
+describe('the loss of the engine process while a partition opens', () => {
+  it.each(['a clean stop', 'a crash'])('after %s is not taken for damage', async (end) => {
+    const first = await nodeWith(5)
+    await first.partitions.get(one).flush()
+    const root = end === 'a crash' ? await first.killed() : first.root
+    await first.stop()
+    const checkpoints = await readdir(join(root, 'data', '1', 'checkpoints'))
+    const openEngine = vi
+      .fn(openZvecEngine)
+      .mockRejectedValueOnce(new CodedError('CALL_RPCCLIENT_FAILED', 'it has ended'))
+    const node = await Node.start(root, [one], {openEngine})
+    expect(() => node.partitions.get(one)).toThrow(/^(?!.*data_corrupt).*it has ended/)
+    node.partitions.start()
+    await until('the partition is open', () => node.partitions.opened().length === 1)
+    expect(await node.ids()).toEqual(named(0, 5))
+    expect(await node.files(join('data', '1', 'checkpoints'))).toEqual(checkpoints)
+    expect(await node.partitions.quarantinedData()).toEqual([])
   })
 })

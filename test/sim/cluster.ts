@@ -310,6 +310,7 @@ export class Cluster {
       keys: new Keys(clusterName),
       http,
       segmentBytes,
+      engineMsMax: this.runConfig.engineMsMax ?? 0,
       fail,
     })
   }

@@ -3,10 +3,11 @@
  * process if a memory-mapped page finds no room. A hash of its documents is always available.
  */
 import {crc32} from 'node:zlib'
-import type {OpenEngine, VectorEngine} from '../../src/engine/engine.js'
+import type {OpenEngine, OpenReplicaEngine, ReplicaEngine} from '../../src/engine/engine.js'
 import type {StoredDocument} from '../../src/entity/document.js'
 import type {Disk} from '../../src/env/disk.js'
 import {encodeStored} from '../../src/rpc/document-codec.js'
+import {delayedEngine} from '../harness/delayed-engine.js'
 import {ModelEngine} from '../harness/model-engine.js'
 
 /** The sum of the hashes of all documents, so that an update only has to hash the documents that it changes. */
@@ -33,10 +34,10 @@ class Content {
   }
 }
 
-const contents = new WeakMap<VectorEngine, Content>()
+const contents = new WeakMap<ReplicaEngine, Content>()
 
 /** Engines with equal documents have equal hashes. */
-export function contentHash(engine: VectorEngine): string {
+export function contentHash(engine: ReplicaEngine): string {
   return contents.get(engine)?.hash ?? ''
 }
 
@@ -79,5 +80,15 @@ export function engineOn(disk: Disk, faults: EngineFaults): OpenEngine {
       await checkpoint.call(engine, target)
     }
     return engine
+  }
+}
+
+/** The same engines, as if they were in another process. */
+export function slowly(open: OpenEngine, travel: () => Promise<void>): OpenReplicaEngine {
+  return async (directory, space) => {
+    const engine = await open(directory, space)
+    const delayed = delayedEngine(engine, travel)
+    contents.set(delayed, contents.get(engine) ?? new Content())
+    return delayed
   }
 }

@@ -13,7 +13,7 @@ import type {MetaStore} from '../../src/meta/store.js'
 import {PartitionServer} from '../../src/ps/partition-server.js'
 import {Router} from '../../src/router/router.js'
 import {RpcClient} from '../../src/rpc/client.js'
-import {engineOn} from './engine.js'
+import {engineOn, slowly} from './engine.js'
 import type {SimHost} from './host.js'
 import type {HttpClient} from './http-client.js'
 import {HttpHandler} from './http-handler.js'
@@ -27,6 +27,8 @@ export interface RoleParts {
   readonly http: HttpClient
   /** The size of the files of the shared log. */
   readonly segmentBytes: number
+  /** As in `RunConfig`. */
+  readonly engineMsMax: number
   /** Ends the process after an error from which it cannot recover. */
   readonly fail: (error: Error) => void
 }
@@ -85,7 +87,12 @@ export function routerRole(parts: RoleParts): Role {
 }
 
 export function serverRole(parts: RoleParts): Role {
-  const {env, config, store, keys, http, host, segmentBytes, fail} = parts
+  const {env, config, store, keys, http, host, segmentBytes, engineMsMax, fail} = parts
+  const openModel = engineOn(env.disk, {
+    failsCheckpoints: () => host.checkpointFaults > 0,
+    hasRoomForPages: () => host.hasRoomForPages,
+    endProcess: fail,
+  })
   const server = new PartitionServer({
     env,
     config,
@@ -94,11 +101,8 @@ export function serverRole(parts: RoleParts): Role {
     version,
     host: {},
     listenHost: host.ip,
-    openEngine: engineOn(env.disk, {
-      failsCheckpoints: () => host.checkpointFaults > 0,
-      hasRoomForPages: () => host.hasRoomForPages,
-      endProcess: fail,
-    }),
+    openEngine:
+      engineMsMax === 0 ? openModel : slowly(openModel, () => env.clock.sleep(env.random.below(engineMsMax + 1))),
     probeEngine: async () => null,
     segmentBytes,
     onFatal: fail,

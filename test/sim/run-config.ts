@@ -67,6 +67,8 @@ export interface RunConfig {
   readonly network: NetworkShape
   readonly disk: DiskShape
   readonly driftPermille: number
+  /** The time that a call to an engine or its answer takes at most; none if absent. */
+  readonly engineMsMax?: number
   readonly workload: WorkloadShape
   /** For each kind of fault that occurs in this run, its frequency per virtual minute. */
   readonly faultRates: Readonly<Partial<Record<FaultKind, number>>>
@@ -87,6 +89,7 @@ export function runConfigOf(seed: number, lengthMs: number = defaultLengthMs): R
     network: networkOf(random.fork('network')),
     disk: diskOf(random.fork('disk')),
     driftPermille: random.fork('drift').pick([0, 0, 10, 50]),
+    engineMsMax: random.fork('engine').pick([0, 0, 1, 10]),
     workload: workloadOf(random.fork('workload')),
     faultRates: {...randomFaultRates(random.fork('armed')), ...targetedFaultRates(random.fork('aimed'))},
     lengthMs,

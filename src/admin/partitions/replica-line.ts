@@ -19,7 +19,7 @@ import {hasOnlyOpenFiles, hasReport} from '../snapshot/replica-facts.js'
  * - `extra`: the node has the replica, but should not.
  * - `closed`: the server has the replica and cannot open it.
  * - `damaged`: its files were deleted, and it can be read until the server stops.
- * - `stalled`: it applies no new entries, as on a full disk.
+ * - `stalled`: it applies no new entries, as on a full disk or with an engine that hangs.
  * - `doomed`: the next start of a Vearch server deletes the replica.
  * - `unrecorded`: the replica is a raft member but is missing from a record, or the reverse.
  * - `unknown`: the server did not answer.

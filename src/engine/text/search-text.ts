@@ -9,7 +9,7 @@ import type {StoredDocument} from '../../entity/document.js'
 import {assert} from '../../errors/assert.js'
 import {CodedError, paramError} from '../../errors/coded-error.js'
 import type {TextColumn} from '../columns.js'
-import type {TextFindings, TextHit, TextSearch} from '../engine.js'
+import {type TextFindings, type TextHit, type TextSearch, textHitsMax} from '../engine.js'
 import {compileFilter} from '../filter/compile.js'
 import {filteredColumns} from '../filter/engine-filter.js'
 import {matches} from '../filter/evaluate.js'
@@ -22,8 +22,6 @@ import type {Counted, WordCounts} from './word-counts.js'
 
 /** Limit on the different words of a query. */
 const wordsMax = 256
-/** Limit on the hits of a search. */
-export const textHitsMax = 10_000
 /** The number of candidates for one wanted hit, and the smallest number in addition. */
 const candidatesEach = 3
 const candidatesMore = 100

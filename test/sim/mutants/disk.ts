@@ -101,7 +101,7 @@ export const disk: readonly Mutant[] = [
     'copy the state while entries are applied',
     'P3',
     'ps/partition-state-machine.js',
-    "whilePaused(task) {\n        return this.#turns.run(async () => {\n            assert(this.#failure === null, 'no image is taken of a state that is half-way');\n            return task({ ...this.#image, documents: this.engine.status().documents });\n        });",
+    "whilePaused(task) {\n        return this.#turns.run(async () => {\n            assert(this.#failure === null, 'no image is taken of a state that is half-way');\n            await this.engine.refreshStatus?.();\n            return task({ ...this.#image, documents: this.engine.status().documents });\n        });",
     'async whilePaused(task) {\n        return task({ ...this.#image, documents: this.engine.status().documents });',
   ),
   mutant(
