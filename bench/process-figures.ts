@@ -1,8 +1,9 @@
 /**
- * What the kernel reports about a process: its share of a core, the bytes that it has written, and the most memory that
- * it has used.
+ * What the kernel reports about a process and its children: their share of a core, the bytes that they have written, and the most memory that
+ * each has used.
  */
 import {readFile} from 'node:fs/promises'
+import {childrenOf} from '../test/harness/process-tree.js'
 
 /** The unit of the processor times in /proc. */
 export const ticksPerSecond = 100
@@ -15,6 +16,12 @@ export interface ProcessFigures {
 }
 
 export async function processFigures(pid: number | undefined): Promise<ProcessFigures> {
+  const all = await Promise.all([pid, ...childrenOf(pid)].map(ownFigures))
+  const sum = (figure: keyof ProcessFigures) => all.reduce((total, one) => total + one[figure], 0)
+  return {cpuSeconds: sum('cpuSeconds'), bytesWritten: sum('bytesWritten'), residentBytesMost: sum('residentBytesMost')}
+}
+
+async function ownFigures(pid: number | undefined): Promise<ProcessFigures> {
   const [stat, io, status] = await Promise.all(
     ['stat', 'io', 'status'].map((name) => readFile(`/proc/${pid}/${name}`, 'utf8')),
   )

@@ -1,7 +1,7 @@
 /**
  * zvec's threads, and the limit on concurrent reads. Both belong to the process, not to an engine.
  *
- * A read runs on one of libuv's threads, which the log's disk needs too, so reads use at most half of them. Two reads
+ * A read runs on one of libuv's threads, which copies of checkpoints need too, so reads use at most half of them. Two reads
  * for each core run at once, because their threads wait for each other: 128-dimensional searches on 2 cores ran at
  * 3,200 a second one at a time, 5,400 two at a time, and 7,600 four at a time.
  *

@@ -93,7 +93,7 @@ describe.runIf(process.platform === 'linux')('the engine process', () => {
     } finally {
       process.kill(engine, 'SIGCONT')
     }
-    await operator.says(['partitions', 'list'], /healthy/)
+    await operator.says(['partitions', 'list'], / ok$/m)
     await writer.expectNothingLost()
   })
 
