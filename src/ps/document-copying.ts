@@ -20,8 +20,11 @@ import type {CopyPosition} from './transfer-account.js'
 
 /** The most documents of one read. Writes wait meanwhile, at about 240 µs for each document. */
 const readMax = 64
-/** A part ends when it has this many documents or, roughly, bytes. */
-const partMax = 512
+/**
+ * A part ends after this many reads or, roughly, bytes. Its documents are not counted, because a few that change all the time
+ * would never fill it.
+ */
+const partReadsMax = 8
 const partBytesMax = 4 * 1024 * 1024
 /** An engine fetches documents on the event loop, so others get a turn in between. */
 const fetchMax = 8
@@ -105,7 +108,7 @@ export class DocumentCopying {
   async #nextPart(position: CopyPosition): Promise<Part | null> {
     let part = await this.#read(position)
     let bytes = 0
-    while (part !== null && part.documents.length + part.gone.length < partMax && bytes < partBytesMax) {
+    for (let reads = 1; part !== null && reads < partReadsMax && bytes < partBytesMax; reads++) {
       const more = await this.#read(part.position)
       if (more === null) break
       bytes += more.documents.reduce((sum, document) => sum + roughBytes(document), 0)

@@ -208,9 +208,8 @@ export class PartitionMaintenance {
     const startedAt = clock.nowMs()
     const {finish, bytes, appliedState} = await state.whilePaused(async (image) => {
       const appliedState = appliedStateAt(image.appliedIndex)
-      const finish = await checkpoints.begin({...image, ...appliedState, ...state.transfer.stored}, (directory) =>
-        state.engine.checkpoint(directory),
-      )
+      const saved = {...image, documents: await state.countDocuments(), ...appliedState, ...state.transfer.stored}
+      const finish = await checkpoints.begin(saved, (directory) => state.engine.checkpoint(directory))
       return {finish, appliedState, bytes: state.appliedBytes}
     })
     const pausedMs = Math.round(clock.nowMs() - startedAt)

@@ -169,6 +169,7 @@ export class PartitionReplica {
         this.failure === null
           ? await state.whilePaused(async (image) => ({
               ...image,
+              documents: await state.countDocuments(),
               ...replica.appliedStateAt(image.appliedIndex),
               ...state.transfer.stored,
             }))

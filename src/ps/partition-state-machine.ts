@@ -193,13 +193,20 @@ export class PartitionStateMachine implements StateMachine<CommandResult> {
     return results
   }
 
-  /** Runs `task` while no entry is being applied, so that the image and the engine match. A stored image also needs `transfer.stored`. */
-  whilePaused<T>(task: (image: StateImage & {readonly documents: number}) => Promise<T>): Promise<T> {
+  /**
+   * Runs `task` while no entry is being applied, so that the image and the engine match. A stored image also needs
+   * `countDocuments` and `transfer.stored`.
+   */
+  whilePaused<T>(task: (image: StateImage) => Promise<T>): Promise<T> {
     return this.#turns.run(async () => {
       assert(this.#failure === null, 'no image is taken of a state that is half-way')
-      await this.engine.refreshStatus?.()
-      return task({...this.#image, documents: this.engine.status().documents})
+      return task(this.#image)
     })
+  }
+
+  async countDocuments(): Promise<number> {
+    await this.engine.refreshStatus?.()
+    return this.engine.status().documents
   }
 
   #run(payload: Uint8Array): Promise<CommandResult> {

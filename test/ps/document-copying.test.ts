@@ -3,7 +3,7 @@ import {mkdtemp, rm} from 'node:fs/promises'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import fc from 'fast-check'
-import {afterAll, beforeAll, describe, expect, test} from 'vitest'
+import {afterAll, beforeAll, describe, expect, test, vi} from 'vitest'
 import {partitionId} from '../../src/entity/ids.js'
 import type {PartitionChangeState, Space} from '../../src/entity/space.js'
 import {CodedError} from '../../src/errors/coded-error.js'
@@ -136,6 +136,19 @@ describe('a partition that is replaced', () => {
     await enter('undoing', 5)
     expect(await source.apply(remove('a'))).toEqual({kind: 'deleted', ids: ['a']})
     expect(source.state.transfer.stored).toEqual({})
+  })
+
+  test('sends what it has read although the same few documents change between any two reads', async () => {
+    const {source, enter, rpc} = await prepared()
+    await enter('copying', 3)
+    await source.apply(upsert(whole('a', 0)))
+    const sent = vi.spyOn(rpc, 'call')
+    const propose = (payload: Uint8Array) => source.apply(payload)
+    const copying = new DocumentCopying({id: old, state: source.state, clock: testEnv.clock, rpc, propose})
+    const copy = copying.copy(step(), never)
+    for (let n = 1; n <= 50; n++) await source.apply(upsert(whole('a', n)))
+    expect(sent).toHaveBeenCalled()
+    expect(await copy).toMatchObject({waiting: 0})
   })
 
   test('copies each document to its new partition, then the changes, and says when that is all', async () => {
