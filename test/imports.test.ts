@@ -90,7 +90,6 @@ const accessExceptions: Readonly<Record<string, Readonly<Record<string, string>>
       'limits the time of an HTTP request to a real child process, which no simulation runs',
   },
   disk: {
-    'src/engine-process/main.ts': 'waits for the end of its standard input',
     'src/engine/directory-image.ts': 'zvec owns the files of its directory and needs real paths',
     'src/engine/zvec-creation.ts': 'zvec owns the files of its directory and needs real paths',
     'src/engine/zvec-generation.ts': 'zvec owns the files of its directory and needs real paths',

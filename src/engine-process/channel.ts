@@ -1,7 +1,4 @@
-/**
- * The connection between a server and its engine process. Both run the same version of the program, so messages have no
- * version, and their size has no limit.
- */
+/** The connection between a server and its engine process. The size of a message has no limit. */
 import type {Duplex} from 'node:stream'
 import {type Frame, type FrameKind, FrameParser, frameHeaderBytes, writeFrameHeader} from '../env/net/frame.js'
 import {CodedError} from '../errors/coded-error.js'
@@ -10,6 +7,12 @@ import {decodeBody, encodeBody} from '../rpc/message.js'
 
 /** The file descriptor that the channel has in the engine process. */
 export const channelDescriptor = 3
+
+/**
+ * Must be raised with any change of the calls. After an upgrade of the files, a server that still runs may start the engine
+ * process of the next version.
+ */
+export const channelVersion = '1'
 
 export type Receiver = (id: number, kind: Frame['kind'], message: unknown) => void
 

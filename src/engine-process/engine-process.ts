@@ -19,7 +19,7 @@ import {FrameKind} from '../env/net/frame.js'
 import {packageRoot} from '../env/package-root.js'
 import {threadShare} from '../env/thread-share.js'
 import {CodedError} from '../errors/coded-error.js'
-import {channelDescriptor, EngineChannel, thrownFromMessage} from './channel.js'
+import {channelDescriptor, channelVersion, EngineChannel, thrownFromMessage} from './channel.js'
 import type {EngineArgument, EngineMethod, EngineRequest, EngineResult} from './engine-calls.js'
 
 const program = join(packageRoot, 'dist', 'src', 'engine-process', 'bundle.js')
@@ -67,7 +67,10 @@ export class EngineProcess {
   #failure: CodedError | null = null
 
   constructor(private readonly clock: Clock) {
-    const child = spawn(process.execPath, [program], {stdio: ['pipe', 'ignore', 'pipe', 'pipe'], windowsHide: true})
+    const child = spawn(process.execPath, [program, channelVersion], {
+      stdio: ['pipe', 'ignore', 'pipe', 'pipe'],
+      windowsHide: true,
+    })
     this.#child = child
     let output = ''
     this.ended = new Promise<string>((resolve) => {
@@ -165,7 +168,8 @@ export class EngineProcess {
   #lose(cause: string, output: string): EngineLoss {
     const calls = [...this.#calls.values()]
     this.#calls.clear()
-    const detail = `the process of the vector engine has ended: ${cause}`
+    const thrown = /^\w*Error\b.*/m.exec(output)?.[0]
+    const detail = `the process of the vector engine has ended: ${thrown ?? cause}`
     this.#failure = new CodedError('CALL_RPCCLIENT_FAILED', detail, {outcome: 'unknown', retryable: true})
     for (const {reject} of calls) reject(this.#failure)
     return {cause, output, busy: new Set(calls.map(({engine}) => engine))}

@@ -2,7 +2,7 @@
 import {mkdir, mkdtemp, rm, writeFile} from 'node:fs/promises'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
-import {afterEach, beforeEach, expect, test} from 'vitest'
+import {afterEach, beforeEach, expect, test, vi} from 'vitest'
 import type {ReplicaEngine, VectorSearch} from '../../src/engine/engine.js'
 import {SearchNotes} from '../../src/engine/search-notes.js'
 import {RemoteEngines} from '../../src/engine-process/remote-engines.js'
@@ -124,6 +124,13 @@ test('after a crash, the engines that were at work move to a process of their ow
   process.kill(own, 'SIGKILL')
   await until('the second crash is noticed', () => suspect.failure != null)
   expect(await other.scan(0, 1, 1, nothing)).toHaveLength(1)
+})
+
+test('a process that cannot start says why', async () => {
+  vi.stubEnv('NODE_OPTIONS', `--require ${join(root, 'missing.js')}`)
+  const opened = engines.open(join(root, 'a'), space)
+  vi.unstubAllEnvs()
+  await expect(opened).rejects.toMatchObject({...lost, detail: expect.stringContaining('Cannot find module')})
 })
 
 test('a process that hangs is unresponsive at first, and then killed', async () => {
