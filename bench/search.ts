@@ -9,6 +9,8 @@ import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {openZvecEngine} from '../src/engine/zvec-engine.js'
 import type {Space} from '../src/entity/space.js'
+import {systemClock} from '../src/env/clock.js'
+import {threadShare} from '../src/env/thread-share.js'
 import {TestCluster} from '../test/harness/cluster.js'
 import {until} from '../test/harness/until.js'
 import {Client, throughput} from './http.js'
@@ -26,6 +28,8 @@ const efforts = [
   {efSearch: 64, wanted: null},
   {efSearch: 256, wanted: 0.5},
 ]
+/** The searches of a large request never run on the calling thread, so the engine alone uses every core. */
+const onAllCores = {aborted: false, share: threadShare(systemClock)}
 
 export async function searchBench(): Promise<Row[]> {
   const cluster = await TestCluster.start({})
@@ -44,7 +48,7 @@ export async function searchBench(): Promise<Row[]> {
     const inEngine = async (query: Float32Array, efSearch: number, exact = false) => {
       const projection = {fields: [], vectors: []}
       const search = {field: 'v', queries: [query], topK, filter: null, exact, params: {efSearch}, projection}
-      return ((await engine.search(search))[0] ?? []).map(({document}) => document.id)
+      return ((await engine.search({caller: onAllCores, ...search}))[0] ?? []).map(({document}) => document.id)
     }
     const viaRouter = async (body: Buffer) => {
       const {documents} = await client.post<{documents: {_id: string}[][]}>('/document/search', body)

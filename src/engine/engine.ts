@@ -4,9 +4,9 @@
  *
  * An engine is derived state: the log and the checkpoints are authoritative. It guarantees no durability beyond
  * `checkpoint`. One replica uses it, which calls writes in log order; they and `docids` take effect in the order of the
- * calls. Reads may run at any time; for a document that is written meanwhile they return one of its versions. All arguments were
- * validated before (finite vectors of the right dimension, values of the field's type), so an engine asserts them
- * instead of checking.
+ * calls. Reads may run at any time; for a document that is written meanwhile they return one of its versions. All
+ * arguments were validated before (finite vectors of the right dimension, values of the field's type), so an engine asserts
+ * them instead of checking.
  */
 import type {Filter, StoredDocument} from '../entity/document.js'
 import type {IndexSpec} from '../entity/field.js'
