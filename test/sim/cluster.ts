@@ -247,20 +247,26 @@ export class Cluster {
   }
 
   /**
-   * A deleted space waits until all of its servers have removed their data. If the disk of a server was wiped or is too
-   * damaged to start from, this server never answers, and an operator must say so. This method does that.
+   * A deleted space waits until all of its servers have removed their data, and a move that an operator began waits for
+   * its target. If the disk of a server was wiped or is too damaged to start from, this server never answers, and an
+   * operator must say so. This method does that.
    */
   async removeLostServers(damaged: ReadonlySet<PlaceName>): Promise<void> {
-    const {removalPrefix, failServer} = new Keys(clusterName)
+    const {removalPrefix, replicaChangePrefix, failServer} = new Keys(clusterName)
+    const isLost = (node: NodeId | undefined) => {
+      const place = node === undefined ? undefined : this.#placeOf.get(node)
+      if (place === undefined) return false
+      const successor = this.nodeAt(place)
+      return (successor !== null && successor !== node) || (!this.supervisor(place).isUp && damaged.has(place))
+    }
+    const remove = (path: string) => this.#admin('DELETE', `/schedule/${path}`, '', ++this.#adminRequests)
     const awaited = this.#records<Removal>(removalPrefix).flatMap(({pending}) => pending.flatMap(({nodes}) => nodes))
     for (const node of new Set(awaited)) {
-      const place = this.#placeOf.get(node)
-      if (place === undefined || this.etcd.etcd.get(failServer(node)) === null) continue
-      const successor = this.nodeAt(place)
-      const hasOtherDisk = successor !== null && successor !== node
-      if (!hasOtherDisk && (this.supervisor(place).isUp || !damaged.has(place))) continue
-      this.#adminRequests += 1
-      await this.#admin('DELETE', `/schedule/fail_server/${node}`, '', this.#adminRequests)
+      if (isLost(node) && this.etcd.etcd.get(failServer(node)) !== null) await remove(`fail_server/${node}`)
+    }
+    for (const {state, reason, step, add, partition_id} of this.#records<ReplicaChange>(replicaChangePrefix)) {
+      const waitsForTarget = state === 'running' && reason !== 'auto_recover' && step === 'learn'
+      if (waitsForTarget && isLost(add)) await remove(`replica_changes/${partition_id}`)
     }
   }
 
