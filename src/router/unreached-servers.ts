@@ -16,7 +16,7 @@ export async function unreachedServers(
 ): Promise<readonly UnreachedServer[]> {
   const found = [...view.servers.values()].map(async ({name, ip, rpc_port}): Promise<UnreachedServer[]> => {
     try {
-      await rpc.call({host: ip, port: rpc_port}, 'ping', {}, {timeoutMs, isProbe: true})
+      await rpc.call({host: ip, port: rpc_port}, 'ping', {}, {timeoutMs})
       replicas.markReached(name)
       return []
     } catch (thrown) {

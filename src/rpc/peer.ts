@@ -42,7 +42,8 @@ export class Peer {
     this.#inFlight += 1
     try {
       if (this.#link !== null) return await this.#link.request(method, body, options)
-      if (options.isProbe === true) this.#retryAtMs = 0
+      // A ping asks how the server is now: a master places no replica on one that fails it.
+      if (method === 'ping') this.#retryAtMs = 0
       const startMs = this.#env.clock.nowMs()
       const link = await this.#whileWaiting(this.#dial(), method, options)
       const timeoutMs = options.timeoutMs - (this.#env.clock.nowMs() - startMs)

@@ -352,8 +352,6 @@ export type PsRequest<M extends PsMethod> = PsApi[M]['request'] & Asked
 export type PsResponse<M extends PsMethod> = PsApi[M]['response']
 
 export interface PsCallOptions {
-  /** Tries to connect even during the pause after a failed attempt. */
-  readonly isProbe?: boolean
   readonly timeoutMs: number
   readonly signal?: StopSignal
 }

@@ -315,6 +315,19 @@ describe('a connection', () => {
     await until('a call gets through again', () => succeeds(client.call(first, 'flush', flush, {timeoutMs: 1_000})))
   })
 
+  it('is opened at once for a ping, even if the attempts before it have failed', async () => {
+    const handlers = {flush: async () => ({}), ping: async () => ({})} as unknown as RpcHandlers
+    const first = await serve(handlers)
+    await first.stop()
+    const client = clientOf()
+    for (let attempt = 0; attempt < 8; attempt++) {
+      expect(await succeeds(client.call(first, 'ping', {}, {timeoutMs: 5_000}))).toBe(false)
+    }
+    await serve(handlers, {port: first.port})
+    await expect(client.call(first, 'ping', {}, {timeoutMs: 5_000})).resolves.toEqual({})
+    await expect(client.call(first, 'flush', flush, {timeoutMs: 5_000})).resolves.toEqual({})
+  })
+
   it('to a client that does not read does not block other clients', async () => {
     const server = await serve({checkpointBytes: async () => ({bytes: Buffer.alloc(8_000_000)})})
     const proxy = await startTcpProxy(`${host}:${server.port}`)
