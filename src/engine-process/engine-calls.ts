@@ -1,13 +1,14 @@
 /** What an engine process does for each call, with arguments and results in the form in which they are sent. */
-import type {
-  BuildOptions,
-  FilterQuery,
-  IndexChanges,
-  PageQuery,
-  Projection,
-  TextSearch,
-  VectorEngine,
-  VectorSearch,
+import {
+  type BuildOptions,
+  currentStatus,
+  type FilterQuery,
+  type IndexChanges,
+  type PageQuery,
+  type Projection,
+  type TextSearch,
+  type VectorEngine,
+  type VectorSearch,
 } from '../engine/engine.js'
 import type {Caller} from '../engine/read-turns.js'
 import {SearchNotes} from '../engine/search-notes.js'
@@ -52,10 +53,7 @@ export const engineCalls = {
   },
   scan: async (engine: VectorEngine, range: Readonly<Parameters<VectorEngine['scan']>>) =>
     encodeStored(await engine.scan(...range)),
-  async status(engine: VectorEngine, _: null) {
-    await engine.refreshStatus?.()
-    return engine.status()
-  },
+  status: (engine: VectorEngine, _: null) => currentStatus(engine),
   buildIndex: (engine: VectorEngine, options: BuildOptions) => engine.buildIndex(options),
   changeIndexes: (engine: VectorEngine, [space, change]: readonly [Space, IndexChanges]) =>
     engine.changeIndexes(space, change),

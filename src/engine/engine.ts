@@ -189,6 +189,12 @@ export interface VectorEngine extends ReplicaEngine {
   fetch(ids: readonly string[], projection: Projection): ReadonlyMap<string, StoredDocument>
 }
 
+/** Returns a status that includes all changes that were made before the call. */
+export async function currentStatus(engine: ReplicaEngine): Promise<EngineStatus> {
+  await engine.refreshStatus?.()
+  return engine.status()
+}
+
 /** Opens the engine in a directory, or creates it there. Throws DATA_CORRUPT if the existing files do not open. */
 export type OpenReplicaEngine = (directory: string, space: Space) => Promise<ReplicaEngine>
 export type OpenEngine = (directory: string, space: Space) => Promise<VectorEngine>

@@ -5,7 +5,7 @@
  * checkpoint precedes each index build, so that a crash during the build costs only a replay. Another one follows, so
  * that the build need not be repeated.
  */
-import type {BuildOptions, EngineStatus} from '../engine/engine.js'
+import {type BuildOptions, currentStatus, type EngineStatus} from '../engine/engine.js'
 import {type IndexDue, indexDue, isRested, isWasteful} from '../engine/index-policy.js'
 import type {Space} from '../entity/space.js'
 import type {Clock} from '../env/clock.js'
@@ -106,8 +106,7 @@ export class PartitionMaintenance {
       const {state, checkpoints, events, clock} = this.parts
       await this.#checkpoint(false)
       // a build writes the indexed data anew
-      await state.engine.refreshStatus?.()
-      const before = state.engine.status()
+      const before = await currentStatus(state.engine)
       await checkpoints.assertRoom(before.bytesOnDisk)
       const startedAt = clock.nowMs()
       this.#settledIndex = -1

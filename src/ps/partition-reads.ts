@@ -2,7 +2,15 @@
  * The reads that a replica answers from its engine. Values that came over the wire are checked here, because an engine
  * asserts its arguments and a client's mistake must not reach it.
  */
-import type {EngineStatus, Hit, Projection, ReplicaEngine, TextFindings, TextSearch} from '../engine/engine.js'
+import {
+  currentStatus,
+  type EngineStatus,
+  type Hit,
+  type Projection,
+  type ReplicaEngine,
+  type TextFindings,
+  type TextSearch,
+} from '../engine/engine.js'
 import {compareScores, metricOf} from '../engine/metric.js'
 import type {Caller} from '../engine/read-turns.js'
 import type {SearchNotes} from '../engine/search-notes.js'
@@ -100,8 +108,7 @@ export class PartitionReads {
 
   /** Counting takes 23 ms for each million documents after a write. */
   async counts(): Promise<Pick<EngineStatus, 'documents' | 'indexed'>> {
-    await this.#engine.refreshStatus?.()
-    return this.#engine.status()
+    return currentStatus(this.#engine)
   }
 
   searchText(search: TextSearch): Promise<TextFindings> {

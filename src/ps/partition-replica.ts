@@ -417,6 +417,11 @@ export class PartitionReplica {
     return engine.refreshStatus?.().catch(() => {}) ?? null
   }
 
+  /** Rejects if the engine cannot count, where `info` would show an older number. */
+  async countDocuments(): Promise<number> {
+    return this.#opened().state.countDocuments()
+  }
+
   info(detail: boolean): PartitionInfo {
     const diffMax = this.host.config.ps.raft_diff_count
     const opened = partitionInfo(this.id, this.#opened(), {diffMax, detailPath: detail ? this.files.root : null})

@@ -11,7 +11,7 @@
  * - An update reads only the parts of the old document that it does not contain itself. A complete document needs no
  *   read, because reading vectors is an engine's most expensive operation.
  */
-import {type ReplicaEngine, writeBatchMax} from '../engine/engine.js'
+import {currentStatus, type ReplicaEngine, writeBatchMax} from '../engine/engine.js'
 import type {Document, StoredDocument} from '../entity/document.js'
 import type {PartitionId} from '../entity/ids.js'
 import type {Space} from '../entity/space.js'
@@ -205,8 +205,7 @@ export class PartitionStateMachine implements StateMachine<CommandResult> {
   }
 
   async countDocuments(): Promise<number> {
-    await this.engine.refreshStatus?.()
-    return this.engine.status().documents
+    return (await currentStatus(this.engine)).documents
   }
 
   #run(payload: Uint8Array): Promise<CommandResult> {

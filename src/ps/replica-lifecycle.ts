@@ -178,8 +178,7 @@ export class ReplicaLifecycle {
   async beginAnew({space, directory, term}: PsRequest<'beginAnew'>): Promise<number> {
     const {id, host} = this
     const {env, sharedLog} = host
-    await this.#partition?.refreshStatus()
-    const documents = this.#partition?.info(false).doc_num ?? 0
+    const documents = (await this.#partition?.countDocuments()) ?? 0
     if (documents > 0)
       throw new CodedError(
         'GUARD_FAILED',
