@@ -5,6 +5,7 @@
 import {once} from 'node:events'
 import {connect, type Socket} from 'node:net'
 
+const lineEnd = Buffer.from('\r\n')
 const headEnd = Buffer.from('\r\n\r\n')
 
 export interface Answer {
@@ -109,20 +110,31 @@ class Connection {
     const end = this.#received.indexOf(headEnd)
     if (end < 0) return
     const head = this.#received.toString('latin1', 0, end)
-    const length = /^content-length: *(\d+)/im.exec(head)?.[1]
-    if (length === undefined) {
-      this.#answer?.reject(new Error(`an answer without a length: ${head}`))
-      return
-    }
-    const bodyStart = end + headEnd.length
-    const bodyEnd = bodyStart + Number(length)
-    if (this.#received.length < bodyEnd) return
-    const body = this.#received.toString('utf8', bodyStart, bodyEnd)
-    this.#received = this.#received.subarray(bodyEnd)
+    const body = bodyIn(this.#received.subarray(end + headEnd.length), head)
+    if (body === null) return
+    this.#received = Buffer.alloc(0)
     const answer = this.#answer
     this.#answer = null
     answer?.resolve({status: Number(head.split(' ', 2)[1]), body})
   }
+}
+
+/** Null until the body is complete. */
+function bodyIn(bytes: Buffer, head: string): string | null {
+  if (!/^transfer-encoding: *chunked/im.test(head)) {
+    const length = Number(/^content-length: *(\d+)/im.exec(head)?.[1] ?? 0)
+    return bytes.length < length ? null : bytes.toString()
+  }
+  const chunks: Buffer[] = []
+  for (let at = 0, end = bytes.indexOf(lineEnd); end >= 0; end = bytes.indexOf(lineEnd, at)) {
+    const length = Number.parseInt(bytes.toString('latin1', at, end), 16)
+    const from = end + lineEnd.length
+    at = from + length + lineEnd.length
+    if (at > bytes.length) break
+    if (length === 0) return Buffer.concat(chunks).toString()
+    chunks.push(bytes.subarray(from, from + length))
+  }
+  return null
 }
 
 /** Runs `work` for every item, `lanes` at a time. Returns the number of items per second. */

@@ -9,6 +9,7 @@ import {parseArgs} from 'node:util'
 import {atRest} from './at-rest.js'
 import {cliBench} from './cli.js'
 import {coldStart} from './cold-start.js'
+import {dimensionsBench} from './dimensions.js'
 import {groupCommit} from './group-commit.js'
 import {indexTypesBench} from './index-types.js'
 import {metadataBench} from './metadata.js'
@@ -30,6 +31,7 @@ const benches: Readonly<Record<string, () => Promise<Row[]>>> = {
   upsert: upsertBench,
   search: searchBench,
   'search-cost': searchCostBench,
+  dimensions: dimensionsBench,
   'index-types': indexTypesBench,
   metadata: metadataBench,
   start: startBench,

@@ -7,13 +7,14 @@
  */
 import {cp, mkdtemp, readdir, readFile, rm} from 'node:fs/promises'
 import {tmpdir} from 'node:os'
-import {join, resolve} from 'node:path'
+import {join} from 'node:path'
 import {openZvecEngine} from '../src/engine/zvec-engine.js'
 import type {Space} from '../src/entity/space.js'
-import {basic, binary} from '../test/harness/cluster.js'
+import {basic} from '../test/harness/cluster.js'
 import {childrenOf} from '../test/harness/process-tree.js'
 import {until} from '../test/harness/until.js'
 import {WholeCluster} from '../test/harness/whole-cluster.js'
+import {comparedBuilds} from './builds.js'
 import {Client, throughput} from './http.js'
 import {at, createSpace, upsertBodies} from './space.js'
 import {median, type Row} from './table.js'
@@ -35,13 +36,10 @@ interface Cost {
 
 export async function searchCostBench(): Promise<Row[]> {
   const directory = await mkdtemp(join(tmpdir(), 'bench-cost-'))
-  const baseline = process.env.BENCH_BASELINE
-  const programs = new Map([['this build', binary]])
-  if (baseline) programs.set('baseline', join(resolve(baseline), 'bin', 'run.cjs'))
   const running: {name: string; cluster: WholeCluster; client: Client; costs: Cost[]}[] = []
   try {
     const space = await load(join(directory, 'loaded'))
-    for (const [name, program] of programs) {
+    for (const [name, program] of comparedBuilds()) {
       const own = join(directory, name.replace(' ', '-'))
       await cp(join(directory, 'loaded'), own, {recursive: true})
       const cluster = await WholeCluster.start({directory: own, program})

@@ -33,6 +33,13 @@ export function decimals(vector: Float32Array): number[] {
   return Array.from(vector, (x) => Number(x.toFixed(4)))
 }
 
+/** A vector of length 1, as embedding models return them. JSON has about 17 digits for each of its numbers. */
+export function embedding(random: SeededRandom, dimensions: number): Float32Array {
+  const vector = Float32Array.from({length: dimensions}, () => gaussian(random))
+  const length = Math.hypot(...vector)
+  return vector.map((x) => x / length)
+}
+
 /** The Box-Muller transform. */
 function gaussian(random: SeededRandom): number {
   return Math.sqrt(-2 * Math.log(1 - random.next())) * Math.cos(2 * Math.PI * random.next())

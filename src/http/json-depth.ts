@@ -8,6 +8,8 @@ export const [quote, comma] = [0x22, 0x2c]
 const backslash = 0x5c
 export const [listBegin, listEnd, objectBegin, objectEnd] = [0x5b, 0x5d, 0x7b, 0x7d]
 const wordBytes = 4
+/** For the end of a longer string, a search is faster than a loop. */
+const nearBytes = 64
 
 /** Throws SyntaxError. */
 export function assertShallow(bytes: Uint8Array): void {
@@ -47,8 +49,20 @@ function isTooDeep(bytes: Uint8Array): boolean {
 export function endOfString(bytes: Uint8Array, begin: number): number {
   const end = bytes.length
   let at = begin + 1
-  while (at < end && bytes[at] !== quote) at += bytes[at] === backslash ? 2 : 1
-  return Math.min(at, end)
+  while (at < end) {
+    for (const near = Math.min(end, at + nearBytes); at < near; at += bytes[at] === backslash ? 2 : 1) {
+      if (bytes[at] === quote) return at
+    }
+    const from = at
+    at = bytes.indexOf(quote, from)
+    if (at < 0) break
+    // The backslashes before the quote decide whether it is escaped.
+    let first = at
+    while (first > from && bytes[first - 1] === backslash) first--
+    if ((at - first) % 2 === 0) return at
+    at++
+  }
+  return end
 }
 
 /** Passes over digits and what stands between them, four bytes at a time, because vectors are most of large requests. */

@@ -19,6 +19,7 @@ import {
   tooDeep,
 } from './json-depth.js'
 import {parseInSteps} from './json-steps.js'
+import {parseWithVectors} from './json-vectors.js'
 
 /** Bodies up to this size are parsed at once, in about 20 ms. */
 export const wholeBytesMax = 512 * 1024
@@ -74,7 +75,7 @@ export class BodyPieces {
   }
 
   /**
-   * The elements of the list, in order, a piece at a time. If the body has several lists of this name, the last one
+   * The elements of the list, in order, a piece at a time; their vectors may be a `FloatList`. If the body has several lists of this name, the last one
    * counts; the others only have to be valid. Throws the fault of a body that the route does not take.
    */
   async *[Symbol.asyncIterator](): AsyncGenerator<readonly unknown[]> {
@@ -95,7 +96,7 @@ export class BodyPieces {
     await this.turn()
     const list = Buffer.concat([Buffer.of(listBegin), this.bytes.subarray(from, to), Buffer.of(listEnd)])
     if (list.length <= wholeBytesMax)
-      return parsed(list, `, counted from byte ${from} of the body`) as readonly unknown[]
+      return parsed(list, `, counted from byte ${from} of the body`, parseDocuments) as readonly unknown[]
     // One element is very large.
     return (await parseInSteps(list, this.turn).catch((thrown: unknown) => {
       throw thrown instanceof SyntaxError
@@ -105,9 +106,13 @@ export class BodyPieces {
   }
 }
 
-function parsed(bytes: Buffer, place: string): unknown {
+function parseDocuments(list: Buffer): unknown {
+  return parseWithVectors(list, {})
+}
+
+function parsed(bytes: Buffer, place: string, parse: (bytes: Buffer) => unknown = parseJsonBody): unknown {
   try {
-    return parseJsonBody(bytes)
+    return parse(bytes)
   } catch (thrown) {
     throw bindFault(`${(thrown as Error).message}${place}`)
   }

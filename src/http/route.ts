@@ -15,6 +15,7 @@ import {bindFault, type ErrorStatus, faultOf, HttpFault, successBody} from './en
 import {HttpContext} from './http-context.js'
 import {parseJsonBody} from './json-body.js'
 import {parseInSteps, stepBytes} from './json-steps.js'
+import {parseWithVectors, type VectorPlace} from './json-vectors.js'
 import {BodyPieces, wholeBytesMax} from './list-cutter.js'
 import {type Needed, privilegeNeeded} from './privilege.js'
 
@@ -57,6 +58,8 @@ export interface RouteSpec {
   readonly body?: 'required' | 'optional' | 'raw'
   /** A key of the body whose value is a list. If the body is large, the list is parsed in pieces. */
   readonly list?: string
+  /** Lists of numbers in this place may reach the handler as a `FloatList`. */
+  readonly vectors?: VectorPlace
   readonly errorStatus: ErrorStatus
   /** Operators see these requests while they run, and can cancel them. `write` if the request changes something. */
   readonly recorded?: 'read' | 'write'
@@ -274,7 +277,7 @@ function parseBody(body: Buffer, spec: RouteSpec): unknown {
     return undefined
   }
   try {
-    return parseJsonBody(body)
+    return spec.vectors === undefined ? parseJsonBody(body) : parseWithVectors(body, spec.vectors)
   } catch (thrown) {
     throw bindFault((thrown as Error).message)
   }

@@ -11,6 +11,7 @@
  */
 import type {Document, FieldValue} from '../entity/document.js'
 import {FieldType} from '../entity/field.js'
+import {FloatList} from '../entity/float-list.js'
 import {isObject, ownField} from '../entity/json.js'
 import type {Space} from '../entity/space.js'
 import type {Random} from '../env/random.js'
@@ -55,7 +56,7 @@ export class DocumentParser {
 
   parse(value: unknown): Document {
     if (!isObject(value)) throw paramError(`data format error, object is required but received ${jsonKind(value)}`)
-    const clientId = readDocumentId(Object.hasOwn(value, '_id') ? value._id : undefined)
+    const clientId = readDocumentId(FloatList.asWritten(ownField(value, '_id')))
     const fields: Record<string, FieldValue> = {}
     const vectors: Record<string, Float32Array> = {}
     let vectorCount = 0
@@ -65,7 +66,7 @@ export class DocumentParser {
         if (vector !== undefined) {
           vectors[name] = parseVector(name, value[name], vector.dimension, vector.normalised)
           vectorCount++
-        } else if (name !== '_id') fields[name] = this.#scalar(name)(value[name])
+        } else if (name !== '_id') fields[name] = this.#scalar(name)(FloatList.asWritten(value[name]))
       } catch (thrown) {
         throw withExpectation(thrown, name, value[name], this.space.space_properties)
       }

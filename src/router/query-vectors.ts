@@ -2,6 +2,7 @@
 import {Buffer} from 'node:buffer'
 import {floatsOfBase64} from '../entity/base64-vector.js'
 import {FieldType} from '../entity/field.js'
+import {FloatList} from '../entity/float-list.js'
 import {isObject} from '../entity/json.js'
 import {limits} from '../entity/limits.js'
 import type {Space} from '../entity/space.js'
@@ -72,6 +73,7 @@ function readVectorQuery(space: Space, query: VectorQuery) {
 
 function featureOf({feature}: VectorQuery): ArrayLike<unknown> {
   if (feature === undefined) throw paramError('vector embedding is null')
+  if (feature instanceof FloatList) return feature.floats
   if (typeof feature === 'string') {
     const floats = floatsOfBase64(feature)
     if (floats === null) throw paramError(`vector embedding can not be read: ${textHint}`)

@@ -5,11 +5,12 @@
  * Unlike Vearch's answer, this one marks a document that is reported as failed but may have been written with
  * `"outcome":"unknown"`.
  */
+import type {Document} from '../entity/document.js'
 import type {PartitionId} from '../entity/ids.js'
 import type {RequestContext} from '../entity/request.js'
 import type {Space} from '../entity/space.js'
 import {type CodedError, toCodedError} from '../errors/coded-error.js'
-import {decodeDocuments, encodeDocuments} from '../rpc/document-codec.js'
+import {batchLengthOf, decodeDocuments, encodeDocuments} from '../rpc/document-codec.js'
 import type {ItemResult} from '../rpc/ps-messages.js'
 import type {DocumentParsers} from './document-parser.js'
 import {isReplaced, type LayoutChanges} from './layout-changes.js'
@@ -41,6 +42,8 @@ export interface UpsertReply {
 
 /** The code that Vearch gives every failed item, whatever the cause. `msg` has the cause. */
 const itemFailedCode = 404
+/** Limits on the pieces of a large batch that are written together. */
+const writeMax = {bytes: 512 * 1024, documents: 500}
 
 export class UpsertService {
   constructor(
@@ -89,9 +92,8 @@ export class UpsertService {
     }
     const written: Buffer[] = []
     let total = 0
-    for (const piece of checked) {
+    for (const documents of joined(checked)) {
       context.signal.throwIfAborted()
-      const documents = decodeDocuments(piece)
       const items: UpsertItem[] = new Array(documents.length)
       const all = {documents, positions: documents.map((_, position) => position)}
       await this.#write({request, space, override, batch: all, items}, context)
@@ -140,6 +142,22 @@ export class UpsertService {
       placeError(items, again, toCodedError(thrown instanceof Refusal ? thrown.error : thrown))
     }
   }
+}
+
+/** Yields the documents of the pieces. Vectors are much shorter here than as JSON, so several pieces may fit into one write. */
+function* joined(pieces: readonly Uint8Array[]): Generator<Document[]> {
+  let documents: Document[] = []
+  let bytes = 0
+  for (const piece of pieces) {
+    const fits = bytes + piece.length <= writeMax.bytes && documents.length + batchLengthOf(piece) <= writeMax.documents
+    if (!fits && documents.length > 0) {
+      yield documents
+      ;[documents, bytes] = [[], 0]
+    }
+    documents.push(...decodeDocuments(piece))
+    bytes += piece.length
+  }
+  if (documents.length > 0) yield documents
 }
 
 interface Writing {

@@ -1,11 +1,12 @@
 /**
- * Reads vectors into float32, from JSON arrays of numbers or from base64. This is the hot loop of upserts, and passes over the elements
- * once.
+ * Reads vectors into float32, from JSON arrays of numbers or from base64, in one pass over the elements. Most arrays were read
+ * with the body already (`http/json-vectors.ts`).
  *
  * A finite sum of squares proves that every element is finite, because the square of a float32 fits a double.
  * Normalisation needs the same sum.
  */
 import {floatsOfBase64} from '../entity/base64-vector.js'
+import {FloatList} from '../entity/float-list.js'
 import {stringifyJson} from '../entity/json.js'
 import {type CodedError, paramError} from '../errors/coded-error.js'
 
@@ -32,7 +33,9 @@ export function readVector(values: ArrayLike<unknown>, from: number, target: Flo
 
 /** Reads the vector of a document. Throws PARAM_ERROR. */
 export function parseVector(field: string, value: unknown, dimension: number, normalised: boolean): Float32Array {
-  const values = requireValues(field, value)
+  const read = value instanceof FloatList && value.floats.length === dimension ? value.floats : null
+  if (read !== null && !normalised) return read
+  const values = read ?? requireValues(field, FloatList.asWritten(value))
   if (values.length !== dimension) throw wrongLength(field, values, dimension)
   const vector = new Float32Array(dimension)
   const squares = readVector(values, 0, vector)

@@ -17,11 +17,13 @@ import {JsonCutter} from '../../src/formats/json-elements.js'
 import {HttpFault} from '../../src/http/envelope.js'
 import {parseJsonBody} from '../../src/http/json-body.js'
 import {parseInSteps} from '../../src/http/json-steps.js'
+import {parseWithVectors} from '../../src/http/json-vectors.js'
 import {BodyPieces} from '../../src/http/list-cutter.js'
 import {readContent} from '../../src/meta/offline/content-file.js'
 import {correctedRecordAt, encodeBatch, walRecordAt} from '../../src/raftstore/wal/record.js'
 import {decodeStored, encodeStored} from '../../src/rpc/document-codec.js'
 import {decodeRequest, encodeRequest} from '../../src/rpc/message.js'
+import {withNumbers} from '../harness/float-lists.js'
 import {boltFileOf, leafPage} from './bolt-pages.js'
 
 export interface FuzzTarget {
@@ -94,7 +96,28 @@ export const fuzzTargets: Readonly<Record<string, FuzzTarget>> = {
       // An object does not keep the order of a key that came twice, once in other letters.
       if (others.length > 0) return
       const list = listed === undefined ? [] : whole[listed]
-      assert.deepEqual(cut.elements, Array.isArray(list) ? list : [])
+      assert.deepEqual(cut.elements, Array.isArray(list) ? list.map(withNumbers) : [])
+    },
+  },
+  /** A body whose vectors are read as floats has the value that it has otherwise, and is refused if that is. */
+  vectors: {
+    seeds: [
+      '{"documents":[{"_id":"a\\"[","v":[0,-1.5,2e-3,0.012345678901234567, 4E+2,5,6,7],"w":[1,2,3,4,5,6,7,8]}],"x":[1]}',
+      '{"documents":[{"v":[1,2,3,4,5,6,7,8],"t":["a"]},{"v":[16777217,1.00000005960464477539,3,4,5,6,7,-0]}]}',
+    ],
+    fuzz(input) {
+      const read = (parse: () => unknown) =>
+        accepted(
+          () => withNumbers(parse()),
+          (thrown) => thrown instanceof SyntaxError,
+        )
+      const whole = read(() => parseJsonBody(input))
+      // With long integers, a key must not come twice, unless they are in vectors.
+      if (whole === undefined && /\d{16}/.test(input.toString('latin1'))) return
+      assert.deepEqual(
+        read(() => parseWithVectors(input, {list: 'documents'})),
+        whole,
+      )
     },
   },
   /** A body that is parsed in steps has the value of the whole, and is refused if that is. */
@@ -213,6 +236,6 @@ export const fuzzTargets: Readonly<Record<string, FuzzTarget>> = {
 async function inPieces(input: Buffer) {
   const pieces = await BodyPieces.of(input, 'documents', async () => {}, 8)
   const elements: unknown[] = []
-  for await (const piece of pieces) elements.push(...piece)
+  for await (const piece of pieces) elements.push(...piece.map(withNumbers))
   return {rest: pieces.rest, elements}
 }

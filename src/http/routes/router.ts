@@ -97,6 +97,7 @@ function documentRoutes(router: Router): RouteSpec[] {
         return StreamedData.of(upserts.upsertPieces(request, pieces, context))
       }),
       list: 'documents',
+      vectors: {list: 'documents'},
     },
     document('delete', 'write', ({body}, context) => deletes.delete(read.selectionRequest(body), context)),
     document('query', 'read', async ({body, query}, context) =>
@@ -108,10 +109,13 @@ function documentRoutes(router: Router): RouteSpec[] {
     document('scroll', 'read', async ({body, query}, context) =>
       pageReply(await scrolls.scroll(onlyId(query.queryOnlyId, read.scrollRequest(body)), context), options.env.clock),
     ),
-    document('search', 'read', async ({body, query}, context) => {
-      const reply = await searches.search(onlyId(query.queryOnlyId, read.searchRequest(body)), context)
-      return 'documents' in reply ? reply : StreamedData.of(reply)
-    }),
+    {
+      ...document('search', 'read', async ({body, query}, context) => {
+        const reply = await searches.search(onlyId(query.queryOnlyId, read.searchRequest(body)), context)
+        return 'documents' in reply ? reply : StreamedData.of(reply)
+      }),
+      vectors: {list: 'vectors', key: 'feature'},
+    },
   ]
 }
 

@@ -1,0 +1,85 @@
+/**
+ * Parses a body that is mostly vectors. Their numbers go from the bytes to 32-bit floats directly, which is several times as fast
+ * as `JSON.parse`. Only the rest of the body is parsed as usual, with a numbered mark in the place of each vector.
+ *
+ * A body that is invalid, or has numbers in an unexpected place, is parsed as usual from the beginning, so its errors are the same.
+ */
+import {Buffer} from 'node:buffer'
+import {FloatList} from '../entity/float-list.js'
+import {isObject, ownField} from '../entity/json.js'
+import {parseJsonBody} from './json-body.js'
+import {endOfString, listBegin, listEnd, objectBegin, objectEnd, quote} from './json-depth.js'
+import {beginsWithNumber, FloatReader} from './json-floats.js'
+
+/** `JSON.parse` is as fast for shorter lists. */
+const dimensionMin = 8
+
+/** Where a body has its vectors: in the objects of a list. */
+export interface VectorPlace {
+  /** The key of the list; absent if the body is the list itself. */
+  readonly list?: string
+  /** The key of the vector in each object; absent if it may be any. */
+  readonly key?: string
+}
+
+/** As `parseJsonBody`, but lists of numbers in that place may be a `FloatList`. Throws SyntaxError. */
+export function parseWithVectors(bytes: Buffer, place: VectorPlace): unknown {
+  const cut = cutVectors(bytes, place.list === undefined ? 2 : 3)
+  return (cut === null ? null : assembled(cut, place)) ?? parseJsonBody(bytes)
+}
+
+interface CutBody {
+  /** The body with `[n]` for vector number n. Each list at that depth that begins with a number is such a mark. */
+  readonly rest: Buffer
+  readonly vectors: readonly FloatList[]
+}
+
+/** Cuts out the lists of numbers that are inside `depth` brackets. Null if there are none, or one is not a vector. */
+function cutVectors(bytes: Buffer, depth: number): CutBody | null {
+  const found: {from: number; to: number; first: number; end: number}[] = []
+  let reader: FloatReader | null = null
+  for (let at = 0, open = 0; at < bytes.length; at++) {
+    const byte = bytes[at]
+    if (byte === quote) at = endOfString(bytes, at)
+    else if (byte === listEnd || byte === objectEnd) open--
+    else if (byte === listBegin && open === depth && beginsWithNumber(bytes, at)) {
+      reader ??= new FloatReader(bytes)
+      const first = reader.count
+      const to = reader.read(at)
+      if (to < 0 || reader.count - first < dimensionMin) return null
+      found.push({from: at, to, first, end: reader.count})
+      at = to - 1
+    } else if (byte === listBegin || byte === objectBegin) open++
+  }
+  if (reader === null) return null
+  const vectors = found.map(({from, to, first, end}) => new FloatList(reader.floats(first, end), bytes, from, to))
+  // Latin-1 keeps the bytes as they are.
+  let [rest, kept] = ['', 0]
+  for (const [number, {from, to}] of found.entries()) {
+    rest += `${bytes.toString('latin1', kept, from)}[${number}]`
+    kept = to
+  }
+  return {rest: Buffer.from(rest + bytes.toString('latin1', kept), 'latin1'), vectors}
+}
+
+/** Null if the rest is invalid, or not every vector is in its place. */
+function assembled({rest, vectors}: CutBody, {list, key}: VectorPlace): unknown {
+  let body: unknown
+  try {
+    body = parseJsonBody(rest)
+  } catch {
+    return null
+  }
+  const elements = list === undefined ? body : isObject(body) ? ownField(body, list) : null
+  let placed = 0
+  for (const element of Array.isArray(elements) ? elements : []) {
+    if (!isObject(element)) return null
+    for (const name of key === undefined ? Object.keys(element) : [key]) {
+      const mark = ownField(element, name)
+      if (!Array.isArray(mark) || typeof mark[0] !== 'number') continue
+      ;(element as Record<string, unknown>)[name] = vectors[mark[0]]
+      placed++
+    }
+  }
+  return placed === vectors.length ? body : null
+}

@@ -1,0 +1,132 @@
+import {Buffer} from 'node:buffer'
+import fc from 'fast-check'
+import {describe, expect, test} from 'vitest'
+import {FloatList} from '../../src/entity/float-list.js'
+import {systemRandom} from '../../src/env/random.js'
+import {parseJsonBody} from '../../src/http/json-body.js'
+import {endOfString} from '../../src/http/json-depth.js'
+import {FloatReader} from '../../src/http/json-floats.js'
+import {parseWithVectors} from '../../src/http/json-vectors.js'
+import {DocumentParser} from '../../src/router/document-parser.js'
+import {withNumbers} from '../harness/float-lists.js'
+import {property} from '../harness/property.js'
+import {makeSpace} from '../router/spaces.js'
+
+const inDocuments = {list: 'documents'}
+const eight = '[1,2,3,4,5,6,7,8.5]'
+
+function floatsOf(list: string): number[] | null {
+  const reader = new FloatReader(Buffer.from(list))
+  return reader.read(0) === list.length ? [...reader.floats(0, reader.count)] : null
+}
+
+function expectAsJson(numbers: readonly string[]): void {
+  const wanted = numbers.map((text) => Math.fround(JSON.parse(text)))
+  expect(floatsOf(`[${numbers}]`)).toEqual(wanted.every(Number.isFinite) ? wanted : null)
+}
+
+function outcome(read: () => unknown): unknown {
+  try {
+    return read()
+  } catch (thrown) {
+    return String(thrown)
+  }
+}
+
+describe('a number is the float that JSON.parse and Math.fround give', () => {
+  const written = fc.stringMatching(/^-?(0|[1-9]\d{0,20})(\.\d{1,45})?([eE][+-]?\d{1,2})?$/)
+  property('however it is written', [fc.array(written, {minLength: 1})], expectAsJson)
+
+  property('also where two floats are equally near', [fc.integer({min: 0, max: 0x7f7ffffe})], (bits) => {
+    const [lower = 0, upper = 0] = new Float32Array(Uint32Array.of(bits, bits + 1).buffer)
+    const middle = (lower + upper) / 2
+    for (const value of [middle, middle * (1 - 2 ** -52), middle * (1 + 2 ** -52)]) {
+      expectAsJson([String(value), ...[9, 14, 15, 16, 17, 25, 39, 60].map((digits) => value.toPrecision(digits))])
+    }
+  })
+
+  test.each(['-0', '-0.0', '0e999', '1e-999', '1e-45', '3.4028235e38', '3.4028236e38', '1e999', '9'.repeat(400)])(
+    'at the edge: %s',
+    (text) => expectAsJson([text]),
+  )
+})
+
+test.each(['01', '1.', '.5', '+1', '-', '1e', '1e+', '1,', '1 2', '1,"2"', '1,[2]', 'NaN', '0x1', '1,\v2', '1}'])(
+  'a list is not read as floats if it has %j',
+  (text) => expect(floatsOf(`[0,${text}]`)).toBeNull(),
+)
+
+test('a list may have spaces, and more numbers than its length suggests', () => {
+  expect(floatsOf('[ 1 ,\r\n\t2 ]')).toEqual([1, 2])
+  expect(floatsOf(`[${Array(1_000).fill(7)}]`)).toEqual(Array(1_000).fill(7))
+})
+
+property(
+  'the end of a string is found, however long it is',
+  [fc.array(fc.constantFrom('"', '\\', 'x'.repeat(31), 'y'), {maxLength: 30, size: 'max'})],
+  (parts) => {
+    const text = JSON.stringify(parts.join(''))
+    expect(endOfString(Buffer.from(`${text},"\\"`), 0)).toBe(text.length - 1)
+    expect(endOfString(Buffer.from(text.slice(0, -1)), 0)).toBe(text.length - 1)
+  },
+)
+
+describe('a body', () => {
+  test('has floats for its vectors, and all else as it was written', () => {
+    const text = `{"documents":[{"_id":9007199254740993,"t":"北京 ${eight}","v":${eight},"tags":["a"]}],"partitions":${eight}}`
+    expect(parseWithVectors(Buffer.from(text), inDocuments)).toEqual({
+      documents: [{_id: 9007199254740993n, t: `北京 ${eight}`, v: expect.any(FloatList), tags: ['a']}],
+      partitions: JSON.parse(eight),
+    })
+  })
+
+  test.each([
+    `{"documents":[{"v":${eight},"v":[0]}]}`,
+    `{"documents":[{"v":${eight},"w":[0]}]}`,
+    `{"documents":[{"v":${eight},"v":${eight.replace('1', '9')}}]}`,
+    `{"documents":[{"__proto__":${eight}}]}`,
+    `{"documents":[[${eight}]]}`,
+    `{"documents":[{"v":${eight}},7]}`,
+    `{"Documents":[{"v":${eight}}]}`,
+    `{"documents":[{"v":${eight}}],"other":[{"v":${eight}}]}`,
+    `{"documents":{"a":{"v":${eight}}}}`,
+    `{"documents":[{"v":${eight},"w":[1,2,3,4,5,6,7,1e39]}]}`,
+    `{"documents":[{"v":${eight}},]}`,
+    `{"documents":[{"v":${eight}${eight}}]}`,
+    `{"documents":[{"v":${eight},"t":"\\ud800"}]}`,
+    `{"documents":[{"v":${eight},"t":"\xb1\xb1"}]}`,
+    `{"documents":[{"v":${eight},"t":${'['.repeat(200)}${']'.repeat(200)}}]}`,
+    `{"documents":[{"v":${eight.slice(0, -1)}`,
+  ])('has the value or the error that it has without floats: %s', (text) => {
+    const bytes = Buffer.from(text, 'latin1')
+    expect(outcome(() => withNumbers(parseWithVectors(bytes, inDocuments)))).toEqual(
+      outcome(() => parseJsonBody(bytes)),
+    )
+  })
+
+  test('has floats only under the key that is named', () => {
+    const parse = (key: string) => parseWithVectors(Buffer.from(`[{"${key}":${eight}}]`), {key: 'feature'})
+    expect(parse('feature')).toEqual([{feature: expect.any(FloatList)}])
+    expect(parse('value')).toEqual([{value: JSON.parse(eight)}])
+  })
+})
+
+test.each(['v', 'unit', 'longer', 'n', 'tags', '_id', 'unknown'])(
+  'a document with a list of numbers for %s is taken or refused as without floats',
+  (field) => {
+    const space = makeSpace({
+      v: {type: 'vector', dimension: 8},
+      unit: {type: 'vector', dimension: 8, format: 'normalization'},
+      longer: {type: 'vector', dimension: 9},
+      n: {type: 'integer'},
+      tags: {type: 'string_array'},
+    })
+    const parser = new DocumentParser(space, systemRandom)
+    const bytes = Buffer.from(`[{"_id":"a","${field}":[0.1,2,3,4,5,6,7,9007199254740993]}]`)
+    const documents = parseWithVectors(bytes, {}) as readonly Record<string, unknown>[]
+    expect(documents[0]?.[field]).toBeInstanceOf(FloatList)
+    expect(outcome(() => parser.parseBatch(documents))).toEqual(
+      outcome(() => parser.parseBatch(parseJsonBody(bytes) as readonly unknown[])),
+    )
+  },
+)
