@@ -52,7 +52,7 @@ export async function storeFiles(
   return files
 }
 
-/** Writes the files durably below `directory`. Errors: DATA_CORRUPT if a block is missing or has changed. */
+/** Writes the files below `directory`. Errors: DATA_CORRUPT if a block is missing or has changed. */
 export async function writeFiles(
   disk: Disk,
   directory: string,
@@ -78,7 +78,6 @@ export async function writeFiles(
     await inFlight.end()
   }
   inFlight.check()
-  if (files.length > 0) await disk.syncTree(directory)
 }
 
 /** A record of a backup may only name files below the directory. */

@@ -15,7 +15,6 @@ import type {
 } from '../engine/engine.js'
 import type {StoredDocument} from '../entity/document.js'
 import type {Space} from '../entity/space.js'
-import type {Disk} from '../env/disk.js'
 import {decodeHits, decodeStored, encodeStored} from '../rpc/document-codec.js'
 import type {EngineArgument, EngineMethod, EngineResult} from './engine-calls.js'
 import type {EngineProcess} from './engine-process.js'
@@ -33,7 +32,6 @@ export class RemoteEngine implements ReplicaEngine {
     /** The name of the engine in its process. */
     private readonly number: number,
     private lastStatus: EngineStatus,
-    private readonly disk: Pick<Disk, 'syncTree'>,
     private readonly onClosed: () => void,
   ) {}
 
@@ -128,10 +126,8 @@ export class RemoteEngine implements ReplicaEngine {
     return this.#change('changeIndexes', [space, {add, remove}])
   }
 
-  /** The engine process syncs nothing. */
-  async checkpoint(directory: string): Promise<void> {
-    await this.#change('checkpoint', directory)
-    await this.disk.syncTree(directory)
+  checkpoint(directory: string): Promise<void> {
+    return this.#change('checkpoint', directory)
   }
 
   /** An engine whose process has ended is closed already. */

@@ -29,7 +29,7 @@ export class RemoteEngines {
   #lastNumber = 0
   #crashes = 0
 
-  constructor(private readonly env: Pick<Env, 'clock' | 'disk' | 'log'>) {}
+  constructor(private readonly env: Pick<Env, 'clock' | 'log'>) {}
 
   /** The ids of the running processes; that of the shared one comes first. */
   get pids(): readonly number[] {
@@ -58,7 +58,7 @@ export class RemoteEngines {
     try {
       await process.call('open', number, [directory, space])
       const status = await process.call('status', number, null)
-      return new RemoteEngine(process, number, status, this.env.disk, release)
+      return new RemoteEngine(process, number, status, release)
     } catch (thrown) {
       release()
       throw thrown

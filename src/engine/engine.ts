@@ -171,8 +171,8 @@ export interface ReplicaEngine {
    */
   changeIndexes(space: Space, changes: IndexChanges): Promise<void>
   /**
-   * Copies a consistent image into `directory`, which must not exist; durable on return. The caller must prevent writes
-   * meanwhile. Waits for a running index build, so it should be called before one.
+   * Copies a consistent image into `directory`, which must not exist. The caller must prevent writes meanwhile, and
+   * sync the copy. Waits for a running index build, so it should be called before one.
    */
   checkpoint(directory: string): Promise<void>
   /** Waits for running reads first. Idempotent. */

@@ -312,7 +312,6 @@ class ZvecEngine implements VectorEngine {
     for (const {field} of retyped) live.requireCompression(field)
   }
 
-  /** The copy is not durable yet: the server syncs it (`../engine-process/remote-engine.ts`). */
   async checkpoint(directory: string): Promise<void> {
     while (this.#building !== null) await this.#building
     // an unsealed copy would hold wrong vectors for documents that were written during an index build

@@ -24,8 +24,13 @@ export interface VectorPlace {
 
 /** As `parseJsonBody`, but lists of numbers in that place may be a `FloatList`. Throws SyntaxError. */
 export function parseWithVectors(bytes: Buffer, place: VectorPlace): unknown {
+  return parseMostlyVectors(bytes, place, bytes.length) ?? parseJsonBody(bytes)
+}
+
+/** Null unless the body is valid, has vectors in that place, and has at most `restBytesMax` beside them. */
+export function parseMostlyVectors(bytes: Buffer, place: VectorPlace, restBytesMax: number): unknown {
   const cut = cutVectors(bytes, place.list === undefined ? 2 : 3)
-  return (cut === null ? null : assembled(cut, place)) ?? parseJsonBody(bytes)
+  return cut === null || cut.rest.length > restBytesMax ? null : assembled(cut, place)
 }
 
 interface CutBody {

@@ -15,7 +15,7 @@ import {bindFault, type ErrorStatus, faultOf, HttpFault, successBody} from './en
 import {HttpContext} from './http-context.js'
 import {parseJsonBody} from './json-body.js'
 import {parseInSteps, stepBytes} from './json-steps.js'
-import {parseWithVectors, type VectorPlace} from './json-vectors.js'
+import {parseMostlyVectors, parseWithVectors, type VectorPlace} from './json-vectors.js'
 import {BodyPieces, wholeBytesMax} from './list-cutter.js'
 import {type Needed, privilegeNeeded} from './privilege.js'
 
@@ -93,6 +93,9 @@ export class StreamedData {
 
 /** The bytes of memory that a byte of a body takes: as a value, or with a piece of it at a time and what is made of it. */
 const [valueWeight, pieceWeight] = [8, 3]
+
+/** This many bytes of vectors are read in one step of about 4 ms. */
+const vectorBytesMax = 1024 * 1024
 
 interface Exchange {
   readonly deadline: Deadline
@@ -257,6 +260,11 @@ async function parseLargeBody(
     stop.throwIfAborted()
   }
   if (spec.list === undefined) {
+    if (spec.vectors !== undefined && bytes.length <= vectorBytesMax) {
+      await turn()
+      const body = parseMostlyVectors(bytes, spec.vectors, stepBytes)
+      if (body !== null) return {body, pieces: null}
+    }
     const body = await parseInSteps(bytes, turn).catch((thrown: unknown) => {
       throw thrown instanceof SyntaxError ? bindFault(thrown.message) : thrown
     })

@@ -56,8 +56,8 @@ export class Checkpoints {
   }
 
   /**
-   * Writes the engine's files with `writeEngine`, durably; the caller must prevent changes while that runs. The
-   * returned function completes the checkpoint and gives it its final name; changes may continue meanwhile.
+   * Writes the engine's files with `writeEngine`; the caller must prevent changes while that runs. The returned function
+   * makes the checkpoint durable and gives it its final name; changes may continue meanwhile.
    */
   async begin(
     image: SavedImage,
@@ -66,17 +66,22 @@ export class Checkpoints {
     const unfinished = join(this.directory, `${image.appliedIndex}.unfinished`)
     await this.disk.remove(unfinished)
     await this.disk.makeDirectory(unfinished)
-    try {
-      await this.failpoints.hit('checkpoint.before')
-      await writeEngine(join(unfinished, 'engine'))
-      await this.failpoints.hit('checkpoint.engine.after')
-    } catch (thrown) {
-      // After a full disk the partial files are removed, so that they do not keep the disk full.
+    const engine = join(unfinished, 'engine')
+    // After a full disk the partial files are removed, so that they do not keep the disk full.
+    const giveUp = async (thrown: unknown) => {
       await this.disk.remove(unfinished)
       throw thrown
     }
+    try {
+      await this.failpoints.hit('checkpoint.before')
+      await writeEngine(engine)
+      await this.failpoints.hit('checkpoint.engine.after')
+    } catch (thrown) {
+      await giveUp(thrown)
+    }
     return async () => {
-      const files = await fileSummaries(this.disk, join(unfinished, 'engine'))
+      if (await this.disk.exists(engine)) await this.disk.syncTree(engine).catch(giveUp)
+      const files = await fileSummaries(this.disk, engine)
       await writeSealed(this.disk, join(unfinished, 'state.json'), {...image, files} satisfies StoredImage)
       await this.failpoints.hit('checkpoint.image.after')
       const directory = join(this.directory, String(image.appliedIndex))

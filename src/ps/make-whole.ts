@@ -112,9 +112,7 @@ function lossOf({lost, mayLackEntries}: GroupDamage): string {
 async function keepCleanState({host, files, checkpoints}: DamagedReplicaParts, image: SavedImage): Promise<void> {
   const {disk} = host.env
   const finish = await checkpoints.begin(image, async (directory) => {
-    if (!(await disk.exists(files.live))) return
-    await disk.copyTree(files.live, directory)
-    await disk.syncTree(directory)
+    if (await disk.exists(files.live)) await disk.copyTree(files.live, directory)
   })
   await finish()
 }

@@ -76,7 +76,7 @@ export interface FirstState {
   readonly nextDocid: number
   readonly documents: number
   readonly bytes: number
-  /** Writes the engine's files durably; there are none if the engine is empty. */
+  /** Writes the engine's files; there are none if the engine is empty. */
   writeEngine(directory: string): Promise<void>
 }
 

@@ -73,10 +73,7 @@ export async function firstStateIn(
     nextDocid: image.nextDocid,
     documents: image.documents,
     bytes: await bytesBelow(disk, found.directory),
-    writeEngine: async (target) => {
-      await copyEngine(target)
-      if (await disk.exists(target)) await disk.syncTree(target)
-    },
+    writeEngine: copyEngine,
   }
 }
 

@@ -7,7 +7,6 @@ import type {ReplicaEngine, VectorSearch} from '../../src/engine/engine.js'
 import {SearchNotes} from '../../src/engine/search-notes.js'
 import {RemoteEngines} from '../../src/engine-process/remote-engines.js'
 import {type Clock, systemClock} from '../../src/env/clock.js'
-import {systemDisk} from '../../src/env/disk.js'
 import {type LogFields, silentLog} from '../../src/env/log.js'
 import {documentOf, spaceOf, vectorField} from '../engine/spaces.js'
 import {until} from '../harness/until.js'
@@ -19,16 +18,14 @@ const lost = {errorName: 'CALL_RPCCLIENT_FAILED', outcome: 'unknown'}
 let root = ''
 let engines: RemoteEngines
 let losses: (LogFields | undefined)[]
-let synced: string[]
 /** While it is set, every timer takes a millisecond. */
 let isTimeFast = false
 
 beforeEach(async () => {
   root = await mkdtemp(join(tmpdir(), 'remote-engines-'))
-  ;[losses, synced, isTimeFast] = [[], [], false]
+  ;[losses, isTimeFast] = [[], false]
   const clock: Clock = {...systemClock, after: (ms, callback) => systemClock.after(isTimeFast ? 1 : ms, callback)}
-  const disk = {...systemDisk, syncTree: async (directory: string) => void synced.push(directory)}
-  engines = new RemoteEngines({clock, disk, log: {...silentLog, error: (_, fields) => losses.push(fields)}})
+  engines = new RemoteEngines({clock, log: {...silentLog, error: (_, fields) => losses.push(fields)}})
 })
 
 afterEach(async () => {
@@ -92,9 +89,8 @@ test('a search stops when its caller has gone', async () => {
   await expect(search).rejects.toMatchObject({errorName: 'CANCELED'})
 })
 
-test('the server syncs a checkpoint, because the engine process does not', async () => {
+test('a checkpoint opens with all documents', async () => {
   await (await filled('a', 3)).checkpoint(join(root, 'copy'))
-  expect(synced).toEqual([join(root, 'copy')])
   expect((await engines.open(join(root, 'copy'), space)).status().documents).toBe(3)
 })
 

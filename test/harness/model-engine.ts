@@ -191,7 +191,6 @@ export class ModelEngine implements VectorEngine {
     if (await this.disk.exists(directory)) throw new CodedError('INTERNAL_ERROR', `${directory} exists`)
     await this.disk.makeDirectory(directory)
     await this.#writeImage(directory)
-    await this.disk.syncTree(directory)
   }
 
   async close(): Promise<void> {

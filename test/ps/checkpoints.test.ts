@@ -29,3 +29,19 @@ test('a checkpoint is not replaced by one of the same entry while it is read', a
     await rm(directory, {recursive: true, force: true})
   }
 })
+
+test('the files of the engine are synced after changes may continue, and before the checkpoint has its name', async () => {
+  const directory = await mkdtemp(join(tmpdir(), 'checkpoints-test-'))
+  try {
+    const synced: string[] = []
+    const disk = {...systemDisk, syncTree: async (path: string) => void synced.push(path)}
+    const checkpoints = new Checkpoints({disk, failpoints: noFailpoints}, directory)
+    const image = {appliedIndex: 5, term: 1, nextDocid: 1, documents: 1} as Parameters<Checkpoints['begin']>[0]
+    const finish = await checkpoints.begin(image, (engine) => mkdir(engine))
+    expect(synced).toEqual([])
+    await finish()
+    expect(synced).toEqual([join(directory, '5.unfinished', 'engine')])
+  } finally {
+    await rm(directory, {recursive: true})
+  }
+})
