@@ -69,7 +69,7 @@ export async function upsertBench(): Promise<Row[]> {
         what: `upserts through the router, ${clients} clients, documents/s`,
         figure: documentsPerSecond(routerRate),
       },
-      atLeast('router / engine', median(pairs.map(({engine, router}) => router / engine)), 0.4),
+      atLeast('router / engine', median(pairs.map(({engine, router}) => router / engine)), 0.7),
       {what: 'documents import from JSON Lines, documents/s', figure: documentsPerSecond(imported)},
       atLeast('documents import / upserts through the router', imported / routerRate, 0.8),
       {
