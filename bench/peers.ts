@@ -1,6 +1,6 @@
 /**
  * This database beside others, with the same documents, at the same recall, in one run. The others must run already:
- * their addresses are given by `--pgvector postgres://…` and `--chroma http://…`.
+ * their addresses are given by `--pgvector postgres://…`, `--chroma http://…` and `--weaviate http://…`.
  */
 import {chroma} from './peers/chroma.js'
 import {
@@ -16,9 +16,10 @@ import {
 import {own} from './peers/own.js'
 import type {Peer} from './peers/peer.js'
 import {pgvector} from './peers/pgvector.js'
+import {weaviate} from './peers/weaviate.js'
 import {atLeast, type Row} from './table.js'
 
-const kinds = {pgvector, chroma}
+const kinds = {pgvector, chroma, weaviate}
 export const peerNames = Object.keys(kinds) as readonly (keyof typeof kinds)[]
 export type PeerAddresses = Readonly<Partial<Record<keyof typeof kinds, string>>>
 

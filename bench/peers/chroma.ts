@@ -10,11 +10,11 @@ export async function chroma(url: string, connections: number): Promise<Peer> {
   let path = ''
   const remove = () => server.ask('DELETE', `${root}/${collection}`).catch(() => {})
   return {
-    name: `Chroma ${version}`,
+    name: `Chroma, API ${version}`,
     port: server.port,
     async create() {
       await remove()
-      const hnsw = {space: 'l2', max_neighbors: graph.links, ef_construction: graph.efConstruction}
+      const hnsw = {space: 'l2', max_neighbors: graph.links, ef_construction: graph.efConstruction, ef_search: 10}
       const {id} = await server.ask<{id: string}>('POST', root, {name: collection, configuration: {hnsw}})
       path = `${root}/${id}`
     },
@@ -30,17 +30,15 @@ export async function chroma(url: string, connections: number): Promise<Peer> {
       const count = await server.ask<number>('GET', `${path}/count`)
       if (count !== documents) throw new Error(`Chroma has ${count} of ${documents} documents`)
     },
-    async prepare(effort: number) {
-      await server.ask('PUT', path, {new_configuration: {hnsw: {ef_search: effort}}})
-    },
-    async search({vector, topK, below}: Search) {
+    // A loaded index ignores a change of `ef_search`, but it looks at as many candidates as results are wanted.
+    async search({vector, topK, below, effort}: Search) {
       const {ids} = await server.ask<{ids: string[][]}>('POST', `${path}/query`, {
         query_embeddings: [decimals(vector)],
-        n_results: topK,
+        n_results: Math.max(topK, effort),
         include: [],
         ...(below === null ? {} : {where: {g: {$lt: below}}}),
       })
-      return (ids[0] ?? []).map(Number)
+      return (ids[0] ?? []).slice(0, topK).map(Number)
     },
     async close() {
       await remove()

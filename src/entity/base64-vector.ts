@@ -1,7 +1,4 @@
-/**
- * Vectors as text: base64 of 32-bit floats, in little-endian order. A text of 1,536 numbers is read in 18 µs, and an
- * array with nine digits for each in 137 µs.
- */
+/** Vectors as text: base64 of 32-bit floats, in little-endian order. */
 import {Buffer} from 'node:buffer'
 
 const floatBytes = Float32Array.BYTES_PER_ELEMENT
