@@ -46,9 +46,11 @@ export class Administrator {
   }
 
   async #call(verb: AdminCall['verb'], name: string): Promise<AdminCall['outcome']> {
+    // The run may end before the answer comes.
+    const position = this.calls.push({verb, name, outcome: 'unknown'}) - 1
     const code = await this.send(verb, name)
     const outcome = code === 0 ? 'ok' : code !== null && rejectedCodes.includes(code) ? 'rejected' : 'unknown'
-    this.calls.push({verb, name, outcome})
+    this.calls[position] = {verb, name, outcome}
     return outcome
   }
 }
