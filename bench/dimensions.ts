@@ -9,10 +9,10 @@ import {join} from 'node:path'
 import {base64OfFloats} from '../src/entity/base64-vector.js'
 import {basic} from '../test/harness/cluster.js'
 import {SeededRandom} from '../test/harness/random.js'
-import {until} from '../test/harness/until.js'
 import {WholeCluster} from '../test/harness/whole-cluster.js'
 import {comparedBuilds} from './builds.js'
 import {Client, throughput} from './http.js'
+import {indexAll} from './space.js'
 import {median, type Row} from './table.js'
 import {embedding} from './vectors.js'
 
@@ -82,15 +82,7 @@ async function createSpaces({cluster}: Build, dimension: number, stored: readonl
   const at = searched(dimension)
   const documents = stored.map((v, n) => ({_id: `d${n}`, v: base64OfFloats(v)}))
   await cluster.ask('POST', '/document/upsert?timeout=60000', {...at, documents})
-  await cluster.ask('POST', '/index/forcemerge', at)
-  const isIndexed = async () => {
-    const {partitions} = await cluster.ask<{partitions: {index_num: number}[]}>(
-      'GET',
-      `/dbs/bench/spaces/${at.space_name}`,
-    )
-    return partitions[0]?.index_num === stored.length
-  }
-  await until('everything is indexed', isIndexed, 300_000, 200)
+  await indexAll(cluster, at.space_name, stored.length)
 }
 
 function loadsOf(dimension: number, stored: readonly Float32Array[], queries: readonly Float32Array[]): Load[] {

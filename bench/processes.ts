@@ -10,10 +10,10 @@ import {promisify} from 'node:util'
 import {holderOf} from '../src/env/directory-lock.js'
 import {basic} from '../test/harness/cluster.js'
 import {childrenOf} from '../test/harness/process-tree.js'
-import {until} from '../test/harness/until.js'
 import {WholeCluster} from '../test/harness/whole-cluster.js'
 import {Client, throughput} from './http.js'
 import {processorTime} from './search-cost.js'
+import {indexAll} from './space.js'
 import {atLeast, median, type Row} from './table.js'
 import {decimals, dimension, Points} from './vectors.js'
 
@@ -82,12 +82,7 @@ async function start(count: number): Promise<Running> {
         JSON.stringify({db_name: 'bench', space_name: name, documents: some}),
       )
     }
-    await cluster.ask('POST', '/index/forcemerge', {db_name: 'bench', space_name: name})
-    const isIndexed = async () => {
-      const {partitions} = await cluster.ask<{partitions: {index_num: number}[]}>('GET', `/dbs/bench/spaces/${name}`)
-      return partitions[0]?.index_num === documents
-    }
-    await until('everything is indexed', isIndexed, 300_000, 200)
+    await indexAll(cluster, name, documents)
   }
   const data = join(directory, 'data')
   const holders = [await holderOf(data), ...(count > 1 ? [await holderOf(join(data, 'ps2'))] : [])]

@@ -12,11 +12,10 @@ import {openZvecEngine} from '../src/engine/zvec-engine.js'
 import type {Space} from '../src/entity/space.js'
 import {basic} from '../test/harness/cluster.js'
 import {childrenOf} from '../test/harness/process-tree.js'
-import {until} from '../test/harness/until.js'
 import {WholeCluster} from '../test/harness/whole-cluster.js'
 import {comparedBuilds} from './builds.js'
 import {Client, throughput} from './http.js'
-import {at, createSpace, upsertBodies} from './space.js'
+import {at, createSpace, indexAll, upsertBodies} from './space.js'
 import {median, type Row} from './table.js'
 import {decimals, Points} from './vectors.js'
 
@@ -98,12 +97,7 @@ async function load(directory: string): Promise<Space> {
     for (const body of upsertBodies(documents / 500, () => points.next(), 500)) {
       await client.post('/document/upsert?timeout=60000', body)
     }
-    await client.post('/index/forcemerge', JSON.stringify(at))
-    const isIndexed = async () => {
-      const {partitions} = await cluster.ask<{partitions: {index_num: number}[]}>('GET', '/dbs/bench/spaces/points')
-      return partitions[0]?.index_num === documents
-    }
-    await until('everything is indexed', isIndexed, 900_000, 200)
+    await indexAll(cluster, at.space_name, documents)
     return space
   } finally {
     await client.close()

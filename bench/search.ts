@@ -12,10 +12,9 @@ import type {VectorEngine} from '../src/engine/engine.js'
 import {openZvecEngine} from '../src/engine/zvec-engine.js'
 import {systemClock} from '../src/env/clock.js'
 import {threadShare} from '../src/env/thread-share.js'
-import {until} from '../test/harness/until.js'
 import {Client, throughput} from './http.js'
 import {type Shape, shapes} from './shapes.js'
-import {at, createSpace, upsertBodies} from './space.js'
+import {at, createSpace, indexAll, upsertBodies} from './space.js'
 import {atLeast, median, type Row} from './table.js'
 import {decimals, Points} from './vectors.js'
 
@@ -51,8 +50,7 @@ async function measure(shape: Shape): Promise<Row[]> {
   await withClient(shape, 1, async (client) => {
     for (const body of upsertBodies(documents / 500, () => points.next(), 500)) await upsert(client, body)
   })
-  await shape.ask('POST', '/index/forcemerge', at)
-  await until('everything is indexed', async () => (await indexed(shape)) === documents, 900_000, 200)
+  await indexAll(shape, at.space_name, documents)
   const directory = await mkdtemp(join(tmpdir(), 'bench-engine-'))
   try {
     const live = join('data', String(space.partitions[0]?.id), 'live')
@@ -165,9 +163,4 @@ function searchBody(query: Float32Array, efSearch: number): Buffer {
 
 function rate(values: readonly number[]): string {
   return String(Math.round(median(values)))
-}
-
-async function indexed(cluster: Pick<Shape, 'ask'>): Promise<number> {
-  const {partitions} = await cluster.ask<{partitions: {index_num: number}[]}>('GET', '/dbs/bench/spaces/points')
-  return partitions[0]?.index_num ?? 0
 }

@@ -1,5 +1,6 @@
 import type {Space} from '../src/entity/space.js'
 import type {TestCluster} from '../test/harness/cluster.js'
+import {until} from '../test/harness/until.js'
 import {decimals, dimension} from './vectors.js'
 
 export const at = {db_name: 'bench', space_name: 'points'}
@@ -17,6 +18,16 @@ export async function createSpace(cluster: Pick<TestCluster, 'ask'>, type: strin
     ],
   })
   return cluster.ask<Space>('GET', '/cache/dbs/bench/spaces/points')
+}
+
+/** Builds the index of a space with one partition in the db `bench`, and waits until it has this many documents. */
+export async function indexAll(cluster: Pick<TestCluster, 'ask'>, name: string, documents: number): Promise<void> {
+  await cluster.ask('POST', '/index/forcemerge', {db_name: at.db_name, space_name: name})
+  const isIndexed = async () => {
+    const {partitions} = await cluster.ask<{partitions: {index_num: number}[]}>('GET', `/dbs/bench/spaces/${name}`)
+    return partitions[0]?.index_num === documents
+  }
+  await until('everything is indexed', isIndexed, 900_000, 200)
 }
 
 interface ReplicatedShape {

@@ -4,14 +4,13 @@ import {mkdtemp, rm} from 'node:fs/promises'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {basic} from '../../test/harness/cluster.js'
-import {until} from '../../test/harness/until.js'
 import {WholeCluster} from '../../test/harness/whole-cluster.js'
 import {Client} from '../http.js'
+import {indexAll} from '../space.js'
 import {decimals} from '../vectors.js'
 import {type Document, graph, type Peer, type Search} from './peer.js'
 
 const at = {db_name: 'bench', space_name: 'points'}
-const indexedWithinMs = 900_000
 
 export async function own(connections: number): Promise<Peer> {
   const directory = await mkdtemp(join(tmpdir(), 'bench-peers-'))
@@ -38,12 +37,7 @@ export async function own(connections: number): Promise<Peer> {
       await client.post('/document/upsert?timeout=60000', JSON.stringify({...at, documents: rows}))
     },
     async index(documents: number) {
-      await client.post('/index/forcemerge', JSON.stringify(at))
-      const isIndexed = async () => {
-        const {partitions} = await cluster.ask<{partitions: {index_num: number}[]}>('GET', '/dbs/bench/spaces/points')
-        return partitions[0]?.index_num === documents
-      }
-      await until('everything is indexed', isIndexed, indexedWithinMs, 200)
+      await indexAll(cluster, at.space_name, documents)
     },
     async search({vector, topK, below, effort}: Search) {
       const filters = {operator: 'AND', conditions: [{field: 'g', operator: '<', value: below}]}

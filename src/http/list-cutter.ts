@@ -75,8 +75,9 @@ export class BodyPieces {
   }
 
   /**
-   * The elements of the list, in order, a piece at a time; their vectors may be a `FloatList`. If the body has several lists of this name, the last one
-   * counts; the others only have to be valid. Throws the fault of a body that the route does not take.
+   * The elements of the list, in order, a piece at a time; each of their vectors may be a `FloatList`. If the body has
+   * several lists of this name, the last one counts; the others only have to be valid. Throws the fault of a body that
+   * the route does not take.
    */
   async *[Symbol.asyncIterator](): AsyncGenerator<readonly unknown[]> {
     for (const list of this.lists) {
