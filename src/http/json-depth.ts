@@ -36,7 +36,7 @@ function isTooDeep(bytes: Uint8Array): boolean {
   const numbers = new NumberRuns(bytes)
   const end = bytes.length
   let depth = 0
-  for (let at = numbers.skip(0); at < end; at = numbers.skip(at + 1)) {
+  for (let at = numbers.skip(0, end); at < end; at = numbers.skip(at + 1, end)) {
     const byte = bytes[at]
     if (byte === quote) at = endOfString(bytes, at)
     else if (byte === listEnd || byte === objectEnd) depth--
@@ -65,7 +65,7 @@ export function endOfString(bytes: Uint8Array, begin: number): number {
   return end
 }
 
-/** Passes over digits and what stands between them, four bytes at a time, because vectors are most of large requests. */
+/** Passes over digits and what stands between them, four bytes at a time, because vectors and their indentation are most of large requests. */
 export class NumberRuns {
   readonly #words: Uint32Array
   readonly #shift: number
@@ -77,17 +77,17 @@ export class NumberRuns {
       count === 0 ? new Uint32Array(0) : new Uint32Array(bytes.buffer, bytes.byteOffset + this.#shift, count)
   }
 
-  /** Returns `at`, or a later position up to which there are only digits, signs, points and commas. */
-  skip(at: number): number {
+  /** Returns `at`, or a later position up to which there is no quote and no bracket. That position is not after `end`. */
+  skip(at: number, end: number): number {
     const from = at - this.#shift
     if (from < 0 || from % wordBytes !== 0) return at
     const words = this.#words
     let word = from / wordBytes
-    for (; word < words.length; word++) {
+    for (const last = Math.floor((end - this.#shift) / wordBytes); word < last; word++) {
       const four = words[word] ?? 0
-      // These characters have one of the bits 3 and 4, and not bit 6. Quotes and spaces lack the former, brackets and
-      // letters have the latter.
-      if ((four & 0x40404040) !== 0 || ((four | (four << 1)) & 0x10101010) !== 0x10101010) break
+      // Brackets and letters have bit 6. A quote becomes a zero byte, which borrows in the subtraction.
+      const unquoted = four ^ 0x22222222
+      if ((four & 0x40404040) !== 0 || ((unquoted - 0x01010101) & ~unquoted & 0x80808080) !== 0) break
     }
     return this.#shift + word * wordBytes
   }

@@ -9,6 +9,7 @@ import {comma, endOfString, listBegin, listEnd, objectBegin, objectEnd, quote, t
 
 /** A body or a piece of this size is parsed in about a millisecond. */
 export const stepBytes = 64 * 1024
+const space = 0x20
 
 /** A list or an object whose end has not been reached. */
 interface Open {
@@ -55,6 +56,7 @@ class PieceParser {
     let at = this.#at
     for (; at < end; at++) {
       const byte = bytes[at]
+      if (byte === space) continue
       if (byte === quote) at = endOfString(bytes, at)
       else if (byte === comma) this.#comma(at)
       else if (byte === listBegin || byte === objectBegin) this.#begin(at)

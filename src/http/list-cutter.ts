@@ -152,7 +152,7 @@ class ListCutter {
     let at = this.#at
     while (at < end) {
       // The commas between the elements of the list count.
-      if (this.#depth > inList) at = this.#numbers.skip(at)
+      if (this.#depth > inList) at = this.#numbers.skip(at, end)
       const byte = bytes[at]
       if (byte === quote) at = this.#string(at)
       else if (byte === listBegin || byte === objectBegin) this.#begin(at, byte)

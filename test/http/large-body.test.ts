@@ -132,6 +132,15 @@ describe('a large body', () => {
     expect(rest).toMatchObject({db_name: 'db', partitions: [1]})
   })
 
+  test.each([' ', '1,'])('is looked through in steps, even if it is nothing but "%s"', async (filling) => {
+    let steps = 0
+    const body = Buffer.from(`{"documents":[[${filling.repeat(2 ** 22 / filling.length)}1]]}`)
+    await BodyPieces.of(body, 'documents', async () => {
+      steps++
+    })
+    expect(steps).toBeGreaterThanOrEqual(15)
+  })
+
   test.each([
     ['that is cut off', JSON.stringify({documents}).slice(0, -10), ''],
     ['with a comma too many', `{"documents":${JSON.stringify(documents).slice(0, -1)},]}`, ''],
