@@ -1,7 +1,7 @@
 /** `events` on a real etcd: the reported changes, the start revision, and a compacted history. */
 import {afterAll, beforeAll, expect} from 'vitest'
 import {startEtcd, type TestEtcd} from '../harness/etcd.js'
-import {runCli, runJson} from '../harness/run-cli.js'
+import {runCli, runJson, runWhileChanging} from '../harness/run-cli.js'
 import {describe, test} from '../harness/with-etcd.js'
 
 let etcd: TestEtcd
@@ -50,15 +50,10 @@ describe('events', {timeout: 60_000}, () => {
   })
 
   test('reports new changes with their time', async () => {
-    const watching = runCli(['events', '--kind', 'leader', '--limit', '1', '--json', '--timeout', '30s', ...target()], {
-      onStart: (child) => {
-        const change = setInterval(() => {
-          void put('partition/3', {...partition, leader_name: 1 + (Date.now() % 2)}).catch(() => {})
-        }, 200)
-        child.once('close', () => clearInterval(change))
-      },
-    })
-    const {code, stdout} = await watching
+    const {code, stdout} = await runWhileChanging(
+      ['events', '--kind', 'leader', '--limit', '1', '--json', '--timeout', '30s', ...target()],
+      (round) => put('partition/3', {...partition, leader_name: 1 + (round % 2)}),
+    )
     expect([code, JSON.parse(stdout)]).toEqual([
       0,
       expect.objectContaining({at: expect.stringMatching(/Z$/), kind: 'leader', subject: 'partition 3'}),

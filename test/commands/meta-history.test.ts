@@ -3,8 +3,7 @@ import {readFile, stat, writeFile} from 'node:fs/promises'
 import {join} from 'node:path'
 import {afterAll, beforeAll, expect} from 'vitest'
 import {startEtcd, type TestEtcd} from '../harness/etcd.js'
-import {home, runCli, runJson} from '../harness/run-cli.js'
-import {until} from '../harness/until.js'
+import {home, runCli, runJson, runWhileChanging} from '../harness/run-cli.js'
 import {describe, test} from '../harness/with-etcd.js'
 
 let etcd: TestEtcd
@@ -327,22 +326,16 @@ describe('meta validate', () => {
 
 describe('meta watch', () => {
   test('writes a JSON line for each changed field, and ends after its timeout', async () => {
-    const watching = runCli(['meta', 'watch', 'aliases', '--timeout', '8s', ...target()], {
-      onStart: (child) => {
-        const change = setInterval(() => {
-          void put('alias/w', {name: 'w', db_name: 'web', space_name: String(Date.now())}).catch(() => {})
-        }, 300)
-        child.once('close', () => clearInterval(change))
-      },
-    })
-    const {code, stdout} = await watching
+    const {code, stdout} = await runWhileChanging(
+      ['meta', 'watch', 'aliases', '--timeout', '8s', ...target()],
+      (round) => put('alias/w', {name: 'w', db_name: 'web', space_name: `s${round}`}),
+    )
     const rows = stdout
       .trimEnd()
       .split('\n')
       .map((line) => JSON.parse(line) as Record<string, unknown>)
     expect(code).toBe(0)
     expect(rows.at(-1)).toMatchObject({event: 'put', kind: 'aliases', key: '/vearch/alias/w', field: 'space_name'})
-    await until('the last put is over', async () => (await stored('alias/w')) !== '')
     await etcd.ctl('del', '/vearch/alias/w')
   })
 
@@ -369,12 +362,9 @@ describe('meta watch', () => {
   })
 
   test('ends after the maximum number of rows', async () => {
-    const {code} = await runCli(['meta', 'watch', '--limit', '1', ...target()], {
-      onStart: (child) => {
-        const change = setInterval(() => void put('alias/w', `{"name":"w${Date.now()}"}`).catch(() => {}), 200)
-        child.once('close', () => clearInterval(change))
-      },
-    })
+    const {code} = await runWhileChanging(['meta', 'watch', '--limit', '1', ...target()], (round) =>
+      put('alias/w', {name: `w${round}`}),
+    )
     expect(code).toBe(0)
     await etcd.ctl('del', '/vearch/alias/w')
   })

@@ -5,7 +5,7 @@
 import {afterAll, beforeAll, expect, test} from 'vitest'
 import type {TestCluster} from '../harness/cluster.js'
 import {PoliteClient, send} from '../harness/greedy-clients.js'
-import {countsOf, type LimitName, limitCases, limitedSpace} from '../harness/limit-cases.js'
+import {countsOf, type LimitName, limitCases, limitedSpace, limitTimeoutMs} from '../harness/limit-cases.js'
 import {startWithSmallHeaps} from '../harness/mixed-load.js'
 
 const at = {db_name: 'db', space_name: 'space'}
@@ -45,7 +45,7 @@ test.each(Object.keys(limitCases) as LimitName[])(
       }
     }
   },
-  300_000,
+  2 * limitTimeoutMs,
 )
 
 test('the polite client got every answer, and no process ended', async () => {

@@ -27,11 +27,14 @@ export const limitedSpace = {
   ],
 } as const
 
+/** The limits are tested, not the speed: beside a polite client and other tests, the largest requests take minutes. */
+export const limitTimeoutMs = 300_000
+
 const at = {db_name: 'db', space_name: 'space'}
 const vector = {name: 'v', type: 'vector', dimension: 2, index: {name: 'by_v', type: 'FLAT'}}
 const times = <T>(count: number, make: (index: number) => T): T[] => Array.from({length: count}, (_, at) => make(at))
 const toDocuments = (verb: string, body: object) => ({
-  path: `/document/${verb}?timeout=60000`,
+  path: `/document/${verb}?timeout=${limitTimeoutMs}`,
   body: JSON.stringify({...at, ...body}),
 })
 const query = (conditions: readonly object[], operator = 'AND') =>
@@ -41,7 +44,7 @@ const search = (vectors: number, more: object) =>
 const upsert = (document: object) => toDocuments('upsert', {documents: [{v: [1, 1], ...document}]})
 let spaces = 0
 const space = (more: object) => ({
-  path: '/dbs/db/spaces?timeout=200000',
+  path: `/dbs/db/spaces?timeout=${limitTimeoutMs}`,
   body: JSON.stringify({name: `s${++spaces}`, partition_num: 1, replica_num: 1, fields: [vector], ...more}),
 })
 /** Spaces after the JSON make a body of this size. */

@@ -6,6 +6,7 @@ import {spawn} from 'node:child_process'
 import {mkdtempSync, rmSync} from 'node:fs'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
+import {setTimeout as delay} from 'node:timers/promises'
 import {binary} from './cluster.js'
 import {CommandRunner} from './command-runner.js'
 import {until} from './until.js'
@@ -86,6 +87,19 @@ function runProcess(args: readonly string[], options: CliOptions): Promise<CliRu
     child.on('error', reject)
     child.on('close', (code) => resolve({code, stdout, stderr}))
   })
+}
+
+/** Runs a command that watches for changes, and repeats a change until the command has ended. Then no change is under way any more. */
+export async function runWhileChanging(
+  args: readonly string[],
+  change: (round: number) => Promise<unknown>,
+): Promise<CliRun> {
+  const watching = runProcess(args, {})
+  for (let round = 0; ; round++) {
+    const ended = await Promise.race([watching, delay(200, null)])
+    if (ended !== null) return ended
+    await change(round)
+  }
 }
 
 /** Waits until `health` says OK: on a busy machine, a lease may end and a reply come too late at any time. */
