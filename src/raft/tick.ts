@@ -6,11 +6,25 @@ import {becomeFollower} from './role.js'
 import type {Core} from './state.js'
 import {tickTransfer} from './transfer.js'
 
+/** For how many further election timeouts a node that is still applying its log lets the others campaign first. */
+const deferredTimeouts = 2
+
 export function passTick(core: Core): void {
   core.electionElapsed += 1
   core.heartbeatElapsed = (core.heartbeatElapsed + 1) % core.config.heartbeatTicks
   if (core.role === 'leader') tickLeader(core)
-  else if (core.electionElapsed >= core.electionTimeout) campaign(core)
+  else if (core.electionElapsed >= core.electionTimeout) timeOut(core)
+}
+
+/**
+ * A leader serves nobody until it has applied its log, which after a restart may take minutes. So a node that is not done waits, and
+ * still votes. It campaigns in the end, because its log may be the only one that can win.
+ */
+function timeOut(core: Core): void {
+  const {log, config, electionElapsed, electionTimeout} = core
+  const isApplying = log.applied < log.commit
+  if (isApplying && electionElapsed < electionTimeout + deferredTimeouts * config.electionTicks) core.leader = null
+  else campaign(core)
 }
 
 function tickLeader(core: Core): void {

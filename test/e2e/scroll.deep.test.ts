@@ -78,15 +78,17 @@ function keepWriting(): () => Promise<number> {
   }
 }
 
-/** A request fails if the killed leader is not replaced soon. The same cursor then gives the page. */
+/**
+ * A request fails if the killed leader is not replaced soon, or by a server that is still applying its log. The same cursor then gives
+ * the page.
+ */
 async function pageAt(body: object): Promise<Page> {
-  let page: Page | null = null
-  await until('a page is given', async () => {
-    const answer = await cluster.request('POST', '/document/scroll?timeout=60000', body)
-    if (answer.body.code === 0) page = answer.body.data as Page
-    return page !== null
-  })
-  return page ?? {documents: [], cursor: null}
+  const endMs = performance.now() + 240_000
+  for (; ; await delay(200)) {
+    const {body: answer} = await cluster.request('POST', '/document/scroll?timeout=60000', body)
+    if (answer.code === 0) return answer.data as Page
+    if (performance.now() > endMs) throw new Error(`no page is given: ${JSON.stringify(answer)}`)
+  }
 }
 
 async function scroll(body: object, onPage: (pages: number) => Promise<void>): Promise<Document[]> {
