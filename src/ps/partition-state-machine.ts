@@ -60,6 +60,9 @@ export interface SavedImage extends StateImage {
   readonly membership: Membership
 }
 
+type Batch = readonly Document[]
+type OtherCommand = Exclude<Command, {kind: 'upsert'}>
+
 /** Vearch's result for a document that lacks a vector or does not fit its space. */
 const unfit = {code: 404, msg: 'internal_error:add doc failed, err code -3'}
 
@@ -69,7 +72,7 @@ export class PartitionStateMachine implements StateMachine<CommandResult> {
   /** The last write that the engine was given; resolves with the time at which it ended. */
   #writing = Promise.resolve(0)
   /** Batches that were decoded before they were proposed, by the payload of their entry. */
-  readonly #decoded = new WeakMap<Uint8Array, readonly Document[]>()
+  readonly #decoded = new WeakMap<Uint8Array, Batch>()
   #image: StateImage
   #shape: DocumentShape
   readonly transfer: TransferAccount
@@ -176,16 +179,19 @@ export class PartitionStateMachine implements StateMachine<CommandResult> {
   async #applyAll(entries: readonly LogEntry[]): Promise<readonly CommandResult[]> {
     assert(this.#failure === null, 'nothing is applied to a state that is half-way')
     await this.env.failpoints.hit('apply.before')
-    const results: CommandResult[] = []
     let appliedIndex = this.appliedIndex
     this.#visibleIndex = appliedIndex + entries.length
     this.#isOwnLargeWrite = entries.some(({payload}) => isLargeWrite(this.#decoded.get(payload)?.length ?? 0))
     for (const entry of entries) {
       assert(entry.index === appliedIndex + 1, `entry ${entry.index} follows ${appliedIndex}`)
-      results.push(await this.#run(entry.payload))
       this.#appliedBytes += entry.payload.length
       appliedIndex = entry.index
       if (entry.payload.length > 0) this.#changedIndex = appliedIndex
+    }
+    const results: CommandResult[] = []
+    for (const step of this.#stepsOf(entries)) {
+      if (Array.isArray(step)) results.push(...(await this.#upsert(step)))
+      else results.push(await this.#run(step))
     }
     await this.#writePending()
     this.#image = {...this.#image, appliedIndex}
@@ -208,15 +214,29 @@ export class PartitionStateMachine implements StateMachine<CommandResult> {
     return (await currentStatus(this.engine)).documents
   }
 
-  #run(payload: Uint8Array): Promise<CommandResult> {
-    const decoded = this.#decoded.get(payload)
-    if (decoded !== undefined) return this.#upsert(decoded)
-    const command = decodeCommand(payload)
+  /** Yields the commands, and consecutive small upserts together, because each lookup of ids is a call to the engine process. */
+  *#stepsOf(entries: readonly LogEntry[]): Generator<OtherCommand | Batch[]> {
+    let batches: Batch[] = []
+    let documents = 0
+    for (const {payload} of entries) {
+      const command = decodeCommand(payload)
+      if (command.kind !== 'upsert' || documents >= writeBatchMax) {
+        if (batches.length > 0) yield batches
+        ;[batches, documents] = [[], 0]
+      }
+      if (command.kind === 'upsert') {
+        const batch = this.#decoded.get(payload) ?? decodeDocuments(command.documents)
+        batches.push(batch)
+        documents += batch.length
+      } else yield command
+    }
+    if (batches.length > 0) yield batches
+  }
+
+  #run(command: OtherCommand): Promise<CommandResult> {
     switch (command.kind) {
       case 'noop':
         return Promise.resolve({kind: 'done'})
-      case 'upsert':
-        return this.#upsert(decodeDocuments(command.documents))
       case 'delete':
         return this.#delete([...new Set(command.ids)])
       case 'updateSpace':
@@ -231,8 +251,10 @@ export class PartitionStateMachine implements StateMachine<CommandResult> {
     }
   }
 
-  async #upsert(documents: readonly Document[]): Promise<CommandResult> {
-    if (!this.takesWrites) return {kind: 'refused'}
+  /** Returns one result for each batch. */
+  async #upsert(batches: readonly Batch[]): Promise<CommandResult[]> {
+    if (!this.takesWrites) return batches.map(() => ({kind: 'refused'}))
+    const documents = batches.flat()
     this.transfer.note(documents.map(({id}) => id))
     const items: ItemResult[] = []
     for (let from = 0; from < documents.length; ) {
@@ -240,7 +262,7 @@ export class PartitionStateMachine implements StateMachine<CommandResult> {
       items.push(...(await this.#queueWrites(chunk)))
       from += chunk.length
     }
-    return {kind: 'upserted', items}
+    return batches.map(({length}) => ({kind: 'upserted', items: items.splice(0, length)}))
   }
 
   /** Adds documents to the pending writes, in order. If these are a full batch, the documents begin the next one. */

@@ -186,6 +186,15 @@ describe('an upsert', () => {
     },
   )
 
+  it('shares a lookup of ids with its small neighbours, and has its own result', async () => {
+    const story = await Story.begin()
+    const lookups = vi.spyOn(story.engine, 'docids')
+    const ids = Array.from({length: 150}, (_, index) => `d${index}`)
+    const results = await story.apply(...ids.map((id) => upsert(whole(id, 1))))
+    expect(results).toEqual(ids.map((id) => ({kind: 'upserted', items: [{id, code: 0}]})))
+    expect(lookups).toHaveBeenCalledTimes(2)
+  })
+
   it('lets other tasks of the event loop run between two batches', async () => {
     const story = await Story.begin()
     let turns = 0
