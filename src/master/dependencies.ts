@@ -6,6 +6,7 @@ import type {Server} from '../entity/server.js'
 import type {Space} from '../entity/space.js'
 import type {Clock} from '../env/clock.js'
 import type {Log} from '../env/log.js'
+import type {NodePlace} from '../env/net/introduction.js'
 import type {Random} from '../env/random.js'
 import {CodedError} from '../errors/coded-error.js'
 import type {LiveView} from '../meta/live-view.js'
@@ -89,8 +90,8 @@ export async function whenServersSeen(
   return live.items.map(({value}) => value)
 }
 
-export function addressOf(server: Server): {readonly host: string; readonly port: number} {
-  return {host: server.ip, port: server.rpc_port}
+export function addressOf(server: Server): NodePlace {
+  return {node: server.name, host: server.ip, port: server.rpc_port}
 }
 
 /** Throws PARTITION_SERVER_NOT_EXIST if the node is not alive. */

@@ -109,10 +109,10 @@ export async function startNode(given: NodeOptions): Promise<RunningNode> {
     await monitoring.start(roles, master)
     stack.push('monitoring', () => monitoring.stop())
     const store = await openMetadata(stack, {...options, master, fail})
-    const authKey = config.global.signkey
-    const rpc = new RpcClient(env, {authKey, inFlightMax: config.router.concurrent_num, tls: tls?.dial})
+    const {name: cluster, signkey: authKey} = config.global
+    const rpc = new RpcClient(env, {cluster, authKey, inFlightMax: config.router.concurrent_num, tls: tls?.dial})
     const direct = new DirectCalls(env, rpc)
-    const keys = new Keys(config.global.name)
+    const keys = new Keys(cluster)
     const httpTls = config.tls?.http === true ? tls : undefined
     const request = nodeRequest(httpTls?.dial ?? null)
     const tracing = await startTracing(env, config)

@@ -10,7 +10,7 @@ import {dirname, join, normalize} from 'node:path'
 import {crc32} from 'node:zlib'
 import type {PartitionId} from '../entity/ids.js'
 import type {Env} from '../env/env.js'
-import type {Address} from '../env/net/network.js'
+import type {NodePlace} from '../env/net/introduction.js'
 import {CodedError, paramError} from '../errors/coded-error.js'
 import type {PsCaller, PsResponse} from '../rpc/ps-api.js'
 import type {Checkpoints} from './checkpoints.js'
@@ -52,7 +52,7 @@ export async function readPiece(
 export interface Fetch {
   readonly env: TransferEnv
   readonly rpc: PsCaller
-  readonly from: Address
+  readonly from: NodePlace
   readonly partitionId: PartitionId
   readonly index: number
   /** Limits the transfer rate; null or absent for no limit. */

@@ -6,6 +6,7 @@
 import type {NodeId} from '../entity/ids.js'
 import type {Server} from '../entity/server.js'
 import type {Env} from '../env/env.js'
+import type {NodePlace} from '../env/net/introduction.js'
 import type {Address} from '../env/net/network.js'
 import {decodeRecord, type MetaRepository} from '../meta/repository.js'
 import type {RaftChannel} from '../raftstore/transport/transport.js'
@@ -36,9 +37,9 @@ export class PeerDirectory {
     return {heartbeat: {host, port: raft_heartbeat_port}, replicate: {host, port: raft_replicate_port}}
   }
 
-  rpc(node: NodeId): Address | null {
+  rpc(node: NodeId): NodePlace | null {
     const server = this.#servers.get(node)
-    return server === undefined ? null : {host: server.ip, port: server.rpc_port}
+    return server === undefined ? null : {node, host: server.ip, port: server.rpc_port}
   }
 
   async #follow(): Promise<void> {

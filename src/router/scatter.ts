@@ -240,11 +240,10 @@ export class Scatter {
     const options = {timeoutMs: Math.max(1, this.#deadlineMs(context)), signal: context.stop}
     const {notes = null} = context
     const named = notes === null ? request : {partOf: notes.id, slowMs: notes.slowMs, ...request}
+    const place = {node: server.name, host: server.ip, port: server.rpc_port}
     notes?.callBegins()
     try {
-      const answer = await replicas.counted(server.name, () =>
-        rpc.call({host: server.ip, port: server.rpc_port}, method, named, options),
-      )
+      const answer = await replicas.counted(server.name, () => rpc.call(place, method, named, options))
       replicas.markReached(server.name)
       return answer
     } catch (thrown) {

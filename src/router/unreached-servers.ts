@@ -15,8 +15,9 @@ export async function unreachedServers(
   replicas: ReplicaChoice,
 ): Promise<readonly UnreachedServer[]> {
   const found = [...view.servers.values()].map(async ({name, ip, rpc_port}): Promise<UnreachedServer[]> => {
+    const place = {node: name, host: ip, port: rpc_port}
     try {
-      await rpc.call({host: ip, port: rpc_port}, 'ping', {}, {timeoutMs})
+      await rpc.call(place, 'ping', {}, {timeoutMs})
       replicas.markReached(name)
       return []
     } catch (thrown) {

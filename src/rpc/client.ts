@@ -1,14 +1,16 @@
 /**
- * Calls to other nodes. One long-lived connection per address carries all calls to it.
+ * Calls to other nodes. One long-lived connection carries all calls to a node at one address.
  *
  * Reading order of `src/rpc`: ps-api (the calls), message (payloads; `env/net` has the frames), link, peer, client (the
  * calling side), session, server (the answering side), document-codec (the documents in the messages).
  *
  * Invariants: an error with the outcome `rejected` means either that no byte of the request can have reached the server,
- * or that the server itself rejected it. Everything that waits has a bound and a deadline.
+ * or that the server itself rejected it. A request is sent only after the other end has said that it is the node that is
+ * meant. Everything that waits has a bound and a deadline.
  */
-import {type DialEnv, notSent} from '../env/net/dial.js'
-import type {Address, TlsDialOptions} from '../env/net/network.js'
+import {type DialEnv, dial, notSent} from '../env/net/dial.js'
+import type {NodePlace} from '../env/net/introduction.js'
+import type {TlsDialOptions} from '../env/net/network.js'
 import {answerFromWire} from './answer-codec.js'
 import {Peer} from './peer.js'
 import type {PsCaller, PsCallOptions, PsMethod, PsRequest, PsResponse} from './ps-api.js'
@@ -16,6 +18,8 @@ import type {PsCaller, PsCallOptions, PsMethod, PsRequest, PsResponse} from './p
 export interface RpcClientOptions {
   /** The cluster's key (`signkey`). Each end proves to the other that it knows the key. */
   readonly authKey: string
+  /** As in `DialOptions`. */
+  readonly cluster?: string
   /** `router.concurrent_num`: the most calls in flight to one server. */
   readonly inFlightMax?: number
   readonly connectTimeoutMs?: number
@@ -28,7 +32,7 @@ export const connectTimeoutMsDefault = 3_000
 export class RpcClient implements PsCaller {
   readonly #env: DialEnv
   readonly #options: RpcClientOptions
-  /** By address. There are at most as many as there are servers in the cluster. */
+  /** By node and address. */
   readonly #peers = new Map<string, Peer>()
   #stopped = false
 
@@ -38,7 +42,7 @@ export class RpcClient implements PsCaller {
   }
 
   async call<M extends PsMethod>(
-    address: Address,
+    address: NodePlace,
     method: M,
     request: PsRequest<M>,
     options: PsCallOptions,
@@ -48,6 +52,13 @@ export class RpcClient implements PsCaller {
     return answerFromWire(method, answer) as PsResponse<M>
   }
 
+  /** Opens a connection to any port of a server, those of raft too, and closes it again. Errors: those of `dial`. */
+  async probe(address: NodePlace, connectTimeoutMs: number): Promise<void> {
+    const ignored = {frame: () => {}, closed: () => {}}
+    const {connection} = await dial(this.#env, address, {...this.#options, connectTimeoutMs}, ignored)
+    connection.destroy()
+  }
+
   /** Closes every connection. Calls that wait for an answer fail with the outcome `unknown`. */
   async stop(): Promise<void> {
     this.#stopped = true
@@ -55,13 +66,13 @@ export class RpcClient implements PsCaller {
     this.#peers.clear()
   }
 
-  #peer({host, port}: Address): Peer {
-    const key = `${host}:${port}`
+  #peer({host, port, node}: NodePlace): Peer {
+    const key = `${node}@${host}:${port}`
     const known = this.#peers.get(key)
     if (known !== undefined) return known
     const peer = new Peer(
       this.#env,
-      {host, port},
+      {host, port, node},
       {inFlightMax: inFlightMaxDefault, connectTimeoutMs: connectTimeoutMsDefault, ...this.#options},
     )
     this.#peers.set(key, peer)

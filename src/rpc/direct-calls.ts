@@ -5,13 +5,13 @@
  * copied, so neither side changes what it gave or got.
  */
 import type {Env} from '../env/env.js'
-import type {Address} from '../env/net/network.js'
+import type {NodePlace} from '../env/net/introduction.js'
 import {CodedError, toCodedError} from '../errors/coded-error.js'
 import {CallContext} from './call-context.js'
 import {canceled} from './link.js'
 import type {PsCaller, PsCallOptions, PsHandlers, PsMethod, PsRequest, PsResponse} from './ps-api.js'
 
-export interface OwnServer extends Address {
+export interface OwnServer extends NodePlace {
   readonly handlers: PsHandlers
 }
 
@@ -29,13 +29,14 @@ export class DirectCalls implements PsCaller {
   }
 
   call<M extends PsMethod>(
-    address: Address,
+    address: NodePlace,
     method: M,
     request: PsRequest<M>,
     options: PsCallOptions,
   ): Promise<PsResponse<M>> {
     const server = this.#servers.get(address.port)
-    if (server?.host !== address.host) return this.network.call(address, method, request, options)
+    const isMeant = server?.host === address.host && (address.node ?? server.node) === server.node
+    if (!isMeant) return this.network.call(address, method, request, options)
     return this.#ask(server, method, request, options)
   }
 

@@ -4,15 +4,18 @@ import type {Clock, Timer} from '../env/clock.js'
 import {type Connection, type ConnectionEvents, outgoingBytesMax} from '../env/net/connection.js'
 import {type DialEnv, type DialOptions, dial, notSent} from '../env/net/dial.js'
 import {type Frame, FrameKind, frameBytesMax, frameHeaderBytes} from '../env/net/frame.js'
+import {assertMeant, type NodePlace} from '../env/net/introduction.js'
 import type {Address} from '../env/net/network.js'
-import {CodedError} from '../errors/coded-error.js'
+import {CodedError, toCodedError} from '../errors/coded-error.js'
 import {decodeBody, decodeError, encodeRequest} from './message.js'
-import type {PsCallOptions} from './ps-api.js'
+import type {PsCallOptions, PsResponse} from './ps-api.js'
 
 interface OpenCall {
   resolve(answer: unknown): void
   reject(error: CodedError): void
 }
+
+type OnClosed = (link: Link) => void
 
 const requestIdMax = 0xffffffff
 const noBytes = new Uint8Array(0)
@@ -24,16 +27,18 @@ export class Link implements ConnectionEvents {
   #closed = false
 
   /** Throws the errors of `dial`. */
-  static async open(env: DialEnv, address: Address, options: DialOptions, onClosed: () => void): Promise<Link> {
+  static async open(env: DialEnv, address: NodePlace, options: DialOptions, onClosed: OnClosed): Promise<Link> {
     const link = new Link(env.clock, address, onClosed)
-    link.#connection = await dial(env, address, options, link)
+    const {connection, isIdentified} = await dial(env, address, options, link)
+    link.#connection = connection
+    if (!isIdentified && options.cluster !== undefined) await link.#askWho(options.cluster, options.connectTimeoutMs)
     return link
   }
 
   private constructor(
     private readonly clock: Clock,
-    private readonly address: Address,
-    private readonly onClosed: () => void,
+    private readonly address: NodePlace,
+    private readonly onClosed: OnClosed,
   ) {}
 
   /** Rejects with the errors that `PsCaller.call` lists. */
@@ -97,7 +102,20 @@ export class Link implements ConnectionEvents {
     this.#closed = true
     const why = cause?.message ?? 'the server closed the connection'
     for (const call of [...this.#calls.values()]) call.reject(lost(this.address, why))
-    this.onClosed()
+    this.onClosed(this)
+  }
+
+  /** A server of an earlier version does not introduce itself, but names itself in its answer to a ping. */
+  async #askWho(cluster: string, timeoutMs: number): Promise<void> {
+    try {
+      const pong = (await this.request('ping', {}, {timeoutMs}).catch((thrown: unknown) => {
+        throw notSent(this.address, `the server did not identify itself: ${toCodedError(thrown).detail}`, thrown)
+      })) as PsResponse<'ping'>
+      assertMeant({cluster: pong.cluster, node: pong.nodeId}, this.address, cluster)
+    } catch (thrown) {
+      this.close()
+      throw thrown
+    }
   }
 
   #newId(): number {

@@ -3,7 +3,7 @@
  * calls in flight.
  */
 import {type DialEnv, type DialOptions, notSent} from '../env/net/dial.js'
-import type {Address} from '../env/net/network.js'
+import type {NodePlace} from '../env/net/introduction.js'
 import {type CodedError, toCodedError} from '../errors/coded-error.js'
 import {canceled, Link, timedOut} from './link.js'
 import type {PsCallOptions} from './ps-api.js'
@@ -18,7 +18,7 @@ export interface PeerOptions extends DialOptions {
 
 export class Peer {
   readonly #env: DialEnv
-  readonly #address: Address
+  readonly #address: NodePlace
   readonly #options: PeerOptions
   #inFlight = 0
   #link: Link | null = null
@@ -28,7 +28,7 @@ export class Peer {
   #retryAtMs = 0
   #closed = false
 
-  constructor(env: DialEnv, address: Address, options: PeerOptions) {
+  constructor(env: DialEnv, address: NodePlace, options: PeerOptions) {
     this.#env = env
     this.#address = address
     this.#options = options
@@ -70,8 +70,8 @@ export class Peer {
     const {clock, random} = this.#env
     if (this.#lastFailure !== null && clock.nowMs() < this.#retryAtMs) throw this.#lastFailure
     try {
-      const link = await Link.open(this.#env, this.#address, this.#options, () => {
-        this.#link = null
+      const link = await Link.open(this.#env, this.#address, this.#options, (closed) => {
+        if (this.#link === closed) this.#link = null
       })
       if (this.#closed) {
         link.close()

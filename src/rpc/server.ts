@@ -3,6 +3,7 @@
  * bound is refused at once with SERVICE_UNAVAILABLE, which the caller may retry. No input from a peer ends the process.
  */
 import type {Env} from '../env/env.js'
+import type {Introduction} from '../env/net/introduction.js'
 import {Listener} from '../env/net/listener.js'
 import type {TlsListenOptions} from '../env/net/network.js'
 import {type RpcHandlers, RpcSession, type SessionHost} from './session.js'
@@ -12,6 +13,8 @@ export interface RpcServerOptions {
   /** 0 chooses a free port. */
   readonly port: number
   readonly handlers: RpcHandlers
+  /** As in `ListenerOptions`. */
+  readonly introduction?: Introduction
   readonly authKey: string
   readonly secondAuthKey?: string
   readonly inFlightMax?: number
@@ -53,8 +56,8 @@ export class RpcServer {
         this.#onEnded()
       },
     }
-    const {host, port, authKey, secondAuthKey, tls} = options
-    const settings = {address: {host, port}, authKey, secondAuthKey, tls, protocol: 'rpc'}
+    const {host, port, introduction, authKey, secondAuthKey, tls} = options
+    const settings = {address: {host, port}, introduction, authKey, secondAuthKey, tls, protocol: 'rpc'}
     this.#listener = new Listener(env, settings, (connection) => {
       const session = new RpcSession(connection, this.#host)
       this.#sessions.add(session)

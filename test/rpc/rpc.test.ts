@@ -1,7 +1,7 @@
 import {once} from 'node:events'
 import {connect, createServer, type Server} from 'node:net'
 import {afterEach, describe, expect, it} from 'vitest'
-import {partitionId} from '../../src/entity/ids.js'
+import {nodeId, partitionId} from '../../src/entity/ids.js'
 import type {StopSignal} from '../../src/entity/stop-signal.js'
 import {systemClock} from '../../src/env/clock.js'
 import {silentLog} from '../../src/env/log.js'
@@ -9,6 +9,8 @@ import type {Address} from '../../src/env/net/network.js'
 import {systemEnv} from '../../src/env/system-env.js'
 import {CodedError} from '../../src/errors/coded-error.js'
 import {RpcClient, type RpcClientOptions} from '../../src/rpc/client.js'
+import {DirectCalls} from '../../src/rpc/direct-calls.js'
+import type {PsHandlers} from '../../src/rpc/ps-api.js'
 import {RpcServer, type RpcServerOptions} from '../../src/rpc/server.js'
 import type {RpcHandlers} from '../../src/rpc/session.js'
 import {startTcpProxy} from '../harness/tcp-proxy.js'
@@ -341,6 +343,60 @@ describe('a connection', () => {
     await Promise.allSettled(unread)
     const {bytes} = await clientOf().call(server, 'checkpointBytes', request, {timeoutMs: 10_000})
     expect(bytes.length).toBe(8_000_000)
+  })
+})
+
+describe.each([
+  ['introduces itself', true],
+  ['is of an earlier version', false],
+])('a server that %s', (_what, isIntroduced) => {
+  const options = {timeoutMs: 5_000}
+  const serveAs = async (cluster: string, id: number, port = 0) => {
+    const flushed: unknown[] = []
+    const handlers = {ping: async () => ({nodeId: id, cluster}), flush: async () => ({count: flushed.push(1)})}
+    const introduced = isIntroduced ? {introduction: {cluster, node: nodeId(id)}} : {}
+    return {flushed, handlers, ...(await serve(handlers, {port, ...introduced}))}
+  }
+  const placeOf = ({port}: Address, id: number) => ({host, port, node: nodeId(id)})
+
+  it.each([
+    ['another node', 'shop', 3],
+    ['the same node of another cluster', 'test', 2],
+  ])('gets no call for %s, which is reached when it has the address again', async (_other, cluster, id) => {
+    const stranger = await serveAs(cluster, id)
+    const client = clientOf({cluster: 'shop'})
+    await expect(client.call(placeOf(stranger, 2), 'flush', flush, options)).rejects.toMatchObject({
+      errorName: 'CALL_RPCCLIENT_FAILED',
+      outcome: 'rejected',
+      retryable: true,
+      detail: `${host}:${stranger.port}: node ${id} of cluster ${cluster} answers instead`,
+    })
+    expect(stranger.flushed).toEqual([])
+    await stranger.stop()
+    const meant = await serveAs('shop', 2, stranger.port)
+    await until('the call has arrived', async () => {
+      await client.call(placeOf(meant, 2), 'flush', flush, options).catch(() => {})
+      return meant.flushed.length === 1
+    })
+  })
+
+  it('gets no call for another node from a client that is connected to it, or in its process', async () => {
+    const three = await serveAs('shop', 3)
+    const client = clientOf({cluster: 'shop'})
+    const direct = new DirectCalls(env, client)
+    direct.add({...placeOf(three, 3), handlers: three.handlers as unknown as PsHandlers})
+    for (const caller of [client, direct]) {
+      await caller.call(placeOf(three, 3), 'flush', flush, options)
+      await expect(caller.call(placeOf(three, 2), 'flush', flush, options)).rejects.toThrow('node 3 of cluster shop')
+    }
+    expect(three.flushed).toHaveLength(2)
+  })
+
+  it('is checked for its cluster if the address names no node', async () => {
+    const {port, flushed} = await serveAs('shop', 3)
+    await clientOf({cluster: 'shop'}).call({host, port}, 'flush', flush, options)
+    await expect(clientOf({cluster: 'test'}).call({host, port}, 'flush', flush, options)).rejects.toThrow('instead')
+    expect(flushed).toHaveLength(1)
   })
 })
 

@@ -66,7 +66,7 @@ export function masterRole(parts: RoleParts): Role {
   const {env, store, keys, config, host} = parts
   const self = config.masters.find(({address}) => address === host.ip)
   if (self === undefined) throw new Error(`no master is configured at ${host.ip}`)
-  const rpc = new RpcClient(env, {authKey: config.global.signkey})
+  const rpc = new RpcClient(env, {cluster: keys.cluster, authKey: config.global.signkey})
   const master = new Master({...env, store, keys, ps: rpc, config, self, version})
   const stop = async () => {
     await master.stop()
@@ -77,7 +77,11 @@ export function masterRole(parts: RoleParts): Role {
 
 export function routerRole(parts: RoleParts): Role {
   const {env, store, keys, config, http} = parts
-  const rpc = new RpcClient(env, {authKey: config.global.signkey, inFlightMax: config.router.concurrent_num})
+  const rpc = new RpcClient(env, {
+    cluster: keys.cluster,
+    authKey: config.global.signkey,
+    inFlightMax: config.router.concurrent_num,
+  })
   const router = new Router({config, env, store, keys, rpc, send: http.send, version, hostZone: ''})
   const stop = async () => {
     await router.stop()

@@ -6,10 +6,10 @@
 import type {NodeId} from '../../entity/ids.js'
 import type {Text} from '../../entity/sentence.js'
 import type {Server} from '../../entity/server.js'
-import {dial} from '../../env/net/dial.js'
+import {type NodePlace, strangerIn} from '../../env/net/introduction.js'
 import {type CodedError, toCodedError} from '../../errors/coded-error.js'
 import type {Session} from '../session/session.js'
-import {registeredServers} from './registered.js'
+import {registeredServers, rpcAddress} from './registered.js'
 
 export interface PortAnswer {
   /** `stranger`: another node answers at this address. */
@@ -79,37 +79,36 @@ export function isWell({rpc, heartbeat, replicate}: Ping): boolean {
 async function pingNode(session: Session, server: Server): Promise<Ping> {
   const {name: node, ip: host, rpc_port, raft_heartbeat_port, raft_replicate_port} = server
   const [rpc, heartbeat, replicate] = await Promise.all([
-    pingRpc(session, server, rpc_port),
-    handshake(session, host, raft_heartbeat_port),
-    handshake(session, host, raft_replicate_port),
+    pingRpc(session, server),
+    pingRaft(session, {node, host, port: raft_heartbeat_port}),
+    pingRaft(session, {node, host, port: raft_replicate_port}),
   ])
   return {node, host: `${host}:${rpc_port}`, rpc, heartbeat, replicate}
 }
 
-async function pingRpc(session: Session, {name: id, ip: host}: Server, port: number): Promise<PortAnswer> {
-  const [nodes, cluster] = await Promise.all([session.nodes(), session.cluster()])
-  const answer = await nodes.ask({id, host, port}, 'ping', {})
-  if (!answer.answered) return failed(answer.error)
-  const {nodeId, cluster: theirs} = answer.value
-  if (nodeId === id && theirs === cluster) return {word: 'ok', ms: answer.ms, detail: null}
-  return {word: 'stranger', ms: answer.ms, detail: `node ${nodeId} of cluster ${theirs} answers instead`}
+async function pingRpc(session: Session, server: Server): Promise<PortAnswer> {
+  const answer = await (await session.nodes()).ask(rpcAddress(server), 'ping', {})
+  return answer.answered ? {word: 'ok', ms: answer.ms, detail: null} : failed(answer.error, answer.ms)
 }
 
-/** Tests a raft port by its handshake only, in which both ends prove that they know the cluster's signkey. */
-async function handshake({env, connections, options}: Session, host: string, port: number): Promise<PortAnswer> {
-  const {signkey: authKey} = (await connections.config()).global
-  const startedAtMs = env.clock.nowMs()
+/** Tests a raft port by its handshake only, in which the server proves that it knows the signkey, and says who it is. */
+async function pingRaft({env: {clock}, connections, options}: Session, address: NodePlace): Promise<PortAnswer> {
+  const client = await connections.nodes()
+  const startedAtMs = clock.nowMs()
+  const ms = () => Math.round(clock.nowMs() - startedAtMs)
   try {
-    const events = {frame: () => {}, closed: () => {}}
-    const connection = await dial(env, {host, port}, {authKey, connectTimeoutMs: options.nodeTimeoutMs}, events)
-    connection.destroy()
-    return {word: 'ok', ms: Math.round(env.clock.nowMs() - startedAtMs), detail: null}
+    await client.probe(address, options.nodeTimeoutMs)
+    return {word: 'ok', ms: ms(), detail: null}
   } catch (thrown) {
-    return failed(toCodedError(thrown))
+    return failed(toCodedError(thrown), ms())
   }
 }
 
-function failed({errorName, detail}: CodedError): PortAnswer {
+function failed(error: CodedError, ms: number): PortAnswer {
+  const {errorName, detail} = error
+  const stranger = strangerIn(error)
+  if (stranger !== null)
+    return {word: 'stranger', ms, detail: `node ${stranger.node} of cluster ${stranger.cluster} answers instead`}
   const isUnreachable = errorName === 'TIMEOUT' || errorName === 'CALL_RPCCLIENT_FAILED'
   return {word: isUnreachable ? 'silent' : 'refused', ms: null, detail}
 }

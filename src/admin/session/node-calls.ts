@@ -44,9 +44,10 @@ export class NodeCalls {
     const {clock} = this.env
     const startedAtMs = clock.nowMs()
     const ms = () => Math.round(clock.nowMs() - startedAtMs)
+    const place = {node, host, port}
     onAsk(`${method} of node ${node} at ${host}:${port}`)
     try {
-      const value = await this.caller.call({host, port}, method, request, {timeoutMs, signal})
+      const value = await this.caller.call(place, method, request, {timeoutMs, signal})
       return {node, ms: ms(), answered: true, value}
     } catch (thrown) {
       signal.throwIfAborted()

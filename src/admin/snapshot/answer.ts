@@ -2,6 +2,8 @@
  * The answer to a request, or the reason why there is none. A missing answer is a fact of its own and never means that
  * all is well.
  */
+
+import {strangerIn} from '../../env/net/introduction.js'
 import type {PortState} from '../../env/net/port-state.js'
 import {type CodedError, toCodedError} from '../../errors/coded-error.js'
 import type {Source} from './source.js'
@@ -63,6 +65,8 @@ export function unanswered(reason: NoAnswer['reason'], detail: string, source: S
 
 export function failed(thrown: unknown, source: Source): Answer<never> {
   const error = toCodedError(thrown)
+  const stranger = strangerIn(error)
+  if (stranger !== null) return unanswered('impostor', `node ${stranger.node} of cluster ${stranger.cluster}`, source)
   return unanswered(reasonOf(error), error.detail || error.message, source)
 }
 

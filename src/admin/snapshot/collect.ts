@@ -318,11 +318,14 @@ async function askNode(
     return unanswered('notAsked', 'not available in this mode', {from: 'node', node, question: 'partitionInfo'})
   const source: Source = {from: 'node', node, question: `partitionInfo at ${host}:${port}`}
   const ask = async (signal: AbortSignal, timeoutMs: number): Promise<NodeReport> => {
-    const call = {timeoutMs, signal}
+    const [place, call] = [
+      {node, host, port},
+      {timeoutMs, signal},
+    ]
     const [identity, {partitions, unopened = []}, stats] = await Promise.all([
-      nodes.call({host, port}, 'ping', {}, call).then((pong) => ({...pong, aheadMs: aheadOf(pong, sources.clock)})),
-      nodes.call({host, port}, 'partitionInfo', {partitionIds: [], detail: true}, call),
-      nodes.call({host, port}, 'stats', {}, call).catch(() => null),
+      nodes.call(place, 'ping', {}, call).then((pong) => ({...pong, aheadMs: aheadOf(pong, sources.clock)})),
+      nodes.call(place, 'partitionInfo', {partitionIds: [], detail: true}, call),
+      nodes.call(place, 'stats', {}, call).catch(() => null),
     ])
     const {nodeId, cluster: name, aheadMs} = identity
     return {identity: {node: nodeId, cluster: name}, partitions, stats, aheadMs, unopened}

@@ -1,6 +1,6 @@
 /**
  * Opens a connection and performs the client's side of the handshake, in which both ends prove that they have the
- * cluster's key.
+ * cluster's key. Then the listener says which node it is.
  */
 import {CodedError} from '../../errors/coded-error.js'
 import type {Clock} from '../clock.js'
@@ -8,10 +8,13 @@ import type {Random} from '../random.js'
 import {Connection, type ConnectionEvents} from './connection.js'
 import {type Frame, FrameKind} from './frame.js'
 import {decodeGreeting, decodeRefusal, encodeAnswer, type Nonces, newNonce, verifyConclusion} from './handshake.js'
+import {assertMeant, decodeIntroduction, type NodePlace} from './introduction.js'
 import type {Address, Network, TlsDialOptions} from './network.js'
 
 export interface DialOptions {
   readonly authKey: string
+  /** The cluster of the nodes that are dialled. Without it, any node that has the key is accepted. */
+  readonly cluster?: string | undefined
   /** Time limit for the connection and the handshake together. */
   readonly connectTimeoutMs: number
   readonly tls?: TlsDialOptions | undefined
@@ -23,19 +26,25 @@ export interface DialEnv {
   readonly network: Network
 }
 
+export interface Dialled {
+  readonly connection: Connection
+  /** False for a listener of an earlier version, which may be any node that has the key. */
+  readonly isIdentified: boolean
+}
+
 /**
  * Resolves with an authenticated connection; `events` is not called before that. Errors, all `rejected` because no
- * request was sent yet: CALL_RPCCLIENT_FAILED, AUTHENTICATION_FAILED.
+ * request was sent yet: CALL_RPCCLIENT_FAILED, also if another node answers; AUTHENTICATION_FAILED.
  */
 export function dial(
   env: DialEnv,
-  address: Address,
+  address: NodePlace,
   options: DialOptions,
   events: ConnectionEvents,
-): Promise<Connection> {
-  const {authKey, connectTimeoutMs, tls} = options
+): Promise<Dialled> {
+  const {authKey, cluster, connectTimeoutMs, tls} = options
   return new Promise((resolve, reject) => {
-    let trusted = false
+    let phase: 'handshake' | 'introduction' | 'open' = 'handshake'
     let nonces: Nonces | null = null
     const fail = (error: unknown): void => {
       timer.cancel()
@@ -52,22 +61,28 @@ export function dial(
         return
       }
       verifyConclusion(authKey, nonces, payload)
-      trusted = true
-      timer.cancel()
+      phase = 'introduction'
       connection.trust()
-      resolve(connection)
     }
-    const connection = new Connection(env.network.dial(address, tls), env.clock, {
+    const identify = ({kind, payload}: Frame): void => {
+      const isIdentified = kind === FrameKind.hello
+      if (isIdentified && cluster !== undefined) assertMeant(decodeIntroduction(payload), address, cluster)
+      phase = 'open'
+      timer.cancel()
+      resolve({connection, isIdentified})
+    }
+    const connection = new Connection(env.network.dial({host: address.host, port: address.port}, tls), env.clock, {
       frame(frame) {
-        if (trusted) return events.frame(frame)
+        if (phase === 'open') return events.frame(frame)
         try {
-          shakeHands(frame)
+          if (phase === 'handshake') shakeHands(frame)
+          else identify(frame)
         } catch (thrown) {
           fail(thrown)
         }
       },
       closed(cause) {
-        if (trusted) return events.closed(cause)
+        if (phase === 'open') return events.closed(cause)
         fail(notSent(address, cause?.message ?? 'the connection was closed during authentication', cause))
       },
     })

@@ -5,10 +5,13 @@ import {Connection, type ConnectionEvents} from './connection.js'
 import type {DialEnv} from './dial.js'
 import {type Frame, FrameKind} from './frame.js'
 import {encodeConclusion, encodeGreeting, encodeRefusal, newNonce, verifyAnswer} from './handshake.js'
+import {encodeIntroduction, type Introduction} from './introduction.js'
 import type {Address, Listening, Stream, TlsListenOptions} from './network.js'
 
 export interface ListenerOptions {
   readonly address: Address
+  /** Sent to each client after the handshake. Without it, the listener behaves like one of an earlier version. */
+  readonly introduction?: Introduction | undefined
   readonly authKey: string
   /** Clients may have this key instead; empty or absent for none. */
   readonly secondAuthKey?: string | undefined
@@ -84,7 +87,7 @@ export class Listener {
 
   /** Returns whether the peer is authenticated. If not, sends it the reason and closes the connection. */
   #shakeHands(connection: Connection, nonce: Uint8Array, {kind, payload}: Frame, peer: string): boolean {
-    const {authKey, secondAuthKey} = this.options
+    const {authKey, secondAuthKey, introduction} = this.options
     try {
       if (kind !== FrameKind.hello)
         throw new CodedError('AUTHENTICATION_FAILED', 'the client did not authenticate itself')
@@ -97,6 +100,8 @@ export class Listener {
       connection.end()
       return false
     }
+    // Clients of earlier versions ignore this frame.
+    if (introduction !== undefined) connection.send(0, FrameKind.hello, encodeIntroduction(introduction))
     connection.trust()
     return true
   }

@@ -2,7 +2,8 @@
  * The network as this program's own protocols see it: byte streams between two processes.
  *
  * Reading order of this folder: this file, `frame.ts` (splitting bytes into messages), `handshake.ts` (authentication),
- * `connection.ts` (a stream of frames), `dial.ts` and `listener.ts` (opening a connection on either side), `tls.ts`.
+ * `introduction.ts` (which node is there), `connection.ts` (a stream of frames), `dial.ts` and `listener.ts` (opening a
+ * connection on either side), `tls.ts`.
  */
 
 import {connect, createServer} from 'node:net'

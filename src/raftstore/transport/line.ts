@@ -11,8 +11,8 @@ import type {Log} from '../../env/log.js'
 import {type Connection, outgoingBytesMax} from '../../env/net/connection.js'
 import {type DialEnv, type DialOptions, dial} from '../../env/net/dial.js'
 import {FrameKind} from '../../env/net/frame.js'
+import {encodeIntroduction, type Introduction} from '../../env/net/introduction.js'
 import type {Address} from '../../env/net/network.js'
-import {encodeIntroduction, type Introduction} from './introduction.js'
 import {encodePacket, type GroupMessage} from './wire-message.js'
 
 /** Limit on the messages that wait for the end of the turn or for the connection. */
@@ -35,8 +35,11 @@ export interface LineOptions extends DialOptions {
 export class PeerLine {
   #queue: GroupMessage[] = []
   #connection: Connection | null = null
+  /** The address of the connection, if the node there has not said who it is. */
+  #unproven: Address | null = null
   #dialing = false
   #failures = 0
+  #lastReason: string | null = null
   #pause: Timer | null = null
   #isFlushScheduled = false
   #isLossScheduled = false
@@ -77,6 +80,10 @@ export class PeerLine {
       if (!this.#dialing) void this.#dial()
       return
     }
+    if (this.#hasMoved()) {
+      this.#connection.destroy(new Error('it has registered another address'))
+      return
+    }
     if (this.#connection.outgoingBytes > outgoingBytesMax) {
       this.#drop('the other node does not read its messages')
       return
@@ -89,20 +96,29 @@ export class PeerLine {
     }
   }
 
+  /** Whether the connection may lead to another node: one of an earlier version drops messages that are not for it. */
+  #hasMoved(): boolean {
+    if (this.#unproven === null) return false
+    const {host, port} = this.options.address() ?? this.#unproven
+    return host !== this.#unproven.host || port !== this.#unproven.port
+  }
+
   async #dial(): Promise<void> {
     const address = this.options.address()
     if (address === null) return this.#drop('its address is unknown')
     this.#dialing = true
     try {
-      const connection = await dial(this.env, address, this.options, {
-        // the listening side sends nothing on this connection
+      const {connection, isIdentified} = await dial(this.env, {node: this.peer, ...address}, this.options, {
+        // the listening side sends no messages on this connection
         frame: () => {},
         closed: (cause) => this.#disconnected(cause),
       })
       if (this.#closed) return connection.destroy()
       connection.send(0, FrameKind.hello, encodeIntroduction(this.options.introduction))
       this.#connection = connection
+      this.#unproven = isIdentified ? null : address
       this.#failures = 0
+      this.#lastReason = null
       this.#flush()
     } catch (thrown) {
       this.#drop((thrown as Error).message)
@@ -123,7 +139,8 @@ export class PeerLine {
   #drop(reason: string): void {
     this.#queue = []
     this.#reportLoss()
-    if (this.#failures === 0) this.env.log.warn('raft.peer.lost', {peer: this.peer, reason})
+    if (reason !== this.#lastReason) this.env.log.warn('raft.peer.lost', {peer: this.peer, reason})
+    this.#lastReason = reason
     const pauseMs = Math.min(backOffMs.max, backOffMs.first * 2 ** this.#failures)
     this.#failures += 1
     this.#pause?.cancel()

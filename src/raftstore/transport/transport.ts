@@ -7,20 +7,21 @@
  *   heartbeats of a thousand groups are one packet.
  * - Nothing is acknowledged or repeated here. `unreachable` reports that messages may have been lost.
  * - A peer must prove that it has the cluster's key, and name its cluster, before its messages are accepted.
+ * - A connection that leads to another node than the one that is meant is closed, and the address is looked up again.
  *
- * Reading order: `wire-message.ts`, `introduction.ts`, `line.ts`, this file.
+ * Reading order: `wire-message.ts`, `line.ts`, this file.
  */
 import type {NodeId} from '../../entity/ids.js'
 import type {Log} from '../../env/log.js'
 import type {Connection, ConnectionEvents} from '../../env/net/connection.js'
 import type {DialEnv} from '../../env/net/dial.js'
 import {FrameKind} from '../../env/net/frame.js'
+import {decodeIntroduction} from '../../env/net/introduction.js'
 import {Listener} from '../../env/net/listener.js'
 import type {Address} from '../../env/net/network.js'
 import type {Tls} from '../../env/net/tls.js'
 import {CodedError, toCodedError} from '../../errors/coded-error.js'
 import type {RaftMessage} from '../../raft/message.js'
-import {decodeIntroduction} from './introduction.js'
 import {PeerLine} from './line.js'
 import {decodePacket, type GroupMessage} from './wire-message.js'
 
@@ -58,9 +59,10 @@ export class RaftTransport {
     private readonly options: TransportOptions,
     private readonly events: TransportEvents,
   ) {
-    const {authKey, secondAuthKey, listen, tls} = options
+    const {cluster, node, authKey, secondAuthKey, listen, tls} = options
+    const shared = {introduction: {cluster, node}, authKey, secondAuthKey, tls: tls?.listen}
     const listener = (channel: RaftChannel) => {
-      const settings = {address: listen[channel], authKey, secondAuthKey, tls: tls?.listen, protocol: `raft.${channel}`}
+      const settings = {address: listen[channel], protocol: `raft.${channel}`, ...shared}
       return new Listener(env, settings, (connection, peer) => this.#accept(connection, peer))
     }
     this.#listeners = {heartbeat: listener('heartbeat'), replicate: listener('replicate')}
@@ -90,6 +92,7 @@ export class RaftTransport {
     const {cluster, node, authKey, tls, resolve} = this.options
     const line = new PeerLine(this.env, peer, {
       authKey,
+      cluster,
       connectTimeoutMs,
       introduction: {cluster, node},
       ...(tls === undefined ? {} : {tls: tls.dial}),
@@ -109,13 +112,16 @@ export class RaftTransport {
         try {
           if (kind === FrameKind.ping) return
           if (from === null) {
-            from = decodeIntroduction(payload, cluster).node
+            from = senderOf(payload, cluster)
             return
           }
           if (kind !== FrameKind.packet) throw new CodedError('RPC_PARAM_ERROR', `unknown frame type ${kind}`)
           for (const item of decodePacket(payload)) {
-            // the address may have belonged to another node before, and a node must not send in the name of another
-            if (item.message.to === node && item.message.from === from) this.events.received(item)
+            // A peer of an earlier version does not check whom it has reached. It dials again if the connection closes.
+            if (item.message.to !== node)
+              throw new CodedError('RPC_PARAM_ERROR', `a message for node ${item.message.to} has reached node ${node}`)
+            // a node must not send in the name of another
+            if (item.message.from === from) this.events.received(item)
           }
         } catch (thrown) {
           this.env.log.warn('raft.peer.refused', {peer, reason: toCodedError(thrown).message})
@@ -127,6 +133,16 @@ export class RaftTransport {
       },
     }
   }
+}
+
+/** Throws AUTHENTICATION_FAILED unless the payload introduces a node of this cluster. */
+function senderOf(payload: Buffer, cluster: string): NodeId {
+  const sender = decodeIntroduction(payload)
+  if (sender.cluster === cluster) return sender.node
+  throw new CodedError(
+    'AUTHENTICATION_FAILED',
+    `the other node belongs to cluster ${sender.cluster}, this one to cluster ${cluster}`,
+  )
 }
 
 /**

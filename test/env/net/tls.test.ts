@@ -48,7 +48,7 @@ async function connects(listening: End, dialling: End): Promise<boolean> {
   const tls = tlsFor(dialling)?.dial
   const dialled = dial(env, address, {authKey, connectTimeoutMs: 1_000, tls}, silent)
   return dialled.then(
-    (connection) => {
+    ({connection}) => {
       connection.destroy()
       return true
     },

@@ -3,13 +3,15 @@ import {connect, type Server} from 'node:net'
 import {afterEach, describe, expect, it} from 'vitest'
 import {type NodeId, nodeId, partitionId} from '../../../src/entity/ids.js'
 import {silentLog} from '../../../src/env/log.js'
+import {dial} from '../../../src/env/net/dial.js'
 import {FrameKind} from '../../../src/env/net/frame.js'
+import {encodeIntroduction} from '../../../src/env/net/introduction.js'
 import {Listener} from '../../../src/env/net/listener.js'
 import type {Address} from '../../../src/env/net/network.js'
 import {systemEnv} from '../../../src/env/system-env.js'
 import type {RaftMessage} from '../../../src/raft/message.js'
 import {type RaftChannel, RaftTransport, type TransportOptions} from '../../../src/raftstore/transport/transport.js'
-import {decodePacket, type GroupMessage} from '../../../src/raftstore/transport/wire-message.js'
+import {decodePacket, encodePacket, type GroupMessage} from '../../../src/raftstore/transport/wire-message.js'
 import {until} from '../../harness/until.js'
 
 const env = systemEnv(silentLog)
@@ -171,7 +173,7 @@ describe('messages between two hosts', () => {
     expect(one.received).toEqual([])
   })
 
-  it('are ignored by a node that they are not addressed to, and from a sender with another node’s id', async () => {
+  it('are ignored from a sender with another node’s id', async () => {
     const [one, two] = await pair()
     const message = {type: 'heartbeat', term: 1, commit: 0, round: 7, from: nodeId(1), to: nodeId(2)} as const
     one.transport.send({group: partitionId(1), message: {...message, from: nodeId(9)}})
@@ -189,6 +191,65 @@ describe('messages between two hosts', () => {
     )
     await expect(third.start()).rejects.toMatchObject({errorName: 'PORT_TAKEN'})
     third.stop()
+  })
+})
+
+describe('a node whose address another one has taken', () => {
+  it.each([
+    ['another node', 3, {}],
+    ['the same node of another cluster', 2, {cluster: 'prod'}],
+  ])('is dialled again until it is found, if that is %s', async (_what, id, more) => {
+    const known = new Map<number, Addresses>()
+    const one = await new Host(1, known).start()
+    const stranger = await new Host(id, new Map(), more).start()
+    known.set(2, stranger.addresses)
+    await until('both ports are reported', async () => {
+      one.sendHeartbeat(2, 1)
+      one.send(2, command(1))
+      return one.unreachable.length > 2
+    })
+    const two = await new Host(2, known).start()
+    await until('both ports are found', async () => {
+      one.sendHeartbeat(2, 2)
+      one.send(2, command(1))
+      return new Set(two.received.map(({message}) => message.type)).size === 2
+    })
+    expect(stranger.received).toEqual([])
+  })
+
+  it('is found at its new address if the other one is of an earlier version, and does not say who it is', async () => {
+    const known = new Map<number, Addresses>()
+    const one = await new Host(1, known).start()
+    let packets = 0
+    const earlier = new Listener(env, {address: {host, port: 0}, authKey: 'the key', protocol: 'raft'}, () => ({
+      frame: ({kind}) => {
+        if (kind === FrameKind.packet) packets++
+      },
+      closed: () => {},
+    }))
+    const address = {host, port: await earlier.start()}
+    cleanups.push(() => earlier.close())
+    known.set(2, {heartbeat: address, replicate: address})
+    one.sendHeartbeat(2, 1)
+    await until('the other node has got a message', async () => packets > 0)
+    const two = await new Host(2, known).start()
+    await until('the node is found', async () => {
+      one.sendHeartbeat(2, 2)
+      return two.rounds.includes(2)
+    })
+  })
+
+  it('is dialled again by a peer of an earlier version, because the other one hangs up', async () => {
+    const three = await new Host(3, new Map()).start()
+    let isClosed = false
+    const events = {frame: () => {}, closed: () => (isClosed = true)}
+    const options = {authKey: 'the key', connectTimeoutMs: 5_000}
+    const {connection} = await dial(env, three.addresses.heartbeat, options, events)
+    const message = {type: 'heartbeat', term: 1, commit: 0, round: 7, from: nodeId(1), to: nodeId(2)} as const
+    connection.send(0, FrameKind.hello, encodeIntroduction({cluster: 'test', node: nodeId(1)}))
+    connection.send(0, FrameKind.packet, encodePacket([{group: partitionId(1), message}]))
+    await until('the connection is closed', async () => isClosed)
+    expect(three.received).toEqual([])
   })
 })
 

@@ -6,6 +6,9 @@ export const serverSentences: Readonly<Record<string, string>> = {
     '请放回当前的目录；如果它已丢失，请用空目录启动服务器，并运行 vearchctl node replace {0} NEW。如果仍要使用该副本（用于别处没有的分区）：vearchctl meta delete {1}',
   'node {} has no data in {}, where node {} had its replicas: if the disk is not mounted or the directory was moved, stop this server, put the directory back and start again; if the data is lost, run vearchctl node replace {} {} --by id':
     '节点 {0} 在 {1} 中没有数据，而节点 {2} 的副本曾在那里：如果磁盘未挂载或目录被移走，请停止此服务器，放回该目录后再启动；如果数据已丢失，请运行 vearchctl node replace {3} {4} --by id',
+  '{}:{}: node {} of cluster {} answers instead': '{0}:{1}：应答的却是集群 {3} 的节点 {2}',
+  'a server that has moved is found again when it has started; see which ones are up: vearchctl node list':
+    '更换了地址的服务器启动后会被重新找到；查看哪些服务器在运行：vearchctl node list',
   'it runs already, as process {}; if that does not respond, end it and start again':
     '它已在运行，进程为 {0}；如果它没有响应，请结束该进程后再启动',
   'the data in {} belongs to {}, who could not open files that root writes':

@@ -1,0 +1,67 @@
+/**
+ * A node says who it is in its first frame after the handshake. An address does not tell: servers come back under each
+ * other's addresses. The key does not tell the cluster either, because several clusters may use the same one.
+ *
+ * Every listener introduces itself, except those of earlier versions, whose first frame is a ping. The side that dials
+ * does so on the connections of raft.
+ */
+import type {Buffer} from 'node:buffer'
+import {type NodeId, nodeId} from '../../entity/ids.js'
+import {isObject, parseJson, stringifyJson} from '../../entity/json.js'
+import {sentence} from '../../entity/sentence.js'
+import {CodedError} from '../../errors/coded-error.js'
+import type {Address} from './network.js'
+
+export interface Introduction {
+  readonly cluster: string
+  readonly node: NodeId
+}
+
+/** The address of a partition server, and the node that is meant. */
+export interface NodePlace extends Address {
+  /** Absent only if a node of an earlier version has passed the address on. */
+  readonly node?: NodeId | undefined
+}
+
+export function encodeIntroduction({cluster, node}: Introduction): Uint8Array {
+  return new TextEncoder().encode(stringifyJson({cluster, node}))
+}
+
+/** Throws AUTHENTICATION_FAILED if the payload is not an introduction. */
+export function decodeIntroduction(payload: Buffer): Introduction {
+  const introduction = parsed(payload)
+  if (!isObject(introduction) || typeof introduction.cluster !== 'string' || typeof introduction.node !== 'number') {
+    throw new CodedError('AUTHENTICATION_FAILED', 'the other node did not identify itself')
+  }
+  return {cluster: introduction.cluster, node: nodeId(introduction.node)}
+}
+
+/**
+ * Throws CALL_RPCCLIENT_FAILED if `found` is not the node that is meant: that one cannot be reached, and may be found
+ * later at this address or another.
+ */
+export function assertMeant(found: Introduction, {host, port, node}: NodePlace, cluster: string): void {
+  if (found.cluster === cluster && (node === undefined || found.node === node)) return
+  throw new CodedError(
+    'CALL_RPCCLIENT_FAILED',
+    sentence`${host}:${port}: node ${found.node} of cluster ${found.cluster} answers instead`,
+    {
+      retryable: true,
+      facts: {stranger: found},
+      hint: sentence`a server that has moved is found again when it has started; see which ones are up: vearchctl node list`,
+    },
+  )
+}
+
+/** Who answered instead, if `assertMeant` has thrown the error. */
+export function strangerIn({facts: {stranger}}: CodedError): Introduction | null {
+  return isObject(stranger) ? {cluster: String(stranger.cluster), node: nodeId(Number(stranger.node))} : null
+}
+
+function parsed(payload: Buffer): unknown {
+  try {
+    return parseJson(payload.toString())
+  } catch {
+    return null
+  }
+}
