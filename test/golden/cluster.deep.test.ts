@@ -1,15 +1,16 @@
 /**
  * Opens the data directory of a whole cluster that a released version wrote, and whose servers were killed.
- * `format-<number>-cluster/` has the directory, and the answers that its clients received. A new format adds a
- * directory beside the existing ones, which never change:
+ * `format-<name>-cluster/` has the directory, the answers that its clients received, and from `1-entries-2` on a
+ * backup. A new format adds a directory beside the existing ones, which never change:
  *
- *     GOLDEN=write COMMIT=4b448f4 npm run test:deep -- test/golden/cluster
+ *     GOLDEN=write COMMIT=278744e npm run test:deep -- test/golden/cluster
  *
  * builds that commit in a clone and lets its program write. The commit is recorded in `acknowledged.json`. The data
  * directory is stored as an archive, because the engine creates a sparse file of 5 MB for each vector index: 200 MB for
  * a few documents, and 1 MB when packed.
  */
 import {execFile} from 'node:child_process'
+import {existsSync} from 'node:fs'
 import {mkdir, mkdtemp, readdir, readFile, rm, writeFile} from 'node:fs/promises'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
@@ -17,6 +18,7 @@ import {promisify} from 'node:util'
 import {afterAll, beforeAll, describe, expect, it} from 'vitest'
 import {compareScores, scoreOf} from '../../src/engine/metric.js'
 import {isObject, parseJson, stringifyJson} from '../../src/entity/json.js'
+import {hasAvx2} from '../../src/env/has-avx2.js'
 import {basic} from '../harness/cluster.js'
 import {runJson} from '../harness/run-cli.js'
 import {until} from '../harness/until.js'
@@ -25,8 +27,12 @@ import {fillCluster, serversOfCluster, type WrittenCluster, type WrittenDocument
 
 const run = promisify(execFile)
 const here = import.meta.dirname
-const newest = 'format-1-cluster'
-const formats = (await readdir(here)).filter((name) => /^format-\d+-cluster$/.test(name))
+const newest = 'format-1-entries-2-cluster'
+const formats = (await readdir(here)).filter((name) => /^format-.+-cluster$/.test(name))
+/** Its compressed index opens only where the engine can compress. */
+const opensHere = (name: string) => name === 'format-1-cluster' || hasAvx2()
+/** The options for `tar`. Locks name a process of the machine that wrote them. */
+const packing = ['--create', '--gzip', '--sparse', '--exclude=LOCK.*']
 
 if (process.env.GOLDEN === 'write') {
   it('writes the format of a commit', {timeout: 900_000}, async () => {
@@ -38,19 +44,12 @@ if (process.env.GOLDEN === 'write') {
     await run(process.execPath, [join(clone, 'bin', 'prepare.js')])
     const program = join(clone, 'bin', 'run.cjs')
     const cluster = await WholeCluster.start({directory, servers: serversOfCluster, program})
-    const written = await fillCluster(cluster).finally(() => cluster.process.end('SIGKILL'))
+    const to = ['--to', join(directory, 'backup'), '--conf', cluster.conf]
+    const backUp = (db: string) => run(process.execPath, [program, 'backup', 'create', db, ...to])
+    const written = await fillCluster(cluster, backUp).finally(() => cluster.process.end('SIGKILL'))
     await mkdir(join(here, newest))
-    const archive = join(here, newest, 'data.tar.gz')
-    await run('tar', [
-      '--create',
-      '--gzip',
-      '--sparse',
-      '--exclude=LOCK.*',
-      `--file=${archive}`,
-      '-C',
-      directory,
-      'data',
-    ])
+    for (const part of ['data', 'backup'])
+      await run('tar', [...packing, `--file=${join(here, newest, `${part}.tar.gz`)}`, '-C', directory, part])
     // One document per line.
     const text = stringifyJson({commit, ...written}).replaceAll('{"_id":', '\n{"_id":')
     await writeFile(join(here, newest, 'acknowledged.json'), `${text}\n`)
@@ -58,14 +57,14 @@ if (process.env.GOLDEN === 'write') {
   })
 }
 
-describe.each(formats)('%s', {timeout: 120_000}, (name) => {
+describe.each(formats.filter(opensHere))('%s', {timeout: 120_000}, (name) => {
   let directory: string
   let cluster: WholeCluster
   let expected: WrittenCluster
   beforeAll(async () => {
     directory = await mkdtemp(join(tmpdir(), 'golden-cluster-'))
     expected = parseJson(await readFile(join(here, name, 'acknowledged.json'), 'utf8')) as WrittenCluster
-    await run('tar', ['--extract', `--file=${join(here, name, 'data.tar.gz')}`, '-C', directory])
+    await unpack('data')
     cluster = await WholeCluster.start({directory, servers: serversOfCluster})
   }, 120_000)
   afterAll(async () => {
@@ -73,37 +72,37 @@ describe.each(formats)('%s', {timeout: 120_000}, (name) => {
     await rm(directory, {recursive: true, force: true})
   })
 
-  const named = (space: string) => ({db_name: expected.db, space_name: space})
+  const unpack = (part: string) =>
+    run('tar', ['--extract', `--file=${join(here, name, `${part}.tar.gz`)}`, '-C', directory])
+  const named = (space: string, db = expected.db) => ({db_name: db, space_name: space})
 
-  async function documentsOf(space: string, ids: readonly string[]): Promise<readonly WrittenDocument[]> {
-    const query = {...named(space), document_ids: ids, vector_value: true, load_balance: 'leader'}
+  async function documentsOf(space: string, ids: readonly string[], db?: string): Promise<readonly WrittenDocument[]> {
+    const query = {...named(space, db), document_ids: ids, vector_value: true, load_balance: 'leader'}
     const {documents} = await cluster.ask<{documents: WrittenDocument[]}>('POST', '/document/query', query)
     return documents
   }
 
-  async function expectWhole(): Promise<void> {
-    for (const {name: space, documents, deleted} of expected.spaces) {
+  async function expectWhole(spaces = expected.spaces, db = expected.db): Promise<void> {
+    for (const {name: space, documents, deleted} of spaces) {
       const ids = documents.map(({_id: id}) => id)
       const isServed = () =>
-        documentsOf(space, ids).then(
+        documentsOf(space, ids, db).then(
           () => true,
           () => false,
         )
       await until(`${space} is served`, isServed, 60_000)
-      expect(await documentsOf(space, ids)).toEqual(documents)
-      expect(await documentsOf(space, deleted)).toEqual([])
+      expect(await documentsOf(space, ids, db)).toEqual(documents)
+      if (deleted.length > 0) expect(await documentsOf(space, deleted, db)).toEqual([])
     }
   }
 
-  it('has every acknowledged document, and none that was deleted', expectWhole)
-
-  it('can be searched through every index', async () => {
-    const indexes = expected.spaces.flatMap((space) => space.vectors.map((field) => ({...space, field})))
+  async function expectSearchable(spaces = expected.spaces, db = expected.db): Promise<void> {
+    const indexes = spaces.flatMap((space) => space.vectors.map((field) => ({...space, field})))
     for (const {name: space, field, metric, documents} of indexes) {
       const vectors = documents.map((document) => Float32Array.from(document[field] as number[]))
       for (const feature of vectors.slice(0, 5)) {
         const search = {
-          ...named(space),
+          ...named(space, db),
           vectors: [{field, feature: [...feature]}],
           limit: 10,
           fields: ['_id'],
@@ -115,7 +114,28 @@ describe.each(formats)('%s', {timeout: 120_000}, (name) => {
         expect([space, field, answer.documents[0]?.map(({_score: score}) => score)]).toEqual([space, field, best])
       }
     }
-  })
+    const articles = spaces.find((space) => space.name === 'articles')
+    if (articles !== undefined) await expectTextsAndNulls(articles.documents, db)
+  }
+
+  async function expectTextsAndNulls(documents: readonly WrittenDocument[], db: string): Promise<void> {
+    const idsOf = (some: readonly WrittenDocument[]) => some.map(({_id: id}) => id).sort()
+    const found = async (verb: string, question: object) => {
+      const body = {...named('articles', db), ...question, limit: 100, load_balance: 'leader'}
+      const answer = await cluster.ask<{documents: WrittenDocument[]}>('POST', `/document/${verb}`, body)
+      return idsOf(answer.documents.flat())
+    }
+    for (const [text, word] of Object.entries({teak: 'Teak', creme: 'crème', 大学: '清华大学'})) {
+      const matches = documents.filter(({title}) => String(title).includes(word))
+      expect(await found('search', {texts: [{field: 'title', text}]})).toEqual(idsOf(matches))
+    }
+    const filters = {operator: 'AND', conditions: [{field: 'pages', operator: 'IS NULL'}]}
+    expect(await found('query', {filters})).toEqual(idsOf(documents.filter(({pages}) => pages === null)))
+  }
+
+  it('has every acknowledged document, and none that was deleted', () => expectWhole())
+
+  it('can be searched through every index', () => expectSearchable())
 
   it('has replicas with the same content', async () => {
     const verified = async () => (await runJson(['partitions', 'verify', '--deep', '--conf', cluster.conf])).body.data
@@ -146,6 +166,17 @@ describe.each(formats)('%s', {timeout: 120_000}, (name) => {
     cluster = await WholeCluster.start({directory, servers: serversOfCluster})
     await expectWhole()
     for (const {space, document} of added) expect(await documentsOf(space, ['added'])).toEqual([document])
+  })
+
+  it.runIf(existsSync(join(here, name, 'backup.tar.gz')))('has a backup that is restored whole', async () => {
+    await unpack('backup')
+    const from = ['--from', join(directory, 'backup'), '--conf', cluster.conf]
+    for (const words of [['verify'], ['restore', expected.db, '--as', 'restored']]) {
+      const {code, body} = await runJson(['backup', ...words, ...from])
+      expect(code, JSON.stringify(body)).toBe(0)
+    }
+    await expectWhole(expected.backedUp, 'restored')
+    await expectSearchable(expected.backedUp, 'restored')
   })
 })
 

@@ -6,8 +6,8 @@
  * 1: the same files with checksums.
  * 1-header-checks: format 1 whose log records also have a checksum of their headers. Earlier versions ignore it.
  *
- * Each is from one server with one partition and the model engine. `format-1-cluster/` is a complete cluster with the
- * real engine: see `cluster.deep.test.ts`.
+ * Each is from one server with one partition and the model engine. Each `format-*-cluster/` is a complete cluster with
+ * the real engine: see `cluster.deep.test.ts`.
  */
 import {cp, mkdtemp, readdir, readFile, rm, writeFile} from 'node:fs/promises'
 import {tmpdir} from 'node:os'

@@ -20,6 +20,8 @@ export interface WrittenSpace {
 export interface WrittenCluster {
   readonly db: string
   readonly spaces: readonly WrittenSpace[]
+  /** The spaces as they were when the backup was made, if there is one. */
+  readonly backedUp?: readonly WrittenSpace[]
   /** The answer to `GET` of each path. */
   readonly records: Readonly<Record<string, unknown>>
   /** A user who may only read documents. */
@@ -31,6 +33,8 @@ export const serversOfCluster = 3
 const db = 'golden'
 const reader = {name: 'reader', password: 'a password'}
 const dimension = 4
+/** Shorter vectors are not compressed. */
+const compressedDimension = 64
 const graphTypes = ['FLAT', 'HNSW', 'DISKANN_STATIC', 'DISKANN']
 const listTypes = ['IVFFLAT', 'IVFPQ', 'IVFRABITQ']
 
@@ -83,10 +87,43 @@ const spaces = [
       ],
     },
   },
+  {
+    name: 'articles',
+    partition_num: 1,
+    replica_num: 3,
+    fields: [
+      scalarField('made', 'date'),
+      scalarField('title', 'string', 'FTS'),
+      {...scalarField('pages', 'integer', 'INVERTED'), nullable: true},
+      {...scalarField('author', 'string'), nullable: true},
+      {...scalarField('topics', 'stringArray'), nullable: true},
+      vectorField('FLAT', {metric_type: 'L2'}),
+    ],
+    partition_rule: {
+      type: 'RANGE',
+      field: 'made',
+      ranges: [
+        {name: 'old', value: '2020-01-01'},
+        {name: 'new', value: '2030-01-01'},
+      ],
+    },
+  },
+  {
+    name: 'compressed',
+    partition_num: 1,
+    replica_num: 3,
+    fields: [
+      {
+        ...vectorField('IVFRABITQ', {metric_type: 'L2', ncentroids: 2, training_threshold: 256}),
+        dimension: compressedDimension,
+      },
+    ],
+  },
 ]
 
 /** Multiples of an eighth, which a float32 stores exactly and JSON writes without rounding. */
-const vector = (seed: number) => Array.from({length: dimension}, (_, at) => ((seed * (2 * at + 3)) % 61) / 8 - 4)
+const vector = (seed: number, length = dimension, period = 61) =>
+  Array.from({length}, (_, at) => (((seed * (2 * at + 3)) % period) % 61) / 8 - 4)
 
 const vectors = (types: readonly string[], seed: number) =>
   Object.fromEntries(types.map((type, offset) => [nameOf(type), vector(seed + offset)]))
@@ -115,15 +152,33 @@ const rangeDocument = (at: number): WrittenDocument => ({
   ...vectors(['HNSW'], at),
 })
 
+const article = (at: number): WrittenDocument => ({
+  _id: `a${at}`,
+  made: `${[2019, 2022, 2027][at % 3]}-05-05T00:00:00Z`,
+  title: `${['oak', 'Teak', 'crème', '清华大学'][at % 4]} chair no. ${at}`,
+  pages: at % 5 === 0 ? null : at - 6,
+  author: [null, '', 'anonymous'][at % 3],
+  topics: at % 2 === 0 ? null : ['wood', `t${at % 7}`],
+  ...vectors(['FLAT'], at),
+})
+
+const compressedDocument = (at: number): WrittenDocument => ({
+  _id: `c${at}`,
+  ivfrabitq: vector(at, compressedDimension, 1_009),
+})
+
 function numbered(from: number, to: number, make: (at: number) => WrittenDocument): WrittenDocument[] {
   return Array.from({length: to - from}, (_, offset) => make(from + offset))
 }
 
 /**
  * Writes everything through the router. Once this resolves, the directory must have all of it, even if the cluster is
- * killed at once.
+ * killed at once. `backUp` is called after the checkpoints and before the last writes.
  */
-export async function fillCluster(cluster: WholeCluster): Promise<WrittenCluster> {
+export async function fillCluster(
+  cluster: WholeCluster,
+  backUp: (db: string) => Promise<unknown>,
+): Promise<WrittenCluster> {
   const model = new Map(
     spaces.map(({name}) => [name, {documents: new Map<string, WrittenDocument>(), deleted: new Set<string>()}]),
   )
@@ -140,13 +195,24 @@ export async function fillCluster(cluster: WholeCluster): Promise<WrittenCluster
       model.get(space)?.deleted.add(id)
     }
   }
+  const written = (): WrittenSpace[] =>
+    spaces.map(({name, fields}) => ({
+      name,
+      metric: name === 'ranges' ? 'InnerProduct' : 'L2',
+      vectors: fields.filter(({type}) => type === 'vector').map((field) => field.name),
+      documents: [...(model.get(name)?.documents.values() ?? [])],
+      deleted: [...(model.get(name)?.deleted ?? [])],
+    }))
 
   for (const name of [db, 'empty']) await ask('POST', `/dbs/${name}`)
   for (const space of spaces) await ask('POST', `/dbs/${db}/spaces`, space)
   await upsert('graphs', numbered(0, 60, graphDocument))
   await upsert('lists', numbered(0, 60, listDocument))
   await upsert('ranges', numbered(0, 20, rangeDocument))
+  await upsert('articles', numbered(0, 60, article))
+  await upsert('compressed', numbered(0, 300, compressedDocument))
   await remove('graphs', ['g3', 'g4'])
+  await remove('articles', ['a1', 'a10'])
   for (const {name} of spaces) {
     await ask('POST', '/index/rebuild', {db_name: db, space_name: name})
     await until(`${name} is indexed`, () => isIndexed(cluster, name), 300_000)
@@ -163,7 +229,16 @@ export async function fillCluster(cluster: WholeCluster): Promise<WrittenCluster
   await ask('POST', '/config/request_limit', requests)
   await ask('POST', '/config/memory_limit', {memory_limit_enabled: true, router_memory_limit: 85, ps_memory_limit: 88})
 
+  await backUp(db)
+  const backedUp = written()
+
   // Written after the checkpoints, so that a start must replay it from the log.
+  const ranges = [{name: 'recent', value: '2025-01-01'}]
+  await ask('PUT', `/dbs/${db}/spaces/articles`, {operator_type: 'ADD', partition_rule: {type: 'RANGE', ranges}})
+  await upsert('articles', [...numbered(60, 75, article), {...article(9), title: 'a lamp', pages: null}])
+  await upsert('compressed', numbered(300, 310, compressedDocument))
+  await remove('articles', ['a5'])
+  await remove('compressed', ['c7'])
   await upsert('graphs', numbered(60, 80, graphDocument))
   await upsert('graphs', [
     {...graphDocument(7), word: 'replaced'},
@@ -187,18 +262,7 @@ export async function fillCluster(cluster: WholeCluster): Promise<WrittenCluster
     '/config/slow_search_isolation',
   ]
   const records = await Promise.all(paths.map(async (path) => [path, await cluster.ask('GET', path)] as const))
-  return {
-    db,
-    spaces: spaces.map(({name, fields}) => ({
-      name,
-      metric: name === 'ranges' ? 'InnerProduct' : 'L2',
-      vectors: fields.filter(({type}) => type === 'vector').map((field) => field.name),
-      documents: [...(model.get(name)?.documents.values() ?? [])],
-      deleted: [...(model.get(name)?.deleted ?? [])],
-    })),
-    records: Object.fromEntries(records),
-    reader,
-  }
+  return {db, spaces: written(), backedUp, records: Object.fromEntries(records), reader}
 }
 
 async function isIndexed(cluster: WholeCluster, space: string): Promise<boolean> {

@@ -14,8 +14,8 @@ import {until} from '../harness/until.js'
 
 const run = promisify(execFile)
 const root = join(import.meta.dirname, '..', '..')
-const released = '4b448f4'
-const hasReleased = await run('git', ['-C', root, 'cat-file', '-e', `${released}^{commit}`]).then(
+const releases = ['4b448f4', '278744e']
+const hasReleases = await run('git', ['-C', root, 'cat-file', '-e', `${releases[0]}^{commit}`]).then(
   () => true,
   () => false,
 )
@@ -67,7 +67,7 @@ class Load {
   }
 }
 
-describe.skipIf(!hasReleased)('a rolling upgrade from the released version', {timeout: 600_000}, () => {
+describe.skipIf(!hasReleases).each(releases)('a rolling upgrade from %s', {timeout: 600_000}, (released) => {
   let directory: string
   let old: string
   let cluster: TestCluster
