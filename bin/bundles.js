@@ -4,7 +4,7 @@
  * needs about a millisecond for each file that it loads: a server has some 700 of them, and `health` 200. The program of
  * the engine process becomes one file too.
  *
- * Packages are not included: they stay as npm installed them, so that `npm audit fix` reaches them.
+ * Packages are not included: they stay as npm installed them, so that `npm audit` sees them.
  */
 import {rmSync} from 'node:fs'
 import {dirname, join} from 'node:path'

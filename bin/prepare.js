@@ -49,7 +49,7 @@ if (changedAt(built) < Math.max(...sources.map(changedAt))) {
  */
 function isInstalled() {
   const found = packagesIn(join('node_modules', '.package-lock.json'))
-  return Object.entries(packagesIn('package-lock.json')).every(
+  return Object.entries(packagesIn('npm-shrinkwrap.json')).every(
     ([path, {version, optional, devOptional, peer}]) =>
       path === '' || optional || devOptional || peer || found[path]?.version === version,
   )

@@ -20,20 +20,21 @@ const root = join(import.meta.dirname, '..', '..')
 interface PackageJson {
   readonly version: string
   readonly engines: {readonly node: string}
+  readonly dependencies: Readonly<Record<string, string>>
   readonly devDependencies: Readonly<Record<string, string>>
 }
 
 interface LockedPackage {
   readonly version: string
-  readonly dev?: boolean
+  readonly inBundle?: boolean
   readonly engines?: {readonly node?: string}
 }
 
 const json = async <T>(...path: string[]) => JSON.parse(await readFile(join(root, ...path), 'utf8')) as T
-const {version, engines, devDependencies} = await json<PackageJson>('package.json')
+const {version, engines, dependencies, devDependencies} = await json<PackageJson>('package.json')
+const {packages} = await json<{packages: Readonly<Record<string, LockedPackage>>}>('npm-shrinkwrap.json')
 
 it('the package and all its dependencies support the oldest Node.js version in `engines`', async () => {
-  const {packages} = await json<{packages: Readonly<Record<string, LockedPackage>>}>('package-lock.json')
   const oldest = minVersion(engines.node) ?? ''
   const tooNew = Object.entries(packages).filter(([, {engines}]) => !satisfies(oldest, engines?.node ?? '*'))
   expect(tooNew.map(([path, {version, engines}]) => `${path} ${version} wants ${engines?.node}`)).toEqual([])
@@ -94,9 +95,33 @@ describe('the installed package', {timeout: 120_000}, () => {
   }
 
   describe.each([
-    {from: 'a git URL', program: () => join(project, 'node_modules', '.bin', 'vearchctl')},
-    {from: 'a tarball, globally', program: () => join(prefix, 'bin', 'vearchctl')},
-  ])('from $from', ({from, program}) => {
+    {
+      from: 'a git URL',
+      program: () => join(project, 'node_modules', '.bin', 'vearchctl'),
+      modules: () => join(project, 'node_modules'),
+    },
+    {
+      from: 'a tarball, globally',
+      program: () => join(prefix, 'bin', 'vearchctl'),
+      modules: () => join(prefix, 'lib', 'node_modules'),
+    },
+  ])('from $from', ({from, program, modules}) => {
+    it('has the tested versions of its dependencies', async (context) => {
+      needsRegistry(context)
+      const tested = Object.entries(packages).filter(
+        ([path, {inBundle}]) => inBundle === true || path.replace('node_modules/', '') in dependencies,
+      )
+      const installed = tested.map(async ([path]) => {
+        // In a project, npm puts what is not bundled beside the package.
+        const files = [join('vearchctl', path), join('..', path)].map((folder) =>
+          join(modules(), folder, 'package.json'),
+        )
+        const file = files.find((each) => existsSync(each))
+        return [path, file && (JSON.parse(await readFile(file, 'utf8')) as LockedPackage).version]
+      })
+      expect(await Promise.all(installed)).toEqual(tested.map(([path, locked]) => [path, locked.version]))
+    })
+
     it('starts a cluster that answers a search', async (context) => {
       needsRegistry(context)
       expect(await run(program(), ['--version'], directory)).toMatch(`vearchctl ${version} `)
