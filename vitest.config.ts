@@ -4,17 +4,39 @@
  * - `quick` (default, `npm test`): everything that must pass before a commit, in a few minutes.
  * - `deep` (`npm run test:deep`): the tests in `*.deep.test.ts`, which explore, simulate and kill servers. Tests of the quick layer
  *   that accept a larger effort run here again, with more random values and longer sequences.
- * - `soak` (`npm run soak`): tests that take hours.
+ * - `soak` (`npm run soak`): tests that take hours, and with new seeds every test that draws random values or checks elapsed time.
+ *
+ * The first two are repeatable: see `test/harness/repeatable.ts`. LANE selects a part of the deep layer, so that `.ci/run` can run both
+ * at once: `live` has one file for each core, and `computing` one file that uses the processor while the others wait.
  */
 import {readdirSync, readFileSync} from 'node:fs'
+import {availableParallelism} from 'node:os'
 import {dirname, join, relative} from 'node:path'
 import {defineConfig, type Plugin} from 'vitest/config'
 import {BaseSequencer, type TestSpecification} from 'vitest/node'
 
-const deepTests = ['test/**/*.deep.test.ts']
+const allTests = readdirSync('test', {recursive: true, encoding: 'utf8'})
+  .filter((path) => path.endsWith('.test.ts'))
+  .map((path) => `test/${path.replaceAll('\\', '/')}`)
+const deepTests = allTests.filter((path) => path.endsWith('.deep.test.ts'))
+const testsWith = (text: RegExp) => allTests.filter((path) => text.test(readFileSync(path, 'utf8')))
 
 /** Matches the text of a test that accepts a larger effort in the deep layer. */
 const acceptsEffort = /harness\/property\.js|process\.env\.(?:EXPLORER_STATES|FILTERS|FUZZ_\w+|HISTORIES|RAFT_SEEDS)/
+
+/** Matches the text of a test that tries more where it need not be repeatable. */
+const explores = /harness\/(?:property|repeatable)\.js|testSeed\(/
+
+/** These deep tests start no cluster, so no lease or election waits for them. The tests of the quick layer are added. */
+const computing = /^test\/(?:check|engine|sim|ps\/crash|raftstore\/wal-crash)/
+
+const {LAYER = 'quick', LANE} = process.env
+const isInLane = (path: string) =>
+  LANE === undefined || (LANE === 'computing') === (computing.test(path) || !deepTests.includes(path))
+/** `test/harness/etcd.ts` has ports for four workers. */
+const cores = Math.min(availableParallelism(), 4)
+
+const deepEffort = {PROPERTY_RUNS: 3_500, EXPLORER_STATES: 300_000, FUZZ_SEQUENCES: 200, FUZZ_OPERATIONS: 12_000}
 
 /** In processes that live for seconds, such as tests and their servers, V8's optimiser costs more than it gains. */
 const NODE_FLAGS = '--no-turbo-inlining --interrupt-budget=300000'
@@ -23,34 +45,31 @@ const layers = {
   quick: {
     include: ['test/**/*.test.ts'],
     exclude: deepTests,
-    workers: 4,
+    // Many of the files wait for processes and timers, and few start a cluster.
+    workers: Math.min(cores + 1, 4),
     settings: {
       ...{EXPLORER_STATES: 12_000, FUZZ_SEQUENCES: 8, FUZZ_OPERATIONS: 500},
-      ...{FILTERS: 10, HISTORIES: 100, RAFT_SEEDS: 5, NODE_FLAGS},
+      ...{FILTERS: 10, HISTORIES: 100, RAFT_SEEDS: 5, NODE_FLAGS, REPEATABLE: 1},
     },
   },
   deep: {
-    include: [...deepTests, ...testsThatAcceptEffort()],
+    include: [...deepTests, ...testsWith(acceptsEffort)].filter(isInLane),
     exclude: [],
-    workers: 4,
-    settings: {
-      ...{PROPERTY_RUNS: 3_500, EXPLORER_STATES: 300_000, FUZZ_SEQUENCES: 200, FUZZ_OPERATIONS: 12_000},
-      ...{CLI_PROCESSES: 1, SWEEP_STRIDE: 3, NODE_FLAGS},
-    },
+    workers: LANE === 'computing' ? 1 : cores,
+    settings: {...deepEffort, CLI_PROCESSES: 1, SWEEP_STRIDE: 3, NODE_FLAGS, REPEATABLE: 1},
   },
-  soak: {include: ['test/soak/*.soak.ts'], exclude: [], workers: 3, settings: {CLI_PROCESSES: 1}},
+  soak: {
+    include: ['test/soak/*.soak.ts', ...testsWith(explores)],
+    exclude: [],
+    workers: cores,
+    settings: {...deepEffort, CLI_PROCESSES: 1},
+  },
 }
 
-const {LAYER = 'quick'} = process.env
 const layer = layers[LAYER as keyof typeof layers]
 if (layer === undefined) throw new Error(`LAYER must be one of ${Object.keys(layers).join(', ')}, not ${LAYER}`)
 // A variable that the caller has set takes precedence.
 for (const [name, value] of Object.entries(layer.settings)) process.env[name] ??= `${value}`
-
-function testsThatAcceptEffort(): string[] {
-  const files = readdirSync('test', {recursive: true, encoding: 'utf8'}).map((path) => `test/${path}`)
-  return files.filter((path) => path.endsWith('.test.ts') && acceptsEffort.test(readFileSync(path, 'utf8')))
-}
 
 /** Starts the slowest files first, so that the run does not end with one of them alone. */
 class LongestFirst extends BaseSequencer {
@@ -96,14 +115,11 @@ export default defineConfig({
     // These end a test that hangs. They say nothing about speed, so they leave room for a slow machine.
     testTimeout: 180_000,
     hookTimeout: 180_000,
-    // In the quick layer, many files share a process.
-    setupFiles: LAYER === 'deep' ? ['./test/harness/priority.ts'] : [],
     reporters: ['./test/harness/progress-reporter.ts', './test/harness/figures-reporter.ts'],
     pool: 'forks',
     execArgv: NODE_FLAGS.split(' '),
     // The tests and the compiled commands must share one instance of each compiled module.
     server: {deps: {external: [/\/dist\//]}},
-    // Many of the files wait for processes and timers, so more workers than cores pay off.
     maxWorkers: layer.workers,
   },
 })

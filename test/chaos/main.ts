@@ -1,6 +1,6 @@
 /**
- * `npm run chaos -- [--seed N] [--minutes N] [--plan FILE]` applies faults to real processes, and checks what the
- * clients saw.
+ * `npm run chaos -- [--seed N] [--minutes N | --rounds N] [--plan FILE]` applies faults to real processes, and
+ * checks what the clients saw.
  *
  * Ends with one line of figures and exit code 0. If a promise was broken, it prints the violation, the command that
  * repeats the run, and the location of the logs, the disks and the history. The seed determines the faults, but not
@@ -28,15 +28,17 @@ const {values: options} = parseArgs({
   options: {
     seed: {type: 'string', default: String(testSeed())},
     minutes: {type: 'string', default: '5'},
+    rounds: {type: 'string'},
     plan: {type: 'string'},
     inside: {type: 'boolean', default: false},
   },
 })
+const length = options.rounds === undefined ? ['--minutes', options.minutes] : ['--rounds', options.rounds]
 
 async function main(): Promise<number> {
   const way = options.inside ? null : namespaces()
   if (way !== null) {
-    const again = [fileURLToPath(import.meta.url), '--inside', '--seed', options.seed, '--minutes', options.minutes]
+    const again = [fileURLToPath(import.meta.url), '--inside', '--seed', options.seed, ...length]
     return runInside(way, [process.execPath, ...again, ...(options.plan === undefined ? [] : ['--plan', options.plan])])
   }
   // The first process of a namespace ignores signals for which it has no handler.
@@ -47,7 +49,8 @@ async function main(): Promise<number> {
   say(`chaos: seed ${seed}, ${options.inside ? 'namespaces of its own' : 'no namespaces on this machine'}`)
   const plan = options.plan === undefined ? {} : {plan: planFrom(await readFile(options.plan, 'utf8'))}
   try {
-    const verdict = await run({seed, minutes: Number(options.minutes), ...plan, machines, say})
+    const minutes = options.rounds === undefined ? Number(options.minutes) : Infinity
+    const verdict = await run({seed, minutes, roundsMax: Number(options.rounds ?? Infinity), ...plan, machines, say})
     say(figuresLine('chaos', figuresOf(verdict)))
     if (process.env.FIGURES !== undefined) reportFigures('chaos', figuresOf(verdict))
     if (verdict.violations.length === 0) return verdict.undecided === 0 ? 0 : 1
@@ -72,7 +75,7 @@ async function keep(
   await cp(directory, kept, {recursive: true, filter: (path) => !path.includes('ballast')})
   await writeFile(join(kept, 'history.jsonl'), toLines(history))
   await writeFile(join(kept, 'violations.txt'), `${violations.join('\n\n')}\n`)
-  say(`again: npm run chaos -- --seed ${seed} --minutes ${options.minutes}; kept: ${kept}`)
+  say(`again: npm run chaos -- --seed ${seed} ${length.join(' ')}; kept: ${kept}`)
 }
 
 process.exit(await main())

@@ -4,6 +4,7 @@
  * A server that is told to stop must exit with code 0 within ten seconds (P13).
  */
 import {exitCode} from '../../src/errors/codes.js'
+import {allowedMs} from '../harness/repeatable.js'
 import type {Fault} from '../sim/plan.js'
 import type {Arena} from './arena.js'
 import {type ChaosNode, isUp} from './cluster.js'
@@ -12,7 +13,7 @@ import {tearLog} from './log-damage.js'
 import {within} from './within.js'
 
 /** The promised ten seconds, and a little time to exit. */
-const stopMs = 10_500
+const stopMs = allowedMs(10_500)
 /** How long etcd runs between two pauses. */
 const runMs = 200
 

@@ -8,6 +8,7 @@
  */
 import {setTimeout as delay} from 'node:timers/promises'
 import type {History} from '../check/history.js'
+import {allowedMs} from '../harness/repeatable.js'
 import {type Plan, planText} from '../sim/plan.js'
 import {Prng} from '../sim/prng.js'
 import {Arena} from './arena.js'
@@ -24,6 +25,7 @@ export interface RunOptions {
   readonly seed: number
   /** No round begins after this time. */
   readonly minutes: number
+  readonly roundsMax: number
   /** A plan that is run once instead of the seed's rounds. */
   readonly plan?: Plan
   readonly machines: Machines
@@ -41,13 +43,13 @@ export interface Verdict {
 }
 
 export const shape: ClusterShape = {masters: 2, routers: 2, ps: 4}
-const progressMs = 10 * electionMs
+const progressMs = allowedMs(10 * electionMs)
 /** The number of processes that are restarted after they ended by themselves. */
 const restartsMax = 3
 /** The pause between two rounds, so that the history also has a time without faults. */
 const restMs = 500
 
-export async function run({seed, minutes, plan, machines, say}: RunOptions): Promise<Verdict> {
+export async function run({seed, minutes, roundsMax, plan, machines, say}: RunOptions): Promise<Verdict> {
   const endsAt = performance.now() + minutes * 60_000
   const violations: string[] = []
   let isStarted = false
@@ -81,7 +83,7 @@ export async function run({seed, minutes, plan, machines, say}: RunOptions): Pro
       say(`round ${rounds}: ${faults.length} faults, writes again after ${Math.round(recovery.ms)} ms`)
       if (recovery.broken !== null) break
       traffic.era += 1
-    } while (plan === undefined && performance.now() < endsAt && violations.length === 0)
+    } while (plan === undefined && rounds < roundsMax && performance.now() < endsAt && violations.length === 0)
     await traffic.stop()
     const history = traffic.history()
     const judged = judgeHistory(history)

@@ -15,6 +15,7 @@ import {keys} from '../admin/cluster-fixture.js'
 import {binary} from '../harness/cluster.js'
 import {CommandRunner, type TimedRun} from '../harness/command-runner.js'
 import {exampleLines} from '../harness/example-lines.js'
+import {allowedMs} from '../harness/repeatable.js'
 import {type ServerState, StaticCluster} from '../harness/static-cluster.js'
 import {until} from '../harness/until.js'
 import {describe, test} from '../harness/with-etcd.js'
@@ -143,7 +144,7 @@ function* faultsOf(id: string, {text, json}: Answers, timeoutMs: number): Genera
   if (text.code !== json.code && !writesFile.has(id)) yield `exit code ${text.code} in words, ${json.code} in JSON`
   if (/^\s+at .*:\d+:\d+\)?$/m.test(all)) yield `a stack: ${all}`
   if (/\[object |\bundefined\b|\bNaN\b/.test(all)) yield `what nobody understands: ${all}`
-  if (Math.max(text.ms, json.ms) > timeoutMs + graceMs) yield `took ${text.ms} and ${json.ms} ms`
+  if (Math.max(text.ms, json.ms) > allowedMs(timeoutMs + graceMs)) yield `took ${text.ms} and ${json.ms} ms`
   if (text.stdout === '' && text.stderr === '' && json.stdout !== '') yield 'says nothing'
   if (json.stdout === '' || runsOthers.has(id)) return
   const body = JSON.parse(json.stdout) as {ok: boolean; error?: {exit: number; message: string}}

@@ -6,6 +6,7 @@ import {afterAll, afterEach, beforeAll, expect} from 'vitest'
 import {NodeProcess, request} from '../harness/cluster.js'
 import {freePorts, startEtcd, type TestEtcd} from '../harness/etcd.js'
 import {startLostHost} from '../harness/lost-host.js'
+import {allowedMs} from '../harness/repeatable.js'
 import {runCli} from '../harness/run-cli.js'
 import {until} from '../harness/until.js'
 import {describe, test} from '../harness/with-etcd.js'
@@ -68,7 +69,7 @@ describe('when the host of etcd has disappeared', {timeout: 120_000}, () => {
       const stopped = started.map(async (node) => {
         const startedAt = performance.now()
         const code = await node.end('SIGTERM')
-        return {label: node.label, code, isInTime: performance.now() - startedAt <= stopMsMax}
+        return {label: node.label, code, isInTime: performance.now() - startedAt <= allowedMs(stopMsMax)}
       })
       const expected = started.map(({label}) => ({label, code: 0, isInTime: true}))
       expect(await Promise.all(stopped)).toEqual(expected)
@@ -85,7 +86,7 @@ describe('when the host of etcd has disappeared', {timeout: 120_000}, () => {
       const args = ['master', 'etcd', 'status', '--etcd', host.endpoint, '--cluster', 'external']
       // An option for node makes this a process of its own.
       expect((await runCli(args, {nodeArgs: ['--no-warnings']})).code).toBe(4)
-      expect(performance.now() - startedAt).toBeLessThan(2 * stopMsMax)
+      expect(performance.now() - startedAt).toBeLessThan(allowedMs(2 * stopMsMax))
     } finally {
       host.stop()
     }

@@ -238,19 +238,15 @@ const sorted = (found: ReadonlyMap<string, StoredDocument>) => [...found].sort((
 const shown = (filter: Filter | null) =>
   JSON.stringify(filter, (_, value) => (typeof value === 'bigint' ? `${value}n` : value))
 
-/** After this time no other engine is opened, so that a slow machine runs fewer sequences instead of failing. */
-const openingMs = 60_000
-
-test(`up to ${sequences} random sequences of ${operationsPerSequence} operations give the same answers on zvec and on the model`, {
-  timeout: 5 * openingMs,
+test(`${sequences} random sequences of ${operationsPerSequence} operations give the same answers on zvec and on the model`, {
+  timeout: 900_000,
 }, async () => {
   const seed = testSeed()
   const replay = `replay with SEED=${seed} FUZZ_SEQUENCES=${sequences}`
   const directory = await mkdtemp(join(tmpdir(), 'engine-fuzz-'))
-  const endMs = performance.now() + openingMs
   let first = 0
   try {
-    for (; first < sequences && performance.now() < endMs; first += sequencesPerEngine) {
+    for (; first < sequences; first += sequencesPerEngine) {
       const operations = new Operations(new SeededRandom(seed + first))
       const places = {zvec: join(directory, `zvec${first}`), model: join(directory, `model${first}`)}
       const zvec = await remote.open(join(places.zvec, 'live'), space)

@@ -25,8 +25,6 @@ const operations = Number(process.env.FUZZ_OPERATIONS ?? 2_500)
  */
 const operationsPerSequence = 20
 const watchesMax = 12
-/** After this time no more requests are sent, so that a slow machine sends fewer instead of failing. */
-const sendingMs = 120_000
 
 let etcd: TestEtcd
 let embedded: EmbeddedStore
@@ -56,7 +54,7 @@ interface WatchPair {
   readonly watches: readonly [WireWatch, WireWatch]
 }
 
-test(`up to ${operations} random requests get the same replies as from etcd`, {timeout: 3 * sendingMs}, async () => {
+test(`${operations} random requests get the same replies as from etcd`, {timeout: 900_000}, async () => {
   const seed = testSeed()
   const replay = `replay with SEED=${seed} FUZZ_OPERATIONS=${operations}`
   const requests = new EtcdRequests(new SeededRandom(seed))
@@ -75,10 +73,7 @@ test(`up to ${operations} random requests get the same replies as from etcd`, {t
     }
   }
 
-  const endMs = performance.now() + sendingMs
-  let number = 0
-  while (number < operations && performance.now() < endMs) {
-    number += 1
+  for (let number = 1; number <= operations; number++) {
     const {method, request} = requests.next()
     if (method === 'watch') {
       if (pairs.length === watchesMax) await settle()
@@ -96,5 +91,5 @@ test(`up to ${operations} random requests get the same replies as from etcd`, {t
   }
   await settle()
   process.stdout.write(`meta fuzz: ${JSON.stringify(counts)}, final revision ${requests.revision}; ${replay}\n`)
-  reportFigures('contract', {sequences: Math.floor(number / operationsPerSequence)})
+  reportFigures('contract', {sequences: Math.floor(operations / operationsPerSequence)})
 })

@@ -7,6 +7,7 @@ import {promisify} from 'node:util'
 import {afterAll, beforeAll, describe, expect, it} from 'vitest'
 import {request, TestCluster} from '../harness/cluster.js'
 import {SeededRandom} from '../harness/random.js'
+import {allowedMs} from '../harness/repeatable.js'
 import {until} from '../harness/until.js'
 
 const run = promisify(execFile)
@@ -168,7 +169,7 @@ describe.each([
     await all
     expect(lapses).toBe(0)
     // This is the default timeout of a request.
-    expect(slowest).toBeLessThan(10_000)
+    expect(slowest).toBeLessThan(allowedMs(10_000))
     expect(await keys('/test/fail/server/')).toEqual([])
     expect(cluster.servers[0]?.process.output).not.toContain('lost')
   }, 120_000)

@@ -2,6 +2,7 @@
 import {dirname, join} from 'node:path'
 import {afterAll, beforeAll, describe, expect, it} from 'vitest'
 import {TestCluster} from '../harness/cluster.js'
+import {allowedMs} from '../harness/repeatable.js'
 import {until} from '../harness/until.js'
 
 const dimension = 4
@@ -165,7 +166,7 @@ describe('a space with three replicas', () => {
     const victim = cluster.servers[await indexOf(node)]
     const startedAt = performance.now()
     expect(await victim?.process.end('SIGTERM')).toBe(0)
-    expect(performance.now() - startedAt).toBeLessThan(30_000)
+    expect(performance.now() - startedAt).toBeLessThan(allowedMs(30_000))
     expect(await write('handed', 50)).toBe(50)
     expect(await missing('leader')).toEqual([])
     expect((await leaderOf(1)).term).toBeGreaterThan(term)

@@ -127,7 +127,9 @@ const drawnBelow = 32_000
 /** Each process that runs tests draws from a part of its own, so that no other takes a port before a server listens on it. */
 const parts = 5
 const partSize = (drawnBelow - drawnFrom) / parts
-const partFrom = drawnFrom + (Number(process.env.VITEST_POOL_ID ?? 0) % parts) * partSize
+/** Workers count from 1. The one worker of the computing lane runs beside those of the other lane. */
+const part = process.env.LANE === 'computing' ? 0 : Number(process.env.VITEST_POOL_ID ?? 0) % parts
+const partFrom = drawnFrom + part * partSize
 
 /** A port for which all of `offsets` were free a moment ago. */
 export async function freeBase(offsets: readonly number[]): Promise<number> {

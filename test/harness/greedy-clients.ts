@@ -5,6 +5,7 @@
 import {Agent, request} from 'node:http'
 import {setTimeout as delay} from 'node:timers/promises'
 import {limits} from '../../src/entity/limits.js'
+import {SeededRandom, testSeed} from './random.js'
 
 export interface GreedyTarget {
   readonly url: string
@@ -30,9 +31,8 @@ function kindsOf({db_name, space_name, dimension}: GreedyTarget): Readonly<Recor
     body: Buffer.from(JSON.stringify({db_name, space_name, ...body})),
     ...more,
   })
-  const vectors = (count: number) => [
-    {field: 'v', feature: Array.from({length: count * dimension}, () => Math.random())},
-  ]
+  const random = new SeededRandom(testSeed())
+  const vectors = (count: number) => [{field: 'v', feature: random.vector(count * dimension)}]
   const documents = (count: number) =>
     Array.from({length: count}, (_, n) => ({_id: `greedy${n}`, n, v: Array.from({length: dimension}, () => 0.5)}))
   const conditions = (count: number) => Array.from({length: count}, (_, n) => ({field: 'n', operator: '>', value: -n}))

@@ -3,6 +3,7 @@ import {setTimeout as delay} from 'node:timers/promises'
 import {TestCluster} from './cluster.js'
 import {GreedyClients, PoliteClient} from './greedy-clients.js'
 import {residentKiB} from './process-tree.js'
+import {SeededRandom, testSeed} from './random.js'
 
 const dimension = 16
 const documents = 20_000
@@ -46,6 +47,7 @@ export async function mixedLoad({
     const fields = [{name: 'n', type: 'integer', index: {name: 'by_n', type: 'INVERTED'}}]
     await cluster.createSpace({name: 'space', partition_num: 1, replica_num: 1, dimension, fields})
     const target = {url: cluster.routers[0]?.url ?? '', db_name: 'db', space_name: 'space', dimension}
+    const random = new SeededRandom(testSeed())
     for (let from = 0; from < documents; from += batch) {
       await cluster.ask('POST', '/document/upsert?timeout=60000', {
         ...target,
@@ -54,7 +56,7 @@ export async function mixedLoad({
         documents: Array.from({length: batch}, (_, n) => ({
           _id: `d${from + n}`,
           n: from + n,
-          v: Array.from({length: dimension}, () => Math.random()),
+          v: random.vector(dimension),
         })),
       })
     }

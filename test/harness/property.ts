@@ -7,6 +7,7 @@
 import fc from 'fast-check'
 import {expect, test} from 'vitest'
 import {reportFigures} from './figures.js'
+import {testSeed} from './random.js'
 
 const runs = Number(process.env.PROPERTY_RUNS ?? 500)
 /** `seed:path` from the output of a failure, such as `1203:44:0:1`. */
@@ -38,7 +39,7 @@ export function property<Values extends [unknown, ...unknown[]]>(
 
 function replayed(line: string | undefined): fc.Parameters<unknown> {
   const [, seed, path] = /^(-?\d+):(.*)$/.exec(line ?? '') ?? []
-  return seed === undefined || path === undefined ? {} : {seed: Number(seed), path}
+  return seed === undefined || path === undefined ? {seed: testSeed()} : {seed: Number(seed), path}
 }
 
 async function failure<Values>(details: fc.RunDetails<Values>): Promise<string> {

@@ -1,3 +1,7 @@
+import {isRepeatable} from './repeatable.js'
+
+const fixedSeed = 1
+
 /** Random numbers for tests. The same seed gives the same numbers. */
 export class SeededRandom {
   #state: number
@@ -30,7 +34,7 @@ export class SeededRandom {
   }
 }
 
-/** The seed in the environment variable SEED, or else a new one. A test must print it when it fails. */
+/** The seed in the environment variable SEED, or else the fixed or a new one. A test must print it when it fails. */
 export function testSeed(): number {
-  return Number(process.env.SEED ?? Math.floor(Math.random() * 2 ** 31))
+  return Number(process.env.SEED ?? (isRepeatable ? fixedSeed : Math.floor(Math.random() * 2 ** 31)))
 }

@@ -29,8 +29,6 @@ describe.skipIf(program === undefined)('the routes of a router', () => {
         'fuzzing',
         '--max-examples',
         `${examplesMax}`,
-        '--max-time',
-        '30',
         '--seed',
         '1',
         '--no-color',

@@ -4,6 +4,7 @@ import type {Partition} from '../../src/entity/partition.js'
 import {CodedError} from '../../src/errors/coded-error.js'
 import {putRecord} from '../../src/meta/repository.js'
 import type {TestEtcd} from '../harness/etcd.js'
+import {allowedMs} from '../harness/repeatable.js'
 import {until} from '../harness/until.js'
 import {describe, test} from '../harness/with-etcd.js'
 import {basic, MasterHarness, signkey, spaceBody, startEtcd} from './cluster-harness.js'
@@ -222,7 +223,7 @@ describe('status reports', () => {
     first.behaviour.partitionInfo = () => new Promise(() => {})
     const startedAt = performance.now()
     const {data} = await call('GET', '/dbs/one/spaces/shown')
-    expect(performance.now() - startedAt).toBeLessThan(8_000)
+    expect(performance.now() - startedAt).toBeLessThan(allowedMs(8_000))
     expect(data.status).toBe('red')
     expect(data.errors).toHaveLength(1)
     expect(data.partitions.map(({color}: {color: string}) => color).sort()).toEqual(['green', 'red'])

@@ -12,6 +12,7 @@ import type {EtcdStore} from '../../src/meta/etcd-store.js'
 import type {Transaction} from '../../src/meta/store.js'
 import {describeEvent, WatchProbe} from '../contract/watch-probe.js'
 import {freePorts, startEtcd, type TestEtcd} from '../harness/etcd.js'
+import {allowedMs} from '../harness/repeatable.js'
 import {startTcpProxy, type TcpProxy} from '../harness/tcp-proxy.js'
 import {describe, test} from '../harness/with-etcd.js'
 import {openStore} from './stores.js'
@@ -59,7 +60,7 @@ describe('when no server listens', () => {
     const failures = await Promise.all([outcome(store.transact(write, limits)), outcome(store.get('/a', limits))])
     for (const {ms, ...rest} of failures) {
       expect(rest).toEqual({name: 'META_UNREACHABLE', outcome: 'rejected'})
-      expect(ms).toBeLessThan(4_000)
+      expect(ms).toBeLessThan(allowedMs(4_000))
     }
   })
 
@@ -82,7 +83,7 @@ describe('when the connection falls silent', () => {
     proxy.holdAll()
     const {ms, ...rest} = await outcome(store.transact(write, {timeoutMs: 700}))
     expect(rest).toEqual({name: 'META_UNREACHABLE', outcome: 'unknown'})
-    expect(ms).toBeLessThan(4_000)
+    expect(ms).toBeLessThan(allowedMs(4_000))
   })
 
   test('a read fails as rejected, within its timeout', async () => {
@@ -91,7 +92,7 @@ describe('when the connection falls silent', () => {
     proxy.holdAll()
     const {ms, ...rest} = await outcome(store.get('/a', {timeoutMs: 700}))
     expect(rest).toEqual({name: 'META_UNREACHABLE', outcome: 'rejected'})
-    expect(ms).toBeLessThan(4_000)
+    expect(ms).toBeLessThan(allowedMs(4_000))
   })
 
   test('an abort ends a call at once, and a write that was sent has an unknown outcome', async () => {
@@ -157,7 +158,7 @@ describe('with several endpoints', () => {
     proxy.holdAll()
     const startedAt = performance.now()
     for (let i = 0; i < 5; i++) await silent.get('/a')
-    expect(performance.now() - startedAt).toBeLessThan(5_000)
+    expect(performance.now() - startedAt).toBeLessThan(allowedMs(5_000))
     expect((await silent.transact(write)).succeeded).toBe(true)
   })
 

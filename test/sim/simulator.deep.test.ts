@@ -30,14 +30,7 @@ test('a seed always gives the same run, in one process and in another', {timeout
 })
 
 test('no seed breaks a promise', {timeout: 30 * minutes}, async () => {
-  const first = await firstSeed()
-  const args = [join(compiled, 'main.js'), '--seeds', `${first}..${first + seeds - 1}`]
+  const args = [join(compiled, 'main.js'), '--seeds', `1..${seeds}`]
   const {stdout} = await run(process.execPath, args).catch((thrown: {stdout: string}) => thrown)
   expect(stdout).toMatch(/^sim: .* 0 failures$/m)
 })
-
-/** Every commit tries other seeds, and each of its test runs the same ones. */
-async function firstSeed(): Promise<number> {
-  const {stdout} = await run('git', ['rev-parse', '--short=7', 'HEAD']).catch(() => ({stdout: '1'}))
-  return Number.parseInt(stdout, 16)
-}

@@ -22,6 +22,7 @@ import {putRecord} from '../../../src/meta/repository.js'
 import {RpcClient} from '../../../src/rpc/client.js'
 import type {PsHandlers} from '../../../src/rpc/ps-api.js'
 import {RpcServer} from '../../../src/rpc/server.js'
+import {allowedMs} from '../../harness/repeatable.js'
 import {infoOf, keys, statsOf} from '../cluster-fixture.js'
 
 const env = systemEnv(silentLog)
@@ -71,7 +72,7 @@ test('dead and frozen servers delay a snapshot by a single timeout, and do not a
   for (const node of [2, 3, 4]) expect(noAnswerReason(nodes, node)).toBe('late')
   expect(noAnswerReason(nodes, 5)).toBe('unreachable')
   // The limit is one timeout and not three, with a margin for a busy machine.
-  expect(ms).toBeLessThan(nodeTimeoutMs * 2.9)
+  expect(ms).toBeLessThan(allowedMs(nodeTimeoutMs * 2.9))
 })
 
 test.each<[string, {node?: number; cluster?: string}, string]>([

@@ -6,7 +6,7 @@
  * it acknowledged and nothing that it refused, and continue, twice in a row.
  */
 import type {FailpointSite} from '../../../src/env/failpoints.js'
-import {SeededRandom} from '../../harness/random.js'
+import {SeededRandom, testSeed} from '../../harness/random.js'
 import {type Fault, SimDisk} from '../../harness/sim-disk.js'
 import {everySite, SimFailpoints, type SiteFault} from '../../harness/sim-failpoints.js'
 import {ExternalState} from './external-state.js'
@@ -15,9 +15,9 @@ import {ServerLife} from './server-life.js'
 const livesMax = 20
 const operationsPerLife = 20
 const operationsAfter = 8
-/** Only every `stride`-th point is visited, beginning anywhere, so that several runs visit all of them. */
+/** Only every `stride`-th point is visited, and the seed says which is the first. */
 const stride = Number(process.env.SWEEP_STRIDE ?? 1)
-const firstPoint = Math.floor(Math.random() * stride)
+const firstPoint = testSeed() % stride
 
 /**
  * A run without faults: the state that it began with, and the calls and failpoints in it at which a fault can be

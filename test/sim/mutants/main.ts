@@ -13,6 +13,7 @@ import {availableParallelism} from 'node:os'
 import {join} from 'node:path'
 import {parseArgs} from 'node:util'
 import {reportFigures} from '../../harness/figures.js'
+import {testSeed} from '../../harness/random.js'
 import {readRegressionPlans, runRequestOf} from '../regression-plans.js'
 import {isFailure} from '../report.js'
 import type {RunResult} from '../run.js'
@@ -26,7 +27,7 @@ import {planted} from './planted.js'
 const {values} = parseArgs({
   options: {
     only: {type: 'string', default: ''},
-    /** Only every n-th bug, beginning anywhere, so that several runs try all of them. */
+    /** Only every n-th bug, and the seed says which is the first. */
     every: {type: 'string', default: '1'},
     seeds: {type: 'string', default: '200'},
     seconds: {type: 'string', default: '30'},
@@ -56,7 +57,7 @@ const unmodified = new WorkerPool()
 /** For each run, whether it passes without a planted bug. */
 const passes = new Map<string, Promise<boolean>>()
 const every = Number(values.every)
-const first = Math.floor(Math.random() * every)
+const first = testSeed() % every
 const chosen = planted.filter(({name}, at) => new RegExp(values.only).test(name) && at % every === first)
 const outOfReach = chosen.filter(({foundBy}) => foundBy !== undefined)
 const queue = chosen.filter(({foundBy}) => foundBy === undefined)
