@@ -36,6 +36,8 @@ export interface GlobalConfig {
   readonly limited_db_num: boolean
   readonly limited_replica_num: boolean
   readonly resource_limit_rate: number
+  /** Empty for any. Vearch has no such key. */
+  readonly backup_endpoints: readonly string[]
 }
 
 export type ConfiguredLogLevel = 'TRACE' | 'DEBUG' | 'INFO' | 'WARN' | 'ERROR' | 'PANIC' | 'FATAL'

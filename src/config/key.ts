@@ -57,6 +57,17 @@ export function textsKey(basics: Basics<readonly string[]>, {countMin = 0}: {rea
   )
 }
 
+/** A list of strings, each of which matches the pattern. */
+export function patternsKey(
+  basics: Basics<readonly string[]>,
+  {pattern, expects}: {readonly pattern: RegExp; readonly expects: string},
+) {
+  const matches = (value: unknown) => typeof value === 'string' && pattern.test(value)
+  return key<readonly string[]>(basics, expects, [], (value) =>
+    Array.isArray(value) && value.every(matches) ? {value} : null,
+  )
+}
+
 export function flagKey(basics: Basics<boolean>): ConfigKey<boolean> {
   return key(basics, 'true or false', false, (value) => (typeof value === 'boolean' ? {value} : null))
 }

@@ -14,6 +14,7 @@ import {
   lenientChoiceKey,
   numberKey,
   optionalPortKey,
+  patternsKey,
   portKey,
   ratioKey,
   secretKey,
@@ -110,6 +111,17 @@ const globalRows: Rows<GlobalConfig> = {
     note: 'maximum share of disk space and memory that may be in use; above it, partitions refuse new documents',
     usedBy: ['ps'],
   }),
+  backup_endpoints: patternsKey(
+    {
+      fallback: [],
+      note: 'the only storages that backups, restores and deletions of backups may use, each as https://HOST[:PORT][/BUCKET[/PREFIX]], the same with http, or an absolute directory; if empty, any storage',
+      usedBy: ['master'],
+    },
+    {
+      pattern: /^(\/.*|(https?:\/\/)?([\w.-]+|\[[\da-f:.]+\])(:\d{1,5})?(\/\S*)?)$/i,
+      expects: 'a list of addresses such as https://HOST:PORT/BUCKET, and absolute directories',
+    },
+  ),
 }
 
 const etcdRows: Rows<EtcdConfig> = {

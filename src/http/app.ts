@@ -62,6 +62,8 @@ export interface AuditedRequest {
   readonly path: string
   /** `name` of the body, which says what a POST to a collection has made. */
   readonly name: string | null
+  /** The storage of a backup, of a restore or of the deletion of a backup, without credentials. */
+  readonly destination?: string
   /** Null if the client closed the connection before it had an answer. */
   readonly status: number | null
 }

@@ -12,6 +12,7 @@ const resourceByPrefix: readonly (readonly [string, Resource])[] = [
   ['/partitions', 'ResourcePartition'],
   ['/dbs', 'ResourceDB'],
   ['/backup', 'ResourceSpace'],
+  ['/restore', 'ResourceSpace'],
   ['/document', 'ResourceDocument'],
   ['/index', 'ResourceIndex'],
   ['/alias', 'ResourceAlias'],

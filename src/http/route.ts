@@ -63,6 +63,8 @@ export interface RouteSpec {
   readonly errorStatus: ErrorStatus
   /** Operators see these requests while they run, and can cancel them. `write` if the request changes something. */
   readonly recorded?: 'read' | 'write'
+  /** The storage that the body names, without credentials, for the audit log; null if it names none. */
+  readonly destination?: (body: unknown) => string | null
   readonly handler: Handler
 }
 
@@ -109,6 +111,7 @@ interface Exchange {
 /** What a request changes, which becomes known when its body is read. */
 interface ChangeSubject {
   name: string | null
+  destination?: string
 }
 
 export function route(app: App, spec: RouteSpec): void {
@@ -233,6 +236,8 @@ async function handle(app: App, spec: RouteSpec, request: FastifyRequest, exchan
       ? {body: parseBody(rawBody, spec), pieces: null}
       : await deadline.within(() => parseLargeBody(rawBody, spec, app, deadline))
   if (isObject(body) && typeof body.name === 'string') subject.name = body.name
+  const destination = spec.destination?.(body) ?? null
+  if (destination !== null) subject.destination = destination
   const routeRequest: RouteRequest = {
     params: request.params as Record<string, string>,
     query: firstValues(request.query),

@@ -22,7 +22,7 @@ test.each([
   ['/', 'ResourceAll'],
   ['/routers', 'ResourceAll'],
   ['/members', 'ResourceAll'],
-  ['/restore/dbs/:db_name', 'ResourceAll'],
+  ['/restore/dbs/:db_name', 'ResourceSpace'],
   ['/schedule/fail_server', 'ResourceAll'],
   ['/meta/remove_server', 'ResourceAll'],
 ])('the path %s belongs to the resource %s', (path, resource) => expect(resourceOf(path)).toBe(resource))

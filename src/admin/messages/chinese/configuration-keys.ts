@@ -30,6 +30,8 @@ export const keyNotes: Readonly<Record<string, string>> = {
   'true: a space must have at least 3 replicas': 'true：空间必须至少有 3 个副本',
   'maximum share of disk space and memory that may be in use; above it, partitions refuse new documents':
     '磁盘空间和内存的最大使用比例；超过后分区拒绝新文档',
+  'the only storages that backups, restores and deletions of backups may use, each as https://HOST[:PORT][/BUCKET[/PREFIX]], the same with http, or an absolute directory; if empty, any storage':
+    '备份、恢复和删除备份只能使用的存储位置，每项为 https://HOST[:PORT][/BUCKET[/PREFIX]]（也可以是 http）或绝对目录；为空时不限制',
   'host names or IP addresses of the external etcd': '外部 etcd 的主机名或 IP 地址',
   'client port of the external etcd, the same on every host': '外部 etcd 的客户端端口，各主机相同',
   'etcd user, for support_etcd_auth = true': 'etcd 用户名，用于 support_etcd_auth = true',
@@ -118,6 +120,8 @@ export const keyNotes: Readonly<Record<string, string>> = {
   'true or false': 'true 或 false',
   'a number above 0 and up to 1': '大于 0 且不超过 1 的数',
   'a list of strings': '字符串列表',
+  'a list of addresses such as https://HOST:PORT/BUCKET, and absolute directories':
+    '地址（如 https://HOST:PORT/BUCKET）和绝对目录的列表',
   'a port from 1 to 65535': '1 到 65535 的端口',
   'an IP address or a host name, without http://': 'IP 地址或主机名，不带 http://',
   'one of new, existing': 'new、existing 之一',
