@@ -31,6 +31,12 @@ export interface Partition {
   readonly term?: number
 }
 
+/** What a leader tells the masters about its partition. */
+export interface LeaderReport extends Partition {
+  /** Empty if the leader's space has none. Servers of earlier versions do not send it. */
+  readonly space_uuid?: string
+}
+
 /** Converts a `status` map to the form that reports show. */
 export function replicaStatus(
   status: Readonly<Record<string, ReplicaState>>,

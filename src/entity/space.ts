@@ -51,6 +51,8 @@ export interface PartitionChange {
 /** A set of documents with one schema. Stored at `P/space/<dbId>/<spaceId>`. */
 export interface Space {
   readonly id: SpaceId
+  /** Random, and the same for life. Spaces that Vearch or an earlier version has created have none. */
+  readonly uuid?: string
   readonly desc?: string
   readonly name: string
   readonly resource_name: string
@@ -75,6 +77,21 @@ export interface Space {
   readonly refresh_interval?: number
   readonly enable_id_cache?: boolean
   readonly enable_realtime?: boolean
+}
+
+/**
+ * What tells a space from all others. The id alone does not: after the metadata has gone back in time, a new space can get
+ * the id of one that only its servers still know.
+ */
+export type SpaceIdentity = Pick<Space, 'id' | 'uuid'>
+
+export function identityOf({id, uuid}: SpaceIdentity): SpaceIdentity {
+  return uuid ? {id, uuid} : {id}
+}
+
+/** An empty `uuid` is the same as none. */
+export function isSameSpace(one: SpaceIdentity, other: SpaceIdentity): boolean {
+  return one.id === other.id && (one.uuid ?? '') === (other.uuid ?? '')
 }
 
 /** Engine settings of a space. Stored at `P/space_config/<dbId>/<spaceId>`. */

@@ -18,6 +18,7 @@ const unknownOutcomesMax = 3
 
 interface Caller {
   readonly count: number
+  readonly above: number
   readonly signal: AbortSignal | undefined
   readonly resolve: (first: number) => void
   readonly reject: (reason: unknown) => void
@@ -39,15 +40,15 @@ export class Sequence {
     private readonly failpoints: Failpoints = noFailpoints,
   ) {}
 
-  /** Takes `count` consecutive ids and returns the first of them. */
-  allocate(count = 1, {signal}: Pick<CallOptions, 'signal'> = {}): Promise<number> {
+  /** Takes `count` consecutive ids and returns the first of them. `above` is the highest id that is in use. */
+  allocate(count = 1, {signal, above = 0}: Pick<CallOptions, 'signal'> & {readonly above?: number} = {}): Promise<number> {
     assert(Number.isSafeInteger(count) && count > 0, 'at least one id is asked for')
     const cancelled = () => new CodedError('CANCELED', 'the allocation was cancelled', {cause: signal?.reason})
     if (signal?.aborted) return Promise.reject(cancelled())
     let abandon = () => {}
     const first = new Promise<number>((resolve, reject) => {
       abandon = () => reject(cancelled())
-      this.#waiting.push({count, signal, resolve, reject})
+      this.#waiting.push({count, above, signal, resolve, reject})
     })
     signal?.addEventListener('abort', abandon, {once: true})
     if (!this.#busy) void this.#serve()
@@ -60,7 +61,10 @@ export class Sequence {
       const callers = this.#waiting.splice(0, callersPerTransactionMax).filter(({signal}) => !signal?.aborted)
       if (callers.length === 0) continue
       try {
-        let next = await this.#take(callers.reduce((sum, {count}) => sum + count, 0))
+        let next = await this.#take(
+          callers.reduce((sum, {count}) => sum + count, 0),
+          Math.max(...callers.map(({above}) => above)),
+        )
         for (const {count, resolve} of callers) {
           resolve(next)
           next += count
@@ -73,10 +77,11 @@ export class Sequence {
   }
 
   /** Takes `count` ids and returns the first of them. */
-  async #take(count: number): Promise<number> {
+  async #take(count: number, above: number): Promise<number> {
     let unknownOutcomes = 0
     for (let conflict = 0; conflict < conflictsMax; conflict++) {
-      const known = this.#known ?? this.#positionOf(await this.store.get(this.key))
+      const {last, modRevision} = this.#known ?? this.#positionOf(await this.store.get(this.key))
+      const known = {last: Math.max(last, above), modRevision}
       try {
         if (await this.#advance(known, count)) return known.last + 1
       } catch (thrown) {
@@ -108,13 +113,18 @@ export class Sequence {
   }
 
   #positionOf(kv: KeyValue | null): Position {
-    const last = lastIdIn(kv)
-    if (last !== null) return {last, modRevision: kv?.modRevision ?? 0}
-    const text = JSON.stringify(new TextDecoder().decode(kv?.value))
-    throw new CodedError('DATA_CORRUPT', `${this.key} contains ${text}, which is not an id`, {
-      hint: 'set the key to the highest id in use',
-    })
+    return {last: requireLastId(this.key, kv), modRevision: kv?.modRevision ?? 0}
   }
+}
+
+/** As `lastIdIn`. Errors: DATA_CORRUPT if the value is not a number. */
+export function requireLastId(key: string, kv: KeyValue | null): number {
+  const last = lastIdIn(kv)
+  if (last !== null) return last
+  const text = JSON.stringify(new TextDecoder().decode(kv?.value))
+  throw new CodedError('DATA_CORRUPT', `${key} contains ${text}, which is not an id`, {
+    hint: 'set the key to the highest id in use',
+  })
 }
 
 /** The last allocated id in a sequence's key: 0 if there is no key, null if its value is not a number. */

@@ -4,13 +4,14 @@
  * The id comes from the sequence like any other, and the sequence moves up to it, so no other server ever gets the same
  * id. An id at or below the sequence is refused even if its server no longer exists: a machine with that server's data
  * may come back, and only its log knows the votes that were cast under the id. An id above the sequence is refused too
- * if the metadata still mentions it.
+ * if the metadata still mentions it, or if a higher one is in use, because the sequence is then behind.
  */
 
 import type {NodeId, PartitionId} from '../entity/ids.js'
 import {everyPartition} from '../entity/partition-change.js'
 import {sentence, type Text} from '../entity/sentence.js'
 import {CodedError} from '../errors/coded-error.js'
+import {highestStoredIds} from '../meta/highest-ids.js'
 import type {MetaRepository} from '../meta/repository.js'
 import {lastIdIn} from '../meta/sequence.js'
 import type {Compare} from '../meta/store.js'
@@ -19,27 +20,28 @@ import type {Compare} from '../meta/store.js'
 const conflictsMax = 100
 
 /**
- * Errors: GUARD_FAILED; DATA_CORRUPT; META_UNREACHABLE. If the outcome of META_UNREACHABLE is `unknown`, the id may
- * have been reserved, and is then lost.
+ * `held` is the highest node id that running servers know. Errors: GUARD_FAILED; DATA_CORRUPT; META_UNREACHABLE. If the
+ * outcome of META_UNREACHABLE is `unknown`, the id may have been reserved, and is then lost.
  */
-export async function takeNamedId(repository: MetaRepository, id: NodeId, signal: AbortSignal): Promise<NodeId> {
-  for (let conflict = 0; conflict < conflictsMax; conflict++) if (await take(repository, id, signal)) return id
+export async function takeNamedId(repository: MetaRepository, id: NodeId, signal: AbortSignal, held = 0): Promise<NodeId> {
+  for (let conflict = 0; conflict < conflictsMax; conflict++) if (await take(repository, id, signal, held)) return id
   throw refused(id, 'other servers kept taking ids at the same time', 'start the server again')
 }
 
 /** Returns false if the metadata changed meanwhile. */
-async function take(repository: MetaRepository, id: NodeId, signal: AbortSignal): Promise<boolean> {
+async function take(repository: MetaRepository, id: NodeId, signal: AbortSignal, held: number): Promise<boolean> {
   const {store, keys} = repository
   const sequence = keys.sequence('node')
   const kv = await store.get(sequence, {signal})
-  const last = lastIdIn(kv)
-  if (last === null) {
+  const allocated = lastIdIn(kv)
+  if (allocated === null) {
     throw new CodedError('DATA_CORRUPT', `${sequence} does not contain an id`, {
       hint: 'to repair it: vearchctl repair VC114',
     })
   }
   const holder = await holderOf(repository, id, signal)
   if (holder !== null) throw refused(id, holder.reason, holder.hint)
+  const last = Math.max(allocated, held, (await highestStoredIds(store, keys, {signal})).node)
   if (id <= last) {
     const reason = `ids up to ${last} have already been used, and the earlier server with this id may return`
     throw refused(id, reason, sentence`for a new id, omit --node-id or use --node-id ${last + 1}`)

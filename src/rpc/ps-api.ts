@@ -4,6 +4,10 @@
  * Bodies are msgpack: `Uint8Array`s are sent as raw bytes, and bigints as 64-bit integers. Documents that are written are
  * encoded once by `document-codec.ts`, where the request enters the cluster. A partition server writes those bytes to its
  * log unchanged. Documents in answers are only encoded for the way between two processes (`answer-codec.ts`).
+ *
+ * A partition id does not prove whose replica a server has, because ids can return when the metadata goes back in time.
+ * So a call says which space it means, in `space` or else in `owner`. If the replica belongs to another one, a call that
+ * would create, replace or remove it fails with PARTITION_EXIST, and any other with PARTITION_NOT_EXIST.
  */
 
 import type {BackedUpSpace} from '../backup/backup-layout.js'
@@ -23,7 +27,7 @@ import type {
   UnopenedReplica,
 } from '../entity/report.js'
 import type {RequestRates, RequestRecord} from '../entity/request-record.js'
-import type {Space, SpaceConfig} from '../entity/space.js'
+import type {Space, SpaceConfig, SpaceIdentity} from '../entity/space.js'
 import type {StopSignal} from '../entity/stop-signal.js'
 import type {StoredFormats} from '../entity/stored-formats.js'
 import type {LogLevel} from '../env/log.js'
@@ -31,6 +35,7 @@ import type {LogFilter, LogPart, LogPosition} from '../env/log-lines.js'
 import type {ProcessFacts} from '../env/own-process.js'
 import type {ProfileKind} from '../env/profile.js'
 import type {CodedError} from '../errors/coded-error.js'
+import type {HighestIds} from '../meta/highest-ids.js'
 import type {JoinPoint} from '../raft/join-point.js'
 import type {MemberChange, Membership} from '../raft/membership.js'
 import type {WireHit} from './document-codec.js'
@@ -52,9 +57,10 @@ export const profileMsMax = 60_000
 
 export interface PsApi {
   /** `clockMs` is the wall-clock time of the server, and `replacesPartitions` says that it can follow a change of the
-   * partitions of a space. `formats` is what it writes to disk. Servers of earlier versions do not send them. */
+   * partitions of a space. `formats` is what it writes to disk. `highestIds`, only `withIds`, are those that its replicas
+   * have or name, open or not. Servers of earlier versions do not send them. */
   ping: {
-    request: Record<string, never>
+    request: {withIds?: boolean}
     response: {
       nodeId: NodeId
       cluster: string
@@ -62,6 +68,7 @@ export interface PsApi {
       replacesPartitions?: true
       dividesRanges?: true
       formats?: StoredFormats
+      highestIds?: HighestIds
     }
   }
 
@@ -85,8 +92,12 @@ export interface PsApi {
   requestRates: {request: Record<string, never>; response: RequestRates}
 
   createPartition: {request: {partitionId: PartitionId; space: Space}; response: Record<string, never>}
-  /** Removes the partition and its data. It is no error if the node does not have the partition. */
-  deletePartition: {request: {partitionId: PartitionId}; response: Record<string, never>}
+  /**
+   * Removes the partition and its data. It is no error if the node does not have the partition. Without an `owner`, the
+   * metadata must list the replica as removed. `isUnused`: the metadata says that the partition has never served, so a
+   * replica with documents goes into quarantine instead.
+   */
+  deletePartition: {request: {partitionId: PartitionId; isUnused?: boolean}; response: Record<string, never>}
   /** PARTITION_NOT_EXIST if the node has no replica. */
   replicaReport: {request: {partitionId: PartitionId}; response: ReplicaReport}
   /**
@@ -345,10 +356,17 @@ export interface Asked {
   readonly slowMs?: number
   /** Only if the request is traced. */
   readonly traceparent?: string
+  /** The most bytes that the documents or ids of the answer may have (`entity/answer-size.ts`). Earlier versions ignore it. */
+  readonly bytesMax?: number
+}
+
+export interface Owned {
+  /** The space that the partition must belong to. Nodes of earlier versions do not send it. */
+  readonly owner?: SpaceIdentity
 }
 
 export type PsMethod = keyof PsApi
-export type PsRequest<M extends PsMethod> = PsApi[M]['request'] & Asked
+export type PsRequest<M extends PsMethod> = PsApi[M]['request'] & Asked & Owned
 export type PsResponse<M extends PsMethod> = PsApi[M]['response']
 
 export interface PsCallOptions {

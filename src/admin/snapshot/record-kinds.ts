@@ -129,6 +129,7 @@ const recordKinds = {
     hasRemarks: true,
     shape: spaceShape,
     fields: spaceFields,
+    ownFields: leaves('uuid'),
     columns: 'name db_id enabled partition_num replica_num version resource_name',
   },
   spaceConfig: {

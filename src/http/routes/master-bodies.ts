@@ -4,7 +4,7 @@ import type {Alias} from '../../entity/alias.js'
 import type {MemoryLimit, RequestLimit, SlowSearchIsolation} from '../../entity/cluster-config.js'
 import {dbId, type NodeId, nodeId, type PartitionId, partitionId, spaceId} from '../../entity/ids.js'
 import {isObject} from '../../entity/json.js'
-import type {Partition, ReplicaState} from '../../entity/partition.js'
+import type {LeaderReport, ReplicaState} from '../../entity/partition.js'
 import type {SpaceConfig} from '../../entity/space.js'
 import type {SpaceRequest} from '../../entity/space-request.js'
 import type {DbServersChange} from '../../master/databases.js'
@@ -19,7 +19,7 @@ import {JsonReader, withoutUndefined, withSpelling} from '../json-reader.js'
 import {indexParams} from './index-params.js'
 
 /** Keys of a space that the server sets. Clients may send a space as they have read it. */
-const serverKeys = ['id', 'version', 'db_id', 'enabled', 'partitions', 'space_properties']
+const serverKeys = ['id', 'uuid', 'version', 'db_id', 'enabled', 'partitions', 'space_properties']
 /** Keys that have no effect where something else of the space is changed, as in Vearch. */
 const spaceKeys = [
   ...serverKeys,
@@ -182,7 +182,7 @@ export function dbServersChange(body: unknown): DbServersChange {
   })
 }
 
-export function partition(body: unknown): Partition {
+export function partition(body: unknown): LeaderReport {
   const reader = new JsonReader(body, 'Partition')
   const leader = reader.integer('leader_name', 'uint64')
   return {
@@ -198,6 +198,7 @@ export function partition(body: unknown): Partition {
       add_num: reader.integer('add_num'),
       status: replicaStates(reader.any('status')),
       term: reader.integer('term', 'uint64'),
+      space_uuid: reader.string('space_uuid'),
     }),
   }
 }

@@ -1,0 +1,89 @@
+/**
+ * The highest ids that the records of the metadata mention. A sequence can be behind them, for instance after a restore,
+ * so whoever takes an id begins above them. Servers may hold still higher ones (`rpc/ids-on-servers.ts`).
+ */
+import {isObject} from '../entity/json.js'
+import {type Keys, type ParsedKey, type SequenceName, sequences} from './keys.js'
+import {decodeRecord} from './repository.js'
+import type {CallOptions, KeyValue, MetaStore} from './store.js'
+
+/** For each sequence; 0 if there is none. */
+export type HighestIds = Record<SequenceName, number>
+
+export function noIds(): HighestIds {
+  return {node: 0, space: 0, db: 0, partition: 0}
+}
+
+/** Raises `highest` to these ids, or lists of ids. They come from outside, so whatever is no id is passed over. */
+export function noteIds(highest: HighestIds, found: Readonly<Partial<Record<SequenceName, unknown>>>): void {
+  for (const sequence of sequences) {
+    for (const id of [found[sequence]].flat(2))
+      if (Number.isSafeInteger(id)) highest[sequence] = Math.max(highest[sequence], Number(id))
+  }
+}
+
+/** Raises `highest` to the ids of a record. If its value cannot be read, the ids in its key still count. */
+export function noteRecord(highest: HighestIds, key: ParsedKey, value: () => unknown): void {
+  const note = (found: Parameters<typeof noteIds>[1]) => noteIds(highest, found)
+  const read = () => {
+    try {
+      return value()
+    } catch {
+      return null
+    }
+  }
+  const record = () => fieldsOf(read())
+  switch (key.kind) {
+    case 'db':
+    case 'dbName':
+      return note({db: key.id})
+    case 'dbId':
+      return note({db: read()})
+    case 'spaceConfig':
+      return note({db: key.dbId, space: key.id})
+    case 'space': {
+      const {partitions, partition_change: change} = record()
+      const all = [...listOf(partitions), ...listOf(fieldsOf(change).partitions)]
+      const [partition, node] = [all.map(({id}) => id), all.map(({replicas}) => replicas)]
+      return note({db: key.dbId, space: key.id, partition, node})
+    }
+    case 'partition':
+    case 'replicaChange': {
+      const {db_id: db, space_id: space, replicas, add, remove} = record()
+      return note({db, space, partition: key.id, node: [replicas, add, remove]})
+    }
+    case 'removal': {
+      const {db_id: db, pending} = record()
+      const all = listOf(pending)
+      return note({db, space: key.id, partition: all.map(({partition}) => partition), node: all.map(({nodes}) => nodes)})
+    }
+    case 'server':
+      return note({node: key.id, partition: record().p_ids})
+    case 'failServer':
+      return note({node: key.id, partition: fieldsOf(record().server).p_ids})
+    case 'startedServer':
+    case 'cordon':
+      return note({node: key.id})
+  }
+}
+
+export async function highestIdsIn(keys: Keys, kvs: AsyncIterable<KeyValue> | Iterable<KeyValue>): Promise<HighestIds> {
+  const highest = noIds()
+  for await (const {key, value} of kvs) noteRecord(highest, keys.parse(key), () => decodeRecord(value))
+  return highest
+}
+
+/** Reads all records of the cluster. */
+export async function highestStoredIds(store: MetaStore, keys: Keys, options: CallOptions): Promise<HighestIds> {
+  return highestIdsIn(keys, (await store.range(keys.all, options)).kvs)
+}
+
+type Fields = Readonly<Record<string, unknown>>
+
+function fieldsOf(value: unknown): Fields {
+  return isObject(value) ? value : {}
+}
+
+function listOf(value: unknown): readonly Fields[] {
+  return Array.isArray(value) ? value.map(fieldsOf) : []
+}
