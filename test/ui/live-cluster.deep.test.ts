@@ -81,6 +81,32 @@ describe.skipIf(!hasBrowser)('the page of a router', () => {
     expect(faults).toEqual([])
   })
 
+  test('draws the map of a space with one partition, however few documents it has', async () => {
+    const index = {name: 'v', type: 'FLAT'}
+    const fields = [{name: 'v', type: 'vector', dimension: 3, index}]
+    await cluster.ask('POST', '/dbs/db/spaces?timeout=30000', {name: 'few', partition_num: 1, replica_num: 1, fields})
+    const {page, faults} = await signedIn('data/db/few/map')
+    const isDrawn = `document.querySelector('.scatter canvas').getContext('2d').getImageData(0, 0, 720, 720).data.some(Boolean)`
+    await page.getByText('This space has no documents yet.').waitFor()
+    // With a step of 0, all vectors are equal.
+    for (const [count, step] of [
+      [1, 1],
+      [2, 1],
+      [3, 1],
+      [4, 0],
+      [50, 1],
+    ] as const) {
+      const documents = Array.from({length: count}, (_, n) => ({_id: `${n}`, v: [1, n * step, 0]}))
+      await cluster.ask('POST', '/document/upsert', {db_name: 'db', space_name: 'few', documents})
+      await page.getByRole('link', {name: 'Schema'}).click()
+      await page.getByRole('link', {name: 'Map'}).click()
+      await page.getByText(`${count} random documents`).waitFor()
+      await expect.poll(() => page.evaluate(isDrawn), {message: `${count} documents`}).toBe(true)
+      expect(await page.getByRole('alert').count()).toBe(0)
+    }
+    expect(faults).toEqual([])
+  })
+
   test('shows that a server has died, and what to do', async () => {
     const {page, faults} = await signedIn('cluster')
     await page.getByRole('heading', {name: 'Server 3'}).waitFor()

@@ -1,4 +1,5 @@
 /** Documents through the usual routes of the router. */
+import type {limits} from '../../src/entity/limits.js'
 import type {SpaceInfo} from '../../src/entity/report.js'
 import {ask} from '../api.js'
 import {nameOf, type VectorField} from './fields.js'
@@ -114,14 +115,18 @@ export function trueNeighbours(found: readonly Doc[], exact: readonly Doc[], met
 const partitionsMax = 32
 const idsMax = 20_000
 const idsAtOnce = 100
+/** The type keeps this equal to the limit of the router. */
+const pageMax: typeof limits.page.max = 10_000
 
 /** Random documents with their vectors, chosen among the first of each partition. */
 export async function sampleDocuments(space: SpaceInfo, count: number, signal: AbortSignal): Promise<readonly Doc[]> {
-  const filled = (space.partitions ?? []).filter(({doc_num}) => doc_num > 0)
-  const partitions = shuffled(filled).slice(0, partitionsMax)
+  const all = space.partitions ?? []
+  const filled = all.filter(({doc_num}) => doc_num > 0)
+  // The first documents may have come since the page has read the space.
+  const partitions = shuffled(filled.length > 0 ? filled : all).slice(0, partitionsMax)
   const pages = await Promise.all(
     partitions.map(({pid}) => {
-      const limit = Math.ceil(idsMax / partitions.length)
+      const limit = Math.min(pageMax, Math.ceil(idsMax / partitions.length))
       const body = {...spaceIn(space), partition_id: pid, limit, fields: ['_id']}
       return ask<DocPage>('document/scroll', {body, signal})
     }),

@@ -14,6 +14,7 @@ import {VectorPicture} from './vector-picture.js'
 /** Bounds what the browser loads: the numbers of all vectors together. */
 const numbersMax = 500_000
 const documentsMax = 800
+/** Fewer documents have no neighbourhoods to lay out, and stand side by side. */
 const documentsMin = 3
 
 export function MapView({space}: {readonly space: SpaceInfo}) {
@@ -57,11 +58,7 @@ export function MapView({space}: {readonly space: SpaceInfo}) {
         </ul>
       </div>
       <p class="fine" aria-live="polite">
-        {share < 1 && failure === null
-          ? t('Laying out the vectors…')
-          : t('{count} random documents. Near ones are similar; the axes mean nothing.', {
-              count: number(documents.length),
-            })}
+        {failure === null && caption(documents.length, share)}
       </p>
       {failure !== null && <Failure reason={failure} />}
       <div class="scatter">
@@ -80,6 +77,12 @@ export function MapView({space}: {readonly space: SpaceInfo}) {
       </div>
     </section>
   )
+}
+
+function caption(count: number, share: number): string {
+  if (share < 1) return t('Laying out the vectors…')
+  if (count === 0) return t('This space has no documents yet.')
+  return t('{count} random documents. Near ones are similar; the axes mean nothing.', {count: number(count)})
 }
 
 interface Mapped {
@@ -102,7 +105,8 @@ function useMap(space: SpaceInfo, field: string): Mapped {
       const count = Math.min(documentsMax, Math.ceil(numbersMax / dimension))
       const [sample, {layOut}] = await Promise.all([sampleDocuments(space, count, signal), import('./embedding.js')])
       const documents = sample.filter((document) => Array.isArray(document[field]))
-      if (documents.length < documentsMin) return setMapped({...nothingYet, documents, share: 1})
+      if (documents.length < documentsMin)
+        return setMapped({documents, places: documents.map((_, at) => [at, 0]), share: 1, failure: null})
       const vectors = documents.map((document) => document[field] as number[])
       await layOut(vectors, (places, share) => setMapped({documents, places, share, failure: null}), signal)
     }
@@ -170,7 +174,7 @@ function Scatter({space, documents, places, colouring, onPoint}: ScatterProps) {
   )
 }
 
-/** Moves and scales the places so that they fill the canvas. */
+/** Moves and scales the places so that they fill the canvas. On an axis where they do not differ, they are in the middle. */
 function fitted(places: Places): readonly (readonly [number, number])[] {
   const range = (axis: number): readonly [number, number] => {
     const values = places.map((place) => place[axis] ?? 0)
@@ -178,6 +182,6 @@ function fitted(places: Places): readonly (readonly [number, number])[] {
   }
   const ranges = [range(0), range(1)] as const
   const scale = (value: number, [from, to]: readonly [number, number]) =>
-    margin + ((value - from) / (to - from || 1)) * (side - 2 * margin)
+    margin + (to > from ? (value - from) / (to - from) : 0.5) * (side - 2 * margin)
   return places.map(([x = 0, y = 0]) => [scale(x, ranges[0]), scale(y, ranges[1])])
 }
