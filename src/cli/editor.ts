@@ -2,6 +2,7 @@ import {spawn} from 'node:child_process'
 import {once} from 'node:events'
 import {readText} from '../admin/text-file.js'
 import {sentence, type Text} from '../entity/sentence.js'
+import {childEnvironment} from '../env/child-environment.js'
 import {systemDisk} from '../env/disk.js'
 import {writePrivately} from '../env/private-file.js'
 import {CodedError} from '../errors/coded-error.js'
@@ -10,7 +11,7 @@ import {CodedError} from '../errors/coded-error.js'
 export async function editFile(path: string, environment: NodeJS.ProcessEnv): Promise<void> {
   const editor = editorOf(environment, sentence`set EDITOR, or open ${path} in an editor`)
   // the variable may contain arguments, so the shell splits it, as git does
-  const child = spawn('sh', ['-c', `${editor} "$@"`, editor, path], {stdio: 'inherit'})
+  const child = spawn('sh', ['-c', `${editor} "$@"`, editor, path], {stdio: 'inherit', env: childEnvironment()})
   const [code] = await once(child, 'close')
   if (code !== 0) throw new CodedError('UNCONFIRMED', `the editor exited with code ${code}`)
 }

@@ -9,11 +9,13 @@
  * - Calls fail only after the child has ended. Whoever sees such a failure may therefore replace its files.
  * - The child ends with this process, and keeps this process alive only while a call is under way.
  */
+
 import {type ChildProcess, spawn} from 'node:child_process'
 import type {Socket} from 'node:net'
 import {join} from 'node:path'
 import {PassThrough} from 'node:stream'
 import type {Caller} from '../engine/read-turns.js'
+import {childEnvironment} from '../env/child-environment.js'
 import type {Clock} from '../env/clock.js'
 import {FrameKind} from '../env/net/frame.js'
 import {packageRoot} from '../env/package-root.js'
@@ -69,6 +71,7 @@ export class EngineProcess {
   constructor(private readonly clock: Clock) {
     const child = spawn(process.execPath, [program, channelVersion], {
       stdio: ['pipe', 'ignore', 'pipe', 'pipe'],
+      env: childEnvironment(),
       windowsHide: true,
     })
     this.#child = child

@@ -3,12 +3,14 @@
  * time that grows with the square of the number of scalar indexes: 10 take 0.1 s, 50 take 1.4 s, and 100 take 8 s.
  * Opening one takes a few milliseconds for each.
  */
+
 import {execFile} from 'node:child_process'
 import {existsSync} from 'node:fs'
 import {rename, rm} from 'node:fs/promises'
 import {createRequire} from 'node:module'
 import {availableParallelism, constants, setPriority} from 'node:os'
 import type {Space} from '../entity/space.js'
+import {childEnvironment} from '../env/child-environment.js'
 import {Pool} from '../env/pool.js'
 import {CodedError} from '../errors/coded-error.js'
 import {columnsOf} from './columns.js'
@@ -47,7 +49,7 @@ function create(directory: string, schema: string): Promise<void> {
     const child = execFile(
       process.execPath,
       ['-e', script, zvec, directory],
-      {timeout: timeoutMs},
+      {timeout: timeoutMs, env: childEnvironment()},
       (error, _, stderr) => {
         if (error === null) return resolve()
         const message = stderr.split('\n').find((line) => /Error: /.test(line)) ?? error.message

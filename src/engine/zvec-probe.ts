@@ -1,5 +1,6 @@
 import {execFile} from 'node:child_process'
 import {createRequire} from 'node:module'
+import {childEnvironment} from '../env/child-environment.js'
 
 /**
  * The script opens an engine, counts its documents and reads them. It runs in a separate process, because zvec may
@@ -25,12 +26,17 @@ const timeoutMs = 120_000
 export function probeEngine(directory: string): Promise<string | null> {
   const zvec = createRequire(import.meta.url).resolve('@zvec/zvec')
   return new Promise((resolve) => {
-    execFile(process.execPath, ['-e', script, zvec, directory], {timeout: timeoutMs}, (error, _out, stderr) => {
-      if (error === null) return resolve(null)
-      const crashed =
-        typeof error.signal === 'string' ? `the engine crashed while opening the data (${error.signal})` : undefined
-      const message = stderr.split('\n').find((line) => /Error: /.test(line))
-      resolve(crashed ?? message?.trim() ?? error.message)
-    })
+    execFile(
+      process.execPath,
+      ['-e', script, zvec, directory],
+      {timeout: timeoutMs, env: childEnvironment()},
+      (error, _out, stderr) => {
+        if (error === null) return resolve(null)
+        const crashed =
+          typeof error.signal === 'string' ? `the engine crashed while opening the data (${error.signal})` : undefined
+        const message = stderr.split('\n').find((line) => /Error: /.test(line))
+        resolve(crashed ?? message?.trim() ?? error.message)
+      },
+    )
   })
 }

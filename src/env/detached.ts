@@ -2,9 +2,11 @@
  * Starts this program again in the background. The new process reports to the one that started it over a separate
  * pipe: lines of progress, then one message without a line end, which says that it is ready or why it failed.
  */
+
 import {type ChildProcess, spawn} from 'node:child_process'
 import {closeSync, openSync, writeSync} from 'node:fs'
 import type {Readable} from 'node:stream'
+import {childEnvironment} from './child-environment.js'
 
 /** The variable that tells the new process the pipe's file descriptor. */
 export const pipeVariable = 'VEARCHCTL_READY_FD'
@@ -33,7 +35,7 @@ export function startDetached(
   const child = spawn(process.execPath, [program, ...words], {
     detached: true,
     stdio: ['ignore', file, file, 'pipe'],
-    env: {...process.env, [pipeVariable]: String(pipe), [detachedVariable]: '1'},
+    env: {...childEnvironment(), [pipeVariable]: String(pipe), [detachedVariable]: '1'},
   })
   if (file !== 'ignore') closeSync(file)
   const line = child.stdio[pipe] as Readable

@@ -4,10 +4,12 @@
  *
  * A process ends when the one that started it has ended. It does not get the signals of a terminal.
  */
+
 import {fork} from 'node:child_process'
 import {once} from 'node:events'
 import {createServer, type Socket} from 'node:net'
 import type {Readable} from 'node:stream'
+import {childEnvironment} from './child-environment.js'
 import {pipeVariable, tellProgress, wordFrom} from './detached.js'
 import {listenError} from './net/network.js'
 
@@ -36,12 +38,10 @@ export function startWorker(
   number: number,
   onReturned: (connection: Socket) => void,
 ): WorkerProcess {
-  // Only the process that systemd started reports to it.
-  const {NOTIFY_SOCKET, WATCHDOG_USEC, ...environment} = process.env
   const child = fork(process.argv[1] ?? '', words, {
     detached: true,
     stdio: ['ignore', 'ignore', 'inherit', 'ipc', 'pipe'],
-    env: {...environment, [variable]: String(number), [pipeVariable]: String(pipe)},
+    env: {...childEnvironment(), [variable]: String(number), [pipeVariable]: String(pipe)},
   })
   const given = new Map<number, Socket>()
   let lastId = 0

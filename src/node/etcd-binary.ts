@@ -4,12 +4,14 @@ import {execFile} from 'node:child_process'
 import {delimiter, join} from 'node:path'
 import {promisify} from 'node:util'
 import {sentence} from '../entity/sentence.js'
+import {childEnvironment} from '../env/child-environment.js'
 import type {Disk} from '../env/disk.js'
 import {CodedError} from '../errors/coded-error.js'
 import {type EtcdVersion, parseEtcdVersion} from './etcd-spec.js'
 
-const run = promisify(execFile)
 const answerTimeoutMs = 5_000
+const run = (command: string, args: readonly string[]) =>
+  promisify(execFile)(command, args, {timeout: answerTimeoutMs, env: childEnvironment()})
 
 export type Environment = Readonly<Record<string, string | undefined>>
 
@@ -34,7 +36,7 @@ export function etcdMissing({VEARCH_ETCD_BIN}: Environment): CodedError {
 
 /** Throws ETCD_MISSING if the binary does not run. */
 export async function etcdVersion(binary: string): Promise<EtcdVersion> {
-  const {stdout} = await run(binary, ['--version'], {timeout: answerTimeoutMs}).catch((cause: unknown) => {
+  const {stdout} = await run(binary, ['--version']).catch((cause: unknown) => {
     throw new CodedError('ETCD_MISSING', `${binary} cannot be run: ${(cause as Error).message}`, {cause})
   })
   const version = parseEtcdVersion(stdout)
@@ -50,7 +52,7 @@ export async function etcdVersion(binary: string): Promise<EtcdVersion> {
 export async function diesWithParent(): Promise<readonly string[]> {
   const prefix = ['setpriv', '--pdeathsig', 'KILL', '--']
   const [command = '', ...rest] = prefix
-  const works = await run(command, [...rest, 'true'], {timeout: answerTimeoutMs}).then(
+  const works = await run(command, [...rest, 'true']).then(
     () => true,
     () => false,
   )

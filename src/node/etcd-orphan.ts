@@ -4,8 +4,10 @@
  * A pid file names the etcd process and the master that started it. If that master is still its parent, the directory is
  * in use. If that master is dead, its etcd is an orphan and is ended.
  */
+
 import {execFile} from 'node:child_process'
 import {promisify} from 'node:util'
+import {childEnvironment} from '../env/child-environment.js'
 import {type Disk, writeFileAtomic} from '../env/disk.js'
 import type {Env} from '../env/env.js'
 import {CodedError} from '../errors/coded-error.js'
@@ -61,7 +63,8 @@ interface RunningProcess {
 async function processOf(disk: Disk, pid: number): Promise<RunningProcess | null> {
   if (pid <= 0) return null
   if (process.platform !== 'linux') {
-    const {stdout} = await run('ps', ['-o', 'ppid=,command=', '-p', String(pid)]).catch(() => ({stdout: ''}))
+    const words = ['-o', 'ppid=,command=', '-p', String(pid)]
+    const {stdout} = await run('ps', words, {env: childEnvironment()}).catch(() => ({stdout: ''}))
     const [, parent, command] = /^\s*(\d+) (.*)/.exec(stdout) ?? []
     return parent === undefined ? null : {parentPid: Number(parent), command: ` ${command} `}
   }

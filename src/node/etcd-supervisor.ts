@@ -22,6 +22,7 @@ import {createServer} from 'node:net'
 import {dirname, join} from 'node:path'
 import {createInterface} from 'node:readline'
 import {sentence, type Text} from '../entity/sentence.js'
+import {childEnvironment} from '../env/child-environment.js'
 import {writeFileAtomic} from '../env/disk.js'
 import type {Env} from '../env/env.js'
 import {silentLog} from '../env/log.js'
@@ -182,7 +183,7 @@ export class EtcdSupervisor {
     const [command = '', ...args] = this.#command
     this.#lastLines.length = 0
     // A detached child has its own process group, which Ctrl-C in the terminal does not reach.
-    const env = withoutEtcdSettings(process.env)
+    const env = withoutEtcdSettings(childEnvironment())
     const child = spawn(command, args, {stdio: ['ignore', 'ignore', 'pipe'], detached: true, env})
     this.#child = child
     const ended = exited(child)

@@ -131,6 +131,17 @@ describe('a supervised etcd', () => {
     }
   })
 
+  test('cannot tell systemd that the node is ready', async () => {
+    const spec = await oneSpec()
+    vi.stubEnv('NOTIFY_SOCKET', join(directory, 'notify'))
+    try {
+      await supervise(spec).start()
+    } finally {
+      vi.unstubAllEnvs()
+    }
+    expect(readFileSync(`/proc/${etcdPid(spec)}/environ`, 'utf8')).not.toContain('NOTIFY_SOCKET')
+  })
+
   test('keeps its data over a stop and a start', async () => {
     const spec = await oneSpec()
     const first = supervise(spec)

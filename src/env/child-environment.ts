@@ -1,0 +1,10 @@
+/** What systemd says to the one process that it started: where to report, how often, and which sockets it has passed. */
+const ofSystemd = /^(?:NOTIFY_SOCKET$|WATCHDOG_|LISTEN_)/
+
+/**
+ * The variables for every process that this program starts. With systemd's, a child would speak for the whole service, as
+ * etcd does when it is ready.
+ */
+export function childEnvironment(environment: NodeJS.ProcessEnv = process.env): NodeJS.ProcessEnv {
+  return Object.fromEntries(Object.entries(environment).filter(([name]) => !ofSystemd.test(name)))
+}
