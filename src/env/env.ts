@@ -6,6 +6,7 @@ import type {Clock} from './clock.js'
 import type {Disk} from './disk.js'
 import type {Failpoints} from './failpoints.js'
 import type {Log} from './log.js'
+import type {MachineMemory} from './machine-memory.js'
 import type {Network} from './net/network.js'
 import type {Random} from './random.js'
 
@@ -13,6 +14,7 @@ export interface Env {
   readonly clock: Clock
   readonly random: Random
   readonly disk: Disk
+  readonly memory: MachineMemory
   readonly network: Network
   readonly log: Log
   readonly failpoints: Failpoints

@@ -1,18 +1,10 @@
-/**
- * Checks whether a node has room for more documents, in memory and on disk. A memory limit of its control group (cgroup
- * v2) counts as the total memory.
- */
-import {totalmem} from 'node:os'
+/** Checks whether a node has room for more documents, in memory and on disk. */
 import type {Config} from '../config/config.js'
+import type {Room} from '../env/control-groups.js'
 import type {Disk} from '../env/disk.js'
 import type {Env} from '../env/env.js'
 import type {Log} from '../env/log.js'
 import {CodedError} from '../errors/coded-error.js'
-
-export interface Room {
-  readonly total: number
-  readonly free: number
-}
 
 /** `rate` is the share of each resource that may be in use. */
 export function isExhausted(rooms: readonly Room[], rate: number): boolean {
@@ -21,11 +13,12 @@ export function isExhausted(rooms: readonly Room[], rate: number): boolean {
 
 /** Whether memory, or the disk of `directory`, is exhausted. */
 export async function isOutOfResources({env, config}: Limits, directory: string): Promise<boolean> {
-  return isExhausted([memoryRoom(), await diskRoom(env.disk, directory)], config.global.resource_limit_rate)
+  const rooms = await Promise.all([env.memory.room(), diskRoom(env.disk, directory)])
+  return isExhausted(rooms, config.global.resource_limit_rate)
 }
 
 interface Limits {
-  readonly env: {readonly disk: Disk}
+  readonly env: Pick<Env, 'disk' | 'memory'>
   readonly config: {readonly global: Pick<Config['global'], 'resource_limit_rate'>}
 }
 
@@ -108,15 +101,6 @@ export class WriteRoom {
   /** Rejects the waiting writes. */
   close(): void {
     this.#closing.abort(new CodedError('PARTITION_IS_CLOSED', `${this.parts.directory} is closed`, {retryable: true}))
-  }
-}
-
-/** Returns the memory that the process may use: that of the machine, or less if a control group limits it. */
-export function memoryRoom(): Room {
-  const limit = process.constrainedMemory()
-  return {
-    total: limit > 0 ? Math.min(limit, totalmem()) : totalmem(),
-    free: process.availableMemory(),
   }
 }
 

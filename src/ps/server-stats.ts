@@ -1,5 +1,5 @@
 /** The machine's resources as `GET /cluster/stats` returns them: memory, disks, processors, network. */
-import {cpus, freemem, totalmem} from 'node:os'
+import {cpus} from 'node:os'
 import type {ServerStats} from '../entity/report.js'
 import type {Env} from '../env/env.js'
 
@@ -27,14 +27,14 @@ export class MachineStats {
 
   /** Percentages and rates cover the time since the previous call; the first call returns zero. */
   async read(ip: string): Promise<ServerStats> {
-    const memory = await this.#memory()
+    const [memory, {SwapTotal = 0, SwapFree = 0}] = await Promise.all([this.env.memory.room(), this.#memoryInfo()])
     const gauge = process.memoryUsage()
     return {
       status: 200,
       ip,
       labels: [],
-      mem: usage(memory.MemTotal ?? totalmem(), memory.MemAvailable ?? freemem()),
-      swap: usage(memory.SwapTotal ?? 0, memory.SwapFree ?? 0),
+      mem: usage(memory.total, memory.free),
+      swap: usage(SwapTotal, SwapFree),
       fs: {...(await this.#disks()), paths: this.directories},
       cpu: {total_in_bytes: cpus().length, ...(await this.#processors())},
       net: await this.#network(),
@@ -49,7 +49,7 @@ export class MachineStats {
     }
   }
 
-  async #memory(): Promise<Partial<Record<string, number>>> {
+  async #memoryInfo(): Promise<Partial<Record<string, number>>> {
     const lines = (await this.#text('/proc/meminfo')).matchAll(/^(\w+):\s+(\d+) kB$/gm)
     return Object.fromEntries([...lines].map(([, name, kib]) => [name, Number(kib) * 1024]))
   }

@@ -1,9 +1,9 @@
 /** Refuses a request whose body would take the process beyond its share of the machine's memory, or of its own heap. */
-import {totalmem} from 'node:os'
 import {getHeapStatistics} from 'node:v8'
 import {defaultMemoryLimit} from '../entity/cluster-config.js'
 import {isObject} from '../entity/json.js'
 import type {Clock} from '../env/clock.js'
+import type {MachineMemory} from '../env/machine-memory.js'
 import type {LiveView} from '../meta/live-view.js'
 import {overLimit} from './refusal.js'
 
@@ -18,13 +18,16 @@ export interface Memory {
 /** How long a sample is used: reading the memory usage costs more than a small request. */
 const sampleMs = 200
 
-export const processMemory: Memory = {
-  totalBytes: Math.min(totalmem(), process.constrainedMemory() || Number.POSITIVE_INFINITY),
-  usedBytes: () => process.memoryUsage.rss(),
-  usedHeapShare: () => {
-    const {used_heap_size: used, heap_size_limit: limit} = getHeapStatistics()
-    return used / limit
-  },
+/** Only the router's own use counts: it must go on with reads and deletes when a server beside it has filled the memory. */
+export function processMemory(machine: MachineMemory): Memory {
+  return {
+    totalBytes: machine.totalBytes(),
+    usedBytes: () => machine.ownBytes(),
+    usedHeapShare: () => {
+      const {used_heap_size: used, heap_size_limit: limit} = getHeapStatistics()
+      return used / limit
+    },
+  }
 }
 
 export class MemoryGuard {
@@ -35,7 +38,7 @@ export class MemoryGuard {
   constructor(
     private readonly view: LiveView,
     private readonly clock: Clock,
-    private readonly memory: Memory = processMemory,
+    private readonly memory: Memory,
   ) {}
 
   /** Throws a Refusal. */

@@ -10,7 +10,7 @@ import {type LogFigures, releaseIndex} from '../../src/ps/log-release.js'
 import {isSameServer} from '../../src/ps/own-record.js'
 import {assertPortsFree} from '../../src/ps/ports.js'
 import {replicaStates} from '../../src/ps/replica-report.js'
-import {isExhausted} from '../../src/ps/resources.js'
+import {isExhausted, isOutOfResources} from '../../src/ps/resources.js'
 import {MachineStats, ticks, traffic} from '../../src/ps/server-stats.js'
 import {membershipOf} from '../../src/raft/membership.js'
 import type {RaftReport} from '../../src/raft/status.js'
@@ -229,6 +229,15 @@ describe('statistics of the machine', () => {
     const space = async (path: string) => ({totalBytes: 100, freeBytes: freeBytes--, device: path === '/c' ? 2 : 1})
     const stats = new MachineStats({...testEnv, disk: {...testEnv.disk, space}}, ['/a', '/b', '/c'])
     expect((await stats.read('10.0.0.1')).fs.total_in_bytes).toBe(200)
+  })
+
+  it('show the memory by which writes are refused', async () => {
+    const memory = {...testEnv.memory, room: async () => ({total: 1_000, free: 250})}
+    const disk = {...testEnv.disk, space: async () => ({totalBytes: 100, freeBytes: 100})}
+    const env = {...testEnv, memory, disk}
+    expect((await new MachineStats(env, ['/']).read('')).mem).toMatchObject({total_in_bytes: 1_000, used_percent: 75})
+    const isRefused = (rate: number) => isOutOfResources({env, config: {global: {resource_limit_rate: rate}}}, '/')
+    expect([await isRefused(0.75), await isRefused(0.76)]).toEqual([true, false])
   })
 
   it('include its memory and its disks', async () => {

@@ -2,7 +2,7 @@
  * Disables real clocks, timers, randomness, threads and disks for every module that is imported after this one. A run
  * that used them could not be repeated, so code that does not use `Env` instead gets an error with a stack.
  *
- * What only describes the machine (cores, memory) has fixed values. `scrypt`, which needs threads, is replaced by a
+ * The number of cores is fixed. `scrypt`, which needs threads, is replaced by a
  * cheaper synchronous function.
  */
 import crypto from 'node:crypto'
@@ -17,8 +17,6 @@ export const real = {
   setImmediate: globalThis.setImmediate,
   nowMs: performance.now.bind(performance),
 }
-
-const memoryBytes = 16 * 1024 ** 3
 
 function forbidden(name: string): () => never {
   return () => {
@@ -68,8 +66,6 @@ Object.assign(crypto, {
     queueMicrotask(() => done(null, key))
   },
 })
-Object.assign(os, {availableParallelism: () => 4, totalmem: () => memoryBytes, freemem: () => memoryBytes / 2})
-Object.assign(process, {availableMemory: () => memoryBytes / 2, constrainedMemory: () => 0})
-Object.assign(process.memoryUsage, {rss: () => memoryBytes / 2})
+Object.assign(os, {availableParallelism: () => 4})
 
 syncBuiltinESMExports()

@@ -14,6 +14,13 @@ import type {Prng} from './prng.js'
 import {Process} from './process.js'
 import type {World} from './world.js'
 
+const memoryBytes = 16 * 1024 ** 3
+const memory: Env['memory'] = {
+  totalBytes: () => memoryBytes,
+  room: async () => ({total: memoryBytes, free: memoryBytes / 2}),
+  ownBytes: () => memoryBytes / 2,
+}
+
 export interface HostSettings {
   readonly place: PlaceName
   readonly ip: string
@@ -81,6 +88,7 @@ export class SimHost implements NetworkHost {
       clock: this.clock.of(process),
       random: this.#random.fork(`run/${this.#runs}`),
       disk: this.disk.of(process),
+      memory,
       network: this.network.of(process, this.ip),
       log: this.#log(process, {}),
       failpoints: this.failpoints,
