@@ -18,7 +18,7 @@ import {type NodeId, nodeId, type PartitionId} from '../entity/ids.js'
 import type {Partition} from '../entity/partition.js'
 import type {RequestContext, TracedCall} from '../entity/request.js'
 import type {Server} from '../entity/server.js'
-import type {Space} from '../entity/space.js'
+import {identityOf, type Space} from '../entity/space.js'
 import type {Env} from '../env/env.js'
 import {threadShare} from '../env/thread-share.js'
 import {CodedError, toCodedError} from '../errors/coded-error.js'
@@ -90,7 +90,7 @@ export class Scatter {
     let wasServerLost = false
     for (const server of servers) {
       try {
-        const answer = this.#ask(server, partition, method, request, context)
+        const answer = this.#ask(server, space, partition, method, request, context)
         return await (server === servers.at(-1) ? answer : this.#waiting.wait(server.name, answer))
       } catch (thrown) {
         last = toCodedError(thrown)
@@ -118,7 +118,7 @@ export class Scatter {
     for (;;) {
       const server = hint ?? (await this.#leader(space, partition, refused, context))
       try {
-        return await this.#ask(server, partition, method, request, context)
+        return await this.#ask(server, space, partition, method, request, context)
       } catch (thrown) {
         const error = toCodedError(thrown)
         if (isReplaced(error)) throw error
@@ -143,7 +143,7 @@ export class Scatter {
     const ask = async (node: NodeId) => {
       const server = this.parts.view.servers.get(node)
       if (server === undefined) throw noServer(partition)
-      return this.#ask(server, partition, method, request, context)
+      return this.#ask(server, space, partition, method, request, context)
     }
     return Promise.all(
       replicas.map((node) =>
@@ -209,13 +209,14 @@ export class Scatter {
 
   async #ask<M extends PsMethod>(
     server: Server,
+    space: Space,
     partition: PartitionId,
     method: M,
     request: Call<M>,
     context: RequestContext,
   ): Promise<PsResponse<M>> {
     const {watermark} = this.parts
-    const wire = request(partition, watermark?.of(partition) ?? 0)
+    const wire = {owner: identityOf(space), ...request(partition, watermark?.of(partition) ?? 0)}
     const thread = threadShare(this.parts.env.clock)
     const isRead = 'projection' in wire
     const isLarge = isRead && isLargeRead(wire as ReadSize)
