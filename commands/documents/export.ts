@@ -47,6 +47,7 @@ export default class DocumentsExport extends DocumentsCommand<typeof DocumentsEx
     const total = filters === null ? schema.documents : null
     const options = {
       ...{path, vectorsPath, filters, fields, resume, format: format as FileFormat | null},
+      guardsFormulas: !this.globals['no-formula-guard'],
       startsAgain: (this.globals.force ?? []).includes('unfinished'),
       onProgress: (documents: number) =>
         line.show({

@@ -2,7 +2,8 @@ import {setFlagsFromString} from 'node:v8'
 import {creationFor} from '../../src/admin/documents/create-for-file.js'
 import {type DocumentSchema, documentSchema} from '../../src/admin/documents/document-schema.js'
 import {type ImportOptions, previewFile} from '../../src/admin/documents/file-documents.js'
-import {forgetImport, type ImportRow, importFile} from '../../src/admin/documents/import-file.js'
+import {importFile} from '../../src/admin/documents/import-file.js'
+import {type ImportedFile, importTotals} from '../../src/admin/documents/import-totals.js'
 import {type OpenedFile, openFile} from '../../src/admin/documents/opened-file.js'
 import {routerCalls, routerUrls} from '../../src/admin/documents/router-calls.js'
 import {requestPlan, sendRequests} from '../../src/admin/entities/master-request.js'
@@ -19,7 +20,7 @@ import {boolean, string as text} from '../../src/cli/parameters/flags.js'
 import type {PresentOptions} from '../../src/cli/present.js'
 import {type Result, shown} from '../../src/cli/view.js'
 import {translatorFor} from '../../src/cli/words/language.js'
-import {sentence, type Text} from '../../src/entity/sentence.js'
+import {sentence} from '../../src/entity/sentence.js'
 import {shellWord} from '../../src/entity/shell-word.js'
 import {CodedError} from '../../src/errors/coded-error.js'
 import {type FileFormat, fileFormats} from '../../src/formats/row-source.js'
@@ -88,11 +89,10 @@ A row that cannot be written does not stop the others: it is reported, and kept 
     const given = this.#options()
     const routers = await routerUrls(this.session)
     const calls = await routerCalls(this.session, routers)
-    const rows: ImportRow[] = []
-    const warnings: Text[] = []
+    const imported: ImportedFile[] = []
     for (const [index, path] of files.entries()) {
       const {limit} = this.globals
-      const rowsMax = limit === undefined ? null : limit - rows.reduce((sum, row) => sum + row.rows, 0)
+      const rowsMax = limit === undefined ? null : limit - imported.reduce((sum, {rows}) => sum + rows, 0)
       if (rowsMax === 0 && index > 0) break
       const options = {...given, rowsMax}
       const file = await openFile(this.env, path, options.reading, process.stdin)
@@ -114,16 +114,16 @@ A row that cannot be written does not stop the others: it is reported, and kept 
         // refuses a read-only context, and is null on a dry run
         if ((await this.session.writer()) === null) return await this.#preview(file, schema, options)
         const work = () => importFile(this.session, {file, schema, options, watcher, routers, isFirst: index === 0})
-        const row = await (this.typedFlags.has('timeout') ? work() : this.session.onItsOwnTime(work))
-        rows.push(row)
-        if (row.refusedFile !== null)
-          warnings.push(sentence`${row.refused} rows of ${row.file} were refused; they are in ${row.refusedFile}`)
+        imported.push(await (this.typedFlags.has('timeout') ? work() : this.session.onItsOwnTime(work)))
       } finally {
         await file.close()
       }
     }
-    for (const {file} of rows) await forgetImport(this.session, routers, file, into)
-    return shown({rows, source: null, warnings}, importView)
+    const totals = await importTotals(this.env.disk, imported)
+    const replaced = totals.rows.reduce((sum, row) => sum + row.replaced, 0)
+    if (replaced === 0) return shown(totals, importView)
+    const footnote = sentence`${replaced} rows were replaced by a later row with the same id; if each row is a document of its own, name another column with --map id=COLUMN`
+    return {...shown(totals, importView), footnote}
   }
 
   /** An import that was interrupted may have created the space already. */
@@ -164,6 +164,7 @@ A row that cannot be written does not stop the others: it is reported, and kept 
         encoding: encoding ?? null,
         delimiter: delimiter === undefined ? null : delimiter.replace(/^(?:\\t|tab)$/, '\t'),
         names: names ?? null,
+        hasFormulaGuard: !this.globals['no-formula-guard'],
       },
       map: new Map(map.map(fieldAndColumn)),
       skip,

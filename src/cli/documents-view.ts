@@ -1,6 +1,6 @@
 import type {WrittenDocument} from '../admin/documents/change-documents.js'
 import type {ExportRow} from '../admin/documents/export-file.js'
-import type {ImportRow} from '../admin/documents/import-file.js'
+import type {ImportRow} from '../admin/documents/import-totals.js'
 import type {ExplainedSearch} from '../admin/documents/read-documents.js'
 import {isObject} from '../entity/json.js'
 import type {OutputFormat} from './global-flags.js'
@@ -43,6 +43,7 @@ export const importView: View<ImportRow> = {
   columns: {
     ...fieldColumns('file', 'rows', 'written'),
     refused: {get: ({refused}) => refused, tone: ({refused}) => (refused > 0 ? 'uncertain' : null)},
+    replaced: {get: ({replaced}) => replaced, tone: ({replaced}) => (replaced > 0 ? 'uncertain' : null)},
     seconds: {get: ({seconds}) => seconds},
     per_second: {get: ({perSecond}) => perSecond},
     refused_file: {get: ({refusedFile}) => refusedFile, wide: true},
@@ -64,6 +65,10 @@ export const writtenView: View<WrittenDocument> = {
   columns: {
     id: {get: ({id}) => id},
     error: {get: ({error}) => error, tone: ({error}) => (error === null ? null : 'bad')},
+    replaced: {
+      get: ({replaced}) => (replaced ? 'by a later one' : null),
+      tone: ({replaced}) => (replaced ? 'uncertain' : null),
+    },
   },
 }
 

@@ -134,6 +134,10 @@ export const globalFlags = {
   limit: integer({...output, min: 0, helpValue: 'N', description: 'maximum number of rows'}),
   'no-headers': boolean({...output, description: 'omit the header line'}),
   'no-truncate': boolean({...output, description: 'do not shorten texts to fit the terminal'}),
+  'no-formula-guard': boolean({
+    ...output,
+    description: "CSV and TSV: do not write or remove the ' that keeps a text such as =1+1 from being a formula",
+  }),
   watch: duration({
     ...output,
     char: 'w',

@@ -20,6 +20,8 @@ export interface PresentOptions {
   readonly limit: number | null
   readonly headers: boolean
   readonly truncate: boolean
+  /** See `RenderOptions`. */
+  readonly guardsFormulas?: boolean
   readonly color: 'auto' | 'always' | 'never'
   /** Whether the source of the rows is named below them. */
   readonly hasSource: boolean
@@ -74,9 +76,10 @@ export function chosenRows<Row>(
   return {rows: limited, hidden: sorted.length - limited.length}
 }
 
-function renderOptions({path, columns, headers, truncate, color}: PresentOptions): Omit<RenderOptions, 'format'> {
+function renderOptions(options: PresentOptions): Omit<RenderOptions, 'format'> {
+  const {path, columns, headers, truncate, color, guardsFormulas = true} = options
   const width = truncate ? terminalWidth() : null
-  return {path, columns, headers, colors: hasColors(process.stdout, color), width}
+  return {path, columns, headers, guardsFormulas, colors: hasColors(process.stdout, color), width}
 }
 
 /** JSON and YAML have the warnings in themselves. */

@@ -3,6 +3,7 @@
  * the text. Pure, except that it loads libraries when they are needed.
  */
 
+import {guarded} from '../formats/formula-guard.js'
 import type {AlignedTextOptions, Cell} from './aligned-text.js'
 import type {OutputFormat} from './global-flags.js'
 import {jsonText} from './json-text.js'
@@ -16,6 +17,8 @@ export interface RenderOptions extends AlignedTextOptions {
   readonly columns: readonly string[] | null
   /** Whether the output is a terminal, which would execute control characters. */
   readonly isTerminal?: boolean
+  /** Whether CSV and TSV keep texts from being formulas in a spreadsheet; true by default. */
+  readonly guardsFormulas?: boolean
 }
 
 export async function render<Row>(rows: readonly Row[], view: View<Row>, options: RenderOptions): Promise<string> {
@@ -65,8 +68,16 @@ function delimited<Row>(
   line: (texts: readonly string[]) => string,
 ): string {
   const columns = chosenColumns(rows, view, options)
-  const header = options.headers ? [line(columns.map(([name]) => name.toUpperCase()))] : []
-  return lines([...header, ...rows.map((row) => line(columns.map(([, column]) => cellText(column.get(row), ''))))])
+  const cell = (value: unknown) => {
+    const text = cellText(value, '')
+    return options.guardsFormulas === false || isNumeric(value) ? text : guarded(text)
+  }
+  const header = options.headers ? [line(columns.map(([name]) => cell(name.toUpperCase())))] : []
+  return lines([...header, ...rows.map((row) => line(columns.map(([, column]) => cell(column.get(row)))))])
+}
+
+function isNumeric(value: unknown): boolean {
+  return Array.isArray(value) ? value.every(isNumeric) : typeof value === 'number' || typeof value === 'bigint'
 }
 
 export function cellText(value: unknown, nothing: string): string {

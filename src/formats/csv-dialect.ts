@@ -5,12 +5,15 @@
 import papa from 'papaparse'
 import {sentence} from '../entity/sentence.js'
 import {CodedError} from '../errors/coded-error.js'
+import {unguarded} from './formula-guard.js'
 
 export interface CsvDialect {
   readonly delimiter: string
-  readonly newline: '\r\n' | '\n' | '\r'
+  /** CR LF is read as LF. */
+  readonly newline: '\n' | '\r'
   /** Whether spaces behind a separator are not part of the cell. */
   readonly isPadded: boolean
+  readonly hasFormulaGuard: boolean
   /** Rows up to and including the header. */
   readonly rowsAbove: number
   /** Empty for a column without a name. */
@@ -21,6 +24,7 @@ export interface DialectWishes {
   readonly path: string
   readonly delimiter: string | null
   readonly names: readonly string[] | null
+  readonly hasFormulaGuard: boolean
 }
 
 /** In this order of preference. */
@@ -29,13 +33,15 @@ const rowsMax = 200
 const paddingSampleMax = 64 * 1024
 
 /** `sample` is the beginning of the file. Errors: USAGE if it has no rows. */
-export function csvDialect(sample: string, {path, delimiter: wanted, names}: DialectWishes): CsvDialect {
-  const newline = newlineOf(sample)
+export function csvDialect(beginning: string, wishes: DialectWishes): CsvDialect {
+  const {path, delimiter: wanted, names, hasFormulaGuard} = wishes
+  const newline = newlineOf(beginning)
+  const sample = beginning.replaceAll('\r\n', newline)
   // Excel writes and reads this line.
-  const [, declared] = /^"?sep=(.)"?\r?\n/.exec(sample) ?? []
+  const [, declared] = /^"?sep=(.)"?\n/.exec(sample) ?? []
   const delimiter = wanted ?? declared ?? withSpace(bestDelimiter(sample, newline), sample, newline)
   const isPadded = hasPadding(sample, delimiter, newline)
-  const layout = {delimiter, newline, isPadded}
+  const layout = {delimiter, newline, isPadded, hasFormulaGuard}
   const rows = rowsOf(isPadded ? withoutPadding(sample, delimiter) : sample, delimiter, newline)
   const width = usualWidth(rows)
   if (width === 0) throw new CodedError('USAGE', sentence`${path} has no rows`)
@@ -44,13 +50,15 @@ export function csvDialect(sample: string, {path, delimiter: wanted, names}: Dia
     throw new CodedError('USAGE', sentence`--names has ${names.length} names, and ${path} has ${width} columns`)
   }
   const header = rows.findIndex((row) => row.length >= width && filled(row) * 2 > width)
-  return {...layout, rowsAbove: header + 1, columns: distinct(rows[header] ?? [])}
+  const cells = rows[header] ?? []
+  return {...layout, rowsAbove: header + 1, columns: distinct(hasFormulaGuard ? cells.map(unguarded) : cells)}
 }
 
-function newlineOf(sample: string): CsvDialect['newline'] {
-  if (!sample.includes('\n')) return sample.includes('\r') ? '\r' : '\n'
-  const [all, long] = [sample.split('\n').length - 1, sample.split('\r\n').length - 1]
-  return long * 2 > all ? '\r\n' : '\n'
+/** Line ends within quotes belong to their cells, and tell nothing about the file. */
+function newlineOf(text: string): CsvDialect['newline'] {
+  const bare = text.replace(/"[^"]*"/g, '""')
+  const sample = /[\r\n]/.test(bare) ? bare : text
+  return sample.includes('\r') && !sample.includes('\n') ? '\r' : '\n'
 }
 
 /** The one with which most rows have the same number of cells. */
@@ -92,6 +100,13 @@ export function withoutPadding(text: string, delimiter: string): string {
   return text.replace(cellStarts(delimiter), '$1$3')
 }
 
+/** `text` begins with a row. The lines of one file may end in both ways; a CR LF inside quotes stays. */
+export function withLineFeeds(text: string, delimiter: string): string {
+  if (!text.includes('\r\n')) return text
+  const quotedCell = `((?:${literal(delimiter)}|^|(?<=\\n))"[^"]*(?:""[^"]*)*"?)`
+  return text.replace(new RegExp(`${quotedCell}|\\r(?=\\n)`, 'g'), '$1')
+}
+
 /** Stands for a cell `""`, which the library does not tell from an empty one. No decoded text has half a character. */
 export const emptyText = '\ud800'
 
@@ -106,8 +121,11 @@ export function withEmptyTexts(text: string, delimiter: string): string {
 
 /** Matches what stands before a cell, the spaces behind that, and the cell itself if it is in quotes. */
 function cellStarts(delimiter: string): RegExp {
-  const literal = delimiter.replace(/[$()*+.?[\\\]^{|}]/g, '\\$&')
-  return new RegExp(`(${literal}|[\\r\\n]|^)( *)("[^"]*(?:""[^"]*)*"?)?`, 'g')
+  return new RegExp(`(${literal(delimiter)}|[\\r\\n]|^)( *)("[^"]*(?:""[^"]*)*"?)?`, 'g')
+}
+
+function literal(text: string): string {
+  return text.replace(/[$()*+.?[\\\]^{|}]/g, '\\$&')
 }
 
 function rowsOf(sample: string, delimiter: string, newline: CsvDialect['newline']): string[][] {

@@ -10,8 +10,10 @@ import {
   type DialectWishes,
   emptyText,
   withEmptyTexts,
+  withLineFeeds,
   withoutPadding,
 } from './csv-dialect.js'
+import {unguarded} from './formula-guard.js'
 import type {Row} from './row-source.js'
 
 /** No row is longer. Beyond that, a quote was opened and never closed. */
@@ -45,7 +47,10 @@ async function* pieces(
 ): AsyncGenerator<readonly Row[]> {
   const reader = new PieceReader(dialect)
   const {delimiter, newline, isPadded} = dialect
-  const prepared = (rows: string) => withEmptyTexts(isPadded ? withoutPadding(rows, delimiter) : rows, delimiter)
+  const prepared = (text: string) => {
+    const rows = isPadded ? withoutPadding(text, delimiter) : text
+    return withEmptyTexts(newline === '\n' ? withLineFeeds(rows, delimiter) : rows, delimiter)
+  }
   let pending = prepared(sample)
   for await (const more of text) {
     yield reader.read(pending, false)
@@ -120,12 +125,11 @@ class PieceReader {
   }
 
   #row(place: number, cells: readonly string[]): Row {
-    const {columns, newline} = this.dialect
-    const last = cells.at(-1) ?? ''
-    // a file whose lines end in different ways
-    const whole = newline === '\n' && last.endsWith('\r') ? [...cells.slice(0, -1), last.slice(0, -1)] : cells
-    const fault = widthFault(whole, columns.length)
-    const values = whole.map((cell) => (cell === emptyText ? '' : cell || undefined))
+    const {columns, hasFormulaGuard} = this.dialect
+    const fault = widthFault(cells, columns.length)
+    const values = cells.map((cell) =>
+      cell === emptyText ? '' : (hasFormulaGuard ? unguarded(cell) : cell) || undefined,
+    )
     return fault === null ? {place, cells: values} : {place, cells: values, fault}
   }
 }

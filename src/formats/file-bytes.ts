@@ -1,6 +1,7 @@
 /** The bytes of a file or of standard input, unpacked if they are gzipped. */
 import {Buffer} from 'node:buffer'
 import {Readable} from 'node:stream'
+import {finished} from 'node:stream/promises'
 import {createGunzip} from 'node:zlib'
 import {sentence, type Text} from '../entity/sentence.js'
 import type {Disk, DiskFile} from '../env/disk.js'
@@ -102,11 +103,23 @@ async function withHead(chunks: AsyncGenerator<Buffer>): Promise<{head: Buffer; 
 
 /** A file may have several gzip members one after the other. */
 async function* unpacked(chunks: AsyncIterable<Buffer>, path: string): AsyncGenerator<Buffer> {
-  const source = Readable.from(chunks, {objectMode: false})
+  let [position, dataEnd] = [0, 0]
+  const measured = async function* () {
+    for await (const chunk of chunks) {
+      const last = chunk.findLastIndex((byte) => byte !== 0)
+      if (last >= 0) dataEnd = position + last + 1
+      position += chunk.length
+      yield chunk
+    }
+  }
+  const source = Readable.from(measured(), {objectMode: false})
   const gunzip = createGunzip({chunkSize: chunkBytes})
   source.on('error', (error) => gunzip.destroy(error))
   try {
     for await (const chunk of source.pipe(gunzip) as AsyncIterable<Buffer>) yield chunk
+    // zlib takes a zero behind a member for padding, and ignores all that follows.
+    await finished(source.unpipe().resume())
+    if (dataEnd > gunzip.bytesWritten) throw new Error(`no gzip data at byte ${gunzip.bytesWritten}`)
   } catch (cause) {
     if (cause instanceof CodedError) throw cause
     throw new CodedError('USAGE', sentence`${path} is damaged or cut off: ${(cause as Error).message}`, {cause})

@@ -5,17 +5,30 @@ import {stringifyJson} from '../entity/json.js'
 import {sentence} from '../entity/sentence.js'
 import {CodedError} from '../errors/coded-error.js'
 import type {EncodedColumn, EncodedDocument, FileEncoder} from './encoder.js'
+import {guarded} from './formula-guard.js'
 import {formatNamed} from './open-rows.js'
 import type {FileFormat} from './row-source.js'
 
+export interface EncodedFile {
+  readonly path: string
+  /** Null if the name tells. */
+  readonly format: FileFormat | null
+  /** Whether CSV and TSV keep texts from being formulas in a spreadsheet. */
+  readonly guardsFormulas: boolean
+}
+
+export function hasFormulaGuard({path, format, guardsFormulas}: EncodedFile): boolean {
+  return guardsFormulas && ['csv', 'tsv'].includes(format ?? formatNamed(path) ?? '')
+}
+
 /** `state` is that of an interrupted export. Errors: USAGE. */
 export async function fileEncoder(
-  {path, format: named}: {readonly path: string; readonly format: FileFormat | null},
+  {path, format: named, guardsFormulas}: EncodedFile,
   columns: readonly EncodedColumn[],
   state: Buffer | null,
 ): Promise<FileEncoder> {
   const format = named ?? formatNamed(path) ?? 'jsonl'
-  const encoder = await encoderOf(format, columns, state)
+  const encoder = await encoderOf(format, columns, state, guardsFormulas)
   return path.endsWith('.gz') ? new PackedEncoder(encoder) : encoder
 }
 
@@ -23,6 +36,7 @@ async function encoderOf(
   format: FileFormat,
   columns: readonly EncodedColumn[],
   state: Buffer | null,
+  guardsFormulas: boolean,
 ): Promise<FileEncoder> {
   switch (format) {
     case 'jsonl':
@@ -41,7 +55,9 @@ async function encoderOf(
     case 'csv':
     case 'tsv': {
       const sign = format === 'csv' ? ',' : '\t'
-      const line = (values: readonly unknown[]) => `${values.map((value) => cellOf(value, sign)).join(sign)}\n`
+      const cell = (value: unknown) =>
+        cellOf(guardsFormulas && typeof value === 'string' ? guarded(value) : value, sign)
+      const line = (values: readonly unknown[]) => `${values.map(cell).join(sign)}\n`
       const document = (each: EncodedDocument) => line(columns.map(({name}) => each[name]))
       return new TextEncoding({begin: line(columns.map(({name}) => name)), document, end: ''})
     }

@@ -69,6 +69,7 @@ export function npyRows(file: FileBytes, {type, rows, width, start}: NpyHeader):
         found.push({place: place++, cells: [vectorAt(all, at, width, type)]})
       }
       pending = all.subarray(at)
+      if (place > rows && pending.length > 0) throw overlong(file.path, rows)
       yield found
     }
     if (place <= rows) throw cutOff(file.path, place - 1, rows)
@@ -86,7 +87,8 @@ export function npyColumns(
 ): MatrixRows & Pick<RowSource, 'close'> {
   const step = Math.min(blockMax.rows, Math.ceil(blockMax.bytes / (width * type.bytes)))
   const vectors = async function* () {
-    if ((await file.size()) < start + rows * width * type.bytes) throw cutOff(path, 0, rows)
+    const surplus = (await file.size()) - (start + rows * width * type.bytes)
+    if (surplus !== 0) throw surplus < 0 ? cutOff(path, 0, rows) : overlong(path, rows)
     for (let first = 0; first < rows; first += step) {
       const block = Array.from({length: Math.min(step, rows - first)}, () => new type.array(width))
       const part = Buffer.allocUnsafe(block.length * type.bytes)
@@ -140,6 +142,12 @@ function cutOff(path: string, whole: number, rows: number | null): CodedError {
   return rows === null
     ? new CodedError('USAGE', sentence`${path} is cut off after ${whole} vectors`)
     : new CodedError('USAGE', sentence`${path} is cut off after ${whole} of ${rows} vectors`)
+}
+
+function overlong(path: string, rows: number): CodedError {
+  return new CodedError('USAGE', sentence`${path} has more data than the ${rows} vectors that its header names`, {
+    hint: sentence`if several arrays were saved to it, join them with numpy.concatenate and save that`,
+  })
 }
 
 /** An array with one dimension is one vector. Errors: USAGE. */

@@ -47,12 +47,12 @@ async function rowsOf(
     case 'csv':
     case 'tsv': {
       const delimiter = options.delimiter ?? (format === 'tsv' ? '\t' : null)
-      return {format, bytes, close, hasLines: true, ...(await csvRows(text(), {path, delimiter, names: options.names}))}
+      return {format, bytes, close, hasLines: true, ...(await csvRows(text(), {...options, path, delimiter}))}
     }
     case 'json':
       return {format, bytes, close, hasLines: true, ...jsonListRows(text(), path)}
     case 'jsonl':
-      return {format, bytes, close, hasLines: true, ...jsonLineRows(text())}
+      return {format, bytes, close, hasLines: true, ...jsonLineRows(text(), path)}
     case 'npy': {
       const header = npyHeader(file)
       if (!header.isByColumns) return {format, bytes, close, hasLines: false, ...npyRows(file, header)}

@@ -5,6 +5,7 @@ import type {SchemaElement} from 'hyparquet'
 import {ByteWriter, ParquetWriter} from 'hyparquet-writer'
 import {parseDate} from '../entity/date.js'
 import type {EncodedColumn, FileEncoder} from './encoder.js'
+import {addChecksums} from './parquet-checksums.js'
 
 type Written = Pick<ParquetWriter, 'row_groups' | 'num_rows' | 'pendingIndexes'> & {readonly offset: number}
 
@@ -42,6 +43,7 @@ export class ParquetEncoder implements FileEncoder {
       data: documents.map((document) => storedValue(document[name], type)),
     }))
     await this.#writer.write({columnData, rowGroupSize: documents.length})
+    addChecksums(this.#bytes, this.#writer)
     return this.#taken()
   }
 

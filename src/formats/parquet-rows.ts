@@ -3,12 +3,23 @@
  * an index of its pages.
  */
 import {isUtf8} from 'node:buffer'
-import type {AsyncBuffer, FileMetaData} from 'hyparquet'
+import {
+  type AsyncBuffer,
+  type Compressors,
+  type FileMetaData,
+  parquetMetadataAsync,
+  parquetRead,
+  parquetSchema,
+} from 'hyparquet'
+import {compressors as unpackers} from 'hyparquet-compressors'
 import {renderDate} from '../entity/date.js'
+import {parseJson} from '../entity/json.js'
 import {sentence} from '../entity/sentence.js'
 import type {Disk, DiskFile} from '../env/disk.js'
 import {CodedError} from '../errors/coded-error.js'
 import {openForReading} from './file-bytes.js'
+import {damagedColumn} from './parquet-checksums.js'
+import {decimalColumns, withDecimals} from './parquet-decimals.js'
 import type {Row, RowSource} from './row-source.js'
 
 /** Rows that are unpacked at a time if the file has an index of its pages. */
@@ -24,7 +35,6 @@ export interface ParquetRows {
 
 /** `bytes.read` follows the rows. Errors: USAGE. */
 export async function parquetRows(disk: Disk, path: string, bytes: RowSource['bytes']): Promise<ParquetRows> {
-  const {parquetMetadataAsync, parquetSchema} = await import('hyparquet')
   const file = await openForReading(disk, path)
   try {
     const buffer = bufferOf(file, await file.size())
@@ -47,14 +57,24 @@ interface Opened {
   readonly bytes: RowSource['bytes']
 }
 
-async function* pieces({path, buffer, metadata, columns, bytes}: Opened): AsyncGenerator<readonly Row[]> {
-  const [{parquetRead}, {compressors}] = await Promise.all([import('hyparquet'), import('hyparquet-compressors')])
+async function* pieces({path, buffer, metadata: stored, columns, bytes}: Opened): AsyncGenerator<readonly Row[]> {
+  const {metadata, scales} = decimalColumns(stored)
   const rowsOfFile = Number(metadata.num_rows)
   let groupStart = 0
   for (const group of metadata.row_groups) {
     const groupEnd = groupStart + Number(group.num_rows)
     const hasPageIndex = group.columns.every((column) => column.offset_index_offset !== undefined)
     if (!hasPageIndex && group.total_byte_size > groupBytesMax) throw tooLarge(path, group.total_byte_size)
+    const column = await damagedColumn(buffer, group).catch((cause: unknown) => {
+      throw damaged(path, cause)
+    })
+    if (column !== null) {
+      throw new CodedError(
+        'USAGE',
+        sentence`${path} is damaged: a checksum of column ${column} is wrong in rows ${groupStart + 1} to ${groupEnd}`,
+        {hint: sentence`copy or write the file again`},
+      )
+    }
     const step = hasPageIndex ? rowsAtOnce : groupEnd - groupStart
     for (let rowStart = groupStart; rowStart < groupEnd; rowStart += step) {
       const rowEnd = Math.min(rowStart + step, groupEnd)
@@ -65,15 +85,24 @@ async function* pieces({path, buffer, metadata, columns, bytes}: Opened): AsyncG
         throw damaged(path, cause)
       })
       bytes.read = Math.round(((bytes.total ?? 0) * rowEnd) / rowsOfFile)
-      yield found.map((cells, index) => rowOf(rowStart + index + 1, cells))
+      yield found.map((cells, index) => rowOf(rowStart + index + 1, cells, scales))
     }
     groupStart = groupEnd
   }
 }
 
+/** A page that has only nulls may have no bytes at all, which is not what a codec makes of nothing. */
+const compressors: Compressors = Object.fromEntries(
+  Object.entries(unpackers).map(([codec, unpack]) => [
+    codec,
+    (input: Uint8Array, length: number) => (length === 0 ? new Uint8Array() : unpack(input, length)),
+  ]),
+)
+
 /** Dates become text with all their digits. The library's own would be rounded to milliseconds. */
 const parsers = {
   stringFromBytes: (bytes: Uint8Array | undefined) => bytes && exactText(bytes),
+  jsonFromBytes: (bytes: Uint8Array | undefined) => bytes && parseJson(utf8.decode(bytes)),
   timestampFromMilliseconds: (millis: bigint) => renderDate(millis * 1_000_000n),
   timestampFromMicroseconds: (micros: bigint) => renderDate(micros * 1_000n),
   timestampFromNanoseconds: (nanos: bigint) => renderDate(nanos),
@@ -93,10 +122,14 @@ function exactText(bytes: Uint8Array): string | InvalidText {
   return text.includes('\ufffd') && !isUtf8(bytes) ? new InvalidText(text) : text
 }
 
-function rowOf(place: number, read: readonly unknown[]): Row {
+function rowOf(place: number, read: readonly unknown[], scales: readonly (number | null)[]): Row {
   const isInvalid = (value: unknown) => value instanceof InvalidText
-  // The library reads a list that is null as undefined.
-  const cells = read.map((cell) => (isInvalid(cell) ? cell.shown : (cell ?? null)))
+  const cells = read.map((cell, at) => {
+    const scale = scales[at] ?? null
+    if (isInvalid(cell)) return cell.shown
+    // The library reads a list that is null as undefined.
+    return (scale === null ? cell : withDecimals(cell, scale)) ?? null
+  })
   const isWhole = !read.some((cell) => isInvalid(cell) || (Array.isArray(cell) && cell.some(isInvalid)))
   return isWhole ? {place, cells} : {place, cells, fault: sentence`it has a text that is not UTF-8`}
 }

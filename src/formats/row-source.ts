@@ -47,6 +47,14 @@ export interface ReadingOptions {
   readonly delimiter: string | null
   /** Names of the columns, for a CSV file without a header. */
   readonly names: readonly string[] | null
+  /** Whether an apostrophe before a formula in CSV is the guard of `formula-guard.ts`, and no part of the text. */
+  readonly hasFormulaGuard: boolean
 }
 
-export const plainReading: ReadingOptions = {format: null, encoding: null, delimiter: null, names: null}
+export const plainReading: ReadingOptions = {
+  format: null,
+  encoding: null,
+  delimiter: null,
+  names: null,
+  hasFormulaGuard: true,
+}

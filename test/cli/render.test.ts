@@ -4,6 +4,7 @@ import {describe, expect, test} from 'vitest'
 import {type RenderOptions, render} from '../../src/cli/render.js'
 import {filterRows, sortRows} from '../../src/cli/row-fields.js'
 import type {View} from '../../src/cli/view.js'
+import {unguarded} from '../../src/formats/formula-guard.js'
 import {property} from '../harness/property.js'
 
 interface Row {
@@ -219,12 +220,19 @@ describe('for any rows,', () => {
     },
   )
 
+  test.each(['csv', 'tsv'] as const)('%s keeps texts from being formulas, and leaves numbers', async (format) => {
+    const values = ['=1+1', '-2', ['@a'], -2, -3n, [-0.5]]
+    const formulas: View<unknown> = {name: String, columns: {'+a': {get: (row) => row}}}
+    expect(await render(values, formulas, {...plain, format})).toBe("'+A\n'=1+1\n'-2\n'@a\n-2\n-3\n-0.5\n")
+    expect(await render(values, formulas, {...plain, format, guardsFormulas: false})).not.toContain("'")
+  })
+
   property('the CSV output can be parsed', [someRows], async (some) => {
     const text = await render(some, view, {...plain, format: 'csv', columns: ['id', 'name', 'nodes'], headers: false})
     const read = text.slice(0, -1).split('\n').map(csvFields)
     expect(read.map(([id, , nodes]) => [id, nodes])).toEqual(some.map(({id, nodes}) => [String(id), nodes.join()]))
     for (const [at, {name}] of some.entries()) {
-      if (name !== null && !/\p{Cc}/u.test(name)) expect(read[at]?.[1]).toBe(name)
+      if (name !== null && !/\p{Cc}/u.test(name)) expect(unguarded(read[at]?.[1] ?? '')).toBe(name)
     }
   })
 

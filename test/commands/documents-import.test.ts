@@ -111,6 +111,74 @@ describe('into a space that exists', () => {
     )
   })
 
+  test('the last row with an id wins, and every row is counted once, across batches, files and an interruption', async () => {
+    const lines = Array.from({length: 3_000}, (_, at) => `{"id":"r${at % 700}","n":${at},"v":[1,2]}\n`)
+    await writeFile(path('r1.jsonl'), `${lines.join('')}{"id":"r0","n":"x"}\n{"id":"r1","t":"part"}\n`)
+    const command = [path('r1.jsonl'), path('r2.jsonl'), '--into', 'shop/items']
+    expect((await importing(...command)).code).toBe(3)
+    await writeFile(path('r2.jsonl'), '{"id":"r2","n":-1}\n{"id":"new","n":1}\n{"id":"new","n":2,"v":[1,2]}\n')
+    expect((await importing(...command, '--resume')).body.data).toMatchObject([
+      {rows: 3_002, written: 699, replaced: 2_302, refused: 1},
+      {rows: 3, written: 2, replaced: 0, refused: 1},
+    ])
+    expect(await documentsOf('items', ['r0', 'r1', 'r2', 'r699', 'new'])).toMatchObject([
+      {n: 2_800},
+      {n: 2_801, t: 'part'},
+      {n: -1},
+      {n: 2_799},
+      {n: 2},
+    ])
+  })
+
+  test('the tables of import and upsert show what was replaced', async () => {
+    await writeFile(path('twice.csv'), 'id,n,v\nt,1,"[1,2]"\nt,2,"[1,2]"\n')
+    const run = await runCli(words(path('twice.csv'), '--into', 'shop/items'))
+    expect(run).toEqual({
+      code: 0,
+      stdout: expect.stringMatching(/ROWS +WRITTEN +REFUSED +REPLACED .*\n\S+ +2 +1 +0 +1 /),
+      stderr: expect.stringContaining('1 rows were replaced by a later row with the same id'),
+    })
+    const documents = '[{"_id":"t","n":3},{"_id":"t","n":4}]'
+    const {body} = await runJson(['documents', 'upsert', 'shop/items', documents, '--conf', cluster.conf])
+    expect(body.data).toEqual([true, false].map((replaced) => ({id: 't', error: null, replaced})))
+  })
+
+  test('an id in two date ranges is two documents', async () => {
+    const fields = [
+      {name: 'day', type: 'date'},
+      {name: 'v', type: 'vector', dimension: 2, index: {type: 'FLAT'}},
+    ]
+    const ranges = [2024, 2025].map((year) => ({name: `y${year}`, value: `${year + 1}-01-01`}))
+    const partition_rule = {type: 'RANGE', field: 'day', ranges}
+    await cluster.ask('POST', '/dbs/shop/spaces', {
+      name: 'days',
+      partition_num: 1,
+      replica_num: 1,
+      fields,
+      partition_rule,
+    })
+    await writeFile(path('days.csv'), 'id,day,v\na,2024-01-01,1 2\na,2025-01-01,1 2\na,2025-02-01,1 2\n')
+    expect((await importing(path('days.csv'), '--into', 'shop/days')).body.data).toMatchObject([
+      {written: 2, replaced: 1},
+    ])
+    expect(await cluster.ask('GET', '/dbs/shop/spaces/days')).toMatchObject({doc_num: 2})
+  })
+
+  test('a file that turns out to be cut off says what was imported of it', async () => {
+    await writeFile(path('cut.json'), `[${'{"id":"cut","n":1,"v":[1,2]},\n'.repeat(10_000)}`)
+    const {code, body} = await importing(path('cut.json'), '--into', 'shop/items')
+    expect([code, body.error?.hint]).toEqual([
+      2,
+      expect.stringMatching(/^of the first 10000 rows, 10000 were imported and 0 refused/),
+    ])
+  })
+
+  test('standard input must have as many rows as its vectors', async () => {
+    await writeFile(path('two.jsonl'), '[1,2]\n[3,4]\n')
+    const run = await runCli(words('-', '--into', 'shop/items', '--vectors', path('two.jsonl')), {input: 'id,n\nx,1\n'})
+    expect([run.code, run.stderr]).toEqual([2, expect.stringContaining('do not have the same number of rows')])
+  })
+
   test('a router that takes no vectors in base64 gets arrays', async () => {
     const router = new URL(cluster.routers[0]?.url ?? '')
     const bodies: string[] = []

@@ -61,6 +61,27 @@ test('an import that was killed goes on, and writes no document twice', async ()
   expect((await importing(path('long.csv'), '--into', 'shop/items', '--resume')).code).toBe(3)
 })
 
+test('an import that was killed still counts the rows that later ones replace', async () => {
+  const lines = Array.from({length: 30_000}, (_, at) => `k${at % 20_000},${at},"[${at},1]"`)
+  await writeFile(path('twice.csv'), `id,n,v\n${lines.join('\n')}\n`)
+  const command = [path('twice.csv'), '--into', 'shop/items']
+  const before = await count()
+  let killing: Promise<unknown> | undefined
+  const killed = await runCli(words(...command), {
+    onStart: (child) => {
+      killing = until('documents arrive', async () => (await count()) > before + 8_000).then(() =>
+        child.kill('SIGKILL'),
+      )
+    },
+  })
+  await killing
+  expect(killed.code).toBeNull()
+  expect((await importing(...command, '--resume')).body.data).toMatchObject([
+    {rows: 30_000, written: 20_000, replaced: 10_000},
+  ])
+  expect((await count()) - before).toBe(20_000)
+})
+
 test('an import waits while the router is away', async () => {
   const rows = 10_000
   await writeFile(path('away.csv'), `n,v\n${Array.from({length: rows}, (_, at) => `${at},"[${at},2]"`).join('\n')}\n`)

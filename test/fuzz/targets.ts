@@ -146,13 +146,15 @@ export const fuzzTargets: Readonly<Record<string, FuzzTarget>> = {
     seeds: ['[{"a":"}"},{"b":[{}]}]', '{"a":1}\n{"b":"\\""}'],
     fuzz(input) {
       const text = input.toString('latin1')
-      const [whole, halves] = [new JsonCutter(), new JsonCutter()]
+      const cut = (...pieces: string[]) =>
+        accepted(() => {
+          const cutter = new JsonCutter('a.json')
+          const found = pieces.flatMap((piece) => cutter.push(piece))
+          cutter.end()
+          return found
+        }, coded('USAGE'))
       const middle = text.length >> 1
-      const found = [...whole.push(text), whole.rest()]
-      assert.deepEqual(
-        [...halves.push(text.slice(0, middle)), ...halves.push(text.slice(middle)), halves.rest()],
-        found,
-      )
+      assert.deepEqual(cut(text.slice(0, middle), text.slice(middle)), cut(text))
     },
   },
   expression: {

@@ -8,6 +8,7 @@ import {readDouble, readFloat, readInt, readLong} from '../../entity/field-numbe
 import {isObject} from '../../entity/json.js'
 import {limits} from '../../entity/limits.js'
 import {sentence, type Text} from '../../entity/sentence.js'
+import {Decimal} from '../../formats/decimal.js'
 import {jsonOrNull} from '../loose-json.js'
 import {CellFault} from './cell-fault.js'
 import type {Conventions} from './conventions.js'
@@ -20,6 +21,10 @@ const {max: stringBytesMax} = limits.string
 const indexedStringBytesMax = 1_024
 /** What programs write where a number or a date is missing. */
 const nothing = /^(?:null|none|nil|na|n\/a|#n\/a|nan|nat|-+|\\n|\?)$/i
+
+export function standsForNothing(cell: unknown): boolean {
+  return typeof cell === 'string' && nothing.test(cell.trim())
+}
 
 export type CellReader = (cell: unknown) => string | null
 
@@ -51,14 +56,26 @@ function typedReader(field: DocumentField, conventions: Conventions): CellReader
   }
 }
 
-/** The text of an id or of a string field. */
+/** Throws a CellFault. */
+export function idOfCell(cell: unknown): string {
+  if (cell === undefined || cell === null || cell === '') throw new CellFault(sentence`it is empty`)
+  if (typeof cell === 'number' && !(Math.abs(cell) <= Number.MAX_SAFE_INTEGER)) {
+    throw new CellFault(sentence`it is a floating-point number that cannot hold all digits of an id`)
+  }
+  return textOfCell(cell)
+}
+
 export function textOfCell(cell: unknown): string {
   if (typeof cell === 'string') {
     if (!/\p{Surrogate}/u.test(cell)) return cell
     throw new CellFault(sentence`it has half a character, which no encoding can store`)
   }
-  if (typeof cell === 'number' || typeof cell === 'bigint' || typeof cell === 'boolean') return String(cell)
+  if (isNumeric(cell) || typeof cell === 'boolean') return String(cell)
   throw new CellFault(sentence`it is ${kindOf(cell)}, not a text`)
+}
+
+export function isNumeric(cell: unknown): cell is number | bigint | Decimal {
+  return typeof cell === 'number' || typeof cell === 'bigint' || cell instanceof Decimal
 }
 
 function bounded(text: string, bytesMax: number): string {
@@ -84,8 +101,9 @@ function parsedList(text: string): unknown[] | null {
   return Array.isArray(value) ? value : null
 }
 
-function dateIn(cell: unknown, {dates}: Conventions): string | null {
-  if (typeof cell === 'string' && nothing.test(cell.trim())) return null
+function dateIn(written: unknown, {dates}: Conventions): string | null {
+  if (standsForNothing(written)) return null
+  const cell = written instanceof Decimal ? written.whole : written
   const isWhole = typeof cell === 'bigint' || (typeof cell === 'number' && Number.isInteger(cell))
   // A small number is what the server reads, too: seconds since 1970.
   if (isWhole && Math.abs(Number(cell)) < 1e9) return String(cell)
@@ -97,27 +115,31 @@ function dateIn(cell: unknown, {dates}: Conventions): string | null {
 
 function numberIn(cell: unknown, type: FieldType, {decimal}: Conventions): string | null {
   if (typeof cell === 'string') {
-    if (cell.trim() === '' || nothing.test(cell.trim())) return null
+    if (cell.trim() === '' || standsForNothing(cell)) return null
     const text = writtenNumber(cell, decimal)
     if (text === null) throw new CellFault(sentence`it is not a number`)
-    return checked(() => numberText(text, type))
+    return checked(() => numberText(text, type, /^-?\d+$/.test(text)))
   }
-  if (typeof cell !== 'number' && typeof cell !== 'bigint') {
-    throw new CellFault(sentence`it is ${kindOf(cell)}, not a number`)
-  }
+  if (!isNumeric(cell)) throw new CellFault(sentence`it is ${kindOf(cell)}, not a number`)
   // how Parquet and NumPy write that there is none
   if (Number.isNaN(cell)) return null
-  return checked(() => numberText(String(cell), type))
+  if (typeof cell !== 'number') return checked(() => numberText(String(cell), type, true))
+  // A large double is printed with zeros in the place of its last digits.
+  return checked(() => (type === FieldType.long ? String(readLong(cell)) : numberText(String(cell), type, false)))
 }
 
-/** Throws a RangeError if the number does not fit its type. */
-function numberText(text: string, type: FieldType): string {
+/**
+ * `isExact` if every digit is meant, as in an integer or a DECIMAL, and not only the nearest floating-point number. Throws a
+ * RangeError or a CellFault if the number does not fit its type.
+ */
+function numberText(text: string, type: FieldType, isExact: boolean): string {
   if (type === FieldType.float) readFloat(Number(text))
-  else if (type === FieldType.double) readDouble(Number(text))
-  else if (type === FieldType.int) return String(readInt(Number(text)))
-  else {
-    const whole = text.replace(/\.0*$/, '')
-    return String(readLong(/^-?\d+$/.test(whole) ? BigInt(whole) : Number(whole)))
+  else if (type === FieldType.double) {
+    readDouble(Number(text))
+    if (isExact && !new Decimal(text).fitsDouble) throw new CellFault(sentence`it has more digits than a double holds`)
+  } else {
+    const whole = /^-?\d+$/.test(text) ? BigInt(text) : (new Decimal(text).whole ?? Number.NaN)
+    return String(type === FieldType.int ? readInt(whole) : readLong(whole))
   }
   return text
 }
@@ -142,14 +164,16 @@ function numbersIn(cell: unknown): ArrayLike<unknown> {
     if (list !== null) return list
     if (cell.includes('...')) throw new CellFault(sentence`it was shortened with "..." when it was written`)
     const parts = cell.replaceAll(/^\s*[[({]|[\])}]\s*$/g, '').trim()
-    return parts.split(/\s*[,;\s]\s*/).map(Number)
+    return parts.split(/\s*[,;\s]\s*/).map((part) => (part === '' ? null : Number(part)))
   }
+  if (Array.isArray(cell) && cell[0] instanceof Decimal)
+    return cell.map((item) => (item instanceof Decimal ? Number(item.text) : item))
   if (Array.isArray(cell) || ArrayBuffer.isView(cell)) return cell as unknown as ArrayLike<unknown>
   throw new CellFault(sentence`it is ${kindOf(cell)}, not a vector`)
 }
 
 function kindOf(value: unknown): Text {
   if (Array.isArray(value)) return sentence`a list`
-  if (isObject(value)) return sentence`an object`
+  if (isObject(value) && !isNumeric(value)) return sentence`an object`
   return `${value}`
 }

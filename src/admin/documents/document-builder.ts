@@ -1,12 +1,14 @@
 /** Builds the JSON of documents from the rows of a file. */
+import {parseJson} from '../../entity/json.js'
 import type {Text} from '../../entity/sentence.js'
 import {sentence} from '../../entity/sentence.js'
 import type {Row} from '../../formats/row-source.js'
 import {CellFault} from './cell-fault.js'
-import {type CellReader, cellReader, textOfCell} from './cell-value.js'
+import {type CellReader, cellReader, idOfCell, isNumeric} from './cell-value.js'
 import type {ColumnMatch} from './column-match.js'
 import type {Conventions} from './conventions.js'
-import type {DocumentField} from './document-schema.js'
+import {documentKey} from './document-key.js'
+import type {DocumentField, DocumentSchema} from './document-schema.js'
 import type {VectorWriter} from './vector-writer.js'
 
 export interface RowFault {
@@ -17,7 +19,18 @@ export interface RowFault {
   readonly reason: Text
 }
 
+export interface BuiltDocument {
+  readonly place: number
+  readonly id: string
+  /** See `documentKey`. */
+  readonly key: string
+  /** Is the same for documents that set the same fields. */
+  readonly fields: string
+  readonly json: string
+}
+
 export interface BuilderOptions {
+  readonly schema: DocumentSchema
   readonly columns: readonly string[]
   readonly match: ColumnMatch
   readonly conventions: Conventions
@@ -30,7 +43,7 @@ export interface BuilderOptions {
 
 type Placement =
   | {readonly type: 'id' | 'skip' | 'unknown'}
-  | {readonly type: 'value'; readonly key: string; readonly read: CellReader}
+  | {readonly type: 'value'; readonly key: string; readonly read: CellReader; readonly choosesRange: boolean}
   | {readonly type: 'element'; readonly elements: ElementCells; readonly index: number}
 
 /** A vector whose elements are in columns of their own. */
@@ -45,13 +58,15 @@ export class DocumentBuilder {
 
   constructor(private readonly options: BuilderOptions) {}
 
-  /** The JSON of a document, or why the row cannot be one. `number` counts rows from 0, and `vector` comes from a file of its own. */
-  build(row: Row, number: number, vector: ArrayLike<unknown> | null = null): string | RowFault {
-    const {columns, vectorField, newId, writeVector} = this.options
+  /** The document, or why the row cannot be one. `number` counts rows from 0, and `vector` comes from a file of its own. */
+  build(row: Row, number: number, vector: ArrayLike<unknown> | null = null): BuiltDocument | RowFault {
+    const {schema, columns, vectorField, newId, writeVector} = this.options
     const {place, cells} = row
     if (row.fault !== undefined) return {place, field: null, value: cells.join(','), reason: row.fault}
     let id: string | null = null
+    let date: unknown = null
     let text = ''
+    let fields = ''
     let at = 0
     try {
       for (; at < cells.length; at++) {
@@ -59,12 +74,14 @@ export class DocumentBuilder {
         const placement = this.#placement(at)
         if (placement.type === 'value') {
           const json = placement.read(cell)
-          if (json !== null) text += `,${placement.key}:${json}`
+          if (json === null) continue
+          text += `,${placement.key}:${json}`
+          fields += placement.key
+          if (placement.choosesRange) date = parseJson(json)
         } else if (placement.type === 'element') {
           placement.elements.values[placement.index] = elementIn(cell, this.options.conventions)
         } else if (placement.type === 'id') {
-          id = cell === undefined || cell === null ? '' : textOfCell(cell)
-          if (id === '') throw new CellFault(sentence`it is empty`)
+          id = idOfCell(cell)
         } else if (placement.type === 'unknown' && cell !== undefined) {
           throw new CellFault(sentence`the space has no such field`)
         }
@@ -79,7 +96,8 @@ export class DocumentBuilder {
       if (!(thrown instanceof CellFault)) throw thrown
       return {place, field: columns[at] ?? vectorField?.name ?? null, value: cells[at] ?? null, reason: thrown.reason}
     }
-    return `{"_id":${JSON.stringify(id ?? newId(number))}${text}}`
+    id ??= newId(number)
+    return {place, id, key: documentKey(schema, id, date), fields, json: `{"_id":${JSON.stringify(id)}${text}}`}
   }
 
   #placement(at: number): Placement {
@@ -93,7 +111,12 @@ export class DocumentBuilder {
     if (use.type === 'field') {
       const {field} = use
       const read = cellReader(field, this.options.conventions, this.options.writeVector)
-      return {type: 'value', key: JSON.stringify(field.name), read}
+      return {
+        type: 'value',
+        key: JSON.stringify(field.name),
+        read,
+        choosesRange: field.name === this.options.schema.ranges?.field,
+      }
     }
     if (use.type !== 'element') return use
     const {field, index} = use
@@ -107,7 +130,7 @@ export class DocumentBuilder {
 }
 
 function elementIn(cell: unknown, {decimal}: Conventions): number | null {
-  if (typeof cell === 'number') return cell
-  if (typeof cell !== 'string' || cell === '') return null
+  if (isNumeric(cell)) return Number(cell)
+  if (typeof cell !== 'string' || cell.trim() === '') return null
   return Number(decimal === ',' ? cell.replace(',', '.') : cell)
 }

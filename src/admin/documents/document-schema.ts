@@ -1,3 +1,4 @@
+import {parseTimestamp} from '../../entity/date.js'
 import {type FieldSpec, FieldType, fieldTypeOf} from '../../entity/field.js'
 import {isObject} from '../../entity/json.js'
 import {sentence} from '../../entity/sentence.js'
@@ -27,6 +28,8 @@ export interface DocumentSchema extends SpaceName {
   readonly fields: readonly DocumentField[]
   /** Documents that the partitions report; null if one of them is missing, or has not applied its log yet. */
   readonly documents: number | null
+  /** Of a space that is partitioned by date: the field that decides, and where each range ends, in nanoseconds. */
+  readonly ranges?: {readonly field: string; readonly upperBounds: readonly bigint[]}
 }
 
 /** Errors: NOT_FOUND; those of the router. */
@@ -39,11 +42,20 @@ export async function documentSchema(calls: MasterCalls, {db, space}: SpaceName)
       hint: sentence`to see all: vearchctl space list; to make one from a file: vearchctl documents import FILE --into ${shellWord(db)}/${shellWord(space)} --create`,
     })
   })
-  const {schema, doc_num: documents = 0, partition_num: expected = 0, partitions} = isObject(data) ? data : {}
+  const {
+    schema,
+    doc_num: documents = 0,
+    partition_num: expected = 0,
+    partitions,
+    partition_rule: rule,
+  } = isObject(data) ? data : {}
   const {fields = [], indexes = []} = isObject(schema) ? schema : {}
   const isCounted =
     objectsAmong(partitions).filter(({error, catching_up}) => !error && !catching_up).length >= Number(expected)
-  return {db, space, documents: isCounted ? Number(documents) : null, fields: documentFields(fields, indexes)}
+  const plain = {db, space, documents: isCounted ? Number(documents) : null, fields: documentFields(fields, indexes)}
+  if (!isObject(rule)) return plain
+  const upperBounds = objectsAmong(rule.ranges).map(({value}) => parseTimestamp(String(value)) ?? 0n)
+  return {...plain, ranges: {field: String(rule.field), upperBounds}}
 }
 
 export function documentFields(fields: unknown, indexes: unknown): DocumentField[] {

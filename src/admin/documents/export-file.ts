@@ -14,8 +14,7 @@ import type {Clock} from '../../env/clock.js'
 import type {Disk, DiskFile} from '../../env/disk.js'
 import {CodedError, toCodedError} from '../../errors/coded-error.js'
 import type {EncodedColumn, FileEncoder} from '../../formats/encoder.js'
-import {fileEncoder} from '../../formats/file-encoder.js'
-import type {FileFormat} from '../../formats/row-source.js'
+import {type EncodedFile, fileEncoder, hasFormulaGuard} from '../../formats/file-encoder.js'
 import {VectorEncoder} from '../../formats/vector-encoder.js'
 import type {MasterCalls} from '../session/master-calls.js'
 import type {Session} from '../session/session.js'
@@ -24,9 +23,7 @@ import type {DocumentField, DocumentSchema} from './document-schema.js'
 import {type DocumentPage, type DocumentRecord, documentPage, type Selection} from './read-documents.js'
 import {readTransferState, saveTransferState, transferStatePath} from './transfer-state.js'
 
-export interface ExportOptions {
-  readonly path: string
-  readonly format: FileFormat | null
+export interface ExportOptions extends EncodedFile {
   /** A file of its own for the vectors. */
   readonly vectorsPath: string | null
   readonly filters: unknown
@@ -76,6 +73,7 @@ export async function exportFile(
   const selection: Selection = {filters, fields: ['_id', ...fields.map(({name}) => name)], hasVectors: true}
   const digest = createHash('sha256')
     .update(stringifyJson([schema.db, schema.space, selection, vectorsPath, options.format]))
+    .update(hasFormulaGuard(options) ? 'guarded' : '')
     .digest('hex')
   const start = await startingState(env.disk, statePath, digest, options)
   const encoder = await fileEncoder(

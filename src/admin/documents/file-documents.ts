@@ -44,7 +44,7 @@ export async function previewFile(
   try {
     for (const [number, row] of file.head.slice(0, options.rowsMax ?? undefined).entries()) {
       const built = builder.build(row, number, (await vectors?.next()) ?? null)
-      if (typeof built === 'string') documents.push(parseJson(built))
+      if ('json' in built) documents.push(parseJson(built.json))
       else faults.push(built)
     }
   } finally {
@@ -66,7 +66,7 @@ export function builderFor(
   const match = new ColumnMatch(schema, columns, {...options, vectorField: vectorField?.name ?? null})
   match.check(columns)
   const conventions = conventionsOf(writtenCells(file, match), options, usesSemicolons)
-  return new DocumentBuilder({columns, match, conventions, newId, vectorField, writeVector})
+  return new DocumentBuilder({schema, columns, match, conventions, newId, vectorField, writeVector})
 }
 
 /** The field that `--vectors` fills: the one it names, or the only one that no column fills. Errors: USAGE. */

@@ -2,27 +2,30 @@
  * Imports the rows of a file as documents of a space.
  *
  * Rows are read in pieces, built into documents (`file-documents.ts`), and sent in batches, several at a time (`upsert-calls.ts`,
- * `upsert-window.ts`). A row that is wrong does not stop the others (`import-ledger.ts`).
+ * `upsert-window.ts`) but in order where they share an id (`ordered-upserts.ts`). A row that is wrong does not stop the others
+ * (`import-ledger.ts`). Every row that was read is counted once: as written, replaced or refused (`import-totals.ts`).
  */
 
 import {setMaxListeners} from 'node:events'
-import {resolve} from 'node:path'
+import {tmpdir} from 'node:os'
+import {join, resolve} from 'node:path'
 import {FieldType} from '../../entity/field.js'
 import {parseJson} from '../../entity/json.js'
-import {sentence} from '../../entity/sentence.js'
+import {joined, sentence} from '../../entity/sentence.js'
 import {CodedError, toCodedError} from '../../errors/coded-error.js'
 import type {Row} from '../../formats/row-source.js'
-import type {SpaceName} from '../entities/space-row.js'
 import type {Session} from '../session/session.js'
-import type {DocumentBuilder, RowFault} from './document-builder.js'
+import type {BuiltDocument, DocumentBuilder, RowFault} from './document-builder.js'
 import type {DocumentSchema} from './document-schema.js'
 import {builderFor, checkLengths, type ImportOptions} from './file-documents.js'
-import {ImportLedger, type RefusedRow} from './import-ledger.js'
+import {ImportLedger, type ImportState, keysPathOf, type RefusedRow} from './import-ledger.js'
 import {startingState} from './import-start.js'
+import type {ImportedFile} from './import-totals.js'
 import type {OpenedFile} from './opened-file.js'
+import {OrderedUpserts} from './ordered-upserts.js'
 import {takeBase64} from './router-calls.js'
 import {transferStatePath} from './transfer-state.js'
-import {type DocumentText, UpsertCalls} from './upsert-calls.js'
+import {UpsertCalls} from './upsert-calls.js'
 import {UpsertWindow} from './upsert-window.js'
 import {VectorFeed} from './vector-feed.js'
 import {asArray, vectorArray, vectorBase64} from './vector-writer.js'
@@ -41,17 +44,6 @@ export interface ImportWatcher {
   onWait(reason: string): void
 }
 
-export interface ImportRow {
-  readonly file: string
-  readonly rows: number
-  readonly written: number
-  readonly refused: number
-  readonly seconds: number
-  readonly perSecond: number
-  /** The file with the refused rows; null if there are none. */
-  readonly refusedFile: string | null
-}
-
 const listenersMax = 64
 const batchLimit = {documents: 500, characters: 1024 * 1024}
 /** If so many rows are refused before any is taken, the file and the space do not fit together. */
@@ -68,13 +60,13 @@ export interface FileImport {
 }
 
 /**
- * The file is remembered as done until `forgetImport`, so that a command with several files can be resumed in any of them.
+ * The file is remembered as done until `importTotals`, so that a command with several files can be resumed in any of them.
  * Errors: USAGE, NOT_FOUND, GUARD_FAILED; SERVICE_UNAVAILABLE and CANCELED, after which the import can be resumed.
  */
 export async function importFile(
   session: Session,
   {file, schema, options, watcher, routers, isFirst}: FileImport,
-): Promise<ImportRow> {
+): Promise<ImportedFile> {
   const {env} = session
   const startedAtMs = env.clock.nowMs()
   const {source, path} = file
@@ -92,7 +84,16 @@ export async function importFile(
   const refusedPath = `${path}.rejected.jsonl`
   if (start.rows === 0) await env.disk.remove(refusedPath)
   const {disk, clock} = env
-  const ledger = new ImportLedger({disk, clock, statePath, refusedPath, hasLines: source.hasLines, start})
+  const keysPath = isFile ? keysPathOf(statePath) : join(tmpdir(), `vearchctl-${idPrefix}keys.tmp`)
+  const ledger = new ImportLedger({
+    disk,
+    clock,
+    statePath: isFile ? statePath : null,
+    keysPath,
+    refusedPath,
+    hasLines: source.hasLines,
+    start,
+  })
 
   const window = new UpsertWindow()
   // each request under way listens to it
@@ -105,42 +106,36 @@ export async function importFile(
     clock: env.clock,
     onWait: (reason) => watcher.onWait(reason),
   })
-  const run = new ImportRun({file, schema, ledger, builder, calls, window, watcher, signal: session.signal})
+  const upserts = new OrderedUpserts(calls)
+  const run = new ImportRun({file, schema, ledger, builder, upserts, window, watcher, signal: session.signal})
   const vectors = options.vectors === null ? null : await VectorFeed.open(env, options.vectors.path)
   // The ids of documents without one must be the same after kill -9.
-  if (isFile) await ledger.save()
+  await ledger.save()
   try {
     await run.all({from: start.rows, to: options.rowsMax ?? Number.POSITIVE_INFINITY}, vectors)
-    await (isFile ? ledger.save() : ledger.complete())
+    await ledger.save()
   } catch (thrown) {
     await run.settled()
     const {rows, refused} = ledger.state
-    if (isFile) await (rows > 0 && rows === refused ? ledger.complete() : ledger.save())
-    throw isFile ? interrupted(thrown, ledger.state.rows) : thrown
+    await (!isFile || (rows > 0 && rows === refused) ? ledger.forget() : ledger.save())
+    throw interrupted(thrown, ledger.state, isFile)
   } finally {
     await ledger.close()
     await vectors?.close()
   }
-  const {rows, refused} = ledger.state
+  const {rows, refused, keyBytes} = ledger.state
   const seconds = (env.clock.nowMs() - startedAtMs) / 1_000
   return {
-    ...{file: path, rows, written: rows - refused, refused},
+    ...{file: path, rows, refused},
+    keys: {path: keysPath, bytes: keyBytes},
+    forget: () => ledger.forget(),
     seconds: Math.round(seconds * 10) / 10,
     perSecond: Math.round((rows - start.rows) / Math.max(seconds, 0.001)),
     refusedFile: refused === 0 ? null : refusedPath,
   }
 }
 
-export function forgetImport(
-  session: Session,
-  routers: readonly string[],
-  path: string,
-  into: SpaceName,
-): Promise<void> {
-  return session.env.disk.remove(statePathOf(session, routers, path, into))
-}
-
-function statePathOf(session: Session, [router]: readonly string[], path: string, {db, space}: SpaceName): string {
+function statePathOf(session: Session, [router]: readonly string[], path: string, {db, space}: DocumentSchema): string {
   return transferStatePath(session.options.stateDirectory, 'imports', `${resolve(path)}\n${db}/${space} at ${router}`)
 }
 
@@ -148,14 +143,14 @@ interface Batch {
   readonly number: number
   rows: number
   characters: number
-  readonly documents: DocumentText[]
+  readonly documents: BuiltDocument[]
   readonly faults: RefusedRow[]
 }
 
 interface RunParts extends Pick<FileImport, 'file' | 'schema' | 'watcher'> {
   readonly ledger: ImportLedger
   readonly builder: DocumentBuilder
-  readonly calls: UpsertCalls
+  readonly upserts: OrderedUpserts
   readonly window: UpsertWindow
   readonly signal: AbortSignal
 }
@@ -180,18 +175,21 @@ class ImportRun {
       this.#rowsRead = Math.max(file.head.length, number + piece.length)
       for (const row of piece.slice(0, to - number)) {
         const vector = vectors === null ? null : await vectors.next()
+        if (vectors !== null && vector === null) throw unequalLengths(file.path, vectors.path)
         if (number++ < from) continue
         const built = builder.build(row, number - 1, vector)
         batch.rows++
-        if (typeof built === 'string') {
-          batch.documents.push({place: row.place, json: built})
-          batch.characters += built.length
+        if ('json' in built) {
+          batch.documents.push(built)
+          batch.characters += built.json.length
         } else batch.faults.push(this.#refused(built, row))
         if (batch.rows < batchLimit.documents && batch.characters < batchLimit.characters) continue
         await this.#dispatch(batch)
         batch = this.#newBatch()
       }
     }
+    if (number < to && vectors !== null && (await vectors.next()) !== null)
+      throw unequalLengths(file.path, vectors.path)
     if (batch.rows > 0) await this.#dispatch(batch)
     await this.settled()
     this.#throwFailure()
@@ -226,16 +224,18 @@ class ImportRun {
   }
 
   async #send(batch: Batch): Promise<void> {
-    const {calls, ledger, file, watcher, schema} = this.parts
+    const {upserts, ledger, file, watcher, schema} = this.parts
     const {source, path} = file
-    const answered = batch.documents.length === 0 ? [] : await calls.upsert(batch.documents)
+    const answered = await upserts.upsert(batch.documents)
     const refused = [
       ...batch.faults,
       ...answered.map(({document: {place, json}, reason}): RefusedRow => {
         return {place, field: null, value: null, reason, document: readable(json, schema)}
       }),
     ]
-    await ledger.finish(batch.number, batch.rows, refused)
+    const untaken = new Set(answered.map(({document}) => document))
+    const keys = batch.documents.filter((document) => !untaken.has(document)).map(({key}) => key)
+    await ledger.finish(batch.number, {keys, refused})
     for (const row of refused) watcher.onRefused(row, path, source.hasLines)
     const {rows, refused: refusedRows} = ledger.state
     if (refusedRows === rows && rows >= refusedAtFirstMax) {
@@ -269,11 +269,21 @@ function readable(json: string, {fields}: DocumentSchema): unknown {
   return Object.fromEntries(document.map(([name, value]) => [name, vectors.includes(name) ? asArray(value) : value]))
 }
 
-function interrupted(thrown: unknown, rows: number): unknown {
-  const error = toCodedError(thrown)
-  if (rows === 0 || !['CANCELED', 'SERVICE_UNAVAILABLE', 'TIMEOUT'].includes(error.errorName)) return thrown
-  return new CodedError(error.errorName, error.said.detail, {
-    cause: thrown,
-    hint: sentence`${rows} rows are done; to continue, run the same command with --resume`,
+/** Only for standard input: the rows of a file are counted before the start. */
+function unequalLengths(path: string, vectorsPath: string): CodedError {
+  return new CodedError('USAGE', sentence`${path} and ${vectorsPath} do not have the same number of rows`, {
+    hint: sentence`each vector belongs to the row of the same number`,
   })
+}
+
+/** The error, with what the import has changed before it. */
+function interrupted(thrown: unknown, {rows, refused}: ImportState, isFile: boolean): unknown {
+  if (rows === refused) return thrown
+  const {errorName, said} = toCodedError(thrown)
+  const done = sentence`of the first ${rows} rows, ${rows - refused} were imported and ${refused} refused`
+  const hint =
+    isFile && ['CANCELED', 'SERVICE_UNAVAILABLE', 'TIMEOUT'].includes(errorName)
+      ? sentence`${rows} rows are done; to continue, run the same command with --resume`
+      : joined([done, ...(said.hint === undefined ? [] : [said.hint])], '; ')
+  return new CodedError(errorName, said.detail, {cause: thrown, hint})
 }

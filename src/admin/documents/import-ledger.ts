@@ -1,6 +1,7 @@
 /**
- * What an import has done, in the order of the file although batches end in any order. It writes refused rows to their file, and
- * remembers the last row before which everything is done, so that an interrupted import can go on there, even after `kill -9`.
+ * What an import has done, in the order of the file although batches end in any order. It writes refused rows to their file and
+ * the keys of the others to theirs (`written-keys.ts`), and remembers the last row before which everything is done, so that an
+ * interrupted import can go on there, even after `kill -9`.
  */
 import {Buffer} from 'node:buffer'
 import {isObject, stringifyJson} from '../../entity/json.js'
@@ -8,6 +9,7 @@ import type {Clock} from '../../env/clock.js'
 import type {Disk, DiskFile} from '../../env/disk.js'
 import type {RowFault} from './document-builder.js'
 import {readTransferState, saveTransferState} from './transfer-state.js'
+import {fingerprints} from './written-keys.js'
 
 export interface ImportState {
   /** Rows from the beginning of the file that were written or refused. */
@@ -15,6 +17,8 @@ export interface ImportState {
   readonly refused: number
   /** The length of the file with refused rows. */
   readonly refusedBytes: number
+  /** The length of the file with the keys of written rows. */
+  readonly keyBytes: number
   /** The beginning of the ids that the import gave to documents without one. */
   readonly idPrefix: string
   /** The size of the imported file and a hash of its beginning. */
@@ -25,12 +29,20 @@ export interface RefusedRow extends RowFault {
   readonly document: unknown
 }
 
+export interface FinishedBatch {
+  /** Of the rows that the cluster took. */
+  readonly keys: readonly string[]
+  readonly refused: readonly RefusedRow[]
+}
+
 const saveEveryMs = 1_000
 
 export interface LedgerOptions {
   readonly disk: Disk
   readonly clock: Clock
-  readonly statePath: string
+  /** Null for standard input, which cannot be resumed. */
+  readonly statePath: string | null
+  readonly keysPath: string
   readonly refusedPath: string
   readonly hasLines: boolean
   readonly start: ImportState
@@ -40,9 +52,9 @@ export class ImportLedger {
   #state: ImportState
   #nextBatch = 0
   #savedAtMs: number
-  #file: DiskFile | null = null
+  readonly #files = new Map<string, DiskFile>()
   /** Finished batches that wait for an earlier one. */
-  readonly #finished = new Map<number, {readonly rows: number; readonly refused: readonly RefusedRow[]}>()
+  readonly #finished = new Map<number, FinishedBatch>()
   #work: Promise<void> = Promise.resolve()
 
   constructor(private readonly options: LedgerOptions) {
@@ -54,62 +66,86 @@ export class ImportLedger {
     return this.#state
   }
 
-  /** `batch` counts from 0 in the order of the file. Resolves when everything that is due is on disk. */
-  finish(batch: number, rows: number, refused: readonly RefusedRow[]): Promise<void> {
-    this.#finished.set(batch, {rows, refused})
+  /** `number` counts from 0 in the order of the file. Resolves when everything that is due is on disk. */
+  finish(number: number, batch: FinishedBatch): Promise<void> {
+    this.#finished.set(number, batch)
     this.#work = this.#work.then(() => this.#advance())
     return this.#work
   }
 
   async save(): Promise<void> {
-    await saveTransferState(this.options.disk, this.options.statePath, this.#state)
+    const {disk, statePath} = this.options
+    if (statePath === null) return
+    for (const file of this.#files.values()) await file.sync()
+    await saveTransferState(disk, statePath, this.#state)
   }
 
-  /** Forgets the state, because the import is complete. */
-  async complete(): Promise<void> {
-    await this.options.disk.remove(this.options.statePath)
+  /** After this, the import cannot be resumed. */
+  async forget(): Promise<void> {
+    const {disk, statePath, keysPath} = this.options
+    if (statePath !== null) await disk.remove(statePath)
+    await disk.remove(keysPath)
   }
 
   async close(): Promise<void> {
     await this.#work.catch(() => {})
-    await this.#file?.close()
-    this.#file = null
+    for (const file of this.#files.values()) await file.close()
+    this.#files.clear()
   }
 
   async #advance(): Promise<void> {
+    const {clock, refusedPath, keysPath} = this.options
     for (;;) {
       const done = this.#finished.get(this.#nextBatch)
       if (done === undefined) break
       this.#finished.delete(this.#nextBatch++)
-      const refusedBytes = this.#state.refusedBytes + (await this.#writeRefused(done.refused))
-      const refused = this.#state.refused + done.refused.length
-      this.#state = {...this.#state, rows: this.#state.rows + done.rows, refused, refusedBytes}
+      const before = this.#state
+      this.#state = {
+        ...before,
+        rows: before.rows + done.keys.length + done.refused.length,
+        refused: before.refused + done.refused.length,
+        refusedBytes: await this.#append(refusedPath, before.refusedBytes, this.#linesOf(done.refused)),
+        keyBytes: await this.#append(keysPath, before.keyBytes, fingerprints(done.keys)),
+      }
     }
-    const {clock} = this.options
     if (clock.nowMs() - this.#savedAtMs < saveEveryMs) return
     this.#savedAtMs = clock.nowMs()
     await this.save()
   }
 
-  async #writeRefused(rows: readonly RefusedRow[]): Promise<number> {
-    if (rows.length === 0) return 0
-    const {disk, refusedPath, hasLines} = this.options
-    if (this.#file === null) {
-      this.#file = await disk.open(refusedPath, {create: true})
-      // An interrupted import may have written more than it remembers.
-      await this.#file.truncate(this.#state.refusedBytes)
-    }
+  #linesOf(rows: readonly RefusedRow[]): Buffer {
     const lines = rows
       .toSorted((a, b) => a.place - b.place)
-      .map(({place, ...rest}) => `${stringifyJson({[hasLines ? 'line' : 'row']: place, ...rest})}\n`)
-    const bytes = Buffer.from(lines.join(''))
-    await this.#file.write(bytes, this.#state.refusedBytes)
-    return bytes.length
+      .map(({place, ...rest}) => `${stringifyJson({[this.options.hasLines ? 'line' : 'row']: place, ...rest})}\n`)
+    return Buffer.from(lines.join(''))
+  }
+
+  /** Returns the new length of the file. */
+  async #append(path: string, length: number, bytes: Buffer): Promise<number> {
+    if (bytes.length === 0) return length
+    let file = this.#files.get(path)
+    if (file === undefined) {
+      file = await this.options.disk.open(path, {create: true})
+      this.#files.set(path, file)
+      // An interrupted import may have written more than it remembers.
+      await file.truncate(length)
+    }
+    await file.write(bytes, length)
+    return length + bytes.length
   }
 }
 
-/** Null if there is none. */
+export function keysPathOf(statePath: string): string {
+  return `${statePath}.keys`
+}
+
+/** Null if there is none. The keys of the rows so far may be missing: earlier versions kept none. */
 export async function readImportState(disk: Disk, path: string): Promise<ImportState | null> {
   const value = await readTransferState(disk, path)
-  return isObject(value) && typeof value.rows === 'number' ? (value as unknown as ImportState) : null
+  if (!isObject(value) || typeof value.rows !== 'number') return null
+  const keys = await disk.open(keysPathOf(path), {readOnly: true}).catch(() => null)
+  const length = (await keys?.size()) ?? 0
+  await keys?.close()
+  const keyBytes = typeof value.keyBytes === 'number' && value.keyBytes <= length ? value.keyBytes : 0
+  return {...(value as unknown as ImportState), keyBytes}
 }

@@ -23,7 +23,7 @@ export async function startingState(
 ): Promise<ImportState> {
   const fresh = async (): Promise<ImportState> => {
     const idPrefix = `${Buffer.from(env.random.bytes(5)).toString('hex')}-`
-    return {rows: 0, refused: 0, refusedBytes: 0, idPrefix, content: isFile ? await contentOf() : ''}
+    return {rows: 0, refused: 0, refusedBytes: 0, keyBytes: 0, idPrefix, content: isFile ? await contentOf() : ''}
   }
   const contentOf = async () => {
     const {head, bytes, close} = await openBytes(env.disk, path)

@@ -5,8 +5,9 @@
 import {isObject} from '../../entity/json.js'
 import {sentence} from '../../entity/sentence.js'
 import {CodedError} from '../../errors/coded-error.js'
+import {Decimal} from '../../formats/decimal.js'
 import type {Row} from '../../formats/row-source.js'
-import {vectorReader} from './cell-value.js'
+import {isNumeric, standsForNothing, vectorReader} from './cell-value.js'
 import {numbered} from './column-match.js'
 import {vectorArray} from './vector-writer.js'
 import {writtenDate} from './written-date.js'
@@ -45,6 +46,10 @@ export interface ProposalInput {
 /** Longer texts are not what people filter by, and an index takes no more than 1,024 bytes. */
 const indexedCharactersMax = 200
 const replicasMax = 3
+/** Beside another vector, fewer numbered columns than this, such as the quarters q1 to q4, are fields of their own. */
+const secondVectorColumnsMin = 32
+/** Up to here, a 32-bit float holds every integer. */
+const floatIntegerMax = 2 ** 24
 const rightShareMin = 0.99
 const lengthTolerance = 0.01
 
@@ -52,7 +57,7 @@ const lengthTolerance = 0.01
 export function proposeSpace(input: ProposalInput): ProposedSpace {
   const {space, path, columns, rows, map, skip, vectors, servers} = input
   const nameByColumn = new Map([...map].map(([field, column]) => [column, field]))
-  const vectorStems = stemsOf(columns)
+  const vectorStems = stemsOf(input)
   const fields: ProposedField[] = []
   for (const {column, parts} of vectorStems.whole) {
     const sample = rows.map(({cells}) => parts.map((part) => Number(cells[columns.indexOf(part)])))
@@ -84,15 +89,19 @@ export function proposeSpace(input: ProposalInput): ProposedSpace {
 }
 
 /** Columns that are numbered from 0 or 1 are one vector. */
-function stemsOf(columns: readonly string[]): {
+function stemsOf({columns, rows, map, vectors}: ProposalInput): {
   whole: {column: string; parts: readonly string[]}[]
   parts: ReadonlySet<string>
 } {
   const stems = new Set(columns.flatMap((column) => /^(.*?)[._\-[ ]*\d+\]?$/.exec(column)?.[1] ?? []))
+  const first = rows.find(({fault}) => fault === undefined)?.cells ?? []
+  const hasVector = vectors !== null || first.some((cell) => (numbersIn(cell)?.length ?? 0) > 1)
+  const mapped = new Set([...map.values()].map((column) => column.replace(/\*$/, '')))
   const whole = [...stems].flatMap((column) => {
     const parts = numbered(columns, column)
     // two or three columns such as address1 and address2 are no vector
-    return parts === null || parts.length < 4 ? [] : [{column, parts}]
+    const partsMin = hasVector && !mapped.has(column) ? secondVectorColumnsMin : 4
+    return parts === null || parts.length < partsMin ? [] : [{column, parts}]
   })
   return {whole, parts: new Set(whole.flatMap(({parts}) => parts))}
 }
@@ -109,7 +118,7 @@ function fieldOf(name: string, cells: readonly unknown[], decimal: DecimalSign |
   if (cells.length > 0 && vectors.every((vector) => vector !== null && vector.length > 1)) {
     return vectorField(name, vectors as readonly (readonly number[])[])
   }
-  if (cells.every(isListOfTexts) && cells.some(hasItems)) return {name, type: 'string_array', index: {type: 'BITMAP'}}
+  if (cells.length > 0 && cells.every(isListOfTexts)) return {name, type: 'string_array', index: {type: 'BITMAP'}}
   const type = scalarType(cells, decimal)
   const isLong = type === 'string' && cells.some((cell) => String(cell).length > indexedCharactersMax)
   return isLong ? {name, type} : {name, type, index: {type: 'INVERTED'}}
@@ -137,21 +146,41 @@ function vectorField(name: string, vectors: readonly ArrayLike<unknown>[]): Prop
 }
 
 /** The most exact type that the cells have, but for a few that are wrong. */
-function scalarType(cells: readonly unknown[], decimal: DecimalSign | null): string {
+function scalarType(all: readonly unknown[], decimal: DecimalSign | null): string {
+  const cells = all.filter((cell) => !standsForNothing(cell))
   if (cells.length === 0 || cells.some(isCode)) return 'string'
-  if (mostly(cells, isNumber)) {
-    return cells.every((cell) => !isNumber(cell) || isWhole(cell, decimal)) ? 'long' : 'double'
-  }
+  if (mostly(cells, isNumber)) return numberType(cells.filter(isNumber), decimal)
   return mostly(cells, isDate) ? 'date' : 'string'
+}
+
+/** Numbers that no type of numbers would keep as they are become texts. */
+function numberType(cells: readonly unknown[], decimal: DecimalSign | null): string {
+  const wholes = cells.map((cell) => wholeIn(cell, decimal))
+  if (wholes.every((whole) => whole !== null && BigInt.asIntN(64, whole) === whole)) return 'long'
+  const isKept = (cell: unknown, at: number) => {
+    if (typeof cell === 'number') return true
+    const whole = wholes[at] ?? null
+    if (cell instanceof Decimal) return cell.fitsDouble
+    return whole === null || new Decimal(String(whole)).fitsDouble
+  }
+  const areIds =
+    !wholes.includes(null) && !cells.some((cell) => typeof cell === 'number' && !Number.isSafeInteger(cell))
+  return areIds || !cells.every(isKept) || hasVersions(cells) ? 'string' : 'double'
+}
+
+/** Whoever writes both 1.1 and 1.10 means two things. */
+function hasVersions(cells: readonly unknown[]): boolean {
+  const texts = new Set(cells.filter((cell) => typeof cell === 'string' && /^\d+\.[1-9]\d*$/.test(cell)))
+  return [...texts].some((text) => texts.has(`${text}0`))
 }
 
 function mostly(cells: readonly unknown[], is: (cell: unknown) => boolean): boolean {
   return cells.filter(is).length >= cells.length * rightShareMin
 }
 
-/** Leading zeros mean something in a code, such as a postal code, unless they are those of 01.02.2024. */
+/** A postal code with leading zeros, unless they are those of 01.02.2024; a telephone number; an article such as 12E3. */
 function isCode(cell: unknown): boolean {
-  return typeof cell === 'string' && /^\s*[-+]?0\d/.test(cell) && !isDate(cell)
+  return typeof cell === 'string' && /^\s*(?:[-+]?0\d|\+\d[\d ]{7,}$|\d+[eE]\d+$)/.test(cell) && !isDate(cell)
 }
 
 function isDate(cell: unknown): boolean {
@@ -164,18 +193,22 @@ function isDate(cell: unknown): boolean {
 
 function isNumber(cell: unknown): boolean {
   if (typeof cell === 'string') return (writtenNumber(cell, '.') ?? writtenNumber(cell, ',')) !== null
-  return typeof cell === 'number' || typeof cell === 'bigint'
+  return isNumeric(cell)
 }
 
 /** `1,234` may be little more than one, so it is no whole number unless the decimal sign is known. */
-function isWhole(cell: unknown, decimal: DecimalSign | null): boolean {
-  if (typeof cell !== 'string') return /^-?\d+$/.test(String(cell))
-  const sign = decimal ?? decimalSignIn(cell, false)
-  return sign !== 'either' && /^-?\d+$/.test(writtenNumber(cell, sign === ',' ? ',' : '.') ?? '')
+function wholeIn(cell: unknown, decimal: DecimalSign | null): bigint | null {
+  const sign = typeof cell === 'string' ? (decimal ?? decimalSignIn(cell, false)) : null
+  const text = typeof cell === 'string' ? (writtenNumber(cell, sign === ',' ? ',' : '.') ?? '') : String(cell)
+  return sign !== 'either' && /^-?\d+$/.test(text) ? BigInt(text) : null
 }
 
 function numbersIn(cell: unknown): readonly number[] | null {
   if (ArrayBuffer.isView(cell)) return Array.from(cell as unknown as ArrayLike<number>)
+  if (Array.isArray(cell) && cell.length > 0 && cell.every((item) => item instanceof Decimal)) {
+    const numbers = cell.map(Number)
+    return numbers.every((number) => Math.abs(number) <= floatIntegerMax) ? numbers : null
+  }
   const list = typeof cell === 'string' && /^\s*\[/.test(cell) ? vectorOf(cell) : cell
   return Array.isArray(list) && list.length > 0 && list.every((item) => typeof item === 'number') ? list : null
 }
@@ -197,11 +230,7 @@ function vectorOf(text: string): readonly number[] | null {
 
 function isListOfTexts(cell: unknown): boolean {
   if (typeof cell === 'string') return /^\s*\[\s*(?:["'][\s\S]*["'])?\s*\]\s*$/.test(cell)
-  return Array.isArray(cell) && !cell.some((item) => typeof item === 'number' || isObject(item))
-}
-
-function hasItems(list: unknown): boolean {
-  return typeof list === 'string' ? /["']/.test(list) : Array.isArray(list) && list.length > 0
+  return Array.isArray(cell) && !cell.some((item) => typeof item === 'number' || (isObject(item) && !isNumeric(item)))
 }
 
 function isAbsent(cell: unknown): boolean {

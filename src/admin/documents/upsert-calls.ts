@@ -12,17 +12,14 @@ import {CodedError} from '../../errors/coded-error.js'
 import {errorNameOf} from '../../errors/codes.js'
 import {passingErrors} from '../../errors/passing-errors.js'
 import type {SpaceName} from '../entities/space-row.js'
+import {objectsAmong} from '../loose-json.js'
 import {type HttpReply, type HttpTls, httpCall} from '../session/http-call.js'
 import {envelopeIn, refusedAccount} from '../session/master-calls.js'
+import type {BuiltDocument} from './document-builder.js'
 import type {UpsertWindow} from './upsert-window.js'
 
-export interface DocumentText {
-  readonly place: number
-  readonly json: string
-}
-
 export interface RefusedDocument {
-  readonly document: DocumentText
+  readonly document: BuiltDocument
   readonly reason: Text
 }
 
@@ -44,8 +41,10 @@ const patienceMs = 60_000
 const pauseMs = {first: 250, max: 5_000}
 const answerMs = 60_000
 
+type Item = Readonly<Record<string, unknown>>
+
 type Answer =
-  | {readonly type: 'taken'; readonly items: readonly unknown[]}
+  | {readonly type: 'taken'; readonly itemById: ReadonlyMap<unknown, Item>}
   | {readonly type: 'delayed'; readonly reason: string; readonly waitMs: number | null}
   | {readonly type: 'refused'; readonly reason: string}
   | {readonly type: 'too large'}
@@ -64,8 +63,8 @@ export class UpsertCalls {
     this.#takenAtMs = clock.nowMs()
   }
 
-  /** Resolves when every document was written or refused. Errors: SERVICE_UNAVAILABLE, AUTHENTICATION_FAILED, NOT_FOUND. */
-  async upsert(documents: readonly DocumentText[]): Promise<RefusedDocument[]> {
+  /** Resolves when every document was written or refused. No id may occur twice. Errors: SERVICE_UNAVAILABLE, AUTHENTICATION_FAILED, NOT_FOUND. */
+  async upsert(documents: readonly BuiltDocument[]): Promise<RefusedDocument[]> {
     let left = documents
     const refused: RefusedDocument[] = []
     for (let pause = pauseMs.first; left.length > 0; pause = Math.min(pause * 2, pauseMs.max)) {
@@ -77,10 +76,10 @@ export class UpsertCalls {
         return [...refused, {document, reason}]
       }
       if (answer.type === 'taken') {
-        const delayed: DocumentText[] = []
+        const delayed: BuiltDocument[] = []
         let reason = ''
-        for (const [index, document] of left.entries()) {
-          const fault = itemFault(answer.items[index])
+        for (const document of left) {
+          const fault = itemFault(answer.itemById.get(document.id))
           if (fault === null) continue
           if (fault.isPassing) {
             delayed.push(document)
@@ -95,7 +94,7 @@ export class UpsertCalls {
     return refused
   }
 
-  async #halves(documents: readonly DocumentText[]): Promise<RefusedDocument[]> {
+  async #halves(documents: readonly BuiltDocument[]): Promise<RefusedDocument[]> {
     const middle = Math.ceil(documents.length / 2)
     return [...(await this.upsert(documents.slice(0, middle))), ...(await this.upsert(documents.slice(middle)))]
   }
@@ -113,7 +112,7 @@ export class UpsertCalls {
     await clock.sleep(ms, signal)
   }
 
-  async #send(documents: readonly DocumentText[]): Promise<Answer> {
+  async #send(documents: readonly BuiltDocument[]): Promise<Answer> {
     const {routers, tls, signal, clock, window} = this.options
     const router = routers[this.#turn++ % routers.length] ?? ''
     const body = `${this.#head}${documents.map(({json}) => json).join(',')}]}`
@@ -138,8 +137,8 @@ function answerIn(reply: HttpReply): Answer {
   if (envelope === null) return {type: 'delayed', reason: `status ${status}: ${body.slice(0, 200)}`, waitMs: null}
   const {code, data, detail: reason} = envelope
   if (code === 0) {
-    const items = isObject(data) && Array.isArray(data.document_ids) ? data.document_ids : []
-    return {type: 'taken', items}
+    const items = objectsAmong(isObject(data) ? data.document_ids : [])
+    return {type: 'taken', itemById: new Map(items.map((item) => [item._id, item]))}
   }
   const name = errorNameOf(code)
   if (status === 401 || status === 403 || name === 'AUTHENTICATION_FAILED') throw refusedAccount(reason)
@@ -150,8 +149,9 @@ function answerIn(reply: HttpReply): Answer {
   return isPassing ? {type: 'delayed', reason, waitMs: null} : {type: 'refused', reason: plain(reason)}
 }
 
-function itemFault(item: unknown): {reason: string; isPassing: boolean} | null {
-  if (!isObject(item) || item.code === undefined || item.code === 0) return null
+function itemFault(item: Item | undefined): {reason: string; isPassing: boolean} | null {
+  if (item === undefined) return {reason: 'the answer of the router does not name the document', isPassing: true}
+  if (item.code === undefined || item.code === 0) return null
   const reason = String(item.msg ?? `code ${item.code}`)
   const name = reason.slice(0, Math.max(0, reason.indexOf(':'))).toUpperCase()
   return {reason: plain(reason), isPassing: item.outcome === 'unknown' || passingErrors.has(name)}

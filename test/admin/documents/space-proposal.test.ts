@@ -2,8 +2,9 @@
 import {expect, test} from 'vitest'
 import {proposeSpace} from '../../../src/admin/documents/space-proposal.js'
 import type {DecimalSign} from '../../../src/admin/documents/written-number.js'
+import {Decimal} from '../../../src/formats/decimal.js'
 
-test.each<[readonly string[], DecimalSign | null, string]>([
+test.each<[readonly unknown[], DecimalSign | null, string]>([
   [['12', '999'], null, 'long'],
   [['1,000,000', '12'], null, 'long'],
   [['12.5', '3'], null, 'double'],
@@ -17,6 +18,17 @@ test.each<[readonly string[], DecimalSign | null, string]>([
   [['01067', '80331'], null, 'string'],
   [['0912345678', '1712345678'], null, 'string'],
   [['red', '7'], null, 'string'],
+  [['+4915112345', '+12025550100'], null, 'string'],
+  [['12E3', '1E5'], null, 'string'],
+  [['1.10', '1.1'], null, 'string'],
+  [['18446744073709551615', '1'], null, 'string'],
+  [['9007199254740993', '0.5'], null, 'string'],
+  [['NaN', '0.5', '1.5e-07'], null, 'double'],
+  [[new Decimal('19.99'), new Decimal('5')], null, 'double'],
+  [[new Decimal('1234567890123456789')], null, 'long'],
+  [[new Decimal('1234567890123456.789')], null, 'string'],
+  [[[new Decimal('1234567890123456789'), new Decimal('1')]], null, 'string_array'],
+  [['[]'], null, 'string_array'],
 ])('%j with the decimal sign %s is proposed as %s', (cells, decimal, type) => {
   expect(
     typesOf(
@@ -40,7 +52,11 @@ test('a column ID has the ids and becomes no field, unless another one has them'
   expect(typesOf(['ID', '_id'], [['a', '1']], null)).toEqual(['string'])
 })
 
-function typesOf(columns: readonly string[], rows: readonly (readonly string[])[], decimal: DecimalSign | null) {
+test('a few numbered columns beside a vector are fields of their own', () => {
+  expect(typesOf(['q1', 'q2', 'q3', 'q4'], [['1', '2', '3', '4']], null)).toEqual(['long', 'long', 'long', 'long'])
+})
+
+function typesOf(columns: readonly string[], rows: readonly (readonly unknown[])[], decimal: DecimalSign | null) {
   const {fields} = proposeSpace({
     ...{space: 'items', path: 'items.csv', columns, map: new Map(), skip: [], decimal, servers: 1},
     rows: rows.map((cells, at) => ({cells, place: at + 2})),

@@ -1,9 +1,12 @@
 /** Numbers and dates as people write them, and what a file has to say about them. */
 import {describe, expect, test} from 'vitest'
+import {CellFault} from '../../../src/admin/documents/cell-fault.js'
+import {cellReader, idOfCell} from '../../../src/admin/documents/cell-value.js'
 import {conventionsOf, type WrittenCell} from '../../../src/admin/documents/conventions.js'
 import {writtenDate} from '../../../src/admin/documents/written-date.js'
 import {writtenNumber} from '../../../src/admin/documents/written-number.js'
 import {FieldType} from '../../../src/entity/field.js'
+import {Decimal} from '../../../src/formats/decimal.js'
 
 test.each([
   ['12', '.', '12'],
@@ -78,4 +81,38 @@ describe('a file shows its conventions', () => {
     expect(() => conventionsOf(cells(double, '1.234'), none, true)).toThrow('can be read in two ways')
     expect(() => conventionsOf(cells(date, '01/02/2024'), none, false)).toThrow('line 2: x 01/02/2024 can be read')
   })
+})
+
+test.each<[unknown, keyof typeof FieldType, string | null]>([
+  ['1.234567890123456789e18', 'long', '1234567890123456789'],
+  ['9007199254740993.5', 'long', null],
+  ['1e999999999', 'long', null],
+  [2 ** 60, 'long', '1152921504606846976'],
+  [2n ** 63n, 'long', null],
+  ['1.00000000000000000001', 'int', null],
+  ['9007199254740993', 'double', null],
+  ['123456789012345680000', 'double', '123456789012345680000'],
+  ['0.1000000000000000055', 'double', '0.1000000000000000055'],
+  [new Decimal('19.99'), 'double', '19.99'],
+  [new Decimal('1234567890123456.78'), 'double', null],
+  [new Decimal('1234567890123456.78'), 'string', '"1234567890123456.78"'],
+  [[new Decimal('0.35'), new Decimal('1')], 'vector', '[0.35,1]'],
+  ['1,', 'vector', null],
+])('%s in a field of type %s is %s, and never another number', (cell, type, json) => {
+  const field = {
+    name: 'x',
+    type: FieldType[type],
+    dimension: 2,
+    isIndexed: false,
+    hasTextIndex: false,
+    hasOwnIndex: false,
+  }
+  const read = () => cellReader(field, {decimal: '.', dates: null})(cell)
+  if (json === null) expect(read).toThrow(CellFault)
+  else expect(read()).toBe(json)
+})
+
+test('an id that a floating-point column has rounded is refused', () => {
+  expect(idOfCell(17)).toBe('17')
+  expect(() => idOfCell(2 ** 60)).toThrow(CellFault)
 })

@@ -9,6 +9,29 @@ export const documentSentences: Readonly<Record<string, string>> = {
   '--names has {} names, and {} has {} columns': '--names 有 {0} 个名称，而 {1} 有 {2} 列',
   '--vectors does not say which field of {} it fills': '--vectors 没有说明填充 {0} 的哪个字段',
   'vectors are read from .npy, .fvecs, .ivecs and JSON': '向量可从 .npy、.fvecs、.ivecs 和 JSON 读取',
+  'there is text behind the end of the list': '列表结束之后还有文本',
+  'the file is cut off, or what begins here is not closed': '文件被截断，或从此处开始的内容没有闭合',
+  'the file ends before the end of its list': '文件在列表结束之前就结束了',
+  '{} stands outside an object': '{0} 位于对象之外',
+  '{} is not JSON: line {}: {}': '{0} 不是 JSON：第 {1} 行：{2}',
+  'look there for a missing bracket or quote; if each line is one object, add --format jsonl':
+    '请检查该处是否缺少括号或引号；如果每行是一个对象，请加上 --format jsonl',
+  'it has the name {} twice': '名称 {0} 出现了两次',
+  '{} has more data than the {} vectors that its header names': '{0} 的数据多于其文件头所述的 {1} 个向量',
+  'if several arrays were saved to it, join them with numpy.concatenate and save that':
+    '如果其中保存了多个数组，请用 numpy.concatenate 合并后再保存',
+  '{} is damaged: a checksum of column {} is wrong in rows {} to {}':
+    '{0} 已损坏：列 {1} 在第 {2} 至 {3} 行的校验和不正确',
+  'copy or write the file again': '请重新复制或生成该文件',
+  'it is a floating-point number that cannot hold all digits of an id': '它是浮点数，无法保存 id 的全部数字',
+  'it has more digits than a double holds': '它的位数超出了 double 的精度',
+  '{} and {} do not have the same number of rows': '{0} 与 {1} 的行数不同',
+  'of the first {} rows, {} were imported and {} refused': '前 {0} 行中，{1} 行已导入，{2} 行被拒绝',
+  '{} rows of {} from before the interruption count as written even if a later row replaced them':
+    '{1} 在中断之前的 {0} 行即使被后面的行替换，也计为已写入',
+  '{} rows were replaced by a later row with the same id; if each row is a document of its own, name another column with --map id=COLUMN':
+    '{0} 行被后面 id 相同的行替换；如果每行都是独立的文档，请用 --map id=COLUMN 指定另一列',
+  'the router answered for {} of {} documents': '路由器只答复了 {1} 个文档中的 {0} 个',
   'a list': '列表',
   'a quote is not closed, or stands inside a cell': '引号未闭合，或位于单元格中间',
   'a snapshot or an old revision has no documents': '快照或旧版本中没有文档',
