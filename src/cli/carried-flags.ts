@@ -8,6 +8,10 @@ import {globalFlags} from './global-flags.js'
 export type CarriedFlags = ReadonlyMap<string, readonly string[]>
 
 const naming = ['context', 'conf', 'etcd', 'master', 'snapshot']
+const formats = ['output', 'json', 'quiet']
+
+/** Target flags to which a command gives another meaning, by command id. */
+export const redefinedFlags: Readonly<Record<string, string>> = {'node:start': 'master', 'partitions:locate': 'key'}
 
 export function carriedFlags(globals: Readonly<Record<string, unknown>>, typed: ReadonlySet<string>): CarriedFlags {
   const names = [...typed].filter((name) => Object.hasOwn(globalFlags, name))
@@ -26,20 +30,29 @@ function isFormat(value: unknown): value is {format: string; path: string} {
   return typeof value === 'object' && value !== null && 'format' in value
 }
 
-export function withCarried(words: readonly string[], carried: CarriedFlags): string[] {
-  const own = new Set(words.map(nameOf))
-  const namesCluster = naming.some((name) => own.has(name))
-  const added = [...carried].filter(([name]) => !own.has(name) && !(namesCluster && isOfTarget(name)))
-  return [...added.flatMap(([, flag]) => flag), ...words]
+/** `command` is the id of the command in `words`. */
+export function withCarried(words: readonly string[], carried: CarriedFlags, command = ''): string[] {
+  const end = words.indexOf('--')
+  const own = new Set(words.slice(0, end < 0 ? words.length : end).flatMap(namesIn))
+  const redefined = redefinedFlags[command]
+  const hasAny = (names: readonly string[]) => names.some((name) => name !== redefined && own.has(name))
+  const isReplaced = (name: string) =>
+    own.has(name) ||
+    name === redefined ||
+    (isOfTarget(name) && hasAny(naming)) ||
+    (formats.includes(name) && hasAny(formats))
+  return [...[...carried].flatMap(([name, flag]) => (isReplaced(name) ? [] : flag)), ...words]
 }
 
 export function isOfTarget(name: string): boolean {
   return Object.entries(globalFlags).some(([each, {helpGroup}]) => each === name && helpGroup === 'TARGET')
 }
 
-function nameOf(word: string): string {
-  if (/^-\w/.test(word)) {
-    return Object.entries(globalFlags).find(([, flag]) => 'char' in flag && flag.char === word[1])?.[0] ?? word
-  }
-  return word.replace(/^--/, '').replace(/=.*$/s, '')
+/** The flags that a word sets: none for the name of a command or a value, several for `-yq`. */
+function namesIn(word: string): string[] {
+  if (word.startsWith('--')) return [word.slice(2).replace(/=.*$/s, '')]
+  const [name, flag] =
+    Object.entries(globalFlags).find(([, each]) => 'char' in each && word.startsWith(`-${each.char}`)) ?? []
+  if (name === undefined) return []
+  return flag?.type === 'boolean' ? [name, ...namesIn(`-${word.slice(2)}`)] : [name]
 }

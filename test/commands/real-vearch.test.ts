@@ -375,6 +375,11 @@ describe('the metadata store', () => {
     expect(stdout).toBe('1\n')
   })
 
+  test('of a script is that of every line', async () => {
+    const {stdout} = await runCli(['run', '-', ...target()], {input: 'master etcd status\n'})
+    expect(stdout).toContain(etcd.endpoint)
+  })
+
   test('that does not answer causes a timeout error in time', async () => {
     etcd.pause()
     const {code, body} = await runJson(['partitions', 'list', '--timeout', '700ms', ...target()])

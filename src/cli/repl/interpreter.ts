@@ -8,10 +8,12 @@
  *
  * Reading order: `line.ts` (syntax), this file, `stages.ts`, `variables.ts`, `carried-flags.ts`; then `repl.ts` for the terminal.
  */
+
 import type {Clock} from '../../env/clock.js'
 import {CodedError} from '../../errors/coded-error.js'
 import {exitCode} from '../../errors/codes.js'
 import {type CarriedFlags, withCarried} from '../carried-flags.js'
+import {understand} from '../command-line.js'
 import type {CommandSet} from '../command-set.js'
 import {failureOf, reportFailure} from '../failure.js'
 import {currentHost, exitOf, type Host} from '../host.js'
@@ -156,7 +158,9 @@ export class Interpreter {
   ): Promise<{shown: ShownResult | null; exit: number}> {
     const {commands, environment, carried, words, clock} = this.options
     const typed = splitWords(text, this.variables.expand)
-    const argv = withCarried(typed[0] === 'vearchctl' ? typed.slice(1) : typed, carried())
+    const line = typed[0] === 'vearchctl' ? typed.slice(1) : typed
+    const meaning = understand(line, commands)
+    const argv = withCarried(line, carried(), meaning.type === 'command' ? meaning.id : '')
     const isAwaited = () => !this.#abandoned.has(interrupt)
     const host = new ReplHost({environment, interrupt, connections: this.#connections, isCaptured, isAwaited})
     const over = new AbortController()
