@@ -1,5 +1,5 @@
 import {proposal} from '../../src/admin/changes/proposal.js'
-import {deleteByFilter, deleteByIds} from '../../src/admin/documents/change-documents.js'
+import {deleteByFilter, deleteByIds} from '../../src/admin/documents/delete-documents.js'
 import {countDocuments, getDocuments} from '../../src/admin/documents/read-documents.js'
 import {counted} from '../../src/admin/messages/counted.js'
 import {DocumentsCommand, filterFlag, refuseFlags, spaceArg} from '../../src/cli/documents-command.js'

@@ -5,6 +5,7 @@ import {pingView} from '../../src/cli/node-card-view.js'
 import {integer} from '../../src/cli/parameters/args.js'
 import {integer as number} from '../../src/cli/parameters/flags.js'
 import type {Result} from '../../src/cli/view.js'
+import {sentence} from '../../src/entity/sentence.js'
 
 export default class NodePing extends BaseCommand<typeof NodePing> {
   static override strict = false
@@ -30,6 +31,13 @@ export default class NodePing extends BaseCommand<typeof NodePing> {
 
   async run(): Promise<Result<PingLine>> {
     const {rows, warnings} = await pingNodes(this.session, wordIds(this.argvWords), this.flags.count)
+    if (rows.length === 0)
+      return {
+        rows,
+        source: null,
+        warnings: [...warnings, sentence`no server is registered, so none was asked`],
+        view: pingView,
+      }
     const isAllWell = warnings.length === 0 && rows.every(isWell)
     return {rows, source: null, warnings, view: pingView, exit: isAllWell ? 'ok' : 'partial'}
   }

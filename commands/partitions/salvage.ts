@@ -18,6 +18,8 @@ export default class PartitionsSalvage extends BaseCommand<typeof PartitionsSalv
 
   async run(): Promise<Result<unknown>> {
     const id = partitionId(this.args.id)
+    await this.session.reading()
+    await this.session.require('restorePartition')
     const {address, plan} = await prepareSalvage(this.session, id)
     return this.carryOut(plan, async (writer) =>
       shown({rows: [await salvage(this.session, writer, id, address)], source: null, warnings: []}, salvageView),

@@ -1,6 +1,11 @@
 import type {DeepOptions} from '../../src/admin/partitions/deep-verification.js'
 import {observedPartition} from '../../src/admin/partitions/partition-card.js'
-import {deepVerificationOf, type Verification, verificationOf} from '../../src/admin/partitions/verification.js'
+import {
+  deepVerificationOf,
+  type Verification,
+  verificationListing,
+  verificationOf,
+} from '../../src/admin/partitions/verification.js'
 import type {ClusterSnapshot} from '../../src/admin/snapshot/cluster-snapshot.js'
 import {collectSnapshot} from '../../src/admin/snapshot/collect-snapshot.js'
 import type {ObservedPartition} from '../../src/admin/snapshot/observed-partition.js'
@@ -9,14 +14,14 @@ import {wordIds} from '../../src/cli/id-words.js'
 import {integer} from '../../src/cli/parameters/args.js'
 import {boolean} from '../../src/cli/parameters/flags.js'
 import {verificationView} from '../../src/cli/replica-view.js'
-import type {Result} from '../../src/cli/view.js'
+import {type Result, shown} from '../../src/cli/view.js'
 import {partitionId} from '../../src/entity/ids.js'
 
 export default class PartitionsVerify extends BaseCommand<typeof PartitionsVerify> {
   static override strict = false
   static override summary = 'Check that the replicas of partitions have the same content.'
   static override description =
-    `Compares the number of documents and the last document id of replicas that have applied the same log entry. VERDICT partly: some replicas could not be compared. Exit code 11 if replicas differ.
+    `Compares the number of documents and the last document id of replicas that have applied the same log entry. VERDICT partly: some replicas could not be compared. Exit code 11 if replicas differ, and 8 if some or all could not be compared.
 
 --deep compares the documents themselves by checksums. Writes may continue; ranges that change are compared again. This reads every document of every replica, so set a long --timeout. Requires vearchctl servers; original Vearch servers do not support it.`
   static override examples = [
@@ -36,8 +41,7 @@ export default class PartitionsVerify extends BaseCommand<typeof PartitionsVerif
         ? [...snapshot.partitions.values()]
         : ids.map((id) => observedPartition(snapshot, partitionId(id)))
     const rows = this.flags.deep ? await this.#deep(snapshot, partitions) : partitions.map(verificationOf)
-    const exit = rows.some(({verdict}) => verdict === 'different') ? 'critical' : 'ok'
-    return {rows, source: snapshot.metadata.place, warnings: [], view: verificationView, exit}
+    return shown(verificationListing(rows, snapshot.metadata.place), verificationView)
   }
 
   /** Partitions are verified one after the other, because each one asks all of its servers. */

@@ -6,6 +6,7 @@
  *   code is the same (`vearchctl help exit-codes`).
  * - `session` opens connections only when it is first used, and has one deadline for the whole command.
  * - Every change goes through `carryOut`: it shows the plan, asks for a confirmation, and only then provides a writer.
+ *   If the command fails afterwards, its error lists what the writer has changed.
  * - Clients, prompts and table libraries are imported where they are used, so that other commands start quickly.
  *
  * Reading order: `view.ts` (what a command returns), this file, `present.ts` (how it is shown), `host.ts` (shell or REPL),
@@ -26,7 +27,7 @@ import {CodedError, toCodedError} from '../errors/coded-error.js'
 import {approve, passwordPrompt} from './approve.js'
 import {commandEnv} from './command-env.js'
 import type {CommandSet} from './command-set.js'
-import {failureOf, wantsJson} from './failure.js'
+import {failureOf, wantsJson, withChanges} from './failure.js'
 import {globalFlags, nodeTimeoutMsDefault, type OutputFormat, timeoutMsDefault} from './global-flags.js'
 import {currentHost, type Host, ShellHost} from './host.js'
 import {notify} from './output.js'
@@ -170,7 +171,8 @@ export abstract class BaseCommand<C extends Parameters> {
 
   /**
    * Shows the plan, asks for a confirmation and lets `act` make the change. A dry run returns the plan instead. Errors:
-   * NOT_FOUND for a cluster without records; GUARD_FAILED if changes are not allowed or a safety check objects; UNCONFIRMED.
+   * NOT_FOUND for a cluster without records; GUARD_FAILED if changes are not allowed, the cluster lacks a capability or a safety check
+   * objects; UNCONFIRMED.
    */
   protected async carryOut<Row>(
     plan: Proposal,
@@ -178,6 +180,7 @@ export abstract class BaseCommand<C extends Parameters> {
   ): Promise<Result<Row> | Result<ProposedStep>> {
     const forced = this.globals.force ?? []
     const writer = await this.session.writer()
+    for (const capability of plan.needs) await this.session.require(capability, forced)
     if (writer === null) {
       notify(this.words.planned)
       return shown(proposalListing(plan, forced), planView)
@@ -281,7 +284,7 @@ export abstract class BaseCommand<C extends Parameters> {
     const cut = this.#session?.signal
     const cause = cut?.aborted === true && !knowsBetter(thrown, cut.reason) ? cut.reason : thrown
     const {error, hint} = await this.#examined(cause).catch(() => ({error: cause, hint: null}))
-    const failure = failureOf(error, this.words)
+    const failure = withChanges(failureOf(error, this.words), this.#session?.changes ?? [])
     await this.#host.fail(hint === null ? failure : {...failure, hint}, this.argv, this.words)
     if (this.argv.includes('--debug') && thrown instanceof Error) notify(thrown.stack ?? '')
   }
@@ -323,6 +326,7 @@ export abstract class BaseCommand<C extends Parameters> {
       limit: limit ?? null,
       headers: !this.globals['no-headers'],
       truncate: !this.globals['no-truncate'],
+      guardsFormulas: !this.globals['no-formula-guard'],
       color: color === 'always' || color === 'never' ? color : 'auto',
       // Rows that are not the present state must say so.
       hasSource: verbose || snapshot !== undefined || at !== undefined,

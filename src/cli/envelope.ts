@@ -1,5 +1,6 @@
 /** The JSON object that every command prints with `--json`. New versions only add fields. */
 
+import type {MadeChange} from '../admin/changes/guarded-writer.js'
 import type {Listing} from '../admin/listing.js'
 import type {Text} from '../entity/sentence.js'
 
@@ -13,6 +14,8 @@ export interface Failure {
   /** `unknown`: a requested change may have happened. */
   readonly outcome: 'rejected' | 'unknown'
   readonly exit: number
+  /** What the command had changed when it failed. Absent if it had changed nothing. */
+  readonly changes?: readonly MadeChange[]
 }
 
 export function successEnvelope<Row>({rows, source, warnings}: Listing<Row>) {

@@ -1,6 +1,7 @@
 /**
  * How a command reports an error: as text on stderr, or as the error of the JSON envelope. The exit code is the same for both.
  */
+import type {MadeChange} from '../admin/changes/guarded-writer.js'
 import {CodedError} from '../errors/coded-error.js'
 import {exitCode} from '../errors/codes.js'
 import {type Failure, failureEnvelope} from './envelope.js'
@@ -31,6 +32,22 @@ export async function reportFailure(failure: Failure, argv: readonly string[], w
   const translated = await translatorFor(words.language)
   notify(`${words.error}: ${errorText(failure, words, translated)}`)
   if (failure.hint !== null) notify(`${words.hint}: ${translated(failure.hint)}`)
+  reportChanges(failure.changes ?? [], words)
+}
+
+/** A failure after changes is no rejection, whatever its last error says. */
+export function withChanges(failure: Failure, changes: readonly MadeChange[]): Failure {
+  return changes.length === 0 ? failure : {...failure, outcome: 'unknown', changes}
+}
+
+/** Of a transaction with many keys, the journal has the rest. */
+const whatMax = 200
+
+function reportChanges(changes: readonly MadeChange[], words: Words): void {
+  for (const {txn, what, outcome} of changes) {
+    const brief = what.length > whatMax ? `${what.slice(0, whatMax)}…` : what
+    notify(`${outcome === 'done' ? words.changed : words.perhapsChanged}: ${brief} (vearchctl audit show ${txn})`)
+  }
 }
 
 export function wantsJson(argv: readonly string[]): boolean {

@@ -1,7 +1,8 @@
 /** The masters of the cluster. Each master writes its own record under `P/member/`. */
-import {createHash} from 'node:crypto'
+
 import type {MasterConfig} from '../config/config.js'
 import type {StartedWith} from '../env/own-process.js'
+import {memberId} from '../meta/member-id.js'
 import {decodeRecord, putRecord} from '../meta/repository.js'
 import type {EtcdMemberReport} from '../meta/store.js'
 import type {Call, Dependencies} from './dependencies.js'
@@ -87,9 +88,4 @@ function statsOf({endpoint, member, status, errors, quotaBytes}: EtcdMemberRepor
     ...(quotaBytes === null ? {} : {dbSizeQuota: quotaBytes}),
     endpoint,
   }
-}
-
-/** A 64-bit id like etcd's, derived from the name so that it is the same at every start. */
-function memberId(name: string): bigint {
-  return createHash('sha256').update(name).digest().readBigUInt64BE()
 }

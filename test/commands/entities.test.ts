@@ -255,6 +255,8 @@ describe('commands for entities', () => {
     expect(body.data?.map(({key}) => key)).toContain('space/1/1')
     const undo = await command(`meta undo ${String(gone.body.data?.[0]?.txn)}`, '-y')
     expect([undo.code, undo.body.error?.message]).toEqual([6, expect.stringContaining('made by a master')])
+    const last = await command('meta undo', '-y')
+    expect([last.code, last.body.error?.message]).toEqual([6, expect.stringMatching(/^the last change, space delete /)])
     expect((await command('db delete web', '-y')).code).toBe(0)
     expect((await command('db show web')).code).toBe(3)
   })

@@ -1,7 +1,11 @@
 /** Commands that change single records, on a real etcd: their preconditions, the journal, and how they are undone. */
+
 import {chmod, readFile, writeFile} from 'node:fs/promises'
 import {join} from 'node:path'
 import {afterAll, beforeAll, beforeEach, expect} from 'vitest'
+import {silentLog} from '../../src/env/log.js'
+import {systemEnv} from '../../src/env/system-env.js'
+import {EtcdStore} from '../../src/meta/etcd-store.js'
 import {startEtcd, type TestEtcd} from '../harness/etcd.js'
 import {home, runCli, runJson} from '../harness/run-cli.js'
 import {describe, test} from '../harness/with-etcd.js'
@@ -206,6 +210,35 @@ describe('meta undo', () => {
     expect(refused.body.error?.hint).toContain('--force=later')
     expect(await storedAt('db/body/7')).toBe(db)
     expect((await undo('-y', '--force=later')).code).toBe(0)
+  })
+
+  test('does not skip a change that it cannot undo', async () => {
+    const {body} = await command('meta put alias/a', alias('x'), '--force=blind', '-y')
+    await command('ids next node --allocate')
+    expect([(await command('meta undo', '-y')).code, await storedAt('alias/a')]).toEqual([6, alias('x')])
+    expect((await command(`meta undo ${String(body.data?.[0]?.txn)}`, '-y')).code).toBe(0)
+  })
+
+  test('refuses a change that was made at another etcd', async () => {
+    await command('meta delete alias/a', '-y')
+    const elsewhere = ['--etcd', etcd.endpoint.replace('127.0.0.1', 'localhost'), '--cluster', 'vearch']
+    const {code, body} = await runJson(['meta', 'undo', '-y', ...elsewhere])
+    expect([code, body.error?.hint]).toEqual([6, expect.stringContaining('--force=place')])
+  })
+
+  test('says so if it undoes only the last part of a command', async () => {
+    const file = join(home, 'many-aliases.backup')
+    const names = Array.from({length: 130}, (_, at) => `many${at}`)
+    const store = new EtcdStore({endpoints: [etcd.endpoint]}, systemEnv(silentLog))
+    expect((await command('meta backup', file)).code).toBe(0)
+    for (const name of names)
+      await store.transact({then: [{type: 'put', key: `/vearch/alias/${name}`, value: alias(name)}]})
+    await store.close()
+    expect((await command('meta restore', file, '-y')).code).toBe(0)
+    const {code, body} = await command('meta undo', '-y')
+    expect([code, body.warnings]).toEqual([8, [expect.stringContaining('run vearchctl meta undo again')]])
+    expect((await command('meta undo', '-y')).code).toBe(0)
+    expect(await storedAt('alias/many0')).toBe(alias('many0'))
   })
 
   test('refuses an unknown change', async () => {

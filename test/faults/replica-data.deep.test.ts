@@ -4,6 +4,7 @@ import {afterAll, beforeAll, expect} from 'vitest'
 import {NodeProcess} from '../harness/cluster.js'
 import {damageRecord} from '../harness/damaged-record.js'
 import {etcdClient} from '../harness/etcd-client.js'
+import {until} from '../harness/until.js'
 import {describe, test} from '../harness/with-etcd.js'
 import {ClusterUnderFault} from './cluster-under-fault.js'
 
@@ -189,8 +190,8 @@ describe('all data', {timeout: 120_000}, () => {
     await operator.does('repair', 'VC103', String(id))
     await operator.isHealthyAfter('vearchctl partitions restore')
     expect(await countOf('pair', [...document_ids, 'later'])).toBe(61)
-    const verified = await operator.run('partitions', 'verify', String(id))
-    expect(verified).toMatchObject({code: 0})
+    const isEqual = async () => (await operator.run('partitions', 'verify', String(id))).code === 0
+    await until('both replicas are compared', isEqual, 30_000)
     await cluster.ask('DELETE', '/dbs/db/spaces/pair')
   })
 

@@ -27,6 +27,8 @@ export default class PartitionsQuarantineClear extends BaseCommand<typeof Partit
   async run(): Promise<Result<unknown>> {
     const {node, partition} = this.flags
     const chosen = partition === undefined ? null : partitionId(partition)
+    await this.session.reading()
+    await this.session.require('restorePartition')
     // Copies on other servers count when the last one of a partition is looked for.
     const [all, snapshot] = await Promise.all([
       listQuarantine(this.session, {node: null, partition: chosen}),

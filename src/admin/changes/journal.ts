@@ -33,6 +33,8 @@ export type JournalEntry = {readonly txn: string; readonly at: string} & (
       readonly changes: readonly JournalChange[]
       /** The request to a master, if the master makes the change. */
       readonly request?: string
+      /** The first change of the same command, if this is a later one. */
+      readonly follows?: string
     }
   | {readonly phase: 'done'; readonly revision: number | null}
   | {readonly phase: 'failed'; readonly outcome: Outcome; readonly reason: string}
@@ -44,6 +46,9 @@ export interface JournalledChange {
   /** Null if no outcome was journalled, so the change may have been made. */
   readonly end: (JournalEntry & {readonly phase: 'done' | 'failed'}) | null
 }
+
+/** The action that the journal records for an undo, followed by the id of the undone change. */
+export const undoPrefix = 'meta undo '
 
 export class Journal {
   constructor(readonly path: string) {}

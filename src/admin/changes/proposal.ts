@@ -3,9 +3,11 @@
  * A dry run ends with it. (A `Plan` in `plan/` is more: its steps may take days, and it is stored and can be resumed.
  * Each of its runs is proposed in this form.)
  */
+
 import {joined, sentence, type Text} from '../../entity/sentence.js'
 import {CodedError} from '../../errors/coded-error.js'
 import type {Listing} from '../listing.js'
+import type {Capability} from '../product/capabilities.js'
 
 export interface ProposedStep {
   /** For example `raise sequence partition to 90`. */
@@ -29,6 +31,8 @@ export interface Proposal {
   readonly action: string
   readonly steps: readonly ProposedStep[]
   readonly objections: readonly Objection[]
+  /** What the cluster must be able to do, so that the change is safe. */
+  readonly needs: readonly Capability[]
   /**
    * Whether the change destroys data permanently. In a protected context the operator must then type the cluster's
    * name.
@@ -43,7 +47,7 @@ type DraftedStep = Pick<ProposedStep, 'step' | 'subject'> & Partial<ProposedStep
 
 export function proposal(action: string, drafts: readonly DraftedStep[], rest: Partial<Proposal> = {}): Proposal {
   const steps = drafts.map(({step, subject, ...others}) => ({step, subject, before: null, after: null, ...others}))
-  return {action, steps, objections: [], isDestructive: false, needsApproval: true, ...rest}
+  return {action, steps, objections: [], needs: [], isDestructive: false, needsApproval: true, ...rest}
 }
 
 /** The objections that `forced` does not overrule. */

@@ -2,14 +2,18 @@
  * A change that a master makes, with its description for the proposal. The journal records the request and, for a
  * deletion, the deleted records.
  */
+
 import {isObject, stringifyJson} from '../../entity/json.js'
 import {sentence, type Text} from '../../entity/sentence.js'
 import {CodedError} from '../../errors/coded-error.js'
 import {Keys} from '../../meta/keys.js'
 import type {KeyValue} from '../../meta/store.js'
+import {changedRecordMessage, recordRead} from '../changes/changed-record.js'
 import type {GuardedWriter} from '../changes/guarded-writer.js'
 import {type Proposal, type ProposedStep, proposal} from '../changes/proposal.js'
 import type {Listing} from '../listing.js'
+import {messageText} from '../messages/message.js'
+import type {Capability} from '../product/capabilities.js'
 import type {HttpCall} from '../session/http-call.js'
 import type {Session} from '../session/session.js'
 
@@ -25,6 +29,11 @@ export interface MasterRequest {
   readonly before?: unknown
   readonly after?: unknown
   readonly isDestructive?: boolean
+  /** The storage of backups that the body names, without credentials. The journal records it. */
+  readonly destination?: string
+  readonly needs?: readonly Capability[]
+  /** The key of a record that the master changes in several steps, of which an error may leave some done. */
+  readonly changesStepwise?: string
   /** The keys whose values the request deletes. */
   readonly loses?: readonly string[]
   /**
@@ -41,6 +50,11 @@ export interface RequestRow {
   readonly answer: unknown
 }
 
+/** The request as the journal records it. */
+export function requestLine({method, path, destination}: MasterRequest): string {
+  return destination === undefined ? `${method} ${path}` : `${method} ${path} (storage ${destination})`
+}
+
 export function requestPlan(requests: readonly MasterRequest[]): Proposal {
   const [first] = requests
   const steps = requests.map(
@@ -52,7 +66,25 @@ export function requestPlan(requests: readonly MasterRequest[]): Proposal {
     }),
   )
   const isDestructive = requests.some((request) => request.isDestructive === true)
-  return proposal(first?.action ?? '', steps, {isDestructive})
+  return proposal(first?.action ?? '', steps, {isDestructive, needs: [...new Set(requests.flatMap(needsOf))]})
+}
+
+function needsOf({needs = [], path, body}: MasterRequest): readonly Capability[] {
+  return path.startsWith('/backup/') && hasOwnBackupOptions(path, body) ? [...needs, 'backupOptions'] : needs
+}
+
+/** Whether a request for a backup has keys that only the masters of this program read. */
+function hasOwnBackupOptions(path: string, body: unknown): boolean {
+  if (!isObject(body)) return false
+  const {
+    s3_param: s3,
+    bytes_per_second: rate,
+    replica_num: replicas,
+    source_db_name: db,
+    source_space_name: space,
+  } = body
+  const isRenamed = space !== undefined && path !== `/backup${spacePath(String(db), String(space))}`
+  return !isObject(s3) || Boolean(s3.prefix) || rate !== undefined || replicas !== undefined || isRenamed
 }
 
 /**
@@ -68,10 +100,12 @@ export async function sendRequests(
   const rows: RequestRow[] = []
   const warnings: Text[] = []
   for (const request of requests) {
-    const {action, step, method, path, body, loses = []} = request
-    const before = await lost(session, loses)
-    const {txn, value} = await writer.request({action, request: `${method} ${path}`, before}, () =>
+    const {action, step, method, path, body, loses = [], changesStepwise} = request
+    const before = await recordsAt(session, loses)
+    const [stepwise] = await recordsAt(session, changesStepwise === undefined ? [] : [changesStepwise])
+    const {txn, value} = await writer.request({action, request: requestLine(request), before}, () =>
       masters.call(method, path, body).catch(async (thrown: unknown) => {
+        if (stepwise !== undefined) throw await withStepsDone(session, thrown, stepwise)
         const stored = request.isStoredFirst === true ? await masters.get(path).catch(() => null) : null
         if (!(thrown instanceof CodedError) || stored === null || !hasFields(stored.data, body)) throw thrown
         warnings.push(unused(thrown.message))
@@ -99,7 +133,15 @@ function hasFields(stored: unknown, wanted: unknown): boolean {
   return Object.entries(wanted).every(([name, value]) => stringifyJson(stored[name] ?? null) === stringifyJson(value))
 }
 
-async function lost(session: Session, keys: readonly string[]): Promise<KeyValue[]> {
+/** Adds to an error how the record differs from what it was before the request. */
+async function withStepsDone(session: Session, thrown: unknown, before: KeyValue): Promise<unknown> {
+  const [now = null] = await recordsAt(session, [before.key]).catch(() => [before])
+  if (!(thrown instanceof CodedError) || now?.modRevision === before.modRevision) return thrown
+  const change = messageText(changedRecordMessage(recordRead(before.key, before), now, []))
+  return new CodedError(thrown.errorName, `${thrown.detail}; ${change}`, {outcome: 'unknown', cause: thrown})
+}
+
+async function recordsAt(session: Session, keys: readonly string[]): Promise<KeyValue[]> {
   if (keys.length === 0) return []
   const meta = await session.readingAt(null)
   const values = await Promise.all(keys.map((key) => meta.get(key)))

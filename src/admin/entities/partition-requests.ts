@@ -1,4 +1,5 @@
 /** The requests that change the partitions of a space. */
+import {inOrder} from '../../entity/partition-rule.js'
 import {sentence} from '../../entity/sentence.js'
 import type {PartitionRule} from '../../entity/space.js'
 import {CodedError} from '../../errors/coded-error.js'
@@ -19,6 +20,7 @@ export function setPartitions({db, name, record}: SpaceRow, wanted: number): Mas
     method: 'PUT',
     path: spacePath(db, name),
     body: {partition_num: wanted},
+    needs: ['repartition'],
     before,
     after: wanted,
   }
@@ -30,18 +32,21 @@ export function cancelPartitions({db, name}: SpaceRow): MasterRequest {
     step: `give up the change of the partitions of ${db}/${name}`,
     method: 'DELETE',
     path: `${spacePath(db, name)}/partition_change`,
+    needs: ['repartition'],
   }
 }
 
 /** Errors: USAGE if the space has no ranges. */
 export function addRange({db, name, record}: SpaceRow, range: string, until: string): MasterRequest {
-  ruleOf({db, name, record})
+  const added = {name: range, value: until}
+  const isLast = inOrder([...ruleOf({db, name, record}).ranges, added]).at(-1)?.name === range
   return {
     action: 'space ranges add',
     step: `add range ${range}, up to ${until}, to ${db}/${name}`,
     method: 'PUT',
     path: spacePath(db, name),
-    body: {operator_type: 'ADD', partition_rule: {type: 'RANGE', ranges: [{name: range, value: until}]}},
+    body: {operator_type: 'ADD', partition_rule: {type: 'RANGE', ranges: [added]}},
+    needs: isLast ? [] : ['divideRange'],
   }
 }
 
@@ -61,6 +66,7 @@ export function dropRange({db, name, record}: SpaceRow, range: string, keys: Key
     path: spacePath(db, name),
     body: {operator_type: 'DROP', partition_name: range},
     isDestructive: true,
+    needs: ranges.length > 1 ? [] : ['keepLastRange'],
     loses: partitions.map((id) => keys.partition(id)),
   }
 }

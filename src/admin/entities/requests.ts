@@ -49,7 +49,7 @@ export function deleteSpace({db, name, record, key, dbId, id}: SpaceRow, keys: K
 }
 
 /** One request for each added or removed replica, because a master changes the number by one at a time. */
-export function setReplicas({db, name, replicas}: SpaceRow, wanted: number): MasterRequest[] {
+export function setReplicas({db, name, replicas, key}: SpaceRow, wanted: number): MasterRequest[] {
   const by = Math.sign(wanted - replicas)
   return Array.from({length: Math.abs(wanted - replicas)}, (_, at) => ({
     action: 'space replicas set',
@@ -60,6 +60,8 @@ export function setReplicas({db, name, replicas}: SpaceRow, wanted: number): Mas
     method: 'POST',
     path: '/schedule/change_replicas',
     body: {db_name: db, space_name: name, method: by > 0 ? 0 : 1},
+    needs: by > 0 ? [] : ['chooseSpareReplica'],
+    changesStepwise: key,
     before: replicas + at * by,
     after: replicas + (at + 1) * by,
   }))

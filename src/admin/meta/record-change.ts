@@ -17,7 +17,9 @@ import type {Change, GuardedWriter} from '../changes/guarded-writer.js'
 import {type Objection, type Proposal, type ProposedStep, proposal} from '../changes/proposal.js'
 import {recordsUnder} from '../entities/records.js'
 import type {Listing} from '../listing.js'
+import {objectOrNull, objectsAmong} from '../loose-json.js'
 import {counted} from '../messages/counted.js'
+import type {Capability} from '../product/capabilities.js'
 import {recordsAlone} from '../snapshot/cluster-snapshot.js'
 import {shownValue, wholeKey} from './show-meta.js'
 import {asWritten, requireOwnKey, valueFault} from './value-fault.js'
@@ -149,7 +151,25 @@ export function preparedChange(
   rest: Partial<Proposal> = {},
 ): PreparedChange {
   const steps = changes.map((change) => stepOf(meta, change))
-  return {plan: proposal(action, steps, rest), changes}
+  return {plan: proposal(action, steps, {needs: needsOf(meta.keys, changes), ...rest}), changes}
+}
+
+/** What the cluster must be able to do, so that these changes by hand cost no data. */
+export function needsOf(keys: Keys, changes: readonly Change[]): Capability[] {
+  const unlists = ({key, before, after}: Change) => {
+    if (before === null || !['space', 'partition'].includes(keys.parse(key).kind)) return false
+    const kept = new Set(after === null ? [] : replicasIn(Buffer.from(after)))
+    return replicasIn(before.value).some((replica) => !kept.has(replica))
+  }
+  return changes.some(unlists) ? ['keepUnlistedReplica'] : []
+}
+
+/** The replicas that the record of a space or of a partition lists, as `partition/node`. */
+function replicasIn(value: Uint8Array): string[] {
+  const record = objectOrNull(value) ?? {}
+  return [record, ...objectsAmong(record.partitions)].flatMap(({id, replicas}) =>
+    Array.isArray(replicas) ? replicas.map((node) => `${id}/${node}`) : [],
+  )
 }
 
 export function schemaObjections(keys: Keys, key: string, value: Uint8Array): Objection[] {

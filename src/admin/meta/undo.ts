@@ -7,33 +7,35 @@
  */
 
 import {Buffer} from 'node:buffer'
-import {sentence} from '../../entity/sentence.js'
+import {sentence, type Text} from '../../entity/sentence.js'
 import {shellWord} from '../../entity/shell-word.js'
 import {CodedError} from '../../errors/coded-error.js'
 import type {MetaReading} from '../../meta/reading.js'
 import type {KeyValue} from '../../meta/store.js'
 import type {Change} from '../changes/guarded-writer.js'
-import {type JournalledChange, type JournalValue, journalledBytes} from '../changes/journal.js'
+import {type JournalledChange, type JournalValue, journalledBytes, undoPrefix} from '../changes/journal.js'
 import {proposal} from '../changes/proposal.js'
 import {subjectText} from '../doctor/finding.js'
 import {messageText} from '../messages/message.js'
 import {metadataOf} from '../snapshot/metadata-reader.js'
-import {type PreparedChange, stepOf} from './record-change.js'
+import {needsOf, type PreparedChange, stepOf} from './record-change.js'
 import {recordFindings} from './validation.js'
 import {asWritten} from './value-fault.js'
 
-/** The action that the journal records for an undo, followed by the id of the undone change. */
-const undoPrefix = 'meta undo '
+export interface PreparedUndo extends PreparedChange {
+  /** Says so if the change was only a part of what its command did. */
+  readonly warnings: readonly Text[]
+}
 
 /**
- * Undoes the named change, or the last one that has not been undone. Repeated calls go further back. Errors: NOT_FOUND,
- * GUARD_FAILED.
+ * Undoes the named change, or the last one that has not been undone. Repeated calls go further back, but never past a
+ * change that cannot be undone. Errors: NOT_FOUND, GUARD_FAILED.
  */
 export async function prepareUndo(
   meta: MetaReading,
   journal: readonly JournalledChange[],
   txn: string | null,
-): Promise<PreparedChange> {
+): Promise<PreparedUndo> {
   const change = changeToUndo(journal, txn)
   const {begun} = change
   const revisions = change.end?.phase === 'done' ? revisionsOf([change, ...journal.filter(isUndoing)]) : null
@@ -55,14 +57,35 @@ export async function prepareUndo(
     guard: 'later',
     reason: sentence`later changes need what change ${begun.txn} wrote: ${fault}`,
   }))
+  if (!isSamePlace(begun.place, meta.place)) {
+    const reason = sentence`change ${begun.txn} was made at ${begun.place}, which may hold another cluster of this name`
+    objections.push({guard: 'place', reason})
+  }
+  const rest =
+    txn === null ? openChanges(journal).filter((other) => other !== change && firstOf(other) === firstOf(change)) : []
   return {
     plan: proposal(
       `${undoPrefix}${begun.txn}`,
       steps.map((each) => ({...each, step: `${each.step} (${undone})`})),
-      {objections},
+      {objections, needs: needsOf(meta.keys, changes)},
     ),
     changes,
+    warnings:
+      rest.length === 0
+        ? []
+        : [
+            sentence`${begun.action} made ${rest.length} more changes before this one; to go on, run vearchctl meta undo again`,
+          ],
   }
+}
+
+/** Identifies the command that made a change. */
+const firstOf = ({begun}: JournalledChange): string => begun.follows ?? begun.txn
+
+/** Clusters of the same name share a journal. Places such as `etcd a:2379,b:2379` are the same if they have an endpoint in common. */
+function isSamePlace(one: string, other: string): boolean {
+  const endpointsOf = (place: string) => place.split(' ')[1]?.split(',') ?? []
+  return endpointsOf(one).some((endpoint) => endpointsOf(other).includes(endpoint))
 }
 
 /**
@@ -123,14 +146,25 @@ function undoneBy(journal: readonly JournalledChange[]): ReadonlySet<string> {
   return undone
 }
 
+const mayHaveHappened = ({end}: JournalledChange): boolean => end?.phase !== 'failed' || end.outcome === 'unknown'
+
+/** The changes that may have been made and were not undone, oldest first. */
+function openChanges(journal: readonly JournalledChange[]): JournalledChange[] {
+  const made = journal.filter(mayHaveHappened)
+  const undone = undoneBy(made)
+  return made.filter(({begun}) => !undone.has(begun.txn) && (begun.request !== undefined || begun.changes.length > 0))
+}
+
 function changeToUndo(journal: readonly JournalledChange[], txn: string | null): JournalledChange {
-  const mayHaveHappened = ({end}: JournalledChange) => end?.phase !== 'failed' || end.outcome === 'unknown'
   if (txn === null) {
-    const undone = undoneBy(journal.filter(mayHaveHappened))
-    const last = journal.findLast(
-      (change) => isOfKeys(change) && mayHaveHappened(change) && !undone.has(change.begun.txn),
-    )
-    if (last !== undefined) return last
+    const last = openChanges(journal).at(-1)
+    if (last !== undefined && isOfKeys(last)) return last
+    if (last !== undefined) {
+      const {action, txn: id} = last.begun
+      throw new CodedError('GUARD_FAILED', sentence`the last change, ${action} (${id}), cannot be undone`, {
+        hint: sentence`nothing was changed; to undo an earlier change, name its id from vearchctl audit list`,
+      })
+    }
     throw new CodedError('NOT_FOUND', sentence`there is no change to undo in the journal of this machine`, {
       hint: 'vearchctl audit list',
     })

@@ -73,9 +73,7 @@ export async function profileNode(
 }
 
 async function resolveNode(session: Session, id: NodeId, {workMs = 0} = {}) {
-  const [server, nodes] = await Promise.all([
-    session.reading().then((meta) => registeredServer(meta, id)),
-    session.nodes({workMs}),
-  ])
-  return {address: rpcAddress(server), nodes}
+  const server = await registeredServer(await session.reading(), id)
+  await session.require('serverCalls')
+  return {address: rpcAddress(server), nodes: await session.nodes({workMs})}
 }

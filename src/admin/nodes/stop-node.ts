@@ -136,6 +136,7 @@ async function damagedNodes(
  */
 export async function remoteNode(session: Session, id: NodeId, snapshot: ClusterSnapshot): Promise<NodeProcess> {
   const server = await registeredServer(await session.reading(), id)
+  await session.require('serverCalls')
   const address = rpcAddress(server)
   const {pid, roles} = await (await session.nodes()).demand(address, 'processFacts', {})
   const place = `${address.host}:${address.port}`

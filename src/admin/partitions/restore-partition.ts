@@ -9,7 +9,7 @@ import {stringifyJson} from '../../entity/json.js'
 import {isUnderWay, type ReplicaChange} from '../../entity/replica-change.js'
 import type {PartitionInfo} from '../../entity/report.js'
 import {sentence} from '../../entity/sentence.js'
-import type {Space} from '../../entity/space.js'
+import {identityOf, type Space} from '../../entity/space.js'
 import {CodedError} from '../../errors/coded-error.js'
 import {decodeRecord} from '../../meta/repository.js'
 import type {KeyValue} from '../../meta/store.js'
@@ -52,11 +52,13 @@ export interface RestoreChoice {
 /** The time that a server may take to copy the data and to open it. */
 export const restoreMs = 300_000
 
-/** Errors: PARTITION_NOT_EXIST; NOT_FOUND if there is no copy; GUARD_FAILED if the partition is not lost. */
+/** Errors: PARTITION_NOT_EXIST; NOT_FOUND if there is no copy; GUARD_FAILED on Vearch, or if the partition is not lost. */
 export async function preparePartitionRestore(
   session: Session,
   {partition, node, isEmpty}: RestoreChoice,
 ): Promise<PartitionRestore> {
+  await session.reading()
+  await session.require('restorePartition')
   const snapshot = await collectSnapshot(session)
   const observed = lostPartition(snapshot, partition)
   const subject = `partition ${partition}`
@@ -205,15 +207,20 @@ async function beginOn(
     )
   const action = 'partitions restore'
   const change = await meta.get(meta.keys.replicaChange(id))
-  await writer.apply(action, [{key: listing.space.key, before, after: stringifyJson(space)}, ...cancellationOf(change)])
+  // A server that cannot be asked, for example with another signkey, is found out before the record is changed.
+  await (await session.nodes()).demand(address, 'ping', {})
   const nodes = await session.nodes({workMs: restoreMs})
-  const {value} = await writer.request({action, request: `${beginning.call} ${id} of node ${target}`}, () =>
+  const begin = () =>
     beginning.call === 'leadAlone'
       ? nodes.demand(address, 'leadAlone', {partitionId: id, space})
       : nodes.demand(address, 'beginAnew', {
           ...{partitionId: id, space, directory: beginning.directory},
           term: record?.value.term ?? 0,
-        }),
+        })
+  // The record comes first, because a server gives up a replica that the metadata has elsewhere.
+  const changes = [{key: listing.space.key, before, after: stringifyJson(space)}, ...cancellationOf(change)]
+  const {value} = await writer.applyFor(action, changes, () =>
+    writer.request({action, request: `${beginning.call} ${id} of node ${target}`}, begin),
   )
   // Another replica that is left would go on as a group of its own. It keeps its data until the chosen one leads.
   for (const {node, info} of replicas.values()) {
@@ -221,7 +228,12 @@ async function beginOn(
     if (info === null || node === target || other === undefined) continue
     const reason = `partition ${id} began anew on node ${target}`
     await writer.request({action, request: `retireReplica ${id} of node ${node}`}, () =>
-      nodes.demand(other, 'retireReplica', {partitionId: id, change: Number.MAX_SAFE_INTEGER, reason}),
+      nodes.demand(other, 'retireReplica', {
+        partitionId: id,
+        owner: identityOf(space),
+        change: Number.MAX_SAFE_INTEGER,
+        reason,
+      }),
     )
   }
   return {partition: id, node: target, documents: value.documents}

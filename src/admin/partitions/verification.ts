@@ -1,5 +1,8 @@
 /** `partitions verify`: whether the replicas of a partition hold the same data. */
+
 import type {NodeId, PartitionId} from '../../entity/ids.js'
+import {sentence, type Text} from '../../entity/sentence.js'
+import type {Listing} from '../listing.js'
 import type {ClusterSnapshot} from '../snapshot/cluster-snapshot.js'
 import {contentsByApplied, divergence, type ReplicaContent} from '../snapshot/divergence.js'
 import {intendedReplicas, type ObservedPartition} from '../snapshot/observed-partition.js'
@@ -22,10 +25,31 @@ export function verificationOf(observed: ObservedPartition): Verification {
   const replicas = groups.flatMap(([applied, contents]) => contents.map((content) => ({...content, applied})))
   const missing = intendedReplicas(observed).filter((node) => !replicas.some((replica) => replica.node === node))
   const compared = Math.max(0, ...groups.map(([, contents]) => contents.length))
-  const all = intendedReplicas(observed).length
+  const all = Math.max(1, intendedReplicas(observed).length)
   const isDifferent = divergence(observed).length > 0
   const verdict = isDifferent ? 'different' : compared >= all ? 'equal' : compared > 1 ? 'partly' : 'notComparable'
   return {partition: observed.id, verdict, replicas, missing, deep: null}
+}
+
+/**
+ * The result is complete only if something was compared, and no replica was left out. A single replica is `equal` without a
+ * comparison.
+ */
+export function verificationListing(rows: readonly Verification[], source: string): Listing<Verification> {
+  const listing = {rows, source, warnings: gapsIn(rows)}
+  return rows.some(({verdict}) => verdict === 'different') ? {...listing, exit: 'critical'} : listing
+}
+
+function gapsIn(rows: readonly Verification[]): Text[] {
+  if (
+    rows.every(({verdict, replicas, deep}) => verdict === 'notComparable' || (deep === null && replicas.length < 2))
+  ) {
+    return [
+      sentence`nothing was compared: no partition has two replicas that answer and have applied the same log entry`,
+    ]
+  }
+  const open = rows.filter(({verdict}) => verdict === 'partly' || verdict === 'notComparable').length
+  return open === 0 ? [] : [sentence`in ${open} of ${rows.length} partitions, not all replicas were compared`]
 }
 
 /** Compares documents one by one, on the replicas that had answered when the snapshot was taken. */

@@ -1,4 +1,4 @@
-import {sentence} from '../../entity/sentence.js'
+import {sentence, type Text} from '../../entity/sentence.js'
 import {holderOf} from '../../env/directory-lock.js'
 import type {Disk} from '../../env/disk.js'
 import {CodedError} from '../../errors/coded-error.js'
@@ -23,7 +23,9 @@ export async function verifyDisks(
   signal: AbortSignal,
 ): Promise<Listing<VerifiedFile>> {
   const rows: VerifiedFile[] = []
+  const warnings: Text[] = []
   for (const root of directories) {
+    const before = rows.length
     if (!(await disk.exists(root))) throw new CodedError('NOT_FOUND', sentence`directory ${root} does not exist`)
     await assertAtRest(root)
     for await (const file of verifyDirectory(disk, root)) {
@@ -31,10 +33,12 @@ export async function verifyDisks(
       rows.push(file)
     }
     await assertAtRest(root)
+    if (rows.length === before)
+      warnings.push(sentence`nothing was checked in ${root}: it has no files of a partition server`)
   }
   const isDamaged = rows.some(({state}) => state === 'damaged')
-  const warnings = isDamaged ? [damageHint] : []
-  return {rows, source: directories.join(', '), warnings, exit: isDamaged ? 'critical' : 'ok'}
+  const listing = {rows, source: directories.join(', '), warnings}
+  return isDamaged ? {...listing, warnings: [...warnings, damageHint], exit: 'critical'} : listing
 }
 
 async function assertAtRest(root: string): Promise<void> {

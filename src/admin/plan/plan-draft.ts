@@ -5,6 +5,8 @@ import {parseJson} from '../../entity/json.js'
 import {sentence} from '../../entity/sentence.js'
 import {CodedError} from '../../errors/coded-error.js'
 import type {Message} from '../messages/message.js'
+import {requireCapability} from '../product/capabilities.js'
+import {type Product, productOf} from '../product/product.js'
 import {type ClusterSnapshot, isAlive} from '../snapshot/cluster-snapshot.js'
 import type {ObservedPartition} from '../snapshot/observed-partition.js'
 import type {StoredRecord} from '../snapshot/record.js'
@@ -32,6 +34,7 @@ export function flagsText(flags: Readonly<Record<string, number | null | undefin
 export class PlanDraft {
   readonly placements: Placements
   readonly candidates: Candidates
+  readonly #product: Product | null
   readonly #force: ReadonlySet<ForcibleGuard>
   readonly #steps: Step[] = []
   readonly #blocked: Message[] = []
@@ -45,6 +48,7 @@ export class PlanDraft {
   ) {
     this.placements = new Placements(snapshot)
     this.candidates = new Candidates(snapshot)
+    this.#product = productOf(snapshot.metadata)
     this.#force = new Set(options.force)
   }
 
@@ -60,6 +64,7 @@ export class PlanDraft {
 
   /** Errors: GUARD_FAILED, PARTITION_NOT_EXIST. */
   move(partition: PartitionId, from: NodeId, to: NodeId, bytesPerSecond?: number): void {
+    requireCapability(this.#product, 'moveReplica')
     this.#guard(partition, {add: to, remove: from})
     const rate = bytesPerSecond === undefined ? {} : {bytesPerSecond}
     this.#add({do: 'moveReplica', partition, from, to, ...rate, ...this.#forced()})
@@ -81,6 +86,7 @@ export class PlanDraft {
   }
 
   transfer(partition: PartitionId, to: NodeId): void {
+    requireCapability(this.#product, 'transferLeader')
     const {placement} = this.observed(partition)
     if (!placement.replicas.includes(to))
       throw new CodedError('GUARD_FAILED', sentence`partition ${partition} has no replica on node ${to}`)
@@ -121,13 +127,17 @@ export class PlanDraft {
     this.#blocked.push(reason)
   }
 
-  /** Returns false if a guard refuses the change, which is recorded in `blocked` with the reason. */
+  /**
+   * Returns false if a guard refuses the change, which is recorded in `blocked` with the reason. Errors: GUARD_FAILED
+   * if the cluster cannot make such a change at all.
+   */
   attempt(partition: PartitionId, change: () => void): boolean {
     try {
       change()
       return true
     } catch (thrown) {
-      if (!(thrown instanceof CodedError) || thrown.errorName !== 'GUARD_FAILED') throw thrown
+      if (!(thrown instanceof CodedError) || thrown.errorName !== 'GUARD_FAILED' || 'capability' in thrown.facts)
+        throw thrown
       const reason = thrown.detail.replace(`partition ${partition}: `, '')
       this.block(blockedBy('plan.blocked.refused', {partition, reason}))
       return false

@@ -18,7 +18,10 @@ import {CodedError, toCodedError} from '../../errors/coded-error.js'
 import {examine} from '../doctor/doctor.js'
 import {findingText} from '../doctor/finding.js'
 import type {Message} from '../messages/message.js'
+import {requireCapability} from '../product/capabilities.js'
+import {productOf} from '../product/product.js'
 import type {ClusterSnapshot} from '../snapshot/cluster-snapshot.js'
+import {Placements} from './placements.js'
 import {changedPartition, type Plan, type Step} from './plan.js'
 import {hasBegunNext, type PlanEvent, type PlanHistory, type PlanJournal} from './plan-journal.js'
 import {isDone, type StaleKey, staleKeys, unmet} from './progress.js'
@@ -93,8 +96,20 @@ export async function runPlan(plan: Plan, parts: RunParts): Promise<RunResult> {
   if (history.state === 'applied')
     return {state: 'applied', done: history.done, of: plan.steps.length, error: null, unmet: []}
   const snapshot = await parts.look()
+  refuseUnsafe(plan.steps.slice(history.done), snapshot)
   refuseStale(history, snapshot, parts.harmless)
   return new PlanRun(history, snapshot, parts).run()
+}
+
+/** A stored plan may come from an earlier release, and another replica may lead since it was made. Errors: GUARD_FAILED. */
+function refuseUnsafe(steps: readonly Step[], snapshot: ClusterSnapshot): void {
+  const product = productOf(snapshot.metadata)
+  const placements = new Placements(snapshot)
+  for (const step of steps) {
+    const removesLeader = step.do === 'removeReplica' && placements.of(step.partition)?.leader === step.node
+    if (step.do === 'moveReplica') requireCapability(product, 'moveReplica')
+    if (step.do === 'transferLeader' || removesLeader) requireCapability(product, 'transferLeader')
+  }
 }
 
 /** Errors: GUARD_FAILED. */

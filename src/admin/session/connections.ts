@@ -202,7 +202,7 @@ export class Connections {
   nodes(): Promise<RpcClient> {
     this.#nodes ??= (async () => {
       const [{RpcClient}, {global, tls}] = await Promise.all([import('../../rpc/client.js'), this.config()])
-      const options = {authKey: global.signkey, connectTimeoutMs}
+      const options = {cluster: await this.cluster(), authKey: global.signkey, connectTimeoutMs}
       if (tls === null) return new RpcClient(this.env, options)
       const {callerTls} = await import('../../node/node-tls.js')
       return new RpcClient(this.env, {...options, tls: await callerTls(this.env.disk, tls)})

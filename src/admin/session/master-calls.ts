@@ -62,6 +62,7 @@ export class MasterCalls {
   async call(method: HttpCall['method'], path: string, body?: unknown, until?: AbortSignal): Promise<MasterReply> {
     const {masters, tls, onAsk, kind = 'master'} = this.options
     const signal = until === undefined ? this.options.signal : AbortSignal.any([this.options.signal, until])
+    const isChange = method !== 'GET' && kind === 'master'
     const failures: string[] = []
     let mayHaveActed = false
     for (const master of masters) {
@@ -71,7 +72,7 @@ export class MasterCalls {
         const url = `${master}${this.#withTimeout(path)}`
         const reply = await httpCall(url, {method, headers: this.#headers, body: text, tls, signal})
         const envelope = envelopeIn(reply)
-        if (envelope !== null) return {master, data: dataOf(reply.status, envelope), clockMs: reply.clockMs}
+        if (envelope !== null) return {master, data: dataOf(reply.status, envelope, isChange), clockMs: reply.clockMs}
         failures.push(`${master}: status ${reply.status}, not a ${kind}`)
       } catch (thrown) {
         if (thrown instanceof CodedError) throw thrown
@@ -106,24 +107,33 @@ interface Envelope {
   readonly code: number
   readonly data: unknown
   readonly detail: string
+  /** Whether the server says that the request may have had an effect in spite of its error. */
+  readonly isUncertain: boolean
 }
 
 /** Null if the reply is not that of a master or a router. */
 export function envelopeIn({status, body}: HttpReply): Envelope | null {
-  const {code, data, msg} = objectOrNull(body) ?? {}
-  return typeof code === 'number' ? {code, data, detail: typeof msg === 'string' ? msg : `status ${status}`} : null
+  const {code, data, msg, outcome} = objectOrNull(body) ?? {}
+  if (typeof code !== 'number') return null
+  return {code, data, detail: typeof msg === 'string' ? msg : `status ${status}`, isUncertain: outcome === 'unknown'}
 }
 
 export function refusedAccount(detail: string): CodedError {
   return new CodedError('AUTHENTICATION_FAILED', detail, {hint: sentence`set the user with --user and --password-file`})
 }
 
-function dataOf(status: number, {code, data, detail}: Envelope): unknown {
+/** Vearch does not say so, but after these errors its master has changed a part, or goes on with the change. */
+const midwayErrors = ['TIMEOUT', 'CALL_RPCCLIENT_FAILED']
+
+function dataOf(status: number, {code, data, detail, isUncertain}: Envelope, isChange: boolean): unknown {
   if (status === 200 && code === 0) return data
   if (status === 401 || status === 403) throw refusedAccount(detail)
   // The answer has only the text of the refusal, and not what to do about it.
   const ofStore = etcdRefusal(detail, undefined)
-  throw isStoreFull(ofStore) ? ofStore : new CodedError(errorNameOf(code), detail)
+  if (isStoreFull(ofStore)) throw ofStore
+  const name = errorNameOf(code)
+  const mayHaveActed = isUncertain || (isChange && midwayErrors.includes(name))
+  throw new CodedError(name, detail, {outcome: mayHaveActed ? 'unknown' : 'rejected'})
 }
 
 function reasonOf(thrown: unknown): string {

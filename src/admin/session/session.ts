@@ -3,6 +3,7 @@
  *
  * The chapter: a `Target` says which cluster is meant. `Connections` to it are opened as they are needed and may
  * outlive the session. `reading()` gives the metadata at one revision, and `writer()` is the only way to change it.
+ * `product()` says whether it is Vearch, and `require()` refuses what is unsafe there.
  * `masters()` and `nodes()` ask the servers for what the metadata does not hold. Functions of `admin` take the
  * narrowest of these that they need; one that takes a reading works on a cluster, at an old revision and on a snapshot
  * file alike.
@@ -18,12 +19,14 @@ import type {EtcdMaintenance} from '../../meta/etcd-store-maintenance.js'
 import {Keys} from '../../meta/keys.js'
 import {ContentReading, type MetaReading, StoreReading, sourceOf} from '../../meta/reading.js'
 import type {MetaStore} from '../../meta/store.js'
-import type {GuardedWriter} from '../changes/guarded-writer.js'
+import type {GuardedWriter, MadeChange} from '../changes/guarded-writer.js'
 import type {Journal} from '../changes/journal.js'
 import type {Target} from '../contexts/target.js'
+import type {Capability} from '../product/capabilities.js'
+import type {Product} from '../product/product.js'
 import type {Connections} from './connections.js'
 import {CommandDeadline} from './deadline.js'
-import type {MasterCalls} from './master-calls.js'
+import type {MasterCalls, MasterReply} from './master-calls.js'
 import type {NodeCalls} from './node-calls.js'
 
 /** The requests that tell the health of the metadata store. */
@@ -52,6 +55,8 @@ export class Session {
   #latest: Promise<MetaReading> | null = null
   readonly #readingsByTime = new Map<string, Promise<MetaReading>>()
   #masters: Promise<MasterCalls> | null = null
+  #product: Promise<Product | null> | null = null
+  readonly #changes: MadeChange[] = []
   readonly #warnings = new Map<string, Text>()
 
   constructor(
@@ -184,6 +189,28 @@ export class Session {
     if (!this.isLive) throw new CodedError('GUARD_FAILED', reason, {hint: sentence`remove --snapshot and --at`})
   }
 
+  /**
+   * The product at the other end of the connections; null if nothing tells it. Each command finds it out again, because connections
+   * of the REPL outlive a change from one to the other.
+   */
+  product(): Promise<Product | null> {
+    this.#product ??= Promise.all([import('../product/identify.js'), this.#latest]).then(([{identify}, meta]) =>
+      identify(this, meta),
+    )
+    return this.#product
+  }
+
+  /** Errors: GUARD_FAILED if the cluster lacks the capability, and `forced` does not overrule that. */
+  async require(capability: Capability, forced: readonly string[] = []): Promise<void> {
+    const [{requireCapability}, product] = await Promise.all([import('../product/capabilities.js'), this.product()])
+    requireCapability(product, capability, forced)
+  }
+
+  /** What the writers of this session have changed, or may have changed, in order. A command that fails reports it. */
+  get changes(): readonly MadeChange[] {
+    return this.#changes
+  }
+
   /** Null on a dry run. Errors: GUARD_FAILED if the target is read-only. */
   async writer(): Promise<GuardedWriter | null> {
     const {readOnlyBecause, context} = this.target
@@ -199,6 +226,7 @@ export class Session {
     return new GuardedWriter({
       store: () => this.#store(),
       journal,
+      made: this.#changes,
       disk: this.env.disk,
       keys: new Keys(cluster),
       place,
@@ -226,6 +254,11 @@ export class Session {
   masters(): Promise<MasterCalls> {
     this.#masters ??= this.#mastersOfCluster()
     return this.#masters
+  }
+
+  /** The name and the version of the first master that answers. */
+  async aboutMasters(until?: AbortSignal): Promise<MasterReply> {
+    return (await this.#masterCalls()).call('GET', '/', undefined, until)
   }
 
   async #mastersOfCluster(): Promise<MasterCalls> {

@@ -3,10 +3,13 @@
  * Leaders, replicas and servers may have changed since. What servers answer now replaces what the records say; a record
  * that this leaves in doubt proves nothing. Pure.
  */
+
 import type {NodeId} from '../../entity/ids.js'
 import {type Partition, sameNodes} from '../../entity/partition.js'
 import type {Server} from '../../entity/server.js'
 import {fullResources} from '../health/conditions.js'
+import {advisable} from '../product/capabilities.js'
+import {productOf} from '../product/product.js'
 import {areRecordsOld, type ClusterSnapshot} from './cluster-snapshot.js'
 import type {Metadata} from './metadata.js'
 import {intendedReplicas, type ObservedPartition, type ObservedRaft, observedPartitions} from './observed-partition.js'
@@ -42,9 +45,13 @@ export function hasVanished(observed: ObservedPartition, snapshot: ClusterSnapsh
 const needsStore =
   /^vearchctl (?:repair|meta recover|partitions (?:move|restore|salvage|transfer-leader|add-replica)|node (?:recover|replace|forget|uncordon|ping)) /
 
-/** The command to run next. While etcd does not answer, nothing in the metadata can be changed, so it comes first. */
+/**
+ * The command to run next, unless the cluster would refuse it. While etcd does not answer, nothing in the metadata can be changed, so it
+ * comes first.
+ */
 export function possibleNow(next: string, snapshot: Pick<SnapshotFacts, 'metadata'>): string {
-  return recordsAsOf(snapshot) !== null && needsStore.test(next) ? 'vearchctl master etcd status' : next
+  if (recordsAsOf(snapshot) !== null && needsStore.test(next)) return 'vearchctl master etcd status'
+  return advisable(productOf(snapshot.metadata), next)
 }
 
 /** Corrects remembered records by what the servers answered. */

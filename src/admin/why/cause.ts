@@ -1,6 +1,9 @@
 /** A fact and the facts that explain it, as a tree with evidence at every node. */
+
 import type {Evidence} from '../doctor/finding.js'
-import type {Message} from '../messages/message.js'
+import {type Message, messageText} from '../messages/message.js'
+import {canRun} from '../product/capabilities.js'
+import {productOf} from '../product/product.js'
 import type {ClusterSnapshot} from '../snapshot/cluster-snapshot.js'
 import {possibleNow} from '../snapshot/overtaken-records.js'
 
@@ -19,13 +22,17 @@ export interface Cause {
 export function withPossibleCommands(given: Cause, snapshot: Pick<ClusterSnapshot, 'metadata'>): Cause {
   const {because, next} = given
   const {correctedKeys} = snapshot.metadata
+  const product = productOf(snapshot.metadata)
+  const isRefused = ({message, next}: Cause) => !canRun(product, next ?? messageText(message))
+  // A cause without evidence or causes of its own only introduces its command.
+  const kept = because.filter((one) => !isRefused(one) || one.evidence.length + one.because.length > 0)
   return {
     ...given,
     evidence: given.evidence.filter(
       ({source}) => source.from !== 'metadata' || correctedKeys?.has(source.key) !== true,
     ),
-    because: because.map((one) => withPossibleCommands(one, snapshot)),
-    next: next === null ? null : possibleNow(next, snapshot),
+    because: kept.map((one) => withPossibleCommands(one, snapshot)),
+    next: next === null || isRefused(given) ? null : possibleNow(next, snapshot),
   }
 }
 

@@ -5,6 +5,9 @@ export const englishWords = {
   error: 'error',
   hint: 'hint',
   warning: 'warning',
+  /** Before each change that a failed command has made. */
+  changed: 'done before the error',
+  perhapsChanged: 'may have been done',
   source: 'source',
   none: 'none',
   moreRows: (count: number) => `${count} more rows hidden by --limit`,

@@ -5,6 +5,8 @@ export const chineseWords: Words = {
   error: '错误',
   hint: '提示',
   warning: '警告',
+  changed: '出错前已完成',
+  perhapsChanged: '可能已完成',
   source: '来源',
   none: '无',
   moreRows: (count) => `另有 ${count} 行被 --limit 隐藏`,

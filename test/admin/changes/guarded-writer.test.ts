@@ -2,15 +2,17 @@
  * Changes through the writer on a real store: the comparison with the values that were read, the journal, and failures
  * of both.
  */
+
 import {mkdir, mkdtemp, readFile, rm, stat} from 'node:fs/promises'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {afterAll, beforeAll, beforeEach, describe, expect, test} from 'vitest'
-import {GuardedWriter} from '../../../src/admin/changes/guarded-writer.js'
+import {GuardedWriter, type MadeChange} from '../../../src/admin/changes/guarded-writer.js'
 import {Journal} from '../../../src/admin/changes/journal.js'
 import {systemClock} from '../../../src/env/clock.js'
 import {systemDisk} from '../../../src/env/disk.js'
 import {systemRandom} from '../../../src/env/random.js'
+import {CodedError, type Outcome} from '../../../src/errors/coded-error.js'
 import {Keys} from '../../../src/meta/keys.js'
 import {startEmbedded, type TestStore} from '../../harness/embedded-store.js'
 
@@ -31,10 +33,11 @@ beforeEach(async () => {
   path = join(await mkdtemp(join(directory, 'state-')), 'journal-c.jsonl')
 })
 
-const writer = (journal = new Journal(path)) =>
+const writer = (journal = new Journal(path), made: MadeChange[] = []) =>
   new GuardedWriter({
     store: async () => metadata.store,
     journal,
+    made,
     disk: systemDisk,
     keys: new Keys('c'),
     place: 'the test',
@@ -160,4 +163,19 @@ test('a request to another server is in the journal with the affected keys and i
     {phase: 'begun', action: 'node drain', request: 'POST /x', changes: [{key: '/c/a', before: {text: 'old'}}]},
     {phase: 'failed', outcome: 'unknown', reason: 'internal_error:no answer'},
   ])
+})
+
+test.each<[Outcome, string, string[]]>([
+  ['rejected', 'old', []],
+  ['unknown', 'new', ['done: write /c/a', 'unknown: call']],
+])('after a request with the outcome %s, the record that was changed for it is %s', async (outcome, value, listed) => {
+  await put('/c/a', 'old')
+  const made: MadeChange[] = []
+  const own = writer(new Journal(path), made)
+  const error = new CodedError('SERVICE_UNAVAILABLE', '', {outcome})
+  const send = () => own.request({action: 'test', request: 'call'}, () => Promise.reject(error))
+  await expect(own.applyFor('test', [{key: '/c/a', before: await read('/c/a'), after: 'new'}], send)).rejects.toBe(
+    error,
+  )
+  expect([await textOf('/c/a'), made.map((change) => `${change.outcome}: ${change.what}`)]).toEqual([value, listed])
 })

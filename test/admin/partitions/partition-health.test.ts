@@ -7,7 +7,7 @@ import {locate} from '../../../src/admin/partitions/location.js'
 import type {PartitionFilter} from '../../../src/admin/partitions/partition-filter.js'
 import {partitionHealth} from '../../../src/admin/partitions/partition-health.js'
 import {replicaLines} from '../../../src/admin/partitions/replica-line.js'
-import {verificationOf} from '../../../src/admin/partitions/verification.js'
+import {verificationListing, verificationOf} from '../../../src/admin/partitions/verification.js'
 import type {ClusterSnapshot} from '../../../src/admin/snapshot/cluster-snapshot.js'
 import {spaceToExplain} from '../../../src/admin/why/why-space.js'
 import {dbId, nodeId, partitionId, spaceId} from '../../../src/entity/ids.js'
@@ -223,7 +223,17 @@ test.each<[string, Change, string]>([
     'notComparable',
   ],
 ])('the comparison of replicas: %s', (_, change, verdict) => {
-  expect(verificationOf(observedIn(fixture(change))).verdict).toBe(verdict)
+  const row = verificationOf(observedIn(fixture(change)))
+  expect(row.verdict).toBe(verdict)
+  expect(verificationListing([row], '').warnings).toHaveLength(['equal', 'different'].includes(verdict) ? 0 : 1)
+})
+
+test('a verification that compared nothing says so', () => {
+  const whole = verificationOf(observedIn(fixture(() => {})))
+  const single = {...whole, replicas: whole.replicas.slice(0, 1)}
+  for (const rows of [[], [single]])
+    expect(String(verificationListing(rows, '').warnings)).toMatch(/^nothing was compared/)
+  expect(verificationListing([single, whole], '').warnings).toEqual([])
 })
 
 test('the directories on a disk are compared with the records', () => {

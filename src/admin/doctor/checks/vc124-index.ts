@@ -30,7 +30,7 @@ export const vc124 = doctorCheck({
             subject: ofPartition(observed.id),
             message: say('VC124', {node, indexes}),
             evidence: [evidence(source, {FAILED: indexes})],
-            next: `vearchctl repair VC124 ${observed.id}`,
+            next: `vearchctl partitions show ${observed.id}`,
           }
           continue
         }

@@ -270,4 +270,54 @@ export const commandSentences: Readonly<Record<string, string>> = {
   'not yet: {} ({} of {})': '尚未满足条件：{0}（{1}/{2}）',
   'plan {} is being applied by another process': '计划 {0} 正由另一个进程执行',
   'to stop it before its next step: vearchctl plan cancel {}': '要在其下一步之前停止它：vearchctl plan cancel {0}',
+  'it moves no document to new partitions, so updates would fail and ids would exist twice':
+    '它不会把文档移到新分区，因此更新会失败，编号会重复',
+  'create a space with more partitions, and load the documents into it': '请创建分区更多的空间，并把文档载入其中',
+  'it moves no document to a range that ends before another one, so ids would exist twice':
+    '它不会把文档移到结束时间早于其他范围的新范围，因此编号会重复',
+  'add only ranges that end after the last one': '只添加结束时间晚于最后一个范围的范围',
+  'its master deletes the documents of the only range and then crashes': '其 master 会删除唯一范围的文档，然后崩溃',
+  'first add another range, or delete the space': '请先添加另一个范围，或删除该空间',
+  'its servers can neither lead a partition alone nor begin it anew, and keep no copies in quarantine':
+    '其服务器既不能单独领导分区，也不能重新开始分区，并且不在隔离区保留副本',
+  'start the servers that are down, or create the space again and load its documents':
+    '请启动已停止的服务器，或重新创建空间并载入其文档',
+  'its masters cannot move a replica': '其 master 不能移动副本',
+  'use vearchctl partitions add-replica, and when the new replica has all documents, vearchctl partitions remove-replica':
+    '请使用 vearchctl partitions add-replica，待新副本拥有全部文档后再使用 vearchctl partitions remove-replica',
+  'its masters cannot transfer a leader, and removing one leaves the record of its space wrong':
+    '其 master 不能转移 leader，而移除 leader 会使空间的记录出错',
+  'stop the server of the leader; the other replicas then elect a new one':
+    '请停止 leader 所在的服务器；其他副本随后会选出新的 leader',
+  'its masters may remove the leader, or a replica that the majority needs':
+    '其 master 可能移除 leader，或多数派所需的副本',
+  'choose the replicas yourself with vearchctl partitions remove-replica':
+    '请用 vearchctl partitions remove-replica 自行选择副本',
+  'its servers delete a replica that the records no longer list, and this change takes one out of them':
+    '其服务器会删除记录中不再列出的副本，而此更改会从记录中去掉副本',
+  'to remove a replica, use vearchctl partitions remove-replica':
+    '要移除副本，请使用 vearchctl partitions remove-replica',
+  'its masters ignore a directory, a prefix in the bucket, --rate, --replicas and --as':
+    '其 master 会忽略目录、存储桶中的前缀、--rate、--replicas 和 --as',
+  'name the storage as s3://BUCKET, without these flags': '请把存储写成 s3://BUCKET，且不带这些选项',
+  'its partition servers speak another protocol': '其分区服务器使用另一种协议',
+  'do this on the machine of the server, with the means that started it':
+    '请在服务器所在的机器上，用启动它的方式进行此操作',
+  'refused, because this cluster is {}: {}': '已拒绝，因为此集群是 {0}：{1}',
+  'stopped after at least {} documents were deleted: {}': '在删除至少 {0} 个文档后停止：{1}',
+  'to delete the rest, run the command again': '要删除其余文档，请再次运行该命令',
+  'check the current state and run the command again': '请检查当前状态，然后再次运行该命令',
+  'change {} was made at {}, which may hold another cluster of this name':
+    '更改 {0} 是在 {1} 上进行的，那里可能是另一个同名集群',
+  '{} made {} more changes before this one; to go on, run vearchctl meta undo again':
+    '{0} 在此之前还进行了 {1} 项更改；要继续，请再次运行 vearchctl meta undo',
+  'the last change, {} ({}), cannot be undone': '最后一项更改 {0}（{1}）无法撤销',
+  'nothing was changed; to undo an earlier change, name its id from vearchctl audit list':
+    '未作任何更改；要撤销更早的更改，请给出它在 vearchctl audit list 中的编号',
+  'nothing was compared: no partition has two replicas that answer and have applied the same log entry':
+    '未作任何比较：没有哪个分区有两个既有响应、又应用了同一日志条目的副本',
+  'in {} of {} partitions, not all replicas were compared': '{1} 个分区中有 {0} 个未能比较全部副本',
+  'nothing was checked in {}: it has no files of a partition server':
+    '未检查 {0} 中的任何内容：其中没有分区服务器的文件',
+  'no server is registered, so none was asked': '没有已注册的服务器，因此未询问任何服务器',
 }

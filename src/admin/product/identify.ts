@@ -1,0 +1,28 @@
+/** Finds out which product a session talks to, from the sources that its command uses anyway. */
+import {isObject} from '../../entity/json.js'
+import type {MetaReading} from '../../meta/reading.js'
+import {recordsUnder} from '../entities/records.js'
+import type {Session} from '../session/session.js'
+import {type Product, productAmong, productOf, productOfBuild} from './product.js'
+
+/**
+ * `meta` is null for a command that has not read the metadata, and may have no access to it. Masters that the operator has named are
+ * asked in any case, because they may belong to another cluster than the metadata. Errors: those of the only source.
+ */
+export async function identify(session: Session, meta: MetaReading | null): Promise<Product | null> {
+  if (meta === null) return ofMasters(session)
+  const {keys} = meta
+  const prefixes = [keys.serverPrefix, keys.failServerPrefix, keys.startedServerPrefix, keys.memberPrefix]
+  const recorded = productOf(await recordsUnder(meta, prefixes))
+  if (recorded?.name === 'Vearch' || session.target.masters === null || !session.isLive) return recorded
+  const late = new AbortController()
+  const timer = session.env.clock.after(session.options.nodeTimeoutMs, () => late.abort())
+  const answered = await ofMasters(session, late.signal).catch(() => null)
+  timer.cancel()
+  return productAmong([recorded, answered])
+}
+
+async function ofMasters(session: Session, until?: AbortSignal): Promise<Product | null> {
+  const {data} = await session.aboutMasters(until)
+  return isObject(data) ? productOfBuild(data.version) : null
+}

@@ -1,0 +1,202 @@
+/**
+ * Commands against recordings of a real Vearch: its metadata in a store, and a master that repeats its answers. The recordings are
+ * not part of the project, and the tests are skipped without them.
+ */
+import {existsSync} from 'node:fs'
+import {readFile, writeFile} from 'node:fs/promises'
+import {createServer} from 'node:http'
+import type {AddressInfo} from 'node:net'
+import {join} from 'node:path'
+import {fileURLToPath} from 'node:url'
+import {afterAll, beforeAll, describe, expect, test} from 'vitest'
+import {planOf, type Step} from '../../src/admin/plan/plan.js'
+import {nodeId, partitionId} from '../../src/entity/ids.js'
+import {parseJson, stringifyJson} from '../../src/entity/json.js'
+import {startEmbedded, type TestStore} from '../harness/embedded-store.js'
+import {home, runCli, runJson} from '../harness/run-cli.js'
+
+const recordings = fileURLToPath(new URL('../../../shared/vearch-recorded', import.meta.url))
+
+interface Exchange {
+  readonly to: string
+  readonly method: string
+  readonly path: string
+  readonly status: number
+  readonly answer: unknown
+}
+
+let metadata: TestStore
+let exchanges: readonly Exchange[] = []
+/** The requests other than GET that the master got, and its answers to the next ones. */
+let writes: string[] = []
+let writeAnswers: object[] = []
+
+const master = createServer((request, response) => {
+  const [path = ''] = (request.url ?? '').split('?')
+  if (request.method !== 'GET') {
+    writes.push(`${request.method} ${path}`)
+    return void response.end(JSON.stringify(writeAnswers.shift() ?? {code: 0}))
+  }
+  const known = exchanges.find((one) => one.to === 'master' && one.status > 0 && one.path.split('?')[0] === path)
+  response.writeHead(known?.status ?? 404).end(stringifyJson(known?.answer ?? null))
+})
+const masterPort = () => (master.address() as AddressInfo).port
+
+/** Every address becomes one of this machine. Nothing listens at the ports of servers, which would not understand the commands anyway. */
+async function linesOf<T>(state: string, file: string): Promise<T[]> {
+  const text = (await readFile(join(recordings, state, file), 'utf8'))
+    .replaceAll('10.99.0.', '127.0.0.')
+    .replaceAll(/((?:rpc|raft_heartbeat|raft_replicate)_port\\?":)\d+/g, (_, key) => `${key}1`)
+    .replaceAll(/(api_port\\?":)\d+/g, (_, key) => `${key}${masterPort()}`)
+  return text
+    .trimEnd()
+    .split('\n')
+    .map((line) => parseJson(line) as T)
+}
+
+async function replay(state: string, without = /^$/): Promise<void> {
+  const [, ...records] = await linesOf<{key: string; value: string}>(state, 'etcd.jsonl')
+  const kept = records.filter(({key}) => !key.includes('/router/') && !without.test(key))
+  await metadata.store.transact({then: [{type: 'deletePrefix', prefix: '/vearch/'}]})
+  await metadata.store.transact({then: kept.map(({key, value}) => ({type: 'put', key, value}))})
+  exchanges = await linesOf<Exchange>(state, 'http.jsonl')
+  writes = []
+  writeAnswers = []
+}
+
+const passwordFile = join(home, 'vearch-password')
+const etcdOnly = () => [
+  '--etcd',
+  `127.0.0.1:${metadata.store.port}`,
+  '--cluster',
+  'vearch',
+  '--password-file',
+  passwordFile,
+]
+const masterFlag = () => ['--master', `127.0.0.1:${masterPort()}`]
+const command = (line: string, ...rest: string[]) => runJson([...line.split(' '), ...rest, '-y', ...etcdOnly()])
+const revision = async () => (await metadata.store.status()).revision
+
+async function expectRefusal(line: string, ...rest: string[]): Promise<void> {
+  const before = await revision()
+  const {code, body} = await command(line, ...rest)
+  expect([code, body.error?.message]).toEqual([6, expect.stringContaining('because this cluster is Vearch')])
+  expect([writes, await revision()]).toEqual([[], before])
+}
+
+describe.skipIf(!existsSync(recordings))('on a recorded Vearch', () => {
+  beforeAll(async () => {
+    metadata = await startEmbedded()
+    await new Promise<void>((resolve) => master.listen(0, '127.0.0.1', resolve))
+    await writeFile(passwordFile, 'secret', {mode: 0o600})
+  })
+  afterAll(async () => {
+    master.close()
+    await metadata?.stop()
+  })
+
+  test.each([
+    'space partitions set shop/single 4',
+    'space partitions set shop/single 4 --dry-run',
+    'space partitions cancel shop/single',
+    'space ranges add logs/visits older 2001-01-01',
+    'space replicas set shop/items 2',
+    'partitions restore 6 --force=down',
+    'partitions restore 4 --empty --force=down',
+    'partitions salvage 6',
+    'partitions quarantine clear',
+    'partitions move 6 --from 2 --to 4',
+    'partitions transfer-leader 6',
+    'partitions remove-replica 6 --from 1',
+    'partitions rebalance --apply',
+    'node drain 2',
+    'node decommission 2',
+    'node recover 3',
+    'node replace 3 4 --by id',
+    'node stop 2',
+    'node log-level 2 debug',
+    'repair VC103',
+    'meta put partition/6 {"id":6,"space_id":3,"db_id":1,"partition_slot":0,"replicas":[1]} --force=blind',
+    'meta delete space/1/3',
+    'backup create shop/items --to /nowhere',
+  ])('%s is refused before any write', async (line) => {
+    await replay('ps-killed')
+    await expectRefusal(line)
+  })
+
+  test.each<[string, RegExp]>([
+    ['its running servers', /\/(?:member|fail)\//],
+    ['its failed servers', /\/(?:member|vearch\/server)\//],
+    ['the record of its master', /\/server\//],
+  ])('it is known by %s, while no master answers', async (_, without) => {
+    await replay('ps-killed', without)
+    await expectRefusal('space partitions set shop/single 4', '--master', '127.0.0.1:1')
+  })
+
+  test('it is known by its master alone', async () => {
+    await replay('healthy', /\/(?:member|server)\//)
+    await expectRefusal('space partitions set shop/single 4', ...masterFlag())
+  })
+
+  test('a stored plan is refused before its first step', async () => {
+    await replay('healthy')
+    const cordon: Step = {do: 'writeRecord', key: '/vearch/vearchctl/cordons/1', before: null, after: '{}'}
+    const removal: Step = {do: 'removeReplica', partition: partitionId(6), node: nodeId(1)}
+    const content = {action: 'test', cluster: 'vearch', preconditions: [], verify: [], blocked: []}
+    const file = join(home, 'vearch-plan.json')
+    await writeFile(file, stringifyJson(planOf({...content, revision: await revision(), steps: [cordon, removal]}, 0)))
+    await expectRefusal('plan apply', file)
+  })
+
+  test.each([
+    ['space ranges add logs/visits later 2999-01-01', 'PUT /dbs/logs/spaces/visits'],
+    ['space ranges drop logs/visits old', 'PUT /dbs/logs/spaces/visits'],
+    ['space replicas set shop/ivf 3', 'POST /schedule/change_replicas'],
+    ['space replicas set shop/items 2 --force=replicas', 'POST /schedule/change_replicas'],
+    ['partitions add-replica 6 --to 3', 'POST /partitions/change_member'],
+    ['partitions remove-replica 1 --from 2', 'POST /partitions/change_member'],
+    ['space delete shop/ivf', 'DELETE /dbs/shop/spaces/ivf'],
+  ])('%s is sent', async (line, request) => {
+    await replay('healthy')
+    await command(line)
+    expect(writes).toEqual([request])
+  })
+
+  test('a command that fails halfway lists what it has done, and what it may have done', async () => {
+    await replay('healthy')
+    const answers = () => [{code: 0}, {code: 704, msg: 'call_rpcclient_failed'}]
+    writeAnswers = answers()
+    const what = 'POST /schedule/change_replicas'
+    expect((await command('space replicas set shop/single 3')).body.error).toMatchObject({
+      outcome: 'unknown',
+      changes: [
+        {what, outcome: 'done'},
+        {what, outcome: 'unknown'},
+      ],
+    })
+    writeAnswers = answers()
+    const {stderr} = await runCli(['space', 'replicas', 'set', 'shop/single', '3', '-y', ...etcdOnly()])
+    expect(stderr).toMatch(/^done before the error: POST \S+ \(vearchctl audit show \w+\)\nmay have been done: POST/m)
+  })
+
+  test.each(['ps-killed', 'ps-frozen', 'two-ps-stopped', 'after-partitions-set'])(
+    'in the state %s, nothing is advised that does not work there',
+    async (state) => {
+      await replay(state)
+      const lines = [
+        'doctor',
+        'health --explain',
+        ...[1, 4, 6].map((id) => `why partition ${id}`),
+        'why node 2',
+        'why node 3',
+      ]
+      for (const line of lines) {
+        const {stdout} = await runCli([...line.split(' '), '--no-truncate', ...etcdOnly(), ...masterFlag()])
+        expect(stdout, line).not.toBe('')
+        expect(stdout, line).not.toMatch(
+          /vearchctl (?:partitions (?:restore|move|rebalance|transfer-leader)|node (?:recover|replace|drain|ping|stop))/,
+        )
+      }
+    },
+  )
+})
