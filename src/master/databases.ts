@@ -5,7 +5,7 @@ import {CodedError, paramError} from '../errors/coded-error.js'
 import {absent, putRecord, unchanged} from '../meta/repository.js'
 import {amend, asRead} from './amend.js'
 import {type Call, type Dependencies, findDb} from './dependencies.js'
-import {nextIds} from './sequences.js'
+import {askServers, nextIds} from './sequences.js'
 
 export interface DbServersChange {
   readonly db_name: string
@@ -24,15 +24,17 @@ export class Databases {
    * One transaction writes the sequence and the db's keys: concurrent creations of one name give one db, and no id is
    * lost.
    */
-  async create(name: string, {signal}: Call): Promise<Db> {
+  async create(name: string, call: Call): Promise<Db> {
+    const {signal} = call
     const fault = nameFault('db', name)
     if (fault !== null) throw paramError(fault)
     const {repository} = this.dependencies
     const {keys, store} = repository
+    const {highest: held} = await askServers(this.dependencies, call)
     return amend(
       store,
       async () => {
-        const ids = await nextIds(this.dependencies, 'db', 1, {signal})
+        const ids = await nextIds(this.dependencies, 'db', {count: 1, held}, {signal})
         if ((await store.get(keys.dbId(name), {signal})) !== null) {
           throw new CodedError('DB_EXIST', `dbname ${name} already exists`)
         }

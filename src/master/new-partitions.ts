@@ -3,34 +3,38 @@ import type {Db} from '../entity/db.js'
 import type {NodeId} from '../entity/ids.js'
 import type {Server} from '../entity/server.js'
 import {CodedError} from '../errors/coded-error.js'
-import {type Call, type Dependencies, whenServersSeen} from './dependencies.js'
-import {callServer, onEach} from './partition-servers.js'
+import type {HighestIds} from '../meta/highest-ids.js'
+import type {Call, Dependencies} from './dependencies.js'
 import {type AntiAffinity, eligibleServers, place, replicasPerServer} from './placement.js'
+import {askServers} from './sequences.js'
 
-/** A server that does not answer a ping within this time gets no replicas. */
-const pingTimeoutMs = 2_000
+export interface LiveCandidates {
+  /** The eligible servers that answer. */
+  readonly servers: readonly Server[]
+  /** The ids that any server holds, eligible or not. */
+  readonly held: HighestIds
+}
 
 interface Wanted {
   readonly resource_name: string
   readonly replica_num: number
 }
 
-/** Returns the eligible servers that answer a ping. Throws MASTER_PS_NOT_ENOUGH_SELECT if they are too few. */
+/** Throws MASTER_PS_NOT_ENOUGH_SELECT if they are too few. */
 export async function liveCandidates(
   dependencies: Dependencies,
   db: Db,
   wanted: Wanted,
   call: Call,
-): Promise<readonly Server[]> {
-  const eligible = eligibleServers(await whenServersSeen(dependencies, call), {
+): Promise<LiveCandidates> {
+  const {answered, highest: held} = await askServers(dependencies, call)
+  const servers = eligibleServers(answered, {
     resourceName: wanted.resource_name,
     dbServers: db.ps ?? [],
     cordoned: dependencies.view.cordoned,
   })
-  const pings = await onEach(eligible, (server) => callServer(dependencies, server, 'ping', {}, call, pingTimeoutMs))
-  const live = eligible.filter((_, position) => pings[position]?.ok === true)
-  if (live.length < wanted.replica_num) throw notEnough(wanted, live.length)
-  return live
+  if (servers.length < wanted.replica_num) throw notEnough(wanted, servers.length)
+  return {servers, held}
 }
 
 /** Returns the nodes of each partition, by the load that the view shows. Throws MASTER_PS_NOT_ENOUGH_SELECT. */

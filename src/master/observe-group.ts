@@ -4,6 +4,7 @@
  */
 import type {NodeId} from '../entity/ids.js'
 import type {Partition} from '../entity/partition.js'
+import {identityOf, type SpaceIdentity} from '../entity/space.js'
 import type {ErrorName} from '../errors/codes.js'
 import type {ReplicaReport} from '../rpc/ps-messages.js'
 import type {Call, Dependencies} from './dependencies.js'
@@ -22,6 +23,7 @@ export interface GroupAnswers {
 
 export async function observeGroup(
   dependencies: Dependencies,
+  space: SpaceIdentity,
   {id, replicas = []}: Pick<Partition, 'id' | 'replicas'>,
   others: readonly (NodeId | undefined)[],
   call: Call,
@@ -31,7 +33,7 @@ export async function observeGroup(
   const nodes = new Set([...replicas, ...registered, ...others])
   const servers = [...nodes].flatMap((node) => (node === undefined ? [] : (view.servers.get(node) ?? [])))
   const outcomes = await onEach(servers, (server) =>
-    callServer(dependencies, server, 'replicaReport', {partitionId: id}, call, askTimeoutMs),
+    callServer(dependencies, server, 'replicaReport', {partitionId: id, owner: identityOf(space)}, call, askTimeoutMs),
   )
   const holdings = new Map<NodeId, Holding>()
   let leader: ReplicaReport | null = null

@@ -32,7 +32,7 @@ import {
   partitionRole,
   withPartitions,
 } from '../entity/partition-change.js'
-import type {PartitionChange, PartitionChangeState, Space} from '../entity/space.js'
+import {identityOf, type PartitionChange, type PartitionChangeState, type Space} from '../entity/space.js'
 import {CodedError} from '../errors/coded-error.js'
 import type {ErrorName} from '../errors/codes.js'
 import {putRecord, type Stored, unchanged} from '../meta/repository.js'
@@ -202,7 +202,7 @@ export class PartitionChangeSteps {
     const timed: Call = {signal: call.signal, remainingMs: () => Math.min(copyTimeoutMs, call.remainingMs())}
     return valuesOf(
       await onEach(old, (partition) => {
-        const request = {partitionId: partition.id, change, targets, budgetMs: copyMs}
+        const request = {partitionId: partition.id, owner: identityOf(space), change, targets, budgetMs: copyMs}
         return callLeader(dependencies, partition, 'copyDocuments', request, timed)
       }),
     )
@@ -219,7 +219,7 @@ export class PartitionChangeSteps {
     })
     const left = everyPartition(space).filter(({id}) => !replaces.includes(id))
     const after = {...withPartitions(space, left, partition_rule), partition_num}
-    const removal = old.length === 0 ? nothing : await this.removal.removalOf(space, old, call, graceSeconds)
+    const removal = old.length === 0 ? nothing : await this.removal.removalOf(space, old, call, {graceSeconds})
     const ended = await this.#end(stored, after, 'done', removal, call)
     if (ended === null) return null
     this.dependencies.log.info('master.partitions.changed', {
@@ -240,7 +240,7 @@ export class PartitionChangeSteps {
     const {value: space} = stored
     const old = space.partitions.filter(({id}) => replaces.includes(id))
     await this.#tell(space, old, call)
-    const removal = await this.removal.removalOf(space, partitions, call)
+    const removal = await this.removal.removalOf(space, partitions, call, {isUnused: replaces.length === 0})
     const ended = await this.#end(stored, space, 'undone', removal, call)
     if (ended === null) return null
     const error = ended.value.partition_change?.error?.msg

@@ -212,9 +212,9 @@ export class PartitionChanges {
     const {dependencies} = this
     const {replica_num, resource_name, id: space_id, db_id, version} = stored.value
     const {value: db} = await findDb(dependencies, dbName, call)
-    const servers = await liveCandidates(dependencies, db, stored.value, call)
-    const ids = await nextIds(dependencies, 'partition', names.length, call)
-    await dependencies.view.whenAtLeast(Math.max(stored.modRevision, ids.modRevision), call.signal)
+    const {servers, held} = await liveCandidates(dependencies, db, stored.value, call)
+    const ids = await nextIds(dependencies, 'partition', {count: names.length, held}, call)
+    await dependencies.view.whenAtLeast(stored.modRevision, call.signal)
     const nodes = assignNodes(dependencies, db, servers, {
       partitions: names.length,
       replica_num,

@@ -5,9 +5,9 @@
  */
 import type {NodeId, PartitionId, SpaceId} from '../entity/ids.js'
 import {everyPartition} from '../entity/partition-change.js'
+import type {Removal} from '../entity/removal.js'
 import type {FailServer, Server} from '../entity/server.js'
 import type {Space} from '../entity/space.js'
-import type {Removal} from './space-removal.js'
 
 export interface ObservedState {
   readonly spaces: readonly Space[]

@@ -3,6 +3,7 @@
  * differences.
  */
 import {type NodeId, spaceId} from '../entity/ids.js'
+import type {Removal} from '../entity/removal.js'
 import type {FailServer, Server, StartedServer} from '../entity/server.js'
 import {toCodedError} from '../errors/coded-error.js'
 import type {ViewChange} from '../meta/live-view.js'
@@ -11,7 +12,7 @@ import type {Call, Dependencies} from './dependencies.js'
 import {type Action, decide, type ObservedState} from './reconcile.js'
 import {RepeatedRounds} from './repeated-rounds.js'
 import type {MasterSession} from './session.js'
-import type {Removal, SpaceRemoval} from './space-removal.js'
+import type {SpaceRemoval} from './space-removal.js'
 
 /** The time between two rounds when nothing changes. It retries what a server refused or did not receive. */
 const periodMs = 30_000
@@ -170,11 +171,11 @@ export class Reconciler {
         const stored = await repository.space(db_id, id, {signal: call.signal})
         const claims = await this.#claims(call.signal)
         if (stored === null || stored.value.version > 1 || claims.some(({space}) => space === id)) return
-        await this.removal.remove(stored, call)
+        await this.removal.remove(stored, call, {isUnused: true})
         return
       }
       case 'removeClaimed':
-        return this.removal.removeClaimed(action.claimKey, call)
+        return this.removal.removeClaimed(action.claimKey, call, {isUnused: true})
       case 'workOff':
         return this.removal.workOff(action.space, call)
     }

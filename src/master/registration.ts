@@ -8,11 +8,11 @@
 import {isDeepStrictEqual} from 'node:util'
 import type {NodeId, PartitionId} from '../entity/ids.js'
 import {parseJson, stringifyJson} from '../entity/json.js'
-import type {Partition} from '../entity/partition.js'
+import type {LeaderReport, Partition} from '../entity/partition.js'
 import {everyPartition} from '../entity/partition-change.js'
 import {isUnderWay, type ReplicaChange} from '../entity/replica-change.js'
 import type {Registration} from '../entity/server.js'
-import type {Space} from '../entity/space.js'
+import {isSameSpace, type Space} from '../entity/space.js'
 import {refreshIntervalMsDefault} from '../entity/space-request.js'
 import type {Clock} from '../env/clock.js'
 import {CodedError, paramError} from '../errors/coded-error.js'
@@ -71,13 +71,13 @@ export class RegistrationService {
    * already stored: an unneeded write would invalidate the plan of an operator. Throws PARTITION_NOT_EXIST if no space
    * has the partition.
    */
-  async partition(reported: Partition, call: Call): Promise<void> {
+  async partition({space_uuid: uuid, ...reported}: LeaderReport, call: Call): Promise<void> {
     const {repository, clock, log} = this.dependencies
     const key = repository.keys.partition(reported.id)
     const written = await amend(
       repository.store,
       async () => {
-        const space = await this.#spaceOf(reported, call)
+        const space = await this.#spaceOf(reported, uuid, call)
         const stored = await repository.partition(reported.id, call)
         if (!supersedes(reported, stored?.value)) return {transaction: null, result: null}
         const member = everyPartition(space.value).find(({id}) => id === reported.id)
@@ -100,12 +100,16 @@ export class RegistrationService {
 
   async #spaceOf(
     {id, db_id, space_id, leader_name: leader, replicas = []}: Partition,
+    uuid: string | undefined,
     call: Call,
   ): Promise<Stored<Space>> {
     const space = await this.dependencies.repository.space(db_id, space_id, call)
     const member = space === null ? undefined : everyPartition(space.value).find((partition) => partition.id === id)
     if (space === null || member === undefined) {
       throw new CodedError('PARTITION_NOT_EXIST', `partition:[${id}] belongs to no space`)
+    }
+    if (uuid !== undefined && !isSameSpace(space.value, {id: space_id, uuid})) {
+      throw new CodedError('PARTITION_NOT_EXIST', `partition:[${id}] belongs to another space than the reported one`)
     }
     // The group decides on its members, and the space's record follows when a change is complete. So both lists count
     // here.

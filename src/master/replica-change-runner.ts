@@ -7,7 +7,7 @@
  */
 import type {NodeId, PartitionId} from '../entity/ids.js'
 import {isUnderWay, type ReplicaChange} from '../entity/replica-change.js'
-import type {Space} from '../entity/space.js'
+import {identityOf, type Space} from '../entity/space.js'
 import type {Clock} from '../env/clock.js'
 import {CodedError, toCodedError} from '../errors/coded-error.js'
 import {errorCodes} from '../errors/codes.js'
@@ -124,7 +124,7 @@ export class ReplicaChangeRunner {
     const {dependencies, isLost} = this.parts
     const {replicas = []} = space.partitions.find(({id}) => id === change.partition_id) ?? {}
     const asked = {id: change.partition_id, replicas}
-    const {leader, holdings} = await observeGroup(dependencies, asked, [change.add, change.remove], call)
+    const {leader, holdings} = await observeGroup(dependencies, space, asked, [change.add, change.remove], call)
     return {
       leader,
       holdings,
@@ -141,12 +141,13 @@ export class ReplicaChangeRunner {
     await this.#note(change, next.step, '', call)
     const {dependencies} = this.parts
     const {partition_id: partitionId} = change
+    const owner = identityOf(space)
     switch (next.step) {
       case 'learn':
         return this.#learn(next, change, space, call)
       case 'promote':
       case 'remove': {
-        const request = {partitionId, from: next.from, changes: next.changes}
+        const request = {partitionId, owner, from: next.from, changes: next.changes}
         await callServer(
           dependencies,
           liveServer(dependencies, next.leader),
@@ -158,7 +159,7 @@ export class ReplicaChangeRunner {
         return
       }
       case 'transfer': {
-        const request = {partitionId, to: next.to}
+        const request = {partitionId, owner, to: next.to}
         await callServer(
           dependencies,
           liveServer(dependencies, next.leader),
@@ -173,7 +174,7 @@ export class ReplicaChangeRunner {
         return this.#record(change, next.replicas, call)
       case 'retire': {
         const reason = `replica change ${change.id} (${change.reason}) removed the partition from node ${next.node}`
-        const request = {partitionId, change: change.id, reason}
+        const request = {partitionId, owner, change: change.id, reason}
         await callServer(
           dependencies,
           liveServer(dependencies, next.node),
@@ -208,7 +209,7 @@ export class ReplicaChangeRunner {
       return this.#end(change, 'failed', call, error)
     }
     if (isLearner) return
-    const request = {partitionId, from, changes: [{action: 'add-learner', node} as const]}
+    const request = {partitionId, owner: identityOf(space), from, changes: [{action: 'add-learner', node} as const]}
     await callServer(dependencies, liveServer(dependencies, leader), 'changeMembers', request, call, stepTimeoutMs)
   }
 

@@ -6,7 +6,7 @@
 import type {NodeId, PartitionId} from '../entity/ids.js'
 import type {Partition} from '../entity/partition.js'
 import {type ChangeReason, isUnderWay, type ReplicaChange} from '../entity/replica-change.js'
-import {isBeingCreated, type Space} from '../entity/space.js'
+import {identityOf, isBeingCreated, type Space} from '../entity/space.js'
 import {CodedError, paramError} from '../errors/coded-error.js'
 import {errorCodes, errorNameOf} from '../errors/codes.js'
 import {putRecord, type Stored, unchanged} from '../meta/repository.js'
@@ -125,8 +125,8 @@ export class ReplicaChanges {
   async transferLeaders(ids: readonly PartitionId[], to: NodeId | null, call: Call): Promise<readonly MovedLeader[]> {
     return valuesOf(
       await onEach(ids, async (id) => {
-        const {partition} = await this.#find(id, call)
-        const request = {partitionId: id, to}
+        const {space, partition} = await this.#find(id, call)
+        const request = {partitionId: id, owner: identityOf(space.value), to}
         const {leader} = await callLeader(this.dependencies, partition, 'transferLeadership', request, call)
         return {partition_id: id, leader}
       }),
@@ -149,7 +149,13 @@ export class ReplicaChanges {
     if (isBeingCreated(space.value)) {
       throw paramError(`space:[${space.value.name}] is being created`, {retryable: true})
     }
-    const {leader, holdings} = await observeGroup(dependencies, partition, [wanted.add, wanted.remove], call)
+    const {leader, holdings} = await observeGroup(
+      dependencies,
+      space.value,
+      partition,
+      [wanted.add, wanted.remove],
+      call,
+    )
     const fault = changeFault(wanted, {
       voters: leader?.membership.voters ?? null,
       servers: view.servers,

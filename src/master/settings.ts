@@ -9,7 +9,7 @@ import {
 } from '../entity/cluster-config.js'
 import type {NodeId, PartitionId} from '../entity/ids.js'
 import type {Server} from '../entity/server.js'
-import type {Space, SpaceConfig} from '../entity/space.js'
+import {identityOf, type Space, type SpaceConfig} from '../entity/space.js'
 import {CodedError, paramError} from '../errors/coded-error.js'
 import {putRecord} from '../meta/repository.js'
 import {amend, asRead} from './amend.js'
@@ -93,7 +93,13 @@ export class Settings {
       call,
     )
     const {failures} = await this.#onReplicas([space], (partitionId, server) =>
-      callServer(this.dependencies, server, 'setEngineConfig', {partitionId, config: merged}, call),
+      callServer(
+        this.dependencies,
+        server,
+        'setEngineConfig',
+        {partitionId, owner: identityOf(space), config: merged},
+        call,
+      ),
     )
     return withFailures({...config, id, db_id}, failures)
   }

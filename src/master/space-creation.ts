@@ -12,12 +12,12 @@
  * If a step fails or the request's time is up, the space is removed completely (`space-removal.ts`). If the master dies,
  * its claim ends with its lease, and the reconciler of another master removes the space.
  */
+import {Buffer} from 'node:buffer'
 import type {Db} from '../entity/db.js'
-import {type NodeId, partitionId, type SpaceId, spaceId} from '../entity/ids.js'
+import {type NodeId, partitionId, spaceId} from '../entity/ids.js'
 import type {Partition} from '../entity/partition.js'
-import type {Server} from '../entity/server.js'
 import {slotBounds} from '../entity/slot.js'
-import type {Space, SpaceConfig} from '../entity/space.js'
+import type {Space, SpaceConfig, SpaceIdentity} from '../entity/space.js'
 import {
   planSpace,
   refreshIntervalMsDefault,
@@ -31,7 +31,7 @@ import {absent, putRecord, unchanged} from '../meta/repository.js'
 import type {CallOptions} from '../meta/store.js'
 import {type Amendment, amend} from './amend.js'
 import {type Call, type Dependencies, findDb, liveServer} from './dependencies.js'
-import {assignNodes, liveCandidates} from './new-partitions.js'
+import {assignNodes, type LiveCandidates, liveCandidates} from './new-partitions.js'
 import {callServer, firstFailure, onEach} from './partition-servers.js'
 import type {AntiAffinity} from './placement.js'
 import {nextIds} from './sequences.js'
@@ -41,6 +41,7 @@ import {claimValue, type SpaceRemoval} from './space-removal.js'
 /** The longest time that a creation may take, however long the client would wait. */
 const creationMsMax = 600_000
 const slowSearchMsDefault = 1_000
+const uuidBytes = 16
 
 /** The documents that a new space begins with. */
 export interface SpaceContent {
@@ -70,14 +71,14 @@ export class SpaceCreation {
 
   /** Creates a space, with documents if there is a content. It is published when every replica has them. */
   async createPlanned(dbName: string, plan: SpacePlan, content: SpaceContent | null, call: Call): Promise<Space> {
-    const servers = await this.#liveCandidates(dbName, plan, call)
+    const candidates = await this.#liveCandidates(dbName, plan, call)
     const session = content?.session ?? this.session
     const claim = session.claim()
     let reserved: Space | null = null
     try {
       const {store} = this.dependencies.repository
       reserved = await this.#reservations.run(() =>
-        amend(store, () => this.#reserve(dbName, plan, {servers, claim, slots: content?.slots}, call), {
+        amend(store, () => this.#reserve(dbName, plan, {...candidates, claim, slots: content?.slots}, call), {
           signal: call.signal,
         }),
       )
@@ -97,7 +98,7 @@ export class SpaceCreation {
   }
 
   /** Finds servers for the space. One that cannot be placed is refused before anything is written. */
-  async #liveCandidates(dbName: string, plan: SpacePlan, call: Call): Promise<readonly Server[]> {
+  async #liveCandidates(dbName: string, plan: SpacePlan, call: Call): Promise<LiveCandidates> {
     const db = await findDb(this.dependencies, dbName, call)
     await this.#requireFreeName(db.value, plan.name, call)
     return liveCandidates(this.dependencies, db.value, plan, call)
@@ -108,20 +109,21 @@ export class SpaceCreation {
     plan: SpacePlan,
     {
       servers,
+      held,
       claim,
       slots,
-    }: {readonly servers: readonly Server[]; readonly claim: Claim; readonly slots: readonly number[] | undefined},
+    }: LiveCandidates & {readonly claim: Claim; readonly slots: readonly number[] | undefined},
     {signal}: Call,
   ): Promise<Amendment<Space>> {
-    const {repository, view} = this.dependencies
+    const {repository, view, random} = this.dependencies
     const {keys} = repository
     const count = plan.partitionNames.length
     const db = await findDb(this.dependencies, dbName, {signal})
-    const spaceIds = await nextIds(this.dependencies, 'space', 1, {signal})
-    const partitionIds = await nextIds(this.dependencies, 'partition', count, {signal})
-    // Every other creation changed one of these keys, so a view at this revision has the names and the load of all of
+    const spaceIds = await nextIds(this.dependencies, 'space', {count: 1, held}, {signal})
+    const partitionIds = await nextIds(this.dependencies, 'partition', {count, held}, {signal})
+    // Every other creation changed this record or the sequences, so the view then has the names and the load of all of
     // them.
-    await view.whenAtLeast(Math.max(db.modRevision, spaceIds.modRevision, partitionIds.modRevision), signal)
+    await view.whenAtLeast(db.modRevision, signal)
     await this.#requireFreeName(db.value, plan.name, {signal})
     const assignment = assignNodes(this.dependencies, db.value, servers, {
       partitions: count,
@@ -130,7 +132,8 @@ export class SpaceCreation {
       rotation: partitionIds.first - 1,
       antiAffinity: this.limits.antiAffinity,
     })
-    const space = reservedSpace(plan, db.value, spaceId(spaceIds.first), partitionIds.first, {assignment, slots})
+    const identity = {id: spaceId(spaceIds.first), uuid: Buffer.from(random.bytes(uuidBytes)).toString('hex')}
+    const space = reservedSpace(plan, db.value, identity, partitionIds.first, {assignment, slots})
     return {
       transaction: {
         compare: [unchanged(db), ...spaceIds.compare, ...partitionIds.compare, absent(claim.key)],
@@ -239,7 +242,7 @@ export class SpaceCreation {
 function reservedSpace(
   plan: SpacePlan,
   db: Db,
-  id: SpaceId,
+  {id, uuid}: Required<SpaceIdentity>,
   firstPartition: number,
   {
     assignment,
@@ -259,7 +262,7 @@ function reservedSpace(
       resourceExhausted: false,
     }),
   )
-  return {id, ...described, version: 1, db_id: db.id, enabled: false, partitions}
+  return {id, ...described, uuid, version: 1, db_id: db.id, enabled: false, partitions}
 }
 
 function isUnknown(thrown: unknown): boolean {

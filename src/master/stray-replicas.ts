@@ -10,6 +10,7 @@
  */
 import type {NodeId, PartitionId} from '../entity/ids.js'
 import {isUnderWay} from '../entity/replica-change.js'
+import {identityOf} from '../entity/space.js'
 import {toCodedError} from '../errors/coded-error.js'
 import {members} from '../raft/membership.js'
 import {type Call, type Dependencies, liveServer} from './dependencies.js'
@@ -64,11 +65,11 @@ export class StrayReplicas {
     if (change === undefined || isUnderWay(change)) return null
     const space = await dependencies.repository.space(change.db_id, change.space_id, call)
     const record = space?.value.partitions.find(({id}) => id === partitionId)
-    if (record?.replicas === undefined || record.replicas.includes(node)) return null
-    const {leader} = await observeGroup(dependencies, record, [node], call)
+    if (space === null || record?.replicas === undefined || record.replicas.includes(node)) return null
+    const {leader} = await observeGroup(dependencies, space.value, record, [node], call)
     if (leader === null || members(leader.membership).includes(node)) return null
     const reason = `since replica change ${change.id} (${change.reason}), the replicas of the partition are on nodes ${leader.membership.voters.join(', ')}`
-    const request = {partitionId, change: change.id, reason}
+    const request = {partitionId, owner: identityOf(space.value), change: change.id, reason}
     const server = liveServer(dependencies, node)
     return (await callServer(dependencies, server, 'retireReplica', request, call, retireTimeoutMs)).directory
   }

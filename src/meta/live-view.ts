@@ -17,6 +17,7 @@ import type {Space} from '../entity/space.js'
 import type {User} from '../entity/user.js'
 import type {Log} from '../env/log.js'
 import {CodedError} from '../errors/coded-error.js'
+import {noIds, noteRecord} from './highest-ids.js'
 import type {Keys, ParsedKey} from './keys.js'
 import {decodeRecord} from './repository.js'
 import type {MetaStore, WatchMessage} from './store.js'
@@ -44,6 +45,8 @@ export class LiveView<Store extends Pick<MetaStore, 'watch'> = MetaStore> {
   readonly routers = new Set<string>()
   /** Records of other kinds by key: the cluster-wide limits, members. */
   readonly records = new Map<string, unknown>()
+  /** Of all records that the view has ever seen: they do not fall when the store goes back in time. */
+  readonly highestIds = noIds()
 
   #revision = 0
   readonly #dbIdByName = new Map<string, DbId>()
@@ -160,53 +163,59 @@ export class LiveView<Store extends Pick<MetaStore, 'watch'> = MetaStore> {
 
   #put(key: string, value: Uint8Array): ViewChange {
     const parsed = this.keys.parse(key)
+    let decoded: unknown
+    const record = <T>() => {
+      decoded ??= decodeRecord(value)
+      return decoded as T
+    }
+    noteRecord(this.highestIds, parsed, record)
     try {
-      this.#store(key, parsed, value)
+      this.#store(key, parsed, record)
     } catch (thrown) {
       this.log.warn('meta.record.broken', {key, reason: (thrown as Error).message})
     }
     return {key, parsed, type: 'put'}
   }
 
-  #store(key: string, parsed: ParsedKey, value: Uint8Array): void {
+  #store(key: string, parsed: ParsedKey, record: <T>() => T): void {
     switch (parsed.kind) {
       case 'db': {
-        const db = decodeRecord<Db>(value)
+        const db = record<Db>()
         this.#forgetDbName(parsed.id)
         this.dbs.set(parsed.id, db)
         this.#dbIdByName.set(db.name, parsed.id)
         return
       }
       case 'space': {
-        const space = decodeRecord<Space>(value)
+        const space = record<Space>()
         this.#forgetSpaceName(parsed.dbId, parsed.id)
         this.spaces.set(parsed.id, space)
         this.#spaceIdByName.set(`${parsed.dbId}/${space.name}`, parsed.id)
         return
       }
       case 'partition':
-        this.partitions.set(parsed.id, decodeRecord(value))
+        this.partitions.set(parsed.id, record())
         return
       case 'replicaChange':
-        this.replicaChanges.set(parsed.id, decodeRecord(value))
+        this.replicaChanges.set(parsed.id, record())
         return
       case 'server':
-        this.servers.set(parsed.id, decodeRecord(value))
+        this.servers.set(parsed.id, record())
         return
       case 'failServer':
-        this.failServers.set(parsed.id, decodeRecord(value))
+        this.failServers.set(parsed.id, record())
         return
       case 'cordon':
         this.cordoned.add(parsed.id)
         return
       case 'user':
-        this.users.set(parsed.name, decodeRecord(value))
+        this.users.set(parsed.name, record())
         return
       case 'role':
-        this.roles.set(parsed.name, decodeRecord(value))
+        this.roles.set(parsed.name, record())
         return
       case 'alias':
-        this.aliases.set(parsed.name, decodeRecord(value))
+        this.aliases.set(parsed.name, record())
         return
       case 'router':
         this.routers.add(parsed.ip)
@@ -215,7 +224,7 @@ export class LiveView<Store extends Pick<MetaStore, 'watch'> = MetaStore> {
       case 'memoryLimit':
       case 'slowSearchIsolation':
       case 'member':
-        this.records.set(key, decodeRecord(value))
+        this.records.set(key, record())
     }
   }
 

@@ -6,8 +6,10 @@
  * the part goes with the indexes of the first and the last of these entries (`transfer-account.ts`). What the new partitions have acknowledged is noted in the log at the end of the call. After a
  * failure, some documents are copied again, which changes nothing.
  */
+
 import type {Document, FieldValue} from '../entity/document.js'
 import type {PartitionId} from '../entity/ids.js'
+import {identityOf} from '../entity/space.js'
 import {type Clock, nextTurn} from '../env/clock.js'
 import {Turns} from '../env/turns.js'
 import {CodedError} from '../errors/coded-error.js'
@@ -163,7 +165,7 @@ export class DocumentCopying {
         const target = targets.find(({partition}) => partition === partitionId)
         if (target === undefined) throw noLeader(partitionId)
         const taken = {documents: encodeDocuments(part.documents), gone: part.gone}
-        const request = {partitionId, source, since, until, ...taken}
+        const request = {partitionId, owner: identityOf(state.space), source, since, until, ...taken}
         await rpc.call(target, 'takeDocuments', request, {timeoutMs: takeTimeoutMs, signal})
       }),
     )

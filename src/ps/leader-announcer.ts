@@ -11,7 +11,7 @@
 import {once} from 'node:events'
 import type {PartitionId} from '../entity/ids.js'
 import {stringifyJson} from '../entity/json.js'
-import type {Partition as PartitionRecord} from '../entity/partition.js'
+import type {LeaderReport, Partition as PartitionRecord} from '../entity/partition.js'
 import {BackOff} from '../env/back-off.js'
 import type {Env} from '../env/env.js'
 import {toCodedError} from '../errors/coded-error.js'
@@ -104,7 +104,8 @@ export class LeaderAnnouncer {
         this.#announced.delete(partition.id)
         return true
       }
-      const answer = await this.masters.call('/register_partition', record, this.#stop.signal)
+      const report: LeaderReport = {space_uuid: partition.space.uuid ?? '', ...record}
+      const answer = await this.masters.call('/register_partition', report, this.#stop.signal)
       this.#announced.set(partition.id, stringifyJson(record))
       if (answer.accepted)
         this.env.log.info('ps.leader.announced', {...fields, term: record.term, master: answer.master})

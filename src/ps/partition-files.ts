@@ -16,6 +16,7 @@
 
 import {join} from 'node:path'
 import type {PartitionId} from '../entity/ids.js'
+import {isObject, parseJson} from '../entity/json.js'
 import type {QuarantinedReplica} from '../entity/report.js'
 import type {Space, SpaceConfig} from '../entity/space.js'
 import type {Disk} from '../env/disk.js'
@@ -67,6 +68,19 @@ export class PartitionFiles {
   }
 
   hasSpace = () => this.disk.exists(join(this.meta, 'meta.txt'))
+
+  /** Null if the file is missing or cannot be read. */
+  async readSpace(): Promise<Space | null> {
+    try {
+      const bytes = await this.disk.readFile(join(this.meta, 'meta.txt'))
+      const space = bytes === null ? null : parseJson(new TextDecoder().decode(bytes))
+      return isObject(space) && typeof space.id === 'number' && Array.isArray(space.partitions)
+        ? (space as unknown as Space)
+        : null
+    } catch {
+      return null
+    }
+  }
 
   /** Writes the file only if its content differs. */
   async writeSpace(space: Space): Promise<void> {

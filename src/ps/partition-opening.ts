@@ -3,8 +3,8 @@
  */
 import type {Config} from '../config/config.js'
 import type {OpenReplicaEngine} from '../engine/engine.js'
-import type {NodeId, PartitionId} from '../entity/ids.js'
-import type {Space, SpaceConfig} from '../entity/space.js'
+import type {NodeId, PartitionId, SpaceId} from '../entity/ids.js'
+import {identityOf, type Space, type SpaceConfig} from '../entity/space.js'
 import type {Env} from '../env/env.js'
 import type {Log} from '../env/log.js'
 import type {Pool} from '../env/pool.js'
@@ -39,6 +39,8 @@ export interface PartitionHost {
   readonly rpc: PsCaller
   /** Returns the members of a partition according to the metadata; none if the partition does not exist there. */
   readonly membersOf: (id: PartitionId) => Promise<readonly NodeId[]>
+  /** Whether the metadata lists the partition among what is left to delete of this space. */
+  readonly isRemoved: (space: SpaceId, id: PartitionId) => Promise<boolean>
   /**
    * Returns the transfer rate for checkpoints of the partition, in bytes per second, as the operator set it for a
    * replica move; null for no limit.
@@ -118,6 +120,7 @@ export async function openPartition(
   const snapshots = new PartitionSnapshots({
     ...host,
     id,
+    owner: identityOf(image.space),
     node: nodeId,
     checkpoints,
     log,

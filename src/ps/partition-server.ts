@@ -17,6 +17,7 @@
 import type {Config} from '../config/config.js'
 import type {OpenReplicaEngine} from '../engine/engine.js'
 import {type NodeId, type PartitionId, partitionId} from '../entity/ids.js'
+import type {Removal} from '../entity/removal.js'
 import {isUnderWay} from '../entity/replica-change.js'
 import type {Sentence} from '../entity/sentence.js'
 import type {BuildVersion, Registration, Server} from '../entity/server.js'
@@ -28,8 +29,6 @@ import type {OwnProcess} from '../env/own-process.js'
 import {Pool} from '../env/pool.js'
 import {CodedError, toCodedError} from '../errors/coded-error.js'
 import type {MetaRepository} from '../meta/repository.js'
-import {Sequence} from '../meta/sequence.js'
-import {whenReachable} from '../meta/when-reachable.js'
 import {RaftHost} from '../raftstore/raft-host.js'
 import type {RaftChannel} from '../raftstore/transport/transport.js'
 import {openSharedLog} from '../raftstore/wal/open-shared-log.js'
@@ -44,7 +43,6 @@ import {formerServerWarning} from './former-server.js'
 import {ServerHeartbeat} from './heartbeat.js'
 import {LeaderAnnouncer} from './leader-announcer.js'
 import {type HttpPost, MasterClient} from './master-client.js'
-import {takeNamedId} from './named-id.js'
 import {assertIdentity, raftDirectory, readIdentity, takeIdentity} from './node-identity.js'
 import {withAdvice} from './only-copies.js'
 import {whenIdIsFree} from './own-record.js'
@@ -55,6 +53,7 @@ import {assertPortsFree} from './ports.js'
 import {register} from './registration.js'
 import type {ProbeEngine} from './restore.js'
 import {assertCurrent, countRun} from './run-count.js'
+import {raiseSequences, takeNodeId} from './server-ids.js'
 import {MachineStats} from './server-stats.js'
 import {Services} from './services.js'
 
@@ -141,7 +140,7 @@ export class PartitionServer {
   constructor(private readonly parts: PartitionServerParts) {
     const {env, config, post, repository, tls} = parts
     this.#peers = new PeerDirectory(repository, env)
-    this.#client = new RpcClient(env, {authKey: config.global.signkey, tls: tls?.dial})
+    this.#client = new RpcClient(env, {cluster: config.global.name, authKey: config.global.signkey, tls: tls?.dial})
     this.#directories = new DataDirectories(env.disk, config.global.data)
     this.#masters = new MasterClient(post, config.masters, config.global.signkey, env.clock)
   }
@@ -279,29 +278,14 @@ export class PartitionServer {
       {name: 'ps.raft_replicate_port', port: raft_replicate_port},
     ])
     await this.#directories.take()
-    const identity = await takeIdentity(env, first, cluster, () => this.#allocateId())
+    const identity = await takeIdentity(env, first, cluster, () =>
+      takeNodeId(this.parts, this.#client, this.#stopping.signal),
+    )
     this.#nodeId = identity.nodeId
     return {
       value: identity.nodeId,
       detail: `node ${identity.nodeId} of cluster ${cluster}, ${identity.isNew ? (namedId === undefined ? 'new id' : 'id from --node-id') : 'id from server_meta.txt'}`,
     }
-  }
-
-  /**
-   * Waits until the metadata can be reached, because a new server cannot continue without an id. With an id that the
-   * operator chose it fails at once instead.
-   */
-  async #allocateId(): Promise<number> {
-    const {env, repository, namedId} = this.parts
-    const {signal} = this.#stopping
-    if (namedId !== undefined) return takeNamedId(repository, namedId, signal)
-    const ids = new Sequence(repository.store, repository.keys.sequence('node'), env.failpoints)
-    return whenReachable(
-      () => ids.allocate(1, {signal}),
-      env,
-      ({message}) => env.log.warn('ps.identity.retry', {error: message}),
-      signal,
-    )
   }
 
   async #register(nodeId: NodeId) {
@@ -395,6 +379,13 @@ export class PartitionServer {
         const record = await this.parts.repository.partition(id, {signal: this.#stopping.signal})
         return record?.value.replicas ?? []
       },
+      isRemoved: async (space, id) => {
+        const {repository} = this.parts
+        const removal = await repository.record<Removal>(repository.keys.removal(space), {
+          signal: this.#stopping.signal,
+        })
+        return removal?.value.pending.some(({partition}) => partition === id) ?? false
+      },
       rateOf: (id) => this.#rateOf(id, nodeId),
       settingsOf: (space) => this.#settingsOf(space),
       transfers: new Pool('checkpoints', {running: config.ps.raft_snap_concurrency, waiting: waitingMax}),
@@ -456,12 +447,13 @@ export class PartitionServer {
       host: listenHost,
       port: config.ps.rpc_port,
       handlers: this.#services.handlers,
+      introduction: {cluster: config.global.name, node: nodeId},
       authKey: config.global.signkey,
       secondAuthKey: config.global.second_signkey,
       tls: tls?.listen,
     })
     this.#port = await this.#rpc.start()
-    this.#calls = {host: ip, port: this.#port, handlers: this.#services.handlers}
+    this.#calls = {node: nodeId, host: ip, port: this.#port, handlers: this.#services.handlers}
     return {value: undefined, detail: `listening on ${listenHost}:${this.#port}`}
   }
 
@@ -479,6 +471,11 @@ export class PartitionServer {
       private: config.ps.private,
       version,
     }
+    // If this fails, whoever takes an id still asks this server.
+    await raiseSequences(repository, partitions.highestIds(), this.#stopping.signal).then(
+      (raised) => raised.length > 0 && env.log.warn('ps.sequences.raised', {sequences: raised}),
+      (thrown: unknown) => env.log.warn('ps.sequences.unchecked', {error: toCodedError(thrown).message}),
+    )
     this.#heartbeat = new ServerHeartbeat(server, partitions, repository, env, {
       ttlSeconds: ps_heartbeat_timeout,
       started: {data: config.global.data, ...this.parts.process?.startedWith},

@@ -5,6 +5,7 @@
  * it, and the partition is opened again from there.
  */
 import type {NodeId, PartitionId} from '../entity/ids.js'
+import type {SpaceIdentity} from '../entity/space.js'
 import type {Env} from '../env/env.js'
 import type {Log} from '../env/log.js'
 import type {Address} from '../env/net/network.js'
@@ -24,6 +25,7 @@ export interface Peers {
 
 export interface PartitionSnapshotsParts {
   readonly id: PartitionId
+  readonly owner: SpaceIdentity
   readonly node: NodeId
   readonly env: Pick<Env, 'disk' | 'failpoints' | 'clock'>
   readonly checkpoints: Checkpoints
@@ -73,7 +75,7 @@ export class PartitionSnapshots implements Snapshots {
   }
 
   async send(to: NodeId, {index}: SnapshotMeta): Promise<void> {
-    const {id, node, env, checkpoints, rpc, peers, transfers, events} = this.parts
+    const {id, owner, node, env, checkpoints, rpc, peers, transfers, events} = this.parts
     const {signal} = this.#stop
     const transfer = async () => {
       const [peer, from] = [peers.rpc(to), peers.rpc(node)]
@@ -81,7 +83,12 @@ export class PartitionSnapshots implements Snapshots {
         throw new CodedError('PARTITION_SERVER_NOT_EXIST', `the address of node ${to} is unknown`)
       events.info('partition.snapshot.sending', {to, index})
       await env.failpoints.hit('snapshot.send.before')
-      await rpc.call(peer, 'takeCheckpoint', {partitionId: id, index, from}, {timeoutMs: transferTimeoutMs, signal})
+      await rpc.call(
+        peer,
+        'takeCheckpoint',
+        {partitionId: id, owner, index, from},
+        {timeoutMs: transferTimeoutMs, signal},
+      )
       events.info('partition.snapshot.sent', {to, index})
     }
     this.#sendingCount++

@@ -8,6 +8,7 @@
  * - Data is never deleted because the metadata does not mention it. A replica that its group has removed, or that the
  *   metadata lists on other nodes, goes into quarantine (`quarantine.ts`). A partition that the metadata does not know
  *   is an orphan, which stays where it is and is reported.
+ * - A call that names one space never touches the replica of another (`replica-owner.ts`).
  */
 import {availableParallelism} from 'node:os'
 import {type PartitionId, partitionId} from '../entity/ids.js'
@@ -20,11 +21,13 @@ import type {
   UnopenedReplica,
 } from '../entity/report.js'
 import type {Registration} from '../entity/server.js'
-import type {Space} from '../entity/space.js'
+import {isSameSpace, type Space, type SpaceIdentity} from '../entity/space.js'
 import {CodedError, toCodedError} from '../errors/coded-error.js'
+import type {HighestIds} from '../meta/highest-ids.js'
 import type {PsRequest} from '../rpc/ps-api.js'
 import type {LogLoss} from '../rpc/ps-messages.js'
 import {diskUsage} from './disk-usage.js'
+import {HeldIds} from './held-ids.js'
 import {LogReserve} from './log-reserve.js'
 import {OwnFiles} from './own-files.js'
 import {stateFrom} from './partition-backup.js'
@@ -33,8 +36,10 @@ import {invalidInfo} from './partition-info.js'
 import type {PartitionHost} from './partition-opening.js'
 import type {PartitionReplica} from './partition-replica.js'
 import {finishQuarantine, listQuarantined} from './quarantine.js'
-import {clearQuarantine, expired, quarantinedData} from './quarantined-data.js'
+import {bySpace, clearQuarantine, expired, quarantinedData} from './quarantined-data.js'
 import {type LifecycleListener, ReplicaLifecycle} from './replica-lifecycle.js'
+import {ownedByAnother} from './replica-owner.js'
+import {removeReplica} from './replica-removal.js'
 import {isOutOfResources} from './resources.js'
 
 const tickMs = 1_000
@@ -55,6 +60,8 @@ export interface Orphan {
 
 export type PartitionListener = (partition: PartitionReplica) => void
 
+type Task<T> = (lifecycle: ReplicaLifecycle) => Promise<T>
+
 export class Partitions {
   readonly #lifecycles = new Map<PartitionId, ReplicaLifecycle>()
   readonly #leadershipListeners = new Set<PartitionListener>()
@@ -65,12 +72,14 @@ export class Partitions {
   #maintenanceRunning = 0
   #measuredAt = -Infinity
   #checkingDisk: Promise<void> | null = null
+  readonly #heldIds: HeldIds
   readonly #ownFiles: OwnFiles
   readonly #reserve: LogReserve
   readonly #voteReserve: LogReserve
   #expiredAt = -Infinity
 
   constructor(private readonly host: PartitionHost) {
+    this.#heldIds = new HeldIds(host.nodeId)
     this.#ownFiles = new OwnFiles(host, () => this.#changed())
     this.#reserve = new LogReserve(host.env, host.config.global.data[0] ?? '', 'reserve')
     this.#voteReserve = new LogReserve(host.env, host.config.global.data[0] ?? '', 'reserve-votes')
@@ -100,6 +109,7 @@ export class Partitions {
       for (let id = waiting.shift(); id !== undefined; id = waiting.shift()) await this.#reopen(id)
     }
     await Promise.all(Array.from({length: 2 * availableParallelism()}, openNext))
+    await this.#heldIds.noteDisk(env.disk, config.global.data, this.opened())
   }
 
   /** Begins retries, maintenance and measurements. */
@@ -127,6 +137,10 @@ export class Partitions {
     return [...this.#lifecycles.values()].flatMap(({partition}) => partition ?? [])
   }
 
+  highestIds(): HighestIds {
+    return this.#heldIds.with(this.opened())
+  }
+
   /** Partitions on disk that the metadata did not list for this node at its start. */
   orphans(): readonly Orphan[] {
     return this.#orphans
@@ -137,14 +151,20 @@ export class Partitions {
     return this.#ownFiles.deleted
   }
 
-  /** Errors: PARTITION_NOT_EXIST; PARTITION_IS_INVALID with the reason while the partition is being retried. */
-  get(id: PartitionId): PartitionReplica {
+  /**
+   * Errors: PARTITION_NOT_EXIST, also if the replica does not belong to `owner`; PARTITION_IS_INVALID with the reason while
+   * the partition is being retried.
+   */
+  get(id: PartitionId, owner?: SpaceIdentity): PartitionReplica {
     const lifecycle = this.#lifecycles.get(id)
     if (lifecycle === undefined) {
       const detail = `partition not found, partitionId:[${id}], nodeID:[${this.host.nodeId}]`
       throw new CodedError('PARTITION_NOT_EXIST', detail)
     }
-    if (lifecycle.partition !== null) return lifecycle.partition
+    const {partition} = lifecycle
+    if (partition !== null && owner !== undefined && !isSameSpace(partition.space, owner))
+      throw ownedByAnother('PARTITION_NOT_EXIST', id, partition.space)
+    if (partition !== null) return partition
     const reason = lifecycle.failure?.message ?? 'it is being opened or removed'
     throw new CodedError('PARTITION_IS_INVALID', `partition ${id}: ${reason}`, {retryable: true})
   }
@@ -162,32 +182,32 @@ export class Partitions {
 
   /** Succeeds if the partition of this space already exists. Errors: PARTITION_EXIST if it belongs to another space. */
   create(id: PartitionId, space: Space): Promise<void> {
-    return this.#add(id, (lifecycle) => lifecycle.create(space))
+    return this.#add(id, space, (lifecycle) => lifecycle.create(space))
   }
 
   /** As `create`, with the documents of a backup. Any other operation on the partition cancels it. */
   restore({partitionId: id, space, ...from}: PsRequest<'restorePartition'>, signal: AbortSignal): Promise<void> {
     const begin = (stopping: AbortSignal) => stateFrom(this.host.env, from, AbortSignal.any([signal, stopping]))
-    return this.#add(id, (lifecycle) => lifecycle.create(space, begin))
+    return this.#add(id, space, (lifecycle) => lifecycle.create(space, begin))
   }
 
   /** Creates an empty replica for an existing group; it is a learner until the group promotes it. */
   join(request: PsRequest<'joinPartition'>): Promise<void> {
-    return this.#add(request.partitionId, (lifecycle) => lifecycle.join(request))
+    return this.#add(request.partitionId, request.space, (lifecycle) => lifecycle.join(request))
   }
 
   /** As `PartitionReplica.changeMembers`, also on a full disk: this is how replicas leave it. */
-  async changeMembers({partitionId: id, from, changes}: PsRequest<'changeMembers'>): Promise<void> {
+  async changeMembers({partitionId: id, owner, from, changes}: PsRequest<'changeMembers'>): Promise<void> {
     await this.#reserve.release().catch(() => {})
-    await this.get(id).changeMembers(from, changes)
+    await this.get(id, owner).changeMembers(from, changes)
   }
 
   /**
    * Moves a replica that has left its group into quarantine and returns its directory; null if there is none. Errors:
    * GUARD_FAILED if a later change created the replica.
    */
-  retire({partitionId: id, change, reason}: PsRequest<'retireReplica'>): Promise<string | null> {
-    return this.#inTurn(id, async (lifecycle) => {
+  retire({partitionId: id, owner, change, reason}: PsRequest<'retireReplica'>): Promise<string | null> {
+    return this.#asOwner(id, owner, async (lifecycle) => {
       const joinedBy = await lifecycle.files.joinedBy()
       if (joinedBy > change) {
         throw new CodedError(
@@ -195,9 +215,7 @@ export class Partitions {
           `the replica of partition ${id} on this node belongs to change ${joinedBy}, which is later than change ${change}`,
         )
       }
-      const directory = await lifecycle.quarantine(reason)
-      this.#forget(id)
-      return directory
+      return lifecycle.quarantine(reason)
     })
   }
 
@@ -205,21 +223,21 @@ export class Partitions {
    * Opens a partition without what its log has lost, if `accept` is set; returns what that is. Errors: GUARD_FAILED if
    * nothing is lost or several other servers have the partition.
    */
-  async salvage(id: PartitionId, accept: boolean): Promise<LogLoss> {
+  async salvage(id: PartitionId, accept: boolean, owner?: SpaceIdentity): Promise<LogLoss> {
     // This is refused before it could interrupt a restore from another replica.
     const loss = await (this.#lifecycles.get(id) ?? this.#newLifecycle(id)).logLoss()
     if (!accept) return loss
-    return this.#inTurn(id, (lifecycle) => lifecycle.salvage().finally(() => this.#forgetEmpty(lifecycle)))
+    return this.#asOwner(id, owner, (lifecycle) => lifecycle.salvage())
   }
 
   /** As the call of this name; returns the number of documents. */
   beginAnew(request: PsRequest<'beginAnew'>): Promise<number> {
-    return this.#add(request.partitionId, (lifecycle) => lifecycle.beginAnew(request))
+    return this.#add(request.partitionId, request.space, (lifecycle) => lifecycle.beginAnew(request))
   }
 
   /** As the call of this name; returns the number of documents. */
   leadAlone({partitionId: id, space}: PsRequest<'leadAlone'>): Promise<number> {
-    return this.#inTurn(id, (lifecycle) => lifecycle.leadAlone(space).finally(() => this.#forgetEmpty(lifecycle)))
+    return this.#asOwner(id, space, (lifecycle) => lifecycle.leadAlone(space))
   }
 
   /** Moves the orphans that the metadata lists on other nodes into quarantine. */
@@ -260,12 +278,11 @@ export class Partitions {
     return diskUsage(env.disk, config.global.data, (id) => sharedLog.group(id).bytes)
   }
 
-  /** Removes the partition, its log and its files. Succeeds if it does not exist. */
-  remove(id: PartitionId): Promise<void> {
-    return this.#inTurn(id, async (lifecycle) => {
-      await lifecycle.remove()
-      this.#forget(id)
-    })
+  /** As the call `deletePartition`. */
+  remove(request: PsRequest<'deletePartition'>): Promise<void> {
+    return this.#inTurn(request.partitionId, (lifecycle) =>
+      removeReplica(this.host, lifecycle, request).finally(() => this.#forgetEmpty(lifecycle)),
+    )
   }
 
   /** Returns the replicas on disk that are not open, and why. */
@@ -373,7 +390,7 @@ export class Partitions {
       days: config.ps.quarantine_days,
       isLogWhole: damage?.isHealed ?? true,
     }
-    const old = expired(await this.quarantinedData(), limits)
+    const old = (await bySpace(env.disk, await this.quarantinedData())).flatMap((data) => expired(data, limits))
     if (old.length > 0) await this.clearQuarantine(old.map(({directory}) => directory))
   }
 
@@ -428,15 +445,28 @@ export class Partitions {
   }
 
   /** Runs `task` in the partition's turn. If the lifecycle was removed while the task waited, it runs on a new one. */
-  #inTurn<T>(id: PartitionId, task: (lifecycle: ReplicaLifecycle) => Promise<T>): Promise<T> {
+  #inTurn<T>(id: PartitionId, task: Task<T>): Promise<T> {
     const lifecycle = this.#lifecycle(id)
     return lifecycle.inTurn(() => (this.#lifecycles.get(id) === lifecycle ? task(lifecycle) : this.#inTurn(id, task)))
   }
 
-  /** As `#inTurn`, for a new replica. */
-  #add<T>(id: PartitionId, task: (lifecycle: ReplicaLifecycle) => Promise<T>): Promise<T> {
-    const begin = (lifecycle: ReplicaLifecycle) => this.#ownFiles.assertWhole().then(() => task(lifecycle))
-    return this.#inTurn(id, (lifecycle) => begin(lifecycle).finally(() => this.#forgetEmpty(lifecycle)))
+  /** As `#inTurn`. Errors: PARTITION_EXIST if the replica belongs to another space than `meant`. */
+  #asOwner<T>(id: PartitionId, meant: SpaceIdentity | undefined, task: Task<T>): Promise<T> {
+    return this.#inTurn(id, async (lifecycle) => {
+      try {
+        const owner = await lifecycle.owner()
+        if (owner !== null && !isSameSpace(owner, meant ?? owner)) throw ownedByAnother('PARTITION_EXIST', id, owner)
+        return await task(lifecycle)
+      } finally {
+        this.#forgetEmpty(lifecycle)
+      }
+    })
+  }
+
+  /** As `#asOwner`, for a new replica. */
+  #add<T>(id: PartitionId, space: Space, task: Task<T>): Promise<T> {
+    this.#heldIds.noteSpace(space)
+    return this.#asOwner(id, space, (lifecycle) => this.#ownFiles.assertWhole().then(() => task(lifecycle)))
   }
 
   #forgetEmpty(lifecycle: ReplicaLifecycle): void {

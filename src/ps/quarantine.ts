@@ -9,14 +9,16 @@
 import {join} from 'node:path'
 import {type PartitionId, partitionId} from '../entity/ids.js'
 import type {QuarantinedReplica} from '../entity/report.js'
+import type {SpaceIdentity} from '../entity/space.js'
 import type {Env} from '../env/env.js'
 import {readSealed, writeSealed} from '../env/sealed-file.js'
 import {BatchedAppends} from '../raftstore/batched-appends.js'
 import type {GroupLog, SharedLog} from '../raftstore/log.js'
 import {WriteAheadLog} from '../raftstore/wal/write-ahead-log.js'
 import {PartitionFiles} from './partition-files.js'
+import {isSameOwner, storedOwner} from './replica-owner.js'
 
-/** Limit for each partition; the oldest copy is removed when a newer one is added. */
+/** Limit for each partition of a space; the oldest copy is removed when a newer one is added. */
 const keptMax = 2
 const noteName = 'aside.json'
 
@@ -69,13 +71,17 @@ export async function finishQuarantine(
   await move(parts, files.meta, target.meta)
   await target.removeQuarantined()
   log.warn('ps.partition.aside', {...note, directory: target.root})
-  await forgetOld(files, spared)
+  await forgetOld(files, await storedOwner(target), spared)
   return target.root
 }
 
-/** Removes every copy of a partition whose space was deleted. */
-export async function removeQuarantined(files: PartitionFiles): Promise<void> {
-  for (const number of await numbersOf(files)) await files.disk.remove(quarantinePath(files, number))
+/** Removes every copy of a partition that belongs to a deleted space. */
+export async function removeQuarantined(
+  files: PartitionFiles,
+  isDeleted: (owner: SpaceIdentity) => Promise<boolean>,
+): Promise<void> {
+  for (const {directory, owner} of await copiesOf(files))
+    if (owner !== null && (await isDeleted(owner))) await files.disk.remove(directory)
 }
 
 /** Returns the notes of all replicas in quarantine below the data directories. A damaged note has the time 0. */
@@ -133,9 +139,19 @@ async function move({env: {disk}}: QuarantineParts, from: string, to: string): P
   await disk.syncDirectory(join(from, '..'))
 }
 
-async function forgetOld(files: PartitionFiles, spared: string | null): Promise<void> {
-  const copies = (await numbersOf(files)).map((number) => quarantinePath(files, number))
-  for (const copy of copies.slice(0, -keptMax)) if (copy !== spared) await files.disk.remove(copy)
+async function forgetOld(files: PartitionFiles, owner: SpaceIdentity | null, spared: string | null): Promise<void> {
+  const copies = (await copiesOf(files)).filter((copy) => isSameOwner(copy.owner, owner))
+  for (const {directory} of copies.slice(0, -keptMax)) if (directory !== spared) await files.disk.remove(directory)
+}
+
+/** Oldest first. Copies with one partition id may belong to different spaces. */
+async function copiesOf(files: PartitionFiles): Promise<{directory: string; owner: SpaceIdentity | null}[]> {
+  const copies = []
+  for (const number of await numbersOf(files)) {
+    const directory = quarantinePath(files, number)
+    copies.push({directory, owner: await storedOwner(new PartitionFiles(files.disk, directory, files.id))})
+  }
+  return copies
 }
 
 async function numbersOf({disk, root, id}: PartitionFiles): Promise<number[]> {

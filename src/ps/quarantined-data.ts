@@ -8,8 +8,10 @@ import {readSealed} from '../env/sealed-file.js'
 import {CodedError} from '../errors/coded-error.js'
 import {type DamagedLogNote, damagedLogNote, damagedLogs} from '../raftstore/wal/open-shared-log.js'
 import {raftDirectory} from './node-identity.js'
+import {PartitionFiles} from './partition-files.js'
 import {listQuarantined} from './quarantine.js'
 import {documentsIn} from './quarantined-state.js'
+import {storedOwner} from './replica-owner.js'
 
 const daySeconds = 86_400
 
@@ -28,6 +30,18 @@ export async function quarantinedData(disk: Disk, roots: readonly string[]): Pro
     found.push({partition_id: null, directory, reason, time_stamp: note?.time_stamp ?? 0, bytes})
   }
   return found.sort((a, b) => a.time_stamp - b.time_stamp)
+}
+
+/** Divides the data by its space, because a copy of one space does not supersede that of another with the same partition id. */
+export async function bySpace(disk: Disk, data: readonly QuarantinedData[]): Promise<QuarantinedData[][]> {
+  const groups = new Map<string, QuarantinedData[]>()
+  for (const item of data) {
+    const {partition_id: id, directory} = item
+    const owner = id === null ? null : await storedOwner(new PartitionFiles(disk, directory, id))
+    const key = `${owner?.id} ${owner?.uuid}`
+    groups.set(key, [...(groups.get(key) ?? []), item])
+  }
+  return [...groups.values()]
 }
 
 /**

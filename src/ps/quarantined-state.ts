@@ -2,7 +2,7 @@
 import type {PartitionId} from '../entity/ids.js'
 import {stringifyJson} from '../entity/json.js'
 import {sentence} from '../entity/sentence.js'
-import type {Space} from '../entity/space.js'
+import {isSameSpace, type Space} from '../entity/space.js'
 import {bytesBelow, type Disk} from '../env/disk.js'
 import {noFailpoints} from '../env/failpoints.js'
 import {CodedError} from '../errors/coded-error.js'
@@ -19,7 +19,7 @@ interface QuarantinedImage {
 }
 
 /** Returns the newest state in the directory that matches its image; null if there is none. */
-async function newestImage(disk: Disk, directory: string, id: PartitionId): Promise<QuarantinedImage | null> {
+export async function newestImage(disk: Disk, directory: string, id: PartitionId): Promise<QuarantinedImage | null> {
   const files = new PartitionFiles(disk, directory, id)
   const clean = await files.readClean()
   if (clean !== null) {
@@ -45,8 +45,8 @@ export async function documentsIn(disk: Disk, directory: string, id: PartitionId
 
 /**
  * The first state of a group that begins anew after `term`. Its log begins after that state, so replicas that join later
- * get a checkpoint. Errors: DATA_CORRUPT if the directory has no usable state; GUARD_FAILED if it has other fields. Its
- * indexes may differ, because an engine gives itself those of the space when it is opened.
+ * get a checkpoint. Errors: DATA_CORRUPT if the directory has no usable state; GUARD_FAILED if it is another space's,
+ * or has other fields. Its indexes may differ, because an engine gives itself those of the space when it is opened.
  */
 export async function firstStateIn(
   disk: Disk,
@@ -57,6 +57,12 @@ export async function firstStateIn(
   if (found === null)
     throw new CodedError('DATA_CORRUPT', sentence`${directory} has no usable state of partition ${id}`)
   const {image, copyEngine} = found
+  if (!isSameSpace(image.space, space)) {
+    throw new CodedError(
+      'GUARD_FAILED',
+      sentence`the documents in ${directory} belong to another space: ${image.space.name}, with the id ${image.space.id}`,
+    )
+  }
   const changed = changedFields(image.space, space)
   if (changed.length > 0) {
     throw new CodedError(

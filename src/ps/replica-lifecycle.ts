@@ -11,7 +11,7 @@
 
 import type {PartitionId} from '../entity/ids.js'
 import {sentence} from '../entity/sentence.js'
-import type {Space} from '../entity/space.js'
+import {identityOf, type Space} from '../entity/space.js'
 import {isDamage} from '../env/sealed-file.js'
 import {Turns} from '../env/turns.js'
 import {CodedError, toCodedError} from '../errors/coded-error.js'
@@ -24,8 +24,9 @@ import type {FirstState} from './partition-backup.js'
 import {type Joining, PartitionFiles} from './partition-files.js'
 import {firstMembership, type PartitionHost} from './partition-opening.js'
 import {PartitionReplica} from './partition-replica.js'
-import {listQuarantined, quarantine, removeQuarantined} from './quarantine.js'
+import {listQuarantined, quarantine} from './quarantine.js'
 import {firstStateIn} from './quarantined-state.js'
+import {storedOwner} from './replica-owner.js'
 import {isOutOfResources} from './resources.js'
 import {restoreFromPeer} from './restore-from-peer.js'
 
@@ -127,17 +128,19 @@ export class ReplicaLifecycle {
 
   // The following methods must run in the partition's turn.
 
+  /** The space that the replica belongs to; null if there is no replica, or nothing says whose it is. */
+  async owner(): Promise<Space | null> {
+    if (this.#partition?.stopped === false) return this.#partition.space
+    if (await this.files.isDiscarded()) return null
+    return (await storedOwner(this.files)) ?? this.listedSpace
+  }
+
   /** `begin` provides the first state of the new replica, which is empty by default. */
   async create(space: Space, begin?: (signal: AbortSignal) => Promise<FirstState>): Promise<void> {
     const {id, files, host} = this
     if (await files.isDiscarded()) await this.removeFiles()
     if (this.#partition !== null || (await files.hasSpace())) {
-      const present = (this.#partition ?? (await this.#open())).space
-      if (present.id !== space.id)
-        throw new CodedError(
-          'PARTITION_EXIST',
-          `partition ${id} already exists on this node and belongs to space ${present.id}`,
-        )
+      if (this.#partition === null) await this.#open()
       return
     }
     const leftover = host.sharedLog.group(id).lastIndex > 0 || (await host.env.disk.exists(files.data))
@@ -224,14 +227,12 @@ export class ReplicaLifecycle {
     return directory
   }
 
-  /** Removes the partition, its log, its files and its copies in quarantine. Succeeds if it does not exist. */
+  /** Removes the partition, its log and its files. */
   async remove(): Promise<void> {
-    if (this.#partition !== null || (await this.host.env.disk.exists(this.files.meta))) {
-      await this.files.markDiscarded()
-      await this.#close()
-      await this.removeFiles()
-    }
-    await removeQuarantined(this.files)
+    await this.files.markDiscarded()
+    await this.#close()
+    await this.removeFiles()
+    this.#failure = null
     this.listener.cleared()
   }
 
@@ -343,9 +344,10 @@ export class ReplicaLifecycle {
   }
 
   #restoreParts(): DamagedReplicaParts {
-    const {id, host, files} = this
+    const {id, host, files, listedSpace} = this
     return {
       id,
+      ...(listedSpace === null ? {} : {owner: identityOf(listedSpace)}),
       host,
       files,
       checkpoints: new Checkpoints(host.env, files.checkpoints),

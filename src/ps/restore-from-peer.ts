@@ -12,6 +12,7 @@
  * its final name.
  */
 import type {NodeId, PartitionId} from '../entity/ids.js'
+import type {SpaceIdentity} from '../entity/space.js'
 import type {Log} from '../env/log.js'
 import type {Address} from '../env/net/network.js'
 import {CodedError, toCodedError} from '../errors/coded-error.js'
@@ -22,6 +23,8 @@ import type {PartitionHost} from './partition-opening.js'
 
 export interface PeerRestoreParts {
   readonly id: PartitionId
+  /** The space that the metadata listed for the partition, if it did. */
+  readonly owner?: SpaceIdentity
   readonly host: Pick<PartitionHost, 'env' | 'nodeId' | 'peers' | 'rpc' | 'membersOf' | 'transfers'>
   readonly checkpoints: Checkpoints
   readonly log: GroupLog
@@ -37,7 +40,7 @@ const offerTimeoutMs = 30_000
  * be restored, or why no member could provide a checkpoint.
  */
 export async function restoreFromPeer(parts: PeerRestoreParts, signal: AbortSignal, damagedEntry = 0): Promise<void> {
-  const {id, host, checkpoints, log, events} = parts
+  const {host, checkpoints, log, events} = parts
   const [newest] = await checkpoints.list()
   if (newest !== undefined && newest.appliedIndex > log.lastIndex) {
     const detail = `the log ends at entry ${log.lastIndex}, before the checkpoint of entry ${newest.appliedIndex}`
@@ -46,7 +49,7 @@ export async function restoreFromPeer(parts: PeerRestoreParts, signal: AbortSign
       `${detail}: votes and acknowledged writes of this replica may be lost, so it cannot be restored`,
     )
   }
-  const request = {partitionId: id, atLeast: Math.max(log.firstIndex - 1, damagedEntry)}
+  const request = {...named(parts), atLeast: Math.max(log.firstIndex - 1, damagedEntry)}
   await fromAnyMember(parts, signal, async (node, from) => {
     const {index, term} = await host.rpc.call(from, 'newestCheckpoint', request, {timeoutMs: offerTimeoutMs, signal})
     await fetch(parts, from, index, signal)
@@ -62,10 +65,10 @@ export async function restoreFromPeer(parts: PeerRestoreParts, signal: AbortSign
  * promises from then on. Until then it must not take part in the group. Errors: as `restoreFromPeer`.
  */
 export async function restoreFromLeader(parts: PeerRestoreParts, signal: AbortSignal): Promise<void> {
-  const {id, host, checkpoints, log, events} = parts
+  const {host, checkpoints, log, events} = parts
   await fromAnyMember(parts, signal, async (node, from) => {
     const options = {timeoutMs: offerTimeoutMs, signal}
-    const {index, term} = await host.rpc.call(from, 'completeCheckpoint', {partitionId: id}, options)
+    const {index, term} = await host.rpc.call(from, 'completeCheckpoint', named(parts), options)
     await fetch(parts, from, index, signal)
     await continueAfter(log, {index, term})
     await checkpoints.adopt(index)
@@ -110,4 +113,8 @@ async function fromAnyMember(
     }
   }
   throw new CodedError('DATA_CORRUPT', faults.length === 0 ? 'the partition has no other replica' : faults.join('; '))
+}
+
+function named({id: partitionId, owner}: PeerRestoreParts) {
+  return owner === undefined ? {partitionId} : {partitionId, owner}
 }

@@ -9,6 +9,7 @@ import type {Config} from '../config/config.js'
 import {valuesInForce} from '../config/in-force.js'
 import type {Caller} from '../engine/read-turns.js'
 import type {PartitionId} from '../entity/ids.js'
+import type {Space} from '../entity/space.js'
 import type {StopSignal} from '../entity/stop-signal.js'
 import type {OwnProcess} from '../env/own-process.js'
 import {Pool} from '../env/pool.js'
@@ -17,7 +18,7 @@ import {CodedError} from '../errors/coded-error.js'
 import type {RunningRequest} from '../requests/running-request.js'
 import {isLargeRead, isLargeWrite, type ReadSize} from '../rpc/call-cost.js'
 import {batchLengthOf} from '../rpc/document-codec.js'
-import {type PsHandlers, type PsRequest, profileMsMax} from '../rpc/ps-api.js'
+import {type Owned, type PsHandlers, type PsRequest, profileMsMax} from '../rpc/ps-api.js'
 import type {ReadMode} from '../rpc/ps-messages.js'
 import type {PartitionReads} from './partition-reads.js'
 import type {PartitionReplica} from './partition-replica.js'
@@ -79,19 +80,20 @@ export class Services {
   #admin() {
     const {partitions, nodeId, config, machine, ip} = this.parts
     return {
-      ping: this.#calls.serve('ping', async () => ({
+      ping: this.#calls.serve('ping', async ({withIds}) => ({
         nodeId,
         cluster: config.global.name,
         clockMs: this.parts.env.clock.wallMs(),
         replacesPartitions: true as const,
         dividesRanges: true as const,
         formats: storedFormats,
+        ...(withIds ? {highestIds: partitions.highestIds()} : {}),
       })),
       configuration: this.#calls.serve('configuration', async () => ({values: valuesInForce(config)})),
       createPartition: this.#calls.serve('createPartition', ({partitionId, space}) =>
         done(partitions.create(partitionId, space)),
       ),
-      deletePartition: this.#calls.serve('deletePartition', ({partitionId}) => done(partitions.remove(partitionId))),
+      deletePartition: this.#calls.serve('deletePartition', (request) => done(partitions.remove(request))),
       partitionInfo: this.#calls.serve('partitionInfo', async ({partitionIds, detail}) => {
         if (partitionIds.length === 0 && detail) await partitions.checkFiles()
         await partitions.refreshStatus(partitionIds)
@@ -112,12 +114,9 @@ export class Services {
       })),
       cancelRequest: this.#calls.serve('cancelRequest', async ({id}) => ({requests: this.#calls.requests.cancel(id)})),
       requestRates: this.#calls.serve('requestRates', async () => this.#calls.requests.rates.read()),
-      getEngineConfig: this.#calls.serve(
-        'getEngineConfig',
-        async ({partitionId}) => partitions.get(partitionId).config,
-      ),
-      setEngineConfig: this.#calls.serve('setEngineConfig', async ({partitionId, config}) =>
-        done(partitions.get(partitionId).settings.configure(config)),
+      getEngineConfig: this.#calls.serve('getEngineConfig', async (request) => this.#replica(request).config),
+      setEngineConfig: this.#calls.serve('setEngineConfig', async (request) =>
+        done(this.#replica(request).settings.configure(request.config)),
       ),
       setResourceLimit: this.#calls.serve('setResourceLimit', async ({partitionIds, exhausted}) => {
         const named = partitions.opened().filter(({id}) => partitionIds.length === 0 || partitionIds.includes(id))
@@ -160,20 +159,20 @@ export class Services {
   #members() {
     const {partitions} = this.parts
     return {
-      replicaReport: this.#calls.serve('replicaReport', async ({partitionId}) => partitions.get(partitionId).report()),
+      replicaReport: this.#calls.serve('replicaReport', async (request) => this.#replica(request).report()),
       joinPartition: this.#calls.serve('joinPartition', (request) => done(partitions.join(request))),
       changeMembers: this.#calls.serve('changeMembers', (request) => done(partitions.changeMembers(request))),
-      transferLeadership: this.#calls.serve('transferLeadership', async ({partitionId, to}, signal) => ({
-        leader: await partitions.get(partitionId).transferLeadership(to, signal),
+      transferLeadership: this.#calls.serve('transferLeadership', async (request, signal) => ({
+        leader: await this.#replica(request).transferLeadership(request.to, signal),
       })),
-      followSpace: this.#calls.serve('followSpace', async ({partitionId, space}) => ({
-        role: await this.#leading(partitionId).writes.followSpace(space),
+      followSpace: this.#calls.serve('followSpace', async (request) => ({
+        role: await this.#leading(request).writes.followSpace(request.space),
       })),
       copyDocuments: this.#calls.serve('copyDocuments', (request, signal) =>
-        partitions.get(request.partitionId).copyDocuments(request, signal),
+        this.#replica(request).copyDocuments(request, signal),
       ),
       takeDocuments: this.#calls.serve('takeDocuments', (request) =>
-        done(this.#leading(request.partitionId).writes.takeDocuments(request)),
+        done(this.#leading(request).writes.takeDocuments(request)),
       ),
       asideReplicas: this.#calls.serve('asideReplicas', async () => ({replicas: await partitions.quarantined()})),
       quarantine: this.#calls.serve('quarantine', async () => ({data: await partitions.quarantinedData()})),
@@ -191,14 +190,14 @@ export class Services {
 
   #writing() {
     const write = <T>(
-      {partitionId}: Addressed,
+      request: Addressed,
       signal: StopSignal,
       task: (partition: PartitionReplica) => Promise<T>,
       running: RunningRequest | null = null,
     ) =>
       this.#writes.run(async () => {
         running?.workBegins()
-        const partition = this.#leading(partitionId)
+        const partition = this.#leading(request)
         if (running !== null) running.mayHaveActed = true
         return task(partition)
       }, signal)
@@ -322,43 +321,39 @@ export class Services {
   #maintenance() {
     const {partitions} = this.parts
     return {
-      takeCheckpoint: this.#calls.serve('takeCheckpoint', ({partitionId, index, from}, signal) =>
-        done(partitions.get(partitionId).takeCheckpoint(index, from, signal)),
+      takeCheckpoint: this.#calls.serve('takeCheckpoint', (request, signal) =>
+        done(this.#replica(request).takeCheckpoint(request.index, request.from, signal)),
       ),
-      newestCheckpoint: this.#calls.serve('newestCheckpoint', ({partitionId, atLeast}) =>
-        partitions.get(partitionId).checkpoints.newest(atLeast),
+      newestCheckpoint: this.#calls.serve('newestCheckpoint', (request) =>
+        this.#replica(request).checkpoints.newest(request.atLeast),
       ),
-      completeCheckpoint: this.#calls.serve('completeCheckpoint', ({partitionId}, signal) =>
-        partitions.get(partitionId).checkpoints.complete(signal),
+      completeCheckpoint: this.#calls.serve('completeCheckpoint', (request, signal) =>
+        this.#replica(request).checkpoints.complete(signal),
       ),
       backUpPartition: this.#calls.serve('backUpPartition', (request, signal) =>
         this.#backups.run(
-          () => partitions.get(request.partitionId).checkpoints.backUp(request, this.#backupRateOf(request), signal),
+          () => this.#replica(request).checkpoints.backUp(request, this.#backupRateOf(request), signal),
           signal,
         ),
       ),
       restorePartition: this.#calls.serve('restorePartition', (request, signal) =>
         this.#backups.run(() => done(partitions.restore(request, signal)), signal),
       ),
-      salvagePartition: this.#calls.serve('salvagePartition', ({partitionId, accept}) =>
-        partitions.salvage(partitionId, accept),
+      salvagePartition: this.#calls.serve('salvagePartition', ({partitionId, accept, owner}) =>
+        partitions.salvage(partitionId, accept, owner),
       ),
-      checkpointFiles: this.#calls.serve('checkpointFiles', ({partitionId, index}) =>
-        partitions.get(partitionId).checkpoints.files(index),
+      checkpointFiles: this.#calls.serve('checkpointFiles', (request) =>
+        this.#replica(request).checkpoints.files(request.index),
       ),
       checkpointBytes: this.#calls.serve('checkpointBytes', (request) =>
-        partitions.get(request.partitionId).checkpoints.piece(request),
+        this.#replica(request).checkpoints.piece(request),
       ),
-      digestDocuments: this.#calls.serve('digestDocuments', ({partitionId, from, count}, signal) =>
-        this.#slowReads.run(() => partitions.get(partitionId).reads.digest(from, count), signal),
+      digestDocuments: this.#calls.serve('digestDocuments', (request, signal) =>
+        this.#slowReads.run(() => this.#replica(request).reads.digest(request.from, request.count), signal),
       ),
-      flush: this.#calls.serve('flush', async ({partitionId}) => done(partitions.get(partitionId).flush())),
-      forceMerge: this.#calls.serve('forceMerge', async ({partitionId}) =>
-        this.#buildIndex(partitionId, {rebuild: false}),
-      ),
-      rebuildIndex: this.#calls.serve('rebuildIndex', async ({partitionId}) =>
-        this.#buildIndex(partitionId, {rebuild: true}),
-      ),
+      flush: this.#calls.serve('flush', async (request) => done(this.#replica(request).flush())),
+      forceMerge: this.#calls.serve('forceMerge', async (request) => this.#buildIndex(request, {rebuild: false})),
+      rebuildIndex: this.#calls.serve('rebuildIndex', async (request) => this.#buildIndex(request, {rebuild: true})),
     }
   }
 
@@ -366,8 +361,9 @@ export class Services {
    * A read from the leader sees everything that was acknowledged before, so the leader must first confirm that it still
    * leads.
    */
-  async #readable({partitionId, leader, atLeast = 0}: Addressed & ReadMode): Promise<PartitionReplica> {
-    const partition = this.parts.partitions.get(partitionId)
+  async #readable(request: Addressed & ReadMode): Promise<PartitionReplica> {
+    const {leader, atLeast = 0} = request
+    const partition = this.#replica(request)
     if (leader) {
       partition.assertLeader()
       await partition.readBarrier(atLeast)
@@ -376,8 +372,12 @@ export class Services {
     return partition
   }
 
-  #leading(id: PartitionId): PartitionReplica {
-    const partition = this.parts.partitions.get(id)
+  #replica({partitionId, space, owner}: Addressed): PartitionReplica {
+    return this.parts.partitions.get(partitionId, space ?? owner)
+  }
+
+  #leading(request: Addressed): PartitionReplica {
+    const partition = this.#replica(request)
     partition.assertLeader()
     return partition
   }
@@ -392,15 +392,17 @@ export class Services {
   }
 
   /** Answers immediately; the partition's `index_status` and `index_num` show the progress. */
-  #buildIndex(partitionId: PartitionId, options: {readonly rebuild: boolean}): Record<string, never> {
+  #buildIndex(request: Addressed, options: {readonly rebuild: boolean}): Record<string, never> {
     const {log} = this.parts.env
-    const building = this.parts.partitions.get(partitionId).buildIndex(options)
+    const {partitionId} = request
+    const building = this.#replica(request).buildIndex(options)
     building.catch((thrown: unknown) => log.error('partition.index.failed', {partitionId, error: String(thrown)}))
     return {}
   }
 }
 
-type Addressed = {readonly partitionId: PartitionId}
+type Addressed = {readonly partitionId: PartitionId; readonly space?: Space} & Owned
+
 function done(work: Promise<unknown>): Promise<Record<string, never>> {
   return work.then(() => ({}))
 }

@@ -32,6 +32,7 @@ import type {StopSignal} from '../entity/stop-signal.js'
 import type {StoredFormats} from '../entity/stored-formats.js'
 import type {LogLevel} from '../env/log.js'
 import type {LogFilter, LogPart, LogPosition} from '../env/log-lines.js'
+import type {NodePlace} from '../env/net/introduction.js'
 import type {ProcessFacts} from '../env/own-process.js'
 import type {ProfileKind} from '../env/profile.js'
 import type {CodedError} from '../errors/coded-error.js'
@@ -259,7 +260,7 @@ export interface PsApi {
     request: {
       partitionId: PartitionId
       change: number
-      targets: readonly {readonly partition: PartitionId; readonly host: string; readonly port: number}[]
+      targets: readonly ({readonly partition: PartitionId} & NodePlace)[]
       budgetMs: number
     }
     response: {docid: number; nextDocid: number; waiting: number; isSealed: boolean}
@@ -287,7 +288,7 @@ export interface PsApi {
    * checkpoint is complete and ready to replace the state.
    */
   takeCheckpoint: {
-    request: {partitionId: PartitionId; index: number; from: {readonly host: string; readonly port: number}}
+    request: {partitionId: PartitionId; index: number; from: NodePlace}
     response: Record<string, never>
   }
   /**
@@ -374,14 +375,14 @@ export interface PsCallOptions {
   readonly signal?: StopSignal
 }
 
-/** Calls partition servers by address. `rpc/client.ts` implements it, and keeps and shares the connections. */
+/** Calls partition servers: the node that the address names, and no other. `rpc/client.ts` implements it, and keeps and shares the connections. */
 export interface PsCaller {
   /**
    * Errors: the server's own coded error; CALL_RPCCLIENT_FAILED (outcome `unknown` if the request may have been sent,
    * `rejected` if it certainly was not); TIMEOUT (outcome `unknown`).
    */
   call<M extends PsMethod>(
-    address: {readonly host: string; readonly port: number},
+    address: NodePlace,
     method: M,
     request: PsRequest<M>,
     options: PsCallOptions,

@@ -310,7 +310,10 @@ export class FakeServer {
       max_docid: 6,
     })
     return {
-      ping: async () => ({nodeId: nodeId(this.node), cluster: '', replacesPartitions: true, dividesRanges: true}),
+      ping: async () => ({
+        ...{nodeId: nodeId(this.node), cluster: '', replacesPartitions: true, dividesRanges: true},
+        highestIds: {node: this.node, db: 0, space: 0, partition: Math.max(0, ...this.partitions)},
+      }),
       followSpace: async ({partitionId, space}) => ({role: partitionRole(space, partitionId)}),
       createPartition: async ({partitionId, space}) => {
         this.partitions.add(partitionId)

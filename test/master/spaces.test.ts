@@ -45,6 +45,7 @@ describe('creating a space', () => {
     expect(created).toMatchObject({status: 200, code: 0})
     expect(created.data).toEqual({
       id: 1,
+      uuid: expect.stringMatching(/^[0-9a-f]{32}$/),
       name: 's',
       resource_name: 'default',
       version: 2,

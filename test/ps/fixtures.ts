@@ -104,7 +104,7 @@ export const testEnv: Env = systemEnv(silentLog)
 /** The connections to other servers of a server whose partitions have no other replicas: they do nothing. */
 export const alone: Pick<
   PartitionHost,
-  'raft' | 'peers' | 'rpc' | 'membersOf' | 'rateOf' | 'transfers' | 'catchingUp'
+  'raft' | 'peers' | 'rpc' | 'membersOf' | 'isRemoved' | 'rateOf' | 'transfers' | 'catchingUp'
 > = {
   raft: {
     add: () => {},
@@ -115,6 +115,7 @@ export const alone: Pick<
   peers: {rpc: () => null},
   rpc: new RpcClient(testEnv, {authKey: 'secret'}),
   membersOf: async () => [],
+  isRemoved: async () => false,
   rateOf: async () => null,
   transfers: new Pool('checkpoints', {running: 1, waiting: 1}),
   catchingUp: new Pool('reads of the log', {running: 1, waiting: 10}),

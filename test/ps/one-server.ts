@@ -34,6 +34,9 @@ export interface OneServerOptions {
   readonly events?: Log
   /** The other members of the group. `rpc` reaches all of them. */
   readonly others?: readonly NodeId[]
+  readonly isRemoved?: PartitionHost['isRemoved']
+  /** False if the metadata does not list the partition, which then stays closed. */
+  readonly isListed?: boolean
 }
 
 /** Opens the partition, or creates it if the disk has none. */
@@ -49,6 +52,7 @@ export async function serverOn(root: string, disk: Disk, options: OneServerOptio
     ...alone,
     ...(options.rpc === undefined ? {} : {rpc: options.rpc}),
     ...(options.others === undefined ? {} : membersWith(options.others)),
+    isRemoved: options.isRemoved ?? alone.isRemoved,
     env,
     config: {...config, global: {...config.global, resource_limit_rate: options.rate ?? 1}},
     nodeId: here,
@@ -58,7 +62,7 @@ export async function serverOn(root: string, disk: Disk, options: OneServerOptio
     damage,
   })
   const isThere = await disk.exists(join(root, 'meta', '1'))
-  await partitions.recover({ip: '127.0.0.1', p_ids: isThere ? [id] : [], spaces: []})
+  await partitions.recover({ip: '127.0.0.1', p_ids: isThere && options.isListed !== false ? [id] : [], spaces: []})
   if (!isThere) await partitions.create(id, testSpace())
   return {
     log,

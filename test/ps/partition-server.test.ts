@@ -518,11 +518,40 @@ describe('a running partition server', () => {
     expect(master.leaders.map(({id}) => id)).not.toContain(one)
   })
 
+  it('keeps the ids that it holds from new servers, and raises the sequences to them at its start', async () => {
+    const first = await started()
+    const space = testSpace(9)
+    await call(first, 'joinPartition', {partitionId: partitionId(9), space, voters: [nodeId(4)], change: 1})
+    const {keys} = repository
+    await store.transact({then: [{type: 'delete', key: keys.sequence('node')}]})
+    await expect(started({data: join(root, 'named'), namedId: 3})).rejects.toThrow('ids up to 4')
+    expect((await started({data: join(root, 'second')})).nodeId).toBe(5)
+    await Promise.all(servers.splice(0).map((server) => server.stop()))
+    await store.transact({then: [{type: 'delete', key: keys.sequence('node')}]})
+    expect((await started({data: join(root, 'third')})).nodeId).toBe(6)
+    await started()
+    expect((await repository.record(keys.sequence('partition')))?.value).toBe(9)
+  })
+
+  it('refuses writes and changes that mean another space', async () => {
+    const ps = await serving()
+    const space = {...testSpace(), uuid: 'b2'}
+    const refused = {errorName: 'PARTITION_NOT_EXIST'}
+    await expect(call(ps, 'updatePartition', {partitionId: one, space})).rejects.toMatchObject(refused)
+    await expect(call(ps, 'delete', {partitionId: one, owner: space, ids: ['a']})).rejects.toMatchObject(refused)
+    await expect(call(ps, 'deletePartition', {partitionId: one})).rejects.toMatchObject({errorName: 'PARTITION_EXIST'})
+    // A master of an earlier version names the space only in the record of the removal.
+    const removal = {space_id: space.id, pending: [{partition: one, nodes: [1]}]}
+    await store.transact({then: [putRecord(repository.keys.removal(space.id), removal)]})
+    await call(ps, 'deletePartition', {partitionId: one})
+    expect(ps.partitions?.ids()).toEqual([])
+  })
+
   it('lists its partitions in its record', async () => {
     const ps = await serving()
     const listed = async () => (await repository.servers()).items[0]?.value.p_ids
     await until('the partition is listed', async () => (await listed())?.length === 1)
-    await call(ps, 'deletePartition', {partitionId: one})
+    await call(ps, 'deletePartition', {partitionId: one, owner: testSpace()})
     await until('the partition is no longer listed', async () => (await listed())?.length === 0)
   })
 

@@ -329,7 +329,13 @@ describe('creating a partition', () => {
   it('while it is being removed follows the order of the calls', async () => {
     const {partitions} = await nodeWith(3)
     const create = () => partitions.create(one, testSpace())
-    await Promise.all([partitions.remove(one), create(), create(), partitions.remove(one), create()])
+    await Promise.all([
+      partitions.remove({partitionId: one, owner: testSpace()}),
+      create(),
+      create(),
+      partitions.remove({partitionId: one, owner: testSpace()}),
+      create(),
+    ])
     expect(partitions.info([], false)).toMatchObject([{pid: 1, doc_num: 0, max_docid: -1, status: 4}])
   })
 
@@ -356,8 +362,8 @@ describe('creating a partition', () => {
 describe('removing a partition', () => {
   it('deletes its files and its log, and succeeds when there is none', async () => {
     const node = await nodeWith(5)
-    await node.partitions.remove(one)
-    await node.partitions.remove(one)
+    await node.partitions.remove({partitionId: one, owner: testSpace()})
+    await node.partitions.remove({partitionId: one, owner: testSpace()})
     expect(await node.files('meta')).toEqual([])
     expect(await node.files('data')).toEqual([])
     expect(node.log.groups()).toEqual([])
@@ -473,7 +479,7 @@ describe('a replica that has left its group', () => {
     const node = await nodeWith(0)
     for (const change of [2, 3, 4]) await join1(node, change)
     expect(await node.files('aside')).toEqual(['1-2', '1-3'])
-    await node.partitions.remove(one)
+    await node.partitions.remove({partitionId: one, owner: testSpace()})
     expect(await node.files('aside')).toEqual([])
   })
 

@@ -11,7 +11,7 @@ import type {PsCaller} from '../../src/rpc/ps-api.js'
 import {SeededRandom} from '../harness/random.js'
 import {SimDisk} from '../harness/sim-disk.js'
 import {until} from '../harness/until.js'
-import {testEnv, whole} from './fixtures.js'
+import {testEnv, testSpace, whole} from './fixtures.js'
 import {idsIn, type OneServer, type OneServerOptions, serverOn} from './one-server.js'
 
 const root = '/data'
@@ -157,7 +157,7 @@ describe('a replica whose checkpoints are all damaged', () => {
     ])
     const attempt = tryAgain(after)
     await until('the replica asks again', () => calls === 2)
-    await after.partitions.remove(one)
+    await after.partitions.remove({partitionId: one, owner: testSpace()})
     await attempt
     expect(after.partitions.ids()).toEqual([])
   })

@@ -3,11 +3,15 @@
 import type {NodeId, PartitionId} from '../../entity/ids.js'
 import {isUnderWay, type ReplicaChange} from '../../entity/replica-change.js'
 import {sentence} from '../../entity/sentence.js'
+import {identityOf, type Space} from '../../entity/space.js'
 import {CodedError} from '../../errors/coded-error.js'
+import type {MetaReading} from '../../meta/reading.js'
+import type {Owned} from '../../rpc/ps-api.js'
 import type {LogLoss} from '../../rpc/ps-messages.js'
 import type {GuardedWriter} from '../changes/guarded-writer.js'
 import {type Proposal, proposal} from '../changes/proposal.js'
 import {readableRecord} from '../entities/records.js'
+import {jsonOrNull} from '../loose-json.js'
 import {registeredServers, rpcAddress} from '../nodes/registered.js'
 import type {NodeAddress} from '../session/node-calls.js'
 import type {Session} from '../session/session.js'
@@ -69,10 +73,20 @@ export async function salvage(
 ): Promise<SalvageLine> {
   const nodes = await session.nodes({workMs: salvageMs})
   const request = `salvagePartition ${partition} of node ${address.id}`
+  const named = await ownerOf(await session.readAnew(), partition)
   const {value} = await writer.request({action: 'partitions salvage', request}, () =>
-    nodes.demand(address, 'salvagePartition', {partitionId: partition, accept: true}),
+    nodes.demand(address, 'salvagePartition', {partitionId: partition, accept: true, ...named}),
   )
   return {partition, node: address.id, ...value}
+}
+
+/** Empty if no space that can be read has the partition. */
+async function ownerOf(meta: MetaReading, partition: PartitionId): Promise<Owned> {
+  for await (const kv of meta.scan(meta.keys.spacePrefix)) {
+    const space = jsonOrNull(kv.value) as Space | null
+    if (space?.partitions?.some(({id}) => id === partition)) return {owner: identityOf(space)}
+  }
+  return {}
 }
 
 /** "entries 12 to 14, 20 of its log, and perhaps the last ones". */

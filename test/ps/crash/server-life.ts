@@ -373,7 +373,7 @@ export class ServerLife {
     external.partition++
     external.ledger = new Ledger()
     external.setting = {submitted: 0, acknowledged: 0}
-    await this.#tolerating(async () => this.#partitions?.remove(removed))
+    await this.#tolerating(async () => this.#partitions?.remove({partitionId: removed, owner: testSpace(removed)}))
   }
 
   /** Returns false if the task failed, which is allowed once the fault has occurred. */

@@ -20,9 +20,9 @@ export const service: readonly Mutant[] = [
   mutant(
     'give a wiped node an id that is in use',
     'P8',
-    'ps/partition-server.js',
-    '() => ids.allocate(1, { signal })',
-    'async () => (await ids.peek()).last || (await ids.allocate(1, { signal }))',
+    'ps/server-ids.js',
+    'return ids.allocate(1, { signal, above });',
+    'return Math.max(1, above);',
   ),
   mutant(
     'replace a newer leader by an older one in the metadata',
