@@ -1,11 +1,21 @@
 /** A cluster whose servers and routers use mutual TLS. */
+import {readFile, writeFile} from 'node:fs/promises'
 import {expect, it} from 'vitest'
 import {Authority} from '../harness/certificates.js'
 import {TestCluster} from '../harness/cluster.js'
 import {runJson} from '../harness/run-cli.js'
 import {until} from '../harness/until.js'
 
-it('a cluster with mutual TLS replicates documents, answers requests, and works after the loss of a server', {
+async function swapAddresses(servers: TestCluster['servers']): Promise<void> {
+  await Promise.all(servers.map(({process}) => process.end()))
+  const parts = await Promise.all(servers.map(async ({conf}) => (await readFile(conf, 'utf8')).split('[ps]')))
+  for (const [at, {conf, process}] of servers.entries()) {
+    await writeFile(conf, `${parts[at]?.[0]}[ps]${parts[1 - at]?.[1]}`)
+    process.start()
+  }
+}
+
+it('a cluster with mutual TLS replicates documents, answers requests, and works after two servers have swapped their addresses and one is lost', {
   timeout: 120_000,
 }, async () => {
   const authority = await Authority.make()
@@ -23,8 +33,12 @@ it('a cluster with mutual TLS replicates documents, answers requests, and works 
       return ((body.data ?? {}) as {total?: number}).total === 1
     }
     await until('the first document is written', () => isWritten('first'), 20_000)
-    const {body: ping} = await runJson(['node', 'ping', '--conf', cluster.conf])
-    expect(ping.data?.map(({rpc}) => (rpc as {word: string}).word)).toEqual(['ok', 'ok', 'ok'])
+    const {code, body: ping} = await runJson(['node', 'ping', '--conf', cluster.conf])
+    const ok = {word: 'ok'}
+    expect([code, ping.data]).toMatchObject([0, Array(3).fill({rpc: ok, heartbeat: ok, replicate: ok})])
+    await swapAddresses(cluster.servers.slice(0, 2))
+    await cluster.whenReady()
+    // The server that has stayed must reach the one that is left.
     await cluster.servers[0]?.process.end('SIGKILL')
     await until('another is written without one of the servers', () => isWritten('second'), 20_000)
     const query = {...at, document_ids: ['first', 'second'], load_balance: 'leader'}
