@@ -1,4 +1,4 @@
-/** Reads, checks, lists and removes the backups in a storage. */
+/** Writes, reads, checks and lists the backups in a storage. */
 import {createHash} from 'node:crypto'
 import type {PartitionSummary, SpaceBackup, StoredPartition} from '../entity/backup.js'
 import {isObject, parseJson, stringifyJson} from '../entity/json.js'
@@ -10,23 +10,36 @@ import {
   blocksOf,
   clustersPrefix,
   databasesOf,
-  isVersion,
   nameIn,
   recordKey,
   spacesOf,
   versionPrefix,
-  versionsOf,
 } from './backup-layout.js'
 import {BlockStore} from './block-store.js'
 import type {ObjectStore} from './object-calls.js'
+import {assertStored, blockSizes} from './stored-files.js'
+import {indexedVersions, listedVersions} from './version-index.js'
 
 /** The format of a backup's record and of its partition states. */
 const format = 1
 
-export async function writeBackup(store: ObjectStore, name: BackupName, backup: SpaceBackup): Promise<void> {
+/**
+ * Completes a backup: looks for every block that it needs, writes its record, and reads that back. Errors: those of the
+ * storage; DATA_CORRUPT if the storage has lost something.
+ */
+export async function writeBackup(
+  store: ObjectStore,
+  name: BackupName,
+  backup: SpaceBackup,
+  signal: AbortSignal,
+): Promise<void> {
+  await assertStored(blocksIn(store, name), await blockSizesOf(store, name, backup.partitions), signal)
+  signal.throwIfAborted()
   const body = stringifyJson(backup)
   const text = `{"format":${format},"sha256":"${sha256Of(body)}","backup":${body}}`
   await store.write(recordKey(name), new TextEncoder().encode(text))
+  if ((await readBackup(store, name)) !== null) return
+  throw new CodedError('DATA_CORRUPT', `${recordKey(name)} in ${store.place} is missing, although it was stored`)
 }
 
 const written = /^\{"format":(\d{1,9}),"sha256":"([0-9a-f]{64})","backup":(.*)\}$/s
@@ -43,6 +56,36 @@ export async function readBackup(store: ObjectStore, name: BackupName): Promise<
     'DATA_CORRUPT',
     `${key} in ${store.place} is damaged: its content has changed since it was written`,
   )
+}
+
+/** As `readBackup`, for a version that was listed: it only counts as not completed if no record is listed either. */
+export async function readListedBackup(store: ObjectStore, name: BackupName): Promise<SpaceBackup | null> {
+  const backup = await readBackup(store, name)
+  if (backup !== null) return backup
+  const prefix = versionPrefix(name)
+  if (!(await store.names(prefix)).some((found) => `${prefix}${found}` === recordKey(name))) return null
+  // The backup may have been completed just now.
+  const again = await readBackup(store, name)
+  if (again !== null) return again
+  throw new CodedError('DATA_CORRUPT', `${recordKey(name)} in ${store.place} is listed, but cannot be read`)
+}
+
+/**
+ * The blocks that the partitions need, with their sizes; null for those of their states, which this has read. Errors:
+ * DATA_CORRUPT, DATA_TOO_NEW.
+ */
+export async function blockSizesOf(
+  store: ObjectStore,
+  space: BackedUpSpace,
+  partitions: readonly PartitionSummary[],
+): Promise<Map<string, number | null>> {
+  const sizes = new Map<string, number | null>()
+  for (const {state} of partitions) {
+    const {files} = await readStoredPartition(blocksIn(store, space), state)
+    sizes.set(state, null)
+    for (const [sha256, bytes] of files.flatMap(blockSizes)) sizes.set(sha256, bytes)
+  }
+  return sizes
 }
 
 /** Errors: DATA_CORRUPT, DATA_TOO_NEW. */
@@ -62,7 +105,10 @@ export function blocksIn(store: ObjectStore, space: BackedUpSpace): BlockStore {
   return new BlockStore(store, blocksOf(space))
 }
 
-/** Lists what is there by name; a part that is null stands for all. The newest version of each space is the last one. */
+/**
+ * Lists the versions that may be there; a part that is null stands for all. The newest version of each space is the last
+ * one.
+ */
 export async function backupNames(
   store: ObjectStore,
   wanted: {readonly cluster: string | null; readonly db: string | null; readonly space: string | null},
@@ -71,8 +117,9 @@ export async function backupNames(
   for (const cluster of await namesOf(store, clustersPrefix, wanted.cluster)) {
     for (const db of await namesOf(store, databasesOf(cluster), wanted.db)) {
       for (const space of await namesOf(store, spacesOf(cluster, db), wanted.space)) {
-        const versions = (await store.names(versionsOf({cluster, db, space}))).map(nameIn).filter(isVersion)
-        found.push(...versions.map((version) => ({cluster, db, space, version})))
+        const of = {cluster, db, space}
+        const versions = new Set([...(await listedVersions(store, of)), ...((await indexedVersions(store, of)) ?? [])])
+        found.push(...[...versions].sort().map((version) => ({...of, version})))
       }
     }
   }
@@ -90,7 +137,7 @@ export async function newestBackup(
 ): Promise<SpaceBackup | null> {
   let newest: SpaceBackup | null = null
   for (const name of await backupNames(store, wanted)) {
-    const backup = await readBackup(store, name)
+    const backup = await readListedBackup(store, name)
     if (backup !== null && backup.ended > (newest?.ended ?? 0)) newest = backup
   }
   return newest
@@ -138,33 +185,6 @@ export async function* backupFaults(
 function damageOnly(thrown: unknown): CodedError {
   if (thrown instanceof CodedError && thrown.errorName === 'DATA_CORRUPT') return thrown
   throw thrown
-}
-
-/**
- * Removes a backup and the blocks that no other backup of the space needs. No backup of the space may be running. Returns
- * the number of removed objects. Errors: DATA_CORRUPT if the record of another backup is damaged; its blocks are unknown
- * then, so none is removed.
- */
-export async function removeBackup(store: ObjectStore, name: BackupName): Promise<number> {
-  await store.remove(recordKey(name))
-  const own = await store.keys(versionPrefix(name))
-  for (const key of own) await store.remove(key)
-  return own.length + 1 + (await removeUnused(store, name))
-}
-
-async function removeUnused(store: ObjectStore, space: BackedUpSpace): Promise<number> {
-  const blocks = blocksIn(store, space)
-  const used = new Set<string>()
-  for (const name of await backupNames(store, space)) {
-    for (const {state} of (await readBackup(store, name))?.partitions ?? []) {
-      used.add(blocks.keyOf(state))
-      for (const file of (await readStoredPartition(blocks, state)).files)
-        for (const sha256 of file.blocks) used.add(blocks.keyOf(sha256))
-    }
-  }
-  const unused = (await store.keys(blocksOf(space))).filter((key) => !used.has(key))
-  for (const key of unused) await store.remove(key)
-  return unused.length
 }
 
 function sha256Of(text: string): string {

@@ -4,6 +4,7 @@
  *     <cluster>/backup/<db>/<space>/<version>/<space>.schema   the space, in Vearch's place, for people; written first
  *     <cluster>/backup/<db>/<space>/<version>/backup.json      the record of the backup; written last
  *     <cluster>/backup/<db>/<space>/blocks/<SHA-256>           pieces of files, which the backups of the space share
+ *     <cluster>/backup/<db>/<space>/_versions                  the index of its versions, which a listing is checked against
  */
 
 export interface BackedUpSpace {
@@ -24,11 +25,12 @@ export const databasesOf = (cluster: string): string => `${encoded(cluster)}/bac
 export const spacesOf = (cluster: string, db: string): string => `${databasesOf(cluster)}${encoded(db)}/`
 export const versionsOf = ({cluster, db, space}: BackedUpSpace): string => `${spacesOf(cluster, db)}${encoded(space)}/`
 export const blocksOf = (space: BackedUpSpace): string => `${versionsOf(space)}${blocksName}/`
+export const indexKey = (space: BackedUpSpace): string => `${versionsOf(space)}_versions`
 export const versionPrefix = (name: BackupName): string => `${versionsOf(name)}${encoded(name.version)}/`
 export const schemaKey = (name: BackupName): string => `${versionPrefix(name)}${encoded(name.space)}.schema`
 export const recordKey = (name: BackupName): string => `${versionPrefix(name)}${recordName}`
 
-/** A version is a time or a client's own id, and never the name of the blocks. */
+/** A version is a time or a client's own id, and never the name of the blocks or of the index. */
 export function isVersion(name: string): boolean {
   return /^[0-9A-Za-z][0-9A-Za-z._-]{0,63}$/.test(name) && name !== blocksName
 }

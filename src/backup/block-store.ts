@@ -4,7 +4,7 @@ import type {ObjectStore} from './object-calls.js'
 
 export interface BlockWrite {
   readonly signal: AbortSignal
-  /** Also writes blocks that are there, which repairs damaged ones. */
+  /** Also writes blocks that are there, which repairs damage that the storage does not know of. */
   readonly isFull: boolean
   /** Resolves when so many bytes may be sent to the storage. */
   readonly pace?: (bytes: number) => Promise<void>
@@ -18,11 +18,11 @@ export class BlockStore {
     private readonly prefix: string,
   ) {}
 
-  /** Stores the content unless it is there, and returns its SHA-256. */
+  /** Stores the content unless it is there and whole, and returns its SHA-256. */
   async write(content: Uint8Array, {signal, isFull, pace}: BlockWrite): Promise<string> {
     const sha256 = await sha256Of(content)
     const key = this.keyOf(sha256)
-    if (!isFull && (await this.objects.size(key, signal)) === content.length) return sha256
+    if (!isFull && (await this.objects.holds(key, content, signal))) return sha256
     await pace?.(content.length)
     await this.objects.write(key, content, signal, sha256)
     return sha256
@@ -38,6 +38,15 @@ export class BlockStore {
       'DATA_CORRUPT',
       `${key} in ${this.objects.place} is damaged: its content has changed since it was written`,
     )
+  }
+
+  /** Errors: DATA_CORRUPT. */
+  async assertSize(sha256: string, bytes: number, signal: AbortSignal): Promise<void> {
+    const key = this.keyOf(sha256)
+    const size = await this.objects.size(key, signal)
+    if (size === bytes) return
+    const fault = size === null ? 'is missing' : `has ${size} bytes instead of ${bytes}`
+    throw new CodedError('DATA_CORRUPT', `${key} in ${this.objects.place} ${fault}, although it was stored`)
   }
 
   keyOf(sha256: string): string {

@@ -1,3 +1,4 @@
+import {Buffer} from 'node:buffer'
 import {dirname, join} from 'node:path'
 import type {DirectoryStorage} from '../entity/backup.js'
 import type {Env} from '../env/env.js'
@@ -44,6 +45,11 @@ export class DirectoryStore implements ObjectStore {
       }
       await disk.syncDirectory(dirname(path))
     })
+  }
+
+  async holds(key: string, content: Uint8Array): Promise<boolean> {
+    const stored = await this.read(key)
+    return stored !== null && Buffer.compare(stored, content) === 0
   }
 
   size(key: string): Promise<number | null> {

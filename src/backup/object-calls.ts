@@ -1,4 +1,7 @@
-/** Errors of all calls: SERVICE_UNAVAILABLE, retryable, if the storage does not answer; PARAM_ERROR if it refuses. */
+/**
+ * Errors of all calls: SERVICE_UNAVAILABLE, retryable, if the storage does not answer; PARAM_ERROR if it refuses, or if
+ * its answer is not understood.
+ */
 export interface ObjectStore {
   /** Names the storage for people, without credentials. */
   readonly place: string
@@ -6,6 +9,8 @@ export interface ObjectStore {
   read(key: string, signal?: AbortSignal): Promise<Uint8Array | null>
   /** Replaces an object that exists. Durable on return. `sha256` is that of the content, if it is known. */
   write(key: string, content: Uint8Array, signal?: AbortSignal, sha256?: string): Promise<void>
+  /** Whether the object is there, with this content. */
+  holds(key: string, content: Uint8Array, signal?: AbortSignal): Promise<boolean>
   /** Returns the size in bytes, or null if there is no such object. */
   size(key: string, signal?: AbortSignal): Promise<number | null>
   /** Returns the sorted keys of all objects whose key begins with `prefix`, which ends with `/`. */

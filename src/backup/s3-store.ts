@@ -1,38 +1,48 @@
+import {Buffer} from 'node:buffer'
 import {createHash} from 'node:crypto'
 import {AwsV4Signer} from 'aws4fetch'
 import {request} from 'undici'
 import type {S3Storage} from '../entity/backup.js'
 import {BackOff} from '../env/back-off.js'
 import type {Env} from '../env/env.js'
+import {threadShare} from '../env/thread-share.js'
 import {CodedError, paramError} from '../errors/coded-error.js'
 import type {ObjectStore} from './object-calls.js'
+import {
+  assertRemoved,
+  ForeignAnswer,
+  headIn,
+  type ObjectFacts,
+  objectIn,
+  type S3Answer,
+  S3Failure,
+  storedIn,
+} from './s3-answer.js'
+import {S3Listing} from './s3-listing.js'
 
 interface S3Call {
   readonly method: 'GET' | 'PUT' | 'HEAD' | 'DELETE'
   readonly key: string
   readonly query?: Readonly<Record<string, string>>
   readonly content?: Uint8Array
-  readonly sha256?: string
+  readonly checksums?: Readonly<Record<string, string>>
 }
 
-const sha256OfNothing = createHash('sha256').digest('hex')
-
-interface S3Answer {
-  readonly status: number
-  readonly body: Uint8Array
-  readonly bytes: number
-}
+const checksumsOfNothing = {'x-amz-content-sha256': createHash('sha256').digest('hex')}
 
 const attemptsMax = 6
+/** A proxy that restarts gives a foreign answer once; a wrong address gives it always. */
+const foreignAttemptsMax = 3
 const pauses = {firstMs: 200, mostMs: 5_000}
 /** The time until the first byte of an answer, and between two parts of it. */
 const silenceMaxMs = 60_000
-/** Errors that mean `try again later`, whatever their status. */
-const passing = new Set(['SlowDown', 'RequestTimeout', 'InternalError', 'ServiceUnavailable', 'OperationAborted'])
+/** Far more than any object of a backup has. */
+const answerBytesMax = 128 * 1024 * 1024
+const md5StepBytes = 1024 * 1024
 /** These providers accept the name of a bucket only as a part of the host's name. All others accept it in the path. */
 const namesBucketInHost = /(^|\.)(amazonaws\.com(\.cn)?|aliyuncs\.com|myqcloud\.com)(:\d+)?$/
 
-/** Objects in a bucket of any storage that speaks the protocol of Amazon S3. */
+/** Objects in a bucket of any storage that speaks the protocol of Amazon S3. Redirects are never followed. */
 export class S3Store implements ObjectStore {
   readonly #base: string
   readonly #signingKeys = new Map<string, ArrayBuffer>()
@@ -43,8 +53,8 @@ export class S3Store implements ObjectStore {
   ) {
     const {endpoint, bucket, isSecure} = storage
     const scheme = isSecure ? 'https' : 'http'
-    // A certificate for *.host does not cover a name with a dot.
-    const isInHost = namesBucketInHost.test(endpoint) && !(isSecure && bucket.includes('.'))
+    // A certificate for *.host does not cover a name with a dot, and other signs would end the name of the host.
+    const isInHost = namesBucketInHost.test(endpoint) && (isSecure ? /^[\w-]+$/ : /^[\w.-]+$/).test(bucket)
     this.#base = isInHost
       ? `${scheme}://${bucket}.${endpoint}`
       : `${scheme}://${endpoint}/${encodeURIComponent(bucket)}`
@@ -55,33 +65,44 @@ export class S3Store implements ObjectStore {
     return `s3://${[bucket, prefix].filter((part) => part !== '').join('/')} at ${endpoint}`
   }
 
-  async read(key: string, signal?: AbortSignal): Promise<Uint8Array | null> {
-    const {status, body} = await this.#call({method: 'GET', key: this.#full(key)}, signal)
-    return status === 404 ? null : body
+  read(key: string, signal?: AbortSignal): Promise<Uint8Array | null> {
+    return this.#call({method: 'GET', key: this.#full(key)}, signal, objectIn)
   }
 
   async write(key: string, content: Uint8Array, signal?: AbortSignal, known?: string): Promise<void> {
-    const sha256 = known ?? createHash('sha256').update(content).digest('hex')
-    await this.#call({method: 'PUT', key: this.#full(key), content, sha256}, signal)
+    const md5 = await this.#md5Of(content)
+    const checksums = {
+      'x-amz-content-sha256': known ?? createHash('sha256').update(content).digest('hex'),
+      'content-md5': md5.toString('base64'),
+    }
+    await this.#call({method: 'PUT', key: this.#full(key), content, checksums}, signal, async (answer) => {
+      if (await this.#isSame(key, storedIn(answer), {content, md5}, signal)) return
+      throw new ForeignAnswer('status 200, but the object is not stored as it was sent')
+    })
+  }
+
+  async holds(key: string, content: Uint8Array, signal?: AbortSignal): Promise<boolean> {
+    const head = await this.#call({method: 'HEAD', key: this.#full(key)}, signal, headIn)
+    if (head?.bytes !== content.length) return false
+    return this.#isSame(key, head, {content, md5: await this.#md5Of(content)}, signal)
   }
 
   async size(key: string, signal?: AbortSignal): Promise<number | null> {
-    const {status, bytes} = await this.#call({method: 'HEAD', key: this.#full(key)}, signal)
-    return status === 404 ? null : bytes
+    return (await this.#call({method: 'HEAD', key: this.#full(key)}, signal, headIn))?.bytes ?? null
   }
 
   async keys(prefix: string, signal?: AbortSignal): Promise<string[]> {
-    return (await this.#list(prefix, {}, signal)).keys
+    return (await this.#list(prefix, false, signal)).map((found) => `${prefix}${found}`).sort()
   }
 
   async names(prefix: string, signal?: AbortSignal): Promise<string[]> {
-    const {keys, prefixes} = await this.#list(prefix, {delimiter: '/'}, signal)
-    const below = [...keys, ...prefixes.map((found) => found.replace(/\/$/, ''))]
-    return below.map((found) => found.slice(prefix.length)).sort()
+    const names = (await this.#list(prefix, true, signal)).map((found) => found.replace(/\/$/, ''))
+    // Some tools mark a folder with an object whose key is the prefix itself.
+    return [...new Set(names)].filter((name) => name !== '').sort()
   }
 
-  async remove(key: string, signal?: AbortSignal): Promise<void> {
-    await this.#call({method: 'DELETE', key: this.#full(key)}, signal)
+  remove(key: string, signal?: AbortSignal): Promise<void> {
+    return this.#call({method: 'DELETE', key: this.#full(key)}, signal, assertRemoved)
   }
 
   #full(key: string): string {
@@ -89,64 +110,62 @@ export class S3Store implements ObjectStore {
     return prefix === '' ? key : `${prefix}/${key}`
   }
 
-  async #list(
-    prefix: string,
-    options: Readonly<Record<string, string>>,
+  /** The ETag of an object is mostly the MD5 of its content. Where it is something else, the object is read. */
+  async #isSame(
+    key: string,
+    {etag, isOpaque}: ObjectFacts,
+    {content, md5}: {readonly content: Uint8Array; readonly md5: Buffer},
     signal: AbortSignal | undefined,
-  ): Promise<{keys: string[]; prefixes: string[]}> {
-    const root = this.#full('')
-    const [keys, prefixes]: [string[], string[]] = [[], []]
-    let token: string | undefined
-    do {
-      const page = token === undefined ? {} : {'continuation-token': token}
-      // With this encoding the answer has no characters that XML would escape.
-      const query = {'list-type': '2', 'encoding-type': 'url', prefix: this.#full(prefix), ...options, ...page}
-      const {status, body} = await this.#call({method: 'GET', key: '', query}, signal)
-      if (status === 404) throw this.#refused(`the bucket ${this.storage.bucket} does not exist`)
-      const text = new TextDecoder().decode(body)
-      const withoutRoot = (found: string) => decodeURIComponent(found.replaceAll('+', ' ')).slice(root.length)
-      keys.push(...elements(text, 'Key').map(withoutRoot))
-      for (const common of elements(text, 'CommonPrefixes'))
-        prefixes.push(...elements(common, 'Prefix').map(withoutRoot))
-      token = elements(text, 'NextContinuationToken').map(unescaped)[0]
-    } while (token !== undefined)
-    return {keys: keys.sort(), prefixes}
+  ): Promise<boolean> {
+    if (isOpaque || etag === md5.toString('hex')) return true
+    const stored = await this.read(key, signal)
+    return stored !== null && Buffer.compare(stored, content) === 0
   }
 
-  /** Answers with status 404 are returned; repeats what may succeed later. */
-  async #call(call: S3Call, signal: AbortSignal | undefined): Promise<S3Answer> {
+  /** In steps, because a whole block would hold up the requests of the process. */
+  async #md5Of(content: Uint8Array): Promise<Buffer> {
+    const hash = createHash('md5')
+    for (let at = 0; at < content.length; at += md5StepBytes) {
+      if (at > 0) await threadShare(this.env.clock).step()
+      hash.update(content.subarray(at, at + md5StepBytes))
+    }
+    return hash.digest()
+  }
+
+  async #list(prefix: string, hasDelimiter: boolean, signal: AbortSignal | undefined): Promise<readonly string[]> {
+    const listing = new S3Listing(this.storage.bucket, this.#full(prefix), hasDelimiter)
+    for (let query = listing.query; query !== null; query = listing.query) {
+      await this.#call({method: 'GET', key: '', query}, signal, (answer) => listing.add(answer))
+    }
+    return listing.found
+  }
+
+  /** Returns what `understand` makes of the answer; repeats what may succeed later. */
+  async #call<T>(
+    call: S3Call,
+    signal: AbortSignal | undefined,
+    understand: (answer: S3Answer) => T | Promise<T>,
+  ): Promise<T> {
+    // A URL loses these parts of its path, and would name another object.
+    if (/(^|\/)\.\.?(\/|$)/.test(call.key)) throw paramError(`${this.place}: the key ${call.key} has . or .. as a part`)
     const backOff = new BackOff(this.env, pauses)
     for (let attempt = 1; ; attempt++) {
       signal?.throwIfAborted()
-      const outcome = await this.#attempt(call, signal)
-      if (!(outcome instanceof CodedError)) return outcome
-      if (!outcome.retryable || attempt === attemptsMax) throw outcome
+      try {
+        return await understand(await this.#send(call, signal))
+      } catch (thrown) {
+        signal?.throwIfAborted()
+        if (thrown instanceof CodedError) throw thrown
+        const error = this.#errorOf(call, thrown)
+        const attempts = thrown instanceof ForeignAnswer ? foreignAttemptsMax : error.retryable ? attemptsMax : 1
+        if (attempt >= attempts) throw error
+      }
       await backOff.wait(signal)
     }
   }
 
-  async #attempt(call: S3Call, signal: AbortSignal | undefined): Promise<S3Answer | CodedError> {
-    let answer: S3Answer
-    try {
-      answer = await this.#send(call, signal)
-    } catch (thrown) {
-      signal?.throwIfAborted()
-      const {message, code} = thrown as NodeJS.ErrnoException
-      return this.#failed(message || code || 'no answer', thrown)
-    }
-    const {status, body} = answer
-    if (status < 300) return answer
-    const text = new TextDecoder().decode(body)
-    const code = elements(text, 'Code')[0] ?? ''
-    if (status === 404 && code !== 'NoSuchBucket') return answer
-    // The rest of the answer may repeat the access key.
-    const message = this.#withoutKeys(unescaped(elements(text, 'Message')[0] ?? ''))
-    const detail = [`status ${status}`, code, message].filter((part) => part !== '').join(', ')
-    return status >= 500 || status === 429 || passing.has(code) ? this.#failed(detail) : this.#refused(detail)
-  }
-
   async #send(
-    {method, key, query = {}, content, sha256 = sha256OfNothing}: S3Call,
+    {method, key, query = {}, content, checksums = checksumsOfNothing}: S3Call,
     signal: AbortSignal | undefined,
   ): Promise<S3Answer> {
     const {accessKey, secretKey, region} = this.storage
@@ -155,7 +174,7 @@ export class S3Store implements ObjectStore {
     const signer = new AwsV4Signer({
       method,
       url: `${this.#base}/${path}${search === '' ? '' : `?${search}`}`,
-      headers: {'x-amz-content-sha256': sha256},
+      headers: checksums,
       accessKeyId: accessKey,
       secretAccessKey: secretKey,
       service: 's3',
@@ -172,8 +191,30 @@ export class S3Store implements ObjectStore {
       headersTimeout: silenceMaxMs,
       bodyTimeout: silenceMaxMs,
     })
-    const body = new Uint8Array(await answer.body.arrayBuffer())
-    return {status: answer.statusCode, body, bytes: Number(answer.headers['content-length'] ?? body.length)}
+    const chunks: Uint8Array[] = []
+    let bytes = 0
+    // This throws if the body ends before the length that was announced.
+    for await (const chunk of answer.body) {
+      bytes += chunk.length
+      if (bytes > answerBytesMax) throw new ForeignAnswer(`more than ${answerBytesMax} bytes`)
+      chunks.push(chunk)
+    }
+    return {status: answer.statusCode, headers: answer.headers, body: Buffer.concat(chunks)}
+  }
+
+  #errorOf({method, key, query}: S3Call, thrown: unknown): CodedError {
+    const {message, code} = thrown as NodeJS.ErrnoException
+    const detail = this.#withoutKeys(message || code || 'no answer')
+    if (thrown instanceof ForeignAnswer) {
+      return paramError(
+        `${this.place} does not answer ${method} ${query?.prefix ?? key} as S3 does: ${detail}; check the endpoint, and any proxy before it`,
+      )
+    }
+    if (thrown instanceof S3Failure && !thrown.isPassing)
+      return paramError(`${this.place} refused the request: ${detail}`)
+    // The message of a failure may have the access key in it.
+    const cause = thrown instanceof S3Failure ? undefined : thrown
+    return new CodedError('SERVICE_UNAVAILABLE', `${this.place}: ${detail}`, {retryable: true, cause})
   }
 
   #withoutKeys(text: string): string {
@@ -181,26 +222,4 @@ export class S3Store implements ObjectStore {
     const keys = [secretKey, accessKey].filter((key) => key !== '')
     return keys.reduce((rest, key) => rest.replaceAll(key, '…'), text).slice(0, 500)
   }
-
-  #failed(detail: string, cause?: unknown): CodedError {
-    return new CodedError('SERVICE_UNAVAILABLE', `${this.place}: ${this.#withoutKeys(detail)}`, {
-      retryable: true,
-      cause,
-    })
-  }
-
-  #refused(detail: string): CodedError {
-    return paramError(`${this.place} refused the request: ${detail}`)
-  }
-}
-
-/** The contents of all elements of this name. No element contains another one of the same name. */
-function elements(xml: string, name: string): string[] {
-  return [...xml.matchAll(new RegExp(`<${name}>([^]*?)</${name}>`, 'g'))].map(([, content = '']) => content)
-}
-
-const entities: Readonly<Record<string, string>> = {amp: '&', lt: '<', gt: '>', quot: '"', apos: "'"}
-
-function unescaped(text: string): string {
-  return text.replace(/&(amp|lt|gt|quot|apos);/g, (_, name: string) => entities[name] ?? '')
 }

@@ -52,6 +52,29 @@ export async function storeFiles(
   return files
 }
 
+/** The size of each block of a file, in their order. */
+export function blockSizes({bytes, blocks}: StoredFile): (readonly [sha256: string, bytes: number])[] {
+  return blocks.map((sha256, at) => [sha256, Math.min(blockBytes, bytes - at * blockBytes)])
+}
+
+/** Errors: DATA_CORRUPT if a block is missing or has another size. */
+export async function assertStored(
+  blocks: BlockStore,
+  sizes: ReadonlyMap<string, number | null>,
+  signal: AbortSignal,
+): Promise<void> {
+  const inFlight = new InFlight()
+  try {
+    for (const [sha256, bytes] of sizes) {
+      await inFlight.room()
+      if (bytes !== null) inFlight.add(() => blocks.assertSize(sha256, bytes, signal))
+    }
+  } finally {
+    await inFlight.end()
+  }
+  inFlight.check()
+}
+
 /** Writes the files below `directory`. Errors: DATA_CORRUPT if a block is missing or has changed. */
 export async function writeFiles(
   disk: Disk,

@@ -1,18 +1,21 @@
 /**
- * The records of backups and restores: one task of each kind at a time for a space, and how far it is.
+ * The records of backups and restores: one task of each kind at a time for a space, and how far it is. A backup and
+ * the deletion of a backup exclude each other, because the one counts on blocks that the other finds unused.
  *
  * A record is never the basis of the work. It has no credentials, so no other master can continue a task whose master has
  * died. The task then counts as failed, and the client sends the request again: what is stored already is not stored
  * twice.
  */
+import type {RemovalLock} from '../backup/backup-removal.js'
 import type {BackupTask, BackupTaskKind} from '../entity/backup.js'
-import {paramError, toCodedError} from '../errors/coded-error.js'
+import {CodedError, paramError, toCodedError} from '../errors/coded-error.js'
 import {errorCodes} from '../errors/codes.js'
-import {putRecord, unchanged} from '../meta/repository.js'
+import {absent, putRecord, unchanged} from '../meta/repository.js'
 import type {Operation} from '../meta/store.js'
 import {amend, asRead} from './amend.js'
 import type {Background} from './background.js'
 import type {Call, Dependencies} from './dependencies.js'
+import {persistently} from './persistently.js'
 import type {MasterSession} from './session.js'
 
 /** Vearch's answer. Values that are zero are left out. */
@@ -55,7 +58,7 @@ export class BackupTasks {
     private readonly background: Background,
   ) {}
 
-  /** Errors: PARAM_ERROR if a task of the same kind is running for the space. */
+  /** Errors: PARAM_ERROR if a task of the same kind is running for the space, or a backup meets a deletion. */
   async begin({kind, ...subject}: TaskSubject, call: Call): Promise<RunningTask> {
     const {repository} = this.dependencies
     const key = repository.keys.backupTask(kind, subject.db_name, subject.space_name)
@@ -63,6 +66,7 @@ export class BackupTasks {
     const lease = this.session.leaseId
     const claim = `${repository.keys.lock('backup')}/${lease}-${++this.#claims}`
     const options = {signal: call.signal}
+    const excluding = kind === 'backup' ? [this.#removalKey(subject.db_name, subject.space_name)] : []
     await amend(
       repository.store,
       async () => {
@@ -74,11 +78,16 @@ export class BackupTasks {
             {retryable: true},
           )
         }
+        for (const lock of excluding) {
+          if ((await repository.store.get(lock, options)) !== null)
+            throw beingRemoved(subject.db_name, subject.space_name)
+        }
         const now = this.#seconds()
         const progress = {status: 'running', total_tasks: 0, completed_tasks: 0, began: now, changed: now} as const
         const task: BackupTask = {...subject, ...progress, claim, completed: known?.value.completed ?? []}
         const claimed = {type: 'put', key: claim, value: `${subject.db_name}/${subject.space_name}`, lease} as const
-        return {transaction: {compare: asRead(key, known), then: [putRecord(key, task), claimed]}, result: undefined}
+        const compare = [...asRead(key, known), ...excluding.map(absent)]
+        return {transaction: {compare, then: [putRecord(key, task), claimed]}, result: undefined}
       },
       options,
     )
@@ -99,6 +108,8 @@ export class BackupTasks {
         ? {success_ratio: 1, status: 'completed', version_id: version}
         : {status: 'not_found'}
     }
+    const isRemoved = task.status === 'completed' && !task.completed.includes(task.version_id)
+    if (isRemoved) return {status: 'not_found'}
     const {total_tasks, completed_tasks, total_bytes, stored_bytes, version_id, waits_for = '', error} = task
     const reason = isLost ? interrupted : error?.msg
     const isInterrupted = isLost || error?.code === errorCodes.CANCELED.code
@@ -114,20 +125,52 @@ export class BackupTasks {
     }
   }
 
-  /** Whether a backup of the space is running, whichever master does it. */
-  async isBackupRunning(db: string, space: string, call: Call): Promise<boolean> {
-    const known = await this.#read(this.dependencies.repository.keys.backupTask('backup', db, space), call)
-    return known?.task.status === 'running' && !known.isLost
+  /**
+   * Does the work while no backup of the space runs, and no other work of this kind, on any master. Errors: PARAM_ERROR if
+   * one does.
+   */
+  async withoutBackups<T>(db: string, space: string, call: Call, work: (lock: RemovalLock) => Promise<T>): Promise<T> {
+    const {repository} = this.dependencies
+    const [taskKey, key] = [repository.keys.backupTask('backup', db, space), this.#removalKey(db, space)]
+    const options = {signal: call.signal}
+    await this.session.renew(options)
+    const lease = this.session.leaseId
+    const value = `${lease}-${++this.#claims}`
+    try {
+      const last = await amend(
+        repository.store,
+        async () => {
+          const known = await repository.record<BackupTask>(taskKey, options)
+          if (known !== null && (await this.#isRunning(known.value, call))) {
+            throw paramError(`a backup of db:[${db}] space:[${space}] is running`, {retryable: true})
+          }
+          if ((await repository.store.get(key, options)) !== null) throw beingRemoved(db, space)
+          const compare = [...asRead(taskKey, known), absent(key)]
+          return {transaction: {compare, then: [{type: 'put', key, value, lease}]}, result: known}
+        },
+        options,
+      )
+      const assertHeld = async () => {
+        const held = await repository.store.get(key, writing)
+        // Masters of earlier releases do not know the lock, but they too write the record before they store anything.
+        const task = await repository.record<BackupTask>(taskKey, writing)
+        if (held?.lease === lease && task?.modRevision === last?.modRevision) return
+        throw paramError(`a backup of db:[${db}] space:[${space}] may have begun meanwhile`, {retryable: true})
+      }
+      return await work({versions: last === null ? [] : [last.value.version_id, ...last.value.completed], assertHeld})
+    } finally {
+      await this.#unlock(key, value)
+    }
   }
 
   /** Forgets a version that was removed. */
-  async forget(db: string, space: string, version: string, call: Call): Promise<void> {
+  async forget(db: string, space: string, version: string): Promise<void> {
     const {repository} = this.dependencies
     const key = repository.keys.backupTask('backup', db, space)
     await amend(
       repository.store,
       async () => {
-        const stored = await repository.record<BackupTask>(key, call)
+        const stored = await repository.record<BackupTask>(key, writing)
         if (stored === null) return {transaction: null, result: undefined}
         const {value: task} = stored
         const completed = task.completed.filter((one) => one !== version)
@@ -137,7 +180,7 @@ export class BackupTasks {
             : putRecord(key, {...task, completed})
         return {transaction: {compare: [unchanged(stored)], then: [operation]}, result: undefined}
       },
-      {signal: call.signal},
+      writing,
     )
   }
 
@@ -158,9 +201,32 @@ export class BackupTasks {
     return status === 'running' && (await this.dependencies.repository.store.get(claim, {signal})) !== null
   }
 
+  #removalKey(db: string, space: string): string {
+    return `${this.dependencies.repository.keys.lock('backup-deletion')}/${db}/${space}`
+  }
+
+  /** Deletes the lock if it still has this value. While it stays, no backup can begin, so a failure is not the end. */
+  async #unlock(key: string, value: string): Promise<void> {
+    const {store} = this.dependencies.repository
+    const unlock = async () => {
+      const held = await store.get(key, writing)
+      if (held === null || new TextDecoder().decode(held.value) !== value) return
+      await store.transact({compare: [unchanged(held)], then: [{type: 'delete', key}]}, writing)
+    }
+    await unlock().catch(() =>
+      this.background.run('end of the deletion of a backup', taskTimeoutMs, (call) =>
+        persistently(this.dependencies, {what: key, waits: () => {}}, call, unlock),
+      ),
+    )
+  }
+
   #seconds(): number {
     return Math.floor(this.dependencies.clock.wallMs() / 1_000)
   }
+}
+
+function beingRemoved(db: string, space: string): CodedError {
+  return paramError(`a backup of db:[${db}] space:[${space}] is being deleted; try again after that`, {retryable: true})
 }
 
 type TaskState = Pick<BackupTask, 'total_tasks' | 'completed_tasks' | 'total_bytes' | 'stored_bytes' | 'waits_for'>
@@ -195,6 +261,13 @@ export class RunningTask {
   }
 
   readonly waits = (reason: string): void => this.#show({...this.#progress, waits_for: reason})
+
+  /** Throws if other masters have taken this one for dead, and so may have deleted what the task has stored. */
+  async assertClaimed(call: Call): Promise<void> {
+    const read = () => this.dependencies.repository.store.get(this.claim, writing)
+    const claim = await persistently(this.dependencies, {what: 'the metadata', waits: this.waits}, call, read)
+    if (claim === null) throw new CodedError('CANCELED', interrupted)
+  }
 
   /** Does a part of the task before the answer to the client. If it fails, so does the task. */
   async orFailed<T>(work: () => Promise<T>, stopping?: AbortSignal): Promise<T> {

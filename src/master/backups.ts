@@ -5,15 +5,17 @@
  * that was acknowledged before the backup began. The record of the backup is written when all of them are stored. If a
  * server dies meanwhile, its partition is stored again, and only what is new costs anything.
  */
-import {blocksIn, readBackup, readStoredPartition, removeBackup, writeBackup} from '../backup/backup-catalogue.js'
+import {blocksIn, readBackup, readStoredPartition, writeBackup} from '../backup/backup-catalogue.js'
 import {type BackedUpSpace, type BackupName, isVersion, schemaKey} from '../backup/backup-layout.js'
+import {removeBackup} from '../backup/backup-removal.js'
 import type {ObjectStore} from '../backup/object-calls.js'
 import {openObjectStore} from '../backup/object-store.js'
+import {addToIndex} from '../backup/version-index.js'
 import type {BackupStorage, PartitionSummary, SpaceBackup} from '../entity/backup.js'
 import {stringifyJson} from '../entity/json.js'
-import {isBeingCreated, type Space} from '../entity/space.js'
+import {identityOf, isBeingCreated, type Space} from '../entity/space.js'
 import type {Env} from '../env/env.js'
-import {type CodedError, paramError} from '../errors/coded-error.js'
+import {type CodedError, paramError, toCodedError} from '../errors/coded-error.js'
 import {BackedUpBytes} from './backed-up-bytes.js'
 import type {BackupProgress, BackupTasks, RunningTask} from './backup-tasks.js'
 import {type Call, type Dependencies, findDb, findSpace} from './dependencies.js'
@@ -68,7 +70,10 @@ export class Backups {
       backup_id: request.backupId ?? this.env.random.below(backupIdBelow),
     }
     const task = await this.tasks.begin({kind: 'backup', ...subject, place: store.place}, call)
-    await task.orFailed(() => store.write(schemaKey(name), new TextEncoder().encode(stringifyJson(space)), call.signal))
+    await task.orFailed(async () => {
+      await store.write(schemaKey(name), new TextEncoder().encode(stringifyJson(space)), call.signal)
+      await addToIndex(store, source, name.version)
+    })
     task.run(async (own) => {
       const began = this.env.clock.wallMs()
       const {partitions, space: stored} = await this.#storePartitions(name, {store, request, task}, own)
@@ -82,8 +87,10 @@ export class Backups {
         space: stored,
         partitions,
       }
-      own.signal.throwIfAborted()
-      await writeBackup(store, name, backup)
+      await task.assertClaimed(own)
+      await writeBackup(store, name, backup, own.signal)
+      // Without the claim, a deletion may have taken blocks away since they were looked for.
+      await task.assertClaimed(own)
     })
     return {backup_id: subject.backup_id, version_id: subject.version_id}
   }
@@ -105,15 +112,22 @@ export class Backups {
     return this.tasks.progress('backup', {db, space, version}, call)
   }
 
-  /** Removes a version, also that of a space that does not exist any more. Returns the number of removed objects. */
+  /** Removes a version, also that of a space that does not exist any more. Returns the number of removed objects, 0 if there is none. */
   async remove(name: Omit<BackupName, 'cluster'>, storage: BackupStorage, call: Call): Promise<number> {
     if (!isVersion(name.version)) throw badVersion(name.version)
-    if (await this.tasks.isBackupRunning(name.db, name.space, call)) {
-      throw paramError(`a backup of db:[${name.db}] space:[${name.space}] is running`, {retryable: true})
-    }
-    const removed = await removeBackup(openObjectStore(storage, this.env), {cluster: this.cluster, ...name})
-    await this.tasks.forget(name.db, name.space, name.version, call)
-    return removed
+    const store = openObjectStore(storage, this.env)
+    return this.tasks.withoutBackups(name.db, name.space, call, async (lock) => {
+      const forget = () => this.tasks.forget(name.db, name.space, name.version)
+      const removed = await removeBackup(store, {cluster: this.cluster, ...name}, lock).catch(
+        async (thrown: unknown) => {
+          // A backup that is half deleted is not completed any more.
+          if (toCodedError(thrown).outcome === 'unknown') await forget().catch(() => {})
+          throw thrown
+        },
+      )
+      if (removed > 0) await forget()
+      return removed
+    })
   }
 
   /** Versions are times, as Vearch's are, but with seconds and in UTC. */
@@ -143,6 +157,7 @@ export class Backups {
     const blocks = blocksIn(store, name)
     for (let round = 1; round <= roundsMax; round++) {
       const space = await this.#space(name, call)
+      const owned = {...asked, owner: identityOf(space)}
       task.plan(space.partitions.length)
       const bytes = new BackedUpBytes(this.dependencies, space.partitions, task)
       const partitions = await bytes.shownDuring(call, () =>
@@ -152,7 +167,7 @@ export class Backups {
             {what: `partition ${partition.id}`, waits: task.waits},
             own,
             () =>
-              callLeader(this.dependencies, partition, 'backUpPartition', {partitionId: partition.id, ...asked}, own),
+              callLeader(this.dependencies, partition, 'backUpPartition', {partitionId: partition.id, ...owned}, own),
           )
           task.oneDone()
           bytes.complete(partition.id, summary.bytes)

@@ -4,7 +4,7 @@
  * A restore creates a space whose replicas begin with the files of the backup. The space is published when all of them
  * have their documents; until then it is a creation like any other, which is undone if it fails or its master dies.
  */
-import {backupNames, newestBackup, readBackup} from '../backup/backup-catalogue.js'
+import {backupNames, newestBackup, readBackup, readListedBackup} from '../backup/backup-catalogue.js'
 import type {BackedUpSpace} from '../backup/backup-layout.js'
 import type {ObjectStore} from '../backup/object-calls.js'
 import {openObjectStore} from '../backup/object-store.js'
@@ -73,8 +73,10 @@ export class Restores {
     const store = openObjectStore(request.storage, this.env)
     const source = {cluster: this.parts.cluster, db: db.name, ...request.source}
     const found = await backupNames(store, {...source, space: null})
-    const names = found.filter(({version}) => request.version === undefined || version === request.version)
-    const spaces = [...new Set(names.map(({space}) => space))]
+    const spaces = new Set<string>()
+    for (const name of found.filter(({version}) => request.version === undefined || version === request.version)) {
+      if (!spaces.has(name.space) && (await readListedBackup(store, name)) !== null) spaces.add(name.space)
+    }
     let begun: BegunBackup | null = null
     for (const space of spaces) {
       begun = await this.begin(dbName, space, {...request, source: {...request.source, space}}, call)

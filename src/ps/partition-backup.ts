@@ -41,8 +41,9 @@ export async function storeCheckpoint(
 ): Promise<PartitionSummary> {
   const store = openObjectStore(storage, env)
   if ((await store.size(mark, signal)) === null) {
+    const what = storage.kind === 'directory' ? 'directory' : 'storage'
     throw paramError(
-      `the server of partition ${partitionId} does not find ${mark} in ${store.place}, where the master wrote it: the directory must be one that all servers share`,
+      `the server of partition ${partitionId} does not find ${mark} in ${store.place}, where the master wrote it: the ${what} must be one that all servers share`,
     )
   }
   const pace = rate === null ? {} : {pace: (bytes: number) => rate.take(bytes, signal)}

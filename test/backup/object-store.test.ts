@@ -53,6 +53,18 @@ describe.each(Object.entries(storages))('in %s', (_, start) => {
     expect([text(await store.read('a/empty')), await store.size('a/empty')]).toEqual(['', 0])
   })
 
+  test('an object is only held with the same bytes', async () => {
+    await store.write('h/1', bytes('abc'))
+    const asked = [
+      ['h/1', 'abc'],
+      ['h/1', 'abd'],
+      ['h/1', 'ab'],
+      ['h/2', 'abc'],
+    ] as const
+    const held = await Promise.all(asked.map(([key, content]) => store.holds(key, bytes(content))))
+    expect(held).toEqual([true, false, false, false])
+  })
+
   test('names can have spaces, signs and letters of any script', async () => {
     const names = ['a b+c', "it's (1)!", '数据库', 'ä=ö&ü', 'x%2Fy', '~tilde,semi;']
     for (const name of names) await store.write(`n/${name}/${name}`, bytes(name))
@@ -67,6 +79,12 @@ describe.each(Object.entries(storages))('in %s', (_, start) => {
     expect(await store.keys('list/')).toEqual([...keys, 'list/plain'].toSorted())
     expect(await store.names('list/')).toEqual(['d0', 'd1', 'd2', 'plain'])
     expect([await store.keys('none/'), await store.names('none/')]).toEqual([[], []])
+  })
+
+  test('an object of several MiB is stored as it is', async () => {
+    const content = Uint8Array.from({length: 2_500_000}, (_, n) => n % 251)
+    await store.write('large', content)
+    expect(await store.holds('large', content)).toBe(true)
   })
 
   test('a removed object is gone, and can be removed again', async () => {

@@ -1,5 +1,5 @@
 /** What is in a storage of backups. It needs no cluster. */
-import {backupFaults, backupNames, newestBackup, readBackup} from '../../backup/backup-catalogue.js'
+import {backupFaults, backupNames, newestBackup, readListedBackup} from '../../backup/backup-catalogue.js'
 import type {BackupName} from '../../backup/backup-layout.js'
 import type {ObjectStore} from '../../backup/object-calls.js'
 import {sentence} from '../../entity/sentence.js'
@@ -62,7 +62,7 @@ export async function listDocumentBackups(
 ): Promise<Listing<DocumentBackupRow>> {
   const rows: DocumentBackupRow[] = []
   for (const name of await namesOf(store, wanted)) {
-    const backup = await readBackup(store, name).catch(toCodedError)
+    const backup = await readListedBackup(store, name).catch(toCodedError)
     if (backup === null) continue
     const named = {space: `${name.db}/${name.space}`, version: name.version, cluster: name.cluster}
     if (backup instanceof CodedError) {
@@ -91,7 +91,7 @@ export async function listBackedUpPartitions(
   const backup =
     version === null
       ? await newestBackup(store, wanted)
-      : ((await Promise.all((await namesOf(store, wanted)).map((name) => readBackup(store, name))))[0] ?? null)
+      : ((await Promise.all((await namesOf(store, wanted)).map((name) => readListedBackup(store, name))))[0] ?? null)
   if (backup === null) throw noBackups(store, wanted)
   const space = `${backup.db_name}/${backup.space_name}`
   const rows = backup.partitions.map(
@@ -115,7 +115,7 @@ export async function verifyBackups(
     const damaged = (partition: number | null, file: string | null, {message}: Error): BackupVerdict => ({
       ...{...named, partition, file, verdict: 'damaged', error: message},
     })
-    const backup = await readBackup(store, name).catch(toCodedError)
+    const backup = await readListedBackup(store, name).catch(toCodedError)
     if (backup === null) continue
     if (backup instanceof CodedError) {
       if (backup.errorName !== 'DATA_CORRUPT') throw backup
