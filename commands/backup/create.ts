@@ -33,20 +33,19 @@ A directory must be shared by all masters and partition servers, at the same pat
   protected override timeoutMs = 60_000
 
   async run(): Promise<Result<unknown>> {
-    const {body, store} = await namedStorage(this.flags.to, this.flags, this.env, this.environment)
+    const storage = await namedStorage(this.flags.to, this.flags, this.env, this.environment)
     const {requestPlan} = await import('../../src/admin/entities/master-request.js')
     const spaces = await this.#spaces()
     const how = {isFull: this.flags.full, bytesPerSecond: this.flags.rate}
-    const plan = {...requestPlan(spaces.map((space) => backupRequest(space, body, how))), needsApproval: false}
+    const plan = {...requestPlan(spaces.map((space) => backupRequest(space, storage, how))), needsApproval: false}
     return this.carryOut(plan, async (writer) => {
       const rows: BackupTaskRow[] = []
       for (const space of spaces) {
         // All spaces of a db get the version of the first, so that they can be restored together.
-        const version = rows[0] === undefined ? {} : {version_id: rows[0].version}
-        const request = backupRequest(space, {...body, ...version}, how)
+        const request = backupRequest(space, storage, {...how, version: rows[0]?.version})
         rows.push(await carryOutTask(this.session, writer, {space, request}, taskProgress))
       }
-      return {rows, source: store.place, warnings: [], view: backupTaskView}
+      return {rows, source: storage.store.place, warnings: [], view: backupTaskView}
     })
   }
 

@@ -22,7 +22,7 @@ export default class BackupDelete extends RequestCommand<typeof BackupDelete> {
   protected override timeoutMs = 600_000
 
   async run(): Promise<Result<unknown>> {
-    const {body} = await namedStorage(this.flags.from, this.flags, this.env, this.environment)
-    return this.ask(deleteBackupRequest(spaceNamed(this.args.name), this.args.version, body))
+    const storage = await namedStorage(this.flags.from, this.flags, this.env, this.environment)
+    return this.ask(deleteBackupRequest(spaceNamed(this.args.name), this.args.version, storage))
   }
 }

@@ -42,14 +42,15 @@ For a backup of another cluster, name that cluster with --of-cluster.`
 
   async run(): Promise<Result<unknown>> {
     const {from, 'of-cluster': cluster = null, 'backup-version': version = null, replicas = null} = this.flags
-    const {body, store} = await namedStorage(from, this.flags, this.env, this.environment)
+    const storage = await namedStorage(from, this.flags, this.env, this.environment)
+    const {store} = storage
     const {requestPlan, sendRequests} = await import('../../src/admin/entities/master-request.js')
     const {db, wanted, present} = this.args.name.includes('/') ? this.#oneSpace() : await this.#wholeDb(store)
     const {rows: dbs} = await listDbs(await this.session.reading())
     const first = dbs.some(({name}) => name === db) ? [] : [createDbRequest(db)]
     const tasks = wanted.map(({source, space}) => ({
       space,
-      request: restoreRequest(space, body, {cluster, source, version, replicas}),
+      request: restoreRequest(space, storage, {cluster, source, version, replicas}),
     }))
     const plan = {...requestPlan([...first, ...tasks.map(({request}) => request)]), needsApproval: false}
     return this.carryOut(plan, async (writer) => {

@@ -69,7 +69,8 @@ export interface MasterSettings {
   readonly global: Pick<
     GlobalConfig,
     'name' | 'signkey' | 'second_signkey' | 'skip_auth' | 'limited_db_num' | 'limited_replica_num' | 'auto_recover_ps'
-  >
+  > &
+    Partial<Pick<GlobalConfig, 'backup_endpoints'>>
   readonly ps: Pick<PsConfig, 'replica_anti_affinity_strategy' | 'replica_auto_recover_time'>
 }
 

@@ -1,8 +1,8 @@
 /** Backups and restores of a live cluster, to an S3 server in this process. */
 import {readdir, readFile} from 'node:fs/promises'
 import {join} from 'node:path'
-import {afterAll, beforeAll, describe, expect, test} from 'vitest'
-import {TestCluster} from '../harness/cluster.js'
+import {afterAll, beforeAll, beforeEach, describe, expect, test} from 'vitest'
+import {basic, request, TestCluster} from '../harness/cluster.js'
 import {runJson} from '../harness/run-cli.js'
 import {until} from '../harness/until.js'
 import {
@@ -17,13 +17,14 @@ import {
   restoreEnd,
   storageParameters,
 } from './backup-harness.js'
-import {S3Mock} from './s3-mock.js'
+import {S3Mock, s3Error} from './s3-mock.js'
 
 let cluster: TestCluster
 let s3: S3Mock
 beforeAll(async () => {
   s3 = await S3Mock.start()
-  cluster = await TestCluster.start({ps: 2, embedded: true})
+  const global = `backup_endpoints = ["http://${s3.storage.endpoint}/backups", "/tmp/x", "/tmp/none"]`
+  cluster = await TestCluster.start({ps: 2, embedded: true, withAuth: true, global})
   await createItems(cluster)
   await cluster.ask('POST', '/document/delete', {...at, document_ids: ['d7', 'd8']})
 }, 120_000)
@@ -31,6 +32,8 @@ afterAll(async () => {
   await cluster?.stop()
   await s3?.stop()
 })
+
+beforeEach(() => s3.behave())
 
 const at = {db_name: 'db', space_name: 'items'}
 
@@ -65,6 +68,162 @@ describe('a backup', () => {
     await until('only the states are new', async () => (await blocks()) === partitions, 180_000)
     expect(await blocks({backup_type: 'full'})).toBeGreaterThan(2 * partitions)
   }, 240_000)
+})
+
+describe('a storage that misbehaves', () => {
+  const versionPath = (version: string) => `/backup/dbs/db/spaces/items/versions/${version}`
+  const remove = async (version: string) =>
+    (await cluster.request('DELETE', versionPath(version), storageParameters(s3.storage))).body
+  const backUp = async (version_id: string, more = {}) =>
+    backupEnd(cluster, 'items', await beginBackup(cluster, 'items', s3.storage, {version_id, ...more}))
+  /** Holds up the requests that match until `release` is called. */
+  const hold = (pattern: RegExp) => {
+    const held = {isReached: false, release: () => {}}
+    const released = new Promise<void>((resolve) => Object.assign(held, {release: resolve}))
+    s3.before = async (asked) => {
+      if (!pattern.test(asked)) return
+      held.isReached = true
+      await released
+    }
+    return held
+  }
+
+  test('fails a backup whose blocks it does not store, or loses', async () => {
+    s3.instead = (asked) => (/^PUT .*\/blocks\//.test(asked) ? {status: 404, body: '404 page not found'} : undefined)
+    expect(await backUp('unstored')).toMatchObject({status: 'failed', error: expect.stringContaining('status 404')})
+    s3.instead = (asked) => (/^HEAD .*\/blocks\//.test(asked) ? {status: 404} : undefined)
+    expect(await backUp('lost')).toMatchObject({status: 'failed', error: expect.stringContaining('is missing')})
+    expect([...s3.objects.keys()].filter((key) => /\/(unstored|lost)\/backup.json/.test(key))).toEqual([])
+  }, 120_000)
+
+  test('loses no block to a deletion, and a deleted backup is not completed any more', async () => {
+    for (const version of ['kept', 'doomed']) expect(await backUp(version)).toMatchObject(completed)
+    // As with backups of an earlier release, only the masters know what the listing leaves out.
+    s3.objects.delete('test/backup/db/items/_versions')
+    const before = [...s3.objects.keys()]
+    s3.instead = (asked) => (asked.includes('delimiter') ? s3Error(200, 'AccessDenied') : undefined)
+    expect((await remove('doomed')).msg).toContain('nothing was deleted')
+    s3.behave()
+    s3.unlisted = (key) => key.includes('/kept/')
+    expect((await remove('doomed')).msg).toMatch(/nothing was deleted.*backup kept/)
+    expect([...s3.objects.keys()]).toEqual(before)
+    s3.behave()
+    expect((await remove('doomed')).code).toBe(0)
+    expect(await cluster.ask('GET', `${versionPath('doomed')}/progress`)).toEqual({status: 'not_found'})
+    expect((await remove('doomed')).msg).toContain('has no backup doomed')
+    const direct = await cluster.ask('DELETE', `${versionPath('doomed')}/direct`, storageParameters(s3.storage))
+    expect(direct).toMatchObject({deleted_count: 0})
+  }, 120_000)
+
+  test('is never used by a backup and a deletion of one space at the same time', async () => {
+    const storing = hold(/^PUT .*\/blocks\//)
+    const backup = backUp('first')
+    await until('the backup stores blocks', () => storing.isReached)
+    expect((await remove('unstored')).msg).toContain('is running')
+    storing.release()
+    expect(await backup).toMatchObject(completed)
+
+    const deleting = hold(/^DELETE .*\/blocks\//)
+    const deletion = remove('first')
+    await until('the deletion removes blocks', () => deleting.isReached)
+    await expect(backUp('second')).rejects.toThrow('is being deleted')
+    expect((await remove('unstored')).msg).toContain('is being deleted')
+    deleting.release()
+    expect((await deletion).code).toBe(0)
+    expect(await backUp('second')).toMatchObject(completed)
+  }, 120_000)
+})
+
+describe('who may use which storage', () => {
+  const space = '/backup/dbs/db/spaces/items'
+  const s3Param = (more = {}) => ({
+    s3_param: {...(storageParameters(s3.storage) as {s3_param: object}).s3_param, ...more},
+  })
+  const as = (user: string, path: string, body?: object, url = cluster.masters[0]?.url ?? '') =>
+    request(url, body === undefined ? 'GET' : 'POST', path, body, basic(user, 'password'))
+  beforeAll(async () => {
+    for (const [name, ResourceDocument] of [
+      ['nothing', 'None'],
+      ['reader', 'ReadOnly'],
+      ['writer', 'WriteOnly'],
+    ]) {
+      await cluster.ask('POST', '/roles', {name, privileges: {ResourceSpace: 'WriteRead', ResourceDocument}})
+      await cluster.ask('POST', '/users', {name, password: 'password', role_name: name})
+    }
+  })
+
+  test.each([
+    ['nothing', 'backup', 'read'],
+    ['writer', 'backup', 'read'],
+    ['nothing', 'restore', 'write'],
+    ['reader', 'restore', 'write'],
+  ])('the role "%s" gets no %s, which needs the right to %s documents', async (user, command, verb) => {
+    const requests = s3.requests.length
+    for (const {url} of [...cluster.masters, ...cluster.routers]) {
+      for (const path of [space, '/backup/dbs/db']) {
+        const {body} = await as(user, path, {command, ...s3Param()}, url)
+        expect(body.msg).toContain(`a ${command} needs the right to ${verb} documents`)
+      }
+    }
+    expect(s3.requests.length).toBe(requests)
+  })
+
+  test('a reader backs up, and a writer restores and sees the progress', async () => {
+    const {body} = await as('reader', space, {command: 'backup', version_id: 'read', ...s3Param()})
+    expect([body.code, await backupEnd(cluster, 'items', {backup_id: 0, version_id: 'read'})]).toMatchObject([
+      0,
+      completed,
+    ])
+    await as('writer', '/backup/dbs/db/spaces/written', {command: 'restore', source_space_name: 'items', ...s3Param()})
+    await restoreEnd(cluster, 'written')
+    expect((await as('writer', '/restore/dbs/db/spaces/written/progress')).body.data).toMatchObject({
+      status: 'completed',
+    })
+    expect((await as('reader', space, {command: 'backup', directory: '/tmp/x'})).status).toBe(401)
+  }, 120_000)
+
+  test('not even root uses a storage that the configuration does not list, on any route', async () => {
+    const other = await S3Mock.start()
+    const requests = s3.requests.length
+    const storages = [
+      s3Param({endpoint: other.storage.endpoint}),
+      s3Param({bucket_name: 'b'}),
+      {directory: '/tmp/x/../y'},
+    ]
+    const routes = [
+      ...[space, '/backup/dbs/db'].flatMap((path) => ['backup', 'restore'].map((command) => ['POST', path, command])),
+      ...['', '/direct'].map((end) => ['DELETE', `${space}/versions/1${end}`]),
+    ]
+    const answers: (string | undefined)[] = []
+    for (const [method = '', path = '', command] of routes) {
+      for (const storage of storages)
+        answers.push((await cluster.request(method, path, {command, ...storage})).body.msg)
+    }
+    await other.stop()
+    expect(answers).toEqual(Array(18).fill(expect.stringContaining('backup_endpoints')))
+    const outside = await cluster.request('POST', space, {command: 'backup', ...s3Param({prefix: '../b'})})
+    expect(outside.body.msg).toContain('without . and ..')
+    expect([other.requests.length, s3.requests.length]).toEqual([0, requests])
+  })
+
+  test('the audit log of the masters has the storage, also of a request that was refused', async () => {
+    const logs = join(cluster.directory, 'm1', 'logs')
+    const audited = async () => {
+      const texts = await Promise.all((await readdir(logs)).map((name) => readFile(join(logs, name), 'utf8')))
+      const lines = texts.flatMap((text) => text.split('\n').slice(0, -1))
+      return lines.filter((line) => line.includes('master.audit')).map((line) => JSON.parse(line))
+    }
+    await until('the last request is logged', async () =>
+      (await audited()).some((line) => line.path.endsWith('/1/direct')),
+    )
+    const destination = `http://${s3.storage.endpoint}/backups`
+    const lines = [
+      {user: 'reader', method: 'POST', status: 200, destination},
+      {user: 'nothing', method: 'POST', status: 401, destination},
+      {user: 'root', method: 'DELETE', status: 400, destination: '/tmp/y'},
+    ]
+    expect(await audited()).toEqual(expect.arrayContaining(lines.map((line) => expect.objectContaining(line))))
+  })
 })
 
 describe('a request is refused', () => {
@@ -152,6 +311,15 @@ describe('vearchctl backup', () => {
     expect(again.body.error).toMatchObject({code: 'SPACE_EXIST'})
     expect((await command(`backup delete db/items ${version} -y --from`, ...storage())).code).toBe(0)
     expect((await command('backup list --from', ...storage())).body.data?.length).toBe(1)
+
+    const {data: audited = []} = (await runJson(['audit', 'list', '--conf', cluster.conf])).body
+    const withStorage = audited.filter(({subject}) =>
+      String(subject).includes(`http://${s3.storage.endpoint}/backups/tool`),
+    )
+    expect(new Set(withStorage.map(({action}) => action))).toEqual(
+      new Set(['backup create', 'backup restore', 'backup delete']),
+    )
+    expect(JSON.stringify(audited)).not.toMatch(/mock-secret-key|AKIDMOCK/)
   }, 180_000)
 
   test('says what is wrong with a storage', async () => {

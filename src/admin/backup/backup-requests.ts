@@ -6,9 +6,10 @@ import {isObject} from '../../entity/json.js'
 import {sentence} from '../../entity/sentence.js'
 import {CodedError} from '../../errors/coded-error.js'
 import type {GuardedWriter} from '../changes/guarded-writer.js'
-import {dbPath, type MasterRequest, spacePath} from '../entities/master-request.js'
+import {dbPath, type MasterRequest, requestLine, spacePath} from '../entities/master-request.js'
 import type {SpaceName} from '../entities/space-row.js'
 import type {Session} from '../session/session.js'
+import type {NamedStorage} from './storage.js'
 
 export interface BackupTaskRow {
   readonly task: 'backup' | 'restore'
@@ -27,18 +28,27 @@ const repeatsMax = 5
 const pollMs = 500
 const undoneWithinMs = 60_000
 
+export interface BackupWords {
+  readonly isFull: boolean
+  readonly bytesPerSecond: number | undefined
+  /** The master chooses one by default. */
+  readonly version?: string | undefined
+}
+
 export function backupRequest(
   {db, space}: SpaceName,
-  storage: object,
-  {isFull, bytesPerSecond}: {readonly isFull: boolean; readonly bytesPerSecond: number | undefined},
+  storage: NamedStorage,
+  {isFull, bytesPerSecond, version}: BackupWords,
 ): MasterRequest {
   const rate = bytesPerSecond === undefined ? {} : {bytes_per_second: bytesPerSecond}
+  const named = version === undefined ? {} : {version_id: version}
   return {
     action: 'backup create',
     step: `back up ${db}/${space}`,
     method: 'POST',
     path: `/backup${spacePath(db, space)}`,
-    body: {command: 'backup', backup_type: isFull ? 'full' : 'incremental', ...rate, ...storage},
+    body: {command: 'backup', backup_type: isFull ? 'full' : 'incremental', ...rate, ...named, ...storage.body},
+    destination: storage.address,
   }
 }
 
@@ -49,7 +59,7 @@ export interface RestoreWords {
   readonly replicas: number | null
 }
 
-export function restoreRequest(target: SpaceName, storage: object, from: RestoreWords): MasterRequest {
+export function restoreRequest(target: SpaceName, storage: NamedStorage, from: RestoreWords): MasterRequest {
   const {cluster, source, version, replicas} = from
   return {
     action: 'backup restore',
@@ -57,21 +67,23 @@ export function restoreRequest(target: SpaceName, storage: object, from: Restore
     method: 'POST',
     path: `/backup${spacePath(target.db, target.space)}`,
     body: {
-      ...{command: 'restore', source_db_name: source.db, source_space_name: source.space, ...storage},
+      ...{command: 'restore', source_db_name: source.db, source_space_name: source.space, ...storage.body},
       ...(cluster === null ? {} : {source_cluster_name: cluster}),
       ...(version === null ? {} : {version_id: version}),
       ...(replicas === null ? {} : {replica_num: replicas}),
     },
+    destination: storage.address,
   }
 }
 
-export function deleteBackupRequest({db, space}: SpaceName, version: string, storage: object): MasterRequest {
+export function deleteBackupRequest({db, space}: SpaceName, version: string, storage: NamedStorage): MasterRequest {
   return {
     action: 'backup delete',
     step: `delete the backup ${version} of ${db}/${space}`,
     method: 'DELETE',
     path: `/backup${spacePath(db, space)}/versions/${encodeURIComponent(version)}`,
-    body: storage,
+    body: storage.body,
+    destination: storage.address,
     isDestructive: true,
   }
 }
@@ -95,7 +107,7 @@ export async function carryOutTask(
   let body = request.body as Readonly<Record<string, unknown>>
   for (let repeats = 0; ; repeats++) {
     const {action, method, path} = request
-    const {value} = await writer.request({action, request: `${method} ${path}`}, () =>
+    const {value} = await writer.request({action, request: requestLine(request)}, () =>
       repeats === 0 ? masters.call(method, path, body) : whenUndone(session, () => masters.call(method, path, body)),
     )
     const version = isObject(value.data) ? String(value.data.version_id) : ''

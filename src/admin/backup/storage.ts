@@ -5,6 +5,7 @@
 import {resolve} from 'node:path'
 import type {ObjectStore} from '../../backup/object-calls.js'
 import {openObjectStore} from '../../backup/object-store.js'
+import {addressOf, isPlainPath, parseEndpoint} from '../../backup/storage-address.js'
 import type {BackupStorage} from '../../entity/backup.js'
 import {sentence} from '../../entity/sentence.js'
 import type {Env} from '../../env/env.js'
@@ -30,6 +31,8 @@ export interface StorageVariables {
 export interface NamedStorage {
   /** For a request to a master. */
   readonly body: object
+  /** For the journal; it has no credentials. */
+  readonly address: string
   /** For reading it from here. */
   readonly store: ObjectStore
 }
@@ -42,7 +45,7 @@ export async function namedStorage(
   variables: StorageVariables,
 ): Promise<NamedStorage> {
   const storage = await storageAt(place, words, env, variables)
-  return {body: storageBody(storage), store: openObjectStore(storage, env)}
+  return {body: storageBody(storage), address: addressOf(storage), store: openObjectStore(storage, env)}
 }
 
 async function storageAt(
@@ -54,14 +57,14 @@ async function storageAt(
   const [, scheme] = /^(\w+):\/\//.exec(place) ?? []
   if (scheme === undefined) return {kind: 'directory', path: resolve(place)}
   const [, bucket, prefix = ''] = /^s3:\/\/([^/]+)\/?(.*?)\/*$/.exec(place) ?? []
-  if (bucket === undefined) {
+  if (bucket === undefined || !isPlainPath({bucket, prefix})) {
     throw new CodedError('USAGE', sentence`${place} is not a storage`, {
       hint: sentence`examples: /mnt/backups, s3://BUCKET/PREFIX`,
     })
   }
   const url = endpoint ?? (variables.AWS_ENDPOINT_URL || 'https://s3.amazonaws.com')
-  const [, protocol = 'http', host] = /^(?:(https?):\/\/)?([^/\s]+)\/?$/.exec(url) ?? []
-  if (host === undefined) throw new CodedError('USAGE', sentence`--endpoint ${url} is not an address`)
+  const server = parseEndpoint(url)
+  if (server === null) throw new CodedError('USAGE', sentence`--endpoint ${url} is not an address`)
   const {accessKey, secretKey} =
     credentials === undefined
       ? {accessKey: variables.AWS_ACCESS_KEY_ID ?? '', secretKey: variables.AWS_SECRET_ACCESS_KEY ?? ''}
@@ -72,8 +75,8 @@ async function storageAt(
     })
   }
   const where = {
-    endpoint: host,
-    isSecure: protocol === 'https',
+    endpoint: server.host,
+    isSecure: server.scheme === 'https',
     region: region ?? (variables.AWS_REGION || 'us-east-1'),
   }
   return {kind: 's3', ...where, bucket, prefix, accessKey, secretKey}

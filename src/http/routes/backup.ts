@@ -3,15 +3,17 @@
  * restore can have another source and another number of replicas, and the progress says why a task failed.
  */
 import {isAbsolute} from 'node:path'
+import {addressOf, isAllowed, isPlainPath, parseEndpoint} from '../../backup/storage-address.js'
 import type {BackupStorage} from '../../entity/backup.js'
 import type {RequestContext} from '../../entity/request.js'
-import {rootRoleName} from '../../entity/role.js'
-import {CodedError} from '../../errors/coded-error.js'
+import {allows, builtInRoles, rootRoleName} from '../../entity/role.js'
+import {CodedError, paramError} from '../../errors/coded-error.js'
 import type {BackupRequest, BegunBackup} from '../../master/backups.js'
 import type {Master} from '../../master/master.js'
 import type {RestoreRequest} from '../../master/restores.js'
-import {bindFault, statusByCode} from '../envelope.js'
-import {type JsonReader, readWhole, withoutUndefined} from '../json-reader.js'
+import {bindFault, HttpFault, statusByCode} from '../envelope.js'
+import {JsonReader, readWhole, withoutUndefined} from '../json-reader.js'
+import type {Needed} from '../privilege.js'
 import type {Handler, RouteSpec} from '../route.js'
 
 type Wanted =
@@ -24,21 +26,28 @@ export function backupRoutes(master: Master): RouteSpec[] {
   const version = `${space}/versions/:version_id`
   const errorStatus = (error: CodedError) => (statusByCode(error) === 400 ? 400 : 500)
   const route = (method: RouteSpec['method'], path: string, handler: Handler): RouteSpec => {
-    const body = method === 'GET' ? ({body: 'raw'} as const) : ({body: 'required'} as const)
+    const body = method === 'GET' ? ({body: 'raw'} as const) : ({body: 'required', destination: destinationIn} as const)
     return {method, path, auth: 'user', errorStatus, handler, ...body}
   }
   const wantedIn = async (body: unknown, context: RequestContext): Promise<Wanted> => {
     const wanted = wantedTask(body)
-    await assertAllowed(master, wanted.request.storage, context)
+    await assertAllowed(master, wanted.request.storage, context, wanted.command)
     return wanted
   }
-  const remove: Handler = async ({params, body}, context) => {
-    const {db_name: db = '', space_name = '', version_id = ''} = params
-    const storage = readWhole(body, 'BackupSpaceRequest', storageIn, {ignored: ['command', 'backup_id', 'version_id']})
-    await assertAllowed(master, storage, context)
-    const deleted_count = await backups.remove({db, space: space_name, version: version_id}, storage, context)
-    return {message: 'backup version deleted', db_name: db, space_name, version_id, deleted_count}
-  }
+  const remove =
+    ({mustExist}: {readonly mustExist: boolean}): Handler =>
+    async ({params, body}, context) => {
+      const {db_name: db = '', space_name = '', version_id = ''} = params
+      const storage = readWhole(body, 'BackupSpaceRequest', storageIn, {
+        ignored: ['command', 'backup_id', 'version_id'],
+      })
+      await assertAllowed(master, storage, context, 'deletion')
+      const deleted_count = await backups.remove({db, space: space_name, version: version_id}, storage, context)
+      if (deleted_count === 0 && mustExist) {
+        throw paramError(`${addressOf(storage)} has no backup ${version_id} of db:[${db}] space:[${space_name}]`)
+      }
+      return {message: 'backup version deleted', db_name: db, space_name, version_id, deleted_count}
+    }
   return [
     route('POST', space, async ({params, body}, context): Promise<BegunBackup> => {
       const {db_name = '', space_name = ''} = params
@@ -59,16 +68,58 @@ export function backupRoutes(master: Master): RouteSpec[] {
     route('GET', '/restore/dbs/:db_name/spaces/:space_name/progress', ({params}, context) =>
       restores.progress(params.db_name ?? '', params.space_name ?? '', context),
     ),
-    route('DELETE', version, remove),
-    route('DELETE', `${version}/direct`, remove),
+    route('DELETE', version, remove({mustExist: true})),
+    route('DELETE', `${version}/direct`, remove({mustExist: false})),
   ]
 }
 
-/** A directory is on the machines of the servers, where a user with a limited role has no rights. */
-async function assertAllowed({accounts}: Master, {kind}: BackupStorage, {user}: RequestContext): Promise<void> {
-  if (kind !== 'directory' || user === null) return
-  if ((await accounts.user(user))?.role_name === rootRoleName) return
-  throw new CodedError('AUTHENTICATION_FAILED', `only a user with role ${rootRoleName} can name a directory`)
+/** Who names the storage can read it and fill it, so a backup hands out documents and a restore takes them in. */
+const documentRights = {
+  backup: {needed: 'ReadOnly', verb: 'read'},
+  restore: {needed: 'WriteOnly', verb: 'write'},
+  deletion: null,
+} as const satisfies Record<string, {needed: Needed; verb: string} | null>
+
+/** Every request that makes a server contact a storage passes here first. */
+async function assertAllowed(
+  {accounts, options}: Master,
+  storage: BackupStorage,
+  {user}: RequestContext,
+  task: keyof typeof documentRights,
+): Promise<void> {
+  if (user !== null) {
+    const name = (await accounts.user(user))?.role_name ?? ''
+    const role = builtInRoles.get(name) ?? (await accounts.role(name))
+    const right = documentRights[task]
+    if (right !== null && (role === null || !allows(role, 'ResourceDocument', right.needed))) {
+      throw denied(
+        `role:${name} don't have privilege for resource: ResourceDocument; a ${task} needs the right to ${right.verb} documents`,
+      )
+    }
+    // A directory is on the machines of the servers, where a user with a limited role has no rights.
+    if (storage.kind === 'directory' && name !== rootRoleName) {
+      throw denied(`only a user with role ${rootRoleName} can name a directory`)
+    }
+  }
+  if (!isAllowed(storage, options.config.global.backup_endpoints ?? [])) {
+    throw paramError(
+      `the storage ${addressOf(storage)} is not allowed: name one of those in backup_endpoints in [global] of the masters' configuration, or add it there`,
+    )
+  }
+}
+
+function denied(detail: string): HttpFault {
+  const {code, message} = new CodedError('AUTHENTICATION_FAILED', detail)
+  return new HttpFault(401, code, message)
+}
+
+/** A body that names no valid storage is refused before any is contacted. */
+function destinationIn(body: unknown): string | null {
+  try {
+    return addressOf(storageIn(new JsonReader(body, 'BackupSpaceRequest')))
+  } catch {
+    return null
+  }
 }
 
 function wantedTask(body: unknown): Wanted {
@@ -116,15 +167,18 @@ function storageIn(reader: JsonReader): BackupStorage {
       if (value === '') throw bindFault(`s3_param.${key} can not be empty`)
       return value
     }
-    const [, scheme, endpoint = ''] = /^(?:(https?):\/\/)?([^/\s]+)\/?$/.exec(required('endpoint')) ?? []
-    if (endpoint === '') throw bindFault('s3_param.endpoint should be host:port')
+    const endpoint = parseEndpoint(required('endpoint'))
+    if (endpoint === null) throw bindFault('s3_param.endpoint should be host:port')
+    const path = {bucket: required('bucket_name'), prefix: (param.string('prefix') ?? '').replace(/^\/+|\/+$/g, '')}
+    if (!isPlainPath(path)) {
+      throw bindFault('s3_param.bucket_name should be a name, and s3_param.prefix a path without . and .. as parts')
+    }
     return {
       kind: 's3',
-      endpoint,
-      isSecure: param.boolean('use_ssl') ?? scheme === 'https',
+      endpoint: endpoint.host,
+      isSecure: param.boolean('use_ssl') ?? endpoint.scheme === 'https',
       region: param.string('region') || 'us-east-1',
-      bucket: required('bucket_name'),
-      prefix: (param.string('prefix') ?? '').replace(/^\/+|\/+$/g, ''),
+      ...path,
       accessKey: required('access_key'),
       secretKey: required('secret_key'),
     }
