@@ -1,5 +1,5 @@
 /** What S3's API allows as the answer to each call. Anything else may come from a proxy or another program. */
-import {parseXml, textOf} from './s3-xml.js'
+import {childText, parseXml} from './s3-xml.js'
 
 export interface S3Answer {
   readonly status: number
@@ -81,7 +81,7 @@ function errorIn({body}: S3Answer): {readonly code: string; readonly message: st
   const root = parseXml(body)
   if (root?.name !== 'Error') return null
   // The other elements may repeat the access key.
-  return {code: textOf(root, 'Code') ?? '', message: textOf(root, 'Message') ?? ''}
+  return {code: childText(root, 'Code') ?? '', message: childText(root, 'Message') ?? ''}
 }
 
 function isMissing(answer: S3Answer): boolean {

@@ -1,6 +1,6 @@
 /** The pages of one ListObjectsV2, each checked against the request and against the pages before it. */
 import {ForeignAnswer, failureIn, type S3Answer} from './s3-answer.js'
-import {childrenOf, parseXml, textOf, type XmlElement} from './s3-xml.js'
+import {childrenOf, childText, parseXml, type XmlElement} from './s3-xml.js'
 
 /** With 1,000 keys on a page, more than the blocks of a space of 100 TiB. */
 const pagesMax = 20_000
@@ -47,23 +47,23 @@ export class S3Listing {
   }
 
   #assertAsked(page: XmlElement): void {
-    const name = textOf(page, 'Name')
+    const name = childText(page, 'Name')
     // Ceph writes a tenant before the bucket, and the alias of an access point stands for another name.
     const isAsked = name === undefined || `:${this.bucket}`.endsWith(`:${name}`) || this.bucket.endsWith('-s3alias')
     if (!isAsked) throw wrong('is of another bucket')
-    const prefix = textOf(page, 'Prefix') ?? ''
+    const prefix = childText(page, 'Prefix') ?? ''
     if (prefix !== this.prefix && decoded(prefix) !== this.prefix) throw wrong('is of another prefix')
-    if (textOf(page, 'StartAfter') || textOf(page, 'Marker')) throw wrong('does not start at the beginning')
-    const token = textOf(page, 'ContinuationToken')
+    if (childText(page, 'StartAfter') || childText(page, 'Marker')) throw wrong('does not start at the beginning')
+    const token = childText(page, 'ContinuationToken')
     if (token && token !== this.#token) throw wrong('is not the page that was asked for')
     if (childrenOf(page, 'Error').length > 0) throw wrong('has an error inside')
   }
 
   #entriesOf(page: XmlElement): string[] {
     // Some providers ignore the wish for an encoding, and some follow it without saying so.
-    const isEncoded = textOf(page, 'EncodingType') === 'url' || (textOf(page, 'Prefix') ?? '') !== this.prefix
+    const isEncoded = childText(page, 'EncodingType') === 'url' || (childText(page, 'Prefix') ?? '') !== this.prefix
     const below = (entry: XmlElement, element: string) => {
-      const text = textOf(entry, element)
+      const text = childText(entry, element)
       if (text === undefined) throw wrong(`has an entry without ${element}`)
       const key = isEncoded ? decoded(text) : text
       if (!key.startsWith(this.prefix)) throw wrong('has a key outside its prefix')
@@ -76,7 +76,7 @@ export class S3Listing {
       : folders.length === 0
     if (!isGrouped) throw wrong('is not grouped as it was asked for')
     if (new Set(keys).size < keys.length || keys.some((key) => this.#found.has(key))) throw wrong('repeats a key')
-    const [count, entries] = [textOf(page, 'KeyCount'), [...keys, ...folders]]
+    const [count, entries] = [childText(page, 'KeyCount'), [...keys, ...folders]]
     // Some providers do not count folders.
     if (count !== undefined && count !== String(entries.length) && count !== String(keys.length)) {
       throw wrong(`has ${entries.length} entries, which is not its KeyCount`)
@@ -89,7 +89,7 @@ export class S3Listing {
     const [truncated, ...more] = childrenOf(page, 'IsTruncated').map(({text}) => text)
     if ((truncated !== 'true' && truncated !== 'false') || more.length > 0)
       throw wrong('does not say whether it is whole')
-    const token = textOf(page, 'NextContinuationToken') || null
+    const token = childText(page, 'NextContinuationToken') || null
     if (token === null && truncated === 'true') throw wrong('is truncated and has no continuation token')
     if (token !== null && this.#tokens.has(token)) throw wrong('repeats a continuation token')
     if (token !== null && this.#tokens.size >= pagesMax) throw wrong(`has more than ${pagesMax} pages`)

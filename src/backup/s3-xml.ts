@@ -43,7 +43,7 @@ export function childrenOf({children}: XmlElement, name: string): XmlElement[] {
 }
 
 /** The text of the first child of this name. */
-export function textOf({children}: XmlElement, name: string): string | undefined {
+export function childText({children}: XmlElement, name: string): string | undefined {
   return children.find((child) => child.name === name)?.text
 }
 

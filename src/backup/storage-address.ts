@@ -14,7 +14,7 @@ export function isPlainPath({bucket, prefix}: Pick<S3Storage, 'bucket' | 'prefix
 }
 
 /** `https://HOST:PORT/BUCKET/PREFIX`, or the path of a directory. It has no credentials. */
-export function addressOf(storage: BackupStorage): string {
+export function storageAddress(storage: BackupStorage): string {
   if (storage.kind === 'directory') return resolve(storage.path)
   const {endpoint, isSecure, bucket, prefix} = storage
   return joined(`${isSecure ? 'https' : 'http'}://${endpoint}`, [bucket, prefix])
@@ -25,7 +25,7 @@ export function addressOf(storage: BackupStorage): string {
  * both, and one that is no address allows nothing.
  */
 export function isAllowed(storage: BackupStorage, allowed: readonly string[]): boolean {
-  const address = `${addressOf(storage)}/`
+  const address = `${storageAddress(storage)}/`
   const isBelow = (place: string) => address.startsWith(place.endsWith('/') ? place : `${place}/`)
   return allowed.length === 0 || allowed.flatMap(addressesIn).some(isBelow)
 }

@@ -5,7 +5,7 @@
 import {resolve} from 'node:path'
 import type {ObjectStore} from '../../backup/object-calls.js'
 import {openObjectStore} from '../../backup/object-store.js'
-import {addressOf, isPlainPath, parseEndpoint} from '../../backup/storage-address.js'
+import {isPlainPath, parseEndpoint, storageAddress} from '../../backup/storage-address.js'
 import type {BackupStorage} from '../../entity/backup.js'
 import {sentence} from '../../entity/sentence.js'
 import type {Env} from '../../env/env.js'
@@ -45,7 +45,7 @@ export async function namedStorage(
   variables: StorageVariables,
 ): Promise<NamedStorage> {
   const storage = await storageAt(place, words, env, variables)
-  return {body: storageBody(storage), address: addressOf(storage), store: openObjectStore(storage, env)}
+  return {body: storageBody(storage), address: storageAddress(storage), store: openObjectStore(storage, env)}
 }
 
 async function storageAt(

@@ -3,7 +3,7 @@
  * restore can have another source and another number of replicas, and the progress says why a task failed.
  */
 import {isAbsolute} from 'node:path'
-import {addressOf, isAllowed, isPlainPath, parseEndpoint} from '../../backup/storage-address.js'
+import {isAllowed, isPlainPath, parseEndpoint, storageAddress} from '../../backup/storage-address.js'
 import type {BackupStorage} from '../../entity/backup.js'
 import type {RequestContext} from '../../entity/request.js'
 import {allows, builtInRoles, rootRoleName} from '../../entity/role.js'
@@ -44,7 +44,7 @@ export function backupRoutes(master: Master): RouteSpec[] {
       await assertAllowed(master, storage, context, 'deletion')
       const deleted_count = await backups.remove({db, space: space_name, version: version_id}, storage, context)
       if (deleted_count === 0 && mustExist) {
-        throw paramError(`${addressOf(storage)} has no backup ${version_id} of db:[${db}] space:[${space_name}]`)
+        throw paramError(`${storageAddress(storage)} has no backup ${version_id} of db:[${db}] space:[${space_name}]`)
       }
       return {message: 'backup version deleted', db_name: db, space_name, version_id, deleted_count}
     }
@@ -103,7 +103,7 @@ async function assertAllowed(
   }
   if (!isAllowed(storage, options.config.global.backup_endpoints ?? [])) {
     throw paramError(
-      `the storage ${addressOf(storage)} is not allowed: name one of those in backup_endpoints in [global] of the masters' configuration, or add it there`,
+      `the storage ${storageAddress(storage)} is not allowed: name one of those in backup_endpoints in [global] of the masters' configuration, or add it there`,
     )
   }
 }
@@ -116,7 +116,7 @@ function denied(detail: string): HttpFault {
 /** A body that names no valid storage is refused before any is contacted. */
 function destinationIn(body: unknown): string | null {
   try {
-    return addressOf(storageIn(new JsonReader(body, 'BackupSpaceRequest')))
+    return storageAddress(storageIn(new JsonReader(body, 'BackupSpaceRequest')))
   } catch {
     return null
   }
