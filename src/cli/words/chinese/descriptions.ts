@@ -58,6 +58,8 @@ pwsh：在 $PROFILE 中加入 vearchctl completion pwsh | Out-String | Invoke-Ex
 
 --limit 100 只导入前 100 行，用于试验。
 
+编号相同的行以最后一行为准，之前的行计入 REPLACED。
+
 无法写入的行不影响其他行：会报告，并保存在 FILE.rejected.jsonl 中。有这样的行时退出码为 8。中断的导入可用 --resume 继续。`,
   'doctor:list': 'REPAIR yes：vearchctl repair 可以修复该检查发现的问题。',
   'doctor:mute': '对检查此集群的所有人有效，最长 30 天。doctor 仍会报告屏蔽了多少问题。',
@@ -119,7 +121,7 @@ pwsh：在 $PROFILE 中加入 vearchctl completion pwsh | Out-String | Invoke-Ex
     '类别：servers、failservers、dbs、spaces、space-configs、partitions、aliases、mutes、cordons、users、roles、routers、members、limits、locks、removals、replica-changes、duties、sequences。密码从不显示。',
   'meta:recover': '写回该记录最后一个有效值，来自 etcd 的历史，或本机上一条命令保留的副本。',
   'meta:undo':
-    '恢复该次更改中所有键的旧值；如果其中任何一个此后已被更改，则全部不恢复。如果此后的更改需要该次更改写入的内容，须加上 --force=later。不指定编号时撤销最后一次更改；再次运行则继续往前撤销。要重做某次更改，请按编号撤销对应的撤销操作。',
+    '恢复该次更改中所有键的旧值；如果其中任何一个此后已被更改，则全部不恢复。如果此后的更改需要该次更改写入的内容，须加上 --force=later。不指定编号时撤销最后一次更改；再次运行则继续往前撤销。master 或服务器所做的操作（例如删除空间）无法撤销，也绝不会被跳过。要重做某次更改，请按编号撤销对应的撤销操作。',
   'meta:validate':
     '只读取元数据：集群、旧的修订版本或快照的。未知的字段和键作为提示报告。使用 --schema v3.5 时，vearchctl 的 master 在该 Vearch 版本之外增加的字段也作为提示。退出码 0：没有问题，或仅有提示；10：有警告；11：有严重问题。要同时检查服务器和磁盘，请运行 vearchctl doctor。',
   'meta:watch':
@@ -195,7 +197,7 @@ pwsh：在 $PROFILE 中加入 vearchctl completion pwsh | Out-String | Invoke-Ex
     '用于唯一的服务器因磁盘损坏而丢失部分日志的分区。先显示丢失了哪些日志条目，再询问确认。所有其他写入都会保留。只有两个副本时，损坏的副本也可以这样恢复工作：另一个副本拥有全部数据。有三个或更多副本时会被拒绝，因为服务器会从主副本恢复其副本。需要 vearchctl 服务器；原版 Vearch 服务器不支持。',
   'partitions:transfer-leader':
     '不指定 --to 时选择主副本最少的服务器。用 --from 代替分区编号时，切换该服务器的所有主副本，或其中 --max 个。需要 vearchctl 的 master；原版 Vearch 的 master 不支持。',
-  'partitions:verify': `对已应用到同一条日志的副本，比较其文档数与最后一个文档编号。VERDICT partly：部分副本无法比较。副本不同时退出码为 11。
+  'partitions:verify': `对已应用到同一条日志的副本，比较其文档数与最后一个文档编号。VERDICT partly：部分副本无法比较。副本不同时退出码为 11，部分或全部副本无法比较时为 8。
 
 --deep 用校验和比较文档本身。期间可以继续写入；有变化的范围会重新比较。它会读取每个副本的全部文档，请设置较长的 --timeout。需要 vearchctl 服务器；原版 Vearch 服务器不支持。`,
   'plan:apply':

@@ -50,6 +50,8 @@ export const parameters: Readonly<Record<string, string>> = {
   'show only matching rows, for example: state != "ok" && 3 in replicas':
     '只显示符合条件的行，例如：state != "ok" && 3 in replicas',
   'maximum number of rows': '最多显示的行数',
+  "CSV and TSV: do not write or remove the ' that keeps a text such as =1+1 from being a formula":
+    "CSV 和 TSV：不添加也不去除用于防止 =1+1 之类文本成为公式的 '",
   'omit the header line': '不显示表头',
   'do not shorten texts to fit the terminal': '不因终端宽度而截断文本',
   'repeat the command: refresh the screen, or print each change as a JSON line':
