@@ -33,6 +33,8 @@ export default class DocumentsImport extends BaseCommand<typeof DocumentsImport>
 
 --limit 100 imports the first 100 rows, to try it.
 
+Of rows with the same id the last one wins, and the earlier ones count as REPLACED.
+
 A row that cannot be written does not stop the others: it is reported, and kept in FILE.rejected.jsonl. Exit code 8 if there are such rows. An import that was interrupted goes on with --resume.`
   static override examples = [
     '<%= config.bin %> documents import products.csv --into shop/products --create',

@@ -31,7 +31,7 @@ export const documentSentences: Readonly<Record<string, string>> = {
     '{1} 在中断之前的 {0} 行即使被后面的行替换，也计为已写入',
   '{} rows were replaced by a later row with the same id; if each row is a document of its own, name another column with --map id=COLUMN':
     '{0} 行被后面 id 相同的行替换；如果每行都是独立的文档，请用 --map id=COLUMN 指定另一列',
-  'the router answered for {} of {} documents': '路由器只答复了 {1} 个文档中的 {0} 个',
+  'the router answered for {} of {} documents': 'router 只答复了 {1} 个文档中的 {0} 个',
   'a list': '列表',
   'a quote is not closed, or stands inside a cell': '引号未闭合，或位于单元格中间',
   'a snapshot or an old revision has no documents': '快照或旧版本中没有文档',
