@@ -18,6 +18,7 @@ import {sentence} from '../entity/sentence.js'
 import type {Disk, DiskFile} from '../env/disk.js'
 import {CodedError} from '../errors/coded-error.js'
 import {openForReading} from './file-bytes.js'
+import {type RangeIndex, rangeIndexOf} from './pandas-index.js'
 import {damagedColumn} from './parquet-checksums.js'
 import {decimalColumns, withDecimals} from './parquet-decimals.js'
 import type {Row, RowSource} from './row-source.js'
@@ -42,7 +43,13 @@ export async function parquetRows(disk: Disk, path: string, bytes: RowSource['by
       throw damaged(path, cause)
     })
     const columns = parquetSchema(metadata).children.map(({element}) => element.name)
-    return {columns, pieces: pieces({path, buffer, metadata, columns, bytes}), close: () => file.close()}
+    const range = rangeIndexOf(metadata)
+    const index = range === null || columns.includes(range.name) ? null : range
+    return {
+      columns: index === null ? columns : [...columns, index.name],
+      pieces: pieces({path, buffer, metadata, columns, index, bytes}),
+      close: () => file.close(),
+    }
   } catch (thrown) {
     await file.close()
     throw thrown
@@ -54,10 +61,19 @@ interface Opened {
   readonly buffer: AsyncBuffer
   readonly metadata: FileMetaData
   readonly columns: readonly string[]
+  /** Becomes the last column. */
+  readonly index: RangeIndex | null
   readonly bytes: RowSource['bytes']
 }
 
-async function* pieces({path, buffer, metadata: stored, columns, bytes}: Opened): AsyncGenerator<readonly Row[]> {
+async function* pieces({
+  path,
+  buffer,
+  metadata: stored,
+  columns,
+  index,
+  bytes,
+}: Opened): AsyncGenerator<readonly Row[]> {
   const {metadata, scales} = decimalColumns(stored)
   const rowsOfFile = Number(metadata.num_rows)
   let groupStart = 0
@@ -85,7 +101,9 @@ async function* pieces({path, buffer, metadata: stored, columns, bytes}: Opened)
         throw damaged(path, cause)
       })
       bytes.read = Math.round(((bytes.total ?? 0) * rowEnd) / rowsOfFile)
-      yield found.map((cells, index) => rowOf(rowStart + index + 1, cells, scales))
+      yield found.map((cells, at) =>
+        rowOf(rowStart + at + 1, index === null ? cells : [...cells, index.valueAt(rowStart + at)], scales),
+      )
     }
     groupStart = groupEnd
   }

@@ -106,6 +106,30 @@ test.each(['npy', 'npy.gz', 'fvecs.gz'])('vectors can have a file of their own: 
   await expectSame(rest, ...flags)
 })
 
+test('texts are no formulas in a file or in -o csv, unless the guard is turned off', async () => {
+  for (const [flags, cell] of [
+    [[], "'=1+1"],
+    [['--no-formula-guard'], '=1+1'],
+  ] as const) {
+    const [file, chosen] = [path(`formula${flags.length}.csv`), ['--filter', 'i = -490', ...flags]]
+    await command('export', 'db/from', '--to', file, '--fields', 't,i', ...chosen)
+    const shown = await runCli([
+      'documents',
+      'query',
+      'db/from',
+      '--columns',
+      't,i',
+      '-o',
+      'csv',
+      ...chosen,
+      '--conf',
+      cluster.conf,
+    ])
+    for (const text of [await readFile(file, 'utf8'), `,${shown.stdout.split('\n')[1]}`])
+      expect(text).toContain(`,${cell},-490`)
+  }
+})
+
 test('fractions are refused for ivecs, and no file is left', async () => {
   const {body} = await command('export', 'db/from', '--to', path('whole.csv'), '--vectors', path('whole.ivecs'))
   expect(body.error?.message).toMatch(/ivecs takes whole numbers/)

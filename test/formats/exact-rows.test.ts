@@ -5,6 +5,8 @@ import fc from 'fast-check'
 import {parquetMetadata, type SchemaElement} from 'hyparquet'
 import {parquetWriteBuffer} from 'hyparquet-writer'
 import {describe, expect, test} from 'vitest'
+import {cellReader} from '../../src/admin/documents/cell-value.js'
+import {FieldType} from '../../src/entity/field.js'
 import {systemDisk} from '../../src/env/disk.js'
 import {systemRandom} from '../../src/env/random.js'
 import type {EncodedColumn, EncodedDocument} from '../../src/formats/encoder.js'
@@ -72,6 +74,23 @@ describe('Parquet', () => {
       const {cells} = await read('a.parquet', new Uint8Array(parquetWriteBuffer({schema, columnData})))
       expect(JSON.stringify(cells)).toBe(JSON.stringify([...texts.map((text) => [text, [text, text]]), [null, null]]))
     }
+  })
+
+  test.each([
+    [
+      'id',
+      107,
+      [
+        ['a', 101n],
+        ['b', 104n],
+      ],
+    ],
+    [null, 107, [['a'], ['b']]],
+    ['id', 200, [['a'], ['b']]],
+  ])('the index %s from 101 to %i, which pandas keeps as a note', async (name, stop, cells) => {
+    const value = JSON.stringify({index_columns: [{kind: 'range', name, start: 101, stop, step: 3}]})
+    const file = parquetWriteBuffer({columnData: [{name: 't', data: ['a', 'b']}], kvMetadata: [{key: 'pandas', value}]})
+    expect((await read('a.parquet', new Uint8Array(file))).cells).toEqual(cells)
   })
 
   test('an export has checksums, and a changed byte in any of its columns is found', async () => {
@@ -150,6 +169,30 @@ test.each(['False', 'True'])('a second array in an npy file with fortran_order %
   const one = Buffer.from(`\x93NUMPY\x01\x00${String.fromCharCode(header.length)}\x00${header}ab`, 'latin1')
   await expect(read('a.npy', Buffer.concat([one, one]))).rejects.toThrow(/has more data than the 1 vectors/)
 })
+
+test.each(['csv', 'tsv', 'json', 'jsonl', 'parquet'])(
+  '%s tells an empty list from one with an empty text',
+  async (format) => {
+    const lists = [[], [''], ['', ''], []]
+    const columns = [
+      {name: '_id', type: 'text'},
+      {name: 'tags', type: 'texts'},
+    ] as const
+    // A row group of Parquet may have no element at all.
+    const parts = [lists, [[]]].map((part) => part.map((tags) => ({_id: 'a', tags})))
+    const {cells} = await read(`a.${format}`, await written(`a.${format}`, columns, parts))
+    const field = {
+      name: 'tags',
+      type: FieldType.stringArray,
+      dimension: 0,
+      isIndexed: false,
+      hasTextIndex: false,
+      hasOwnIndex: false,
+    }
+    const json = cellReader(field, {decimal: '.', dates: null})
+    expect(cells.map(([, tags]) => json(tags))).toEqual(['[]', '[""]', '["",""]', '[]', '[]'])
+  },
+)
 
 describe('the formula guard', () => {
   const columns = [

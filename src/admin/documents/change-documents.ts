@@ -1,4 +1,4 @@
-/** Writes and deletes single documents through the routers. */
+/** Writes single documents through the routers. */
 import {isObject, ownField} from '../../entity/json.js'
 import {sentence, type Text} from '../../entity/sentence.js'
 import {CodedError} from '../../errors/coded-error.js'
@@ -8,7 +8,6 @@ import {objectsAmong} from '../loose-json.js'
 import type {MasterCalls} from '../session/master-calls.js'
 import {documentKey} from './document-key.js'
 import type {DocumentSchema} from './document-schema.js'
-import {idsAtOnce} from './read-documents.js'
 
 export interface WrittenDocument {
   readonly id: string
@@ -47,32 +46,4 @@ export async function upsertDocuments(
   const failed = rows.filter(({error}) => error !== null).length
   const warnings: Text[] = failed === 0 ? [] : [sentence`${failed} of ${rows.length} documents were not written`]
   return {rows, source: null, warnings}
-}
-
-/** One request deletes so many documents in each partition at most. */
-const deletedAtOnce = 5_000
-
-/** Returns how many documents were deleted. */
-export async function deleteByIds(calls: MasterCalls, {db, space}: SpaceName, ids: readonly string[]): Promise<number> {
-  let deleted = 0
-  for (let at = 0; at < ids.length; at += idsAtOnce) {
-    const body = {db_name: db, space_name: space, document_ids: ids.slice(at, at + idsAtOnce)}
-    deleted += totalIn((await calls.call('POST', '/document/delete', body)).data)
-  }
-  return deleted
-}
-
-/** Repeats the request until nothing matches any more. */
-export async function deleteByFilter(calls: MasterCalls, {db, space}: SpaceName, filters: unknown): Promise<number> {
-  let deleted = 0
-  for (;;) {
-    const body = {db_name: db, space_name: space, filters, limit: deletedAtOnce}
-    const total = totalIn((await calls.call('POST', '/document/delete', body)).data)
-    if (total === 0) return deleted
-    deleted += total
-  }
-}
-
-function totalIn(data: unknown): number {
-  return isObject(data) ? Number(data.total ?? 0) : 0
 }
