@@ -47,6 +47,8 @@ const config = (text: string): Change => {
   }
 }
 
+const withTls = 'signkey = "own"\n[tls]\ncert_file = "/c.pem"\nkey_file = "/k.pem"\nca_file = "/ca.pem"'
+
 const silentMember = {memberErrors: [{id: '77', errors: ['refused'], endpoint: '10.0.0.9:2370', isSilent: true}]}
 
 const rows: readonly Row[] = [
@@ -711,6 +713,13 @@ const rows: readonly Row[] = [
     nothing,
   ],
   ['the signkey from the manual', 'VC130', config('signkey = "secret"'), ['config global.signkey'], nothing],
+  [
+    'TLS that leaves HTTP plain',
+    'VC130',
+    config(withTls),
+    ['config tls.http'],
+    ['TLS with HTTPS', config(`${withTls}\nhttp = true`)],
+  ],
   [
     'disabled authentication',
     'VC130',

@@ -158,9 +158,11 @@ export const doctorChinese = {
   VC129: '{text}；{hint}',
   'VC130.title': '存在不安全配置',
   'VC130.explain':
-    'Vearch 自带的配置文件把 signkey 设为 "secret"，它也是 root 的密码，而且 master 允许任何服务器注册。请在第一次启动前设置自己的 signkey，并禁止从外部访问 master。',
+    'Vearch 自带的配置文件把 signkey 设为 "secret"，它也是 root 的密码，而且 master 允许任何服务器注册。请在第一次启动前设置自己的 signkey，并禁止从外部访问 master。HTTP 会携带密码和 signkey，[tls] 表只有在 http = true 时才加密 HTTP；请在所有节点的文件中设置它，并让客户端使用 https 地址。',
   VC130: '这是公开的默认密码，任何人都可以用它注册服务器',
   'VC130.skipAuth': '未启用认证：能访问 master 的人都可以注册服务器',
+  'VC130.plainHttp': '设置了 [tls]，但没有 http = true：密码和文档以明文发往 master 和 router',
+  'VC130.plainOpenHttp': '设置了 [tls]，但没有 http = true：文档以明文进出 router',
   'VC131.title': '近期没有备份元数据',
   'VC131.explain':
     '元数据很小，但没有它集群就无法工作。备份只需一秒。`vearchctl meta restore --simulate` 显示恢复备份会产生什么影响。',
