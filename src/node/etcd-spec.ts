@@ -124,15 +124,19 @@ export function etcdArguments(spec: EtcdSpec, {major, minor}: EtcdVersion): stri
     'auto-compaction-retention': compactionRetention,
     'max-request-bytes': String(requestBytesMax),
     'quota-backend-bytes': String(backendBytesMax),
+    cors: urlOf(spec.host, spec.clientPort),
     logger: 'zap',
     'log-level': 'warn',
     'log-outputs': 'stderr',
   }
   // This is the default from 3.5 on. A member that was cut off then does not depose the leader when it returns.
   const preVote = major === 3 && minor === 4 ? ['--pre-vote'] : []
+  // Any web page can post to the JSON gateway, whatever --cors says. Nodes and etcdctl use gRPC.
+  const closedToPages = spec.user === undefined ? ['--enable-grpc-gateway=false'] : []
   return [
     ...Object.entries(flags).flatMap(([flag, value]) => [`--${flag}`, value]),
     ...preVote,
+    ...closedToPages,
     ...(spec.extraArguments ?? []),
   ]
 }

@@ -112,6 +112,13 @@ describe('the command line of etcd', () => {
     expect(etcdArguments(m2, {major, minor}).includes('--pre-vote')).toBe(told)
   })
 
+  test('web pages get neither CORS nor the JSON gateway, which stays only behind a login', () => {
+    const closed = '--enable-grpc-gateway=false'
+    expect(flag(args, 'cors')).toBe('http://127.0.0.1:2371')
+    expect(args).toContain(closed)
+    expect(etcdArguments({...m2, user: 'u', password: 'p'}, {major: 3, minor: 4})).not.toContain(closed)
+  })
+
   test('an IPv6 address is in brackets', () => {
     const args = etcdArguments({...m2, host: '::1', bindHost: '::1'}, {major: 3, minor: 4})
     expect(flag(args, 'listen-client-urls')).toBe('http://[::1]:2371')
