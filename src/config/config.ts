@@ -29,6 +29,8 @@ export interface GlobalConfig {
   /** Empty for none. */
   readonly second_signkey: string
   readonly skip_auth: boolean
+  /** Vearch has no such key. */
+  readonly allow_hosts: readonly string[]
   readonly self_manage_etcd: boolean
   readonly support_etcd_auth: boolean
   readonly auto_recover_ps: boolean

@@ -78,6 +78,13 @@ const globalRows: Rows<GlobalConfig> = {
     fallback: false,
     note: 'true: masters and routers accept all requests without a password, so anyone who can connect has full access',
   }),
+  allow_hosts: patternsKey(
+    {
+      fallback: [],
+      note: 'with skip_auth = true, further DNS names under which clients may reach the HTTP ports; *.example.com allows a domain, and * every name',
+    },
+    {pattern: /^(\*|(\*\.)?[\w.-]+(:\d{1,5})?)$/, expects: 'a list of host names, without http://'},
+  ),
   self_manage_etcd: flagKey({
     fallback: false,
     note: 'true: the metadata is in the external etcd that is set in [etcd], and masters do not start their own',
@@ -194,8 +201,7 @@ const routerRows: Rows<RouterConfig> = {
   ),
   allow_origins: textsKey({
     fallback: [],
-    note: 'origins whose web pages may call the router from a browser (CORS); * allows every origin',
-    usedBy: ['router'],
+    note: 'origins whose web pages may call the HTTP ports of all roles from a browser (CORS), such as http://localhost:3000; * allows every origin',
   }),
   ui: flagKey({
     fallback: true,

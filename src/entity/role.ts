@@ -64,8 +64,15 @@ export function isPrivilege(name: string): name is Privilege {
 /** Whether the role's privilege for the resource covers the needed one. `root` covers everything. */
 export function allows(role: Role, resource: Resource, needed: 'ReadOnly' | 'WriteOnly'): boolean {
   if (role.name === rootRoleName) return true
-  const held = role.privileges[resource]
+  const held = role.privileges?.[resource]
   return held === needed || held === 'WriteRead'
+}
+
+/** The resources for which `role` allows something that `other` does not. */
+export function excessOver(role: Role, other: Role): Resource[] {
+  return resources.filter((resource) =>
+    (['ReadOnly', 'WriteOnly'] as const).some((use) => allows(role, resource, use) && !allows(other, resource, use)),
+  )
 }
 
 /** The privilege of a role after a grant. Reading and writing together are `WriteRead`. */

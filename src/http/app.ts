@@ -8,10 +8,11 @@
  *   handler's signal is aborted, and a late result is dropped.
  * - A request's state belongs to that request alone, and a handler that throws affects no other request.
  * - Authentication comes before the body, so a client without credentials cannot make this process hold one in memory.
+ *   The body of a request for an unknown path is never read.
  * - The body is read as JSON whatever its content type is, and its 64-bit integers are preserved.
  *
- * Reading order: this file (the server), `route.ts` (one request), `deadline.ts`, `envelope.ts`, `auth.ts`,
- * `privilege.ts`, then `routes/` (what is served).
+ * Reading order: this file (the server), `route.ts` (one request), `deadline.ts`, `envelope.ts`, `site-guard.ts`,
+ * `auth.ts`, `privilege.ts`, `body-memory.ts`, then `routes/` (what is served).
  */
 
 import {Buffer} from 'node:buffer'
@@ -23,16 +24,15 @@ import type {Clock} from '../env/clock.js'
 import type {Log} from '../env/log.js'
 import type {TlsListenOptions} from '../env/net/network.js'
 import type {Random} from '../env/random.js'
-import {threadShare} from '../env/thread-share.js'
 import {CodedError} from '../errors/coded-error.js'
 import {errorCodes} from '../errors/codes.js'
 import type {RequestLog} from '../requests/request-log.js'
 import type {Authenticator} from './auth.js'
 import {bodyMemory} from './body-memory.js'
-import {allowOrigins} from './cors.js'
 import {faultBody, HttpFault} from './envelope.js'
 import {readBody} from './read-body.js'
-import {answerEarly, isArriving} from './unread-body.js'
+import {SiteGuard, type Sites} from './site-guard.js'
+import {sendRefusal} from './unread-body.js'
 
 export interface AppOptions {
   readonly log: Log
@@ -43,8 +43,8 @@ export interface AppOptions {
   readonly bodyBytesMax?: number
   /** The time limit of a request that names none. */
   readonly timeoutMs?: number
-  /** The origins from which browser pages may call; none if empty. */
-  readonly allowOrigins?: readonly string[]
+  /** The origins and host names that are accepted. Without it, they are not checked. */
+  readonly sites?: Sites | undefined
   /** Serves HTTPS instead of HTTP. */
   readonly tls?: TlsListenOptions | undefined
   /** Keeps the requests of those routes that are `recorded`. */
@@ -82,6 +82,8 @@ export interface App {
 /** What a client that is refused for lack of room has to wait. */
 const retryAfterSeconds = 1
 const busyStatuses = [429, 503]
+const jsonType = 'application/json; charset=utf-8'
+const notFound = {status: 404, type: 'text/plain', body: '404 page not found'}
 /** A client that takes longer to send its request is disconnected. */
 const receiveTimeoutMs = 300_000
 const pathParameterLengthMax = 4_096
@@ -117,18 +119,20 @@ export function createApp(options: AppOptions): App {
       bytesMax: Math.min(ofRoute, bodyBytesMax),
       weight,
       memory: bodyMemory,
-      thread: threadShare(options.clock),
+      clock: options.clock,
     })
   })
+  const guard = options.sites === undefined ? null : new SiteGuard(options.sites, tls !== undefined)
   http.addHook('onRequest', async (request, reply) => {
     reply.header('X-Request-Id', request.id)
+    const verdict = guard?.check(request, reply) ?? null
+    if (verdict !== null) return verdict === 'preflight' ? reply.send() : sendFault(options, request, reply, verdict)
+    if (request.is404) return sendRefusal(options.clock, request, reply, notFound)
     bodyMemory.follow(request.raw, reply.raw)
     // The body is parsed as JSON in any case, so an unusual content type must not make Fastify refuse it.
     delete request.raw.headers['content-type']
     return redirectTrailingSlash(request, reply)
   })
-  if (options.allowOrigins !== undefined && options.allowOrigins.length > 0) allowOrigins(http, options.allowOrigins)
-  http.setNotFoundHandler((_request, reply) => reply.status(404).type('text/plain').send('404 page not found'))
   http.setErrorHandler((error, request, reply) => {
     const fault = transportFault(error)
     if (fault.status === 500) options.log.error('http.transport.failed', {path: request.url, error: fault.message})
@@ -169,16 +173,15 @@ export function sendFault(
   request: FastifyRequest,
   reply: FastifyReply,
   fault: HttpFault,
+  status = fault.status,
 ): FastifyReply {
-  const {status} = fault
-  const body = faultBody(request.id, fault)
   reply.header('X-Request-Id', request.id)
-  if (busyStatuses.includes(status)) reply.header('Retry-After', retryAfterSeconds)
-  return isArriving(request) ? answerEarly(request, reply, clock, {status, body}) : sendJson(reply, status, body)
+  if (busyStatuses.includes(fault.status)) reply.header('Retry-After', retryAfterSeconds)
+  return sendRefusal(clock, request, reply, {status, type: jsonType, body: faultBody(request.id, fault)})
 }
 
 export function sendJson(reply: FastifyReply, status: number, body: string): FastifyReply {
-  return reply.status(status).type('application/json; charset=utf-8').send(body)
+  return reply.status(status).type(jsonType).send(body)
 }
 
 /** The client's own id or, as in Vearch, ten characters of the base64 of a UUID. */
@@ -190,7 +193,7 @@ function requestId(clientId: string | string[] | undefined, random: Random): str
 
 function redirectTrailingSlash(request: FastifyRequest, reply: FastifyReply): FastifyReply | undefined {
   const [path = '', query] = request.url.split(/\?(.*)/s, 2)
-  if (request.is404 || path.length < 2 || !path.endsWith('/')) return undefined
+  if (path.length < 2 || !path.endsWith('/')) return undefined
   const target = path.replace(/\/+$/, '').replace(/^\/+/, '/')
   return reply.redirect(query === undefined ? target : `${target}?${query}`, request.method === 'GET' ? 301 : 307)
 }

@@ -5,21 +5,22 @@
  * The texts and the order of the checks are Vearch's (`docs/vearch.md`), with three differences. The value of a
  * privilege counts, not only its presence. Passwords are hashed, and plain text that Vearch stored is still accepted.
  * The cluster's own processes authenticate with the signkey, whatever root's password is.
+ *
+ * `password-checks.ts` bounds what wrong passwords cost, and `FailedLogins` logs them and delays their answers.
  */
 import {Buffer} from 'node:buffer'
-import {createHmac} from 'node:crypto'
 import type {GlobalConfig} from '../config/config.js'
 import {allows, builtInRoles} from '../entity/role.js'
-import type {Random} from '../env/random.js'
+import type {User} from '../entity/user.js'
+import type {Env} from '../env/env.js'
+import {FailedLogins} from '../env/failed-logins.js'
 import {CodedError} from '../errors/coded-error.js'
 import {errorCodes} from '../errors/codes.js'
 import {equalInConstantTime, type PasswordHasher} from '../master/password.js'
 import type {Accounts} from './accounts.js'
 import {HttpFault} from './envelope.js'
+import {PasswordChecks} from './password-checks.js'
 import {type Needed, privilegeNeeded, resourceOf} from './privilege.js'
-
-/** The most verified passwords that are remembered. They save the expensive hash for repeated requests. */
-const verifiedMax = 4_096
 
 export interface RouteNeeds {
   readonly method: string
@@ -32,6 +33,11 @@ export interface Credentials {
   readonly password: string
 }
 
+/** The connection of a request. */
+export interface ClientSocket {
+  readonly remoteAddress?: string | undefined
+}
+
 interface Proof {
   readonly header: string | undefined
   readonly credentials: Credentials
@@ -42,33 +48,37 @@ interface Proof {
 export class Authenticator {
   /** What the last request of each open connection has proved. Most clients send the same header again. */
   readonly #proofs = new WeakMap<object, Proof>()
-  /** Keyed digests of (user, stored password, password). A digest stops matching when the user's record changes. */
-  readonly #verified = new Set<string>()
-  readonly #digestKey: Uint8Array
+  readonly #checks: PasswordChecks
+  readonly #failures: FailedLogins
 
   constructor(
     private readonly accounts: Accounts,
-    private readonly hasher: PasswordHasher,
+    hasher: Pick<PasswordHasher, 'verify' | 'recall'>,
     private readonly signkeys: Pick<GlobalConfig, 'signkey' | 'second_signkey'>,
-    random: Random,
+    env: Pick<Env, 'clock' | 'log' | 'random'>,
   ) {
-    this.#digestKey = random.bytes(32)
+    this.#checks = new PasswordChecks(hasher, env.clock, env.random)
+    this.#failures = new FailedLogins(env)
+  }
+
+  /** Returns the user that the header authenticates. Otherwise throws a 401. */
+  async requireUser(header: string | undefined, connection: ClientSocket): Promise<User> {
+    const last = this.#proofs.get(connection)
+    const known = last !== undefined && last.header === header ? last : null
+    const credentials = known?.credentials ?? parseBasic(header)
+    const found = await this.accounts.user(credentials.user)
+    if (found !== null && known !== null && known.stored === found.password) return found
+    const user = found === null ? null : await this.#verified(found, credentials, connection)
+    if (user === null) throw await this.#refusal(credentials, found !== null, connection)
+    this.#proofs.set(connection, {header, credentials, stored: user.password})
+    return user
   }
 
   /**
    * Returns the name of the user if the header authenticates it and its role allows the route. Otherwise throws a 401.
    */
-  async requirePrivilege(header: string | undefined, route: RouteNeeds, connection: object): Promise<string> {
-    const last = this.#proofs.get(connection)
-    const known = last !== undefined && last.header === header ? last : null
-    const credentials = known?.credentials ?? parseBasic(header)
-    const user = await this.accounts.user(credentials.user)
-    if (user === null) throw unauthorized(`auth header user ${credentials.user} is invalid`)
-    const {password: stored} = user
-    if (known === null || known.stored !== stored) {
-      if (!(await this.#verify(credentials, stored))) throw unauthorized(this.#whyInvalid(credentials))
-      this.#proofs.set(connection, {header, credentials, stored})
-    }
+  async requirePrivilege(header: string | undefined, route: RouteNeeds, connection: ClientSocket): Promise<string> {
+    const user = await this.requireUser(header, connection)
     const roleName = user.role_name ?? ''
     const role = builtInRoles.get(roleName) ?? (await this.accounts.role(roleName))
     if (role === null) throw new HttpFault(401, errorCodes.ROLE_NOT_EXIST.code, `role_not_exist:${roleName}`)
@@ -80,35 +90,52 @@ export class Authenticator {
   }
 
   /** For calls of the cluster's own processes: `root` with the signkey. Throws a 401. */
-  requireSignkey(header: string | undefined): void {
-    const {user, password} = parseBasic(header)
-    if (user !== 'root') throw unauthorized(`auth header user ${user} is invalid`)
-    if (!this.#isSignkey(password)) throw unauthorized('auth header password is invalid')
+  async requireSignkey(header: string | undefined, connection: ClientSocket): Promise<void> {
+    const credentials = parseBasic(header)
+    if (!this.#isSignkey(credentials)) throw await this.#refusal(credentials, credentials.user === 'root', connection)
   }
 
-  #isSignkey(password: string): boolean {
+  #isSignkey({user, password}: Credentials): boolean {
+    if (user !== 'root') return false
     const {signkey, second_signkey: second} = this.signkeys
     return equalInConstantTime(password, signkey) || (second !== '' && equalInConstantTime(password, second))
   }
 
-  /** Who sends the signkey may know why it is not enough. */
-  #whyInvalid({user, password}: Credentials): string {
-    const reason = 'auth header password is invalid'
-    if (user !== 'root' || !this.#isSignkey(password)) return reason
-    return `${reason}: it is the signkey, but root has the one of the first start, or a password that was set since`
+  /** Null if the password is wrong. It may be one that was set a moment ago, and that a router does not know yet. */
+  async #verified(user: User, credentials: Credentials, connection: ClientSocket): Promise<User | null> {
+    if (await this.#isRight(user, credentials, connection)) return user
+    const latest = (await this.accounts.latestUser?.(credentials.user)) ?? null
+    if (latest === null || latest.password === user.password) return null
+    return (await this.#isRight(latest, credentials, connection)) ? latest : null
   }
 
-  async #verify({user, password}: Credentials, stored: string | undefined): Promise<boolean> {
+  async #isRight({password: stored}: User, credentials: Credentials, connection: ClientSocket): Promise<boolean> {
     if (stored === undefined || stored === '') return false
-    const digest = createHmac('sha256', this.#digestKey)
-      .update(JSON.stringify([user, stored, password]))
-      .digest('base64')
-    if (this.#verified.has(digest)) return true
-    if (!(await this.hasher.verify(password, stored))) return false
-    if (this.#verified.size >= verifiedMax) this.#verified.clear()
-    this.#verified.add(digest)
-    return true
+    const isLikely = this.#isSignkey(credentials)
+    return this.#checks.isRight({stored, client: clientAddress(connection), isLikely, ...credentials})
   }
+
+  /** Resolves when the client may have its answer. */
+  async #refusal(credentials: Credentials, isUser: boolean, connection: ClientSocket): Promise<HttpFault> {
+    const {user, password} = credentials
+    await this.#failures.add({
+      client: clientAddress(connection),
+      user: isUser ? user : null,
+      guess: `${user}:${password}`,
+    })
+    if (!isUser) return unauthorized(`auth header user ${user} is invalid`)
+    const reason = 'auth header password is invalid'
+    if (!this.#isSignkey(credentials)) return unauthorized(reason)
+    // Who sends the signkey may know why it is not enough.
+    return unauthorized(
+      `${reason}: it is the signkey, but root has the one of the first start, or a password that was set since`,
+    )
+  }
+}
+
+/** An IPv4 client gets the same address on a dual-stack socket as on a plain one. */
+export function clientAddress({remoteAddress = ''}: ClientSocket): string {
+  return remoteAddress.replace(/^::ffff:(?=\d+\.)/i, '')
 }
 
 /** The user that the header names, whether or not the password is right; null if there is none. */

@@ -1,8 +1,9 @@
 import {Buffer} from 'node:buffer'
 import type {IncomingMessage} from 'node:http'
-import type {ThreadShare} from '../env/thread-share.js'
+import type {Clock} from '../env/clock.js'
+import {threadShare} from '../env/thread-share.js'
 import {errorCodes} from '../errors/codes.js'
-import type {BodyMemory} from './body-memory.js'
+import type {ArrivingBody, BodyMemory} from './body-memory.js'
 import {HttpFault} from './envelope.js'
 
 export interface BodyBounds {
@@ -10,50 +11,67 @@ export interface BodyBounds {
   /** How many bytes of memory one byte of the body takes until its request is answered. */
   readonly weight: number
   readonly memory: BodyMemory
-  readonly thread: ThreadShare
+  readonly clock: Clock
 }
 
 /** While small requests come, a body waits for its turn after this many bytes. */
 const turnBytes = 512 * 1024
+/**
+ * An announced length is allocated when it is at most this many times what has arrived. To copy a large body near its
+ * end would hold up everybody else, and the system provides the pages only when they are written.
+ */
+const announcedFactorMax = 32
+const nothing = Buffer.alloc(0)
 
-/** Reads a body whose memory is reserved first. Throws a fault with status 400, 413 or 503. */
+/** Reads a body, and reserves its memory as it arrives. Throws a fault with status 400, 413 or 503. */
 export async function readBody(
   request: IncomingMessage,
-  {bytesMax, weight, memory, thread}: BodyBounds,
+  {bytesMax, weight, memory, clock}: BodyBounds,
 ): Promise<Buffer> {
   const tooLarge = () =>
     new HttpFault(413, errorCodes.PARAM_ERROR.code, `param_error:request body is larger than ${bytesMax} bytes`)
   const {'content-length': header} = request.headers
   const announced = header === undefined ? null : Number(header)
   if (announced !== null && announced > bytesMax) throw tooLarge()
-  memory.reserve(request, (announced ?? 0) * weight)
-  const chunks: Buffer[] = []
-  // To join the chunks of a large body at its end would hold up everybody else.
-  const whole = announced !== null && announced > turnBytes ? Buffer.allocUnsafe(announced) : null
+  const thread = threadShare(clock)
+  let bytes = nothing
   let received = 0
+  const append = (chunk: Buffer) => {
+    const needed = received + chunk.length
+    if (needed > bytes.length) {
+      const isCredible = announced !== null && announced <= needed * announcedFactorMax
+      const larger = Buffer.allocUnsafe(isCredible ? announced : Math.min(2 * needed, bytesMax))
+      if (received > 0) bytes.copy(larger, 0, 0, received)
+      bytes = larger
+    }
+    received += chunk.copy(bytes, received)
+  }
   return new Promise((resolve, reject) => {
-    const fail = (fault: HttpFault) => {
+    const refuse = (fault: HttpFault) => {
       request.removeAllListeners('data')
-      chunks.length = 0
+      bytes = nothing
+      memory.release(request)
       reject(fault)
     }
+    const body: ArrivingBody = {weight, announced, refuse}
     request.on('data', (chunk: Buffer) => {
-      received += chunk.length
       try {
-        if (received > bytesMax) throw tooLarge()
-        if (announced === null) memory.reserve(request, chunk.length * weight)
+        if (received + chunk.length > bytesMax) throw tooLarge()
+        memory.reserve(request, body, chunk.length, clock.nowMs())
+        append(chunk)
       } catch (thrown) {
-        return fail(thrown as HttpFault)
+        return refuse(thrown as HttpFault)
       }
-      if (whole === null) chunks.push(chunk)
-      else chunk.copy(whole, received - chunk.length)
       if (received % turnBytes >= chunk.length || !thread.hasSmallRequests) return
       request.pause()
       void thread.step().then(() => request.resume())
     })
-    request.once('end', () => resolve(whole?.subarray(0, received) ?? Buffer.concat(chunks, received)))
+    request.once('end', () => {
+      memory.complete(request)
+      resolve(received === bytes.length ? bytes : bytes.subarray(0, received))
+    })
     request.once('error', ({message}) =>
-      fail(new HttpFault(400, errorCodes.PARAM_ERROR.code, `param_error:${message}`)),
+      refuse(new HttpFault(400, errorCodes.PARAM_ERROR.code, `param_error:${message}`)),
     )
   })
 }

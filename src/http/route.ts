@@ -9,7 +9,7 @@ import {threadShare} from '../env/thread-share.js'
 import {CodedError} from '../errors/coded-error.js'
 import type {RequestStart, RunningRequest} from '../requests/running-request.js'
 import {type App, sendFault, sendJson} from './app.js'
-import {claimedUser} from './auth.js'
+import {claimedUser, clientAddress} from './auth.js'
 import {Deadline, parseTimeout} from './deadline.js'
 import {bindFault, type ErrorStatus, faultOf, HttpFault, successBody} from './envelope.js'
 import {HttpContext} from './http-context.js'
@@ -150,7 +150,7 @@ async function begin(app: App, spec: RouteSpec, request: FastifyRequest, reply: 
     app.options.clock,
     parseTimeout(firstValues(request.query).timeout, app.options.timeoutMs),
   )
-  const remoteAddress = plainAddress(request.socket.remoteAddress ?? '')
+  const remoteAddress = clientAddress(request.socket)
   let isReceiving = false
   const subject: ChangeSubject = {name: null}
   const running: RunningRequest | null = record(
@@ -221,7 +221,7 @@ async function authenticate(
   const {authenticator} = app.options
   if (authenticator === null || spec.auth === 'none') return null
   if (spec.auth === 'internal') {
-    authenticator.requireSignkey(header)
+    await authenticator.requireSignkey(header, socket)
     return null
   }
   return authenticator.requirePrivilege(header, spec, socket)
@@ -330,9 +330,4 @@ function refuse(
 function firstValues(query: unknown): Record<string, string | undefined> {
   const entries = Object.entries(query as Record<string, string | string[]>)
   return Object.fromEntries(entries.map(([key, value]) => [key, Array.isArray(value) ? value[0] : value]))
-}
-
-/** An IPv4 client gets the same address on a dual-stack socket as on a plain one. */
-function plainAddress(address: string): string {
-  return address.replace(/^::ffff:(?=\d+\.)/i, '')
 }

@@ -6,7 +6,7 @@
  * queue are refused.
  */
 import {Buffer} from 'node:buffer'
-import {createHash, scrypt, timingSafeEqual} from 'node:crypto'
+import {createHash, createHmac, scrypt, timingSafeEqual} from 'node:crypto'
 import type {Random} from '../env/random.js'
 import {CodedError} from '../errors/coded-error.js'
 
@@ -24,6 +24,10 @@ const memoryBytesMax = 64 * 1024 * 1024
 const passMax = 16
 const concurrentMax = 2
 const waitingMax = 256
+const recalledMax = 4_096
+
+/** For the hashes that any role of this process has made or verified, a fast digest of the password. In memory only. */
+const recalled = new Map<string, Buffer>()
 
 export class PasswordHasher {
   #running = 0
@@ -34,13 +38,25 @@ export class PasswordHasher {
   async hash(password: string): Promise<string> {
     const salt = Buffer.from(this.random.bytes(saltBytes))
     const hash = await this.#derive(password, salt, cost, hashBytes)
-    return ['scrypt', cost.N, cost.r, cost.p, salt.toString('base64'), hash.toString('base64')].join('$')
+    const stored = ['scrypt', cost.N, cost.r, cost.p, salt.toString('base64'), hash.toString('base64')].join('$')
+    remember(password, stored)
+    return stored
   }
 
   async verify(password: string, stored: string): Promise<boolean> {
     const parsed = parseHash(stored)
     if (parsed === null) return equalInConstantTime(password, stored)
-    return timingSafeEqual(await this.#derive(password, parsed.salt, parsed.cost, parsed.hash.length), parsed.hash)
+    const hash = await this.#derive(password, parsed.salt, parsed.cost, parsed.hash.length)
+    const isRight = timingSafeEqual(hash, parsed.hash)
+    if (isRight) remember(password, stored)
+    return isRight
+  }
+
+  /** The result of `verify` if it takes no hash, because this process has seen the right password; otherwise null. */
+  recall(password: string, stored: string): boolean | null {
+    const right = recalled.get(stored)
+    if (right !== undefined) return timingSafeEqual(right, fastDigest(password, stored))
+    return parseHash(stored) === null ? equalInConstantTime(password, stored) : null
   }
 
   async #derive(password: string, salt: Buffer, {N, r, p}: Cost, bytes: number): Promise<Buffer> {
@@ -68,6 +84,15 @@ export class PasswordHasher {
     }
     return new Promise((resolve) => this.#waiting.push(resolve))
   }
+}
+
+function remember(password: string, stored: string): void {
+  if (recalled.size >= recalledMax) recalled.delete(recalled.keys().next().value ?? '')
+  recalled.set(stored, fastDigest(password, stored))
+}
+
+function fastDigest(password: string, stored: string): Buffer {
+  return createHmac('sha256', stored).update(password).digest()
 }
 
 interface ParsedHash {

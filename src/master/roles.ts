@@ -13,6 +13,7 @@ import {CodedError, paramError} from '../errors/coded-error.js'
 import {putRecord} from '../meta/repository.js'
 import {amend, asRead} from './amend.js'
 import type {Call, Dependencies} from './dependencies.js'
+import {deleteWithinOwn, findRole, type Requester, requireWithinOwn} from './grantor.js'
 
 export interface RoleChange {
   readonly name: string
@@ -24,16 +25,19 @@ export interface RoleChange {
   readonly privileges: Readonly<Record<string, string>>
 }
 
+/** Nobody can create, change or delete a role that is stronger than their own, or make one stronger than that. */
 export class Roles {
   constructor(private readonly dependencies: Dependencies) {}
 
   async create(
     role: {readonly name: string; readonly privileges: Readonly<Record<string, string>>},
+    requester: Requester,
     call: Call,
   ): Promise<Role> {
     const {repository} = this.dependencies
     refuseReserved(role.name)
     const created: Role = {name: role.name, privileges: checked(role.privileges)}
+    await this.#requireNoStronger(created, 'create', requester, call)
     const key = repository.keys.role(role.name)
     return amend(
       repository.store,
@@ -46,7 +50,7 @@ export class Roles {
     )
   }
 
-  async change({name, operator, privileges}: RoleChange, call: Call): Promise<Role> {
+  async change({name, operator, privileges}: RoleChange, requester: Requester, call: Call): Promise<Role> {
     const {repository} = this.dependencies
     refuseReserved(name)
     const changes = checked(privileges)
@@ -59,6 +63,7 @@ export class Roles {
         const stored = await repository.role(name, call)
         if (stored === null) throw new CodedError('ROLE_NOT_EXIST', `role:[${name}]`)
         const role = {name, privileges: changed(stored.value.privileges ?? {}, operator, changes)}
+        await this.#requireNoStronger(operator === 'Grant' ? role : stored.value, 'change', requester, call)
         return {transaction: {compare: asRead(key, stored), then: [putRecord(key, role)]}, result: role}
       },
       call,
@@ -67,8 +72,8 @@ export class Roles {
 
   /** Finds a built-in or a custom role. */
   async get(name: string, call: Call): Promise<Role> {
-    const role = builtInRoles.get(name) ?? (await this.dependencies.repository.role(name, call))?.value
-    if (role === undefined) throw new CodedError('ROLE_NOT_EXIST', `role:[${name}]`)
+    const role = await findRole(this.dependencies, name, call)
+    if (role === null) throw new CodedError('ROLE_NOT_EXIST', `role:[${name}]`)
     return role
   }
 
@@ -78,13 +83,19 @@ export class Roles {
   }
 
   /** Deleting a built-in role has no effect and is no error, as in Vearch. */
-  async delete(name: string, call: Call): Promise<void> {
+  async delete(name: string, requester: Requester, call: Call): Promise<void> {
     if (builtInRoles.has(name)) return
     const {repository} = this.dependencies
-    const key = repository.keys.role(name)
-    const {results} = await repository.store.transact({then: [{type: 'delete', key}]}, call)
-    const [result] = results
-    if (result?.type === 'delete' && result.deleted === 0) throw new CodedError('ROLE_NOT_EXIST', `role:[${name}]`)
+    const isDeleted = await deleteWithinOwn(this.dependencies, requester, call, {
+      key: repository.keys.role(name),
+      read: () => repository.role(name, call),
+      check: (role) => this.#requireNoStronger(role, 'delete', requester, call),
+    })
+    if (!isDeleted) throw new CodedError('ROLE_NOT_EXIST', `role:[${name}]`)
+  }
+
+  #requireNoStronger(role: Role, verb: string, requester: Requester, call: Call): Promise<void> {
+    return requireWithinOwn(this.dependencies, {requester, action: `${verb} role:[${role.name}]`, role}, call)
   }
 }
 

@@ -1,4 +1,7 @@
-/** User accounts. Passwords are hashed before they are stored, and are never returned. */
+/**
+ * User accounts. Passwords are hashed before they are stored, and are never returned. Nobody can give a role that is
+ * stronger than their own, or change or delete a user who has one.
+ */
 import {nameFault} from '../entity/names.js'
 import {builtInRoles, type Role, rootRoleName} from '../entity/role.js'
 import type {User} from '../entity/user.js'
@@ -6,6 +9,7 @@ import {CodedError, paramError} from '../errors/coded-error.js'
 import {putRecord, type Stored} from '../meta/repository.js'
 import {type Amendment, amend, asRead} from './amend.js'
 import type {Call, Dependencies} from './dependencies.js'
+import {deleteWithinOwn, findRole, type Requester, requireWithinOwn} from './grantor.js'
 import type {PasswordHasher} from './password.js'
 
 export const rootUserName = 'root'
@@ -21,9 +25,6 @@ export interface UserChange {
   readonly old_password?: string
   readonly role_name?: string
 }
-
-/** The authenticated user of the request, or null if authentication is off and every client is root. */
-type Requester = string | null
 
 export class Users {
   constructor(
@@ -47,7 +48,11 @@ export class Users {
     return root !== null && this.hasher.verify(password, root.value.password ?? '')
   }
 
-  async create({name, password, role_name: roleName}: UserChange, call: Call): Promise<{name: string}> {
+  async create(
+    {name, password, role_name: roleName}: UserChange,
+    requester: Requester,
+    call: Call,
+  ): Promise<{name: string}> {
     const {repository} = this.dependencies
     const fault = nameFault('user', name)
     if (fault !== null) throw paramError(fault)
@@ -55,7 +60,7 @@ export class Users {
     if (roleName === undefined || roleName === '') throw paramError('role name is empty')
     if (isRoot(roleName)) throw paramError(`role name can't be ${rootRoleName}`)
     if (password === undefined || password === '') throw paramError('user password is empty')
-    await this.#requireRole(roleName, call)
+    await this.#requireGrantable(roleName, requester, call)
     const user: User = {name, password: await this.hasher.hash(password), role_name: roleName}
     const key = repository.keys.user(name)
     return amend(
@@ -75,17 +80,16 @@ export class Users {
     const {name, role_name: roleName} = change
     if (roleName !== undefined && roleName !== '') {
       if (change.password || change.old_password) throw paramError("don't update role or password at the same time")
-      await this.#requireRole(roleName, call)
-      if (isRoot(roleName) && !(await this.#isRootRole(requester, call))) {
-        throw new CodedError('AUTHENTICATION_FAILED', `only a user with role ${rootRoleName} can grant it`)
-      }
+      await this.#requireGrantable(roleName, requester, call)
     }
     return amend(
       repository.store,
       async () => {
         const stored = await repository.user(name, call)
         if (stored === null) throw new CodedError('USER_NOT_EXIST', `user:[${name}]`)
-        return roleName ? this.#withRole(stored, roleName) : this.#withPassword(stored, change, requester)
+        if (!roleName) return this.#withPassword(stored, change, requester)
+        await this.#requireNoStronger(stored.value, 'change', requester, call)
+        return this.#withRole(stored, roleName)
       },
       call,
     )
@@ -94,7 +98,7 @@ export class Users {
   async get(name: string, call: Call): Promise<UserRole> {
     const user = await this.dependencies.repository.user(name, call)
     if (user === null) throw new CodedError('USER_NOT_EXIST', `user:[${name}]`)
-    return {name, role: await this.#role(user.value.role_name ?? '', call)}
+    return {name, role: await findRole(this.dependencies, user.value.role_name ?? '', call)}
   }
 
   async list(call: Call): Promise<UserRole[]> {
@@ -107,12 +111,15 @@ export class Users {
     }))
   }
 
-  async delete(name: string, call: Call): Promise<void> {
+  async delete(name: string, requester: Requester, call: Call): Promise<void> {
     if (isRoot(name)) throw paramError(`user ${rootUserName} can't be deleted`)
     const {repository} = this.dependencies
-    const {results} = await repository.store.transact({then: [{type: 'delete', key: repository.keys.user(name)}]}, call)
-    const [result] = results
-    if (result?.type === 'delete' && result.deleted === 0) throw new CodedError('USER_NOT_EXIST', `user:[${name}]`)
+    const isDeleted = await deleteWithinOwn(this.dependencies, requester, call, {
+      key: repository.keys.user(name),
+      read: () => repository.user(name, call),
+      check: (user) => this.#requireNoStronger(user, 'delete', requester, call),
+    })
+    if (!isDeleted) throw new CodedError('USER_NOT_EXIST', `user:[${name}]`)
   }
 
   #withRole(stored: Stored<User>, roleName: string): Amendment<Omit<User, 'password'>> {
@@ -152,17 +159,15 @@ export class Users {
     }
   }
 
-  async #isRootRole(requester: Requester, call: Call): Promise<boolean> {
-    if (requester === null) return true
-    return (await this.dependencies.repository.user(requester, call))?.value.role_name === rootRoleName
+  async #requireGrantable(name: string, requester: Requester, call: Call): Promise<void> {
+    const role = await findRole(this.dependencies, name, call)
+    if (role === null) throw new CodedError('ROLE_NOT_EXIST', `role:[${name}]`)
+    await requireWithinOwn(this.dependencies, {requester, action: `grant role:[${name}]`, role}, call)
   }
 
-  async #role(name: string, call: Call): Promise<Role | null> {
-    return builtInRoles.get(name) ?? (await this.dependencies.repository.role(name, call))?.value ?? null
-  }
-
-  async #requireRole(name: string, call: Call): Promise<void> {
-    if ((await this.#role(name, call)) === null) throw new CodedError('ROLE_NOT_EXIST', `role:[${name}]`)
+  async #requireNoStronger(user: User, verb: string, requester: Requester, call: Call): Promise<void> {
+    const role = await findRole(this.dependencies, user.role_name ?? '', call)
+    await requireWithinOwn(this.dependencies, {requester, action: `${verb} user:[${user.name}]`, role}, call)
   }
 }
 

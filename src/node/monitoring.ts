@@ -13,6 +13,7 @@ import {type App, closeApp, listen} from '../http/app.js'
 import {monitorApp, onAnswer} from '../http/monitor.js'
 import {Metrics} from '../metrics/metrics.js'
 import type {EndedRequest} from '../requests/request-log.js'
+import {allowedSites} from './allowed-sites.js'
 import {listenHost} from './listen-host.js'
 
 export class Monitoring {
@@ -37,7 +38,10 @@ export class Monitoring {
     ])
     for (const port of ports) {
       if (port <= 0) continue
-      const app = monitorApp({isReady: () => this.isReady, metrics: this.metrics}, env)
+      const app = monitorApp(
+        {isReady: () => this.isReady, metrics: this.metrics},
+        {...env, sites: allowedSites(config)},
+      )
       try {
         await listen(app, {host: listenHost(config), port})
         this.#apps.push(app)

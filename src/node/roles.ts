@@ -29,6 +29,7 @@ import {httpSend} from '../router/http-send.js'
 import {Router} from '../router/router.js'
 import type {RpcClient} from '../rpc/client.js'
 import type {DirectCalls} from '../rpc/direct-calls.js'
+import {allowedSites} from './allowed-sites.js'
 import type {Environment} from './etcd-binary.js'
 import {httpPost} from './http-post.js'
 import {listenHost} from './listen-host.js'
@@ -68,7 +69,7 @@ export async function startMaster(parts: NodeParts, self: MasterConfig): Promise
   const startedWith = parts.process?.startedWith ?? null
   const asked = askRouter(request)
   const master = new Master({...env, store, keys, ps: rpc, config, self, startedWith, version, askRouter: asked})
-  const app = masterApp(master, httpTls?.listenHttp)
+  const app = masterApp(master, {tls: httpTls?.listenHttp, sites: allowedSites(config)})
   monitoring.watch(app, 'master')
   monitoring.metrics.addSource(masterMetrics(master, env.clock))
   const host = listenHost(config)
@@ -153,7 +154,7 @@ export async function startRouter(parts: NodeParts, {console, shared}: RouterSta
     startedWith: parts.process?.startedWith ?? null,
     tracing: tracing?.router,
   })
-  const app = routerApp(router, {console, tls: httpTls?.listenHttp})
+  const app = routerApp(router, {console, tls: httpTls?.listenHttp, sites: allowedSites(config)})
   monitoring.watch(app, 'router')
   monitoring.metrics.addSource(routerMetrics(router))
   const host = listenHost(config)

@@ -6,6 +6,9 @@ import {catchUp} from './space-lookup.js'
 
 /** Users and roles from the view. A name that it does not know is looked up again after the view has caught up. */
 export class ViewAccounts {
+  #catchingUp: Promise<void> = Promise.resolve()
+  #next: Promise<void> | null = null
+
   constructor(
     private readonly view: LiveView,
     private readonly clock: Clock,
@@ -15,6 +18,11 @@ export class ViewAccounts {
     return this.#find(() => this.view.users.get(name))
   }
 
+  async latestUser(name: string): Promise<User | null> {
+    await this.#catchUp()
+    return this.view.users.get(name) ?? null
+  }
+
   role(name: string): Promise<Role | null> {
     return this.#find(() => this.view.roles.get(name))
   }
@@ -22,7 +30,17 @@ export class ViewAccounts {
   async #find<T>(lookup: () => T | undefined): Promise<T | null> {
     const known = lookup()
     if (known !== undefined) return known
-    await catchUp(this.view, this.clock)
+    await this.#catchUp()
     return lookup() ?? null
+  }
+
+  /** Anybody can cause this, so all who come during one read of the metadata share the next one. */
+  #catchUp(): Promise<void> {
+    this.#next ??= this.#catchingUp.then(() => {
+      this.#next = null
+      this.#catchingUp = catchUp(this.view, this.clock)
+      return this.#catchingUp
+    })
+    return this.#next
   }
 }

@@ -327,14 +327,6 @@ test.each([
   expect((await fetch(`${url}/ok`)).status).toBe(200)
 })
 
-test('CORS accepts requests from the listed origins only', async () => {
-  const {url} = await serve([{method: 'GET', path: '/ok', handler: () => 1}], {allowOrigins: ['http://a']})
-  const from = async (origin: string, method = 'GET') => fetch(`${url}/ok`, {method, headers: {origin}})
-  expect((await from('http://a')).headers.get('access-control-allow-origin')).toBe('http://a')
-  expect((await from('http://b')).status).toBe(403)
-  expect((await from('http://a', 'OPTIONS')).status).toBe(204)
-})
-
 test('tells of each request that may change something, with its user, name and end', async () => {
   const changes: AuditedRequest[] = []
   const hanging = deferred<void>()

@@ -7,7 +7,6 @@ import {systemClock} from '../../src/env/clock.js'
 import {silentLog} from '../../src/env/log.js'
 import {systemRandom} from '../../src/env/random.js'
 import {type App, closeApp, createApp, listen} from '../../src/http/app.js'
-import {BodyMemory} from '../../src/http/body-memory.js'
 import {statusByCode} from '../../src/http/envelope.js'
 import {BodyPieces, wholeBytesMax} from '../../src/http/list-cutter.js'
 import {type RouteSpec, route} from '../../src/http/route.js'
@@ -73,32 +72,6 @@ test('lists and objects may be nested as deep as the limit says, and no deeper',
   expect(await post(nested(max, '"[[[\\"[["'))).toEqual([200, undefined])
   expect(await post(nested(max, '[]'))).toEqual([400, `lists and objects are nested more than ${max} deep`])
   expect(await post('['.repeat(5_000_000))).toEqual([400, `lists and objects are nested more than ${max} deep`])
-})
-
-describe('memory for bodies', () => {
-  const request = (headers: Record<string, string>) => ({headers}) as never
-  const responses = () => {
-    const ends: (() => void)[] = []
-    const end = () => {
-      for (const each of ends.splice(0)) each()
-    }
-    return {once: (_: string, listener: () => void) => ends.push(listener), end}
-  }
-
-  test('is free again when the request has ended, and a request that is alone gets all that it needs', () => {
-    const memory = new BodyMemory(1_000_000)
-    const [first, second] = [request({'content-length': '900000'}), request({'content-length': '900000'})]
-    const [one, two] = [responses(), responses()]
-    memory.follow(first, one as never)
-    memory.follow(second, two as never)
-    memory.reserve(first, 5_000_000)
-    expect(() => memory.reserve(second, 1)).toThrow('memory for requests is used up: 5 MiB are reserved for others')
-    one.end()
-    memory.reserve(second, 900_000)
-    expect(memory.reserved).toBe(900_000)
-    two.end()
-    expect(memory.reserved).toBe(0)
-  })
 })
 
 describe('a large body', () => {

@@ -269,6 +269,55 @@ describe('roles', () => {
   })
 })
 
+describe('an account that manages users and roles', () => {
+  const own = {ResourceUser: 'WriteRead', ResourceRole: 'WriteRead', ResourceDB: 'ReadOnly'}
+  const account = (name: string, role_name: string) => ({name, password: `${name}-password`, role_name})
+  const change = (name: string, operator: string, privileges: object) => ({name, operator, privileges})
+  beforeAll(async () => {
+    await withRole('clerk', own)
+    await withRole('boss', {...own, ResourceDB: 'WriteRead'})
+    await withRole('weak', {ResourceDB: 'ReadOnly', ResourceSpace: 'None'})
+    await withRole('deputy', {})
+    await as('root', 'PUT', '/users', {name: 'deputy', role_name: 'root'})
+  })
+
+  test.each([
+    ['create a stronger user', 'POST', '/users', account('made', 'defaultClusterAdmin')],
+    ['take a stronger role', 'PUT', '/users', {name: 'clerk', role_name: 'role_boss'}],
+    ['give a stronger role', 'PUT', '/users', {name: 'weak', role_name: 'defaultDocumentAdmin'}],
+    ['demote a stronger user', 'PUT', '/users', {name: 'boss', role_name: 'role_weak'}],
+    ['demote a user with the role root', 'PUT', '/users', {name: 'deputy', role_name: 'role_weak'}],
+    ['set the password of a stronger user', 'PUT', '/users', {name: 'boss', password: 'mine'}],
+    ['delete a stronger user', 'DELETE', '/users/boss', undefined],
+    ['delete a user with the role root', 'DELETE', '/users/deputy', undefined],
+    ['create a stronger role', 'POST', '/roles', {name: 'made', privileges: {ResourceAll: 'ReadOnly'}}],
+    ['extend its own role', 'PUT', '/roles', change('role_clerk', 'Grant', {ResourceDB: 'WriteOnly'})],
+    ['extend another role', 'PUT', '/roles', change('role_weak', 'Grant', {ResourceDocument: 'ReadOnly'})],
+    ['cut a stronger role', 'PUT', '/roles', change('role_boss', 'Revoke', {ResourceDB: 'ReadOnly'})],
+    ['delete a stronger role', 'DELETE', '/roles/role_boss', undefined],
+  ])('cannot %s', async (_, method, path, body) => {
+    const accounts = () => Promise.all([as('root', 'GET', '/users'), as('root', 'GET', '/roles')])
+    const before = await accounts()
+    expect(await as('clerk', method, path, body)).toEqual([401, 3, expect.stringContaining("user:[clerk] can't")])
+    expect(await accounts()).toEqual(before)
+  })
+
+  test('can give, change and delete what is within its own role', async () => {
+    const steps = [
+      ['POST', '/roles', {name: 'small', privileges: {ResourceDB: 'ReadOnly'}}],
+      ['PUT', '/roles', change('small', 'Grant', {ResourceUser: 'WriteOnly'})],
+      ['POST', '/users', account('made', 'small')],
+      ['PUT', '/users', {name: 'made', role_name: 'role_clerk'}],
+      ['PUT', '/users', {name: 'made', role_name: 'small'}],
+      ['PUT', '/roles', change('small', 'Revoke', {ResourceUser: 'WriteOnly'})],
+      ['DELETE', '/roles/small'],
+      ['DELETE', '/users/made'],
+    ] as const
+    for (const [method, path, body] of steps) expect((await as('clerk', method, path, body))[1], path).toBe(0)
+    expect((await as('clerk', 'DELETE', '/users/made'))[1]).toBe(180)
+  })
+})
+
 test('skip_auth gives every client all privileges', async () => {
   const open = await MasterHarness.start(etcd, 0, {skipAuth: true})
   expect((await open.call('POST', '/dbs/d', undefined, {authorization: ''})).code).toBe(0)

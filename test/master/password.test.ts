@@ -21,6 +21,17 @@ test.each(['secret', '', 'scrypt$', 'scrypt$16384$8$1$x', 'scrypt$3$8$1$YQ==$YQ=
   },
 )
 
+test('a password that any hasher of the process has hashed or verified is recalled, and no other', async () => {
+  const stored = await hasher.hash('p')
+  const other = new PasswordHasher(systemRandom)
+  expect([other.recall('p', stored), other.recall('q', stored)]).toEqual([true, false])
+  const foreign = stored.replace('$8$', '$08$')
+  await other.verify('q', foreign)
+  expect(other.recall('q', foreign)).toBeNull()
+  await other.verify('p', foreign)
+  expect(hasher.recall('p', foreign)).toBe(true)
+})
+
 test('when too many checks are waiting, a further one is refused', async () => {
   const stored = await hasher.hash('p')
   const outcomes = await Promise.allSettled(

@@ -1,4 +1,5 @@
 import {execFileSync} from 'node:child_process'
+import {request} from 'undici'
 import {afterEach, expect, test} from 'vitest'
 import {families} from '../../src/metrics/families.js'
 import {hasEtcd} from '../harness/has-etcd.js'
@@ -39,5 +40,12 @@ test('a process has its metrics and probes on the monitoring port of each role',
     const open = await fetch(`http://127.0.0.1:${port}/metrics`, {headers: {accept: 'application/openmetrics-text'}})
     expect(await open.text()).toMatch(/# TYPE vearch_log_syncs counter\nvearch_log_syncs_total.*# EOF\n$/s)
     if (hasPrometheus) execFileSync('promtool', ['check', 'metrics'], {input: text})
+  }
+  // This cluster has no passwords.
+  for (const port of [cluster.router, cluster.master, ...cluster.monitors]) {
+    for (const headers of [{origin: 'http://evil.example'}, {host: 'evil.example'}]) {
+      const {statusCode, body} = await request(`http://127.0.0.1:${port}/metrics`, {headers})
+      expect([statusCode, await body.text()]).toEqual([403, expect.stringMatching(/allow_(origins|hosts)/)])
+    }
   }
 })

@@ -12,7 +12,8 @@ const names = {db_name: 'db', space_name: 'items'}
 export class MonitoredCluster {
   private constructor(
     private readonly directory: string,
-    private readonly router: number,
+    readonly router: number,
+    readonly master: number,
     /** The first has a master and a router, and a partition server unless there are others. */
     readonly nodes: readonly NodeProcess[],
     readonly monitors: readonly number[],
@@ -67,7 +68,7 @@ ps_heartbeat_timeout = 5
     for (let at = 1; at <= servers; at++)
       nodes.push(new NodeProcess(`ps${at}`, ['ps', '--conf', await write(`ps${at}`)]))
     for (const node of nodes) node.start()
-    const cluster = new MonitoredCluster(directory, router, nodes, monitors)
+    const cluster = new MonitoredCluster(directory, router, api, nodes, monitors)
     const isReady = (monitor: number) =>
       fetch(`http://127.0.0.1:${monitor}/ready`).then(
         ({status}) => status === 200,

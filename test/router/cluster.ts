@@ -30,12 +30,12 @@ export class RunningRouter {
     readonly url: string,
   ) {}
 
-  static async start(master: MasterHarness, allowOrigins: readonly string[] = []): Promise<RunningRouter> {
+  static async start(master: MasterHarness): Promise<RunningRouter> {
     const store = new EtcdStore({endpoints: [master.etcd.endpoint]}, testEnv)
     const rpc = new RpcClient(testEnv, {authKey: signkey})
     const config = configOf(master, [])
     const router = new Router({
-      config: {...config, router: {...config.router, allow_origins: allowOrigins}},
+      config,
       env: testEnv,
       store,
       keys: master.keys,

@@ -76,10 +76,12 @@ export function consoleRoutes(app: App, {proxy}: Pick<Router, 'proxy'>, console:
       return json(request, `{"code":0,"data":${data}}`)
     },
   })
-  // A router has only its own requests at this path; a master asks all nodes for theirs, and checks the privilege.
+  // A router has only its own requests at this path; a master asks all nodes for theirs, and checks the privilege again.
   for (const path of ['/requests', '/requests/slow']) {
     route(app, {
       ...open,
+      auth: 'user',
+      needs: 'WriteOnly',
       path: `/ui${path}`,
       handler: async (request, {requestId, remainingMs}) => {
         const {authorization} = request.headers

@@ -7,14 +7,13 @@
 import {nodeId, partitionId} from '../../entity/ids.js'
 import {stringifyJson} from '../../entity/json.js'
 import {limits} from '../../entity/limits.js'
-import type {TlsListenOptions} from '../../env/net/network.js'
 import {CodedError} from '../../errors/coded-error.js'
 import type {ErrorName} from '../../errors/codes.js'
 import {clusterHealth} from '../../master/cluster-health.js'
 import {cleanLocks} from '../../master/locks.js'
 import type {Master} from '../../master/master.js'
 import type {RequestAsker} from '../../master/served-requests.js'
-import {type App, type AuditedRequest, createApp} from '../app.js'
+import {type App, type AppOptions, type AuditedRequest, createApp} from '../app.js'
 import {Authenticator} from '../auth.js'
 import {bindFault, type ErrorStatus, statusByCode} from '../envelope.js'
 import {type Handler, type RouteRequest, type RouteSpec, route, StreamedData} from '../route.js'
@@ -22,13 +21,13 @@ import {backupRoutes} from './backup.js'
 import * as read from './master-bodies.js'
 import {requestId} from './request-id.js'
 
-export function masterApp(master: Master, tls?: TlsListenOptions): App {
+export function masterApp(master: Master, {tls, sites}: Pick<AppOptions, 'tls' | 'sites'> = {}): App {
   const {log, clock, random, config} = master.options
   const authenticator = config.global.skip_auth
     ? null
-    : new Authenticator(master.accounts, master.hasher, config.global, random)
+    : new Authenticator(master.accounts, master.hasher, config.global, master.options)
   const onChange = (change: AuditedRequest) => log.info('master.audit', {...change})
-  const app = createApp({log, clock, random, authenticator, bodyBytesMax: limits.masterBody.max, tls, onChange})
+  const app = createApp({log, clock, random, authenticator, bodyBytesMax: limits.masterBody.max, tls, sites, onChange})
   for (const spec of masterRoutes(master)) route(app, spec)
   return app
 }
@@ -326,14 +325,22 @@ function accountRoutes({users, roles}: Master): RouteSpec[] {
   return [
     user('GET', '/users', 404, (_, context) => users.list(context)),
     user('GET', '/users/:user_name', 404, ({params}, context) => users.get(params.user_name ?? '', context)),
-    user('POST', '/users', 500, ({body}, context) => users.create(read.userChange(body), context)),
+    user('POST', '/users', deniedOr500, ({body}, context) =>
+      users.create(read.userChange(body), context.user, context),
+    ),
     user('PUT', '/users', deniedOr500, ({body}, context) => users.change(read.userChange(body), context.user, context)),
-    user('DELETE', '/users/:user_name', 500, ({params}, context) => users.delete(params.user_name ?? '', context)),
+    user('DELETE', '/users/:user_name', deniedOr500, ({params}, context) =>
+      users.delete(params.user_name ?? '', context.user, context),
+    ),
     user('GET', '/roles', 404, (_, context) => roles.list(context)),
     user('GET', '/roles/:role_name', 404, ({params}, context) => roles.get(params.role_name ?? '', context)),
-    user('POST', '/roles', 500, ({body}, context) => roles.create(read.roleChange(body), context)),
-    user('PUT', '/roles', 500, ({body}, context) => roles.change(read.roleChange(body), context)),
-    user('DELETE', '/roles/:role_name', 500, ({params}, context) => roles.delete(params.role_name ?? '', context)),
+    user('POST', '/roles', deniedOr500, ({body}, context) =>
+      roles.create(read.roleChange(body), context.user, context),
+    ),
+    user('PUT', '/roles', deniedOr500, ({body}, context) => roles.change(read.roleChange(body), context.user, context)),
+    user('DELETE', '/roles/:role_name', deniedOr500, ({params}, context) =>
+      roles.delete(params.role_name ?? '', context.user, context),
+    ),
   ]
 }
 

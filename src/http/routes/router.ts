@@ -5,7 +5,7 @@
 import {Buffer} from 'node:buffer'
 import type {FastifyReply, FastifyRequest} from 'fastify'
 import {stringifyJson} from '../../entity/json.js'
-import type {TlsListenOptions} from '../../env/net/network.js'
+import {limits} from '../../entity/limits.js'
 import {CodedError, toCodedError} from '../../errors/coded-error.js'
 import {errorCodes} from '../../errors/codes.js'
 import type {Master} from '../../master/master.js'
@@ -13,7 +13,7 @@ import {PasswordHasher} from '../../master/password.js'
 import {Refusal} from '../../router/refusal.js'
 import type {RequestKind} from '../../router/request-limit.js'
 import type {Router} from '../../router/router.js'
-import {type App, createApp, sendFault} from '../app.js'
+import {type App, type AppOptions, createApp, sendFault} from '../app.js'
 import {Authenticator} from '../auth.js'
 import {faultOf, HttpFault} from '../envelope.js'
 import {idleServices, openApi} from '../openapi.js'
@@ -24,24 +24,24 @@ import {pageReply} from './page-reply.js'
 import {requestId} from './request-id.js'
 import * as read from './router-bodies.js'
 
-export interface RouterAppOptions {
+export interface RouterAppOptions extends Pick<AppOptions, 'tls' | 'sites'> {
   /** Null without the web page. */
   readonly console?: Console | null
-  readonly tls?: TlsListenOptions | undefined
 }
 
-export function routerApp(router: Router, {console = null, tls}: RouterAppOptions = {}): App {
+export function routerApp(router: Router, {console = null, tls, sites}: RouterAppOptions = {}): App {
   const {config, env} = router.options
   const {clock, random, log} = env
   const hasher = new PasswordHasher(random)
-  const authenticator = config.global.skip_auth
-    ? null
-    : new Authenticator(router.accounts, hasher, config.global, random)
+  const authenticator = config.global.skip_auth ? null : new Authenticator(router.accounts, hasher, config.global, env)
   const {requests} = router
-  const {allow_origins: allowOrigins, rpc_timeout: timeoutMs} = config.router
-  const app = createApp({log, clock, random, authenticator, allowOrigins, timeoutMs, requests, tls})
+  const {rpc_timeout: timeoutMs} = config.router
+  const app = createApp({log, clock, random, authenticator, sites, timeoutMs, requests, tls})
   for (const spec of routerRoutes(router)) route(app, spec)
-  for (const path of proxiedPaths) proxy(app, router, path)
+  for (const path of proxiedPaths) {
+    for (const method of ['GET', 'POST', 'PUT', 'DELETE'] as const) proxy(app, router, {method, path, auth: 'user'})
+  }
+  for (const spec of passedOnRoutes()) if (spec.auth === 'none') proxy(app, router, spec)
   route(app, descriptionRoute(router.options.version.build_version))
   if (console !== null && config.router.ui) consoleRoutes(app, router, console)
   return app
@@ -219,20 +219,21 @@ const proxiedPaths = [
   '/members',
   '/members/*',
 ]
+
+/** The routes of masters that a router passes on. Their handlers must not be called. */
+function passedOnRoutes(): RouteSpec[] {
+  const own = new Set(routerRoutes(idleServices<Router>()).map(({path}) => path))
+  const isPassedOn = ({path, auth}: RouteSpec) =>
+    auth !== 'internal' &&
+    !own.has(path) &&
+    proxiedPaths.some((proxied) => path === proxied || (proxied.endsWith('*') && path.startsWith(proxied.slice(0, -1))))
+  return masterRoutes(idleServices<Master>()).filter(isPassedOn)
+}
+
 /** Describes the routes of this router, and those of masters that it passes on. */
 function descriptionRoute(version: string): RouteSpec {
   let text: string | null = null
-  const describe = () => {
-    const own = routerRoutes(idleServices<Router>())
-    const known = new Set(own.map(({path}) => path))
-    const isPassedOn = ({path, auth}: RouteSpec) =>
-      auth !== 'internal' &&
-      !known.has(path) &&
-      proxiedPaths.some(
-        (proxied) => path === proxied || (proxied.endsWith('*') && path.startsWith(proxied.slice(0, -1))),
-      )
-    return stringifyJson(openApi([...own, ...masterRoutes(idleServices<Master>()).filter(isPassedOn)], version))
-  }
+  const describe = () => stringifyJson(openApi([...routerRoutes(idleServices<Router>()), ...passedOnRoutes()], version))
   const handler = () => {
     text ??= describe()
     return new RawReply(200, text)
@@ -242,9 +243,23 @@ function descriptionRoute(version: string): RouteSpec {
 
 const proxyTimeoutMs = 60_000
 
-/** The master checks authentication, deadline and body. Its JSON answers are passed on with status 200. */
-function proxy(app: App, router: Router, path: string): void {
-  const forward = (method: RouteSpec['method']) => async (request: FastifyRequest, reply: FastifyReply) => {
+/**
+ * The router checks the password before it reads the body, and so a master never takes it for a client that guesses. The
+ * master checks privilege, deadline and body. Its JSON answers are passed on with status 200, as in Vearch, and a refused
+ * password is answered in the same way.
+ */
+function proxy(app: App, router: Router, {method, path, auth}: Pick<RouteSpec, 'method' | 'path' | 'auth'>): void {
+  const {authenticator} = app.options
+  const onRequest = async (request: FastifyRequest, reply: FastifyReply) => {
+    try {
+      if (auth !== 'none') await authenticator?.requireUser(request.headers.authorization, request.socket)
+      return undefined
+    } catch (thrown) {
+      const fault = faultOf(thrown, 500)
+      return sendFault(app.options, request, reply, fault, fault.status === 401 ? 200 : fault.status)
+    }
+  }
+  const handler = async (request: FastifyRequest, reply: FastifyReply) => {
     try {
       const {status, contentType, body} = await router.proxy.forward({
         method,
@@ -268,9 +283,7 @@ function proxy(app: App, router: Router, path: string): void {
       )
     }
   }
-  for (const method of ['GET', 'POST', 'PUT', 'DELETE'] as const) {
-    app.http.route({method, url: path, handler: forward(method)})
-  }
+  app.http.route({method, url: path, config: {bodyBytesMax: limits.masterBody.max}, onRequest, handler})
 }
 
 /** The timeout that the master will read, plus a second in which the master can answer that the time is up. */

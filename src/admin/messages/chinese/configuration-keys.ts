@@ -57,8 +57,10 @@ export const keyNotes: Readonly<Record<string, string>> = {
   'time limit of a request that names no timeout, in milliseconds': '未指定 timeout 的请求的时限，以毫秒计',
   'true: the router serves a web page for operators and newcomers at /ui':
     'true：router 在 /ui 提供供运维人员和新用户使用的网页',
-  'origins whose web pages may call the router from a browser (CORS); * allows every origin':
-    '允许其网页从浏览器调用 router 的来源（CORS）；* 允许所有来源',
+  'origins whose web pages may call the HTTP ports of all roles from a browser (CORS), such as http://localhost:3000; * allows every origin':
+    '允许其网页从浏览器调用各角色 HTTP 端口的来源（CORS），如 http://localhost:3000；* 允许所有来源',
+  'with skip_auth = true, further DNS names under which clients may reach the HTTP ports; *.example.com allows a domain, and * every name':
+    'skip_auth = true 时，客户端还可以用来访问 HTTP 端口的 DNS 名称；*.example.com 允许整个域，* 允许所有名称',
   'port for calls from routers, masters, other partition servers and vearchctl':
     '供 router、master、其他分区服务器及 vearchctl 调用的端口',
   'seconds without a heartbeat after which the server counts as down (time to live of its lease in the metadata)':
@@ -120,6 +122,7 @@ export const keyNotes: Readonly<Record<string, string>> = {
   'true or false': 'true 或 false',
   'a number above 0 and up to 1': '大于 0 且不超过 1 的数',
   'a list of strings': '字符串列表',
+  'a list of host names, without http://': '主机名列表，不带 http://',
   'a list of addresses such as https://HOST:PORT/BUCKET, and absolute directories':
     '地址（如 https://HOST:PORT/BUCKET）和绝对目录的列表',
   'a port from 1 to 65535': '1 到 65535 的端口',

@@ -1,7 +1,8 @@
 /** Who may use the server: everybody, or clients that log in as the one user, as with an etcd that has authentication. */
 import {createHmac} from 'node:crypto'
 import type {UntypedHandleCall, UntypedServiceImplementation} from '@grpc/grpc-js'
-import type {Random} from '../../../env/random.js'
+import type {Env} from '../../../env/env.js'
+import {FailedLogins} from '../../../env/failed-logins.js'
 import {EtcdFault, type FaultName} from '../faults.js'
 
 export interface Login {
@@ -22,21 +23,24 @@ export class Access {
   readonly #key: Uint8Array
   /** The tokens of those who are let in; null lets everybody in. */
   readonly #tokens: ReadonlySet<string> | null
+  readonly #failures: FailedLogins
 
   constructor(
     private readonly login: Login | null,
-    random: Random,
+    env: Pick<Env, 'clock' | 'log' | 'random'>,
     private readonly asksByItself: () => boolean,
   ) {
-    this.#key = random.bytes(32)
+    this.#key = env.random.bytes(32)
+    this.#failures = new FailedLogins(env)
     this.#tokens = login && new Set(login.passwords.map((password) => this.#tokenOf(login.user, password)))
   }
 
   /** Returns a token. If everybody is let in, so are clients that have a password already. */
-  authenticate(user: string, password: string): string {
+  async authenticate(user: string, password: string, client: string): Promise<string> {
     const token = this.#tokenOf(user, password)
-    if (this.#tokens !== null && !this.#tokens.has(token)) throw new EtcdFault('authenticationFailed')
-    return token
+    if (this.#tokens === null || this.#tokens.has(token)) return token
+    await this.#failures.add({client, user: user === this.login?.user ? user : null, guess: token})
+    throw new EtcdFault('authenticationFailed')
   }
 
   /** Lets each method answer only callers with a valid token. */

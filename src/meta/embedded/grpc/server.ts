@@ -60,7 +60,7 @@ export class GrpcServer {
       'grpc.max_receive_message_length': mvcc.options.requestBytesMax + messageOverheadBytes,
       'grpc.max_send_message_length': -1,
     })
-    this.#access = new Access(listen.login ?? null, mvcc.env.random, () => mvcc.identity.asksForLogin)
+    this.#access = new Access(listen.login ?? null, mvcc.env, () => mvcc.identity.asksForLogin)
     this.#serve('KV', this.#kv())
     this.#serve('Watch', this.#watch())
     this.#serve('Lease', this.#lease())
@@ -208,9 +208,9 @@ export class GrpcServer {
   #auth(): UntypedServiceImplementation {
     return {
       ...refused('Auth', 'needsEtcd'),
-      Authenticate: unary<{name: string; password: string}>(({name, password}) => ({
+      Authenticate: unary<{name: string; password: string}>(async ({name, password}, call) => ({
+        token: await this.#access.authenticate(name, password, call.getPeer().replace(/:\d+$/, '')),
         header: this.#header(),
-        token: this.#access.authenticate(name, password),
       })),
     }
   }
@@ -230,10 +230,12 @@ function cannotListen(address: string, failure: Error): CodedError {
   })
 }
 
-function unary<Request extends object>(handle: (request: Request) => object | Promise<object>) {
+function unary<Request extends object>(
+  handle: (request: Request, call: ServerUnaryCall<Request, object>) => object | Promise<object>,
+) {
   return async (call: ServerUnaryCall<Request, object>, callback: sendUnaryData<object>) => {
     try {
-      callback(null, await handle(call.request))
+      callback(null, await handle(call.request, call))
     } catch (thrown) {
       callback(thrown instanceof Error ? thrown : new Error(String(thrown)))
     }
