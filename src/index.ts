@@ -20,7 +20,7 @@
 import {inEnglish} from './library.js'
 
 export type {Change, GuardedWriter} from './admin/changes/guarded-writer.js'
-export {chooseTarget, type Target, type TargetSources} from './admin/contexts/target.js'
+export type {Target, TargetSources} from './admin/contexts/target.js'
 export type {NodeRow} from './admin/nodes/list-nodes.js'
 export type {PartitionFilter} from './admin/partitions/partition-filter.js'
 export type {PartitionRow} from './admin/partitions/partition-row.js'
@@ -49,6 +49,7 @@ export type {RunningNode} from './node/cluster-node.js'
 export const {
   allocateIds,
   checkConfig,
+  chooseTarget,
   embeddedConfig,
   listMeta,
   listNodes,

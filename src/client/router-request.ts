@@ -40,10 +40,16 @@ export class RouterRequests {
     private readonly options: RequestOptions & {readonly user?: string; readonly password?: string},
   ) {
     if (routers.length === 0) throw new CodedError('PARAM_ERROR', 'a client needs the URL of a router')
-    const {user = 'root', password} = options
+    const {user, password, timeoutMs = timeoutMsDefault} = options
+    if (!(Number.isFinite(timeoutMs) && timeoutMs > 0)) {
+      throw new CodedError(
+        'PARAM_ERROR',
+        `Client: timeoutMs is ${timeoutMs}, but takes a number of milliseconds above 0`,
+      )
+    }
     this.#headers = {
       'content-type': 'application/json',
-      ...(password === undefined ? {} : {authorization: basicAuth(user, password)}),
+      ...((user ?? password) === undefined ? {} : {authorization: basicAuth(user ?? 'root', password ?? '')}),
     }
   }
 

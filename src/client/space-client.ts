@@ -1,7 +1,9 @@
 /** The documents of one space. */
 import {Buffer} from 'node:buffer'
+import {isObject} from '../entity/json.js'
 import {systemRandom} from '../env/random.js'
-import {CodedError} from '../errors/coded-error.js'
+import {CodedError, paramError} from '../errors/coded-error.js'
+import {requireArguments, requireOptions} from '../errors/known-options.js'
 import {passingErrors} from '../errors/passing-errors.js'
 import type {RouterRequests} from './router-request.js'
 
@@ -26,9 +28,11 @@ export interface FilterGroup<Fields> {
 
 export interface ReadOptions<Fields> {
   readonly filter?: FilterGroup<Fields>
+  /** The same, as the REST interface spells it. */
+  readonly filters?: FilterGroup<Fields>
   /** All fields but vectors if absent. */
   readonly fields?: readonly (keyof Fields & string)[]
-  /** Adds the vectors, where `fields` is absent. */
+  /** Adds all vectors. To name them in `fields` instead saves reading the other fields. */
   readonly withVectors?: boolean
 }
 
@@ -39,12 +43,22 @@ export interface DocumentSearch<Fields> extends ReadOptions<Fields> {
   readonly texts?: {readonly [Field in keyof Fields]?: string}
   /** 50 if absent. */
   readonly limit?: number
+  /** Skips this many of the best documents. */
+  readonly offset?: number
   /** Compares all vectors instead of using the index. */
   readonly isExact?: boolean
   /** For example `{efSearch: 128}`. */
   readonly indexParams?: Readonly<Record<string, number>>
 }
 
+export type DocumentDeletion<Fields> = {readonly filter: FilterGroup<Fields>} | {readonly filters: FilterGroup<Fields>}
+
+const filterKeys = ['filter', 'filters'] as const
+const fieldKeys = ['fields', 'withVectors'] as const
+const searchKeys = ['vectors', 'texts', 'limit', 'offset', 'isExact', 'indexParams'] as const
+
+/** In each partition. */
+const deletedAtOnce = 1_000
 const documentsAtOnce = 1_000
 const idsAtOnce = 400
 
@@ -63,8 +77,10 @@ export class SpaceClient<Fields extends object = Record<string, unknown>> {
    * Writes documents; of those that exist, only the given fields change. Returns their ids in the same order. If some
    * were refused, the others are written, and the error has the refused ones in `facts.refused`.
    */
-  async upsert(documents: readonly DocumentToWrite<Fields>[]): Promise<string[]> {
-    const whole = documents.map((document) => ({...document, _id: document._id || randomId()}))
+  async upsert(documents: readonly DocumentToWrite<Fields>[], ...more: never[]): Promise<string[]> {
+    requireArguments('upsert', more)
+    if (!Array.isArray(documents) || !documents.every(isObject)) throw paramError('upsert takes an array of documents')
+    const whole = documents.map((document) => ({...document, _id: idOf(document._id)}))
     const refused: RefusedItem[] = []
     for (let at = 0; at < whole.length; at += documentsAtOnce)
       refused.push(...(await this.#upsertBatch(whole.slice(at, at + documentsAtOnce))))
@@ -78,67 +94,87 @@ export class SpaceClient<Fields extends object = Record<string, unknown>> {
   /** In the order of the ids. Those that do not exist are left out. */
   async get(
     ids: readonly string[],
-    options: Omit<ReadOptions<Fields>, 'filter'> = {},
+    options: Omit<ReadOptions<Fields>, 'filter' | 'filters'> = {},
+    ...more: never[]
   ): Promise<KnownDocument<Fields>[]> {
+    requireArguments('get', more)
+    requireOptions('get', options, fieldKeys)
+    if (!Array.isArray(ids)) throw paramError('get takes an array of ids')
     const found: KnownDocument<Fields>[] = []
     for (let at = 0; at < ids.length; at += idsAtOnce) {
       const body = {...this.#body(options), document_ids: ids.slice(at, at + idsAtOnce)}
       const {documents} = await this.requests.read<Documents<Fields>>('POST', '/document/query', body)
-      for (const document of documents ?? []) found.push(document)
+      for (const document of documents ?? []) found.push(chosen(document, options))
     }
     return found
   }
 
-  /** The best documents first. */
-  async search({
-    vectors = {},
-    texts = {},
-    limit,
-    isExact,
-    indexParams,
-    ...options
-  }: DocumentSearch<Fields>): Promise<DocumentHit<Fields>[]> {
+  /** The best documents first. Fails if a partition does not answer, because its documents would be missing. */
+  async search(options: DocumentSearch<Fields>, ...more: never[]): Promise<DocumentHit<Fields>[]> {
+    requireArguments('search', more)
+    requireOptions('search', options, [...searchKeys, ...filterKeys, ...fieldKeys])
+    const {vectors = {}, texts = {}, limit, offset, isExact = false, indexParams} = options
+    // The router would take the default instead.
+    if (limit === 0 || Number.isNaN(limit)) throw paramError(`search: limit is ${limit}, but must be at least 1`)
+    if (offset !== undefined && !(offset >= 0)) throw paramError(`search: offset is ${offset}, but must be at least 0`)
+    if (typeof isExact !== 'boolean') throw paramError('search: isExact takes true or false')
+    if (!isObject(vectors) || !isObject(texts)) throw paramError('search: vectors and texts are objects, by field')
     const body = {
       ...this.#body(options),
-      ...{limit, index_params: indexParams},
-      ...(isExact === true ? {is_brute_search: 1} : {}),
+      ...{limit, offset, index_params: indexParams},
+      ...(isExact ? {is_brute_search: 1} : {}),
       vectors: Object.entries(vectors).map(([field, feature]) => ({field, feature})),
       texts: Object.entries(texts).map(([field, text]) => ({field, text})),
     }
-    const {documents} = await this.requests.read<{documents: DocumentHit<Fields>[][] | null}>(
-      'POST',
-      '/document/search',
-      body,
-    )
-    return documents?.[0] ?? []
+    const {documents} = await this.#whole<{documents: DocumentHit<Fields>[][] | null}>('search', body)
+    const [hits = [], ...others] = documents ?? []
+    if (others.length === 0) return hits.map((hit) => chosen(hit, options))
+    throw paramError(`search takes one vector for each field, but got the numbers of ${others.length + 1}`)
   }
 
   /** All documents that match, page by page as they are needed. */
   async *scroll(
     options: ReadOptions<Fields> & {readonly pageSize?: number} = {},
+    ...more: never[]
   ): AsyncGenerator<KnownDocument<Fields>, void, void> {
+    requireArguments('scroll', more)
+    requireOptions('scroll', options, ['pageSize', ...filterKeys, ...fieldKeys])
     let cursor: string | null | undefined
     do {
       const body = {...this.#body(options), limit: options.pageSize, cursor}
       const page: Documents<Fields> = await this.requests.read('POST', '/document/scroll', body)
-      yield* page.documents ?? []
+      for (const document of page.documents ?? []) yield chosen(document, options)
       cursor = page.cursor
     } while (cursor)
   }
 
-  /** Ids that do not exist are no error. */
-  async delete(ids: readonly string[]): Promise<void> {
-    for (let at = 0; at < ids.length; at += idsAtOnce) {
-      const body = {...this.#names, document_ids: ids.slice(at, at + idsAtOnce)}
-      await this.requests.repeat(async (leftMs) => {
-        const {failed_partitions: [failed] = []} = await this.requests.read<{
-          failed_partitions?: readonly FailedPart[]
-        }>('POST', '/document/delete', body, leftMs)
-        if (failed === undefined) return null
-        const error = new CodedError('SERVICE_UNAVAILABLE', failed.msg, {outcome: 'unknown'})
-        return {error, isHarmless: false, isPassing: true, waitMs: null}
-      })
+  /** Deletes the documents with these ids, or all that match a filter. Ids that do not exist are no error. */
+  async delete(which: readonly string[] | DocumentDeletion<Fields>, ...more: never[]): Promise<void> {
+    requireArguments('delete', more)
+    if (Array.isArray(which)) {
+      for (let at = 0; at < which.length; at += idsAtOnce) {
+        await this.#whole('delete', {...this.#names, document_ids: which.slice(at, at + idsAtOnce)})
+      }
+      return
     }
+    if (isObject(which)) requireOptions('delete', which as ReadOptions<Fields>, filterKeys)
+    const filters = isObject(which) ? filterIn(which as ReadOptions<Fields>) : undefined
+    if (filters === undefined) throw paramError('delete takes an array of ids, or {filter}')
+    const body = {...this.#names, filters, limit: deletedAtOnce}
+    let isLeft = true
+    while (isLeft) isLeft = (await this.#whole<{more?: boolean}>('delete', body)).more === true
+  }
+
+  /** Repeats a request until every partition has answered it. */
+  #whole<Answer extends object>(verb: 'search' | 'delete', body: object): Promise<Answer> {
+    return this.requests.repeat<Answer>(async (leftMs) => {
+      const answer = await this.requests.read<Answer & PartlyFailed>('POST', `/document/${verb}`, body, leftMs)
+      const [failed] = answer.failed_partitions ?? []
+      if (failed === undefined) return answer
+      const outcome = verb === 'delete' ? 'unknown' : 'rejected'
+      const error = new CodedError('SERVICE_UNAVAILABLE', failed.msg, {outcome})
+      return {error, isHarmless: false, isPassing: true, waitMs: null}
+    })
   }
 
   /** Sends again those that were only delayed. Returns the refused ones. */
@@ -153,6 +189,10 @@ export class SpaceClient<Fields extends object = Record<string, unknown>> {
         body,
         leftMs,
       )
+      if (items?.length !== left.length) {
+        const detail = `the router has answered for ${items?.length ?? 0} of ${left.length} documents`
+        throw new CodedError('SERVICE_UNAVAILABLE', detail, {outcome: 'unknown'})
+      }
       const delayed: {readonly _id: string}[] = []
       let reason = ''
       for (const [at, document] of left.entries()) {
@@ -173,9 +213,29 @@ export class SpaceClient<Fields extends object = Record<string, unknown>> {
     return refused
   }
 
-  #body({filter, fields, withVectors}: ReadOptions<Fields>) {
-    return {...this.#names, filters: filter, fields, vector_value: withVectors}
+  #body(options: ReadOptions<Fields>) {
+    const {fields, withVectors} = options
+    // A router adds the vectors only to all fields (`chosen` drops the others), and takes an empty list for all fields.
+    const named = withVectors === true ? undefined : fields?.length === 0 ? ['_id'] : fields
+    return {...this.#names, filters: filterIn(options), fields: named, vector_value: withVectors}
   }
+}
+
+/** Returns the document with only the fields and vectors that were asked for. */
+function chosen<Fields, Read extends object>(document: Read, {fields, withVectors}: ReadOptions<Fields>): Read {
+  if (withVectors !== true || fields === undefined) return document
+  const unknown = fields.find((field) => !Object.hasOwn(document, field))
+  if (unknown !== undefined) throw paramError(`field [${unknown}] is not exist in the space`)
+  const names = new Set(['_id', '_score', ...fields])
+  const isVector = (value: unknown) => Array.isArray(value) && typeof value[0] === 'number'
+  return Object.fromEntries(
+    Object.entries(document).filter(([name, value]) => names.has(name) || isVector(value)),
+  ) as Read
+}
+
+function filterIn<Fields>({filter, filters}: ReadOptions<Fields>): FilterGroup<Fields> | undefined {
+  if (filter != null && filters != null) throw paramError('filter and filters are the same option: give one of them')
+  return filter ?? filters ?? undefined
 }
 
 interface Documents<Fields> {
@@ -196,10 +256,12 @@ interface RefusedItem {
   readonly outcome: 'rejected' | 'unknown'
 }
 
-interface FailedPart {
-  readonly msg: string
+interface PartlyFailed {
+  readonly failed_partitions?: readonly {readonly msg: string}[]
 }
 
-function randomId(): string {
+/** A router takes numbers as ids, so 0 is one too. */
+function idOf(given: unknown): string {
+  if (given !== undefined && given !== null && given !== '') return given as string
   return Buffer.from(systemRandom.bytes(16)).toString('base64url')
 }

@@ -4,7 +4,7 @@ import type {AddressInfo} from 'node:net'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {afterEach, describe, expect, test} from 'vitest'
-import {Client} from '../../src/client/client.js'
+import {Client, type SpaceClient} from '../../src/client/client.js'
 import {freePorts} from '../harness/etcd.js'
 import {WholeCluster} from '../harness/whole-cluster.js'
 
@@ -108,6 +108,52 @@ test('an upsert names the documents that were refused', async () => {
   })
 })
 
+describe('no option is ignored', () => {
+  const filter = {operator: 'AND', conditions: [{field: 'tenant', operator: 'IN', value: ['ann']}]} as const
+  const wrong = (value: unknown) => value as never
+
+  test.each<[string, (space: SpaceClient, client: Client) => unknown]>([
+    ['an unknown option of a client', () => new Client('http://127.0.0.1:1', wrong({timeout: 5}))],
+    ['a time that is none', () => new Client('http://127.0.0.1:1', {timeoutMs: Number.NaN})],
+    ['an unknown option of a search', (space) => space.search(wrong({vectors, where: filter}))],
+    ['options after those of a search', (space) => space.search({vectors}, wrong({filter}))],
+    ['both spellings of the filter', (space) => space.search({vectors, filter, filters: filter})],
+    ['a limit of 0', (space) => space.search({vectors, limit: 0})],
+    ['a negative offset', (space) => space.search({vectors, offset: -1})],
+    ['isExact as a number', (space) => space.search({vectors, isExact: wrong(1)})],
+    ['a filter of a get', (space) => space.get(['a'], wrong({filter}))],
+    ['one id instead of a list', (space) => space.get(wrong('a'))],
+    ['a limit of a scroll', (space) => space.scroll(wrong({limit: 5})).next()],
+    ['options of an upsert', (space) => space.upsert([{}], wrong({partitions: [1]}))],
+    ['documents that are none', (space) => space.upsert(wrong(['a']))],
+    ['a filter beside ids to delete', (space) => space.delete(['a'], wrong({filter}))],
+    ['a limit of a delete', (space) => space.delete(wrong({filter, limit: 1}))],
+    ['a delete of nothing', (space) => space.delete(wrong({filter: undefined}))],
+    ['a set of ids to delete', (space) => space.delete(wrong(new Set(['a'])))],
+    ['options of a deletion of a space', (_, client) => client.deleteSpace('db', 'space', wrong({dryRun: true}))],
+    ['a name that would address the db', (_, client) => client.deleteSpace('db', '..')],
+  ])('%s is refused before anything is sent', async (_, call) => {
+    const {url, sent} = await router(found)
+    const client = new Client(url)
+    await expect(async () => call(client.space('db', 'space'), client)).rejects.toMatchObject({
+      errorName: 'PARAM_ERROR',
+    })
+    expect(sent).toEqual([])
+  })
+
+  test('a search is repeated until every partition has answered', async () => {
+    const partly = {json: {code: 0, data: {documents: [[]], failed_partitions: [{msg: 'partition_no_leader'}]}}}
+    const {url} = await router(partly, found)
+    expect(await new Client(url).space('db', 'space').search({vectors})).toHaveLength(1)
+  })
+
+  test('an upsert fails if the answer says nothing of a document', async () => {
+    const {url} = await router({json: {code: 0, data: {document_ids: [{_id: 'a'}]}}})
+    const upsert = new Client(url).space('db', 'space').upsert([{_id: 'a'}, {_id: 'b'}])
+    await expect(upsert).rejects.toMatchObject({outcome: 'unknown'})
+  })
+})
+
 test('the client stores, finds, reads and deletes documents of a real cluster', async () => {
   const directory = await mkdtemp(join(tmpdir(), 'client-test-'))
   const cluster = await WholeCluster.start({directory})
@@ -141,12 +187,21 @@ test('the client stores, finds, reads and deletes documents of a real cluster', 
     expect(await items.search({vectors: {shape: [10, 0]}, filter, limit: 1, fields: ['title']})).toEqual([
       {_id: 'i100', _score: 8_100, title: 'item 100'},
     ])
+    const near = {vectors: {shape: [10, 0]}, filters: filter, limit: 1, offset: 2}
+    expect(await items.search({...near, fields: []})).toEqual([{_id: 'i102', _score: 8_464}])
+    expect(await items.search({...near, fields: ['price'], withVectors: true})).toEqual([
+      {_id: 'i102', _score: 8_464, price: 102, shape: [102, 0]},
+    ])
+    await expect(items.search({vectors: {shape: [1, 0, 2, 0]}})).rejects.toThrow('one vector for each field')
     let seen = 0
     for await (const {price} of items.scroll({filter, pageSize: 500})) if (price > 99) seen++
     expect(seen).toBe(1_400)
     await items.delete(['i1', 'i2', 'nothing'])
     expect((await items.get(['i0', 'i1'], {withVectors: true})).map(({shape}) => shape)).toEqual([[0, 0]])
     expect((await client.spaces('shop')).map(({doc_num}) => doc_num)).toEqual([1_498])
+    await items.upsert(Array.from({length: 1_000}, () => ({price: 100, shape: [0, 0]})))
+    await items.delete({filter})
+    expect((await client.spaces('shop')).map(({doc_num}) => doc_num)).toEqual([98])
     await client.deleteSpace('shop', 'items')
     await expect(new Client(cluster.url, {password: 'wrong'}).dbs()).rejects.toMatchObject({
       errorName: 'AUTHENTICATION_FAILED',
