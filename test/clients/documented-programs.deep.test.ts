@@ -1,6 +1,7 @@
 /**
  * Runs the programs of docs/clients.md for Node.js and Python as they stand, apart from the port of the router. A program is
- * skipped where Python lacks its packages. PYTHON names another interpreter than `python3`.
+ * skipped where Python lacks its packages. PYTHON names another interpreter than `python3`. The program of a framework is followed
+ * by checks of its class.
  */
 import {execFile, spawnSync} from 'node:child_process'
 import {readFileSync} from 'node:fs'
@@ -34,11 +35,25 @@ describe('the programs of docs/clients.md', {timeout: 120_000}, () => {
     {heading: 'Node.js', language: 'js', modules: '', prints: /a lamp/},
     {heading: 'Python', language: 'python', modules: 'json', prints: /a lamp/},
     {heading: 'Vearch’s Python SDK', language: 'python', modules: 'vearch.core.vearch', prints: /a lamp[\s\S]*a chair/},
-    {heading: 'LangChain', language: 'python', modules: 'langchain_core, requests', prints: /page_content='a chair'/},
-    {heading: 'LlamaIndex', language: 'python', modules: 'llama_index.core, requests', prints: /text='a lamp'/},
-  ])('$heading', async ({heading, language, modules, prints}, {skip}) => {
+    {
+      heading: 'LangChain',
+      language: 'python',
+      modules: 'langchain_core, requests',
+      prints: /page_content='a chair'[\s\S]*all options work or raise/,
+      checks: 'langchain-options.py',
+    },
+    {
+      heading: 'LlamaIndex',
+      language: 'python',
+      modules: 'llama_index.core, requests',
+      prints: /text='a lamp'[\s\S]*all options work or raise/,
+      checks: 'llamaindex-options.py',
+    },
+  ])('$heading', async ({heading, language, modules, prints, checks}, {skip}) => {
     if (modules !== '' && !has(modules)) skip(`${python} has no ${modules}`)
-    const program = programUnder(heading.replace('’', "'"), language)
+    const program =
+      programUnder(heading.replace('’', "'"), language) +
+      (checks === undefined ? '' : readFileSync(join('test/clients', checks), 'utf8'))
     const file = join(cluster.directory, `program.${language === 'js' ? 'mjs' : 'py'}`)
     await writeFile(file, program.replaceAll('http://localhost:9001', cluster.routers[0]?.url ?? ''))
     const {stdout} = await promisify(execFile)(language === 'js' ? process.execPath : python, [file], {
