@@ -4,6 +4,7 @@ import type {SpaceInfo} from '../entity/report.js'
 import {isBeingCreated, type Space} from '../entity/space.js'
 import {CodedError, paramError} from '../errors/coded-error.js'
 import {putRecord, unchanged} from '../meta/repository.js'
+import {Aliases} from './aliases.js'
 import {amend} from './amend.js'
 import {type Call, type Dependencies, findDb, findSpace, spaceOrNull} from './dependencies.js'
 import {changesPartitions, type PartitionChanges, type PartitionUpdate} from './partition-changes.js'
@@ -22,11 +23,15 @@ export interface SpaceUpdate extends PartitionUpdate {
 const removalAttemptsMax = 8
 
 export class Spaces {
+  readonly #aliases: Aliases
+
   constructor(
     private readonly dependencies: Dependencies,
     private readonly removal: SpaceRemoval,
     private readonly partitionChanges: PartitionChanges,
-  ) {}
+  ) {
+    this.#aliases = new Aliases(dependencies)
+  }
 
   async describe(dbName: string, name: string, detail: boolean, call: Call): Promise<SpaceInfo> {
     const db = await findDb(this.dependencies, dbName, call)
@@ -49,17 +54,20 @@ export class Spaces {
     for (let attempt = 1; attempt <= removalAttemptsMax; attempt++) {
       const space = await findSpace(this.dependencies, db, name, call)
       if (isBeingCreated(space.value)) throw paramError(`space:[${name}] is being created`, {retryable: true})
-      if (await this.removal.remove(space, call)) return
+      if ((await this.#aliases.bind(db.value, space, call)) && (await this.removal.remove(space, call))) return
     }
     throw new CodedError('META_REFUSED', `space:[${name}] was changed by other requests; try again`, {retryable: true})
   }
 
   /**
-   * Renames the space, sets `enabled`, or changes its partitions. A new name must be free. Routers learn of it through
-   * their watch.
+   * Renames the space, sets `enabled`, or changes its partitions. A new name must be free, and the aliases of the space
+   * follow it. Routers learn of it through their watch.
    */
   async update(dbName: string, name: string, update: SpaceUpdate, call: Call): Promise<Space> {
-    if (changesPartitions(update)) return this.partitionChanges.change(dbName, name, update, call)
+    if (changesPartitions(update)) {
+      if ((update.name || name) === name) return this.partitionChanges.change(dbName, name, update, call)
+      throw paramError('one request can not both rename a space and change its partitions; send one for each')
+    }
     const {repository} = this.dependencies
     const space = await amend(
       repository.store,
@@ -79,11 +87,12 @@ export class Spaces {
           enabled: update.enabled ?? stored.value.enabled,
           version: stored.value.version + 1,
         }
+        const aliases = newName === name ? null : await this.#aliases.renaming(db.value, stored.value, newName, call)
         // Every creation and renaming compares the db's record, so two spaces of a db cannot take the same name.
         return {
           transaction: {
-            compare: [unchanged(stored), unchanged(db)],
-            then: [putRecord(stored.key, space), putRecord(db.key, db.value)],
+            compare: [unchanged(stored), unchanged(db), ...(aliases?.compare ?? [])],
+            then: [putRecord(stored.key, space), putRecord(db.key, db.value), ...(aliases?.then ?? [])],
           },
           result: space,
         }

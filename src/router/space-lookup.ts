@@ -9,6 +9,7 @@
  * again after the view has reached the store's current revision. So a space that was created before the request is always
  * found.
  */
+import {standsFor} from '../entity/alias.js'
 import type {RequestContext} from '../entity/request.js'
 import {isBeingCreated, type Space} from '../entity/space.js'
 import type {Clock} from '../env/clock.js'
@@ -45,12 +46,16 @@ export class SpaceLookup {
     return found
   }
 
-  #lookup({dbName, spaceName}: SpaceNames): Space | 'db_not_exist' | 'space_not_exist' {
+  /** Returns the space, or why there is none. */
+  #lookup({dbName, spaceName}: SpaceNames): Space | string {
     const direct = this.#named(dbName, spaceName)
     if (typeof direct !== 'string') return direct
     const alias = this.view.aliases.get(spaceName)
     if (alias === undefined || (dbName !== '' && dbName !== alias.db_name)) return direct
-    return this.#named(alias.db_name, alias.space_name)
+    const target = this.#named(alias.db_name, alias.space_name)
+    if (typeof target === 'string' || standsFor(alias, target)) return target
+    const path = `/alias/${alias.name}/dbs/${alias.db_name}/spaces/${alias.space_name}`
+    return `space_not_exist: the space of this alias was deleted; PUT ${path} points it at the new space of that name`
   }
 
   #named(dbName: string, spaceName: string): Space | 'db_not_exist' | 'space_not_exist' {

@@ -1,3 +1,4 @@
+import {standsFor} from '../../../entity/alias.js'
 import {shellCommand} from '../../../entity/shell-word.js'
 import {texts} from '../../messages/message.js'
 import {spaceName} from '../../snapshot/cluster-snapshot.js'
@@ -20,14 +21,15 @@ export const vc116 = doctorCheck({
     // The alias may be that of a space whose record can be put back.
     if (lostSpaces(snapshot).length + spacesWithoutDb(snapshot).length > 0) return
     const {aliases, spaces} = snapshot.metadata
-    const names = new Set([...spaces.values()].map(({value}) => spaceName(snapshot, value)))
+    const byName = new Map([...spaces.values()].map(({value}) => [spaceName(snapshot, value), value]))
     for (const [name, alias] of aliases) {
       const {db_name, space_name} = alias.value
       const target = `${db_name}/${space_name}`
-      if (names.has(target)) continue
+      const space = byName.get(target)
+      if (space !== undefined && standsFor(alias.value, space)) continue
       yield {
         subject: {kind: 'alias', name},
-        message: say('VC116', {target}),
+        message: say('VC116', {target: space === undefined ? target : `${target} (id ${alias.value.space_id})`}),
         evidence: [recordEvidence(alias, {db_name, space_name})],
         next: shellCommand`vearchctl alias delete ${name}`,
       }
