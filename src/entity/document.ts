@@ -12,6 +12,16 @@ export interface Document {
   readonly vectors: Readonly<Record<string, Float32Array>>
 }
 
+/** The number of strings in all arrays of the document. */
+export function elementCount({fields}: Pick<Document, 'fields'>): number {
+  let count = 0
+  for (const name in fields) {
+    const value = fields[name]
+    if (Array.isArray(value)) count += value.length
+  }
+  return count
+}
+
 /** A document as an engine holds it: every field present, and the id by which a partition orders its documents. */
 export interface StoredDocument extends Document {
   /** Dense, from 0, in the order of insertion, and never reused. An update keeps it. */

@@ -23,6 +23,8 @@ export const limits = {
   partitions: {what: 'partitions of a space', max: 1_024, note: '16,384 with a rule by date'},
   string: {what: 'a string', max: 65_535, unit: 'bytes', note: '1,024 in a field with an `index` of its own'},
   id: {what: '`_id`', max: 65_535, unit: 'bytes'},
+  /** The engine writes the lists of a document in one step, during which it answers nobody. */
+  elements: {what: 'strings in the arrays of a document that is written', max: 65_536},
   ids: {what: 'ids in one query or delete', max: 499},
   conditions: {what: 'conditions in a filter', max: 1_000},
   /** For string arrays every 32 values become one comparison. */
@@ -33,8 +35,17 @@ export const limits = {
   queries: {what: 'vectors to look for in one search', max: 10_000},
   parts: {what: 'elements of `vectors` and of `texts` in a search', max: 100},
   hits: {what: 'hits of a search: its vectors × (`offset` + `limit`)', max: 1_000_000},
+  /** While it is made, an answer takes several times its size in memory. */
+  result: {
+    what: 'the answer to a query, a delete or a search with one vector',
+    max: 64 * mib,
+    unit: 'bytes',
+    note: 'a single document may be larger',
+  },
   answer: {what: 'the answer to a search with several vectors', max: 256 * mib, unit: 'bytes'},
   page: {what: 'documents in a page of a scroll', max: 10_000},
+  /** A page ends there, and its cursor leads to the other documents. */
+  pageBytes: {what: 'a page of a scroll', max: 8 * mib, unit: 'bytes', note: 'a single document may be larger'},
   depth: {what: 'lists and objects within each other in a request', max: 100},
   document: {what: 'a document', max: 16 * mib, unit: 'bytes'},
   containers: {what: 'lists and objects in a request without documents', max: 100_000},

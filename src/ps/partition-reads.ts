@@ -1,11 +1,16 @@
 /**
  * The reads that a replica answers from its engine. Values that came over the wire are checked here, because an engine
  * asserts its arguments and a client's mistake must not reach it.
+ *
+ * Documents are read a few at a time, and a read ends as soon as they exceed its `bytesMax`: a scroll with a shorter page,
+ * all others with `answerTooLarge`.
  */
 import {
   currentStatus,
   type EngineStatus,
+  type FilterQuery,
   type Hit,
+  type PageQuery,
   type Projection,
   type ReplicaEngine,
   type TextFindings,
@@ -16,14 +21,16 @@ import type {Caller} from '../engine/read-turns.js'
 import type {SearchNotes} from '../engine/search-notes.js'
 import {SearchTotals} from '../engine/search-totals.js'
 import {hasVectorIndexOn, textFieldsOf} from '../engine/space-indexes.js'
-import type {FieldValue, Filter, StoredDocument} from '../entity/document.js'
+import type {StoredDocument} from '../entity/document.js'
 import {limits} from '../entity/limits.js'
 import {type Clock, nextTurn} from '../env/clock.js'
 import {CodedError, paramError} from '../errors/coded-error.js'
 import type {ErrorName} from '../errors/codes.js'
+import {AnswerSize, answerTooLarge} from '../rpc/answer-size.js'
 import type {PsRequest} from '../rpc/ps-api.js'
 import type {RangeDigest, WireSearch} from '../rpc/ps-messages.js'
 import {DocumentDigest} from './document-digest.js'
+import {DocumentSizes} from './document-sizes.js'
 import type {PartitionStateMachine} from './partition-state-machine.js'
 
 /**
@@ -32,11 +39,12 @@ import type {PartitionStateMachine} from './partition-state-machine.js'
  */
 const fetchChunk = 64
 const fetchChunkWithVectors = 8
-/** Documents of one read of a scroll, between which other work can run and the size of the page is checked. */
+/** Documents of one read of a scroll or a query, between which other work can run and the size of the answer is checked. */
 const pageChunk = 1_000
 const pageChunkWithVectors = 200
-/** A page that has reached this size ends, whatever its limit. */
-const pageBytesMax = 8 * 1024 * 1024
+const pageChunkOfIds = 10_000
+/** The hits of a search are measured before they are read only if they are expected to have more bytes than this. */
+const measuredBytesMin = 16 * 1024 * 1024
 /** Limit on the hits per query that one search may request, offset included. */
 const {max: hitsMax} = limits.hits
 /** Limit on the docids of one digest, because no entry is applied while it is computed. */
@@ -46,9 +54,15 @@ const nothing: Projection = {fields: [], vectors: []}
 type Searched = WireSearch['vectors'][number]
 type PageRequest = Pick<PsRequest<'scroll'>, 'filter' | 'from' | 'to' | 'limit' | 'projection'>
 
+interface Bounded {
+  /** Absent in the calls of routers of earlier versions. */
+  readonly bytesMax?: number | undefined
+}
+
 export class PartitionReads {
   #closed = false
   readonly searches: SearchTotals
+  readonly #sizes: DocumentSizes
 
   constructor(
     private readonly state: PartitionStateMachine,
@@ -58,6 +72,7 @@ export class PartitionReads {
     private readonly every: PartitionReads | null = null,
   ) {
     this.searches = every?.searches ?? new SearchTotals()
+    this.#sizes = every === null ? new DocumentSizes(() => state.space) : every.#sizes
   }
 
   /** The same reads, which end when the caller has gone. */
@@ -86,13 +101,30 @@ export class PartitionReads {
    * An IVF index that is not trained yet is an error in Vearch but not here: the engine scans documents without an
    * index exactly.
    */
-  async search(search: WireSearch, notes?: readonly SearchNotes[]): Promise<readonly (readonly Hit[])[]> {
+  async search(search: WireSearch & Bounded, notes?: readonly SearchNotes[]): Promise<readonly (readonly Hit[])[]> {
+    const {projection, bytesMax = limits.answer.max} = search
+    if (this.#mayExceed(search.queries * search.topK, projection, bytesMax)) {
+      await this.#measure((await this.#search({...search, projection: nothing})).flat(), projection, bytesMax)
+    }
+    const hits = await this.#search(search, notes)
+    const size = new AnswerSize(bytesMax)
+    for (const ofQuery of hits)
+      this.#count(
+        size,
+        projection,
+        ofQuery.map(({document}) => document),
+      )
+    return hits
+  }
+
+  async #search(search: WireSearch, notes?: readonly SearchNotes[]): Promise<readonly (readonly Hit[])[]> {
     const [first, ...others] = search.vectors
     if (first === undefined) throw paramError('search without a vector')
     if (search.weights.length !== search.vectors.length && others.length > 0) {
       throw paramError(`${search.weights.length} weights for ${search.vectors.length} vectors`)
     }
     inRange('queries', search.queries, 1, hitsMax)
+    if (search.topK > hitsMax) throw limitTooHigh()
     inRange('limit', search.topK, 1, hitsMax)
     inRange('offset', search.offset, 0, hitsMax - search.topK)
     const lists = await coded('SEARCH_ENGINE_ERR', () =>
@@ -111,12 +143,43 @@ export class PartitionReads {
     return currentStatus(this.#engine)
   }
 
-  searchText(search: TextSearch): Promise<TextFindings> {
+  async searchText(search: TextSearch & Bounded): Promise<TextFindings> {
     inRange('limit', search.topK, 1, hitsMax)
     if (!textFieldsOf(this.state.space).has(search.field)) {
       throw paramError(`field:[${search.field}] has no full-text index`)
     }
-    return coded('SEARCH_ENGINE_ERR', () => this.#engine.searchText({...search, caller: this.caller}))
+    const {projection, bytesMax = limits.result.max} = search
+    const find = (wanted: TextSearch) =>
+      coded('SEARCH_ENGINE_ERR', () => this.#engine.searchText({...wanted, caller: this.caller}))
+    if (this.#mayExceed(search.topK, projection, bytesMax)) {
+      await this.#measure((await find({...search, projection: nothing, notes: undefined})).hits, projection, bytesMax)
+    }
+    const found = await find(search)
+    this.#count(
+      new AnswerSize(bytesMax),
+      projection,
+      found.hits.map(({document}) => document),
+    )
+    return found
+  }
+
+  #mayExceed(hits: number, projection: Projection, bytesMax: number): boolean {
+    return !isOnlyIds(projection) && hits * this.#sizes.expectedBytes(projection) > Math.max(bytesMax, measuredBytesMin)
+  }
+
+  /** An engine returns all hits of a search at once. This reads them in parts, and throws if they are too large. */
+  async #measure(hits: readonly Pick<Hit, 'document'>[], projection: Projection, bytesMax: number): Promise<void> {
+    await this.get(
+      hits.map(({document}) => document.id),
+      projection,
+      bytesMax,
+    )
+  }
+
+  /** Throws `answerTooLarge`. */
+  #count(size: AnswerSize, projection: Projection, documents: readonly StoredDocument[]): void {
+    if (!this.#sizes.measure(projection, documents).every((bytes) => size.admit(bytes)))
+      throw answerTooLarge(size.bytesMax)
   }
 
   #searchField(
@@ -140,7 +203,7 @@ export class PartitionReads {
       exact: search.exact,
       params: search.params,
       projection,
-      onlyIds: search.vectors.length === 1 && projection.fields.length === 0 && projection.vectors.length === 0,
+      onlyIds: search.vectors.length === 1 && isOnlyIds(projection),
       notes,
       caller: this.caller,
     })
@@ -180,16 +243,25 @@ export class PartitionReads {
     })
   }
 
-  query(query: {
-    filter: Filter | null
-    offset: number
-    limit: number
-    projection: Projection
-  }): Promise<StoredDocument[]> {
+  async query({bytesMax, ...query}: Omit<FilterQuery, 'caller'> & Bounded): Promise<StoredDocument[]> {
+    const {filter, offset, limit, projection} = query
     // A delete by filter asks for one more than it deletes.
-    inRange('limit', query.limit, 0, hitsMax + 1)
-    inRange('offset', query.offset, 0, Number.MAX_SAFE_INTEGER)
-    return coded('QUERY_ENGINE_ERR', () => this.#engine.query({...query, caller: this.caller}))
+    if (limit > hitsMax + 1) throw limitTooHigh()
+    inRange('limit', limit, 0, hitsMax + 1)
+    inRange('offset', offset, 0, Number.MAX_SAFE_INTEGER)
+    const size = new AnswerSize(bytesMax)
+    const ask = (wanted: FilterQuery) =>
+      coded('QUERY_ENGINE_ERR', () => this.#engine.query({...wanted, caller: this.caller}))
+    if (limit <= this.#pageChunk(projection)) {
+      const documents = await ask(query)
+      this.#count(size, projection, documents)
+      return documents
+    }
+    const to = this.state.nextDocid
+    const from = offset === 0 ? 0 : ((await ask({filter, offset, limit: 1, projection: nothing}))[0]?.docid ?? to)
+    const {documents, next} = await this.#read({filter, from, to, limit, projection}, size)
+    if (next !== null && documents.length < limit) throw answerTooLarge(size.bytesMax)
+    return documents
   }
 
   /**
@@ -203,40 +275,52 @@ export class PartitionReads {
     to,
     limit,
     projection,
-  }: PageRequest): Promise<{documents: StoredDocument[]; next: number | null; to: number}> {
+    bytesMax = limits.pageBytes.max,
+  }: PageRequest & Bounded): Promise<{documents: StoredDocument[]; next: number | null; to: number}> {
     const end = to ?? this.state.nextDocid
     inRange('limit', limit, 1, hitsMax)
     inRange('to', end, 0, Number.MAX_SAFE_INTEGER)
     inRange('from', from, 0, Number.MAX_SAFE_INTEGER)
-    const chunk = projection.vectors.length > 0 ? pageChunkWithVectors : pageChunk
+    return {to: end, ...(await this.#read({filter, from, to: end, limit, projection}, new AnswerSize(bytesMax)))}
+  }
+
+  /** Reads up to the end of the range, the limit, or the first document that does not fit. */
+  async #read({filter, from, to, limit, projection}: PageQuery, size: AnswerSize) {
     const documents: StoredDocument[] = []
-    let next: number | null = from < end ? from : null
-    for (let bytes = 0; next !== null && documents.length < limit && bytes < pageBytesMax; ) {
-      const range = {from: next, to: end, limit: Math.min(chunk, limit - documents.length)}
+    let next: number | null = from < to ? from : null
+    while (next !== null && documents.length < limit) {
+      const range = {from: next, to, limit: Math.min(this.#pageChunk(projection), limit - documents.length)}
       const page = await coded('QUERY_ENGINE_ERR', () =>
         this.#engine.page({filter, projection, ...range, caller: this.caller}),
       )
-      for (const document of page.documents) {
+      const sizes = this.#sizes.measure(projection, page.documents)
+      for (const [at, document] of page.documents.entries()) {
+        if (!size.admit(sizes[at] ?? 0)) return {documents, next: document.docid}
         documents.push(document)
-        bytes += bytesOf(document)
       }
       next = page.next
     }
-    return {documents, next, to: end}
+    return {documents, next}
+  }
+
+  #pageChunk(projection: Projection): number {
+    const ofScalars = isOnlyIds(projection) ? pageChunkOfIds : pageChunk
+    return this.#sizes.countAtOnce(projection, projection.vectors.length > 0 ? pageChunkWithVectors : ofScalars)
   }
 
   /** Returns the documents that exist, in the order of `ids`. */
-  async get(ids: readonly string[], projection: Projection): Promise<StoredDocument[]> {
+  async get(ids: readonly string[], projection: Projection, bytesMax?: number): Promise<StoredDocument[]> {
     const chunk = projection.vectors.length > 0 ? fetchChunkWithVectors : fetchChunk
+    const size = new AnswerSize(bytesMax)
     const found: StoredDocument[] = []
-    for (let from = 0; from < ids.length; from += chunk) {
+    for (let from = 0; from < ids.length; ) {
       if (from > 0) await nextTurn(this.clock)
-      const some = ids.slice(from, from + chunk)
-      const documents = await coded('QUERY_ENGINE_ERR', async () => this.#engine.fetch(some, projection))
-      for (const id of some) {
-        const document = documents.get(id)
-        if (document !== undefined) found.push(document)
-      }
+      const some = ids.slice(from, from + this.#sizes.countAtOnce(projection, chunk))
+      const byId = await coded('QUERY_ENGINE_ERR', async () => this.#engine.fetch(some, projection))
+      const documents = some.flatMap((id) => byId.get(id) ?? [])
+      this.#count(size, projection, documents)
+      found.push(...documents)
+      from += some.length
     }
     return found
   }
@@ -246,12 +330,14 @@ export class PartitionReads {
    * none.
    */
   async byDocid(docids: readonly number[], next: boolean, projection: Projection): Promise<(StoredDocument | null)[]> {
+    const size = new AnswerSize()
     const found: (StoredDocument | null)[] = []
     for (const docid of docids) {
       inRange('docid', docid, next ? -1 : 0, Number.MAX_SAFE_INTEGER - 1)
       const [from, to] = next ? [docid + 1, this.state.nextDocid] : [docid, docid + 1]
       const scan = async () => (from < to ? await this.#engine.scan(from, to, 1, projection) : [])
       const [document = null] = await coded('QUERY_ENGINE_ERR', scan)
+      if (document !== null) size.add([document])
       found.push(document)
     }
     return found
@@ -280,11 +366,14 @@ export class PartitionReads {
   }
 }
 
-/** About the size of the document in an answer. */
-function bytesOf({id, fields, vectors}: StoredDocument): number {
-  const ofField = (value: FieldValue) => (Array.isArray(value) ? value.join().length : String(value).length)
-  const scalars = Object.values(fields).reduce<number>((sum, value) => sum + ofField(value), id.length)
-  return Object.values(vectors).reduce((sum, {byteLength}) => sum + byteLength, scalars)
+function isOnlyIds({fields, vectors}: Projection): boolean {
+  return fields.length === 0 && vectors.length === 0
+}
+
+function limitTooHigh(): CodedError {
+  return paramError(
+    `limit is out of range: a request reaches at most ${hitsMax} documents; read more with /document/scroll, or repeat a delete while its answer has "more"`,
+  )
 }
 
 function inRange(name: string, value: number, from: number, to: number): void {

@@ -29,6 +29,7 @@ import type {ItemResult} from '../rpc/ps-messages.js'
 import {type Command, decodeCommand, encodeCommand} from './command.js'
 import {DocumentShape, updated} from './document-shape.js'
 import {type Behind, TransferAccount, type TransferImage} from './transfer-account.js'
+import {writeParts} from './write-parts.js'
 
 export type CommandResult =
   /** One result for each document, in the order of the batch. */
@@ -377,18 +378,20 @@ export class PartitionStateMachine implements StateMachine<CommandResult> {
     await this.#writing
   }
 
-  /** Gives the pending documents to the engine, and waits only for the write before them. */
+  /** Gives the pending documents to the engine, and waits only for the write before the last one. */
   async #beginWrite(): Promise<void> {
-    const documents = [...this.#pending.values()]
+    const parts = writeParts(this.#pending.values())
     this.#pending = new Map()
-    await this.env.failpoints.hit('apply.write.before')
-    await this.whenRoom()
-    const previous = this.#writing
-    this.#writing = this.#write(documents, previous)
-    // A failure is thrown where the write is waited for.
-    this.#writing.catch(() => {})
-    await previous
-    await nextTurn(this.env.clock)
+    for (const documents of parts) {
+      await this.env.failpoints.hit('apply.write.before')
+      await this.whenRoom()
+      const previous = this.#writing
+      this.#writing = this.#write(documents, previous)
+      // A failure is thrown where the write is waited for.
+      this.#writing.catch(() => {})
+      await previous
+      await nextTurn(this.env.clock)
+    }
   }
 
   async #write(documents: readonly StoredDocument[], previous: Promise<number>): Promise<number> {

@@ -8,18 +8,20 @@
  * If no partition answers, the delete fails. If some do not, `failed_partitions` names them beside the deleted
  * documents, and marks those where documents may have been deleted all the same.
  */
+
 import type {Filter} from '../entity/document.js'
 import type {PartitionId} from '../entity/ids.js'
 import {limits} from '../entity/limits.js'
 import type {RequestContext} from '../entity/request.js'
 import type {Space} from '../entity/space.js'
-import {CodedError} from '../errors/coded-error.js'
+import {CodedError, paramError} from '../errors/coded-error.js'
+import {isAnswerTooLarge} from '../rpc/answer-size.js'
 import {isReplaced, type LayoutChanges} from './layout-changes.js'
 import {outcomesOf, type PartialFailure, partialAnswers} from './outcome.js'
 import {withStatus} from './refusal.js'
 import {routingOf} from './routing.js'
 import type {Scatter} from './scatter.js'
-import {checkedAgainst, type SearchRequest} from './search-request.js'
+import {checkedAgainst, partitionsOf, type SearchRequest} from './search-request.js'
 import type {SpaceLookup} from './space-lookup.js'
 
 export interface DeleteReply extends PartialFailure {
@@ -46,8 +48,8 @@ export class DeleteService {
     const space = await withStatus(500, () => this.parts.spaces.find(request, context))
     const {filter, partitions} = await withStatus(400, () => {
       const {filter} = checkedAgainst(space, request)
-      checkTarget(request.documentIds, filter)
-      return {filter, partitions: routingOf(space).named(request.partitionNames)}
+      checkTarget(request, filter)
+      return {filter, partitions: partitionsOf(space, request)}
     })
     return withStatus(422, () =>
       filter === null
@@ -111,9 +113,15 @@ export class DeleteService {
     {page: {limit}}: SearchRequest,
     context: RequestContext,
   ): Promise<DeleteReply> {
-    const ask = (partitionId: PartitionId) => ({partitionId, filter, limit})
+    const bytesMax = Math.floor(limits.result.max / partitions.length)
+    const ask = (partitionId: PartitionId) => ({partitionId, filter, limit, bytesMax})
     const outcomes = await outcomesOf(partitions, (partition) =>
-      this.parts.scatter.write(space, partition, 'deleteByFilter', ask, context),
+      this.parts.scatter.write(space, partition, 'deleteByFilter', ask, context).catch((thrown) => {
+        if (!isAnswerTooLarge(thrown)) throw thrown
+        throw paramError(
+          `nothing was deleted in partition ${partition}: the ids exceed its share of an answer of ${limits.result.max} bytes; use a lower limit, and repeat the delete while its answer has "more"`,
+        )
+      }),
     )
     const {answers, failure} = partialAnswers(outcomes, 'writes', context.notes)
     const ids = answers.flatMap(({deleted}) => deleted)
@@ -122,7 +130,10 @@ export class DeleteService {
   }
 }
 
-function checkTarget(ids: readonly string[], filter: Filter | null): void {
+function checkTarget({documentIds: ids, page}: SearchRequest, filter: Filter | null): void {
+  if (page.offset > 0 || (page.pageSize > 0 && page.pageNum > 0)) {
+    throw paramError('a delete has no offset and no pages: query the ids of that page, and delete those')
+  }
   if (ids.length === 0) {
     if (filter === null) throw new CodedError('DELETE_INVALID_PARAMS_SHOULD_HAVE_ONE_OF_DOCUMENT_IDS_OR_FILTER')
     return

@@ -9,7 +9,7 @@
  *
  * Reading order: this file, `scalar-parser.ts`, `vector-parser.ts`, `document-id.ts`.
  */
-import type {Document, FieldValue} from '../entity/document.js'
+import {type Document, elementCount, type FieldValue} from '../entity/document.js'
 import {FieldType} from '../entity/field.js'
 import {FloatList} from '../entity/float-list.js'
 import {isObject, ownField} from '../entity/json.js'
@@ -18,7 +18,7 @@ import type {Random} from '../env/random.js'
 import {paramError} from '../errors/coded-error.js'
 import {newDocumentId, readDocumentId} from './document-id.js'
 import {withExpectation, withPlace} from './document-refusal.js'
-import {type ScalarParser, scalarParser} from './scalar-parser.js'
+import {requireFewElements, type ScalarParser, scalarParser} from './scalar-parser.js'
 import {parseVector} from './vector-parser.js'
 
 interface VectorField {
@@ -71,6 +71,7 @@ export class DocumentParser {
         throw withExpectation(thrown, name, value[name], this.space.space_properties)
       }
     }
+    requireFewElements(elementCount({fields}))
     if (clientId === null && vectorCount !== this.#vectors.size) {
       const missing = [...this.#vectors.keys()].filter((name) => !Object.hasOwn(vectors, name))
       throw paramError(

@@ -5,15 +5,17 @@
  * partitions, because a document may have been written through `partitions` or before the space was expanded. (Vearch
  * asks every partition for every id.)
  */
+
 import type {StoredDocument} from '../entity/document.js'
 import type {PartitionId} from '../entity/ids.js'
 import type {RequestContext} from '../entity/request.js'
 import type {Space} from '../entity/space.js'
 import {CodedError, paramError} from '../errors/coded-error.js'
+import {AnswerSize, isAnswerTooLarge} from '../rpc/answer-size.js'
 import type {WireProjection} from '../rpc/ps-messages.js'
+import {boundedOutcomes} from './bounded-outcomes.js'
 import {type DocumentJson, DocumentView} from './document-view.js'
 import {isReplaced} from './layout-changes.js'
-import {outcomesOf} from './outcome.js'
 import type {LoadBalance} from './replica-choice.js'
 import {type Routing, routingOf} from './routing.js'
 import type {Scatter} from './scatter.js'
@@ -53,14 +55,17 @@ export class GetService {
     const [error] = failed.values()
     if (error !== undefined) throw error
     const view = new DocumentView(request.space)
-    const documents = request.ids.flatMap((id) => found.get(id) ?? []).map((document) => view.render(document))
-    return {total: documents.length, documents}
+    const documents = request.ids.flatMap((id) => found.get(id) ?? [])
+    // Partitions have sent the document of a repeated id only once.
+    new AnswerSize().add(documents)
+    return {total: documents.length, documents: documents.map((document) => view.render(document))}
   }
 
   /** One element for each id, including missing ones. An id is looked up only where the rules of the space put it. */
   async getByHash(request: GetRequest): Promise<QueryReply> {
     const routing = routingOf(request.space)
     const {found, failed} = await this.#ask(request, request.ids, (id) => routing.candidatesOf(id))
+    new AnswerSize().add(request.ids.flatMap((id) => found.get(id)?.at(-1) ?? []))
     const view = new DocumentView(request.space)
     return withMisses(
       request.ids.map((id) => {
@@ -113,7 +118,7 @@ export class GetService {
       const hits = documents[Symbol.iterator]()
       return found.map((isHit) => (isHit ? (hits.next().value ?? null) : null))
     } catch (thrown) {
-      if (!(thrown instanceof CodedError) || isReplaced(thrown)) throw thrown
+      if (!(thrown instanceof CodedError) || isReplaced(thrown) || isAnswerTooLarge(thrown)) throw thrown
       return Array.from({length: count}, () => thrown)
     }
   }
@@ -144,7 +149,7 @@ export class GetService {
       }
     }
     const leader = loadBalance === 'leader'
-    const outcomes = await outcomesOf([...idsByPartition.keys()], (partition) => {
+    const read = (partition: PartitionId, bytesMax: number) => {
       const wanted = idsByPartition.get(partition) ?? []
       const ask = (partitionId: PartitionId, atLeast: number) => ({
         partitionId,
@@ -152,9 +157,16 @@ export class GetService {
         projection,
         leader,
         atLeast,
+        bytesMax,
       })
       return this.scatter.read(space, partition, 'get', ask, {loadBalance, context})
-    })
+    }
+    const outcomes = await boundedOutcomes(
+      [...idsByPartition.keys()],
+      new AnswerSize(),
+      read,
+      ({documents}) => documents,
+    )
     const found = new Map<string, readonly StoredDocument[]>()
     const failed = new Map<string, CodedError>()
     for (const outcome of outcomes) {

@@ -1,7 +1,8 @@
 /**
  * Reads the documents of a page that lies deep in the result of a search. For most pages, partitions send their best
  * documents at once. For a deep one each of them would send all that is skipped, so they send only ids and scores, and
- * the documents of the page are read afterwards.
+ * the documents of the page are read afterwards. The same is done if the best documents of all partitions together are
+ * more than an answer may have.
  *
  * Documents that were deleted meanwhile, or that the filter no longer selects, are left out.
  */
@@ -10,9 +11,11 @@ import {type Filter, isGroup, type StoredDocument} from '../entity/document.js'
 import type {PartitionId} from '../entity/ids.js'
 import type {RequestContext} from '../entity/request.js'
 import type {Space} from '../entity/space.js'
+import {AnswerSize} from '../rpc/answer-size.js'
 import type {Shown, WireProjection} from '../rpc/ps-messages.js'
+import {boundedOutcomes} from './bounded-outcomes.js'
 import type {HitList, Window} from './merge.js'
-import {outcomesOf, type PartialFailure, partialAnswers} from './outcome.js'
+import {type PartialFailure, partialAnswers} from './outcome.js'
 import type {LoadBalance} from './replica-choice.js'
 import type {Scatter} from './scatter.js'
 
@@ -46,12 +49,12 @@ export class PageDocuments {
   ) {}
 
   /** Returns a function that asks a partition in the same way, and keeps which documents it has. */
-  noting<T extends Shown>(
-    ask: (partition: PartitionId) => Promise<T>,
+  noting<T extends Shown, More extends unknown[]>(
+    ask: (partition: PartitionId, ...more: More) => Promise<T>,
     documentsOf: (answer: T) => readonly StoredDocument[],
   ): typeof ask {
-    return async (partition) => {
-      const answer = await ask(partition)
+    return async (partition, ...more) => {
+      const answer = await ask(partition, ...more)
       this.#answers.push({partition, shown: answer.shown, documents: documentsOf(answer)})
       return answer
     }
@@ -60,6 +63,7 @@ export class PageDocuments {
   /** Returns the hits of each page with their documents. */
   async read(
     pages: readonly HitList[],
+    size = new AnswerSize(),
   ): Promise<{readonly hits: readonly HitList[]; readonly failure: PartialFailure}> {
     const wanted = new Set(pages.flatMap((hits) => hits.map(({document}) => document)))
     // A search by texts and vectors asks each partition several times.
@@ -72,14 +76,16 @@ export class PageDocuments {
       else byPartition.set(partition, {shown: Math.max(shown, known.shown), own: [...known.own, ...own]})
     }
     const found = new Map<StoredDocument, StoredDocument>()
-    const outcomes = await outcomesOf([...byPartition.keys()], async (partition) => {
+    const ask = async (partition: PartitionId, bytesMax: number) => {
       const {shown = 0, own = []} = byPartition.get(partition) ?? {}
-      const documents = await this.#get(partition, [...new Set(own.map(({id}) => id))], shown)
+      const documents = await this.#get(partition, [...new Set(own.map(({id}) => id))], shown, bytesMax)
       for (const document of own) {
         const whole = documents.get(document.id)
         if (whole !== undefined) found.set(document, whole)
       }
-    })
+      return [...documents.values()]
+    }
+    const outcomes = await boundedOutcomes([...byPartition.keys()], size, ask, (documents) => documents)
     const {failure} = outcomes.length === 0 ? {failure: {}} : partialAnswers(outcomes, 'reads')
     const whole = ({document, score}: HitList[number]) => {
       const read = found.get(document)
@@ -92,6 +98,7 @@ export class PageDocuments {
     partition: PartitionId,
     ids: readonly string[],
     shown: number,
+    bytesMax: number,
   ): Promise<ReadonlyMap<string, StoredDocument>> {
     const {space, filter, projection, loadBalance, context} = this.selection
     const {fields, vectors} = projection
@@ -99,6 +106,7 @@ export class PageDocuments {
       filter === null || fields === 'all' ? [] : fieldsOf(filter).filter((field) => !fields.includes(field))
     const wire = {
       ids,
+      bytesMax,
       projection: {fields: fields === 'all' ? fields : [...fields, ...tested], vectors},
       leader: loadBalance === 'leader',
     }

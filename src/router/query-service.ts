@@ -4,25 +4,27 @@
  * A filter query is complete or it fails: one partition that does not answer fails the whole query. Documents are
  * returned partition by partition, in docid order within each, so that the pages of an unchanged space are stable.
  */
-import type {Filter} from '../entity/document.js'
+
+import type {Filter, StoredDocument} from '../entity/document.js'
 import type {PartitionId} from '../entity/ids.js'
 import {limits} from '../entity/limits.js'
 import type {RequestContext} from '../entity/request.js'
 import type {Space} from '../entity/space.js'
 import type {Clock} from '../env/clock.js'
 import {CodedError} from '../errors/coded-error.js'
+import {AnswerSize, isAnswerTooLarge} from '../rpc/answer-size.js'
 import type {PsResponse} from '../rpc/ps-api.js'
 import type {WireProjection} from '../rpc/ps-messages.js'
+import {boundedOutcomes} from './bounded-outcomes.js'
 import {DocumentView} from './document-view.js'
 import {type GetService, type QueryReply, requirePartition} from './get-service.js'
 import {type Window, windowOf} from './merge.js'
-import {outcomesOf} from './outcome.js'
 import {isDeep, onlyIds} from './page-documents.js'
 import {withStatus} from './refusal.js'
 import {readLoadBalance} from './replica-choice.js'
 import {routingOf} from './routing.js'
 import type {Scatter} from './scatter.js'
-import {checkedAgainst, type SearchRequest} from './search-request.js'
+import {checkedAgainst, partitionsOf, type SearchRequest} from './search-request.js'
 import type {SpaceLookup} from './space-lookup.js'
 
 interface Query {
@@ -42,6 +44,9 @@ interface Share {
   readonly shown: number
 }
 
+/** Up to this many documents in all, each partition is asked for the whole page, which saves a call. */
+const askedAtOnceMax = 10_000
+
 export class QueryService {
   constructor(
     private readonly parts: {
@@ -60,7 +65,7 @@ export class QueryService {
     if (request.documentIds.length > 0) return this.#byIds(query, partitions)
     return withStatus(400, () => {
       if (filter === null) throw new CodedError('QUERY_INVALID_PARAMS_SHOULD_HAVE_ONE_OF_DOCUMENT_IDS_OR_FILTER')
-      const asked = request.partitionId === undefined ? partitions : [requirePartition(space, request.partitionId)]
+      const asked = partitionsOf(space, request)
       return withStatus(422, () => this.#byFilter(query, asked))
     })
   }
@@ -90,14 +95,23 @@ export class QueryService {
   async #byFilter(query: Query, partitions: readonly PartitionId[]): Promise<QueryReply> {
     const window = windowOf(query.request.page)
     if (window.to <= window.from) return {total: 0, documents: []}
-    const isSkipped = partitions.length === 1 || isDeep(window)
-    const shares = isSkipped
-      ? await this.#sharesOf(query, partitions, window)
-      : partitions.map((partition) => ({partition, offset: 0, limit: window.to, shown: 0}))
-    const found = (await this.#ask(query, shares)).flatMap(({documents}) => documents)
-    const view = new DocumentView(query.space)
-    const page = isSkipped ? found : found.slice(window.from, window.to)
-    return {total: page.length, documents: await view.renderAll(page, this.parts.clock)}
+    const page = await this.#page(query, partitions, window)
+    return {total: page.length, documents: await new DocumentView(query.space).renderAll(page, this.parts.clock)}
+  }
+
+  async #page(query: Query, partitions: readonly PartitionId[], window: Window): Promise<readonly StoredDocument[]> {
+    const read = async (shares: readonly Share[]) =>
+      (await this.#ask(query, shares)).flatMap(({documents}) => documents)
+    if (partitions.length > 1 && !isDeep(window) && partitions.length * window.to <= askedAtOnceMax) {
+      try {
+        const found = await read(partitions.map((partition) => ({partition, offset: 0, limit: window.to, shown: 0})))
+        return found.slice(window.from, window.to)
+      } catch (thrown) {
+        // The page itself may fit.
+        if (!isAnswerTooLarge(thrown)) throw thrown
+      }
+    }
+    return read(await this.#sharesOf(query, partitions, window))
   }
 
   /**
@@ -115,7 +129,8 @@ export class QueryService {
       const asked = partitions.slice(at, at + count)
       const limit = to - before
       const wanted = asked.map((partition) => ({partition, offset: 0, limit, shown: 0}))
-      for (const [index, {documents, shown}] of (await this.#ask({...query, projection: onlyIds}, wanted)).entries()) {
+      const answers = await this.#ask({...query, projection: onlyIds}, wanted, limits.answer.max)
+      for (const [index, {documents, shown}] of answers.entries()) {
         const partition = asked[index]
         const offset = Math.max(0, from - before)
         const end = Math.min(documents.length, to - before)
@@ -129,17 +144,20 @@ export class QueryService {
   async #ask(
     {request, space, filter, projection, context}: Query,
     shares: readonly Share[],
+    answerBytesMax: number = limits.result.max,
   ): Promise<readonly PsResponse<'query'>[]> {
     const loadBalance = readLoadBalance(request.loadBalance)
     const leader = loadBalance === 'leader'
     const shareOf = new Map(shares.map((share) => [share.partition, share]))
-    const outcomes = await outcomesOf([...shareOf.keys()], (partition) => {
+    const read = (partition: PartitionId, bytesMax: number) => {
       const {offset = 0, limit = 0, shown = 0} = shareOf.get(partition) ?? {}
       const ask = (partitionId: PartitionId, atLeast: number) => {
-        return {partitionId, filter, offset, limit, projection, leader, atLeast: Math.max(atLeast, shown)}
+        return {partitionId, filter, offset, limit, projection, leader, bytesMax, atLeast: Math.max(atLeast, shown)}
       }
       return this.parts.scatter.read(space, partition, 'query', ask, {loadBalance, context})
-    })
+    }
+    const size = new AnswerSize(answerBytesMax)
+    const outcomes = await boundedOutcomes([...shareOf.keys()], size, read, ({documents}) => documents)
     return outcomes.map((outcome) => {
       if ('error' in outcome) throw outcome.error
       return outcome.answer

@@ -89,12 +89,19 @@ function boundedString(field: string, value: unknown, bytesMax: number, typeName
   throw paramError(`string field ${field}${indexed} length should less than ${bytesMax}`)
 }
 
-/** An empty array becomes one empty element, which is the same to Vearch. */
 function stringArray(field: string, value: unknown, bytesMax: number): readonly string[] {
   const elements: readonly unknown[] =
-    typeof value === 'string' ? value.split(elementSeparator) : readArray(field, value)
-  if (elements.length === 0) return ['']
+    typeof value === 'string' ? value.split(elementSeparator, limits.elements.max + 1) : readArray(field, value)
+  requireFewElements(elements.length)
   return elements.map((element) => boundedString(field, element, bytesMax, 'STRINGARRAY'))
+}
+
+/** Throws PARAM_ERROR if the string arrays of one document cannot have so many strings. */
+export function requireFewElements(count: number): void {
+  if (count <= limits.elements.max) return
+  throw paramError(
+    `the arrays of a document have at most ${limits.elements.max} strings together, so spread them over several documents`,
+  )
 }
 
 function readArray(field: string, value: unknown): readonly unknown[] {

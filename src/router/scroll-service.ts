@@ -16,15 +16,14 @@ import type {RequestContext} from '../entity/request.js'
 import type {Space} from '../entity/space.js'
 import type {Clock} from '../env/clock.js'
 import {paramError} from '../errors/coded-error.js'
+import {AnswerSize, documentBytes} from '../rpc/answer-size.js'
 import type {WireProjection} from '../rpc/ps-messages.js'
 import {type DocumentJson, DocumentView} from './document-view.js'
-import {requirePartition} from './get-service.js'
 import {withStatus} from './refusal.js'
 import {type LoadBalance, readLoadBalance} from './replica-choice.js'
-import {routingOf} from './routing.js'
 import type {Scatter} from './scatter.js'
 import {readCursor, type ScrollPosition, writeCursor} from './scroll-cursor.js'
-import {filterOf, projectionOf, type SearchRequest} from './search-request.js'
+import {filterOf, partitionsOf, projectionOf, type SearchRequest} from './search-request.js'
 import type {SpaceLookup, SpaceNames} from './space-lookup.js'
 
 type Selection = 'filter' | 'fields' | 'vectorValue' | 'partitionId' | 'partitionNames' | 'loadBalance'
@@ -52,7 +51,7 @@ interface Scroll {
 }
 
 const {max: limitMax} = limits.page
-/** Documents and bytes of a page are bounded by the partition servers; this bounds its time, as a share of the request's. */
+/** Bounds the time of a page, as a share of the request's. */
 const timeShare = 0.5
 
 export class ScrollService {
@@ -74,8 +73,7 @@ export class ScrollService {
       }
       const projection = projectionOf(space, request)
       const filter = filterOf(space, request)
-      const own = partitionId === undefined ? null : requirePartition(space, partitionId)
-      const partitions = own === null ? [...routingOf(space).named(partitionNames)].sort((a, b) => a - b) : [own]
+      const partitions = partitionsOf(space, request).toSorted((a, b) => a - b)
       const loadBalance = request.loadBalance === '' ? 'leader' : readLoadBalance(request.loadBalance)
       const scope = {cluster: this.parts.cluster, space, selection: [filter, partitionId, partitionNames]}
       const start = cursor === undefined ? null : readCursor(cursor, scope)
@@ -93,10 +91,15 @@ export class ScrollService {
     const view = new DocumentView(scroll.space)
     const documents: DocumentJson[] = []
     const enoughMs = context.remainingMs() * timeShare
+    const size = new AnswerSize(limits.pageBytes.max)
     let position = positionAt(partitions, start)
     while (position !== null) {
-      const {documents: found, next, to, shown} = await this.#ask(scroll, position, limit - documents.length)
-      documents.push(...(await view.renderAll(found, this.parts.clock)))
+      const answer = await this.#ask(scroll, position, limit - documents.length, size.bytesLeft)
+      const {documents: found, to, shown} = answer
+      // A partition sends its first document whatever its size, and servers of earlier versions send more.
+      const unfit = found.findIndex((document) => !size.admit(documentBytes(document)))
+      const next = found[unfit]?.docid ?? answer.next
+      documents.push(...(await view.renderAll(unfit < 0 ? found : found.slice(0, unfit), this.parts.clock)))
       const {partition} = position
       position =
         next === null
@@ -108,7 +111,12 @@ export class ScrollService {
     return {documents, position}
   }
 
-  #ask({space, filter, projection, loadBalance, context}: Scroll, position: ScrollPosition, limit: number) {
+  #ask(
+    {space, filter, projection, loadBalance, context}: Scroll,
+    position: ScrollPosition,
+    limit: number,
+    bytesMax: number,
+  ) {
     const {partition, from, to, shown} = position
     const ask = (partitionId: PartitionId, atLeast: number) => ({
       partitionId,
@@ -116,6 +124,7 @@ export class ScrollService {
       from,
       to,
       limit,
+      bytesMax,
       projection,
       leader: loadBalance === 'leader',
       atLeast: Math.max(atLeast, shown),

@@ -27,10 +27,12 @@ export class SearchExplanation {
   constructor(private readonly clock: Pick<Clock, 'nowMs'>) {}
 
   /** Returns a function that asks a partition in the same way, and keeps the report of its answer. */
-  timing<T extends {readonly report?: SearchReport}>(ask: (partition: PartitionId) => Promise<T>): typeof ask {
-    return async (partition) => {
+  timing<T extends {readonly report?: SearchReport}>(
+    ask: (partition: PartitionId, bytesMax: number) => Promise<T>,
+  ): typeof ask {
+    return async (partition, bytesMax) => {
       const begunMs = this.clock.nowMs()
-      const answer = await ask(partition)
+      const answer = await ask(partition, bytesMax)
       const ms = rounded(this.clock.nowMs() - begunMs)
       this.#searches.push(...explained(partition, ms, answer.report))
       return answer

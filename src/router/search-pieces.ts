@@ -7,6 +7,7 @@ import {stringifyJson} from '../entity/json.js'
 import {limits} from '../entity/limits.js'
 import {someAtOnce} from '../env/some-at-once.js'
 import {paramError} from '../errors/coded-error.js'
+import {answerTooLarge} from '../rpc/answer-size.js'
 import type {DocumentJson} from './document-view.js'
 import {allFailures, type PartialFailure} from './outcome.js'
 import type {QueryVectors} from './query-vectors.js'
@@ -65,9 +66,7 @@ export async function* searchPieces(
     const text = Buffer.from(stringifyJson(lists).slice(1, -1))
     bytes += text.length
     bytesEach = Math.max(bytesEach, text.length / query.queries)
-    if (bytes > limits.answer.max) {
-      throw paramError(`the answer has more than ${limits.answer.max} bytes; ask for fewer documents or fields at once`)
-    }
+    if (bytes > limits.answer.max) throw answerTooLarge(limits.answer.max)
     return {text, failure, hasSelected}
   })
   yield '{"documents":['

@@ -3,13 +3,16 @@
 import {type ClientFilter, parseFilter} from '../engine/filter/parse.js'
 import type {Filter} from '../entity/document.js'
 import {FieldType} from '../entity/field.js'
+import type {PartitionId} from '../entity/ids.js'
 import {isObject} from '../entity/json.js'
 import type {Space} from '../entity/space.js'
 import {paramError} from '../errors/coded-error.js'
 import type {WireProjection} from '../rpc/ps-messages.js'
 import {withCondition} from './filter-refusal.js'
+import {requirePartition} from './get-service.js'
 import type {PageRequest} from './merge.js'
 import type {VectorQuery} from './query-vectors.js'
+import {routingOf} from './routing.js'
 import type {SpaceNames} from './space-lookup.js'
 import type {TextQuery} from './text-queries.js'
 
@@ -45,6 +48,18 @@ export function checkedAgainst(
   const filter = filterOf(space, request)
   if (request.page.limit <= 0) throw paramError('query limit[topN] is zero')
   return {filter, projection}
+}
+
+/** The partitions that `partition_names` and `partition_id` leave. Throws PARAM_ERROR. */
+export function partitionsOf(
+  space: Space,
+  {partitionId, partitionNames}: Pick<SearchRequest, 'partitionId' | 'partitionNames'>,
+): readonly PartitionId[] {
+  const named = routingOf(space).named(partitionNames)
+  if (partitionId === undefined) return named
+  const own = requirePartition(space, partitionId)
+  if (named.includes(own)) return [own]
+  throw paramError(`partition_id ${own} is in none of partition_names`)
 }
 
 /** Throws the errors of the filter. */

@@ -9,24 +9,26 @@
 import {textHitsMax} from '../engine/engine.js'
 import {metricOf} from '../engine/metric.js'
 import type {PartitionId} from '../entity/ids.js'
+import {limits} from '../entity/limits.js'
 import type {RequestContext} from '../entity/request.js'
 import type {Space} from '../entity/space.js'
 import type {Clock} from '../env/clock.js'
 import {CodedError} from '../errors/coded-error.js'
+import {AnswerSize, isAnswerTooLarge} from '../rpc/answer-size.js'
 import type {WireProjection, WireSearch} from '../rpc/ps-messages.js'
+import {boundedOutcomes} from './bounded-outcomes.js'
 import {type DocumentJson, DocumentView} from './document-view.js'
 import {fuseHits} from './fuse-hits.js'
 import {type HitList, mergeHits, windowOf} from './merge.js'
-import {allFailures, type ItemOutcome, outcomesOf, type PartialFailure, partialAnswers} from './outcome.js'
+import {allFailures, type ItemOutcome, type PartialFailure, partialAnswers} from './outcome.js'
 import {isDeep, onlyIds, PageDocuments} from './page-documents.js'
 import {type QueryVectors, readQueryVectors} from './query-vectors.js'
 import {withStatus} from './refusal.js'
 import {readLoadBalance} from './replica-choice.js'
-import {routingOf} from './routing.js'
 import type {Scatter} from './scatter.js'
 import {SearchExplanation, type SearchedField} from './search-explanation.js'
 import {hasPieces, searchPieces} from './search-pieces.js'
-import {checkedAgainst, readIndexParams, type SearchRequest} from './search-request.js'
+import {checkedAgainst, partitionsOf, readIndexParams, type SearchRequest} from './search-request.js'
 import type {SpaceLookup} from './space-lookup.js'
 import {readTextQueries} from './text-queries.js'
 import {searchTexts} from './text-search.js'
@@ -72,7 +74,7 @@ export class SearchService {
         query,
         isLarge: hasPieces(query, windowOf(request.page).to),
         texts: readTextQueries(space, request.texts, query.queries),
-        partitions: routingOf(space).named(request.partitionNames),
+        partitions: partitionsOf(space, request),
         params: readIndexParams(request.indexParams),
         ...common,
       }
@@ -86,10 +88,9 @@ export class SearchService {
       const explain = () => (explanation === null ? {} : {explain: explanation.read()})
       if (checked.isLarge) {
         const {to} = windowOf(request.page)
-        return searchPieces(checked.query, to, (query) => this.#run(this.#forPage({...search, query})), explain)
+        return searchPieces(checked.query, to, (query) => this.#answer({...search, query}), explain)
       }
-      const whole = this.#forPage(search)
-      const reply = await (request.texts.length > 0 ? this.#runWithTexts(whole) : this.#run(whole))
+      const reply = await this.#answer(search)
       return explanation === null ? reply : {...reply, ...explain()}
     })
   }
@@ -104,12 +105,20 @@ export class SearchService {
     return {documents: hasSelected ? documents : [], ...others}
   }
 
-  #forPage(search: Search): Search {
+  async #answer(search: Search): Promise<SearchReply> {
     const {request, space, filter, projection, context} = search
-    if (!isDeep(windowOf(request.page))) return search
+    const run = (how: Search) => (request.texts.length > 0 ? this.#runWithTexts(how) : this.#run(how))
+    if (!isDeep(windowOf(request.page))) {
+      try {
+        return await run(search)
+      } catch (thrown) {
+        // The page itself may fit.
+        if (!isAnswerTooLarge(thrown)) throw thrown
+      }
+    }
     const loadBalance = readLoadBalance(request.loadBalance)
     const page = new PageDocuments(this.parts.scatter, {space, filter, projection, loadBalance, context})
-    return {...search, page, projection: onlyIds}
+    return run({...search, page, projection: onlyIds})
   }
 
   /** Ranks what the texts find, and what the vectors find, together. */
@@ -119,12 +128,13 @@ export class SearchService {
     if (window.to <= window.from) return {documents: [[]]}
     const isAlone = texts.length === 1 && query.queries === 0
     const depth = isAlone ? window.to : fusedDepth(window.to)
+    const size = candidatesSize(search)
     const found = await Promise.all([
       ...texts.map(async ({weight, ...text}) => {
         const {loadBalance} = request
-        return {weight, ...(await searchTexts(this.parts.scatter, text, {...search, loadBalance}, depth))}
+        return {weight, ...(await searchTexts(this.parts.scatter, text, {...search, loadBalance}, depth, size))}
       }),
-      ...(query.queries === 0 ? [] : [this.#nearest(search, depth)]).map(async (nearest) => {
+      ...(query.queries === 0 ? [] : [this.#nearest(search, depth, size)]).map(async (nearest) => {
         const {merged, failure} = await nearest
         return {weight: 1, hits: merged[0] ?? [], failure}
       }),
@@ -135,9 +145,9 @@ export class SearchService {
   }
 
   /** Returns the best hits of each query vector in all partitions, and whether the filter selects any document. */
-  async #nearest(search: Search, topK: number) {
+  async #nearest(search: Search, topK: number, size = candidatesSize(search)) {
     const {space, query} = search
-    const {answers, failure} = partialAnswers(await this.#ask(search, topK), 'reads', search.context.notes)
+    const {answers, failure} = partialAnswers(await this.#ask(search, topK, size), 'reads', search.context.notes)
     const lists = answers.map(({hits}) => hits)
     const metric = metricOf(space, query.vectors[0]?.field ?? '')
     const ofQuery = (index: number) => lists.map((list) => list[index] ?? [])
@@ -148,6 +158,7 @@ export class SearchService {
   #ask(
     {request, space, partitions, projection, filter, query, params, context, explanation, page}: Search,
     topK: number,
+    size: AnswerSize,
   ): Promise<readonly ItemOutcome<{hits: readonly HitList[]}>[]> {
     const loadBalance = readLoadBalance(request.loadBalance)
     const wire = {
@@ -162,24 +173,43 @@ export class SearchService {
       ...query,
       ...(explanation === null ? {} : {explain: true}),
     }
-    const ask = (partition: PartitionId) =>
-      this.parts.scatter.read(space, partition, 'search', (partitionId, atLeast) => ({partitionId, atLeast, ...wire}), {
-        loadBalance,
-        context,
-      })
+    const ask = (partition: PartitionId, bytesMax: number) =>
+      this.parts.scatter.read(
+        space,
+        partition,
+        'search',
+        (partitionId, atLeast) => ({partitionId, atLeast, bytesMax, ...wire}),
+        {
+          loadBalance,
+          context,
+        },
+      )
     const timed = explanation?.timing(ask) ?? ask
     const documentsOf = ({hits}: {hits: readonly HitList[]}) =>
       hits.flatMap((list) => list.map(({document}) => document))
-    return outcomesOf(partitions, page?.noting(timed, documentsOf) ?? timed)
+    return boundedOutcomes(partitions, size, page?.noting(timed, documentsOf) ?? timed, documentsOf)
   }
 }
 
+function answerSize({query}: Search): AnswerSize {
+  return new AnswerSize(query.queries > 1 ? limits.answer.max : limits.result.max)
+}
+
+/** Bounds the hits that the page is chosen from. There may be more of them if they are only ids. */
+function candidatesSize(search: Search): AnswerSize {
+  return search.page === null ? answerSize(search) : new AnswerSize(limits.answer.max)
+}
+
 async function answerOf(
-  {space, page}: Search,
+  search: Search,
   found: readonly HitList[],
   failures: readonly PartialFailure[],
 ): Promise<SearchReply> {
-  const {hits, failure} = (await page?.read(found)) ?? {hits: found, failure: {}}
+  const {space, page} = search
+  const {hits, failure} = (await page?.read(found, answerSize(search))) ?? {hits: found, failure: {}}
+  // A document that several vectors have found was read only once.
+  if (page !== null && hits.length > 1)
+    answerSize(search).add(hits.flatMap((list) => list.map(({document}) => document)))
   const view = new DocumentView(space)
   const documents = hits.map((list) => list.map(({document, score}) => view.render(document, {_score: score})))
   return {documents, ...allFailures([...failures, failure])}

@@ -20,7 +20,8 @@ beforeAll(async () => {
   await cluster.createSpace(limitedSpace)
   const bare = 'x'.repeat(20_000)
   const documents = Array.from({length: 50}, (_, n) => ({_id: `d${n}`, n: n + 1, bare, v: [n, 0]}))
-  await cluster.ask('POST', '/document/upsert?timeout=60000', {...at, documents})
+  const large = {_id: 'large', many: Array.from({length: 50}, () => bare), v: [0, 0]}
+  await cluster.ask('POST', '/document/upsert?timeout=60000', {...at, documents: [...documents, large]})
   witness = new PoliteClient({...at, url: cluster.routers[0]?.url ?? '', dimension: 2}, 'd0')
   asking = witness.askWhile(() => !isOver)
 }, 120_000)

@@ -1,7 +1,8 @@
 /** For each limit of `src/entity/limits.ts` a request that has any number of what it counts. */
 import {limits} from '../../src/entity/limits.js'
 
-export type LimitName = keyof typeof limits
+/** No request is refused for `pageBytes`: `test/router/large-answers.test.ts` shows that a page ends there. */
+export type LimitName = Exclude<keyof typeof limits, 'pageBytes'>
 
 export interface LimitCase {
   readonly request: (count: number) => {readonly path: string; readonly body: string}
@@ -83,6 +84,11 @@ export const limitCases: Readonly<Record<LimitName, LimitCase>> = {
   },
   string: {request: (bytes) => upsert({bare: 'x'.repeat(bytes)}), refusal: /should less than 65535/},
   id: {request: (bytes) => upsert({_id: 'x'.repeat(bytes)}), refusal: /should less than 65535/},
+  elements: {
+    request: (count) => upsert({many: times(count, (n) => `${n}`)}),
+    refusal: /at most 65536 strings/,
+    counts: around(limits.elements.max, 16),
+  },
   ids: {
     request: (count) => toDocuments('query', {document_ids: times(count, (n) => `${n}`)}),
     refusal: /500/,
@@ -121,6 +127,12 @@ export const limitCases: Readonly<Record<LimitName, LimitCase>> = {
   hits: {
     request: (hits) => search(100, {limit: Math.ceil(hits / 100), fields: ['_id']}),
     refusal: /at most 1000000/,
+  },
+  result: {
+    // each id finds the document of 1,000,000 bytes
+    request: (bytes) => toDocuments('query', {document_ids: times(Math.ceil(bytes / 1e6), () => 'large')}),
+    refusal: /more than 67108864 bytes.*scroll/,
+    counts: [8e6, 66e6, 68e6, 499e6],
   },
   answer: {
     // each vector finds 50 documents of 20,000 bytes

@@ -4,6 +4,7 @@ import {slotOf} from '../../src/entity/slot.js'
 import {systemClock} from '../../src/env/clock.js'
 import {putRecord} from '../../src/meta/repository.js'
 import {MemoryGuard} from '../../src/router/memory-guard.js'
+import {catchUp} from '../../src/router/space-lookup.js'
 import {startEtcd, type TestEtcd} from '../harness/etcd.js'
 import {until} from '../harness/until.js'
 import {describe, test} from '../harness/with-etcd.js'
@@ -582,7 +583,7 @@ test('a nullable field keeps null, returns it, and finds it by IS NULL only', as
   const found = async (...conditions: object[]) =>
     idsOf((await query({space_name, filters: {operator: 'AND', conditions}})).data.documents).sort()
   expect((await query({space_name, document_ids: ['all', 'none']})).data.documents).toEqual([
-    {_id: 'all', price: 0, made: '1970-01-01T00:00:00Z', tags: [''], n: 0},
+    {_id: 'all', price: 0, made: '1970-01-01T00:00:00Z', tags: [], n: 0},
     {_id: 'none', price: null, made: null, tags: null, n: 0},
   ])
   expect(await found({field: 'price', operator: '<', value: 50})).toEqual(['all'])
@@ -759,6 +760,59 @@ describe('an alias', () => {
     await cluster.front.call('POST', '/alias/empty/dbs/db/spaces/space')
     expect((await query({...ids, space_name: 'empty'})).data.total).toBe(0)
   })
+
+  test('follows its space to a new name, and serves no other space that takes a name it had', async () => {
+    const {front} = cluster
+    const v = {name: 'v', type: 'vector', dimension: 2, index: {type: 'FLAT'}}
+    const create = async (space_name: string, _id: string) => {
+      await createSpace(space_name, {fields: [v], indexes: []})
+      expect((await upsert([{_id, v: [0, 1]}], {space_name})).data.total).toBe(1)
+    }
+    const served = async () => {
+      await catchUp(front.router.view, systemClock)
+      const {data, msg} = await query({space_name: 'app', document_ids: ['first', 'second', 'third']})
+      return msg ?? idsOf(data.documents)
+    }
+    await create('live', 'first')
+    const {id} = (await front.call('GET', '/dbs/db')).data
+    await front.call('POST', `/alias/app/dbs/${id}/spaces/live`)
+    expect(await front.call('PUT', '/dbs/db/spaces/live', {name: 'old', partition_num: 9})).toMatchObject({code: 6})
+    expect(await front.call('PUT', '/dbs/db/spaces/live', {name: 'old'})).toMatchObject({code: 0})
+    await create('live', 'second')
+    expect(await served()).toEqual(['first'])
+
+    expect(await front.call('DELETE', '/dbs/db/spaces/old')).toMatchObject({code: 0})
+    expect((await front.call('GET', '/alias/app')).data).toEqual({name: 'app', db_name: 'db', space_name: 'old'})
+    await create('old', 'third')
+    expect(await served()).toMatch('the space of this alias was deleted; PUT /alias/app/dbs/db/spaces/old')
+    await front.call('PUT', '/alias/app/dbs/db/spaces/old')
+    expect(await served()).toEqual(['third'])
+  })
+})
+
+test('a search and a delete keep to partition_id, and a delete refuses to skip documents', async () => {
+  const space_name = 'divided'
+  const fields = [
+    {name: 'n', type: 'integer', index: {type: 'INVERTED'}},
+    {name: 'v', type: 'vector', dimension: 2, index: {type: 'FLAT'}},
+  ]
+  await createSpace(space_name, {fields, indexes: [], partition_num: 2})
+  await upsert(
+    Array.from({length: 20}, (_, n) => ({_id: `${n}`, n, v: [n, 1]})),
+    {space_name},
+  )
+  const [{pid: partition_id}] = (await cluster.front.call('GET', '/dbs/db/spaces/divided')).data.partitions
+  const all = {
+    db_name: 'db',
+    space_name,
+    filters: {operator: 'AND', conditions: [{field: 'n', operator: '>=', value: 0}]},
+  }
+  const own = idsOf((await query({...all, partition_id})).data.documents).sort()
+  expect(own.length).toBeLessThan(20)
+  const found = await cluster.post('/document/search', {...all, partition_id, vectors: [{field: 'v', feature: [1, 1]}]})
+  expect(idsOf(found.data.documents[0]).sort()).toEqual(own)
+  expect(await cluster.post('/document/delete', {...all, offset: 10})).toMatchObject({status: 400, code: 6})
+  expect((await cluster.post('/document/delete', {...all, partition_id})).data.document_ids.sort()).toEqual(own)
 })
 
 describe('other routes', () => {

@@ -1,6 +1,7 @@
 import {expect, test} from 'vitest'
 import type {StoredDocument} from '../../src/entity/document.js'
 import type {PartitionId} from '../../src/entity/ids.js'
+import {limits} from '../../src/entity/limits.js'
 import {PageDocuments} from '../../src/router/page-documents.js'
 import type {Scatter} from '../../src/router/scatter.js'
 import {makeSpace} from './spaces.js'
@@ -48,6 +49,7 @@ test('documents that were deleted or changed during the search are left out if t
   expect(asked).toEqual([
     {
       partitionId: 1,
+      bytesMax: limits.result.max,
       atLeast: 7,
       ids: ['same', 'changed', 'deleted', 'by text'],
       projection: {fields: ['s', 'n'], vectors: []},
