@@ -1,4 +1,5 @@
 import {allocateIds, allocationPlan, peekSequences} from '../../src/admin/meta/sequence-ids.js'
+import {idsOfServers} from '../../src/admin/nodes/ids-of-servers.js'
 import {BaseCommand} from '../../src/cli/base-command.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {boolean, integer} from '../../src/cli/parameters/flags.js'
@@ -35,6 +36,9 @@ export default class IdsNext extends BaseCommand<typeof IdsNext> {
     }
     const {keys} = await this.session.reading()
     const plan = allocationPlan(keys, asked, count)
-    return this.carryOut(plan, async (writer) => shown(await allocateIds(writer, asked, count), allocatedView))
+    return this.carryOut(plan, async (writer) => {
+      const held = await idsOfServers(this.session)
+      return shown(await allocateIds(writer, asked, count, held[asked]), allocatedView)
+    })
   }
 }

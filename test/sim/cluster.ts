@@ -29,6 +29,7 @@ import {HttpClient, type Listener} from './http-client.js'
 import type {HttpRequest} from './http-handler.js'
 import {IdAllocators} from './id-allocators.js'
 import {MetaClient} from './meta-client.js'
+import {MetaHistory} from './meta-history.js'
 import {SimNetwork} from './network.js'
 import {NetworkLinks} from './network-links.js'
 import type {AdminCall, Observation} from './observation.js'
@@ -72,6 +73,7 @@ export class Cluster {
   readonly idAllocators: IdAllocators
   readonly #clients: {readonly process: Process; readonly ip: string}
   readonly #http: HttpClient
+  readonly #metaHistory = new MetaHistory()
   readonly #byIp = new Map<string, Supervisor>()
   readonly #placeOf = new Map<NodeId, PlaceName>()
   /** The number of administrative requests so far. Each one goes to the next master. */
@@ -85,7 +87,10 @@ export class Cluster {
     this.links = new NetworkLinks(world, runConfig.network)
     this.network = new SimNetwork(world, this.links)
     this.transport = new RequestTransport(world, this.links, this.network)
-    const etcd = new SimEtcd(world, (event) => this.#report(metaChange(world.nowMs, event)))
+    const etcd = new SimEtcd(world, (event) => {
+      this.#metaHistory.note(world.nowMs, event)
+      this.#report(metaChange(world.nowMs, event))
+    })
     this.etcd = new EtcdHost(world, this.transport, etcd, new Process(world, 1, 'etcd'))
     this.network.add({ip: this.etcd.ip, isUp: true})
     this.network.add({ip: clientsIp, isUp: true})
@@ -232,6 +237,19 @@ export class Cluster {
     const body = {partition_ids: [group], from: source, to: destination, wait: false}
     this.#adminRequests += 1
     await this.#admin('POST', '/partitions/move_replica', JSON.stringify(body), this.#adminRequests)
+  }
+
+  /**
+   * Puts the metadata back as it was at that time. Returns false, and does nothing, if that is the same, or while a master is
+   * changing it.
+   */
+  rewindMetadata(toMs: number): boolean {
+    const {etcd} = this.etcd
+    const operations = this.#metaHistory.undoingSince(toMs)
+    if (operations.length === 0 || !this.isMetadataIdle) return false
+    this.#report({atMs: this.world.nowMs, kind: 'meta-rewound', revision: etcd.revision + 1})
+    etcd.restore(operations)
+    return true
   }
 
   /** Whether no space is being created or deleted and no replica is being moved. */

@@ -89,6 +89,13 @@ export class SimEtcd {
     return {succeeded, revision: this.#revision, results}
   }
 
+  /** Executes any number of operations as one revision. */
+  restore(operations: readonly Operation[]): void {
+    const draft: WatchEvent[] = []
+    for (const operation of operations) this.#execute(operation, draft)
+    this.#commit(draft)
+  }
+
   /** Returns all changes under the prefix from a revision on, or null if there are none yet. Throws META_COMPACTED. */
   changes(prefix: string, from: number): {readonly events: readonly WatchEvent[]; readonly revision: number} | null {
     if (from < this.#compacted) throw new CodedError('META_COMPACTED', 'that revision was compacted')

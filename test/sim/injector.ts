@@ -27,6 +27,7 @@ const transferMs = 2_000
 export class Injector {
   effectiveFaults = 0
   voidFaults = 0
+  #scheduledAtMs = 0
   readonly #random: Prng
   readonly #active = new Map<Fault, Undo>()
   /** Servers that lost data permanently. There is at most one, so every group keeps a majority. */
@@ -43,6 +44,7 @@ export class Injector {
 
   /** The times in the plan count from this call. */
   schedule(plan: Plan): void {
+    this.#scheduledAtMs = this.world.nowMs
     for (const fault of plan) this.world.after(fault.atMs * 1_000, null, 'fault', () => this.#begin(fault))
   }
 
@@ -176,6 +178,10 @@ export class Injector {
       case 'etcd-watch-gap':
         etcd.breakWatches()
         return nothingToUndo
+      case 'etcd-rewind': {
+        const toMs = Math.max(this.#scheduledAtMs, this.world.nowMs - number('byMs'))
+        return cluster.rewindMetadata(toMs) ? nothingToUndo : noEffect
+      }
       case 'failpoint':
         return this.#each(target, ({host: {failpoints}}) => {
           const site = String(fault.args.site)

@@ -144,6 +144,21 @@ export interface MetaChanged {
   readonly value: string | null
 }
 
+/** The changes of this revision, which follow, put an earlier state of the metadata back. */
+export interface MetaRewound {
+  readonly atMs: number
+  readonly kind: 'meta-rewound'
+  readonly revision: number
+}
+
+/** A server begins to delete a replica for good. */
+export interface ReplicaDeleted {
+  readonly atMs: number
+  readonly kind: 'replica-deleted'
+  readonly node: NodeId
+  readonly group: PartitionId
+}
+
 /** The disk of a server became full, or has room again. */
 export interface DiskRoom {
   readonly atMs: number
@@ -226,6 +241,8 @@ export type Observation =
   | ProcessChanged
   | IdAllocated
   | MetaChanged
+  | MetaRewound
+  | ReplicaDeleted
   | DiskRoom
   | DiskDamaged
   | CheckpointFetched

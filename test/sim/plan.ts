@@ -114,6 +114,8 @@ export const faultKinds = {
   'take-ids': {targets: ['etcd'], longestMs: null, args: {count: {from: 1, to: 100}}},
   /** The disk is nearly full. There is room for the log, but a process that writes to an engine ends. */
   'disk-low': {targets: member, longestMs: 60 * second, args: {}},
+  /** The metadata goes back in time, as after the restore of a backup, but not to before the first fault could start. */
+  'etcd-rewind': {targets: ['etcd'], longestMs: null, args: {byMs: {from: 1, to: 600 * second}}},
 } as const satisfies Readonly<Record<string, Kind>>
 
 export type FaultKind = keyof typeof faultKinds

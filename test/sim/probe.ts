@@ -11,7 +11,9 @@ import type {Env} from '../../src/env/env.js'
 import {Sequence} from '../../src/meta/sequence.js'
 import type {MetaStore} from '../../src/meta/store.js'
 import {decodeCommand} from '../../src/ps/command.js'
+import type {PartitionHost} from '../../src/ps/partition-opening.js'
 import {PartitionStateMachine} from '../../src/ps/partition-state-machine.js'
+import {ReplicaLifecycle} from '../../src/ps/replica-lifecycle.js'
 import type {Membership} from '../../src/raft/membership.js'
 import {RaftReplica, type RaftReplicaParts} from '../../src/raftstore/group/raft-replica.js'
 import type {GroupLog, LogEntry} from '../../src/raftstore/log.js'
@@ -61,6 +63,13 @@ export function installProbes(): void {
     for (let id = first; id < first + count; id += 1)
       observer?.report({atMs: observer.nowMs(), kind: 'id', sequence, id})
     return first
+  }
+  const {remove} = ReplicaLifecycle.prototype
+  ReplicaLifecycle.prototype.remove = function (this: ReplicaLifecycle) {
+    const {env, nodeId: node} = Reflect.get(this, 'host') as PartitionHost
+    const observer = observers.get(env.clock)
+    observer?.report({atMs: observer.nowMs(), kind: 'replica-deleted', node, group: this.id})
+    return remove.call(this)
   }
   const {saveHardState} = WalGroup.prototype
   WalGroup.prototype.saveHardState = async function (this: WalGroup, state) {

@@ -83,6 +83,7 @@ const firstFaultMs = 500
 export function runConfigOf(seed: number, lengthMs: number = defaultLengthMs): RunConfig {
   const random = new Prng(seed).fork('swarm')
   const cluster = clusterOf(random.fork('cluster'))
+  const faultRates = {...randomFaultRates(random.fork('armed')), ...targetedFaultRates(random.fork('aimed'))}
   return {
     seed,
     cluster,
@@ -91,7 +92,7 @@ export function runConfigOf(seed: number, lengthMs: number = defaultLengthMs): R
     driftPermille: random.fork('drift').pick([0, 0, 10, 50]),
     engineMsMax: random.fork('engine').pick([0, 0, 1, 10]),
     workload: workloadOf(random.fork('workload')),
-    faultRates: {...randomFaultRates(random.fork('armed')), ...targetedFaultRates(random.fork('aimed'))},
+    faultRates: random.fork('backup').chance(rewindShare) ? withRewinds(faultRates) : faultRates,
     lengthMs,
   }
 }
@@ -102,7 +103,8 @@ export function planOf(runConfig: RunConfig): Plan {
   const faults = (Object.entries(runConfig.faultRates) as [FaultKind, number][]).flatMap(([kind, perMinute]) =>
     faultsOf(kind, perMinute, runConfig, random.fork(kind)),
   )
-  return faults.sort((a, b) => a.atMs - b.atMs)
+  const isRewound = 'etcd-rewind' in runConfig.faultRates
+  return faults.filter(({target}) => !(isRewound && target.startsWith('master/'))).sort((a, b) => a.atMs - b.atMs)
 }
 
 function clusterOf(random: Prng): ClusterShape {
@@ -196,6 +198,7 @@ const perMinuteMax: Readonly<Record<FaultKind, number>> = {
   administer: 6,
   'take-ids': 6,
   'disk-low': 6,
+  'etcd-rewind': 4,
 }
 
 /** Kinds that cause situations on purpose which the others cause only rarely and by chance. */
@@ -216,7 +219,7 @@ const targetedShare = 0.25
  */
 function randomFaultRates(random: Prng): RunConfig['faultRates'] {
   const kinds = Object.keys(faultKinds) as FaultKind[]
-  const randomKinds = kinds.filter((kind) => !targetedKinds.includes(kind))
+  const randomKinds = kinds.filter((kind) => !targetedKinds.includes(kind) && kind !== 'etcd-rewind')
   const faultRates = randomKinds.flatMap((kind): [FaultKind, number][] => {
     const most = perMinuteMax[kind]
     const isDrawn = random.chance(['leader-transfer', 'checkpoint', 'crash', 'cut-off'].includes(kind) ? 0.5 : 0.3)
@@ -231,6 +234,19 @@ function targetedFaultRates(random: Prng): RunConfig['faultRates'] {
   if (!random.chance(targetedShare)) return {}
   const kinds = targetedKinds.filter(() => random.chance(0.5))
   return Object.fromEntries(kinds.map((kind) => [kind, perMinuteMax[kind] * (0.4 + 0.6 * random.next())]))
+}
+
+const rewindShare = 0.05
+/**
+ * If all that know an id are down or have forgotten it, it may be given out again, and the checkers would take two groups
+ * for one. So runs in which the metadata goes back spare the masters, and lack these kinds. A replica that has moved is
+ * not found again by the older metadata either.
+ */
+const notWithRewinds: readonly string[] = ['wipe', 'etcd-compact', 'take-ids', 'move-replica'] satisfies FaultKind[]
+
+function withRewinds(faultRates: RunConfig['faultRates']): RunConfig['faultRates'] {
+  const kept = Object.entries(faultRates).filter(([kind]) => !notWithRewinds.includes(kind))
+  return {...Object.fromEntries(kept), administer: perMinuteMax.administer, 'etcd-rewind': perMinuteMax['etcd-rewind']}
 }
 
 function faultsOf(kind: FaultKind, perMinute: number, {cluster, lengthMs}: RunConfig, random: Prng): Fault[] {
@@ -307,6 +323,8 @@ function drawArgs(kind: FaultKind, cluster: ClusterShape, random: Prng): Readonl
       return {site: random.pick(everySite), permille: random.pick([50, 250, 1_000])}
     case 'crash-at':
       return {site: random.pick(everySite)}
+    case 'etcd-rewind':
+      return {byMs: random.pick([2_000, 20_000, 90_000])}
     case 'take-ids':
       return {count: random.pick([1, 5, 20])}
     case 'leader-transfer':

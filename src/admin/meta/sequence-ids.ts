@@ -1,8 +1,8 @@
 /** The id sequences: the next id of each, and whether it is free. */
 import {CodedError} from '../../errors/coded-error.js'
-import {type Keys, type ParsedKey, type SequenceName, sequences} from '../../meta/keys.js'
+import {type HighestIds, highestIdsIn} from '../../meta/highest-ids.js'
+import {type Keys, type SequenceName, sequences} from '../../meta/keys.js'
 import {type MetaReading, sourceOf} from '../../meta/reading.js'
-import {decodeRecord} from '../../meta/repository.js'
 import {lastIdIn} from '../../meta/sequence.js'
 import type {GuardedWriter} from '../changes/guarded-writer.js'
 import {type Proposal, proposal} from '../changes/proposal.js'
@@ -35,11 +35,12 @@ const idMax: Readonly<Record<SequenceName, number>> = {
 export async function peekSequences(meta: MetaReading, names: readonly SequenceName[]): Promise<Listing<SequenceRow>> {
   const rows: SequenceRow[] = []
   const warnings: string[] = []
+  const inUse = await highestInUse(meta)
   for (const sequence of names) {
     const key = meta.keys.sequence(sequence)
     const kv = await meta.get(key)
     const last = lastIdIn(kv)
-    const maxInUse = await highestInUse(meta, sequence)
+    const maxInUse = inUse[sequence]
     const found = {sequence, key, maxInUse, modRevision: kv?.modRevision ?? null}
     if (last === null) {
       warnings.push(`the value of ${key} is not a number`)
@@ -66,13 +67,14 @@ export function allocationPlan(keys: Keys, sequence: SequenceName, count: number
   return proposal('ids next', [step], {needsApproval: false})
 }
 
-/** Allocates `count` ids permanently. */
+/** Allocates `count` ids permanently, above all that records mention and above `held`, the highest one on servers. */
 export async function allocateIds(
   writer: GuardedWriter,
   sequence: SequenceName,
   count: number,
+  held = 0,
 ): Promise<Listing<AllocatedId>> {
-  const {value: first} = await writer.allocate('ids next', sequence, count)
+  const {value: first} = await writer.allocate('ids next', sequence, count, held)
   const rows = Array.from({length: count}, (_, index) => ({sequence, id: first + index}))
   return {rows, source: null, warnings: []}
 }
@@ -88,7 +90,7 @@ export async function prepareBump(meta: MetaReading, sequence: SequenceName, to:
   const key = meta.keys.sequence(sequence)
   if (to > idMax[sequence]) throw new CodedError('USAGE', `${to} is too large for sequence ${sequence}`)
   const before = await meta.get(key)
-  const floor = Math.max(lastIdIn(before) ?? 0, await highestInUse(meta, sequence))
+  const floor = Math.max(lastIdIn(before) ?? 0, (await highestInUse(meta))[sequence])
   if (to < floor) {
     throw new CodedError(
       'GUARD_FAILED',
@@ -101,34 +103,6 @@ export async function prepareBump(meta: MetaReading, sequence: SequenceName, to:
   return preparedChange('ids bump', meta, [{key, before, after: String(to)}])
 }
 
-/** The highest id in any key. For partitions, the spaces' records are searched too. */
-async function highestInUse(meta: MetaReading, sequence: SequenceName): Promise<number> {
-  const {keys} = meta
-  const prefixes: Readonly<Record<SequenceName, readonly string[]>> = {
-    node: [keys.serverPrefix, keys.failServerPrefix],
-    space: [keys.spacePrefix],
-    db: [keys.dbPrefix],
-    partition: [keys.partitionPrefix],
-  }
-  let highest = 0
-  for (const prefix of prefixes[sequence]) {
-    for await (const {key} of meta.scan(prefix, {keysOnly: true})) highest = Math.max(highest, idOf(keys.parse(key)))
-  }
-  if (sequence !== 'partition') return highest
-  for await (const {value} of meta.scan(keys.spacePrefix)) highest = Math.max(highest, ...partitionIdsIn(value))
-  return highest
-}
-
-function idOf(parsed: ParsedKey): number {
-  return 'id' in parsed && Number.isSafeInteger(parsed.id) ? parsed.id : 0
-}
-
-/** Empty if the record cannot be read. */
-function partitionIdsIn(value: Uint8Array): number[] {
-  try {
-    const {partitions = []} = decodeRecord<{partitions?: readonly {id: number}[]}>(value)
-    return partitions.map(({id}) => id).filter(Number.isSafeInteger)
-  } catch {
-    return []
-  }
+function highestInUse(meta: MetaReading): Promise<HighestIds> {
+  return highestIdsIn(meta.keys, meta.scan(meta.keys.all))
 }

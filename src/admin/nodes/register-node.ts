@@ -29,6 +29,7 @@ import {readableRecord} from '../entities/records.js'
 import type {Listing} from '../listing.js'
 import {messageText} from '../messages/message.js'
 import type {Session} from '../session/session.js'
+import {idsOfServers} from './ids-of-servers.js'
 import {registeredServers} from './registered.js'
 import {registrationOf} from './router-registration.js'
 
@@ -106,8 +107,11 @@ export async function registerNode(
   if (writer !== null) await disk.makeDirectory(directory)
   const {nodeId: node, isNew} = await takeIdentity(session.env, directory, cluster, async () => {
     assert(writer !== null, 'a new node id needs your confirmation; run the command again')
+    const {node: held} = await idsOfServers(session)
     const id =
-      namedId === null ? writer.allocate('node register', 'node', 1) : writer.takeNamed('node register', namedId)
+      namedId === null
+        ? writer.allocate('node register', 'node', 1, held)
+        : writer.takeNamed('node register', namedId, held)
     return (await id).value
   })
   const masters = await mastersOf(session)

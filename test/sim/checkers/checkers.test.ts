@@ -72,6 +72,9 @@ const call = (verb: 'upsert' | 'get', outcome: 'ok' | 'rejected', code: number, 
 const space = (version: number, more: object = {}) => {
   return {id: 1, db_id: 1, name: 's', version, enabled: version > 1, partitions: [{id: 7, replicas: [1, 2]}], ...more}
 }
+const rewound = (revision: number): Observation => ({atMs: 0, kind: 'meta-rewound', revision})
+const removal = (revision: number, name: string) => meta(revision, 'removed/space/1', {name, pending: [{partition: 7}]})
+const deleted: Observation = {atMs: 0, kind: 'replica-deleted', node: nodeId(1), group: partitionId(7)}
 const ended = (detail: string): Observation => ({atMs: 0, kind: 'failed', place: 'ps/1', node: nodeId(1), detail})
 const fullDisk: readonly Observation[] = [
   place('started', 1),
@@ -395,6 +398,22 @@ const table: readonly Row[] = [
     name: 'a sequence is deleted',
     stream: [meta(1, 'id/node', '5'), meta(2, 'id/node', null)],
     found: 'P6 a sequence went back',
+  },
+  {
+    name: 'a fault puts older metadata back',
+    stream: [...finished, meta(4, 'id/node', '5'), rewound(5), meta(5, 'id/node', '4'), meta(5, 'space/1/1', space(1))],
+    found: null,
+  },
+  {
+    name: 'a new space gets the ids of a forgotten one',
+    stream: [...finished, rewound(4), meta(4, 'space/1/1', null), meta(5, 'space/1/1', space(1, {name: 'new'}))],
+    found: 'P6 a partition id was given to a second space',
+  },
+  {name: 'a replica of a removed space is deleted', stream: [...finished, removal(4, 's'), deleted], found: null},
+  {
+    name: 'a replica is deleted with another space',
+    stream: [...finished, removal(4, 'new'), deleted],
+    found: 'P6 a replica was deleted although its space was not',
   },
 
   {name: 'metadata is complete', stream: finished, atEnd: {finalReads: []}, found: null},

@@ -8,6 +8,7 @@ import {IdsChecker} from './ids.js'
 import {LinearizabilityChecker} from './linearizability.js'
 import {LivenessChecker} from './liveness.js'
 import {MetadataChecker} from './metadata.js'
+import {OwnershipChecker} from './ownership.js'
 import {RaftChecker} from './raft.js'
 import {ReadsChecker} from './reads.js'
 import {ReplicaStateChecker} from './replica-state.js'
@@ -30,6 +31,7 @@ export class Checkers {
       new VersionsChecker(),
       new IdsChecker(),
       new MetadataChecker(cluster),
+      new OwnershipChecker(cluster),
       new RaftChecker(),
       new CorruptionChecker(),
       new LivenessChecker(),

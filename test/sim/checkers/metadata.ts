@@ -13,6 +13,8 @@ import type {Checker, Finding} from './checker.js'
 export class MetadataChecker implements Checker {
   readonly #keys: Keys
   #revision = 0
+  /** The last revision that a fault has put an earlier state back with; 0 if there is none. */
+  #rewoundAt = 0
   readonly #spaces = new Map<string, Space>()
   readonly #partitions = new Map<string, Partition>()
   /** For each partition id, the first space that had it. */
@@ -24,12 +26,14 @@ export class MetadataChecker implements Checker {
   }
 
   observe(observation: Observation): Finding[] {
+    if (observation.kind === 'meta-rewound') this.#rewoundAt = observation.revision
     if (observation.kind !== 'meta') return []
     const before = this.#revision
     this.#revision = observation.revision
     const found =
       observation.revision < before ? [finding('a revision went back', `${before}, then ${observation.revision}`)] : []
-    return [...found, ...this.#changed(observation, this.#keys.parse(observation.key))]
+    found.push(...this.#changed(observation, this.#keys.parse(observation.key)))
+    return observation.revision === this.#rewoundAt ? [] : found
   }
 
   finish({finalReads, admin}: RunRecord): Finding[] {
@@ -40,7 +44,7 @@ export class MetadataChecker implements Checker {
     return [
       ...spaces.flatMap((space) => this.#unfinished(space)),
       ...strays.map((key) => finding('a deleted space left a partition', key)),
-      ...this.#broken(admin),
+      ...(this.#rewoundAt === 0 ? this.#broken(admin) : []),
     ]
   }
 

@@ -91,4 +91,12 @@ export const service: readonly Mutant[] = [
     "test.operator.replace('<', '>')} ",
     {foundBy: 'test/engine/filter-engine.test.ts'},
   ),
+  mutant(
+    'give a new space the ids that only servers still hold',
+    'P6',
+    'master/sequences.js',
+    'view.highestIds[sequence], held[sequence])',
+    'view.highestIds[sequence])',
+    {plan: 'metadata-goes-back-in-time.json'},
+  ),
 ]

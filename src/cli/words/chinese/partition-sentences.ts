@@ -22,6 +22,7 @@ export const partitionSentences: Readonly<Record<string, string>> = {
   'restore a backup of its space, or let it begin without documents: vearchctl partitions restore {} --empty':
     '请恢复其空间的备份，或让它从没有文档的状态开始：vearchctl partitions restore {0} --empty',
   'the documents in {} have other fields than space {}: {}': '{0} 中的文档与空间 {1} 的字段不同：{2}',
+  'the documents in {} belong to another space: {}, with the id {}': '{0} 中的文档属于另一个空间：{1}，其编号为 {2}',
   'the partitions of space {} are being changed': '空间 {0} 的分区正在变更',
   '{} has no usable state of partition {}': '{0} 中没有分区 {1} 的可用状态',
 }
