@@ -162,6 +162,18 @@ describe.skipIf(!existsSync(recordings))('on a recorded Vearch', () => {
     expect(writes).toEqual([request])
   })
 
+  test('as a cluster of this program whose servers cannot be called, partitions restore changes nothing', async () => {
+    await replay('two-ps-stopped')
+    for (const key of ['/vearch/server/3', '/vearch/server/4']) {
+      const server = parseJson(new TextDecoder().decode((await metadata.store.get(key))?.value)) as object
+      const value = stringifyJson({...server, version: {build_version: '0.2.0', build_time: '', commit_id: ''}})
+      await metadata.store.transact({then: [{type: 'put', key, value}]})
+    }
+    const before = await revision()
+    const {code, body} = await command('partitions restore 1 --force=down')
+    expect([code, body.error?.message, await revision()]).toEqual([4, expect.stringContaining('ECONNREFUSED'), before])
+  })
+
   test('a command that fails halfway lists what it has done, and what it may have done', async () => {
     await replay('healthy')
     const answers = () => [{code: 0}, {code: 704, msg: 'call_rpcclient_failed'}]
@@ -179,7 +191,7 @@ describe.skipIf(!existsSync(recordings))('on a recorded Vearch', () => {
     expect(stderr).toMatch(/^done before the error: POST \S+ \(vearchctl audit show \w+\)\nmay have been done: POST/m)
   })
 
-  test.each(['ps-killed', 'ps-frozen', 'two-ps-stopped', 'after-partitions-set'])(
+  test.each(['ps-killed', 'ps-frozen', 'two-ps-stopped', 'after-partitions-set', 'replica-catching-up'])(
     'in the state %s, nothing is advised that does not work there',
     async (state) => {
       await replay(state)

@@ -1,6 +1,8 @@
 import type {NodeId} from '../../../entity/ids.js'
 import {texts} from '../../messages/message.js'
 import {planRebalance} from '../../plan/rebalance.js'
+import {canRun} from '../../product/capabilities.js'
+import {productOf} from '../../product/product.js'
 import {isAlive} from '../../snapshot/cluster-snapshot.js'
 import {leadersByNode, replicasByNode} from '../../snapshot/node-load.js'
 import {doctorCheck} from '../check.js'
@@ -42,15 +44,17 @@ export const vc122 = doctorCheck({
         if (least === undefined || most === undefined) continue
         const average = loads.reduce((sum, {load}) => sum + load, 0) / loads.length
         if (most.load <= average * skewFactor || most.load - least.load < differenceMin) continue
+        const next = `vearchctl partitions rebalance --by ${by}`
+        const canPlan = canRun(productOf(snapshot.metadata), next)
         // Nothing may be able to move: a leader without other replicas, or a server that is full, cordoned or damaged.
-        if (planRebalance(snapshot, {by, maxMoves: 1}).plan.steps.length === 0) continue
+        if (canPlan && planRebalance(snapshot, {by, maxMoves: 1}).plan.steps.length === 0) continue
         const record = snapshot.metadata.servers.get(most.node)
         const numbers = {most: most.load, node: most.node, least: least.load, other: least.node, pool}
         yield {
           subject: ofCluster,
           message: by === 'count' ? say('VC122.replicas', numbers) : say('VC122.leaders', numbers),
           evidence: record === undefined ? [] : [recordEvidence(record, {[by]: most.load})],
-          next: `vearchctl partitions rebalance --by ${by}`,
+          next,
         }
       }
     }
