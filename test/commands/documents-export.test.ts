@@ -111,22 +111,11 @@ test('texts are no formulas in a file or in -o csv, unless the guard is turned o
     [[], "'=1+1"],
     [['--no-formula-guard'], '=1+1'],
   ] as const) {
-    const [file, chosen] = [path(`formula${flags.length}.csv`), ['--filter', 'i = -490', ...flags]]
-    await command('export', 'db/from', '--to', file, '--fields', 't,i', ...chosen)
-    const shown = await runCli([
-      'documents',
-      'query',
-      'db/from',
-      '--columns',
-      't,i',
-      '-o',
-      'csv',
-      ...chosen,
-      '--conf',
-      cluster.conf,
-    ])
-    for (const text of [await readFile(file, 'utf8'), `,${shown.stdout.split('\n')[1]}`])
-      expect(text).toContain(`,${cell},-490`)
+    const file = path(`formula${flags.length}.csv`)
+    await command('export', 'db/from', '--to', file, '--fields', 't,i', '--filter', 'i = -490', ...flags)
+    expect(await readFile(file, 'utf8')).toBe(`_id,t,i\n[110,${cell},-490\n`)
+    const get = ['documents', 'get', 'db/from', '[110', '--columns', 't,i', '-o', 'csv']
+    expect((await runCli([...get, ...flags, '--conf', cluster.conf])).stdout).toBe(`T,I\n${cell},-490\n`)
   }
 })
 

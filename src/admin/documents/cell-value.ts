@@ -70,11 +70,11 @@ export function textOfCell(cell: unknown): string {
     if (!/\p{Surrogate}/u.test(cell)) return cell
     throw new CellFault(sentence`it has half a character, which no encoding can store`)
   }
-  if (isNumeric(cell) || typeof cell === 'boolean') return String(cell)
+  if (isNumberCell(cell) || typeof cell === 'boolean') return String(cell)
   throw new CellFault(sentence`it is ${kindOf(cell)}, not a text`)
 }
 
-export function isNumeric(cell: unknown): cell is number | bigint | Decimal {
+export function isNumberCell(cell: unknown): cell is number | bigint | Decimal {
   return typeof cell === 'number' || typeof cell === 'bigint' || cell instanceof Decimal
 }
 
@@ -120,7 +120,7 @@ function numberIn(cell: unknown, type: FieldType, {decimal}: Conventions): strin
     if (text === null) throw new CellFault(sentence`it is not a number`)
     return checked(() => numberText(text, type, /^-?\d+$/.test(text)))
   }
-  if (!isNumeric(cell)) throw new CellFault(sentence`it is ${kindOf(cell)}, not a number`)
+  if (!isNumberCell(cell)) throw new CellFault(sentence`it is ${kindOf(cell)}, not a number`)
   // how Parquet and NumPy write that there is none
   if (Number.isNaN(cell)) return null
   if (typeof cell !== 'number') return checked(() => numberText(String(cell), type, true))
@@ -174,6 +174,6 @@ function numbersIn(cell: unknown): ArrayLike<unknown> {
 
 function kindOf(value: unknown): Text {
   if (Array.isArray(value)) return sentence`a list`
-  if (isObject(value) && !isNumeric(value)) return sentence`an object`
+  if (isObject(value) && !isNumberCell(value)) return sentence`an object`
   return `${value}`
 }

@@ -2,7 +2,6 @@
 import {isObject, ownField} from '../../entity/json.js'
 import {sentence, type Text} from '../../entity/sentence.js'
 import {CodedError} from '../../errors/coded-error.js'
-import type {SpaceName} from '../entities/space-row.js'
 import type {Listing} from '../listing.js'
 import {objectsAmong} from '../loose-json.js'
 import type {MasterCalls} from '../session/master-calls.js'

@@ -4,7 +4,7 @@ import type {Text} from '../../entity/sentence.js'
 import {sentence} from '../../entity/sentence.js'
 import type {Row} from '../../formats/row-source.js'
 import {CellFault} from './cell-fault.js'
-import {type CellReader, cellReader, idOfCell, isNumeric} from './cell-value.js'
+import {type CellReader, cellReader, idOfCell, isNumberCell} from './cell-value.js'
 import type {ColumnMatch} from './column-match.js'
 import type {Conventions} from './conventions.js'
 import {documentKey} from './document-key.js'
@@ -130,7 +130,7 @@ export class DocumentBuilder {
 }
 
 function elementIn(cell: unknown, {decimal}: Conventions): number | null {
-  if (isNumeric(cell)) return Number(cell)
+  if (isNumberCell(cell)) return Number(cell)
   if (typeof cell !== 'string' || cell.trim() === '') return null
   return Number(decimal === ',' ? cell.replace(',', '.') : cell)
 }

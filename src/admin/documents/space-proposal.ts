@@ -7,7 +7,7 @@ import {sentence} from '../../entity/sentence.js'
 import {CodedError} from '../../errors/coded-error.js'
 import {Decimal} from '../../formats/decimal.js'
 import type {Row} from '../../formats/row-source.js'
-import {isNumeric, standsForNothing, vectorReader} from './cell-value.js'
+import {isNumberCell, standsForNothing, vectorReader} from './cell-value.js'
 import {numbered} from './column-match.js'
 import {vectorArray} from './vector-writer.js'
 import {writtenDate} from './written-date.js'
@@ -193,7 +193,7 @@ function isDate(cell: unknown): boolean {
 
 function isNumber(cell: unknown): boolean {
   if (typeof cell === 'string') return (writtenNumber(cell, '.') ?? writtenNumber(cell, ',')) !== null
-  return isNumeric(cell)
+  return isNumberCell(cell)
 }
 
 /** `1,234` may be little more than one, so it is no whole number unless the decimal sign is known. */
@@ -230,7 +230,9 @@ function vectorOf(text: string): readonly number[] | null {
 
 function isListOfTexts(cell: unknown): boolean {
   if (typeof cell === 'string') return /^\s*\[\s*(?:["'][\s\S]*["'])?\s*\]\s*$/.test(cell)
-  return Array.isArray(cell) && !cell.some((item) => typeof item === 'number' || (isObject(item) && !isNumeric(item)))
+  return (
+    Array.isArray(cell) && !cell.some((item) => typeof item === 'number' || (isObject(item) && !isNumberCell(item)))
+  )
 }
 
 function isAbsent(cell: unknown): boolean {
