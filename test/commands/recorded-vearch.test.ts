@@ -170,7 +170,7 @@ describe.skipIf(!existsSync(recordings))('on a recorded Vearch', () => {
       await metadata.store.transact({then: [{type: 'put', key, value}]})
     }
     const before = await revision()
-    const {code, body} = await command('partitions restore 1 --force=down')
+    const {code, body} = await command('partitions restore 5 --empty --node 3 --force=down')
     expect([code, body.error?.message, await revision()]).toEqual([4, expect.stringContaining('ECONNREFUSED'), before])
   })
 
