@@ -86,6 +86,7 @@ const accessExceptions: Readonly<Record<string, Readonly<Record<string, string>>
     'src/engine/zvec-engine.ts': 'gives way between two seals of zvec, which no simulation runs',
     'src/engine/zvec-reads.ts': 'waits for threads of zvec, which no simulation runs',
     'src/cli/repl/terminal-gate.ts': 'restores keyboard input after Node’s own listener has run',
+    'src/http/body-memory.ts': 'sets the idle timeout of a real socket',
     'src/node/etcd-supervisor.ts':
       'limits the time of an HTTP request to a real child process, which no simulation runs',
   },
