@@ -6,7 +6,7 @@ import {type Result, shown} from '../../src/cli/view.js'
 export default class IdsCheck extends BaseCommand<typeof IdsCheck> {
   static override summary = 'Check that no sequence is about to assign an id that is in use.'
   static override description =
-    'Exit code 11 if a sequence is behind or does not hold a number. The next object created would then clash with an old one, and a server may delete the data of the old one. To fix it, run vearchctl ids bump.'
+    'Exit code 11 if a sequence is behind or does not hold a number. With Vearch or an earlier version, the next object created would then clash with an old one, and a server may delete the data of the old one. To fix it, run vearchctl ids bump.'
   static override examples = ['<%= config.bin %> ids check', '<%= config.bin %> ids check --snapshot etcd.db']
 
   async run(): Promise<Result<SequenceRow>> {

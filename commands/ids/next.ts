@@ -12,7 +12,7 @@ import {sequences} from '../../src/meta/keys.js'
 export default class IdsNext extends BaseCommand<typeof IdsNext> {
   static override summary = 'Show the next id of each sequence, or reserve ids.'
   static override description =
-    'Changes nothing unless --allocate is given. STATUS behind: the next id is already in use, so the next object created would clash.'
+    'Changes nothing unless --allocate is given. STATUS behind: the next id is already in use. This version skips such ids; Vearch and earlier versions would assign them again.'
   static override examples = ['<%= config.bin %> ids next', '<%= config.bin %> ids next partition --allocate -n 3 -q']
   static override args = {
     sequence: string({description: 'id sequence; default: all', options: [...sequences]}),

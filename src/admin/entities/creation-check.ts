@@ -27,7 +27,8 @@ const say = texts({
   'creation.noMaster': 'no master responds',
   'creation.mastersNotAsked': 'not checked: name the masters with --master',
   'creation.alarm': 'etcd refuses writes: {alarm}',
-  'creation.sequence': 'the sequence is at {last}, but {highest} is in use; a new id would clash',
+  'creation.sequence':
+    'the sequence is at {last}, but {highest} is in use; a master of an earlier version would assign it again',
   'creation.placed':
     '{partitions} {partitions|partition|partitions} with {replicas} {replicas|replica|replicas} each on nodes {nodes}',
   'creation.notPlaced': '{reason}',
@@ -45,7 +46,7 @@ export interface CreationRow {
   readonly check: 'schema' | 'db' | 'name' | 'locks' | 'masters' | 'store' | 'ids' | 'servers' | 'server'
   readonly subject: string
   /**
-   * `out`: this server is not eligible. `doubtful`: the source could not be asked, or the space would be created but
+   * `out`: this server is not eligible. `doubtful`: the source could not be asked, it depends on the masters' version, or the space would be created but
    * not be usable.
    */
   readonly verdict: 'ok' | 'refused' | 'waits' | 'out' | 'doubtful'
@@ -137,7 +138,10 @@ function sequences(snapshot: ClusterSnapshot): CreationRow[] {
   return idsInUse(snapshot).flatMap(({sequence, last, highest}): CreationRow[] => {
     if (sequence !== 'space' && sequence !== 'partition') return []
     const isBehind = last === null || last < highest
-    const clash: Judged = {verdict: 'refused', detail: say('creation.sequence', {last, highest})}
+    const clash: Judged = {
+      verdict: last === null ? 'refused' : 'doubtful',
+      detail: say('creation.sequence', {last, highest}),
+    }
     return [{check: 'ids', subject: sequence, ...(isBehind ? clash : ok)}]
   })
 }
@@ -147,6 +151,7 @@ function servers(snapshot: ClusterSnapshot, name: SpaceName, plan: SpacePlan): C
   const load = replicasByNode(snapshot)
   const dbServers = dbIn(snapshot, name)?.ps ?? []
   const wanted = {resourceName: plan.resource_name, dbServers, cordoned: new Set(metadata.cordons.keys())}
+  const ids = idsInUse(snapshot).find(({sequence}) => sequence === 'partition')
   const all = [...metadata.servers].map(([id, {value}]): Server => ({...value, name: id}))
   const eligible = new Set(eligibleServers(all, wanted).map((server) => server.name))
   const judged = all.map((server) => ({
@@ -166,7 +171,7 @@ function servers(snapshot: ClusterSnapshot, name: SpaceName, plan: SpacePlan): C
     partitions,
     replicas: plan.replica_num,
     antiAffinity: settings.antiAffinity,
-    rotation: idsInUse(snapshot).find(({sequence}) => sequence === 'partition')?.last ?? 0,
+    rotation: Math.max(ids?.last ?? 0, ids?.highest ?? 0),
   })
   const summary: Judged = placement.placed
     ? {

@@ -14,7 +14,7 @@ export interface SequenceUse {
 }
 
 export function idsInUse({metadata, partitions}: Pick<ClusterSnapshot, 'metadata' | 'partitions'>): SequenceUse[] {
-  const {servers, failServers, spaces, dbs, dbNames, keys} = metadata
+  const {servers, failServers, startedServers, spaces, dbs, dbNames, keys} = metadata
   const holders = new Set<number>()
   for (const observed of partitions.values()) {
     const members = observed.raft?.members ?? []
@@ -24,7 +24,7 @@ export function idsInUse({metadata, partitions}: Pick<ClusterSnapshot, 'metadata
       if (members.length === 0 || members.includes(node) || held.has(node)) holders.add(node)
   }
   const inUse: Readonly<Record<SequenceName, readonly Iterable<number>[]>> = {
-    node: [servers.keys(), failServers.keys(), holders],
+    node: [servers.keys(), failServers.keys(), startedServers.keys(), holders],
     space: [spaces.keys()],
     db: [dbs.keys(), dbNames.keys()],
     partition: [partitions.keys()],

@@ -81,8 +81,8 @@ test.each<Row>([
     ['store', 'etcd', 'refused'],
   ],
   [
-    'a sequence that is lower than an existing id',
-    (cluster) => cluster.records.set(keys.sequence('partition'), '1'),
+    'a sequence that is not a number',
+    (cluster) => cluster.records.set(keys.sequence('partition'), 'many'),
     {},
     ['ids', 'partition', 'refused'],
   ],

@@ -10,7 +10,7 @@ export const creationChinese = {
   'creation.noMaster': '没有 master 响应',
   'creation.mastersNotAsked': '未检查：请用 --master 指定 master',
   'creation.alarm': 'etcd 拒绝写入：{alarm}',
-  'creation.sequence': '序列为 {last}，但 {highest} 已被使用；新编号会冲突',
+  'creation.sequence': '序列为 {last}，但 {highest} 已被使用；较早版本的主节点会再次分配它',
   'creation.placed': '{partitions} 个分区，各 {replicas} 个副本，位于节点 {nodes}',
   'creation.notPlaced': '{reason}',
   'creation.silent': '无响应：{detail}',
