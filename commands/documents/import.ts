@@ -124,7 +124,7 @@ A row that cannot be written does not stop the others: it is reported, and kept 
     const totals = await importTotals(this.env.disk, imported)
     const replaced = totals.rows.reduce((sum, row) => sum + row.replaced, 0)
     if (replaced === 0) return shown(totals, importView)
-    const footnote = sentence`${replaced} rows were replaced by a later row with the same id; if each row is a document of its own, name another column with --map id=COLUMN`
+    const footnote = sentence`rows replaced by a later one with the same id: ${replaced}; if each row is a document of its own, name another column with --map id=COLUMN`
     return {...shown(totals, importView), footnote}
   }
 

@@ -49,7 +49,7 @@ const documents = Array.from({length: 1_000}, (_, at) => ({
   f: Math.fround(Math.sin(at) * 10 ** (at % 20)),
   d: Math.cos(at) / 3 ** (at % 50),
   when: `20${10 + (at % 80)}-02-03T04:05:06.${String(at * 7 + 1).padStart(9, '0')}Z`,
-  tags: at % 3 === 0 ? [''] : [odd[at % odd.length] ?? '', 'b'],
+  tags: at % 3 === 0 ? (at % 2 === 0 ? [''] : []) : [odd[at % odd.length] ?? '', 'b'],
   note: ['', null, 'a\0b'][at % 3],
   v: [Math.fround(at / 7), Math.fround(-at * 1e17), Math.fround(1e-20 * at)],
 }))
@@ -96,6 +96,7 @@ test.each(['csv', 'jsonl.gz', 'parquet'])('%s gives the same documents again', a
   const file = path(`all.${ending}`)
   const exported = await command('export', 'db/from', '--to', file)
   expect([exported.body.error, exported.body.data]).toMatchObject([undefined, [{documents: documents.length}]])
+  expect([/"tags":\[\]/, /"tags":\[""\]/].map((list) => stored.some((line) => list.test(line)))).toEqual([true, true])
   await expectSame(file)
 })
 

@@ -59,7 +59,7 @@ test('a file becomes a space and its documents, and what is wrong is kept aside'
       tags: ['light'],
       embedding: [0.1, 0.2, 0.25],
     },
-    {_id: 'd', title: 'Shelf', price: null, made: null, tags: [''], embedding: [0.5, 0.5, 0.5]},
+    {_id: 'd', title: 'Shelf', price: null, made: null, tags: [], embedding: [0.5, 0.5, 0.5]},
   ])
   const refused = (await readFile(path('products.csv.rejected.jsonl'), 'utf8')).trim().split('\n')
   expect(refused.map((line) => JSON.parse(line) as unknown)).toMatchObject([
@@ -136,7 +136,7 @@ describe('into a space that exists', () => {
     expect(run).toEqual({
       code: 0,
       stdout: expect.stringMatching(/ROWS +WRITTEN +REFUSED +REPLACED .*\n\S+ +2 +1 +0 +1 /),
-      stderr: expect.stringContaining('1 rows were replaced by a later row with the same id'),
+      stderr: expect.stringContaining('rows replaced by a later one with the same id: 1;'),
     })
     const documents = '[{"_id":"t","n":3},{"_id":"t","n":4}]'
     const {body} = await runJson(['documents', 'upsert', 'shop/items', documents, '--conf', cluster.conf])

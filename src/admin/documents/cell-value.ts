@@ -83,7 +83,10 @@ function bounded(text: string, bytesMax: number): string {
   throw new CellFault(sentence`it has ${Buffer.byteLength(text)} bytes, and the field takes ${bytesMax}`)
 }
 
-/** A list as JSON, as Python prints it, or as words with a sign between them. */
+const postgresItem = String.raw`(?:"(?:[^"\\]|\\.)*"|[^\s",{}\\]+)`
+const postgresList = new RegExp(`^\\{(?:${postgresItem}(?:,${postgresItem})*)?\\}$`, 's')
+
+/** A list as JSON, as Python or PostgreSQL print it, or as words with a sign between them. */
 function textsOf(cell: unknown): string[] {
   if (Array.isArray(cell)) return cell.map(textOfCell)
   const text = textOfCell(cell)
@@ -91,6 +94,11 @@ function textsOf(cell: unknown): string[] {
     const list = parsedList(text) ?? parsedList(text.replaceAll(/'((?:[^'\\"]|\\.)*)'/g, '"$1"'))
     if (list === null) throw new CellFault(sentence`it begins like a list in JSON, but is none`)
     return list.map(textOfCell)
+  }
+  if (postgresList.test(text)) {
+    const items = text.match(new RegExp(postgresItem, 'gs')) ?? []
+    if (items.includes('NULL')) throw new CellFault(sentence`it is ${'null'}, not a text`)
+    return items.map((item) => (item[0] === '"' ? item.slice(1, -1).replaceAll(/\\(.)/gs, '$1') : item))
   }
   const sign = ['\u0001', '|', ';', ','].find((each) => text.includes(each))
   return sign === undefined ? [text] : text.split(sign).map((part) => part.trim())

@@ -141,7 +141,8 @@ function answerIn(reply: HttpReply): Answer {
     return {type: 'taken', itemById: new Map(items.map((item) => [item._id, item]))}
   }
   const name = errorNameOf(code)
-  if (status === 401 || status === 403 || name === 'AUTHENTICATION_FAILED') throw refusedAccount(reason)
+  if (status === 401 || name === 'AUTHENTICATION_FAILED') throw refusedAccount(reason)
+  if (status === 403) throw new CodedError('CONFIG_ERROR', reason)
   if (/err:\[(?:db|space)_not_exist\]/.test(reason)) throw new CodedError('NOT_FOUND', reason)
   // Code 1 with status 500 is a limit on requests or memory.
   const isPassing =

@@ -99,15 +99,7 @@ test.each<[unknown, keyof typeof FieldType, string | null]>([
   [[new Decimal('0.35'), new Decimal('1')], 'vector', '[0.35,1]'],
   ['1,', 'vector', null],
 ])('%s in a field of type %s is %s, and never another number', (cell, type, json) => {
-  const field = {
-    name: 'x',
-    type: FieldType[type],
-    dimension: 2,
-    isIndexed: false,
-    hasTextIndex: false,
-    hasOwnIndex: false,
-  }
-  const read = () => cellReader(field, {decimal: '.', dates: null})(cell)
+  const read = () => readerOf(type)(cell)
   if (json === null) expect(read).toThrow(CellFault)
   else expect(read()).toBe(json)
 })
@@ -116,3 +108,15 @@ test('an id that a floating-point column has rounded is refused', () => {
   expect(idOfCell(17)).toBe('17')
   expect(() => idOfCell(2 ** 60)).toThrow(CellFault)
 })
+
+test.each([
+  ['{red,"a \\"b\\", c",""}', ['red', 'a "b", c', '']],
+  ['{}', []],
+])('the list %s of PostgreSQL loses its braces, and nothing else', (cell, texts) => {
+  expect(readerOf('stringArray')(cell)).toBe(JSON.stringify(texts))
+})
+
+function readerOf(type: keyof typeof FieldType) {
+  const indexes = {isIndexed: false, hasTextIndex: false, hasOwnIndex: false}
+  return cellReader({name: 'x', type: FieldType[type], dimension: 2, ...indexes}, {decimal: '.', dates: null})
+}

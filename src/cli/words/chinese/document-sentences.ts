@@ -29,7 +29,7 @@ export const documentSentences: Readonly<Record<string, string>> = {
   'of the first {} rows, {} were imported and {} refused': '前 {0} 行中，{1} 行已导入，{2} 行被拒绝',
   '{} rows of {} from before the interruption count as written even if a later row replaced them':
     '{1} 在中断之前的 {0} 行即使被后面的行替换，也计为已写入',
-  '{} rows were replaced by a later row with the same id; if each row is a document of its own, name another column with --map id=COLUMN':
+  'rows replaced by a later one with the same id: {}; if each row is a document of its own, name another column with --map id=COLUMN':
     '{0} 行被后面 id 相同的行替换；如果每行都是独立的文档，请用 --map id=COLUMN 指定另一列',
   'the router answered for {} of {} documents': 'router 只答复了 {1} 个文档中的 {0} 个',
   'a list': '列表',
