@@ -319,7 +319,7 @@ describe('meta edit', () => {
 describe('ids', () => {
   test('check reports a sequence that is too low, and bump raises it', async () => {
     await put('id/partition', '4')
-    await put('partition/9', '{"id":9,"replicas":[1]}')
+    await put('partition/9', '{"id":9}')
     const before = await command('ids check')
     expect([before.code, before.body.data?.find(({sequence}) => sequence === 'partition')?.status]).toEqual([
       11,
@@ -330,6 +330,12 @@ describe('ids', () => {
     expect((await command('ids bump partition --to 9', '-y')).code).toBe(0)
     expect((await command('ids check')).code).toBe(0)
     expect((await command('ids bump partition --to 8', '-y')).code).toBe(6)
+  })
+
+  test('next skips the ids that records have', async () => {
+    await put('id/partition', '4')
+    await put('partition/9', '{"id":9,"replicas":[1]}')
+    expect((await command('ids next partition --allocate')).body.data).toEqual([{sequence: 'partition', id: 10}])
   })
 
   test('check reports a sequence that is not a number, and bump repairs it', async () => {

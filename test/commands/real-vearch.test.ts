@@ -344,8 +344,8 @@ describe('ids next', () => {
     expect(
       body.data?.map(({sequence, last, next, maxInUse, status}) => [sequence, last, next, maxInUse, status]),
     ).toEqual([
-      ['node', 3, 4, 3, 'ok'],
-      ['space', 1, 2, 1, 'ok'],
+      ['node', 3, 4, 9, 'behind'],
+      ['space', 1, 2, 8, 'behind'],
       ['db', 1, 2, 1, 'ok'],
       ['partition', 4, 5, 78, 'behind'],
     ])
@@ -356,8 +356,8 @@ describe('ids next', () => {
     const take = async () => (await runCli(['ids', 'next', 'node', '--allocate', '-n', '3', '-q', ...target()])).stdout
     const taken = await Promise.all([take(), take(), take()])
     const ids = taken.flatMap((text) => text.trim().split('\n').map(Number))
-    expect(ids.toSorted((a, b) => a - b)).toEqual([4, 5, 6, 7, 8, 9, 10, 11, 12])
-    expect((await etcd.ctl('get', '--print-value-only', '/vearch/id/node')).trim()).toBe('12')
+    expect(ids.toSorted((a, b) => a - b)).toEqual([10, 11, 12, 13, 14, 15, 16, 17, 18])
+    expect((await etcd.ctl('get', '--print-value-only', '/vearch/id/node')).trim()).toBe('18')
   })
 
   test('shows a sequence that is not a number as broken', async () => {

@@ -10,16 +10,22 @@ import {type Product, productAmong, productOf, productOfBuild} from './product.j
  * asked in any case, because they may belong to another cluster than the metadata. Errors: those of the only source.
  */
 export async function identify(session: Session, meta: MetaReading | null): Promise<Product | null> {
-  if (meta === null) return ofMasters(session)
+  // Such a command has a dry run also while no master answers.
+  if (meta === null) return session.options.isDryRun ? ofPromptMasters(session) : ofMasters(session)
   const {keys} = meta
   const prefixes = [keys.serverPrefix, keys.failServerPrefix, keys.startedServerPrefix, keys.memberPrefix]
   const recorded = productOf(await recordsUnder(meta, prefixes))
   if (recorded?.name === 'Vearch' || session.target.masters === null || !session.isLive) return recorded
+  return productAmong([recorded, await ofPromptMasters(session)])
+}
+
+/** Null if no master answers in the time that a server gets. */
+async function ofPromptMasters(session: Session): Promise<Product | null> {
   const late = new AbortController()
   const timer = session.env.clock.after(session.options.nodeTimeoutMs, () => late.abort())
-  const answered = await ofMasters(session, late.signal).catch(() => null)
-  timer.cancel()
-  return productAmong([recorded, answered])
+  return ofMasters(session, late.signal)
+    .catch(() => null)
+    .finally(() => timer.cancel())
 }
 
 async function ofMasters(session: Session, until?: AbortSignal): Promise<Product | null> {

@@ -127,7 +127,8 @@ const midwayErrors = ['TIMEOUT', 'CALL_RPCCLIENT_FAILED']
 
 function dataOf(status: number, {code, data, detail, isUncertain}: Envelope, isChange: boolean): unknown {
   if (status === 200 && code === 0) return data
-  if (status === 401 || status === 403) throw refusedAccount(detail)
+  if (status === 401) throw refusedAccount(detail)
+  if (status === 403) throw new CodedError('CONFIG_ERROR', detail)
   // The answer has only the text of the refusal, and not what to do about it.
   const ofStore = etcdRefusal(detail, undefined)
   if (isStoreFull(ofStore)) throw ofStore
