@@ -225,6 +225,7 @@ describe('every command', {timeout: 400_000}, () => {
       ...(standing === 'frozen' ? {health: 4, status: 4} : {doctor: 11, health: 11, status: 11}),
       'node:ping': 8,
       'node:stats': 8,
+      'partitions:verify': 8,
     })
     expect(answers.get('node:ping')?.json.stdout).toContain(why)
     expect(answers.get('node:show')?.text.stdout).not.toMatch(/^answers +yes/m)
