@@ -116,16 +116,21 @@ A row that cannot be written does not stop the others: it is reported, and kept 
         // refuses a read-only context, and is null on a dry run
         if ((await this.session.writer()) === null) return await this.#preview(file, schema, options)
         const work = () => importFile(this.session, {file, schema, options, watcher, routers, isFirst: index === 0})
-        imported.push(await (this.typedFlags.has('timeout') ? work() : this.session.onItsOwnTime(work)))
+        imported.push(await this.#unhurried(work))
       } finally {
         await file.close()
       }
     }
-    const totals = await importTotals(this.env.disk, imported)
+    const totals = await this.#unhurried(() => importTotals(this.env.disk, imported))
     const replaced = totals.rows.reduce((sum, row) => sum + row.replaced, 0)
     if (replaced === 0) return shown(totals, importView)
     const footnote = sentence`rows replaced by a later one with the same id: ${replaced}; if each row is a document of its own, name another column with --map id=COLUMN`
     return {...shown(totals, importView), footnote}
+  }
+
+  /** Work that grows with the file has a time limit only if one was typed. */
+  #unhurried<T>(work: () => Promise<T>): Promise<T> {
+    return this.typedFlags.has('timeout') ? work() : this.session.onItsOwnTime(work)
   }
 
   /** An import that was interrupted may have created the space already. */
