@@ -96,7 +96,7 @@ function textsOf(cell: unknown): string[] {
     return list.map(textOfCell)
   }
   if (postgresList.test(text)) {
-    const items = text.match(new RegExp(postgresItem, 'gs')) ?? []
+    const items: readonly string[] = text.match(new RegExp(postgresItem, 'gs')) ?? []
     if (items.includes('NULL')) throw new CellFault(sentence`it is ${'null'}, not a text`)
     return items.map((item) => (item[0] === '"' ? item.slice(1, -1).replaceAll(/\\(.)/gs, '$1') : item))
   }
