@@ -92,11 +92,11 @@ export const service: readonly Mutant[] = [
     {foundBy: 'test/engine/filter-engine.test.ts'},
   ),
   mutant(
-    'give a new space the ids that only servers still hold',
+    'take the ids of a new space from a sequence that is behind',
     'P6',
     'master/sequences.js',
-    'view.highestIds[sequence], held[sequence])',
-    'view.highestIds[sequence])',
+    'Math.max(stored, view.highestIds[sequence], held[sequence])',
+    'stored',
     {plan: 'metadata-goes-back-in-time.json'},
   ),
 ]
