@@ -70,13 +70,23 @@ export class PartitionWrites {
    * The leader finds the ids first and then proposes them, so that the log entry has the same effect on every replica.
    * `more` says whether the filter matched further documents.
    */
-  async deleteByFilter(filter: Filter, limit: number): Promise<{deleted: readonly string[]; more: boolean}> {
+  async deleteByFilter(
+    filter: Filter,
+    limit: number,
+    bytesMax?: number,
+  ): Promise<{deleted: readonly string[]; more: boolean}> {
     this.parts.assertLeader()
     const {state, reads, replica} = this.parts.opened()
     // While the log is applied after a start, the filter would meet old versions of the documents.
     if (!replica.hasCaughtUp) await replica.readBarrier()
     if (!state.takesWrites) throw replacedError(this.parts.id)
-    const found = await reads.query({filter, offset: 0, limit: limit + 1, projection: {fields: [], vectors: []}})
+    const found = await reads.query({
+      filter,
+      offset: 0,
+      limit: limit + 1,
+      bytesMax,
+      projection: {fields: [], vectors: []},
+    })
     const chosen = found.slice(0, limit).map(({id}) => id)
     return {deleted: chosen.length === 0 ? [] : await this.delete(chosen), more: found.length > limit}
   }

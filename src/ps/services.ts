@@ -228,7 +228,7 @@ export class Services {
       }),
       deleteByFilter: this.#calls.record('deleteByFilter', 'write', (request, signal, running) => {
         const remove = async (partition: PartitionReplica) => ({
-          ...(await partition.writes.deleteByFilter(request.filter, request.limit)),
+          ...(await partition.writes.deleteByFilter(request.filter, request.limit, request.bytesMax)),
           shown: partition.visibleIndex,
         })
         return write(request, signal, remove, running)
@@ -257,7 +257,7 @@ export class Services {
     return {
       get: this.#calls.record('get', 'read', (request, signal, running) =>
         read(request, signal, running, async (reads) => ({
-          documents: await reads.get(request.ids, request.projection),
+          documents: await reads.get(request.ids, request.projection, request.bytesMax),
         })),
       ),
       getByDocid: this.#calls.record('getByDocid', 'read', (request, signal, running) =>

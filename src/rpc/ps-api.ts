@@ -357,7 +357,7 @@ export interface Asked {
   readonly slowMs?: number
   /** Only if the request is traced. */
   readonly traceparent?: string
-  /** The most bytes that the documents or ids of the answer may have (`entity/answer-size.ts`). Earlier versions ignore it. */
+  /** The most bytes that the documents or ids of the answer may have (`answer-size.ts`). Earlier versions ignore it. */
   readonly bytesMax?: number
 }
 
