@@ -209,16 +209,16 @@ describe('every command', {timeout: 400_000}, () => {
     expect(text.stderr).toMatch(/(cannot reach etcd:|no response from etcd) 127\.0\.0\.1:\d+/)
   })
 
-  test.each<[ServerState, string, number | null]>([
+  test.each<[ServerState, string, number]>([
     ['dead', 'ECONNREFUSED', 4],
     ['frozen', 'ping took more than 1000 ms', 4],
-    ['of another cluster', 'cluster another', null],
+    ['of another cluster', 'cluster another', 4],
     ['of another key', 'a different signkey', 5],
   ])('answers with a server that is %s', async (standing, why, refusal) => {
     await cluster.reset({3: standing})
     const revision = await cluster.revision()
     const answers = await everyCommand(standing === 'frozen' ? {nodeTimeoutMs: 1_000} : {})
-    const operated = refusal === null ? {} : Object.fromEntries(operatesNode3.map((id) => [id, refusal]))
+    const operated = Object.fromEntries(operatesNode3.map((id) => [id, refusal]))
     expect(changedExits(answers)).toEqual({
       ...operated,
       // A late answer leaves the state unknown.

@@ -73,7 +73,8 @@ pwsh：在 $PROFILE 中加入 vearchctl completion pwsh | Out-String | Invoke-Ex
   'ids:bump': '序列只能调高，且不能低于已使用的编号。',
   'ids:check':
     '如有序列落后或其值不是数字，退出码为 11。在 Vearch 或较早版本中，此时下一个创建的对象会与旧对象冲突，服务器可能删除旧对象的数据。要修复，请运行 vearchctl ids bump。',
-  'ids:next': '除非使用 --allocate，否则不作更改。STATUS behind：下一个编号已被使用。此版本会跳过这些编号；Vearch 和较早版本会再次分配它们。',
+  'ids:next':
+    '除非使用 --allocate，否则不作更改。STATUS behind：下一个编号已被使用。此版本会跳过这些编号；Vearch 和较早版本会再次分配它们。',
   'locks:list': 'STATE abandoned：该锁没有租约，或租约已过期。在运行 vearchctl locks release 之前它会一直存在。',
   'locks:release': '仍被持有的锁只有使用 --force=held 才会删除。',
   'master:etcd':
