@@ -17,8 +17,8 @@ const ids = Array.from({length: 72}, (_, n) => `d${n}`)
 const post = (verb: string, body: object) => cluster.post(`/document/${verb}?timeout=60000`, {...at, ...body})
 const vectorField = {name: 'v', type: 'vector', index: {type: 'FLAT', params: {metric_type: 'L2'}}}
 
-async function createSpace(name: string, fields: readonly object[]): Promise<void> {
-  const space = {name, partition_num: 3, replica_num: 1, fields}
+async function createSpace(name: string, fields: readonly object[], partition_num = 3): Promise<void> {
+  const space = {name, partition_num, replica_num: 1, fields}
   expect(await cluster.front.call('POST', '/dbs/db/spaces', space)).toMatchObject({code: 0})
 }
 
@@ -64,6 +64,23 @@ describe('an answer', {timeout: 60_000}, () => {
     expect(all.toSorted()).toEqual(ids.toSorted())
     expect(await idsOf({limit: 2, offset: 69})).toEqual(all.slice(69, 71))
     expect(await idsOf({limit: 20_000, offset: 69})).toEqual(all.slice(69))
+  })
+
+  test('to a delete is refused before anything is deleted', async () => {
+    const space_name = 'long_ids'
+    await createSpace(
+      space_name,
+      [
+        {name: 'n', type: 'integer', index: {type: 'INVERTED'}},
+        {...vectorField, dimension: 2},
+      ],
+      1,
+    )
+    // JSON has six bytes for each of these characters.
+    const documents = Array.from({length: 180}, (_, n) => ({_id: `${n}`.padEnd(65_000, '\u0002'), n, v: [n, 0]}))
+    expect((await post('upsert', {space_name, documents})).data.total).toBe(documents.length)
+    expect((await post('delete', {space_name, filters, limit: 1_000})).msg).toMatch(/nothing was deleted.*lower limit/)
+    expect((await post('delete', {space_name, filters, limit: 1})).data).toMatchObject({total: 1, more: true})
   })
 
   test('to a scroll ends at its size, with vectors and with characters that JSON escapes', async () => {
