@@ -10,12 +10,14 @@ import type {CallOptions, KeyValue, MetaStore} from './store.js'
 /** For each sequence; 0 if there is none. */
 export type HighestIds = Record<SequenceName, number>
 
+type FoundIds = Readonly<Partial<Record<SequenceName, unknown>>>
+
 export function noIds(): HighestIds {
   return {node: 0, space: 0, db: 0, partition: 0}
 }
 
 /** Raises `highest` to these ids, or lists of ids. They come from outside, so whatever is no id is passed over. */
-export function noteIds(highest: HighestIds, found: Readonly<Partial<Record<SequenceName, unknown>>>): void {
+export function noteIds(highest: HighestIds, found: FoundIds): void {
   for (const sequence of sequences) {
     for (const id of [found[sequence]].flat(2))
       if (Number.isSafeInteger(id)) highest[sequence] = Math.max(highest[sequence], Number(id))
@@ -24,7 +26,10 @@ export function noteIds(highest: HighestIds, found: Readonly<Partial<Record<Sequ
 
 /** Raises `highest` to the ids of a record. If its value cannot be read, the ids in its key still count. */
 export function noteRecord(highest: HighestIds, key: ParsedKey, value: () => unknown): void {
-  const note = (found: Parameters<typeof noteIds>[1]) => noteIds(highest, found)
+  noteIds(highest, idsOfRecord(key, value))
+}
+
+function idsOfRecord(key: ParsedKey, value: () => unknown): FoundIds {
   const read = () => {
     try {
       return value()
@@ -36,34 +41,36 @@ export function noteRecord(highest: HighestIds, key: ParsedKey, value: () => unk
   switch (key.kind) {
     case 'db':
     case 'dbName':
-      return note({db: key.id})
+      return {db: key.id}
     case 'dbId':
-      return note({db: read()})
+      return {db: read()}
     case 'spaceConfig':
-      return note({db: key.dbId, space: key.id})
+      return {db: key.dbId, space: key.id}
     case 'space': {
       const {partitions, partition_change: change} = record()
       const all = [...listOf(partitions), ...listOf(fieldsOf(change).partitions)]
       const [partition, node] = [all.map(({id}) => id), all.map(({replicas}) => replicas)]
-      return note({db: key.dbId, space: key.id, partition, node})
+      return {db: key.dbId, space: key.id, partition, node}
     }
     case 'partition':
     case 'replicaChange': {
       const {db_id: db, space_id: space, replicas, add, remove} = record()
-      return note({db, space, partition: key.id, node: [replicas, add, remove]})
+      return {db, space, partition: key.id, node: [replicas, add, remove]}
     }
     case 'removal': {
       const {db_id: db, pending} = record()
       const all = listOf(pending)
-      return note({db, space: key.id, partition: all.map(({partition}) => partition), node: all.map(({nodes}) => nodes)})
+      return {db, space: key.id, partition: all.map(({partition}) => partition), node: all.map(({nodes}) => nodes)}
     }
     case 'server':
-      return note({node: key.id, partition: record().p_ids})
+      return {node: key.id, partition: record().p_ids}
     case 'failServer':
-      return note({node: key.id, partition: fieldsOf(record().server).p_ids})
+      return {node: key.id, partition: fieldsOf(record().server).p_ids}
     case 'startedServer':
     case 'cordon':
-      return note({node: key.id})
+      return {node: key.id}
+    default:
+      return {}
   }
 }
 

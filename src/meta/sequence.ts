@@ -41,7 +41,10 @@ export class Sequence {
   ) {}
 
   /** Takes `count` consecutive ids and returns the first of them. `above` is the highest id that is in use. */
-  allocate(count = 1, {signal, above = 0}: Pick<CallOptions, 'signal'> & {readonly above?: number} = {}): Promise<number> {
+  allocate(
+    count = 1,
+    {signal, above = 0}: Pick<CallOptions, 'signal'> & {readonly above?: number} = {},
+  ): Promise<number> {
     assert(Number.isSafeInteger(count) && count > 0, 'at least one id is asked for')
     const cancelled = () => new CodedError('CANCELED', 'the allocation was cancelled', {cause: signal?.reason})
     if (signal?.aborted) return Promise.reject(cancelled())

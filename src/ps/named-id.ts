@@ -23,7 +23,12 @@ const conflictsMax = 100
  * `held` is the highest node id that running servers know. Errors: GUARD_FAILED; DATA_CORRUPT; META_UNREACHABLE. If the
  * outcome of META_UNREACHABLE is `unknown`, the id may have been reserved, and is then lost.
  */
-export async function takeNamedId(repository: MetaRepository, id: NodeId, signal: AbortSignal, held = 0): Promise<NodeId> {
+export async function takeNamedId(
+  repository: MetaRepository,
+  id: NodeId,
+  signal: AbortSignal,
+  held = 0,
+): Promise<NodeId> {
   for (let conflict = 0; conflict < conflictsMax; conflict++) if (await take(repository, id, signal, held)) return id
   throw refused(id, 'other servers kept taking ids at the same time', 'start the server again')
 }

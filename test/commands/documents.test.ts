@@ -79,7 +79,9 @@ test('count and sample look at the whole space or at a filter', async () => {
 })
 
 test('upsert changes single fields, and reports what was not written', async () => {
-  expect((await command('upsert', '{"_id": "d299", "t": "new"}')).body.data).toEqual([{id: 'd299', error: null}])
+  expect((await command('upsert', '{"_id": "d299", "t": "new"}')).body.data).toEqual([
+    {id: 'd299', error: null, replaced: false},
+  ])
   expect((await command('get', 'd299')).body.data).toMatchObject([{n: 299, t: 'new'}])
   const refused = await command('upsert', '[{"_id": "e", "n": 1}]')
   expect([refused.code, refused.body.data]).toMatchObject([8, [{id: 'e', error: expect.any(String)}]])

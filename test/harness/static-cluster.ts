@@ -26,8 +26,10 @@ export type ServerState = 'well' | 'dead' | 'frozen' | 'of another cluster' | 'o
 export class StaticCluster {
   readonly fixture = new ClusterFixture()
   readonly #servers: RpcServer[] = []
-  readonly #router = createServer((_, response) => {
-    response.end(JSON.stringify({code: 0, data: {name: keys.cluster, version: '3.5.2'}}))
+  readonly #router = createServer(({url = ''}, response) => {
+    // The example of `documents upsert` has one document.
+    const written = url.startsWith('/document/upsert') ? {total: 1, document_ids: [{_id: 'P17'}]} : {}
+    response.end(JSON.stringify({code: 0, data: {name: keys.cluster, version: '3.5.2', ...written}}))
   })
   readonly #frozen: ChildProcess[] = []
 
