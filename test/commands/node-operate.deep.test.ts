@@ -291,7 +291,11 @@ describe('the metadata of a cluster of vearchctl', {timeout: 120_000}, () => {
       (await json('meta', 'validate', '--filter', 'code == null', ...flags)).body.data?.map(({fault}) => fault)
     expect(await notes()).toEqual([])
     const strange = new Set(await notes('--schema', 'v3.5'))
-    expect([...strange].sort()).toEqual(['this Vearch release does not have this key', 'unknown field term'])
+    expect([...strange].sort()).toEqual([
+      'this Vearch release does not have this key',
+      'unknown field term',
+      'unknown field uuid',
+    ])
     expect((await run('node', 'uncordon', '1')).code).toBe(0)
   })
 

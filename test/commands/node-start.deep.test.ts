@@ -154,6 +154,27 @@ describe('node start all', () => {
     expect((await runCli(['meta', 'delete', '/start/server/5', '-y', '--conf', conf])).code).toBe(0)
   })
 
+  test('node register takes no id that is in use, although the sequence is behind', async () => {
+    const put = ['meta', 'put', '/start/id/node', '0', '--if-value', '5', '-y', '--conf', conf]
+    expect(await runCli(put)).toMatchObject({code: 0})
+    const ports = await freePorts(3)
+    const free = ['--rpc-port', '--raft-heartbeat-port', '--raft-replicate-port'].flatMap((flag, at) => [
+      flag,
+      `${ports[at]}`,
+    ])
+    const {code, body} = await runJson([
+      'node',
+      'register',
+      '--data-dir',
+      join(directory, 'behind'),
+      ...free,
+      '-y',
+      '--conf',
+      conf,
+    ])
+    expect([code, body.data]).toEqual([0, [expect.objectContaining({node: 2, isNew: true})]])
+  })
+
   test('locks its data directory', async () => {
     const {code, body} = await runJson(['partitions', 'disk', '--verify', '--conf', conf])
     expect([code, body.error?.code]).toEqual([24, 'DATA_DIR_LOCKED'])
