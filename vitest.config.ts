@@ -27,12 +27,12 @@ const acceptsEffort = /harness\/property\.js|process\.env\.(?:EXPLORER_STATES|FI
 /** Matches the text of a test that tries more where it need not be repeatable. */
 const explores = /harness\/(?:property|repeatable)\.js|testSeed\(/
 
-/** These deep tests start no cluster, so no lease or election waits for them. The tests of the quick layer are added. */
+/** These deep tests start no cluster, so no lease or election waits for them. */
 const computing = /^test\/(?:check|engine|sim|ps\/crash|raftstore\/wal-crash)/
+const liveTests = [...deepTests.filter((path) => !computing.test(path)), ...testsWith(/\bRouterCluster\b/)]
 
 const {LAYER = 'quick', LANE} = process.env
-const isInLane = (path: string) =>
-  LANE === undefined || (LANE === 'computing') === (computing.test(path) || !deepTests.includes(path))
+const isInLane = (path: string) => LANE === undefined || LANE === (liveTests.includes(path) ? 'live' : 'computing')
 /** `test/harness/etcd.ts` has ports for four workers. */
 const cores = Math.min(availableParallelism(), 4)
 
