@@ -28,8 +28,15 @@ export interface UnknownField {
 }
 
 export function unknownFields(kind: Kind, value: unknown, schema: Schema): UnknownField[] {
-  const fields = fieldsOfKind(kind, {withOwn: schema === 'vearchctl'})
-  return fields === null ? [] : search(value, fields, '')
+  const among = (withOwn: boolean) => {
+    const fields = fieldsOfKind(kind, {withOwn})
+    return fields === null ? [] : search(value, fields, '')
+  }
+  const unknown = among(true)
+  if (schema === 'vearchctl') return unknown
+  // A field that this program writes is no typing error, although Vearch does not know it.
+  const paths = new Set(unknown.map(({path}) => path))
+  return among(false).map(({path, nearest}) => ({path, nearest: paths.has(path) ? nearest : null}))
 }
 
 function search(value: unknown, fields: Fields, path: string): UnknownField[] {
