@@ -1,11 +1,13 @@
 /** The verdict on a run, from what its clients saw and from the final state. */
+
 import type {History} from '../check/history.js'
 import {checkLedger} from '../check/ledger.js'
 import {checkLinearizable} from '../check/linearizable.js'
 import {checkVersionOrder} from '../check/version-order.js'
+import {allowedMs} from '../harness/repeatable.js'
 import type {Traffic} from './traffic.js'
 
-const agreementMs = 20_000
+const agreementMs = allowedMs(20_000)
 /** The router chooses the follower that answers. After this many answers, all followers have probably been asked. */
 const followerReads = 6
 
