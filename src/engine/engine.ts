@@ -1,16 +1,14 @@
 /**
- * The interface between a replica and its vector engine. The implementation is zvec (`zvec-engine.ts`), which a server
- * reaches in another process (`../engine-process`); the simulator uses a model engine behind the same interface.
+ * The interface between a replica and its engine. `segment-engine.ts` implements it; tests compare that with a model.
  *
  * An engine is derived state: the log and the checkpoints are authoritative. It guarantees no durability beyond
- * `checkpoint`. One replica uses it, which calls writes in log order; they and `docids` take effect in the order of the
- * calls. Reads may run at any time; for a document that is written meanwhile they return one of its versions. All
- * arguments were validated before (finite vectors of the right dimension, values of the field's type), so an engine asserts
- * them instead of checking.
+ * `checkpoint`. One replica uses it, which calls writes in log order. Reads may run at any time, and each sees the
+ * documents of one instant. All arguments were validated before (finite vectors of the right dimension, values of the
+ * field's type), so an engine asserts them instead of checking.
  */
 import type {Filter, StoredDocument} from '../entity/document.js'
-import type {IndexSpec} from '../entity/field.js'
 import type {Space} from '../entity/space.js'
+import type {FileSummary} from '../env/file-summary.js'
 import type {Caller} from './read-turns.js'
 import type {SearchNotes} from './search-notes.js'
 import type {TextMatch, TextStatistics} from './text/text-score.js'
@@ -25,7 +23,7 @@ export interface Projection {
 
 export interface Hit {
   readonly document: StoredDocument
-  /** L2: the squared distance, smaller is better. InnerProduct: the dot product, larger is better. */
+  /** L2: the squared distance; Hamming: the differing bits. Smaller is better. InnerProduct: the dot product, larger is better. */
   readonly score: number
 }
 
@@ -44,8 +42,6 @@ export interface VectorSearch {
   /** Vearch's query-time parameters (`efSearch`, `nprobe`, …); unknown ones are ignored. */
   readonly params: Readonly<Record<string, unknown>>
   readonly projection: Projection
-  /** Whether the caller needs no more than ids and scores. The hits may then have -1 for their docid. */
-  readonly onlyIds?: boolean
   readonly notes?: SearchNotes | undefined
   /** Who waits for the result. The engine stops when nobody does. */
   readonly caller?: Caller | null
@@ -55,6 +51,8 @@ export interface TextSearch {
   /** A field with a full-text index. */
   readonly field: string
   readonly text: string
+  /** The statistics of all partitions, by which the hits are chosen. By default they are those of this engine. */
+  readonly statistics?: TextStatistics | undefined
   readonly topK: number
   readonly filter: Filter | null
   readonly projection: Projection
@@ -108,96 +106,88 @@ export type IndexStatus = 0 | 1 | 2
 
 export interface EngineStatus {
   readonly documents: number
-  /** The number of documents that the least advanced vector index covers. */
+  /** The number of documents that a build has covered. */
   readonly indexed: number
   readonly indexStatus: IndexStatus
   /**
-   * The state of each index by name. The note explains a failure or a substitution (for instance IVFPQ served by IVF).
+   * The state of each index by name. The note explains a failure, or says which structure serves the type.
    */
   readonly indexes: Readonly<Record<string, {readonly state: 'BUILDING' | 'READY' | 'FAILED'; readonly note?: string}>>
   readonly bytesOnDisk: number
-  /** Rows of deleted and replaced documents, which take space until the next build; only those since the engine opened. */
+  /** Rows of deleted and replaced documents, which take space until their segment is merged. */
   readonly obsolete: number
-  /** Whether a vector index was changed, and the engine has still the structure of the former one. */
+  /** Whether an index was added or changed, and some segments do not have it yet. */
   readonly isOutdated: boolean
 }
 
+/** Without options, a build merges the segments into as few as possible and indexes all documents. */
 export interface BuildOptions {
+  /** Also builds the indexes again that exist. */
   readonly rebuild?: boolean
-  /** Only gives changed vector indexes their new structure, and indexes no documents. */
+  /** Only gives segments the indexes that were added or changed. */
   readonly onlyStructure?: boolean
+  /** Only does what is worth its cost while documents are being written, or after writing has stopped. */
+  readonly automatic?: 'writing' | 'quiet'
 }
 
-export interface IndexChanges {
-  readonly add: readonly IndexSpec[]
-  readonly remove: readonly string[]
-}
-
-type Awaitable<T> = T | Promise<T>
-
-/** An engine as its replica uses it, in this process or in another one. */
 export interface ReplicaEngine {
-  /** Why the engine is lost and must be opened again from a checkpoint; null or absent while it works. */
-  readonly failure?: Error | null
-  /** Whether calls have been waiting for seconds without any answer. */
-  readonly isUnresponsive?: boolean
-  /** Whether `status` may lack changes. */
-  readonly isStatusStale?: boolean
-  /** Inserts documents or replaces them completely; at most `writeBatchMax` in one call. */
-  upsert(documents: readonly StoredDocument[]): Awaitable<void>
+  /**
+   * Why the engine must be opened again from a checkpoint; null while it works. It is DATA_CORRUPT after a read, a merge
+   * or a build has met a damaged file.
+   */
+  readonly failure: Error | null
+  /**
+   * Resolves when the engine has room in memory for another write: at once, unless flushes are behind. Errors: that of
+   * the flush, such as ENOSPC; the engine stays intact, and the next call tries the flush again.
+   */
+  prepareWrite(): Promise<void>
+  /** Inserts documents or replaces them completely; at most `writeBatchMax` in one call. It does not touch the disk. */
+  upsert(documents: readonly StoredDocument[]): void
   /** Returns how many of the ids existed; unknown ones are ignored. */
-  delete(ids: readonly string[]): Awaitable<number>
+  delete(ids: readonly string[]): number
   /** Returns the docids of the ids that exist; cheap, for distinguishing inserts from updates. */
-  docids(ids: readonly string[]): Awaitable<ReadonlyMap<string, number>>
+  docids(ids: readonly string[]): ReadonlyMap<string, number>
   /** Returns the documents that exist. */
-  fetch(ids: readonly string[], projection: Projection): Awaitable<ReadonlyMap<string, StoredDocument>>
+  fetch(ids: readonly string[], projection: Projection): ReadonlyMap<string, StoredDocument>
   /** Returns the documents in docid order. */
   query(query: FilterQuery): Promise<StoredDocument[]>
   /** Returns the first documents of a range that match. The cost does not depend on the documents before `from`. */
   page(query: PageQuery): Promise<Page>
-  /** Returns the hits of each query, best first. */
+  /** Returns the hits of each query, best first, and those of equal score in docid order. */
   search(search: VectorSearch): Promise<(readonly Hit[])[]>
+  /** Hits of equal score are in the order of their ids. With a `topK` of 0, it only returns the statistics. */
   searchText(search: TextSearch): Promise<TextFindings>
   /** Returns at most `limit` documents with a docid in [from, to), in docid order. */
   scan(from: number, to: number, limit: number, projection: Projection): Promise<StoredDocument[]>
+  /** Always current, and cheap. */
   status(): EngineStatus
-  /** Resolves when `status` includes all changes that were made before the call. Absent if it always does. */
-  refreshStatus?(): Promise<void>
-  /** Indexes the documents that are not indexed yet; resolves when done. Writes and reads continue meanwhile. */
+  /** Returns about how many bytes `buildIndex` would write; null if it has nothing to do. */
+  buildBytes(options?: BuildOptions): number | null
+  /**
+   * Merges segments and builds indexes for the documents that exist at the call; resolves when done. Writes, reads and
+   * checkpoints continue meanwhile. Errors: CANCELED if the engine is closed meanwhile.
+   */
   buildIndex(options?: BuildOptions): Promise<void>
+  /** Takes the indexes of the space. Until the next build, vectors are searched without theirs, and texts not at all. */
+  changeIndexes(space: Space): void
   /**
-   * Adds or drops indexes. During the change of a scalar index, filters on its field scan; a changed vector index takes
-   * effect with the next build.
+   * Makes `directory`, which must not exist, an image of the documents at the instant of the call; writes may go on at
+   * once. Files that the engine has already are linked, not copied. Returns all files of the image in the order of their
+   * names, without reading them. The caller syncs them.
    */
-  changeIndexes(space: Space, changes: IndexChanges): Promise<void>
+  checkpoint(directory: string): Promise<readonly FileSummary[]>
   /**
-   * Copies a consistent image into `directory`, which must not exist. The caller must prevent writes meanwhile, and
-   * sync the copy. Waits for a running index build, so it should be called before one.
+   * Cancels builds, waits for running reads, and frees memory and files. The directory cannot be opened afterwards: a
+   * caller that wants to keep the documents takes a checkpoint first. Idempotent.
    */
-  checkpoint(directory: string): Promise<void>
-  /** Waits for running reads first. Idempotent. */
   close(): Promise<void>
 }
 
-/** An engine in this process, which writes and fetches on the calling thread. */
-export interface VectorEngine extends ReplicaEngine {
-  /** Resolves when `upsert` does not have to wait for running reads. Absent if it never has to. */
-  prepareWrite?(): Promise<void>
-  upsert(documents: readonly StoredDocument[]): void
-  delete(ids: readonly string[]): number
-  docids(ids: readonly string[]): ReadonlyMap<string, number>
-  fetch(ids: readonly string[], projection: Projection): ReadonlyMap<string, StoredDocument>
-}
-
-/** Returns a status that includes all changes that were made before the call. */
-export async function currentStatus(engine: ReplicaEngine): Promise<EngineStatus> {
-  await engine.refreshStatus?.()
-  return engine.status()
-}
-
-/** Opens the engine in a directory, or creates it there. Throws DATA_CORRUPT if the existing files do not open. */
+/**
+ * Opens an engine on the files of a checkpoint, which the caller has linked into `directory`. The engine adds and removes
+ * files there, and changes none. Without the directory, the engine is empty. Errors: DATA_CORRUPT, DATA_TOO_NEW.
+ */
 export type OpenReplicaEngine = (directory: string, space: Space) => Promise<ReplicaEngine>
-export type OpenEngine = (directory: string, space: Space) => Promise<VectorEngine>
 
 export const writeBatchMax = 100
 /** Limit on the hits of a text search. */

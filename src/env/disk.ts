@@ -3,14 +3,16 @@
  *
  * A write is durable after the file's `sync`; a create, rename or remove after `syncDirectory` of its directory.
  */
-import {constants, readdirSync, readFileSync} from 'node:fs'
-import {cp, open, readdir, readFile, rename, rm, stat, statfs} from 'node:fs/promises'
+import {constants, readdirSync, readFileSync, readSync} from 'node:fs'
+import {copyFile, cp, link, open, readdir, readFile, rename, rm, stat, statfs} from 'node:fs/promises'
 import {join, relative} from 'node:path'
 import {type DirectoryLock, lockDirectory} from './directory-lock.js'
 import {makeDirectory} from './make-directory.js'
 import {syncPath} from './sync-path.js'
 
 export interface DiskFile {
+  /** Names the open file for `Disk.readNow`, on any thread. */
+  readonly descriptor: number
   /**
    * Reads from `position` into `target` and returns the number of bytes, which is lower than the length of `target`
    * only at the end of the file.
@@ -40,6 +42,8 @@ export interface Disk {
    * permission.
    */
   open(path: string, options?: {readonly create?: boolean; readonly readOnly?: boolean}): Promise<DiskFile>
+  /** As `DiskFile.read`, but blocks the thread. It is for short reads, which take a twentieth of the time this way. */
+  readNow(descriptor: number, target: Uint8Array, position: number): number
   /** Returns the whole file, or null if it does not exist. */
   readFile(path: string): Promise<Uint8Array | null>
   /** Returns the sorted names in the directory; none if it does not exist. */
@@ -49,6 +53,11 @@ export interface Disk {
   /** Creates the directory and its parents durably; existing ones are kept. */
   makeDirectory(path: string): Promise<void>
   rename(from: string, to: string): Promise<void>
+  /**
+   * Gives a file that never changes a further name, which must not exist: a hard link, or a copy where the file system has
+   * none. Not durable.
+   */
+  link(from: string, to: string): Promise<void>
   /** Removes a file or a whole directory; does nothing if it does not exist. */
   remove(path: string): Promise<void>
   exists(path: string): Promise<boolean>
@@ -64,11 +73,15 @@ export interface Disk {
   lock(directory: string): Promise<DirectoryLock>
 }
 
+/** What file systems answer if they cannot link the two paths. */
+const withoutLinks = ['EPERM', 'ENOTSUP', 'ENOSYS', 'EXDEV', 'EMLINK']
+
 export const systemDisk: Disk = {
   async open(path, options = {}) {
     const access = options.readOnly ? constants.O_RDONLY : constants.O_RDWR
     const handle = await open(path, options.create ? access | constants.O_CREAT : access)
     return {
+      descriptor: handle.fd,
       async read(target, position) {
         let done = 0
         while (done < target.length) {
@@ -91,6 +104,15 @@ export const systemDisk: Disk = {
       close: () => handle.close(),
     }
   },
+  readNow(descriptor, target, position) {
+    let done = 0
+    while (done < target.length) {
+      const bytesRead = readSync(descriptor, target, done, target.length - done, position + done)
+      if (bytesRead === 0) break
+      done += bytesRead
+    }
+    return done
+  },
   readFile: (path) => readFile(path).catch(nullIfMissing),
   list: async (directory) => ((await readdir(directory).catch(nullIfMissing)) ?? []).sort(),
   async files(directory) {
@@ -100,6 +122,11 @@ export const systemDisk: Disk = {
   },
   makeDirectory,
   rename: (from, to) => rename(from, to),
+  link: (from, to) =>
+    link(from, to).catch((thrown: NodeJS.ErrnoException) => {
+      if (!withoutLinks.includes(thrown.code ?? '')) throw thrown
+      return copyFile(from, to, constants.COPYFILE_EXCL | constants.COPYFILE_FICLONE)
+    }),
   remove: (path) => rm(path, {recursive: true, force: true}),
   exists: async (path) => (await stat(path).catch(nullIfMissing)) !== null,
   copyTree: (from, to) => cp(from, to, {recursive: true, mode: constants.COPYFILE_FICLONE}),

@@ -10,11 +10,11 @@ import {dirname, join, normalize} from 'node:path'
 import {crc32} from 'node:zlib'
 import type {PartitionId} from '../entity/ids.js'
 import type {Env} from '../env/env.js'
+import {fileSummaries, fileSummary} from '../env/file-summary.js'
 import type {NodePlace} from '../env/net/introduction.js'
 import {CodedError, paramError} from '../errors/coded-error.js'
 import type {PsCaller, PsResponse} from '../rpc/ps-api.js'
 import type {Checkpoints} from './checkpoints.js'
-import {fileSummaries, fileSummary} from './file-summary.js'
 import type {TokenBucket} from './token-bucket.js'
 
 const pieceBytes = 1024 * 1024

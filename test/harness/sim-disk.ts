@@ -90,6 +90,8 @@ export class SimDisk implements Disk {
   #fault: Fault | null
   readonly #root: Directory
   readonly #locked = new Set<string>()
+  readonly #openFiles = new Map<number, Inode>()
+  #descriptors = 0
   #unsyncedEntries: EntryChange[] = []
   #isCrashed = false
   #bytesMax = unlimitedBytes
@@ -163,6 +165,13 @@ export class SimDisk implements Disk {
     return this.#file(path, inode)
   }
 
+  readNow(descriptor: number, target: Uint8Array, position: number): number {
+    const inode = this.#openFiles.get(descriptor)
+    if (inode === undefined) throw failure('EBADF', `descriptor ${descriptor}`)
+    const {bytes} = inode.cached
+    return position >= bytes.length ? 0 : bytes.copy(target, 0, position, position + target.length)
+  }
+
   async readFile(path: string): Promise<Uint8Array | null> {
     const found = this.#node(path)
     if (found instanceof Directory) throw failure('EISDIR', path)
@@ -199,6 +208,12 @@ export class SimDisk implements Disk {
     const gone = {from: this.#directory(dirname(from)), name: basename(from)}
     const come = {name: basename(path), node}
     await this.#changeEntry(`rename ${from} ${path}`, {home: this.#directory(dirname(path)), gone, come})
+  }
+
+  async link(from: string, path: string): Promise<void> {
+    const come = {name: basename(path), node: this.#inode(from)}
+    if (this.#node(path) !== null) throw failure('EEXIST', path)
+    await this.#changeEntry(`link ${from} ${path}`, {home: this.#directory(dirname(path)), come})
   }
 
   async remove(path: string): Promise<void> {
@@ -258,7 +273,10 @@ export class SimDisk implements Disk {
   }
 
   #file(path: string, inode: Inode): DiskFile {
+    const descriptor = ++this.#descriptors
+    this.#openFiles.set(descriptor, inode)
     return {
+      descriptor,
       read: async (target, position) => inode.cached.bytes.copy(target, 0, position, position + target.length),
       write: (bytes, position) => {
         const kept = Buffer.from(bytes)
@@ -281,7 +299,7 @@ export class SimDisk implements Disk {
         ),
       truncate: (bytes) => this.#call(`truncate ${path}`, () => change(inode, {truncate: bytes})),
       size: async () => inode.cached.length,
-      close: async () => {},
+      close: async () => void this.#openFiles.delete(descriptor),
     }
   }
 
@@ -332,18 +350,21 @@ export class SimDisk implements Disk {
     return node
   }
 
-  #survivingTree(directory: Directory): Directory {
+  /** `files` has the files that have survived under another name. */
+  #survivingTree(directory: Directory, files = new Map<Inode, Inode>()): Directory {
     const survivor = new Directory()
     for (const [name, node] of directory.durable) {
-      const left = node instanceof Directory ? this.#survivingTree(node) : this.#survivingFile(node)
+      const left = node instanceof Directory ? this.#survivingTree(node, files) : this.#survivingFile(node, files)
       survivor.cached.set(name, left)
       survivor.durable.set(name, left)
     }
     return survivor
   }
 
-  #survivingFile(inode: Inode): Inode {
-    return new Inode(this.#survivors(inode))
+  #survivingFile(inode: Inode, files: Map<Inode, Inode>): Inode {
+    const survivor = files.get(inode) ?? new Inode(this.#survivors(inode))
+    files.set(inode, survivor)
+    return survivor
   }
 
   /** The durable bytes with what fate leaves of each unsynced change. */

@@ -130,6 +130,7 @@ export class HostDisk {
         return call()
       })
     const file = (inner: DiskFile): DiskFile => ({
+      descriptor: inner.descriptor,
       read: (target, position) => fromMemory(() => inner.read(target, position)),
       write: (bytes, position) => allocating(() => inner.write(bytes, position)),
       sync: () => syncing(() => inner.sync()),
@@ -144,11 +145,13 @@ export class HostDisk {
           if (isNew && this.isFull) this.#content.failNext('ENOSPC')
           return file(await this.#content.open(path, options))
         }),
+      readNow: (descriptor, target, position) => this.#content.readNow(descriptor, target, position),
       readFile: (path) => fromMemory(() => this.#content.readFile(path)),
       list: (path) => fromMemory(() => this.#content.list(path)),
       files: (path) => fromMemory(() => this.#content.files(path)),
       makeDirectory: (path) => fromDevice(() => this.#content.makeDirectory(path)),
       rename: (from, to) => fromMemory(() => this.#content.rename(from, to)),
+      link: (from, to) => fromMemory(() => this.#content.link(from, to)),
       remove: (path) => fromMemory(() => this.#content.remove(path)),
       exists: (path) => fromMemory(() => this.#content.exists(path)),
       copyTree: (from, to) => allocating(() => this.#content.copyTree(from, to)),

@@ -1,7 +1,7 @@
 /** The size and the checksum of files, with which their content is compared. */
 import {join} from 'node:path'
 import {crc32} from 'node:zlib'
-import type {Disk} from '../env/disk.js'
+import type {Disk} from './disk.js'
 
 export interface FileSummary {
   /** Relative to the directory that was listed. */

@@ -1,0 +1,160 @@
+/** Reads a file in the format of `block-format.ts`. Every function throws DATA_CORRUPT instead of returning a damaged byte. */
+import {join} from 'node:path'
+import {crc32} from 'node:zlib'
+import type {Disk, DiskFile} from '../../env/disk.js'
+import type {FileSummary} from '../../env/file-summary.js'
+import {tooNew} from '../../errors/too-new.js'
+import {
+  type BlockDirectory,
+  blockChecksum,
+  blockChecksumBytes,
+  blockFileFormat,
+  blockFileMagic,
+  blockTrailerBytes,
+  bytesOfArray,
+  damagedFile,
+  type SectionPlace,
+} from './block-format.js'
+
+/** A section of an open file, as plain data that any thread can read with. */
+export interface FileSection extends SectionPlace {
+  readonly path: string
+  readonly descriptor: number
+}
+
+/** One read of the disk takes as many blocks as fit into this size, and at least one. */
+const readBytes = 256 * 1024
+const loadBytes = 4 * 1024 * 1024
+
+export class BlockFile {
+  private constructor(
+    readonly disk: Disk,
+    readonly path: string,
+    readonly summary: FileSummary,
+    private readonly file: DiskFile,
+    private readonly directory: BlockDirectory,
+  ) {}
+
+  /** Opens the file that `summary` describes, and reads only its directory. Errors: DATA_CORRUPT, DATA_TOO_NEW. */
+  static async open(disk: Disk, folder: string, summary: FileSummary): Promise<BlockFile> {
+    const path = join(folder, summary.path)
+    const file = await disk.open(path, {readOnly: true}).catch((thrown: NodeJS.ErrnoException) => {
+      throw thrown.code === 'ENOENT' ? damagedFile(path, 'it is missing') : thrown
+    })
+    try {
+      return new BlockFile(disk, path, summary, file, await readDirectory(file, path, summary))
+    } catch (thrown) {
+      await file.close()
+      throw thrown
+    }
+  }
+
+  has(section: string): boolean {
+    return Object.hasOwn(this.directory.sections, section)
+  }
+
+  section(name: string): FileSection {
+    const place = this.has(name) ? this.directory.sections[name] : undefined
+    if (place === undefined) throw damagedFile(this.path, `it has no section ${name}`)
+    return {...place, path: this.path, descriptor: this.file.descriptor}
+  }
+
+  /** Returns what the writer noted under this name, or undefined. */
+  note<T>(name: string): T | undefined {
+    return Object.hasOwn(this.directory.notes, name) ? (this.directory.notes[name] as T) : undefined
+  }
+
+  /** Reads a whole section into `target`, which has its size, without blocking the thread. */
+  async loadInto(name: string, target: ArrayBufferView): Promise<void> {
+    const section = this.section(name)
+    if (target.byteLength !== section.bytes) throw damagedFile(this.path, `section ${name} has the wrong size`)
+    const step = blocksWithin(section, loadBytes) * section.blockBytes
+    const stored = Buffer.allocUnsafe(storedRange(section, 0, Math.min(step, section.bytes)).bytes)
+    for (let offset = 0; offset < section.bytes; offset += step) {
+      const part = bytesOfArray(target).subarray(offset, offset + step)
+      const {position, bytes} = storedRange(section, offset, part.length)
+      const read = await this.file.read(stored.subarray(0, bytes), position)
+      if (read !== bytes) throw damagedFile(this.path, 'it is too short')
+      unpack(section, stored, offset, part)
+    }
+  }
+
+  /** Returns a whole section, in a buffer of its own that any typed array can view. */
+  async load(name: string): Promise<ArrayBuffer> {
+    const content = new Uint8Array(this.section(name).bytes)
+    await this.loadInto(name, content)
+    return content.buffer
+  }
+
+  close(): Promise<void> {
+    return this.file.close()
+  }
+}
+
+let threadBuffer = Buffer.alloc(0)
+
+/** Fills `target` with the content of the section from `offset` on. It blocks the thread. */
+export function readSection(disk: Disk, section: FileSection, offset: number, target: Uint8Array): void {
+  if (!(offset >= 0 && offset + target.length <= section.bytes)) {
+    throw damagedFile(section.path, `a section has no bytes ${offset} to ${offset + target.length}`)
+  }
+  const step = blocksWithin(section, readBytes) * section.blockBytes
+  for (let done = 0; done < target.length; ) {
+    const from = offset + done
+    const count = Math.min(target.length - done, step - (from % section.blockBytes))
+    const {position, bytes} = storedRange(section, from, count)
+    if (threadBuffer.length < bytes) threadBuffer = Buffer.allocUnsafe(Math.max(bytes, 2 * readBytes))
+    const read = disk.readNow(section.descriptor, threadBuffer.subarray(0, bytes), position)
+    if (read !== bytes) throw damagedFile(section.path, 'it is too short')
+    unpack(section, threadBuffer, from, count === target.length ? target : target.subarray(done, done + count))
+    done += count
+  }
+}
+
+function blocksWithin({blockBytes}: SectionPlace, bytes: number): number {
+  return Math.max(1, Math.floor(bytes / blockBytes))
+}
+
+/** Returns the part of the file with the blocks that hold `count` bytes of the content from `offset` on. */
+function storedRange({position, bytes, blockBytes}: SectionPlace, offset: number, count: number) {
+  const first = Math.floor(offset / blockBytes)
+  const end = Math.ceil((offset + count) / blockBytes)
+  return {
+    position: position + first * (blockBytes + blockChecksumBytes),
+    bytes: Math.min(bytes, end * blockBytes) - first * blockBytes + (end - first) * blockChecksumBytes,
+  }
+}
+
+/** Verifies the blocks of a `storedRange`, and copies their content from `offset` on to `target`. */
+function unpack(section: FileSection, stored: Buffer, offset: number, target: Uint8Array): void {
+  const {blockBytes} = section
+  const {position} = storedRange(section, offset, target.length)
+  let skipped = offset % blockBytes
+  for (let at = 0, done = 0; done < target.length; at += blockBytes + blockChecksumBytes) {
+    const block = stored.subarray(at, at + Math.min(blockBytes, section.bytes - (offset + done - skipped)))
+    if (stored.readUInt32LE(at + block.length) !== blockChecksum(block, position + at)) {
+      throw damagedFile(section.path, `the block at byte ${position + at} has changed since it was written`)
+    }
+    const count = Math.min(block.length - skipped, target.length - done)
+    target.set(count === block.length ? block : block.subarray(skipped, skipped + count), done)
+    done += count
+    skipped = 0
+  }
+}
+
+async function readDirectory(file: DiskFile, path: string, {bytes, crc}: FileSummary): Promise<BlockDirectory> {
+  const size = await file.size()
+  if (size !== bytes || size < blockTrailerBytes) throw damagedFile(path, `it has ${size} bytes instead of ${bytes}`)
+  const trailer = Buffer.alloc(blockTrailerBytes)
+  await file.read(trailer, size - blockTrailerBytes)
+  const [length, format] = [trailer.readUInt32LE(0), trailer.readUInt32LE(8)]
+  const changed = () => damagedFile(path, 'its directory has changed since it was written')
+  if (trailer.readUInt32LE(12) !== blockFileMagic || length > size - blockTrailerBytes) throw changed()
+  const text = Buffer.alloc(length)
+  await file.read(text, size - blockTrailerBytes - length)
+  if (trailer.readUInt32LE(4) !== blockChecksum(text, format)) throw changed()
+  if (format > blockFileFormat) throw tooNew(path, format, blockFileFormat)
+  const directory = JSON.parse(text.toString()) as BlockDirectory
+  if (crc32(trailer, crc32(text, directory.crc)) !== crc) throw damagedFile(path, 'another file has taken its place')
+  return directory
+}
