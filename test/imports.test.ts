@@ -23,6 +23,7 @@ const layers: readonly (readonly string[])[] = [
   ['raft'],
   ['raftstore'],
   ['engine'],
+  ['conversion'],
   ['requests', 'metrics'],
   ['backup'],
   ['rpc'],
@@ -40,6 +41,7 @@ const onlyThroughAdmin = [
   'raft',
   'raftstore',
   'engine',
+  'conversion',
   'requests',
   'metrics',
   'backup',
@@ -56,7 +58,7 @@ const onlyThroughAdmin = [
 const owners: Readonly<Record<string, RegExp>> = {
   etcd3: /^src\/meta\/etcd-store[^/]*\.ts$/,
   aws4fetch: /^src\/backup\/s3-store\.ts$/,
-  '@zvec/zvec': /^src\/engine\/zvec[^/]*\.ts$/,
+  '@zvec/zvec': /^src\/conversion\/zvec-reader-main\.ts$/,
   'prom-client': /^src\/metrics\//,
   koffi: /^src\/env\/(?:memory-release|skip-syncs)\.ts$/,
   lmdb: /^src\/meta\/embedded\//,
@@ -82,20 +84,12 @@ const outsideAccess: Readonly<Record<string, RegExp>> = {
 /** Files outside `env` that need such access, and the reason. */
 const accessExceptions: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   clock: {
-    'src/engine/successor.ts': 'gives way between two writes of zvec, which no simulation runs',
-    'src/engine/zvec-engine.ts': 'gives way between two seals of zvec, which no simulation runs',
-    'src/engine/zvec-reads.ts': 'waits for threads of zvec, which no simulation runs',
     'src/cli/repl/terminal-gate.ts': 'restores keyboard input after Node’s own listener has run',
     'src/http/body-memory.ts': 'sets the idle timeout of a real socket',
     'src/node/etcd-supervisor.ts':
       'limits the time of an HTTP request to a real child process, which no simulation runs',
   },
   disk: {
-    'src/engine/directory-image.ts': 'zvec owns the files of its directory and needs real paths',
-    'src/engine/zvec-creation.ts': 'zvec owns the files of its directory and needs real paths',
-    'src/engine/zvec-generation.ts': 'zvec owns the files of its directory and needs real paths',
-    'src/engine/zvec-engine.ts': 'zvec owns the files of its directory and needs real paths',
-    'src/engine/zvec-threads.ts': 'lists the threads that zvec made',
     'src/node/roles.ts': 'reads the program’s own version from its package.json',
   },
   network: {
