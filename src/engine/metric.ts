@@ -4,13 +4,14 @@ import {type SpaceIndex, vectorIndexOf} from './space-indexes.js'
 
 /**
  * Returns the metric of a vector field: the one set in its index, inline or at the top level, or else the default of
- * the index type, which is L2 for HNSW and InnerProduct for all others.
+ * the index type, which is L2 for HNSW and InnerProduct for the others. BINARYIVF has only Hamming.
  */
 export function metricOf(space: Pick<Space, 'fields' | 'indexes' | 'space_properties'>, field: string): MetricType {
   return indexMetric(vectorIndexOf(space, field))
 }
 
 export function indexMetric(index: SpaceIndex): MetricType {
+  if (index.type === 'BINARYIVF') return 'Hamming'
   const configured = index.params.metric_type
   if (configured === 'L2' || configured === 'InnerProduct') return configured
   return index.type === 'HNSW' ? 'L2' : 'InnerProduct'
@@ -18,16 +19,17 @@ export function indexMetric(index: SpaceIndex): MetricType {
 
 /** Returns a negative number if `a` is the better score, for sorting best first. */
 export function compareScores(metric: MetricType, a: number, b: number): number {
-  return metric === 'L2' ? a - b : b - a
+  return metric === 'InnerProduct' ? b - a : a - b
 }
 
-/** Returns the squared distance for L2, and the dot product for InnerProduct. */
+/** Returns the squared distance for L2, the dot product for InnerProduct, and the number of differing bits for Hamming. */
 export function scoreOf(metric: MetricType, a: Float32Array, b: Float32Array): number {
   let sum = 0
   for (let index = 0; index < a.length; index++) {
     const left = a[index] ?? 0
     const right = b[index] ?? 0
-    sum += metric === 'L2' ? (left - right) ** 2 : left * right
+    if (metric === 'Hamming') for (let bits = left ^ right; bits !== 0; bits &= bits - 1) sum++
+    else sum += metric === 'L2' ? (left - right) ** 2 : left * right
   }
   return Math.fround(sum)
 }

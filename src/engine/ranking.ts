@@ -30,6 +30,6 @@ export class Ranking {
 
   /** Whether this score and every worse one are out of bounds. */
   isTooBad(score: number): boolean {
-    return this.metric === 'L2' ? score > this.#max : score < this.#min
+    return this.metric === 'InnerProduct' ? score < this.#min : score > this.#max
   }
 }

@@ -53,7 +53,8 @@ export function isScalarIndexType(type: string): type is ScalarIndexType {
   return (scalarIndexTypes as readonly string[]).includes(type)
 }
 
-export type MetricType = 'L2' | 'InnerProduct'
+/** `Hamming` is the metric of binary vectors, which a field has if its index is BINARYIVF. Clients never name it. */
+export type MetricType = 'L2' | 'InnerProduct' | 'Hamming'
 
 /** An index as Vearch writes it: inline in a field, or in the space's `indexes`. */
 export interface IndexSpec {
@@ -95,4 +96,9 @@ export interface SpaceProperty {
 /** The type of a field whose type name is in `fieldTypeByName`. */
 export function fieldTypeOf(field: FieldSpec): FieldType {
   return fieldTypeByName.get(field.type) ?? FieldType.string
+}
+
+/** Whether the `format` of a vector field asks for vectors of length 1. */
+export function isNormalised(format: string | undefined): boolean {
+  return format === 'normalization' || format === 'normal'
 }

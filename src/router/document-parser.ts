@@ -10,7 +10,7 @@
  * Reading order: this file, `scalar-parser.ts`, `vector-parser.ts`, `document-id.ts`.
  */
 import {type Document, elementCount, type FieldValue} from '../entity/document.js'
-import {FieldType} from '../entity/field.js'
+import {FieldType, isNormalised} from '../entity/field.js'
 import {FloatList} from '../entity/float-list.js'
 import {isObject, ownField} from '../entity/json.js'
 import type {Space} from '../entity/space.js'
@@ -87,10 +87,6 @@ export class DocumentParser {
     if (parser !== undefined) return parser
     throw paramError(`unrecognizable field, ${name} is not found in space[${this.space.name}] fields`)
   }
-}
-
-export function isNormalised(format: string | undefined): boolean {
-  return format === 'normalization' || format === 'normal'
 }
 
 /**

@@ -1,14 +1,13 @@
 /** Reads the `vectors` of a search: the query vectors for each field. */
 import {Buffer} from 'node:buffer'
 import {floatsOfBase64} from '../entity/base64-vector.js'
-import {FieldType} from '../entity/field.js'
+import {FieldType, isNormalised} from '../entity/field.js'
 import {FloatList} from '../entity/float-list.js'
 import {isObject} from '../entity/json.js'
 import {limits} from '../entity/limits.js'
 import type {Space} from '../entity/space.js'
 import {paramError} from '../errors/coded-error.js'
 import type {WireSearch} from '../rpc/ps-messages.js'
-import {isNormalised} from './document-parser.js'
 import {normalise, readVector, textHint} from './vector-parser.js'
 
 /** One element of `vectors`, as the client sent it. */

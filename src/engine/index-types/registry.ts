@@ -1,44 +1,91 @@
+/** The vector index types, with Vearch's parameters and defaults. `entity/index-rules.ts` has checked the parameters. */
 import {paramError} from '../../errors/coded-error.js'
-import {diskannStatic} from './diskann-static.js'
-import {flat} from './flat.js'
-import {hnsw} from './hnsw.js'
-import type {VectorIndexType} from './index-type.js'
-import {ivfFlat} from './ivf-flat.js'
-import {ivfRabitq} from './ivf-rabitq.js'
+import type {Effort, Params, VectorIndexType} from './index-type.js'
+
+const flat: VectorIndexType = {
+  structure: () => ({kind: 'FLAT'}),
+  effort: () => ({}),
+  trainingThreshold: () => 0,
+  automatic: true,
+}
+
+/** The fastest to search. */
+const hnsw: VectorIndexType = {
+  structure: (params) => ({
+    kind: 'GRAPH',
+    links: positive(params.nlinks) ?? 32,
+    efConstruction: positive(params.efConstruction) ?? 100,
+  }),
+  effort: (request, index) => ({ef: positive(request.efSearch) ?? positive(index.efSearch) ?? 64}),
+  trainingThreshold: () => 0,
+  automatic: true,
+}
+
+/** Quick to build. */
+const ivfFlat: VectorIndexType = {
+  structure: (params) => ({kind: 'LISTS', lists: listsOf(params), isCompressed: false}),
+  effort: (request, index) => ({nprobe: positive(request.nprobe) ?? positive(index.nprobe) ?? 80}),
+  trainingThreshold: (params) => positive(params.training_threshold) ?? listsOf(params) * 200,
+  automatic: true,
+}
+
+const compressedNote = 'uses IVF with RaBitQ codes of one bit per dimension'
+
+/** The least memory. */
+const ivfCompressed: VectorIndexType = {
+  structure: (params) => ({kind: 'LISTS', lists: listsOf(params), isCompressed: true}),
+  effort: (request, index) => ({...ivfFlat.effort(request, index), ...rerankOf(request, index)}),
+  trainingThreshold: ivfFlat.trainingThreshold,
+  automatic: true,
+  note: compressedNote,
+}
+
+/** Codes in memory and full vectors on disk, as in DiskANN, but with lists in place of its graph. */
+const diskann: VectorIndexType = {
+  structure: () => ({kind: 'LISTS', lists: 128, isCompressed: true}),
+  effort: (request, index) => ({
+    nprobe: positive(request.l_search) ?? positive(index.l_search) ?? 100,
+    ...rerankOf(request, index),
+  }),
+  trainingThreshold: () => 0,
+  automatic: false,
+  note: compressedNote,
+}
+
+/** Binary vectors are as short as the codes of other vectors, so all of them are compared. */
+const binaryIvf: VectorIndexType = {...flat, note: 'compares all vectors, so that the hits are exact'}
 
 const served: ReadonlyMap<string, VectorIndexType> = new Map([
   ['FLAT', flat],
   ['HNSW', hnsw],
   ['IVFFLAT', ivfFlat],
-  // zvec has no product quantiser for IVF.
-  ['IVFPQ', ivfRabitq],
-  ['IVFRABITQ', ivfRabitq],
-  ['DISKANN_STATIC', diskannStatic],
-  ['DISKANN', diskannStatic],
-])
-
-/** Types that Vearch accepts and that the engine cannot serve, not even with another structure. */
-const refused: ReadonlyMap<string, string> = new Map([
-  ['BINARYIVF', 'binary vectors are not supported'],
-  ['GPU_IVFPQ', 'GPU indexes are not supported; use IVFPQ'],
-  ['GPU_IVFFLAT', 'GPU indexes are not supported; use IVFFLAT'],
-  ['SSG', 'use HNSW'],
-  ['SCANN', 'use IVFPQ or HNSW'],
-  ['IVFPQ_RELAYOUT', 'use IVFPQ'],
+  ['IVFPQ', ivfCompressed],
+  ['IVFRABITQ', ivfCompressed],
+  ['DISKANN_STATIC', diskann],
+  ['DISKANN', diskann],
+  ['BINARYIVF', binaryIvf],
 ])
 
 export const servedIndexTypes: readonly string[] = [...served.keys()]
 
-/** Returns the reason why the engine cannot serve vector indexes of this type, or null if it can. */
-export function vectorIndexFault(type: string): string | null {
-  if (served.has(type)) return null
-  const reason = refused.get(type)
-  return `index type not support: ${type}${reason === undefined ? '' : `, ${reason}`}`
-}
-
 /** Throws PARAM_ERROR for a type that is not served. */
 export function vectorIndexType(type: string): VectorIndexType {
   const found = served.get(type)
-  if (found === undefined) throw paramError(vectorIndexFault(type) ?? type)
+  if (found === undefined) throw paramError(`index type not support: ${type}`)
   return found
+}
+
+function listsOf(params: Params): number {
+  return positive(params.ncentroids) ?? 2048
+}
+
+function rerankOf(request: Params, index: Params): Effort {
+  const rerank = positive(request.recall_num) ?? positive(index.recall_num)
+  return rerank === undefined ? {} : {rerank}
+}
+
+/** Clients may send numbers as strings. Anything but a positive integer means the default. */
+function positive(parameter: unknown): number | undefined {
+  const value = Number(parameter)
+  return Number.isInteger(value) && value > 0 ? value : undefined
 }

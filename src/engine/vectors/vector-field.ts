@@ -1,0 +1,55 @@
+/** What the engine knows of a vector field, as plain data that can go to any thread. */
+import {isNormalised} from '../../entity/field.js'
+import type {Space} from '../../entity/space.js'
+import type {Effort, Params, Structure} from '../index-types/index-type.js'
+import {vectorIndexType} from '../index-types/registry.js'
+import {indexMetric} from '../metric.js'
+import {vectorFieldsOf, vectorIndexOf} from '../space-indexes.js'
+import type {VectorShape} from './stored-vectors.js'
+
+export interface VectorField extends VectorShape {
+  readonly name: string
+  /** Whether routers scale the vectors and the queries to length 1. */
+  readonly isNormalised: boolean
+  /** The type of the index; FLAT for a field without one. */
+  readonly type: string
+  readonly params: Params
+  readonly structure: Structure
+}
+
+type Schema = Pick<Space, 'fields' | 'indexes' | 'space_properties'>
+
+/** Records of spaces do not change, and every search asks for the fields. */
+const known = new WeakMap<Schema, readonly VectorField[]>()
+
+export function vectorFields(space: Schema): readonly VectorField[] {
+  const fields = known.get(space) ?? vectorFieldsOf(space).map(({name, dimension}) => described(space, name, dimension))
+  known.set(space, fields)
+  return fields
+}
+
+function described(space: Schema, name: string, dimension: number): VectorField {
+  const index = vectorIndexOf(space, name)
+  const {type, params} = index
+  const metric = indexMetric(index)
+  const isBinary = metric === 'Hamming'
+  return {
+    name,
+    length: isBinary ? dimension / 8 : dimension,
+    metric,
+    isNormalised: !isBinary && isNormalised(space.space_properties[name]?.format),
+    type,
+    params,
+    structure: vectorIndexType(type).structure(params),
+  }
+}
+
+/** What the status of the field's index says about its structure. */
+export function indexNote({type}: VectorField): string | undefined {
+  return vectorIndexType(type).note
+}
+
+/** `request` holds the parameters of the search, such as `efSearch`. */
+export function searchEffort({type, params}: VectorField, request: Params): Effort {
+  return vectorIndexType(type).effort(request, params)
+}
