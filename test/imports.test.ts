@@ -118,8 +118,8 @@ function violations(files: Files): string[] {
 
 const exportedName = /^export (?:abstract |async )*(?:class|function\*?|const|type|interface) (\w+)/gm
 
-/** These files declare parameters that commands use as `args.string()` and `flags.string()`. */
-const namespaces = /^src\/cli\/parameters\/(?:args|flags)\.ts$/
+/** What these files export is used with a prefix: `args.string()`, `flags.string()`, and the kernels of an arena. */
+const namespaces = /^src\/(?:cli\/parameters\/(?:args|flags)\.ts$|engine\/kernels\/)/
 
 /** An exported name must have one meaning, so no two files may export the same name. */
 function sharedNames(files: Files): string[] {
@@ -222,7 +222,7 @@ async function sources(): Promise<Files> {
   const found = new Map<string, string>()
   for (const top of ['src', 'commands']) {
     for (const entry of await readdir(join(root, top), {recursive: true, withFileTypes: true})) {
-      if (!entry.isFile() || !entry.name.endsWith('.ts')) continue
+      if (!entry.isFile() || !/(?<!\.d)\.ts$/.test(entry.name)) continue
       const path = join(entry.parentPath, entry.name)
       found.set(path.slice(root.length + 1).replaceAll('\\', '/'), await readFile(path, 'utf8'))
     }

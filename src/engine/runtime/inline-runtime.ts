@@ -1,0 +1,37 @@
+/** The runtime without threads, for tests and the simulator. It never reads the time, so equal calls run in an equal order. */
+import {nextTurn} from '../../env/clock.js'
+import type {Env} from '../../env/env.js'
+import type {Caller} from '../read-turns.js'
+import {Arenas} from './arenas.js'
+import {throwIfGone} from './canceled.js'
+import type {EngineRuntime, TaskPause, TaskThread} from './runtime.js'
+
+/** One pause in so many lets the event loop turn. */
+const pausesPerTurn = 4
+
+export function inlineRuntime({disk, clock}: Pick<Env, 'disk' | 'clock'>): EngineRuntime {
+  const arenas = new Arenas(1)
+  const pauseFor = (caller: Caller | null | undefined): TaskPause => {
+    let pauses = 0
+    return () => {
+      throwIfGone(caller)
+      return ++pauses % pausesPerTurn === 0 ? nextTurn(clock) : undefined
+    }
+  }
+  const threadFor = (caller: Caller | null | undefined): TaskThread => {
+    throwIfGone(caller)
+    return {disk, attach: (region) => arenas.attach(region), pause: pauseFor(caller)}
+  }
+  return {
+    here: threadFor(null),
+    builders: 1,
+    allocate: (bytes) => arenas.allocate(bytes),
+    release: (region) => arenas.release(region),
+    pauseFor,
+    search: (task, input, {caller}) => task.run(input, threadFor(caller)),
+    build: async (task, input, {caller}) => {
+      await nextTurn(clock)
+      return task.run(input, threadFor(caller))
+    },
+  }
+}
