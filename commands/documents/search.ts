@@ -17,7 +17,7 @@ const limitDefault = 10
 export default class DocumentsSearch extends DocumentsCommand<typeof DocumentsSearch> {
   static override summary = 'Find documents by similar vectors, by words, or by both.'
   static override description =
-    `_SCORE is the squared distance for the metric L2, where less is nearer, and the dot product for InnerProduct, where more is nearer. With --text, more is better.
+    `_SCORE is the squared distance for the metric L2 and the number of differing bits for BINARYIVF, where less is nearer, and the dot product for InnerProduct, where more is nearer. With --text, more is better.
 
 --explain shows how each partition searched instead of what was found: the server that answered, whether it used the index or compared every document, among how many candidates the hits were chosen, and the time in the engine and in all, in milliseconds.`
   static override examples = [

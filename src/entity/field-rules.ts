@@ -6,8 +6,8 @@ import {isObject} from './json.js'
 import {limits} from './limits.js'
 
 const {max: dimensionMax} = limits.dimension
-/** The engine's limits, less the two fields that it needs itself. */
-const vectorFieldsMax = 5
+/** Each vector field has a file of its own in every segment. */
+const vectorFieldsMax = 64
 const scalarFieldsMax = 1_022
 const reservedNames = ['_id', '_score']
 const vectorFormats = ['normalization', 'normal', 'no']

@@ -84,7 +84,7 @@ export interface SpaceProperty {
   readonly type: string
   readonly index?: IndexSpec
   readonly format?: string
-  /** Elements of a vector. */
+  /** Elements of a vector; bits, if its index is BINARYIVF. */
   readonly dimension?: number
   readonly store_type?: string
   readonly store_param?: unknown

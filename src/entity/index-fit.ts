@@ -28,6 +28,9 @@ function storeFault(type: string, store: unknown): string | null {
 }
 
 function paramsFault(type: string, params: Params, dimension: number): string | null {
+  if (type === 'BINARYIVF') {
+    return dimension % 8 === 0 ? null : `BINARYIVF dimension:[${dimension}] counts bits, and should be a multiple of 8`
+  }
   if (type === 'IVFRABITQ') {
     return (
       outside(params, 'nb_bits', 1, 9) ??

@@ -5,11 +5,11 @@ import {isObject} from './json.js'
 import {limits} from './limits.js'
 
 /**
- * The vector index types that the engine supports. Vearch lists more (BINARYIVF, GPU_IVFPQ, GPU_IVFFLAT, SSG,
+ * The vector index types that the engine supports. Vearch lists more (GPU_IVFPQ, GPU_IVFFLAT, SSG,
  * IVFPQ_RELAYOUT, SCANN), which fail later or depend on its build. Here they are refused at once.
  */
-const vectorIndexTypes = ['FLAT', 'HNSW', 'IVFFLAT', 'IVFPQ', 'IVFRABITQ', 'DISKANN_STATIC', 'DISKANN']
-const ivfTypes = ['IVFFLAT', 'IVFPQ', 'IVFRABITQ']
+const vectorIndexTypes = ['FLAT', 'HNSW', 'IVFFLAT', 'IVFPQ', 'IVFRABITQ', 'DISKANN_STATIC', 'DISKANN', 'BINARYIVF']
+const ivfTypes = ['IVFFLAT', 'IVFPQ', 'IVFRABITQ', 'BINARYIVF']
 const metrics = ['', 'L2', 'InnerProduct']
 const ncentroidsMax = 262_144
 const trainingMin = 256

@@ -18,7 +18,6 @@ const mib = 1024 * kib
 
 export const limits = {
   dimension: {what: 'dimensions of a vector', max: 20_000},
-  /** The engine takes seconds of processor time to create 128 of them, and four times as many for twice the number. */
   indexedFields: {what: 'fields with an index for filters, in a space', max: 128},
   partitions: {what: 'partitions of a space', max: 1_024, note: '16,384 with a rule by date'},
   string: {what: 'a string', max: 65_535, unit: 'bytes', note: '1,024 in a field with an `index` of its own'},

@@ -44,6 +44,9 @@ interface Change {
   readonly remove: readonly IndexSpec[]
 }
 
+const binaryIsFixed =
+  'an index BINARYIVF can not be added or removed, because it decides whether its field holds bits or floats; create another space'
+
 export class Indexes {
   constructor(private readonly dependencies: Dependencies) {}
 
@@ -90,6 +93,7 @@ export class Indexes {
       })
     }
     const change = decide(stored.value)
+    if ([...change.add, ...change.remove].some(({type}) => type === 'BINARYIVF')) throw paramError(binaryIsFixed)
     const failure = await this.#applyToPartitions(change, call)
     if (failure === null) {
       const transaction = {compare: [unchanged(stored)], then: [putRecord(stored.key, change.after)]}

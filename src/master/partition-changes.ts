@@ -22,11 +22,11 @@ import {errorCodes, errorNameOf} from '../errors/codes.js'
 import {putRecord, type Stored, unchanged} from '../meta/repository.js'
 import {waitForView} from '../meta/view-wait.js'
 import {type Amendment, amend} from './amend.js'
-import {type Call, type Dependencies, findDb, findSpace, liveServer} from './dependencies.js'
+import {type Call, type Dependencies, findDb, findSpace} from './dependencies.js'
 import {assignNodes, liveCandidates} from './new-partitions.js'
-import {callServer, onEach, reportTimeoutMs} from './partition-servers.js'
 import type {AntiAffinity} from './placement.js'
 import {nextIds} from './sequences.js'
+import {type Ability, requireAbility} from './server-abilities.js'
 import type {SpaceRemoval} from './space-removal.js'
 
 /** The leader-elected task of making new partitions. */
@@ -57,9 +57,6 @@ interface NewLayout {
   readonly partition_rule?: PartitionRule
   readonly needs?: Ability
 }
-
-/** What the servers must say that they can do. */
-type Ability = 'replacesPartitions' | 'dividesRanges'
 
 /** A new range that ends before another one takes some of its documents, so that one gets new partitions as well. */
 function layoutWithRanges(
@@ -247,20 +244,8 @@ export class PartitionChanges {
 
   /** A server of an earlier version would take writes for a replaced partition, or copy documents to the wrong range. */
   async #requireCurrentServers(partitions: readonly Partition[], needs: Ability, call: Call): Promise<void> {
-    const {dependencies} = this
     const nodes = [...new Set(partitions.flatMap(({replicas = []}) => replicas))]
-    const live = nodes.filter((node) => dependencies.view.servers.has(node))
-    const pings = await onEach(live, (node) =>
-      callServer(dependencies, liveServer(dependencies, node), 'ping', {}, call, reportTimeoutMs),
-    )
-    const old = live.filter((_, position) => {
-      const ping = pings[position]
-      return ping?.ok === true && ping.value[needs] !== true
-    })
-    if (old.length === 0) return
-    throw new CodedError('GUARD_FAILED', `nodes [${old}] run an earlier version, which can not change partitions`, {
-      hint: 'update all partition servers first',
-    })
+    await requireAbility(this.dependencies, nodes, {needs, action: 'change partitions'}, call)
   }
 
   async #find(dbName: string, name: string, call: Call): Promise<Stored<Space>> {

@@ -35,6 +35,7 @@ import {assignNodes, type LiveCandidates, liveCandidates} from './new-partitions
 import {callServer, firstFailure, onEach} from './partition-servers.js'
 import type {AntiAffinity} from './placement.js'
 import {nextIds} from './sequences.js'
+import {requireServersFor} from './server-abilities.js'
 import type {Claim, MasterSession} from './session.js'
 import {claimValue, type SpaceRemoval} from './space-removal.js'
 
@@ -101,7 +102,10 @@ export class SpaceCreation {
   async #liveCandidates(dbName: string, plan: SpacePlan, call: Call): Promise<LiveCandidates> {
     const db = await findDb(this.dependencies, dbName, call)
     await this.#requireFreeName(db.value, plan.name, call)
-    return liveCandidates(this.dependencies, db.value, plan, call)
+    const candidates = await liveCandidates(this.dependencies, db.value, plan, call)
+    const nodes = candidates.servers.map(({name}) => name)
+    await requireServersFor(this.dependencies, nodes, plan, call)
+    return candidates
   }
 
   async #reserve(

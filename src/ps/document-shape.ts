@@ -2,6 +2,7 @@
  * The shape of a complete document of a space: its scalar fields with their zero values, and its vectors with their
  * dimensions.
  */
+import {vectorFields} from '../engine/vectors/vector-field.js'
 import type {Document, FieldValue, StoredDocument} from '../entity/document.js'
 import {FieldType} from '../entity/field.js'
 import type {Space} from '../entity/space.js'
@@ -15,21 +16,18 @@ export class DocumentShape {
   constructor(space: Space) {
     const zeros: Record<string, FieldValue> = {}
     const types = new Map<string, FieldType>()
-    const dimensions = new Map<string, number>()
     for (const [name, property] of Object.entries(space.space_properties)) {
-      if (property.field_type === FieldType.vector) dimensions.set(name, property.dimension ?? 0)
-      else {
-        types.set(name, property.field_type)
-        zeros[name] = property.nullable === true ? null : zeroOf(property.field_type)
-      }
+      if (property.field_type === FieldType.vector) continue
+      types.set(name, property.field_type)
+      zeros[name] = property.nullable === true ? null : zeroOf(property.field_type)
     }
     this.#types = types
     this.#nullable = new Set(Object.keys(zeros).filter((name) => zeros[name] === null))
     this.#zeros = zeros
-    this.#dimensions = dimensions
+    this.#dimensions = new Map(vectorFields(space).map(({name, length}) => [name, length]))
   }
 
-  /** Returns undefined if there is no such vector field. */
+  /** Returns the number of elements, each of which has 8 bits in a binary vector, or undefined if there is no such vector field. */
   dimensionOf(field: string): number | undefined {
     return this.#dimensions.get(field)
   }

@@ -9,8 +9,9 @@
  *
  * Reading order: this file, `scalar-parser.ts`, `vector-parser.ts`, `document-id.ts`.
  */
+import {type VectorField, vectorFields} from '../engine/vectors/vector-field.js'
 import {type Document, elementCount, type FieldValue} from '../entity/document.js'
-import {FieldType, isNormalised} from '../entity/field.js'
+import {FieldType} from '../entity/field.js'
 import {FloatList} from '../entity/float-list.js'
 import {isObject, ownField} from '../entity/json.js'
 import type {Space} from '../entity/space.js'
@@ -21,12 +22,7 @@ import {withExpectation, withPlace} from './document-refusal.js'
 import {requireFewElements, type ScalarParser, scalarParser} from './scalar-parser.js'
 import {parseVector} from './vector-parser.js'
 
-interface VectorField {
-  readonly dimension: number
-  readonly normalised: boolean
-}
-
-type Schema = Pick<Space, 'name' | 'space_properties'>
+type Schema = Pick<Space, 'name' | 'fields' | 'indexes' | 'space_properties'>
 
 export class DocumentParser {
   readonly #scalars = new Map<string, ScalarParser>()
@@ -38,8 +34,8 @@ export class DocumentParser {
   ) {
     for (const [name, property] of Object.entries(space.space_properties)) {
       if (property.field_type !== FieldType.vector) this.#scalars.set(name, scalarParser(name, property))
-      else this.#vectors.set(name, {dimension: property.dimension ?? 0, normalised: isNormalised(property.format)})
     }
+    for (const field of vectorFields(space)) this.#vectors.set(field.name, field)
   }
 
   /** The first invalid document refuses the whole batch, in which these values begin at `first`. Throws PARAM_ERROR. */
@@ -64,11 +60,11 @@ export class DocumentParser {
       try {
         const vector = this.#vectors.get(name)
         if (vector !== undefined) {
-          vectors[name] = parseVector(name, value[name], vector.dimension, vector.normalised)
+          vectors[name] = parseVector(vector, value[name])
           vectorCount++
         } else if (name !== '_id') fields[name] = this.#scalar(name)(FloatList.asWritten(value[name]))
       } catch (thrown) {
-        throw withExpectation(thrown, name, value[name], this.space.space_properties)
+        throw withExpectation(thrown, name, value[name], this.space.space_properties, this.#vectors.get(name))
       }
     }
     requireFewElements(elementCount({fields}))

@@ -5,6 +5,7 @@
 import {nearestName} from '../config/nearest.js'
 import {FieldType, type SpaceProperty} from '../entity/field.js'
 import {CodedError, paramError} from '../errors/coded-error.js'
+import type {VectorFormat} from './vector-parser.js'
 
 type Properties = Readonly<Record<string, SpaceProperty>>
 
@@ -15,11 +16,20 @@ const fieldsShownMax = 20
 /** Seconds since 1970 beyond this are in the year 5138; milliseconds are in 1973. */
 const secondsMax = 1e11
 
-/** Adds to an error what a field takes. */
-export function withExpectation(thrown: unknown, field: string, value: unknown, properties: Properties): unknown {
+/** Adds to an error what a field takes. `vector` describes it if it is a vector field. */
+export function withExpectation(
+  thrown: unknown,
+  field: string,
+  value: unknown,
+  properties: Properties,
+  vector?: VectorFormat,
+): unknown {
   if (!(thrown instanceof CodedError)) return thrown
   const property = Object.hasOwn(properties, field) ? properties[field] : undefined
-  const advice = property === undefined ? namesLike(field, properties) : `${field} takes ${taken(property, value)}`
+  const advice =
+    property === undefined
+      ? namesLike(field, properties)
+      : `${field} takes ${vector === undefined ? taken(property, value) : arrayOf(vector)}`
   return paramError(`${shortened(thrown.detail, detailShownMax)}; ${advice}`, {cause: thrown})
 }
 
@@ -40,8 +50,11 @@ export function namesLike(field: string, properties: Properties): string {
   return `the space has ${names.slice(0, fieldsShownMax).join(', ')}${more}`
 }
 
-function taken({field_type: type, dimension}: SpaceProperty, value: unknown): string {
-  if (type === FieldType.vector) return `an array of ${dimension} numbers`
+function arrayOf({length, metric}: VectorFormat): string {
+  return `an array of ${length} ${metric === 'Hamming' ? `integers from 0 to 255, for its ${8 * length} bits` : 'numbers'}`
+}
+
+function taken({field_type: type}: SpaceProperty, value: unknown): string {
   if (value === null) return `${scalars[type]}; leave it out where there is none, or make the field nullable`
   const isMillis = type === FieldType.date && typeof value === 'number' && Math.abs(value) > secondsMax
   return isMillis ? `${scalars[type]}; ${value} looks like milliseconds, so divide it by 1000` : `${scalars[type]}`

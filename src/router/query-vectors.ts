@@ -1,14 +1,14 @@
 /** Reads the `vectors` of a search: the query vectors for each field. */
 import {Buffer} from 'node:buffer'
+import {type VectorField, vectorFields} from '../engine/vectors/vector-field.js'
 import {floatsOfBase64} from '../entity/base64-vector.js'
-import {FieldType, isNormalised} from '../entity/field.js'
 import {FloatList} from '../entity/float-list.js'
 import {isObject} from '../entity/json.js'
 import {limits} from '../entity/limits.js'
 import type {Space} from '../entity/space.js'
 import {paramError} from '../errors/coded-error.js'
 import type {WireSearch} from '../rpc/ps-messages.js'
-import {normalise, readVector, textHint} from './vector-parser.js'
+import {readVector, textHint} from './vector-parser.js'
 
 /** One element of `vectors`, as the client sent it. */
 export interface VectorQuery {
@@ -51,10 +51,10 @@ export function readQueryVectors(space: Space, vectors: readonly VectorQuery[], 
 
 function readVectorQuery(space: Space, query: VectorQuery) {
   const {field, format} = query
-  const property = Object.hasOwn(space.space_properties, field) ? space.space_properties[field] : undefined
-  if (property === undefined) throw paramError(`field:[${field}] not found in space fields`)
-  if (property.field_type !== FieldType.vector) throw paramError(`field:[${field}] is not vector type`)
-  const dimension = property.dimension ?? 0
+  if (!Object.hasOwn(space.space_properties, field)) throw paramError(`field:[${field}] not found in space fields`)
+  const vector = vectorFields(space).find(({name}) => name === field)
+  if (vector === undefined) throw paramError(`field:[${field}] is not vector type`)
+  const dimension = vector.length
   const values = featureOf(query)
   const count = values.length / dimension
   if (count === 0 || !Number.isInteger(count)) {
@@ -66,7 +66,7 @@ function readVectorQuery(space: Space, query: VectorQuery) {
     throw paramError(`${count} query vectors in one request, at most ${limits.queries.max}`)
   }
   if (!formats.includes(format)) throw paramError(`unknow vector process format:[${format}]`)
-  const features = readFeatures(field, values, dimension, isNormalised(property.format))
+  const features = readFeatures(vector, values)
   return {field, count, dimension, values: values.length, wire: {field, features, ...bounds(query)}}
 }
 
@@ -83,12 +83,10 @@ function featureOf({feature}: VectorQuery): ArrayLike<unknown> {
 }
 
 /** Normalises each query vector by itself, never a batch as one long vector. */
-function readFeatures(field: string, values: ArrayLike<unknown>, dimension: number, normalised: boolean): Uint8Array {
+function readFeatures(field: VectorField, values: ArrayLike<unknown>): Uint8Array {
   const floats = new Float32Array(values.length)
-  for (let from = 0; from < values.length; from += dimension) {
-    const query = floats.subarray(from, from + dimension)
-    const squares = readVector(values, from, query)
-    if (normalised) normalise(field, query, squares)
+  for (let from = 0; from < values.length; from += field.length) {
+    readVector(field, values, from, floats.subarray(from, from + field.length))
   }
   return Buffer.from(floats.buffer)
 }

@@ -5,6 +5,7 @@
  * A finite sum of squares proves that every element is finite, because the square of a float32 fits a double.
  * Normalisation needs the same sum.
  */
+import type {VectorField} from '../engine/vectors/vector-field.js'
 import {floatsOfBase64} from '../entity/base64-vector.js'
 import {FloatList} from '../entity/float-list.js'
 import {stringifyJson} from '../entity/json.js'
@@ -13,11 +14,44 @@ import {type CodedError, paramError} from '../errors/coded-error.js'
 const elementsShownMax = 16
 export const textHint = 'a text must be base64 of 32-bit floats'
 
-/**
- * Fills `target` with the values from position `from` on, rounded to float32. Returns the sum of squares. Throws
- * PARAM_ERROR.
- */
-export function readVector(values: ArrayLike<unknown>, from: number, target: Float32Array): number {
+/** How the vectors of a field are written. */
+export type VectorFormat = Pick<VectorField, 'name' | 'length' | 'metric' | 'isNormalised'>
+
+/** Reads the vector of a document. Throws PARAM_ERROR. */
+export function parseVector(field: VectorFormat, value: unknown): Float32Array {
+  const read = value instanceof FloatList && value.floats.length === field.length ? value.floats : null
+  if (read !== null && !field.isNormalised && field.metric !== 'Hamming') return read
+  const values = read ?? requireValues(field.name, FloatList.asWritten(value))
+  if (values.length !== field.length) throw wrongLength(field, values)
+  const vector = new Float32Array(field.length)
+  readVector(field, values, 0, vector)
+  return vector
+}
+
+/** Fills `target` with the vector that begins at position `from`, as the cluster keeps it. Throws PARAM_ERROR. */
+export function readVector(field: VectorFormat, values: ArrayLike<unknown>, from: number, target: Float32Array): void {
+  if (field.metric === 'Hamming') readBytes(values, from, target)
+  else {
+    const squares = readFloats(values, from, target)
+    if (field.isNormalised) normalise(field.name, target, squares)
+  }
+}
+
+/** A binary vector is written as integers of eight bits each. */
+function readBytes(values: ArrayLike<unknown>, from: number, target: Float32Array): void {
+  for (let index = 0; index < target.length; index++) {
+    const value = values[from + index]
+    if (typeof value !== 'bigint' && !Number.isInteger(value)) {
+      throw paramError(`binary vector embedding can not to uint8 ${stringifyJson(value)}`)
+    }
+    const byte = Number(value)
+    if (byte < 0 || byte > 255) throw paramError(`binary vector embedding value overflows constant: ${value}`)
+    target[index] = byte
+  }
+}
+
+/** Rounds the values to float32, and returns the sum of their squares. */
+function readFloats(values: ArrayLike<unknown>, from: number, target: Float32Array): number {
   let squares = 0
   for (let index = 0; index < target.length; index++) {
     const value = values[from + index]
@@ -31,20 +65,8 @@ export function readVector(values: ArrayLike<unknown>, from: number, target: Flo
   return squares
 }
 
-/** Reads the vector of a document. Throws PARAM_ERROR. */
-export function parseVector(field: string, value: unknown, dimension: number, normalised: boolean): Float32Array {
-  const read = value instanceof FloatList && value.floats.length === dimension ? value.floats : null
-  if (read !== null && !normalised) return read
-  const values = read ?? requireValues(field, FloatList.asWritten(value))
-  if (values.length !== dimension) throw wrongLength(field, values, dimension)
-  const vector = new Float32Array(dimension)
-  const squares = readVector(values, 0, vector)
-  if (normalised) normalise(field, vector, squares)
-  return vector
-}
-
 /** Scales the vector to length 1. Throws PARAM_ERROR for a zero vector, which has no direction. */
-export function normalise(field: string, vector: Float32Array, squares: number): void {
+function normalise(field: string, vector: Float32Array, squares: number): void {
   if (squares === 0) throw paramError(`vector field:[${field}] can not be normalized, it is zero`)
   const scale = 1 / Math.sqrt(squares)
   for (let index = 0; index < vector.length; index++) vector[index] = (vector[index] ?? 0) * scale
@@ -63,12 +85,12 @@ function requireValues(field: string, value: unknown): ArrayLike<unknown> {
   throw paramError(`field[${field}] value mismatch, value:[${value}] type:[VECTOR]`)
 }
 
-function wrongLength(field: string, values: ArrayLike<unknown>, dimension: number): CodedError {
+function wrongLength({name, length}: VectorFormat, values: ArrayLike<unknown>): CodedError {
   const more = values.length > elementsShownMax ? ' …' : ''
   const shownLength = Math.min(values.length, elementsShownMax)
   const shown = Array.from({length: shownLength}, (_, index) => stringifyJson(values[index])).join(' ')
   return paramError(
-    `vector field:[${field}] embedding length has error, dimension in space is:[${dimension}] ` +
+    `vector field:[${name}] embedding length has error, dimension in space is:[${length}] ` +
       `but input length:[${values.length}] vector embedding value:[${shown}${more}]`,
   )
 }

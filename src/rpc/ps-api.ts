@@ -68,6 +68,8 @@ export interface PsApi {
       clockMs?: number
       replacesPartitions?: true
       dividesRanges?: true
+      /** Its engine is that of segments, which takes binary vectors and more than five vector fields. */
+      hasSegments?: true
       formats?: StoredFormats
       highestIds?: HighestIds
     }

@@ -1,28 +1,23 @@
 import {describe, expect, it} from 'vitest'
-import {servedIndexTypes, vectorIndexFault, vectorIndexType} from '../../src/engine/index-types/registry.js'
+import {vectorIndexType} from '../../src/engine/index-types/registry.js'
 import {metricOf} from '../../src/engine/metric.js'
 import {indexedScalars, indexesOf} from '../../src/engine/space-indexes.js'
-import {hasAvx2} from '../../src/env/has-avx2.js'
+import {vectorFields} from '../../src/engine/vectors/vector-field.js'
 import {indexed, spaceOf, vectorField} from './spaces.js'
 
 describe('vector index types', () => {
   it.each([
-    ['HNSW', {}, {kind: 'HNSW', m: 32, efConstruction: 100}],
-    ['HNSW', {nlinks: 16, efConstruction: 200}, {kind: 'HNSW', m: 16, efConstruction: 200}],
-    ['IVFFLAT', {}, {kind: 'IVF', nList: 2048}],
-    ['IVFPQ', {ncentroids: '128'}, {kind: 'IVF', nList: 128}],
-    ['DISKANN_STATIC', {R: 32}, {kind: 'HNSW', m: 16, efConstruction: 100}],
+    ['HNSW', {}, {kind: 'GRAPH', links: 32, efConstruction: 100}],
+    ['HNSW', {nlinks: 16, efConstruction: 200}, {kind: 'GRAPH', links: 16, efConstruction: 200}],
+    ['IVFFLAT', {}, {kind: 'LISTS', lists: 2048, isCompressed: false}],
+    ['IVFPQ', {ncentroids: '128'}, {kind: 'LISTS', lists: 128, isCompressed: true}],
+    ['DISKANN_STATIC', {R: 32}, {kind: 'LISTS', lists: 128, isCompressed: true}],
     ['FLAT', {}, {kind: 'FLAT'}],
   ])('%s with %j is built as %j', (type, params, structure) => {
-    expect(vectorIndexType(type).plan({params, dimension: 16}).structure).toEqual(structure)
+    expect(vectorIndexType(type).structure(params)).toEqual(structure)
   })
-  it.runIf(hasAvx2()).each(['IVFPQ', 'IVFRABITQ', 'DISKANN'])('%s compresses 64 to 4,095 dimensions', (type) => {
-    const isCompressed = (dimension: number) =>
-      vectorIndexType(type).plan({params: {}, dimension}).structure.kind === 'IVF_RABITQ'
-    expect([63, 64, 4_095, 4_096].filter(isCompressed)).toEqual([64, 4_095])
-  })
-  it.each(['IVFPQ', 'IVFRABITQ', 'DISKANN_STATIC'])('%s has a note that another structure serves it', (type) => {
-    expect(vectorIndexType(type).plan({params: {}, dimension: 16}).note).toMatch(/^uses /)
+  it.each(['IVFPQ', 'IVFRABITQ', 'DISKANN_STATIC', 'BINARYIVF'])('%s has a note on what serves it', (type) => {
+    expect(vectorIndexType(type).note).toBeDefined()
   })
   it.each([
     ['HNSW', {}, {}, {ef: 64}],
@@ -30,19 +25,23 @@ describe('vector index types', () => {
     ['HNSW', {efSearch: 200}, {efSearch: 100}, {ef: 200}],
     ['IVFFLAT', {}, {}, {nprobe: 80}],
     ['IVFFLAT', {nprobe: 3}, {nprobe: 5}, {nprobe: 3}],
-    ['DISKANN_STATIC', {l_search: 7}, {}, {ef: 7, nprobe: 7}],
+    ['DISKANN_STATIC', {l_search: 7}, {}, {nprobe: 7}],
     ['IVFPQ', {recall_num: 50}, {}, {nprobe: 80, rerank: 50}],
   ])('%s takes its search effort from the request %j, or else from the index %j', (type, request, index, effort) => {
     expect(vectorIndexType(type).effort(request, index)).toEqual(effort)
   })
-  it.each(['BINARYIVF', 'GPU_IVFPQ', 'GPU_IVFFLAT', 'SSG', 'SCANN', 'IVFPQ_RELAYOUT', 'nonsense'])(
-    '%s is refused',
-    (type) => {
-      expect(vectorIndexFault(type)).toMatch(/^index type not support: /)
-      expect(() => vectorIndexType(type)).toThrow(/param_error/)
-    },
-  )
-  it.each(servedIndexTypes)('%s is accepted', (type) => expect(vectorIndexFault(type)).toBeNull())
+  it('refuses another type', () => expect(() => vectorIndexType('GPU_IVFPQ')).toThrow(/index type not support/))
+})
+
+describe('a vector field', () => {
+  it('is FLAT without an index', () => {
+    const space = spaceOf([{name: 'bare', type: 'vector', dimension: 4}])
+    expect(vectorFields(space)).toMatchObject([{name: 'bare', length: 4, type: 'FLAT', structure: {kind: 'FLAT'}}])
+  })
+  it('has an element for eight bits with BINARYIVF, whatever its metric_type and format say', () => {
+    const space = spaceOf([{...vectorField(64, 'BINARYIVF'), format: 'normalization'}])
+    expect(vectorFields(space)).toMatchObject([{length: 8, metric: 'Hamming', isNormalised: false}])
+  })
 })
 
 describe('the metric of a field', () => {

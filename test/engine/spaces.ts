@@ -1,4 +1,5 @@
 /** Spaces and documents for engine tests. */
+import {vectorFields} from '../../src/engine/vectors/vector-field.js'
 import type {FieldValue, StoredDocument} from '../../src/entity/document.js'
 import {type FieldSpec, FieldType, fieldTypeByName, type IndexSpec, type SpaceProperty} from '../../src/entity/field.js'
 import {dbId, spaceId} from '../../src/entity/ids.js'
@@ -7,13 +8,14 @@ import {assert} from '../../src/errors/assert.js'
 
 export function spaceOf(fields: readonly FieldSpec[], indexes: readonly IndexSpec[] = []): Space {
   const properties: Record<string, SpaceProperty> = {}
-  for (const {name, type, dimension, index, nullable} of fields) {
+  for (const {name, type, dimension, format, index, nullable} of fields) {
     const fieldType = fieldTypeByName.get(type)
     assert(fieldType !== undefined, `type ${type}`)
     properties[name] = {
       field_type: fieldType,
       type,
       ...(dimension === undefined ? {} : {dimension}),
+      ...(format === undefined ? {} : {format}),
       ...(index === undefined ? {} : {index}),
       ...(nullable === true ? {nullable} : {}),
     }
@@ -58,11 +60,15 @@ export function documentOf(
 ): StoredDocument {
   const fields: Record<string, FieldValue> = {}
   const vectors: Record<string, Float32Array> = {}
-  for (const [name, {field_type: type, dimension = 0}] of Object.entries(space.space_properties)) {
+  for (const [name, {field_type: type}] of Object.entries(space.space_properties)) {
     const value = given[name]
     if (type !== FieldType.vector)
       fields[name] = value === undefined || value instanceof Float32Array ? defaultOf(type) : value
-    else vectors[name] = value instanceof Float32Array ? value : new Float32Array(dimension).fill(docid)
+  }
+  for (const {name, length, metric} of vectorFields(space)) {
+    const value = given[name]
+    const element = metric === 'Hamming' ? docid % 256 : docid
+    vectors[name] = value instanceof Float32Array ? value : new Float32Array(length).fill(element)
   }
   return {id, docid, fields, vectors}
 }

@@ -108,9 +108,9 @@ describe('spaceFault refuses', () => {
     ['a name with a hyphen', request({name: 'a-b'}), 'can not has char'],
     ['1025 partitions', request({partition_num: 1_025}), 'partition_num:[1025] should not exceed 1024'],
     [
-      '6 vector fields',
-      request({fields: Array.from({length: 6}, (_, at) => ({...vector, name: `v${at}`, index: {type: 'FLAT'}}))}),
-      '6 vector fields, but a space has at most 5',
+      '65 vector fields',
+      request({fields: Array.from({length: 65}, (_, at) => ({...vector, name: `v${at}`, index: {type: 'FLAT'}}))}),
+      '65 vector fields, but a space has at most 64',
     ],
     [
       '1023 scalar fields',
@@ -165,13 +165,14 @@ describe('spaceFault refuses', () => {
     ['an index with an empty type', withIndex({name: 'g', type: ''}), 'index type is null'],
     ['an index name that is a number', withIndex({name: 1, type: 'FLAT'}), 'index name should be a string'],
     ['an index type in lower case', withIndex({type: 'flat'}), 'index type not support: flat'],
-    ...['INVERTED_LIST', 'SSG', 'SCANN', 'IVFPQ_RELAYOUT', 'BINARYIVF', 'GPU_IVFPQ', 'IVFPQFastScan', '7'].map(
+    ...['INVERTED_LIST', 'SSG', 'SCANN', 'IVFPQ_RELAYOUT', 'GPU_IVFPQ', 'IVFPQFastScan', '7'].map(
       (type): [string, SpaceRequest, string] => [
         `an index ${type}`,
         withIndex({type}),
         `index type not support: ${type}`,
       ],
     ),
+    ['binary vectors of 12 bits', withVector({dimension: 12, index: {type: 'BINARYIVF'}}), 'should be a multiple of 8'],
     ['parameters that are a list', withIndex({type: 'FLAT', params: [1]}), 'index params should be an object'],
     [
       'the metric Cosine',

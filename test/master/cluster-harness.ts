@@ -311,7 +311,7 @@ export class FakeServer {
     })
     return {
       ping: async () => ({
-        ...{nodeId: nodeId(this.node), cluster: '', replacesPartitions: true, dividesRanges: true},
+        ...{nodeId: nodeId(this.node), cluster: '', replacesPartitions: true, dividesRanges: true, hasSegments: true},
         highestIds: {node: this.node, db: 0, space: 0, partition: Math.max(0, ...this.partitions)},
       }),
       followSpace: async ({partitionId, space}) => ({role: partitionRole(space, partitionId)}),

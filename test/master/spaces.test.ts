@@ -1,5 +1,6 @@
 import {afterAll, afterEach, beforeAll, expect} from 'vitest'
 import {CodedError} from '../../src/errors/coded-error.js'
+import {noIds} from '../../src/meta/highest-ids.js'
 import type {TestEtcd} from '../harness/etcd.js'
 import {until} from '../harness/until.js'
 import {describe, test} from '../harness/with-etcd.js'
@@ -28,6 +29,32 @@ async function untilNothingIsLeft(): Promise<void> {
     return left.flat().length === 0 && harness.servers.every(({partitions}) => partitions.size === 0)
   })
 }
+
+describe('what only the engine of segments stores', () => {
+  const field = (name: string, type: string) => ({name, type: 'vector', dimension: 16, index: {name, type}})
+  const binary = spaceBody('s', {fields: [field('v', 'BINARYIVF'), {name: 'bare', type: 'vector', dimension: 16}]})
+
+  test('is refused while a server of an earlier version runs', async () => {
+    await withDb(2)
+    for (const {behaviour, node} of harness.servers.slice(1)) {
+      behaviour.ping = async () => ({nodeId: node as never, cluster: '', highestIds: noIds()})
+    }
+    const six = spaceBody('s', {fields: [...'abcdef'].map((name) => field(name, 'FLAT'))})
+    const create = async (body: object) => (await harness.call('POST', '/dbs/d/spaces', body)).msg
+    expect(await create(binary)).toContain('nodes [2] run an earlier version, which can not store binary vectors')
+    expect(await create(six)).toContain('which can not store more than 5 vector fields')
+    await untilNothingIsLeft()
+  })
+
+  test('keeps its kind: a field of bits never becomes one of floats, nor the reverse', async () => {
+    await withDb(1)
+    expect(await harness.call('POST', '/dbs/d/spaces', binary)).toMatchObject({code: 0})
+    const indexes = [{name: 'late', type: 'BINARYIVF', field_name: 'bare'}]
+    const refusal = 'BINARYIVF can not be added or removed'
+    expect((await harness.call('POST', '/dbs/d/spaces/s/indexes', {indexes})).msg).toContain(refusal)
+    expect((await harness.call('DELETE', '/dbs/d/spaces/s/indexes/v')).msg).toContain(refusal)
+  })
+})
 
 describe('creating a space', () => {
   test('succeeds right after the lease of the master has expired', async () => {

@@ -62,6 +62,38 @@ afterAll(async () => {
   await etcd?.stop()
 })
 
+describe('binary vectors', () => {
+  const bits = {space_name: 'bits'}
+  const index = {name: 'by_v', type: 'BINARYIVF', params: {metric_type: 'InnerProduct'}}
+  const ones = (count: number) => [2 ** Math.min(count, 8) - 1, 2 ** Math.max(count - 8, 0) - 1]
+  beforeAll(async () => {
+    await createSpace('bits', {fields: [{...fields[5], dimension: 16, format: 'normal', index}], indexes: []})
+    const documents = Array.from({length: 17}, (_, count) => ({_id: `ones${count}`, v: ones(count)}))
+    expect((await upsert(documents, bits)).data.total).toBe(17)
+  })
+
+  test('are found by the number of differing bits, and come back as they were written', async () => {
+    const vectors = [{field: 'v', feature: [...ones(0), ...ones(16)]}]
+    const {data} = await search({...bits, vectors, limit: 3, vector_value: true})
+    expect(data.documents).toEqual([
+      [0, 1, 2].map((count) => ({_id: `ones${count}`, _score: count, v: ones(count)})),
+      [16, 15, 14].map((count) => ({_id: `ones${count}`, _score: 16 - count, v: ones(count)})),
+    ])
+  })
+
+  test.each([
+    [[1, 256], 'binary vector embedding value overflows constant: 256'],
+    [[-1, 0], 'binary vector embedding value overflows constant: -1'],
+    [[0.5, 0], 'binary vector embedding can not to uint8 0.5'],
+    [[0, 0, 0], 'embedding length'],
+  ])('refuse %j in a document and in a search', async (v, message) => {
+    const {msg} = await upsert([{v}], bits)
+    expect(msg).toContain(message)
+    expect(msg).toContain('v takes an array of 2 integers from 0 to 255, for its 16 bits')
+    expect((await search({...bits, vectors: [{field: 'v', feature: v}]})).msg).toContain(message)
+  })
+})
+
 describe('upsert', () => {
   test('answers for each document in the order of the batch', async () => {
     const {status, code, data} = await upsert([document(201), {...document(202), _id: undefined}, document(203)])

@@ -106,7 +106,7 @@ export async function searchAround(
 export function trueNeighbours(found: readonly Doc[], exact: readonly Doc[], metric: string): number {
   const last = exact.at(-1)?._score ?? 0
   const tolerance = Math.abs(last) * 1e-5
-  const isLowerBetter = metric === 'L2'
+  const isLowerBetter = metric !== 'InnerProduct'
   const isTrue = ({_score = 0}: Doc) => (isLowerBetter ? _score <= last + tolerance : _score >= last - tolerance)
   return Math.min(exact.length, found.filter(isTrue).length)
 }

@@ -72,9 +72,10 @@ export function vectorFieldsOf(space: SpaceInfo): readonly VectorField[] {
   const indexes = indexesOf(space)
   return (space.schema?.fields ?? [])
     .filter(({type}) => type === 'vector')
-    .flatMap(({name}) => {
+    .flatMap(({name}): VectorField[] => {
       const index = indexes.find(({fields}) => fields.includes(name))
       if (index === undefined) return []
+      if (index.type === 'BINARYIVF') return [{name, metric: 'Hamming', effort: null}]
       const [, parameter, usual] = efforts.find(([type]) => type.test(index.type.toUpperCase())) ?? []
       const {metric_type: metric = index.type.toUpperCase() === 'HNSW' ? 'L2' : 'InnerProduct'} = index.params ?? {}
       const effort =

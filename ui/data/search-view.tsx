@@ -201,7 +201,7 @@ function neighboursOf(found: readonly Doc[], exact: readonly Doc[], {metric}: Ve
   const ids = new Set(found.map(({_id}) => _id))
   const isWhole = trueNeighbours(found, exact, metric) === exact.length
   const missed = isWhole ? [] : exact.filter(({_id}) => !ids.has(_id))
-  const order = metric === 'L2' ? 1 : -1
+  const order = metric === 'InnerProduct' ? -1 : 1
   return [
     ...found.map((document) => ({document, isMissed: false})),
     ...missed.map((document) => ({document, isMissed: true})),

@@ -12,7 +12,7 @@ import type {MasterCalls} from '../session/master-calls.js'
 export interface DocumentField {
   readonly name: string
   readonly type: FieldType
-  /** 0 if it is not a vector. */
+  /** The numbers in a vector, each of which has 8 bits in a binary one; 0 if it is not a vector. */
   readonly dimension: number
   /** Whether a filter can use the field. */
   readonly isIndexed: boolean
@@ -72,7 +72,7 @@ export function documentFields(fields: unknown, indexes: unknown): DocumentField
     return {
       name,
       type,
-      dimension: type === FieldType.vector ? Number(field.dimension ?? 0) : 0,
+      dimension: type === FieldType.vector ? Number(field.dimension ?? 0) / (types.includes('BINARYIVF') ? 8 : 1) : 0,
       isIndexed: types.some((each) => each !== 'FTS'),
       hasTextIndex: types.includes('FTS'),
       hasOwnIndex: isObject(field.index),

@@ -50,7 +50,7 @@ pwsh：在 $PROFILE 中加入 vearchctl completion pwsh | Out-String | Invoke-Ex
   'documents:export':
     '文件名决定格式：.csv、.tsv、.json、.jsonl 或 .parquet，也可以加 .gz。导入该文件得到相同的文档。中断的导出可用 --resume 继续。',
   'documents:get': '一个都不存在时退出码为 3，有些不存在时为 8。',
-  'documents:search': `_SCORE：度量为 L2 时是距离的平方，越小越近；度量为 InnerProduct 时是点积，越大越近。使用 --text 时越大越好。
+  'documents:search': `_SCORE：度量为 L2 时是距离的平方，索引为 BINARYIVF 时是不同的位数，越小越近；度量为 InnerProduct 时是点积，越大越近。使用 --text 时越大越好。
 
 --explain 不显示找到的文档，而是显示每个分区如何搜索：应答的服务器、是使用索引还是比较了每个文档、命中结果是从多少个候选中选出的，以及在引擎中和总共所用的时间（毫秒）。`,
   'documents:upsert': '对已有的文档，只更改给出的字段。包含许多文档的文件请用 vearchctl documents import 导入。',
