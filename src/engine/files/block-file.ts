@@ -35,14 +35,22 @@ export class BlockFile {
     private readonly directory: BlockDirectory,
   ) {}
 
-  /** Opens the file that `summary` describes, and reads only its directory. Errors: DATA_CORRUPT, DATA_TOO_NEW. */
-  static async open(disk: Disk, folder: string, summary: FileSummary): Promise<BlockFile> {
-    const path = join(folder, summary.path)
+  /**
+   * Opens a file by its name, or by its summary, which it must then match. It reads only the directory. Errors:
+   * DATA_CORRUPT, DATA_TOO_NEW.
+   */
+  static async open(disk: Disk, folder: string, wanted: FileSummary | string): Promise<BlockFile> {
+    const name = typeof wanted === 'string' ? wanted : wanted.path
+    const path = join(folder, name)
     const file = await disk.open(path, {readOnly: true}).catch((thrown: NodeJS.ErrnoException) => {
       throw thrown.code === 'ENOENT' ? damagedFile(path, 'it is missing') : thrown
     })
     try {
-      return new BlockFile(disk, path, summary, file, await readDirectory(file, path, summary))
+      const {directory, bytes, crc} = await readDirectory(file, path)
+      if (typeof wanted !== 'string' && (bytes !== wanted.bytes || crc !== wanted.crc)) {
+        throw damagedFile(path, 'another file has taken its place')
+      }
+      return new BlockFile(disk, path, {path: name, bytes, crc}, file, directory)
     } catch (thrown) {
       await file.close()
       throw thrown
@@ -142,9 +150,10 @@ function unpack(section: FileSection, stored: Buffer, offset: number, target: Ui
   }
 }
 
-async function readDirectory(file: DiskFile, path: string, {bytes, crc}: FileSummary): Promise<BlockDirectory> {
+/** Also returns the size and the checksum of the whole file. */
+async function readDirectory(file: DiskFile, path: string) {
   const size = await file.size()
-  if (size !== bytes || size < blockTrailerBytes) throw damagedFile(path, `it has ${size} bytes instead of ${bytes}`)
+  if (size < blockTrailerBytes) throw damagedFile(path, 'it is too short')
   const trailer = Buffer.alloc(blockTrailerBytes)
   await file.read(trailer, size - blockTrailerBytes)
   const [length, format] = [trailer.readUInt32LE(0), trailer.readUInt32LE(8)]
@@ -155,6 +164,5 @@ async function readDirectory(file: DiskFile, path: string, {bytes, crc}: FileSum
   if (trailer.readUInt32LE(4) !== blockChecksum(text, format)) throw changed()
   if (format > blockFileFormat) throw tooNew(path, format, blockFileFormat)
   const directory = JSON.parse(text.toString()) as BlockDirectory
-  if (crc32(trailer, crc32(text, directory.crc)) !== crc) throw damagedFile(path, 'another file has taken its place')
-  return directory
+  return {directory, bytes: size, crc: crc32(trailer, crc32(text, directory.crc))}
 }
