@@ -125,9 +125,8 @@ function lowerPriority({pid}: ChildProcess): void {
 }
 
 function withoutZvec(fault: string): CodedError {
-  const command = `npm install --prefix ${packageRoot} --omit=dev --include=optional --ignore-scripts`
   return new CodedError(
     'CONFIG_ERROR',
-    `its data is of version 0.3 or earlier and was left as it is: converting it needs the optional package ${zvecPackage}, which ${fault}. To install it: ${command}`,
+    `its data is of version 0.3 or earlier and was left as it is: converting it needs the optional package ${zvecPackage}, which ${fault}. Install vearchctl again with npm's option --include=optional`,
   )
 }

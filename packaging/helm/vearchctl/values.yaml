@@ -1,5 +1,5 @@
 # The image that packaging/container/Containerfile makes.
-image: vearchctl:0.3.0
+image: vearchctl:0.4.0
 
 # The secret that all nodes share, and the first password of the user root. Required.
 signkey: ""
