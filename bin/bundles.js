@@ -2,7 +2,7 @@
 /**
  * Puts what the most frequent commands load into a few files for each, in `dist/bundles`, as part of every build. Node.js
  * needs about a millisecond for each file that it loads: a server has some 700 of them, and `health` 200. The program of
- * the engine process becomes one file too.
+ * the engine's workers becomes one file too, in the form that `src/env/threads.ts` runs.
  *
  * Packages are not included: they stay as npm installed them, so that `npm audit` sees them.
  */
@@ -26,10 +26,17 @@ const options = {
   legalComments: 'none',
   logLevel: 'warning',
 }
-const engine = join('src', 'engine-process')
 await Promise.all([
   ...commands.map(bundle),
-  build({entryPoints: [join(root, engine, 'main.ts')], outfile: join(root, 'dist', engine, 'bundle.js'), ...options}),
+  build({
+    ...options,
+    entryPoints: [join(root, 'src', 'engine', 'runtime', 'worker-main.ts')],
+    outfile: join(root, 'dist', 'engine-worker.cjs'),
+    format: 'cjs',
+    sourcemap: false,
+    define: {'import.meta.url': 'programUrl'},
+    supported: {'dynamic-import': false},
+  }),
 ])
 
 function bundle(words) {

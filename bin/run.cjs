@@ -15,7 +15,7 @@ const argv = process.argv.slice(2)
 const threadsMin = 16
 const threadsPerCore = 4
 
-// Disk access, name look-ups and vector searches share these threads. With Node's default of four, a few searches would
+// Disk access and name look-ups share these threads. With Node's default of four, a few merges or slow look-ups would
 // delay the log's access to its disk.
 process.env.UV_THREADPOOL_SIZE ??= String(Math.max(threadsMin, threadsPerCore * availableParallelism()))
 

@@ -91,12 +91,12 @@ export const families = {
   },
   vearch_engine_crashes_total: {
     type: 'counter',
-    help: 'Engine processes that have crashed or were killed.',
+    help: 'Threads of the engine that have crashed or hung.',
     labels: [],
   },
   vearch_engine_resident_memory_bytes: {
     type: 'gauge',
-    help: 'Resident memory of the engine processes, on Linux.',
+    help: 'Memory of the vector indexes and of their builds. It is part of the memory of the process.',
     labels: [],
   },
   vearch_quarantined_bytes: {type: 'gauge', help: 'Bytes in quarantine at a partition server.', labels: ['node']},

@@ -15,7 +15,7 @@ import {collectorUrl} from '../config/collector-url.js'
 import type {Config} from '../config/config.js'
 import type {RoleName} from '../config/key.js'
 import {serverConfig} from '../config/own-servers.js'
-import {RemoteEngines} from '../engine-process/remote-engines.js'
+import type {OpenReplicaEngine} from '../engine/engine.js'
 import type {NodeId} from '../entity/ids.js'
 import type {Env} from '../env/env.js'
 import {collectHeapRarely} from '../env/heap-growth.js'
@@ -117,18 +117,18 @@ export async function startNode(given: NodeOptions): Promise<RunningNode> {
     const request = nodeRequest(httpTls?.dial ?? null)
     const tracing = await startTracing(env, config)
     if (tracing !== null) stack.push('tracer', () => tracing.stop())
-    const engines = new RemoteEngines(env)
-    stack.push('engines', () => engines.stop())
-    if (roles.includes('ps')) monitoring.metrics.addSource(engineMetrics(engines, env.disk))
     const parts: NodeParts = {
-      ...{config, env, process, environment, store, keys, rpc, direct, engines, tls, httpTls, request},
+      ...{config, env, process, environment, store, keys, rpc, direct, tls, httpTls, request},
       ...{stack, monitoring, tracing, fail},
     }
     const addresses: string[] = []
     if (master !== null) addresses.push(await startMaster(parts, master))
-    for (let at = 0; roles.includes('ps') && at < servers; at++) {
-      const own = {...parts, config: serverConfig(config, at), env: servers === 1 ? env : withServer(env, at)}
-      addresses.push(await startPartitionServer(own, {...options, role: at === 0 ? 'ps' : `ps${at + 1}`}))
+    if (roles.includes('ps')) {
+      const openEngine = await startEngines(parts)
+      for (let at = 0; at < servers; at++) {
+        const own = {...parts, config: serverConfig(config, at), env: servers === 1 ? env : withServer(env, at)}
+        addresses.push(await startPartitionServer(own, {...options, openEngine, role: at === 0 ? 'ps' : `ps${at + 1}`}))
+      }
     }
     if (roles.includes('router'))
       addresses.push(await startRouter(parts, {console: options.console?.(parts) ?? null, shared: options.shared}))
@@ -155,6 +155,18 @@ export async function startNode(given: NodeOptions): Promise<RunningNode> {
   } finally {
     waits.end()
   }
+}
+
+/** All partition servers of a process share one runtime. A process without them does not load the engine. */
+async function startEngines({env, stack, monitoring}: NodeParts): Promise<OpenReplicaEngine> {
+  const [{ThreadedRuntime}, {segmentEngines}] = await Promise.all([
+    import('../engine/runtime/threaded-runtime.js'),
+    import('../engine/segment-engine.js'),
+  ])
+  const runtime = new ThreadedRuntime(env)
+  stack.push('engines', () => runtime.stop())
+  monitoring.metrics.addSource(engineMetrics(runtime))
+  return segmentEngines(runtime)
 }
 
 /** A process that traces nothing does not load the tracer. */

@@ -1,9 +1,8 @@
 /** Where the metrics of each role come from. */
 
-import type {RemoteEngines} from '../engine-process/remote-engines.js'
+import type {ThreadedRuntime} from '../engine/runtime/threaded-runtime.js'
 import type {DbId, NodeId} from '../entity/ids.js'
 import type {Clock} from '../env/clock.js'
-import type {Disk} from '../env/disk.js'
 import type {Master} from '../master/master.js'
 import type {MetaRepository} from '../meta/repository.js'
 import type {MetricSample, MetricSource} from '../metrics/metrics.js'
@@ -54,19 +53,10 @@ export function serverMetrics(
   }
 }
 
-export function engineMetrics(engines: RemoteEngines, disk: Pick<Disk, 'readFile'>): MetricSource {
-  const residentBytes = async (pid: number) => {
-    const status = await disk.readFile(`/proc/${pid}/status`).catch(() => null)
-    return 1_024 * Number(/^VmRSS:\s+(\d+)/m.exec(new TextDecoder().decode(status ?? undefined))?.[1] ?? 0)
-  }
+export function engineMetrics(runtime: ThreadedRuntime): MetricSource {
   return async (sample) => {
-    const sizes = await Promise.all(engines.pids.map(residentBytes))
-    sample('vearch_engine_crashes_total', engines.crashes, {})
-    sample(
-      'vearch_engine_resident_memory_bytes',
-      sizes.reduce((sum, size) => sum + size, 0),
-      {},
-    )
+    sample('vearch_engine_crashes_total', runtime.crashes, {})
+    sample('vearch_engine_resident_memory_bytes', runtime.allocatedBytes, {})
   }
 }
 

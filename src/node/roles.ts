@@ -2,8 +2,7 @@
 import {readFileSync} from 'node:fs'
 import {join} from 'node:path'
 import type {Config, MasterConfig} from '../config/config.js'
-import {probeEngine} from '../engine/zvec-probe.js'
-import type {RemoteEngines} from '../engine-process/remote-engines.js'
+import type {OpenReplicaEngine} from '../engine/engine.js'
 import type {NodeId} from '../entity/ids.js'
 import type {BuildVersion} from '../entity/server.js'
 import type {Env} from '../env/env.js'
@@ -48,8 +47,6 @@ export interface NodeParts {
   readonly rpc: RpcClient
   /** As `rpc`, but for the partition servers of this process without the way over the network. */
   readonly direct: DirectCalls
-  /** The engines of all partition servers of this process. */
-  readonly engines: RemoteEngines
   /** Used for all connections between nodes. */
   readonly tls: Tls | undefined
   /** Used by masters and routers if they serve HTTPS. */
@@ -94,12 +91,13 @@ export interface ServerStart {
   readonly nodeId?: NodeId
   /** The name of the server in its start steps, because a node may run several. */
   readonly role: string
+  readonly openEngine: OpenReplicaEngine
   readonly onStep: (step: NodeStep) => void
 }
 
 export async function startPartitionServer(
   parts: NodeParts,
-  {nodeId: namedId, role, onStep}: ServerStart,
+  {nodeId: namedId, role, openEngine, onStep}: ServerStart,
 ): Promise<string> {
   const {config, env, process, environment, store, keys, direct, tls, stack, monitoring, tracing, request, fail} = parts
   const repository = new MetaRepository(store, keys)
@@ -113,9 +111,7 @@ export async function startPartitionServer(
     listenHost: listenHost(config),
     tls,
     process,
-    openEngine: parts.engines.open,
-    enginePid: () => parts.engines.pids[0],
-    probeEngine,
+    openEngine,
     namedId,
     onFatal: (error) => fail(toCodedError(error)),
     onStep: ({name, ...step}) => onStep({role, step: name, ...step}),

@@ -15,6 +15,8 @@ import {type AttachedArena, scratchBytes} from './runtime.js'
 
 const pageBytes = 64 * 1024
 const pagesMax = 65_536
+/** The id of the arena that always exists. */
+export const homeArena = 0
 export const regionAlignment = 64
 /** Their scratch areas leave a little more than `regionBytesMax` of an arena. */
 export const arenaThreadsMax = 63

@@ -5,11 +5,10 @@
  */
 import {kernelModule} from '../../env/kernel-module.js'
 import {assert} from '../../errors/assert.js'
-import {attachArena, clearMemory, createArena, regionAlignment, regionsAddress} from './arena.js'
+import {attachArena, clearMemory, createArena, homeArena, regionAlignment, regionsAddress} from './arena.js'
 import {FreeRanges} from './free-ranges.js'
 import type {AttachedArena, Region} from './runtime.js'
 
-export const homeArena = 0
 export const ownArenaBytesMin = 16 * 1024 * 1024
 const sharedArenaBytes = 256 * 1024 * 1024
 
@@ -33,11 +32,16 @@ export interface ArenaWatcher {
 export class Arenas {
   readonly #arenas = new Map<number, Arena>()
   #nextId = homeArena
+  #allocatedBytes = 0
 
   constructor(
     private readonly threads: number,
     private readonly watcher?: ArenaWatcher,
   ) {}
+
+  get allocatedBytes(): number {
+    return this.#allocatedBytes
+  }
 
   /** All arenas by id, with the home arena. */
   memories(): Map<number, WebAssembly.Memory> {
@@ -57,6 +61,21 @@ export class Arenas {
   allocate(bytes: number): Region {
     assert(Number.isSafeInteger(bytes) && bytes >= 0, 'a region has a whole number of bytes')
     this.#ensureHome()
+    const region = this.#place(bytes)
+    this.#allocatedBytes += bytes
+    return region
+  }
+
+  release(region: Region): void {
+    const {id, free} = this.#arena(region.arena)
+    free.giveBack(region.address, aligned(region.bytes))
+    this.#allocatedBytes -= region.bytes
+    if (id === homeArena || !free.isAllFree) return
+    this.#arenas.delete(id)
+    this.watcher?.dropped(id)
+  }
+
+  #place(bytes: number): Region {
     const isShared = bytes < ownArenaBytesMin
     for (const arena of isShared ? this.#arenas.values() : []) {
       const region = arena.isShared ? regionIn(arena, bytes) : null
@@ -65,14 +84,6 @@ export class Arenas {
     const region = regionIn(this.#add(isShared ? sharedArenaBytes : aligned(bytes), isShared), bytes)
     assert(region !== null, 'a new arena has room for its first region')
     return region
-  }
-
-  release(region: Region): void {
-    const {id, free} = this.#arena(region.arena)
-    free.giveBack(region.address, aligned(region.bytes))
-    if (id === homeArena || !free.isAllFree) return
-    this.#arenas.delete(id)
-    this.watcher?.dropped(id)
   }
 
   #ensureHome(): void {

@@ -1,0 +1,76 @@
+/**
+ * A worker's side. It begins every task at once, and its tasks take turns at their pauses, so a short task does not wait for the
+ * end of a long one. A task that has the thread to itself is not interrupted.
+ */
+import {nextTurn, systemClock} from '../../env/clock.js'
+import {systemDisk} from '../../env/disk.js'
+import {GarbageSweep} from '../../env/garbage-sweep.js'
+import {joinStarter, lowerThreadPriority} from '../../env/threads.js'
+import {assert} from '../../errors/assert.js'
+import {attachArena, homeArena} from './arena.js'
+import {throwIfGone} from './canceled.js'
+import type {AttachedArena, Region, Task} from './runtime.js'
+import {thrownData, type WorkerOrder, type WorkerReport, type WorkerStart} from './worker-messages.js'
+
+export function serveTasks(tasks: readonly Task<never, unknown>[]): void {
+  const {start, send} = joinStarter<WorkerStart, WorkerReport, WorkerOrder>(obey)
+  const tasksByName = new Map(tasks.map((task) => [task.name, task]))
+  const attached = new Map<number, AttachedArena>()
+  const callers = new Map<number, {aborted: boolean}>()
+  const sweep = new GarbageSweep(systemClock)
+  let ordersReceived = 0
+
+  assert(tasksByName.size === tasks.length, 'every task has a name of its own')
+  if (start.work === 'builds') lowerThreadPriority()
+  send(['ready'])
+
+  function obey(order: WorkerOrder): void {
+    ordersReceived = (ordersReceived + 1) | 0
+    if (order[0] === 'run') void run(order[1], order[2], order[3])
+    else if (order[0] === 'cancel') cancel(order[1])
+    else if (order[0] === 'add') start.arenas.set(order[1], order[2])
+    else drop(order[1])
+  }
+
+  async function run(id: number, name: string, input: unknown): Promise<void> {
+    const caller = {aborted: false}
+    callers.set(id, caller)
+    const pause = () => {
+      throwIfGone(caller)
+      const isAlone = callers.size === 1 && Atomics.load(start.ordersSent, 0) === ordersReceived
+      return isAlone ? undefined : nextTurn(systemClock)
+    }
+    try {
+      const task = tasksByName.get(name)
+      assert(task !== undefined, `workers know the task ${name}`)
+      send(['done', id, await task.run(input as never, {disk: systemDisk, attach, pause})])
+    } catch (thrown) {
+      send(['failed', id, thrownData(thrown)])
+    }
+    callers.delete(id)
+    // The input of a build may be a whole tail.
+    if (start.work !== 'searches') sweep.request()
+  }
+
+  function cancel(id: number): void {
+    const caller = callers.get(id)
+    if (caller !== undefined) caller.aborted = true
+  }
+
+  function attach(region?: Region): AttachedArena {
+    const id = region?.arena ?? homeArena
+    const known = attached.get(id)
+    if (known !== undefined) return known
+    const memory = start.arenas.get(id)
+    assert(memory !== undefined, 'a region is not used after its release')
+    const arena = attachArena(start.kernels, memory, start.number)
+    attached.set(id, arena)
+    return arena
+  }
+
+  function drop(id: number): void {
+    start.arenas.delete(id)
+    attached.delete(id)
+    sweep.request()
+  }
+}

@@ -1,0 +1,100 @@
+/** The workers for one kind of work. They start when there is work for them, and a task goes to the one that has the least. */
+import type {Env} from '../../env/env.js'
+import {kernelModule} from '../../env/kernel-module.js'
+import type {ThreadProgram} from '../../env/threads.js'
+import type {Arenas} from './arenas.js'
+import {workCanceled} from './canceled.js'
+import type {Task, TaskOptions} from './runtime.js'
+import {TaskWorker} from './task-worker.js'
+import type {WorkerOrder, WorkerStart} from './worker-messages.js'
+
+/** A worker that is not ready yet counts as having this much work. */
+const startMicros = 30_000
+
+export interface WorkerPoolParts {
+  readonly env: Pick<Env, 'clock' | 'log'>
+  readonly program: ThreadProgram
+  readonly arenas: Arenas
+  readonly work: WorkerStart['work']
+  /** The workers have the thread numbers from this one on. */
+  readonly firstNumber: number
+  readonly size: number
+}
+
+export class WorkerPool {
+  /** By thread number. A worker keeps its number until it has ended. */
+  readonly #workers = new Map<number, TaskWorker>()
+  #isStopped = false
+  #losses = 0
+
+  constructor(private readonly parts: WorkerPoolParts) {}
+
+  /** How many workers have ended without being asked to. */
+  get losses(): number {
+    return this.#losses
+  }
+
+  get hasReadyWorker(): boolean {
+    for (const {state} of this.#workers.values()) if (state === 'ready') return true
+    return false
+  }
+
+  /** Starts the first worker ahead of its tasks. */
+  prepare(): void {
+    if (this.#workers.size === 0 && !this.#isStopped) this.#start()
+  }
+
+  /** Errors: those of `TaskWorker.run`; CANCELED after `stop`. */
+  async run<Input, Output>(task: Task<Input, Output>, input: Input, options: TaskOptions): Promise<Output> {
+    while (!this.#isStopped) {
+      const worker = this.#choose()
+      if (worker !== null) return worker.run(task.name, input, options) as Promise<Output>
+      await Promise.race([...this.#workers.values()].map(({ended}) => ended))
+    }
+    throw workCanceled()
+  }
+
+  tellAll(order: WorkerOrder): void {
+    for (const worker of this.#workers.values()) worker.send(order)
+  }
+
+  async stop(): Promise<void> {
+    this.#isStopped = true
+    for (const worker of this.#workers.values()) worker.stop()
+    await Promise.all([...this.#workers.values()].map(({ended}) => ended))
+  }
+
+  /** Returns null if all workers are about to end. */
+  #choose(): TaskWorker | null {
+    const usable = [...this.#workers.values()].filter(({state}) => state === 'ready' || state === 'starting')
+    if (this.#workers.size < this.parts.size && usable.every(({tasks}) => tasks > 0)) usable.push(this.#start())
+    const waitOf = ({state, loadMicros}: TaskWorker) => loadMicros + (state === 'ready' ? 0 : startMicros)
+    return usable.reduce(
+      (best, next) => (best === null || waitOf(next) < waitOf(best) ? next : best),
+      usable[0] ?? null,
+    )
+  }
+
+  #start(): TaskWorker {
+    const {env, program, arenas, work, firstNumber} = this.parts
+    let number = firstNumber
+    while (this.#workers.has(number)) number++
+    const worker = new TaskWorker(env.clock, program, {
+      number,
+      work,
+      kernels: kernelModule(),
+      arenas: arenas.memories(),
+    })
+    // The names of these events and their fields are from releases whose engines had processes of their own.
+    const fields = {enginePid: process.pid, group: work}
+    if (this.#workers.size === 0) env.log.info('engine.process.started', fields)
+    this.#workers.set(number, worker)
+    void worker.ended.then((cause) => {
+      this.#workers.delete(number)
+      if (cause === null) return
+      this.#losses++
+      env.log.error('engine.process.lost', {cause, ...fields})
+    })
+    return worker
+  }
+}
