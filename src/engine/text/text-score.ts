@@ -1,6 +1,6 @@
 /**
- * Scores the matches of a full-text search by BM25, with the statistics of all partitions that were searched, so that
- * scores from different partitions are comparable. Pure.
+ * Scores the matches of a full-text search by BM25. Engines choose their hits and routers rank them with these same
+ * functions, so both get the same numbers to the last bit. Pure.
  */
 
 /** How a document matches: how often it has each word of the query, and the length of its text. */
@@ -17,35 +17,61 @@ export interface TextStatistics {
   readonly containing: readonly number[]
 }
 
-/** How soon more occurrences of a word in a document stop to count. */
+/** BM25's k1: how soon more occurrences of a word in a document stop to count. */
 const saturation = 1.2
-/** How much longer documents are held back. */
+/** BM25's b: how much longer documents are held back. */
 const lengthWeight = 0.75
 
-/** Returns the function that scores matches whose frequencies are in the order of `words`. */
-export function textScorer(
-  statistics: readonly TextStatistics[],
-): (words: readonly string[], match: TextMatch) => number {
-  const documents = sum(statistics.map((one) => one.documents))
-  const total = sum(statistics.map((one) => one.documents * one.averageLength))
-  const averageLength = Math.max(1, total / Math.max(1, documents))
-  const containing = new Map<string, number>()
-  for (const {words, containing: counts} of statistics) {
-    for (const [at, word] of words.entries()) containing.set(word, (containing.get(word) ?? 0) + (counts[at] ?? 0))
+/** What one word adds to the score of a document. It rises with the frequency and falls with the length. */
+export class WordWeight {
+  readonly #rarity: number
+  readonly #averageLength: number
+
+  constructor({documents, averageLength, words, containing}: TextStatistics, word: string) {
+    const count = Math.min(documents, containing[words.indexOf(word)] ?? 0)
+    this.#rarity = Math.log(1 + (documents - count + 0.5) / (count + 0.5))
+    this.#averageLength = Math.max(1, averageLength)
   }
-  const rarity = (word: string) => {
-    const count = Math.min(documents, containing.get(word) ?? 0)
-    return Math.log(1 + (documents - count + 0.5) / (count + 0.5))
-  }
-  return (words, {frequencies, length}) => {
-    const norm = saturation * (1 - lengthWeight + (lengthWeight * length) / averageLength)
-    const scores = frequencies.map((count, at) => {
-      return count === 0 ? 0 : (rarity(words[at] ?? '') * count * (saturation + 1)) / (count + norm)
-    })
-    return sum(scores)
+
+  score(frequency: number, length: number): number {
+    const norm = saturation * (1 - lengthWeight + (lengthWeight * length) / this.#averageLength)
+    return (this.#rarity * frequency * (saturation + 1)) / (frequency + norm)
   }
 }
 
-function sum(values: readonly number[]): number {
-  return values.reduce((total, value) => total + value, 0)
+/** Returns the statistics that one index with the documents of all would have, exactly. */
+export function sumStatistics(all: readonly TextStatistics[]): TextStatistics {
+  let documents = 0
+  let totalLength = 0
+  const containing = new Map<string, number>()
+  for (const one of all) {
+    documents += one.documents
+    // Lengths are whole numbers, so rounding undoes the error of the division.
+    totalLength += Math.round(one.documents * one.averageLength)
+    for (const [at, word] of one.words.entries()) {
+      containing.set(word, (containing.get(word) ?? 0) + (one.containing[at] ?? 0))
+    }
+  }
+  const averageLength = totalLength / Math.max(1, documents)
+  return {documents, averageLength, words: [...containing.keys()], containing: [...containing.values()]}
+}
+
+/** Returns the function that scores matches whose frequencies are in the order of `words`, and adds in that order. */
+export function textScorer(
+  statistics: readonly TextStatistics[],
+): (words: readonly string[], match: TextMatch) => number {
+  const sum = sumStatistics(statistics)
+  const weights = new Map(sum.words.map((word) => [word, new WordWeight(sum, word)]))
+  return (words, {frequencies, length}) =>
+    words.reduce((score, word, at) => {
+      const frequency = frequencies[at] ?? 0
+      if (frequency === 0) return score
+      return score + (weights.get(word) ?? new WordWeight(sum, word)).score(frequency, length)
+    }, 0)
+}
+
+/** Returns how a text matches, without an index. `text` has single spaces between its words. */
+export function textMatch(words: readonly string[], text: string): TextMatch {
+  const found = text.split(' ')
+  return {frequencies: words.map((word) => found.filter((one) => one === word).length), length: text.length}
 }

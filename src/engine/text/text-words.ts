@@ -16,16 +16,35 @@ const han = String.raw`\p{Script=Han}+`
 const unspaced = String.raw`[\p{Script=Hiragana}\p{Script=Katakana}\p{Script=Thai}\p{Script=Lao}\p{Script=Khmer}\p{Script=Myanmar}ー]+`
 const spaced = String.raw`(?:(?!\p{Script=Han}|${unspaced})[\p{L}\p{N}\p{M}])+`
 const parts = new RegExp(`(${han})|(${unspaced})|${spaced}`, 'gu')
+const beyondAscii = /[\u0080-\uffff]/
+const asciiWords = /[a-z0-9]+/g
 
 let dictionary: Jieba | null = null
 
 /** Returns the words in order; a word that occurs several times is returned as often. */
 export function textWords(text: string): string[] {
+  return beyondAscii.test(text) ? wordsOfAnyScript(text) : wordsOfAscii(text)
+}
+
+/** The length of a text for its score: that of its words with a space between them. */
+export function wordsLength(words: readonly string[]): number {
+  return Math.max(
+    0,
+    words.reduce((length, word) => length + word.length + 1, -1),
+  )
+}
+
+function wordsOfAscii(text: string): string[] {
+  const words = text.toLowerCase().match(asciiWords) ?? []
+  return words.some((word) => word.length > wordMax) ? words.map((word) => word.slice(0, wordMax)) : words
+}
+
+function wordsOfAnyScript(text: string): string[] {
   const plain = text.normalize('NFKD').replace(accents, '').normalize('NFC').toLowerCase()
   const words: string[] = []
   for (const [part, chinese, pairs] of plain.matchAll(parts)) {
-    if (chinese !== undefined) words.push(...cutter().cutForSearch(part, false))
-    else if (pairs !== undefined) words.push(...pairsOf(part))
+    if (chinese !== undefined) for (const word of cutter().cutForSearch(part, false)) words.push(word)
+    else if (pairs !== undefined) for (const pair of pairsOf(part)) words.push(pair)
     else words.push(part.length > wordMax ? [...part].slice(0, wordMax).join('') : part)
   }
   return words

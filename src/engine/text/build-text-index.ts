@@ -1,0 +1,53 @@
+/** Builds the text index of a field from the finished file of a segment, as a task. */
+import type {FileSummary} from '../../env/file-summary.js'
+import {assert} from '../../errors/assert.js'
+import type {ColumnSpec} from '../columns/column-spec.js'
+import {SegmentColumns} from '../columns/segment-columns.js'
+import {BlockFile} from '../files/block-file.js'
+import type {Caller} from '../read-turns.js'
+import type {EngineRuntime, Task} from '../runtime/runtime.js'
+import {writeTextIndex} from './write-text-index.js'
+
+export interface TextIndexBuild {
+  readonly folder: string
+  readonly segment: FileSummary
+  readonly column: ColumnSpec
+  /** Of the new file in the folder. */
+  readonly name: string
+}
+
+/** As if the whole segment were text. */
+const microsEachByte = 0.05
+
+const textIndexTask: Task<TextIndexBuild, FileSummary> = {
+  name: 'buildTextIndex',
+  async run(build, thread) {
+    const {field} = build.column
+    const file = await BlockFile.open(thread.disk, build.folder, build.segment)
+    try {
+      const columns = await SegmentColumns.open(file, [build.column])
+      return await writeTextIndex(thread, build, {
+        count: columns.count,
+        id: (row) => columns.id(row),
+        text(row) {
+          const text = columns.value(field, row)
+          assert(typeof text === 'string' || text === null, 'a field with a text index has texts')
+          return text
+        },
+      })
+    } finally {
+      await file.close()
+    }
+  },
+}
+
+export const textTasks: readonly Task<never, unknown>[] = [textIndexTask]
+
+/** Errors: DATA_CORRUPT, CANCELED, those of the disk. */
+export function buildTextIndex(
+  runtime: EngineRuntime,
+  build: TextIndexBuild,
+  options: {readonly caller: Caller; readonly isUrgent: boolean},
+): Promise<FileSummary> {
+  return runtime.build(textIndexTask, build, {expectedMicros: build.segment.bytes * microsEachByte, ...options})
+}

@@ -1,0 +1,118 @@
+/**
+ * Full-text search: the best documents for a text by BM25, exactly.
+ *
+ * Statistics count the live documents of all parts, and hits are ordered by score and then by id. So a result depends on
+ * the documents alone, not on the order of writing, the segments or the limit.
+ *
+ * Read in this order: `text-words.ts` and `text-score.ts` (what is computed), `text-format.ts` (what is stored),
+ * `write-text-index.ts`, `text-index.ts` and `tail-texts.ts` (the two kinds of parts), `max-score.ts` (the search).
+ */
+import {paramError} from '../../errors/coded-error.js'
+import type {RowSet} from '../bitmap.js'
+import {type TextSearch, textHitsMax} from '../engine.js'
+import type {TaskPause} from '../runtime/runtime.js'
+import {BestTexts, type ScoredText} from './best-texts.js'
+import {MaxScore} from './max-score.js'
+import type {SearchedTexts, TextRowsAtInstant} from './searched-texts.js'
+import type {TailTexts} from './tail-texts.js'
+import type {TextIndex} from './text-index.js'
+import {sumStatistics, type TextMatch, type TextStatistics, WordWeight} from './text-score.js'
+import {textWords} from './text-words.js'
+
+/** Limit on the different words of a query. */
+const wordsMax = 256
+const hitsBetweenPauses = 128
+
+export interface TextPart extends TextRowsAtInstant {
+  readonly index: TextIndex | TailTexts
+  /** The live rows that pass the filter; null for all rows. */
+  readonly accepted: RowSet | null
+}
+
+export interface FoundText extends TextMatch {
+  readonly part: number
+  readonly row: number
+}
+
+interface SearchedPart {
+  readonly at: number
+  readonly part: TextPart
+  readonly texts: SearchedTexts
+}
+
+interface Ranked {
+  readonly part: number
+  readonly text: ScoredText
+  /** Read when a row of another part has the same score. */
+  id: string | null
+}
+
+/** Returns the hits, best first, and the statistics of these parts. Errors: PARAM_ERROR, DATA_CORRUPT, CANCELED. */
+export async function findTexts(
+  parts: readonly TextPart[],
+  search: Pick<TextSearch, 'text' | 'topK' | 'statistics' | 'notes'>,
+  pause: TaskPause,
+): Promise<{readonly hits: readonly FoundText[]; readonly statistics: TextStatistics}> {
+  const {topK} = search
+  if (topK > textHitsMax) throw paramError(`a text search returns at most ${textHitsMax} documents`)
+  const words = [...new Set(textWords(search.text))]
+  if (words.length > wordsMax) throw paramError(`a text to search for has at most ${wordsMax} different words`)
+  const searched: SearchedPart[] = []
+  for (const [at, part] of parts.entries())
+    searched.push({at, part, texts: await part.index.lookUp(words, part, pause)})
+  const statistics = await statisticsOf(words, searched)
+  if (topK === 0 || words.length === 0) return {hits: [], statistics}
+
+  const chosenBy = sumStatistics([search.statistics ?? statistics])
+  const maxScore = new MaxScore(
+    words.map((word) => new WordWeight(chosenBy, word)),
+    pause,
+  )
+  let ranked: readonly Ranked[] = []
+  // The largest part gives the highest threshold for the others.
+  for (const {at, part, texts} of searched.sort((a, b) => b.part.rows - a.part.rows)) {
+    const best = new BestTexts(texts, topK, ranked[topK - 1]?.text.score ?? 0)
+    await maxScore.collect(texts, part.rows, part.accepted?.bitmap ?? null, best)
+    const found = best.sorted().map((text) => ({part: at, text, id: null}))
+    ranked = await mergeRanked(ranked, found, parts, topK, pause)
+  }
+  search.notes?.indexed(maxScore.scored)
+  const hits = ranked.map(({part, text: {row, frequencies, length}}) => ({part, row, frequencies, length}))
+  return {hits, statistics}
+}
+
+async function statisticsOf(words: readonly string[], parts: readonly SearchedPart[]): Promise<TextStatistics> {
+  let [documents, totalLength, containing] = [0, 0, words.map(() => 0)]
+  for (const {part, texts} of parts) {
+    const counts = await texts.counts()
+    documents += part.live?.count ?? part.rows
+    totalLength += counts.totalLength
+    containing = containing.map((count, word) => count + (counts.containing[word] ?? 0))
+  }
+  return {documents, averageLength: totalLength / Math.max(1, documents), words, containing}
+}
+
+/** Returns the best `topK` of two sorted lists. */
+async function mergeRanked(
+  left: readonly Ranked[],
+  right: readonly Ranked[],
+  parts: readonly TextPart[],
+  topK: number,
+  pause: TaskPause,
+): Promise<readonly Ranked[]> {
+  if (right.length === 0) return left
+  const idOf = (hit: Ranked) => {
+    hit.id ??= parts[hit.part]?.id(hit.text.row) ?? ''
+    return hit.id
+  }
+  const isBetter = (a: Ranked, b: Ranked) =>
+    a.text.score === b.text.score ? idOf(a) < idOf(b) : a.text.score > b.text.score
+  const merged: Ranked[] = []
+  for (let inLeft = 0, inRight = 0; merged.length < topK; ) {
+    const [a, b] = [left[inLeft], right[inRight]]
+    const next = a !== undefined && (b === undefined || isBetter(a, b)) ? left[inLeft++] : right[inRight++]
+    if (next === undefined) break
+    if (merged.push(next) % hitsBetweenPauses === 0) await pause()
+  }
+  return merged
+}

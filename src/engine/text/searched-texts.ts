@@ -1,0 +1,32 @@
+import type {RowSet} from '../bitmap.js'
+import type {PostingList} from './posting-list.js'
+
+/** A search scores or skips so many rows at a time. Windows begin at multiples of it. */
+export const windowRows = 1024
+
+/** The rows of a segment or a tail at the instant of a search. */
+export interface TextRowsAtInstant {
+  readonly rows: number
+  /** Null if no row is deleted. */
+  readonly live: RowSet | null
+  id(row: number): string
+}
+
+/** What the live rows of a part add to the statistics. */
+export interface TextCounts {
+  readonly totalLength: number
+  /** For each word of the query. */
+  readonly containing: readonly number[]
+}
+
+/** What one search sees of a segment or a tail. Lists and lengths include deleted rows. */
+export interface SearchedTexts {
+  /** The length of the text of each row. */
+  readonly lengths: Uint32Array
+  counts(): Promise<TextCounts>
+  /** Returns the list of a word of the query, by its place there; null if no text has it. */
+  postings(word: number): PostingList | null
+  hasLowerId(row: number, other: number): boolean
+  /** Whether some row of the window that begins at `from` may have a lower id than `row`. */
+  mayHaveLowerId(from: number, row: number): boolean
+}

@@ -1,0 +1,34 @@
+/**
+ * The text index of one field of one segment: a block file with these sections.
+ *
+ *     lengths    │ length of the text │ …                    4 bytes for each row; resident
+ *     idRanks    │ place of the id among all, sorted │ …     4 bytes for each row; resident
+ *     words      │ group │ group │ …                         read as needed
+ *     groups     │ first word │ position of its dictionary │ size of its dictionary │ …     resident
+ *
+ *     group        │ postings of a word │ … │ dictionary │          up to 32 words, sorted by UTF-16 code units
+ *     dictionary   │ size of the group's postings │ entry │ … │
+ *     entry        │ word │ number of postings │ size of the skips │ size of the blocks │
+ *     word         │ code units shared with the word before │ number of others │ code unit │ … │
+ *
+ *     postings     │ skip │ … │ block │ … │                         a skip for each block, unless there is only one
+ *     block        │ posting │ … │                                  128 postings; the last block may have fewer
+ *     posting      │ 2 × rows left out before it + 1 │     or     │ 2 × rows left out │ frequency │     if that is not 1
+ *     skip         │ last row − that of the block before │ size of the block │ number of impacts │ impact │ … │
+ *     impact       │ frequency │ length │
+ *
+ * All numbers in `words` and `groups` are varints. The impacts of a block are the postings that no other one beats in both
+ * frequency and length. One of them has the block's best score under any statistics, which are not known before a search.
+ *
+ * The positions of words can be added as further sections in the same order, which readers of this format pass over.
+ */
+
+export const textFormat = 1
+export const textFormatNote = 'textFormat'
+
+export const textSections = {lengths: 'lengths', idRanks: 'idRanks', words: 'words', groups: 'groups'} as const
+
+export const groupWords = 32
+export const blockPostings = 128
+/** The size of the checksummed blocks of the section `words`. */
+export const wordsPageBytes = 2048
