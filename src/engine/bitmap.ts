@@ -55,6 +55,13 @@ export function rowsInBoth(a: Bitmap, b: Bitmap): Bitmap {
   return both
 }
 
+/** Returns the rows of `a` that are not in `b`, as a new bitmap. */
+export function rowsWithout(a: Bitmap, b: Bitmap): Bitmap {
+  const rest = a.slice()
+  for (let at = 0; at < Math.min(a.length, b.length); at++) rest[at] = (a[at] ?? 0) & ~(b[at] ?? 0)
+  return rest
+}
+
 /** Some rows of a segment, and their number. It never changes, so caches may use it as a key. */
 export interface RowSet {
   readonly bitmap: Bitmap

@@ -1,8 +1,6 @@
 /**
- * A simple vector engine, whose answers are correct because it looks at every document.
- *
- * It keeps its documents in memory and writes its image to one file, so checkpoints, copies and reopening are real. The
- * contract suite of the engines compares it with zvec. The tests of partitions and the simulator use it.
+ * A simple engine, whose answers are correct because it looks at every document. The contract suite of the engines
+ * compares the real one with it. It keeps its documents in memory, and writes a checkpoint to one file.
  */
 
 import {join} from 'node:path'
@@ -10,35 +8,34 @@ import {
   type EngineStatus,
   type FilterQuery,
   type Hit,
-  type OpenEngine,
+  type OpenReplicaEngine,
   type Page,
   type PageQuery,
   type Projection,
+  type ReplicaEngine,
   type TextFindings,
   type TextSearch,
-  type VectorEngine,
   type VectorSearch,
   writeBatchMax,
 } from '../../src/engine/engine.js'
-import {indexPlanOf} from '../../src/engine/index-plan.js'
-import {compareScores, metricOf} from '../../src/engine/metric.js'
-import {indexesOf, type SpaceIndex} from '../../src/engine/space-indexes.js'
+import {compareScores, metricOf, scoreOf} from '../../src/engine/metric.js'
+import {indexStates} from '../../src/engine/segments/engine-status.js'
+import {manifestName} from '../../src/engine/segments/manifest.js'
 import {textMatch} from '../../src/engine/text/search-text.js'
 import {textScorer} from '../../src/engine/text/text-score.js'
 import {textWords} from '../../src/engine/text/text-words.js'
 import type {Condition, FieldValue, Filter, StoredDocument} from '../../src/entity/document.js'
-import {type IndexSpec, isScalarIndexType} from '../../src/entity/field.js'
 import type {Space} from '../../src/entity/space.js'
 import {type Disk, systemDisk} from '../../src/env/disk.js'
+import {type FileSummary, fileSummaries} from '../../src/env/file-summary.js'
 import {assert} from '../../src/errors/assert.js'
 import {CodedError} from '../../src/errors/coded-error.js'
 import {decodeStored, encodeStored} from '../../src/rpc/document-codec.js'
 
-const imageFile = 'documents.bin'
-
-export class ModelEngine implements VectorEngine {
+export class ModelEngine implements ReplicaEngine {
   /** In docid order, because docids only increase and a replaced document keeps its position. */
   readonly #documents = new Map<string, StoredDocument>()
+  failure: Error | null = null
   #indexed = 0
   #isBuilding = false
   #closed = false
@@ -49,7 +46,6 @@ export class ModelEngine implements VectorEngine {
 
   private constructor(
     private readonly disk: Disk,
-    private readonly directory: string,
     private space: Space,
   ) {}
 
@@ -58,10 +54,10 @@ export class ModelEngine implements VectorEngine {
   }
 
   /** The same as `open`, on a given disk. */
-  static async openOn(disk: Disk, ...[directory, space]: Parameters<OpenEngine>): Promise<ModelEngine> {
-    const engine = new ModelEngine(disk, directory, space)
+  static async openOn(disk: Disk, ...[directory, space]: Parameters<OpenReplicaEngine>): Promise<ModelEngine> {
+    const engine = new ModelEngine(disk, space)
     await disk.makeDirectory(directory)
-    const image = await disk.readFile(join(directory, imageFile))
+    const image = await disk.readFile(join(directory, manifestName))
     if (image !== null) {
       try {
         for (const document of decodeStored(image)) engine.#documents.set(document.id, document)
@@ -72,6 +68,8 @@ export class ModelEngine implements VectorEngine {
     engine.#indexed = engine.#documents.size
     return engine
   }
+
+  async prepareWrite(): Promise<void> {}
 
   upsert(documents: readonly StoredDocument[]): void {
     this.#assertOpen()
@@ -120,19 +118,19 @@ export class ModelEngine implements VectorEngine {
     const candidates = this.#ordered().filter((document) => matches(document, filter))
     return search.queries.map((query) => {
       const hits = candidates
-        .map((document) => ({document, score: score(metric, query, document.vectors[field] ?? new Float32Array())}))
+        .map((document) => ({document, score: scoreOf(metric, query, document.vectors[field] ?? new Float32Array())}))
         .filter(({score}) => score >= minScore && score <= maxScore)
         .sort((a, b) => compareScores(metric, a.score, b.score))
       return hits.slice(0, topK).map((hit) => ({...hit, document: this.#project(hit.document, projection)}))
     })
   }
 
-  async searchText({field, text, topK, filter, projection}: TextSearch): Promise<TextFindings> {
+  async searchText({field, text, topK, filter, projection, statistics: given}: TextSearch): Promise<TextFindings> {
     this.#assertOpen()
     const words = [...new Set(textWords(text))]
     const all = this.#ordered().map((document) => ({
       document,
-      ...textMatch(words, textWords(String(document.fields[field])).join(' ')),
+      ...textMatch(words, textWords(String(document.fields[field] ?? '')).join(' ')),
     }))
     const statistics = {
       documents: all.length,
@@ -140,10 +138,10 @@ export class ModelEngine implements VectorEngine {
       words,
       containing: words.map((_, at) => all.filter(({frequencies}) => (frequencies[at] ?? 0) > 0).length),
     }
-    const scoreOf = textScorer([statistics])
+    const textScore = textScorer([given ?? statistics])
     const hits = all
       .filter(({document, frequencies}) => matches(document, filter) && frequencies.some((count) => count > 0))
-      .sort((a, b) => scoreOf(words, b) - scoreOf(words, a) || a.document.docid - b.document.docid)
+      .sort((a, b) => textScore(words, b) - textScore(words, a) || (a.document.id < b.document.id ? -1 : 1))
     return {
       statistics,
       hits: hits.slice(0, topK).map((hit) => ({...hit, document: this.#project(hit.document, projection)})),
@@ -163,11 +161,15 @@ export class ModelEngine implements VectorEngine {
       documents,
       indexed: this.#indexed,
       indexStatus: this.#isBuilding ? 1 : isWhole ? 2 : 0,
-      indexes: Object.fromEntries(indexesOf(this.space).map((index) => [index.name, this.#stateOf(index)])),
+      indexes: indexStates(this.space, this.#isBuilding, null),
       bytesOnDisk: documents * 100,
       isOutdated: false,
       obsolete: 0,
     }
+  }
+
+  buildBytes(): number | null {
+    return this.#indexed < this.#documents.size ? this.status().bytesOnDisk : null
   }
 
   async buildIndex(): Promise<void> {
@@ -178,40 +180,24 @@ export class ModelEngine implements VectorEngine {
     this.#indexed = this.#documents.size
   }
 
-  async changeIndexes(
-    space: Space,
-    _change: {readonly add: readonly IndexSpec[]; readonly remove: readonly string[]},
-  ): Promise<void> {
+  changeIndexes(space: Space): void {
     this.#assertOpen()
     this.space = space
   }
 
-  async checkpoint(directory: string): Promise<void> {
+  async checkpoint(directory: string): Promise<readonly FileSummary[]> {
     this.#assertOpen()
+    const image = encodeStored(this.#ordered())
     if (await this.disk.exists(directory)) throw new CodedError('INTERNAL_ERROR', `${directory} exists`)
     await this.disk.makeDirectory(directory)
-    await this.#writeImage(directory)
+    const file = await this.disk.open(join(directory, manifestName), {create: true})
+    await file.write(image, 0)
+    await file.close()
+    return fileSummaries(this.disk, directory)
   }
 
   async close(): Promise<void> {
-    if (this.#closed) return
     this.#closed = true
-    await this.#writeImage(this.directory)
-  }
-
-  async #writeImage(directory: string): Promise<void> {
-    const path = join(directory, imageFile)
-    await this.disk.remove(path)
-    const file = await this.disk.open(path, {create: true})
-    await file.write(encodeStored(this.#ordered()), 0)
-    await file.close()
-  }
-
-  #stateOf({type, fields}: SpaceIndex): EngineStatus['indexes'][string] {
-    const state = this.#isBuilding ? 'BUILDING' : 'READY'
-    if (isScalarIndexType(type)) return {state}
-    const {note} = indexPlanOf(this.space, fields[0] ?? '')
-    return note === undefined ? {state} : {state, note}
   }
 
   #found(id: string): StoredDocument[] {
@@ -230,7 +216,7 @@ export class ModelEngine implements VectorEngine {
   }
 
   #assertOpen(): void {
-    assert(!this.#closed, 'a closed engine is not used')
+    assert(!this.#closed, 'the engine is not closed')
   }
 }
 
@@ -242,16 +228,6 @@ function copy(document: StoredDocument): StoredDocument {
 
 function pick<T>(record: Readonly<Record<string, T>>, names: readonly string[]): Record<string, T> {
   return Object.fromEntries(Object.entries(record).filter(([name]) => names.includes(name)))
-}
-
-function score(metric: 'L2' | 'InnerProduct', a: Float32Array, b: Float32Array): number {
-  assert(a.length === b.length, 'vectors of one field have one dimension')
-  let sum = 0
-  for (let index = 0; index < a.length; index++) {
-    const [left, right] = [a[index] ?? 0, b[index] ?? 0]
-    sum += metric === 'L2' ? (left - right) ** 2 : left * right
-  }
-  return sum
 }
 
 function matches({fields}: Pick<StoredDocument, 'fields'>, filter: Filter | null): boolean {

@@ -7,24 +7,32 @@ import {boundOf, isNullTest, isTerms, type RangeOperator} from './bound.js'
 export type FieldTypes = ReadonlyMap<string, {readonly type: FieldType}>
 
 export function matches(filter: Filter, document: Pick<Document, 'fields'>, fields: FieldTypes): boolean {
-  const holds = (part: Condition | Filter) =>
-    isGroup(part) ? matches(part, document, fields) : meets(part, document.fields[part.field], fields)
+  const holds = (part: Condition | Filter) => {
+    if (isGroup(part)) return matches(part, document, fields)
+    const value = document.fields[part.field]
+    assert(value !== undefined, `a stored document has every field, ${part.field} too`)
+    return conditionTest(part, fields.get(part.field)?.type)(value)
+  }
   return filter.operator === 'AND' ? filter.conditions.every(holds) : filter.conditions.some(holds)
 }
 
-function meets(condition: Condition, value: FieldValue | undefined, fields: FieldTypes): boolean {
-  assert(value !== undefined, `a stored document has every field, ${condition.field} too`)
-  if (isNullTest(condition)) return (value === null) === (condition.operator === 'IS NULL')
-  if (value === null) return false
+/** Returns the test of whether a value of a field of this type meets the condition. */
+export function conditionTest(condition: Condition, type: FieldType | undefined): (value: FieldValue) => boolean {
+  if (isNullTest(condition)) return (value) => (value === null) === (condition.operator === 'IS NULL')
   if (isTerms(condition)) {
-    const elements = typeof value === 'object' ? value : [value]
     const wanted = new Set<FieldValue>(condition.value)
-    return elements.some((element) => wanted.has(element)) === (condition.operator === 'IN')
+    const isWanted = (element: FieldValue) => wanted.has(element)
+    return (value) =>
+      value !== null &&
+      (typeof value === 'object' ? value.some(isWanted) : isWanted(value)) === (condition.operator === 'IN')
   }
-  const type = fields.get(condition.field)?.type
-  assert(type !== undefined && (typeof value === 'number' || typeof value === 'bigint'), 'a range is over numbers')
+  assert(type !== undefined, `${condition.field} has a type`)
   const bound = boundOf(type, condition.operator, condition.value)
-  return typeof bound === 'boolean' ? bound : compare(value, bound.operator, bound.value)
+  return (value) => {
+    if (value === null) return false
+    assert(typeof value === 'number' || typeof value === 'bigint', 'a range is over numbers')
+    return typeof bound === 'boolean' ? bound : compare(value, bound.operator, bound.value)
+  }
 }
 
 function compare(value: number | bigint, operator: RangeOperator, bound: number | bigint): boolean {

@@ -1,0 +1,71 @@
+/** The directory in which an engine works: it names new files, opens files, and removes those that nobody holds any more. */
+import {join} from 'node:path'
+import type {Disk} from '../../env/disk.js'
+import type {FileSummary} from '../../env/file-summary.js'
+import {BlockFile} from '../files/block-file.js'
+import type {EngineRuntime} from '../runtime/runtime.js'
+import {ReferenceCounted} from './reference-counted.js'
+
+export class EngineFolder {
+  /** While it is set, a file that is freed was not replaced: the engine is being opened or closed. */
+  keepsFiles = true
+  readonly #closing = new Set<Promise<void>>()
+
+  constructor(
+    readonly runtime: EngineRuntime,
+    readonly path: string,
+    public nextFile: number,
+  ) {}
+
+  get disk(): Disk {
+    return this.runtime.here.disk
+  }
+
+  newName(extension: 'segment' | 'vectors' | 'text'): string {
+    return `${this.nextFile++}.${extension}`
+  }
+
+  /** Opens a file together with the reader of its content. */
+  async open<Reader extends object>(
+    summary: FileSummary,
+    read: (file: BlockFile) => Promise<Reader>,
+    freeReader: (reader: Reader) => void = () => {},
+  ): Promise<HeldFile<Reader>> {
+    const file = await BlockFile.open(this.disk, this.path, summary).catch((thrown: unknown) => {
+      this.#discard(summary, null)
+      throw thrown
+    })
+    try {
+      const reader = await read(file)
+      return new HeldFile(file, reader, () => {
+        freeReader(reader)
+        this.#discard(summary, file)
+      })
+    } catch (thrown) {
+      this.#discard(summary, file)
+      throw thrown
+    }
+  }
+
+  /** Resolves when all files that were freed are closed. */
+  async settled(): Promise<void> {
+    await Promise.all(this.#closing)
+  }
+
+  /** A file that cannot be removed only takes space until the next start, which makes the directory anew. */
+  #discard({path}: FileSummary, file: BlockFile | null): void {
+    const steps = [file?.close(), this.keepsFiles ? null : this.disk.remove(join(this.path, path))]
+    const closing = Promise.allSettled(steps).then(() => void this.#closing.delete(closing))
+    this.#closing.add(closing)
+  }
+}
+
+export class HeldFile<Reader> extends ReferenceCounted {
+  constructor(
+    readonly file: BlockFile,
+    readonly reader: Reader,
+    protected readonly free: () => void,
+  ) {
+    super()
+  }
+}

@@ -1,0 +1,130 @@
+/** The documents of one instant, and the reads that take time. It holds its parts open until it is released. */
+import type {Filter, StoredDocument} from '../../entity/document.js'
+import {assert} from '../../errors/assert.js'
+import {CodedError} from '../../errors/coded-error.js'
+import type {RowSet} from '../bitmap.js'
+import type {FilterQuery, Hit, Page, PageQuery, Projection, TextFindings, TextSearch, VectorSearch} from '../engine.js'
+import {compareScores} from '../metric.js'
+import type {EngineRuntime, TaskPause} from '../runtime/runtime.js'
+import {findTexts} from '../text/find-texts.js'
+import {nearestRows} from '../vectors/nearest.js'
+import {DocidWalk} from './docid-walk.js'
+import {documentReader} from './document-reader.js'
+import type {Part, PartView} from './part.js'
+import type {EngineSchema} from './schema.js'
+
+const documentsBetweenPauses = 64
+const skippedBetweenPauses = 8_192
+
+interface PlacedRow {
+  readonly part: Part
+  readonly row: number
+}
+
+export class EngineSnapshot {
+  constructor(
+    private readonly runtime: EngineRuntime,
+    private readonly schema: EngineSchema,
+    readonly views: readonly PartView[],
+  ) {}
+
+  async query({filter, offset, limit, projection, caller}: FilterQuery): Promise<StoredDocument[]> {
+    const pause = this.runtime.pauseFor(caller)
+    const walk = new DocidWalk(this.views, await this.#accepted(filter, pause), 0)
+    for (let skipped = 1; skipped <= offset && walk.take() !== null; skipped++) {
+      if (skipped % skippedBetweenPauses === 0) await pause()
+    }
+    return this.#documents(takeRows(walk, limit, Infinity), projection, pause)
+  }
+
+  async page({filter, from, to, limit, projection, caller}: PageQuery): Promise<Page> {
+    const pause = this.runtime.pauseFor(caller)
+    const walk = new DocidWalk(this.views, await this.#accepted(filter, pause), from)
+    const documents = await this.#documents(takeRows(walk, limit, to), projection, pause)
+    return {documents, next: walk.docid < to ? (documents.at(-1)?.docid ?? from - 1) + 1 : null}
+  }
+
+  async search(search: VectorSearch): Promise<(readonly Hit[])[]> {
+    const field = this.schema.vectors.find(({name}) => name === search.field)
+    assert(field !== undefined, `${search.field} is a vector field`)
+    if (search.topK === 0 || this.views.length === 0) return search.queries.map(() => [])
+    const pause = this.runtime.pauseFor(search.caller)
+    const accepted = await this.#accepted(search.filter, pause)
+    const parts = this.views.map(({part, count}, at) => ({
+      vectors: part.vectors(field, count),
+      index: part.vectorIndex(field),
+      accepted: accepted[at] ?? null,
+      isOrdered: part.isOrdered,
+    }))
+    const hits: Hit[][] = []
+    for (const found of await nearestRows(this.runtime, field, parts, search)) {
+      const best = found
+        .map(({part, row, score}) => ({part: this.#part(part), row, score}))
+        .sort((a, b) => compareScores(field.metric, a.score, b.score) || a.part.docid(a.row) - b.part.docid(b.row))
+        .slice(0, search.topK)
+      const documents = await this.#documents(best, search.projection, pause)
+      hits.push(documents.map((document, at) => ({document, score: best[at]?.score ?? 0})))
+      if (search.queries.length > 1) await pause()
+    }
+    return hits
+  }
+
+  /** Errors: PARAM_ERROR; SEARCH_ENGINE_ERR if the index is not built yet. */
+  async searchText(search: TextSearch): Promise<TextFindings> {
+    const {field, filter, projection, caller} = search
+    const pause = this.runtime.pauseFor(caller)
+    if (!this.schema.texts.some((column) => column.field === field)) throw notBuiltYet(field)
+    const accepted = await this.#accepted(search.topK === 0 ? null : filter, pause)
+    const parts = this.views.map(({part, count, live}, at) => {
+      const index = part.textIndex(field)
+      if (index === null) throw notBuiltYet(field)
+      return {index, rows: count, live, accepted: accepted[at] ?? null, id: (row: number) => part.id(row)}
+    })
+    const {hits, statistics} = await findTexts(parts, search, pause)
+    const rows = hits.map(({part, row}) => ({part: this.#part(part), row}))
+    const documents = await this.#documents(rows, projection, pause)
+    return {
+      statistics,
+      hits: documents.map((document, at) => ({
+        document,
+        frequencies: hits[at]?.frequencies ?? [],
+        length: hits[at]?.length ?? 0,
+      })),
+    }
+  }
+
+  release(): void {
+    for (const {part} of this.views) part.release()
+  }
+
+  #part(at: number): Part {
+    const view = this.views[at]
+    assert(view !== undefined, 'a hit is in one of the parts')
+    return view.part
+  }
+
+  async #accepted(filter: Filter | null, pause: TaskPause): Promise<(RowSet | null)[]> {
+    const accepted: (RowSet | null)[] = []
+    for (const view of this.views) accepted.push(filter === null ? view.live : await view.matching(filter, pause))
+    return accepted
+  }
+
+  async #documents(rows: Iterable<PlacedRow>, projection: Projection, pause: TaskPause): Promise<StoredDocument[]> {
+    const read = documentReader(this.runtime.here.disk, this.schema, projection)
+    const documents: StoredDocument[] = []
+    for (const {part, row} of rows) if (documents.push(read(part, row)) % documentsBetweenPauses === 0) await pause()
+    return documents
+  }
+}
+
+function* takeRows(walk: DocidWalk, limit: number, to: number): Generator<PlacedRow> {
+  for (let count = 0; count < limit && walk.docid < to; count++) {
+    const taken = walk.take()
+    if (taken !== null) yield taken
+  }
+}
+
+function notBuiltYet(field: string): CodedError {
+  const reason = `IndexError: Index not trained: the index of ${field} is being built, repeat later`
+  return new CodedError('SEARCH_ENGINE_ERR', reason, {retryable: true})
+}

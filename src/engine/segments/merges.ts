@@ -1,0 +1,178 @@
+/**
+ * Runs the merges and builds that `merge-policy.ts` chooses. Each of them claims its segments, writes a new one from
+ * their rows of one instant, and then puts it in their place; reads and writes never wait for that.
+ */
+import {isDamage} from '../../env/sealed-file.js'
+import {Turns} from '../../env/turns.js'
+import type {BuildOptions} from '../engine.js'
+import {throwIfGone} from '../runtime/canceled.js'
+import {segmentRowsMax} from '../vectors/build-vector-index.js'
+import type {EngineFolder} from './engine-folder.js'
+import {reindexSegment, rewriteParts, type SegmentJob} from './make-segment.js'
+import {buildGroups, liveBytesOf, type MergeLimits, nextMerge} from './merge-policy.js'
+import type {Part} from './part.js'
+import type {PartList} from './part-list.js'
+import {indexKeysOf, vectorIndexKey} from './schema.js'
+import type {OpenSegment} from './segment.js'
+
+/** The engine's own merges at once: small ones go on beside the long rewrite of an indexed segment. */
+const mergesMax = 2
+const rowsMax = 2 ** 22
+/** A merge of the engine's own begins only if the disk has this many times its size free, because it can wait. */
+const roomFactor = 2
+
+export class Merges {
+  /** Why the last merge or build failed; null if it succeeded. */
+  fault: string | null = null
+  /** The rows that were written since writing last stopped. */
+  recentRows = 0
+  readonly #caller = {aborted: false}
+  readonly #claimed = new Set<Part>()
+  readonly #running = new Set<Promise<void>>()
+  readonly #builds = new Turns()
+  #buildCount = 0
+  /** Set while a build chooses its segments. */
+  #isHeld = false
+  /** Set after a merge that failed or found no room, which would fare no better at once. */
+  #isStalled = false
+
+  constructor(
+    private readonly folder: EngineFolder,
+    private readonly parts: PartList,
+    private readonly onDamage: (error: unknown) => void,
+  ) {}
+
+  get isBuilding(): boolean {
+    return this.#buildCount > 0
+  }
+
+  /** The segments whose indexes are not those of the schema. */
+  get outdated(): readonly OpenSegment[] {
+    const keys = indexKeysOf(this.parts.schema)
+    return this.parts.segments.filter((segment) => !segment.hasExactly(keys))
+  }
+
+  /** Begins the merges that are due, unless the last one has failed. */
+  check(): void {
+    while (!this.#isHeld && !this.#isStalled && !this.#caller.aborted && this.#running.size < mergesMax) {
+      const group = nextMerge(
+        this.parts.segments.filter((segment) => !this.#claimed.has(segment)),
+        this.#limits,
+      )
+      if (group.length === 0) return
+      const merge = this.#claiming(group, () => this.#merge(group)).then(() => {
+        this.#running.delete(merge)
+        this.check()
+      })
+      this.#running.add(merge)
+    }
+  }
+
+  /** As `check`, after a sign that the disk works. */
+  resume(): void {
+    this.#isStalled = false
+    this.check()
+  }
+
+  buildBytes(options: BuildOptions): number | null {
+    const groups = options.onlyStructure ? [] : buildGroups(this.parts.all, options, this.#limits)
+    const parts = new Set([...this.outdated, ...groups.flat()])
+    return parts.size === 0 ? null : liveBytesOf([...parts])
+  }
+
+  /** `flush` brings all documents into segments. */
+  async build(options: BuildOptions, flush: () => Promise<void>): Promise<void> {
+    this.#buildCount++
+    try {
+      await this.#builds.run(() => this.#build(options, flush))
+      this.fault = null
+    } catch (thrown) {
+      this.#noteFault(thrown)
+      throw thrown
+    } finally {
+      this.#buildCount--
+      this.resume()
+    }
+  }
+
+  /** Cancels all work, and resolves when it has ended. */
+  async stop(): Promise<void> {
+    this.#caller.aborted = true
+    await Promise.all([...this.#running, this.#builds.run(() => Promise.resolve())])
+  }
+
+  get #limits(): MergeLimits {
+    return {rowsMax: Math.min(rowsMax, ...this.parts.schema.vectors.map(segmentRowsMax)), recentRows: this.recentRows}
+  }
+
+  async #merge(group: readonly OpenSegment[]): Promise<void> {
+    try {
+      const {freeBytes} = await this.folder.disk.space(this.folder.path)
+      if (freeBytes < liveBytesOf(group) * roomFactor) this.#isStalled = true
+      else await this.#rewrite(group, this.#job(group.every(({isIndexed}) => isIndexed)))
+    } catch (thrown) {
+      this.#isStalled = true
+      this.#noteFault(thrown)
+    }
+  }
+
+  async #build(options: BuildOptions, flush: () => Promise<void>): Promise<void> {
+    throwIfGone(this.#caller)
+    const {recentRows} = this
+    this.#isHeld = true
+    try {
+      await flush()
+      await Promise.all(this.#running)
+      for (const segment of this.outdated) await this.#reindex(segment, this.#job(this.#staysIndexed(segment)))
+    } finally {
+      this.#isHeld = false
+    }
+    if (options.onlyStructure) return
+    const groups = buildGroups(this.parts.segments, options, this.#limits)
+    await this.#claiming(groups.flat(), async () => {
+      for (const group of groups) {
+        const job = {...this.#job(true), reusesIndexes: options.rebuild !== true}
+        const [first, second] = group
+        const isClean = first !== undefined && second === undefined && first.deletes.count === 0
+        await (isClean ? this.#reindex(first, job) : this.#rewrite(group, job))
+      }
+    })
+    if (options.automatic !== 'writing') this.recentRows -= recentRows
+  }
+
+  /** A changed vector index is first only one to scan, until a build has time for more. */
+  #staysIndexed(segment: OpenSegment): boolean {
+    const keys = this.parts.schema.vectors.map(vectorIndexKey)
+    return segment.isIndexed && keys.every((key) => segment.indexFor(key) !== undefined)
+  }
+
+  async #rewrite(group: readonly OpenSegment[], job: SegmentJob): Promise<void> {
+    const views = group.map((segment) => segment.view())
+    const isEmpty = views.every(({liveCount}) => liveCount === 0)
+    this.parts.replace(group, isEmpty ? null : await rewriteParts(views, job))
+  }
+
+  async #reindex(segment: OpenSegment, job: SegmentJob): Promise<void> {
+    this.parts.replace([segment], {segment: await reindexSegment(segment, job), newRows: []})
+  }
+
+  #job(isIndexed: boolean): SegmentJob {
+    const {folder, parts} = this
+    return {folder, schema: parts.schema, isIndexed, reusesIndexes: true, caller: this.#caller, isUrgent: false}
+  }
+
+  /** Only the holder of a claim takes a segment out of the list, so the segment stays open meanwhile. */
+  async #claiming(segments: readonly Part[], work: () => Promise<void>): Promise<void> {
+    for (const segment of segments) this.#claimed.add(segment)
+    try {
+      await work()
+    } finally {
+      for (const segment of segments) this.#claimed.delete(segment)
+    }
+  }
+
+  #noteFault(thrown: unknown): void {
+    if (isDamage(thrown)) this.onDamage(thrown)
+    if (!this.#caller.aborted) this.fault = thrown instanceof Error ? thrown.message : String(thrown)
+  }
+}

@@ -1,0 +1,176 @@
+/**
+ * The newest documents, in memory and in the order of writing. A tail is searched without an index, so it is kept short:
+ * when it is full, it is sealed and flushed to a segment, and a new one begins.
+ */
+import type {FieldValue, Filter, StoredDocument} from '../../entity/document.js'
+import {assert} from '../../errors/assert.js'
+import type {RowSet} from '../bitmap.js'
+import {defaultValueOf} from '../columns/column-spec.js'
+import type {TaskPause} from '../runtime/runtime.js'
+import {TailTexts} from '../text/tail-texts.js'
+import {encodeVector, type StoredVectors, storedVectorBytes} from '../vectors/stored-vectors.js'
+import type {VectorField} from '../vectors/vector-field.js'
+import {Deletes, type DocidOrder, Part} from './part.js'
+import type {EngineSchema} from './schema.js'
+import {matchingTailRows} from './tail-filter.js'
+
+/** A search compares every vector of a tail, and a flush hands its values to another thread. These limit both. */
+const tailRowsMax = 8_192
+const tailBytesMax = 16 * 1024 * 1024
+const valueBytes = 8
+
+/** The rows of a tail as plain data. */
+export interface TailRows {
+  readonly ids: readonly string[]
+  readonly docids: readonly number[]
+  readonly values: ReadonlyMap<string, readonly FieldValue[]>
+  readonly vectors: ReadonlyMap<string, Uint8Array>
+}
+
+export class Tail extends Part {
+  readonly isIndexed = false
+  isOrdered = true
+  bytes = 0
+  readonly #ids: string[] = []
+  readonly #docids: number[] = []
+  readonly #values = new Map<string, FieldValue[]>()
+  /** Views of shared memory, so that other threads search them without a copy. A larger one replaces a full one. */
+  readonly #vectors = new Map<string, Uint8Array>()
+  readonly #rowById = new Map<string, number>()
+  readonly #texts = new Map<string, TailTexts>()
+  #order = new Uint32Array()
+  #schema: EngineSchema
+  #onFree = () => {}
+
+  constructor(schema: EngineSchema) {
+    super(new Deletes())
+    this.#schema = schema
+    this.useSchema(schema)
+  }
+
+  get count(): number {
+    return this.#ids.length
+  }
+
+  get isFull(): boolean {
+    return this.count >= tailRowsMax || this.bytes >= tailBytesMax
+  }
+
+  get rows(): TailRows {
+    return {ids: this.#ids, docids: this.#docids, values: this.#values, vectors: this.#vectors}
+  }
+
+  /** A field that is new has its default in all rows. */
+  useSchema(schema: EngineSchema): void {
+    this.#schema = schema
+    for (const column of schema.columns) {
+      if (this.#values.has(column.field)) continue
+      this.#values.set(
+        column.field,
+        this.#ids.map(() => defaultValueOf(column)),
+      )
+    }
+  }
+
+  append({id, docid, fields, vectors}: StoredDocument): void {
+    const row = this.count
+    for (const field of this.#schema.vectors) this.#putVector(field, row, vectors[field.name])
+    for (const column of this.#schema.columns) {
+      const value = Object.hasOwn(fields, column.field) ? (fields[column.field] ?? null) : defaultValueOf(column)
+      this.#values.get(column.field)?.push(value)
+      this.bytes += bytesOfValue(value)
+    }
+    this.isOrdered &&= docid > (this.#docids[row - 1] ?? -1)
+    this.#ids.push(id)
+    this.#docids.push(docid)
+    this.#rowById.set(id, row)
+    this.bytes += bytesOfValue(id) + valueBytes
+  }
+
+  docid(row: number): number {
+    return this.#docids[row] ?? -1
+  }
+
+  id(row: number): string {
+    return this.#ids[row] ?? ''
+  }
+
+  value(field: string, row: number): FieldValue {
+    return this.#values.get(field)?.[row] ?? null
+  }
+
+  rowOf(id: string): number {
+    return this.#rowById.get(id) ?? -1
+  }
+
+  matching(filter: Filter, count: number, pause: TaskPause): Promise<RowSet> {
+    return matchingTailRows(filter, {columns: this.#schema.columns, values: this.#values, count}, pause)
+  }
+
+  orderFrom(docid: number, count: number): DocidOrder {
+    const rows = this.isOrdered ? null : this.#sortedRows(count)
+    let [low, high] = [0, count]
+    while (low < high) {
+      const middle = (low + high) >>> 1
+      if (this.docid(rows?.[middle] ?? middle) < docid) low = middle + 1
+      else high = middle
+    }
+    return {rows, at: low}
+  }
+
+  vectors({name}: VectorField, count: number): StoredVectors {
+    return {rows: count, memory: this.#vectors.get(name) ?? new Uint8Array()}
+  }
+
+  vectorIndex(): null {
+    return null
+  }
+
+  textIndex(field: string): TailTexts {
+    const textOf = (row: number) => {
+      const text = this.value(field, row)
+      return typeof text === 'string' ? text : null
+    }
+    const texts = this.#texts.get(field) ?? new TailTexts(textOf)
+    this.#texts.set(field, texts)
+    return texts
+  }
+
+  /** Keeps the segment to which this tail was flushed for as long as somebody holds the tail. */
+  hold(segment: Part): void {
+    segment.retain()
+    this.#onFree = () => segment.release()
+  }
+
+  protected free(): void {
+    this.#onFree()
+  }
+
+  #sortedRows(count: number): Uint32Array {
+    if (this.#order.length !== count) {
+      const rows = Array.from({length: count}, (_, row) => row)
+      this.#order = Uint32Array.from(rows.sort((a, b) => this.docid(a) - this.docid(b)))
+    }
+    return this.#order
+  }
+
+  #putVector(field: VectorField, row: number, vector: Float32Array | undefined): void {
+    assert(vector?.length === field.length, `a stored document has a vector of ${field.length} elements`)
+    const bytes = storedVectorBytes(field)
+    let memory = this.#vectors.get(field.name) ?? new Uint8Array()
+    if (memory.length < (row + 1) * bytes) {
+      const larger = new Uint8Array(new SharedArrayBuffer(Math.max(16, 4 * row) * bytes))
+      larger.set(memory)
+      memory = larger
+      this.#vectors.set(field.name, memory)
+    }
+    memory.set(encodeVector(field, vector), row * bytes)
+    this.bytes += bytes
+  }
+}
+
+function bytesOfValue(value: FieldValue): number {
+  if (typeof value === 'string') return valueBytes + value.length
+  if (typeof value !== 'object' || value === null) return valueBytes
+  return value.reduce((sum, element) => sum + valueBytes + element.length, valueBytes)
+}
