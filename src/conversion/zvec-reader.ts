@@ -112,7 +112,9 @@ class ZvecProcess implements OldDocuments {
     if (this.signal.aborted) return this.signal.reason
     if (this.#hasHung) return new CodedError('DATA_CORRUPT', 'zvec hangs on it')
     if (crashes.includes(cause)) return new CodedError('DATA_CORRUPT', `zvec crashes on it (${cause})`)
-    return new CodedError('INTERNAL_ERROR', `the process that reads the old data has ended: ${cause}`, {retryable: true})
+    return new CodedError('INTERNAL_ERROR', `the process that reads the old data has ended: ${cause}`, {
+      retryable: true,
+    })
   }
 }
 

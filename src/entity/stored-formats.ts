@@ -5,7 +5,7 @@
 export interface StoredFormats {
   /** The segments of the raft log. */
   readonly log: number
-  /** The small files beside the documents of a partition. */
+  /** The files of a partition. 2: the documents are in segments of our own engine, and no longer in zvec. */
   readonly files: number
   /**
    * What the entries of the log may contain. A replica of an earlier version stops at an entry that it does not know,
@@ -16,3 +16,8 @@ export interface StoredFormats {
 
 /** Servers of the first version do not tell their formats. */
 export const firstFormats: StoredFormats = {log: 1, files: 1, entries: 1}
+
+/** Whether a server with these formats keeps its documents in zvec; null if it does not tell them. */
+export function hasOldEngine(formats: StoredFormats | null): boolean {
+  return (formats ?? firstFormats).files < 2
+}

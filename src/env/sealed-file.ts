@@ -13,8 +13,10 @@ import {CodedError} from '../errors/coded-error.js'
 import {tooNew} from '../errors/too-new.js'
 import {type Disk, writeFileAtomic} from './disk.js'
 
-/** The format of the files that this version writes. */
-export const fileFormat = 1
+/** The highest format that this version reads, and the one of its checkpoints. */
+export const fileFormat = 2
+/** The other files have not changed, so an earlier version can go on with a directory whose data was not converted. */
+export const firstFileFormat = 1
 const sealed = /^\{"format":(\d{1,9}),"crc32":(\d{1,10}),"body":(.*)\}$/s
 const sealNames = ['format', 'crc32', 'body']
 
@@ -36,9 +38,9 @@ export function fileFormatOf(start: Uint8Array): number {
 }
 
 /** After a crash the file is either the old or the new one, never a part of it; durable on return. */
-export function writeSealed(disk: Disk, path: string, value: object): Promise<void> {
+export function writeSealed(disk: Disk, path: string, value: object, format = firstFileFormat): Promise<void> {
   const body = stringifyJson(value)
-  const text = `{"format":${fileFormat},"crc32":${checksumOf(fileFormat, body)},"body":${body}}`
+  const text = `{"format":${format},"crc32":${checksumOf(format, body)},"body":${body}}`
   return writeFileAtomic(disk, path, new TextEncoder().encode(text))
 }
 

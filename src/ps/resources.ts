@@ -26,7 +26,7 @@ interface Limits {
  * The share of a disk that large writes must leave free. If an engine's mapped pages find no room on the disk, the
  * process is killed (SIGBUS).
  */
-const reservedShare = 0.02
+export const reservedShare = 0.02
 
 function leavesReserve({total, free}: Room, bytes: number): boolean {
   return free - bytes >= total * reservedShare

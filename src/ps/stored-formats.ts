@@ -3,7 +3,7 @@ import {Buffer} from 'node:buffer'
 import {join} from 'node:path'
 import type {StoredFormats} from '../entity/stored-formats.js'
 import type {Disk} from '../env/disk.js'
-import {fileFormat, fileFormatOf} from '../env/sealed-file.js'
+import {fileFormat, fileFormatOf, firstFileFormat} from '../env/sealed-file.js'
 import {segmentFormat, segmentFormatOf, segmentHeaderBytes} from '../raftstore/wal/segment.js'
 import {raftDirectory} from './node-identity.js'
 
@@ -25,7 +25,8 @@ export async function formatsOnDisk(disk: Disk, directory: string): Promise<Foun
     for (const id of await disk.list(join(directory, part))) {
       for (const path of await sealedFiles(disk, join(directory, part, id))) {
         const start = await startOf(disk, path)
-        if (start.length > 0) files.push(fileFormatOf(start))
+        const isCurrentSettings = part === 'meta' && fileFormatOf(start) === firstFileFormat
+        if (start.length > 0 && !isCurrentSettings) files.push(fileFormatOf(start))
       }
     }
   }

@@ -1,3 +1,4 @@
+import {isZvecInstalled, zvecPackage} from '../../conversion/zvec-reader.js'
 import {sentence} from '../../entity/sentence.js'
 import type {Server} from '../../entity/server.js'
 import {CodedError} from '../../errors/coded-error.js'
@@ -24,7 +25,8 @@ export async function checkUpgrade(
   const processes = session.isLive && namesServers(session) ? await serverProcesses(session, snapshot) : []
   const found: DirectoryFormats[] = []
   for (const directory of directories) found.push({directory, found: await formatsOnDisk(disk, directory)})
-  const facts = {snapshot, processes, directories: found, version, formats: storedFormats}
+  const missingPackage = isZvecInstalled() ? null : zvecPackage
+  const facts = {snapshot, processes, directories: found, version, formats: storedFormats, missingPackage}
   return {check: upgradeCheck(facts), snapshot}
 }
 

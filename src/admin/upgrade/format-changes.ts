@@ -20,6 +20,9 @@ const say = texts({
 const names = {log: 'raft log', files: 'files of partitions', entries: 'entries of the raft log'} as const
 const kinds = ['log', 'files', 'entries'] as const
 
+/** The running version can restore a backup that it has made itself. */
+const backUp = 'vearchctl backup create DB --to PLACE'
+
 export interface FormatChange {
   readonly what: (typeof names)[keyof typeof names]
   /** The highest format that every running server reads. */
@@ -55,8 +58,7 @@ export function formatFindings(
   return [
     ...changes.flatMap(({what, from, to, effect}) => {
       const isEntries = what === names.entries
-      if (effect === 'migrated')
-        return found('warning', say('upgrade.migrated', {what, from, to}), 'vearchctl meta backup FILE')
+      if (effect === 'migrated') return found('warning', say('upgrade.migrated', {what, from, to}), backUp)
       if (effect === 'extended') return found('note', say('upgrade.entries'), 'vearchctl upgrade check')
       if (effect === 'same') return []
       const message = isEntries ? say('upgrade.newerEntries') : say('upgrade.newerFormat', {what, from, to})

@@ -3,7 +3,7 @@
  * majorities, the configuration and the versions are judged by the same functions as in `health`, `node stop`, and
  * `doctor`.
  *
- * Reading order: this file, format-changes, upgrade-steps, check-upgrade (which asks the servers).
+ * Reading order: this file, format-changes, conversion-needs, upgrade-steps, check-upgrade (which asks the servers).
  */
 import {shellCommand} from '../../entity/shell-word.js'
 import type {StoredFormats} from '../../entity/stored-formats.js'
@@ -29,6 +29,7 @@ import {type Answer, masterUrlOf} from '../snapshot/answer.js'
 import {type ClusterSnapshot, spaceName} from '../snapshot/cluster-snapshot.js'
 import {intendedReplicas} from '../snapshot/observed-partition.js'
 import {changedKeys} from './changed-keys.js'
+import {conversionFindings, type ServerConversion, serverConversions} from './conversion-needs.js'
 import {type DirectoryFormats, type FormatChange, formatChanges, formatFindings} from './format-changes.js'
 import type {ServerProcess} from './server-process.js'
 import {type UpgradeStep, upgradeSteps} from './upgrade-steps.js'
@@ -48,6 +49,8 @@ export interface UpgradeFacts {
   readonly version: string
   /** What this version writes. */
   readonly formats: StoredFormats
+  /** The package that this installation lacks for converting old data; null if it has it. */
+  readonly missingPackage: string | null
 }
 
 /** `POSSIBLE`: something is worth a look first, for example a pause in writing. */
@@ -68,6 +71,8 @@ export interface UpgradeCheck {
   readonly formats: readonly FormatChange[]
   /** Whether the running version can be started again afterwards; null if no server told what it reads. */
   readonly canReturn: boolean | null
+  /** The servers that convert their data when they start with this version. */
+  readonly conversions: readonly ServerConversion[]
   readonly findings: readonly Finding[]
   readonly steps: readonly UpgradeStep[]
 }
@@ -84,9 +89,11 @@ export function upgradeCheck(facts: UpgradeFacts): UpgradeCheck {
   const health = healthOf(snapshot)
   const nodes = runningNodes(facts)
   const changes = formatChanges(processes, formats)
+  const conversions = serverConversions(snapshot, processes)
   const findings = [
     ...versionFindings(snapshot, nodes, version),
     ...formatFindings(changes, directories, formats),
+    ...conversionFindings(conversions, facts.missingPackage),
     ...healthFindings(health),
     ...processes.flatMap((process) => quorumFindings(snapshot, process)),
     ...findingsOf(vc129, snapshot),
@@ -98,8 +105,9 @@ export function upgradeCheck(facts: UpgradeFacts): UpgradeCheck {
     running: byVersion(nodes),
     formats: changes,
     canReturn: changes.length === 0 ? null : changes.every(({effect}) => effect !== 'migrated'),
+    conversions,
     findings,
-    steps: upgradeSteps(snapshot, processes, version),
+    steps: upgradeSteps(snapshot, processes, version, conversions),
   }
 }
 

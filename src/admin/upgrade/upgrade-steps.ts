@@ -7,6 +7,7 @@ import {partitionsLostWithout} from '../nodes/stop-objections.js'
 import type {ClusterSnapshot} from '../snapshot/cluster-snapshot.js'
 import {machineOfRouter} from '../snapshot/known-routers.js'
 import {leadersByNode} from '../snapshot/node-load.js'
+import type {ServerConversion} from './conversion-needs.js'
 import type {ServerProcess} from './server-process.js'
 
 export interface UpgradeStep {
@@ -19,12 +20,17 @@ export interface UpgradeStep {
 
 type Command = Omit<UpgradeStep, 'step'>
 
-const wellAgain = 'vearchctl health --wait ok --timeout 5m'
+const wellAgainWithin = (minutes: number) => `vearchctl health --wait ok --timeout ${minutes}m`
+const restartMinutes = 5
+const wellAgain = wellAgainWithin(restartMinutes)
+/** A conversion may take this many times as long as was estimated. */
+const conversionMargin = 3
 
 export function upgradeSteps(
   snapshot: ClusterSnapshot,
   processes: readonly ServerProcess[],
   version: string,
+  conversions: readonly ServerConversion[],
 ): UpgradeStep[] {
   const {metadata} = snapshot
   const leading = leadersByNode(snapshot)
@@ -44,7 +50,9 @@ export function upgradeSteps(
         {command: 'systemctl restart vearch@master', machine},
         {command: wellAgain, machine: null},
       ]),
-    ...processes.toSorted((a, b) => leads(a) - leads(b)).flatMap((process) => serverCommands(snapshot, process)),
+    ...processes
+      .toSorted((a, b) => leads(a) - leads(b))
+      .flatMap((process) => serverCommands(snapshot, process, conversions)),
     ...routers
       .filter((host) => !routersElsewhere.has(host))
       .map((machine): Command => ({command: 'systemctl restart vearch@router', machine})),
@@ -54,20 +62,29 @@ export function upgradeSteps(
   return commands.filter((command, at) => !isRepeated(command, at)).map((command, at) => ({step: at + 1, ...command}))
 }
 
-function serverCommands(snapshot: ClusterSnapshot, {nodes, host, roles}: ServerProcess): Command[] {
+function serverCommands(
+  snapshot: ClusterSnapshot,
+  {nodes, host, roles}: ServerProcess,
+  conversions: readonly ServerConversion[],
+): Command[] {
+  const convertingMs = conversions.reduce(
+    (sum, {node, estimatedMs}) => sum + (nodes.includes(node) ? estimatedMs : 0),
+    0,
+  )
+  const converted = wellAgainWithin(restartMinutes + Math.floor((conversionMargin * convertingMs) / 60_000))
   const [node] = nodes
   const isAlone = nodes.length === 1 && roles.every((role) => role === 'ps')
   if (!isAlone || node === undefined) {
     const unit = roles.every((role) => role === 'ps') ? 'vearch@ps' : 'vearch@all'
     return [
       {command: `systemctl restart ${unit}`, machine: host},
-      {command: wellAgain, machine: null},
+      {command: converted, machine: null},
     ]
   }
   const force = partitionsLostWithout(snapshot, nodes).length > 0 ? ' --force=quorum' : ''
   return [
     {command: `vearchctl node stop ${node} --yes${force}`, machine: null},
     {command: `vearchctl wait node ${node} --state up --timeout 2m`, machine: null},
-    {command: wellAgain, machine: null},
+    {command: converted, machine: null},
   ]
 }

@@ -8,7 +8,7 @@ import {type UpgradeFacts, upgradeCheck} from '../../../src/admin/upgrade/upgrad
 import {nodeId} from '../../../src/entity/ids.js'
 import {storedFormats} from '../../../src/ps/stored-formats.js'
 import {testConfig} from '../../ps/fixtures.js'
-import {ClusterFixture, keys} from '../cluster-fixture.js'
+import {ClusterFixture, keys, statsOf} from '../cluster-fixture.js'
 
 function processOf(node: number, changes: Partial<ServerProcess> = {}): ServerProcess {
   return {nodes: [nodeId(node)], host: `10.0.0.${node}`, roles: ['ps'], formats: storedFormats, ...changes}
@@ -18,7 +18,7 @@ const processes = [1, 2, 3, 4].map((node) => processOf(node))
 
 function check(fixture: ClusterFixture, changes: Partial<UpgradeFacts> = {}) {
   const facts = {snapshot: fixture.snapshot(), processes, directories: [], version: '9.0.0', formats: storedFormats}
-  const result = upgradeCheck({...facts, ...changes})
+  const result = upgradeCheck({...facts, missingPackage: null, ...changes})
   const texts = result.findings.map(({severity, message}) => `${severity}: ${messageText(message)}`)
   return {...result, texts}
 }
@@ -62,7 +62,7 @@ describe('the check of an upgrade', () => {
   })
 
   it('tells when there is no way back, and when it closes later', () => {
-    const first = [processOf(1, {formats: null}), processOf(2)]
+    const first = [processOf(1, {formats: {...storedFormats, entries: 1}}), processOf(2)]
     const later = check(new ClusterFixture(), {processes: first})
     expect([later.word, later.canReturn]).toEqual(['READY', true])
     expect(later.texts.join('\n')).toContain('the way back closes when somebody stores null')
@@ -73,6 +73,54 @@ describe('the check of an upgrade', () => {
     )
     const newer = check(new ClusterFixture(), {formats: {...storedFormats, files: 0}})
     expect(newer.word).toBe('BLOCKED')
+  })
+
+  describe('from zvec', () => {
+    const ofZvec = {...storedFormats, files: 1}
+    const mixed = [
+      processOf(1),
+      processOf(2, {formats: ofZvec}),
+      processOf(3, {formats: null}),
+      processOf(4, {formats: ofZvec}),
+    ]
+
+    it('names the servers that convert, what that takes, and that there is no way back', () => {
+      const {word, canReturn, conversions, texts} = check(new ClusterFixture(), {processes: mixed})
+      expect([word, canReturn]).toEqual(['POSSIBLE', false])
+      expect(conversions).toMatchObject([2, 3].map((node) => ({node, partitions: 2, documents: 100})))
+      expect(texts.join('\n')).toMatch(
+        /no way back(.|\n)*converts 2 replicas with 100 documents .* in about \d+ s;.* \d+ MB are free/,
+      )
+    })
+
+    it('waits longer for a server that has much to convert', () => {
+      const fixture = new ClusterFixture()
+      const infos = fixture.infos.get(2)
+      for (const [id, info] of infos ?? []) infos?.set(id, {...info, doc_num: 50_000_000})
+      const commands = check(fixture, {processes: mixed}).steps.map(({command}) => command)
+      const wait = commands[commands.indexOf('vearchctl node stop 2 --yes') + 2]
+      expect(wait).toMatch(/^vearchctl health --wait ok --timeout \d{2,}m$/)
+    })
+
+    it('is blocked by a disk that is too small', () => {
+      const fixture = new ClusterFixture()
+      const infos = fixture.infos.get(2)
+      const size = statsOf(2, 0.4).fs.free_in_bytes * 0.6
+      for (const [id, info] of infos ?? []) infos?.set(id, {...info, size})
+      const {word, findings} = check(fixture, {processes: mixed})
+      expect([word, findings[0]?.subject.name, findings[0]?.message.id]).toEqual([
+        'BLOCKED',
+        '2',
+        'upgrade.convertsNoRoom',
+      ])
+    })
+
+    it('is blocked without zvec, unless no server converts', () => {
+      const missingPackage = '@zvec/zvec@0.7.0'
+      const {word, texts} = check(new ClusterFixture(), {processes: mixed, missingPackage})
+      expect([word, texts[0]]).toEqual(['BLOCKED', expect.stringContaining(missingPackage)])
+      expect(check(new ClusterFixture(), {missingPackage}).word).toBe('READY')
+    })
   })
 
   it('tells builds of one version apart', () => {

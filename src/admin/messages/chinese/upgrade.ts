@@ -9,6 +9,11 @@ export const upgradeChinese = {
   'upgrade.newerEntries': 'raft 日志可能包含本版本不认识的条目',
   'upgrade.diskNewer': '{directory} 中的{what}：格式为 {found}，本版本最高只能读取格式 {to}',
   'upgrade.diskOlder': '{directory} 中的{what}：格式为 {found}，本版本可以读取，并会改写为格式 {to}',
+  'upgrade.converts':
+    '将把 {partitions} 个副本（共 {documents} 个文档）转换为新引擎的格式，约需 {time}；副本转换完成后即恢复服务。这需要 {needed} MB 可用磁盘空间[，当前可用 {free} MB]',
+  'upgrade.convertsNoRoom':
+    '将其最大的副本转换为新引擎的格式需要 {needed} MB 可用磁盘空间，但只有 {free} MB 可用；该副本将保持关闭',
+  'upgrade.noZvec': '此安装缺少可选软件包 {name}，没有它服务器无法转换数据；每台运行分区服务器的机器都需要它',
   'upgrade.key.monitor': '节点会打开此端口，用于监控指标和探针：{port}。正在运行的版本忽略此项',
   'upgrade.key.ui': '路由节点在 /ui 提供供运维人员使用的网页；设为 false 可关闭',
   'upgrade.key.tracer': '追踪数据会发送到 {host}。正在运行的版本忽略此配置段',
