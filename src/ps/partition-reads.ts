@@ -21,6 +21,7 @@ import type {Caller} from '../engine/read-turns.js'
 import type {SearchNotes} from '../engine/search-notes.js'
 import {SearchTotals} from '../engine/search-totals.js'
 import {hasVectorIndexOn, textFieldsOf} from '../engine/space-indexes.js'
+import type {TextStatistics} from '../engine/text/text-score.js'
 import type {StoredDocument} from '../entity/document.js'
 import {limits} from '../entity/limits.js'
 import {type Clock, nextTurn} from '../env/clock.js'
@@ -144,7 +145,8 @@ export class PartitionReads {
   }
 
   async searchText(search: TextSearch & Bounded): Promise<TextFindings> {
-    inRange('limit', search.topK, 1, hitsMax)
+    inRange('limit', search.topK, 0, hitsMax)
+    if (search.statistics !== undefined) checkStatistics(search.statistics)
     if (!textFieldsOf(this.state.space).has(search.field)) {
       throw paramError(`field:[${search.field}] has no full-text index`)
     }
@@ -374,6 +376,11 @@ function limitTooHigh(): CodedError {
   return paramError(
     `limit is out of range: a request reaches at most ${hitsMax} documents; read more with /document/scroll, or repeat a delete while its answer has "more"`,
   )
+}
+
+function checkStatistics({documents, averageLength, containing}: TextStatistics): void {
+  const isCount = (value: number) => value >= 0 && value <= Number.MAX_SAFE_INTEGER
+  if (![documents, averageLength, ...containing].every(isCount)) throw paramError('statistics are out of range')
 }
 
 function inRange(name: string, value: number, from: number, to: number): void {

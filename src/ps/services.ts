@@ -5,8 +5,10 @@
  * pool. If the caller of a write stops waiting, the write continues and keeps its place, and the caller gets a TIMEOUT
  * with outcome `unknown`.
  */
+
 import type {Config} from '../config/config.js'
 import {valuesInForce} from '../config/in-force.js'
+import type {TextSearch} from '../engine/engine.js'
 import type {Caller} from '../engine/read-turns.js'
 import type {PartitionId} from '../entity/ids.js'
 import type {Space} from '../entity/space.js'
@@ -290,16 +292,19 @@ export class Services {
         return read(request, signal, running, search, pool)
       }),
       searchText: this.#calls.record('searchText', 'read', (request, signal, running) =>
-        read(request, signal, running, (reads) =>
-          withReport(request, [request.field], reads, this.parts, async ([notes]) => {
-            const {hits, statistics} = await reads.searchText({...request, notes})
+        read(request, signal, running, (reads) => {
+          const search = async (wanted: TextSearch) => {
+            const {hits, statistics} = await reads.searchText(wanted)
             return {
               documents: hits.map(({document}) => document),
               matches: hits.map(({frequencies, length}) => ({frequencies, length})),
               statistics,
             }
-          }),
-        ),
+          }
+          // The first of a router's two calls does not count as a search.
+          if (request.onlyStatistics === true) return search({...request, topK: 0})
+          return withReport(request, [request.field], reads, this.parts, ([notes]) => search({...request, notes}))
+        }),
       ),
     }
   }

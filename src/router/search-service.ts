@@ -6,7 +6,6 @@
  * is absent if all partitions answered. If all of them failed, the search fails.
  */
 
-import {textHitsMax} from '../engine/engine.js'
 import {metricOf} from '../engine/metric.js'
 import type {PartitionId} from '../entity/ids.js'
 import {limits} from '../entity/limits.js'
@@ -18,7 +17,7 @@ import {AnswerSize, isAnswerTooLarge} from '../rpc/answer-size.js'
 import type {WireProjection, WireSearch} from '../rpc/ps-messages.js'
 import {boundedOutcomes} from './bounded-outcomes.js'
 import {type DocumentJson, DocumentView} from './document-view.js'
-import {fuseHits} from './fuse-hits.js'
+import {searchHybrid} from './hybrid-search.js'
 import {type HitList, mergeHits, windowOf} from './merge.js'
 import {allFailures, type ItemOutcome, type PartialFailure, partialAnswers} from './outcome.js'
 import {isDeep, onlyIds, PageDocuments} from './page-documents.js'
@@ -126,22 +125,28 @@ export class SearchService {
     const {request, query, texts} = search
     const window = windowOf(request.page)
     if (window.to <= window.from) return {documents: [[]]}
-    const isAlone = texts.length === 1 && query.queries === 0
-    const depth = isAlone ? window.to : fusedDepth(window.to)
     const size = candidatesSize(search)
-    const found = await Promise.all([
-      ...texts.map(async ({weight, ...text}) => {
-        const {loadBalance} = request
-        return {weight, ...(await searchTexts(this.parts.scatter, text, {...search, loadBalance}, depth, size))}
-      }),
-      ...(query.queries === 0 ? [] : [this.#nearest(search, depth, size)]).map(async (nearest) => {
-        const {merged, failure} = await nearest
-        return {weight: 1, hits: merged[0] ?? [], failure}
-      }),
-    ])
-    const hits = isAlone ? (found[0]?.hits ?? []) : fuseHits(found, window.to)
-    const failures = found.map(({failure}) => failure)
-    return answerOf(search, [hits.slice(window.from, window.to)], failures)
+    const searched = {...search, loadBalance: request.loadBalance}
+    const lists = texts.map(({weight, ...text}) => ({
+      weight,
+      find: (topK: number) => searchTexts(this.parts.scatter, text, searched, topK, size),
+    }))
+    const [first] = lists
+    if (first !== undefined && lists.length === 1 && query.queries === 0) {
+      const {hits, failure} = await first.find(window.to)
+      return answerOf(search, [hits.slice(window.from)], [failure])
+    }
+    const nearest = async (topK: number) => {
+      const {merged, failure} = await this.#nearest(search, topK, size)
+      const [hits = []] = merged
+      // Several fields find only the documents that are among the best `topK` of each.
+      return {hits, failure, isAll: hits.length < topK && query.vectors.length === 1}
+    }
+    const {hits, failures} = await searchHybrid(
+      {texts: lists, nearest: query.queries === 0 ? null : nearest},
+      window.to,
+    )
+    return answerOf(search, [hits.slice(window.from)], failures)
   }
 
   /** Returns the best hits of each query vector in all partitions, and whether the filter selects any document. */
@@ -213,15 +218,6 @@ async function answerOf(
   const view = new DocumentView(space)
   const documents = hits.map((list) => list.map(({document, score}) => view.render(document, {_score: score})))
   return {documents, ...allFailures([...failures, failure])}
-}
-
-/**
- * How many hits of each list are ranked together. It grows in steps, so that the pages of one result, which are separate
- * requests, mostly rank the same ones.
- */
-function fusedDepth(wanted: number): number {
-  const depth = 100 * 2 ** Math.max(0, Math.ceil(Math.log2(wanted / 50)))
-  return Math.max(wanted, Math.min(textHitsMax, depth))
 }
 
 /**

@@ -1,9 +1,14 @@
 /**
- * Searches texts in all partitions. Each partition returns its best documents with how they match, and the scores are
- * computed here, from the statistics of all partitions, so that they are comparable.
+ * Searches a text in all partitions, with the result of one index that has all their documents.
+ *
+ * Which documents are the best depends on how rare each word is in the whole space. So the partitions are first asked for
+ * their statistics, and then for their best documents under the sum of these; a single partition needs no first call. They
+ * return how each document matches, and the scores are computed here.
+ *
+ * A server of an earlier version answers both calls as searches by its own statistics. Its hits get comparable scores too.
  */
 import {textHitsMax} from '../engine/engine.js'
-import {textScorer} from '../engine/text/text-score.js'
+import {sumStatistics, type TextStatistics, textScorer} from '../engine/text/text-score.js'
 import type {PartitionId} from '../entity/ids.js'
 import type {RequestContext} from '../entity/request.js'
 import type {Space} from '../entity/space.js'
@@ -13,8 +18,8 @@ import type {PsResponse} from '../rpc/ps-api.js'
 import type {WireProjection, WireSearch} from '../rpc/ps-messages.js'
 import {boundedOutcomes} from './bounded-outcomes.js'
 import {type HitList, mergeHits} from './merge.js'
-import {type PartialFailure, partialAnswers} from './outcome.js'
-import type {PageDocuments} from './page-documents.js'
+import {type ItemOutcome, outcomesOf, type PartialFailure, partialAnswers} from './outcome.js'
+import {onlyIds, type PageDocuments} from './page-documents.js'
 import {readLoadBalance} from './replica-choice.js'
 import type {Scatter} from './scatter.js'
 import type {SearchExplanation} from './search-explanation.js'
@@ -31,6 +36,9 @@ export interface SearchedSpace {
   readonly page: PageDocuments | null
 }
 
+/** Servers of earlier versions refuse a `topK` of 0. */
+const statisticsCall = {onlyStatistics: true, topK: 1, filter: null, projection: onlyIds}
+
 export async function searchTexts(
   scatter: Scatter,
   {field, text}: Pick<TextQuery, 'field' | 'text'>,
@@ -40,8 +48,25 @@ export async function searchTexts(
 ): Promise<{readonly hits: HitList; readonly failure: PartialFailure}> {
   if (topK > textHitsMax) throw paramError(`a search with texts reaches ${textHitsMax} documents, offset included`)
   const loadBalance = readLoadBalance(search.loadBalance)
-  const explain = explanation === null ? {} : {explain: true}
-  const wire = {field, text, topK, filter, projection, leader: loadBalance === 'leader', ...explain}
+  const query = {field, text, leader: loadBalance === 'leader'}
+  const inHalfTime = withHalfTime(context)
+  const askStatistics = (partition: PartitionId) =>
+    scatter.read(
+      space,
+      partition,
+      'searchText',
+      (partitionId, atLeast) => ({partitionId, atLeast, ...query, ...statisticsCall}),
+      {loadBalance, context: inHalfTime},
+    )
+  const known = statisticsByPartition(partitions.length > 1 ? await outcomesOf(partitions, askStatistics) : [])
+  const wire = {
+    topK,
+    filter,
+    projection,
+    ...query,
+    ...(known.size === 0 ? {} : {statistics: sumStatistics([...known.values()])}),
+    ...(explanation === null ? {} : {explain: true}),
+  }
   const ask = (partition: PartitionId, bytesMax: number) =>
     scatter.read(
       space,
@@ -57,11 +82,34 @@ export async function searchTexts(
   const documentsOf = ({documents}: PsResponse<'searchText'>) => documents
   const outcomes = await boundedOutcomes(partitions, size, page?.noting(timed, documentsOf) ?? timed, documentsOf)
   const {answers, failure} = partialAnswers(outcomes, 'reads', context.notes)
-  const scoreOf = textScorer(answers.map(({statistics}) => statistics))
+  // The statistics that have chosen the hits count, although writes may have changed them since.
+  const scoreOf = textScorer([...new Map([...statisticsByPartition(outcomes), ...known]).values()])
   const lists = answers.map(({documents, matches, statistics: {words}}) =>
     documents
       .map((document, at) => ({document, score: scoreOf(words, matches[at] ?? {frequencies: [], length: 0})}))
       .sort((a, b) => b.score - a.score),
   )
   return {hits: mergeHits(lists, 'InnerProduct', topK), failure}
+}
+
+/** A partition that has failed is left out. It is still asked for its hits, and reported if that fails too. */
+function statisticsByPartition(
+  outcomes: readonly ItemOutcome<PsResponse<'searchText'>>[],
+): ReadonlyMap<PartitionId, TextStatistics> {
+  return new Map(outcomes.flatMap((one) => ('answer' in one ? [[one.partition, one.answer.statistics]] : [])))
+}
+
+/** A partition that never answers must leave the others the time for their second call. */
+function withHalfTime(context: RequestContext): RequestContext {
+  const reservedMs = context.remainingMs() / 2
+  return {
+    requestId: context.requestId,
+    get signal() {
+      return context.signal
+    },
+    stop: context.stop,
+    remainingMs: () => Math.max(0, context.remainingMs() - reservedMs),
+    user: context.user,
+    notes: context.notes ?? null,
+  }
 }

@@ -237,6 +237,10 @@ export interface PsApi {
       field: string
       text: string
       topK: number
+      /** Asks for no documents, whatever `topK` is. Servers of earlier versions ignore this key and the next. */
+      onlyStatistics?: boolean
+      /** Those of all partitions, by which the documents are chosen. */
+      statistics?: TextStatistics
       filter: Filter | null
       projection: WireProjection
     } & Explained &
