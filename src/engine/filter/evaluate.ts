@@ -1,19 +1,30 @@
-/** The reference implementation of filters, independent of the engine, whose results must agree with it. */
+/** The meaning of a filter, for one document. What the indexes of a segment find must agree with it. */
 import {type Condition, type Document, type FieldValue, type Filter, isGroup} from '../../entity/document.js'
 import type {FieldType} from '../../entity/field.js'
 import {assert} from '../../errors/assert.js'
 import {boundOf, isNullTest, isTerms, type RangeOperator} from './bound.js'
 
 export type FieldTypes = ReadonlyMap<string, {readonly type: FieldType}>
+export type FilterTest = (fields: Document['fields']) => boolean
 
-export function matches(filter: Filter, document: Pick<Document, 'fields'>, fields: FieldTypes): boolean {
-  const holds = (part: Condition | Filter) => {
-    if (isGroup(part)) return matches(part, document, fields)
-    const value = document.fields[part.field]
-    assert(value !== undefined, `a stored document has every field, ${part.field} too`)
-    return conditionTest(part, fields.get(part.field)?.type)(value)
+export function matches(filter: Filter, document: Pick<Document, 'fields'>, types: FieldTypes): boolean {
+  return filterTest(filter, types)(document.fields)
+}
+
+/** Prepares a filter for many documents: its lists become sets, and its bounds get the types of their fields. */
+export function filterTest({operator, conditions}: Filter, types: FieldTypes): FilterTest {
+  const tests = conditions.map((part) => (isGroup(part) ? filterTest(part, types) : fieldTest(part, types)))
+  if (operator === 'AND') return (fields) => tests.every((test) => test(fields))
+  return (fields) => tests.some((test) => test(fields))
+}
+
+function fieldTest(condition: Condition, types: FieldTypes): FilterTest {
+  const isMet = conditionTest(condition, types.get(condition.field)?.type)
+  return (fields) => {
+    const value = fields[condition.field]
+    assert(value !== undefined, 'a stored document has every field')
+    return isMet(value)
   }
-  return filter.operator === 'AND' ? filter.conditions.every(holds) : filter.conditions.some(holds)
 }
 
 /** Returns the test of whether a value of a field of this type meets the condition. */

@@ -1,0 +1,55 @@
+/** The rows of the filters that a segment has met last. A segment never changes, so no entry becomes wrong. */
+import {createHash} from 'node:crypto'
+import {type Condition, type Filter, isGroup} from '../../entity/document.js'
+import type {RowSet} from '../bitmap.js'
+
+const entriesMax = 64
+const bytesMax = 4 * 1024 * 1024
+/** A longer key is replaced by its digest. */
+const keyUnitsMax = 256
+
+/** One filter meets many segments. */
+const keys = new WeakMap<Filter, string>()
+
+export class FilterCache {
+  /** The entry that was used longest ago comes first. */
+  readonly #entries = new Map<string, RowSet>()
+
+  get(filter: Filter): RowSet | undefined {
+    const key = keyOf(filter)
+    const rows = this.#entries.get(key)
+    if (rows !== undefined && this.#entries.delete(key)) this.#entries.set(key, rows)
+    return rows
+  }
+
+  /** Returns the rows that the cache has for the filter afterwards: those of an equal filter, if that was faster. */
+  keep(filter: Filter, rows: RowSet): RowSet {
+    const known = this.get(filter)
+    if (known !== undefined) return known
+    // All bitmaps of a segment have the same size.
+    const capacity = Math.min(entriesMax, bytesMax / rows.bitmap.byteLength)
+    for (const key of this.#entries.keys()) {
+      if (this.#entries.size + 1 <= capacity) break
+      this.#entries.delete(key)
+    }
+    this.#entries.set(keyOf(filter), rows)
+    return rows
+  }
+}
+
+function keyOf(filter: Filter): string {
+  let key = keys.get(filter)
+  if (key === undefined) {
+    const text = textOf(filter)
+    key = text.length > keyUnitsMax ? createHash('sha256').update(text).digest('base64') : text
+    keys.set(filter, key)
+  }
+  return key
+}
+
+/** A number and a bigint that are printed alike may differ, so the type is part of the text. */
+function textOf(part: Filter | Condition): string {
+  if (isGroup(part)) return `${part.operator}(${part.conditions.map(textOf).join()})`
+  const {field, operator, value} = part
+  return `${JSON.stringify(field)}${operator}${typeof value === 'object' ? JSON.stringify(value) : typeof value + value}`
+}

@@ -1,0 +1,66 @@
+/** The values of a column of numbers: a typed array in the file. */
+import type {FieldValue} from '../../entity/document.js'
+import {assert} from '../../errors/assert.js'
+import type {BlockFile} from '../files/block-file.js'
+import {type NumberEncoding, sectionOfItems} from './column-format.js'
+import {loadSection, SectionReader, type ValueDecoder} from './section-reader.js'
+import type {Steps} from './steps.js'
+
+export type NumberArray = Int32Array | BigInt64Array | Float32Array | Float64Array
+
+interface Layout {
+  readonly array: {new (buffer: ArrayBuffer): NumberArray; readonly BYTES_PER_ELEMENT: number}
+  readonly decode: ValueDecoder<number | bigint>
+}
+
+const layouts: Readonly<Record<NumberEncoding, Layout>> = {
+  int32: {array: Int32Array, decode: (bytes, at) => bytes.readInt32LE(at)},
+  int64: {array: BigInt64Array, decode: (bytes, at) => bytes.readBigInt64LE(at)},
+  float32: {array: Float32Array, decode: (bytes, at) => bytes.readFloatLE(at)},
+  float64: {array: Float64Array, decode: (bytes, at) => bytes.readDoubleLE(at)},
+}
+
+const stepRows = 4096
+
+/** Asks for each value once, in ascending rows. */
+export function* collectNumbers(
+  encoding: NumberEncoding,
+  count: number,
+  valueAt: (row: number) => FieldValue,
+): Steps<NumberArray> {
+  const {array} = layouts[encoding]
+  const values = new array(new ArrayBuffer(count * array.BYTES_PER_ELEMENT))
+  for (let row = 0; row < count; row++) {
+    const value = valueAt(row)
+    assert(typeof value === 'number' || typeof value === 'bigint' || value === null, 'a column of numbers gets numbers')
+    if (value !== null) values[row] = value
+    if (row % stepRows === stepRows - 1) yield
+  }
+  return values
+}
+
+export class NumberValues {
+  readonly #layout: Layout
+  readonly #width: number
+  readonly #reader: SectionReader
+
+  /** Errors: DATA_CORRUPT. */
+  constructor(
+    private readonly file: BlockFile,
+    private readonly prefix: string,
+    count: number,
+    encoding: NumberEncoding,
+  ) {
+    this.#layout = layouts[encoding]
+    this.#width = this.#layout.array.BYTES_PER_ELEMENT
+    this.#reader = new SectionReader(file.disk, sectionOfItems(file, `${prefix}.values`, count, this.#width))
+  }
+
+  at(row: number): number | bigint {
+    return this.#reader.read(row * this.#width, (row + 1) * this.#width, this.#layout.decode)
+  }
+
+  *all(): Steps<NumberArray> {
+    return new this.#layout.array(yield* loadSection(this.file, `${this.prefix}.values`))
+  }
+}

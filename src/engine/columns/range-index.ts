@@ -1,0 +1,85 @@
+/**
+ * Finds the rows whose number is in a range, without looking at each of them.
+ *
+ * The section `order` lists the rows that are not null by their values, so a range of values is a range of positions in
+ * it, which two binary searches find. In memory the list is cut into bins, and for each border a bitmap has all rows
+ * before it. The whole bins of a range are the difference of two bitmaps; only the rows at its edges are added one by one.
+ *
+ *     order    │ bin 0 │ bin 1 │ bin 2 │ bin 3 │ bin 4 │
+ *     range         ├──┼───────────────────────┼───┤
+ *                  edge   before[4] − before[1]  edge
+ */
+import {type Bitmap, emptyBitmap} from '../bitmap.js'
+import type {Bound} from '../filter/bound.js'
+import type {NumberArray} from './number-values.js'
+import {addListedRows, addRowsExcept} from './row-lists.js'
+import {itemsPerStep, type Steps} from './steps.js'
+
+/** With this many bins, the bitmaps take as much memory as the list. */
+const binsMax = 32
+const binRowsMin = 64
+
+export class RangeIndex {
+  private constructor(
+    readonly values: NumberArray,
+    private readonly order: Uint32Array,
+    private readonly binRows: number,
+    private readonly before: readonly Bitmap[],
+  ) {}
+
+  static *of(values: NumberArray, order: Uint32Array): Steps<RangeIndex> {
+    const binRows = Math.max(binRowsMin, Math.ceil(order.length / binsMax))
+    let rows = emptyBitmap(values.length)
+    const before = [rows]
+    for (let from = 0; from < order.length; from += binRows) {
+      rows = rows.slice()
+      addListedRows(rows, order, from, Math.min(order.length, from + binRows))
+      before.push(rows)
+      if (order.length > itemsPerStep) yield
+    }
+    return new RangeIndex(values, order, binRows, before)
+  }
+
+  /** Adds the rows whose value meets the bound or, if `isMet` is false, fails it. Null does neither. */
+  addRows(target: Bitmap, bound: Bound, isMet: boolean): void {
+    const end = this.order.length
+    if (typeof bound === 'boolean') {
+      if (bound === isMet) this.#addPositions(target, 0, end)
+      return
+    }
+    const {operator, value} = bound
+    const firstEqual = this.#firstPosition((other) => other >= value)
+    const firstAbove = this.#firstPosition((other) => other > value)
+    const from = operator === '<' || operator === '<=' ? 0 : operator === '>' ? firstAbove : firstEqual
+    const to = operator === '>' || operator === '>=' ? end : operator === '<' ? firstEqual : firstAbove
+    if (isMet === (operator !== '!=')) this.#addPositions(target, from, to)
+    else {
+      this.#addPositions(target, 0, from)
+      this.#addPositions(target, to, end)
+    }
+  }
+
+  #firstPosition(isReached: (value: number | bigint) => boolean): number {
+    let low = 0
+    for (let high = this.order.length; low < high; ) {
+      const middle = (low + high) >>> 1
+      if (isReached(this.values[this.order[middle] ?? 0] ?? 0)) high = middle
+      else low = middle + 1
+    }
+    return low
+  }
+
+  #addPositions(target: Bitmap, from: number, to: number): void {
+    const {order, binRows, before} = this
+    const first = Math.ceil(from / binRows)
+    // The last bin may be shorter than the others.
+    const last = to === order.length ? before.length - 1 : Math.floor(to / binRows)
+    const [excluded, included] = [before[first], before[last]]
+    if (first >= last || excluded === undefined || included === undefined) addListedRows(target, order, from, to)
+    else {
+      addListedRows(target, order, from, first * binRows)
+      addRowsExcept(target, included, excluded)
+      addListedRows(target, order, last * binRows, to)
+    }
+  }
+}
