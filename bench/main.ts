@@ -1,6 +1,6 @@
 /**
- * `npm run bench` measures what the project promises about speed. `npm run bench -- search upsert` runs only the named
- * benchmarks.
+ * `npm run bench` measures what the project promises about speed. `npm run bench -- engine upsert` runs only the named
+ * benchmarks, and `npm run bench -- engine:search` one section.
  *
  * Where two things can be compared, the figures are ratios within one run, because machines differ and may have other
  * load.
@@ -10,29 +10,28 @@ import {atRest} from './at-rest.js'
 import {cliBench} from './cli.js'
 import {coldStart} from './cold-start.js'
 import {dimensionsBench} from './dimensions.js'
+import {engineSections} from './engine/engine-sections.js'
+import {engineFlags} from './engine/settings.js'
 import {groupCommit} from './group-commit.js'
-import {indexTypesBench} from './index-types.js'
 import {metadataBench} from './metadata.js'
-import {peerNames, peersBench} from './peers.js'
+import {peerFlags, peersBench} from './peers.js'
 import {processesBench} from './processes.js'
 import {replicationBench} from './replication.js'
-import {searchBench} from './search.js'
 import {searchCostBench} from './search-cost.js'
 import {startBench} from './start.js'
 import {print, type Row} from './table.js'
 import {tracingBench} from './tracing.js'
 import {upsertBench} from './upsert.js'
 
-const {values: addresses, positionals: chosen} = parseArgs({
+const {values: flags, positionals: chosen} = parseArgs({
   allowPositionals: true,
-  options: Object.fromEntries(peerNames.map((name) => [name, {type: 'string' as const}])),
+  options: {...engineFlags, ...peerFlags},
 })
 const benches: Readonly<Record<string, () => Promise<Row[]>>> = {
+  ...engineSections(flags),
   upsert: upsertBench,
-  search: searchBench,
   'search-cost': searchCostBench,
   dimensions: dimensionsBench,
-  'index-types': indexTypesBench,
   metadata: metadataBench,
   start: startBench,
   replication: replicationBench,
@@ -45,15 +44,16 @@ const parts: typeof benches = {
   'cold-start': coldStart,
   tracing: tracingBench,
   processes: processesBench,
-  peers: () => peersBench(addresses),
+  peers: () => peersBench(flags),
 }
 
 const named = {...benches, ...parts}
-const unknown = chosen.filter((name) => !(name in named))
+const isCalled = (name: string, word: string) => name === word || name.startsWith(`${word}:`)
+const unknown = chosen.filter((word) => !Object.keys(named).some((name) => isCalled(name, word)))
 if (unknown.length > 0) {
   process.stderr.write(`no benchmark called ${unknown.join(', ')}; there are ${Object.keys(named).join(', ')}\n`)
   process.exit(2)
 }
 for (const [name, run] of Object.entries(chosen.length === 0 ? benches : named)) {
-  if (chosen.length === 0 || chosen.includes(name)) print(name, await run())
+  if (chosen.length === 0 || chosen.some((word) => isCalled(name, word))) print(name, await run())
 }

@@ -20,7 +20,8 @@ import {weaviate} from './peers/weaviate.js'
 import {atLeast, type Row} from './table.js'
 
 const kinds = {pgvector, chroma, weaviate}
-export const peerNames = Object.keys(kinds) as readonly (keyof typeof kinds)[]
+export const peerFlags = {pgvector: {type: 'string'}, chroma: {type: 'string'}, weaviate: {type: 'string'}} as const
+const peerNames = Object.keys(kinds) as readonly (keyof typeof kinds)[]
 export type PeerAddresses = Readonly<Partial<Record<keyof typeof kinds, string>>>
 
 const fasterWanted = 2

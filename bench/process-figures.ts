@@ -2,7 +2,7 @@
  * What the kernel reports about a process and its children: their share of a core, the bytes that they have written, and the most memory that
  * each has used.
  */
-import {readFile} from 'node:fs/promises'
+import {readdir, readFile} from 'node:fs/promises'
 import {childrenOf} from '../test/harness/process-tree.js'
 
 /** The unit of the processor times in /proc. */
@@ -12,13 +12,16 @@ export interface ProcessFigures {
   readonly cpuSeconds: number
   /** To disk and network together. */
   readonly bytesWritten: number
+  /** To disk alone, in whole pages, also through mapped files. A tmpfs does not count. */
+  readonly bytesStored: number
+  readonly residentBytes: number
   readonly residentBytesMost: number
 }
 
 export async function processFigures(pid: number | undefined): Promise<ProcessFigures> {
   const all = await Promise.all([pid, ...childrenOf(pid)].map(ownFigures))
   const sum = (figure: keyof ProcessFigures) => all.reduce((total, one) => total + one[figure], 0)
-  return {cpuSeconds: sum('cpuSeconds'), bytesWritten: sum('bytesWritten'), residentBytesMost: sum('residentBytesMost')}
+  return {cpuSeconds: sum('cpuSeconds'), bytesWritten: sum('bytesWritten'), bytesStored: sum('bytesStored'), residentBytes: sum('residentBytes'), residentBytesMost: sum('residentBytesMost')}
 }
 
 async function ownFigures(pid: number | undefined): Promise<ProcessFigures> {
@@ -28,8 +31,26 @@ async function ownFigures(pid: number | undefined): Promise<ProcessFigures> {
   return {
     cpuSeconds: processIn(stat ?? '').ticks / ticksPerSecond,
     bytesWritten: Number(/wchar: (\d+)/.exec(io ?? '')?.[1]),
+    bytesStored: Number(/^write_bytes: (\d+)/m.exec(io ?? '')?.[1]),
+    residentBytes: Number(/VmRSS:\s+(\d+) kB/.exec(status ?? '')?.[1]) * 1024,
     residentBytesMost: Number(/VmHWM:\s+(\d+) kB/.exec(status ?? '')?.[1]) * 1024,
   }
+}
+
+/** Microseconds since the start of a process. Unlike `cpuSeconds`, it is exact, but lacks threads that have ended. */
+export interface ProcessorTime {
+  /** Of its main thread. */
+  readonly thread: number
+  /** Of all threads, with those of its children. */
+  readonly all: number
+}
+
+export async function processorTime(pid: number | undefined): Promise<ProcessorTime> {
+  const micros = async (thread: string) =>
+    Number((await readFile(`/proc/${pid}/task/${thread}/schedstat`, 'utf8')).split(' ')[0]) / 1_000
+  const times = await Promise.all((await readdir(`/proc/${pid}/task`)).map((thread) => micros(thread).catch(() => 0)))
+  const ofChildren = await Promise.all(childrenOf(pid).map(async (child) => (await processorTime(child)).all))
+  return {thread: await micros(String(pid)), all: [...times, ...ofChildren].reduce((sum, time) => sum + time, 0)}
 }
 
 export interface Process {

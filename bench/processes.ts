@@ -1,5 +1,5 @@
 /**
- * Searches per second of a node with one process, and with two, each on a core of its own with its engine process. There are two spaces, one on
+ * Searches per second of a node with one process, and with two, each on a core of its own. There are two spaces, one on
  * each partition server, and each process serves half of the connections, whatever space they ask for.
  */
 import {execFile} from 'node:child_process'
@@ -9,10 +9,9 @@ import {join} from 'node:path'
 import {promisify} from 'node:util'
 import {holderOf} from '../src/env/directory-lock.js'
 import {basic} from '../test/harness/cluster.js'
-import {childrenOf} from '../test/harness/process-tree.js'
 import {WholeCluster} from '../test/harness/whole-cluster.js'
 import {Client, throughput} from './http.js'
-import {processorTime} from './search-cost.js'
+import {processorTime} from './process-figures.js'
 import {indexAll} from './space.js'
 import {atLeast, median, type Row} from './table.js'
 import {decimals, dimension, Points} from './vectors.js'
@@ -87,10 +86,7 @@ async function start(count: number): Promise<Running> {
   const data = join(directory, 'data')
   const holders = [await holderOf(data), ...(count > 1 ? [await holderOf(join(data, 'ps2'))] : [])]
   const pids = holders.map((pid) => pid ?? 0)
-  for (const [core, pid] of pids.entries()) {
-    const engines = childrenOf(pid).filter((child) => !pids.includes(child))
-    for (const each of [pid, ...engines]) await promisify(execFile)('taskset', ['-acp', String(core), String(each)])
-  }
+  for (const [core, pid] of pids.entries()) await promisify(execFile)('taskset', ['-acp', String(core), String(pid)])
   return {
     ...{client, pids, rates: [], threads: []},
     stop: async () => {

@@ -6,12 +6,25 @@ export interface Row {
   readonly figure: string
   readonly wanted?: string
   readonly reached?: boolean
+  /** A further goal, which need not be reached. */
+  readonly aim?: string
+}
+
+/** Upper bounds of a figure. */
+export interface Goal {
+  readonly must?: number
+  readonly aim?: number
 }
 
 export function print(title: string, rows: readonly Row[]): void {
-  const table = new Table({head: [title, 'measured', 'wanted', ''], style: {head: [], border: []}})
-  for (const {what, figure, wanted = '', reached} of rows) {
-    table.push([what, figure, wanted, reached === undefined ? '' : reached ? 'reached' : 'NOT REACHED'])
+  const columns = rows.some(({aim}) => aim !== undefined) ? 5 : 4
+  const table = new Table({
+    head: [title, 'measured', 'wanted', '', 'aim'].slice(0, columns),
+    style: {head: [], border: [], compact: true},
+  })
+  for (const {what, figure, wanted = '', reached, aim = ''} of rows) {
+    const verdict = reached === undefined ? '' : reached ? 'reached' : 'NOT REACHED'
+    table.push([what, figure, wanted, verdict, aim].slice(0, columns))
   }
   process.stdout.write(`${table}\n`)
 }
@@ -26,6 +39,17 @@ export function atMost(what: string, milliseconds: number, wantedMs: number): Ro
     figure: `${Math.round(milliseconds)} ms`,
     wanted: `under ${wantedMs} ms`,
     reached: milliseconds < wantedMs,
+  }
+}
+
+/** A row whose `figure` is the text for `value`, in the unit of the goal. */
+export function goalRow(what: string, figure: string, value: number, {must, aim}: Goal): Row {
+  const short = (bound: number) => Number(bound.toFixed(2))
+  return {
+    what,
+    figure,
+    ...(must === undefined ? {} : {wanted: `at most ${short(must)}`, reached: value <= must}),
+    ...(aim === undefined ? {} : {aim: `${short(aim)}: ${value <= aim ? 'reached' : 'not yet'}`}),
   }
 }
 

@@ -1,7 +1,7 @@
 /**
- * Upserts in batches of 100 through router, partition server and log, in comparison with the engine alone.
+ * Upserts in batches of 100 through router, partition server and log.
  *
- * First neither side builds an index. Then the space has its default settings, and indexes new documents in the
+ * First the space builds no index. Then it has its default settings, and indexes new documents in the
  * background on the same two cores. `documents import` writes as many documents from a file, with the time that the command
  * needs to start.
  */
@@ -10,7 +10,6 @@ import {once} from 'node:events'
 import {mkdtemp, rm, writeFile} from 'node:fs/promises'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
-import {openZvecEngine} from '../src/engine/zvec-engine.js'
 import {binary, TestCluster} from '../test/harness/cluster.js'
 import {Client, throughput} from './http.js'
 import {at, createSpace, upsertBodies} from './space.js'
@@ -27,55 +26,33 @@ const indexAsUsual = {refresh_interval: 1_000}
 
 export async function upsertBench(): Promise<Row[]> {
   const cluster = await TestCluster.start({})
-  const directory = await mkdtemp(join(tmpdir(), 'bench-engine-'))
+  const directory = await mkdtemp(join(tmpdir(), 'bench-upsert-'))
   const client = new Client(cluster.routers[0]?.url ?? '', clients)
   try {
-    const space = await createSpace(cluster, 'HNSW', {nlinks: 32, efConstruction: 200})
+    await createSpace(cluster, 'HNSW', {nlinks: 32, efConstruction: 200})
     await cluster.ask('POST', '/config/bench/points', neverIndex)
-    const engine = await openZvecEngine(join(directory, 'engine'), space)
     const points = new Points(2)
     const viaRouter = (round: string) => {
       const bodies = upsertBodies(batchesPerRound, () => points.next(), batchDocuments, `${round}-`)
       return throughput(clients, bodies, (body) => client.post('/document/upsert?timeout=60000', body))
     }
-    const engineAlone = (round: number) => {
-      const first = round * batchesPerRound * batchDocuments
-      const batches = Array.from({length: batchesPerRound}, (_, batch) =>
-        Array.from({length: batchDocuments}, (_, index) => {
-          const n = first + batch * batchDocuments + index
-          return {id: `p${n}`, docid: n, fields: {n}, vectors: {v: points.next()}}
-        }),
-      )
-      return throughput(1, batches, async (batch) => engine.upsert(batch))
+    const medianRate = async (name: string) => {
+      const rates: number[] = []
+      for (let round = 1; round <= rounds; round++) rates.push(await viaRouter(`${name}${round}`))
+      return median(rates)
     }
 
-    // The first round only warms up the compiler, on both sides.
-    await engineAlone(0)
+    // The first round only warms up the compiler.
     await viaRouter('warm')
-    const pairs: {engine: number; router: number}[] = []
-    for (let round = 1; round <= rounds; round++) {
-      pairs.push({engine: await engineAlone(round), router: await viaRouter(`r${round}`)})
-    }
-    await engine.close()
+    const routerRate = await medianRate('r')
     const imported = await importRate(cluster.routers[0]?.url ?? '', directory, points)
-    const routerRate = median(pairs.map(({router}) => router))
     await cluster.ask('POST', '/config/bench/points', indexAsUsual)
-    const indexing: number[] = []
-    for (let round = 1; round <= rounds; round++) indexing.push(await viaRouter(`i${round}`))
-    const engineRate = median(pairs.map(({engine}) => engine))
+    const indexing = await medianRate('i')
     return [
-      {what: 'upserts, engine alone, documents/s', figure: documentsPerSecond(engineRate)},
-      {
-        what: `upserts through the router, ${clients} clients, documents/s`,
-        figure: documentsPerSecond(routerRate),
-      },
-      atLeast('router / engine', median(pairs.map(({engine, router}) => router / engine)), 0.7),
+      {what: `upserts through the router, ${clients} clients, documents/s`, figure: documentsPerSecond(routerRate)},
+      {what: 'the same while the space indexes itself', figure: documentsPerSecond(indexing)},
       {what: 'documents import from JSON Lines, documents/s', figure: documentsPerSecond(imported)},
       atLeast('documents import / upserts through the router', imported / routerRate, 0.8),
-      {
-        what: 'the same while the space indexes itself',
-        figure: `${documentsPerSecond(median(indexing))}, ${(median(indexing) / engineRate).toFixed(2)} of the engine`,
-      },
     ]
   } finally {
     await client.close()

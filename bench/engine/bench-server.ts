@@ -1,0 +1,211 @@
+/** A node with all roles, whose one space of one partition takes the vectors of a data set. Its settings are the defaults. */
+import {mkdtemp, rm} from 'node:fs/promises'
+import {tmpdir} from 'node:os'
+import {join} from 'node:path'
+import {basic, binary} from '../../test/harness/cluster.js'
+import {until} from '../../test/harness/until.js'
+import {WholeCluster} from '../../test/harness/whole-cluster.js'
+import {Client, throughput} from '../http.js'
+import {type ProcessFigures, processFigures, processorTime} from '../process-figures.js'
+import {at} from '../space.js'
+import {bytesBelow} from './bytes-below.js'
+import type {DataSet} from './data-set.js'
+import {topK} from './recall.js'
+
+export interface ServerOptions {
+  readonly program?: string
+  readonly type?: string
+  readonly params?: object
+}
+
+interface PartitionState {
+  readonly doc_num: number
+  readonly index_num?: number
+  readonly index_status?: number
+}
+
+const batchDocuments = 100
+const writers = 4
+/** Longer than any load, build or backup should take. */
+const patienceMs = 4 * 3_600_000
+const pollMs = 200
+const spacePath = `/dbs/${at.db_name}/spaces/${at.space_name}`
+const headers = {authorization: basic('root', 'secret')}
+
+/** Runs `task` with a function that starts servers, and ends them all afterwards. */
+export async function withServers<Result>(
+  task: (start: (set: DataSet, options?: ServerOptions) => Promise<BenchServer>) => Promise<Result>,
+): Promise<Result> {
+  const servers: BenchServer[] = []
+  try {
+    return await task(async (set, {program = binary, type = 'HNSW', params = {}} = {}) => {
+      const directory = await mkdtemp(join(tmpdir(), 'bench-engine-'))
+      const server = new BenchServer(set, directory, program, await WholeCluster.start({directory, program}))
+      servers.push(server)
+      await server.createSpace(type, params)
+      return server
+    })
+  } finally {
+    for (const server of servers) await server.remove()
+  }
+}
+
+export class BenchServer {
+  #cluster: WholeCluster
+  #client: Client
+
+  constructor(
+    readonly set: DataSet,
+    private readonly directory: string,
+    private readonly program: string,
+    cluster: WholeCluster,
+  ) {
+    this.#cluster = cluster
+    this.#client = clientOf(cluster)
+  }
+
+  /** The field `n` is the number of the row, so it grows as a time would. */
+  async createSpace(type: string, params: object): Promise<void> {
+    const metric_type = this.set.isEmbedding ? 'InnerProduct' : 'L2'
+    const index = {name: 'v', type, params: {metric_type, ...params}}
+    await this.#cluster.ask('POST', `/dbs/${at.db_name}`)
+    await this.#cluster.ask('POST', `/dbs/${at.db_name}/spaces?timeout=60000`, {
+      name: at.space_name,
+      partition_num: 1,
+      replica_num: 1,
+      fields: [
+        {name: 'n', type: 'integer', index: {name: 'n', type: 'INVERTED'}},
+        {name: 'v', type: 'vector', dimension: this.set.dimension, index},
+      ],
+    })
+  }
+
+  /** The bytes of the documents in these rows: id, integer and vector. */
+  rawBytes(rows = this.set.documents): number {
+    return rows * (String(rows).length + 4 + 4 * this.set.dimension)
+  }
+
+  /** Functions that make the bodies of the upserts of these rows. */
+  batches(from: number, to: number): (() => string)[] {
+    return Array.from({length: Math.ceil((to - from) / batchDocuments)}, (_, batch) => () => {
+      const first = from + batch * batchDocuments
+      const rows = Array.from({length: Math.min(batchDocuments, to - first)}, (_, at) => first + at)
+      return JSON.stringify({...at, documents: rows.map((n) => ({_id: String(n), n, v: base64(this.set.vector(n))}))})
+    })
+  }
+
+  async write(batches: readonly (() => string | Buffer)[]): Promise<void> {
+    await throughput(writers, batches, (body) => this.#client.post('/document/upsert?timeout=600000', body()))
+  }
+
+  /** Writes the rows, and waits until they are indexed. */
+  async load(from = 0, to = this.set.documents): Promise<void> {
+    await this.write(this.batches(from, to))
+    // The baseline pauses for up to a minute between builds, which is not held against it.
+    if (this.program !== binary) await this.merge()
+    await this.untilIndexed()
+  }
+
+  async merge(): Promise<void> {
+    await this.#cluster.ask('POST', '/index/forcemerge', at)
+  }
+
+  async checkpoint(): Promise<void> {
+    await this.#cluster.ask('POST', '/index/flush?timeout=600000', at)
+  }
+
+  /** Waits until all documents are indexed, and no build has run for two looks. */
+  async untilIndexed(): Promise<void> {
+    let looks = 0
+    const isIndexed = async () => {
+      const [partition] = (await this.#cluster.ask<{partitions: PartitionState[]}>('GET', spacePath)).partitions
+      looks = partition?.index_num === partition?.doc_num && partition?.index_status !== 1 ? looks + 1 : 0
+      return looks >= 2
+    }
+    await until('everything is indexed', isIndexed, patienceMs, pollMs)
+  }
+
+  /** Makes an incremental backup, and returns the bytes that all backups take. */
+  async backUp(): Promise<number> {
+    const directory = join(this.directory, 'backups')
+    const begun = await this.#cluster.ask<{version_id: string}>('POST', `/backup${spacePath}`, {
+      command: 'backup',
+      directory,
+    })
+    const isDone = async () => {
+      const path = `/backup${spacePath}/versions/${begun.version_id}/progress`
+      const {status, error} = await this.#cluster.ask<{status: string; error?: string}>('GET', path)
+      if (status === 'failed') throw new Error(`the backup failed: ${error}`)
+      return status === 'completed'
+    }
+    await until('the backup is complete', isDone, patienceMs, pollMs)
+    return bytesBelow(directory)
+  }
+
+  /** Returns the rows of the nearest documents. Without an effort, the index has its default. */
+  async search(query: Float32Array, efSearch?: number): Promise<number[]> {
+    const vectors = [{field: 'v', feature: base64(query)}]
+    const body = {...at, limit: topK, fields: ['_id'], vectors, index_params: efSearch && {efSearch}}
+    const {documents} = await this.#client.post<{documents: {_id: string}[][]}>('/document/search', JSON.stringify(body))
+    return (documents[0] ?? []).map(({_id}) => Number(_id))
+  }
+
+  /** Searches one query after the other. */
+  async searchAll(queries: readonly Float32Array[], efSearch?: number): Promise<number[][]> {
+    const found: number[][] = []
+    for (const query of queries) found.push(await this.search(query, efSearch))
+    return found
+  }
+
+  async query(selection: object): Promise<void> {
+    const body = JSON.stringify({...at, fields: ['n'], ...selection})
+    const {documents} = await this.#client.post<{documents: unknown[]}>('/document/query', body)
+    if (documents.length === 0) throw new Error(`no document for ${body}`)
+  }
+
+  /** The server's processor time during `task`, in microseconds. */
+  async microsOf(task: () => Promise<unknown>): Promise<number> {
+    const before = await processorTime(this.#cluster.process.pid)
+    await task()
+    return (await processorTime(this.#cluster.process.pid)).all - before.all
+  }
+
+  figures(): Promise<ProcessFigures> {
+    return processFigures(this.#cluster.process.pid)
+  }
+
+  /** The engine with its checkpoints, without the log. */
+  bytesOnDisk(): Promise<number> {
+    return bytesBelow(join(this.directory, 'data', 'data'))
+  }
+
+  /** Ends the server by kill -9 and starts it. Returns the seconds from the start to the first answer to a search. */
+  async restart(): Promise<number> {
+    await this.#kill()
+    const startedAt = performance.now()
+    this.#cluster = await WholeCluster.start({directory: this.directory, program: this.program})
+    this.#client = clientOf(this.#cluster)
+    const answers = () => this.search(this.set.vector(0)).then(Boolean, () => false)
+    await until('a search is answered', answers, patienceMs)
+    return (performance.now() - startedAt) / 1_000
+  }
+
+  async remove(): Promise<void> {
+    await this.#kill()
+    await rm(this.directory, {recursive: true, force: true, maxRetries: 5})
+  }
+
+  async #kill(): Promise<void> {
+    await this.#client.close()
+    await this.#cluster.process.end('SIGKILL')
+  }
+}
+
+/** With a connection for a reader beside those of the writers. */
+function clientOf(cluster: WholeCluster): Client {
+  return new Client(cluster.url, writers + 1, headers)
+}
+
+function base64(vector: Float32Array): string {
+  return Buffer.from(vector.buffer, vector.byteOffset, vector.byteLength).toString('base64')
+}

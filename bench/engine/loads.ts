@@ -1,0 +1,112 @@
+/** What a load costs a server in time, bytes written and disk, and what 1 % more documents cost after it. */
+import {comparedBuilds} from '../builds.js'
+import {type Goal, goalRow, type Row} from '../table.js'
+import {type BenchServer, withServers} from './bench-server.js'
+import {megabytes} from './bytes-below.js'
+import {type DataSet, dataSets, sumsOf} from './data-set.js'
+import {progress, type Settings} from './settings.js'
+
+export interface Cost {
+  readonly seconds: number
+  readonly cpuSeconds: number
+  readonly bytesStored: number
+}
+
+const goals = {
+  loadTime: {must: 0.4, aim: 0.2},
+  bytesWritten: {must: 8, aim: 5},
+  disk: {must: 1.6, aim: 1.3},
+  stepPercent: {must: 5, aim: 2},
+} satisfies Record<string, Goal>
+
+export async function loadSection(settings: Settings): Promise<Row[]> {
+  const set = await setOfSize(settings)
+  const rows: Row[] = []
+  const costs: Cost[] = []
+  for (const [name, program] of comparedBuilds()) {
+    progress(`${set.name}: loading ${name}`)
+    await withServers(async (start) => {
+      const server = await start(set, {program})
+      const cost = await loadCost(server)
+      const own = await loadRows(`${set.name}, ${name}`, server, cost)
+      rows.push(...(costs.length === 0 ? own : own.map(({what, figure}) => ({what, figure}))))
+      costs.push(cost)
+    })
+  }
+  const [own, baseline] = costs
+  if (own === undefined || baseline === undefined) return rows
+  const ratioRow = (what: string, ratio: number) => goalRow(what, ratio.toFixed(2), ratio, goals.loadTime)
+  return [
+    ...rows,
+    ratioRow('this build / baseline: time until indexed', own.seconds / baseline.seconds),
+    ratioRow('this build / baseline: processor time', own.cpuSeconds / baseline.cpuSeconds),
+  ]
+}
+
+/** Loads the rows, and ends with a checkpoint, so that no work is left for later. */
+export async function loadCost(server: BenchServer, from?: number, to?: number): Promise<Cost> {
+  const [before, startedAt] = [await server.figures(), performance.now()]
+  await server.load(from, to)
+  const seconds = (performance.now() - startedAt) / 1_000
+  await server.checkpoint()
+  const after = await server.figures()
+  return {seconds, cpuSeconds: after.cpuSeconds - before.cpuSeconds, bytesStored: after.bytesStored - before.bytesStored}
+}
+
+export async function loadRows(title: string, server: BenchServer, cost: Cost): Promise<Row[]> {
+  const timesRaw = (what: string, bytes: number, goal: Goal) => {
+    const times = bytes / server.rawBytes()
+    return goalRow(`${title}: ${what}`, `${megabytes(bytes)}: ${times.toFixed(2)} times the data`, times, goal)
+  }
+  return [
+    {
+      what: `${title}: load until indexed`,
+      figure: `${cost.seconds.toFixed(1)} s; ${cost.cpuSeconds.toFixed(1)} s of processor`,
+    },
+    timesRaw('written, with the log', cost.bytesStored, goals.bytesWritten),
+    timesRaw('on disk, without the log', await server.bytesOnDisk(), goals.disk),
+  ]
+}
+
+/** Each step is indexed, checkpointed and backed up. The whole is the load before the steps, and its backup. */
+export async function stepSection(settings: Settings): Promise<Row[]> {
+  const whole = await setOfSize(settings)
+  // The rows of the steps must be in the set too.
+  const stepRows = Math.floor(whole.documents / (100 + settings.steps))
+  const set = {...whole, documents: 100 * stepRows}
+  const rows: Row[] = []
+  for (const [name, program] of comparedBuilds()) {
+    progress(`${set.name}: steps of ${name}`)
+    const goal = rows.length === 0 ? goals.stepPercent : {}
+    await withServers(async (start) => {
+      const server = await start(set, {program})
+      const load = await loadCost(server)
+      const firstBackup = await server.backUp()
+      const sums = {cpuSeconds: 0, bytesStored: 0, backups: 0}
+      for (let step = 0; step < settings.steps; step++) {
+        const from = set.documents + step * stepRows
+        const {cpuSeconds, bytesStored} = await loadCost(server, from, from + stepRows)
+        sums.cpuSeconds += cpuSeconds
+        sums.bytesStored += bytesStored
+        sums.backups = (await server.backUp()) - firstBackup
+      }
+      const shareRow = (what: string, sum: number, ofWhole: number, text: (value: number) => string) => {
+        const percent = (100 * sum) / settings.steps / ofWhole
+        const figure = `${text(sum / settings.steps)} of ${text(ofWhole)}: ${percent.toFixed(1)} %`
+        return goalRow(`${name}, ${stepRows} documents beside ${set.documents}: ${what}`, figure, percent, goal)
+      }
+      rows.push(
+        shareRow('processor', sums.cpuSeconds, load.cpuSeconds, (seconds) => `${seconds.toFixed(2)} s`),
+        shareRow('written', sums.bytesStored, load.bytesStored, megabytes),
+        shareRow('backup', sums.backups, firstBackup, megabytes),
+      )
+    })
+  }
+  return rows
+}
+
+/** The first data set, or sums of its vectors if it has fewer than the settings ask for. */
+export async function setOfSize(settings: Settings, documents = settings.documents): Promise<DataSet> {
+  const [set] = await dataSets({...settings, documents})
+  return documents === null || documents === set.documents ? set : sumsOf(set, documents)
+}

@@ -1,0 +1,79 @@
+/**
+ * How long small reads take while four clients load as fast as they can, and the server merges and checkpoints. One
+ * client asks every few milliseconds, in turns for a document by its id and for the ten nearest. The same beside requests
+ * as large as the limits allow is measured by `npm run soak -- test/soak/greedy.soak.ts`.
+ */
+import {setTimeout as delay} from 'node:timers/promises'
+import {comparedBuilds} from '../builds.js'
+import {goalRow, type Row} from '../table.js'
+import {type BenchServer, withServers} from './bench-server.js'
+import {setOfSize} from './loads.js'
+import {progress, type Settings} from './settings.js'
+
+const goal = {must: 3, aim: 2}
+const pauseMs = 2
+/** The number of checkpoints during the load. */
+const checkpoints = 5
+const reads = {
+  'a document by its id': (server: BenchServer, turn: number) => server.query({document_ids: [String(turn % 100)]}),
+  'a search': (server: BenchServer, turn: number) => server.search(server.set.vector(turn % server.set.documents)),
+}
+
+export async function waitingSection(settings: Settings): Promise<Row[]> {
+  const set = await setOfSize(settings)
+  const half = Math.floor(set.documents / 2)
+  const rows: Row[] = []
+  for (const [name, program] of comparedBuilds()) {
+    progress(`${set.name}: reads beside a load of ${name}`)
+    const judged = rows.length === 0 ? goal : {}
+    await withServers(async (start) => {
+      const server = await start(set, {program})
+      await server.load(0, half)
+      // The bodies are made in advance, because the reader shares this thread.
+      const bodies = server.batches(half, set.documents).map((make) => Buffer.from(make()))
+      // The first reads only warm up the compiler.
+      await timesOf(server, (turn) => turn < settings.queries)
+      const atRest = await timesOf(server, (turn) => turn < settings.queries)
+      let isBusy = true
+      const work = loadAndMerge(server, bodies).finally(() => {
+        isBusy = false
+      })
+      const [busy] = await Promise.all([timesOf(server, () => isBusy), work])
+      for (const [at, read] of Object.keys(reads).entries()) {
+        const [before, during] = [p99(atRest[at]), p99(busy[at])]
+        const longest = `the longest of ${busy[at]?.length}: ${busy[at]?.at(-1)?.toFixed(0)} ms`
+        const figure = `${before.toFixed(1)} ms, ${during.toFixed(1)} ms: ${(during / before).toFixed(1)} times; ${longest}`
+        rows.push(goalRow(`${name}, ${read}: p99 at rest, during a load`, figure, during / before, judged))
+      }
+    })
+  }
+  return rows
+}
+
+async function loadAndMerge(server: BenchServer, bodies: readonly Buffer[]): Promise<void> {
+  const batches = bodies.map((body) => () => body)
+  const part = Math.ceil(batches.length / checkpoints)
+  for (let first = 0; first < batches.length; first += part) {
+    await Promise.all([server.write(batches.slice(first, first + part)), server.checkpoint()])
+  }
+  await server.merge()
+  await server.untilIndexed()
+}
+
+/** The milliseconds that each kind of read took, in ascending order. */
+async function timesOf(server: BenchServer, goesOn: (turn: number) => boolean): Promise<number[][]> {
+  const kinds = Object.values(reads).map((read) => ({read, times: [] as number[]}))
+  for (let turn = 0; goesOn(turn); turn++) {
+    for (const {read, times} of kinds) {
+      const startedAt = performance.now()
+      await read(server, turn)
+      times.push(performance.now() - startedAt)
+      await delay(pauseMs)
+    }
+  }
+  return kinds.map(({times}) => times.sort((a, b) => a - b))
+}
+
+function p99(sorted: readonly number[] = []): number {
+  return sorted[Math.floor(sorted.length * 0.99)] ?? Number.NaN
+}
