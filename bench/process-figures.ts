@@ -21,7 +21,13 @@ export interface ProcessFigures {
 export async function processFigures(pid: number | undefined): Promise<ProcessFigures> {
   const all = await Promise.all([pid, ...childrenOf(pid)].map(ownFigures))
   const sum = (figure: keyof ProcessFigures) => all.reduce((total, one) => total + one[figure], 0)
-  return {cpuSeconds: sum('cpuSeconds'), bytesWritten: sum('bytesWritten'), bytesStored: sum('bytesStored'), residentBytes: sum('residentBytes'), residentBytesMost: sum('residentBytesMost')}
+  return {
+    cpuSeconds: sum('cpuSeconds'),
+    bytesWritten: sum('bytesWritten'),
+    bytesStored: sum('bytesStored'),
+    residentBytes: sum('residentBytes'),
+    residentBytesMost: sum('residentBytesMost'),
+  }
 }
 
 async function ownFigures(pid: number | undefined): Promise<ProcessFigures> {

@@ -82,4 +82,3 @@ function searchBody(query: Float32Array): Buffer {
   const vectors = [{field: 'v', feature: decimals(query)}]
   return Buffer.from(JSON.stringify({...at, limit: topK, fields: ['_id'], index_params: {efSearch}, vectors}))
 }
-

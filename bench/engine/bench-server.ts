@@ -8,7 +8,7 @@ import {WholeCluster} from '../../test/harness/whole-cluster.js'
 import {Client, throughput} from '../http.js'
 import {type ProcessFigures, processFigures, processorTime} from '../process-figures.js'
 import {at} from '../space.js'
-import {bytesBelow} from './bytes-below.js'
+import {allocatedBytes} from './allocated-bytes.js'
 import type {DataSet} from './data-set.js'
 import {topK} from './recall.js'
 
@@ -139,14 +139,17 @@ export class BenchServer {
       return status === 'completed'
     }
     await until('the backup is complete', isDone, patienceMs, pollMs)
-    return bytesBelow(directory)
+    return allocatedBytes(directory)
   }
 
   /** Returns the rows of the nearest documents. Without an effort, the index has its default. */
   async search(query: Float32Array, efSearch?: number): Promise<number[]> {
     const vectors = [{field: 'v', feature: base64(query)}]
     const body = {...at, limit: topK, fields: ['_id'], vectors, index_params: efSearch && {efSearch}}
-    const {documents} = await this.#client.post<{documents: {_id: string}[][]}>('/document/search', JSON.stringify(body))
+    const {documents} = await this.#client.post<{documents: {_id: string}[][]}>(
+      '/document/search',
+      JSON.stringify(body),
+    )
     return (documents[0] ?? []).map(({_id}) => Number(_id))
   }
 
@@ -176,7 +179,7 @@ export class BenchServer {
 
   /** The engine with its checkpoints, without the log. */
   bytesOnDisk(): Promise<number> {
-    return bytesBelow(join(this.directory, 'data', 'data'))
+    return allocatedBytes(join(this.directory, 'data', 'data'))
   }
 
   /** Ends the server by kill -9 and starts it. Returns the seconds from the start to the first answer to a search. */

@@ -11,7 +11,7 @@ import {existsSync} from 'node:fs'
 import {mkdir, readFile, rename, writeFile} from 'node:fs/promises'
 import {dirname, join} from 'node:path'
 import {SeededRandom} from '../../test/harness/random.js'
-import {dimension as pointDimension, Points} from '../vectors.js'
+import {Points, dimension as pointDimension} from '../vectors.js'
 import {progress, type Settings} from './settings.js'
 
 export interface DataSet {

@@ -3,8 +3,8 @@
  * their reads, and the memory and the start of the large one.
  */
 import {goalRow, median, type Row} from '../table.js'
+import {megabytes} from './allocated-bytes.js'
 import {type BenchServer, withServers} from './bench-server.js'
-import {megabytes} from './bytes-below.js'
 import {dataSets, sumsOf} from './data-set.js'
 import {loadCost, loadRows} from './loads.js'
 import {memoryAfterLoad, memoryRow, queriesAmongMany} from './memory.js'
@@ -43,7 +43,10 @@ export async function growthSection(settings: Settings): Promise<Row[]> {
     const grown = async (what: string, goal: object, ofSmall: Reads, ofLarge: Reads) => {
       const times: {small: number; large: number}[] = []
       for (let round = 0; round <= rounds; round++) {
-        const time = {small: await small.microsOf(() => ofSmall(round)), large: await large.microsOf(() => ofLarge(round))}
+        const time = {
+          small: await small.microsOf(() => ofSmall(round)),
+          large: await large.microsOf(() => ofLarge(round)),
+        }
         // The first round only warms up the compiler.
         if (round > 0) times.push(time)
       }
@@ -54,7 +57,12 @@ export async function growthSection(settings: Settings): Promise<Row[]> {
     rows.push(
       {what: `efSearch for recall ${target}, in both`, figure: efforts.join(', ')},
       await grown('a search, in both', goals.search, searches[0].reads, searches[1].reads),
-      await grown('a query of the newest half', goals.newestHalf, newestHalf(small, queries), newestHalf(large, queries)),
+      await grown(
+        'a query of the newest half',
+        goals.newestHalf,
+        newestHalf(small, queries),
+        newestHalf(large, queries),
+      ),
       await memoryAfterLoad(large, 'HNSW', empty),
       ...(await startRows(small)),
       ...(await startRows(large)),

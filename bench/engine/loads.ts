@@ -1,8 +1,8 @@
 /** What a load costs a server in time, bytes written and disk, and what 1 % more documents cost after it. */
 import {comparedBuilds} from '../builds.js'
 import {type Goal, goalRow, type Row} from '../table.js'
+import {megabytes} from './allocated-bytes.js'
 import {type BenchServer, withServers} from './bench-server.js'
-import {megabytes} from './bytes-below.js'
 import {type DataSet, dataSets, sumsOf} from './data-set.js'
 import {progress, type Settings} from './settings.js'
 
@@ -50,7 +50,11 @@ export async function loadCost(server: BenchServer, from?: number, to?: number):
   const seconds = (performance.now() - startedAt) / 1_000
   await server.checkpoint()
   const after = await server.figures()
-  return {seconds, cpuSeconds: after.cpuSeconds - before.cpuSeconds, bytesStored: after.bytesStored - before.bytesStored}
+  return {
+    seconds,
+    cpuSeconds: after.cpuSeconds - before.cpuSeconds,
+    bytesStored: after.bytesStored - before.bytesStored,
+  }
 }
 
 export async function loadRows(title: string, server: BenchServer, cost: Cost): Promise<Row[]> {

@@ -5,8 +5,8 @@
  */
 import {setTimeout as delay} from 'node:timers/promises'
 import {type Goal, goalRow, type Row} from '../table.js'
+import {megabytes} from './allocated-bytes.js'
 import {type BenchServer, withServers} from './bench-server.js'
-import {megabytes} from './bytes-below.js'
 import {setOfSize} from './loads.js'
 import {recallFor} from './recall.js'
 import {progress, type Settings} from './settings.js'

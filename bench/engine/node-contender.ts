@@ -10,6 +10,9 @@ import {createInterface} from 'node:readline'
 import {pathToFileURL} from 'node:url'
 import {type OpenReplicaEngine, type ReplicaEngine, type VectorSearch, writeBatchMax} from '../../src/engine/engine.js'
 import type {Filter, StoredDocument} from '../../src/entity/document.js'
+import {systemClock} from '../../src/env/clock.js'
+import {systemDisk} from '../../src/env/disk.js'
+import {silentLog} from '../../src/env/log.js'
 import {indexed, spaceOf, vectorField} from '../../test/engine/spaces.js'
 import type {ContenderSetup, SearchRun} from './contender.js'
 import {readDataSet} from './data-set.js'
@@ -24,7 +27,10 @@ const params = {
   nlinks: setup.links,
   efConstruction: setup.efConstruction,
 }
-const space = spaceOf([...rankFields.map((field) => indexed(field, 'integer')), vectorField(set.dimension, 'HNSW', params)])
+const space = spaceOf([
+  ...rankFields.map((field) => indexed(field, 'integer')),
+  vectorField(set.dimension, 'HNSW', params),
+])
 
 const startedAt = process.cpuUsage()
 const {engine, stop} = await (baseline === undefined ? ownEngine() : zvecEngine(baseline))
@@ -45,9 +51,10 @@ await stop()
 
 async function ownEngine() {
   // The process of zvec loads none of this.
-  const {startEngines} = await import('./own-engines.js')
-  const {open, stop} = await startEngines()
-  const engine = await open(setup.directory, space)
+  const {ThreadedRuntime} = await import('../../src/engine/runtime/threaded-runtime.js')
+  const {segmentEngines} = await import('../../src/engine/segment-engine.js')
+  const runtime = new ThreadedRuntime({clock: systemClock, disk: systemDisk, log: silentLog})
+  const engine = await segmentEngines(runtime)(setup.directory, space)
   let building: Promise<void> | null = null
   await load(engine, () => {
     if (building !== null || engine.buildBytes({automatic: 'writing'}) === null) return
@@ -57,7 +64,7 @@ async function ownEngine() {
   })
   await building
   while (engine.buildBytes({automatic: 'quiet'}) !== null) await engine.buildIndex({automatic: 'quiet'})
-  return {engine, stop}
+  return {engine, stop: () => runtime.stop()}
 }
 
 async function zvecEngine(clone: string) {

@@ -4,7 +4,7 @@
  */
 import {existsSync} from 'node:fs'
 import {readFile, writeFile} from 'node:fs/promises'
-import {type Goal, median, type Row, goalRow} from '../table.js'
+import {type Goal, goalRow, median, type Row} from '../table.js'
 import {Contender, type ContenderKind, contenderKinds, ownName, type SearchResult} from './contender.js'
 import {type DataSet, dataSets} from './data-set.js'
 import {filterName, type RankFilter, rankFields, rankRange} from './rank-filters.js'
@@ -46,7 +46,9 @@ export async function searchSection(settings: Settings): Promise<Row[]> {
 
 export async function filterSection(settings: Settings): Promise<Row[]> {
   const queries = Math.ceil(settings.queries * filterQueryShare)
-  const cases = rankFields.flatMap((field) => percents.map((percent) => ({filter: {field, percent}, target: 0.95, queries})))
+  const cases = rankFields.flatMap((field) =>
+    percents.map((percent) => ({filter: {field, percent}, target: 0.95, queries})),
+  )
   const sets = await dataSets(settings)
   const embeddings = sets.filter(({isEmbedding}) => isEmbedding)
   const kinds = contenderKinds(settings).filter(({hasFilters}) => hasFilters)

@@ -2,7 +2,7 @@ import {lstat, readdir} from 'node:fs/promises'
 import {join} from 'node:path'
 
 /** The bytes that the files below a directory take on disk. A file with several names counts once, and its holes do not. */
-export async function bytesBelow(directory: string): Promise<number> {
+export async function allocatedBytes(directory: string): Promise<number> {
   const sizes = new Map<number, number>()
   for (const name of await readdir(directory, {recursive: true})) {
     // A server may remove a file meanwhile.
