@@ -1,4 +1,11 @@
-export function sumOfLanes(address: usize): f32 {
-  const lanes = v128.load(address)
-  return f32x4.extract_lane(lanes, 0) + f32x4.extract_lane(lanes, 1) + <f32>atomic.load<i32>(address)
-}
+/**
+ * The kernels of the vector search, in AssemblyScript. `vectors/kernels.ts` declares them for their callers, and
+ * `test/engine/kernels` has their twins in plain TypeScript. Read `codes.ts` first.
+ */
+export {useCodes} from './codes'
+export {encodeRows} from './encode'
+export {boundByCodes, estimateByCodes, estimateBySigns, screenBySigns, touched} from './estimates'
+export {innerProducts, squaredDistances} from './exact'
+export {useQuery} from './query'
+export {rotate} from './rotation'
+export {useWorkspace} from './workspace'

@@ -1,0 +1,174 @@
+/**
+ * Distances between the query and lists of rows, from their codes. Smaller is better: a distance is the squared distance
+ * for L2, and the negated inner product. They are f64, because squares of floats need its range.
+ */
+import {
+  alongIn,
+  codeFactorIn,
+  codes,
+  FRACTION_UNIT,
+  HEAD_CODE_ERROR,
+  HEAD_SIGN_FACTOR,
+  HEAD_SIGNS,
+  headBytes,
+  headOf,
+  heads,
+  isInnerProduct,
+  lengthIn,
+  paddedDimension,
+} from './codes'
+import {addProducts, f64At, setF64, setU32, sumOfIntegers, u32At} from './lanes'
+import {levelFactor, levelSum, PLANES_BYTES, queryAlong, queryError, queryFactor, queryLength} from './query'
+import {planes, rounded} from './workspace'
+
+const CACHE_LINE_BYTES: usize = 64
+/** The standard deviation of a cosine from signs and levels, times the root of the dimension. */
+const SIGN_DEVIATION: f64 = 0.8
+/** Covers the rounding of heads and of scores to f32, relative to the terms of a distance. */
+const ROUNDING_ERROR: f64 = 1e-6
+/** Covers lengths so small that an f32 loses digits of them. */
+const LENGTH_ERROR: f64 = 1e-42
+
+/** The sum of what `touch` has read, so that the compiler keeps the reads. */
+export let touched: u32 = 0
+
+/** WebAssembly has no prefetch. Reading one word of each cache line in a tight loop lets the misses overlap instead. */
+@inline
+export function touch(array: usize, stride: usize, rows: usize, count: usize): void {
+  let sum: u32 = 0
+  for (let at: usize = 0; at < count; at++) {
+    let line = array + usize(u32At(rows, at)) * stride
+    const end = line + stride
+    do {
+      sum += load<u32>(line)
+      line += CACHE_LINE_BYTES
+    } while (line < end)
+  }
+  touched += sum
+}
+
+/** The distance between a vector and a row whose directions have this cosine. */
+@inline
+export function distanceTo(head: usize, length: f64, along: f64, cosine: f64): f64 {
+  const rowLength = lengthIn(head)
+  if (isInnerProduct) return -(along * alongIn(head) + length * rowLength * cosine)
+  const gap = along - alongIn(head)
+  return gap * gap + length * length + rowLength * (rowLength - 2 * length * cosine)
+}
+
+/**
+ * Writes the distances by the signs, each as if its cosine were larger by `slack` standard deviations of its error. A slack
+ * of 3 makes all but one in a thousand lower bounds.
+ */
+export function estimateBySigns(rows: usize, count: usize, slack: f64, distances: usize): void {
+  const margin = (slack * SIGN_DEVIATION) / sqrt(f64(paddedDimension))
+  const factor = levelFactor * FRACTION_UNIT
+  const first = heads
+  const stride = headBytes
+  const signBytes = paddedDimension >> 3
+  for (let at: usize = 0; at < count; at++) {
+    const head = first + usize(u32At(rows, at)) * stride
+    const product = levelSum - 2 * opposedLevels(head, signBytes)
+    const cosine = f64(product * i32(load<u16>(head, HEAD_SIGN_FACTOR))) * factor + margin
+    setF64(distances, at, distanceTo(head, queryLength, queryAlong, cosine))
+  }
+}
+
+/** The sum of the query's absolute levels in the dimensions where the row has the other sign. */
+@inline
+function opposedLevels(head: usize, signBytes: usize): i32 {
+  const end = head + signBytes
+  let signs = head
+  let plane = planes
+  let sum: u64 = 0
+  do {
+    const opposed = load<u64>(signs, HEAD_SIGNS) ^ load<u64>(plane)
+    sum += popcnt(opposed) + 2 * (popcnt(opposed & load<u64>(plane, 8)) + 2 * popcnt(opposed & load<u64>(plane, 16)))
+    signs += 8
+    plane += PLANES_BYTES
+  } while (signs < end)
+  return i32(sum)
+}
+
+/** Writes the distances by the 8-bit codes. */
+export function estimateByCodes(rows: usize, count: usize, distances: usize): void {
+  const first = codes
+  const stride = paddedDimension
+  touch(first, stride, rows, count)
+  for (let at: usize = 0; at < count; at++) {
+    const row = u32At(rows, at)
+    const head = headOf(row)
+    const cosine = f64(productWithQuery(first + usize(row) * stride, stride)) * queryFactor * codeFactorIn(head)
+    setF64(distances, at, distanceTo(head, queryLength, queryAlong, cosine))
+  }
+}
+
+@inline
+function productWithQuery(code: usize, bytes: usize): i32 {
+  const end = code + bytes
+  let query = rounded
+  let even = i32x4.splat(0)
+  let odd = even
+  do {
+    even = addProducts(even, v128.load8x8_s(code), v128.load(query))
+    odd = addProducts(odd, v128.load8x8_s(code, 8), v128.load(query, 16))
+    even = addProducts(even, v128.load8x8_s(code, 16), v128.load(query, 32))
+    odd = addProducts(odd, v128.load8x8_s(code, 24), v128.load(query, 48))
+    code += 32
+    query += 64
+  } while (code < end)
+  return sumOfIntegers(i32x4.add(even, odd))
+}
+
+/** Moves the rows whose distance is at most `limit` to the front, with their distances, and returns their number. */
+export function keepWithin(rows: usize, distances: usize, count: usize, limit: f64): usize {
+  let kept: usize = 0
+  for (let at: usize = 0; at < count; at++) {
+    const distance = f64At(distances, at)
+    setU32(rows, kept, u32At(rows, at))
+    setF64(distances, kept, distance)
+    kept += usize(distance <= limit)
+  }
+  return kept
+}
+
+/** Keeps the rows that may be within `limit` by their signs, and returns their number. */
+export function screenBySigns(rows: usize, count: usize, slack: f64, limit: f64, distances: usize): usize {
+  touch(heads, headBytes, rows, count)
+  estimateBySigns(rows, count, slack, distances)
+  return keepWithin(rows, distances, count, limit)
+}
+
+/**
+ * Keeps the rows that may be within `limit` by their 8-bit codes, writes bounds of their exact distances, and returns their
+ * number. `highs` always hold. `lows` allow for `errorShare` of the largest possible error, so they always hold if that is 1.
+ */
+export function boundByCodes(rows: usize, count: usize, errorShare: f64, limit: f64, lows: usize, highs: usize): usize {
+  estimateByCodes(rows, count, lows)
+  let kept: usize = 0
+  for (let at: usize = 0; at < count; at++) {
+    const row = u32At(rows, at)
+    const head = headOf(row)
+    const distance = f64At(lows, at)
+    const length = lengthIn(head)
+    const rowShift = length * f64(load<u16>(head, HEAD_CODE_ERROR)) * FRACTION_UNIT + LENGTH_ERROR
+    let error: f64
+    let floor: f64
+    if (isInnerProduct) {
+      error = queryLength * (rowShift + length * queryError)
+      floor = ROUNDING_ERROR * (abs(queryAlong * alongIn(head)) + queryLength * length) + abs(queryAlong) * LENGTH_ERROR
+    } else {
+      // The estimate is the squared distance between two points, which the codes have moved by at most `shift` together.
+      const shift = rowShift + queryLength * queryError
+      const rounding = ROUNDING_ERROR * (queryLength * queryLength + length * length)
+      error = 2 * shift * sqrt(abs(distance) + rounding)
+      floor = shift * shift + rounding
+    }
+    const low = distance - errorShare * error - floor
+    setU32(rows, kept, row)
+    setF64(lows, kept, low)
+    setF64(highs, kept, distance + error + floor)
+    kept += usize(low <= limit)
+  }
+  return kept
+}

@@ -1,0 +1,46 @@
+/** The first step of every build: the centre, and the head and the code of each row. */
+import type {EngineRuntime, Task} from '../runtime/runtime.js'
+import {centreOf} from './centre.js'
+import {paddedDimension, type ResidentIndex, useCodesOf} from './index-layout.js'
+import {scratchOf} from './scratch.js'
+import {type BuildTurn, buildInSlices, type Slice} from './slices.js'
+import {readVectors, type StoredVectors, storedVectorBytes, type VectorShape} from './stored-vectors.js'
+
+export interface CodesBuild {
+  readonly index: ResidentIndex
+  readonly vectors: StoredVectors
+  readonly shape: VectorShape
+}
+
+export async function buildCodes(runtime: EngineRuntime, build: CodesBuild, turn: BuildTurn): Promise<void> {
+  const {rows, dimension} = build.index
+  const itemMicros = 1 + paddedDimension(dimension) / 100
+  await runtime.build(centreTask, build, {expectedMicros: 2 * Math.min(rows, 256) * itemMicros, ...turn})
+  await buildInSlices(runtime, encodeTask, build, {from: 0, to: rows, itemMicros}, turn)
+}
+
+const centreTask: Task<CodesBuild, void> = {
+  name: 'vectors.centre',
+  async run({index, vectors, shape}, thread) {
+    const centre = await centreOf(thread, vectors, shape)
+    new Float64Array(thread.attach(index.region).buffer, index.at.centre, index.dimension).set(centre)
+  },
+}
+
+const encodeTask: Task<Slice & {readonly input: CodesBuild}, void> = {
+  name: 'vectors.encode',
+  async run({from, to, input: {index, vectors, shape}}, thread) {
+    const scratch = scratchOf(thread.attach(index.region))
+    const vectorBytes = storedVectorBytes(shape)
+    const step = Math.min(512, Math.floor(scratch.vectors.length / vectorBytes))
+    for (let row = from; row < to; row += step) {
+      const count = Math.min(step, to - row)
+      readVectors(thread.disk, vectors, shape, row, scratch.vectors.subarray(0, count * vectorBytes))
+      useCodesOf(scratch, index)
+      scratch.kernels.encodeRows(scratch.vectors.byteOffset, row, count)
+      await thread.pause()
+    }
+  },
+}
+
+export const codesTasks = [centreTask, encodeTask]

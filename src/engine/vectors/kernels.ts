@@ -1,0 +1,15 @@
+/** The exports of `src/engine/kernels`, which explains them. Arrays are passed as their addresses in the arena. */
+export interface VectorKernels {
+  useWorkspace(address: number): void
+  squaredDistances(query: number, vectors: number, count: number, dimension: number, scores: number): void
+  innerProducts(query: number, vectors: number, count: number, dimension: number, scores: number): void
+  rotate(vector: number, dimensions: number): void
+
+  useCodes(dimension: number, isInnerProduct: boolean, centre: number, heads: number, codes: number): void
+  encodeRows(vectors: number, firstRow: number, count: number): void
+  useQuery(vector: number): void
+  estimateBySigns(rows: number, count: number, slack: number, distances: number): void
+  estimateByCodes(rows: number, count: number, distances: number): void
+  screenBySigns(rows: number, count: number, slack: number, limit: number, distances: number): number
+  boundByCodes(rows: number, count: number, errorShare: number, limit: number, lows: number, highs: number): number
+}

@@ -1,0 +1,132 @@
+/**
+ * The search for one query in all parts: its shortlist, and the steps that scans, walks and lists have in common.
+ *
+ * A search is written as a generator, which yields where it may pause. So a short one ends without a promise. Other tasks
+ * use the scratch area during a pause: call `withCodes` again after every `yield`.
+ */
+import {assert} from '../../errors/assert.js'
+import type {RowSet} from '../bitmap.js'
+import type {Effort} from '../index-types/index-type.js'
+import type {TaskThread} from '../runtime/runtime.js'
+import {type ResidentIndex, paddedDimension, useCodesOf} from './index-layout.js'
+import {scratchOf, type VectorScratch} from './scratch.js'
+import {codeMicros, readMicros, scoreMicros} from './search-costs.js'
+import {type DistanceRange, Shortlist} from './shortlist.js'
+import {readVectors, type StoredVectors, storedVectorBytes, type VectorShape} from './stored-vectors.js'
+
+export type SearchSteps<Result = void> = Generator<void, Result, void>
+
+/** A `VectorPart` as plain data. */
+export interface SearchedPart {
+  readonly vectors: StoredVectors
+  readonly index: ResidentIndex | null
+  readonly accepted: RowSet | null
+  readonly isOrdered: boolean
+}
+
+/** What all queries of a search have in common. */
+export interface SearchTerms extends VectorShape, DistanceRange {
+  readonly isNormalised: boolean
+  readonly parts: readonly SearchedPart[]
+  readonly topK: number
+  /** Null asks for the exact hits. */
+  readonly effort: Effort | null
+}
+
+const pauseMicros = 1_000
+/** Unless the hits must be exact, a code's error is taken to be within so many standard deviations. */
+const errorDeviations = 5
+const floatMin = 2 ** -126
+
+export class QuerySearch {
+  readonly shortlist: Shortlist
+  /** Whether a hit may have been missed. */
+  isApproximate = false
+  #micros = 0
+  /** Where the query is since the last pause. */
+  #codesInUse: ResidentIndex | null = null
+  #scoringScratch: VectorScratch | null = null
+
+  constructor(
+    readonly thread: TaskThread,
+    readonly terms: SearchTerms,
+    readonly query: Float32Array,
+  ) {
+    this.shortlist = new Shortlist(terms.topK, terms, terms.parts)
+  }
+
+  /** Counts work, and returns whether the caller must yield now. */
+  spend(micros: number): boolean {
+    this.#micros += micros
+    if (this.#micros < pauseMicros) return false
+    this.#micros = 0
+    this.#codesInUse = null
+    this.#scoringScratch = null
+    return true
+  }
+
+  /** Returns the scratch area of the index's arena, with its kernels set to these codes and this query. */
+  withCodes(index: ResidentIndex): VectorScratch {
+    const scratch = scratchOf(this.thread.attach(index.region))
+    if (this.#codesInUse === index) return scratch
+    scratch.query.set(this.query)
+    useCodesOf(scratch, index)
+    scratch.kernels.useQuery(scratch.query.byteOffset)
+    this.#codesInUse = index
+    return scratch
+  }
+
+  /** Proposes the first `count` of `scratch.rows` by their 8-bit codes, and returns the time that this takes. */
+  proposeByCodes(part: number, scratch: VectorScratch, count: number): number {
+    const {shortlist, terms} = this
+    const {kernels, rows, distances: lows, highs} = scratch
+    const isCertain = terms.effort === null || terms.near > -Infinity || terms.far < Infinity
+    const errorShare = isCertain ? 1 : Math.min(1, errorDeviations / Math.sqrt(paddedDimension(terms.length)))
+    const {limit} = shortlist
+    const kept = kernels.boundByCodes(rows.byteOffset, count, errorShare, limit, lows.byteOffset, highs.byteOffset)
+    for (let at = 0; at < kept; at++) shortlist.propose(part, rows[at] ?? 0, lows[at] ?? 0, highs[at] ?? 0)
+    return count * codeMicros(terms.length)
+  }
+
+  /** Scores the proposed rows that can still be hits. */
+  *settle(): SearchSteps {
+    for (const {part, row, distance} of this.shortlist.takeProposed()) {
+      if (distance > this.shortlist.limit) return
+      if (this.spend(this.score(part, row, 1))) yield
+    }
+  }
+
+  /** The most rows that one call of `score` takes. */
+  get scoredRowsMax(): number {
+    return Math.min(1_024, Math.floor(this.#scoring().vectors.length / storedVectorBytes(this.terms)))
+  }
+
+  /** Reads the full vectors of consecutive rows, adds them to the shortlist, and returns the time that this takes. */
+  score(part: number, firstRow: number, count: number): number {
+    const {terms, shortlist} = this
+    const stored = terms.parts[part]?.vectors
+    assert(stored !== undefined, 'the part exists')
+    const {kernels, query, vectors, distances: scores} = this.#scoring()
+    readVectors(this.thread.disk, stored, terms, firstRow, vectors.subarray(0, count * storedVectorBytes(terms)))
+    const kernel = terms.metric === 'L2' ? kernels.squaredDistances : kernels.innerProducts
+    kernel(query.byteOffset, vectors.byteOffset, count, terms.length, scores.byteOffset)
+    for (let at = 0; at < count; at++) shortlist.add(part, firstRow + at, distanceOf(terms, scores[at] ?? 0))
+    return readMicros(stored) + count * scoreMicros(stored, terms)
+  }
+
+  #scoring(): VectorScratch {
+    if (this.#scoringScratch === null) {
+      this.#scoringScratch = scratchOf(this.thread.attach())
+      this.#scoringScratch.query.set(this.query)
+    }
+    return this.#scoringScratch
+  }
+}
+
+/** A score is a float, unless it is too large or too small for one. Rounding never takes a cosine beyond ±1. */
+function distanceOf({metric, isNormalised}: SearchTerms, sum: number): number {
+  const rounded = Math.fround(sum)
+  const score = Number.isFinite(rounded) && Math.abs(rounded) >= floatMin ? rounded : sum
+  if (metric !== 'InnerProduct') return score
+  return isNormalised ? -Math.max(-1, Math.min(1, score)) : -score
+}

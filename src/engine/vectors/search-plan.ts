@@ -1,0 +1,47 @@
+/** Chooses how to search a part, by the number of its accepted rows. */
+import type {SearchedPart, SearchTerms} from './query-search.js'
+import {codeMicros, readMicros, scoreMicros, screenMicros} from './search-costs.js'
+
+export interface PartPlan {
+  readonly part: number
+  readonly by: 'vectors' | 'codes'
+  readonly micros: number
+}
+
+/** For index types that have no `efSearch`. */
+const usualEf = 64
+
+export function acceptedRows({vectors, accepted}: SearchedPart): number {
+  return accepted?.count ?? vectors.rows
+}
+
+/** The effort of a scan or a walk; null for exact hits. */
+export function efOf({effort}: SearchTerms): number | null {
+  return effort === null ? null : (effort.ef ?? usualEf)
+}
+
+/** Returns the plans of the parts that have accepted rows. The largest is first, because its hits spare the others work. */
+export function planSearch(terms: SearchTerms): PartPlan[] {
+  return terms.parts
+    .map((searched, part) => ({searched, part, rows: acceptedRows(searched)}))
+    .filter(({rows}) => rows > 0)
+    .sort((a, b) => b.rows - a.rows)
+    .map(({searched, part, rows}) => planPart(terms, searched, part, rows))
+}
+
+/** The time of one query, with the reading of its hits. */
+export function plannedMicros(terms: SearchTerms, plans: readonly PartPlan[]): number {
+  const vectors = terms.parts[plans[0]?.part ?? 0]?.vectors
+  if (vectors === undefined) return 0
+  const hitsMicros = Math.min(terms.topK, vectors.rows) * (readMicros(vectors) + scoreMicros(vectors, terms))
+  return plans.reduce((sum, {micros}) => sum + micros, hitsMicros)
+}
+
+function planPart(terms: SearchTerms, {vectors, index}: SearchedPart, part: number, rows: number): PartPlan {
+  if (index === null) {
+    const reads = Math.min(rows, vectors.rows - rows + 1)
+    return {part, by: 'vectors', micros: reads * readMicros(vectors) + rows * scoreMicros(vectors, terms)}
+  }
+  const rowMicros = terms.effort === null ? codeMicros(terms.length) : screenMicros(terms.length)
+  return {part, by: 'codes', micros: rows * rowMicros}
+}

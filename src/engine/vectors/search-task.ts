@@ -1,0 +1,77 @@
+/** The task that searches all parts for some queries, on any thread. */
+import {assert} from '../../errors/assert.js'
+import type {Awaitable, Task, TaskPause, TaskThread} from '../runtime/runtime.js'
+import {QuerySearch, type SearchSteps, type SearchTerms} from './query-search.js'
+import {scanCodes, scanVectors} from './scans.js'
+import {acceptedRows, efOf, type PartPlan, plannedMicros, planSearch} from './search-plan.js'
+import type {RowDistance} from './shortlist.js'
+
+export interface SearchInput {
+  readonly terms: SearchTerms
+  readonly plans: readonly PartPlan[]
+  readonly queries: readonly Float32Array[]
+}
+
+export interface SearchOutput {
+  /** For each query. */
+  readonly hits: (readonly RowDistance[])[]
+  /** Whether all accepted rows of some part were compared. */
+  isScanned: boolean
+  /** The most candidates among which a graph or lists chose; 0 if none was used. */
+  candidates: number
+}
+
+/** A search within a bound on the score often has few hits rightly. It is repeated exactly only up to so many rows. */
+const recheckedRowsMax = 50_000
+const pauseMicros = 1_000
+
+export const searchTask: Task<SearchInput, SearchOutput> = {
+  name: 'vectors.search',
+  run: (input, thread) => runSteps(searchAll(input, thread), thread.pause),
+}
+
+function runSteps<Result>(steps: SearchSteps<Result>, pause: TaskPause): Awaitable<Result> {
+  const proceed = (): Awaitable<Result> => {
+    for (let step = steps.next(); ; step = steps.next()) {
+      if (step.done) return step.value
+      const waiting = pause()
+      if (waiting instanceof Promise) return waiting.then(proceed)
+    }
+  }
+  return proceed()
+}
+
+function* searchAll({terms, plans, queries}: SearchInput, thread: TaskThread): SearchSteps<SearchOutput> {
+  const output: SearchOutput = {hits: [], isScanned: false, candidates: 0}
+  const queriesPerPause = Math.ceil(pauseMicros / (1 + plannedMicros(terms, plans)))
+  for (const query of queries) {
+    if (output.hits.length > 0 && output.hits.length % queriesPerPause === 0) yield
+    const search = new QuerySearch(thread, terms, query)
+    let hits = yield* searchParts(search, plans, output)
+    if (search.isApproximate && mayLackHits(terms, hits.length)) {
+      const exact = {...terms, effort: null}
+      hits = yield* searchParts(new QuerySearch(thread, exact, query), planSearch(exact), output)
+    }
+    output.hits.push(hits)
+  }
+  return output
+}
+
+function* searchParts(search: QuerySearch, plans: readonly PartPlan[], output: SearchOutput): SearchSteps<RowDistance[]> {
+  for (const {part} of plans) {
+    const searched = search.terms.parts[part]
+    assert(searched !== undefined, 'a plan is for one of the parts')
+    const {index, accepted} = searched
+    output.isScanned = true
+    if (index === null) yield* scanVectors(search, part, searched)
+    else yield* scanCodes(search, part, {index, accepted}, efOf(search.terms))
+  }
+  yield* search.settle()
+  return search.shortlist.hits()
+}
+
+function mayLackHits({parts, topK, far}: SearchTerms, hits: number): boolean {
+  if (hits >= topK) return false
+  const rows = parts.reduce((sum, part) => sum + acceptedRows(part), 0)
+  return hits < rows && (far === Infinity || rows <= recheckedRowsMax)
+}
