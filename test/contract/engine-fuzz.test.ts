@@ -1,34 +1,31 @@
 /**
- * Runs the same random operations on zvec in an engine process and on the model engine, and compares every answer. The model finds its
- * answers by looking at every document. The simulator uses the model, so the two must agree.
+ * Runs random histories of writes, flushes, merges, builds, index changes, reopenings and reads on the engine and on the
+ * model, and compares every answer. The model finds its answers by looking at every document. Checkpoints, builds and
+ * reads go on in the background while the history continues.
  *
  * SEED=… replays a run, and FUZZ_SEQUENCES=… makes it longer.
  */
-import {mkdtemp, rm} from 'node:fs/promises'
-import {tmpdir} from 'node:os'
-import {join} from 'node:path'
-import {afterAll, expect, test} from 'vitest'
-import type {Hit, Page, PageQuery, Projection, ReplicaEngine} from '../../src/engine/engine.js'
-import {RemoteEngines} from '../../src/engine-process/remote-engines.js'
+import {expect, test} from 'vitest'
+import type {BuildOptions, Hit, Page, PageQuery, Projection, ReplicaEngine} from '../../src/engine/engine.js'
 import type {Condition, Filter, StoredDocument} from '../../src/entity/document.js'
-import {silentLog} from '../../src/env/log.js'
-import {systemEnv} from '../../src/env/system-env.js'
+import type {Space} from '../../src/entity/space.js'
+import {nextTurn, systemClock} from '../../src/env/clock.js'
+import {fileSummaries} from '../../src/env/file-summary.js'
 import {documentOf, indexed, spaceOf, vectorField} from '../engine/spaces.js'
+import {inlineEngines} from '../harness/engines.js'
 import {reportFigures} from '../harness/figures.js'
 import {ModelEngine} from '../harness/model-engine.js'
 import {SeededRandom, testSeed} from '../harness/random.js'
+import {SimDisk} from '../harness/sim-disk.js'
 
 const sequences = Number(process.env.FUZZ_SEQUENCES ?? 60)
-const operationsPerSequence = 20
-/** The number of sequences on one engine, because opening an engine takes longer than a sequence. */
-const sequencesPerEngine = 20
-const ids = 40
+const operationsPerSequence = 200
+const ids = 60
 const dimension = 4
 const everything: Projection = {fields: 'all', vectors: ['feature']}
 const comparisons = ['=', '!=', '<', '<=', '>', '>='] as const
 
-const space = spaceOf([
-  vectorField(dimension),
+const scalars = [
   indexed('number', 'integer'),
   indexed('long', 'long'),
   indexed('text', 'string'),
@@ -39,10 +36,18 @@ const space = spaceOf([
   {...indexed('maybeRatio', 'double'), nullable: true},
   {...indexed('maybeText', 'string'), nullable: true},
   {...indexed('maybeTags', 'string_array'), nullable: true},
-])
+]
+const body = {name: 'body', type: 'string'}
+const words = ['teak', 'chair', 'oak', 'table', 'red', 'lamp', 'the']
 
-const remote = new RemoteEngines(systemEnv(silentLog))
-afterAll(() => remote.stop())
+/** The same fields with different indexes. */
+const spaces = [
+  spaceOf([vectorField(dimension), ...scalars, indexed('body', 'string', 'FTS')]),
+  spaceOf([vectorField(dimension, 'HNSW'), ...scalars, indexed('body', 'string', 'FTS')]),
+  spaceOf([vectorField(dimension, 'HNSW', {metric_type: 'InnerProduct'}), ...scalars, body]),
+  spaceOf([vectorField(dimension, 'IVFPQ', {ncentroids: 4}), ...scalars.map(({index: _, ...field}) => field), body]),
+] as const
+const builds: readonly BuildOptions[] = [{}, {automatic: 'quiet'}, {automatic: 'quiet'}, {rebuild: true}]
 
 const nullable = ['maybeNumber', 'maybeDate', 'maybeRatio', 'maybeText', 'maybeTags']
 
@@ -69,7 +74,7 @@ function expectClose(score: number, theirs: number, message: string): void {
 }
 
 /** One operation that runs on either engine. The results are compared. */
-type Operation = (engine: ReplicaEngine, directory: string) => unknown
+type Operation = (engine: ReplicaEngine) => unknown
 
 /** The documents of all pages. Where a page ends is up to the engine. */
 async function pages(engine: ReplicaEngine, query: PageQuery): Promise<StoredDocument[]> {
@@ -84,7 +89,8 @@ async function pages(engine: ReplicaEngine, query: PageQuery): Promise<StoredDoc
 
 class Operations {
   #docid = 0
-  #copies = 0
+  /** The docids of the documents that exist. An update keeps its docid, which interleaves those of the segments. */
+  readonly #docids = new Map<string, number>()
 
   constructor(private readonly random: SeededRandom) {}
 
@@ -101,15 +107,16 @@ class Operations {
       }
       case 3: {
         const deleted = [...new Set([this.#id(), this.#id()])]
+        for (const id of deleted) this.#docids.delete(id)
         return [`delete ${deleted}`, (engine) => engine.delete(deleted)]
       }
       case 4: {
         const wanted = [this.#id(), this.#id(), 'nobody']
-        return [`fetch ${wanted}`, async (engine) => sorted(await engine.fetch(wanted, everything))]
+        return [`fetch ${wanted}`, (engine) => sorted(engine.fetch(wanted, everything))]
       }
       case 5: {
         const wanted = [this.#id(), this.#id()]
-        return [`docids ${wanted}`, async (engine) => [...(await engine.docids(wanted))].sort()]
+        return [`docids ${wanted}`, (engine) => [...engine.docids(wanted)].sort()]
       }
       case 6:
       case 7: {
@@ -126,7 +133,7 @@ class Operations {
         return [`scan ${from} ${to}`, (engine) => engine.scan(from, to, 10, everything)]
       }
       default:
-        return random.below(40) === 0 ? this.#openCheckpoint() : this.#search()
+        return this.#search()
     }
   }
 
@@ -142,6 +149,7 @@ class Operations {
       text: random.pick(['', 'a', 'b', "it's", '中文']),
       tags: ['x', 'y', 'z'].filter(() => random.below(2) === 0),
       plain: random.below(10),
+      body: Array.from({length: random.below(6)}, () => random.pick(words)).join(' '),
       feature: Float32Array.from(random.vector(dimension)),
       maybeNumber: random.pick([null, 0, -3, 4]),
       maybeDate: random.pick([null, 0n, -1n, 7n]),
@@ -149,7 +157,9 @@ class Operations {
       maybeText: random.pick([null, '', 'a', '%-']),
       maybeTags: random.pick([null, [], [''], ['x', '%-']]),
     }
-    return documentOf(space, this.#docid++, given, id)
+    const docid = this.#docids.get(id) ?? this.#docid++
+    this.#docids.set(id, docid)
+    return documentOf(spaces[0], docid, given, id)
   }
 
   #filter(): Filter | null {
@@ -215,22 +225,120 @@ class Operations {
     ]
   }
 
-  /** Compares the content of an engine that is opened from a checkpoint. */
-  #openCheckpoint(): readonly [string, Operation] {
-    const name = `copy${this.#copies++}`
-    return [
-      'checkpoint',
-      async (engine, directory) => {
-        await engine.checkpoint(join(directory, name))
-        const copy = await (engine instanceof ModelEngine ? ModelEngine.open : remote.open)(
-          join(directory, name),
-          space,
-        )
-        const held = await copy.scan(0, Number.MAX_SAFE_INTEGER, ids, everything)
-        await copy.close()
-        return held
-      },
-    ]
+  searchText(): readonly [string, Operation] {
+    const {random} = this
+    const text = Array.from({length: 1 + random.below(3)}, () => random.pick(words)).join(' ')
+    const search = {field: 'body', text, topK: random.below(12), filter: this.#filter(), projection: everything}
+    return [`text ${text} ${shown(search.filter)}`, (engine) => engine.searchText(search)]
+  }
+}
+
+const everyDocument: Operation = (engine) => engine.scan(0, Number.MAX_SAFE_INTEGER, ids, everything)
+
+class History {
+  readonly #operations: Operations
+  readonly #disk: SimDisk
+  readonly #open: ReturnType<typeof inlineEngines>
+  /** Each resolves when its comparison has been made. */
+  readonly #background: Promise<unknown>[] = []
+  #space: Space
+  #hasNewIndexes = false
+  #live = '/live'
+  #directories = 0
+  #engine!: ReplicaEngine
+  #model!: ModelEngine
+
+  constructor(private readonly random: SeededRandom) {
+    this.#operations = new Operations(random)
+    this.#disk = new SimDisk(random)
+    this.#open = inlineEngines(this.#disk)
+    this.#space = random.pick(spaces)
+  }
+
+  async run(replay: string): Promise<void> {
+    this.#engine = await this.#open(this.#live, this.#space)
+    this.#model = await ModelEngine.openOn(this.#disk, '/model', this.#space)
+    for (let number = 0; number < operationsPerSequence; number++) {
+      await this.#step(`operation ${number}; ${replay}`)
+      // Work in the background gets a little further, or much further.
+      for (let ticks = this.random.below(30); ticks > 0; ticks--) await null
+      if (this.random.below(20) === 0) await nextTurn(systemClock)
+      expect(this.#engine.status().documents, replay).toBe(this.#model.status().documents)
+    }
+    await this.#reopen(replay)
+    await this.#engine.close()
+  }
+
+  async #step(where: string): Promise<void> {
+    const {random} = this
+    const choice = random.below(100)
+    if (choice < 8) this.#inBackground(this.#compareCheckpoint(where))
+    else if (choice < 11) this.#inBackground(this.#engine.buildIndex(random.pick(builds)))
+    else if (choice < 12) await this.#reopen(where)
+    else if (choice < 13) this.#changeIndexes()
+    else if (choice < 23) await this.#compareTexts(where)
+    else {
+      const operation = this.#operations.next()
+      const compared = this.#compare(operation, where)
+      // Pages are several calls, between which nothing may be written.
+      if (operation[0].startsWith('pages')) await compared
+      else this.#inBackground(compared)
+    }
+  }
+
+  #inBackground(work: Promise<unknown>): void {
+    work.catch(() => {})
+    this.#background.push(work)
+  }
+
+  /** Both engines get the call at the same instant. */
+  async #compare([name, operation]: readonly [string, Operation], where: string): Promise<void> {
+    const [found, expected] = await Promise.all([operation(this.#engine), operation(this.#model)])
+    const message = `${name}; ${where}`
+    if (found instanceof Hits && expected instanceof Hits) found.expectLike(expected, message)
+    else expect(found, message).toEqual(expected)
+  }
+
+  async #compareTexts(where: string): Promise<void> {
+    if (this.#space !== spaces[0] && this.#space !== spaces[1]) return
+    // A flush that began before the change of the indexes may still bring a segment without this one.
+    if (this.#hasNewIndexes) await this.#engine.buildIndex({onlyStructure: true})
+    this.#hasNewIndexes = false
+    this.#inBackground(this.#compare(this.#operations.searchText(), where))
+  }
+
+  #changeIndexes(): void {
+    this.#space = this.random.pick(spaces)
+    this.#hasNewIndexes = true
+    for (const engine of [this.#engine, this.#model]) engine.changeIndexes(this.#space)
+  }
+
+  async #compareCheckpoint(where: string): Promise<void> {
+    const directory = this.#newDirectory()
+    const [files, expected] = await Promise.all([this.#engine.checkpoint(directory), everyDocument(this.#model)])
+    expect(files, where).toEqual(await fileSummaries(this.#disk, directory))
+    const copy = await this.#open(directory, this.#space)
+    expect(await everyDocument(copy), `checkpoint; ${where}`).toEqual(expected)
+    await copy.close()
+  }
+
+  /** After a build of everything, the engine's directory must hold no file that a checkpoint does not need. */
+  async #reopen(where: string): Promise<void> {
+    await Promise.all(this.#background.splice(0))
+    const isBuilt = this.random.below(2) === 0
+    if (isBuilt) await this.#engine.buildIndex()
+    const [former, directory] = [this.#live, this.#newDirectory()]
+    const needed = (await this.#engine.checkpoint(directory)).map(({path}) => path)
+    await this.#engine.close()
+    const left = (await this.#disk.list(former)).filter((name) => !needed.includes(name))
+    if (isBuilt) expect(left, where).toEqual([])
+    this.#live = directory
+    this.#engine = await this.#open(directory, this.#space)
+    await this.#compare(['reopened', everyDocument], where)
+  }
+
+  #newDirectory(): string {
+    return `/checkpoint${this.#directories++}`
   }
 }
 
@@ -238,36 +346,12 @@ const sorted = (found: ReadonlyMap<string, StoredDocument>) => [...found].sort((
 const shown = (filter: Filter | null) =>
   JSON.stringify(filter, (_, value) => (typeof value === 'bigint' ? `${value}n` : value))
 
-test(`${sequences} random sequences of ${operationsPerSequence} operations give the same answers on zvec and on the model`, {
+test(`${sequences} random histories of ${operationsPerSequence} operations give the same answers on the engine and on the model`, {
   timeout: 900_000,
 }, async () => {
   const seed = testSeed()
-  const replay = `replay with SEED=${seed} FUZZ_SEQUENCES=${sequences}`
-  const directory = await mkdtemp(join(tmpdir(), 'engine-fuzz-'))
-  let first = 0
-  try {
-    for (; first < sequences; first += sequencesPerEngine) {
-      const operations = new Operations(new SeededRandom(seed + first))
-      const places = {zvec: join(directory, `zvec${first}`), model: join(directory, `model${first}`)}
-      const zvec = await remote.open(join(places.zvec, 'live'), space)
-      const model = await ModelEngine.open(join(places.model, 'live'), space)
-      try {
-        for (let number = 0; number < sequencesPerEngine * operationsPerSequence; number++) {
-          const [name, operation] = operations.next()
-          const [theirs, ours] = [await operation(zvec, places.zvec), await operation(model, places.model)]
-          const message = `engine ${first}, operation ${number}: ${name}; ${replay}`
-          if (ours instanceof Hits && theirs instanceof Hits) ours.expectLike(theirs, message)
-          else expect(ours, message).toEqual(theirs)
-        }
-        await zvec.refreshStatus()
-        expect(model.status().documents).toBe(zvec.status().documents)
-      } finally {
-        await Promise.all([zvec.close(), model.close()])
-      }
-      await Promise.all(Object.values(places).map((place) => rm(place, {recursive: true})))
-    }
-  } finally {
-    await rm(directory, {recursive: true, force: true})
+  for (let number = 0; number < sequences; number++) {
+    await new History(new SeededRandom(seed + number)).run(`replay with SEED=${seed + number} FUZZ_SEQUENCES=1`)
   }
-  reportFigures('contract', {sequences: Math.min(first, sequences)})
+  reportFigures('contract', {sequences})
 })
