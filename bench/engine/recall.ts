@@ -1,7 +1,6 @@
 /** The exact neighbours, computed without any engine, and the least effort with which an index finds enough of them. */
 import {cachedIntegers, cachePath, type DataSet, innerProduct} from './data-set.js'
 import {filterName, type RankFilter, rankRange, rankValues} from './rank-filters.js'
-import {progress} from './settings.js'
 
 export const topK = 10
 /** zvec takes no larger `efSearch`. */
@@ -16,7 +15,6 @@ export type RecallOf = (found: readonly (readonly number[])[]) => number
 export async function recallFor(set: DataSet, queries: number, filter: RankFilter | null): Promise<RecallOf> {
   const values = filter === null ? null : (await rankValues(set))[filter.field]
   const exact = await cachedIntegers(cachePath(set, `nearest-${filterName(filter)}-${queries}.i32`), () => {
-    progress(`${set.name}, ${filterName(filter)}: computing the exact neighbours`)
     if (filter === null || values === null) return exactNeighbours(set, queries, () => true)
     const ranges = Array.from({length: queries}, (_, query) => rankRange(set, filter, query))
     return exactNeighbours(set, queries, (query, row) => {
