@@ -36,6 +36,12 @@ export interface OpenFiles {
   readonly limit: number
 }
 
+export interface FileFacts {
+  readonly bytes: number
+  /** The same for all names of one file. */
+  readonly inode: string
+}
+
 export interface Disk {
   /**
    * Opens a file for reading and writing, and creates it if `create` is set. `readOnly` also works without write
@@ -61,14 +67,16 @@ export interface Disk {
   /** Removes a file or a whole directory; does nothing if it does not exist. */
   remove(path: string): Promise<void>
   exists(path: string): Promise<boolean>
+  /** Returns null if the file does not exist. */
+  stat(path: string): Promise<FileFacts | null>
   /** Copies a directory with its whole content, not durably; shares blocks if the file system supports it. */
   copyTree(from: string, to: string): Promise<void>
   /** Makes the directory and everything in it durable. */
   syncTree(directory: string): Promise<void>
   syncDirectory(path: string): Promise<void>
   space(path: string): Promise<{totalBytes: number; freeBytes: number; device?: number}>
-  /** Returns the files that a process has open, by default this one; null if the system does not tell, or if none is a real one. */
-  openFiles(pid?: number): OpenFiles | null
+  /** Returns the files that this process has open; null if the system does not tell, or if none is a real one. */
+  openFiles(): OpenFiles | null
   /** Locks the directory against all other processes, and creates it if necessary. Throws DATA_DIR_LOCKED. */
   lock(directory: string): Promise<DirectoryLock>
 }
@@ -129,6 +137,10 @@ export const systemDisk: Disk = {
     }),
   remove: (path) => rm(path, {recursive: true, force: true}),
   exists: async (path) => (await stat(path).catch(nullIfMissing)) !== null,
+  async stat(path) {
+    const found = await stat(path, {bigint: true}).catch(nullIfMissing)
+    return found === null ? null : {bytes: Number(found.size), inode: `${found.dev} ${found.ino}`}
+  },
   copyTree: (from, to) => cp(from, to, {recursive: true, mode: constants.COPYFILE_FICLONE}),
   syncTree,
   syncDirectory: syncPath,
@@ -136,13 +148,12 @@ export const systemDisk: Disk = {
     const [{blocks, bavail, bsize}, {dev}] = await Promise.all([statfs(path), stat(path)])
     return {totalBytes: blocks * bsize, freeBytes: bavail * bsize, device: dev}
   },
-  openFiles(pid) {
-    const folder = `/proc/${pid ?? 'self'}`
+  openFiles() {
     try {
-      const limit = /^Max open files +(\d+)/m.exec(readFileSync(`${folder}/limits`, 'utf8'))?.[1]
-      return limit === undefined ? null : {open: readdirSync(`${folder}/fd`).length, limit: Number(limit)}
+      const limit = /^Max open files +(\d+)/m.exec(readFileSync('/proc/self/limits', 'utf8'))?.[1]
+      return limit === undefined ? null : {open: readdirSync('/proc/self/fd').length, limit: Number(limit)}
     } catch {
-      // The system has no /proc, or the process has ended.
+      // The system has no /proc.
       return null
     }
   },
@@ -179,12 +190,17 @@ export async function writeFileAtomic(disk: Disk, path: string, content: Uint8Ar
   await disk.syncDirectory(join(path, '..'))
 }
 
-/** Returns the size of all files in and below the directory. A file that is removed meanwhile counts as empty. */
-export async function bytesBelow(disk: Disk, directory: string): Promise<number> {
+/**
+ * Returns the size of all files in and below the directory. A file with several names counts once, and not at all if its
+ * inode is in `counted`, to which the others are added. A file that is removed meanwhile counts as empty.
+ */
+export async function bytesBelow(disk: Disk, directory: string, counted = new Set<string>()): Promise<number> {
   let bytes = 0
   for (const name of await disk.files(directory)) {
-    const file = await disk.open(join(directory, name), {readOnly: true}).catch(nullIfMissing)
-    if (file !== null) bytes += await file.size().finally(() => file.close())
+    const file = await disk.stat(join(directory, name))
+    if (file === null || counted.has(file.inode)) continue
+    counted.add(file.inode)
+    bytes += file.bytes
   }
   return bytes
 }

@@ -30,7 +30,6 @@ export function serverMetrics(
     const {partitions, nodeId, logStatistics, registrationAgeMs} = server
     if (partitions === null || nodeId === null) return
     const node = String(nodeId)
-    await partitions.refreshStatus()
     const replicas = partitions.opened()
     const unnamed = new Set(replicas.map(({space}) => space.db_id).filter((id) => !dbNames.has(id)))
     await Promise.all([...unnamed].map(readName))

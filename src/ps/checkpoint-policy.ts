@@ -1,15 +1,21 @@
-/** Decides from figures alone when a new checkpoint is worth the cost of copying the engine. */
+/**
+ * Decides from figures alone when a partition takes a checkpoint, and when one keeps too much on disk.
+ *
+ * A checkpoint writes only what the engine has in memory, whatever the size of the partition. So its time is set by the
+ * replay that it saves, which should take seconds.
+ */
+import type {FileSummary} from '../env/file-summary.js'
 
-/** Replaying this much of the log takes seconds. */
-const logBytesMin = 64 * 1024 * 1024
-/** Copying an engine costs about as much as replaying half of its size. */
-const engineShare = 0.5
+export const replayBytesMax = 64 * 1024 * 1024
+/** Small documents take longer to replay than their size suggests. */
+const replayDocumentsMax = 100_000
 
 export interface CheckpointFigures {
   /** Size of the commands applied since the last checkpoint. */
   readonly changedBytes: number
+  /** The documents that they have written or deleted. */
+  readonly changedDocuments: number
   readonly changedEntries: number
-  readonly engineBytes: number
   readonly sinceLastMs: number
   /** The setting `ps.flush_time_interval`. */
   readonly intervalMs: number
@@ -19,6 +25,15 @@ export type CheckpointReason = 'log has grown' | 'interval has passed'
 
 export function checkpointReason(figures: CheckpointFigures): CheckpointReason | null {
   if (figures.changedEntries === 0) return null
-  if (figures.changedBytes > Math.max(logBytesMin, figures.engineBytes * engineShare)) return 'log has grown'
+  if (figures.changedBytes > replayBytesMax || figures.changedDocuments > replayDocumentsMax) return 'log has grown'
   return figures.sinceLastMs >= figures.intervalMs ? 'interval has passed' : null
+}
+
+const obsoleteBytesMin = 64 * 1024
+const obsoleteShareMax = 0.03
+
+/** Whether the files that only a checkpoint keeps on disk, after the engine has merged them away, are worth freeing. */
+export function isWorthFreeing(obsolete: readonly FileSummary[], engineBytes: number): boolean {
+  const bytes = obsolete.reduce((sum, file) => sum + file.bytes, 0)
+  return bytes > Math.max(obsoleteBytesMin, engineBytes * obsoleteShareMax)
 }

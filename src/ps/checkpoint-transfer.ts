@@ -1,44 +1,39 @@
 /**
  * Transfers a checkpoint from the leader's server to one that needs log entries which the leader no longer has. The
- * leader asks the other server to fetch, and that server fetches file by file, in pieces that carry a checksum. After
- * an interruption, files that arrived are kept if they are the same: two servers, or one server before and after an
- * index build, have different files at the same applied index.
+ * leader asks the other server to fetch, and that server fetches file by file, in pieces that carry a checksum.
  *
- *     checkpoints/<applied index>.incoming/   an unfinished transfer; its name excludes it from the list of checkpoints
+ * - A file that the receiver has already, in a checkpoint or from an interrupted transfer, is linked instead of fetched.
+ * - Every file is read and compared with the checksum that it had when it was written, wherever it came from.
+ * - A file may be linked as soon as it has its name, so it is fetched as `<name>.<size>-<checksum>.part`. An interrupted
+ *   transfer continues such a part only for the same content: two servers have different files of one name.
  */
-import {dirname, join, normalize} from 'node:path'
+import {dirname, join, normalize, relative} from 'node:path'
 import {crc32} from 'node:zlib'
 import type {PartitionId} from '../entity/ids.js'
+import type {Disk} from '../env/disk.js'
 import type {Env} from '../env/env.js'
-import {fileSummaries, fileSummary} from '../env/file-summary.js'
+import {type FileSummary, fileSummary} from '../env/file-summary.js'
 import type {NodePlace} from '../env/net/introduction.js'
 import {CodedError, paramError} from '../errors/coded-error.js'
 import type {PsCaller, PsResponse} from '../rpc/ps-api.js'
-import type {Checkpoints} from './checkpoints.js'
+import {type Checkpoints, engineDirectoryOf} from './checkpoints.js'
 import type {TokenBucket} from './token-bucket.js'
 
 const pieceBytes = 1024 * 1024
 /** A slow transfer uses small pieces, so that its rate is even, but none smaller than this. */
 const slowPieceBytesMin = 4 * 1024
 const callTimeoutMs = 30_000
-/** Listing takes long because every file is read once for its checksum. */
+/** The server may have to read a large file before it lists them, and one of an earlier version reads all. */
 const listingTimeoutMs = 300_000
 
-type Listing = PsResponse<'checkpointFiles'>['files']
-
 type TransferEnv = Pick<Env, 'disk' | 'failpoints'>
-
-export async function listFiles({disk, failpoints}: TransferEnv, directory: string): Promise<Listing> {
-  await failpoints.hit('snapshot.list.before')
-  return fileSummaries(disk, directory)
-}
 
 export async function readPiece(
   {disk, failpoints}: TransferEnv,
   directory: string,
   {path, offset, length}: {readonly path: string; readonly offset: number; readonly length: number},
 ): Promise<PsResponse<'checkpointBytes'>> {
-  const file = await disk.open(inside(directory, path))
+  const file = await disk.open(inside(directory, path), {readOnly: true})
   try {
     const bytes = Buffer.allocUnsafe(Math.min(length, pieceBytes))
     const read = bytes.subarray(0, await file.read(bytes, offset))
@@ -60,62 +55,119 @@ export interface Fetch {
   readonly signal: AbortSignal
 }
 
-/**
- * Makes `directory` equal to the checkpoint by fetching what it lacks, and returns the list of files. Errors: those of
- * the calls; DATA_CORRUPT if a file was damaged in transit or changed meanwhile. The next attempt fetches that file
- * again.
- */
-export async function fetchCheckpoint(fetch: Fetch, directory: string): Promise<Listing> {
-  const {rpc, from, partitionId, index, signal} = fetch
-  const {disk, failpoints} = fetch.env
-  const {files} = await rpc.call(from, 'checkpointFiles', {partitionId, index}, {timeoutMs: listingTimeoutMs, signal})
-  const named = new Set(files.map(({path}) => normalize(path)))
-  for (const path of await disk.files(directory)) if (!named.has(path)) await disk.remove(join(directory, path))
-  for (const file of files) {
-    const target = inside(directory, file.path)
-    await disk.makeDirectory(dirname(target))
-    await fetchFile(fetch, file, target)
-    const {bytes, crc} = await fileSummary(disk, target)
-    if (bytes !== file.bytes || crc !== file.crc) {
-      await disk.remove(target)
-      throw new CodedError('DATA_CORRUPT', `${file.path} was damaged or changed during the transfer`, {retryable: true})
-    }
-    await failpoints.hit('snapshot.file.after')
-  }
-  return files
+export interface Fetched {
+  readonly files: readonly FileSummary[]
+  /** The size of the files that did not have to be fetched. */
+  readonly linkedBytes: number
 }
 
 /**
- * Fetches the whole checkpoint to the directory from which it can be adopted, and returns the list of files. A
- * checkpoint that arrives damaged is removed. Errors: those of `fetchCheckpoint`.
+ * Makes `directory` equal to the checkpoint. `lenders` are directories of the same layout that may have some of its files.
+ * Errors: those of the calls; DATA_CORRUPT if a file is damaged, or changed meanwhile. The next attempt fetches that file
+ * again.
  */
-export async function fetchIntact(fetch: Fetch, checkpoints: Checkpoints): Promise<Listing> {
+export async function fetchCheckpoint(fetch: Fetch, directory: string, lenders: readonly string[]): Promise<Fetched> {
+  const {rpc, from, partitionId, index, signal} = fetch
+  const {disk, failpoints} = fetch.env
+  const list = (suspect: {suspect?: string} = {}) =>
+    rpc.call(from, 'checkpointFiles', {partitionId, index, ...suspect}, {timeoutMs: listingTimeoutMs, signal})
+  const {files} = await list()
+  const wanted = new Set(files.flatMap((file) => [normalize(file.path), partOf(file)]))
+  for (const path of await disk.files(directory)) if (!wanted.has(path)) await disk.remove(join(directory, path))
+  let linkedBytes = 0
+  for (const file of files) {
+    const [target, part] = [inside(directory, file.path), inside(directory, partOf(file))]
+    const isIntact = (path: string) => keepIfIntact(disk, path, file, signal)
+    const others = lenders.filter((lender) => lender !== directory).map((lender) => inside(lender, file.path))
+    await disk.makeDirectory(dirname(target))
+    if ((await isIntact(target)) || (await borrow(disk, others, target, isIntact))) {
+      linkedBytes += file.bytes
+      await disk.remove(part)
+    } else {
+      await fetchFile(fetch, file, part)
+      if (!(await isIntact(part))) {
+        await list({suspect: file.path})
+        const fault = `${file.path} was damaged or changed during the transfer`
+        throw new CodedError('DATA_CORRUPT', fault, {retryable: true})
+      }
+      await disk.rename(part, target)
+    }
+    await failpoints.hit('snapshot.file.after')
+  }
+  return {files, linkedBytes}
+}
+
+/**
+ * Fetches the whole checkpoint to the directory from which it can be adopted. A checkpoint that arrives damaged is
+ * removed. Errors: those of `fetchCheckpoint`.
+ */
+export async function fetchIntact(fetch: Fetch, checkpoints: Checkpoints): Promise<Fetched> {
   const directory = checkpoints.incoming(fetch.index)
-  const files = await fetchCheckpoint(fetch, directory)
+  const fetched = await fetchCheckpoint(fetch, directory, await checkpoints.lenders())
+  const engine = engineDirectoryOf({directory})
+  const files = fetched.files.map((file) => ({...file, path: relative(engine, join(directory, file.path))}))
   try {
-    await checkpoints.assertIntact({directory}, files)
-    return files
+    await checkpoints.assertIntact(
+      {directory},
+      files.filter(({path}) => !path.startsWith('..')),
+    )
+    return fetched
   } catch (thrown) {
     await fetch.env.disk.remove(directory)
     throw thrown
   }
 }
 
+function partOf({path, bytes, crc}: FileSummary): string {
+  return normalize(`${path}.${bytes}-${crc}.part`)
+}
+
+/** Returns whether the file at `path` has the content that the summary describes; removes it otherwise. */
+async function keepIfIntact(disk: Disk, path: string, file: FileSummary, signal: AbortSignal): Promise<boolean> {
+  const found = await disk.stat(path)
+  if (found === null) return false
+  const crcOf = async () => (await fileSummary(disk, path, () => signal.throwIfAborted())).crc
+  // A file that the disk cannot read is fetched like any other.
+  if (found.bytes === file.bytes && (await crcOf().catch(() => signal.throwIfAborted())) === file.crc) return true
+  await disk.remove(path)
+  return false
+}
+
+/** Links the first of the files that is intact to `target`; returns whether there was one. Any of them may vanish meanwhile. */
+async function borrow(
+  disk: Disk,
+  candidates: readonly string[],
+  target: string,
+  isIntact: (path: string) => Promise<boolean>,
+): Promise<boolean> {
+  const tried = new Set<string>()
+  for (const path of candidates) {
+    const found = await disk.stat(path)
+    if (found === null || tried.has(found.inode)) continue
+    tried.add(found.inode)
+    await disk.link(path, target).catch((thrown: NodeJS.ErrnoException) => {
+      if (thrown.code !== 'ENOENT') throw thrown
+    })
+    if (await isIntact(target)) return true
+  }
+  return false
+}
+
 async function fetchFile(
   {env: {disk, failpoints}, rpc, from, partitionId, index, rate = null, signal}: Fetch,
-  {path, bytes}: Listing[number],
+  {path, bytes}: FileSummary,
   target: string,
 ): Promise<void> {
   const pieceMax = rate === null ? pieceBytes : slowPieceBytes(rate)
   const file = await disk.open(target, {create: true})
   try {
-    const present = await file.size()
-    if (present > bytes) await file.truncate(bytes)
-    for (let offset = Math.min(present, bytes); offset < bytes; ) {
+    for (let offset = await file.size(); offset < bytes; ) {
       const request = {partitionId, index, path, offset, length: Math.min(pieceMax, bytes - offset)}
       await rate?.take(request.length, signal)
       const piece = await rpc.call(from, 'checkpointBytes', request, {timeoutMs: callTimeoutMs, signal})
-      if (crc32(piece.bytes) !== piece.crc || piece.bytes.length === 0) {
+      // The file is shorter than it should be, which the caller finds out.
+      if (piece.bytes.length === 0) return
+      if (crc32(piece.bytes) !== piece.crc) {
         throw new CodedError('DATA_CORRUPT', `${path} was damaged during the transfer, at offset ${offset}`, {
           retryable: true,
         })

@@ -19,11 +19,14 @@ export async function diskUsage(
   const ids = [...new Set([...present, ...quarantined.keys()])].sort((a, b) => a - b)
   const usage: PartitionBytes[] = []
   for (const id of ids) {
-    const {data, checkpoints} = PartitionFiles.of(disk, roots, id)
-    const checkpointBytes = await bytesBelow(disk, checkpoints)
+    const {data, live, checkpoints} = PartitionFiles.of(disk, roots, id)
+    // A file that checkpoints share with the engine counts for the engine.
+    const counted = new Set<string>()
+    const liveBytes = await bytesBelow(disk, live, counted)
+    const checkpointBytes = await bytesBelow(disk, checkpoints, counted)
     usage.push({
       partition_id: id,
-      engine_bytes: (await bytesBelow(disk, data)) - checkpointBytes,
+      engine_bytes: liveBytes + (await bytesBelow(disk, data, counted)),
       checkpoint_bytes: checkpointBytes,
       log_bytes: logBytesOf(id),
       quarantined_bytes: quarantined.get(id) ?? 0,

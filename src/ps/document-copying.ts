@@ -10,17 +10,18 @@
 import type {Document, FieldValue} from '../entity/document.js'
 import type {PartitionId} from '../entity/ids.js'
 import {identityOf} from '../entity/space.js'
-import {type Clock, nextTurn} from '../env/clock.js'
+import type {Clock} from '../env/clock.js'
 import {Turns} from '../env/turns.js'
 import {CodedError} from '../errors/coded-error.js'
 import {encodeDocuments} from '../rpc/document-codec.js'
 import type {PsCaller, PsRequest, PsResponse} from '../rpc/ps-api.js'
 import {encodeCommand} from './command.js'
 import {copyShares} from './copy-shares.js'
+import {declinedIfDamaged} from './partition-reads.js'
 import type {PartitionStateMachine} from './partition-state-machine.js'
 import type {CopyPosition} from './transfer-account.js'
 
-/** The most documents of one read. Writes wait meanwhile, at about 240 µs for each document. */
+/** The most documents of one read. Writes wait meanwhile. */
 const readMax = 64
 /**
  * A part ends after this many reads or, roughly, bytes. Its documents are not counted, because a few that change all the time
@@ -28,8 +29,6 @@ const readMax = 64
  */
 const partReadsMax = 8
 const partBytesMax = 4 * 1024 * 1024
-/** An engine fetches documents on the event loop, so others get a turn in between. */
-const fetchMax = 8
 const takeTimeoutMs = 10_000
 
 export interface CopyingParts {
@@ -84,6 +83,8 @@ export class DocumentCopying {
           sending.catch(() => {})
         }
         await sending
+      } catch (thrown) {
+        throw declinedIfDamaged(thrown)
       } finally {
         if (copied !== transfer.copied) {
           await this.parts.propose(encodeCommand({kind: 'copied', id: request.change, position: copied}))
@@ -128,18 +129,13 @@ export class DocumentCopying {
 
   /** Reads what follows the position; null if there is nothing. */
   #read({docid, change}: CopyPosition): Promise<Part | null> {
-    const {state, clock} = this.parts
+    const {state} = this.parts
     const projection = {fields: 'all', vectors: state.shape.vectors} as const
     return state.whilePaused(async ({appliedIndex: index, nextDocid}) => {
       // Documents that change all the time must not keep the others waiting.
       const changes = state.transfer.changesAfter(change, docid < nextDocid ? readMax / 2 : readMax)
       const changed = changes.map(([id]) => id)
-      const documents: Document[] = []
-      for (let from = 0; from < changed.length; from += fetchMax) {
-        if (from > 0) await nextTurn(clock)
-        const fetched = await state.engine.fetch(changed.slice(from, from + fetchMax), projection)
-        documents.push(...fetched.values())
-      }
+      const documents: Document[] = [...state.engine.fetch(changed, projection).values()]
       const present = new Set(documents.map(({id}) => id))
       const room = readMax - documents.length
       const some = docid < nextDocid ? await state.engine.scan(docid, nextDocid, room, projection) : []

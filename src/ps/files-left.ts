@@ -1,7 +1,4 @@
-/**
- * Keeps partitions from using up the files that the process of their engines may open. Without a free one, the engine
- * reports sound data as damaged.
- */
+/** Keeps partitions from using up the files that the process may open, which its log and its connections need as well. */
 import type {OpenFiles} from '../env/disk.js'
 import {CodedError} from '../errors/coded-error.js'
 

@@ -32,19 +32,13 @@ export async function makeWhole(
   {mayFetch, signal}: {readonly mayFetch: boolean; readonly signal: AbortSignal},
 ): Promise<number> {
   const {id, log, files} = parts
-  const clean = await files.readClean()
-  if (!damage.mayLackEntries) {
-    if (await hasIntactImage(parts, damage.through)) return damage.through
-    if (clean !== null && clean.appliedIndex >= damage.through) {
-      await keepCleanState(parts, clean)
-      return damage.through
-    }
-  }
+  if (!damage.mayLackEntries && (await intactImage(parts, damage.through)) !== null) return damage.through
   const others = await othersOf(parts)
   const isAlone = others.length === 0
-  if (isAlone && clean !== null) {
+  const stop = isAlone ? await files.readStop() : null
+  const clean = stop === null ? null : await intactImage(parts, stop.appliedIndex)
+  if (clean !== null) {
     // Everything that was acknowledged was applied, and nothing was acknowledged after the clean stop.
-    await keepCleanState(parts, clean)
     await continueAfter(log, {index: clean.appliedIndex, term: clean.term ?? log.lastTerm})
     return 0
   }
@@ -105,26 +99,14 @@ function lossOf({lost, mayLackEntries}: GroupDamage): string {
   return `log ${isOne ? 'entry' : 'entries'} ${ranges.join(', ')}${mayLackEntries ? ' and perhaps more' : ''}`
 }
 
-/**
- * Makes a checkpoint of the state that a clean stop has left. The record of that stop is removed as soon as the engine is
- * opened, and the log cannot replace it.
- */
-async function keepCleanState({host, files, checkpoints}: DamagedReplicaParts, image: SavedImage): Promise<void> {
-  const {disk} = host.env
-  const finish = await checkpoints.begin(image, async (directory) => {
-    if (await disk.exists(files.live)) await disk.copyTree(files.live, directory)
-  })
-  await finish()
-}
-
-/** Whether there is an undamaged checkpoint that includes the entry. */
-async function hasIntactImage({checkpoints}: DamagedReplicaParts, atLeast: number): Promise<boolean> {
+/** Returns the image of the newest undamaged checkpoint that includes the entry; null if there is none. */
+async function intactImage({checkpoints}: DamagedReplicaParts, atLeast: number): Promise<SavedImage | null> {
   for (const checkpoint of await checkpoints.list()) {
     if (checkpoint.appliedIndex < atLeast) continue
     const fault = await checkpoints.verify(checkpoint).then(() => null, faultOf)
-    if (fault === null) return true
+    if (fault === null) return checkpoints.image(checkpoint)
   }
-  return false
+  return null
 }
 
 /** Returns the newest readable checkpoint; its engine may still be damaged. */

@@ -6,16 +6,16 @@
  * later entries. A replica that joins the group afterwards therefore gets a checkpoint, as it must: a log from entry 1
  * on would give it an empty engine.
  */
-import {join} from 'node:path'
 import {blocksIn, encodeStoredPartition, readStoredPartition} from '../backup/backup-catalogue.js'
 import {openObjectStore} from '../backup/object-store.js'
 import {storeFiles, writeFiles} from '../backup/stored-files.js'
 import type {PartitionSummary, StoredPartition} from '../entity/backup.js'
 import type {Env} from '../env/env.js'
+import type {FileSummary} from '../env/file-summary.js'
 import {paramError} from '../errors/coded-error.js'
 import type {GroupLog} from '../raftstore/log.js'
 import type {PsRequest} from '../rpc/ps-api.js'
-import type {Checkpoint, Checkpoints} from './checkpoints.js'
+import {type Checkpoint, type Checkpoints, engineDirectoryOf} from './checkpoints.js'
 import type {TokenBucket} from './token-bucket.js'
 
 type BackupEnv = Pick<Env, 'disk' | 'clock' | 'random'>
@@ -49,14 +49,11 @@ export async function storeCheckpoint(
   const pace = rate === null ? {} : {pace: (bytes: number) => rate.take(bytes, signal)}
   const blocks = blocksIn(store, source)
   const {appliedIndex, term, nextDocid, documents, space} = await checkpoints.image(checkpoint)
-  const files = await storeFiles(env.disk, join(checkpoint.directory, 'engine'), blocks, {
+  const files = await storeFiles(env.disk, engineDirectoryOf(checkpoint), blocks, {
     ...{signal, isFull, onStored},
     ...pace,
   })
-  await checkpoints.assertIntact(
-    checkpoint,
-    files.map((file) => ({...file, path: `engine/${file.path}`})),
-  )
+  await checkpoints.assertIntact(checkpoint, files)
   const summary = {
     partition_id: partitionId,
     applied_index: appliedIndex,
@@ -77,8 +74,8 @@ export interface FirstState {
   readonly nextDocid: number
   readonly documents: number
   readonly bytes: number
-  /** Writes the engine's files; there are none if the engine is empty. */
-  writeEngine(directory: string): Promise<void>
+  /** Writes the engine's files and returns them; there are none if the engine is empty. */
+  writeEngine(directory: string): Promise<readonly FileSummary[]>
 }
 
 export const emptyState: FirstState = {
@@ -87,7 +84,7 @@ export const emptyState: FirstState = {
   nextDocid: 0,
   documents: 0,
   bytes: 0,
-  writeEngine: () => Promise.resolve(),
+  writeEngine: () => Promise.resolve([]),
 }
 
 /** Errors: those of the storage; DATA_CORRUPT if the backup is damaged. */
@@ -110,7 +107,10 @@ export async function stateFrom(
     nextDocid,
     documents,
     bytes,
-    writeEngine: (directory) => writeFiles(env.disk, directory, blocks, {files, signal}),
+    async writeEngine(directory) {
+      await writeFiles(env.disk, directory, blocks, {files, signal})
+      return files.map(({path, bytes, crc}) => ({path, bytes, crc}))
+    },
   }
 }
 

@@ -6,12 +6,10 @@
  *     <root>/meta/<id>/discard         exists while the partition is being created or removed: its files do not count
  *     <root>/meta/<id>/joined.json     the replica change that added this replica, and its join point; absent if it is an original member
  *     <root>/meta/<id>/aside.json      why and to where the replica is being moved into quarantine: see `quarantine.ts`
- *     <root>/data/<id>/live/           the engine in use
- *     <root>/data/<id>/clean.json      the image that `live` holds; exists only between a clean stop and the next start
- *     <root>/data/<id>/opening         exists while `live` is being opened; a start that finds it knows that opening it
- *                                      crashed the process
+ *     <root>/data/<id>/live/           the engine in use; every start replaces it by links to the files of a checkpoint
  *     <root>/data/<id>/checkpoints/    see `checkpoints.ts`
- *     <root>/data/<id>/live.broken-<n> engines that could not be opened, kept for diagnosis
+ *     <root>/data/<id>/stopped.json    names the checkpoint of a clean stop; exists only until the next start
+ *     <root>/data/<id>/suspect         the engine has met a damaged file: a start reads all files before it uses them
  */
 
 import {join} from 'node:path'
@@ -23,7 +21,6 @@ import type {Disk} from '../env/disk.js'
 import {isDamage, readSealed, writeSealed} from '../env/sealed-file.js'
 import type {JoinPoint} from '../raft/join-point.js'
 import {encodeJson, writeJson} from './json-file.js'
-import type {SavedImage} from './partition-state-machine.js'
 
 export interface PartitionSettings {
   readonly config: SpaceConfig
@@ -38,8 +35,10 @@ export interface Joining {
   readonly joinPoint?: JoinPoint | undefined
 }
 
-/** Limit on the kept engines that could not be opened. */
-const brokenKeptMax = 2
+/** A clean stop: nothing was acknowledged that its checkpoint lacks. */
+export interface CleanStop {
+  readonly appliedIndex: number
+}
 
 export class PartitionFiles {
   readonly meta: string
@@ -147,53 +146,30 @@ export class PartitionFiles {
     await this.disk.syncDirectory(join(this.root, 'meta'))
   }
 
-  writeClean = (image: SavedImage) => writeSealed(this.disk, join(this.data, 'clean.json'), image)
+  markStopped = (stop: CleanStop) => writeSealed(this.disk, join(this.data, 'stopped.json'), stop)
 
-  /**
-   * Returns the image that the last clean stop left in `live`, and removes its file durably, because the next write
-   * makes it outdated. A damaged file counts as absent, because there are checkpoints. Errors: DATA_TOO_NEW, which
-   * leaves the file in place.
-   */
-  async takeClean(): Promise<SavedImage | null> {
-    const path = join(this.data, 'clean.json')
+  /** A damaged file counts as absent. */
+  readStop = () => readSealed<CleanStop>(this.disk, join(this.data, 'stopped.json')).catch(absentIfDamaged)
+
+  /** As `readStop`, and removes the mark durably, because the next write makes it untrue. */
+  async takeStop(): Promise<CleanStop | null> {
+    const path = join(this.data, 'stopped.json')
     if (!(await this.disk.exists(path))) return null
-    const image = await readSealed<SavedImage>(this.disk, path).catch(absentIfDamaged)
+    const stop = await this.readStop()
     await this.disk.remove(path)
     await this.disk.syncDirectory(this.data)
-    return image
+    return stop
   }
 
-  /** Returns that image and leaves its file in place. Errors: DATA_TOO_NEW. */
-  async readClean(): Promise<SavedImage | null> {
-    return readSealed<SavedImage>(this.disk, join(this.data, 'clean.json')).catch(absentIfDamaged)
+  isSuspect = () => this.disk.exists(join(this.data, 'suspect'))
+
+  /** The mark is an empty file, so that a full disk takes it as well. */
+  async markSuspect(): Promise<void> {
+    await (await this.disk.open(join(this.data, 'suspect'), {create: true})).close()
+    await this.disk.syncDirectory(this.data)
   }
 
-  diedOpening = () => this.disk.exists(join(this.data, 'opening'))
-
-  /** The mark is not synced, because it must survive a crash of the process, not of the machine. */
-  async markOpening(): Promise<void> {
-    await (await this.disk.open(join(this.data, 'opening'), {create: true})).close()
-  }
-
-  markOpened = () => this.disk.remove(join(this.data, 'opening'))
-
-  /**
-   * Renames `live`, and keeps only the newest engines that were renamed like this. Returns the new name, or null if
-   * `live` does not exist.
-   */
-  async quarantineLive(): Promise<string | null> {
-    if (!(await this.disk.exists(this.live))) return null
-    const numbers = (await this.disk.list(this.data))
-      .filter((name) => name.startsWith('live.broken-'))
-      .map((name) => Number(name.slice('live.broken-'.length)))
-      .sort((a, b) => a - b)
-    const name = `live.broken-${(numbers.at(-1) ?? 0) + 1}`
-    await this.disk.rename(this.live, join(this.data, name))
-    for (const number of numbers.slice(0, Math.max(0, numbers.length + 1 - brokenKeptMax))) {
-      await this.disk.remove(join(this.data, `live.broken-${number}`))
-    }
-    return name
-  }
+  clearSuspect = () => this.disk.remove(join(this.data, 'suspect'))
 
   readQuarantineNote = () => readSealed<QuarantinedReplica>(this.disk, join(this.meta, 'aside.json'))
 

@@ -15,7 +15,7 @@ export function partitionInfo(
   const report = replica.report()
   const {replicas, status} = replicaStates(report, diffMax)
   const raftStatus = replica.status()
-  const applying = state.visibleIndex !== Number(raftStatus.Applied) || state.engine.isStatusStale === true
+  const applying = state.visibleIndex !== Number(raftStatus.Applied)
   const leads = replica.leadership.leader === report.id
   const {leaderlessMs} = replica
   const unreachable = report.members.filter(({isSilent}) => isSilent).map(({node}) => node)

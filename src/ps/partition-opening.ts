@@ -1,5 +1,5 @@
 /**
- * Opens a partition: restores its state from disk, starts its member of the raft group, and creates its maintenance.
+ * Opens a partition: restores its state from disk, starts its member of the raft group, and creates its background work.
  */
 import type {Config} from '../config/config.js'
 import type {OpenReplicaEngine} from '../engine/engine.js'
@@ -19,13 +19,14 @@ import type {PsCaller} from '../rpc/ps-api.js'
 import type {Checkpoints} from './checkpoints.js'
 import {DocumentCopying} from './document-copying.js'
 import {releaseIndex} from './log-release.js'
+import {PartitionCheckpointing} from './partition-checkpointing.js'
 import type {PartitionFiles} from './partition-files.js'
-import {PartitionMaintenance} from './partition-maintenance.js'
+import {PartitionIndexing} from './partition-indexing.js'
 import {PartitionReads} from './partition-reads.js'
 import {PartitionSnapshots, type Peers} from './partition-snapshots.js'
 import {type CommandResult, PartitionStateMachine, type SavedImage, type StateImage} from './partition-state-machine.js'
 import {WriteRoom} from './resources.js'
-import {type ProbeEngine, type Restored, restoreState} from './restore.js'
+import {type Restored, restoreState} from './restore.js'
 import {WriteConfirmation} from './write-confirmation.js'
 
 /** The resources that all partitions of a node share. */
@@ -56,9 +57,6 @@ export interface PartitionHost {
   /** Limits the reads of the log for replicas that are behind: `ps.raft_replica_concurrency`. */
   readonly catchingUp: Pool
   readonly openEngine: OpenReplicaEngine
-  readonly probeEngine: ProbeEngine
-  /** The process that holds the files of engines; undefined or absent if that is this one, or if none runs. */
-  readonly enginePid?: (() => number | undefined) | undefined
   /** What damage to the shared log has cost the partitions; absent if the log was never damaged. */
   readonly damage?: LogDamage
   /** How long to wait for a partition that applies its log; null or absent for as long as that takes. */
@@ -88,7 +86,8 @@ export interface OpenPartition {
   readonly state: PartitionStateMachine
   readonly room: WriteRoom
   readonly reads: PartitionReads
-  readonly maintenance: PartitionMaintenance
+  readonly checkpointing: PartitionCheckpointing
+  readonly indexing: PartitionIndexing
   readonly replica: RaftReplica<CommandResult>
   readonly snapshots: PartitionSnapshots
   readonly copying: DocumentCopying
@@ -114,7 +113,7 @@ export async function openPartition(
     image,
     (space) => writeSpaceFile(files, space, events),
     env,
-    () => room.wait(),
+    (prepare) => room.wait(prepare),
     id,
   )
   const snapshots = new PartitionSnapshots({
@@ -148,6 +147,7 @@ export async function openPartition(
     await replica.start(host.replayWaitMs?.())
   } catch (thrown) {
     raft.remove(id)
+    await noteDamage(state.failure, files, events)
     await engine.close()
     throw thrown
   }
@@ -155,35 +155,49 @@ export async function openPartition(
   await writeSpaceFile(files, state.space, events)
   const newest = await newestReadable(parts)
   if (newest !== null) snapshots.noteCheckpoint({index: newest.appliedIndex, ...appliedStateOf(parts, newest)})
-  const maintenance = new PartitionMaintenance({
+  const releasable = (checkpointedIndex: number, isPinning: boolean) => {
+    const {raft_retain_logs: retained, raft_truncate_count: countMin} = config.ps
+    const {firstIndex, lastIndex} = log
+    const {isAlone} = replica
+    const {isSending} = snapshots
+    return releaseIndex({firstIndex, lastIndex, checkpointedIndex, isAlone, isSending, isPinning, retained, countMin})
+  }
+  const checkpointing = new PartitionCheckpointing({
+    env,
     state,
     checkpoints,
+    live: files.live,
+    log,
     appliedStateAt: (index) => replica.appliedStateAt(index),
     checkpointed: (index, appliedState) => snapshots.noteCheckpoint({index, ...appliedState}),
+    withdrawn: (index) => snapshots.withdraw(index),
+    isReleasable: (index) => releasable(index, false) !== null,
     release: async (checkpointedIndex, isPinning) => {
-      const {raft_retain_logs: retained, raft_truncate_count: countMin} = config.ps
-      const {firstIndex, lastIndex} = log
-      const {isAlone} = replica
-      const {isSending} = snapshots
-      const figures = {firstIndex, lastIndex, checkpointedIndex, isAlone, isSending, isPinning, retained, countMin}
-      const index = releaseIndex(figures)
+      const index = releasable(checkpointedIndex, isPinning)
       if (index === null) return
       await env.failpoints.hit('checkpoint.release.before')
       await log.truncatePrefix(index)
       await env.failpoints.hit('checkpoint.release.after')
       replica.compacted(index)
     },
-    clock: env.clock,
     events,
     intervalMs: config.ps.flush_time_interval * 1_000,
     checkpointedIndex: newest?.appliedIndex ?? 0,
   })
   const reads = new PartitionReads(state, env.clock)
   const {clock} = env
+  const indexing = new PartitionIndexing({state, checkpoints, renew: () => checkpointing.renew(), clock, events})
   const copying = new DocumentCopying({id, state, clock, rpc: host.rpc, propose: (command) => replica.propose(command)})
   const confirmation = new WriteConfirmation()
-  const open = {state, room, reads, maintenance, replica, snapshots, copying, confirmation}
+  const open = {state, room, reads, checkpointing, indexing, replica, snapshots, copying, confirmation}
   return {...open, source, restoredIndex: image.appliedIndex}
+}
+
+/** If the state has failed because of a damaged file, makes the next start verify all files. Never rejects. */
+export async function noteDamage(failure: Error | null, files: PartitionFiles, events: Log): Promise<void> {
+  if (failure === null || !isDamage(failure)) return
+  events.error('partition.live.broken', {fault: failure.message, setAside: null})
+  await files.markSuspect().catch((thrown: unknown) => events.error('partition.stop.failed', {error: String(thrown)}))
 }
 
 /** Returns the newest readable image; damaged checkpoints are moved into quarantine. */

@@ -5,16 +5,15 @@
  * Documents are read a few at a time, and a read ends as soon as they exceed its `bytesMax`: a scroll with a shorter page,
  * all others with `answerTooLarge`.
  */
-import {
-  currentStatus,
-  type EngineStatus,
-  type FilterQuery,
-  type Hit,
-  type PageQuery,
-  type Projection,
-  type ReplicaEngine,
-  type TextFindings,
-  type TextSearch,
+import type {
+  EngineStatus,
+  FilterQuery,
+  Hit,
+  PageQuery,
+  Projection,
+  ReplicaEngine,
+  TextFindings,
+  TextSearch,
 } from '../engine/engine.js'
 import {compareScores, metricOf} from '../engine/metric.js'
 import type {Caller} from '../engine/read-turns.js'
@@ -25,6 +24,7 @@ import type {TextStatistics} from '../engine/text/text-score.js'
 import type {StoredDocument} from '../entity/document.js'
 import {limits} from '../entity/limits.js'
 import {type Clock, nextTurn} from '../env/clock.js'
+import {isDamage} from '../env/sealed-file.js'
 import {CodedError, paramError} from '../errors/coded-error.js'
 import type {ErrorName} from '../errors/codes.js'
 import {AnswerSize, answerTooLarge} from '../rpc/answer-size.js'
@@ -34,12 +34,9 @@ import {DocumentDigest} from './document-digest.js'
 import {DocumentSizes} from './document-sizes.js'
 import type {PartitionStateMachine} from './partition-state-machine.js'
 
-/**
- * An engine fetches documents on its event loop, at about 239 µs for a document with vectors, so they are fetched a few
- * at a time.
- */
+/** An engine fetches documents on the event loop, so they are fetched a few at a time. */
 const fetchChunk = 64
-const fetchChunkWithVectors = 8
+const fetchChunkWithVectors = 32
 /** Documents of one read of a scroll or a query, between which other work can run and the size of the answer is checked. */
 const pageChunk = 1_000
 const pageChunkWithVectors = 200
@@ -139,9 +136,8 @@ export class PartitionReads {
     return hits.map((ofQuery) => ofQuery.slice(window.from, window.to))
   }
 
-  /** Counting takes 23 ms for each million documents after a write. */
-  async counts(): Promise<Pick<EngineStatus, 'documents' | 'indexed'>> {
-    return currentStatus(this.#engine)
+  counts(): Pick<EngineStatus, 'documents' | 'indexed'> {
+    return this.#engine.status()
   }
 
   async searchText(search: TextSearch & Bounded): Promise<TextFindings> {
@@ -205,7 +201,6 @@ export class PartitionReads {
       exact: search.exact,
       params: search.params,
       projection,
-      onlyIds: search.vectors.length === 1 && isOnlyIds(projection),
       notes,
       caller: this.caller,
     })
@@ -353,7 +348,6 @@ export class PartitionReads {
     inRange('count', count, 1, digestDocidsMax)
     inRange('from', from, 0, Number.MAX_SAFE_INTEGER - count)
     const {state, clock} = this
-    if (state.failure !== null) throw new CodedError('PARTITION_IS_INVALID', state.failure.message)
     return state.whilePaused(async ({appliedIndex: applied, nextDocid}) => {
       const projection = {fields: 'all', vectors: state.shape.vectors} as const
       const to = Math.min(from + count, nextDocid)
@@ -387,6 +381,12 @@ function inRange(name: string, value: number, from: number, to: number): void {
   if (!Number.isSafeInteger(value) || value < from || value > to) throw paramError(`${name} ${value} is out of range`)
 }
 
+/** A replica that has met a damaged file declines the call, so that the caller asks another one. */
+export function declinedIfDamaged(thrown: unknown): unknown {
+  if (!isDamage(thrown)) return thrown
+  return new CodedError('PARTITION_IS_INVALID', (thrown as Error).message, {retryable: true, cause: thrown})
+}
+
 /**
  * Converts an engine's exception into an error for the client; a read has written nothing, so its outcome is
  * `rejected`.
@@ -395,7 +395,7 @@ async function coded<T>(errorName: ErrorName, read: () => Promise<T>): Promise<T
   try {
     return await read()
   } catch (thrown) {
-    if (thrown instanceof CodedError) throw thrown
+    if (thrown instanceof CodedError) throw declinedIfDamaged(thrown)
     throw new CodedError(errorName, thrown instanceof Error ? thrown.message : String(thrown), {cause: thrown})
   }
 }

@@ -1,3 +1,4 @@
+import type {BuildOptions} from '../engine/engine.js'
 import type {NodeId, PartitionId} from '../entity/ids.js'
 import type {Partition as PartitionRecord} from '../entity/partition.js'
 import type {PartitionInfo} from '../entity/report.js'
@@ -17,7 +18,7 @@ import {withFilesLeft} from './files-left.js'
 import {beginLog, emptyState} from './partition-backup.js'
 import type {PartitionFiles} from './partition-files.js'
 import {partitionInfo} from './partition-info.js'
-import {type OpenPartition, openPartition, type PartitionHost} from './partition-opening.js'
+import {noteDamage, type OpenPartition, openPartition, type PartitionHost} from './partition-opening.js'
 import type {PartitionReads} from './partition-reads.js'
 import {PartitionWrites, replacedError} from './partition-writes.js'
 import {ReadFreshness} from './read-freshness.js'
@@ -26,10 +27,8 @@ import {ReplicaSettings} from './replica-settings.js'
 import {assertDiskRoom} from './resources.js'
 import {SharedCheckpoints} from './shared-checkpoints.js'
 
-/**
- * A stop waits this long for an index build. An engine that is killed during a build is restored from its checkpoint.
- */
-const maintenanceWaitMs = 5_000
+/** A stop waits this long for the last checkpoint. Without it, the next start replays the log. */
+const closeWaitMs = 5_000
 /** The time between two log events about a replay. */
 const replayNoteMs = 5_000
 /**
@@ -79,10 +78,9 @@ export class PartitionReplica {
     const {appliedIndex, nextDocid, documents, term, bytes} = first
     await this.files.makeData()
     await beginLog(this.#log, first)
-    if (bytes > 0) await assertDiskRoom(this.host.env.disk, this.files.data, 2 * bytes)
+    if (bytes > 0) await assertDiskRoom(this.host.env.disk, this.files.data, bytes)
     const image = {appliedIndex, nextDocid, documents, space, term, membership}
-    const finish = await this.#ownCheckpoints.begin(image, first.writeEngine)
-    await finish()
+    await this.#ownCheckpoints.write(async (directory) => ({image, files: await first.writeEngine(directory)}))
     await this.files.writeSpace(space)
   }
 
@@ -105,12 +103,12 @@ export class PartitionReplica {
       lostThrough,
       isAlone,
       checkpoint: () => this.flush(),
-      renew: () => this.#opened().maintenance.renew(),
+      renew: () => this.#opened().checkpointing.renew(),
       superseded: () => {
         this.#superseded = new Error('a newer state came from another server')
       },
     }
-    const files = this.host.env.disk.openFiles(this.host.enginePid?.())
+    const files = this.host.env.disk.openFiles()
     const {source, restoredIndex, ...open} = await withFilesLeft(files, () => openPartition(parts))
     this.#open = open
     // They may have changed while the server was down. A replica serves before they are known.
@@ -119,7 +117,6 @@ export class PartitionReplica {
       return this.stopped ? null : (current ?? null)
     })
     this.#neededFiles = await this.files.needed()
-    await this.refreshStatus()
     this.#events.info('partition.started', {
       source,
       restoredIndex,
@@ -130,11 +127,12 @@ export class PartitionReplica {
   }
 
   /**
-   * Refuses new requests, waits for running ones, and records a clean stop if the state is sound. It waits for an index
-   * build only for a limited time; `closed` resolves when the engine is closed. Idempotent.
+   * Refuses new requests, waits for running ones, takes a last checkpoint if the state is sound, and cancels builds. It
+   * waits only for a limited time; `closed` resolves when the engine is closed. `isDiscarded`: the files are about to be
+   * removed. Idempotent.
    */
-  stop(): Promise<void> {
-    this.#stopping ??= this.#stop()
+  stop({isDiscarded = false} = {}): Promise<void> {
+    this.#stopping ??= this.#stop(isDiscarded)
     return this.#stopping
   }
 
@@ -143,47 +141,43 @@ export class PartitionReplica {
     return this.#closed
   }
 
-  async #stop(): Promise<void> {
+  async #stop(isDiscarded: boolean): Promise<void> {
     const open = this.#open
     if (open === null) return
     this.host.raft.remove(this.id)
     open.snapshots.stop()
     open.room.close()
+    open.indexing.close()
+    const isIdle = open.checkpointing.close()
     await open.replica.stop()
     open.reads.close()
-    this.#closed = open.maintenance.idle().then(() => this.#close(open))
+    this.#closed = isIdle.then(() => this.#close(open, isDiscarded))
     const deadline = new AbortController()
-    const timedOut = this.host.env.clock.sleep(maintenanceWaitMs, deadline.signal).then(() => {
-      this.#events.warn('partition.stop.abandoned', {waitedMs: maintenanceWaitMs})
+    const timedOut = this.host.env.clock.sleep(closeWaitMs, deadline.signal).then(() => {
+      this.#events.warn('partition.stop.abandoned', {waitedMs: closeWaitMs})
     })
     await Promise.race([this.#closed, timedOut])
     deadline.abort()
     await timedOut.catch(() => {})
   }
 
-  /** If this fails, there is no record of a clean stop, and the next start replays the log. */
-  async #close({state, replica}: OpenPartition): Promise<void> {
+  async #close(open: OpenPartition, isDiscarded: boolean): Promise<void> {
+    const {state} = open
+    const failed = (thrown: unknown) => this.#events.error('partition.stop.failed', {error: String(thrown)})
+    if (!isDiscarded && this.failure === null) await this.#stopCleanly(open).catch(failed)
+    if (!isDiscarded) await noteDamage(state.failure, this.files, this.#events)
+    await state.engine.close().catch(failed)
+  }
+
+  /** If this fails, the next start replays the log. */
+  async #stopCleanly({checkpointing}: OpenPartition): Promise<void> {
     const {disk, failpoints} = this.host.env
-    try {
-      const image =
-        this.failure === null
-          ? await state.whilePaused(async (image) => ({
-              ...image,
-              documents: await state.countDocuments(),
-              ...replica.appliedStateAt(image.appliedIndex),
-              ...state.transfer.stored,
-            }))
-          : null
-      await state.engine.close()
-      if (image === null) return
-      await failpoints.hit('partition.clean.before')
-      await disk.syncTree(this.files.live)
-      await this.files.writeClean(image)
-      await failpoints.hit('partition.clean.after')
-      this.#events.info('partition.stopped', {appliedIndex: state.appliedIndex})
-    } catch (thrown) {
-      this.#events.error('partition.stop.failed', {error: String(thrown)})
-    }
+    if (!(await disk.exists(this.files.data))) throw new Error(`${this.files.data} was deleted`)
+    const appliedIndex = await checkpointing.checkpointLast()
+    await failpoints.hit('partition.clean.before')
+    await this.files.markStopped({appliedIndex})
+    await failpoints.hit('partition.clean.after')
+    this.#events.info('partition.stopped', {appliedIndex})
   }
 
   /** The reason why the state can no longer be trusted; null while it can. */
@@ -337,11 +331,11 @@ export class PartitionReplica {
   }
 
   flush(): Promise<void> {
-    return this.#opened().maintenance.checkpoint()
+    return this.#opened().checkpointing.checkpoint()
   }
 
-  buildIndex(options: {readonly rebuild: boolean}): Promise<void> {
-    return this.#opened().maintenance.buildIndex(options)
+  buildIndex(options: BuildOptions): Promise<void> {
+    return this.#opened().indexing.build(options)
   }
 
   /** Fetches a checkpoint from the leader; it is installed when raft requires it. */
@@ -349,25 +343,30 @@ export class PartitionReplica {
     return this.#opened().snapshots.take(index, from, signal)
   }
 
-  /**
-   * Begins the maintenance that is due and returns its completion, or null. `isPinning` says whether the partition
-   * keeps old segments of the node's log on disk.
-   */
-  tick(isPinning: boolean): Promise<void> | null {
-    if (this.#open === null || this.stopped) return null
+  /** To be called every second. */
+  tick(): void {
+    if (this.#open === null || this.stopped) return
     this.#noteReplay(this.#open)
     this.#freshness.isStalled(this.#open)
     this.#open.confirmation.note(this.#open.replica.report(), this.host.env.clock.nowMs())
-    if (this.#open.state.engine.isUnresponsive) {
-      this.resign('its engine does not answer')
-      return null
-    }
-    // A checkpoint or an index build would open new files.
-    if (this.#deletedFile !== null) return null
-    // Entries that are not applied cannot be released. Without this condition checkpoints would be repeated without
-    // effect.
-    const canRelease = this.#log.firstIndex <= this.#open.state.appliedIndex
-    return this.#open.maintenance.tick(this.settings.refreshIntervalMs(this.space), isPinning && canRelease)
+    this.checkpoints.endLoans()
+  }
+
+  /** As `PartitionCheckpointing.tick`. */
+  checkpointIfDue(isPinning: boolean): Promise<void> | null {
+    const open = this.#maintained()
+    // Entries that are not applied cannot be released, so checkpoints would be repeated without effect.
+    return open?.checkpointing.tick(isPinning && this.#log.firstIndex <= open.state.appliedIndex) ?? null
+  }
+
+  /** As `PartitionIndexing.tick`. */
+  buildIfDue(): Promise<void> | null {
+    return this.#maintained()?.indexing.tick(this.settings.refreshIntervalMs(this.space)) ?? null
+  }
+
+  /** Null while background work is impossible. After files were deleted, it would need new ones. */
+  #maintained(): OpenPartition | null {
+    return this.stopped || this.#deletedFile !== null ? null : this.#open
   }
 
   /** Tells operators how far a long replay of the log is. */
@@ -408,25 +407,15 @@ export class PartitionReplica {
     return leaderRecord(listed, this.#opened().replica.report(), this.host.config, this.settings.exhausted)
   }
 
-  /**
-   * Brings the figures of `info` up to date, and never rejects. Returns null if they are, or if the engine does not answer.
-   */
-  refreshStatus(): Promise<void> | null {
-    const engine = this.stopped ? undefined : this.#open?.state.engine
-    if (!engine?.isStatusStale || engine.isUnresponsive) return null
-    return engine.refreshStatus?.().catch(() => {}) ?? null
-  }
-
-  /** Rejects if the engine cannot count, where `info` would show an older number. */
-  async countDocuments(): Promise<number> {
-    return this.#opened().state.countDocuments()
+  get documents(): number {
+    return this.#opened().state.engine.status().documents
   }
 
   info(detail: boolean): PartitionInfo {
     const diffMax = this.host.config.ps.raft_diff_count
     const opened = partitionInfo(this.id, this.#opened(), {diffMax, detailPath: detail ? this.files.root : null})
     const {backedUpBytes} = this.checkpoints
-    const isStalled = this.#freshness.isStalled(this.#opened()) || this.#opened().state.engine.isUnresponsive
+    const isStalled = this.#freshness.isStalled(this.#opened())
     const info = {
       ...opened,
       ...(backedUpBytes === null ? {} : {backup_bytes: backedUpBytes}),

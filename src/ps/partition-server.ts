@@ -2,7 +2,7 @@
  * The role `ps`: a process that holds replicas of partitions and serves requests for them.
  *
  * Reading order: `command.ts` (the content of the log), `partition-state-machine.ts` (its effects), `checkpoints.ts`
- * and `restore.ts` (how the state survives a restart), `partition-maintenance.ts` (when checkpoints are made),
+ * and `restore.ts` (how the state survives a restart), `partition-checkpointing.ts` (when checkpoints are made),
  * `partition-replica.ts` and `partitions.ts` (one partition and all of them), `services.ts` (the requests), and this
  * file: the order in which a server starts and stops.
  *
@@ -51,7 +51,6 @@ import {Partitions} from './partitions.js'
 import {PeerDirectory} from './peer-directory.js'
 import {assertPortsFree} from './ports.js'
 import {register} from './registration.js'
-import type {ProbeEngine} from './restore.js'
 import {assertCurrent, countRun} from './run-count.js'
 import {raiseSequences, takeNodeId} from './server-ids.js'
 import {MachineStats} from './server-stats.js'
@@ -72,9 +71,6 @@ export interface PartitionServerParts {
   /** For operators on other machines; absent if the server runs within another program. */
   readonly process?: OwnProcess | undefined
   readonly openEngine: OpenReplicaEngine
-  readonly probeEngine: ProbeEngine
-  /** As in `PartitionHost`. */
-  readonly enginePid?: () => number | undefined
   /** The node id for a new server; it gets the next free one if absent. */
   readonly namedId?: NodeId | undefined
   /** Size of each file of the log; the log's own default applies if absent. */
@@ -343,7 +339,7 @@ export class PartitionServer {
     const orphans = partitions.orphans().length
     const replaying = partitions.opened().filter(({hasCaughtUp}) => !hasCaughtUp).length
     const late = replaying === 0 ? '' : `, ${replaying} still applying their log`
-    const files = this.parts.env.disk.openFiles(this.parts.enginePid?.())
+    const files = this.parts.env.disk.openFiles()
     const limit = files === null ? '' : `, ${files.open} of ${files.limit} files open`
     const quarantined = unlisted > orphans ? `, ${unlisted - orphans} moved to quarantine` : ''
     return {
@@ -353,7 +349,7 @@ export class PartitionServer {
   }
 
   async #openPartitions(nodeId: NodeId, registration: Registration, raft: RaftHost) {
-    const {env, config, openEngine, probeEngine, enginePid, segmentBytes, onFatal} = this.parts
+    const {env, config, openEngine, segmentBytes, onFatal} = this.parts
     const {data: directories} = config.global
     const {log: sharedLog, damage} = await openSharedLog(env, {
       directory: raftDirectory(directories[0] ?? ''),
@@ -391,8 +387,6 @@ export class PartitionServer {
       transfers: new Pool('checkpoints', {running: config.ps.raft_snap_concurrency, waiting: waitingMax}),
       catchingUp: new Pool('reads of the log', {running: config.ps.raft_replica_concurrency, waiting: waitingMax}),
       openEngine,
-      probeEngine,
-      enginePid,
       damage,
       replayWaitMs: () =>
         this.#services === null ? Math.max(replayWaitMs.each, servesAtMs - env.clock.nowMs()) : null,

@@ -16,7 +16,7 @@ import type {GroupLog} from '../raftstore/log.js'
 import type {Snapshots} from '../raftstore/snapshots.js'
 import type {PsCaller} from '../rpc/ps-api.js'
 import {fetchIntact} from './checkpoint-transfer.js'
-import type {Checkpoint, Checkpoints} from './checkpoints.js'
+import type {Checkpoints} from './checkpoints.js'
 import {TokenBucket} from './token-bucket.js'
 
 export interface Peers {
@@ -58,6 +58,11 @@ export class PartitionSnapshots implements Snapshots {
   /** A checkpoint is complete and will be sent to members that need one. */
   noteCheckpoint(meta: SnapshotMeta): void {
     this.#newest = meta
+  }
+
+  /** A checkpoint is damaged, and must not be sent. */
+  withdraw(index: number): void {
+    if (this.#newest?.index === index) this.#newest = null
   }
 
   newest(): SnapshotMeta | null {
@@ -106,10 +111,11 @@ export class PartitionSnapshots implements Snapshots {
     const bytesPerSecond = await rateOf(id)
     const rate = bytesPerSecond === null ? null : new TokenBucket(env.clock, bytesPerSecond)
     const startedAtMs = env.clock.nowMs()
-    const files = await fetchIntact({env, rpc, from, partitionId: id, index, rate, signal: anySignal}, checkpoints)
+    const fetch = {env, rpc, from, partitionId: id, index, rate, signal: anySignal}
+    const {files, linkedBytes} = await fetchIntact(fetch, checkpoints)
     const bytes = files.reduce((sum, file) => sum + file.bytes, 0)
     const ms = Math.round(env.clock.nowMs() - startedAtMs)
-    events.info('partition.snapshot.fetched', {index, bytes, ms, bytesPerSecond})
+    events.info('partition.snapshot.fetched', {index, bytes, linkedBytes, ms, bytesPerSecond})
   }
 
   /**
@@ -132,16 +138,6 @@ export class PartitionSnapshots implements Snapshots {
         retryable: true,
       },
     )
-  }
-
-  /** Moves a damaged checkpoint into quarantine, so that it is never sent, and makes a new one. */
-  async damaged(checkpoint: Checkpoint, error: CodedError): Promise<void> {
-    const {checkpoints, events, renew} = this.parts
-    const {appliedIndex} = checkpoint
-    events.error('partition.checkpoint.damaged', {checkpoint: appliedIndex, error: error.message})
-    if (this.#newest?.index === appliedIndex) this.#newest = null
-    await checkpoints.quarantine(checkpoint)
-    renew().catch((thrown: unknown) => events.error('partition.snapshot.failed', {error: String(thrown)}))
   }
 
   async install({index, term}: SnapshotMeta): Promise<boolean> {

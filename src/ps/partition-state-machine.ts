@@ -6,12 +6,12 @@
  * - A new document gets the next docid, counted from 0, and docids are never reused. An update keeps the docid; a
  *   delete only frees the document's id.
  * - Consecutive upserts are written to the engine together: at most `writeBatchMax` documents at a time, with one
- *   version of each id. The next batch is prepared while the engine writes. Between two batches the event loop gets a
- *   turn, so that heartbeats and reads continue.
+ *   version of each id. Before a batch, the engine and the disk must have room. After it the event loop gets a turn, so
+ *   that heartbeats and reads continue.
  * - An update reads only the parts of the old document that it does not contain itself. A complete document needs no
- *   read, because reading vectors is an engine's most expensive operation.
+ *   read.
  */
-import {currentStatus, type ReplicaEngine, writeBatchMax} from '../engine/engine.js'
+import {type ReplicaEngine, writeBatchMax} from '../engine/engine.js'
 import type {Document, StoredDocument} from '../entity/document.js'
 import type {PartitionId} from '../entity/ids.js'
 import type {Space} from '../entity/space.js'
@@ -20,6 +20,7 @@ import type {Env} from '../env/env.js'
 import {threadShare} from '../env/thread-share.js'
 import {Turns} from '../env/turns.js'
 import {assert} from '../errors/assert.js'
+import {CodedError} from '../errors/coded-error.js'
 import type {Membership} from '../raft/membership.js'
 import type {LogEntry} from '../raftstore/log.js'
 import type {StateMachine} from '../raftstore/state-machine.js'
@@ -53,7 +54,7 @@ export interface StateImage {
 
 /** An image as it is stored, with its position in the group's log and the number of documents in the engine. */
 export interface SavedImage extends StateImage {
-  /** The number of documents. A damaged engine may open and hold fewer, which this number reveals. */
+  /** The number of documents. It reveals files of the engine that belong to another image. */
   readonly documents: number
   /** Term of the entry at `appliedIndex`. */
   readonly term: number
@@ -69,9 +70,6 @@ const unfit = {code: 404, msg: 'internal_error:add doc failed, err code -3'}
 
 export class PartitionStateMachine implements StateMachine<CommandResult> {
   readonly #turns = new Turns()
-  #pending = new Map<string, StoredDocument>()
-  /** The last write that the engine was given; resolves with the time at which it ended. */
-  #writing = Promise.resolve(0)
   /** Batches that were decoded before they were proposed, by the payload of their entry. */
   readonly #decoded = new WeakMap<Uint8Array, Batch>()
   #image: StateImage
@@ -80,6 +78,7 @@ export class PartitionStateMachine implements StateMachine<CommandResult> {
   #changedIndex: number
   #visibleIndex: number
   #appliedBytes = 0
+  #appliedDocuments = 0
   /**
    * Whether the entries that are being applied have a large batch that this replica proposed. Only such writes count as
    * large work, because a leader can delay its next large upsert, while a follower cannot delay what its leader sends.
@@ -93,8 +92,8 @@ export class PartitionStateMachine implements StateMachine<CommandResult> {
     /** Writes a changed space durably to the file that people read. */
     private readonly saveSpace: (space: Space) => Promise<void>,
     private readonly env: Pick<Env, 'clock' | 'failpoints'>,
-    /** Resolves when the disk has room for the engine to write. */
-    private readonly whenRoom: () => Promise<void>,
+    /** Resolves when the disk has room, and `prepare` has succeeded. */
+    private readonly whenRoom: (prepare: () => Promise<void>) => Promise<void>,
     /** Without an id, the partition has no part in a change of the partitions of its space. */
     id: PartitionId | null = null,
   ) {
@@ -147,12 +146,22 @@ export class PartitionStateMachine implements StateMachine<CommandResult> {
     return this.#appliedBytes
   }
 
+  /** The number of documents that those commands have written or deleted. */
+  get appliedDocuments(): number {
+    return this.#appliedDocuments
+  }
+
   /**
-   * The exception that interrupted an apply, or the loss of the engine. The state is then incomplete and must be restored
-   * from an image and the log.
+   * The exception that interrupted an apply, or what is wrong with the engine or its files. The state must then be
+   * restored from a checkpoint and the log.
    */
   get failure(): Error | null {
-    return this.#failure ?? this.engine.failure ?? null
+    return this.engine.failure ?? this.#failure
+  }
+
+  /** Gives up the state, because the engine's files cannot be trusted. */
+  fail(failure: Error): void {
+    this.#failure ??= failure
   }
 
   /**
@@ -171,14 +180,14 @@ export class PartitionStateMachine implements StateMachine<CommandResult> {
       try {
         return await this.#applyAll(entries)
       } catch (thrown) {
-        this.#failure = thrown instanceof Error ? thrown : new Error(String(thrown))
+        this.fail(thrown instanceof Error ? thrown : new Error(String(thrown)))
         throw thrown
       }
     })
   }
 
   async #applyAll(entries: readonly LogEntry[]): Promise<readonly CommandResult[]> {
-    assert(this.#failure === null, 'nothing is applied to a state that is half-way')
+    if (this.failure !== null) throw this.failure
     await this.env.failpoints.hit('apply.before')
     let appliedIndex = this.appliedIndex
     this.#visibleIndex = appliedIndex + entries.length
@@ -194,7 +203,6 @@ export class PartitionStateMachine implements StateMachine<CommandResult> {
       if (Array.isArray(step)) results.push(...(await this.#upsert(step)))
       else results.push(await this.#run(step))
     }
-    await this.#writePending()
     this.#image = {...this.#image, appliedIndex}
     await this.env.failpoints.hit('apply.after')
     return results
@@ -202,20 +210,16 @@ export class PartitionStateMachine implements StateMachine<CommandResult> {
 
   /**
    * Runs `task` while no entry is being applied, so that the image and the engine match. A stored image also needs
-   * `countDocuments` and `transfer.stored`.
+   * `transfer.stored`. Errors: PARTITION_IS_INVALID if the state has failed.
    */
   whilePaused<T>(task: (image: StateImage) => Promise<T>): Promise<T> {
     return this.#turns.run(async () => {
-      assert(this.#failure === null, 'no image is taken of a state that is half-way')
+      if (this.failure !== null) throw new CodedError('PARTITION_IS_INVALID', this.failure.message, {retryable: true})
       return task(this.#image)
     })
   }
 
-  async countDocuments(): Promise<number> {
-    return (await currentStatus(this.engine)).documents
-  }
-
-  /** Yields the commands, and consecutive small upserts together, because each lookup of ids is a call to the engine process. */
+  /** Yields the commands, and consecutive small upserts together, so that they wait for one turn of the event loop. */
   *#stepsOf(entries: readonly LogEntry[]): Generator<OtherCommand | Batch[]> {
     let batches: Batch[] = []
     let documents = 0
@@ -258,41 +262,40 @@ export class PartitionStateMachine implements StateMachine<CommandResult> {
     const documents = batches.flat()
     this.transfer.note(documents.map(({id}) => id))
     const items: ItemResult[] = []
-    for (let from = 0; from < documents.length; ) {
-      const chunk = documents.slice(from, from + writeBatchMax - (this.#pending.size % writeBatchMax))
-      items.push(...(await this.#queueWrites(chunk)))
-      from += chunk.length
+    for (let from = 0; from < documents.length; from += writeBatchMax) {
+      await this.#write(() => {
+        const {results, written} = this.#merge(documents.slice(from, from + writeBatchMax))
+        items.push(...results)
+        return written
+      })
     }
     return batches.map(({length}) => ({kind: 'upserted', items: items.splice(0, length)}))
   }
 
-  /** Adds documents to the pending writes, in order. If these are a full batch, the documents begin the next one. */
-  async #queueWrites(documents: readonly Document[]): Promise<ItemResult[]> {
-    const earlier = this.#pending
-    const unseen = documents.filter(({id}) => !earlier.has(id))
-    const [docids] = await Promise.all([
-      this.engine.docids(unseen.map(({id}) => id)),
-      earlier.size === writeBatchMax ? this.#beginWrite() : null,
-    ])
-    const before = await this.#fetchLacking(unseen.filter(({id}) => docids.has(id)))
-    return documents.map((document) => {
+  /** Returns the result of each document, and the complete version of each id that follows from them. */
+  #merge(documents: readonly Document[]): {results: ItemResult[]; written: Iterable<StoredDocument>} {
+    const docids = this.engine.docids(documents.map(({id}) => id))
+    const before = this.#fetchLacking(documents.filter(({id}) => docids.has(id)))
+    const written = new Map<string, StoredDocument>()
+    const results = documents.map((document) => {
       const {id} = document
       if (!this.#shape.fits(document)) return {id, ...unfit}
-      const present = this.#pending.get(id) ?? earlier.get(id) ?? before.get(id)
+      const present = written.get(id) ?? before.get(id)
       if (present !== undefined) {
-        this.#pending.set(id, updated(present, document))
+        written.set(id, updated(present, document))
         return {id, code: 0}
       }
       const docid = docids.get(id)
       const missing = docid === undefined ? this.#shape.missingVectors(document) : []
       if (missing.length > 0) return {id, ...unfit, msg: `${unfit.msg}: a new document needs ${missing.join(', ')}`}
-      this.#pending.set(id, this.#shape.complete(document, docid ?? this.#takeDocid()))
+      written.set(id, this.#shape.complete(document, docid ?? this.#takeDocid()))
       return {id, code: 0}
     })
+    return {results, written: written.values()}
   }
 
   /** Returns the stored versions of the documents that are incomplete. */
-  async #fetchLacking(documents: readonly Document[]): Promise<ReadonlyMap<string, StoredDocument>> {
+  #fetchLacking(documents: readonly Document[]): ReadonlyMap<string, StoredDocument> {
     const withVectors: string[] = []
     const withoutVectors: string[] = []
     const vectors = new Set<string>()
@@ -303,8 +306,8 @@ export class PartitionStateMachine implements StateMachine<CommandResult> {
       else if (!this.#shape.hasEveryScalar(document)) withoutVectors.push(document.id)
     }
     return new Map([
-      ...(withoutVectors.length > 0 ? await this.engine.fetch(withoutVectors, {fields: 'all', vectors: []}) : []),
-      ...(withVectors.length > 0 ? await this.engine.fetch(withVectors, {fields: 'all', vectors: [...vectors]}) : []),
+      ...(withoutVectors.length > 0 ? this.engine.fetch(withoutVectors, {fields: 'all', vectors: []}) : []),
+      ...(withVectors.length > 0 ? this.engine.fetch(withVectors, {fields: 'all', vectors: [...vectors]}) : []),
     ])
   }
 
@@ -326,23 +329,22 @@ export class PartitionStateMachine implements StateMachine<CommandResult> {
     await this.#deleteExisting(gone)
     const taken = decodeDocuments(documents)
     for (let from = 0; from < taken.length; from += writeBatchMax) {
-      await this.#writePending()
-      const some = taken.slice(from, from + writeBatchMax)
-      const docids = await this.engine.docids(some.map(({id}) => id))
-      for (const document of some) {
-        this.#pending.set(document.id, this.#shape.complete(document, docids.get(document.id) ?? this.#takeDocid()))
-      }
+      const some = new Map(taken.slice(from, from + writeBatchMax).map((document) => [document.id, document]))
+      await this.#write(() => {
+        const docids = this.engine.docids([...some.keys()])
+        return [...some].map(([id, document]) => this.#shape.complete(document, docids.get(id) ?? this.#takeDocid()))
+      })
     }
     return {kind: 'done'}
   }
 
   async #deleteExisting(ids: readonly string[]): Promise<readonly string[]> {
-    await this.#writePending()
+    this.#appliedDocuments += ids.length
     const deleted: string[] = []
     for (let from = 0; from < ids.length; from += writeBatchMax) {
       if (from > 0) await nextTurn(this.env.clock)
-      const existing = [...(await this.engine.docids(ids.slice(from, from + writeBatchMax))).keys()]
-      const count = await this.engine.delete(existing)
+      const existing = [...this.engine.docids(ids.slice(from, from + writeBatchMax)).keys()]
+      const count = this.engine.delete(existing)
       assert(count === existing.length, 'an engine deletes what it said it has')
       deleted.push(...existing)
     }
@@ -350,8 +352,7 @@ export class PartitionStateMachine implements StateMachine<CommandResult> {
   }
 
   async #changeIndexes(change: Extract<Command, {kind: 'changeIndexes'}>): Promise<CommandResult> {
-    await this.#writePending()
-    await this.engine.changeIndexes(change.space, {add: change.add, remove: change.remove})
+    this.engine.changeIndexes(change.space)
     const {version, partitions, partition_change} = this.space
     if (change.space.version >= version) return this.#install(change.space)
     // A change that failed is taken back with an older record, and only its indexes and fields count.
@@ -363,7 +364,6 @@ export class PartitionStateMachine implements StateMachine<CommandResult> {
   async #install(space: Space): Promise<CommandResult> {
     this.transfer.catchUp(space, this.space)
     if (space.version < this.space.version) return {kind: 'done'}
-    await this.#writePending()
     await this.env.failpoints.hit('apply.space.before')
     await this.saveSpace(space)
     await this.env.failpoints.hit('apply.space.after')
@@ -373,34 +373,25 @@ export class PartitionStateMachine implements StateMachine<CommandResult> {
     return {kind: 'done'}
   }
 
-  async #writePending(): Promise<void> {
-    if (this.#pending.size > 0) await this.#beginWrite()
-    await this.#writing
-  }
-
-  /** Gives the pending documents to the engine, and waits only for the write before the last one. */
-  async #beginWrite(): Promise<void> {
-    const parts = writeParts(this.#pending.values())
-    this.#pending = new Map()
-    for (const documents of parts) {
-      await this.env.failpoints.hit('apply.write.before')
-      await this.whenRoom()
-      const previous = this.#writing
-      this.#writing = this.#write(documents, previous)
-      // A failure is thrown where the write is waited for.
-      this.#writing.catch(() => {})
-      await previous
-      await nextTurn(this.env.clock)
+  /** Writes the documents that `make` returns, at most `writeBatchMax`. */
+  async #write(make: () => Iterable<StoredDocument>): Promise<void> {
+    const {clock, failpoints} = this.env
+    for (const documents of this.#charged(() => writeParts(make()))) {
+      await failpoints.hit('apply.write.before')
+      await this.whenRoom(() => this.engine.prepareWrite())
+      this.#charged(() => this.engine.upsert(documents))
+      this.#appliedDocuments += documents.length
+      await failpoints.hit('apply.write.after')
+      await nextTurn(clock)
     }
   }
 
-  async #write(documents: readonly StoredDocument[], previous: Promise<number>): Promise<number> {
-    const {clock, failpoints} = this.env
-    const givenAtMs = clock.nowMs()
-    await this.engine.upsert(documents)
-    const endedAtMs = clock.nowMs()
-    if (this.#isOwnLargeWrite) threadShare(clock).charge(endedAtMs - Math.max(givenAtMs, await previous))
-    await failpoints.hit('apply.write.after')
-    return endedAtMs
+  #charged<T>(work: () => T): T {
+    if (!this.#isOwnLargeWrite) return work()
+    const {clock} = this.env
+    const startedAtMs = clock.nowMs()
+    const result = work()
+    threadShare(clock).charge(clock.nowMs() - startedAtMs)
+    return result
   }
 }

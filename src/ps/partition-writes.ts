@@ -37,8 +37,7 @@ export class PartitionWrites {
 
   /**
    * `documents` is a batch from `encodeDocuments`; the results have the same order. Errors:
-   * PARTITION_RESOURCE_EXHAUSTED before the disk is full, because an engine that writes to a full disk kills the
-   * process; those of the replica.
+   * PARTITION_RESOURCE_EXHAUSTED before the disk is full; those of the replica.
    */
   async upsert(documents: Uint8Array): Promise<readonly ItemResult[]> {
     // Without a pause here, requests reach the log in the order in which they came.
@@ -122,9 +121,7 @@ export class PartitionWrites {
   }
 
   async changeIndexes(space: Space, add: readonly IndexSpec[], remove: readonly string[]): Promise<void> {
-    // An engine can change indexes only while none is being built. Waiting here, before the proposal, does not block
-    // other writes.
-    await this.parts.opened().maintenance.between(() => this.#propose({kind: 'changeIndexes', space, add, remove}))
+    await this.#propose({kind: 'changeIndexes', space, add, remove})
   }
 
   #assertRoom(): void {

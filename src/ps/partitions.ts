@@ -41,17 +41,16 @@ import {type LifecycleListener, ReplicaLifecycle} from './replica-lifecycle.js'
 import {ownedByAnother} from './replica-owner.js'
 import {removeReplica} from './replica-removal.js'
 import {isOutOfResources} from './resources.js'
+import {Scrubber} from './scrubber.js'
 
 const tickMs = 1_000
 /** Vearch measures every minute. A measurement costs microseconds, and a disk can fill up within a minute. */
 const measureMs = 5_000
 const checkWaitMs = 200
-/** Reports wait this long for the figures of engines, and then use earlier ones. */
-const statusWaitMs = 3_000
 /** How often old data is removed from quarantine. */
 const expiryMs = 3_600_000
-/** Limit on concurrent checkpoints and index builds of one node. */
-const maintenanceMax = 2
+/** Limits on the automatic work of one node that runs at once. Long builds must not keep checkpoints waiting. */
+const runningMax = {checkpoints: 4, builds: 2}
 
 export interface Orphan {
   readonly id: PartitionId
@@ -69,7 +68,8 @@ export class Partitions {
   readonly #stop = new AbortController()
   #orphans: readonly Orphan[] = []
   #loop: Promise<void> = Promise.resolve()
-  #maintenanceRunning = 0
+  readonly #running = {checkpoints: 0, builds: 0}
+  readonly #scrubber: Scrubber
   #measuredAt = -Infinity
   #checkingDisk: Promise<void> | null = null
   readonly #heldIds: HeldIds
@@ -80,6 +80,7 @@ export class Partitions {
 
   constructor(private readonly host: PartitionHost) {
     this.#heldIds = new HeldIds(host.nodeId)
+    this.#scrubber = new Scrubber(host.env, () => this.opened())
     this.#ownFiles = new OwnFiles(host, () => this.#changed())
     this.#reserve = new LogReserve(host.env, host.config.global.data[0] ?? '', 'reserve')
     this.#voteReserve = new LogReserve(host.env, host.config.global.data[0] ?? '', 'reserve-votes')
@@ -303,19 +304,6 @@ export class Partitions {
     return found
   }
 
-  /** Brings the figures of `info` up to date, for all partitions if `ids` is empty. */
-  async refreshStatus(ids: readonly PartitionId[] = []): Promise<void> {
-    const named = this.opened().filter(({id}) => ids.length === 0 || ids.includes(id))
-    const refreshes = named.flatMap((partition) => partition.refreshStatus() ?? [])
-    if (refreshes.length === 0) return
-    await new Promise((resolve) => {
-      const timer = this.host.env.clock.after(statusWaitMs, () => resolve(null))
-      void Promise.all(refreshes)
-        .then(resolve)
-        .finally(() => timer.cancel())
-    })
-  }
-
   info(ids: readonly PartitionId[], detail: boolean): PartitionInfo[] {
     return (ids.length === 0 ? this.ids() : ids).map((id) => {
       try {
@@ -353,9 +341,9 @@ export class Partitions {
         await this.measure().catch((thrown) => env.log.warn('ps.measure.failed', {error: String(thrown)}))
         void this.#checkDisk()
       }
-      await this.refreshStatus()
+      void this.#scrubber.tick(this.#stop.signal)
       const pinning = new Set(this.host.sharedLog.pinned().map(({group}) => group))
-      for (const [id, lifecycle] of this.#lifecycles) this.#tick(id, lifecycle, {now, isPinning: pinning.has(id)})
+      for (const [id, lifecycle] of [...this.#lifecycles]) this.#tick(id, lifecycle, {now, isPinning: pinning.has(id)})
       await env.clock.sleep(tickMs, this.#stop.signal).catch(() => {})
     }
   }
@@ -399,16 +387,23 @@ export class Partitions {
     lifecycle: ReplicaLifecycle,
     {now, isPinning}: {readonly now: number; readonly isPinning: boolean},
   ): void {
+    const {partition} = lifecycle
     if (lifecycle.isDue(now)) void this.#reopen(id)
-    else if (this.#maintenanceRunning < maintenanceMax) {
-      const work = lifecycle.partition?.tick(isPinning) ?? null
-      if (work === null) return
-      this.#maintenanceRunning++
-      // A partition that has had a turn moves to the end of the order, so that a busy one does not delay the others.
-      this.#lifecycles.delete(id)
-      this.#lifecycles.set(id, lifecycle)
-      void work.finally(() => this.#maintenanceRunning--)
+    else if (partition !== null) {
+      partition.tick()
+      this.#maintain(lifecycle, 'checkpoints', () => partition.checkpointIfDue(isPinning))
+      this.#maintain(lifecycle, 'builds', () => partition.buildIfDue())
     }
+  }
+
+  #maintain(lifecycle: ReplicaLifecycle, kind: keyof typeof runningMax, beginDue: () => Promise<void> | null): void {
+    const work = this.#running[kind] < runningMax[kind] ? beginDue() : null
+    if (work === null) return
+    this.#running[kind]++
+    // A partition that has had a turn moves to the end of the order, so that a busy one does not delay the others.
+    this.#lifecycles.delete(lifecycle.id)
+    this.#lifecycles.set(lifecycle.id, lifecycle)
+    void work.finally(() => this.#running[kind]--)
   }
 
   #reopen(id: PartitionId): Promise<void> {

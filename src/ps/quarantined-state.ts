@@ -15,25 +15,21 @@ interface QuarantinedImage {
   readonly image: SavedImage
   /** Has the engine's files. */
   readonly directory: string
-  copyEngine(directory: string): Promise<void>
+  readonly writeEngine: FirstState['writeEngine']
 }
 
 /** Returns the newest state in the directory that matches its image; null if there is none. */
 export async function newestImage(disk: Disk, directory: string, id: PartitionId): Promise<QuarantinedImage | null> {
   const files = new PartitionFiles(disk, directory, id)
-  const clean = await files.readClean()
-  if (clean !== null) {
-    const copyEngine = async (target: string) => {
-      if (await disk.exists(files.live)) await disk.copyTree(files.live, target)
-    }
-    return {image: clean, directory: files.live, copyEngine}
-  }
   const checkpoints = new Checkpoints({disk, failpoints: noFailpoints}, files.checkpoints)
   for (const checkpoint of await checkpoints.list()) {
     const image = await checkpoints.image(checkpoint).catch(() => null)
     if (image === null) continue
-    const copyEngine = (target: string) => checkpoints.copyEngine(checkpoint, target)
-    return {image, directory: checkpoint.directory, copyEngine}
+    const writeEngine = async (target: string) => {
+      await checkpoints.verify(checkpoint)
+      return checkpoints.linkEngine(checkpoint, target)
+    }
+    return {image, directory: checkpoint.directory, writeEngine}
   }
   return null
 }
@@ -56,7 +52,7 @@ export async function firstStateIn(
   const found = await newestImage(disk, directory, id)
   if (found === null)
     throw new CodedError('DATA_CORRUPT', sentence`${directory} has no usable state of partition ${id}`)
-  const {image, copyEngine} = found
+  const {image, writeEngine} = found
   if (!isSameSpace(image.space, space)) {
     throw new CodedError(
       'GUARD_FAILED',
@@ -79,7 +75,7 @@ export async function firstStateIn(
     nextDocid: image.nextDocid,
     documents: image.documents,
     bytes: await bytesBelow(disk, found.directory),
-    writeEngine: copyEngine,
+    writeEngine,
   }
 }
 

@@ -11,13 +11,13 @@ export class ReadFreshness {
 
   constructor(
     private readonly id: PartitionId,
-    private readonly host: Pick<PartitionHost, 'config' | 'env' | 'nodeId'>,
+    private readonly host: Pick<PartitionHost, 'config' | 'env'>,
   ) {}
 
   /**
    * Resolves when the replica may answer, and its state includes the log up to `atLeast`. Errors: PARTITION_NO_LEADER until
    * the replica has applied everything that was acknowledged before its start, and with `raft_consistent` also while it
-   * knows no leader; PARTITION_IS_INVALID while it is more than `raft_diff_count` entries behind, stands still, or follows with an engine that does not answer.
+   * knows no leader; PARTITION_IS_INVALID while it is more than `raft_diff_count` entries behind or stands still.
    */
   async require(open: ReadReplica, atLeast: number): Promise<void> {
     const {replica, state} = open
@@ -26,12 +26,6 @@ export class ReadFreshness {
     if (!replica.hasCaughtUp || lacksLeader) {
       const progress = `it has applied entry ${state.appliedIndex} of ${replica.report().lastIndex}`
       throw new CodedError('PARTITION_NO_LEADER', `partition ${this.id} has not caught up: ${progress}`, {
-        retryable: true,
-      })
-    }
-    // A leader lets the read wait, because the engines of all replicas may be busy with the same long change.
-    if (state.engine.isUnresponsive && replica.leadership.leader !== this.host.nodeId) {
-      throw new CodedError('PARTITION_IS_INVALID', `the engine of partition ${this.id} does not answer`, {
         retryable: true,
       })
     }

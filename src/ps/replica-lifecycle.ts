@@ -181,7 +181,7 @@ export class ReplicaLifecycle {
   async beginAnew({space, directory, term}: PsRequest<'beginAnew'>): Promise<number> {
     const {id, host} = this
     const {env, sharedLog} = host
-    const documents = (await this.#partition?.countDocuments()) ?? 0
+    const documents = this.#partition?.documents ?? 0
     if (documents > 0)
       throw new CodedError(
         'GUARD_FAILED',
@@ -230,7 +230,7 @@ export class ReplicaLifecycle {
   /** Removes the partition, its log and its files. */
   async remove(): Promise<void> {
     await this.files.markDiscarded()
-    await this.#close()
+    await this.#close({isDiscarded: true})
     await this.removeFiles()
     this.#failure = null
     this.listener.cleared()
@@ -280,7 +280,7 @@ export class ReplicaLifecycle {
       await failpoints.hit('partition.create.after')
       await files.keep()
     } catch (thrown) {
-      await partition.stop()
+      await partition.stop({isDiscarded: true})
       await partition.closed
       await this.removeFiles()
       throw thrown
@@ -362,10 +362,10 @@ export class ReplicaLifecycle {
     )
   }
 
-  async #close(): Promise<void> {
+  async #close(options: {readonly isDiscarded?: boolean} = {}): Promise<void> {
     const partition = this.#partition
     this.#partition = null
-    await partition?.stop()
+    await partition?.stop(options)
     await partition?.closed
   }
 

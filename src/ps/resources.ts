@@ -22,10 +22,7 @@ interface Limits {
   readonly config: {readonly global: Pick<Config['global'], 'resource_limit_rate'>}
 }
 
-/**
- * The share of a disk that large writes must leave free. If an engine's mapped pages find no room on the disk, the
- * process is killed (SIGBUS).
- */
+/** The share of a disk that the engines must leave free, so that the log can still take deletes, votes and changes of members. */
 export const reservedShare = 0.02
 
 function leavesReserve({total, free}: Room, bytes: number): boolean {
@@ -48,6 +45,12 @@ export async function assertDiskRoom(disk: Disk, directory: string, bytes: numbe
   )
 }
 
+/** Whether a write has failed because the disk or the user's quota is full. */
+export function isDiskFull(thrown: unknown): boolean {
+  const {code} = Object(thrown) as {code?: unknown}
+  return code === 'ENOSPC' || code === 'EDQUOT'
+}
+
 export interface WriteRoomParts {
   readonly env: Pick<Env, 'clock' | 'disk'>
   readonly directory: string
@@ -58,6 +61,8 @@ export interface WriteRoomParts {
 
 /** A measurement of the disk is valid for this long; a full disk is measured again at this interval. */
 const pollMs = 100
+/** A flush that has met a full disk is repeated less often, because it writes before it fails. */
+const flushRetryMs = 1_000
 
 /**
  * Delays writes to an engine while its disk is almost full. The delayed entries are in the log, and are applied when
@@ -75,27 +80,40 @@ export class WriteRoom {
     return this.#isHolding
   }
 
-  /** Resolves when there is room. Errors: PARTITION_IS_CLOSED. */
-  async wait(): Promise<void> {
+  /**
+   * Resolves when there is room, and `prepare` has succeeded, which is repeated as long as it meets a full disk. Errors:
+   * PARTITION_IS_CLOSED; all others of `prepare`.
+   */
+  async wait(prepare: () => Promise<void>): Promise<void> {
     const {env, directory, events, blocked} = this.parts
-    const {clock, disk} = env
-    let isBlocked = false
-    while (clock.nowMs() - this.#measuredAt >= pollMs) {
-      const room = await diskRoom(disk, directory)
-      if (leavesReserve(room, 0)) this.#measuredAt = clock.nowMs()
-      else {
-        if (!isBlocked) {
-          isBlocked = true
-          this.#isHolding = true
-          events.warn('partition.apply.held', {freeBytes: room.free, totalBytes: room.total})
-          blocked()
-        }
-        await clock.sleep(pollMs, this.#closing.signal)
+    for (let waitMs = await this.#attempt(prepare); waitMs > 0; waitMs = await this.#attempt(prepare)) {
+      if (!this.#isHolding) {
+        this.#isHolding = true
+        const {free, total} = await diskRoom(env.disk, directory)
+        events.warn('partition.apply.held', {freeBytes: free, totalBytes: total})
+        blocked()
       }
+      await env.clock.sleep(waitMs, this.#closing.signal)
     }
-    if (!isBlocked) return
+    if (!this.#isHolding) return
     this.#isHolding = false
     events.info('partition.apply.resumed')
+  }
+
+  /** Returns the time until the next attempt; 0 if the write may go on. */
+  async #attempt(prepare: () => Promise<void>): Promise<number> {
+    const {env, directory} = this.parts
+    if (env.clock.nowMs() - this.#measuredAt >= pollMs) {
+      if (!leavesReserve(await diskRoom(env.disk, directory), 0)) return pollMs
+      this.#measuredAt = env.clock.nowMs()
+    }
+    try {
+      await prepare()
+      return 0
+    } catch (thrown) {
+      if (isDiskFull(thrown)) return flushRetryMs
+      throw thrown
+    }
   }
 
   /** Rejects the waiting writes. */

@@ -90,7 +90,7 @@ async function fetch({id, host, checkpoints}: PeerRestoreParts, from: Address, i
   const {env, rpc} = host
   await fetchIntact({env, rpc, from, partitionId: id, index, signal}, checkpoints)
   signal.throwIfAborted()
-  await env.disk.syncTree(checkpoints.incoming(index))
+  await checkpoints.syncIncoming(index)
 }
 
 /** Asks one member after the other until `take` succeeds. */

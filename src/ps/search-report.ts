@@ -32,7 +32,7 @@ export async function withReport<T extends object>(
   const ms = env.clock.nowMs() - begunMs
   reads.searches.add(ms, notes)
   if (!explain) return answer
-  const {documents, indexed} = await reads.counts()
+  const {documents, indexed} = reads.counts()
   const reports = notes.map((each, at) => {
     // a vector index that has no documents yet is a scan, too
     const by = text === undefined && indexed === 0 ? 'scan' : each.by

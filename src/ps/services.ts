@@ -8,7 +8,7 @@
 
 import type {Config} from '../config/config.js'
 import {valuesInForce} from '../config/in-force.js'
-import type {TextSearch} from '../engine/engine.js'
+import type {BuildOptions, TextSearch} from '../engine/engine.js'
 import type {Caller} from '../engine/read-turns.js'
 import type {PartitionId} from '../entity/ids.js'
 import type {Space} from '../entity/space.js'
@@ -88,6 +88,7 @@ export class Services {
         clockMs: this.parts.env.clock.wallMs(),
         replacesPartitions: true as const,
         dividesRanges: true as const,
+        hasSegments: true as const,
         formats: storedFormats,
         ...(withIds ? {highestIds: partitions.highestIds()} : {}),
       })),
@@ -98,12 +99,10 @@ export class Services {
       deletePartition: this.#calls.serve('deletePartition', (request) => done(partitions.remove(request))),
       partitionInfo: this.#calls.serve('partitionInfo', async ({partitionIds, detail}) => {
         if (partitionIds.length === 0 && detail) await partitions.checkFiles()
-        await partitions.refreshStatus(partitionIds)
         if (partitionIds.length > 0) return {partitions: partitions.info(partitionIds, detail)}
         return {partitions: partitions.info([], detail), unopened: await partitions.unopened()}
       }),
       stats: this.#calls.serve('stats', async () => {
-        await partitions.refreshStatus()
         return {
           ...(await machine.read(ip)),
           resource_limit_rate: config.global.resource_limit_rate,
@@ -348,7 +347,7 @@ export class Services {
         partitions.salvage(partitionId, accept, owner),
       ),
       checkpointFiles: this.#calls.serve('checkpointFiles', (request) =>
-        this.#replica(request).checkpoints.files(request.index),
+        this.#replica(request).checkpoints.files(request.index, request.suspect),
       ),
       checkpointBytes: this.#calls.serve('checkpointBytes', (request) =>
         this.#replica(request).checkpoints.piece(request),
@@ -357,7 +356,7 @@ export class Services {
         this.#slowReads.run(() => this.#replica(request).reads.digest(request.from, request.count), signal),
       ),
       flush: this.#calls.serve('flush', async (request) => done(this.#replica(request).flush())),
-      forceMerge: this.#calls.serve('forceMerge', async (request) => this.#buildIndex(request, {rebuild: false})),
+      forceMerge: this.#calls.serve('forceMerge', async (request) => this.#buildIndex(request, {})),
       rebuildIndex: this.#calls.serve('rebuildIndex', async (request) => this.#buildIndex(request, {rebuild: true})),
     }
   }
@@ -397,7 +396,7 @@ export class Services {
   }
 
   /** Answers immediately; the partition's `index_status` and `index_num` show the progress. */
-  #buildIndex(request: Addressed, options: {readonly rebuild: boolean}): Record<string, never> {
+  #buildIndex(request: Addressed, options: BuildOptions): Record<string, never> {
     const {log} = this.parts.env
     const {partitionId} = request
     const building = this.#replica(request).buildIndex(options)

@@ -1,15 +1,18 @@
-/** The checkpoints that others get: servers that need a state, and backups. */
+/** The readers of a partition's checkpoints: servers that need a state, backups, and the scrubber. Each reports the damage that it meets. */
 import type {PartitionSummary} from '../entity/backup.js'
+import {assertUnchanged, filesMissingFrom, type ReadPace} from '../env/file-summary.js'
 import {isDamage} from '../env/sealed-file.js'
 import {CodedError, toCodedError} from '../errors/coded-error.js'
 import type {PsRequest, PsResponse} from '../rpc/ps-api.js'
-import {listFiles, readPiece} from './checkpoint-transfer.js'
-import type {Checkpoint, Checkpoints} from './checkpoints.js'
+import {readPiece} from './checkpoint-transfer.js'
+import {type Checkpoint, type Checkpoints, engineDirectoryOf} from './checkpoints.js'
 import {storeCheckpoint} from './partition-backup.js'
 import type {ReplicaAccess} from './partition-writes.js'
 import type {TokenBucket} from './token-bucket.js'
 
 const applyPollMs = 20
+/** A checkpoint stays for this long after another server has read a piece of it, although newer ones are taken. */
+const loanMs = 10_000
 
 interface SharedPartition extends ReplicaAccess {
   readonly checkpoints: Checkpoints
@@ -18,6 +21,8 @@ interface SharedPartition extends ReplicaAccess {
 export class SharedCheckpoints {
   /** What the storage has of the backup that is under way; null if there is none. */
   #backedUpBytes: number | null = null
+  /** The checkpoints that other servers are fetching. */
+  #loans: {readonly index: number; readonly release: () => void; untilMs: number}[] = []
 
   constructor(private readonly parts: SharedPartition) {}
 
@@ -77,8 +82,7 @@ export class SharedCheckpoints {
         onStored,
       })
     }
-    return this.parts.checkpoints
-      .whileKept(index, (checkpoint) => this.#replacingDamaged(checkpoint, () => store(checkpoint)))
+    return this.#read(index, store)
       .catch((thrown: unknown) => {
         // A new checkpoint takes the place of a damaged one.
         throw isDamage(thrown)
@@ -88,25 +92,78 @@ export class SharedCheckpoints {
       .finally(() => (this.#backedUpBytes = null))
   }
 
-  /** Errors: DATA_CORRUPT if the checkpoint does not match its checksums; a new one is then made. */
-  files(index: number): Promise<PsResponse<'checkpointFiles'>> {
-    return this.parts.checkpoints.whileKept(index, async (checkpoint) => {
-      const files = await listFiles(this.parts.env, checkpoint.directory)
-      await this.#replacingDamaged(checkpoint, () => this.parts.checkpoints.assertIntact(checkpoint, files))
+  /** Reads no file of the engine except `suspect`. Errors: DATA_CORRUPT; the checkpoint is then replaced. */
+  files(index: number, suspect?: string): Promise<PsResponse<'checkpointFiles'>> {
+    const {env, checkpoints} = this.parts
+    return this.#lend(index, async (checkpoint) => {
+      await env.failpoints.hit('snapshot.list.before')
+      const files = await checkpoints.allFiles(checkpoint)
+      const doubted = files.find(({path}) => path === suspect)
+      if (doubted !== undefined) await assertUnchanged(env.disk, checkpoint.directory, doubted)
       return {files}
     })
   }
 
-  async #replacingDamaged<T>(checkpoint: Checkpoint, read: () => Promise<T>): Promise<T> {
-    try {
-      return await read()
-    } catch (thrown) {
-      if (isDamage(thrown)) await this.parts.opened().snapshots.damaged(checkpoint, toCodedError(thrown))
-      throw thrown
+  piece(piece: PsRequest<'checkpointBytes'>): Promise<PsResponse<'checkpointBytes'>> {
+    const {index, path} = piece
+    return this.#lend(index, ({directory}) => readPiece(this.parts.env, directory, piece)).catch(
+      async (thrown: NodeJS.ErrnoException) => {
+        if (thrown.code === 'ENOENT' || thrown.code === 'EIO') await this.files(index, path)
+        throw thrown
+      },
+    )
+  }
+
+  /** Lets go of the checkpoints that no server has read for a while. */
+  endLoans(): void {
+    const nowMs = this.parts.env.clock.nowMs()
+    for (const {release, untilMs} of this.#loans) if (untilMs <= nowMs) release()
+    this.#loans = this.#loans.filter(({untilMs}) => untilMs > nowMs)
+  }
+
+  /**
+   * Compares the files of the newest checkpoint with their checksums, as far as they are still in use when their turn
+   * comes. Errors: DATA_CORRUPT; the checkpoint is then replaced.
+   */
+  async scrub(pace: ReadPace): Promise<void> {
+    const {env, checkpoints, opened} = this.parts
+    const whileOpen = (bytes: number) => {
+      opened()
+      return pace(bytes)
+    }
+    for (const file of (await this.#readNewest((checkpoint) => checkpoints.engineFiles(checkpoint))) ?? []) {
+      await this.#readNewest(async (checkpoint) => {
+        const isInUse = filesMissingFrom(await checkpoints.engineFiles(checkpoint), [file]).length === 0
+        if (isInUse) await assertUnchanged(env.disk, engineDirectoryOf(checkpoint), file, whileOpen)
+      })
     }
   }
 
-  piece(piece: PsRequest<'checkpointBytes'>): Promise<PsResponse<'checkpointBytes'>> {
-    return this.parts.checkpoints.whileKept(piece.index, ({directory}) => readPiece(this.parts.env, directory, piece))
+  async #readNewest<T>(read: (checkpoint: Checkpoint) => Promise<T>): Promise<T | null> {
+    const [newest] = await this.parts.checkpoints.list()
+    return newest === undefined ? null : this.#read(newest.appliedIndex, read)
+  }
+
+  async #lend<T>(index: number, read: (checkpoint: Checkpoint) => Promise<T>): Promise<T> {
+    const {env, checkpoints} = this.parts
+    const untilMs = env.clock.nowMs() + loanMs
+    const loan = this.#loans.find((each) => each.index === index)
+    if (loan !== undefined) loan.untilMs = untilMs
+    else {
+      const release = await checkpoints.keep(index)
+      this.#loans.push({index, release, untilMs})
+    }
+    return this.#read(index, read)
+  }
+
+  #read<T>(index: number, read: (checkpoint: Checkpoint) => Promise<T>): Promise<T> {
+    return this.parts.checkpoints.whileKept(index, async (checkpoint) => {
+      try {
+        return await read(checkpoint)
+      } catch (thrown) {
+        if (isDamage(thrown)) void this.parts.opened().checkpointing.repair(checkpoint, toCodedError(thrown))
+        throw thrown
+      }
+    })
   }
 }

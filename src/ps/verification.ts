@@ -1,7 +1,7 @@
 /**
  * Verifies the data directory of a stopped node against the checksums stored in it: the node id, the log, and the small
- * files and checkpoints of each partition. The live engine has no checksums and cannot be checked without being opened.
- * Nothing is changed.
+ * files and checkpoints of each partition. The live engine does not count, because the next start replaces it by a
+ * checkpoint. Nothing is changed.
  */
 import {Buffer} from 'node:buffer'
 import {join} from 'node:path'
@@ -49,22 +49,16 @@ export async function* verifyDirectory(disk: Disk, root: string): AsyncGenerator
 }
 
 async function* verifyPartition(files: PartitionFiles): AsyncGenerator<VerifiedFile> {
-  const {disk, id: partition, meta, data, live} = files
-  const clean = join(data, 'clean.json')
-  const images: VerifiedFile[] = []
-  for (const path of [...['settings.json', 'joined.json', 'aside.json'].map((name) => join(meta, name)), clean]) {
+  const {disk, id: partition, meta, data} = files
+  const marks = ['settings.json', 'joined.json', 'aside.json'].map((name) => join(meta, name))
+  for (const path of [...marks, join(data, 'stopped.json')]) {
     if (!(await disk.exists(path))) continue
-    const file = await verified({what: 'state', partition, path}, async () => {
+    yield await verified({what: 'state', partition, path}, async () => {
       await readSealed(disk, path)
       return {bytes: await bytesOf(disk, path)}
     })
-    if (path === clean) images.push(file)
-    yield file
   }
-  if (await disk.exists(live)) {
-    const bytes = (await sizes(disk, live)).reduce((sum, size) => sum + size, 0)
-    yield {what: 'engine', partition, path: live, bytes, state: 'unchecked', fault: null}
-  }
+  const images: VerifiedFile[] = []
   const checkpoints = new Checkpoints({disk, failpoints: noFailpoints}, files.checkpoints)
   for (const checkpoint of await checkpoints.list()) {
     const image = await verified({what: 'checkpoint', partition, path: checkpoint.directory}, () =>
@@ -103,10 +97,6 @@ async function clusterIn(disk: Disk, path: string): Promise<string> {
   } catch {
     return ''
   }
-}
-
-async function sizes(disk: Disk, directory: string): Promise<readonly number[]> {
-  return Promise.all((await disk.files(directory)).map((name) => bytesOf(disk, join(directory, name))))
 }
 
 async function bytesOf(disk: Disk, path: string): Promise<number> {

@@ -315,9 +315,12 @@ export interface PsApi {
    * nothing is changed. GUARD_FAILED if nothing is lost, or if several other servers have the partition.
    */
   salvagePartition: {request: {partitionId: PartitionId; accept: boolean}; response: LogLoss}
-  /** The files of a checkpoint, with their paths below its directory and the CRC-32 of each. */
+  /**
+   * The files of a checkpoint, with their paths below its directory and the CRC-32 of each. `suspect` is one that has
+   * arrived with another checksum, which the server then reads; DATA_CORRUPT if it is damaged.
+   */
   checkpointFiles: {
-    request: {partitionId: PartitionId; index: number}
+    request: {partitionId: PartitionId; index: number; suspect?: string}
     response: {files: readonly {readonly path: string; readonly bytes: number; readonly crc: number}[]}
   }
   /** Up to `length` bytes of a file of a checkpoint, with their CRC-32. */

@@ -8,7 +8,7 @@
  */
 import {basename, dirname, join} from 'node:path'
 import type {DirectoryLock} from '../../src/env/directory-lock.js'
-import type {Disk, DiskFile} from '../../src/env/disk.js'
+import type {Disk, DiskFile, FileFacts} from '../../src/env/disk.js'
 import {CodedError} from '../../src/errors/coded-error.js'
 import type {SeededRandom} from './random.js'
 
@@ -44,7 +44,10 @@ class Content {
   }
 }
 
+let inodes = 0
+
 class Inode {
+  readonly number = ++inodes
   unsynced: Change[] = []
   cached: Content
   durable: Content
@@ -248,6 +251,11 @@ export class SimDisk implements Disk {
     return this.#node(path) !== null
   }
 
+  async stat(path: string): Promise<FileFacts | null> {
+    const node = this.#node(path)
+    return node instanceof Inode ? {bytes: node.cached.length, inode: String(node.number)} : null
+  }
+
   async syncDirectory(path: string): Promise<void> {
     const directory = this.#directory(path)
     await this.#call(`sync directory ${path}`, () => {
@@ -442,9 +450,11 @@ function applyEntry(image: 'cached' | 'durable', {home, gone, come}: EntryChange
   if (come !== undefined) home[image].set(come.name, come.node)
 }
 
-function bytesIn(node: Node): number {
+function bytesIn(node: Node, counted = new Set<Node>()): number {
+  if (counted.has(node)) return 0
+  counted.add(node)
   if (node instanceof Inode) return node.cached.length
-  return [...node.cached.values()].reduce((sum, child) => sum + bytesIn(child), 0)
+  return [...node.cached.values()].reduce((sum, child) => sum + bytesIn(child, counted), 0)
 }
 
 function filesBelow(directory: Directory): string[] {

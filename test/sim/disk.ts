@@ -154,6 +154,7 @@ export class HostDisk {
       link: (from, to) => fromMemory(() => this.#content.link(from, to)),
       remove: (path) => fromMemory(() => this.#content.remove(path)),
       exists: (path) => fromMemory(() => this.#content.exists(path)),
+      stat: (path) => fromMemory(() => this.#content.stat(path)),
       copyTree: (from, to) => allocating(() => this.#content.copyTree(from, to)),
       syncTree: (path) => syncing(() => this.#content.syncTree(path)),
       syncDirectory: (path) => syncing(() => this.#content.syncDirectory(path)),
