@@ -153,7 +153,7 @@ export interface ReplicaEngine {
   query(query: FilterQuery): Promise<StoredDocument[]>
   /** Returns the first documents of a range that match. The cost does not depend on the documents before `from`. */
   page(query: PageQuery): Promise<Page>
-  /** Returns the hits of each query, best first, and those of equal score in docid order. */
+  /** Returns the hits of each query, best first, and those of equal score in the order of their ids. */
   search(search: VectorSearch): Promise<(readonly Hit[])[]>
   /** Hits of equal score are in the order of their ids. With a `topK` of 0, it only returns the statistics. */
   searchText(search: TextSearch): Promise<TextFindings>

@@ -388,9 +388,12 @@ describe('the engine', () => {
       expect(await nearest([0, 0, 0, 0], 0)).toEqual([])
       expect((await nearest([0, 0, 0, 0], 1_000_000)).length).toBe(7)
     })
-    it('orders equal scores by docid', async () => {
-      engine.upsert([5, 3, 9].map((docid) => documentOf(space, docid, {feature: new Float32Array(4)})))
-      expect(docidsOf(await nearest([1, 0, 0, 0], 3))).toEqual([3, 5, 9])
+    it('orders equal scores by id, so that a longer answer begins with the shorter one', async () => {
+      engine.upsert([5, 30, 9, 100].map((docid) => documentOf(space, docid, {feature: new Float32Array(4)})))
+      await beforeAndAfterFlush(async () => {
+        expect(docidsOf(await nearest([1, 0, 0, 0], 4))).toEqual([100, 30, 5, 9])
+        expect(docidsOf(await nearest([1, 0, 0, 0], 1))).toEqual([100])
+      })
     })
     it('returns the results of several queries in their order', async () => {
       fill(10)
@@ -499,7 +502,7 @@ describe('the engine', () => {
       )
       const {indexes} = engine.status()
       expect(Object.keys(indexes).sort()).toEqual(['both', 'by_feature', 'by_number'])
-      expect(indexes.by_feature?.note).toMatch(/lists/)
+      expect(indexes.by_feature?.note).toMatch(/IVF/)
     })
     it('can be added and removed while the engine has documents', async () => {
       const bare = spaceOf([vectorField(4), {name: 'text', type: 'string'}, {name: 'number', type: 'integer'}])

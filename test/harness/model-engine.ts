@@ -21,8 +21,7 @@ import {
 import {compareScores, metricOf, scoreOf} from '../../src/engine/metric.js'
 import {indexStates} from '../../src/engine/segments/engine-status.js'
 import {manifestName} from '../../src/engine/segments/manifest.js'
-import {textMatch} from '../../src/engine/text/search-text.js'
-import {textScorer} from '../../src/engine/text/text-score.js'
+import {textMatch, textScorer} from '../../src/engine/text/text-score.js'
 import {textWords} from '../../src/engine/text/text-words.js'
 import type {Condition, FieldValue, Filter, StoredDocument} from '../../src/entity/document.js'
 import type {Space} from '../../src/entity/space.js'
@@ -120,7 +119,7 @@ export class ModelEngine implements ReplicaEngine {
       const hits = candidates
         .map((document) => ({document, score: scoreOf(metric, query, document.vectors[field] ?? new Float32Array())}))
         .filter(({score}) => score >= minScore && score <= maxScore)
-        .sort((a, b) => compareScores(metric, a.score, b.score))
+        .sort((a, b) => compareScores(metric, a.score, b.score) || (a.document.id < b.document.id ? -1 : 1))
       return hits.slice(0, topK).map((hit) => ({...hit, document: this.#project(hit.document, projection)}))
     })
   }

@@ -1,6 +1,6 @@
 /** Walks through the accepted rows of several parts in docid order. Updates interleave the docids of the parts. */
 import {hasRow, nextRow, type RowSet} from '../bitmap.js'
-import type {Part, PartView} from './part.js'
+import type {PartView, PlacedRow} from './part.js'
 
 class PartCursor {
   row = -1
@@ -59,7 +59,7 @@ export class DocidWalk {
   }
 
   /** Returns the current row, or null at the end, and goes on to the next. */
-  take(): {readonly part: Part; readonly row: number} | null {
+  take(): PlacedRow | null {
     const cursor = this.#current
     if (cursor === undefined || cursor.row < 0) return null
     const taken = {part: cursor.view.part, row: cursor.row}

@@ -10,16 +10,11 @@ import {findTexts} from '../text/find-texts.js'
 import {nearestRows} from '../vectors/nearest.js'
 import {DocidWalk} from './docid-walk.js'
 import {documentReader} from './document-reader.js'
-import type {Part, PartView} from './part.js'
+import type {Part, PartView, PlacedRow} from './part.js'
 import type {EngineSchema} from './schema.js'
 
 const documentsBetweenPauses = 64
 const skippedBetweenPauses = 8_192
-
-interface PlacedRow {
-  readonly part: Part
-  readonly row: number
-}
 
 export class EngineSnapshot {
   constructor(
@@ -54,13 +49,13 @@ export class EngineSnapshot {
       vectors: part.vectors(field, count),
       index: part.vectorIndex(field),
       accepted: accepted[at] ?? null,
-      isOrdered: part.isOrdered,
+      isOrdered: false,
     }))
     const hits: Hit[][] = []
     for (const found of await nearestRows(this.runtime, field, parts, search)) {
       const best = found
-        .map(({part, row, score}) => ({part: this.#part(part), row, score}))
-        .sort((a, b) => compareScores(field.metric, a.score, b.score) || a.part.docid(a.row) - b.part.docid(b.row))
+        .map(({part, row, score}) => ({part: this.#part(part), row, score, id: this.#part(part).id(row)}))
+        .sort((a, b) => compareScores(field.metric, a.score, b.score) || (a.id < b.id ? -1 : 1))
         .slice(0, search.topK)
       const documents = await this.#documents(best, search.projection, pause)
       hits.push(documents.map((document, at) => ({document, score: best[at]?.score ?? 0})))

@@ -2,7 +2,7 @@
 import type {StoredDocument} from '../../entity/document.js'
 import {nextRow} from '../bitmap.js'
 import type {Rewritten} from './make-segment.js'
-import type {Part, PartView} from './part.js'
+import type {Part, PartView, PlacedRow} from './part.js'
 import type {EngineSchema} from './schema.js'
 import {OpenSegment} from './segment.js'
 import {Tail} from './tail.js'
@@ -43,7 +43,7 @@ export class PartList {
   }
 
   /** Returns the live row of a document. */
-  find(id: string): {readonly part: Part; readonly row: number} | null {
+  find(id: string): PlacedRow | null {
     for (const part of this.#parts) {
       const row = part.rowOf(id)
       if (row >= 0 && !part.deletes.has(row)) return {part, row}

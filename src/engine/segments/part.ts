@@ -29,6 +29,11 @@ export interface DocidOrder {
   readonly at: number
 }
 
+export interface PlacedRow {
+  readonly part: Part
+  readonly row: number
+}
+
 export abstract class Part extends ReferenceCounted implements DocumentRows {
   #view: PartView | null = null
 
