@@ -72,7 +72,10 @@ export function allocateArrays<Name extends string>(
   allocator: {allocate(bytes: number): Region},
   sizes: Readonly<Record<Name, number>>,
 ): {region: Region; at: Record<Name, number>} {
-  const spans = Object.entries<number>(sizes).map(([name, size]) => ({name, bytes: multipleAbove(size, cacheLineBytes)}))
+  const spans = Object.entries<number>(sizes).map(([name, size]) => ({
+    name,
+    bytes: multipleAbove(size, cacheLineBytes),
+  }))
   const region = allocator.allocate(spans.reduce((sum, {bytes}) => sum + bytes, 0))
   const at: Record<string, number> = {}
   let address = region.address

@@ -51,7 +51,8 @@ export function nearestRows(
   parts: readonly VectorPart[],
   search: NearestSearch,
 ): Awaitable<readonly (readonly FoundRow[])[]> {
-  const {queries, caller} = search
+  const {caller} = search
+  const queries = search.queries.map(withOwnBuffer)
   if (search.topK === 0) return queries.map(() => [])
   const terms = termsOf(field, parts, search)
   const plans = planSearch(terms)
@@ -69,6 +70,11 @@ export function nearestRows(
   const runShare = async (_: unknown, at: number) => run(queries.slice(at * share, (at + 1) * share))
   const running = Array.from({length: Math.ceil(queries.length / share)}, runShare)
   return allEnded(running).then((outputs) => outputs.flatMap(finish))
+}
+
+/** A hand-over to another thread copies the whole buffer of a view. */
+function withOwnBuffer(query: Float32Array): Float32Array {
+  return query.byteLength === query.buffer.byteLength ? query : query.slice()
 }
 
 function termsOf(field: VectorField, parts: readonly VectorPart[], search: NearestSearch): SearchTerms {

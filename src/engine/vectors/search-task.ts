@@ -1,6 +1,7 @@
 /** The task that searches all parts for some queries, on any thread. */
 import {assert} from '../../errors/assert.js'
-import type {Awaitable, Task, TaskPause, TaskThread} from '../runtime/runtime.js'
+import {runSteps} from '../columns/steps.js'
+import type {Task, TaskThread} from '../runtime/runtime.js'
 import {QuerySearch, type SearchSteps, type SearchTerms} from './query-search.js'
 import {scanCodes, scanVectors} from './scans.js'
 import {acceptedRows, efOf, type PartPlan, plannedMicros, planSearch} from './search-plan.js'
@@ -30,17 +31,6 @@ export const searchTask: Task<SearchInput, SearchOutput> = {
   run: (input, thread) => runSteps(searchAll(input, thread), thread.pause),
 }
 
-function runSteps<Result>(steps: SearchSteps<Result>, pause: TaskPause): Awaitable<Result> {
-  const proceed = (): Awaitable<Result> => {
-    for (let step = steps.next(); ; step = steps.next()) {
-      if (step.done) return step.value
-      const waiting = pause()
-      if (waiting instanceof Promise) return waiting.then(proceed)
-    }
-  }
-  return proceed()
-}
-
 function* searchAll({terms, plans, queries}: SearchInput, thread: TaskThread): SearchSteps<SearchOutput> {
   const output: SearchOutput = {hits: [], isScanned: false, candidates: 0}
   const queriesPerPause = Math.ceil(pauseMicros / (1 + plannedMicros(terms, plans)))
@@ -57,7 +47,11 @@ function* searchAll({terms, plans, queries}: SearchInput, thread: TaskThread): S
   return output
 }
 
-function* searchParts(search: QuerySearch, plans: readonly PartPlan[], output: SearchOutput): SearchSteps<RowDistance[]> {
+function* searchParts(
+  search: QuerySearch,
+  plans: readonly PartPlan[],
+  output: SearchOutput,
+): SearchSteps<RowDistance[]> {
   for (const {part} of plans) {
     const searched = search.terms.parts[part]
     assert(searched !== undefined, 'a plan is for one of the parts')

@@ -1,4 +1,6 @@
 /** The index of one vector field of one segment, loaded from its file. `index-layout.ts` describes the content. */
+
+import {limits} from '../../entity/limits.js'
 import type {BlockFile} from '../files/block-file.js'
 import {damagedFile} from '../files/block-format.js'
 import type {EngineRuntime} from '../runtime/runtime.js'
@@ -11,7 +13,6 @@ import {
   type ResidentIndex,
   shapeNote,
 } from './index-layout.js'
-import {limits} from '../../entity/limits.js'
 
 export const indexRowsMax = 2 ** 22
 /** The kernels look at the links of two rows in one batch. */
