@@ -1,6 +1,6 @@
 /**
  * A worker's side. It begins every task at once, and its tasks take turns at their pauses, so a short task does not wait for the
- * end of a long one. A task that has the thread to itself is not interrupted.
+ * end of a long one. A task that has the thread to itself is rarely interrupted.
  */
 import {nextTurn, systemClock} from '../../env/clock.js'
 import {systemDisk} from '../../env/disk.js'
@@ -12,6 +12,9 @@ import {throwIfGone} from './canceled.js'
 import type {AttachedArena, Region, Task} from './runtime.js'
 import {thrownData, type WorkerOrder, type WorkerReport, type WorkerStart} from './worker-messages.js'
 
+/** One pause in so many lets the event loop turn in any case, for the sake of its timers. */
+const pausesPerTurn = 64
+
 export function serveTasks(tasks: readonly Task<never, unknown>[]): void {
   const {start, send} = joinStarter<WorkerStart, WorkerReport, WorkerOrder>(obey)
   const tasksByName = new Map(tasks.map((task) => [task.name, task]))
@@ -19,6 +22,7 @@ export function serveTasks(tasks: readonly Task<never, unknown>[]): void {
   const callers = new Map<number, {aborted: boolean}>()
   const sweep = new GarbageSweep(systemClock)
   let ordersReceived = 0
+  let pauses = 0
 
   assert(tasksByName.size === tasks.length, 'every task has a name of its own')
   if (start.work === 'builds') lowerThreadPriority()
@@ -38,7 +42,7 @@ export function serveTasks(tasks: readonly Task<never, unknown>[]): void {
     const pause = () => {
       throwIfGone(caller)
       const isAlone = callers.size === 1 && Atomics.load(start.ordersSent, 0) === ordersReceived
-      return isAlone ? undefined : nextTurn(systemClock)
+      return isAlone && ++pauses % pausesPerTurn !== 0 ? undefined : nextTurn(systemClock)
     }
     try {
       const task = tasksByName.get(name)

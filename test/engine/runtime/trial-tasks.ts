@@ -1,0 +1,60 @@
+/** Tasks for the tests of the runtime. */
+import {getPriority} from 'node:os'
+import {threadId} from 'node:worker_threads'
+import type {Region, Task} from '../../../src/engine/runtime/runtime.js'
+import {assert} from '../../../src/errors/assert.js'
+import {CodedError} from '../../../src/errors/coded-error.js'
+
+/** The elements are the number of tasks that have begun, and whether they may end. */
+export function newGate() {
+  const cells = new Int32Array(new SharedArrayBuffer(8))
+  return {cells, begun: () => Atomics.load(cells, 0), open: () => Atomics.store(cells, 1, 1)}
+}
+
+export const whereAmI: Task<null, {threadId: number; priority: number}> = {
+  name: 'whereAmI',
+  run: () => ({threadId, priority: getPriority()}),
+}
+
+/** Holds its thread between pauses, as a long computation does, until the gate opens. */
+export const workUntilOpen: Task<{cells: Int32Array; isDeaf?: boolean}, number> = {
+  name: 'workUntilOpen',
+  async run({cells, isDeaf = false}, {pause}) {
+    Atomics.add(cells, 0, 1)
+    while (Atomics.wait(cells, 1, 0, 1) === 'timed-out') if (!isDeaf) await pause()
+    return threadId
+  },
+}
+
+export const fillRegion: Task<{region: Region; byte: number}, void> = {
+  name: 'fillRegion',
+  run: ({region, byte}, {attach}) =>
+    void new Uint8Array(attach(region).buffer, region.address, region.bytes).fill(byte),
+}
+
+/** Returns what a byte of the scratch area was before. */
+export const markScratch: Task<null, number> = {
+  name: 'markScratch',
+  run(_, {attach}) {
+    const {buffer, scratch} = attach()
+    return Atomics.exchange(new Uint8Array(buffer), scratch + 100_000, 7)
+  },
+}
+
+/** A module whose start function is `unreachable`. */
+const trapping = '0061736d01000000010401600000030201000801000a05010300000b'
+
+export const goWrong: Task<'coded' | 'errno' | 'assert' | 'trap' | 'unclonable' | 'exit', unknown> = {
+  name: 'goWrong',
+  run(how, {disk}) {
+    if (how === 'coded') throw new CodedError('DATA_CORRUPT', 'a block is damaged', {facts: {block: 3}})
+    if (how === 'errno') return disk.open('/no/such/file')
+    if (how === 'unclonable') return () => {}
+    if (how === 'exit') process.exit(3)
+    assert(how === 'trap', 'all is well')
+    const memory = new WebAssembly.Memory({initial: 1, maximum: 1, shared: true})
+    return new WebAssembly.Instance(new WebAssembly.Module(Buffer.from(trapping, 'hex')), {env: {memory}})
+  },
+}
+
+export const trialTasks: readonly Task<never, unknown>[] = [whereAmI, workUntilOpen, fillRegion, markScratch, goWrong]
