@@ -1,0 +1,90 @@
+import {describe, expect, test} from 'vitest'
+import {SearchNotes} from '../../../src/engine/search-notes.js'
+import {findTexts, type TextPart} from '../../../src/engine/text/find-texts.js'
+import {sumStatistics, textMatch, textScorer} from '../../../src/engine/text/text-score.js'
+import {SeededRandom, testSeed} from '../../harness/random.js'
+import {compareRandomSearches} from './random-searches.js'
+import {bruteForce, noPause, type Row, randomRows, randomText, rowsWhere, segmentOf, tailOf} from './text-parts.js'
+
+const seed = testSeed()
+
+function rowsOf(count: number, text: (row: number) => string): Row[] {
+  return Array.from({length: count}, (_, row) => ({id: `d${(row * 7919) % 100_003}`, text: text(row)}))
+}
+
+async function scoredRows(part: TextPart, rows: readonly Row[], text: string, topK: number) {
+  const search = {text, topK, notes: new SearchNotes()}
+  expect(await findTexts([part], search, noPause)).toEqual(bruteForce([part], [rows], search))
+  return search.notes.candidates
+}
+
+describe(`a text search, seed ${seed}`, () => {
+  test('finds what brute force finds, with deletes, filters and the statistics of others', async () => {
+    for (let round = 0; round < 4; round++) await compareRandomSearches(seed * 1_000 + round, 2_500, 10)
+  })
+
+  test('scores only the rows with a rare word once a frequent one cannot reach the best', async () => {
+    const rows = rowsOf(10_000, (row) => (row % 100 === 0 ? 'teak chair' : 'steel chair'))
+    expect(await scoredRows(await segmentOf(rows), rows, 'chair teak', 5)).toBeLessThan(1_200)
+  })
+
+  test('skips equal scores whose ids come too late, and reads no id within a segment', async () => {
+    const rows = rowsOf(10_000, () => 'copper pipe').sort((a, b) => (a.id < b.id ? -1 : 1))
+    const part = {...(await segmentOf(rows)), id: () => expect.unreachable()}
+    expect(await scoredRows(part, rows, 'pipe copper', 10)).toBe(1_024)
+  })
+
+  test('counts the live rows of instants in any order', async () => {
+    const rows = rowsOf(2_000, (row) => (row % 3 === 0 ? 'fox' : 'fox and dog'))
+    const part = await segmentOf(rows)
+    const lives = [1, 2, 4, 7, 900].map((deleted) => rowsWhere(rows.length, (row) => row >= deleted))
+    for (const instant of [1, 3, 1, 0, 2, 3, 4, 3]) {
+      const parts = [{...part, live: lives[instant] ?? null}]
+      const search = {text: 'fox dog', topK: 0}
+      expect(await findTexts(parts, search, noPause)).toEqual(bruteForce(parts, [rows], search))
+    }
+  })
+
+  test('does not see the rows that a tail gets while it pauses', async () => {
+    const rows = rowsOf(600, (row) => `fox ${'long '.repeat(row % 40)}`)
+    const whole = tailOf(rows)
+    const parts = [{...whole, rows: 300}, whole, {...whole, rows: 1}]
+    const search = {text: 'fox long', topK: 1_000}
+    const found = await Promise.all(parts.map((part) => findTexts([part], search, noPause)))
+    expect(found).toEqual(parts.map((part) => bruteForce([part], [rows], search)))
+  })
+
+  test('ends when its pause throws', async () => {
+    const parts = [await segmentOf(rowsOf(10, () => 'fox'))]
+    const pause = () => Promise.reject(new Error('gone'))
+    await expect(findTexts(parts, {text: 'fox', topK: 1}, pause)).rejects.toThrow('gone')
+  })
+
+  test('refuses too many words and too many hits', async () => {
+    const parts = [tailOf(rowsOf(1, () => 'w1'))]
+    const words = (count: number) => Array.from({length: count}, (_, n) => `w${n} w${n}`).join(' ')
+    expect((await findTexts(parts, {text: words(256), topK: 10_000}, noPause)).hits).toHaveLength(1)
+    await expect(findTexts(parts, {text: words(257), topK: 1}, noPause)).rejects.toThrow(/at most 256/)
+    await expect(findTexts(parts, {text: 'w1', topK: 10_001}, noPause)).rejects.toThrow(/at most 10000/)
+  })
+})
+
+describe('BM25', () => {
+  test('scores the example of the manual', () => {
+    const words = ['table', 'lamp']
+    const scoreOf = textScorer([{documents: 3, averageLength: 20 / 3, words, containing: [1, 1]}])
+    expect(scoreOf(words, textMatch(words, 'a lamp'))).toBeCloseTo(1.0227, 4)
+    expect(scoreOf(words, textMatch(words, 'a table'))).toBeCloseTo(0.9612, 4)
+  })
+
+  test('adds the statistics of partitions to those of the whole, to the last bit', async () => {
+    const random = new SeededRandom(seed)
+    const statisticsOf = async (parts: readonly TextPart[]) =>
+      (await findTexts(parts, {text: 'я2 w3', topK: 0}, noPause)).statistics
+    for (let round = 0; round < 50; round++) {
+      const parts = [0, 1, 2].map(() => tailOf(randomRows(random, random.below(60), () => randomText(random, 9, 5))))
+      const each = await Promise.all(parts.map((part) => statisticsOf([part])))
+      expect(sumStatistics(each)).toEqual(await statisticsOf(parts))
+    }
+  })
+})

@@ -1,0 +1,128 @@
+/** The file of a text index: how it is written, and that its reader trusts nothing. */
+import {describe, expect, test} from 'vitest'
+import {BlockFile} from '../../../src/engine/files/block-file.js'
+import {writeBlockFile} from '../../../src/engine/files/block-file-writer.js'
+import {findTexts} from '../../../src/engine/text/find-texts.js'
+import {textFormat, textFormatNote, textSections} from '../../../src/engine/text/text-format.js'
+import {TextIndex} from '../../../src/engine/text/text-index.js'
+import {SeededRandom, testSeed} from '../../harness/random.js'
+import {
+  emptyDisk,
+  folder,
+  noPause,
+  partOf,
+  randomRows,
+  randomText,
+  rowsWhere,
+  segmentOf,
+  writeIndex,
+} from './text-parts.js'
+
+const seed = testSeed()
+const random = new SeededRandom(seed)
+const rows = randomRows(random, 500, () => randomText(random, 90, 12))
+const smallRuns = {charactersMax: 1_500, wordsMax: 60, filesMax: 3}
+
+async function sectionsOf(some: typeof rows): Promise<Record<string, Uint8Array>> {
+  const disk = await emptyDisk()
+  const file = await BlockFile.open(disk, folder, await writeIndex(disk, some))
+  const sections: Record<string, Uint8Array> = {}
+  for (const name of Object.values(textSections)) sections[name] = new Uint8Array(await file.load(name))
+  return sections
+}
+
+/** The checksums are right, whatever the content is. */
+async function indexOf(sections: Record<string, Uint8Array>, format: unknown = textFormat): Promise<TextIndex> {
+  const disk = await emptyDisk()
+  const summary = await writeBlockFile(disk, `${folder}/forged`, async (writer) => {
+    writer.note(textFormatNote, format)
+    for (const [name, bytes] of Object.entries(sections)) await writer.section(name, bytes, 256)
+  })
+  return TextIndex.open(await BlockFile.open(disk, folder, summary))
+}
+
+describe(`writing a text index, seed ${seed}`, () => {
+  test('gives the bytes of the format', async () => {
+    const sections = await sectionsOf([
+      {id: 'b', text: 'ab a ab'},
+      {id: 'c', text: null},
+      {id: 'a', text: 'A'},
+    ])
+    expect(Object.values(sections).map((bytes) => bytes.join(' '))).toEqual([
+      '7 0 0 0 0 0 0 0 1 0 0 0',
+      '1 0 0 0 2 0 0 0 0 0 0 0',
+      ['1 3', '0 2', '4', '1 0 2 0 2', '1 1 98 1 0 2'].join(' '),
+      '0 1 97 4 12',
+    ])
+  })
+
+  test('gives the same file from many runs as from one, and leaves no other', async () => {
+    const [disk, other] = [await emptyDisk(), await emptyDisk()]
+    expect(await writeIndex(disk, rows, smallRuns)).toEqual(await writeIndex(other, rows))
+    expect(disk.calls).toBeGreaterThan(5 * other.calls)
+    expect(await disk.list(folder)).toEqual(['index.text'])
+  })
+
+  test('leaves no file if it is canceled', async () => {
+    let pauses = 0
+    await writeIndex(await emptyDisk(), rows, smallRuns, () => void pauses++)
+    for (const last of [1, pauses >> 2, pauses >> 1, pauses]) {
+      const disk = await emptyDisk()
+      let left = last
+      const pause = () => {
+        if (--left === 0) throw new Error('gone')
+      }
+      await expect(writeIndex(disk, rows, smallRuns, pause)).rejects.toThrow('gone')
+      expect(await disk.list(folder)).toEqual([])
+    }
+  })
+})
+
+describe(`reading a text index, seed ${seed}`, () => {
+  test('finds every word of many groups, and no other', async () => {
+    const many = Array.from({length: 200}, (_, row) => ({id: `${row}`, text: `m${2 * row}`}))
+    const text = ['a', 'm', 'z', ...many.map((_, n) => `m${n}`)].join(' ')
+    const {statistics} = await findTexts([await segmentOf(many)], {text, topK: 0}, noPause)
+    expect(statistics.containing).toEqual([0, 0, 0, ...many.map((_, n) => 1 - (n % 2))])
+  })
+
+  test('finds nothing in a segment without words', async () => {
+    const part = await segmentOf([{id: 'a', text: '?'}])
+    expect((await findTexts([part], {text: 'a', topK: 1}, noPause)).hits).toEqual([])
+  })
+
+  test('refuses a later format, another kind of file, and the index of another segment', async () => {
+    const sections = await sectionsOf(rows)
+    await expect(indexOf(sections, textFormat + 1)).rejects.toMatchObject({errorName: 'DATA_TOO_NEW'})
+    await expect(indexOf(sections, null)).rejects.toMatchObject({errorName: 'DATA_CORRUPT'})
+    const part = partOf(await indexOf(sections), rows.slice(1))
+    await expect(findTexts([part], {text: 'a', topK: 1}, noPause)).rejects.toMatchObject({errorName: 'DATA_CORRUPT'})
+  })
+
+  test('throws DATA_CORRUPT or returns rows that exist, whatever the sections contain', async () => {
+    const sections = await sectionsOf(rows)
+    const text = rows.map((row) => row.text).join(' ')
+    const live = rowsWhere(rows.length, (row) => row % 7 > 0)
+    let refused = 0
+    for (let round = 0; round < 150; round++) {
+      const name = random.pick([...Object.values(textSections), 'words', 'words', 'words', 'words'])
+      const bytes = (sections[name] ?? new Uint8Array()).slice(
+        0,
+        random.below(10) === 0 ? random.below(999) : undefined,
+      )
+      for (let changes = 1 + random.below(3); changes > 0; changes--) {
+        const at = random.below(bytes.length)
+        bytes.fill(random.pick([0, 1, 0x7f, 0x80, 0xff, random.below(256)]), at, at + random.pick([1, 1, 4, 6]))
+      }
+      try {
+        const part = partOf(await indexOf({...sections, [name]: bytes}), rows)
+        const {hits} = await findTexts([round % 2 === 0 ? part : {...part, live}], {text, topK: 5}, noPause)
+        for (const {row} of hits) expect(rows[row]).toBeDefined()
+      } catch (thrown) {
+        expect(thrown, `round ${round}`).toMatchObject({errorName: 'DATA_CORRUPT'})
+        refused++
+      }
+    }
+    expect(refused).toBeGreaterThan(30)
+  })
+})
