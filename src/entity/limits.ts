@@ -26,11 +26,8 @@ export const limits = {
   elements: {what: 'strings in the arrays of a document that is written', max: 65_536},
   ids: {what: 'ids in one query or delete', max: 499},
   conditions: {what: 'conditions in a filter', max: 1_000},
-  /** For string arrays every 32 values become one comparison. */
   values: {what: 'values in the lists of a filter', max: 20_000},
   filterDepth: {what: 'filters inside each other', max: 10},
-  /** Each of them is a search of its own. */
-  filterWays: {what: 'combinations of alternatives in a filter', max: 1_000},
   queries: {what: 'vectors to look for in one search', max: 10_000},
   parts: {what: 'elements of `vectors` and of `texts` in a search', max: 100},
   hits: {what: 'hits of a search: its vectors × (`offset` + `limit`)', max: 1_000_000},

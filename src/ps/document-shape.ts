@@ -2,6 +2,8 @@
  * The shape of a complete document of a space: its scalar fields with their zero values, and its vectors with their
  * dimensions.
  */
+
+import {defaultValueOf} from '../engine/columns/column-spec.js'
 import {vectorFields} from '../engine/vectors/vector-field.js'
 import type {Document, FieldValue, StoredDocument} from '../entity/document.js'
 import {FieldType} from '../entity/field.js'
@@ -19,7 +21,7 @@ export class DocumentShape {
     for (const [name, property] of Object.entries(space.space_properties)) {
       if (property.field_type === FieldType.vector) continue
       types.set(name, property.field_type)
-      zeros[name] = property.nullable === true ? null : zeroOf(property.field_type)
+      zeros[name] = defaultValueOf({type: property.field_type, isNullable: property.nullable === true})
     }
     this.#types = types
     this.#nullable = new Set(Object.keys(zeros).filter((name) => zeros[name] === null))
@@ -69,21 +71,6 @@ export function updated(before: StoredDocument, changes: Document): StoredDocume
     ...before,
     fields: {...before.fields, ...changes.fields},
     vectors: {...before.vectors, ...changes.vectors},
-  }
-}
-
-/** Returns the value that Vearch stores and returns for a scalar field that was never set; see `docs/documents.md`. */
-function zeroOf(type: FieldType): FieldValue {
-  switch (type) {
-    case FieldType.string:
-      return ''
-    case FieldType.stringArray:
-      return ['']
-    case FieldType.long:
-    case FieldType.date:
-      return 0n
-    default:
-      return 0
   }
 }
 

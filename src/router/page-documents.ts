@@ -6,7 +6,7 @@
  *
  * Documents that were deleted meanwhile, or that the filter no longer selects, are left out.
  */
-import {matches} from '../engine/filter/evaluate.js'
+import {filterTest} from '../engine/filter/evaluate.js'
 import {type Filter, isGroup, type StoredDocument} from '../entity/document.js'
 import type {PartitionId} from '../entity/ids.js'
 import type {RequestContext} from '../entity/request.js'
@@ -120,7 +120,8 @@ export class PageDocuments {
     const types = new Map(
       Object.entries(space.space_properties).map(([field, {field_type: type}]) => [field, {type}] as const),
     )
-    const selected = documents.filter((document) => filter === null || matches(filter, document, types))
+    const isMatch = filter === null ? () => true : filterTest(filter, types)
+    const selected = documents.filter((document) => isMatch(document.fields))
     return new Map(selected.map((document) => [document.id, without(document, tested)]))
   }
 }

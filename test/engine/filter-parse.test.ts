@@ -193,14 +193,13 @@ describe('a large filter', () => {
 
   test('may have groups of conditions in each other', () => {
     expect(parseFilter(nested(10), space)?.conditions).toHaveLength(1)
-    expect(parseFilter(all(...Array.from({length: 9}, () => either)), space)?.conditions).toHaveLength(9)
+    expect(parseFilter(all(...Array.from({length: 500}, () => either)), space)?.conditions).toHaveLength(500)
     const numbers = Array.from({length: 400}, (_, value) => ({field: 'i', operator: '=', value}))
     expect(parseFilter(all({operator: 'OR', conditions: numbers}, either), space)?.conditions).toHaveLength(2)
   })
 
   test.each([
     ['too many levels', [nested(10)], 'the filter has more than 10 levels of conditions'],
-    ['too many combinations', Array.from({length: 10}, () => either), 'the filter can be met in 1024 ways'],
     ['a group of nothing', [{operator: 'OR', conditions: []}], 'a filter inside a filter has no conditions'],
     ['too many conditions', conditions(1_001), 'the filter has 1001 conditions, but at most 1000 are allowed'],
     [

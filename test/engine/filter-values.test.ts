@@ -1,17 +1,12 @@
-/**
- * The meaning of conditions, without an engine. Bounds are compared with plain arithmetic, and columns with the values
- * that they hold.
- */
+/** The meaning of conditions, without an engine. Bounds are compared with plain arithmetic. */
 import fc from 'fast-check'
 import {describe, expect} from 'vitest'
-import {columnsOf} from '../../src/engine/columns.js'
+import {columnSpecsOf} from '../../src/engine/columns/column-spec.js'
 import {boundOf, type RangeOperator} from '../../src/engine/filter/bound.js'
-import {compileFilter} from '../../src/engine/filter/compile.js'
 import {matches} from '../../src/engine/filter/evaluate.js'
 import {parseFilter} from '../../src/engine/filter/parse.js'
 import {type Condition, type FieldValue, type Filter, isGroup} from '../../src/entity/document.js'
 import {FieldType} from '../../src/entity/field.js'
-import {assert} from '../../src/errors/assert.js'
 import {CodedError} from '../../src/errors/coded-error.js'
 import {property} from '../harness/property.js'
 import {indexed, spaceOf} from './spaces.js'
@@ -76,12 +71,8 @@ const space = spaceOf([
   indexed('s', 'string'),
   indexed('tags', 'string_array'),
 ])
-const {scalarByField} = columnsOf(space)
+const scalarByField = new Map(columnSpecsOf(space).map((spec) => [spec.field, spec]))
 const text = fc.oneof(fc.string({maxLength: 3}), fc.constantFrom('a', 'b', '', "'", ' AND ', ','))
-/** Some lists have more elements than the engine accepts at once. */
-const wanted = fc
-  .tuple(fc.array(text, {maxLength: 4}), fc.boolean())
-  .map(([some, isLong]) => (isLong ? [...Array.from({length: 33}, (_, at) => `other ${at}`), ...some] : some))
 const fields: fc.Arbitrary<Record<string, FieldValue>> = fc.record({
   i: int,
   l: long,
@@ -98,55 +89,15 @@ const condition: fc.Arbitrary<Condition> = fc.oneof(
   fc.record({
     field: fc.constantFrom('s', 'tags'),
     operator: fc.constantFrom('IN', 'NOT IN'),
-    value: wanted,
+    value: fc.array(text, {maxLength: 4}),
   }),
 )
-// an AND of ORs is compiled into all their combinations, so a random filter must not be large
 const {filter} = fc.letrec<{filter: Filter}>((tie) => ({
   filter: fc.record({
     operator: fc.constantFrom('AND', 'OR'),
     conditions: fc.array(fc.oneof({maxDepth: 2}, condition, tie('filter')), {minLength: 1, maxLength: 3}),
   }),
 }))
-
-/** Few values, so that conditions on one field repeat, contradict and include each other. */
-const small = fc.constantFrom(-1, 0, 1, 2)
-const word = fc.constantFrom('a', 'b', 'c')
-const nullableTypes = {i: 'integer', l: 'long', f: 'float', d: 'double', s: 'string', tags: 'string_array'}
-const {scalarByField: nullableByField} = columnsOf(
-  spaceOf(
-    Object.entries(nullableTypes).flatMap(([name, type]) => [
-      indexed(name, type),
-      {...indexed(`${name}_or_null`, type), nullable: true},
-    ]),
-  ),
-)
-const few = fc.constantFrom(...nullableByField.values()).map(({field, type, isNullable}) => {
-  const values: fc.Arbitrary<FieldValue> =
-    type === FieldType.string
-      ? word
-      : type === FieldType.stringArray
-        ? fc.uniqueArray(word)
-        : type === FieldType.long
-          ? small.map(BigInt)
-          : small
-  return {field, values: isNullable ? fc.option(values, {freq: 3}) : values}
-})
-
-function manyOn(field: string): fc.Arbitrary<Filter> {
-  const isText = /^(s|tags)/.test(field)
-  const onValue: fc.Arbitrary<Condition> = isText
-    ? fc.record({field: fc.constant(field), operator: fc.constantFrom('IN', 'NOT IN'), value: fc.array(word)})
-    : fc.record({field: fc.constant(field), operator, value: fc.oneof(small, fc.constantFrom(0.5, NaN, 2 ** 70))})
-  const onNull = fc.record({field: fc.constant(field), operator: fc.constantFrom('IS NULL', 'IS NOT NULL')})
-  const one = fc.oneof({weight: 9, arbitrary: onValue}, {weight: 1, arbitrary: onNull})
-  const group = (part: fc.Arbitrary<Condition | Filter>, maxLength: number): fc.Arbitrary<Filter> =>
-    fc.record({
-      operator: fc.constantFrom('AND', 'OR'),
-      conditions: fc.array(part, {minLength: 1, maxLength}),
-    })
-  return group(fc.oneof({weight: 4, arbitrary: one}, {weight: 1, arbitrary: group(one, 4)}), 6)
-}
 
 const opposite = {
   '<': '>=',
@@ -174,40 +125,7 @@ function hasNumbers({conditions}: Filter): boolean {
   return conditions.every((part) => (isGroup(part) ? hasNumbers(part) : !Number.isNaN(part.value)))
 }
 
-describe('a column', () => {
-  property('decodes every value as it was encoded', [fields], (values) => {
-    for (const [name, value] of Object.entries(values)) {
-      const column = scalarByField.get(name)
-      expect(column?.decode(column.encode(value))).toEqual(value)
-    }
-  })
-})
-
 describe('a filter', () => {
-  property('matches the same documents after it is compiled for the engine', [fields, filter], (values, asked) => {
-    const alternatives = compileFilter(asked, scalarByField)
-    const row = new Map(
-      [...scalarByField.values()].map((column) => [column.name, column.encode(values[column.field] ?? 0)]),
-    )
-    const isFound = alternatives.some((alternative) => alternative.every(({text: condition}) => isTrue(condition, row)))
-    expect(isFound).toBe(matches(asked, {fields: values}, scalarByField))
-  })
-
-  property(
-    'matches the same documents if many conditions are on one field',
-    [few.chain(({field, values}) => fc.tuple(fc.constant(field), values, manyOn(field)))],
-    ([field, value, asked]) => {
-      const column = nullableByField.get(field)
-      assert(column !== undefined, `${field} is a field`)
-      const row = new Map([[column.name, column.encode(value)]])
-      const alternatives = compileFilter(asked, nullableByField)
-      const isFound = alternatives.some((alternative) =>
-        alternative.every(({text: condition}) => isTrue(condition, row)),
-      )
-      expect(isFound).toBe(matches(asked, {fields: {[field]: value}}, nullableByField))
-    },
-  )
-
   property(
     'matches the opposite documents if the operator and every condition are negated',
     [fields, filter],
@@ -240,42 +158,3 @@ describe('a filter', () => {
     },
   )
 })
-
-/**
- * Evaluates the part of the engine's filter language that `compileFilter` uses: `c < 1`, `c IN ('a','b')`, joined by
- * AND, or by OR within brackets.
- */
-function isTrue(expression: string, row: ReadonlyMap<string, unknown>): boolean {
-  const quoted: string[] = []
-  const bare = expression.replace(/'([^']*)'/g, (_, inner: string) => `'${quoted.push(inner) - 1}'`)
-  const literalOf = (literal: string) =>
-    literal.startsWith("'") ? quoted[Number(literal.slice(1, -1))] : Number(literal)
-  const term = (one: string): boolean => {
-    const [, column = '', how = '', rest = ''] =
-      /^(\w+) (NOT CONTAIN_ANY|CONTAIN_ANY|NOT IN|IN|[<>=!]+) (.+)$/.exec(one) ?? []
-    const value = row.get(column)
-    assert(value !== undefined, `${one} is a term`)
-    if (!/IN$|ANY$/.test(how)) return holds(value as number, how as RangeOperator, literalOf(rest) as number)
-    const wanted = rest.slice(1, -1).split(',').map(literalOf)
-    return [value].flat().some((each) => wanted.includes(each as string)) !== how.startsWith('NOT')
-  }
-  const evaluate = (text: string): boolean => {
-    const [alternatives, conditions] = [split(text, ' OR '), split(text, ' AND ')]
-    if (alternatives.length > 1) return alternatives.some(evaluate)
-    if (conditions.length > 1) return conditions.every(evaluate)
-    return text.startsWith('(') ? evaluate(text.slice(1, -1)) : term(text)
-  }
-  return evaluate(bare)
-}
-
-/** Splits the text at the separators that are outside all brackets. */
-function split(text: string, by: string): string[] {
-  const parts: string[] = []
-  for (const piece of text.split(by)) {
-    const begun = parts.at(-1)
-    if (begun !== undefined && begun.split('(').length > begun.split(')').length)
-      parts.push(`${parts.pop()}${by}${piece}`)
-    else parts.push(piece)
-  }
-  return parts
-}

@@ -106,15 +106,6 @@ export const limitCases: Readonly<Record<LimitName, LimitCase>> = {
     refusal: /more than 10 levels/,
     counts: [9, 10, 11, 40],
   },
-  filterWays: {
-    request: (ways) => {
-      // each OR has as many ways as it has fields and directions
-      const any = {operator: 'OR', conditions: times(10, (n) => ({field: 'n', operator: '!=', value: n}))}
-      return query([...times(Math.floor(Math.log10(ways)), () => any)])
-    },
-    refusal: /ways/,
-    counts: [100, 1_000, 10_000, 10_000_000],
-  },
   queries: {
     request: (count) => search(count, {limit: 1, fields: ['_id']}),
     refusal: /at most 10000/,

@@ -33,7 +33,7 @@ export function columnSpecsOf(space: Space): readonly ColumnSpec[] {
     }))
 }
 
-/** Returns the value of a field that was never set: null if it is nullable, or else what Vearch returns. */
+/** Returns the value of a field that was never set: null if it is nullable, or else Vearch's zero value. */
 export function defaultValueOf({type, isNullable}: Pick<ColumnSpec, 'type' | 'isNullable'>): FieldValue {
   if (isNullable) return null
   switch (type) {

@@ -163,6 +163,22 @@ async function readDirectory(file: DiskFile, path: string) {
   await file.read(text, size - blockTrailerBytes - length)
   if (trailer.readUInt32LE(4) !== blockChecksum(text, format)) throw changed()
   if (format > blockFileFormat) throw tooNew(path, format, blockFileFormat)
-  const directory = JSON.parse(text.toString()) as BlockDirectory
+  const directory = parseDirectory(text, size - blockTrailerBytes - length)
+  if (directory === null) throw damagedFile(path, 'its directory is malformed')
   return {directory, bytes: size, crc: crc32(trailer, crc32(text, directory.crc))}
+}
+
+/** Returns null unless every section ends before byte `end`, so that the size of the file bounds what readers allocate. */
+function parseDirectory(text: Buffer, end: number): BlockDirectory | null {
+  const isWhole = (value: number) => Number.isSafeInteger(value) && value >= 0
+  const isPlace = (place: SectionPlace) =>
+    [place.position, place.bytes, place.blockBytes - 1, place.blockBytes].every(isWhole) &&
+    place.position + storedRange(place, 0, place.bytes).bytes <= end
+  try {
+    const directory = JSON.parse(text.toString()) as BlockDirectory
+    const {sections, notes, crc} = directory
+    return Object.values(sections).every(isPlace) && notes instanceof Object && crc >>> 0 === crc ? directory : null
+  } catch {
+    return null
+  }
 }

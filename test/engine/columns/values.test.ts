@@ -1,10 +1,22 @@
 /** A segment returns ids, docids and values exactly as they were written. */
 import {describe, expect, test} from 'vitest'
+import {narrowestArray} from '../../../src/engine/columns/column-format.js'
 import type {ColumnSpec, DocumentRows} from '../../../src/engine/columns/column-spec.js'
 import {SegmentColumns} from '../../../src/engine/columns/segment-columns.js'
+import {TextValues} from '../../../src/engine/columns/text-values.js'
 import {FieldType} from '../../../src/entity/field.js'
 import {SeededRandom, testSeed} from '../../harness/random.js'
-import {emptyDisk, everySpec, oddTexts, randomRows, readRows, rowsOf, segmentFile, segmentOf} from './segments.js'
+import {
+  emptyDisk,
+  everySpec,
+  fileOf,
+  oddTexts,
+  randomRows,
+  readRows,
+  rowsOf,
+  segmentFile,
+  segmentOf,
+} from './segments.js'
 
 const seed = testSeed()
 const specs = everySpec(true)
@@ -53,6 +65,16 @@ describe(`a segment, seed ${seed}`, () => {
     const columns = await segmentOf(texts, rowsOf(rows))
     expect(readRows(columns, texts, rows.keys())).toEqual(rows)
     expect(rows.map(({id}) => columns.rowOf(id))).toEqual([0, 1, 2])
+  })
+
+  test('reads the wide offsets that a column of more than 4 GiB has', async () => {
+    const file = await fileOf(async (writer) => {
+      await writer.section('wide.values', Buffer.from('onetwo'))
+      await writer.section('wide.ends', narrowestArray(Float64Array.of(3, 6, 2 ** 32 + 6)))
+    })
+    const values = new TextValues(file, 'wide', 3)
+    expect([values.text(0), values.text(1)]).toEqual(['one', 'two'])
+    expect(() => values.text(2)).toThrow('is too long')
   })
 
   test('finds the row of each of its ids and of no other, without the disk', async () => {

@@ -84,11 +84,11 @@ export const service: readonly Mutant[] = [
     "return { field, operator: range.replace('<', '>'), value };",
   ),
   mutant(
-    'compile a filter with an inverted bound',
+    'find the rows of a range with an inverted bound',
     'P4',
-    'engine/filter/compile.js',
-    'test.operator} ',
-    "test.operator.replace('<', '>')} ",
+    'engine/columns/range-index.js',
+    "isMet === (operator !== '!=')",
+    "isMet !== (operator !== '!=')",
     {foundBy: 'test/engine/filter-engine.test.ts'},
   ),
   mutant(
