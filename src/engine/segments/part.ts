@@ -14,7 +14,7 @@ import {
   rowsInBoth,
   rowsWithout,
 } from '../bitmap.js'
-import type {DocumentRows} from '../columns/segment-columns.js'
+import type {DocumentRows} from '../columns/column-spec.js'
 import type {Awaitable, TaskPause} from '../runtime/runtime.js'
 import type {TextPart} from '../text/find-texts.js'
 import type {VectorPart} from '../vectors/nearest.js'
