@@ -32,7 +32,7 @@ if (!isCalledByNpm && !isInstalled() && !isLink('node_modules'))
 
 const built = join('dist', '.built')
 const tests = ['chaos', 'check', 'faults', 'fuzz', 'harness', 'sim'].map((name) => join('test', name))
-const sources = ['src', 'commands', 'ui', 'demo', 'bench', ...tests, 'tsconfig.json', 'package.json']
+const sources = ['src', 'bin', 'commands', 'ui', 'demo', 'bench', ...tests, 'tsconfig.json', 'package.json']
 if (changedAt(built) < Math.max(...sources.map(changedAt))) {
   if (isCalledByNpm && !existsSync(join(root, 'node_modules', 'typescript'))) {
     process.stderr.write('vearchctl is not compiled, for want of devDependencies: node bin/prepare.js does both\n')
