@@ -7,7 +7,8 @@ import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {afterEach, beforeEach, describe, expect, it} from 'vitest'
 import {partitionId} from '../../src/entity/ids.js'
-import {fetchCheckpoint, listFiles, readPiece} from '../../src/ps/checkpoint-transfer.js'
+import {fileSummaries} from '../../src/env/file-summary.js'
+import {fetchCheckpoint, readPiece} from '../../src/ps/checkpoint-transfer.js'
 import {TokenBucket} from '../../src/ps/token-bucket.js'
 import type {PsCaller, PsRequest} from '../../src/rpc/ps-api.js'
 import {VirtualClock} from '../harness/virtual-clock.js'
@@ -36,7 +37,7 @@ function serving(directory: string, piecesMax = Number.POSITIVE_INFINITY): PsCal
   const server = {
     pieces: 0,
     async call(_address: unknown, method: string, request: unknown) {
-      if (method === 'checkpointFiles') return {files: await listFiles(testEnv, directory)}
+      if (method === 'checkpointFiles') return {files: await fileSummaries(testEnv.disk, directory)}
       if (++server.pieces > piecesMax) throw new Error('cut')
       return readPiece(testEnv, directory, request as PsRequest<'checkpointBytes'>)
     },
@@ -44,15 +45,19 @@ function serving(directory: string, piecesMax = Number.POSITIVE_INFINITY): PsCal
   return server as unknown as PsCaller & {pieces: number}
 }
 
-const fetchFrom = (rpc: PsCaller, target: string, rate: TokenBucket | null = null) =>
+const fetchFrom = (rpc: PsCaller, target: string, rate: TokenBucket | null = null, lenders: string[] = []) =>
   fetchCheckpoint(
     {env: testEnv, rpc, from, partitionId: partitionId(1), index: 7, rate, signal: new AbortController().signal},
     target,
+    lenders,
   )
 
 const contents = async (directory: string) =>
   Promise.all(
-    (await listFiles(testEnv, directory)).map(async ({path}) => [path, (await readFile(join(directory, path))).length]),
+    (await fileSummaries(testEnv.disk, directory)).map(async ({path}) => [
+      path,
+      (await readFile(join(directory, path))).length,
+    ]),
   )
 
 describe('a checkpoint transfer', () => {
@@ -87,11 +92,33 @@ describe('a checkpoint transfer', () => {
     const other = await checkpoint('other', {'engine/data': Buffer.alloc(2_500_000, 'b')})
     const target = join(root, 'target')
     await expect(fetchFrom(serving(one, 1), target)).rejects.toThrow('cut')
-    await expect(fetchFrom(serving(other), target)).rejects.toMatchObject({errorName: 'DATA_CORRUPT'})
     await fetchFrom(serving(other), target)
     expect(await contents(target)).toEqual([['engine/data', 2_500_000]])
     expect(Buffer.alloc(2_500_000, 'b').equals(await readFile(join(target, 'engine/data')))).toBe(true)
   })
+
+  it('links the files that the receiver has, and fetches those that only have the same name and size', async () => {
+    const source = await checkpoint('source', {'engine/1': large, 'engine/2': 'same', 'engine/3': 'new'})
+    const own = await checkpoint('own', {'engine/1': large, 'engine/2': 'SAME'})
+    const [server, target] = [serving(source), join(root, 'target')]
+    expect(await fetchFrom(server, target, null, [own])).toMatchObject({linkedBytes: large.length})
+    expect(server.pieces).toBe(2)
+    expect(await testEnv.disk.stat(join(target, 'engine/1'))).toEqual(await testEnv.disk.stat(join(own, 'engine/1')))
+    expect(await fileSummaries(testEnv.disk, target)).toEqual(await fileSummaries(testEnv.disk, source))
+    expect(await readFile(join(own, 'engine/2'), 'utf8')).toBe('SAME')
+  })
+
+  it.each(['shorter', 'longer than the first'])(
+    'never writes into a linked file when another server has one of that name: %s',
+    async (content) => {
+      const own = await checkpoint('own', {'engine/1': 'the first'})
+      const target = join(root, 'target')
+      await fetchFrom(serving(own), target, null, [own])
+      await fetchFrom(serving(await checkpoint('other', {'engine/1': content})), target, null, [own])
+      expect(await readFile(join(target, 'engine/1'), 'utf8')).toBe(content)
+      expect(await readFile(join(own, 'engine/1'), 'utf8')).toBe('the first')
+    },
+  )
 
   it.each(['../outside', '/etc/outside', 'engine/../../outside'])(
     'refuses a path outside the checkpoint: %s',

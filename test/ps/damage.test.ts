@@ -57,7 +57,7 @@ async function newestOf(disk: SimDisk): Promise<string> {
 describe('a flipped bit', () => {
   it.each([
     {place: 'the image of the newest checkpoint', file: 'state.json'},
-    {place: 'the engine of the newest checkpoint', file: 'engine/documents.bin'},
+    {place: 'the engine of the newest checkpoint', file: 'engine/manifest'},
   ])('in $place sends it to quarantine, and the previous checkpoint is opened', async ({file}) => {
     const disk = await diskOf('kill')
     const newest = await newestOf(disk)
@@ -72,24 +72,24 @@ describe('a flipped bit', () => {
   it('in both checkpoints stops the partition, and the reason is reported', async () => {
     const disk = await diskOf('kill')
     for (const name of await namesIn(disk)) {
-      disk.damage(`${root}/data/1/checkpoints/${name}/engine/documents.bin`, flippedAt(20))
+      disk.damage(`${root}/data/1/checkpoints/${name}/engine/manifest`, flippedAt(20))
     }
     const server = await serverOn(root, disk)
-    expect(() => server.partition()).toThrow(/data_corrupt:.*documents\.bin is damaged/)
+    expect(() => server.partition()).toThrow(/data_corrupt:.*manifest is damaged/)
     expect(server.partitions.info([], false)).toMatchObject([{pid: 1, color: 'red', doc_num: 0}])
     await server.stop()
   })
 
-  it('in the record of a clean stop makes the server open a checkpoint', async () => {
+  it('in the mark of a clean stop costs nothing', async () => {
     const disk = await diskOf('stop')
-    for await (const {at, flipped} of flips(disk, `${root}/data/1/clean.json`)) {
+    for await (const {at, flipped} of flips(disk, `${root}/data/1/stopped.json`, 10)) {
       const server = await serverOn(root, flipped)
       expect(await idsIn(server.partition()), `byte ${at}`).toEqual(everyDocument)
       await server.stop()
     }
   })
 
-  it('in a checkpoint that a clean stop made unnecessary does not stop the partition, and the checkpoint is never sent', async () => {
+  it('in the checkpoint of a clean stop does not stop the partition, and the checkpoint is never sent', async () => {
     const disk = await diskOf('stop')
     const newest = await newestOf(disk)
     for await (const {at, flipped} of flips(disk, `${root}/data/1/checkpoints/${newest}/state.json`, 10)) {
@@ -172,10 +172,12 @@ describe('a flipped bit', () => {
     const server = await serverOn(root, disk)
     await server.partition().flush()
     const newest = Number(await newestOf(disk))
-    disk.damage(`${root}/data/1/checkpoints/${newest}/engine/documents.bin`, flippedAt(20))
-    await expect(server.partition().checkpoints.files(newest)).rejects.toMatchObject({errorName: 'DATA_CORRUPT'})
-    await until('a newer checkpoint exists', async () => (await namesIn(disk)).includes(String(newest)))
-    expect((await server.partition().checkpoints.files(newest)).files.length).toBe(2)
+    const list = () => server.partition().checkpoints.files(newest, 'engine/manifest')
+    disk.damage(`${root}/data/1/checkpoints/${newest}/engine/manifest`, flippedAt(20))
+    await expect(list()).rejects.toMatchObject({errorName: 'DATA_CORRUPT'})
+    await until('it is replaced', async () => (await namesIn(disk)).includes(`${newest}.replaced`))
+    expect((await list()).files.map(({path}) => path)).toContain('engine/manifest')
+    expect(server.partition().failure).toBeNull()
     await server.stop()
   })
 

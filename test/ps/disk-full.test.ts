@@ -5,13 +5,14 @@ import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {setTimeout as delay} from 'node:timers/promises'
 import {afterAll, describe, expect, it} from 'vitest'
-import {openZvecEngine} from '../../src/engine/zvec-engine.js'
+import type {OpenReplicaEngine} from '../../src/engine/engine.js'
 import {nodeId, partitionId} from '../../src/entity/ids.js'
 import {systemDisk} from '../../src/env/disk.js'
 import {type Log, silentLog} from '../../src/env/log.js'
 import type {CodedError} from '../../src/errors/coded-error.js'
 import type {PartitionReplica} from '../../src/ps/partition-replica.js'
 import {encodeDocuments} from '../../src/rpc/document-codec.js'
+import {inlineEngines} from '../harness/engines.js'
 import {SeededRandom} from '../harness/random.js'
 import {SimDisk} from '../harness/sim-disk.js'
 import {until} from '../harness/until.js'
@@ -108,7 +109,7 @@ describe('a disk that is full', () => {
     const writes = new Writes(() => server.partition())
     const server = await serverOn('/data', disk, {events: writes.events})
     await server.partition().writes.upsert(muchAsOne)
-    // room for the log, and not for the pages of an engine
+    // room for the log, and not for a flush
     disk.limit(2_000)
     await lookedAtLongAgo()
     expect(await writes.write('held')).toBe('waits')
@@ -128,6 +129,25 @@ describe('a disk that is full', () => {
     const after = await serverOn('/data', disk)
     expect(await idsIn(after.partition())).toEqual(expect.arrayContaining(['much', 'held', 'held to the end']))
     await after.stop()
+  })
+
+  it('holds writes while the engine cannot flush, although the disk says that it has room', async () => {
+    const disk = new SimDisk(new SeededRandom(1))
+    let isOverQuota = true
+    const openEngine: OpenReplicaEngine = async (directory, space) =>
+      Object.assign(await inlineEngines(disk)(directory, space), {
+        async prepareWrite() {
+          if (isOverQuota) throw Object.assign(new Error('over quota'), {code: 'EDQUOT'})
+        },
+      })
+    const writes = new Writes(() => server.partition())
+    const server = await serverOn('/data', disk, {events: writes.events, openEngine})
+    expect(await writes.write('held')).toBe('waits')
+    expect(await writes.write('refused')).toEqual(refused)
+    isOverQuota = false
+    await until('it is applied', () => writes.fates.get('held') === 'acknowledged')
+    expect(await idsIn(server.partition())).toEqual(['held'])
+    await server.stop()
   })
 
   it('opens no image, sets none aside, and opens it when there is room', async () => {
@@ -210,7 +230,7 @@ afterAll(() => mounted?.unmount())
 describe.skipIf(mounted === null)('a real disk that is full, under a real engine', () => {
   it('is noticed before the engine meets it', {timeout: 180_000}, async () => {
     const root = mounted?.root ?? ''
-    const server = await serverOn(join(root, 'data'), systemDisk, {openEngine: openZvecEngine, rate: 0.7})
+    const server = await serverOn(join(root, 'data'), systemDisk, {rate: 0.7})
     try {
       const batch = (from: number) =>
         encodeDocuments(

@@ -1,9 +1,9 @@
 // Writes to one partition with an HNSW index until it is killed. It runs the steps of the ledger from the given one on,
-// indexes and takes checkpoints all the while, and prints each step once it is acknowledged. It runs from compiled
-// sources.
+// indexes and takes checkpoints all the while, and prints each step once it is acknowledged. It runs from the
+// built sources.
 const [, , sources, root, space, firstStep] = process.argv
-const {openZvecEngine} = await import(`${sources}/engine/zvec-engine.js`)
-const {probeEngine} = await import(`${sources}/engine/zvec-probe.js`)
+const {inlineRuntime} = await import(`${sources}/engine/runtime/inline-runtime.js`)
+const {segmentEngines} = await import(`${sources}/engine/segment-engine.js`)
 const {Pool} = await import(`${sources}/env/pool.js`)
 const {silentLog} = await import(`${sources}/env/log.js`)
 const {systemEnv} = await import(`${sources}/env/system-env.js`)
@@ -32,7 +32,7 @@ const alone = {
   membersOf: async () => [],
   catchingUp: new Pool('reads of the log', {running: 1, waiting: 10}),
 }
-const host = {env, config, nodeId: 1, sharedLog, ...alone, openEngine: openZvecEngine, probeEngine}
+const host = {env, config, nodeId: 1, sharedLog, ...alone, openEngine: segmentEngines(inlineRuntime(env))}
 const partitions = new Partitions(host)
 const print = (event) => process.stdout.write(`${JSON.stringify(event)}\n`)
 
@@ -44,7 +44,7 @@ const documents = await partition.reads.query({filter: null, offset: 0, limit: 1
 print({documents: documents.map(({id, docid, fields}) => [id, docid, fields.n])})
 
 const indexAndFlush = async () => {
-  for (;;) await partition.buildIndex({rebuild: false}).then(() => partition.flush())
+  for (;;) await Promise.all([partition.buildIndex({}), partition.flush()])
 }
 void indexAndFlush()
 const {batch, deleted} = await import('./kill-ledger.mjs')

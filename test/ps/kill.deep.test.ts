@@ -5,7 +5,6 @@ import {join} from 'node:path'
 import {createInterface} from 'node:readline'
 import {setTimeout as delay} from 'node:timers/promises'
 import {afterAll, beforeAll, expect, it} from 'vitest'
-import {type Compiled, compile} from '../harness/compiled.js'
 import {SeededRandom, testSeed} from '../harness/random.js'
 import {until} from '../harness/until.js'
 import {hnswSpace} from './fixtures.js'
@@ -13,24 +12,13 @@ import {hnswSpace} from './fixtures.js'
 import {contentAfter} from './kill-ledger.mjs'
 
 const kills = 6
+const sources = join(import.meta.dirname, '..', '..', 'dist', 'src')
 
-let compiled: Compiled
 let root: string
 beforeAll(async () => {
   root = await mkdtemp(join(tmpdir(), 'kill-'))
-  compiled = await compile(
-    'ps/partitions.ts',
-    'raftstore/wal/write-ahead-log.ts',
-    'engine/zvec-engine.ts',
-    'engine/zvec-probe.ts',
-    'env/log.ts',
-    'env/system-env.ts',
-  )
-}, 60_000)
-afterAll(async () => {
-  await compiled.remove()
-  await rm(root, {recursive: true})
 })
+afterAll(() => rm(root, {recursive: true}))
 
 type Row = readonly [id: string, docid: number, n: number]
 
@@ -39,14 +27,13 @@ class Worker {
   readonly #child: ChildProcess
   readonly #exited: Promise<unknown>
   hasExited = false
-  /** zvec prints here too. */
   errors = ''
   documents: readonly Row[] | null = null
   acknowledged = -1
 
   constructor(first: number) {
     const script = join(import.meta.dirname, 'kill-worker.mjs')
-    const args = [script, compiled.directory, root, JSON.stringify(hnswSpace()), String(first)]
+    const args = [script, sources, root, JSON.stringify(hnswSpace()), String(first)]
     const child = spawn(process.execPath, args, {stdio: ['ignore', 'pipe', 'pipe']})
     child.stderr.setEncoding('utf8').on('data', (text) => (this.errors += text))
     createInterface({input: child.stdout}).on('line', (line) => {

@@ -1,7 +1,9 @@
 /** A partition server with one partition that it alone has, on any disk and engine. */
 import {join} from 'node:path'
-import type {OpenEngine} from '../../src/engine/engine.js'
+import type {OpenReplicaEngine} from '../../src/engine/engine.js'
 import {type NodeId, partitionId} from '../../src/entity/ids.js'
+import type {Space} from '../../src/entity/space.js'
+import type {Clock} from '../../src/env/clock.js'
 import type {Disk} from '../../src/env/disk.js'
 import type {Log} from '../../src/env/log.js'
 import {partitionsOnDisk} from '../../src/ps/partition-files.js'
@@ -12,7 +14,7 @@ import type {LogDamage} from '../../src/raftstore/wal/log-damage.js'
 import {openSharedLog} from '../../src/raftstore/wal/open-shared-log.js'
 import type {WriteAheadLog} from '../../src/raftstore/wal/write-ahead-log.js'
 import type {PsCaller} from '../../src/rpc/ps-api.js'
-import {ModelEngine} from '../harness/model-engine.js'
+import {inlineEngines} from '../harness/engines.js'
 import {alone, here, testConfig, testEnv, testSpace} from './fixtures.js'
 
 const id = partitionId(1)
@@ -27,7 +29,11 @@ export interface OneServer {
 }
 
 export interface OneServerOptions {
-  readonly openEngine?: OpenEngine
+  readonly openEngine?: OpenReplicaEngine
+  readonly clock?: Clock
+  /** Of a partition that is created. */
+  readonly space?: Space
+  readonly ps?: Partial<PartitionHost['config']['ps']>
   /** `resource_limit_rate`. */
   readonly rate?: number
   readonly rpc?: PsCaller
@@ -41,7 +47,7 @@ export interface OneServerOptions {
 
 /** Opens the partition, or creates it if the disk has none. */
 export async function serverOn(root: string, disk: Disk, options: OneServerOptions = {}): Promise<OneServer> {
-  const env = {...testEnv, disk, ...(options.events === undefined ? {} : {log: options.events})}
+  const env = {...testEnv, disk, clock: options.clock ?? testEnv.clock, log: options.events ?? testEnv.log}
   const {log, damage} = await openSharedLog(env, {
     directory: join(root, 'raft'),
     segmentBytes: 64 * 1024,
@@ -54,16 +60,19 @@ export async function serverOn(root: string, disk: Disk, options: OneServerOptio
     ...(options.others === undefined ? {} : membersWith(options.others)),
     isRemoved: options.isRemoved ?? alone.isRemoved,
     env,
-    config: {...config, global: {...config.global, resource_limit_rate: options.rate ?? 1}},
+    config: {
+      ...config,
+      global: {...config.global, resource_limit_rate: options.rate ?? 1},
+      ps: {...config.ps, ...options.ps},
+    },
     nodeId: here,
     sharedLog: log,
-    openEngine: options.openEngine ?? ((directory, space) => ModelEngine.openOn(disk, directory, space)),
-    probeEngine: async () => null,
+    openEngine: options.openEngine ?? inlineEngines(disk, env.clock),
     damage,
   })
   const isThere = await disk.exists(join(root, 'meta', '1'))
   await partitions.recover({ip: '127.0.0.1', p_ids: isThere && options.isListed !== false ? [id] : [], spaces: []})
-  if (!isThere) await partitions.create(id, testSpace())
+  if (!isThere) await partitions.create(id, options.space ?? testSpace())
   return {
     log,
     damage,

@@ -5,8 +5,6 @@ import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {afterAll, afterEach, beforeAll, beforeEach, expect} from 'vitest'
 import type {Config} from '../../src/config/config.js'
-import {openZvecEngine} from '../../src/engine/zvec-engine.js'
-import {probeEngine} from '../../src/engine/zvec-probe.js'
 import {nodeId, partitionId} from '../../src/entity/ids.js'
 import type {Partition} from '../../src/entity/partition.js'
 import type {Registration} from '../../src/entity/server.js'
@@ -22,6 +20,7 @@ import {RpcClient} from '../../src/rpc/client.js'
 import {encodeDocuments} from '../../src/rpc/document-codec.js'
 import type {PsMethod, PsRequest} from '../../src/rpc/ps-api.js'
 import {copyAtRest} from '../harness/copy-at-rest.js'
+import {openEngine} from '../harness/engines.js'
 import {startEtcd, type TestEtcd} from '../harness/etcd.js'
 import {until} from '../harness/until.js'
 import {describe, it} from '../harness/with-etcd.js'
@@ -123,8 +122,7 @@ function server({
     version: {build_version: '0.0.0', build_time: '', commit_id: ''},
     host: {host_zone: 'z1'},
     listenHost: '127.0.0.1',
-    openEngine: openZvecEngine,
-    probeEngine,
+    openEngine,
     onFatal: () => {},
     ...(namedId === undefined ? {} : {namedId: nodeId(namedId)}),
     ...(segmentBytes === undefined ? {} : {segmentBytes}),
@@ -179,6 +177,7 @@ describe('a start of a partition server', () => {
       clockMs: expect.any(Number),
       replacesPartitions: true,
       dividesRanges: true,
+      hasSegments: true,
       formats: storedFormats,
     })
   })

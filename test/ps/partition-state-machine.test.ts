@@ -3,15 +3,12 @@ import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import fc from 'fast-check'
 import {afterAll, beforeAll, describe, expect, it, vi} from 'vitest'
-import type {ReplicaEngine} from '../../src/engine/engine.js'
 import type {Document} from '../../src/entity/document.js'
 import type {Space} from '../../src/entity/space.js'
-import {nextTurn} from '../../src/env/clock.js'
 import {threadShare} from '../../src/env/thread-share.js'
 import type {Command} from '../../src/ps/command.js'
 import {type CommandResult, PartitionStateMachine} from '../../src/ps/partition-state-machine.js'
 import {encodeDocuments} from '../../src/rpc/document-codec.js'
-import {delayedEngine} from '../harness/delayed-engine.js'
 import {ModelEngine} from '../harness/model-engine.js'
 import {property} from '../harness/property.js'
 import {entries, part, remove, testEnv, testSpace, upsert, whole} from './fixtures.js'
@@ -36,14 +33,14 @@ class Story {
     readonly saved: Space[],
   ) {}
 
-  static async begin(env = testEnv, reached = (engine: ModelEngine): ReplicaEngine => engine): Promise<Story> {
+  static async begin(env = testEnv): Promise<Story> {
     const space = testSpace()
     const engine = await ModelEngine.open(join(root, String(made++)), space)
     const saved: Space[] = []
     const save = async (changed: Space) => void saved.push(changed)
     return new Story(
       engine,
-      new PartitionStateMachine(reached(engine), {appliedIndex: 0, nextDocid: 0, space}, save, env, async () => {}),
+      new PartitionStateMachine(engine, {appliedIndex: 0, nextDocid: 0, space}, save, env, (prepare) => prepare()),
       saved,
     )
   }
@@ -169,14 +166,11 @@ describe('an upsert', () => {
   })
 
   it.each([99, 100, 101, 150, 200, 250])(
-    'finds a document that was written %i documents before, while the engine still writes that',
+    'finds a document that was written %i documents before, in the same batch or an earlier one',
     async (distance) => {
       const created = Array.from({length: distance}, (_, n) => whole(`d${n}`, n))
       const changed = created.map(({id}) => part(id, {n: -1}))
-      const [together, oneByOne] = [
-        await Story.begin(testEnv, (engine) => delayedEngine(engine, () => nextTurn(testEnv.clock))),
-        await Story.begin(),
-      ]
+      const [together, oneByOne] = [await Story.begin(), await Story.begin()]
       const documents = [...created, ...changed, ...created.slice(0, 50)]
       await together.apply(...documents.map((document) => upsert(document)))
       for (const document of documents) await oneByOne.apply(upsert(document))
@@ -185,6 +179,16 @@ describe('an upsert', () => {
       expect(together.state.nextDocid).toBe(distance)
     },
   )
+
+  it('waits until the engine has room before each batch', async () => {
+    const story = await Story.begin()
+    const before: number[] = []
+    vi.spyOn(story.engine, 'prepareWrite').mockImplementation(
+      async () => void before.push(story.engine.status().documents),
+    )
+    await story.apply(upsert(...Array.from({length: 250}, (_, n) => whole(`d${n}`, n))))
+    expect(before).toEqual([0, 100, 200])
+  })
 
   it('shares a lookup of ids with its small neighbours, and has its own result', async () => {
     const story = await Story.begin()

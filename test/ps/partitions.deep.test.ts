@@ -2,9 +2,7 @@ import {cp, mkdtemp, readdir, readFile, rename, rm, stat, truncate, writeFile} f
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {afterEach, describe, expect, it, vi} from 'vitest'
-import type {OpenEngine} from '../../src/engine/engine.js'
-import {openZvecEngine} from '../../src/engine/zvec-engine.js'
-import {probeEngine} from '../../src/engine/zvec-probe.js'
+import type {OpenReplicaEngine} from '../../src/engine/engine.js'
 import {type NodeId, nodeId, type PartitionId, partitionId, spaceId} from '../../src/entity/ids.js'
 import type {Space} from '../../src/entity/space.js'
 import {systemDisk} from '../../src/env/disk.js'
@@ -16,12 +14,12 @@ import {segmentNames} from '../../src/raftstore/wal/segment.js'
 import {WriteAheadLog, type WriteAheadLogOptions} from '../../src/raftstore/wal/write-ahead-log.js'
 import {encodeDocuments} from '../../src/rpc/document-codec.js'
 import {copyAtRest} from '../harness/copy-at-rest.js'
-import {ModelEngine} from '../harness/model-engine.js'
+import {openEngine as inlineEngine} from '../harness/engines.js'
 import {until} from '../harness/until.js'
 import {alone, here, hnswSpace, part, testConfig, testEnv, testSpace, whole} from './fixtures.js'
 
 interface NodeShape extends Pick<WriteAheadLogOptions, 'segmentBytes' | 'segmentsMax'> {
-  readonly openEngine?: OpenEngine
+  readonly openEngine?: OpenReplicaEngine
   readonly ps?: Partial<PartitionHost['config']['ps']>
   readonly membersOf?: PartitionHost['membersOf']
 }
@@ -39,7 +37,7 @@ class Node {
   static async start(
     root: string,
     p_ids: readonly PartitionId[] = [],
-    {openEngine = openZvecEngine, membersOf = alone.membersOf, ps, ...segments}: NodeShape = {},
+    {openEngine = inlineEngine, membersOf = alone.membersOf, ps, ...segments}: NodeShape = {},
   ): Promise<Node> {
     const log = new WriteAheadLog(testEnv, {directory: join(root, 'raft'), ...segments})
     await log.start()
@@ -52,7 +50,6 @@ class Node {
       nodeId: here,
       sharedLog: log,
       openEngine,
-      probeEngine,
     })
     const node = new Node(root, log, partitions)
     Node.all.push(node)
@@ -111,14 +108,14 @@ async function nodeWith(documents: number): Promise<Node> {
 }
 
 describe('a restart restores a partition', () => {
-  it('after a clean stop, unchanged and without a checkpoint', async () => {
+  it('after a clean stop, unchanged and without a replay', async () => {
     const before = await nodeWith(250)
     await before.partitions.get(one).writes.delete(['d7'])
     await before.stop()
-    expect(await before.files('data/1')).toContain('clean.json')
-    await rm(join(before.root, 'data/1/checkpoints'), {recursive: true})
+    expect(await before.files('data/1')).toContain('stopped.json')
+    expect(await before.files('data/1/checkpoints')).toEqual(['0', '3'])
     const after = await Node.start(before.root, [one])
-    expect(await after.files('data/1')).not.toContain('clean.json')
+    expect(await after.files('data/1')).not.toContain('stopped.json')
     expect(await after.ids()).toEqual(named(0, 250).filter((id) => id !== 'd7'))
     await after.write(7, 1)
     expect(await after.partitions.get(one).reads.byDocid([7, 250], false, everything)).toMatchObject([null, {id: 'd7'}])
@@ -172,34 +169,12 @@ describe('a restart restores a partition', () => {
     expect(await after.files('data/1/checkpoints')).toEqual(['2', '3.broken'])
   })
 
-  it('from its checkpoint, when the live engine of a clean stop does not open', async () => {
-    const before = await nodeWith(10)
-    await before.partitions.get(one).flush()
-    await before.write(10, 10)
-    await before.stop()
-    await truncateFiles(join(before.root, 'data/1/live'))
-    const after = await Node.start(before.root, [one])
-    expect(await after.ids()).toEqual(named(0, 20))
-    expect(await after.files('data/1')).toContain('live.broken-1')
-  })
-
-  it('from its checkpoint, when the live engine has lost documents', async () => {
+  it('from its checkpoint, when the live engine was deleted', async () => {
     const before = await nodeWith(10)
     await before.stop()
     await rm(join(before.root, 'data/1/live'), {recursive: true})
     const after = await Node.start(before.root, [one])
     expect(await after.ids()).toEqual(named(0, 10))
-  })
-
-  it('and first probes its engine in another process, if opening it killed the last start', async () => {
-    const before = await nodeWith(10)
-    await before.partitions.get(one).flush()
-    const root = await before.killed()
-    await writeFile(join(root, 'data/1/opening'), '')
-    await truncateFiles(join(root, 'data/1/checkpoints/2/engine'))
-    const after = await Node.start(root, [one])
-    expect(await after.ids()).toEqual(named(0, 10))
-    expect(await after.files('data/1')).not.toContain('opening')
   })
 })
 
@@ -244,7 +219,7 @@ describe('a partition that fails', () => {
   it('is restarted from its checkpoint when its engine fails, and keeps every acknowledged write', async () => {
     let broken = false
     const openEngine = async (directory: string, space: Space) => {
-      const engine = await ModelEngine.open(directory, space)
+      const engine = await inlineEngine(directory, space)
       const upsert = engine.upsert.bind(engine)
       engine.upsert = (documents) => {
         if (broken) throw new Error('no space left on device')
@@ -303,6 +278,7 @@ it('the checkpoint with deleted documents goes without further writes, and the o
   await node.partitions.get(one).writes.delete(named(100, 2_000))
   node.partitions.start()
   await until('the log is released', () => node.log.group(one).firstIndex > 1, 60_000)
+  await until('one checkpoint is left', async () => (await node.files('data/1/checkpoints')).length === 1)
   const names = await node.files('data/1/checkpoints')
   expect(names).toEqual([expect.stringMatching(/^[1-9]\d*$/)])
   const root = await node.killed()
@@ -412,8 +388,8 @@ describe('a replica that has left its group', () => {
     expect(before.partitions.ids()).toEqual([])
     expect(before.log.group(one).lastIndex).toBe(0)
     expect(await before.partitions.quarantined()).toMatchObject([{partition_id: 1, directory, reason: 'it moved'}])
-    // The live engine is not used after a kill, so the copy must include the log.
-    await rm(join(directory ?? '', 'data/1/clean.json'))
+    // The last checkpoint may fail, so the copy must include the log.
+    await rm(join(directory ?? '', 'data/1/checkpoints/3'), {recursive: true})
     const there = await Node.start(directory ?? '', [one])
     expect(await there.ids()).toEqual(named(0, 30))
     const [data] = await before.partitions.quarantinedData()
@@ -549,8 +525,7 @@ describe('an open partition', () => {
     const partition = node.partitions.get(one)
     await until('the documents are indexed', () => partition.info(false).index_status === 2, 30_000)
     expect(partition.info(false).index_num).toBe(100)
-    await partition.flush()
-    expect(await node.files('data/1/checkpoints')).toEqual(['0', '2'])
+    await until('there is a checkpoint', async () => (await node.files('data/1/checkpoints')).includes('2'))
   })
 
   it('changes its indexes', async () => {
@@ -571,7 +546,7 @@ describe('an open partition', () => {
   })
 })
 
-describe('the loss of the engine process while a partition opens', () => {
+describe('a lack of memory while a partition opens', () => {
   it.each(['a clean stop', 'a crash'])('after %s is not taken for damage', async (end) => {
     const first = await nodeWith(5)
     await first.partitions.get(one).flush()
@@ -579,10 +554,10 @@ describe('the loss of the engine process while a partition opens', () => {
     await first.stop()
     const checkpoints = await readdir(join(root, 'data', '1', 'checkpoints'))
     const openEngine = vi
-      .fn(openZvecEngine)
-      .mockRejectedValueOnce(new CodedError('CALL_RPCCLIENT_FAILED', 'it has ended'))
+      .fn(inlineEngine)
+      .mockRejectedValueOnce(new CodedError('PARTITION_RESOURCE_EXHAUSTED', 'no memory'))
     const node = await Node.start(root, [one], {openEngine})
-    expect(() => node.partitions.get(one)).toThrow(/^(?!.*data_corrupt).*it has ended/)
+    expect(() => node.partitions.get(one)).toThrow(/^(?!.*data_corrupt).*no memory/)
     node.partitions.start()
     await until('the partition is open', () => node.partitions.opened().length === 1)
     expect(await node.ids()).toEqual(named(0, 5))

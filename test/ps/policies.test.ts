@@ -3,7 +3,7 @@ import {describe, expect, it} from 'vitest'
 import {dbId, nodeId, partitionId, spaceId} from '../../src/entity/ids.js'
 import {type Partition, ReplicaState} from '../../src/entity/partition.js'
 import {systemNetwork} from '../../src/env/net/network.js'
-import {checkpointReason} from '../../src/ps/checkpoint-policy.js'
+import {checkpointReason, isWorthFreeing} from '../../src/ps/checkpoint-policy.js'
 import {decodeCommand, encodeCommand} from '../../src/ps/command.js'
 import {mustAnnounce} from '../../src/ps/leader-announcer.js'
 import {type LogFigures, releaseIndex} from '../../src/ps/log-release.js'
@@ -19,7 +19,7 @@ import {remove, testEnv, testSpace, upsert, whole} from './fixtures.js'
 const mib = 1024 * 1024
 
 describe('whether a checkpoint is due', () => {
-  const quiet = {changedBytes: 0, changedEntries: 0, engineBytes: 0, sinceLastMs: 0, intervalMs: 600_000}
+  const quiet = {changedBytes: 0, changedEntries: 0, changedDocuments: 0, sinceLastMs: 0, intervalMs: 600_000}
   const rows: readonly [string, Partial<typeof quiet>, string | null][] = [
     ['no: nothing has changed, however long ago the last one was', {sinceLastMs: 10 ** 9}, null],
     [
@@ -34,21 +34,23 @@ describe('whether a checkpoint is due', () => {
     ],
     ['no: the log has grown by 64 MiB', {changedEntries: 9, changedBytes: 64 * mib}, null],
     ['yes: the log has grown by more than 64 MiB', {changedEntries: 9, changedBytes: 64 * mib + 1}, 'log has grown'],
-    [
-      'no: the log has grown by a third of a large engine',
-      {changedEntries: 9, changedBytes: 300 * mib, engineBytes: 900 * mib},
-      null,
-    ],
-    [
-      'yes: the log has grown by more than half of a large engine',
-      {changedEntries: 9, changedBytes: 460 * mib, engineBytes: 900 * mib},
-      'log has grown',
-    ],
+    ['yes: many small documents were written', {changedEntries: 9, changedDocuments: 100_001}, 'log has grown'],
   ]
   it.each(rows)('%s', (_, figures, reason) => {
     expect(checkpointReason({...quiet, ...figures})).toBe(reason)
   })
 })
+
+it.each([
+  [1_000, 2_000, false],
+  [mib, 10 * mib, true],
+  [mib, 100 * mib, false],
+])(
+  '%i bytes that only a checkpoint keeps, beside an engine of %i, are worth freeing: %s',
+  (bytes, engineBytes, expected) => {
+    expect(isWorthFreeing([{path: '1.segment', bytes, crc: 0}], engineBytes)).toBe(expected)
+  },
+)
 
 describe('whether a leader announces itself', () => {
   const ours: Partition = {

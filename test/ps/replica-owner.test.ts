@@ -82,7 +82,7 @@ describe('a replica', () => {
 
   it('whose files do not name its space goes into quarantine instead of being deleted', async () => {
     await restart({isListed: false})
-    for (const path of ['clean.json', 'checkpoints']) await rm(join(root, 'data/1', path), {recursive: true})
+    await rm(join(root, 'data/1/checkpoints'), {recursive: true})
     await writeFile(join(root, 'meta/1/meta.txt'), '{')
     await server.partitions.remove({partitionId: one, owner: twin})
     expect(await readdir(join(root, 'aside/1-1/data/1'))).toContain('live')

@@ -42,7 +42,7 @@ describe('the directory of a stopped server', () => {
     const disk = await diskOf('stop')
     const [before, calls] = [await contentsOf(disk), disk.calls]
     const states = await statesIn(disk)
-    expect(new Set(states)).toEqual(new Set(['log sound', 'state sound', 'engine unchecked', 'checkpoint sound']))
+    expect(new Set(states)).toEqual(new Set(['log sound', 'state sound', 'checkpoint sound']))
     expect(states.filter((state) => state === 'checkpoint sound')).toHaveLength(2)
     expect([await contentsOf(disk), disk.calls]).toEqual([before, calls])
   })
