@@ -71,7 +71,7 @@ describe('a flipped bit', () => {
 
   it('in both checkpoints stops the partition, and the reason is reported', async () => {
     const disk = await diskOf('kill')
-    for (const name of await namesIn(disk)) {
+    for (const name of (await namesIn(disk)).filter((name) => name !== '0')) {
       disk.damage(`${root}/data/1/checkpoints/${name}/engine/manifest`, flippedAt(20))
     }
     const server = await serverOn(root, disk)

@@ -206,6 +206,23 @@ describe('a replica whose log has lost entries', () => {
     expect(after.damage.isHealed).toBe(true)
   })
 
+  it.each([
+    ['opens by itself after a clean stop', 'stop', true],
+    ['waits for an operator after a crash, also if it has stopped cleanly before', 'kill', false],
+  ])('and perhaps more, and that has no other replica, %s', async (_, ending, opens) => {
+    const disk = new SimDisk(new SeededRandom(1))
+    const first = await started(disk)
+    await write(first, 0, 10)
+    await first.stop()
+    if (ending === 'kill') await write(await started(disk), 10, 12)
+    const left = disk.fork()
+    await left.remove(await segmentOf(left))
+    const after = await started(left)
+    expect(after.damage.isHealed).toBe(opens)
+    if (opens) expect(await idsIn(after.partition())).toEqual(documents(10))
+    else expect(() => after.partition()).toThrow('partitions salvage 1')
+  })
+
   it('opens at once if a checkpoint has what is lost', async () => {
     const disk = new SimDisk(new SeededRandom(1))
     const donor = await started(disk)
