@@ -20,8 +20,8 @@ import type {ObjectStore} from './object-calls.js'
 import {assertStored, blockSizes} from './stored-files.js'
 import {indexedVersions, listedVersions} from './version-index.js'
 
-/** The format of a backup's record and of its partition states. */
-const format = 1
+/** The format of a backup's record and of its partition states. In format 1, the files are those of zvec. */
+const format = 2
 
 /**
  * Completes a backup: looks for every block that it needs, writes its record, and reads that back. Errors: those of the

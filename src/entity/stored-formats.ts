@@ -21,3 +21,6 @@ export const firstFormats: StoredFormats = {log: 1, files: 1, entries: 1}
 export function hasOldEngine(formats: StoredFormats | null): boolean {
   return (formats ?? firstFormats).files < 2
 }
+
+/** The words in the error of a closed replica that say that it only waits for the conversion of its old data. */
+export const beingConverted = 'is being converted'

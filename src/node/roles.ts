@@ -2,6 +2,7 @@
 import {readFileSync} from 'node:fs'
 import {join} from 'node:path'
 import type {Config, MasterConfig} from '../config/config.js'
+import {zvecReader} from '../conversion/zvec-reader.js'
 import type {OpenReplicaEngine} from '../engine/engine.js'
 import type {NodeId} from '../entity/ids.js'
 import type {BuildVersion} from '../entity/server.js'
@@ -112,6 +113,7 @@ export async function startPartitionServer(
     tls,
     process,
     openEngine,
+    oldEngine: zvecReader(env.clock),
     namedId,
     onFatal: (error) => fail(toCodedError(error)),
     onStep: ({name, ...step}) => onStep({role, step: name, ...step}),

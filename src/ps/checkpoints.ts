@@ -18,7 +18,7 @@ import type {Disk} from '../env/disk.js'
 import type {Env} from '../env/env.js'
 import type {Failpoints} from '../env/failpoints.js'
 import {assertUnchanged, type FileSummary, fileSummaries, fileSummary, firstDifference} from '../env/file-summary.js'
-import {readSealed, writeSealed} from '../env/sealed-file.js'
+import {fileFormat, readSealed, writeSealed} from '../env/sealed-file.js'
 import {Turns} from '../env/turns.js'
 import {CodedError} from '../errors/coded-error.js'
 import {SyncFailed} from '../raftstore/wal/segment.js'
@@ -102,7 +102,7 @@ export class Checkpoints {
       const {image, files} = content
       await failpoints.hit('checkpoint.engine.after')
       if (await disk.exists(engine)) await this.#sync(engine)
-      await writeSealed(disk, join(unfinished, imageName), {...image, files} satisfies StoredImage)
+      await writeSealed(disk, join(unfinished, imageName), {...image, files} satisfies StoredImage, fileFormat)
       await failpoints.hit('checkpoint.image.after')
       const checkpoint = this.#at(image.appliedIndex)
       await this.#naming.run(async () => {

@@ -12,6 +12,7 @@ import {isDamage} from '../env/sealed-file.js'
 import {CodedError, toCodedError} from '../errors/coded-error.js'
 import type {GroupDamage} from '../raftstore/wal/survey.js'
 import type {LogLoss} from '../rpc/ps-messages.js'
+import {adoptCleanStop} from './conversion/old-states.js'
 import type {PartitionFiles} from './partition-files.js'
 import {firstMembership} from './partition-opening.js'
 import type {SavedImage} from './partition-state-machine.js'
@@ -32,6 +33,7 @@ export async function makeWhole(
   {mayFetch, signal}: {readonly mayFetch: boolean; readonly signal: AbortSignal},
 ): Promise<number> {
   const {id, log, files} = parts
+  await adoptCleanStop(files, parts.checkpoints)
   if (!damage.mayLackEntries && (await intactImage(parts, damage.through)) !== null) return damage.through
   const others = await othersOf(parts)
   const isAlone = others.length === 0

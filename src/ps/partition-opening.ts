@@ -17,6 +17,8 @@ import type {AppliedState} from '../raftstore/state-machine.js'
 import type {LogDamage} from '../raftstore/wal/log-damage.js'
 import type {PsCaller} from '../rpc/ps-api.js'
 import type {Checkpoints} from './checkpoints.js'
+import type {ConversionTurns} from './conversion/conversion-turns.js'
+import {assertReadsCheckpoint} from './conversion/old-members.js'
 import {DocumentCopying} from './document-copying.js'
 import {releaseIndex} from './log-release.js'
 import {PartitionCheckpointing} from './partition-checkpointing.js'
@@ -25,6 +27,7 @@ import {PartitionIndexing} from './partition-indexing.js'
 import {PartitionReads} from './partition-reads.js'
 import {PartitionSnapshots, type Peers} from './partition-snapshots.js'
 import {type CommandResult, PartitionStateMachine, type SavedImage, type StateImage} from './partition-state-machine.js'
+import {replicaReport} from './replica-report.js'
 import {WriteRoom} from './resources.js'
 import {type Restored, restoreState} from './restore.js'
 import {WriteConfirmation} from './write-confirmation.js'
@@ -57,6 +60,8 @@ export interface PartitionHost {
   /** Limits the reads of the log for replicas that are behind: `ps.raft_replica_concurrency`. */
   readonly catchingUp: Pool
   readonly openEngine: OpenReplicaEngine
+  /** Absent in tests that have neither data nor servers of version 0.3 or earlier. */
+  readonly conversions?: ConversionTurns | undefined
   /** What damage to the shared log has cost the partitions; absent if the log was never damaged. */
   readonly damage?: LogDamage
   /** How long to wait for a partition that applies its log; null or absent for as long as that takes. */
@@ -116,7 +121,7 @@ export async function openPartition(
     (prepare) => room.wait(prepare),
     id,
   )
-  const snapshots = new PartitionSnapshots({
+  const snapshots: PartitionSnapshots = new PartitionSnapshots({
     ...host,
     id,
     owner: identityOf(image.space),
@@ -127,6 +132,12 @@ export async function openPartition(
     checkpoint,
     renew,
     superseded,
+    assertReadable: async (member, signal) => {
+      if (host.conversions === undefined) return
+      const report = replicaReport(replica.report(), config.ps.raft_diff_count)
+      const transferLeadership = (to: NodeId) => replica.transfer.complete(to, signal)
+      await assertReadsCheckpoint({...host, events, report, transferLeadership}, member, signal)
+    },
   })
   const replica = new RaftReplica<CommandResult>({
     env,

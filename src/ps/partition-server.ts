@@ -15,6 +15,7 @@
  * - A failed start closes everything that it opened and leaves the disk ready for the next start.
  */
 import type {Config} from '../config/config.js'
+import type {OldEngine} from '../conversion/old-engine.js'
 import type {OpenReplicaEngine} from '../engine/engine.js'
 import {type NodeId, type PartitionId, partitionId} from '../entity/ids.js'
 import type {Removal} from '../entity/removal.js'
@@ -38,6 +39,7 @@ import type {RequestTracing} from '../requests/role-tracing.js'
 import {RpcClient} from '../rpc/client.js'
 import type {OwnServer} from '../rpc/direct-calls.js'
 import {RpcServer} from '../rpc/server.js'
+import {ConversionTurns} from './conversion/conversion-turns.js'
 import {DataDirectories} from './data-directories.js'
 import {formerServerWarning} from './former-server.js'
 import {ServerHeartbeat} from './heartbeat.js'
@@ -71,6 +73,8 @@ export interface PartitionServerParts {
   /** For operators on other machines; absent if the server runs within another program. */
   readonly process?: OwnProcess | undefined
   readonly openEngine: OpenReplicaEngine
+  /** Reads the data of version 0.3 and earlier; absent in tests that have none. */
+  readonly oldEngine?: OldEngine
   /** The node id for a new server; it gets the next free one if absent. */
   readonly namedId?: NodeId | undefined
   /** Size of each file of the log; the log's own default applies if absent. */
@@ -332,24 +336,26 @@ export class PartitionServer {
     }
     const {partitions} = found
     const opened = partitions.opened().length
-    const failed = partitions.ids().length - opened
+    const converting = partitions.converting()
+    const failed = partitions.ids().length - opened - converting
     const unlisted = partitions.orphans().length
     await partitions.settleOrphans()
     partitions.start()
     const orphans = partitions.orphans().length
     const replaying = partitions.opened().filter(({hasCaughtUp}) => !hasCaughtUp).length
+    const converted = converting === 0 ? '' : `, ${converting} being converted from the engine of version 0.3`
     const late = replaying === 0 ? '' : `, ${replaying} still applying their log`
     const files = this.parts.env.disk.openFiles()
     const limit = files === null ? '' : `, ${files.open} of ${files.limit} files open`
     const quarantined = unlisted > orphans ? `, ${unlisted - orphans} moved to quarantine` : ''
     return {
       value: partitions,
-      detail: `${opened} opened${late}, ${failed} failed, ${orphans} on disk but not in the metadata${quarantined}${limit}`,
+      detail: `${opened} opened${late}${converted}, ${failed} failed, ${orphans} on disk but not in the metadata${quarantined}${limit}`,
     }
   }
 
   async #openPartitions(nodeId: NodeId, registration: Registration, raft: RaftHost) {
-    const {env, config, openEngine, segmentBytes, onFatal} = this.parts
+    const {env, config, openEngine, oldEngine, segmentBytes, onFatal} = this.parts
     const {data: directories} = config.global
     const {log: sharedLog, damage} = await openSharedLog(env, {
       directory: raftDirectory(directories[0] ?? ''),
@@ -387,6 +393,7 @@ export class PartitionServer {
       transfers: new Pool('checkpoints', {running: config.ps.raft_snap_concurrency, waiting: waitingMax}),
       catchingUp: new Pool('reads of the log', {running: config.ps.raft_replica_concurrency, waiting: waitingMax}),
       openEngine,
+      conversions: oldEngine && new ConversionTurns(oldEngine, env.clock),
       damage,
       replayWaitMs: () =>
         this.#services === null ? Math.max(replayWaitMs.each, servesAtMs - env.clock.nowMs()) : null,

@@ -43,6 +43,8 @@ export interface PartitionSnapshotsParts {
   renew(): Promise<void>
   /** There is a newer state on disk, so the partition must be opened again. */
   superseded(): void
+  /** Errors: DATA_TOO_NEW if the member's version cannot read a checkpoint of this one. */
+  assertReadable?(member: NodeId, signal: AbortSignal): Promise<void>
 }
 
 /** Time limit of a transfer. The next attempt continues where this one stopped. */
@@ -86,6 +88,7 @@ export class PartitionSnapshots implements Snapshots {
       const [peer, from] = [peers.rpc(to), peers.rpc(node)]
       if (peer === null || from === null)
         throw new CodedError('PARTITION_SERVER_NOT_EXIST', `the address of node ${to} is unknown`)
+      await this.parts.assertReadable?.(to, signal)
       events.info('partition.snapshot.sending', {to, index})
       await env.failpoints.hit('snapshot.send.before')
       await rpc.call(

@@ -138,6 +138,11 @@ export class Partitions {
     return [...this.#lifecycles.values()].flatMap(({partition}) => partition ?? [])
   }
 
+  /** The number of partitions that are closed until their old data is converted. */
+  converting(): number {
+    return [...this.#lifecycles.values()].filter(({isConverting}) => isConverting).length
+  }
+
   highestIds(): HighestIds {
     return this.#heldIds.with(this.opened())
   }
@@ -431,6 +436,9 @@ export class Partitions {
       begun: () => this.#changed(),
       cleared: () => {
         this.#orphans = this.#orphans.filter((orphan) => orphan.id !== id)
+      },
+      converted: () => {
+        if (this.#lifecycles.has(id)) void this.#reopen(id)
       },
       leadershipChanged: (partition) => {
         for (const listener of this.#leadershipListeners) listener(partition)

@@ -7,6 +7,7 @@ import {bytesBelow, type Disk} from '../env/disk.js'
 import {noFailpoints} from '../env/failpoints.js'
 import {CodedError} from '../errors/coded-error.js'
 import {Checkpoints} from './checkpoints.js'
+import {linkCleanStop, oldCleanStop} from './conversion/old-states.js'
 import {emptyState, type FirstState} from './partition-backup.js'
 import {PartitionFiles} from './partition-files.js'
 import type {SavedImage} from './partition-state-machine.js'
@@ -21,6 +22,8 @@ interface QuarantinedImage {
 /** Returns the newest state in the directory that matches its image; null if there is none. */
 export async function newestImage(disk: Disk, directory: string, id: PartitionId): Promise<QuarantinedImage | null> {
   const files = new PartitionFiles(disk, directory, id)
+  const clean = await oldCleanStop(files)
+  if (clean !== null) return {...clean, writeEngine: (target) => linkCleanStop(files, target)}
   const checkpoints = new Checkpoints({disk, failpoints: noFailpoints}, files.checkpoints)
   for (const checkpoint of await checkpoints.list()) {
     const image = await checkpoints.image(checkpoint).catch(() => null)

@@ -4,6 +4,7 @@
  *
  * - If the partition cannot be opened or its state fails, the failure is recorded, and opening is retried with
  *   back-off. If all its images are damaged, it takes one from another member (`restore-from-peer.ts`).
+ * - Data of version 0.3 or earlier is converted in the background before it is opened (`conversion/`).
  * - Creation and removal are atomic: a mark is on disk while either is in progress, and the next start removes a
  *   partition that has the mark.
  * - A restore from a peer may take long, so any other operation on the partition cancels it instead of waiting.
@@ -19,6 +20,7 @@ import {type Membership, membershipOf} from '../raft/membership.js'
 import type {PsRequest} from '../rpc/ps-api.js'
 import type {LogLoss} from '../rpc/ps-messages.js'
 import {Checkpoints} from './checkpoints.js'
+import {type ConvertedReplica, ReplicaConversion} from './conversion/replica-conversion.js'
 import {acceptLoss, type DamagedReplicaParts, lossFor, makeWhole} from './make-whole.js'
 import type {FirstState} from './partition-backup.js'
 import {type Joining, PartitionFiles} from './partition-files.js'
@@ -39,6 +41,8 @@ export interface LifecycleListener {
   begun(): void
   /** The partition has left the data directory. */
   cleared(): void
+  /** The conversion of old data has ended, so the partition should be opened at once. */
+  converted(): void
   leadershipChanged(partition: PartitionReplica): void
 }
 
@@ -54,6 +58,7 @@ export class ReplicaLifecycle {
   /** The space that the metadata listed for the partition when the server started. */
   listedSpace: Space | null = null
   readonly #turns = new Turns()
+  readonly #conversion: ReplicaConversion | null
   #partition: PartitionReplica | null = null
   #failure: OpenFailure | null = null
   #isReopening = false
@@ -70,6 +75,15 @@ export class ReplicaLifecycle {
     private readonly stopping: AbortSignal,
   ) {
     this.files = PartitionFiles.of(host.env.disk, host.config.global.data, id)
+    const onEnd = () => {
+      if (this.#failure !== null) this.#failure = {...this.#failure, retryAt: 0}
+      listener.converted()
+    }
+    this.#conversion = host.conversions === undefined ? null : new ReplicaConversion(host.conversions, onEnd)
+  }
+
+  get isConverting(): boolean {
+    return this.#conversion?.status != null
   }
 
   get partition(): PartitionReplica | null {
@@ -78,7 +92,7 @@ export class ReplicaLifecycle {
 
   /** The last failure to open; null if there was none since the last success. */
   get failure(): CodedError | null {
-    return this.#failure?.error ?? null
+    return this.#conversion?.status ?? this.#failure?.error ?? null
   }
 
   /** Whether there is neither a partition nor a failed one to retry. */
@@ -101,7 +115,10 @@ export class ReplicaLifecycle {
   }
 
   stop(): Promise<void> {
-    return this.#turns.run(async () => this.#partition?.stop())
+    return this.#turns.run(async () => {
+      await this.#conversion?.cancel()
+      await this.#partition?.stop()
+    })
   }
 
   /** Opens a partition that is closed or has failed; a new failure is recorded, not thrown. */
@@ -151,7 +168,7 @@ export class ReplicaLifecycle {
       )
     const membership = firstMembership(id, space, host.nodeId)
     if (begin === undefined) await this.#begin(space, membership, null)
-    else await this.#restoring(async (signal) => this.#begin(space, membership, null, await begin(signal)))
+    else await this.#restoring(async (signal) => this.#begin(space, membership, null, await begin(signal), signal))
   }
 
   /**
@@ -219,6 +236,7 @@ export class ReplicaLifecycle {
   /** Moves the replica into quarantine and returns its directory there; null if there is none. `spared` stays there. */
   async quarantine(reason: string, spared: string | null = null): Promise<string | null> {
     const {disk} = this.host.env
+    await this.#conversion?.cancel()
     this.#failure = null
     await this.#close()
     if (!(await disk.exists(this.files.meta)) && !(await disk.exists(this.files.data))) return null
@@ -251,6 +269,7 @@ export class ReplicaLifecycle {
 
   async removeFiles(): Promise<void> {
     const {failpoints} = this.host.env
+    await this.#conversion?.cancel()
     await failpoints.hit('partition.remove.before')
     await this.host.sharedLog.dropGroup(this.id)
     await this.host.damage?.healed(this.id)
@@ -259,7 +278,13 @@ export class ReplicaLifecycle {
   }
 
   /** Creates the partition completely or not at all; its files must not exist yet. */
-  async #begin(space: Space, membership: Membership, joining: Joining | null, first?: FirstState): Promise<void> {
+  async #begin(
+    space: Space,
+    membership: Membership,
+    joining: Joining | null,
+    first?: FirstState,
+    signal = this.stopping,
+  ): Promise<void> {
     const {id, files, host} = this
     const {failpoints} = host.env
     if (await isOutOfResources(host, files.root)) {
@@ -275,6 +300,7 @@ export class ReplicaLifecycle {
     try {
       await failpoints.hit('partition.create.before')
       await partition.initialise(space, membership, first)
+      if (first !== undefined) await this.#conversion?.run(this.#conversionParts(0), signal)
       if (joining !== null) await files.writeJoined(joining)
       await partition.start()
       await failpoints.hit('partition.create.after')
@@ -296,6 +322,7 @@ export class ReplicaLifecycle {
       await this.#close()
       await this.#openOrRestore()
     } catch (thrown) {
+      if (this.isConverting) return
       const {clock, log} = this.host.env
       const error = toCodedError(thrown)
       // After a full disk the partition is retried soon: an operator who has made room waits for it, and checking costs
@@ -312,7 +339,7 @@ export class ReplicaLifecycle {
    * reachable yet when a server starts. The next refusal leads to a restore from a peer.
    */
   async #openOrRestore(): Promise<void> {
-    const wasRefused = this.failure?.errorName === 'DATA_CORRUPT'
+    const wasRefused = this.#failure?.error.errorName === 'DATA_CORRUPT'
     try {
       await this.#open({mayFetch: wasRefused})
     } catch (thrown) {
@@ -356,6 +383,20 @@ export class ReplicaLifecycle {
     }
   }
 
+  #conversionParts(lostThrough: number): ConvertedReplica {
+    const {env, openEngine} = this.host
+    return {env, openEngine, lostThrough, ...this.#restoreParts()}
+  }
+
+  /** A conversion that begins is no failed attempt, and the next one follows when it has ended. */
+  async #assertConverted(lostThrough: number): Promise<void> {
+    await this.#conversion?.assertDone(this.#conversionParts(lostThrough)).catch((thrown: unknown) => {
+      const {error = toCodedError(thrown), attempts = 0} = this.#failure ?? {}
+      if (this.isConverting) this.#failure = {error, attempts, retryAt: Number.POSITIVE_INFINITY}
+      throw thrown
+    })
+  }
+
   #cancelPeerRestore(): void {
     this.#peerRestore?.abort(
       new CodedError('CANCELED', 'another operation on this partition has started', {retryable: true}),
@@ -382,6 +423,7 @@ export class ReplicaLifecycle {
         `the metadata lists partition ${id} on this node, but ${files.meta} contains no partition`,
       )
     }
+    if (this.isConverting) throw this.failure
     await this.#restoreParts().checkpoints.recover()
     const damage = host.damage?.of(id) ?? null
     const lostThrough =
@@ -390,6 +432,7 @@ export class ReplicaLifecycle {
         : await this.#restoring((signal) => makeWhole(this.#restoreParts(), damage, {mayFetch, signal}))
     const partition = new PartitionReplica(id, host, files)
     if (lostThrough === 0) await host.damage?.healed(id)
+    await this.#assertConverted(lostThrough)
     await partition.start({lostThrough, isAlone})
     // The partition is whole. If that cannot be written down, the next start finds it out again.
     await host.damage?.healed(id).catch((thrown: unknown) => {

@@ -7,12 +7,13 @@ import {Buffer} from 'node:buffer'
 import {join} from 'node:path'
 import {type PartitionId, partitionId} from '../entity/ids.js'
 import {isObject, parseJson} from '../entity/json.js'
-import type {Disk} from '../env/disk.js'
+import {bytesBelow, type Disk} from '../env/disk.js'
 import {noFailpoints} from '../env/failpoints.js'
 import {readSealed} from '../env/sealed-file.js'
 import {CodedError} from '../errors/coded-error.js'
 import {verifyLog} from '../raftstore/wal/verification.js'
 import {Checkpoints} from './checkpoints.js'
+import {cleanStopPath} from './conversion/old-states.js'
 import {raftDirectory, readIdentity} from './node-identity.js'
 import {PartitionFiles, partitionsOnDisk} from './partition-files.js'
 
@@ -59,6 +60,16 @@ async function* verifyPartition(files: PartitionFiles): AsyncGenerator<VerifiedF
     })
   }
   const images: VerifiedFile[] = []
+  const clean = cleanStopPath(files)
+  // The engine of an earlier version's clean stop is converted at the next start. It has no checksums.
+  if (await disk.exists(clean)) {
+    const engine = await verified({what: 'engine', partition, path: files.live}, async () => {
+      await readSealed(disk, clean)
+      return {bytes: await bytesBelow(disk, files.live), isChecked: false}
+    })
+    images.push(engine)
+    yield engine
+  }
   const checkpoints = new Checkpoints({disk, failpoints: noFailpoints}, files.checkpoints)
   for (const checkpoint of await checkpoints.list()) {
     const image = await verified({what: 'checkpoint', partition, path: checkpoint.directory}, () =>

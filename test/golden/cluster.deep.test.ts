@@ -3,11 +3,10 @@
  * `format-<name>-cluster/` has the directory, the answers that its clients received, and from `1-entries-2` on a
  * backup. A new format adds a directory beside the existing ones, which never change:
  *
- *     GOLDEN=write COMMIT=278744e npm run test:deep -- test/golden/cluster
+ *     GOLDEN=write npm run test:deep -- test/golden/cluster
  *
- * builds that commit in a clone and lets its program write. The commit is recorded in `acknowledged.json`. The data
- * directory is stored as an archive, because the engine creates a sparse file of 5 MB for each vector index: 200 MB for
- * a few documents, and 1 MB when packed.
+ * lets the program of this checkout write the newest one, in place of what is there, together with that of `golden.test.ts`. The
+ * commit is recorded in `acknowledged.json`. The documents of `format-1*` are in zvec, so opening these converts them.
  */
 import {execFile} from 'node:child_process'
 import {existsSync} from 'node:fs'
@@ -19,41 +18,42 @@ import {afterAll, beforeAll, describe, expect, it} from 'vitest'
 import {compareScores, scoreOf} from '../../src/engine/metric.js'
 import {isObject, parseJson, stringifyJson} from '../../src/entity/json.js'
 import {hasAvx2} from '../../src/env/has-avx2.js'
-import {basic} from '../harness/cluster.js'
+import {basic, binary} from '../harness/cluster.js'
 import {runJson} from '../harness/run-cli.js'
 import {until} from '../harness/until.js'
 import {WholeCluster} from '../harness/whole-cluster.js'
+import {writeOneServer} from './one-server-data.js'
 import {fillCluster, serversOfCluster, type WrittenCluster, type WrittenDocument} from './released-cluster.js'
 
 const run = promisify(execFile)
 const here = import.meta.dirname
-const newest = 'format-1-entries-2-cluster'
-const formats = (await readdir(here)).filter((name) => /^format-.+-cluster$/.test(name))
-/** Its compressed index opens only where the engine can compress. */
-const opensHere = (name: string) => name === 'format-1-cluster' || hasAvx2()
+const newest = 'format-2-cluster'
+const isWriting = process.env.GOLDEN === 'write'
+const found = (await readdir(here)).filter((name) => /^format-.+-cluster$/.test(name))
+const formats = isWriting ? [newest] : found
+/** zvec opens its compressed indexes only with AVX2. */
+const opensHere = (name: string) => name !== 'format-1-entries-2-cluster' || hasAvx2()
+/** Limit on the ids of one query. */
+const idsMax = 400
 /** The options for `tar`. Locks name a process of the machine that wrote them. */
 const packing = ['--create', '--gzip', '--sparse', '--exclude=LOCK.*']
 
-if (process.env.GOLDEN === 'write') {
-  it('writes the format of a commit', {timeout: 900_000}, async () => {
+if (isWriting) {
+  it('writes the present format', {timeout: 900_000}, async () => {
     const directory = await mkdtemp(join(tmpdir(), 'golden-cluster-'))
-    const clone = join(directory, 'clone')
-    await run('git', ['clone', '--quiet', '--no-checkout', join(here, '..', '..'), clone])
-    await run('git', ['-C', clone, 'checkout', '--quiet', process.env.COMMIT ?? 'HEAD'])
-    const commit = (await run('git', ['-C', clone, 'rev-parse', 'HEAD'])).stdout.trim()
-    await run(process.execPath, [join(clone, 'bin', 'prepare.js')])
-    const program = join(clone, 'bin', 'run.cjs')
-    const cluster = await WholeCluster.start({directory, servers: serversOfCluster, program})
+    const commit = (await run('git', ['-C', here, 'rev-parse', 'HEAD'])).stdout.trim()
+    const cluster = await WholeCluster.start({directory, servers: serversOfCluster})
     const to = ['--to', join(directory, 'backup'), '--conf', cluster.conf]
-    const backUp = (db: string) => run(process.execPath, [program, 'backup', 'create', db, ...to])
+    const backUp = (db: string) => run(process.execPath, [binary, 'backup', 'create', db, ...to])
     const written = await fillCluster(cluster, backUp).finally(() => cluster.process.end('SIGKILL'))
-    await mkdir(join(here, newest))
+    await mkdir(join(here, newest), {recursive: true})
     for (const part of ['data', 'backup'])
       await run('tar', [...packing, `--file=${join(here, newest, `${part}.tar.gz`)}`, '-C', directory, part])
     // One document per line.
     const text = stringifyJson({commit, ...written}).replaceAll('{"_id":', '\n{"_id":')
     await writeFile(join(here, newest, 'acknowledged.json'), `${text}\n`)
     await rm(directory, {recursive: true, force: true})
+    await writeOneServer(join(here, 'format-2'))
   })
 }
 
@@ -77,8 +77,12 @@ describe.each(formats.filter(opensHere))('%s', {timeout: 120_000}, (name) => {
   const named = (space: string, db = expected.db) => ({db_name: db, space_name: space})
 
   async function documentsOf(space: string, ids: readonly string[], db?: string): Promise<readonly WrittenDocument[]> {
-    const query = {...named(space, db), document_ids: ids, vector_value: true, load_balance: 'leader'}
-    const {documents} = await cluster.ask<{documents: WrittenDocument[]}>('POST', '/document/query', query)
+    const documents: WrittenDocument[] = []
+    for (let from = 0; from < ids.length; from += idsMax) {
+      const some = ids.slice(from, from + idsMax)
+      const query = {...named(space, db), document_ids: some, vector_value: true, load_balance: 'leader'}
+      documents.push(...(await cluster.ask<{documents: WrittenDocument[]}>('POST', '/document/query', query)).documents)
+    }
     return documents
   }
 
@@ -140,6 +144,11 @@ describe.each(formats.filter(opensHere))('%s', {timeout: 120_000}, (name) => {
   it('has replicas with the same content', async () => {
     const verified = async () => (await runJson(['partitions', 'verify', '--deep', '--conf', cluster.conf])).body.data
     await until('all replicas are compared', async () => isEqual(await verified()), 60_000)
+  })
+
+  it('keeps no file of zvec', async () => {
+    const paths = await readdir(join(directory, 'data'), {recursive: true})
+    expect(paths.filter((path) => /manifest\.\d+$|clean\.json$|converting$/.test(path))).toEqual([])
   })
 
   it('has its aliases, accounts and settings', async () => {

@@ -1,13 +1,14 @@
 /**
  * P14: this version opens the data directories of earlier ones. `format-<number>/` beside this file is a whole data
- * directory in that format. A new format adds a directory (GOLDEN=write), and existing ones never change.
+ * directory in that format. A new format adds a directory (`cluster.deep.test.ts` says how), and released ones never change.
  *
  * 0: checkpoints and small files without checksums, and format 1 of the log.
  * 1: the same files with checksums.
  * 1-header-checks: format 1 whose log records also have a checksum of their headers. Earlier versions ignore it.
+ * 2: the documents are in segments.
  *
- * Each is from one server with one partition and the model engine. Each `format-*-cluster/` is a complete cluster with
- * the real engine: see `cluster.deep.test.ts`.
+ * Each is from one server with one partition. Before format 2, a single file stands for those of zvec. Each `format-*-cluster/` is a
+ * complete cluster with the real engine: see `cluster.deep.test.ts`.
  */
 import {cp, mkdtemp, readdir, readFile, rm, writeFile} from 'node:fs/promises'
 import {tmpdir} from 'node:os'
@@ -16,55 +17,33 @@ import {fileURLToPath} from 'node:url'
 import {crc32} from 'node:zlib'
 import {afterEach, describe, expect, it, type MockInstance, vi} from 'vitest'
 import {type Disk, systemDisk} from '../../src/env/disk.js'
-import {readIdentity, takeIdentity} from '../../src/ps/node-identity.js'
+import {readIdentity} from '../../src/ps/node-identity.js'
 import {encodeDocuments} from '../../src/rpc/document-codec.js'
-import {part, testEnv, testSpace, whole} from '../ps/fixtures.js'
+import {convertedServer} from '../conversion/old-data.js'
+import {whole} from '../ps/fixtures.js'
 import {idsIn, serverOn} from '../ps/one-server.js'
+import {writeOneServer} from './one-server-data.js'
 
 const here = dirname(fileURLToPath(import.meta.url))
-const formats = ['0', '1', '1-header-checks']
-const newest = '1-header-checks'
+const formats = (await readdir(here)).flatMap((name) => /^format-(?!.*cluster$)(.+)$/.exec(name)?.[1] ?? [])
 
 const roots: string[] = []
 afterEach(() => Promise.all(roots.splice(0).map((root) => rm(root, {recursive: true}))))
 
-async function copyOf(format: string): Promise<string> {
+/** Without a format, it has what this version writes. */
+async function copyOf(format?: string): Promise<string> {
   const root = await mkdtemp(join(tmpdir(), 'golden-'))
   roots.push(root)
-  await cp(join(here, `format-${format}`), root, {recursive: true})
+  if (format === undefined) await writeOneServer(root)
+  else await cp(join(here, `format-${format}`), root, {recursive: true})
   return root
-}
-
-/** Writes two checkpoints, five entries after the newer one, a setting and an id. */
-async function write(root: string, ending: 'stop' | 'kill'): Promise<void> {
-  await takeIdentity(testEnv, root, 'golden', async () => 12)
-  const server = await serverOn(root, systemDisk)
-  const partition = server.partition()
-  for (let at = 0; at < 20; at++) {
-    await partition.writes.upsert(encodeDocuments([whole(`d${at}`, at)]))
-    if (at === 7 || at === 14) await partition.flush()
-  }
-  await partition.writes.delete(['d3'])
-  await partition.writes.upsert(encodeDocuments([part('d4', {s: 'changed'})]))
-  await partition.writes.updateSpace({...testSpace(), version: 2})
-  await partition.settings.configure({...partition.config, refresh_interval: 7})
-  if (ending === 'stop') await server.stop()
-}
-
-if (process.env.GOLDEN === 'write') {
-  it('writes the current formats', async () => {
-    const root = await mkdtemp(join(tmpdir(), 'golden-'))
-    await write(root, 'kill')
-    const isLock = (path: string) => path.includes('LOCK')
-    await cp(root, join(here, `format-${newest}`), {recursive: true, filter: (path) => !isLock(path)})
-  })
 }
 
 describe.each(formats)('format %s', (format) => {
   it('opens, has every document, and accepts further writes', async () => {
     const root = await copyOf(format)
     expect(await readIdentity(systemDisk, root, 'golden')).toBe(12)
-    const server = await serverOn(root, systemDisk)
+    const server = await convertedServer(root, systemDisk)
     const expected = Array.from({length: 20}, (_, at) => `d${at}`).filter((id) => id !== 'd3')
     expect(await idsIn(server.partition())).toEqual(expected)
     const everything = {fields: 'all', vectors: ['v']} as const
@@ -75,7 +54,7 @@ describe.each(formats)('format %s', (format) => {
     expect(server.partition().config.refresh_interval).toBe(7)
     await server.partition().writes.upsert(encodeDocuments([whole('new', 1)]))
     await server.stop()
-    const again = await serverOn(root, systemDisk)
+    const again = await convertedServer(root, systemDisk)
     expect(await idsIn(again.partition())).toEqual([...expected, 'new'])
     await again.stop()
   })
@@ -88,19 +67,19 @@ describe('a newer format', () => {
   ]
 
   it.each(files)('$what is refused with its own error code, and nothing is changed', async ({path, renumber}) => {
-    const root = await copyOf(newest)
+    const root = await copyOf()
     const [before, after] = path.split('*') as [string, string | undefined]
     const found =
       after === undefined ? [path] : (await readdir(join(root, before))).map((name) => before + name + after)
     for (const file of found) await writeFile(join(root, file), renumber(await readFile(join(root, file))))
-    const server = await serverOn(root, systemDisk)
-    expect(() => server.partition()).toThrow(/data_too_new:.* has format 2, this program knows formats up to 1/)
+    const server = await convertedServer(root, systemDisk)
+    expect(() => server.partition()).toThrow(/data_too_new:.* has format 3, this program knows formats up to 2/)
     await server.stop()
-    for (const file of found) expect(String(await readFile(join(root, file)))).toMatch(/^\{"format":2,/)
+    for (const file of found) expect(String(await readFile(join(root, file)))).toMatch(/^\{"format":3,/)
   })
 
   it('of a log segment stops the start, and nothing is changed', async () => {
-    const root = await copyOf(newest)
+    const root = await copyOf()
     const [name = ''] = (await readdir(join(root, 'raft'))).filter((each) => each.endsWith('.wal'))
     const segment = await readFile(join(root, 'raft', name))
     segment.writeUInt32LE(2, 4)
@@ -122,8 +101,8 @@ describe('a newer format', () => {
   })
 })
 
-/** Adds the checksum as format 2 would. */
+/** Adds the checksum as format 3 would. */
 function withNewerChecksum(bytes: Buffer): Buffer {
   const [, body = ''] = /"body":(.*)\}$/s.exec(String(bytes)) ?? []
-  return Buffer.from(`{"format":2,"crc32":${crc32(body, crc32('2'))},"body":${body}}`)
+  return Buffer.from(`{"format":3,"crc32":${crc32(body, crc32('3'))},"body":${body}}`)
 }

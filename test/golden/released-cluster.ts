@@ -3,6 +3,7 @@
  * that a client can create, in the state that a crash leaves. The acknowledged answers are stored beside the data, so a
  * change of this file does not change what is expected of existing directories.
  */
+import type {MetricType} from '../../src/entity/field.js'
 import {until} from '../harness/until.js'
 import type {WholeCluster} from '../harness/whole-cluster.js'
 
@@ -10,7 +11,7 @@ export type WrittenDocument = Readonly<Record<string, unknown>> & {readonly _id:
 
 export interface WrittenSpace {
   readonly name: string
-  readonly metric: 'L2' | 'InnerProduct'
+  readonly metric: MetricType
   readonly vectors: readonly string[]
   readonly documents: readonly WrittenDocument[]
   readonly deleted: readonly string[]
@@ -35,6 +36,9 @@ const reader = {name: 'reader', password: 'a password'}
 const dimension = 4
 /** Shorter vectors are not compressed. */
 const compressedDimension = 64
+/** Enough for a segment to get a graph or lists. */
+const manyDocuments = 8_300
+const bits = 64
 const graphTypes = ['FLAT', 'HNSW', 'DISKANN_STATIC', 'DISKANN']
 const listTypes = ['IVFFLAT', 'IVFPQ', 'IVFRABITQ']
 
@@ -119,6 +123,21 @@ const spaces = [
       },
     ],
   },
+  {
+    name: 'many',
+    partition_num: 1,
+    replica_num: 1,
+    fields: [
+      vectorField('HNSW', {metric_type: 'L2', nlinks: 8}),
+      vectorField('IVFFLAT', {metric_type: 'L2', ncentroids: 8, training_threshold: 1_000}),
+    ],
+  },
+  {
+    name: 'bits',
+    partition_num: 1,
+    replica_num: 3,
+    fields: [{...vectorField('BINARYIVF', {ncentroids: 2, training_threshold: 256}), dimension: bits}],
+  },
 ]
 
 /** Multiples of an eighth, which a float32 stores exactly and JSON writes without rounding. */
@@ -167,6 +186,18 @@ const compressedDocument = (at: number): WrittenDocument => ({
   ivfrabitq: vector(at, compressedDimension, 1_009),
 })
 
+const manyDocument = (at: number): WrittenDocument => {
+  const point = [at % 20, Math.floor(at / 20) % 20, Math.floor(at / 400), at % 3]
+  return {_id: `m${at}`, hnsw: point, ivfflat: point}
+}
+
+const bitsDocument = (at: number): WrittenDocument => ({
+  _id: `b${at}`,
+  binaryivf: Array.from({length: bits / 8}, (_, byte) => (at * (2 * byte + 37)) % 256),
+})
+
+const metrics: Readonly<Record<string, MetricType>> = {ranges: 'InnerProduct', bits: 'Hamming'}
+
 function numbered(from: number, to: number, make: (at: number) => WrittenDocument): WrittenDocument[] {
   return Array.from({length: to - from}, (_, offset) => make(from + offset))
 }
@@ -198,7 +229,7 @@ export async function fillCluster(
   const written = (): WrittenSpace[] =>
     spaces.map(({name, fields}) => ({
       name,
-      metric: name === 'ranges' ? 'InnerProduct' : 'L2',
+      metric: metrics[name] ?? 'L2',
       vectors: fields.filter(({type}) => type === 'vector').map((field) => field.name),
       documents: [...(model.get(name)?.documents.values() ?? [])],
       deleted: [...(model.get(name)?.deleted ?? [])],
@@ -211,13 +242,19 @@ export async function fillCluster(
   await upsert('ranges', numbered(0, 20, rangeDocument))
   await upsert('articles', numbered(0, 60, article))
   await upsert('compressed', numbered(0, 300, compressedDocument))
+  await upsert('bits', numbered(0, 300, bitsDocument))
+  for (let from = 0; from < manyDocuments; from += 100) await upsert('many', numbered(from, from + 100, manyDocument))
   await remove('graphs', ['g3', 'g4'])
   await remove('articles', ['a1', 'a10'])
   for (const {name} of spaces) {
     await ask('POST', '/index/rebuild', {db_name: db, space_name: name})
     await until(`${name} is indexed`, () => isIndexed(cluster, name), 300_000)
-    await ask('POST', '/index/flush', {db_name: db, space_name: name})
   }
+  // These stay in the segments, as delete marks.
+  await remove('many', ['m2', 'm4000'])
+  await remove('articles', ['a12'])
+  await remove('bits', ['b3'])
+  for (const {name} of spaces) await ask('POST', '/index/flush', {db_name: db, space_name: name})
   const weight = {name: 'weight', type: 'INVERTED', field_name: 'weight'}
   await ask('POST', `/dbs/${db}/spaces/graphs/indexes`, {indexes: [weight]})
 

@@ -1,11 +1,13 @@
 /** A partition server with one partition that it alone has, on any disk and engine. */
 import {join} from 'node:path'
+import type {OldEngine} from '../../src/conversion/old-engine.js'
 import type {OpenReplicaEngine} from '../../src/engine/engine.js'
 import {type NodeId, partitionId} from '../../src/entity/ids.js'
 import type {Space} from '../../src/entity/space.js'
 import type {Clock} from '../../src/env/clock.js'
 import type {Disk} from '../../src/env/disk.js'
 import type {Log} from '../../src/env/log.js'
+import {ConversionTurns} from '../../src/ps/conversion/conversion-turns.js'
 import {partitionsOnDisk} from '../../src/ps/partition-files.js'
 import type {PartitionHost} from '../../src/ps/partition-opening.js'
 import type {PartitionReplica} from '../../src/ps/partition-replica.js'
@@ -34,6 +36,8 @@ export interface OneServerOptions {
   /** Of a partition that is created. */
   readonly space?: Space
   readonly ps?: Partial<PartitionHost['config']['ps']>
+  readonly openEngine?: OpenEngine
+  readonly oldEngine?: OldEngine
   /** `resource_limit_rate`. */
   readonly rate?: number
   readonly rpc?: PsCaller
@@ -69,6 +73,7 @@ export async function serverOn(root: string, disk: Disk, options: OneServerOptio
     sharedLog: log,
     openEngine: options.openEngine ?? inlineEngines(disk, env.clock),
     damage,
+    conversions: options.oldEngine && new ConversionTurns(options.oldEngine, env.clock),
   })
   const isThere = await disk.exists(join(root, 'meta', '1'))
   await partitions.recover({ip: '127.0.0.1', p_ids: isThere && options.isListed !== false ? [id] : [], spaces: []})

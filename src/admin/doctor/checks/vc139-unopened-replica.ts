@@ -1,3 +1,4 @@
+import {beingConverted} from '../../../entity/stored-formats.js'
 import {texts} from '../../messages/message.js'
 import {awaitsRestart, replicaRemedy} from '../../partitions/replica-remedy.js'
 import {listedReplicas} from '../../snapshot/observed-partition.js'
@@ -7,6 +8,8 @@ import {evidence, ofPartition} from '../finding.js'
 
 const say = texts({
   'VC139.failed': 'node {node} cannot open its replica: {error}',
+  'VC139.converting':
+    'node {node} serves its replica again when its data of an earlier version is converted: {progress}',
   VC139: 'node {node} has its replica on disk but did not open it: {reason}',
 })
 
@@ -27,6 +30,16 @@ export const vc139 = doctorCheck({
         // Damaged data is VC137, and a replica that is being opened is no fault.
         const isOther = /corrupt|being opened/i.test(error) || hasOnlyOpenFiles(replica)
         if (error === '' || source === null || isOther) continue
+        if (error.includes(beingConverted)) {
+          yield {
+            severity: 'note',
+            subject: ofPartition(observed.id),
+            message: say('VC139.converting', {node, progress: error.split(': ').at(-1) ?? ''}),
+            evidence: [evidence(source, {error})],
+            next: 'vearchctl health --wait ok --timeout 1h',
+          }
+          continue
+        }
         yield {
           subject: ofPartition(observed.id),
           message: say('VC139.failed', {node, error}),

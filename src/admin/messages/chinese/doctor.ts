@@ -210,6 +210,7 @@ export const doctorChinese = {
   'VC139.title': '服务器没有打开它已有的副本',
   'VC139.explain':
     '服务器在启动时打开元数据为其列出的副本。如果当时记录有误或缺失，数据会留在磁盘上而不被打开。请重启该服务器：不会丢失任何数据。',
+  'VC139.converting': '节点 {node} 正在转换旧版本的数据，完成后其副本即恢复服务：{progress}',
   'VC139.failed': '节点 {node} 无法打开其副本：{error}',
   VC139: '节点 {node} 的磁盘上有副本，但没有打开：{reason}',
   'VC140.title': 'master 或 etcd 无响应',

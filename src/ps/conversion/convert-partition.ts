@@ -1,0 +1,161 @@
+/**
+ * Replaces the old states of a partition (`old-states.ts`) by one checkpoint of the present engine.
+ *
+ *     1. copy      the newest old state that the log continues, to data/<id>/converting/, and check its checksums
+ *     2. convert   write its documents to new files there, reopen these, and compare each document
+ *     3. commit    make the files a checkpoint with the same image; this is the only step that counts after a crash
+ *     4. clear     remove the old states
+ *
+ * - Until step 3 nothing but `converting/` is written, so an earlier version can go on with the partition.
+ * - A state that proves damaged is passed over for the next older one, and is set aside only when that is converted.
+ * - After a crash, the steps begin again at 1, or at 4 if the checkpoint exists.
+ */
+import {join} from 'node:path'
+import {type ConvertedFiles, convertDocuments, type DocumentConversion} from '../../conversion/convert-documents.js'
+import type {OldDocuments, OldEngine} from '../../conversion/old-engine.js'
+import type {OpenReplicaEngine} from '../../engine/engine.js'
+import type {Env} from '../../env/env.js'
+import {fileSummaries, firstDifference} from '../../env/file-summary.js'
+import type {Log} from '../../env/log.js'
+import {isDamage} from '../../env/sealed-file.js'
+import {CodedError, toCodedError} from '../../errors/coded-error.js'
+import type {GroupLog} from '../../raftstore/log.js'
+import type {Checkpoints} from '../checkpoints.js'
+import type {PartitionFiles} from '../partition-files.js'
+import {assertDiskRoom} from '../resources.js'
+import {gap} from '../restore.js'
+import {cleanStopPath, type FoundState, oldCleanStop, statesOf} from './old-states.js'
+
+export interface ConversionParts {
+  readonly env: Pick<Env, 'disk' | 'clock'>
+  readonly files: PartitionFiles
+  readonly checkpoints: Checkpoints
+  readonly log: GroupLog
+  /** The last entry that the log has lost; 0 if none. */
+  readonly lostThrough: number
+  readonly events: Log
+  readonly openEngine: OpenReplicaEngine
+  readonly oldEngine: OldEngine
+}
+
+export interface ConversionRun {
+  readonly signal: AbortSignal
+  /** Runs the conversion of a state when the server has time and room for it. */
+  inTurn<T>(state: FoundState, convert: () => Promise<T>): Promise<T>
+  onProgress(state: FoundState, ...progress: Parameters<DocumentConversion['onProgress']>): void
+}
+
+/** Returns the state with which the partition would start if that is old; null if there is nothing to convert. */
+export async function stateToConvert(parts: Omit<ConversionParts, 'oldEngine'>): Promise<FoundState | null> {
+  const first = (await statesOf(parts.files, parts.checkpoints)).find(({image}) => gap(parts, image) === null)
+  return first?.isOld ? first : null
+}
+
+/**
+ * Does what is left of the steps above. Errors: DATA_CORRUPT, which lists every state that was tried; those of `run`, of the old
+ * engine and of the disk; the reason of the signal.
+ */
+export async function convertPartition(parts: ConversionParts, run: ConversionRun): Promise<void> {
+  const {files, checkpoints, events} = parts
+  const states = await statesOf(files, checkpoints)
+  if (!states.some(({isOld}) => isOld) && !(await files.disk.exists(scratchOf(files)))) return
+  const faults: string[] = []
+  for (const state of states) {
+    try {
+      const fault = gap(parts, state.image)
+      if (fault !== null) throw new CodedError('DATA_CORRUPT', fault)
+      if (state.isOld) await run.inTurn(state, () => convertState(parts, run, state))
+      else if (state.checkpoint !== null)
+        await checkpoints.verify(state.checkpoint).then(() => setNewerAside(parts, state))
+      return await clear(parts, state)
+    } catch (thrown) {
+      if (!isDamage(thrown)) throw thrown
+      const [name, fault] = [nameOf(state), toCodedError(thrown).detail]
+      events.error('partition.conversion.refused', {state: name, fault})
+      faults.push(`${name}: ${fault}`)
+    }
+  }
+  throw new CodedError('DATA_CORRUPT', `${files.data} contains no usable state: ${faults.join('; ')}`)
+}
+
+async function convertState(parts: ConversionParts, run: ConversionRun, state: FoundState): Promise<void> {
+  const {env, files, checkpoints, openEngine, events} = parts
+  const {disk, clock} = env
+  const {image} = state
+  const [scratch, startedAtMs] = [scratchOf(files), clock.nowMs()]
+  events.info('partition.conversion.started', {state: nameOf(state), documents: image.documents})
+  await disk.remove(scratch)
+  await disk.makeDirectory(scratch)
+  let converted: ConvertedFiles
+  try {
+    const old = await openCopy(parts, state, run.signal)
+    const onProgress: DocumentConversion['onProgress'] = (...progress) => run.onProgress(state, ...progress)
+    const conversion = {disk, openEngine, old, image, scratch, signal: run.signal, onProgress}
+    converted = await convertDocuments(conversion).finally(() => old.close())
+  } catch (thrown) {
+    // On a full disk, zvec takes sound files for damaged ones.
+    await assertDiskRoom(disk, files.data, 0).finally(() => disk.remove(scratch))
+    throw thrown
+  }
+  await setNewerAside(parts, state)
+  await checkpoints.write(async (directory) => {
+    await disk.makeDirectory(directory)
+    for (const {path} of converted.files) await disk.link(join(converted.directory, path), join(directory, path))
+    return {image, files: converted.files}
+  })
+  const bytes = converted.files.reduce((sum, file) => sum + file.bytes, 0)
+  const ms = Math.round(clock.nowMs() - startedAtMs)
+  events.info('partition.converted', {appliedIndex: image.appliedIndex, documents: image.documents, bytes, ms})
+}
+
+const noDocuments: OldDocuments = {async *batches() {}, close: async () => {}}
+
+async function openCopy(parts: ConversionParts, state: FoundState, signal: AbortSignal): Promise<OldDocuments> {
+  const {disk, clock} = parts.env
+  if (state.image.documents === 0) return noDocuments
+  if (!(await disk.exists(state.directory))) throw new CodedError('DATA_CORRUPT', `${state.directory} is missing`)
+  // The reader of a server that was killed may still be at work on the previous copy.
+  const copy = join(scratchOf(parts.files), `old-${clock.wallMs()}`)
+  await disk.copyTree(state.directory, copy)
+  const changed = state.files === undefined ? null : firstDifference(state.files, await fileSummaries(disk, copy))
+  if (changed !== null) {
+    const path = join(state.directory, changed)
+    throw new CodedError('DATA_CORRUPT', `${path} is damaged: its content has changed since it was written`)
+  }
+  signal.throwIfAborted()
+  return parts.oldEngine.open(copy, state.image.space, signal)
+}
+
+/** These were refused. Their files stay for diagnosis until the next checkpoint. */
+async function setNewerAside({checkpoints}: ConversionParts, {image}: FoundState): Promise<void> {
+  for (const checkpoint of await checkpoints.list())
+    if (checkpoint.appliedIndex > image.appliedIndex) await checkpoints.quarantine(checkpoint)
+}
+
+/** What old versions kept beside their checkpoints: their engine, those that did not open, and a mark. */
+const oldNames = /^(?:live(?:\..+)?|opening)$/
+
+/** Each state loses its name before its files go, so that a crash leaves no part of one. `converting/` goes last. */
+async function clear({files, checkpoints}: ConversionParts, kept: FoundState): Promise<void> {
+  const {disk, data} = files
+  const {appliedIndex} = kept.image
+  if ((await oldCleanStop(files))?.image.appliedIndex === appliedIndex) await files.markStopped({appliedIndex})
+  await disk.remove(cleanStopPath(files))
+  await disk.syncDirectory(data)
+  for (const {isOld, checkpoint} of await statesOf(files, checkpoints)) {
+    if (!isOld || checkpoint === null) continue
+    await checkpoints.quarantine(checkpoint)
+    await disk.remove(`${checkpoint.directory}.broken`)
+  }
+  await disk.remove(join(files.checkpoints, `${appliedIndex}.replaced`))
+  for (const name of await disk.list(data)) if (oldNames.test(name)) await disk.remove(join(data, name))
+  await disk.remove(scratchOf(files))
+}
+
+function scratchOf({data}: PartitionFiles): string {
+  return join(data, 'converting')
+}
+
+function nameOf({checkpoint}: FoundState): string {
+  return checkpoint === null ? 'live engine' : `checkpoint ${checkpoint.appliedIndex}`
+}
