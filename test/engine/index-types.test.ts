@@ -23,10 +23,11 @@ describe('vector index types', () => {
     ['HNSW', {}, {}, {ef: 64}],
     ['HNSW', {}, {efSearch: 100}, {ef: 100}],
     ['HNSW', {efSearch: 200}, {efSearch: 100}, {ef: 200}],
-    ['IVFFLAT', {}, {}, {nprobe: 80}],
-    ['IVFFLAT', {nprobe: 3}, {nprobe: 5}, {nprobe: 3}],
-    ['DISKANN_STATIC', {l_search: 7}, {}, {nprobe: 7}],
-    ['IVFPQ', {recall_num: 50}, {}, {nprobe: 80, rerank: 50}],
+    ['IVFFLAT', {}, {}, {nprobe: 80, lists: 1_024}],
+    ['IVFFLAT', {nprobe: 3}, {nprobe: 5}, {nprobe: 3, lists: 1_024}],
+    ['IVFFLAT', {nprobe: 3}, {ncentroids: 20}, {ef: 256}],
+    ['DISKANN_STATIC', {l_search: 7}, {}, {nprobe: 7, lists: 128}],
+    ['IVFPQ', {recall_num: 50}, {}, {nprobe: 80, lists: 1_024, rerank: 50}],
   ])('%s takes its search effort from the request %j, or else from the index %j', (type, request, index, effort) => {
     expect(vectorIndexType(type).effort(request, index)).toEqual(effort)
   })

@@ -13,8 +13,9 @@ export type Structure =
 export interface Effort {
   /** The number of candidates that a walk through a graph keeps. */
   readonly ef?: number
-  /** How many lists to probe, of the `lists` of the structure. */
+  /** How many lists to probe, if there were `lists` of them. */
   readonly nprobe?: number
+  readonly lists?: number
   /** How many of the best rows by their codes are compared by their full vectors. */
   readonly rerank?: number
 }

@@ -21,10 +21,17 @@ const hnsw: VectorIndexType = {
   automatic: true,
 }
 
+/** Clients rely on IVFFLAT finding all hits where they ask for more than this share of its lists. */
+const probedShareMax = 0.1
+const thoroughScan: Effort = {ef: 256}
+
 /** Quick to build. */
 const ivfFlat: VectorIndexType = {
   structure: (params) => ({kind: 'LISTS', lists: listsOf(params), isCompressed: false}),
-  effort: (request, index) => ({nprobe: positive(request.nprobe) ?? positive(index.nprobe) ?? 80}),
+  effort: (request, index) => {
+    const effort = probesOf(request, index)
+    return effort.nprobe > Math.max(1, Math.round(effort.lists * probedShareMax)) ? thoroughScan : effort
+  },
   trainingThreshold: (params) => positive(params.training_threshold) ?? listsOf(params) * 200,
   automatic: true,
 }
@@ -34,17 +41,20 @@ const compressedNote = 'uses IVF with RaBitQ codes of one bit per dimension'
 /** The least memory. */
 const ivfCompressed: VectorIndexType = {
   structure: (params) => ({kind: 'LISTS', lists: listsOf(params), isCompressed: true}),
-  effort: (request, index) => ({...ivfFlat.effort(request, index), ...rerankOf(request, index)}),
+  effort: (request, index) => ({...probesOf(request, index), ...rerankOf(request, index)}),
   trainingThreshold: ivfFlat.trainingThreshold,
   automatic: true,
   note: compressedNote,
 }
 
+const diskannLists = 128
+
 /** Codes in memory and full vectors on disk, as in DiskANN, but with lists in place of its graph. */
 const diskann: VectorIndexType = {
-  structure: () => ({kind: 'LISTS', lists: 128, isCompressed: true}),
+  structure: () => ({kind: 'LISTS', lists: diskannLists, isCompressed: true}),
   effort: (request, index) => ({
     nprobe: positive(request.l_search) ?? positive(index.l_search) ?? 100,
+    lists: diskannLists,
     ...rerankOf(request, index),
   }),
   trainingThreshold: () => 0,
@@ -77,6 +87,11 @@ export function vectorIndexType(type: string): VectorIndexType {
 
 function listsOf(params: Params): number {
   return positive(params.ncentroids) ?? 2048
+}
+
+/** `nprobe` counts among at most 1,024 lists, as it has in all versions. */
+function probesOf(request: Params, index: Params) {
+  return {nprobe: positive(request.nprobe) ?? positive(index.nprobe) ?? 80, lists: Math.min(listsOf(index), 1_024)}
 }
 
 function rerankOf(request: Params, index: Params): Effort {

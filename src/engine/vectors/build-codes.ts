@@ -1,4 +1,4 @@
-/** The first step of every build: the centre, and the head and the code of each row. */
+/** The first step of every build: the centre, and the head and the code of each row unless the index is compressed. */
 import type {EngineRuntime, Task} from '../runtime/runtime.js'
 import {centreOf} from './centre.js'
 import {paddedDimension, type ResidentIndex, useCodesOf} from './index-layout.js'
@@ -16,6 +16,7 @@ export async function buildCodes(runtime: EngineRuntime, build: CodesBuild, turn
   const {rows, dimension} = build.index
   const itemMicros = 1 + paddedDimension(dimension) / 100
   await runtime.build(centreTask, build, {expectedMicros: 2 * Math.min(rows, 256) * itemMicros, ...turn})
+  if (build.index.coding === 'signs') return
   await buildInSlices(runtime, encodeTask, build, {from: 0, to: rows, itemMicros}, turn)
 }
 

@@ -5,6 +5,7 @@ import {writeBlockFile} from '../files/block-file-writer.js'
 import {regionBytesMax} from '../runtime/arena.js'
 import type {EngineRuntime, Task} from '../runtime/runtime.js'
 import {buildCodes, codesTasks} from './build-codes.js'
+import {copyBits, copyBitsTask} from './hamming.js'
 import {
   allocateArrays,
   bytesOfIndexArray,
@@ -14,6 +15,8 @@ import {
   type ResidentIndex,
   shapeNote,
 } from './index-layout.js'
+import {buildLists, listsTasks} from './lists-build.js'
+import {listCount} from './lists-layout.js'
 import {searchTask} from './search-task.js'
 import type {BuildTurn} from './slices.js'
 import type {StoredVectors} from './stored-vectors.js'
@@ -31,18 +34,20 @@ export interface VectorIndexBuild {
   readonly base: {readonly index: VectorIndex; readonly newRows: Int32Array} | null
 }
 
-/** Resolves with null if the field needs no file. Errors: CANCELED, DATA_CORRUPT, PARTITION_RESOURCE_EXHAUSTED, those of the disk. */
+/** Errors: CANCELED, DATA_CORRUPT, PARTITION_RESOURCE_EXHAUSTED, those of the disk. */
 export async function buildVectorIndex(
   runtime: EngineRuntime,
   build: VectorIndexBuild,
   turn: BuildTurn,
-): Promise<FileSummary | null> {
+): Promise<FileSummary> {
   const {field, vectors} = build
-  if (field.metric === 'Hamming') return null
-  const shape = shapeOf(field, vectors.rows)
+  const shape = shapeOf(field, vectors.rows, build.isFull)
   const index = {...shape, ...allocateArrays(runtime, indexArrayBytes(shape))}
   try {
-    await buildCodes(runtime, {index, vectors, shape: {length: field.length, metric: field.metric}}, turn)
+    const input = {index, vectors, shape: {length: field.length, metric: field.metric}}
+    if (shape.coding === 'bits') await copyBits(runtime, input, turn)
+    else await buildCodes(runtime, input, turn)
+    if (shape.lists > 0) await buildLists(runtime, input, turn)
     const expectedMicros = index.region.bytes / writtenBytesPerMicro
     return await runtime.build(writeTask, {index, path: join(build.folder, build.name)}, {expectedMicros, ...turn})
   } finally {
@@ -52,7 +57,7 @@ export async function buildVectorIndex(
 
 /** The most rows of a segment whose index can be built in one region. */
 export function segmentRowsMax(field: VectorField): number {
-  const sizes = Object.values(indexArrayBytes(shapeOf(field, indexRowsMax)))
+  const sizes = Object.values(indexArrayBytes(shapeOf(field, indexRowsMax, field.structure.kind === 'GRAPH')))
   const rowBytes = Math.ceil(sizes.reduce((sum, bytes) => sum + bytes) / indexRowsMax) + 1
   return Math.min(indexRowsMax, Math.floor(regionBytesMax / rowBytes))
 }
@@ -62,8 +67,17 @@ export function fullIndexRowsMin(field: VectorField): number {
   return field.structure.kind === 'FLAT' ? Number.POSITIVE_INFINITY : 8_192
 }
 
-function shapeOf(field: VectorField, rows: number): IndexShape {
-  return {rows, dimension: field.length, isInnerProduct: field.metric === 'InnerProduct', degree: 0}
+function shapeOf(field: VectorField, rows: number, isFull: boolean): IndexShape {
+  const {length, metric, structure} = field
+  const hasLists = isFull && structure.kind === 'LISTS'
+  return {
+    rows,
+    dimension: length,
+    isInnerProduct: metric === 'InnerProduct',
+    degree: 0,
+    lists: hasLists ? listCount(rows, structure.lists) : 0,
+    coding: metric === 'Hamming' ? 'bits' : hasLists && structure.isCompressed ? 'signs' : 'bytes',
+  }
 }
 
 const writtenBytesPerMicro = 500
@@ -72,8 +86,8 @@ const writeTask: Task<{readonly index: ResidentIndex; readonly path: string}, Fi
   name: 'vectors.write',
   run: ({index, path}, thread) =>
     writeBlockFile(thread.disk, path, async (writer) => {
-      const {rows, dimension, isInnerProduct, degree} = index
-      writer.note(shapeNote, {rows, dimension, isInnerProduct, degree} satisfies IndexShape)
+      const {rows, dimension, isInnerProduct, degree, lists, coding} = index
+      writer.note(shapeNote, {rows, dimension, isInnerProduct, degree, lists, coding} satisfies IndexShape)
       const {buffer} = thread.attach(index.region)
       for (const name of indexArrays) {
         await thread.pause()
@@ -82,4 +96,10 @@ const writeTask: Task<{readonly index: ResidentIndex; readonly path: string}, Fi
     }),
 }
 
-export const vectorTasks: readonly Task<never, unknown>[] = [searchTask, ...codesTasks, writeTask]
+export const vectorTasks: readonly Task<never, unknown>[] = [
+  searchTask,
+  ...codesTasks,
+  ...listsTasks,
+  copyBitsTask,
+  writeTask,
+]

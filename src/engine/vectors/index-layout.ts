@@ -8,6 +8,8 @@
  *     entries   u32: the rows at which walks begin      ┘                        │ empty without
  *     equals    u32 for each row                        ┐ `kernels/equals.ts`    │ a graph
  *     slots     u32: a hash set of rows                 ┘                        ┘
+ *     list…, members                                      `lists-layout.ts`; empty without lists
+ *     bits      the binary vectors, for Hamming distances; all else is then empty
  */
 import type {Region} from '../runtime/runtime.js'
 import type {VectorScratch} from './scratch.js'
@@ -19,17 +21,41 @@ export interface IndexShape {
   readonly isInnerProduct: boolean
   /** The most links that a row has; 0 without a graph. */
   readonly degree: number
+  /** The number of inverted lists; 0 without them. */
+  readonly lists: number
+  /** What memory has of a row: its head and its 8-bit code, only its head, or a binary vector of `dimension` bytes. */
+  readonly coding: 'bytes' | 'signs' | 'bits'
 }
 
 export const shapeNote = 'shape'
 
-export const indexArrays = ['centre', 'heads', 'codes', 'links', 'entries', 'equals', 'slots'] as const
+export const indexArrays = [
+  'centre',
+  'heads',
+  'codes',
+  'links',
+  'entries',
+  'equals',
+  'slots',
+  'listHeads',
+  'listCodes',
+  'listCentres',
+  'listReaches',
+  'listStarts',
+  'members',
+  'bits',
+] as const
 export type IndexArray = (typeof indexArrays)[number]
 
 /** An index in memory, as plain data that any thread can search with. `at` has the addresses of the arrays. */
 export interface ResidentIndex extends IndexShape {
   readonly region: Region
   readonly at: Readonly<Record<IndexArray, number>>
+}
+
+/** Heads and codes around one centre. */
+export interface Codes extends Pick<ResidentIndex, 'region' | 'dimension' | 'isInnerProduct'> {
+  readonly at: Pick<ResidentIndex['at'], 'centre' | 'heads' | 'codes'>
 }
 
 const cacheLineBytes = 64
@@ -54,16 +80,24 @@ export function slotCount(rows: number): number {
   return Math.ceil(1.5 * rows)
 }
 
-export function indexArrayBytes({rows, dimension, degree}: IndexShape): Record<IndexArray, number> {
+export function indexArrayBytes({rows, dimension, degree, lists, coding}: IndexShape): Record<IndexArray, number> {
   const graphRows = degree > 0 ? rows : 0
+  const centreBytes = dimension * Float64Array.BYTES_PER_ELEMENT
   return {
-    centre: dimension * Float64Array.BYTES_PER_ELEMENT,
-    heads: rows * headBytes(dimension),
-    codes: rows * paddedDimension(dimension),
+    centre: coding === 'bits' ? 0 : centreBytes,
+    heads: coding === 'bits' ? 0 : rows * headBytes(dimension),
+    codes: coding === 'bytes' ? rows * paddedDimension(dimension) : 0,
     links: graphRows * degree * wordBytes,
     entries: entryCount(graphRows) * wordBytes,
     equals: graphRows * wordBytes,
     slots: slotCount(graphRows) * wordBytes,
+    listHeads: lists * headBytes(dimension),
+    listCodes: lists * paddedDimension(dimension),
+    listCentres: coding === 'signs' ? lists * centreBytes : 0,
+    listReaches: lists * Float64Array.BYTES_PER_ELEMENT,
+    listStarts: lists > 0 ? (lists + 1) * wordBytes : 0,
+    members: lists > 0 ? rows * wordBytes : 0,
+    bits: coding === 'bits' ? rows * dimension : 0,
   }
 }
 
@@ -91,7 +125,7 @@ export function bytesOfIndexArray(buffer: SharedArrayBuffer, index: ResidentInde
 }
 
 /** Points the kernels at the codes of the index. */
-export function useCodesOf({kernels}: VectorScratch, {dimension, isInnerProduct, at}: ResidentIndex): void {
+export function useCodesOf({kernels}: VectorScratch, {dimension, isInnerProduct, at}: Codes): void {
   kernels.useCodes(dimension, isInnerProduct, at.centre, at.heads, at.codes)
 }
 

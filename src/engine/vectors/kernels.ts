@@ -3,6 +3,16 @@ export interface VectorKernels {
   useWorkspace(address: number): void
   squaredDistances(query: number, vectors: number, count: number, dimension: number, scores: number): void
   innerProducts(query: number, vectors: number, count: number, dimension: number, scores: number): void
+  hammingDistances(query: number, vectors: number, count: number, bytes: number, distances: number): void
+  screenByBits(
+    query: number,
+    vectors: number,
+    bytes: number,
+    rows: number,
+    count: number,
+    limit: number,
+    distances: number,
+  ): number
   rotate(vector: number, dimensions: number): void
 
   useCodes(dimension: number, isInnerProduct: boolean, centre: number, heads: number, codes: number): void
@@ -11,5 +21,6 @@ export interface VectorKernels {
   estimateBySigns(rows: number, count: number, slack: number, distances: number): void
   estimateByCodes(rows: number, count: number, distances: number): void
   screenBySigns(rows: number, count: number, slack: number, limit: number, distances: number): number
+  nearestCentre(count: number, rows: number, distances: number): number
   boundByCodes(rows: number, count: number, errorShare: number, limit: number, lows: number, highs: number): number
 }

@@ -8,7 +8,7 @@ import {assert} from '../../errors/assert.js'
 import type {RowSet} from '../bitmap.js'
 import type {Effort} from '../index-types/index-type.js'
 import type {TaskThread} from '../runtime/runtime.js'
-import {paddedDimension, type ResidentIndex, useCodesOf} from './index-layout.js'
+import {type Codes, paddedDimension, type ResidentIndex, useCodesOf} from './index-layout.js'
 import {scratchOf, type VectorScratch} from './scratch.js'
 import {codeMicros, readMicros, scoreMicros} from './search-costs.js'
 import {type DistanceRange, Shortlist} from './shortlist.js'
@@ -33,6 +33,7 @@ export interface SearchTerms extends VectorShape, DistanceRange {
   readonly effort: Effort | null
 }
 
+const scoreKernels = {L2: 'squaredDistances', InnerProduct: 'innerProducts', Hamming: 'hammingDistances'} as const
 const pauseMicros = 1_000
 /** Unless the hits must be exact, a code's error is taken to be within so many standard deviations. */
 const errorDeviations = 5
@@ -44,7 +45,7 @@ export class QuerySearch {
   isApproximate = false
   #micros = 0
   /** Where the query is since the last pause. */
-  #codesInUse: ResidentIndex | null = null
+  #codesInUse: Codes | null = null
   #scoringScratch: VectorScratch | null = null
 
   constructor(
@@ -66,7 +67,7 @@ export class QuerySearch {
   }
 
   /** Returns the scratch area of the index's arena, with its kernels set to these codes and this query. */
-  withCodes(index: ResidentIndex): VectorScratch {
+  withCodes(index: Codes): VectorScratch {
     const scratch = scratchOf(this.thread.attach(index.region))
     if (this.#codesInUse === index) return scratch
     scratch.query.set(this.query)
@@ -108,16 +109,22 @@ export class QuerySearch {
     assert(stored !== undefined, 'the part exists')
     const {kernels, query, vectors, distances: scores} = this.#scoring()
     readVectors(this.thread.disk, stored, terms, firstRow, vectors.subarray(0, count * storedVectorBytes(terms)))
-    const kernel = terms.metric === 'L2' ? kernels.squaredDistances : kernels.innerProducts
+    const kernel = kernels[scoreKernels[terms.metric]]
     kernel(query.byteOffset, vectors.byteOffset, count, terms.length, scores.byteOffset)
     for (let at = 0; at < count; at++) shortlist.add(part, firstRow + at, distanceOf(terms, scores[at] ?? 0))
     return readMicros(stored) + count * scoreMicros(stored, terms)
   }
 
+  /** Writes the query to `scratch.query` as vectors are stored. */
+  putQuery({buffer, query}: VectorScratch): void {
+    if (this.terms.metric === 'Hamming') new Uint8Array(buffer, query.byteOffset, this.query.length).set(this.query)
+    else query.set(this.query)
+  }
+
   #scoring(): VectorScratch {
     if (this.#scoringScratch === null) {
       this.#scoringScratch = scratchOf(this.thread.attach())
-      this.#scoringScratch.query.set(this.query)
+      this.putQuery(this.#scoringScratch)
     }
     return this.#scoringScratch
   }

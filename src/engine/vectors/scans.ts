@@ -49,7 +49,7 @@ function slackFor(ef: number): number {
 }
 
 /** Lists the accepted rows in batches of whole words of the bitmap. */
-class RowCursor {
+export class RowCursor {
   #row = 0
 
   constructor(

@@ -1,12 +1,13 @@
 /** Chooses how to search a part, by the number of its accepted rows. */
+import {bitsMicros} from './hamming.js'
+import {type Probing, probingMicros, probingOf} from './lists-search.js'
 import type {SearchedPart, SearchTerms} from './query-search.js'
 import {codeMicros, readMicros, scoreMicros, screenMicros} from './search-costs.js'
 
-export interface PartPlan {
-  readonly part: number
-  readonly by: 'vectors' | 'codes'
-  readonly micros: number
-}
+export type PartPlan = {readonly part: number; readonly micros: number} & (
+  | {readonly by: 'vectors' | 'codes' | 'bits'}
+  | {readonly by: 'lists'; readonly probing: Probing}
+)
 
 /** For index types that have no `efSearch`. */
 const usualEf = 64
@@ -37,8 +38,18 @@ export function plannedMicros(terms: SearchTerms, plans: readonly PartPlan[]): n
   return plans.reduce((sum, {micros}) => sum + micros, hitsMicros)
 }
 
-function planPart(terms: SearchTerms, {vectors, index}: SearchedPart, part: number, rows: number): PartPlan {
-  if (index === null) {
+function planPart(terms: SearchTerms, searched: SearchedPart, part: number, rows: number): PartPlan {
+  const {index} = searched
+  const scan = planScan(terms, searched, part, rows)
+  const probing = index === null || terms.effort === null ? null : probingOf(index, terms.effort, terms.topK)
+  if (index === null || probing === null) return scan
+  const micros = probingMicros(index, probing, rows)
+  return micros < scan.micros ? {part, by: 'lists', probing, micros} : scan
+}
+
+function planScan(terms: SearchTerms, {vectors, index}: SearchedPart, part: number, rows: number): PartPlan {
+  if (index?.coding === 'bits') return {part, by: 'bits', micros: rows * bitsMicros(terms.length)}
+  if (index?.coding !== 'bytes') {
     const reads = Math.min(rows, vectors.rows - rows + 1)
     return {part, by: 'vectors', micros: reads * readMicros(vectors) + rows * scoreMicros(vectors, terms)}
   }

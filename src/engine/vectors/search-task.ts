@@ -2,6 +2,8 @@
 import {assert} from '../../errors/assert.js'
 import {runSteps} from '../columns/steps.js'
 import type {Task, TaskThread} from '../runtime/runtime.js'
+import {scanBits} from './hamming.js'
+import {probeLists} from './lists-search.js'
 import {QuerySearch, type SearchSteps, type SearchTerms} from './query-search.js'
 import {scanCodes, scanVectors} from './scans.js'
 import {acceptedRows, efOf, type PartPlan, plannedMicros, planSearch} from './search-plan.js'
@@ -52,12 +54,20 @@ function* searchParts(
   plans: readonly PartPlan[],
   output: SearchOutput,
 ): SearchSteps<RowDistance[]> {
-  for (const {part} of plans) {
+  for (const plan of plans) {
+    const {part} = plan
     const searched = search.terms.parts[part]
     assert(searched !== undefined, 'a plan is for one of the parts')
     const {index, accepted} = searched
-    output.isScanned = true
-    if (index === null) yield* scanVectors(search, part, searched)
+    if (plan.by !== 'lists') output.isScanned = true
+    else
+      output.candidates = Math.max(
+        output.candidates,
+        index?.coding === 'signs' ? plan.probing.candidates : plan.probing.rows,
+      )
+    if (index === null || plan.by === 'vectors') yield* scanVectors(search, part, searched)
+    else if (plan.by === 'bits') yield* scanBits(search, part, {index, accepted})
+    else if (plan.by === 'lists') yield* probeLists(search, part, {index, accepted}, plan.probing)
     else yield* scanCodes(search, part, {index, accepted}, efOf(search.terms))
   }
   yield* search.settle()

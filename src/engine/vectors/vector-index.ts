@@ -13,6 +13,7 @@ import {
   type ResidentIndex,
   shapeNote,
 } from './index-layout.js'
+import {listCount} from './lists-layout.js'
 
 export const indexRowsMax = 2 ** 22
 /** The kernels look at the links of two rows in one batch. */
@@ -49,14 +50,17 @@ export class VectorIndex {
 }
 
 function shapeIn(file: BlockFile): IndexShape {
-  const {rows, dimension, isInnerProduct, degree} = file.note<Partial<IndexShape>>(shapeNote) ?? {}
+  const {rows, dimension, isInnerProduct, degree, lists, coding} = file.note<Partial<IndexShape>>(shapeNote) ?? {}
   const isSound =
     isWholeWithin(rows, 1, indexRowsMax) &&
     isWholeWithin(dimension, 1, limits.dimension.max) &&
     isWholeWithin(degree, 0, degreeMax) &&
+    isWholeWithin(lists, 0, listCount(rows, Infinity)) &&
+    lists !== 1 &&
+    (coding === 'bytes' || (coding === 'signs' && lists > 0) || (coding === 'bits' && lists === 0)) &&
     typeof isInnerProduct === 'boolean'
   if (!isSound) throw damagedFile(file.path, 'it describes no vector index')
-  const shape = {rows, dimension, isInnerProduct, degree}
+  const shape = {rows, dimension, isInnerProduct, degree, lists, coding}
   const sizes = indexArrayBytes(shape)
   const wrong = indexArrays.find((name) => file.section(name).bytes !== sizes[name])
   if (wrong !== undefined) throw damagedFile(file.path, `section ${wrong} has the wrong size`)
