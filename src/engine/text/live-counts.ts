@@ -7,7 +7,7 @@
 import {fullBitmap, hasRow, type RowSet} from '../bitmap.js'
 import type {TaskPause} from '../runtime/runtime.js'
 import {PostingCursor} from './posting-cursor.js'
-import {emptyPostingBlock, type PostingList} from './posting-list.js'
+import {PostingBlock, type PostingList} from './posting-list.js'
 import {blockPostings} from './text-format.js'
 
 /** Limit on the words whose counts are kept; the one that was counted first gives way. */
@@ -99,11 +99,11 @@ export function liveLength(lengths: Uint32Array, rows: number, live: RowSet | nu
 
 /** Counts the postings of live rows by reading all. */
 export async function livePostings(list: PostingList, {bitmap}: RowSet, pause: TaskPause): Promise<number> {
-  const pairs = emptyPostingBlock()
+  const postings = new PostingBlock()
   let count = 0
   for (let block = 0; block < list.lastRows.length; block++) {
-    const end = 2 * list.read(block, pairs)
-    for (let at = 0; at < end; at += 2) if (hasRow(bitmap, pairs[at] ?? 0)) count++
+    list.read(block, postings)
+    for (let at = 0; at < postings.count; at++) if (hasRow(bitmap, postings.rows[at] ?? 0)) count++
     if ((block + 1) % blocksBetweenPauses === 0) await pause()
   }
   return count

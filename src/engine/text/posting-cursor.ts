@@ -1,4 +1,4 @@
-import {emptyPostingBlock, type PostingList} from './posting-list.js'
+import {PostingBlock, type PostingList} from './posting-list.js'
 
 /** Beyond every row. */
 export const afterLastRow = 0x3fff_ffff
@@ -7,7 +7,7 @@ export const afterLastRow = 0x3fff_ffff
 export class PostingCursor {
   /** The row of the current posting: -1 at first, and `afterLastRow` at the end. */
   row = -1
-  readonly #pairs = emptyPostingBlock()
+  readonly #postings = new PostingBlock()
   readonly #lastRows: readonly number[]
   #block = -1
   #lastRow = -1
@@ -18,7 +18,7 @@ export class PostingCursor {
   }
 
   get frequency(): number {
-    return this.#pairs[this.#at + 1] ?? 0
+    return this.#postings.frequencies[this.#at] ?? 0
   }
 
   /** Whether `seek` gets to this row without reading a block. */
@@ -30,11 +30,11 @@ export class PostingCursor {
   seek(target: number): number {
     if (target <= this.row) return this.row
     if (target > this.#lastRow) this.#enterBlock(target)
-    const pairs = this.#pairs
+    const {rows} = this.#postings
     let at = this.#at
-    while ((pairs[at] ?? afterLastRow) < target) at += 2
+    while ((rows[at] ?? afterLastRow) < target) at++
     this.#at = at
-    this.row = pairs[at] ?? afterLastRow
+    this.row = rows[at] ?? afterLastRow
     return this.row
   }
 
@@ -42,7 +42,7 @@ export class PostingCursor {
     do this.#lastRow = this.#lastRows[++this.#block] ?? afterLastRow
     while (this.#lastRow < target)
     this.#at = 0
-    if (this.#lastRow === afterLastRow) this.#pairs[0] = afterLastRow
-    else this.list.read(this.#block, this.#pairs)
+    if (this.#lastRow === afterLastRow) this.#postings.rows[0] = afterLastRow
+    else this.list.read(this.#block, this.#postings)
   }
 }

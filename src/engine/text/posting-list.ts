@@ -2,29 +2,29 @@ import {blockPostings} from './text-format.js'
 import type {WordWeight} from './text-score.js'
 
 /**
- * The postings of one word, in blocks that can be judged and passed over without being read. A posting is a pair of
- * numbers: a row, and how often its text has the word. Rows ascend.
+ * The postings of one word, in blocks that can be judged and passed over without being read. A posting is a row, and
+ * how often its text has the word. Rows ascend.
  */
 export interface PostingList {
   readonly count: number
   /** The last row of each block. */
   readonly lastRows: readonly number[]
-  /** Writes the pairs of a block to `target`, and returns the number of postings. */
-  read(block: number, target: Int32Array): number
+  read(block: number, target: PostingBlock): void
   /** Returns the best score of the word in a block. */
   bestScore(block: number, weight: WordWeight): number
 }
 
-/** Returns a target for `PostingList.read`. */
-export function emptyPostingBlock(): Int32Array {
-  return new Int32Array(2 * blockPostings)
+export class PostingBlock {
+  count = 0
+  readonly rows = new Int32Array(blockPostings)
+  readonly frequencies = new Int32Array(blockPostings)
 }
 
 export function postingsInBlock(count: number, block: number): number {
   return Math.min(blockPostings, count - block * blockPostings)
 }
 
-/** The first `count` postings of pairs in memory. */
+/** The first `count` postings of an array in memory, which has pairs of row and frequency. */
 export class PlainPostings implements PostingList {
   readonly lastRows: number[] = []
 
@@ -38,11 +38,13 @@ export class PlainPostings implements PostingList {
     }
   }
 
-  read(block: number, target: Int32Array): number {
-    const count = postingsInBlock(this.count, block)
+  read(block: number, target: PostingBlock): void {
     const first = 2 * blockPostings * block
-    for (let at = 0; at < 2 * count; at++) target[at] = this.pairs[first + at] ?? 0
-    return count
+    target.count = postingsInBlock(this.count, block)
+    for (let at = 0; at < target.count; at++) {
+      target.rows[at] = this.pairs[first + 2 * at] ?? 0
+      target.frequencies[at] = this.pairs[first + 2 * at + 1] ?? 0
+    }
   }
 
   bestScore(block: number, weight: WordWeight): number {

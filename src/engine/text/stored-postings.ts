@@ -1,8 +1,8 @@
 /** Writes and reads the postings of one word; `text-format.ts` has the layout. */
-import {PlainPostings, type PostingList, postingsInBlock} from './posting-list.js'
+import {PlainPostings, PostingBlock, type PostingList, postingsInBlock} from './posting-list.js'
+import {type TextBytesReader, TextBytesWriter} from './text-bytes.js'
 import {blockPostings} from './text-format.js'
 import type {WordWeight} from './text-score.js'
-import {type TextBytesReader, TextBytesWriter} from './text-varints.js'
 import type {WordPages} from './word-pages.js'
 
 export interface EncodedPostings {
@@ -23,30 +23,38 @@ export interface PostingsPlace {
 export class PostingsEncoder {
   readonly #skips = new TextBytesWriter()
   readonly #blocks = new TextBytesWriter()
-  /** Pairs of frequency and length, for the current block. */
+  /** The current block: the rows left out before each posting, and its frequency − 1. */
+  readonly #gaps = new Int32Array(blockPostings)
+  readonly #repeats = new Int32Array(blockPostings)
+  #filled = 0
+  /** Pairs of frequency and length. */
   readonly #impacts = new Uint32Array(2 * blockPostings)
   #impactsEnd = 0
   #count = 0
   #row = -1
   #rowBeforeBlock = -1
-  #bytesBeforeBlock = 0
 
   constructor(private readonly lengths: Uint32Array) {}
 
-  add(row: number, frequency: number): void {
-    if (this.#count > 0 && this.#count % blockPostings === 0) this.#endBlock()
-    this.#blocks.number(2 * (row - this.#row - 1) + (frequency === 1 ? 1 : 0))
-    if (frequency !== 1) this.#blocks.number(frequency)
-    this.#addImpact(frequency, this.lengths[row] ?? 0)
-    this.#row = row
-    this.#count++
+  /** Adds postings to the current word. */
+  add({count, rows, frequencies}: PostingBlock): void {
+    for (let at = 0; at < count; at++) {
+      if (this.#filled === blockPostings) this.#endBlock(true)
+      const row = rows[at] ?? 0
+      const frequency = frequencies[at] ?? 0
+      this.#gaps[this.#filled] = row - this.#row - 1
+      this.#repeats[this.#filled++] = frequency - 1
+      this.#addImpact(frequency, this.lengths[row] ?? 0)
+      this.#row = row
+    }
+    this.#count += count
   }
 
   /** Ends the word. The result is valid until the next `add`. */
   take(): EncodedPostings {
     const count = this.#count
-    if (count > blockPostings) this.#endBlock()
-    this.#count = this.#impactsEnd = this.#bytesBeforeBlock = 0
+    this.#endBlock(count > blockPostings)
+    this.#count = 0
     this.#row = this.#rowBeforeBlock = -1
     return {count, skips: this.#skips.take(), blocks: this.#blocks.take()}
   }
@@ -67,24 +75,31 @@ export class PostingsEncoder {
     this.#impactsEnd = end
   }
 
-  #endBlock(): void {
-    this.#skips.number(this.#row - this.#rowBeforeBlock)
-    this.#skips.number(this.#blocks.length - this.#bytesBeforeBlock)
-    this.#skips.number(this.#impactsEnd / 2)
-    for (let at = 0; at < this.#impactsEnd; at++) this.#skips.number(this.#impacts[at] ?? 0)
-    this.#impactsEnd = 0
+  #endBlock(hasSkip: boolean): void {
+    const bytesBefore = this.#blocks.length
+    this.#blocks.packed(this.#gaps, this.#filled)
+    this.#blocks.packed(this.#repeats, this.#filled)
+    if (hasSkip) {
+      this.#skips.number(this.#row - this.#rowBeforeBlock)
+      this.#skips.number(this.#blocks.length - bytesBefore)
+      this.#skips.number(this.#impactsEnd / 2)
+      for (let at = 0; at < this.#impactsEnd; at++) this.#skips.number(this.#impacts[at] ?? 0)
+    }
+    this.#filled = this.#impactsEnd = 0
     this.#rowBeforeBlock = this.#row
-    this.#bytesBeforeBlock = this.#blocks.length
   }
 }
+
+const shortList = new PostingBlock()
 
 /** Reads a list of one block whole, and of a longer one the skips. `lengths` has all rows. Errors: DATA_CORRUPT. */
 export function readPostings(pages: WordPages, place: PostingsPlace, lengths: Uint32Array): PostingList {
   if (place.count > blockPostings) return new StoredPostings(pages, place, lengths.length)
   const reader = pages.read(place.position, place.blocksBytes)
-  const pairs: number[] = []
-  const lastRow = decodeBlock(reader, place.count, -1, pairs)
+  const lastRow = decodeBlock(reader, place.count, -1, shortList)
   if (lastRow >= lengths.length) throw reader.damaged('a word is in a row that does not exist')
+  const pairs: number[] = []
+  for (let at = 0; at < place.count; at++) pairs.push(shortList.rows[at] ?? 0, shortList.frequencies[at] ?? 0)
   return new PlainPostings(pairs, place.count, lengths)
 }
 
@@ -117,13 +132,12 @@ class StoredPostings implements PostingList {
     }
   }
 
-  read(block: number, target: Int32Array): number {
+  read(block: number, target: PostingBlock): void {
     const position = this.#positions[block] ?? 0
     const reader = this.#pages.read(position, (this.#positions[block + 1] ?? 0) - position)
     const count = postingsInBlock(this.count, block)
     const lastRow = decodeBlock(reader, count, block === 0 ? -1 : (this.lastRows[block - 1] ?? 0), target)
     if (lastRow !== this.lastRows[block]) throw reader.damaged('a block of postings does not end where its skip says')
-    return count
   }
 
   bestScore(block: number, weight: WordWeight): number {
@@ -136,16 +150,17 @@ class StoredPostings implements PostingList {
   }
 }
 
-/** Returns the last row. */
-function decodeBlock(reader: TextBytesReader, count: number, rowBefore: number, target: Int32Array | number[]): number {
-  let row = rowBefore
-  for (let at = 0; at < 2 * count; at += 2) {
-    const code = reader.number()
-    const frequency = (code & 1) === 1 ? 1 : reader.number() | 0
-    if (frequency <= 0) throw reader.damaged('a posting has no frequency')
-    row += (code >>> 1) + 1
-    target[at] = row
-    target[at + 1] = frequency
+/** Returns the last row, which the caller must check: if that is in range, all are. */
+function decodeBlock(reader: TextBytesReader, count: number, rowBefore: number, target: PostingBlock): number {
+  const {rows, frequencies} = target
+  reader.packed(rows, count)
+  reader.packed(frequencies, count)
+  target.count = count
+  let distance = 0
+  for (let at = 0; at < count; at++) {
+    distance += (rows[at] ?? 0) + 1
+    rows[at] = rowBefore + distance
+    frequencies[at] = (frequencies[at] ?? 0) + 1
   }
-  return row
+  return rowBefore + distance
 }

@@ -12,12 +12,12 @@
  *     word         │ code units shared with the word before │ number of others │ code unit │ … │
  *
  *     postings     │ skip │ … │ block │ … │                         a skip for each block, unless there is only one
- *     block        │ posting │ … │                                  128 postings; the last block may have fewer
- *     posting      │ 2 × rows left out before it + 1 │     or     │ 2 × rows left out │ frequency │     if that is not 1
+ *     block        │ packed: rows left out before each posting │ packed: frequency − 1 │       128 postings, or the rest
+ *     packed       │ bits of each number, up to 24 │ numbers, lowest bit first, filled up to a byte │
  *     skip         │ last row − that of the block before │ size of the block │ number of impacts │ impact │ … │
  *     impact       │ frequency │ length │
  *
- * All numbers in `words` and `groups` are varints. The impacts of a block are the postings that no other one beats in both
+ * The other numbers in `words` and `groups` are varints. The impacts of a block are the postings that no other one beats in
  * frequency and length. One of them has the block's best score under any statistics, which are not known before a search.
  *
  * The positions of words can be added as further sections in the same order, which readers of this format pass over.

@@ -6,8 +6,8 @@ import type {BlockFile} from '../files/block-file.js'
 import type {BlockFileWriter} from '../files/block-file-writer.js'
 import type {PostingList} from './posting-list.js'
 import {type EncodedPostings, type PostingsPlace, readPostings} from './stored-postings.js'
+import {TextBytesReader, TextBytesWriter} from './text-bytes.js'
 import {groupWords, textSections, wordsPageBytes} from './text-format.js'
-import {TextBytesReader, TextBytesWriter} from './text-varints.js'
 import {WordPages} from './word-pages.js'
 
 export interface WordPostings {

@@ -1,14 +1,14 @@
 import type {Disk} from '../../env/disk.js'
 import {type FileSection, readSection} from '../files/block-file.js'
 import {damagedFile} from '../files/block-format.js'
-import {TextBytesReader} from './text-varints.js'
+import {TextBytesReader} from './text-bytes.js'
 
 /** Limit on what one read takes beyond the bytes that are asked for. */
 const aheadBytesMax = 32 * 1024
 
 /** Reads parts of a section through a buffer of whole pages. It reads further ahead while one read follows the other. */
 export class WordPages {
-  #buffer: Uint8Array = Buffer.alloc(0)
+  #buffer = new Uint8Array(0)
   /** The part of the section that the buffer has. */
   #from = 0
   #to = 0
@@ -37,7 +37,7 @@ export class WordPages {
     const ahead = isSequel ? Math.min(aheadBytesMax, this.#to - this.#from) : 0
     const from = first - (first % blockBytes)
     const to = Math.min(bytes, Math.ceil((end + ahead) / blockBytes) * blockBytes)
-    if (this.#buffer.length < to - from) this.#buffer = Buffer.allocUnsafe(to - from)
+    if (this.#buffer.length < to - from) this.#buffer = new Uint8Array(to - from)
     // A read that fails leaves nothing that could be taken for content.
     this.#to = this.#from
     readSection(this.disk, this.section, from, this.#buffer.subarray(0, to - from))

@@ -9,7 +9,7 @@ import {BlockFile} from '../files/block-file.js'
 import {type BlockFileWriter, writeBlockFile} from '../files/block-file-writer.js'
 import type {TaskPause, TaskThread} from '../runtime/runtime.js'
 import {InvertedTexts} from './inverted-texts.js'
-import {emptyPostingBlock, PlainPostings} from './posting-list.js'
+import {PlainPostings, PostingBlock} from './posting-list.js'
 import {PostingsEncoder} from './stored-postings.js'
 import {stringOrder} from './string-order.js'
 import {textFormat, textFormatNote, textSections} from './text-format.js'
@@ -111,7 +111,7 @@ async function sortedRun({pairsByWord}: InvertedTexts, lengths: Uint32Array, pau
 async function mergeRuns(writer: BlockFileWriter, runs: readonly Run[], lengths: Uint32Array, pause: TaskPause) {
   const dictionary = new WordDictionaryWriter(writer)
   const encoder = new PostingsEncoder(lengths)
-  const pairs = emptyPostingBlock()
+  const postings = new PostingBlock()
   const heads = runs.map((run) => run.next().value)
   let steps = 0
   for (let word = leastWord(heads); word !== null; word = leastWord(heads)) {
@@ -119,9 +119,9 @@ async function mergeRuns(writer: BlockFileWriter, runs: readonly Run[], lengths:
       const head = heads[run]
       if (head?.word !== word) continue
       for (let block = 0; block < head.postings.lastRows.length; block++) {
-        const count = head.postings.read(block, pairs)
-        for (let at = 0; at < 2 * count; at += 2) encoder.add(pairs[at] ?? 0, pairs[at + 1] ?? 0)
-        steps += count
+        head.postings.read(block, postings)
+        encoder.add(postings)
+        steps += postings.count
         if (steps < stepsBetweenPauses) continue
         steps = 0
         await pause()

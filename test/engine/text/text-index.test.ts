@@ -5,6 +5,7 @@ import {writeBlockFile} from '../../../src/engine/files/block-file-writer.js'
 import {findTexts} from '../../../src/engine/text/find-texts.js'
 import {textFormat, textFormatNote, textSections} from '../../../src/engine/text/text-format.js'
 import {TextIndex} from '../../../src/engine/text/text-index.js'
+import {textWords} from '../../../src/engine/text/text-words.js'
 import {SeededRandom, testSeed} from '../../harness/random.js'
 import {
   emptyDisk,
@@ -20,8 +21,8 @@ import {
 
 const seed = testSeed()
 const random = new SeededRandom(seed)
-const rows = randomRows(random, 500, () => randomText(random, 90, 12))
-const smallRuns = {charactersMax: 1_500, wordsMax: 60, filesMax: 3}
+const rows = randomRows(random, 500, () => randomText(random, 50, 12))
+const smallRuns = {charactersMax: 1_500, wordsMax: 40, filesMax: 3}
 
 async function sectionsOf(some: typeof rows): Promise<Record<string, Uint8Array>> {
   const disk = await emptyDisk()
@@ -51,8 +52,9 @@ describe(`writing a text index, seed ${seed}`, () => {
     expect(Object.values(sections).map((bytes) => bytes.join(' '))).toEqual([
       '7 0 0 0 0 0 0 0 1 0 0 0',
       '1 0 0 0 2 0 0 0 0 0 0 0',
-      ['1 3', '0 2', '4', '1 0 2 0 2', '1 1 98 1 0 2'].join(' '),
-      '0 1 97 4 12',
+      // The postings of "a" and of "ab", their size, and the two entries.
+      ['1 2 0', '0 1 1', '6', '1 0 2 0 3', '1 1 98 1 0 3'].join(' '),
+      '0 1 97 6 12',
     ])
   })
 
@@ -101,7 +103,7 @@ describe(`reading a text index, seed ${seed}`, () => {
 
   test('throws DATA_CORRUPT or returns rows that exist, whatever the sections contain', async () => {
     const sections = await sectionsOf(rows)
-    const text = rows.map((row) => row.text).join(' ')
+    const text = [...new Set(rows.flatMap((row) => textWords(row.text ?? '')))].join(' ')
     const live = rowsWhere(rows.length, (row) => row % 7 > 0)
     let refused = 0
     for (let round = 0; round < 150; round++) {

@@ -1,9 +1,15 @@
-/** Whole numbers in 7 bits a byte, lowest first (LEB128), and words that leave out what they share with the one before. */
+/**
+ * The codes of a text index: whole numbers in 7 bits a byte (varints, LEB128), series of numbers packed into as many bits as
+ * the largest needs, and words that leave out what they share with the one before.
+ */
+import {assert} from '../../errors/assert.js'
 import type {CodedError} from '../../errors/coded-error.js'
 import {damagedFile} from '../files/block-format.js'
 
 /** 49 bits, so that every number is exact. */
 const varintBytesMax = 7
+/** With the 7 bits that may be left of a byte, a packed number fits into a 32-bit integer. */
+const packedBitsMax = 24
 
 export class TextBytesWriter {
   length = 0
@@ -14,6 +20,22 @@ export class TextBytesWriter {
     let rest = value
     for (; rest >= 0x80; rest = Math.floor(rest / 0x80)) this.#buffer[this.length++] = (rest & 0x7f) | 0x80
     this.#buffer[this.length++] = rest
+  }
+
+  packed(values: Int32Array, count: number): void {
+    let all = 0
+    for (let at = 0; at < count; at++) all |= values[at] ?? 0
+    const width = 32 - Math.clz32(all)
+    assert(width <= packedBitsMax, 'rows and frequencies are below 2^24')
+    this.number(width)
+    while (this.length + (count * packedBitsMax) / 8 > this.#buffer.length) this.#grow()
+    let pending = 0
+    let bits = 0
+    for (let at = 0; at < count; at++) {
+      pending |= (values[at] ?? 0) << bits
+      for (bits += width; bits >= 8; bits -= 8, pending >>= 8) this.#buffer[this.length++] = pending
+    }
+    if (bits > 0) this.#buffer[this.length++] = pending
   }
 
   word(word: string, before: string): void {
@@ -56,6 +78,21 @@ export class TextBytesReader {
     if (byte >= 0x80 || this.at >= this.end) return this.#longNumber()
     this.at++
     return byte
+  }
+
+  packed(target: Int32Array, count: number): void {
+    const {bytes} = this
+    const width = this.number() | 0
+    let next = this.at | 0
+    this.at = next + ((count * width + 7) >> 3)
+    if (width >>> 0 > packedBitsMax || this.at > this.end) throw this.damaged('packed numbers have no end')
+    const mask = (1 << width) - 1
+    for (let at = 0, pending = 0, bits = 0; at < count; at++) {
+      for (; bits < width; bits += 8) pending |= (bytes[next++] ?? 0) << bits
+      target[at] = pending & mask
+      pending >>= width
+      bits -= width
+    }
   }
 
   word(before: string): string {
