@@ -28,7 +28,7 @@ const acceptsEffort = /harness\/property\.js|process\.env\.(?:EXPLORER_STATES|FI
 const explores = /harness\/(?:property|repeatable)\.js|testSeed\(/
 
 /** These deep tests start no cluster, so no lease or election waits for them. */
-const computing = /^test\/(?:check|engine|sim|ps\/crash|raftstore\/wal-crash)/
+const computing = /^test\/(?:check|engine|sim|ps\/crash|conversion\/crash|raftstore\/wal-crash)/
 const liveTests = [...deepTests.filter((path) => !computing.test(path)), ...testsWith(/\bRouterCluster\b/)]
 
 const {LAYER = 'quick', LANE} = process.env

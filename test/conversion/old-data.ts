@@ -61,12 +61,19 @@ export async function diskWithOldData(format = '1-header-checks', seed = 1): Pro
   return disk
 }
 
+const checkpoint = join(data, 'checkpoints', '16')
+
+/** Leaves checkpoint 16 without checksums, as the first version wrote it. */
+export async function dropChecksums(disk: Disk): Promise<void> {
+  const {files: _, ...image} = (await readSealed<{files?: unknown}>(disk, join(checkpoint, 'state.json'))) ?? {}
+  await writeSealed(disk, join(checkpoint, 'state.json'), image)
+}
+
 /** Turns checkpoint 16 into what a clean stop at that entry leaves. */
 export async function stopCleanly(disk: Disk): Promise<void> {
-  const checkpoint = join(data, 'checkpoints', '16')
-  const {files: _, ...image} = (await readSealed<{files?: unknown}>(disk, join(checkpoint, 'state.json'))) ?? {}
+  await dropChecksums(disk)
   await disk.copyTree(join(checkpoint, 'engine'), join(data, 'live'))
-  await writeSealed(disk, join(data, 'clean.json'), image)
+  await disk.rename(join(checkpoint, 'state.json'), join(data, 'clean.json'))
   await disk.remove(checkpoint)
   await disk.syncTree(root)
 }

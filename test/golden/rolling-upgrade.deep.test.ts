@@ -1,13 +1,19 @@
 /**
- * A cluster of the released version is upgraded one process at a time while clients write and search, and taken back the
- * same way. Nothing that was acknowledged may be lost, and no client may get an answer that a retry does not cure.
+ * A cluster of a released version is upgraded one process at a time while clients write and search. Nothing that was
+ * acknowledged may be lost, and no client may get an answer that a retry does not cure. Afterwards, the released version must
+ * refuse the data.
+ *
+ * The released versions are built from this repository's history, unless the folder RELEASED_BUILDS has a build by the commit's name.
  */
 import {execFile} from 'node:child_process'
-import {mkdtemp, rm, symlink} from 'node:fs/promises'
+import {existsSync} from 'node:fs'
+import {mkdtemp, readdir, readFile, rm, symlink} from 'node:fs/promises'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {promisify} from 'node:util'
 import {afterAll, beforeAll, describe, expect, it} from 'vitest'
+import {systemDisk} from '../../src/env/disk.js'
+import {fileSummaries} from '../../src/env/file-summary.js'
 import {binary, type NodeProcess, request, TestCluster} from '../harness/cluster.js'
 import {runJson} from '../harness/run-cli.js'
 import {until} from '../harness/until.js'
@@ -21,9 +27,31 @@ const hasReleases = await run('git', ['-C', root, 'cat-file', '-e', `${releases[
 )
 const space = {db_name: 'db', space_name: 'items'}
 
+/** zvec stored these ids and values in another form. */
+const escaped = ['#1', 'it’s "a\\b"', 'x'.repeat(65), '50%0025'].map((text, at) => ({
+  _id: text,
+  n: -at,
+  text: `${text}\n%`,
+  weight: -at / 3 + 0.1,
+  v: [at, -0.5, 0, 2 ** -20],
+}))
+
+async function programOf(commit: string, directory: string): Promise<string> {
+  const built = join(process.env.RELEASED_BUILDS ?? directory, commit)
+  const clone = existsSync(built) ? built : join(directory, commit)
+  if (!existsSync(clone)) {
+    await run('git', ['clone', '--quiet', '--no-checkout', root, clone])
+    await run('git', ['-C', clone, 'checkout', '--quiet', commit])
+    await symlink(join(root, 'node_modules'), join(clone, 'node_modules'))
+    await run(process.execPath, [join(clone, 'bin', 'prepare.js')])
+  }
+  return join(clone, 'bin', 'run.cjs')
+}
+
 /** Writes documents, one after the other, each until it is acknowledged, and searches in between. */
 class Load {
   readonly acknowledged = new Map<string, number>()
+  writes = 0
   readonly refusals = new Map<string, number>()
   #isRunning = true
   readonly #ended: Promise<void>
@@ -42,6 +70,7 @@ class Load {
       const id = `d${at % 400}`
       await this.#ask('upsert', {documents: [{_id: id, n: at, v: [at % 7, at % 11, 1, 0]}]})
       this.acknowledged.set(id, at)
+      this.writes++
       await this.#ask('search', {vectors: [{field: 'v', feature: [1, 1, 1, 0]}], limit: 5})
       await new Promise((resolve) => setTimeout(resolve, 50))
     }
@@ -75,14 +104,15 @@ describe.skipIf(!hasReleases).each(releases)('a rolling upgrade from %s', {timeo
 
   beforeAll(async () => {
     directory = await mkdtemp(join(tmpdir(), 'released-'))
-    const clone = join(directory, 'clone')
-    await run('git', ['clone', '--quiet', '--no-checkout', root, clone])
-    await run('git', ['-C', clone, 'checkout', '--quiet', released])
-    await symlink(join(root, 'node_modules'), join(clone, 'node_modules'))
-    await run(process.execPath, [join(clone, 'bin', 'prepare.js')])
-    old = join(clone, 'bin', 'run.cjs')
-    cluster = await TestCluster.start({ps: 3, routers: 2, embedded: true, program: old})
-    const fields = [{name: 'n', type: 'integer', index: {name: 'by_n', type: 'INVERTED'}}]
+    old = await programOf(released, directory)
+    // With so short a log, a server that was down for a moment needs a checkpoint.
+    const psLines = 'raft_retain_logs = 5\nraft_truncate_count = 1'
+    cluster = await TestCluster.start({ps: 3, routers: 2, embedded: true, program: old, psLines})
+    const fields = [
+      {name: 'n', type: 'integer', index: {name: 'by_n', type: 'INVERTED'}},
+      {name: 'text', type: 'string'},
+      {name: 'weight', type: 'double'},
+    ]
     await cluster.createSpace({
       name: 'items',
       partition_num: 2,
@@ -91,6 +121,7 @@ describe.skipIf(!hasReleases).each(releases)('a rolling upgrade from %s', {timeo
       index: 'HNSW',
       fields,
     })
+    await cluster.ask('POST', '/document/upsert', {...space, documents: escaped})
     load = new Load(cluster)
   }, 300_000)
 
@@ -102,11 +133,40 @@ describe.skipIf(!hasReleases).each(releases)('a rolling upgrade from %s', {timeo
 
   async function replace(process: NodeProcess, program: string): Promise<void> {
     expect([process.label, await process.end('SIGTERM')]).toEqual([process.label, 0])
+    await start(process, program)
+    await whenWell(process)
+  }
+
+  async function start(process: NodeProcess, program: string): Promise<void> {
     process.program = program
     process.start()
     await cluster.whenReady()
+  }
+
+  async function whenWell(process: NodeProcess): Promise<void> {
     const isWell = async () => (await runJson(['health', '--conf', cluster.conf])).code === 0
     await until(`the cluster is healthy after the restart of ${process.label}`, isWell, 60_000, 200)
+  }
+
+  const server = (at: number) => cluster.servers[at] ?? expect.unreachable()
+  const nodeOf = async (at: number): Promise<number> =>
+    JSON.parse(await readFile(join(server(at).data, 'server_meta.txt'), 'utf8')).Id
+  const whenWritten = (count: number, from = load.writes) =>
+    until(`${count} more documents are written`, () => load.writes >= from + count, 60_000)
+
+  async function timesLogged(at: number, text: string): Promise<number> {
+    const logs = join(server(at).data, '..', 'logs')
+    const texts = await Promise.all((await readdir(logs)).map((name) => readFile(join(logs, name), 'utf8')))
+    return texts.join('').split(text).length - 1
+  }
+
+  /** Stops the server, and lets the others give up the entries that it lacks: they keep the log after their last checkpoint but one. */
+  async function leaveBehind(at: number): Promise<void> {
+    expect(await server(at).process.end('SIGTERM')).toBe(0)
+    for (let checkpoints = 0; checkpoints < 2; checkpoints++) {
+      await whenWritten(20)
+      await cluster.request('POST', '/index/flush', space)
+    }
   }
 
   async function expectWhole(): Promise<void> {
@@ -118,35 +178,112 @@ describe.skipIf(!hasReleases).each(releases)('a rolling upgrade from %s', {timeo
       const {documents} = await cluster.ask<{documents: {_id: string; n: number}[]}>('POST', '/document/query', body)
       for (const {_id: id, n} of documents) found.set(id, n)
     }
+    const query = {...space, document_ids: escaped.map(({_id: id}) => id), vector_value: true, load_balance: 'leader'}
+    const {documents} = await cluster.ask<{documents: {v: number[]}[]}>('POST', '/document/query', query)
+    expect(documents.map(({v, ...others}) => ({v: v.map(Math.fround), ...others}))).toEqual(escaped)
     // Documents may have been replaced by later ones since.
     expect(ids.filter((id) => (found.get(id) ?? -1) < (known.get(id) ?? 0))).toEqual([])
   }
 
-  it('is announced as possible, with a way back', async () => {
+  it('is announced with what it takes, and without a way back', async () => {
+    await whenWritten(10)
     const {code, body} = await runJson(['upgrade', 'check', '--conf', cluster.conf])
-    const [check] = body.data ?? []
-    expect([code, check?.word, check?.canReturn, check?.findings]).toEqual([0, 'READY', true, expect.anything()])
+    const conversions = [1, 2, 3].map(() => expect.objectContaining({partitions: 2, freeBytes: expect.any(Number)}))
+    expect([code, body.data]).toEqual([
+      10,
+      [expect.objectContaining({word: 'POSSIBLE', canReturn: false, conversions})],
+    ])
   })
 
-  it('loses nothing on the way to this version', async () => {
-    const {masters, servers, routers} = cluster
-    const [first, ...others] = [...servers, ...routers]
-    for (const {process} of masters) await replace(process, binary)
-    if (first !== undefined) await replace(first.process, binary)
+  it('converts the first server', async () => {
+    for (const {process} of cluster.masters) await replace(process, binary)
+    await replace(server(0).process, binary)
+    expect(await timesLogged(0, 'partition.converted')).toBeGreaterThanOrEqual(2)
     const {body} = await runJson(['upgrade', 'check', '--conf', cluster.conf])
-    const [check] = body.data ?? []
-    const {version, running} = check as {version: string; running: {version: string; nodes: string[]}[]}
-    const earlier = running.filter((one) => one.version !== version).flatMap(({nodes}) => nodes)
-    expect(earlier.filter((name) => name.startsWith('node '))).toHaveLength(2)
-    for (const {process} of others) await replace(process, binary)
+    expect(body.data?.[0]?.conversions).toHaveLength(2)
     await expectWhole()
   })
 
-  it('loses nothing on the way back', async () => {
-    const {masters, servers, routers} = cluster
-    for (const {process} of [...routers, ...servers, ...masters]) await replace(process, old)
+  it('lets a new follower catch up from the checkpoint of an old leader', async () => {
+    const before = await timesLogged(0, 'partition.converted')
+    await leaveBehind(0)
+    await start(server(0).process, binary)
+    await until(
+      'it has converted them',
+      async () => (await timesLogged(0, 'partition.converted')) >= before + 2,
+      60_000,
+    )
+    await whenWell(server(0).process)
+  })
+
+  it('lets an old follower catch up behind a new leader, which hands over', async () => {
+    const [handovers, arrivals] = ['needs a checkpoint of node', 'partition.snapshot.arrived']
+    const before = await timesLogged(2, arrivals)
+    for (const id of ['1', '2']) {
+      const transfer = [
+        'partitions',
+        'transfer-leader',
+        id,
+        '--to',
+        `${await nodeOf(0)}`,
+        '--yes',
+        '--conf',
+        cluster.conf,
+      ]
+      await until(`the new server leads partition ${id}`, async () => (await runJson(transfer)).code === 0, 60_000, 200)
+    }
+    await leaveBehind(2)
+    await start(server(2).process, old)
+    await until('it has both checkpoints', async () => (await timesLogged(2, arrivals)) >= before + 2, 60_000)
+    expect(await timesLogged(0, handovers)).toBeGreaterThan(0)
+    await whenWell(server(2).process)
+  })
+
+  it('stays writable while the last old server is behind, until that is upgraded', async () => {
+    await replace(server(1).process, binary)
+    await leaveBehind(2)
+    await start(server(2).process, old)
+    const advice = `upgrade node ${await nodeOf(2)} next`
+    await until(
+      'a leader says what to do',
+      async () => (await timesLogged(0, advice)) + (await timesLogged(1, advice)) > 0,
+    )
+    await whenWritten(10)
+    await replace(server(2).process, binary)
+  })
+
+  it('has lost nothing at the end', async () => {
+    for (const {process} of cluster.routers) await replace(process, binary)
     await load.stop()
     await expectWhole()
     expect(load.acknowledged.size).toBeGreaterThan(100)
+    const verify = ['partitions', 'verify', '--deep', '--conf', cluster.conf]
+    const verdicts = async () => (await runJson(verify)).body.data?.map(({verdict}) => verdict).join()
+    await until('the replicas are equal', async () => (await verdicts()) === 'equal,equal', 60_000, 200)
+  })
+
+  it('leaves data that the released version refuses untouched', async () => {
+    const {process, data} = server(0)
+    expect(await process.end('SIGTERM')).toBe(0)
+    const before = await fileSummaries(systemDisk, join(data, 'data'))
+    process.program = old
+    process.start()
+    await until(
+      'both partitions are refused',
+      async () => (await timesLogged(0, 'has format 2, this program knows')) >= 4,
+    )
+    expect(await process.end('SIGTERM')).toBe(0)
+    expect(await fileSummaries(systemDisk, join(data, 'data'))).toEqual(before)
+    await start(process, binary)
+    await whenWell(process)
+    await expectWhole()
+  })
+
+  // The first version has no backups.
+  it.runIf(released !== releases[0])('makes backups that the released version refuses', async () => {
+    const place = [join(directory, 'backup'), '--conf', cluster.conf]
+    expect((await runJson(['backup', 'create', 'db', '--to', ...place])).code).toBe(0)
+    const verified = run(process.execPath, [old, 'backup', 'verify', '--from', ...place])
+    await expect(verified).rejects.toMatchObject({code: 28})
   })
 })

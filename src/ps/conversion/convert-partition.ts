@@ -85,6 +85,7 @@ async function convertState(parts: ConversionParts, run: ConversionRun, state: F
   const [scratch, startedAtMs] = [scratchOf(files), clock.nowMs()]
   events.info('partition.conversion.started', {state: nameOf(state), documents: image.documents})
   await disk.remove(scratch)
+  await disk.syncDirectory(files.data)
   await disk.makeDirectory(scratch)
   let converted: ConvertedFiles
   try {
@@ -127,9 +128,11 @@ async function openCopy(parts: ConversionParts, state: FoundState, signal: Abort
 }
 
 /** These were refused. Their files stay for diagnosis until the next checkpoint. */
-async function setNewerAside({checkpoints}: ConversionParts, {image}: FoundState): Promise<void> {
+async function setNewerAside({env, checkpoints}: ConversionParts, {image}: FoundState): Promise<void> {
   for (const checkpoint of await checkpoints.list())
     if (checkpoint.appliedIndex > image.appliedIndex) await checkpoints.quarantine(checkpoint)
+  // A run that was interrupted may have left names that are not durable, and the next steps rely on them.
+  await env.disk.syncDirectory(checkpoints.directory)
 }
 
 /** What old versions kept beside their checkpoints: their engine, those that did not open, and a mark. */
