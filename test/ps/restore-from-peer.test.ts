@@ -216,11 +216,22 @@ describe('a replica whose log has lost entries', () => {
     await first.stop()
     if (ending === 'kill') await write(await started(disk), 10, 12)
     const left = disk.fork()
-    await left.remove(await segmentOf(left))
+    left.damage(await segmentOf(left), (bytes) => bytes.fill(255))
     const after = await started(left)
     expect(after.damage.isHealed).toBe(opens)
     if (opens) expect(await idsIn(after.partition())).toEqual(documents(10))
     else expect(() => after.partition()).toThrow('partitions salvage 1')
+  })
+
+  it('does not begin again with its empty first checkpoint if the whole log was deleted', async () => {
+    const disk = new SimDisk(new SeededRandom(1))
+    const first = await started(disk)
+    await write(first, 0, 10)
+    await first.stop()
+    await disk.remove(`${root}/raft`)
+    const after = await started(disk)
+    expect(() => after.partition()).toThrow('the log ends earlier')
+    expect(await disk.list(`${root}/data/1/checkpoints`)).toEqual(['0', '11'])
   })
 
   it('opens at once if a checkpoint has what is lost', async () => {
