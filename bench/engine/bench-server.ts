@@ -2,6 +2,7 @@
 import {mkdtemp, rm} from 'node:fs/promises'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
+import {setTimeout as delay} from 'node:timers/promises'
 import {basic, binary} from '../../test/harness/cluster.js'
 import {until} from '../../test/harness/until.js'
 import {WholeCluster} from '../../test/harness/whole-cluster.js'
@@ -29,6 +30,8 @@ const writers = 4
 /** Longer than any load, build or backup should take. */
 const patienceMs = 4 * 3_600_000
 const pollMs = 200
+/** After this time without writes, a server has removed its older checkpoint and given back the memory of its builds. */
+const restMs = 20_000
 const spacePath = `/dbs/${at.db_name}/spaces/${at.space_name}`
 const headers = {authorization: basic('root', 'secret')}
 
@@ -123,6 +126,10 @@ export class BenchServer {
       return looks >= 2
     }
     await until('everything is indexed', isIndexed, patienceMs, pollMs)
+  }
+
+  rest(): Promise<void> {
+    return delay(restMs)
   }
 
   /** Makes an incremental backup, and returns the bytes that all backups take. */

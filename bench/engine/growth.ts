@@ -7,7 +7,7 @@ import {megabytes} from './allocated-bytes.js'
 import {type BenchServer, withServers} from './bench-server.js'
 import {dataSets, sumsOf} from './data-set.js'
 import {loadCost, loadRows} from './loads.js'
-import {memoryAfterLoad, memoryRow, queriesAmongMany} from './memory.js'
+import {memoryRow, queriesAmongMany} from './memory.js'
 import {leastEffort, recallFor, topK} from './recall.js'
 import {progress, type Settings} from './settings.js'
 
@@ -63,7 +63,7 @@ export async function growthSection(settings: Settings): Promise<Row[]> {
         newestHalf(small, queries),
         newestHalf(large, queries),
       ),
-      await memoryAfterLoad(large, 'HNSW', empty),
+      await memoryRow(large, 'HNSW', empty, 'after the load'),
       ...(await startRows(small)),
       ...(await startRows(large)),
     )

@@ -57,7 +57,9 @@ export async function loadCost(server: BenchServer, from?: number, to?: number):
   }
 }
 
+/** Lets the server rest first. */
 export async function loadRows(title: string, server: BenchServer, cost: Cost): Promise<Row[]> {
+  await server.rest()
   const timesRaw = (what: string, bytes: number, goal: Goal) => {
     const times = bytes / server.rawBytes()
     return goalRow(`${title}: ${what}`, `${megabytes(bytes)}: ${times.toFixed(2)} times the data`, times, goal)

@@ -3,7 +3,6 @@
  * Memory is what the server's process has resident beyond what it had with an empty space. The system's cache of files is
  * not part of it.
  */
-import {setTimeout as delay} from 'node:timers/promises'
 import {type Goal, goalRow, type Row} from '../table.js'
 import {megabytes} from './allocated-bytes.js'
 import {type BenchServer, withServers} from './bench-server.js'
@@ -22,8 +21,6 @@ const goals: Readonly<Record<string, Goal>> = {
 }
 /** The exact neighbours among many documents take long to compute, so their sections take this share of the queries. */
 const manyQueryShare = 0.2
-/** A server gets this long to give back the memory of its builds: 30 s after a million documents. */
-const restMsPerDocument = 0.03
 
 export function queriesAmongMany({queries}: Settings): number {
   return Math.ceil(queries * manyQueryShare)
@@ -44,13 +41,14 @@ export async function typeSection(settings: Settings): Promise<Row[]> {
       if (type.startsWith('DISKANN')) await server.merge()
       await server.untilIndexed()
       await server.checkpoint()
+      await server.rest()
       const recall = recallOf(await server.searchAll(queries))
       const micros = (await server.microsOf(() => server.searchAll(queries))) / queries.length
       const onDisk = Math.round((await server.bytesOnDisk()) / set.documents)
       rows.push(
         {what: `${type}: a search`, figure: `${Math.round(micros)} µs of the server, recall ${recall.toFixed(3)}`},
         {what: `${type}: on disk`, figure: `${onDisk} bytes a vector`},
-        await memoryAfterLoad(server, type, empty),
+        await memoryRow(server, type, empty, 'after the load'),
       )
       await server.restart()
       await server.searchAll(queries)
@@ -58,11 +56,6 @@ export async function typeSection(settings: Settings): Promise<Row[]> {
     })
   }
   return rows
-}
-
-export async function memoryAfterLoad(server: BenchServer, type: string, emptyBytes: number): Promise<Row> {
-  await delay(server.set.documents * restMsPerDocument)
-  return memoryRow(server, type, emptyBytes, 'after the load')
 }
 
 export async function memoryRow(server: BenchServer, type: string, emptyBytes: number, when: string): Promise<Row> {
