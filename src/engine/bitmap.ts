@@ -37,15 +37,27 @@ export function nextRow(bitmap: Bitmap, from: number): number {
   return at * 32 + 31 - Math.clz32(word & -word)
 }
 
+/** Long runs of rows or of gaps are common, so it tests 128 bits at once for them. */
 export function rowCount(bitmap: Bitmap): number {
   let count = 0
-  for (let at = 0; at < bitmap.length; at++) {
-    const word = bitmap[at] ?? 0
-    const pairs = word - ((word >>> 1) & 0x5555_5555)
-    const nibbles = (pairs & 0x3333_3333) + ((pairs >>> 2) & 0x3333_3333)
-    count += Math.imul((nibbles + (nibbles >>> 4)) & 0x0f0f_0f0f, 0x0101_0101) >>> 24
+  for (let at = 0; at < bitmap.length; at += 4) {
+    const a = (bitmap[at] ?? 0) | 0
+    const b = (bitmap[at + 1] ?? 0) | 0
+    const c = (bitmap[at + 2] ?? 0) | 0
+    const d = (bitmap[at + 3] ?? 0) | 0
+    if ((a & b & c & d) === -1) count += 128
+    else if ((a | b | c | d) !== 0) {
+      count += Math.imul(byteCounts(a) + byteCounts(b) + byteCounts(c) + byteCounts(d), 0x0101_0101) >>> 24
+    }
   }
   return count
+}
+
+/** Returns a word in which each byte is the number of bits that are set in that byte of `word`. */
+function byteCounts(word: number): number {
+  const pairs = (word - ((word >>> 1) & 0x5555_5555)) | 0
+  const nibbles = (pairs & 0x3333_3333) + ((pairs >>> 2) & 0x3333_3333)
+  return (nibbles + (nibbles >>> 4)) & 0x0f0f_0f0f
 }
 
 /** Returns the rows that are in both, as a new bitmap. */

@@ -12,29 +12,39 @@
 import {type Bitmap, emptyBitmap} from '../bitmap.js'
 import type {Bound} from '../filter/bound.js'
 import type {NumberArray} from './number-values.js'
-import {addListedRows, addRowsExcept} from './row-lists.js'
+import {addListedRows} from './row-lists.js'
 import {itemsPerStep, type Steps} from './steps.js'
 
 /** With this many bins, the bitmaps take as much memory as the list. */
 const binsMax = 32
 const binRowsMin = 64
 
+/**
+ * The rows before a border. Its words before `fullEnd` are full, and those from `usedEnd` on are empty. Where values grow
+ * with the rows, as times do, few words lie between the two.
+ */
+interface Border {
+  readonly rows: Bitmap
+  readonly fullEnd: number
+  readonly usedEnd: number
+}
+
 export class RangeIndex {
   private constructor(
-    readonly values: NumberArray,
+    private readonly values: NumberArray,
     private readonly order: Uint32Array,
     private readonly binRows: number,
-    private readonly before: readonly Bitmap[],
+    private readonly before: readonly Border[],
   ) {}
 
   static *of(values: NumberArray, order: Uint32Array): Steps<RangeIndex> {
     const binRows = Math.max(binRowsMin, Math.ceil(order.length / binsMax))
     let rows = emptyBitmap(values.length)
-    const before = [rows]
+    const before = [borderOf(rows)]
     for (let from = 0; from < order.length; from += binRows) {
       rows = rows.slice()
       addListedRows(rows, order, from, Math.min(order.length, from + binRows))
-      before.push(rows)
+      before.push(borderOf(rows))
       if (order.length > itemsPerStep) yield
     }
     return new RangeIndex(values, order, binRows, before)
@@ -78,8 +88,27 @@ export class RangeIndex {
     if (first >= last || excluded === undefined || included === undefined) addListedRows(target, order, from, to)
     else {
       addListedRows(target, order, from, first * binRows)
-      addRowsExcept(target, included, excluded)
+      addRowsBetween(target, excluded, included)
       addListedRows(target, order, last * binRows, to)
     }
   }
+}
+
+function borderOf(rows: Bitmap): Border {
+  let [fullEnd, usedEnd] = [0, rows.length]
+  while (fullEnd < usedEnd && rows[fullEnd] === 0xffff_ffff) fullEnd++
+  while (usedEnd > fullEnd && rows[usedEnd - 1] === 0) usedEnd--
+  return {rows, fullEnd, usedEnd}
+}
+
+function addRowsBetween(target: Bitmap, lower: Border, upper: Border): void {
+  const fullEnd = Math.max(lower.usedEnd, upper.fullEnd)
+  addDifference(target, upper.rows, lower.rows, lower.fullEnd, lower.usedEnd)
+  target.fill(0xffff_ffff, lower.usedEnd, fullEnd)
+  addDifference(target, upper.rows, lower.rows, fullEnd, upper.usedEnd)
+}
+
+/** `from` and `to` count words. */
+function addDifference(target: Bitmap, rows: Bitmap, except: Bitmap, from: number, to: number): void {
+  for (let at = from; at < to; at++) target[at] = (target[at] ?? 0) | ((rows[at] ?? 0) & ~(except[at] ?? 0))
 }

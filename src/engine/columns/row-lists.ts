@@ -1,5 +1,5 @@
 /** What the indexes do with lists of rows and with bitmaps. */
-import {addRow, type Bitmap} from '../bitmap.js'
+import type {Bitmap} from '../bitmap.js'
 import type {BlockFile} from '../files/block-file.js'
 import {damagedFile} from '../files/block-format.js'
 import {wordsOfSection} from './column-format.js'
@@ -17,17 +17,19 @@ export function* loadRowList(file: BlockFile, name: string, count: number): Step
   return rows
 }
 
-/** Adds the rows from position `from` of the list up to `to`. */
+/** Adds the rows from position `from` of the list up to `to`. Neighbours in one word are stored together. */
 export function addListedRows(target: Bitmap, rows: Uint32Array, from: number, to: number): void {
-  for (let at = from; at < to; at++) addRow(target, rows[at] ?? 0)
+  for (let at = from; at < to; ) {
+    const word = (rows[at] ?? 0) >>> 5
+    let bits = 0
+    do bits |= 1 << (rows[at++] ?? 0)
+    while (at < to && (rows[at] ?? 0) >>> 5 === word)
+    target[word] = (target[word] ?? 0) | bits
+  }
 }
 
 export function addAllRows(target: Bitmap, rows: Bitmap): void {
   for (let at = 0; at < target.length; at++) target[at] = (target[at] ?? 0) | (rows[at] ?? 0)
-}
-
-export function addRowsExcept(target: Bitmap, rows: Bitmap, except: Bitmap): void {
-  for (let at = 0; at < target.length; at++) target[at] = (target[at] ?? 0) | ((rows[at] ?? 0) & ~(except[at] ?? 0))
 }
 
 /** Adds those of `count` rows that `except` does not have. */

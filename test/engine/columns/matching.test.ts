@@ -74,6 +74,21 @@ describe(`the rows of a filter, seed ${seed}`, () => {
     expect(await counts('>=')).toEqual(bounds.toReversed())
   })
 
+  test.each([0, 40, 400])('are right for values that grow with the rows, give or take %i', async (disorder) => {
+    const random = new SeededRandom(seed)
+    const specs = [{field: 'n', type: FieldType.int, isNullable: false, isIndexed: true}]
+    const rows = Array.from({length: 2_048}, (_, n) => ({
+      id: `${n}`,
+      docid: n,
+      fields: {n: n + random.below(disorder)},
+    }))
+    const columns = await segmentOf(specs, rowsOf(rows))
+    for (let left = 50; left > 0; left--) {
+      const filter = all(below(random.below(2_500)), {field: 'n', operator: '>=', value: random.below(1_000)})
+      expect(columns.matching(filter, noPause), shownFilter(filter)).toEqual(expectedRows(filter, specs, rows))
+    }
+  })
+
   test('are right for the largest filter', async () => {
     const columns = await countingSegment(5_000, true)
     const others = Array.from({length: limits.conditions.max - 1}, (_, n): Condition => {
