@@ -190,10 +190,10 @@ export class BenchServer {
   }
 
   /** Ends the server by kill -9 and starts it. Returns the seconds from the start to the first answer to a search. */
-  async restart(): Promise<number> {
+  async restart(program = this.program): Promise<number> {
     await this.#kill()
     const startedAt = performance.now()
-    this.#cluster = await WholeCluster.start({directory: this.directory, program: this.program})
+    this.#cluster = await WholeCluster.start({directory: this.directory, program})
     this.#client = clientOf(this.#cluster)
     const answers = () => this.search(this.set.vector(0)).then(Boolean, () => false)
     await until('a search is answered', answers, patienceMs)

@@ -9,6 +9,7 @@
  * `search` and `filters` compare engines without a server. The other sections start servers, and need Linux.
  */
 import type {Row} from '../table.js'
+import {conversionSection} from './conversion.js'
 import {growthSection} from './growth.js'
 import {loadSection, stepSection} from './loads.js'
 import {typeSection} from './memory.js'
@@ -24,6 +25,7 @@ const sections = {
   waiting: waitingSection,
   growth: growthSection,
   types: typeSection,
+  conversion: conversionSection,
 }
 
 export function engineSections(flags: EngineFlags): Record<string, () => Promise<Row[]>> {

@@ -30,7 +30,7 @@ export interface ServerConversion {
   readonly estimatedMs: number
 }
 
-/** Measured with `npm run bench -- conversion`: see docs/operations.md. */
+/** Measured with `npm run bench -- engine:conversion`. */
 const costMs = {partition: 1_000, document: 0.1, dimension: 0.000_5}
 
 /** Leaves out servers without documents. */
