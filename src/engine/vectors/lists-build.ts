@@ -97,4 +97,4 @@ const encodeTask: Task<Slice & {readonly input: ListsBuild}, void> = {
   },
 }
 
-export const listsTasks = [...trainingTasks, groupTask, encodeTask]
+export const listsTasks: readonly Task<never, unknown>[] = [...trainingTasks, groupTask, encodeTask]
