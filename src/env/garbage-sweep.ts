@@ -1,28 +1,37 @@
 /**
  * Frees shared memory that this thread no longer refers to. V8 does not count such memory when it decides whether to collect
  * garbage, so a quiet thread would hold gigabytes of it for ever.
+ *
+ * A collection that is asked for directly stops the thread for its whole length. So the sweep first makes a buffer that V8 does
+ * count, and never touches it: V8 answers with an incremental collection. Only if that does not come, it is forced.
  */
 import {setFlagsFromString} from 'node:v8'
 import {runInNewContext} from 'node:vm'
 import type {Clock, Timer} from './clock.js'
 
-/** One sweep serves all requests of this time, and their last users are gone by then. */
-const delayMs = 1_000
-/** The thread stands still during a sweep, for at most this share of its time. */
-const timeShareMax = 0.005
-/** A sweep that took long because the machine was frozen does not put off the next one for longer. */
-const intervalMsMax = 30_000
-
-let collect: (() => void) | undefined
+/** One collection serves all requests of this time. */
+const intervalMs = 2_000
+/** Twice the growth of external memory at which V8 begins to mark. */
+const ballastBytes = 128 * 1024 * 1024
+const attemptsBeforeForce = 3
 
 export class GarbageSweep {
   #timer: Timer | null = null
-  #notBeforeMs = Number.NEGATIVE_INFINITY
+  #requested = 0
+  #served = 0
+  /** Since the last collection. */
+  #attempts = 0
+  /** Each request leaves an object behind, whose end shows that a collection has followed. */
+  readonly #witnesses = new FinalizationRegistry<number>((request) => {
+    this.#served = Math.max(this.#served, request)
+    this.#attempts = 0
+  })
 
   constructor(private readonly clock: Clock) {}
 
   request(): void {
-    this.#timer ??= this.clock.after(Math.max(delayMs, this.#notBeforeMs - this.clock.nowMs()), () => this.#sweep())
+    this.#witnesses.register({}, ++this.#requested)
+    this.#timer ??= this.clock.after(intervalMs, () => this.#sweep())
   }
 
   stop(): void {
@@ -31,12 +40,22 @@ export class GarbageSweep {
 
   #sweep(): void {
     this.#timer = null
-    if (collect === undefined) {
-      setFlagsFromString('--expose-gc')
-      collect = runInNewContext('gc') as () => void
+    if (this.#served === this.#requested) return
+    if (++this.#attempts > attemptsBeforeForce) {
+      this.#served = this.#requested
+      collectNow()
+      return
     }
-    const beganMs = this.clock.nowMs()
-    collect()
-    this.#notBeforeMs = beganMs + Math.min(intervalMsMax, (this.clock.nowMs() - beganMs) / timeShareMax)
+    this.#timer = this.clock.after(intervalMs, () => this.#sweep())
+    try {
+      Buffer.allocUnsafeSlow(ballastBytes)
+    } catch {
+      // V8 has collected all that it could before it refused.
+    }
   }
+}
+
+function collectNow(): void {
+  setFlagsFromString('--expose-gc')
+  runInNewContext('gc()')
 }

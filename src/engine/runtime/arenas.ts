@@ -1,7 +1,8 @@
 /**
  * The allocator of a runtime. WebAssembly cannot return a part of a memory to the system, and a process has address space for
- * some thousand memories. So a large region gets an arena of its own, and small regions share arenas. An arena is dropped with
- * its last region, except the home arena, in which tasks without a region work.
+ * some thousand memories. So a large region gets an arena of its own, and small regions share arenas; those in between get their
+ * own while there are few arenas. An arena is dropped with its last region, except the home arena, in which tasks without a region
+ * work.
  */
 import {kernelModule} from '../../env/kernel-module.js'
 import {assert} from '../../errors/assert.js'
@@ -9,7 +10,9 @@ import {attachArena, clearMemory, createArena, homeArena, regionAlignment, regio
 import {FreeRanges} from './free-ranges.js'
 import type {AttachedArena, Region} from './runtime.js'
 
-export const ownArenaBytesMin = 16 * 1024 * 1024
+export const smallRegionBytesMax = 1024 * 1024
+export const largeRegionBytesMin = 16 * 1024 * 1024
+const fewArenasMax = 32
 const sharedArenaBytes = 256 * 1024 * 1024
 
 interface Arena {
@@ -76,7 +79,7 @@ export class Arenas {
   }
 
   #place(bytes: number): Region {
-    const isShared = bytes < ownArenaBytesMin
+    const isShared = this.#arenas.size < fewArenasMax ? bytes <= smallRegionBytesMax : bytes < largeRegionBytesMin
     for (const arena of isShared ? this.#arenas.values() : []) {
       const region = arena.isShared ? regionIn(arena, bytes) : null
       if (region !== null) return region

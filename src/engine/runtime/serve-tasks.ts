@@ -52,8 +52,8 @@ export function serveTasks(tasks: readonly Task<never, unknown>[]): void {
       send(['failed', id, thrownData(thrown)])
     }
     callers.delete(id)
-    // The input of a build may be a whole tail.
-    if (start.work !== 'searches') sweep.request()
+    // The input of a flush is a whole tail.
+    if (start.work === 'urgent builds') sweep.request()
   }
 
   function cancel(id: number): void {

@@ -150,8 +150,8 @@ export class ThreadedRuntime implements EngineRuntime {
     const queue = this.#builds[isUrgent ? 'urgent' : expectedMicros < longBuildMicrosMin ? 'short' : 'long']
     const isInline = expectedMicros <= (pool.hasReadyWorker ? inlineBuildMicrosMax : coldBuildMicrosMax)
     return queue.run(caller, async () => {
-      // What a large build leaves behind, such as a flushed tail, is shared memory.
-      if (!isInline) return pool.run(task, input, options).finally(() => this.#sweep.request())
+      // A flush leaves the shared memory of its tail behind.
+      if (!isInline) return pool.run(task, input, options).finally(() => isUrgent && this.#sweep.request())
       await nextTurn(this.env.clock)
       return task.run(input, this.#threadFor(caller))
     })

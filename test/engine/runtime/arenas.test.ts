@@ -1,6 +1,6 @@
 import {expect, test} from 'vitest'
 import {arenaThreadsMax, regionBytesMax} from '../../../src/engine/runtime/arena.js'
-import {Arenas, ownArenaBytesMin} from '../../../src/engine/runtime/arenas.js'
+import {Arenas, largeRegionBytesMin, smallRegionBytesMax} from '../../../src/engine/runtime/arenas.js'
 import type {Region} from '../../../src/engine/runtime/runtime.js'
 import {SeededRandom, testSeed} from '../../harness/random.js'
 
@@ -34,7 +34,7 @@ test('regions are aligned, zero at first and apart from each other, and all memo
   }
   while (live.length > 0) releaseOne()
   expect(arenas.allocatedBytes).toBe(0)
-  expect(arenas.allocate(ownArenaBytesMin - 1)).toMatchObject({arena: first.arena, address: first.address})
+  expect(arenas.allocate(smallRegionBytesMax)).toMatchObject({arena: first.arena, address: first.address})
 })
 
 test('thousands of small regions share a few arenas, which go with their last region', () => {
@@ -43,6 +43,14 @@ test('thousands of small regions share a few arenas, which go with their last re
   expect(existing.size).toBe(4)
   for (const region of regions) arenas.release(region)
   expect([...existing]).toEqual([0])
+})
+
+test('regions of a medium size get arenas of their own only while there are few', () => {
+  const {arenas, existing} = watched()
+  for (let count = 0; count < 100; count++) arenas.allocate(2 * smallRegionBytesMax)
+  expect(existing.size).toBe(32)
+  arenas.allocate(largeRegionBytesMin)
+  expect(existing.size).toBe(33)
 })
 
 test('the largest regions fit beside the most threads, and together exceed 4 GiB', () => {
@@ -60,7 +68,7 @@ test('a region that no arena can hold is refused', () => {
   expect(() => new Arenas(1).allocate(2 ** 32)).toThrow(/partition_resource_exhausted.*4096 MiB/)
 })
 
-test.each([100, ownArenaBytesMin])('a region of %i bytes cannot be released twice', (bytes) => {
+test.each([100, largeRegionBytesMin])('a region of %i bytes cannot be released twice', (bytes) => {
   const arenas = new Arenas(1)
   const region = arenas.allocate(bytes)
   arenas.release(region)
