@@ -57,3 +57,18 @@ describe('a deep page', () => {
     expect(await ask({limit: 10, offset: 5_000})).toEqual(pageOf(5_000, 5_010))
   })
 })
+
+describe('small pages', () => {
+  const word = {field: 's', text: 'word'}
+  test.each([
+    {texts: [word]},
+    {texts: [word, {field: 's', text: 'w5 w600 word', weight: 3}]},
+    {texts: [word], vectors: near(120)},
+  ])('of a search with texts neither repeat nor skip: %j', async (body) => {
+    const ask = async (page: object) =>
+      (await cluster.post('/document/search', {...at, ...body, ...page, fields: ['n']})).data.documents[0]
+    const pages: object[] = []
+    for (let offset = 0; offset < 270; offset += 45) pages.push(...(await ask({limit: 45, offset})))
+    expect(pages).toEqual((await ask({limit: documents})).slice(0, 270))
+  })
+})

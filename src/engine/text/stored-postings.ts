@@ -1,6 +1,6 @@
 /** Writes and reads the postings of one word; `text-format.ts` has the layout. */
 import {PlainPostings, PostingBlock, type PostingList, postingsInBlock} from './posting-list.js'
-import {type TextBytesReader, TextBytesWriter} from './text-bytes.js'
+import {type TextCodeReader, TextCodeWriter} from './text-codes.js'
 import {blockPostings} from './text-format.js'
 import type {WordWeight} from './text-score.js'
 import type {WordPages} from './word-pages.js'
@@ -21,8 +21,8 @@ export interface PostingsPlace {
 
 /** Encodes the postings of one word after the other. */
 export class PostingsEncoder {
-  readonly #skips = new TextBytesWriter()
-  readonly #blocks = new TextBytesWriter()
+  readonly #skips = new TextCodeWriter()
+  readonly #blocks = new TextCodeWriter()
   /** The current block: the rows left out before each posting, and its frequency − 1. */
   readonly #gaps = new Int32Array(blockPostings)
   readonly #repeats = new Int32Array(blockPostings)
@@ -151,7 +151,7 @@ class StoredPostings implements PostingList {
 }
 
 /** Returns the last row, which the caller must check: if that is in range, all are. */
-function decodeBlock(reader: TextBytesReader, count: number, rowBefore: number, target: PostingBlock): number {
+function decodeBlock(reader: TextCodeReader, count: number, rowBefore: number, target: PostingBlock): number {
   const {rows, frequencies} = target
   reader.packed(rows, count)
   reader.packed(frequencies, count)

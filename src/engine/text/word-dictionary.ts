@@ -6,7 +6,7 @@ import type {BlockFile} from '../files/block-file.js'
 import type {BlockFileWriter} from '../files/block-file-writer.js'
 import type {PostingList} from './posting-list.js'
 import {type EncodedPostings, type PostingsPlace, readPostings} from './stored-postings.js'
-import {TextBytesReader, TextBytesWriter} from './text-bytes.js'
+import {TextCodeReader, TextCodeWriter} from './text-codes.js'
 import {groupWords, textSections, wordsPageBytes} from './text-format.js'
 import {WordPages} from './word-pages.js'
 
@@ -16,9 +16,9 @@ export interface WordPostings {
 }
 
 export class WordDictionaryWriter {
-  readonly #groups = new TextBytesWriter()
-  readonly #head = new TextBytesWriter()
-  readonly #entries = new TextBytesWriter()
+  readonly #groups = new TextCodeWriter()
+  readonly #head = new TextCodeWriter()
+  readonly #entries = new TextCodeWriter()
   #words = 0
   #word = ''
   #position = 0
@@ -83,7 +83,7 @@ export class WordDictionary {
 
   /** `lengths` has the length of the text of each row. */
   static async open(file: BlockFile, lengths: Uint32Array): Promise<WordDictionary> {
-    const reader = new TextBytesReader(file.path, new Uint8Array(await file.load(textSections.groups)))
+    const reader = new TextCodeReader(file.path, Buffer.from(await file.load(textSections.groups)))
     const groups: Group[] = []
     while (!reader.isDone) groups.push({firstWord: reader.word(''), position: reader.number(), bytes: reader.number()})
     return new WordDictionary(groups, new WordPages(file.disk, file.section(textSections.words)), lengths)

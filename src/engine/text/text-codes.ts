@@ -11,7 +11,7 @@ const varintBytesMax = 7
 /** With the 7 bits that may be left of a byte, a packed number fits into a 32-bit integer. */
 const packedBitsMax = 24
 
-export class TextBytesWriter {
+export class TextCodeWriter {
   length = 0
   #buffer = new Uint8Array(256)
 
@@ -61,7 +61,7 @@ export class TextBytesWriter {
 }
 
 /** Throws DATA_CORRUPT instead of reading beyond `end`. */
-export class TextBytesReader {
+export class TextCodeReader {
   constructor(
     private readonly path: string,
     private readonly bytes: Uint8Array,

@@ -1,29 +1,28 @@
-/** Full-text searches of zvec, compared with the model engine, which looks at every document. */
+/** Full-text searches of the whole engine, compared with the model engine, which looks at every document. */
 import {mkdtemp, rm} from 'node:fs/promises'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {afterEach, beforeEach, describe, expect, it} from 'vitest'
-import type {TextFindings, TextSearch, VectorEngine} from '../../src/engine/engine.js'
-import {textScorer} from '../../src/engine/text/text-score.js'
-import {openZvecEngine} from '../../src/engine/zvec-engine.js'
-import type {Filter, StoredDocument} from '../../src/entity/document.js'
-import type {Space} from '../../src/entity/space.js'
-import {ModelEngine} from '../harness/model-engine.js'
-import {SeededRandom, testSeed} from '../harness/random.js'
-import {documentOf, indexed, spaceOf, vectorField} from './spaces.js'
+import type {ReplicaEngine, TextSearch} from '../../../src/engine/engine.js'
+import type {Filter, StoredDocument} from '../../../src/entity/document.js'
+import type {Space} from '../../../src/entity/space.js'
+import {openEngine} from '../../harness/engines.js'
+import {ModelEngine} from '../../harness/model-engine.js'
+import {SeededRandom, testSeed} from '../../harness/random.js'
+import {documentOf, indexed, spaceOf, vectorField} from '../spaces.js'
 
 const title = {name: 'title', type: 'string', index: {name: 'words', type: 'FTS'}}
 const spaceWith = (vectorIndex: string) => spaceOf([title, indexed('number', 'integer'), vectorField(4, vectorIndex)])
 const all = {filter: null, topK: 1_000, projection: {fields: ['number'], vectors: []}}
 
 let directory = ''
-let engine: VectorEngine
-let model: VectorEngine
+let engine: ReplicaEngine
+let model: ReplicaEngine
 let space: Space
 
 async function open(other: Space): Promise<void> {
   space = other
-  engine = await openZvecEngine(join(directory, 'live'), space)
+  engine = await openEngine(join(directory, 'live'), space)
   model = await ModelEngine.open(join(directory, 'model'), space)
 }
 
@@ -50,11 +49,6 @@ function titled(...titles: readonly string[]): void {
 async function found(text: string, more: Partial<TextSearch> = {}): Promise<number[]> {
   const {hits} = await engine.searchText({...all, field: 'title', text, ...more})
   return hits.map(({document}) => document.docid)
-}
-
-function scored({hits, statistics}: TextFindings) {
-  const scoreOf = textScorer([statistics])
-  return hits.map((hit) => [hit.document.docid, Number(scoreOf(statistics.words, hit).toFixed(6))])
 }
 
 describe('a full-text search', () => {
@@ -110,7 +104,7 @@ describe('a full-text search', () => {
     write([documentOf(space, 2, {title: 'another fox'})])
     await engine.checkpoint(join(directory, 'second'))
     await engine.close()
-    engine = await openZvecEngine(join(directory, 'second'), space)
+    engine = await openEngine(join(directory, 'second'), space)
     expect((await found('fox')).sort()).toEqual([0, 2])
     write([documentOf(space, 3, {title: 'a third fox'})])
     await engine.buildIndex()
@@ -128,15 +122,16 @@ describe('a full-text search', () => {
   it('is refused until an index that is added to documents is built', async () => {
     const bare = spaceOf([{name: 'title', type: 'string'}, indexed('number', 'integer'), vectorField(4, 'HNSW')])
     await Promise.all([engine.close(), model.close()])
-    await rm(join(directory, 'live'), {recursive: true})
+    await rm(join(directory, 'live'), {recursive: true, force: true})
     await open(bare)
     titled('a fox', 'a dog')
-    await engine.changeIndexes(spaceWith('HNSW'), {add: [], remove: []})
+    await engine.buildIndex()
+    engine.changeIndexes(spaceWith('HNSW'))
     expect(engine.status()).toMatchObject({isOutdated: true, indexes: {words: {state: 'BUILDING'}}})
     await expect(found('fox')).rejects.toThrow(/Index not trained/)
     await engine.buildIndex({onlyStructure: true})
     expect(await found('fox')).toEqual([0])
-    await engine.changeIndexes(bare, {add: [], remove: []})
+    engine.changeIndexes(bare)
     titled('a dog', 'a fox')
     await engine.buildIndex()
     expect(engine.status().isOutdated).toBe(false)
@@ -158,16 +153,15 @@ describe('a full-text search', () => {
 const seed = testSeed()
 
 describe.each(['HNSW', 'FLAT', 'IVFFLAT'])(`full-text searches beside ${'%s'}, seed ${seed}`, (index) => {
-  it('return what the model returns, with the same scores, after any sequence of changes', async () => {
+  it('return what the model returns, after any sequence of changes', async () => {
     await Promise.all([engine.close(), model.close()])
-    await rm(join(directory, 'live'), {recursive: true})
+    await rm(join(directory, 'live'), {recursive: true, force: true})
     await open(spaceWith(index))
     const random = new SeededRandom(seed)
     const words = ['alpha', 'beta', 'gamma', '北京大学', 'x1', '长江', 'the', 'a']
     const text = (most: number) =>
       Array.from({length: random.below(most)}, () => words[Math.floor(random.next() ** 2 * words.length)]).join(' ')
     let next = 0
-    let at = join(directory, 'live')
     const put = (docid: number) =>
       documentOf(space, docid, {title: text(6), number: docid % 7, feature: Float32Array.from(random.vector(4))})
     for (let step = 0; step < 40; step++) {
@@ -181,16 +175,12 @@ describe.each(['HNSW', 'FLAT', 'IVFFLAT'])(`full-text searches beside ${'%s'}, s
         engine.delete(ids)
         model.delete(ids)
       } else if (choice === 5) await engine.buildIndex()
-      else if (choice === 6 && step % 3 === 0) {
-        await engine.close()
-        engine = await openZvecEngine(at, space)
-      }
+      else if (choice === 6) await engine.checkpoint(join(directory, `flushed${step}`))
       if (choice === 7 && step % 3 === 0) {
         const image = join(directory, `image${step}`)
         await engine.checkpoint(image)
         await engine.close()
-        engine = await openZvecEngine(image, space)
-        at = image
+        engine = await openEngine(image, space)
       }
       const filters: (Filter | null)[] = [
         null,
@@ -203,10 +193,14 @@ describe.each(['HNSW', 'FLAT', 'IVFFLAT'])(`full-text searches beside ${'%s'}, s
           ],
         },
       ]
-      const search = {...all, field: 'title', text: text(4), filter: filters[random.below(3)] ?? null}
-      const [real, wanted] = await Promise.all([engine.searchText(search), model.searchText(search)])
-      const reference = scored({hits: wanted.hits, statistics: real.statistics})
-      expect(new Map(scored(real) as [number, number][])).toEqual(new Map(reference as [number, number][]))
+      const search = {
+        ...all,
+        field: 'title',
+        text: text(4),
+        topK: random.pick([1, 7, 1_000]),
+        filter: filters[random.below(3)] ?? null,
+      }
+      expect(await engine.searchText(search), `step ${step}`).toEqual(await model.searchText(search))
     }
   })
 })
