@@ -41,7 +41,7 @@ export function probingOf(index: ResidentIndex, {nprobe, lists, rerank}: Effort,
     lists: probed,
     rows: Math.max(Math.floor((probed * index.rows) / trained), rowsPerHit * topK),
     candidates: Math.ceil(effortMargin * Math.max(rerank ?? usual, topK)),
-    slack: (rerank ?? 0) > usual ? 4.5 : 3.5,
+    slack: (rerank ?? 0) > usual ? 4 : 3,
   }
 }
 
