@@ -154,7 +154,7 @@ export class PartitionCheckpointing {
   async #advance(): Promise<void> {
     await this.#assertRoom()
     await this.#write()
-    await this.parts.release(await this.#prune(checkpointsKept), false)
+    await this.#keepOnly(checkpointsKept)
   }
 
   /**
@@ -165,7 +165,7 @@ export class PartitionCheckpointing {
   async #unpin(): Promise<void> {
     await this.#assertRoom()
     await this.#write()
-    await this.parts.release(await this.#prune(1), true)
+    await this.#keepOnly(1, {isPinning: true})
     this.parts.events.info('partition.log.unpinned', {checkpointedIndex: this.#last.index})
   }
 
@@ -176,7 +176,7 @@ export class PartitionCheckpointing {
     if (await this.#isNewestObsolete()) await this.#advance()
     const isLongRest = env.clock.nowMs() - rest.sinceMs >= intervalMs
     const count = (await this.#isOlderNeedless(isLongRest)) ? 1 : checkpointsKept
-    await this.parts.release(await this.#prune(count), false)
+    await this.#keepOnly(count)
     // A checkpoint that somebody reads stays for now.
     const isDone = (await this.#list()).length <= count && !(await this.#isNewestObsolete())
     if (!isDone) rest.tidyAtMs = env.clock.nowMs() + restMs
@@ -225,6 +225,15 @@ export class PartitionCheckpointing {
   async #list(): Promise<Checkpoint[]> {
     const all = await this.parts.checkpoints.list()
     return all.filter(({appliedIndex}) => appliedIndex > 0 && appliedIndex <= this.#last.index)
+  }
+
+  /** Removes all but the newest checkpoints, and the log before them. */
+  async #keepOnly(count: number, {isPinning = false} = {}): Promise<void> {
+    const {log, release} = this.parts
+    const wasLogComplete = log.firstIndex === 1
+    await release(await this.#prune(count), isPinning)
+    // The empty checkpoint is of no use any more.
+    if (wasLogComplete && log.firstIndex > 1) await this.#prune(count)
   }
 
   #prune(count: number): Promise<number> {

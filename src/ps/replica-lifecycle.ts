@@ -230,6 +230,9 @@ export class ReplicaLifecycle {
     await partition.writes.updateSpace(space)
     // From this checkpoint on, the replica is alone after a restart as well.
     await partition.flush()
+    // The earlier ones would bring back the former members.
+    const {checkpoints} = this.#restoreParts()
+    for (const earlier of (await checkpoints.list()).slice(1)) await checkpoints.quarantine(earlier)
     return partition.info(false).doc_num
   }
 

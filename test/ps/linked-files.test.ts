@@ -191,6 +191,42 @@ describe('a checkpoint', () => {
   })
 })
 
+describe('a backup', () => {
+  const storage = {kind: 'directory', path: '/backups'} as const
+  const source = {cluster: 'vearch', db: 'db', space: 'space'}
+
+  async function backUp(disk: SimDisk, server: OneServer) {
+    await disk.makeDirectory(storage.path)
+    await disk.open(`${storage.path}/mark`, {create: true})
+    const request = {partitionId: one, storage, source, mark: 'mark', isFull: false}
+    return server.partition().checkpoints.backUp(request, null, never)
+  }
+
+  it('stores little more than the documents that are new, and restores all', async () => {
+    const disk = newDisk()
+    const server = await start(disk)
+    await write(server, 0, 500)
+    await backUp(disk, server)
+    const first = await bytesBelow(disk, storage.path)
+    await write(server, 500, 505)
+    const {state} = await backUp(disk, server)
+    expect((await bytesBelow(disk, storage.path)) - first).toBeLessThan(0.03 * first)
+    const two = partitionId(2)
+    await server.partitions.restore({partitionId: two, space: testSpace(2), storage, source, state}, never)
+    expect(await idsIn(server.partitions.get(two))).toEqual(named(0, 505))
+  })
+
+  it('fails on a damaged file, and succeeds when the replica has written that again', async () => {
+    const disk = newDisk()
+    const server = await withTwoCheckpoints(disk)
+    await damage(disk, 'd30')
+    await expect(backUp(disk, server)).rejects.toMatchObject({errorName: 'DATA_CORRUPT', retryable: true})
+    server.partitions.start()
+    await clock.sleep(3_000)
+    expect(await backUp(disk, server)).toMatchObject({documents: 40})
+  })
+})
+
 describe('a partition at rest', () => {
   it('has all documents indexed within seconds, and then keeps no segment that the build has replaced', async () => {
     const disk = newDisk()
