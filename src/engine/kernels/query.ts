@@ -11,7 +11,7 @@ import {direction, planes, rounded} from './workspace'
 
 export const PLANES_BYTES: usize = 24
 /** The length of the rounded direction. Its product with a code of 20,000 dimensions fits into an i32. */
-const QUERY_SCALE: f32 = 32000
+export const QUERY_SCALE: f32 = 32000
 /** The best width of eight even levels for a normal distribution, in standard deviations (Max, 1960). */
 const LEVEL_WIDTH: f32 = 0.586
 

@@ -49,7 +49,6 @@ export class EngineSnapshot {
       vectors: part.vectors(field, count),
       index: part.vectorIndex(field),
       accepted: accepted[at] ?? null,
-      isOrdered: false,
     }))
     const hits: Hit[][] = []
     for (const found of await nearestRows(this.runtime, field, parts, search)) {

@@ -47,8 +47,6 @@ export abstract class Part extends ReferenceCounted implements DocumentRows {
   abstract readonly bytes: number
   /** Whether a build has covered the rows. */
   abstract readonly isIndexed: boolean
-  /** Whether rows are in docid order. */
-  abstract readonly isOrdered: boolean
   abstract docid(row: number): number
   abstract id(row: number): string
   abstract value(field: string, row: number): FieldValue

@@ -25,7 +25,6 @@ export interface SegmentIndex {
 }
 
 export class OpenSegment extends Part {
-  readonly isOrdered = true
   readonly count: number
   readonly bytes: number
   readonly record: SegmentRecord

@@ -29,7 +29,8 @@ export interface TailRows {
 
 export class Tail extends Part {
   readonly isIndexed = false
-  isOrdered = true
+  /** Whether the rows are in docid order. */
+  #isOrdered = true
   bytes = 0
   readonly #ids: string[] = []
   readonly #docids: number[] = []
@@ -80,7 +81,7 @@ export class Tail extends Part {
       this.#values.get(column.field)?.push(value)
       this.bytes += bytesOfValue(value)
     }
-    this.isOrdered &&= docid > (this.#docids[row - 1] ?? -1)
+    this.#isOrdered &&= docid > (this.#docids[row - 1] ?? -1)
     this.#ids.push(id)
     this.#docids.push(docid)
     this.#rowById.set(id, row)
@@ -108,7 +109,7 @@ export class Tail extends Part {
   }
 
   orderFrom(docid: number, count: number): DocidOrder {
-    const rows = this.isOrdered ? null : this.#sortedRows(count)
+    const rows = this.#isOrdered ? null : this.#sortedRows(count)
     let [low, high] = [0, count]
     while (low < high) {
       const middle = (low + high) >>> 1

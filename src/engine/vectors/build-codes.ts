@@ -10,6 +10,8 @@ export interface CodesBuild {
   readonly index: ResidentIndex
   readonly vectors: StoredVectors
   readonly shape: VectorShape
+  /** For a graph: the address of an array in the index's region, which gets a hash of each full vector. */
+  readonly fingerprints?: number
 }
 
 export async function buildCodes(runtime: EngineRuntime, build: CodesBuild, turn: BuildTurn): Promise<void> {
@@ -30,7 +32,7 @@ const centreTask: Task<CodesBuild, void> = {
 
 const encodeTask: Task<Slice & {readonly input: CodesBuild}, void> = {
   name: 'vectors.encode',
-  async run({from, to, input: {index, vectors, shape}}, thread) {
+  async run({from, to, input: {index, vectors, shape, fingerprints}}, thread) {
     const scratch = scratchOf(thread.attach(index.region))
     const vectorBytes = storedVectorBytes(shape)
     const step = Math.min(512, Math.floor(scratch.vectors.length / vectorBytes))
@@ -39,6 +41,13 @@ const encodeTask: Task<Slice & {readonly input: CodesBuild}, void> = {
       readVectors(thread.disk, vectors, shape, row, scratch.vectors.subarray(0, count * vectorBytes))
       useCodesOf(scratch, index)
       scratch.kernels.encodeRows(scratch.vectors.byteOffset, row, count)
+      if (fingerprints !== undefined) {
+        scratch.kernels.fingerprintVectors(
+          scratch.vectors.byteOffset,
+          count,
+          fingerprints + row * Uint32Array.BYTES_PER_ELEMENT,
+        )
+      }
       await thread.pause()
     }
   },

@@ -4,7 +4,10 @@ import type {FileSummary} from '../../env/file-summary.js'
 import {writeBlockFile} from '../files/block-file-writer.js'
 import {regionBytesMax} from '../runtime/arena.js'
 import type {EngineRuntime, Task} from '../runtime/runtime.js'
+import {isWorthAdopting} from './adopt-graph.js'
 import {buildCodes, codesTasks} from './build-codes.js'
+import {buildGraph, graphTasks} from './build-graph.js'
+import {draftArrayBytes} from './graph-draft.js'
 import {copyBits, copyBitsTask} from './hamming.js'
 import {
   allocateArrays,
@@ -42,11 +45,17 @@ export async function buildVectorIndex(
 ): Promise<FileSummary> {
   const {field, vectors} = build
   const shape = shapeOf(field, vectors.rows, build.isFull)
-  const index = {...shape, ...allocateArrays(runtime, indexArrayBytes(shape))}
+  const offered = build.base && {index: build.base.index.resident, newRows: build.base.newRows}
+  const base = offered !== null && isWorthAdopting(offered, shape) ? offered : null
+  const {region, at} = allocateArrays(runtime, buildArrayBytes(shape, base?.index.rows ?? 0))
+  const index = {...shape, region, at}
   try {
     const input = {index, vectors, shape: {length: field.length, metric: field.metric}}
     if (shape.coding === 'bits') await copyBits(runtime, input, turn)
-    else await buildCodes(runtime, input, turn)
+    else await buildCodes(runtime, shape.degree > 0 ? {fingerprints: at.fingerprints, ...input} : input, turn)
+    if (shape.degree > 0 && field.structure.kind === 'GRAPH') {
+      await buildGraph(runtime, {index, at, efConstruction: field.structure.efConstruction}, base, turn)
+    }
     if (shape.lists > 0) await buildLists(runtime, input, turn)
     const expectedMicros = index.region.bytes / writtenBytesPerMicro
     return await runtime.build(writeTask, {index, path: join(build.folder, build.name)}, {expectedMicros, ...turn})
@@ -57,7 +66,9 @@ export async function buildVectorIndex(
 
 /** The most rows of a segment whose index can be built in one region. */
 export function segmentRowsMax(field: VectorField): number {
-  const sizes = Object.values(indexArrayBytes(shapeOf(field, indexRowsMax, field.structure.kind === 'GRAPH')))
+  const sizes = Object.values(
+    buildArrayBytes(shapeOf(field, indexRowsMax, field.structure.kind === 'GRAPH'), 2 * indexRowsMax),
+  )
   const rowBytes = Math.ceil(sizes.reduce((sum, bytes) => sum + bytes) / indexRowsMax) + 1
   return Math.min(indexRowsMax, Math.floor(regionBytesMax / rowBytes))
 }
@@ -74,10 +85,19 @@ function shapeOf(field: VectorField, rows: number, isFull: boolean): IndexShape 
     rows,
     dimension: length,
     isInnerProduct: metric === 'InnerProduct',
-    degree: 0,
+    degree: isFull && structure.kind === 'GRAPH' ? degreeFor(structure.links, length) : 0,
     lists: hasLists ? listCount(rows, structure.lists) : 0,
     coding: metric === 'Hamming' ? 'bits' : hasLists && structure.isCompressed ? 'signs' : 'bytes',
   }
+}
+
+/** HNSW has twice `links` slots at its lowest level. With many dimensions, fewer find as much. */
+function degreeFor(links: number, dimension: number): number {
+  return 4 * Math.ceil(((dimension > 128 ? 1.5 : 2) * links) / 4)
+}
+
+function buildArrayBytes(shape: IndexShape, baseRows: number) {
+  return {...indexArrayBytes(shape), ...draftArrayBytes(shape.degree > 0 ? shape : {...shape, rows: 0}, baseRows)}
 }
 
 const writtenBytesPerMicro = 500
@@ -99,6 +119,7 @@ const writeTask: Task<{readonly index: ResidentIndex; readonly path: string}, Fi
 export const vectorTasks: readonly Task<never, unknown>[] = [
   searchTask,
   ...codesTasks,
+  ...graphTasks,
   ...listsTasks,
   copyBitsTask,
   writeTask,

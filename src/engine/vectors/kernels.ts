@@ -18,9 +18,23 @@ export interface VectorKernels {
   useCodes(dimension: number, isInnerProduct: boolean, centre: number, heads: number, codes: number): void
   encodeRows(vectors: number, firstRow: number, count: number): void
   useQuery(vector: number): void
+  useRowAsQuery(row: number): void
   estimateBySigns(rows: number, count: number, slack: number, distances: number): void
   estimateByCodes(rows: number, count: number, distances: number): void
   screenBySigns(rows: number, count: number, slack: number, limit: number, distances: number): number
   nearestCentre(count: number, rows: number, distances: number): number
   boundByCodes(rows: number, count: number, errorShare: number, limit: number, lows: number, highs: number): number
+
+  useGraph(rows: number, degree: number, links: number): void
+  useEffort(poolMin: number, poolMax: number, horizon: number, slack: number): void
+  walk(entries: number, entryCount: number, rows: number, distances: number): number
+  useLinking(spans: number, incoming: number, locks: number, isBySigns: boolean): void
+  linkRow(row: number, rows: number, distances: number, count: number): void
+  adoptLinks(row: number, rows: number, count: number): void
+  invertHeads(firstRow: number, count: number, target: number): void
+
+  useEquals(equals: number, slots: number, slotCount: number): void
+  fingerprintVectors(vectors: number, count: number, fingerprints: number): void
+  groupRow(row: number, fingerprints: number): number
+  groupOfQuery(): number
 }

@@ -26,8 +26,6 @@ export interface VectorPart {
   readonly index: VectorIndex | null
   /** Null accepts all rows. */
   readonly accepted: RowSet | null
-  /** Whether the rows are in docid order. */
-  readonly isOrdered: boolean
 }
 
 export interface FoundRow {
@@ -42,8 +40,8 @@ export type NearestSearch = Omit<VectorSearch, 'field' | 'filter' | 'projection'
 const taskMicrosMin = 1_000
 
 /**
- * Returns for each query the best `topK` rows within the score bounds, and those that tie with the last one (of an ordered
- * part only the first `topK`). It is synchronous if the search ran on the calling thread.
+ * Returns for each query the best `topK` rows within the score bounds, best first, and those that tie with the last
+ * one, up to `tiesMax` rows of a part. It is synchronous if the search ran on the calling thread.
  */
 export function nearestRows(
   runtime: EngineRuntime,
@@ -92,13 +90,13 @@ function termsOf(field: VectorField, parts: readonly VectorPart[], search: Neare
   }
 }
 
-function searchedPart(field: VectorField, {vectors, index, accepted, isOrdered}: VectorPart): SearchedPart {
-  if (index === null) return {vectors, index, accepted, isOrdered}
+function searchedPart(field: VectorField, {vectors, index, accepted}: VectorPart): SearchedPart {
+  if (index === null) return {vectors, index, accepted}
   const {rows, dimension, isInnerProduct} = index.resident
   if (rows !== vectors.rows || dimension !== field.length || isInnerProduct !== (field.metric === 'InnerProduct')) {
     throw damagedFile(index.path, 'it is the index of other vectors')
   }
-  return {vectors, index: index.resident, accepted, isOrdered}
+  return {vectors, index: index.resident, accepted}
 }
 
 function foundRows({metric}: VectorField, output: SearchOutput, {notes}: NearestSearch): FoundRow[][] {

@@ -12,6 +12,7 @@ import {type Codes, paddedDimension, type ResidentIndex, useCodesOf} from './ind
 import {scratchOf, type VectorScratch} from './scratch.js'
 import {codeMicros, readMicros, scoreMicros} from './search-costs.js'
 import {type DistanceRange, Shortlist} from './shortlist.js'
+import type {Smallest} from './smallest.js'
 import {readVectors, type StoredVectors, storedVectorBytes, type VectorShape} from './stored-vectors.js'
 
 export type SearchSteps<Result = void> = Generator<void, Result, void>
@@ -21,8 +22,9 @@ export interface SearchedPart {
   readonly vectors: StoredVectors
   readonly index: ResidentIndex | null
   readonly accepted: RowSet | null
-  readonly isOrdered: boolean
 }
+
+export type IndexedPart = {readonly index: ResidentIndex} & Pick<SearchedPart, 'accepted'>
 
 /** What all queries of a search have in common. */
 export interface SearchTerms extends VectorShape, DistanceRange {
@@ -43,6 +45,10 @@ export class QuerySearch {
   readonly shortlist: Shortlist
   /** Whether a hit may have been missed. */
   isApproximate = false
+  /** The distances of the nearest rows that walks have found. */
+  walked: Smallest | null = null
+  /** By part and row: what lists the other rows with the very same vector. */
+  readonly #copies: Map<number, () => readonly number[]>[] = []
   #micros = 0
   /** Where the query is since the last pause. */
   #codesInUse: Codes | null = null
@@ -53,7 +59,7 @@ export class QuerySearch {
     readonly terms: SearchTerms,
     readonly query: Float32Array,
   ) {
-    this.shortlist = new Shortlist(terms.topK, terms, terms.parts)
+    this.shortlist = new Shortlist(terms.topK, terms)
   }
 
   /** Counts work, and returns whether the caller must yield now. */
@@ -89,12 +95,25 @@ export class QuerySearch {
     return count * codeMicros(terms.length)
   }
 
+  /** Lets a row that is proposed stand for its copies, which then need no reads of their own. */
+  noteCopies(part: number, row: number, copies: () => readonly number[]): void {
+    this.#copies[part] = (this.#copies[part] ?? new Map()).set(row, copies)
+  }
+
   /** Scores the proposed rows that can still be hits. */
   *settle(): SearchSteps {
     for (const {part, row, distance} of this.shortlist.takeProposed()) {
       if (distance > this.shortlist.limit) return
-      if (this.spend(this.score(part, row, 1))) yield
+      const micros = this.score(part, row, 1)
+      const copies = this.#copies[part]?.get(row)
+      if (copies !== undefined) this.#addLastScored(part, copies())
+      if (this.spend(micros)) yield
     }
+  }
+
+  #addLastScored(part: number, rows: readonly number[]): void {
+    const distance = distanceOf(this.terms, this.#scoring().distances[0] ?? 0)
+    for (const row of rows) this.shortlist.add(part, row, distance)
   }
 
   /** The most rows that one call of `score` takes. */

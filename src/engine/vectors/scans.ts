@@ -1,7 +1,6 @@
 /** The plans that look at every accepted row of a part: by its full vector, or by its codes. */
 import {type Bitmap, hasRow, nextRow} from '../bitmap.js'
-import type {ResidentIndex} from './index-layout.js'
-import type {QuerySearch, SearchedPart, SearchSteps} from './query-search.js'
+import type {IndexedPart, QuerySearch, SearchedPart, SearchSteps} from './query-search.js'
 import {hasTellingSigns, screenMicros} from './search-costs.js'
 
 /** Batches grow between these sizes, because the first rows set the limit that lets the kernels drop the later ones. */
@@ -25,7 +24,7 @@ export function* scanVectors(search: QuerySearch, part: number, {vectors, accept
 export function* scanCodes(
   search: QuerySearch,
   part: number,
-  {index, accepted}: {readonly index: ResidentIndex} & Pick<SearchedPart, 'accepted'>,
+  {index, accepted}: IndexedPart,
   ef: number | null,
 ): SearchSteps {
   const slack = ef !== null && hasTellingSigns(index.dimension) ? slackFor(ef) : null

@@ -2,10 +2,12 @@
 import {bitsMicros} from './hamming.js'
 import {type Probing, probingMicros, probingOf} from './lists-search.js'
 import type {SearchedPart, SearchTerms} from './query-search.js'
-import {codeMicros, readMicros, scoreMicros, screenMicros} from './search-costs.js'
+import {codeMicros, readMicros, scoreMicros, screenMicros, walkMicros} from './search-costs.js'
+import {firstPoolRows} from './walk.js'
 
 export type PartPlan = {readonly part: number; readonly micros: number} & (
   | {readonly by: 'vectors' | 'codes' | 'bits'}
+  | {readonly by: 'graph'; readonly ef: number}
   | {readonly by: 'lists'; readonly probing: Probing}
 )
 
@@ -39,7 +41,10 @@ export function plannedMicros(terms: SearchTerms, plans: readonly PartPlan[]): n
 }
 
 function planPart(terms: SearchTerms, searched: SearchedPart, part: number, rows: number): PartPlan {
-  const {index} = searched
+  const {index, accepted} = searched
+  const ef = Math.max(efOf(terms) ?? Infinity, terms.topK)
+  const poolRows = index === null ? null : firstPoolRows({index, accepted}, ef)
+  if (poolRows !== null) return {part, by: 'graph', ef, micros: walkMicros(terms.length, poolRows)}
   const scan = planScan(terms, searched, part, rows)
   const probing = index === null || terms.effort === null ? null : probingOf(index, terms.effort, terms.topK)
   if (index === null || probing === null) return scan

@@ -8,6 +8,7 @@ import {QuerySearch, type SearchSteps, type SearchTerms} from './query-search.js
 import {scanCodes, scanVectors} from './scans.js'
 import {acceptedRows, efOf, type PartPlan, plannedMicros, planSearch} from './search-plan.js'
 import type {RowDistance} from './shortlist.js'
+import {walkGraph} from './walk.js'
 
 export interface SearchInput {
   readonly terms: SearchTerms
@@ -55,23 +56,32 @@ function* searchParts(
   output: SearchOutput,
 ): SearchSteps<RowDistance[]> {
   for (const plan of plans) {
-    const {part} = plan
-    const searched = search.terms.parts[part]
-    assert(searched !== undefined, 'a plan is for one of the parts')
-    const {index, accepted} = searched
-    if (plan.by !== 'lists') output.isScanned = true
-    else
-      output.candidates = Math.max(
-        output.candidates,
-        index?.coding === 'signs' ? plan.probing.candidates : plan.probing.rows,
-      )
-    if (index === null || plan.by === 'vectors') yield* scanVectors(search, part, searched)
-    else if (plan.by === 'bits') yield* scanBits(search, part, {index, accepted})
-    else if (plan.by === 'lists') yield* probeLists(search, part, {index, accepted}, plan.probing)
-    else yield* scanCodes(search, part, {index, accepted}, efOf(search.terms))
+    const candidates = yield* searchPart(search, plan)
+    if (candidates === null) output.isScanned = true
+    else output.candidates = Math.max(output.candidates, candidates)
   }
   yield* search.settle()
   return search.shortlist.hits()
+}
+
+/** Returns the number of candidates among which the graph or the lists chose; null after a scan. */
+function* searchPart(search: QuerySearch, plan: PartPlan): SearchSteps<number | null> {
+  const {part} = plan
+  const searched = search.terms.parts[part]
+  assert(searched !== undefined, 'a plan is for one of the parts')
+  const {index, accepted} = searched
+  if (index === null || plan.by === 'vectors') {
+    yield* scanVectors(search, part, searched)
+    return null
+  }
+  if (plan.by === 'lists') {
+    yield* probeLists(search, part, {index, accepted}, plan.probing)
+    return index.coding === 'signs' ? plan.probing.candidates : plan.probing.rows
+  }
+  if (plan.by === 'graph' && (yield* walkGraph(search, part, {index, accepted}, plan.ef))) return plan.ef
+  if (plan.by === 'bits') yield* scanBits(search, part, {index, accepted})
+  else yield* scanCodes(search, part, {index, accepted}, efOf(search.terms))
+  return null
 }
 
 function mayLackHits({parts, topK, far}: SearchTerms, hits: number): boolean {

@@ -19,6 +19,8 @@ export interface RowDistance {
   readonly distance: number
 }
 
+/** Of rows with equal distances, a part contributes only its first so many, unless more hits are wanted. */
+export const tiesMax = 16_384
 /** So many rows beyond twice the hits may gather before they are sorted out. */
 const spareRows = 4_096
 
@@ -35,7 +37,6 @@ export class Shortlist {
   constructor(
     private readonly topK: number,
     private readonly range: DistanceRange,
-    private readonly parts: readonly {readonly isOrdered: boolean}[],
   ) {
     this.limit = range.far
     this.#highs = new Smallest(topK)
@@ -72,14 +73,15 @@ export class Shortlist {
     this.#scoredMax = 2 * Math.max(this.topK, this.#scored.length) + spareRows
   }
 
-  /** The best rows that were added, and those that tie with the last one; of an ordered part, only the first `topK`. */
+  /** The best rows that were added, and those that tie with the last one. */
   hits(): RowDistance[] {
     const last = this.#exact.last
-    const counts = this.parts.map(() => 0)
+    const rowsMax = Math.max(this.topK, tiesMax)
+    const counts: number[] = []
     return this.#scored.sort(nearestFirst).filter(({part, distance}) => {
       const count = (counts[part] ?? 0) + 1
       counts[part] = count
-      return distance <= last && (count <= this.topK || !this.parts[part]?.isOrdered)
+      return distance <= last && count <= rowsMax
     })
   }
 

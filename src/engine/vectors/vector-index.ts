@@ -4,6 +4,7 @@ import {limits} from '../../entity/limits.js'
 import type {BlockFile} from '../files/block-file.js'
 import {damagedFile} from '../files/block-format.js'
 import type {EngineRuntime} from '../runtime/runtime.js'
+import {checkGraph} from './check-graph.js'
 import {
   allocateArrays,
   bytesOfIndexArray,
@@ -17,7 +18,7 @@ import {listCount} from './lists-layout.js'
 
 export const indexRowsMax = 2 ** 22
 /** The kernels look at the links of two rows in one batch. */
-export const degreeMax = 256
+const degreeMax = 256
 
 export class VectorIndex {
   #isReleased = false
@@ -35,6 +36,7 @@ export class VectorIndex {
     try {
       const {buffer} = runtime.here.attach(resident.region)
       for (const name of indexArrays) await file.loadInto(name, bytesOfIndexArray(buffer, resident, name))
+      if (shape.degree > 0) await checkGraph(buffer, resident, file.path, runtime.pauseFor(null))
       return new VectorIndex(runtime, file.path, resident)
     } catch (thrown) {
       runtime.release(resident.region)
@@ -54,7 +56,7 @@ function shapeIn(file: BlockFile): IndexShape {
   const isSound =
     isWholeWithin(rows, 1, indexRowsMax) &&
     isWholeWithin(dimension, 1, limits.dimension.max) &&
-    isWholeWithin(degree, 0, degreeMax) &&
+    isWholeWithin(degree, 0, coding === 'bytes' ? degreeMax : 0) &&
     isWholeWithin(lists, 0, listCount(rows, Infinity)) &&
     lists !== 1 &&
     (coding === 'bytes' || (coding === 'signs' && lists > 0) || (coding === 'bits' && lists === 0)) &&

@@ -4,6 +4,7 @@ import {join} from 'node:path'
 import {afterAll, afterEach, describe, expect, test} from 'vitest'
 import {SearchNotes} from '../../../src/engine/search-notes.js'
 import {nearestRows} from '../../../src/engine/vectors/nearest.js'
+import {tiesMax} from '../../../src/engine/vectors/shortlist.js'
 import {SeededRandom, testSeed} from '../../harness/random.js'
 import {accepting, exactHits, graphField, type PartKind, PartMaker, topics} from './vector-parts.js'
 
@@ -88,11 +89,11 @@ describe('a search', () => {
   const field = graphField(8, 'L2')
   const usual = {topK: 3, exact: false, params: {}}
 
-  test('returns all ties of a tail, and the first ones of a segment', async () => {
-    const values = times(6_000, () => new Float32Array(8).fill(1))
+  test('returns all ties, up to a fixed number of each part', async () => {
+    const values = times(tiesMax + 5_000, () => new Float32Array(8).fill(1))
     const parts = [await maker.part(field, values, 'codes'), await maker.part(field, values.slice(0, 5), 'tail')]
     const [hits = []] = await nearestRows(maker.runtime, field, parts, {...usual, queries: [new Float32Array(8)]})
-    expect(rowsOf(hits).sort()).toEqual(['0:0', '0:1', '0:2', '1:0', '1:1', '1:2', '1:3', '1:4'])
+    expect(rowsOf(hits).join()).toBe([...times(tiesMax, (row) => `0:${row}`), ...times(5, (row) => `1:${row}`)].join())
   })
 
   test('is synchronous if it is short, and notes its scan', async () => {

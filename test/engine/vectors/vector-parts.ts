@@ -44,7 +44,7 @@ export class PartMaker {
     const rows = values.length
     const all = new Float32Array(new SharedArrayBuffer(4 * rows * field.length))
     for (const [row, vector] of values.entries()) all.set(vector, row * field.length)
-    const part = {values, index: null, accepted: null, isOrdered: kind !== 'tail'}
+    const part = {values, index: null, accepted: null}
     if (kind === 'tail') return {...part, vectors: {rows, memory: bytesOfArray(all)}}
     const segment = await this.file((writer) => writer.section('vectors', all, vectorBlockBytes(field)))
     const vectors = {rows, section: segment.section('vectors')}
@@ -58,7 +58,7 @@ export class PartMaker {
       base,
     }
     const summary = await buildVectorIndex(this.runtime, build, {caller: {aborted: false}, isUrgent: false})
-    return {...part, vectors, index: summary && (await this.index(await this.#open(summary)))}
+    return {...part, vectors, index: await this.index(await this.#open(summary))}
   }
 
   async file(fill: Parameters<typeof writeBlockFile>[2]): Promise<BlockFile> {

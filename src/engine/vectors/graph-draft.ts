@@ -1,0 +1,67 @@
+/** A graph while it is built: the arrays of its index, and beside them in the same region those that only the build needs. */
+import {entryCount, headBytes, type IndexShape, type ResidentIndex} from './index-layout.js'
+import type {VectorScratch} from './scratch.js'
+import {hasTellingSigns} from './search-costs.js'
+
+/** What a row is to the build. */
+export const rowStates = {unlinked: 0, follower: 1, linked: 2} as const
+
+export function draftArrayBytes({rows, dimension, isInnerProduct, degree}: IndexShape, baseRows: number) {
+  const words = (count: number) => count * Uint32Array.BYTES_PER_ELEMENT
+  return {
+    /** `kernels/link.ts` explains these four. */
+    invertedHeads: isInnerProduct ? rows * headBytes(dimension) : 0,
+    spans: words(rows * degree),
+    incoming: words(rows),
+    locks: words(rows),
+    fingerprints: words(rows),
+    /** One of `rowStates` for each row. A follower is not the first of its group of equal rows, and gets no links. */
+    states: rows,
+    /** A sample of the rows that have links from the base, and then the others in the order in which they get theirs. */
+    order: words(rows),
+    /** The new row of each row of the base, or -1. */
+    newRows: words(baseRows),
+  }
+}
+
+export interface GraphDraft {
+  readonly index: ResidentIndex
+  readonly at: Readonly<Record<keyof ReturnType<typeof draftArrayBytes>, number>>
+  readonly efConstruction: number
+}
+
+export function linksIn(buffer: SharedArrayBuffer, {at, rows, degree}: ResidentIndex): Uint32Array {
+  return new Uint32Array(buffer, at.links, rows * degree)
+}
+
+export function entriesIn(buffer: SharedArrayBuffer, {at, rows}: ResidentIndex): Uint32Array {
+  return new Uint32Array(buffer, at.entries, entryCount(rows))
+}
+
+export function statesIn(buffer: SharedArrayBuffer, {at, index}: GraphDraft): Uint8Array {
+  return new Uint8Array(buffer, at.states, index.rows)
+}
+
+export function orderIn(buffer: SharedArrayBuffer, {at, index}: GraphDraft): Uint32Array {
+  return new Uint32Array(buffer, at.order, index.rows)
+}
+
+/** The share of `efConstruction` that the walks of a build keep. */
+const poolShare = 0.64
+const linkingSlack = 0.5
+
+export function linkingPoolRows({efConstruction}: GraphDraft): number {
+  return Math.max(16, Math.ceil(poolShare * efConstruction))
+}
+
+/** Sets the kernels up for walks and links between the rows of the draft. */
+export function useDraft({kernels}: VectorScratch, draft: GraphDraft): void {
+  const {index, at} = draft
+  const isBySigns = hasTellingSigns(index.dimension)
+  const heads = index.isInnerProduct ? at.invertedHeads : index.at.heads
+  const poolRows = linkingPoolRows(draft)
+  kernels.useCodes(index.dimension, false, index.at.centre, heads, index.at.codes)
+  kernels.useGraph(index.rows, index.degree, index.at.links)
+  kernels.useLinking(at.spans, at.incoming, at.locks, isBySigns)
+  kernels.useEffort(poolRows, poolRows, Infinity, isBySigns ? linkingSlack : Infinity)
+}

@@ -1,0 +1,116 @@
+/**
+ * The plan for a part with many accepted rows: walk its graph without regard to the filter, with a pool so much larger that
+ * it should hold `ef` accepted rows. Where it does not, because the filter passes few rows near the query, the walk is
+ * repeated with a wider pool, until a scan is cheaper.
+ */
+import {EqualRows} from './equal-rows.js'
+import {entryCount, type ResidentIndex, slotCount} from './index-layout.js'
+import type {IndexedPart, QuerySearch, SearchSteps} from './query-search.js'
+import {poolRowsMax, type VectorScratch} from './scratch.js'
+import {hasTellingSigns, screenMicros, walkMicros} from './search-costs.js'
+import {tiesMax} from './shortlist.js'
+import {Smallest} from './smallest.js'
+
+/** The standard deviations by which the signs of a neighbour may be too far, and it is still compared by its 8-bit code. */
+const walkSlack = 1
+/** The share of its pool that a walk keeps even if other parts have nearer rows. */
+const poolShareMin = 0.25
+/** A pool suffices if it has this share of the accepted rows that it should have. */
+const sufficientShare = 0.6
+const wideningMax = 8
+const proposedRowsMax = 1_024
+
+/** The size of the first pool; null if a scan is cheaper than that walk. */
+export function firstPoolRows({index, accepted}: IndexedPart, ef: number): number | null {
+  const rows = accepted?.count ?? index.rows
+  const poolRows = Math.ceil((ef * index.rows) / rows)
+  return index.degree > 0 && isWalkCheaper(index, poolRows, rows) ? poolRows : null
+}
+
+function isWalkCheaper({dimension}: ResidentIndex, poolRows: number, scannedRows: number): boolean {
+  return poolRows <= poolRowsMax && walkMicros(dimension, poolRows) < scannedRows * screenMicros(dimension)
+}
+
+/**
+ * Proposes the nearest accepted rows, and returns true; or proposes none, and leaves the part to a scan. The walk
+ * looks little farther than the `ef` nearest rows of the walks before it, so a part that has few of the hits costs little.
+ */
+export function* walkGraph(search: QuerySearch, part: number, searched: IndexedPart, ef: number): SearchSteps<boolean> {
+  const {index, accepted} = searched
+  const {topK, near, far} = search.terms
+  search.walked ??= new Smallest(ef)
+  const nearest = search.walked
+  const equals = new Uint32Array(search.withCodes(index).buffer, index.at.equals, index.rows)
+  const groups = new EqualRows(equals, accepted?.bitmap ?? null)
+  let poolRows = firstPoolRows(searched, ef)
+  while (poolRows !== null) {
+    const pool = walkOnce(search.withCodes(index), index, poolRows, nearest.last)
+    const {rows, distances} = acceptedIn(pool, groups, near, ef)
+    if (search.spend(walkMicros(index.dimension, poolRows))) yield
+    if (distances.length >= Math.max(topK, sufficientShare * ef) || pool.reach > Math.min(nearest.last, far)) {
+      for (const distance of distances) nearest.add(distance)
+      for (const row of rows) {
+        if (groups.hasCopies(row)) search.noteCopies(part, row, () => groups.copiesOf(row, Math.max(topK, tiesMax)))
+      }
+      search.isApproximate = true
+      yield* propose(search, part, index, rows)
+      return true
+    }
+    poolRows = Math.ceil(poolRows * Math.min(wideningMax, Math.max(2, ef / distances.length)))
+    // The wider walk may fail too, so it must be much cheaper than the scan.
+    if (!isWalkCheaper(index, poolRows, (accepted?.count ?? index.rows) / 2)) poolRows = null
+  }
+  return false
+}
+
+/** The arrays are in the scratch area. */
+interface Pool {
+  readonly nodes: Uint32Array
+  readonly distances: Float64Array
+  /** The node that has the query's own vector, or -1. */
+  readonly own: number
+  /** The walk has looked for all nodes up to this distance. */
+  readonly reach: number
+}
+
+function walkOnce(
+  {kernels, rows, distances}: VectorScratch,
+  index: ResidentIndex,
+  poolRows: number,
+  horizon: number,
+): Pool {
+  const {at} = index
+  const slack = hasTellingSigns(index.dimension) ? walkSlack : Infinity
+  kernels.useGraph(index.rows, index.degree, at.links)
+  kernels.useEquals(at.equals, at.slots, slotCount(index.rows))
+  kernels.useEffort(Math.ceil(poolShareMin * poolRows), poolRows, horizon, slack)
+  const count = kernels.walk(at.entries, entryCount(index.rows), rows.byteOffset, distances.byteOffset)
+  const reach = count < poolRows && horizon < Infinity ? Infinity : (distances[count - 1] ?? -Infinity)
+  return {nodes: rows.subarray(0, count), distances, own: kernels.groupOfQuery(), reach}
+}
+
+/** Returns the rows to propose, and a distance for each row that can be a hit, with up to `ef` copies of each. */
+function acceptedIn(pool: Pool, groups: EqualRows, near: number, ef: number): {rows: number[]; distances: number[]} {
+  const rows: number[] = []
+  const distances: number[] = []
+  for (let at = 0; at < pool.nodes.length; at++) {
+    const distance = pool.distances[at] ?? 0
+    let count = groups.appendGroup(pool.nodes[at] ?? 0, rows)
+    if (count === 0 || distance < near) continue
+    const last = rows[rows.length - 1] ?? 0
+    if (groups.hasCopies(last)) count += groups.copiesOf(last, ef).length
+    while (count-- > 0) distances.push(distance)
+  }
+  if (pool.own >= 0 && !pool.nodes.includes(pool.own)) groups.appendGroup(pool.own, rows)
+  return {rows, distances}
+}
+
+function* propose(search: QuerySearch, part: number, index: ResidentIndex, rows: readonly number[]): SearchSteps {
+  for (let from = 0; from < rows.length; from += proposedRowsMax) {
+    const scratch = search.withCodes(index)
+    const count = Math.min(proposedRowsMax, rows.length - from)
+    for (let at = 0; at < count; at++) scratch.rows[at] = rows[from + at] ?? 0
+    if (search.spend(search.proposeByCodes(part, scratch, count))) yield
+    if (search.shortlist.isCrowded) yield* search.settle()
+  }
+}
