@@ -1,11 +1,6 @@
-/**
- * Runs the contract suites on the simulated etcd and the simulated engine. Virtual time is as fast as real time here.
- */
-import {systemDisk} from '../../src/env/disk.js'
+/** Runs the contract suite of metadata stores on the simulated etcd. Virtual time is as fast as real time here. */
 import {metaStoreContract} from '../contract/meta-store.js'
-import {vectorEngineContract} from '../contract/vector-engine.js'
 import {HostClock} from './clock.js'
-import {engineOn, noFaults} from './engine.js'
 import {SimEtcd} from './etcd.js'
 import {EtcdHost} from './etcd-host.js'
 import {MetaClient} from './meta-client.js'
@@ -47,5 +42,3 @@ metaStoreContract('the simulated etcd', async () => {
     },
   }
 })
-
-vectorEngineContract('the model engine', engineOn(systemDisk, noFaults))

@@ -57,11 +57,8 @@ export class HostDisk {
     this.#nearlyFull -= 1
   }
 
-  /**
-   * Whether a write to a memory-mapped page finds room. A server checks its free space faster than a disk fills up, so
-   * pages find room until the server has had time to notice that the disk is nearly full.
-   */
-  hasRoomForPages(nowMs: number): boolean {
+  /** A server may write to its engines until it has had time to notice that the disk is nearly full. */
+  mayWriteEngines(nowMs: number): boolean {
     return this.#nearlyFull === 0 || nowMs - this.#nearlyFullSinceMs < noticeMs
   }
 

@@ -1,14 +1,16 @@
 /**
- * The engine of a simulated server: the model engine on the disk of the host. Its checkpoints can fail, and it ends the
- * process if a memory-mapped page finds no room. A hash of its documents is always available.
+ * The engine of a simulated server: the real one without threads, on the disk of the host. Its searches and builds can be
+ * slow, and its checkpoints can fail. A hash of its documents is always available.
  */
 import {crc32} from 'node:zlib'
-import type {OpenEngine, OpenReplicaEngine, ReplicaEngine} from '../../src/engine/engine.js'
+import type {OpenReplicaEngine, ReplicaEngine} from '../../src/engine/engine.js'
+import {inlineRuntime} from '../../src/engine/runtime/inline-runtime.js'
+import type {EngineRuntime} from '../../src/engine/runtime/runtime.js'
+import {segmentEngines} from '../../src/engine/segment-engine.js'
 import type {StoredDocument} from '../../src/entity/document.js'
-import type {Disk} from '../../src/env/disk.js'
+import type {Env} from '../../src/env/env.js'
+import {isDamage} from '../../src/env/sealed-file.js'
 import {encodeStored} from '../../src/rpc/document-codec.js'
-import {delayedEngine} from '../harness/delayed-engine.js'
-import {ModelEngine} from '../harness/model-engine.js'
 
 /** The sum of the hashes of all documents, so that an update only has to hash the documents that it changes. */
 class Content {
@@ -36,35 +38,40 @@ class Content {
 
 const contents = new WeakMap<ReplicaEngine, Content>()
 
-/** Engines with equal documents have equal hashes. */
-export function contentHash(engine: ReplicaEngine): string {
-  return contents.get(engine)?.hash ?? ''
+/** Engines with equal documents have equal hashes. It is null for an engine that was opened on a damaged file. */
+export function contentHash(engine: ReplicaEngine): string | null {
+  return contents.get(engine)?.hash ?? null
 }
 
-/** The signal that ends a process which writes to a memory-mapped page while the disk has no room for it. */
-export const noRoomSignal = 'SIGBUS'
+/** Ends a process that writes to an engine on a nearly full disk: the flush would take the room that the log needs. */
+export const noRoomFailure = 'an engine was written on a nearly full disk'
 
 export interface EngineFaults {
+  /** The time that a search or a build waits at most for its thread. */
+  readonly waitMsMax: number
   failsCheckpoints(): boolean
-  hasRoomForPages(): boolean
+  mayWrite(): boolean
   endProcess(error: Error): void
 }
 
-export const noFaults: EngineFaults = {failsCheckpoints: () => false, hasRoomForPages: () => true, endProcess: () => {}}
-
-export function engineOn(disk: Disk, faults: EngineFaults): OpenEngine {
+export function simulatedEngines(env: Env, faults: EngineFaults): OpenReplicaEngine {
+  const open = segmentEngines(delayed(inlineRuntime(env), env, faults.waitMsMax))
   return async (directory, space) => {
-    const engine = await ModelEngine.openOn(disk, directory, space)
+    const engine = await open(directory, space)
     const content = new Content()
     const everything = {fields: 'all', vectors: space.fields.map(({name}) => name)} as const
-    for (const document of await engine.scan(0, Number.MAX_SAFE_INTEGER, Number.MAX_SAFE_INTEGER, everything)) {
-      content.put(document)
+    try {
+      const documents = await engine.scan(0, Number.MAX_SAFE_INTEGER, Number.MAX_SAFE_INTEGER, everything)
+      for (const document of documents) content.put(document)
+      contents.set(engine, content)
+    } catch (thrown) {
+      // The engine has noted the damage, as after the read of a client.
+      if (!isDamage(thrown)) throw thrown
     }
-    contents.set(engine, content)
     const {upsert, delete: remove, checkpoint} = engine
     engine.upsert = (documents) => {
-      if (!faults.hasRoomForPages()) {
-        const error = new Error(noRoomSignal)
+      if (!faults.mayWrite()) {
+        const error = new Error(noRoomFailure)
         faults.endProcess(error)
         throw error
       }
@@ -77,18 +84,18 @@ export function engineOn(disk: Disk, faults: EngineFaults): OpenEngine {
     }
     engine.checkpoint = async (target) => {
       if (faults.failsCheckpoints()) throw Object.assign(new Error('EIO: checkpoint'), {code: 'EIO'})
-      await checkpoint.call(engine, target)
+      return checkpoint.call(engine, target)
     }
     return engine
   }
 }
 
-/** The same engines, as if they were in another process. */
-export function slowly(open: OpenEngine, travel: () => Promise<void>): OpenReplicaEngine {
-  return async (directory, space) => {
-    const engine = await open(directory, space)
-    const delayed = delayedEngine(engine, travel)
-    contents.set(delayed, contents.get(engine) ?? new Content())
-    return delayed
+function delayed(runtime: EngineRuntime, {clock, random}: Env, waitMsMax: number): EngineRuntime {
+  if (waitMsMax === 0) return runtime
+  const wait = () => clock.sleep(random.below(waitMsMax + 1))
+  return {
+    ...runtime,
+    search: (task, input, options) => wait().then(() => runtime.search(task, input, options)),
+    build: (task, input, options) => wait().then(() => runtime.build(task, input, options)),
   }
 }

@@ -68,9 +68,8 @@ export class SimHost implements NetworkHost {
     return this.hasPower
   }
 
-  /** Whether a write to a memory-mapped page finds room on the disk. */
-  get hasRoomForPages(): boolean {
-    return this.disk.hasRoomForPages(this.world.nowMs)
+  get mayWriteEngines(): boolean {
+    return this.disk.mayWriteEngines(this.world.nowMs)
   }
 
   get isRunning(): boolean {

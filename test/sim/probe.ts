@@ -99,8 +99,8 @@ function observeReplica(replica: RaftReplica<unknown>, parts: Parts, observer: P
   }
   const reportState = () => {
     const index = machine.appliedIndex
-    if (machine instanceof PartitionStateMachine)
-      report({atMs: observer.nowMs(), node, group, kind: 'state', index, hash: stateHash(machine)})
+    const hash = machine instanceof PartitionStateMachine ? stateHash(machine) : null
+    if (hash !== null) report({atMs: observer.nowMs(), node, group, kind: 'state', index, hash})
   }
   const reportLog = (from: number) => {
     const terms = Array.from({length: Math.max(0, log.lastIndex - from + 1)}, (_, at) => log.term(from + at) ?? 0)
@@ -163,8 +163,9 @@ function observeReplica(replica: RaftReplica<unknown>, parts: Parts, observer: P
 }
 
 /** The definition of the space is left out, because a replica that joins later receives the current one at once. */
-function stateHash({engine, nextDocid}: PartitionStateMachine): string {
-  return `${contentHash(engine)} ${nextDocid}`
+function stateHash({engine, nextDocid}: PartitionStateMachine): string | null {
+  const hash = contentHash(engine)
+  return hash === null ? null : `${hash} ${nextDocid}`
 }
 
 function writesOf(machine: unknown, payload: Uint8Array): DocumentWrite[] {

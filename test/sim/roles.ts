@@ -13,7 +13,7 @@ import type {MetaStore} from '../../src/meta/store.js'
 import {PartitionServer} from '../../src/ps/partition-server.js'
 import {Router} from '../../src/router/router.js'
 import {RpcClient} from '../../src/rpc/client.js'
-import {engineOn, slowly} from './engine.js'
+import {simulatedEngines} from './engine.js'
 import type {SimHost} from './host.js'
 import type {HttpClient} from './http-client.js'
 import {HttpHandler} from './http-handler.js'
@@ -92,9 +92,10 @@ export function routerRole(parts: RoleParts): Role {
 
 export function serverRole(parts: RoleParts): Role {
   const {env, config, store, keys, http, host, segmentBytes, engineMsMax, fail} = parts
-  const openModel = engineOn(env.disk, {
+  const openEngine = simulatedEngines(env, {
+    waitMsMax: engineMsMax,
     failsCheckpoints: () => host.checkpointFaults > 0,
-    hasRoomForPages: () => host.hasRoomForPages,
+    mayWrite: () => host.mayWriteEngines,
     endProcess: fail,
   })
   const server = new PartitionServer({
@@ -105,9 +106,7 @@ export function serverRole(parts: RoleParts): Role {
     version,
     host: {},
     listenHost: host.ip,
-    openEngine:
-      engineMsMax === 0 ? openModel : slowly(openModel, () => env.clock.sleep(env.random.below(engineMsMax + 1))),
-    probeEngine: async () => null,
+    openEngine,
     segmentBytes,
     onFatal: fail,
   })

@@ -67,7 +67,7 @@ export interface RunConfig {
   readonly network: NetworkShape
   readonly disk: DiskShape
   readonly driftPermille: number
-  /** The time that a call to an engine or its answer takes at most; none if absent. */
+  /** The time that a search or a build of an engine waits at most for its thread; none if absent. */
   readonly engineMsMax?: number
   readonly workload: WorkloadShape
   /** For each kind of fault that occurs in this run, its frequency per virtual minute. */

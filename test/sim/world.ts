@@ -1,8 +1,8 @@
 /**
  * The simulator: a whole cluster in one thread, in virtual time.
  *
- * The roles are the real code. Their environment is simulated: the clock, network and disk of each node (`Env`), the
- * metadata store and the engine. All events are in one heap, ordered by virtual time and then by the order in which
+ * The roles are the real code. Their environment is simulated: the clock, network and disk of each node (`Env`), and
+ * the metadata store. All events are in one heap, ordered by virtual time and then by the order in which
  * they were scheduled. After each event, all pending promise callbacks run before the next event. A run therefore
  * depends only on its seed and the code, and the same seed gives the same hash of all events (`trace.ts`).
  *

@@ -10,6 +10,7 @@ const hitsMin = 20
 /** The failpoints that a server without other members does not reach, with the test that covers each. */
 const coveredElsewhere: Partial<Record<FailpointSite, string>> = {
   'snapshot.send.before': 'a leader with members that lag: the simulator',
+  'snapshot.list.before': 'a leader with members that lag: the simulator',
   'leadership.transfer.before': 'a leader with a successor: the simulator',
   'meta.transaction.before': 'metadata: test/meta/failpoints.test.ts',
   'meta.transaction.after': 'metadata: test/meta/failpoints.test.ts',

@@ -1,6 +1,6 @@
 /**
  * One run of a partition server on a simulated disk: the real write-ahead log, the real partition as the only member of
- * its group, and a model engine. It opens what is on the disk, checks it against the ledger, and runs a fixed workload
+ * its group, and the real engine. It opens what is on the disk, checks it against the ledger, and runs a fixed workload
  * until the workload or a fault ends it.
  */
 import {type NodeId, nodeId, partitionId} from '../../../src/entity/ids.js'
@@ -10,7 +10,7 @@ import {noFailpoints} from '../../../src/env/failpoints.js'
 import {silentLog} from '../../../src/env/log.js'
 import {systemEnv} from '../../../src/env/system-env.js'
 import {CodedError} from '../../../src/errors/coded-error.js'
-import {listFiles, readPiece} from '../../../src/ps/checkpoint-transfer.js'
+import {readPiece} from '../../../src/ps/checkpoint-transfer.js'
 import {Checkpoints} from '../../../src/ps/checkpoints.js'
 import {takeIdentity} from '../../../src/ps/node-identity.js'
 import type {PartitionReplica} from '../../../src/ps/partition-replica.js'
@@ -20,7 +20,7 @@ import type {RaftReplica} from '../../../src/raftstore/group/raft-replica.js'
 import {WriteAheadLog} from '../../../src/raftstore/wal/write-ahead-log.js'
 import {encodeDocuments} from '../../../src/rpc/document-codec.js'
 import type {PsCaller, PsRequest} from '../../../src/rpc/ps-api.js'
-import {ModelEngine} from '../../harness/model-engine.js'
+import {inlineEngines} from '../../harness/engines.js'
 import {SeededRandom} from '../../harness/random.js'
 import {SimDisk} from '../../harness/sim-disk.js'
 import type {SimFailpoints} from '../../harness/sim-failpoints.js'
@@ -140,8 +140,7 @@ export class ServerLife {
         },
       },
       rpc: this.#fromDonor(),
-      openEngine: (directory, space) => ModelEngine.openOn(this.disk, directory, space),
-      probeEngine: async () => null,
+      openEngine: inlineEngines(this.disk, this.#clock),
     })
     await this.#recover()
   }
@@ -306,7 +305,7 @@ export class ServerLife {
   async #fillDonor(state: PartitionModel, position: {index: number; term: number; membership: unknown}): Promise<void> {
     this.#donor = new SimDisk(new SeededRandom(1))
     const space = this.#space(state.spaceVersion)
-    const engine = await ModelEngine.openOn(this.#donor, '/donor/live', space)
+    const engine = await inlineEngines(this.#donor, this.#clock)('/donor/live', space)
     const documents = [...state.documents].map(([id, {docid, fields, vector}]) => {
       return {id, docid, fields, vectors: {v: Float32Array.from(vector)}}
     })
@@ -319,9 +318,12 @@ export class ServerLife {
       term: position.term,
       membership: membershipOf([this.#node]),
     }
-    const checkpoints = new Checkpoints({disk: this.#donor, failpoints: noFailpoints}, donor)
-    const finish = await checkpoints.begin(image, (directory) => engine.checkpoint(directory))
-    await finish()
+    await this.#donorCheckpoints.write(async (directory) => ({image, files: await engine.checkpoint(directory)}))
+    await engine.close()
+  }
+
+  get #donorCheckpoints(): Checkpoints {
+    return new Checkpoints({disk: this.#donor, failpoints: noFailpoints}, donor)
   }
 
   /** Answers for the other server with the same code as this one, from the other's disk. */
@@ -330,7 +332,7 @@ export class ServerLife {
       const env = {disk: this.#donor, failpoints: this.#env.failpoints}
       const {index} = request as {index: number}
       const directory = `${donor}/${index}`
-      if (method === 'checkpointFiles') return {files: await listFiles(env, directory)}
+      if (method === 'checkpointFiles') return {files: await this.#donorCheckpoints.allFiles({directory})}
       return readPiece(env, directory, request as PsRequest<'checkpointBytes'>)
     }
     return {call: call as PsCaller['call']}

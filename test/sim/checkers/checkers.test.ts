@@ -5,6 +5,7 @@ import {stringifyJson} from '../../../src/entity/json.js'
 import type {ReadScope} from '../../../src/raftstore/group/read-barriers.js'
 import {drawnKey, timeline} from '../../check/timeline.js'
 import {scoreOf, vectorOf} from '../document.js'
+import {noRoomFailure} from '../engine.js'
 import type {LivenessStep, Observation, RunRecord} from '../observation.js'
 import type {SearchCall} from '../workload.js'
 import type {Finding} from './checker.js'
@@ -531,7 +532,7 @@ const table: readonly Row[] = [
   },
   {
     name: 'a full disk ends a server',
-    stream: [ended('SIGBUS')],
+    stream: [ended(noRoomFailure)],
     found: 'P11 a process ended because its disk was full',
   },
   {name: 'a server ends by itself for another reason', stream: [ended('its log did not sync')], found: null},

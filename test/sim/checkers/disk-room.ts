@@ -1,6 +1,6 @@
 import type {NodeId, PartitionId} from '../../../src/entity/ids.js'
 import {errorCodes} from '../../../src/errors/codes.js'
-import {noRoomSignal} from '../engine.js'
+import {noRoomFailure} from '../engine.js'
 import type {CallEnded, Observation} from '../observation.js'
 import type {Checker, Finding} from './checker.js'
 
@@ -46,7 +46,7 @@ export class DiskRoomChecker implements Checker {
         this.#quietSinceMs = observation.atMs
         return []
       case 'failed':
-        return observation.detail === noRoomSignal
+        return observation.detail === noRoomFailure
           ? [finding('a process ended because its disk was full', `${observation.place} at ${observation.atMs} ms`)]
           : []
       case 'call':

@@ -67,9 +67,9 @@ export const disk: readonly Mutant[] = [
     plan: 'power-fails-between-two-syncs.json',
     edits: [
       {
-        file: 'ps/partition-maintenance.js',
-        find: 'const { appliedIndex } = await finish();',
-        replace: 'await this.parts.release(state.appliedIndex, true); const { appliedIndex } = await finish();',
+        file: 'ps/partition-checkpointing.js',
+        find: 'const files = await writing;',
+        replace: 'const files = await writing; await this.parts.release(saved.appliedIndex, true);',
       },
     ],
   },
@@ -108,11 +108,34 @@ export const disk: readonly Mutant[] = [
     'write to an engine whose disk is nearly full',
     'P11',
     'ps/partition-state-machine.js',
-    'await this.whenRoom();',
+    'await this.whenRoom(() => this.engine.prepareWrite());',
     '',
     {
       plan: 'disk-nearly-full.json',
     },
+  ),
+  mutant('never sync the files of a checkpoint', 'P9', 'ps/checkpoints.js', 'await this.#sync(engine);', ';'),
+  mutant(
+    'lose the delete marks of a checkpoint',
+    'P3',
+    'engine/segments/manifest.js',
+    'if (dead !== null)',
+    'if (false)',
+  ),
+  mutant(
+    'lose the deletes that come during a flush or a merge',
+    'P3',
+    'engine/segments/part-list.js',
+    'if (newRow >= 0)',
+    'if (false)',
+  ),
+  mutant(
+    'serve a block with a bad checksum',
+    'P9',
+    'engine/files/block-file.js',
+    '!== blockChecksum(block, position + at)',
+    '=== -1',
+    {foundBy: 'test/engine/segments/faults.test.ts'},
   ),
   mutant(
     'apply twice after a restart',
