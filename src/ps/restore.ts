@@ -46,7 +46,7 @@ export async function restoreState(from: RestoreFrom): Promise<Restored> {
   const stop = await from.files.takeStop()
   await failpoints.hit('restore.clean.after')
   const refused: Checkpoint[] = []
-  for (const checkpoint of candidates(await from.checkpoints.list(), from.log)) {
+  for (const checkpoint of startCandidates(await from.checkpoints.list(), from.log)) {
     const restored = await fromCheckpoint(from, checkpoint, isSuspect)
     if (typeof restored !== 'string') {
       await settle(from, refused, isSuspect).catch(async (thrown: unknown) => {
@@ -67,7 +67,10 @@ export async function restoreState(from: RestoreFrom): Promise<Restored> {
  * Any log that begins with entry 1 continues the empty checkpoint, even one that has lost everything, so that must not be
  * tried then. A sound log is behind at most one checkpoint, which a leader has sent after this replica had stored its term.
  */
-function candidates(all: readonly Checkpoint[], log: GroupLog): readonly Checkpoint[] {
+export function startCandidates<State extends Pick<Checkpoint, 'appliedIndex'>>(
+  all: readonly State[],
+  log: GroupLog,
+): readonly State[] {
   const ahead = all.filter(({appliedIndex}) => appliedIndex > log.lastIndex)
   const isLogLost = ahead.length > (log.hardState.term === 0 ? 0 : 1)
   return isLogLost ? all.filter(({appliedIndex}) => appliedIndex > 0) : all

@@ -5,6 +5,7 @@ import type {OpenReplicaEngine} from '../../src/engine/engine.js'
 import {partitionId} from '../../src/entity/ids.js'
 import type {Disk} from '../../src/env/disk.js'
 import {type Log, silentLog} from '../../src/env/log.js'
+import {writeSealed} from '../../src/env/sealed-file.js'
 import {CodedError} from '../../src/errors/coded-error.js'
 import {verifyDirectory} from '../../src/ps/verification.js'
 import {inlineEngines} from '../harness/engines.js'
@@ -183,6 +184,22 @@ describe('old data is refused and left as it is', () => {
     const disk = await diskWithOldData()
     for (const index of [9, 16]) damage(disk, `checkpoints/${index}/engine`)
     await expectRefused(disk, {}, /data_corrupt:.*checkpoint 16: .*documents.bin is damaged.*checkpoint 9: /)
+  })
+
+  it('if the log is gone, although an empty checkpoint is there', async () => {
+    const disk = await diskWithOldData()
+    await stopCleanly(disk)
+    const empty = join(data, 'checkpoints', '0')
+    await disk.rename(join(data, 'checkpoints', '9'), empty)
+    await disk.remove(join(empty, 'engine'))
+    await writeSealed(disk, join(empty, 'state.json'), {
+      appliedIndex: 0,
+      nextDocid: 0,
+      documents: 0,
+      space: testSpace(),
+    })
+    await disk.remove(join(root, 'raft'))
+    await expectRefused(disk, {}, /live engine: it ends at entry 16.*checkpoint 0: it is empty/)
   })
 
   it('if it has fewer documents than were recorded', async () => {

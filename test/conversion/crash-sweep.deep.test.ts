@@ -17,10 +17,8 @@ import type {Fault, SimDisk} from '../harness/sim-disk.js'
 import {testEnv} from '../ps/fixtures.js'
 import {damage, data, diskWithOldData, documentsIn, fakeOldEngine, root, stopCleanly} from './old-data.js'
 
-const log = {firstIndex: 1, lastIndex: 24, term: () => 1} as Pick<
-  GroupLog,
-  'firstIndex' | 'lastIndex' | 'term'
-> as GroupLog
+/** What is read of the log of these directories. */
+const log = {firstIndex: 1, lastIndex: 24, term: () => 1, hardState: {term: 1}} as unknown as GroupLog
 
 function partsOn(disk: SimDisk) {
   const env = {...testEnv, disk}

@@ -12,6 +12,7 @@ import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {promisify} from 'node:util'
 import {afterAll, beforeAll, describe, expect, it} from 'vitest'
+import type {PartitionInfo, RaftStatus} from '../../src/entity/report.js'
 import {systemDisk} from '../../src/env/disk.js'
 import {fileSummaries} from '../../src/env/file-summary.js'
 import {binary, type NodeProcess, request, TestCluster} from '../harness/cluster.js'
@@ -30,7 +31,7 @@ const space = {db_name: 'db', space_name: 'items'}
 /** zvec stored these ids and values in another form. */
 const escaped = ['#1', 'it’s "a\\b"', 'x'.repeat(65), '50%0025'].map((text, at) => ({
   _id: text,
-  n: -at,
+  n: -1 - at,
   text: `${text}\n%`,
   weight: -at / 3 + 0.1,
   v: [at, -0.5, 0, 2 ** -20],
@@ -160,6 +161,12 @@ describe.skipIf(!hasReleases).each(releases)('a rolling upgrade from %s', {timeo
     return texts.join('').split(text).length - 1
   }
 
+  /** What the leaders know of their groups. */
+  async function progress(): Promise<RaftStatus[]> {
+    const {partitions} = await cluster.ask<{partitions: PartitionInfo[]}>('GET', '/dbs/db/spaces/items?detail=true')
+    return partitions.map(({raft_status: status}) => status ?? expect.unreachable())
+  }
+
   /** Stops the server, and lets the others give up the entries that it lacks: they keep the log after their last checkpoint but one. */
   async function leaveBehind(at: number): Promise<void> {
     expect(await server(at).process.end('SIGTERM')).toBe(0)
@@ -217,8 +224,6 @@ describe.skipIf(!hasReleases).each(releases)('a rolling upgrade from %s', {timeo
   })
 
   it('lets an old follower catch up behind a new leader, which hands over', async () => {
-    const [handovers, arrivals] = ['needs a checkpoint of node', 'partition.snapshot.arrived']
-    const before = await timesLogged(2, arrivals)
     for (const id of ['1', '2']) {
       const transfer = [
         'partitions',
@@ -233,9 +238,15 @@ describe.skipIf(!hasReleases).each(releases)('a rolling upgrade from %s', {timeo
       await until(`the new server leads partition ${id}`, async () => (await runJson(transfer)).code === 0, 60_000, 200)
     }
     await leaveBehind(2)
+    const missed = await progress()
     await start(server(2).process, old)
-    await until('it has both checkpoints', async () => (await timesLogged(2, arrivals)) >= before + 2, 60_000)
-    expect(await timesLogged(0, handovers)).toBeGreaterThan(0)
+    const node = await nodeOf(2)
+    const hasCaughtUp = async () => {
+      const now = await progress().catch(() => [])
+      return missed.every(({Commit}, at) => Number(now[at]?.Replicas?.[node]?.Match) >= Commit)
+    }
+    await until('it has caught up', hasCaughtUp, 60_000, 200)
+    expect(await timesLogged(0, 'needs a checkpoint of node')).toBeGreaterThan(0)
     await whenWell(server(2).process)
   })
 

@@ -23,7 +23,7 @@ import type {GroupLog} from '../../raftstore/log.js'
 import type {Checkpoints} from '../checkpoints.js'
 import type {PartitionFiles} from '../partition-files.js'
 import {assertDiskRoom} from '../resources.js'
-import {gap} from '../restore.js'
+import {gap, startCandidates} from '../restore.js'
 import {cleanStopPath, type FoundState, oldCleanStop, statesOf} from './old-states.js'
 
 export interface ConversionParts {
@@ -47,7 +47,8 @@ export interface ConversionRun {
 
 /** Returns the state with which the partition would start if that is old; null if there is nothing to convert. */
 export async function stateToConvert(parts: Omit<ConversionParts, 'oldEngine'>): Promise<FoundState | null> {
-  const first = (await statesOf(parts.files, parts.checkpoints)).find(({image}) => gap(parts, image) === null)
+  const states = await statesOf(parts.files, parts.checkpoints)
+  const first = states.find((state) => logFault(parts, state, states) === null)
   return first?.isOld ? first : null
 }
 
@@ -62,7 +63,7 @@ export async function convertPartition(parts: ConversionParts, run: ConversionRu
   const faults: string[] = []
   for (const state of states) {
     try {
-      const fault = gap(parts, state.image)
+      const fault = logFault(parts, state, states)
       if (fault !== null) throw new CodedError('DATA_CORRUPT', fault)
       if (state.isOld) await run.inTurn(state, () => convertState(parts, run, state))
       else if (state.checkpoint !== null)
@@ -76,6 +77,23 @@ export async function convertPartition(parts: ConversionParts, run: ConversionRu
     }
   }
   throw new CodedError('DATA_CORRUPT', `${files.data} contains no usable state: ${faults.join('; ')}`)
+}
+
+/** Returns why the log does not continue the state, or null. A log that has lost everything must not make the partition empty. */
+function logFault(
+  parts: Pick<ConversionParts, 'log' | 'lostThrough'>,
+  {image}: FoundState,
+  all: readonly FoundState[],
+): string | null {
+  const {log} = parts
+  const isBehindStop = all.some((state) => state.checkpoint === null && state.image.appliedIndex > log.lastIndex)
+  const isCandidate = startCandidates(
+    all.map((state) => state.image),
+    log,
+  ).includes(image)
+  if (image.appliedIndex === 0 && (isBehindStop || !isCandidate))
+    return 'it is empty, and the log has lost what followed it'
+  return gap(parts, image)
 }
 
 async function convertState(parts: ConversionParts, run: ConversionRun, state: FoundState): Promise<void> {
