@@ -8,8 +8,8 @@
  *     columnK.values     │ value │ …                by row; null takes a zero among numbers, and no byte among texts
  *     columnK.ends       │ end of the value │ …     ascending whole numbers; only for `text` and `texts`
  *     columnK.nulls      a bitmap; only if there is a null
- *     columnK.order      the index of a column of numbers (`range-index.ts`)
- *     columnK.postings … the index of a column of texts (`term-index.ts`)
+ *     columnK.order      the index of a column of numbers (`number-index.ts`)
+ *     columnK.postings … the index of a column of texts (`string-index.ts`)
  *
  *     text               UTF-8 (`text-bytes.ts`)
  *     texts              │ u32 bytes │ text │ u32 bytes │ text │ …

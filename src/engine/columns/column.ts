@@ -12,12 +12,12 @@ import {boundOf, isNullTest, isTerms, type RangeCondition, type TermCondition} f
 import {conditionTest} from '../filter/evaluate.js'
 import {type ColumnEncoding, isTextEncoding, type NumberEncoding, type TextEncoding} from './column-format.js'
 import {type ColumnSpec, defaultValueOf} from './column-spec.js'
+import {NumberIndex} from './number-index.js'
 import {NumberValues} from './number-values.js'
-import {RangeIndex} from './range-index.js'
 import {addAllRows, addOtherRows, loadRowList} from './row-lists.js'
 import {rowsByValue} from './sort-rows.js'
 import {itemsPerStep, SharedSteps, type Steps} from './steps.js'
-import {TermIndex, TermIndexBuilder} from './term-index.js'
+import {StringIndex, StringIndexBuilder} from './string-index.js'
 import {type TextValue, TextValues} from './text-values.js'
 
 export interface SegmentColumn {
@@ -131,12 +131,12 @@ class NumberColumn extends NullableColumn {
     index.addRows(target, boundOf(this.type, condition.operator, condition.value), isMet)
   }
 
-  *#loadIndex(): Steps<RangeIndex> {
+  *#loadIndex(): Steps<NumberIndex> {
     const {file, prefix, count} = this.place
     const values = yield* this.#values.all()
     const name = `${prefix}.order`
     const order = yield* file.has(name) ? loadRowList(file, name, count) : rowsByValue(values, this.nulls)
-    return yield* RangeIndex.of(values, order)
+    return yield* NumberIndex.of(values, order)
   }
 }
 
@@ -171,10 +171,10 @@ class TextColumn extends NullableColumn {
     addOtherRows(target, this.place.count, excluded)
   }
 
-  *#loadIndex(): Steps<TermIndex | null> {
+  *#loadIndex(): Steps<StringIndex | null> {
     const {file, prefix, count} = this.place
-    if (TermIndex.isStored(file, prefix)) return yield* TermIndex.load(file, prefix, count)
-    const builder = new TermIndexBuilder(count)
+    if (StringIndex.isStored(file, prefix)) return yield* StringIndex.load(file, prefix, count)
+    const builder = new StringIndexBuilder(count)
     for (let row = 0, items = 0; row < count && !builder.isTooLarge; row++) {
       const value = this.value(row)
       builder.add(value)

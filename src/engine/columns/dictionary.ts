@@ -67,7 +67,7 @@ function entryOf(text: string, keys: Buffer, ends: Uint32Array, slots: Uint32Arr
     if (slot === 0) break
     const entry = slot & entryMask
     if (slot >>> entryBits === fingerprint && entry < ends.length) {
-      if (isTextAt(keys, startOf(ends, entry), ends[entry] ?? 0, key)) return entry
+      if (isTextAt(keys, itemStart(ends, entry), ends[entry] ?? 0, key)) return entry
     }
     if (++at === slots.length) at = 0
   }
@@ -75,7 +75,7 @@ function entryOf(text: string, keys: Buffer, ends: Uint32Array, slots: Uint32Arr
 }
 
 /** Returns where an item begins, given where each one ends. */
-export function startOf(ends: Uint32Array, item: number): number {
+export function itemStart(ends: Uint32Array, item: number): number {
   return item === 0 ? 0 : (ends[item - 1] ?? 0)
 }
 
@@ -109,7 +109,7 @@ export class Dictionary {
 
   /** Returns the text of the entry, unless it is abridged. */
   key(entry: number): string {
-    return textAt(this.keys, startOf(this.ends, entry), this.ends[entry] ?? 0)
+    return textAt(this.keys, itemStart(this.ends, entry), this.ends[entry] ?? 0)
   }
 
   async write(writer: BlockFileWriter, name: string): Promise<void> {

@@ -6,10 +6,10 @@ import {type NumberEncoding, sectionOfItems} from './column-format.js'
 import {loadSection, SectionReader, type ValueDecoder} from './section-reader.js'
 import type {Steps} from './steps.js'
 
-export type NumberArray = Int32Array | BigInt64Array | Float32Array | Float64Array
+export type ColumnNumbers = Int32Array | BigInt64Array | Float32Array | Float64Array
 
 interface Layout {
-  readonly array: {new (buffer: ArrayBuffer): NumberArray; readonly BYTES_PER_ELEMENT: number}
+  readonly array: {new (buffer: ArrayBuffer): ColumnNumbers; readonly BYTES_PER_ELEMENT: number}
   readonly decode: ValueDecoder<number | bigint>
 }
 
@@ -27,7 +27,7 @@ export function* collectNumbers(
   encoding: NumberEncoding,
   count: number,
   valueAt: (row: number) => FieldValue,
-): Steps<NumberArray> {
+): Steps<ColumnNumbers> {
   const {array} = layouts[encoding]
   const values = new array(new ArrayBuffer(count * array.BYTES_PER_ELEMENT))
   for (let row = 0; row < count; row++) {
@@ -60,7 +60,7 @@ export class NumberValues {
     return this.#reader.read(row * this.#width, (row + 1) * this.#width, this.#layout.decode)
   }
 
-  *all(): Steps<NumberArray> {
+  *all(): Steps<ColumnNumbers> {
     return new this.#layout.array(yield* loadSection(this.file, `${this.prefix}.values`))
   }
 }

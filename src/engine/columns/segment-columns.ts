@@ -2,8 +2,8 @@
  * The documents of a segment, apart from their vectors, and the filters on them.
  *
  * Ids and docids are in memory (`segment-ids.ts`). Values stay in the file and are read by verified blocks (`column.ts`).
- * A filter becomes a bitmap (`matching-rows.ts`), from the index of each column: `range-index.ts` for numbers and
- * `term-index.ts` for texts. `column-format.ts` has the layout, and `write-columns.ts` writes it.
+ * A filter becomes a bitmap (`matching-rows.ts`), from the index of each column: `number-index.ts` for numbers and
+ * `string-index.ts` for texts. `column-format.ts` has the layout, and `write-columns.ts` writes it.
  *
  * Whatever bytes the file has, every method returns values of the right type or throws DATA_CORRUPT, in time and memory
  * that the size of the file bounds.

@@ -1,6 +1,6 @@
 /** Sorts the rows of a column by their numbers: a radix sort of the numbers' bits, beginning with the lowest digit. */
 import {type Bitmap, hasRow} from '../bitmap.js'
-import type {NumberArray} from './number-values.js'
+import type {ColumnNumbers} from './number-values.js'
 import {inSteps, type Steps} from './steps.js'
 
 const digitBits = 11
@@ -14,7 +14,7 @@ interface KeyedRows {
 }
 
 /** Returns the rows that are not null, in ascending order of their values; equal values in ascending rows. */
-export function* rowsByValue(values: NumberArray, nulls: Bitmap | null): Steps<Uint32Array> {
+export function* rowsByValue(values: ColumnNumbers, nulls: Bitmap | null): Steps<Uint32Array> {
   const rows = new Uint32Array(values.length)
   let count = 0
   yield* inSteps(values.length, (from, to) => {
@@ -35,7 +35,7 @@ export function* rowsByValue(values: NumberArray, nulls: Bitmap | null): Steps<U
  * Makes keys that sort without a sign as the numbers do with one. The sign bit is inverted; of a negative float all bits
  * are, because they hold its magnitude.
  */
-function takeKeys(values: NumberArray, word: number, {rows, keys}: KeyedRows, from: number, to: number): void {
+function takeKeys(values: ColumnNumbers, word: number, {rows, keys}: KeyedRows, from: number, to: number): void {
   const width = values.BYTES_PER_ELEMENT / 4
   const words = new Int32Array(values.buffer, values.byteOffset, values.length * width)
   const ofFloats = values instanceof Float32Array || values instanceof Float64Array ? -1 : 0

@@ -19,7 +19,7 @@ import {collectNumbers} from './number-values.js'
 import {writeIds} from './segment-ids.js'
 import {rowsByValue} from './sort-rows.js'
 import {runSteps} from './steps.js'
-import {TermIndexBuilder} from './term-index.js'
+import {StringIndexBuilder} from './string-index.js'
 import {writeTextValues} from './text-values.js'
 
 interface ColumnSource {
@@ -77,7 +77,7 @@ async function writeTexts(
   pause: TaskPause,
 ): Promise<void> {
   if (!isIndexed) return writeTextValues(writer, {prefix, encoding, count}, valueAt, pause)
-  const builder = new TermIndexBuilder(count)
+  const builder = new StringIndexBuilder(count)
   const indexedAt = (row: number) => {
     const value = valueAt(row)
     assert(typeof value === 'string' || typeof value === 'object', 'a column of texts gets no numbers')

@@ -54,6 +54,19 @@ describe(`a segment, seed ${seed}`, () => {
     expect(copy.summary).toEqual(file.summary)
   })
 
+  test('keeps its layout and its hash function, which stored files depend on', async () => {
+    const values = {int: -7, long: 2n ** 60n, float: 0.5, double: -0.1, string: 'é', stringArray: ['x'.repeat(200), '']}
+    const rows = ['a', '\ud800', 'b'.repeat(200)].map((id, docid) => ({id, docid, fields: docid === 1 ? {} : values}))
+    const nullable = specs.filter(({field}) => field in values).map((spec) => ({...spec, isNullable: true}))
+    expect((await segmentFile(nullable, rowsOf(rows))).summary).toMatchInlineSnapshot(`
+      {
+        "bytes": 3912,
+        "crc": 3182602621,
+        "path": "1.segment",
+      }
+    `)
+  })
+
   test('returns the longest array, a string of MiBs and the longest id', async () => {
     const texts = specs.filter(({field}) => field === 'string' || field === 'stringArray')
     const large = {string: 'é😀\0'.repeat(300_000), stringArray: Array.from({length: 65_536}, (_, at) => `${at % 999}`)}

@@ -86,7 +86,7 @@ export const service: readonly Mutant[] = [
   mutant(
     'find the rows of a range with an inverted bound',
     'P4',
-    'engine/columns/range-index.js',
+    'engine/columns/number-index.js',
     "isMet === (operator !== '!=')",
     "isMet !== (operator !== '!=')",
     {foundBy: 'test/engine/filter-engine.test.ts'},

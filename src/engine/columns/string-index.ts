@@ -10,7 +10,7 @@ import type {BlockFile} from '../files/block-file.js'
 import type {BlockFileWriter} from '../files/block-file-writer.js'
 import {damagedFile} from '../files/block-format.js'
 import {wordsOfSection} from './column-format.js'
-import {Dictionary, DictionaryBuilder, doubled, startOf} from './dictionary.js'
+import {Dictionary, DictionaryBuilder, doubled, itemStart} from './dictionary.js'
 import {addAllRows, addListedRows, loadRowList} from './row-lists.js'
 import {loadSection} from './section-reader.js'
 import {countsToStarts} from './sort-rows.js'
@@ -22,7 +22,7 @@ const indexBytesMax = 256 * 1024 * 1024
 /** Looking up a term costs about as much as adding this many rows. */
 const lookupItems = 64
 
-export class TermIndex {
+export class StringIndex {
   /** Bitmaps of the frequent terms that were asked for. None is larger than the term's postings. */
   readonly #bitmaps = new Map<number, Bitmap>()
 
@@ -38,16 +38,16 @@ export class TermIndex {
   }
 
   /** Errors: DATA_CORRUPT. */
-  static *load(file: BlockFile, name: string, count: number): Steps<TermIndex> {
+  static *load(file: BlockFile, name: string, count: number): Steps<StringIndex> {
     const contents: ArrayBuffer[] = []
     for (const section of Dictionary.sections(name)) contents.push(yield* loadSection(file, section))
     const terms = Dictionary.from(file, contents)
     const postings = yield* loadRowList(file, `${name}.postings`, count)
     const ends = wordsOfSection(file, yield* loadSection(file, `${name}.postingEnds`))
-    if (ends.length !== terms.count || ends.some((end, term) => end < startOf(ends, term) || end > postings.length)) {
+    if (ends.length !== terms.count || ends.some((end, term) => end < itemStart(ends, term) || end > postings.length)) {
       throw damagedFile(file.path, `the postings of ${name} overlap`)
     }
-    return new TermIndex(count, terms, postings, ends)
+    return new StringIndex(count, terms, postings, ends)
   }
 
   async write(writer: BlockFileWriter, name: string): Promise<void> {
@@ -72,7 +72,7 @@ export class TermIndex {
 
   /** Returns the number of rows or words that it has handled. */
   #addTerm(target: Bitmap, term: number): number {
-    const [from, to] = [startOf(this.ends, term), this.ends[term] ?? 0]
+    const [from, to] = [itemStart(this.ends, term), this.ends[term] ?? 0]
     // A bitmap of few rows would consist mostly of the object around it.
     if (to - from < Math.max(target.length, lookupItems)) {
       addListedRows(target, this.postings, from, to)
@@ -90,7 +90,7 @@ export class TermIndex {
 }
 
 /** Takes the value of each row in turn. */
-export class TermIndexBuilder {
+export class StringIndexBuilder {
   readonly #terms = new DictionaryBuilder()
   /** The terms of all rows, and where those of each row end. */
   #occurrences: Uint32Array = new Uint32Array(16)
@@ -114,7 +114,7 @@ export class TermIndexBuilder {
   }
 
   /** Turns the terms by row into rows by term, with a counting sort. Returns null if the index is too large. */
-  *finish(): Steps<TermIndex | null> {
+  *finish(): Steps<StringIndex | null> {
     if (this.isTooLarge) return null
     const terms = this.#terms.finish()
     const [occurrences, rowEnds] = [this.#occurrences, this.#rowEnds]
@@ -137,7 +137,7 @@ export class TermIndexBuilder {
         postings[place] = row
       }
     })
-    return new TermIndex(rowEnds.length, terms, postings, places)
+    return new StringIndex(rowEnds.length, terms, postings, places)
   }
 
   #addTerm(text: string): void {

@@ -11,7 +11,7 @@
  */
 import {type Bitmap, emptyBitmap} from '../bitmap.js'
 import type {Bound} from '../filter/bound.js'
-import type {NumberArray} from './number-values.js'
+import type {ColumnNumbers} from './number-values.js'
 import {addListedRows} from './row-lists.js'
 import {itemsPerStep, type Steps} from './steps.js'
 
@@ -29,15 +29,15 @@ interface Border {
   readonly usedEnd: number
 }
 
-export class RangeIndex {
+export class NumberIndex {
   private constructor(
-    private readonly values: NumberArray,
+    private readonly values: ColumnNumbers,
     private readonly order: Uint32Array,
     private readonly binRows: number,
     private readonly before: readonly Border[],
   ) {}
 
-  static *of(values: NumberArray, order: Uint32Array): Steps<RangeIndex> {
+  static *of(values: ColumnNumbers, order: Uint32Array): Steps<NumberIndex> {
     const binRows = Math.max(binRowsMin, Math.ceil(order.length / binsMax))
     let rows = emptyBitmap(values.length)
     const before = [borderOf(rows)]
@@ -47,7 +47,7 @@ export class RangeIndex {
       before.push(borderOf(rows))
       if (order.length > itemsPerStep) yield
     }
-    return new RangeIndex(values, order, binRows, before)
+    return new NumberIndex(values, order, binRows, before)
   }
 
   /** Adds the rows whose value meets the bound or, if `isMet` is false, fails it. Null does neither. */
