@@ -15,11 +15,13 @@ const goals = {
   search: {must: 3, aim: 2},
   newestHalf: {must: 3, aim: 1.5},
   startSeconds: {aim: 3},
-  /** A start that writes less than this percentage of the data has not copied it. */
-  startWrittenPercent: {must: 5},
+  /** A start copies no data, but it writes the last file of the log again: at most 64 MiB, or 4.3 % of a million documents. */
+  startWrittenPercent: {must: 10},
 }
 const target = 0.95
 const rounds = 7
+/** These come first and only warm up the compiler, whose work would make both sizes look alike. */
+const warmRounds = 15
 /** Documents that the log has and no checkpoint, when the server is killed. */
 const unsavedShare = 0.01
 
@@ -42,13 +44,12 @@ export async function growthSection(settings: Settings): Promise<Row[]> {
     const efforts = searches.map(({effort, recall}) => `${effort} (recall ${recall.toFixed(3)})`)
     const grown = async (what: string, goal: object, ofSmall: Reads, ofLarge: Reads) => {
       const times: {small: number; large: number}[] = []
-      for (let round = 0; round <= rounds; round++) {
+      for (let round = 0; round < warmRounds + rounds; round++) {
         const time = {
           small: await small.microsOf(() => ofSmall(round)),
           large: await large.microsOf(() => ofLarge(round)),
         }
-        // The first round only warms up the compiler.
-        if (round > 0) times.push(time)
+        if (round >= warmRounds) times.push(time)
       }
       const micros = (size: 'small' | 'large') => Math.round(median(times.map((time) => time[size])) / queries)
       const ratio = median(times.map((time) => time.large / time.small))

@@ -74,7 +74,10 @@ export async function loadRows(title: string, server: BenchServer, cost: Cost): 
   ]
 }
 
-/** Each step is indexed, checkpointed and backed up. The whole is the load before the steps, and its backup. */
+/**
+ * Each step is indexed, checkpointed and backed up. The whole is the load before the steps, and its backup. The processor
+ * time of a step includes that of the idle server while it waits for its build.
+ */
 export async function stepSection(settings: Settings): Promise<Row[]> {
   const whole = await setOfSize(settings)
   // The rows of the steps must be in the set too.
