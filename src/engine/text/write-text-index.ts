@@ -10,8 +10,8 @@ import {type BlockFileWriter, writeBlockFile} from '../files/block-file-writer.j
 import type {TaskPause, TaskThread} from '../runtime/runtime.js'
 import {InvertedTexts} from './inverted-texts.js'
 import {PlainPostings, PostingBlock} from './posting-list.js'
+import {sortedOrder} from './sorted-order.js'
 import {PostingsEncoder} from './stored-postings.js'
-import {stringOrder} from './string-order.js'
 import {textFormat, textFormatNote, textSections} from './text-format.js'
 import {WordDictionary, WordDictionaryWriter, type WordPostings} from './word-dictionary.js'
 
@@ -32,6 +32,8 @@ export interface RunLimits {
 const runLimits: RunLimits = {charactersMax: 16_000_000, wordsMax: 250_000, filesMax: 64}
 /** Characters that are inverted, postings that are written, or ids that are read between two pauses. */
 const stepsBetweenPauses = 4096
+/** Of a longer id only the beginning is kept for sorting, and the rest is read if that does not decide. */
+const keptIdMax = 128
 
 type Thread = Pick<TaskThread, 'disk' | 'pause'>
 /** Words in ascending order. */
@@ -97,7 +99,7 @@ async function invert(rows: TextRows, from: number, lengths: Uint32Array, limits
 
 async function sortedRun({pairsByWord}: InvertedTexts, lengths: Uint32Array, pause: TaskPause): Promise<Run> {
   const [words, lists] = [[...pairsByWord.keys()], [...pairsByWord.values()]]
-  const order = await stringOrder(words, pause)
+  const order = await sortedOrder(words.length, (a, b) => (words[a] ?? '') < (words[b] ?? ''), pause)
   function* run(): Run {
     for (const at of order) {
       const pairs = lists[at] ?? []
@@ -141,14 +143,17 @@ function leastWord(heads: readonly (WordPostings | undefined)[]): string | null 
 }
 
 async function idRanks(rows: TextRows, pause: TaskPause): Promise<Uint32Array> {
-  const ids: string[] = []
+  const kept: string[] = []
   for (let row = 0; row < rows.count; row++) {
-    ids.push(rows.id(row))
+    const id = rows.id(row)
+    // A slice alone would keep the whole string in memory.
+    kept.push(id.length <= keptIdMax ? id : [...id.slice(0, keptIdMax)].join(''))
     if (row % stepsBetweenPauses === 0) await pause()
   }
+  const isBefore = (a: number, b: number) =>
+    kept[a] === kept[b] ? rows.id(a) < rows.id(b) : (kept[a] ?? '') < (kept[b] ?? '')
+  const order = await sortedOrder(rows.count, isBefore, pause)
   const ranks = new Uint32Array(rows.count)
-  ;(await stringOrder(ids, pause)).forEach((row, rank) => {
-    ranks[row] = rank
-  })
+  for (let rank = 0; rank < order.length; rank++) ranks[order[rank] ?? 0] = rank
   return ranks
 }

@@ -34,6 +34,11 @@ describe(`a text search, seed ${seed}`, () => {
     expect(await scoredRows(part, rows, 'pipe copper', 10)).toBe(1_024)
   })
 
+  test('orders equal scores by long ids that differ only at their ends', async () => {
+    const rows = rowsOf(60, () => 'fox').map(({id, text}, row) => ({id: `${'x'.repeat(122 + (row % 9))}${id}`, text}))
+    expect(await scoredRows(await segmentOf(rows), rows, 'fox', 50)).toBe(60)
+  })
+
   test('counts the live rows of instants in any order', async () => {
     const rows = rowsOf(2_000, (row) => (row % 3 === 0 ? 'fox' : 'fox and dog'))
     const part = await segmentOf(rows)
