@@ -28,6 +28,16 @@ describe(`a text search, seed ${seed}`, () => {
     expect(await scoredRows(await segmentOf(rows), rows, 'chair teak', 5)).toBeLessThan(1_200)
   })
 
+  test.each([
+    ['in a late block of its window', 'oak', 'oak oak pad pad', 'oak oak oak pad'],
+    ['that needs all its frequent words', 'teak oak elm', 'teak oak pad pad', 'teak oak elm pad'],
+  ])('finds a slightly better row %s', async (_, text, good, better) => {
+    const others = ['oak pad pad pad', 'oak elm pad pad', 'pad pad pad pad']
+    const rows = rowsOf(2_000, (row) => (row === 5 ? good : row === 1_900 ? better : (others[row % 3] ?? '')))
+    const {hits} = await findTexts([await segmentOf(rows)], {text, topK: 1}, noPause)
+    expect(hits.map(({row}) => row)).toEqual([1_900])
+  })
+
   test('skips equal scores whose ids come too late, and reads no id within a segment', async () => {
     const rows = rowsOf(10_000, () => 'copper pipe').sort((a, b) => (a.id < b.id ? -1 : 1))
     const part = {...(await segmentOf(rows)), id: () => expect.unreachable()}
