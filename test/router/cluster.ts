@@ -96,7 +96,6 @@ export class RouterCluster {
       host: {},
       listenHost: '127.0.0.1',
       openEngine: ModelEngine.open,
-      probeEngine: async () => null,
       onFatal: () => {},
     })
     await server.start()

@@ -30,9 +30,9 @@ describe(`a text search, seed ${seed}`, () => {
 
   test.each([
     ['in a late block of its window', 'oak', 'oak oak pad pad', 'oak oak oak pad'],
-    ['that needs all its frequent words', 'teak oak elm', 'teak oak pad pad', 'teak oak elm pad'],
+    ['that needs all its frequent words', 'teak oak elm', 'teak elm elm pad', 'teak oak elm pad'],
   ])('finds a slightly better row %s', async (_, text, good, better) => {
-    const others = ['oak pad pad pad', 'oak elm pad pad', 'pad pad pad pad']
+    const others = ['oak pad pad pad', 'oak elm pad pad', 'elm pad pad pad']
     const rows = rowsOf(2_000, (row) => (row === 5 ? good : row === 1_900 ? better : (others[row % 3] ?? '')))
     const {hits} = await findTexts([await segmentOf(rows)], {text, topK: 1}, noPause)
     expect(hits.map(({row}) => row)).toEqual([1_900])
