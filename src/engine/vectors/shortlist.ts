@@ -78,7 +78,9 @@ export class Shortlist {
     const last = this.#exact.last
     const rowsMax = Math.max(this.topK, tiesMax)
     const counts: number[] = []
-    return this.#scored.sort(nearestFirst).filter(({part, distance}) => {
+    return this.#scored.sort(nearestFirst).filter(({part, row, distance}, at, all) => {
+      // Only a damaged graph leads to a row twice.
+      if (at > 0 && all[at - 1]?.row === row && all[at - 1]?.part === part) return false
       const count = (counts[part] ?? 0) + 1
       counts[part] = count
       return distance <= last && count <= rowsMax

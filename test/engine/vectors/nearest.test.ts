@@ -6,7 +6,7 @@ import {SearchNotes} from '../../../src/engine/search-notes.js'
 import {nearestRows} from '../../../src/engine/vectors/nearest.js'
 import {tiesMax} from '../../../src/engine/vectors/shortlist.js'
 import {SeededRandom, testSeed} from '../../harness/random.js'
-import {accepting, exactHits, graphField, type PartKind, PartMaker, topics} from './vector-parts.js'
+import {accepting, exactHits, graphField, type PartKind, PartMaker, times, topics} from './vector-parts.js'
 
 const seed = testSeed()
 const maker = new PartMaker(mkdtempSync(join(tmpdir(), 'nearest-')))
@@ -14,7 +14,6 @@ afterEach(() => maker.close())
 afterAll(() => rmSync(maker.folder, {recursive: true}))
 
 const kinds: readonly PartKind[] = ['tail', 'no index', 'codes', 'graph']
-const times = <T>(count: number, make: (at: number) => T) => Array.from({length: count}, (_, at) => make(at))
 const scaled = (vector: Float32Array, factor: number) => vector.map((value) => value * factor)
 const rowsOf = (hits: readonly {part: number; row: number}[]) => hits.map(({part, row}) => `${part}:${row}`)
 

@@ -20,6 +20,8 @@ export interface TestPart extends VectorPart {
   readonly values: readonly Float32Array[]
 }
 
+export const times = <T>(count: number, make: (at: number) => T) => Array.from({length: count}, (_, at) => make(at))
+
 export function graphField(length: number, metric: VectorField['metric'], links = 32): VectorField {
   const structure = {kind: 'GRAPH', links, efConstruction: 100} as const
   return {name: 'v', length, metric, isNormalised: false, type: 'HNSW', params: {}, structure}
