@@ -170,6 +170,7 @@ async function clear({files, checkpoints}: ConversionParts, kept: FoundState): P
   }
   await disk.remove(join(files.checkpoints, `${appliedIndex}.replaced`))
   for (const name of await disk.list(data)) if (oldNames.test(name)) await disk.remove(join(data, name))
+  for (const directory of [files.checkpoints, data]) await disk.syncDirectory(directory)
   await disk.remove(scratchOf(files))
 }
 
