@@ -22,8 +22,9 @@ export interface Probing {
 
 /** However few lists are asked for, the hits are chosen among this many rows for each. */
 const rowsPerHit = 16
-/** Makes up for the luck of the training, and for the rounding of the query. */
-const effortMargin = 1.25
+/** With these margins, `nprobe` and `recall_num` give at least the recall that they gave in versions up to 0.3.0. */
+const probesMargin = 1.5
+const candidatesMargin = 1.25
 /** Batches grow between these sizes, because the first rows set the limit that lets the kernels drop the later ones. */
 const batchRowsMin = 32
 const batchRowsMax = 512
@@ -35,12 +36,12 @@ export function probingOf(index: ResidentIndex, {nprobe, lists, rerank}: Effort,
   if (index.lists === 0 || nprobe === undefined || lists === undefined) return null
   const trained = index.lists - 1
   // A segment with fewer and longer lists than were asked for must probe a larger share of them for the same recall.
-  const probed = Math.min(trained, Math.ceil(effortMargin * nprobe * Math.sqrt(Math.min(1, trained / lists))))
+  const probed = Math.min(trained, Math.ceil(probesMargin * nprobe * Math.sqrt(Math.min(1, trained / lists))))
   const usual = Math.max(topK, 10) * Math.max(20, Math.ceil(10_240 / index.dimension))
   return {
     lists: probed,
     rows: Math.max(Math.floor((probed * index.rows) / trained), rowsPerHit * topK),
-    candidates: Math.ceil(effortMargin * Math.max(rerank ?? usual, topK)),
+    candidates: Math.ceil(candidatesMargin * Math.max(rerank ?? usual, topK)),
     slack: (rerank ?? 0) > usual ? 4 : 3,
   }
 }
