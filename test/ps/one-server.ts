@@ -36,7 +36,6 @@ export interface OneServerOptions {
   /** Of a partition that is created. */
   readonly space?: Space
   readonly ps?: Partial<PartitionHost['config']['ps']>
-  readonly openEngine?: OpenEngine
   readonly oldEngine?: OldEngine
   /** `resource_limit_rate`. */
   readonly rate?: number
