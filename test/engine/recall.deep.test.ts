@@ -1,41 +1,67 @@
-import {mkdtemp, rm} from 'node:fs/promises'
-import {tmpdir} from 'node:os'
-import {join} from 'node:path'
-import {expect, it} from 'vitest'
-import {openZvecEngine} from '../../src/engine/zvec-engine.js'
-import {SeededRandom} from '../harness/random.js'
-import {documentOf, spaceOf, vectorField} from './spaces.js'
+/** Graphs and lists on the data that breaks indexes. `VectorTrial.recall` also checks the number, order and scores of all hits. */
+import {describe, expect, it} from 'vitest'
+import {SeededRandom, testSeed} from '../harness/random.js'
+import {scaled, Topics, unit} from './topics.js'
+import {indexedRows, trialSpace, VectorTrial} from './vector-trial.js'
 
-const documents = 5_000
-const dimension = 32
-const clusters = 50
+const seed = testSeed()
+const usualDimension = 72
+const queries = 10
+const params = {nlinks: 16, efConstruction: 64, ncentroids: 64, nprobe: 6}
 
-it.each([
-  ['HNSW', {metric_type: 'L2'}, 0.95],
-  ['HNSW', {metric_type: 'InnerProduct'}, 0.9],
-  ['IVFFLAT', {metric_type: 'L2', ncentroids: 64, nprobe: 6}, 0.9],
-])('%s with %j finds most of the nearest documents in clustered data', async (kind, params, wanted) => {
-  const random = new SeededRandom(11)
-  const directory = await mkdtemp(join(tmpdir(), 'engine-recall-'))
-  const space = spaceOf([vectorField(dimension, kind, params)])
-  const engine = await openZvecEngine(join(directory, 'live'), space)
-  const centres = Array.from({length: clusters}, () => random.vector(dimension))
-  const near = () => Float32Array.from(random.pick(centres), (value) => value + (random.next() - 0.5) * 0.5)
-  for (let from = 0; from < documents; from += 100) {
-    engine.upsert(Array.from({length: 100}, (_, index) => documentOf(space, from + index, {feature: near()})))
+type Make = (topics: Topics, random: SeededRandom, docid: number) => Float32Array
+
+const hardData: readonly (readonly [string, Make])[] = [
+  ['zero and equal vectors', (topics, _, docid) => (docid % 5 < 2 ? topics.vector().fill(docid % 5) : topics.vector())],
+  ['outliers', (topics, random) => scaled(topics.vector(), random.below(100) === 0 ? 1e6 : 1)],
+  ['lengths from 1 to 20', (topics, random) => scaled(topics.vector(), 20 ** random.next())],
+  ['tiny values', (topics) => scaled(topics.vector(), 1e-17)],
+  ['huge values', (topics) => scaled(topics.vector(), 1e17)],
+]
+
+describe.each([
+  ['HNSW', 'InnerProduct'],
+  ['IVFFLAT', 'L2'],
+  ['IVFPQ', 'L2'],
+  ['IVFPQ', 'InnerProduct'],
+])(`%s by %s, SEED=${seed}`, (type, metric_type) => {
+  async function indexed(make: Make, dimension = usualDimension) {
+    const random = new SeededRandom(seed)
+    const topics = new Topics(random, dimension)
+    const trial = await VectorTrial.open(trialSpace(dimension, type, {metric_type, ...params}))
+    await trial.write(Array.from({length: indexedRows}, (_, docid) => make(topics, random, docid)))
+    await trial.engine.buildIndex()
+    const similar = () =>
+      Array.from({length: queries}, (_, at) => make(topics, random, 5 * random.below(1_600) + (at % 3) + 2))
+    const unfound = () => trial.unfound([...trial.documents.values()].filter(({docid}) => docid % 41 === 0))
+    return {trial, topics, similar, unfound}
   }
-  await engine.buildIndex()
-  const queries = Array.from({length: 50}, near)
-  const search = {field: 'feature', queries, topK: 10, filter: null, params: {}, projection: {fields: [], vectors: []}}
-  const [found, exact] = await Promise.all([
-    engine.search({...search, exact: false}),
-    engine.search({...search, exact: true}),
-  ])
-  const hits = exact.map((best, query) => {
-    const docids = new Set(found[query]?.map(({document}) => document.docid))
-    return best.filter(({document}) => docids.has(document.docid)).length
+
+  it.each(hardData)('finds the nearest among %s, and documents by their own vector', async (_, make) => {
+    const {trial, similar, unfound} = await indexed(make)
+    expect(await trial.recall(similar())).toBeGreaterThanOrEqual(0.9)
+    expect(await unfound()).toEqual([])
   })
-  expect(hits.reduce((sum, count) => sum + count, 0) / (queries.length * 10)).toBeGreaterThanOrEqual(wanted)
-  await engine.close()
-  await rm(directory, {recursive: true})
+
+  it.each([1, 3])('finds the nearest in %d dimensions', async (dimension) => {
+    const {trial, similar} = await indexed((topics) => topics.vector(), dimension)
+    expect(await trial.recall(similar())).toBeGreaterThanOrEqual(0.9)
+  })
+
+  it('finds the nearest in input sorted by topic, with filters on other topics, and after mass changes', async () => {
+    const perTopic = indexedRows / 40
+    const {trial, topics, similar, unfound} = await indexed((of, _, docid) =>
+      unit(of.vector(Math.floor(docid / perTopic))),
+    )
+    const expectRecall = async (what: string, search = {}) =>
+      expect(await trial.recall(similar(), search), what).toBeGreaterThanOrEqual(0.9)
+    for (const topK of [1, 10, 300]) await expectRecall(`${topK} hits`, {topK})
+    for (const count of [1, 4, 20]) await expectRecall(`${count} topics`, {kinds: [0, count * perTopic]})
+    await trial.write(topics.vectors(indexedRows / 8).map(unit), indexedRows / 2)
+    trial.delete((docid) => docid % 7 === 1)
+    await expectRecall('after updates')
+    trial.delete((docid) => docid < 0.7 * indexedRows)
+    await expectRecall('after deletes')
+    expect(await unfound()).toEqual([])
+  })
 })

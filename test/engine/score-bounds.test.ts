@@ -25,7 +25,11 @@ test.each([
   await trial.write(Array.from({length: documents}, (_, at) => parseVector(format, scaled(0.1 + at * 0.37))))
 
   const query = {field: 'feature', feature: scaled(1), symbol: '', value: undefined, format: ''}
-  const {vectors} = readQueryVectors(space, [{minScore: undefined, maxScore: undefined, ...query, ...bounds}], undefined)
+  const {vectors} = readQueryVectors(
+    space,
+    [{minScore: undefined, maxScore: undefined, ...query, ...bounds}],
+    undefined,
+  )
   const {features = new Uint8Array(), ...asked} = vectors[0] ?? {field: ''}
   const queries = [new Float32Array(new Uint8Array(features).buffer)]
   const search = async () => (await trial.search(queries, {...asked, topK: 1_000})).flat()

@@ -1,59 +1,40 @@
 /** What the engine says about how it searched. */
-import {mkdtemp, rm} from 'node:fs/promises'
-import {tmpdir} from 'node:os'
-import {join} from 'node:path'
-import {afterEach, expect, test} from 'vitest'
-import type {VectorEngine, VectorSearch} from '../../src/engine/engine.js'
+import {expect, test} from 'vitest'
 import {SearchNotes} from '../../src/engine/search-notes.js'
-import {openZvecEngine} from '../../src/engine/zvec-engine.js'
-import {documentOf, indexed, spaceOf, vectorField} from './spaces.js'
+import {indexedRows, type TrialSearch, trialSpace, VectorTrial} from './vector-trial.js'
 
-let directory = ''
-let engine: VectorEngine | undefined
-afterEach(async () => {
-  await engine?.close()
-  await rm(directory, {recursive: true, force: true})
-})
+type Case = readonly [search: TrialSearch, by: string, candidates: unknown]
 
-async function notesOf(indexType: string, params: object, search: Partial<VectorSearch>): Promise<SearchNotes> {
-  directory = await mkdtemp(join(tmpdir(), 'engine-notes-'))
-  const vector = vectorField(2, indexType, {metric_type: 'L2', ...params})
-  const space = spaceOf([indexed('number', 'integer'), vector])
-  const opened = await openZvecEngine(join(directory, 'engine'), space)
-  engine = opened
-  for (let from = 0; from < 1_000; from += 100) {
-    const docids = Array.from({length: 100}, (_, index) => from + index)
-    opened.upsert(docids.map((n) => documentOf(space, n, {number: n, feature: new Float32Array([n, 0])})))
+const params = {metric_type: 'L2', nlinks: 8, efConstruction: 16, efSearch: 20, ncentroids: 64, nprobe: 2}
+
+test.each<[string, readonly Case[]]>([
+  [
+    'HNSW',
+    [
+      [{}, 'index', expect.toSatisfy((count) => count >= 20)],
+      [{exact: true}, 'scan', null],
+      [{topK: 5_000}, 'scan', null],
+      [{kinds: [0, 2]}, 'scan', null],
+    ],
+  ],
+  [
+    'IVFFLAT',
+    [
+      [{}, 'index', expect.toSatisfy((count) => count >= (2 * indexedRows) / 64)],
+      [{params: {nprobe: 7}}, 'scan', null],
+    ],
+  ],
+])('%s notes how each search found its hits, and among how many candidates', async (type, cases) => {
+  const trial = await VectorTrial.open(trialSpace(2, type, params))
+  const noted = async (search: TrialSearch) => {
+    const notes = new SearchNotes()
+    await trial.search([new Float32Array([5, 0])], {topK: 3, notes, ...search})
+    return [notes.by, notes.candidates]
   }
-  await opened.buildIndex()
-  const notes = new SearchNotes()
-  const found = await opened.search({
-    field: 'feature',
-    queries: [new Float32Array([5, 0])],
-    topK: 3,
-    filter: null,
-    exact: false,
-    params: {},
-    projection: {fields: [], vectors: []},
-    ...search,
-    notes,
-  })
-  expect(found[0]?.length).toBeGreaterThan(0)
-  return notes
-}
-
-const rare = {operator: 'AND', conditions: [{field: 'number', operator: '<', value: 2}]} as const
-
-test.each([
-  ['HNSW', {efSearch: 70}, {}, 'index', 70],
-  ['HNSW', {}, {params: {efSearch: 90}}, 'index', 90],
-  ['HNSW', {}, {exact: true}, 'scan', null],
-  ['HNSW', {}, {topK: 600}, 'scan', null],
-  ['HNSW', {}, {filter: rare}, 'index and scan', 64],
-  ['IVFFLAT', {ncentroids: 20, nprobe: 2, training_threshold: 256}, {}, 'index', null],
-  ['IVFFLAT', {ncentroids: 20, nprobe: 3, training_threshold: 256}, {}, 'scan', null],
-  ['FLAT', {}, {}, 'scan', null],
-])('%s %j searched with %j notes: by %s, %s candidates', async (type, params, search, by, candidates) => {
-  const notes = await notesOf(type, params, search)
-  expect([notes.by, notes.candidates]).toEqual([by, candidates])
+  await trial.write(Array.from({length: indexedRows}, (_, docid) => new Float32Array([docid % 100, docid / 100])))
+  expect(await noted({})).toEqual(['scan', null])
+  await trial.engine.buildIndex()
+  for (const [search, ...expected] of cases) expect(await noted(search), JSON.stringify(search)).toEqual(expected)
+  await trial.write([new Float32Array([5, 0])], indexedRows)
+  expect((await noted({}))[0]).toBe('index and scan')
 })

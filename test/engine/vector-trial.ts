@@ -20,6 +20,9 @@ export function trialSpace(dimension: number, type: string, params: Record<strin
   return spaceOf([indexed('kind', 'integer'), vectorField(dimension, type, params)])
 }
 
+/** Enough documents for a build to make a graph or lists. */
+export const indexedRows = 8_200
+
 /** The share by which a score that is summed with 32 bits may be off. */
 const rounding = 1e-4
 
