@@ -25,9 +25,12 @@ export interface OldDocuments {
   close(): Promise<void>
 }
 
-/** What a conversion needs free: room for a copy of the old files, and for the new ones, which are smaller. */
+/**
+ * What a conversion needs free: room for a copy of the old files, and twice for the new ones, which a merge may write again. These
+ * are up to a quarter larger than the old ones.
+ */
 export function conversionBytes(oldBytes: number): number {
-  return 2 * oldBytes
+  return Math.ceil(3.5 * oldBytes)
 }
 
 /** The number of partitions that a server converts at once. */

@@ -30,8 +30,8 @@ export interface ServerConversion {
   readonly estimatedMs: number
 }
 
-/** Measured with `npm run bench -- engine:conversion`. */
-const costMs = {partition: 1_000, document: 0.1, dimension: 0.000_5}
+/** Measured with `npm run bench -- engine:conversion` on two busy cores; the second for each partition is a guess. */
+const costMs = {partition: 1_000, document: 0.3, dimension: 0.000_6}
 
 /** Leaves out servers without documents. */
 export function serverConversions(snapshot: ClusterSnapshot, processes: readonly ServerProcess[]): ServerConversion[] {
