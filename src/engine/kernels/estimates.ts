@@ -32,6 +32,9 @@ const LENGTH_ERROR: f64 = 1e-42
 /** The sum of what `touch` has read, so that the compiler keeps the reads. */
 export let touched: u32 = 0
 
+/** As a local of `estimateBySigns`, V8 would compute it again for every row, with a root and a division. */
+let signMargin: f64 = 0
+
 /** WebAssembly has no prefetch. Reading one word of each cache line in a tight loop lets the misses overlap instead. */
 @inline
 export function touch(array: usize, stride: usize, rows: usize, count: usize): void {
@@ -61,7 +64,7 @@ export function distanceTo(head: usize, length: f64, along: f64, cosine: f64): f
  * of 3 makes all but one in a thousand lower bounds.
  */
 export function estimateBySigns(rows: usize, count: usize, slack: f64, distances: usize): void {
-  const margin = (slack * SIGN_DEVIATION) / sqrt(f64(paddedDimension))
+  signMargin = (slack * SIGN_DEVIATION) / sqrt(f64(paddedDimension))
   const factor = levelFactor * FRACTION_UNIT
   const first = heads
   const stride = headBytes
@@ -69,7 +72,7 @@ export function estimateBySigns(rows: usize, count: usize, slack: f64, distances
   for (let at: usize = 0; at < count; at++) {
     const head = first + usize(u32At(rows, at)) * stride
     const product = levelSum - 2 * opposedLevels(head, signBytes)
-    const cosine = f64(product * i32(load<u16>(head, HEAD_SIGN_FACTOR))) * factor + margin
+    const cosine = f64(product * i32(load<u16>(head, HEAD_SIGN_FACTOR))) * factor + signMargin
     setF64(distances, at, distanceTo(head, queryLength, queryAlong, cosine))
   }
 }

@@ -1,5 +1,5 @@
 /**
- * Links rows into the graph, as HNSW and Vamana do. All distances come from the codes, and are those of L2.
+ * Links rows into the graph, as HNSW does. All distances come from the codes, and are those of L2.
  *
  * Several threads link at once. One that changes the links of a row holds that row's lock. Walks take no lock: whatever they
  * read in a slot is a row.
@@ -22,8 +22,6 @@ import {degree, linksOf} from './graph'
 import {addProducts, f64At, setF64, setU32, sumOfIntegers, u32At} from './lanes'
 import {batchDistances, batchRows} from './workspace'
 
-/** A link is redundant if another neighbour is nearer to its end by this factor of the squared distance (Vamana's alpha). */
-const DETOUR: f64 = 1.1
 /** A thread that has ended while it held a lock must not stop the others. They leave out the link instead. */
 const LOCK_ATTEMPTS_MAX = 100_000
 const NO_SLOT: usize = usize.MAX_VALUE
@@ -58,17 +56,17 @@ export function adoptLinks(row: u32, rows: usize, count: usize): void {
 }
 
 /**
- * Moves the candidates that lead in different directions to the front, and returns their number. If one candidate is
- * near to all others, as a zero vector is, the nearest of the rest are taken too.
+ * Moves the candidates that lead in different directions to the front, and returns their number. The nearest of the
+ * rest fill half of the slots: with many dimensions, or a zero vector among them, one candidate is near to most others.
  */
 function chooseNeighbours(row: u32, rows: usize, distances: usize, count: usize): usize {
   let chosen: usize = 0
-  for (let at: usize = 0; at < count && chosen < degree / 2; at++) {
+  for (let at: usize = 0; at < count && chosen < degree; at++) {
     const candidate = u32At(rows, at)
     if (candidate == row || isRedundant(candidate, f64At(distances, at), rows, chosen)) continue
     moveForward(rows, distances, at, chosen++)
   }
-  for (let at = chosen; at < count && chosen < degree / 4; at++) {
+  for (let at = chosen; at < count && chosen < degree / 2; at++) {
     if (u32At(rows, at) != row) moveForward(rows, distances, at, chosen++)
   }
   return chosen
@@ -86,13 +84,14 @@ function moveForward(rows: usize, distances: usize, from: usize, to: usize): voi
   setF64(distances, to, distance)
 }
 
+/** Whether one of the neighbours is nearer to the candidate than the row is. */
 function isRedundant(candidate: u32, distance: f64, neighbours: usize, count: usize): bool {
   const head = headOf(candidate)
   for (let at: usize = 0; at < count; at++) {
     const neighbour = u32At(neighbours, at)
     const other = headOf(neighbour)
     const cosine = f64(productOfCodes(codeOf(candidate), codeOf(neighbour))) * codeFactorIn(head) * codeFactorIn(other)
-    if (DETOUR * distanceTo(other, lengthIn(head), alongIn(head), cosine) < distance) return true
+    if (distanceTo(other, lengthIn(head), alongIn(head), cosine) < distance) return true
   }
   return false
 }
@@ -146,7 +145,7 @@ function slotNearQuery(from: u32, distance: f64): usize {
   if (hasTellingSigns) estimateBySigns(batchRows, count, 0, batchDistances)
   else estimateByCodes(batchRows, count, batchDistances)
   let best = NO_SLOT
-  let bestRatio = 1 / DETOUR
+  let bestRatio: f64 = 1
   for (let at: usize = 0; at < count; at++) {
     const ratio = f64At(batchDistances, at) / spanOf(from, u32At(slots, at))
     if (ratio >= bestRatio || !canSpareLink(u32At(batchRows, at))) continue
@@ -170,7 +169,7 @@ function longestSlot(from: u32, longerThan: f64): usize {
 /** Without a least number of incoming links, the hubs of a graph crowd out all links to its outliers. */
 @inline
 function canSpareLink(row: u32): bool {
-  return usize(u32At(incoming, row)) > degree / 4
+  return usize(u32At(incoming, row)) > degree / 8
 }
 
 @inline

@@ -12,16 +12,7 @@
 import type {EngineRuntime, Task} from '../runtime/runtime.js'
 import {adoptGraph, adoptTask, type GraphBase} from './adopt-graph.js'
 import {connectTask} from './connect-graph.js'
-import {
-  entriesIn,
-  type GraphDraft,
-  linkingPoolRows,
-  linksIn,
-  orderIn,
-  rowStates,
-  statesIn,
-  useDraft,
-} from './graph-draft.js'
+import {entriesIn, type GraphDraft, linksIn, orderIn, rowStates, statesIn, useDraft} from './graph-draft.js'
 import {entryCount, slotCount, useCodesOf} from './index-layout.js'
 import {scratchOf} from './scratch.js'
 import {walkMicros} from './search-costs.js'
@@ -44,7 +35,7 @@ export async function buildGraph(
   const {from, to} = await runtime.build(orderTask, draft, onePass)
   // The first nodes are the entries for all later ones, so they are linked before those.
   const entries = Math.min(to, from + entryCount(rows))
-  const itemMicros = 1.5 * walkMicros(dimension, linkingPoolRows(draft))
+  const itemMicros = 1.5 * walkMicros(dimension, draft.efConstruction)
   await buildInSlices(runtime, linkTask, {draft, entries}, {from, to: entries, itemMicros, builders: 1}, turn)
   await buildInSlices(runtime, linkTask, {draft, entries}, {from: entries, to, itemMicros}, turn)
   await runtime.build(connectTask, draft, onePass)

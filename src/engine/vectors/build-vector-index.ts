@@ -91,9 +91,9 @@ function shapeOf(field: VectorField, rows: number, isFull: boolean): IndexShape 
   }
 }
 
-/** HNSW has twice `links` slots at its lowest level. With many dimensions, fewer find as much. */
+/** HNSW has twice `links` slots at its lowest level. Beyond 48, further ones gain little where vectors have many dimensions. */
 function degreeFor(links: number, dimension: number): number {
-  return 4 * Math.ceil(((dimension > 128 ? 1.5 : 2) * links) / 4)
+  return dimension > 128 ? Math.min(2 * links, Math.max(48, Math.ceil(1.5 * links))) : 2 * links
 }
 
 function buildArrayBytes(shape: IndexShape, baseRows: number) {

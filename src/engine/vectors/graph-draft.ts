@@ -1,7 +1,7 @@
 /** A graph while it is built: the arrays of its index, and beside them in the same region those that only the build needs. */
 import {entryCount, headBytes, type IndexShape, type ResidentIndex} from './index-layout.js'
 import type {VectorScratch} from './scratch.js'
-import {hasTellingSigns} from './search-costs.js'
+import {isWalkedBySigns} from './search-costs.js'
 
 /** What a row is to the build. */
 export const rowStates = {unlinked: 0, follower: 1, linked: 2} as const
@@ -46,22 +46,16 @@ export function orderIn(buffer: SharedArrayBuffer, {at, index}: GraphDraft): Uin
   return new Uint32Array(buffer, at.order, index.rows)
 }
 
-/** The share of `efConstruction` that the walks of a build keep. */
-const poolShare = 0.64
-const linkingSlack = 0.5
-
-export function linkingPoolRows({efConstruction}: GraphDraft): number {
-  return Math.max(16, Math.ceil(poolShare * efConstruction))
-}
+/** The walks of a build allow for no error of the signs: a few missed candidates cost less than their 8-bit codes would. */
+const linkingSlack = 0
 
 /** Sets the kernels up for walks and links between the rows of the draft. */
 export function useDraft({kernels}: VectorScratch, draft: GraphDraft): void {
-  const {index, at} = draft
-  const isBySigns = hasTellingSigns(index.dimension)
+  const {index, at, efConstruction} = draft
+  const isBySigns = isWalkedBySigns(index.dimension)
   const heads = index.isInnerProduct ? at.invertedHeads : index.at.heads
-  const poolRows = linkingPoolRows(draft)
   kernels.useCodes(index.dimension, false, index.at.centre, heads, index.at.codes)
   kernels.useGraph(index.rows, index.degree, index.at.links)
   kernels.useLinking(at.spans, at.incoming, at.locks, isBySigns)
-  kernels.useEffort(poolRows, poolRows, Infinity, isBySigns ? linkingSlack : Infinity)
+  kernels.useEffort(efConstruction, efConstruction, Infinity, isBySigns ? linkingSlack : Infinity)
 }

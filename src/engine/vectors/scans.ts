@@ -6,7 +6,7 @@ import {hasTellingSigns, screenMicros} from './search-costs.js'
 /** Batches grow between these sizes, because the first rows set the limit that lets the kernels drop the later ones. */
 const batchRowsMin = 32
 const batchRowsMax = 512
-const slackMax = 5
+const slackMax = 4.5
 
 export function* scanVectors(search: QuerySearch, part: number, {vectors, accepted}: SearchedPart): SearchSteps {
   const rowsMax = search.scoredRowsMax

@@ -7,6 +7,11 @@ export function hasTellingSigns(dimension: number): boolean {
   return dimension > 64
 }
 
+/** A walk needs more of them than a scan does, because the neighbours that it judges are all near. */
+export function isWalkedBySigns(dimension: number): boolean {
+  return dimension > 128
+}
+
 /** One call that reads full vectors. */
 export function readMicros(vectors: StoredVectors): number {
   return 'section' in vectors ? 3 : 0.1
@@ -24,10 +29,10 @@ export function codeMicros(dimension: number): number {
 
 /** One row of a scan that looks at the signs first. */
 export function screenMicros(dimension: number): number {
-  return hasTellingSigns(dimension) ? 0.008 + paddedDimension(dimension) / 60_000 : codeMicros(dimension)
+  return hasTellingSigns(dimension) ? 0.008 + paddedDimension(dimension) / 36_000 : codeMicros(dimension)
 }
 
 /** A walk that keeps `ef` rows. */
 export function walkMicros(dimension: number, ef: number): number {
-  return 10 + ef * (1 + paddedDimension(dimension) / 400)
+  return 10 + ef * (0.5 + paddedDimension(dimension) / 450)
 }

@@ -7,23 +7,25 @@ import {EqualRows} from './equal-rows.js'
 import {entryCount, type ResidentIndex, slotCount} from './index-layout.js'
 import type {IndexedPart, QuerySearch, SearchSteps} from './query-search.js'
 import {poolRowsMax, type VectorScratch} from './scratch.js'
-import {hasTellingSigns, screenMicros, walkMicros} from './search-costs.js'
+import {isWalkedBySigns, screenMicros, walkMicros} from './search-costs.js'
 import {tiesMax} from './shortlist.js'
 import {Smallest} from './smallest.js'
 
 /** The standard deviations by which the signs of a neighbour may be too far, and it is still compared by its 8-bit code. */
 const walkSlack = 1
+/** A walk judges by codes, and its graph may have fewer links than HNSW's. A larger pool makes `ef` buy as much recall. */
+const rowsPerEf = 1.5
 /** The share of its pool that a walk keeps even if other parts have nearer rows. */
 const poolShareMin = 0.25
-/** A pool suffices if it has this share of the accepted rows that it should have. */
-const sufficientShare = 0.6
+/** A pool suffices if it has this share of `ef` in accepted rows. */
+const sufficientShare = 0.9
 const wideningMax = 8
 const proposedRowsMax = 1_024
 
 /** The size of the first pool; null if a scan is cheaper than that walk. */
 export function firstPoolRows({index, accepted}: IndexedPart, ef: number): number | null {
   const rows = accepted?.count ?? index.rows
-  const poolRows = Math.ceil((ef * index.rows) / rows)
+  const poolRows = Math.ceil((rowsPerEf * ef * index.rows) / rows)
   return index.degree > 0 && isWalkCheaper(index, poolRows, rows) ? poolRows : null
 }
 
@@ -38,7 +40,7 @@ function isWalkCheaper({dimension}: ResidentIndex, poolRows: number, scannedRows
 export function* walkGraph(search: QuerySearch, part: number, searched: IndexedPart, ef: number): SearchSteps<boolean> {
   const {index, accepted} = searched
   const {topK, near, far} = search.terms
-  search.walked ??= new Smallest(ef)
+  search.walked ??= new Smallest(Math.ceil(rowsPerEf * ef))
   const nearest = search.walked
   const equals = new Uint32Array(search.withCodes(index).buffer, index.at.equals, index.rows)
   const groups = new EqualRows(equals, accepted?.bitmap ?? null)
@@ -56,7 +58,7 @@ export function* walkGraph(search: QuerySearch, part: number, searched: IndexedP
       yield* propose(search, part, index, rows)
       return true
     }
-    poolRows = Math.ceil(poolRows * Math.min(wideningMax, Math.max(2, ef / distances.length)))
+    poolRows = Math.ceil(poolRows * Math.min(wideningMax, Math.max(2, (rowsPerEf * ef) / distances.length)))
     // The wider walk may fail too, so it must be much cheaper than the scan.
     if (!isWalkCheaper(index, poolRows, (accepted?.count ?? index.rows) / 2)) poolRows = null
   }
@@ -80,7 +82,7 @@ function walkOnce(
   horizon: number,
 ): Pool {
   const {at} = index
-  const slack = hasTellingSigns(index.dimension) ? walkSlack : Infinity
+  const slack = isWalkedBySigns(index.dimension) ? walkSlack : Infinity
   kernels.useGraph(index.rows, index.degree, at.links)
   kernels.useEquals(at.equals, at.slots, slotCount(index.rows))
   kernels.useEffort(Math.ceil(poolShareMin * poolRows), poolRows, horizon, slack)

@@ -102,9 +102,9 @@ export function neighboursOf(
 ): number[] {
   const chosen: number[] = []
   for (const candidate of candidates) {
-    const isRedundant = chosen.some((other) => 1.1 * distance(other, candidate) < distance(row, candidate))
-    if (!isRedundant && chosen.length < degree / 2) chosen.push(candidate)
+    const isRedundant = chosen.some((other) => distance(other, candidate) < distance(row, candidate))
+    if (!isRedundant && chosen.length < degree) chosen.push(candidate)
   }
   const others = candidates.filter((candidate) => !chosen.includes(candidate))
-  return [...chosen, ...others.slice(0, Math.max(0, degree / 4 - chosen.length))]
+  return [...chosen, ...others.slice(0, Math.max(0, degree / 2 - chosen.length))]
 }
