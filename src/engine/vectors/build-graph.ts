@@ -11,8 +11,9 @@
  */
 import type {EngineRuntime, Task} from '../runtime/runtime.js'
 import {adoptGraph, adoptTask, type GraphBase} from './adopt-graph.js'
+import {chooseEntries} from './choose-entries.js'
 import {connectTask} from './connect-graph.js'
-import {entriesIn, type GraphDraft, linksIn, orderIn, rowStates, statesIn, useDraft} from './graph-draft.js'
+import {type GraphDraft, linkingOrderIn, linksIn, rowStates, statesIn, useDraft} from './graph-draft.js'
 import {entryCount, slotCount, useCodesOf} from './index-layout.js'
 import {scratchOf} from './scratch.js'
 import {walkMicros} from './search-costs.js'
@@ -69,7 +70,7 @@ const orderTask: Task<GraphDraft, Slice> = {
   name: 'vectors.order',
   async run(draft, thread) {
     const {buffer} = thread.attach(draft.index.region)
-    const [states, order, entries] = [statesIn(buffer, draft), orderIn(buffer, draft), entriesIn(buffer, draft.index)]
+    const [states, order] = [statesIn(buffer, draft), linkingOrderIn(buffer, draft)]
     const nodes = new Uint32Array(states.length)
     let count = 0
     for (let row = 0; row < states.length; row++) {
@@ -80,8 +81,14 @@ const orderTask: Task<GraphDraft, Slice> = {
       nodes[count++] = nodes[place] ?? 0
       nodes[place] = row
     }
-    for (let at = 0; at < entries.length; at++) entries[at] = nodes[at % count] ?? 0
-    const from = copyRows(nodes.subarray(0, count), order.subarray(0, entries.length), states, rowStates.linked)
+    chooseEntries(buffer, draft.index, nodes.subarray(0, count))
+    await thread.pause()
+    const from = copyRows(
+      nodes.subarray(0, count),
+      order.subarray(0, entryCount(states.length)),
+      states,
+      rowStates.linked,
+    )
     return {from, to: from + copyRows(nodes.subarray(0, count), order.subarray(from), states, rowStates.unlinked)}
   },
 }
@@ -109,7 +116,7 @@ const linkTask: Task<Slice & {readonly input: {readonly draft: GraphDraft; reado
   async run({from, to, input: {draft, entries}}, thread) {
     const scratch = scratchOf(thread.attach(draft.index.region))
     const {kernels, rows, distances} = scratch
-    const order = orderIn(scratch.buffer, draft)
+    const order = linkingOrderIn(scratch.buffer, draft)
     for (let at = from; at < to; at++) {
       const row = order[at] ?? 0
       useDraft(scratch, draft)

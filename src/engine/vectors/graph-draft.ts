@@ -42,7 +42,7 @@ export function statesIn(buffer: SharedArrayBuffer, {at, index}: GraphDraft): Ui
   return new Uint8Array(buffer, at.states, index.rows)
 }
 
-export function orderIn(buffer: SharedArrayBuffer, {at, index}: GraphDraft): Uint32Array {
+export function linkingOrderIn(buffer: SharedArrayBuffer, {at, index}: GraphDraft): Uint32Array {
   return new Uint32Array(buffer, at.order, index.rows)
 }
 
