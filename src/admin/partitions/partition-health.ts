@@ -51,8 +51,7 @@ const say = texts({
   'state.invalid': 'node {node} cannot serve it: {error}',
   'state.behind': '{nodes|node|nodes} {nodes} {nodes|is|are} not ready',
   'state.replaying': 'node {node} answers no reads until it has applied its log: entry {applied} of {commit}',
-  'state.stalled':
-    'node {node} applies no new entries, and answers no reads: its disk may be full, or its engine may hang',
+  'state.stalled': 'node {node} applies no new entries, and answers no reads: its disk may be full, or may hang',
   'state.unconfirmed':
     'it refuses writes, because too few replicas store them: {nodes|node|nodes} {nodes} {nodes|stores|store} nothing new',
   'state.exhausted':

@@ -101,8 +101,8 @@ export const disk: readonly Mutant[] = [
     'copy the state while entries are applied',
     'P3',
     'ps/partition-state-machine.js',
-    "whilePaused(task) {\n        return this.#turns.run(async () => {\n            assert(this.#failure === null, 'no image is taken of a state that is half-way');\n            return task(this.#image);\n        });",
-    'async whilePaused(task) {\n        return task(this.#image);',
+    'whilePaused(task) {\n        return this.#turns.run(async () => {',
+    'whilePaused(task) {\n        return ((run) => run())(async () => {',
   ),
   mutant(
     'write to an engine whose disk is nearly full',

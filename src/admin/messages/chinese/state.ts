@@ -21,7 +21,7 @@ export const stateChinese = {
   'state.invalid': '节点 {node} 无法提供服务：{error}',
   'state.replaying': '节点 {node} 在应用完日志之前不响应读请求：第 {applied}/{commit} 条',
   'state.behind': '节点 {nodes} 尚未就绪',
-  'state.stalled': '节点 {node} 没有应用新的日志条目，也不响应读取：其磁盘可能已满，或其引擎已无响应',
+  'state.stalled': '节点 {node} 没有应用新的日志条目，也不响应读取：其磁盘可能已满或已无响应',
   'state.unconfirmed': '它拒绝写入，因为保存新数据的副本不足：节点 {nodes} 没有保存任何新数据',
   'state.exhausted': '它拒绝写入：主副本所在的节点 {leader} 磁盘空间或内存不足，或已达到其 resource_limit_rate',
   'state.isolated': '节点 {nodes} 得不到新文档：与主副本失去联系',
