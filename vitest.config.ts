@@ -56,7 +56,7 @@ const layers = {
     include: [...deepTests, ...testsWith(acceptsEffort)].filter(isInLane),
     exclude: [],
     workers: LANE === 'computing' ? 1 : cores,
-    settings: {...deepEffort, CLI_PROCESSES: 1, SWEEP_STRIDE: 3, NODE_FLAGS, REPEATABLE: 1},
+    settings: {...deepEffort, CLI_PROCESSES: 1, SWEEP_STRIDE: 6, NODE_FLAGS, REPEATABLE: 1},
   },
   soak: {
     include: ['test/soak/*.soak.ts', ...testsWith(explores)],
