@@ -18,12 +18,6 @@ export class SearchNotes {
     this.#isScan = true
   }
 
-  /** Adds the notes that an engine in another process has made. */
-  add({by, candidates}: Pick<SearchNotes, 'by' | 'candidates'>): void {
-    if (by !== 'scan') this.indexed(candidates)
-    if (by !== 'index') this.scanned()
-  }
-
   get by(): SearchedBy {
     return this.#isByIndex ? (this.#isScan ? 'index and scan' : 'index') : 'scan'
   }

@@ -76,8 +76,6 @@ const served: ReadonlyMap<string, VectorIndexType> = new Map([
   ['BINARYIVF', binaryIvf],
 ])
 
-export const servedIndexTypes: readonly string[] = [...served.keys()]
-
 /** Throws PARAM_ERROR for a type that is not served. */
 export function vectorIndexType(type: string): VectorIndexType {
   const found = served.get(type)
