@@ -8,9 +8,9 @@ import {type Condition, type FieldValue, type Filter, isGroup} from '../../entit
 import {assert} from '../../errors/assert.js'
 import {addRow, type Bitmap, emptyBitmap, type RowSet, rowSetOf} from '../bitmap.js'
 import {filterTest} from '../filter/evaluate.js'
+import {itemsPerStep, type Steps} from '../runtime/steps.js'
 import {readingCost, type SegmentColumn} from './column.js'
 import {addOtherRows} from './row-lists.js'
-import {itemsPerStep, type Steps} from './steps.js'
 
 type ColumnsByField = ReadonlyMap<string, SegmentColumn>
 

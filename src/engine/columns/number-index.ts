@@ -11,9 +11,9 @@
  */
 import {type Bitmap, emptyBitmap} from '../bitmap.js'
 import type {Bound} from '../filter/bound.js'
+import {itemsPerStep, type Steps} from '../runtime/steps.js'
 import type {ColumnNumbers} from './number-values.js'
 import {addListedRows} from './row-lists.js'
-import {itemsPerStep, type Steps} from './steps.js'
 
 /** With this many bins, the bitmaps take as much memory as the list. */
 const binsMax = 32

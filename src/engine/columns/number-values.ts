@@ -2,9 +2,9 @@
 import type {FieldValue} from '../../entity/document.js'
 import {assert} from '../../errors/assert.js'
 import type {BlockFile} from '../files/block-file.js'
+import type {Steps} from '../runtime/steps.js'
 import {type NumberEncoding, sectionOfItems} from './column-format.js'
 import {loadSection, SectionReader, type ValueDecoder} from './section-reader.js'
-import type {Steps} from './steps.js'
 
 export type ColumnNumbers = Int32Array | BigInt64Array | Float32Array | Float64Array
 

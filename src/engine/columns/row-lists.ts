@@ -2,9 +2,9 @@
 import type {Bitmap} from '../bitmap.js'
 import type {BlockFile} from '../files/block-file.js'
 import {damagedFile} from '../files/block-format.js'
+import {inSteps, type Steps} from '../runtime/steps.js'
 import {wordsOfSection} from './column-format.js'
 import {loadSection} from './section-reader.js'
-import {inSteps, type Steps} from './steps.js'
 
 /** Returns a section of u32 rows, each less than `count`. Errors: DATA_CORRUPT. */
 export function* loadRowList(file: BlockFile, name: string, count: number): Steps<Uint32Array> {

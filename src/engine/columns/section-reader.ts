@@ -2,7 +2,7 @@
 import type {Disk} from '../../env/disk.js'
 import {type BlockFile, type FileSection, readSection} from '../files/block-file.js'
 import {damagedFile} from '../files/block-format.js'
-import type {Steps} from './steps.js'
+import type {Steps} from '../runtime/steps.js'
 
 /** Must not keep `bytes`, which the next read overwrites. */
 export type ValueDecoder<Value> = (bytes: Buffer, from: number, to: number) => Value

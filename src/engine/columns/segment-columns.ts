@@ -13,13 +13,13 @@ import type {RowSet} from '../bitmap.js'
 import type {BlockFile} from '../files/block-file.js'
 import {damagedFile} from '../files/block-format.js'
 import type {Awaitable, TaskPause} from '../runtime/runtime.js'
+import {runSteps} from '../runtime/steps.js'
 import {AbsentColumn, type SegmentColumn, storedColumn} from './column.js'
 import {type ColumnNote, columnEncodingOf, columnPrefix, columnsNote} from './column-format.js'
 import type {ColumnSpec, DocumentRows} from './column-spec.js'
 import {FilterCache} from './filter-cache.js'
 import {columnOf, matchingRows} from './matching-rows.js'
 import {SegmentIds} from './segment-ids.js'
-import {runSteps} from './steps.js'
 
 export class SegmentColumns implements DocumentRows {
   readonly count: number

@@ -1,7 +1,7 @@
 /** Sorts the rows of a column by their numbers: a radix sort of the numbers' bits, beginning with the lowest digit. */
 import {type Bitmap, hasRow} from '../bitmap.js'
+import {inSteps, type Steps} from '../runtime/steps.js'
 import type {ColumnNumbers} from './number-values.js'
-import {inSteps, type Steps} from './steps.js'
 
 const digitBits = 11
 const digitMask = 2 ** digitBits - 1

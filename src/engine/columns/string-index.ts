@@ -9,12 +9,12 @@ import {type Bitmap, emptyBitmap} from '../bitmap.js'
 import type {BlockFile} from '../files/block-file.js'
 import type {BlockFileWriter} from '../files/block-file-writer.js'
 import {damagedFile} from '../files/block-format.js'
+import {inSteps, itemsPerStep, type Steps} from '../runtime/steps.js'
 import {wordsOfSection} from './column-format.js'
 import {Dictionary, DictionaryBuilder, doubled, itemStart} from './dictionary.js'
 import {addAllRows, addListedRows, loadRowList} from './row-lists.js'
 import {loadSection} from './section-reader.js'
 import {countsToStarts} from './sort-rows.js'
-import {inSteps, itemsPerStep, type Steps} from './steps.js'
 import type {TextValue} from './text-values.js'
 
 /** A column whose index would take more memory has none, and filters read its values. */

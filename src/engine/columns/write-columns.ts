@@ -4,6 +4,7 @@ import {assert} from '../../errors/assert.js'
 import {addRow, type Bitmap, emptyBitmap, nextRow} from '../bitmap.js'
 import type {BlockFileWriter} from '../files/block-file-writer.js'
 import type {TaskPause} from '../runtime/runtime.js'
+import {runSteps} from '../runtime/steps.js'
 import {
   type ColumnNote,
   columnEncodingOf,
@@ -18,7 +19,6 @@ import type {ColumnSpec, DocumentRows} from './column-spec.js'
 import {collectNumbers} from './number-values.js'
 import {writeIds} from './segment-ids.js'
 import {rowsByValue} from './sort-rows.js'
-import {runSteps} from './steps.js'
 import {StringIndexBuilder} from './string-index.js'
 import {writeTextValues} from './text-values.js'
 

@@ -1,8 +1,10 @@
 /** Binary vectors. Their index is a resident copy of them, and a search compares every accepted one, so its hits are exact. */
+
 import type {EngineRuntime, Task} from '../runtime/runtime.js'
+import type {Steps} from '../runtime/steps.js'
 import type {CodesBuild} from './build-codes.js'
 import type {ResidentIndex} from './index-layout.js'
-import type {QuerySearch, SearchedPart, SearchSteps} from './query-search.js'
+import type {QuerySearch, SearchedPart} from './query-search.js'
 import {RowCursor} from './scans.js'
 import {scratchOf} from './scratch.js'
 import {scoreMicros} from './search-costs.js'
@@ -22,7 +24,7 @@ export function* scanBits(
   search: QuerySearch,
   part: number,
   {index, accepted}: {readonly index: ResidentIndex} & Pick<SearchedPart, 'accepted'>,
-): SearchSteps {
+): Steps {
   const {shortlist} = search
   const bytes = index.dimension
   const scratch = scratchOf(search.thread.attach(index.region))

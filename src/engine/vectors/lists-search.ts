@@ -2,11 +2,13 @@
  * Searches a part by its inverted lists, the most promising first. It goes on beyond `nprobe` lists until it has compared as many
  * accepted rows as so many lists hold on average. So a filter costs no recall, even if it excludes all that is near the query.
  */
+
 import {type Bitmap, hasRow} from '../bitmap.js'
 import type {Effort} from '../index-types/index-type.js'
+import type {Steps} from '../runtime/steps.js'
 import {paddedDimension, type ResidentIndex} from './index-layout.js'
 import {centreCodes, codesOfList, homeList, listArrays} from './lists-layout.js'
-import type {QuerySearch, SearchedPart, SearchSteps, SearchTerms} from './query-search.js'
+import type {QuerySearch, SearchedPart, SearchTerms} from './query-search.js'
 import {codeMicros, screenMicros} from './search-costs.js'
 import {Smallest} from './smallest.js'
 
@@ -68,7 +70,7 @@ export function* probeLists(
   part: number,
   {index, accepted}: {readonly index: ResidentIndex} & Pick<SearchedPart, 'accepted'>,
   probing: Probing,
-): SearchSteps {
+): Steps {
   search.isApproximate = true
   const {starts, members} = listArrays(search.thread.attach(index.region).buffer, index)
   const bitmap = accepted?.bitmap ?? null

@@ -4,18 +4,18 @@
  * A search is written as a generator, which yields where it may pause. So a short one ends without a promise. Other tasks
  * use the scratch area during a pause: call `withCodes` again after every `yield`.
  */
+
 import {assert} from '../../errors/assert.js'
 import type {RowSet} from '../bitmap.js'
 import type {Effort} from '../index-types/index-type.js'
 import type {TaskThread} from '../runtime/runtime.js'
+import type {Steps} from '../runtime/steps.js'
 import {type Codes, paddedDimension, type ResidentIndex, useCodesOf} from './index-layout.js'
 import {scratchOf, type VectorScratch} from './scratch.js'
 import {codeMicros, readMicros, scoreMicros} from './search-costs.js'
 import {type DistanceRange, Shortlist} from './shortlist.js'
 import type {Smallest} from './smallest.js'
 import {readVectors, type StoredVectors, storedVectorBytes, type VectorShape} from './stored-vectors.js'
-
-export type SearchSteps<Result = void> = Generator<void, Result, void>
 
 /** A `VectorPart` as plain data. */
 export interface SearchedPart {
@@ -101,7 +101,7 @@ export class QuerySearch {
   }
 
   /** Scores the proposed rows that can still be hits. */
-  *settle(): SearchSteps {
+  *settle(): Steps {
     for (const {part, row, distance} of this.shortlist.takeProposed()) {
       if (distance > this.shortlist.limit) return
       const micros = this.score(part, row, 1)

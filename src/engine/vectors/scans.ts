@@ -1,6 +1,8 @@
 /** The plans that look at every accepted row of a part: by its full vector, or by its codes. */
+
 import {type Bitmap, hasRow, nextRow} from '../bitmap.js'
-import type {IndexedPart, QuerySearch, SearchedPart, SearchSteps} from './query-search.js'
+import type {Steps} from '../runtime/steps.js'
+import type {IndexedPart, QuerySearch, SearchedPart} from './query-search.js'
 import {hasTellingSigns, screenMicros} from './search-costs.js'
 
 /** Batches grow between these sizes, because the first rows set the limit that lets the kernels drop the later ones. */
@@ -8,7 +10,7 @@ const batchRowsMin = 32
 const batchRowsMax = 512
 const slackMax = 4.5
 
-export function* scanVectors(search: QuerySearch, part: number, {vectors, accepted}: SearchedPart): SearchSteps {
+export function* scanVectors(search: QuerySearch, part: number, {vectors, accepted}: SearchedPart): Steps {
   const rowsMax = search.scoredRowsMax
   let row = accepted === null ? 0 : nextRow(accepted.bitmap, 0)
   while (row >= 0 && row < vectors.rows) {
@@ -26,7 +28,7 @@ export function* scanCodes(
   part: number,
   {index, accepted}: IndexedPart,
   ef: number | null,
-): SearchSteps {
+): Steps {
   const slack = ef !== null && hasTellingSigns(index.dimension) ? slackFor(ef) : null
   if (slack !== null) search.isApproximate = true
   const cursor = new RowCursor(index.rows, accepted?.bitmap ?? null)

@@ -1,10 +1,11 @@
 /** The task that searches all parts for some queries, on any thread. */
+
 import {assert} from '../../errors/assert.js'
-import {runSteps} from '../columns/steps.js'
 import type {Task, TaskThread} from '../runtime/runtime.js'
+import {runSteps, type Steps} from '../runtime/steps.js'
 import {scanBits} from './hamming.js'
 import {probeLists} from './lists-search.js'
-import {QuerySearch, type SearchSteps, type SearchTerms} from './query-search.js'
+import {QuerySearch, type SearchTerms} from './query-search.js'
 import {scanCodes, scanVectors} from './scans.js'
 import {acceptedRows, efOf, type PartPlan, plannedMicros, planSearch} from './search-plan.js'
 import type {RowDistance} from './shortlist.js'
@@ -34,7 +35,7 @@ export const searchTask: Task<SearchInput, SearchOutput> = {
   run: (input, thread) => runSteps(searchAll(input, thread), thread.pause),
 }
 
-function* searchAll({terms, plans, queries}: SearchInput, thread: TaskThread): SearchSteps<SearchOutput> {
+function* searchAll({terms, plans, queries}: SearchInput, thread: TaskThread): Steps<SearchOutput> {
   const output: SearchOutput = {hits: [], isScanned: false, candidates: 0}
   const queriesPerPause = Math.ceil(pauseMicros / (1 + plannedMicros(terms, plans)))
   for (const query of queries) {
@@ -50,11 +51,7 @@ function* searchAll({terms, plans, queries}: SearchInput, thread: TaskThread): S
   return output
 }
 
-function* searchParts(
-  search: QuerySearch,
-  plans: readonly PartPlan[],
-  output: SearchOutput,
-): SearchSteps<RowDistance[]> {
+function* searchParts(search: QuerySearch, plans: readonly PartPlan[], output: SearchOutput): Steps<RowDistance[]> {
   for (const plan of plans) {
     const candidates = yield* searchPart(search, plan)
     if (candidates === null) output.isScanned = true
@@ -65,7 +62,7 @@ function* searchParts(
 }
 
 /** Returns the number of candidates among which the graph or the lists chose; null after a scan. */
-function* searchPart(search: QuerySearch, plan: PartPlan): SearchSteps<number | null> {
+function* searchPart(search: QuerySearch, plan: PartPlan): Steps<number | null> {
   const {part} = plan
   const searched = search.terms.parts[part]
   assert(searched !== undefined, 'a plan is for one of the parts')

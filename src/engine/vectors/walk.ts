@@ -3,9 +3,10 @@
  * it should hold `ef` accepted rows. Where it does not, because the filter passes few rows near the query, the walk is
  * repeated with a wider pool, until a scan is cheaper.
  */
+import type {Steps} from '../runtime/steps.js'
 import {EqualRows} from './equal-rows.js'
 import {entryCount, type ResidentIndex, slotCount} from './index-layout.js'
-import type {IndexedPart, QuerySearch, SearchSteps} from './query-search.js'
+import type {IndexedPart, QuerySearch} from './query-search.js'
 import {poolRowsMax, type VectorScratch} from './scratch.js'
 import {isWalkedBySigns, screenMicros, walkMicros} from './search-costs.js'
 import {tiesMax} from './shortlist.js'
@@ -37,7 +38,7 @@ function isWalkCheaper({dimension}: ResidentIndex, poolRows: number, scannedRows
  * Proposes the nearest accepted rows, and returns true; or proposes none, and leaves the part to a scan. The walk
  * looks little farther than the `ef` nearest rows of the walks before it, so a part that has few of the hits costs little.
  */
-export function* walkGraph(search: QuerySearch, part: number, searched: IndexedPart, ef: number): SearchSteps<boolean> {
+export function* walkGraph(search: QuerySearch, part: number, searched: IndexedPart, ef: number): Steps<boolean> {
   const {index, accepted} = searched
   const {topK, near, far} = search.terms
   search.walked ??= new Smallest(Math.ceil(rowsPerEf * ef))
@@ -107,7 +108,7 @@ function acceptedIn(pool: Pool, groups: EqualRows, near: number, ef: number): {r
   return {rows, distances}
 }
 
-function* propose(search: QuerySearch, part: number, index: ResidentIndex, rows: readonly number[]): SearchSteps {
+function* propose(search: QuerySearch, part: number, index: ResidentIndex, rows: readonly number[]): Steps {
   for (let from = 0; from < rows.length; from += proposedRowsMax) {
     const scratch = search.withCodes(index)
     const count = Math.min(proposedRowsMax, rows.length - from)

@@ -1,5 +1,5 @@
 /** Work that is synchronous when it is short and lets others run when it is long: a generator that yields between steps. */
-import type {Awaitable, TaskPause} from '../runtime/runtime.js'
+import type {Awaitable, TaskPause} from './runtime.js'
 
 export type Steps<Result = void> = Generator<void, Result, void>
 
