@@ -19,6 +19,9 @@ export interface ServerOptions {
   readonly params?: object
 }
 
+/** Functions that make the bodies of upserts. */
+export type Batches = readonly (() => string | Buffer)[]
+
 interface PartitionState {
   readonly doc_num: number
   readonly index_num?: number
@@ -54,7 +57,7 @@ export async function withServers<Result>(
 }
 
 export class BenchServer {
-  #cluster: WholeCluster
+  readonly #cluster: WholeCluster
   #client: Client
 
   constructor(
@@ -88,7 +91,6 @@ export class BenchServer {
     return rows * (String(rows).length + 4 + 4 * this.set.dimension)
   }
 
-  /** Functions that make the bodies of the upserts of these rows. */
   batches(from: number, to: number): (() => string)[] {
     return Array.from({length: Math.ceil((to - from) / batchDocuments)}, (_, batch) => () => {
       const first = from + batch * batchDocuments
@@ -97,13 +99,13 @@ export class BenchServer {
     })
   }
 
-  async write(batches: readonly (() => string | Buffer)[]): Promise<void> {
+  async write(batches: Batches): Promise<void> {
     await throughput(writers, batches, (body) => this.#client.post('/document/upsert?timeout=600000', body()))
   }
 
   /** Writes the rows, and waits until they are indexed. */
-  async load(from = 0, to = this.set.documents): Promise<void> {
-    await this.write(this.batches(from, to))
+  async load(batches: Batches = this.batches(0, this.set.documents)): Promise<void> {
+    await this.write(batches)
     // The baseline pauses for up to a minute between builds, which is not held against it.
     if (this.program !== binary) await this.merge()
     await this.untilIndexed()
@@ -189,11 +191,12 @@ export class BenchServer {
     return allocatedBytes(join(this.directory, 'data', 'data'))
   }
 
-  /** Ends the server by kill -9 and starts it. Returns the seconds from the start to the first answer to a search. */
+  /** Ends the server by kill -9 and starts it with the same ports. Returns the seconds from the start to the first answer to a search. */
   async restart(program = this.program): Promise<number> {
     await this.#kill()
     const startedAt = performance.now()
-    this.#cluster = await WholeCluster.start({directory: this.directory, program})
+    this.#cluster.process.program = program
+    this.#cluster.process.start()
     this.#client = clientOf(this.#cluster)
     const answers = () => this.search(this.set.vector(0)).then(Boolean, () => false)
     await until('a search is answered', answers, patienceMs)

@@ -2,7 +2,7 @@
 import {comparedBuilds} from '../builds.js'
 import {type Goal, goalRow, type Row} from '../table.js'
 import {megabytes} from './allocated-bytes.js'
-import {type BenchServer, withServers} from './bench-server.js'
+import {type Batches, type BenchServer, withServers} from './bench-server.js'
 import {type DataSet, dataSets, sumsOf} from './data-set.js'
 import {progress, type Settings} from './settings.js'
 
@@ -27,7 +27,12 @@ export async function loadSection(settings: Settings): Promise<Row[]> {
     progress(`${set.name}: loading ${name}`)
     await withServers(async (start) => {
       const server = await start(set, {program})
-      const cost = await loadCost(server)
+      // Making the requests would take a tenth of the processor from the server.
+      const bodies = server.batches(0, set.documents).map((make) => Buffer.from(make()))
+      const cost = await loadCost(
+        server,
+        bodies.map((body) => () => body),
+      )
       const own = await loadRows(`${set.name}, ${name}`, server, cost)
       rows.push(...(costs.length === 0 ? own : own.map(({what, figure}) => ({what, figure}))))
       costs.push(cost)
@@ -44,9 +49,9 @@ export async function loadSection(settings: Settings): Promise<Row[]> {
 }
 
 /** Loads the rows, and ends with a checkpoint, so that no work is left for later. */
-export async function loadCost(server: BenchServer, from?: number, to?: number): Promise<Cost> {
+export async function loadCost(server: BenchServer, batches?: Batches): Promise<Cost> {
   const [before, startedAt] = [await server.figures(), performance.now()]
-  await server.load(from, to)
+  await server.load(batches)
   const seconds = (performance.now() - startedAt) / 1_000
   await server.checkpoint()
   const after = await server.figures()
@@ -94,7 +99,7 @@ export async function stepSection(settings: Settings): Promise<Row[]> {
       const sums = {cpuSeconds: 0, bytesStored: 0, backups: 0}
       for (let step = 0; step < settings.steps; step++) {
         const from = set.documents + step * stepRows
-        const {cpuSeconds, bytesStored} = await loadCost(server, from, from + stepRows)
+        const {cpuSeconds, bytesStored} = await loadCost(server, server.batches(from, from + stepRows))
         sums.cpuSeconds += cpuSeconds
         sums.bytesStored += bytesStored
         sums.backups = (await server.backUp()) - firstBackup

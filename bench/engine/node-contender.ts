@@ -43,6 +43,8 @@ for await (const line of createInterface(process.stdin)) {
   for (const request of requests) {
     const [hits = []] = await engine.search(request)
     rows.push(hits.map(({document}) => document.docid))
+    // Requests come in turns of the event loop. Many in one turn would be handed to other threads.
+    await new Promise(setImmediate)
   }
   answer({micros: microsSince(before), rows})
 }

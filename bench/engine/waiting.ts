@@ -28,7 +28,7 @@ export async function waitingSection(settings: Settings): Promise<Row[]> {
     const judged = rows.length === 0 ? goal : {}
     await withServers(async (start) => {
       const server = await start(set, {program})
-      await server.load(0, half)
+      await server.load(server.batches(0, half))
       // The bodies are made in advance, because the reader shares this thread.
       const bodies = server.batches(half, set.documents).map((make) => Buffer.from(make()))
       // The first reads only warm up the compiler.

@@ -15,8 +15,8 @@ export interface IndexingFigures {
   readonly space: Space
   /** A negative value disables automatic builds. */
   readonly refreshIntervalMs: number
-  /** Changes with every write. */
-  readonly changedIndex: number
+  /** The time of the last write. */
+  readonly changedAtMs: number
   readonly documents: number
   /** The number of documents that a build has covered. */
   readonly indexed: number
@@ -28,26 +28,27 @@ const buildShare = 0.05
 const restMsMax = 5_000
 /** New documents are few if they are less than this share of all. */
 const fewShare = 0.1
+/** Many new documents are worth a build as soon as writing has paused for this share of the refresh interval. */
+const pauseShare = 0.2
 
 /** The policy of one replica. */
 export class IndexPolicy {
-  #checked = {changedIndex: -1, atMs: Number.NEGATIVE_INFINITY}
+  #checkedAtMs = Number.NEGATIVE_INFINITY
   #restedAtMs = Number.NEGATIVE_INFINITY
   #threshold: {readonly space: Space; readonly documents: number} | null = null
 
-  /**
-   * Returns the kind of automatic build that may begin, at most once in a refresh interval; otherwise null. Writing has
-   * stopped if nothing has changed during a whole interval.
-   */
+  /** Returns the kind of automatic build that may begin, at most once in a refresh interval; otherwise null. */
   allowed(figures: IndexingFigures): NonNullable<BuildOptions['automatic']> | null {
-    const {space, refreshIntervalMs, changedIndex, documents, indexed, nowMs} = figures
-    if (refreshIntervalMs < 0 || nowMs - this.#checked.atMs < refreshIntervalMs) return null
-    const isQuiet = changedIndex === this.#checked.changedIndex
-    this.#checked = {changedIndex, atMs: nowMs}
+    const {space, refreshIntervalMs, changedAtMs, documents, indexed, nowMs} = figures
+    if (refreshIntervalMs < 0 || nowMs - this.#checkedAtMs < refreshIntervalMs) return null
+    this.#checkedAtMs = nowMs
     if (this.#threshold?.space !== space) this.#threshold = {space, documents: buildThreshold(space)}
     if (documents < this.#threshold.documents) return null
-    const isRested = nowMs >= this.#restedAtMs || documents - indexed >= documents * fewShare
-    return isQuiet && isRested ? 'quiet' : 'writing'
+    const quietAtMs =
+      documents - indexed >= documents * fewShare
+        ? changedAtMs + refreshIntervalMs * pauseShare
+        : Math.max(changedAtMs + refreshIntervalMs, this.#restedAtMs)
+    return nowMs >= quietAtMs ? 'quiet' : 'writing'
   }
 
   noteQuietBuild(startedAtMs: number, endedAtMs: number): void {

@@ -10,9 +10,8 @@ export function floatsOfBase64(text: string): Float32Array | null {
   // The decoder skips what is not base64.
   const encoded = bytes.toString('base64')
   if (text !== encoded && text !== encoded.replace(/=+$/, '')) return null
-  const floats = new Float32Array(bytes.length / floatBytes)
-  bytes.copy(new Uint8Array(floats.buffer))
-  return floats
+  // Node aligns the buffers of its pool, and a view costs much less than a buffer of its own.
+  return new Float32Array(bytes.buffer, bytes.byteOffset, bytes.length / floatBytes)
 }
 
 export function base64OfFloats(floats: Float32Array): string {

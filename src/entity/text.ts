@@ -1,5 +1,5 @@
 /** Decodes text from outside: from a request, or from a file that a user wrote. */
-import {Buffer} from 'node:buffer'
+import {Buffer, isAscii} from 'node:buffer'
 import {sentence, type Text} from './sentence.js'
 
 const utf8 = new TextDecoder('utf-8', {fatal: true})
@@ -24,6 +24,7 @@ export class EncodingError extends SyntaxError {
  * characters are not used, because they would make different texts equal.
  */
 export function decodeUtf8(bytes: Uint8Array): string {
+  if (isAscii(bytes)) return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('latin1')
   try {
     return utf8.decode(bytes)
   } catch (cause) {

@@ -21,7 +21,7 @@ export function parseJsonBody(bytes: Uint8Array): unknown {
   assertShallow(bytes)
   const text = decoded(bytes)
   const body = parseJson(text)
-  if (!surrogateEscape.test(text)) return body
+  if (!text.includes('\\') || !surrogateEscape.test(text)) return body
   const place = placeOfHalfPair(body)
   if (place !== null) throw new SyntaxError(`not text: half of a surrogate pair in ${place || 'the body'}`)
   return body

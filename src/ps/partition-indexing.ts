@@ -60,10 +60,10 @@ export class PartitionIndexing {
 
   #wanted(refreshIntervalMs: number): BuildOptions | null {
     const {state, clock} = this.parts
-    const {space, changedIndex} = state
+    const {space, changedAtMs} = state
     const {documents, indexed, isOutdated} = state.engine.status()
     if (isOutdated) return {onlyStructure: true}
-    const figures = {space, refreshIntervalMs, changedIndex, documents, indexed, nowMs: clock.nowMs()}
+    const figures = {space, refreshIntervalMs, changedAtMs, documents, indexed, nowMs: clock.nowMs()}
     const automatic = this.#policy.allowed(figures)
     return automatic === null ? null : {automatic}
   }

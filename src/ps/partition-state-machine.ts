@@ -76,6 +76,7 @@ export class PartitionStateMachine implements StateMachine<CommandResult> {
   #shape: DocumentShape
   readonly transfer: TransferAccount
   #changedIndex: number
+  #changedAtMs: number
   #visibleIndex: number
   #appliedBytes = 0
   #appliedDocuments = 0
@@ -106,6 +107,7 @@ export class PartitionStateMachine implements StateMachine<CommandResult> {
       behind ?? (image.appliedIndex === 0 ? {version: 0, taken: []} : null),
     )
     this.#changedIndex = image.appliedIndex
+    this.#changedAtMs = env.clock.nowMs()
     this.#visibleIndex = image.appliedIndex
     this.#shape = new DocumentShape(image.space)
   }
@@ -122,6 +124,11 @@ export class PartitionStateMachine implements StateMachine<CommandResult> {
   /** Index of the last entry that was a command, or the applied index at which this object began. */
   get changedIndex(): number {
     return this.#changedIndex
+  }
+
+  /** When that entry had been applied, or this object began. */
+  get changedAtMs(): number {
+    return this.#changedAtMs
   }
 
   get nextDocid(): number {
@@ -203,6 +210,7 @@ export class PartitionStateMachine implements StateMachine<CommandResult> {
       if (Array.isArray(step)) results.push(...(await this.#upsert(step)))
       else results.push(await this.#run(step))
     }
+    if (this.#changedIndex > this.appliedIndex) this.#changedAtMs = this.env.clock.nowMs()
     this.#image = {...this.#image, appliedIndex}
     await this.env.failpoints.hit('apply.after')
     return results

@@ -23,7 +23,7 @@ export function parseVector(field: VectorFormat, value: unknown): Float32Array {
   if (read !== null && !field.isNormalised && field.metric !== 'Hamming') return read
   const values = read ?? requireValues(field.name, FloatList.asWritten(value))
   if (values.length !== field.length) throw wrongLength(field, values)
-  const vector = new Float32Array(field.length)
+  const vector = typeof value === 'string' && values instanceof Float32Array ? values : new Float32Array(field.length)
   readVector(field, values, 0, vector)
   return vector
 }

@@ -5,7 +5,7 @@ import {spaceOf, vectorField} from './spaces.js'
 const figures: IndexingFigures = {
   space: spaceOf([vectorField(4, 'HNSW')]),
   refreshIntervalMs: 1_000,
-  changedIndex: 1,
+  changedAtMs: 0,
   documents: 1_000,
   indexed: 999,
   nowMs: 0,
@@ -29,7 +29,16 @@ it.each<[string, Partial<IndexingFigures>, (string | null)[]]>([
 })
 
 it('updates count as writing, although the number of documents stays', () => {
-  expect(answers([{changedIndex: 1}, {changedIndex: 2}, {changedIndex: 3}])).toEqual(['writing', 'writing', 'writing'])
+  const calls = [0, 1_000, 2_000].map((changedAtMs) => ({changedAtMs}))
+  expect(answers(calls)).toEqual(['writing', 'writing', 'writing'])
+})
+
+it.each([
+  ['many new documents', 900, 200, 'quiet'],
+  ['not in the middle of a load', 900, 199, 'writing'],
+  ['not a few', 901, 999, 'writing'],
+])('a short pause is an end of writing for %s', (_, indexed, nowMs, expected) => {
+  expect(answers([{indexed, nowMs}])).toEqual([expected])
 })
 
 it.each([

@@ -9,6 +9,7 @@
  */
 import {codeOf, dimension, HEAD_ALONG, HEAD_LENGTH, headBytes, headOf, paddedDimension} from './codes'
 import {encodeSplit} from './encode'
+import {touch} from './estimates'
 import {setU32, sumOfIntegers, u32At} from './lanes'
 import {QUERY_SCALE} from './query'
 import {roundDirection} from './split'
@@ -49,6 +50,11 @@ export function groupRow(row: u32, fingerprints: usize): i32 {
   const isSame = u32At(fingerprints, row) == u32At(fingerprints, next) && (rest == 0 || (rest & REST_IS_SAME) != 0)
   setU32(equals, row, next | (isSame ? REST_IS_SAME : 0))
   return next
+}
+
+/** Gets the entries of these rows in `equals` into the processor's cache. */
+export function touchGroups(rows: usize, count: usize): void {
+  touch(equals, 4, rows, count)
 }
 
 /** Returns the first row of the group that the vector of the last `useQuery` belongs to, or -1. */

@@ -32,8 +32,9 @@ const LENGTH_ERROR: f64 = 1e-42
 /** The sum of what `touch` has read, so that the compiler keeps the reads. */
 export let touched: u32 = 0
 
-/** As a local of `estimateBySigns`, V8 would compute it again for every row, with a root and a division. */
+/** As locals of `estimateBySigns`, V8 would compute them again for every row, with a root and a division. */
 let signMargin: f64 = 0
+let signFactor: f64 = 0
 
 /** WebAssembly has no prefetch. Reading one word of each cache line in a tight loop lets the misses overlap instead. */
 @inline
@@ -64,33 +65,47 @@ export function distanceTo(head: usize, length: f64, along: f64, cosine: f64): f
  * of 3 makes all but one in a thousand lower bounds.
  */
 export function estimateBySigns(rows: usize, count: usize, slack: f64, distances: usize): void {
+  sumOpposedLevels(rows, count, distances)
   signMargin = (slack * SIGN_DEVIATION) / sqrt(f64(paddedDimension))
-  const factor = levelFactor * FRACTION_UNIT
-  const first = heads
-  const stride = headBytes
-  const signBytes = paddedDimension >> 3
+  signFactor = levelFactor * FRACTION_UNIT
   for (let at: usize = 0; at < count; at++) {
-    const head = first + usize(u32At(rows, at)) * stride
-    const product = levelSum - 2 * opposedLevels(head, signBytes)
-    const cosine = f64(product * i32(load<u16>(head, HEAD_SIGN_FACTOR))) * factor + signMargin
+    const head = headOf(u32At(rows, at))
+    const product = levelSum - 2 * i32(u32At(distances, at << 1))
+    const cosine = f64(product * i32(load<u16>(head, HEAD_SIGN_FACTOR))) * signFactor + signMargin
     setF64(distances, at, distanceTo(head, queryLength, queryAlong, cosine))
   }
 }
 
-/** The sum of the query's absolute levels in the dimensions where the row has the other sign. */
+/**
+ * Writes for each row, as a u32 in 8 bytes, the sum of the query's absolute levels in the dimensions where the row has the
+ * other sign. Two rows share each load of the planes.
+ */
+function sumOpposedLevels(rows: usize, count: usize, sums: usize): void {
+  const end = planes + (paddedDimension >> 6) * PLANES_BYTES
+  for (let at: usize = 0; at < count; at += 2) {
+    const next = min(at + 1, count - 1)
+    let first = headOf(u32At(rows, at))
+    let second = headOf(u32At(rows, next))
+    let plane = planes
+    let both: u64 = 0
+    do {
+      const signs = load<u64>(plane)
+      const low = load<u64>(plane, 8)
+      const high = load<u64>(plane, 16)
+      both += opposedLevels(first, signs, low, high) + (opposedLevels(second, signs, low, high) << 32)
+      first += 8
+      second += 8
+      plane += PLANES_BYTES
+    } while (plane < end)
+    setU32(sums, at << 1, u32(both))
+    setU32(sums, next << 1, u32(both >> 32))
+  }
+}
+
 @inline
-function opposedLevels(head: usize, signBytes: usize): i32 {
-  const end = head + signBytes
-  let signs = head
-  let plane = planes
-  let sum: u64 = 0
-  do {
-    const opposed = load<u64>(signs, HEAD_SIGNS) ^ load<u64>(plane)
-    sum += popcnt(opposed) + 2 * (popcnt(opposed & load<u64>(plane, 8)) + 2 * popcnt(opposed & load<u64>(plane, 16)))
-    signs += 8
-    plane += PLANES_BYTES
-  } while (signs < end)
-  return i32(sum)
+function opposedLevels(head: usize, signs: u64, low: u64, high: u64): u64 {
+  const opposed = load<u64>(head, HEAD_SIGNS) ^ signs
+  return popcnt(opposed & low) + 2 * popcnt(opposed & high)
 }
 
 /** Writes the distances by the 8-bit codes. */

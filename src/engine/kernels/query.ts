@@ -1,6 +1,6 @@
 /**
  * The query in the forms that codes are compared with: its direction in 16 bits for the 8-bit codes (`rounded`), and in
- * 3 bits for the signs. These stand for the levels ±1, ±3, ±5 and ±7, and lie in planes, so that a popcount takes 64 dimensions:
+ * seven levels, from -3 to 3, for the signs. The levels lie in planes, so that a popcount takes 64 dimensions:
  *
  *     planes   │ signs │ low bits of the magnitudes │ high bits │ the same for the next 64 dimensions │ …       8 bytes each
  */
@@ -12,8 +12,8 @@ import {direction, planes, rounded} from './workspace'
 export const PLANES_BYTES: usize = 24
 /** The length of the rounded direction. Its product with a code of 20,000 dimensions fits into an i32. */
 export const QUERY_SCALE: f32 = 32000
-/** The best width of eight even levels for a normal distribution, in standard deviations (Max, 1960). */
-const LEVEL_WIDTH: f32 = 0.586
+/** The best width of seven even levels for a normal distribution, in standard deviations (Max, 1960). */
+const LEVEL_WIDTH: f32 = 0.651
 
 export let queryLength: f64 = 0
 export let queryAlong: f64 = 0
@@ -67,19 +67,19 @@ function fillPlanes(): void {
     store<u8>(to, i16x8.bitmask(values))
     store<u8>(to, i16x8.bitmask(i16x8.shl(magnitudes, 15)), 8)
     store<u8>(to, i16x8.bitmask(i16x8.shl(magnitudes, 14)), 16)
-    const levels = i16x8.add(i16x8.shl(magnitudes, 1), one)
-    sums = addProducts(sums, levels, one)
-    products = addProducts(products, levels, sizes)
+    sums = addProducts(sums, magnitudes, one)
+    products = addProducts(products, magnitudes, sizes)
   }
   levelSum = sumOfIntegers(sums)
   // With this factor, the levels have the product 1 with the direction, so estimates have no bias.
   levelFactor = 1 / (f64(max(sumOfIntegers(products), 1)) * queryFactor)
 }
 
-/** Returns 0 to 3: how many widths each size exceeds. A true comparison is -1. */
+/** Returns the sizes in widths, rounded, and at most 3. A true comparison is -1. */
 @inline
 function magnitudesOf(sizes: v128, width: v128): v128 {
-  const twice = i16x8.add(width, width)
-  const exceeded = i16x8.add(i16x8.gt_s(sizes, width), i16x8.gt_s(sizes, twice))
-  return i16x8.neg(i16x8.add(exceeded, i16x8.gt_s(sizes, i16x8.add(twice, width))))
+  const first = i16x8.shr_s(width, 1)
+  const second = i16x8.add(first, width)
+  const exceeded = i16x8.add(i16x8.gt_s(sizes, first), i16x8.gt_s(sizes, second))
+  return i16x8.neg(i16x8.add(exceeded, i16x8.gt_s(sizes, i16x8.add(second, width))))
 }

@@ -1,7 +1,10 @@
 /**
  * The best-first search of a graph (Malkov and Yashunin, 2018, algorithm 2). The pool has the nearest rows so far, and the
- * frontier those of them whose links are still to be followed. A neighbour is judged by its signs first, which take one
- * cache line, and by its 8-bit code only if it may enter the pool.
+ * frontier those of them whose links are still to be followed.
+ *
+ * Where signs tell enough, a walk judges by them alone, which takes one cache line for a row, and reads the 8-bit codes of its
+ * pool at the end. These show how much the signs have erred. If that may have cost a wanted row, as it does in a tight
+ * cluster, a second walk judges by the codes.
  */
 import {headBytes, heads} from './codes'
 import {estimateByCodes, keepWithin, screenBySigns, touch} from './estimates'
@@ -14,7 +17,10 @@ import {batchDistances, batchRows, FRONTIER_KEYS_MAX, frontier, pool, visited} f
 const STARTS: usize = 8
 const ENTRIES_PER_BATCH: usize = 32
 /** Following the links of two rows at once lets more cache misses overlap. */
-const ROWS_PER_STEP = 2
+const ROWS_PER_STEP: usize = 2
+const ROWS_AHEAD: usize = 3
+/** In the second walk, the standard deviations by which the signs of a row may be too far, and its code is still read. */
+const SIGN_SLACK: f64 = 1
 
 /** The pool holds its keys inverted, so the farthest row is on top. */
 let poolSize: usize = 0
@@ -22,35 +28,40 @@ let frontierSize: usize = 0
 let poolMin: usize = 0
 let poolMax: usize = 0
 let horizon: f64 = 0
-let slack: f64 = 0
+let wanted: usize = 0
+let hasTellingSigns = false
+let reach: f64 = 0
 
 /**
- * Sets how the next walks search. They keep `most` rows, but beyond the distance `enough` only `least`: other segments
- * have nearer rows. `signSlack` is that of `estimateBySigns`; with Infinity, signs are not looked at.
+ * Sets how the next walks search for the `nearest` rows. They keep `most` rows, but beyond the distance `enough` only
+ * `least`: other segments have nearer rows.
  */
-export function useEffort(least: usize, most: usize, enough: f64, signSlack: f64): void {
+export function useEffort(nearest: usize, least: usize, most: usize, enough: f64, bySigns: bool): void {
+  wanted = nearest
   poolMin = least
   poolMax = most
   horizon = enough
-  slack = signSlack
+  hasTellingSigns = bySigns
 }
 
-/** Writes the rows nearest to the query and their distances, nearest first, and returns their number. */
+/** Writes the rows nearest to the query and their distances by the codes, nearest first, and returns their number. */
 export function walk(entries: usize, entryCount: usize, rows: usize, distances: usize): usize {
-  const starts = nearestEntries(entries, entryCount, rows, distances)
-  clearVisited()
-  let count = gatherUnvisited(rows, starts, 0)
-  do {
-    offer(count)
-    count = 0
-    for (let step = 0; step < ROWS_PER_STEP && hasFrontier(); step++) {
-      count = gatherUnvisited(linksOf(rowIn(popKey(frontier, frontierSize--))), degree, count)
-    }
-  } while (count > 0 || hasFrontier())
+  explore(rows, nearestEntries(entries, entryCount, rows, distances), hasTellingSigns)
+  if (!hasTellingSigns) return drainPool(rows, distances)
+  const error = rankPoolByCodes(rows, distances)
+  const count = drainPool(rows, distances)
+  if (count == 0 || min(horizon, f64At(distances, min(wanted, count) - 1)) + error <= reach) return count
+  explore(rows, min(STARTS, count), false)
   return drainPool(rows, distances)
 }
 
-function nearestEntries(entries: usize, entryCount: usize, rows: usize, distances: usize): usize {
+/** The last walk has looked for all rows up to this distance. */
+export function walkReach(): f64 {
+  return reach
+}
+
+/** Writes the entries at which a walk for the query begins, nearest first, and returns their number. */
+export function nearestEntries(entries: usize, entryCount: usize, rows: usize, distances: usize): usize {
   const least = poolMin
   const most = poolMax
   poolMin = poolMax = STARTS
@@ -58,11 +69,42 @@ function nearestEntries(entries: usize, entryCount: usize, rows: usize, distance
   for (let from: usize = 0; from < entryCount; from += ENTRIES_PER_BATCH) {
     const count = min(ENTRIES_PER_BATCH, entryCount - from)
     for (let at: usize = 0; at < count; at++) setU32(batchRows, at, u32At(entries, from + at))
-    offer(count)
+    offer(count, hasTellingSigns)
   }
   poolMin = least
   poolMax = most
   return drainPool(rows, distances)
+}
+
+/** Fills the empty pool by a walk from these rows, which it overwrites. */
+function explore(rows: usize, startCount: usize, isBySigns: bool): void {
+  clearVisited()
+  let count = gatherUnvisited(rows, startCount, 0)
+  do {
+    offer(count, isBySigns)
+    let followed: usize = 0
+    while (followed < ROWS_PER_STEP && hasFrontier()) setU32(rows, followed++, rowIn(popKey(frontier, frontierSize--)))
+    // The rows at the top of the frontier are likely to be the next.
+    const ahead = min(ROWS_AHEAD, frontierSize)
+    for (let at: usize = 0; at < ahead; at++) setU32(rows, followed + at, rowIn(keyAt(frontier, at)))
+    touch(linksOf(0), degree << 2, rows, followed + ahead)
+    count = 0
+    for (let at: usize = 0; at < followed; at++) count = gatherUnvisited(linksOf(u32At(rows, at)), degree, count)
+  } while (count > 0 || hasFrontier())
+  reach = poolLimit()
+}
+
+/** Gives the rows of the pool their distances by the codes. Returns the mean error of those that they had. */
+function rankPoolByCodes(rows: usize, distances: usize): f64 {
+  for (let at: usize = 0; at < poolSize; at++) setU32(rows, at, rowIn(~keyAt(pool, at)))
+  estimateByCodes(rows, poolSize, distances)
+  let errors: f64 = 0
+  for (let at: usize = 0; at < poolSize; at++) {
+    const distance = f64At(distances, at)
+    errors += abs(distance - distanceIn(~keyAt(pool, at)))
+    pushKey(pool, at, ~keyOf(distance, u32At(rows, at)))
+  }
+  return errors / f64(poolSize)
 }
 
 function clearVisited(): void {
@@ -100,12 +142,14 @@ function poolLimit(): f64 {
 }
 
 /** Puts those of the batch into the pool and the frontier that are near enough. */
-function offer(count: usize): void {
+function offer(count: usize, isBySigns: bool): void {
   const limit = poolLimit()
-  if (slack < Infinity && limit < Infinity) count = screenBySigns(batchRows, count, slack, limit, batchDistances)
+  if (hasTellingSigns) count = screenBySigns(batchRows, count, isBySigns ? 0 : SIGN_SLACK, limit, batchDistances)
   else touch(heads, headBytes, batchRows, count)
-  estimateByCodes(batchRows, count, batchDistances)
-  count = keepWithin(batchRows, batchDistances, count, limit)
+  if (!isBySigns) {
+    estimateByCodes(batchRows, count, batchDistances)
+    count = keepWithin(batchRows, batchDistances, count, limit)
+  }
   for (let at: usize = 0; at < count; at++) admit(keyOf(f64At(batchDistances, at), u32At(batchRows, at)))
 }
 

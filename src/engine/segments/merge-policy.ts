@@ -30,7 +30,7 @@ const segmentBytesMax = 8 * 1024 ** 3
 const deadRowsMin = 1_000
 const deadShare = 0.3
 /** While documents are being written, a build waits until a search would scan this many. */
-const scannedRowsMax = 50_000
+const scannedRowsMax = 100_000
 /** A build takes an indexed segment along if that has at most this many times the rows that it has taken so far. */
 const growthFactor = 2
 /** A segment of this size costs less to write again than to search beside the others. */

@@ -6,6 +6,8 @@ import {isWalkedBySigns} from './search-costs.js'
 /** What a row is to the build. */
 export const rowStates = {unlinked: 0, follower: 1, linked: 2} as const
 
+export const startsPerRow = 4
+
 export function draftArrayBytes({rows, dimension, isInnerProduct, degree}: IndexShape, baseRows: number) {
   const words = (count: number) => count * Uint32Array.BYTES_PER_ELEMENT
   return {
@@ -19,6 +21,8 @@ export function draftArrayBytes({rows, dimension, isInnerProduct, degree}: Index
     states: rows,
     /** A sample of the rows that have links from the base, and then the others in the order in which they get theirs. */
     order: words(rows),
+    /** For each row that is to be linked, the entries that are nearest to it. */
+    starts: words(rows * startsPerRow),
     /** The new row of each row of the base, or -1. */
     newRows: words(baseRows),
   }
@@ -46,16 +50,28 @@ export function linkingOrderIn(buffer: SharedArrayBuffer, {at, index}: GraphDraf
   return new Uint32Array(buffer, at.order, index.rows)
 }
 
-/** The walks of a build allow for no error of the signs: a few missed candidates cost less than their 8-bit codes would. */
-const linkingSlack = 0
+export function startsIn(buffer: SharedArrayBuffer, {at, index}: GraphDraft): Uint32Array {
+  return new Uint32Array(buffer, at.starts, index.rows * startsPerRow)
+}
+
+/** `efConstruction` counts rows with so many links. Where signs tell, a walk of a wider graph finds as much with a smaller pool. */
+const usualDegree = 32
+
+export function linkingPoolRows({index, efConstruction}: GraphDraft): number {
+  return Math.ceil(efConstruction * (isWalkedBySigns(index.dimension) ? Math.min(1, usualDegree / index.degree) : 1))
+}
+
+/** The share of a walk's pool that must really be the nearest rows. The others become links only for their direction. */
+const nearestShare = 0.1
 
 /** Sets the kernels up for walks and links between the rows of the draft. */
 export function useDraft({kernels}: VectorScratch, draft: GraphDraft): void {
-  const {index, at, efConstruction} = draft
+  const {index, at} = draft
+  const poolRows = linkingPoolRows(draft)
   const isBySigns = isWalkedBySigns(index.dimension)
   const heads = index.isInnerProduct ? at.invertedHeads : index.at.heads
   kernels.useCodes(index.dimension, false, index.at.centre, heads, index.at.codes)
   kernels.useGraph(index.rows, index.degree, index.at.links)
   kernels.useLinking(at.spans, at.incoming, at.locks, isBySigns)
-  kernels.useEffort(efConstruction, efConstruction, Infinity, isBySigns ? linkingSlack : Infinity)
+  kernels.useEffort(Math.ceil(nearestShare * poolRows), poolRows, poolRows, Infinity, isBySigns)
 }

@@ -26,8 +26,10 @@ export interface VectorKernels {
   boundByCodes(rows: number, count: number, errorShare: number, limit: number, lows: number, highs: number): number
 
   useGraph(rows: number, degree: number, links: number): void
-  useEffort(poolMin: number, poolMax: number, horizon: number, slack: number): void
+  useEffort(wanted: number, poolMin: number, poolMax: number, horizon: number, isBySigns: boolean): void
+  nearestEntries(entries: number, entryCount: number, rows: number, distances: number): number
   walk(entries: number, entryCount: number, rows: number, distances: number): number
+  walkReach(): number
   useLinking(spans: number, incoming: number, locks: number, isBySigns: boolean): void
   linkRow(row: number, rows: number, distances: number, count: number): void
   adoptLinks(row: number, rows: number, count: number): void
@@ -36,5 +38,6 @@ export interface VectorKernels {
   useEquals(equals: number, slots: number, slotCount: number): void
   fingerprintVectors(vectors: number, count: number, fingerprints: number): void
   groupRow(row: number, fingerprints: number): number
+  touchGroups(rows: number, count: number): void
   groupOfQuery(): number
 }

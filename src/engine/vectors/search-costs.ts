@@ -34,5 +34,5 @@ export function screenMicros(dimension: number): number {
 
 /** A walk that keeps `ef` rows. */
 export function walkMicros(dimension: number, ef: number): number {
-  return 10 + ef * (0.5 + paddedDimension(dimension) / 450)
+  return 10 + ef * (0.5 + paddedDimension(dimension) / (isWalkedBySigns(dimension) ? 900 : 450))
 }

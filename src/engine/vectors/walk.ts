@@ -12,10 +12,8 @@ import {isWalkedBySigns, screenMicros, walkMicros} from './search-costs.js'
 import {tiesMax} from './shortlist.js'
 import {Smallest} from './smallest.js'
 
-/** The standard deviations by which the signs of a neighbour may be too far, and it is still compared by its 8-bit code. */
-const walkSlack = 1
 /** A walk judges by codes, and its graph may have fewer links than HNSW's. A larger pool makes `ef` buy as much recall. */
-const rowsPerEf = 1.5
+const rowsPerEf = 1.75
 /** The share of its pool that a walk keeps even if other parts have nearer rows. */
 const poolShareMin = 0.25
 /** A pool suffices if it has this share of `ef` in accepted rows. */
@@ -41,17 +39,16 @@ function isWalkCheaper({dimension}: ResidentIndex, poolRows: number, scannedRows
 export function* walkGraph(search: QuerySearch, part: number, searched: IndexedPart, ef: number): Steps<boolean> {
   const {index, accepted} = searched
   const {topK, near, far} = search.terms
-  search.walked ??= new Smallest(Math.ceil(rowsPerEf * ef))
-  const nearest = search.walked
+  const horizon = horizonOf(search.walked, Math.ceil(rowsPerEf * ef))
   const equals = new Uint32Array(search.withCodes(index).buffer, index.at.equals, index.rows)
   const groups = new EqualRows(equals, accepted?.bitmap ?? null)
   let poolRows = firstPoolRows(searched, ef)
   while (poolRows !== null) {
-    const pool = walkOnce(search.withCodes(index), index, poolRows, nearest.last)
+    const pool = walkOnce(search.withCodes(index), index, {poolRows, hitShare: topK / (rowsPerEf * ef)}, horizon)
     const {rows, distances} = acceptedIn(pool, groups, near, ef)
     if (search.spend(walkMicros(index.dimension, poolRows))) yield
-    if (distances.length >= Math.max(topK, sufficientShare * ef) || pool.reach > Math.min(nearest.last, far)) {
-      for (const distance of distances) nearest.add(distance)
+    if (distances.length >= Math.max(topK, sufficientShare * ef) || pool.reach > Math.min(horizon, far)) {
+      search.walked.push(distances)
       for (const row of rows) {
         if (groups.hasCopies(row)) search.noteCopies(part, row, () => groups.copiesOf(row, Math.max(topK, tiesMax)))
       }
@@ -64,6 +61,13 @@ export function* walkGraph(search: QuerySearch, part: number, searched: IndexedP
     if (!isWalkCheaper(index, poolRows, (accepted?.count ?? index.rows) / 2)) poolRows = null
   }
   return false
+}
+
+/** The distance within which the earlier walks have found `count` rows. */
+function horizonOf(walked: readonly (readonly number[])[], count: number): number {
+  const nearest = new Smallest(count)
+  for (const distances of walked) for (const distance of distances) nearest.add(distance)
+  return nearest.last
 }
 
 /** The arrays are in the scratch area. */
@@ -79,16 +83,17 @@ interface Pool {
 function walkOnce(
   {kernels, rows, distances}: VectorScratch,
   index: ResidentIndex,
-  poolRows: number,
+  {poolRows, hitShare}: {readonly poolRows: number; readonly hitShare: number},
   horizon: number,
 ): Pool {
   const {at} = index
-  const slack = isWalkedBySigns(index.dimension) ? walkSlack : Infinity
+  const [wanted, poolMin] = [Math.ceil(hitShare * poolRows), Math.ceil(poolShareMin * poolRows)]
   kernels.useGraph(index.rows, index.degree, at.links)
   kernels.useEquals(at.equals, at.slots, slotCount(index.rows))
-  kernels.useEffort(Math.ceil(poolShareMin * poolRows), poolRows, horizon, slack)
+  kernels.useEffort(wanted, poolMin, poolRows, horizon, isWalkedBySigns(index.dimension))
   const count = kernels.walk(at.entries, entryCount(index.rows), rows.byteOffset, distances.byteOffset)
-  const reach = count < poolRows && horizon < Infinity ? Infinity : (distances[count - 1] ?? -Infinity)
+  kernels.touchGroups(rows.byteOffset, count)
+  const reach = count < poolRows && horizon < Infinity ? Infinity : kernels.walkReach()
   return {nodes: rows.subarray(0, count), distances, own: kernels.groupOfQuery(), reach}
 }
 
@@ -108,10 +113,11 @@ function acceptedIn(pool: Pool, groups: EqualRows, near: number, ef: number): {r
   return {rows, distances}
 }
 
+/** The first rows set the limit that lets the kernel drop most of the others. */
 function* propose(search: QuerySearch, part: number, index: ResidentIndex, rows: readonly number[]): Steps {
-  for (let from = 0; from < rows.length; from += proposedRowsMax) {
+  for (let from = 0, count = 0; from < rows.length; from += count) {
     const scratch = search.withCodes(index)
-    const count = Math.min(proposedRowsMax, rows.length - from)
+    count = Math.min(from === 0 ? 2 * search.terms.topK : Infinity, proposedRowsMax, rows.length - from)
     for (let at = 0; at < count; at++) scratch.rows[at] = rows[from + at] ?? 0
     if (search.spend(search.proposeByCodes(part, scratch, count))) yield
     if (search.shortlist.isCrowded) yield* search.settle()

@@ -175,7 +175,7 @@ describe(`the kernels agree with their twins (SEED=${seed})`, () => {
     kernels.useQuery(put(Float32Array, random.vector(8)).byteOffset)
     const estimates = estimatesByCodes(200)
     kernels.useGraph(200, 4, put(Uint32Array, links.flat()).byteOffset)
-    kernels.useEffort(poolRows, poolRows, Infinity, Infinity)
+    kernels.useEffort(1, poolRows, poolRows, Infinity, false)
     const count = kernels.walk(put(Uint32Array, entries).byteOffset, 40, rows.byteOffset, distances.byteOffset)
     const expected = walked(links, entries, poolRows, (row) => estimates[row] ?? 0)
     expect([...rows.subarray(0, count)]).toEqual(expected)
@@ -184,6 +184,25 @@ describe(`the kernels agree with their twins (SEED=${seed})`, () => {
       expected.map((row) => estimates[row] ?? 0),
       1e-7,
     )
+  })
+
+  test('a walk by signs, whose pool is then ranked by the codes', () => {
+    const random = new SeededRandom(seed)
+    const links = times(200, () => times(4, () => random.below(200)))
+    const entries = times(40, (at) => 5 * at)
+    const vectors = times(200, () => random.vector(200))
+    encoded(vectors, unitOf(random.vector(200)), true)
+    // The first row is so much nearer than the others that the error of the signs cannot hide a better one.
+    kernels.useQuery(put(Float32Array, vectors[0] ?? []).byteOffset)
+    const byCodes = estimatesByCodes(200)
+    kernels.estimateBySigns(listRows(200), 200, 0, distances.byteOffset)
+    const bySigns = [...distances.subarray(0, 200)]
+    kernels.useGraph(200, 4, put(Uint32Array, links.flat()).byteOffset)
+    kernels.useEffort(1, 30, 30, Infinity, true)
+    const count = kernels.walk(put(Uint32Array, entries).byteOffset, 40, rows.byteOffset, distances.byteOffset)
+    const pool = walked(links, entries, 30, (row) => bySigns[row] ?? 0)
+    expect([...rows.subarray(0, count)]).toEqual(pool.toSorted((a, b) => (byCodes[a] ?? 0) - (byCodes[b] ?? 0)))
+    expect(kernels.walkReach()).toBeCloseTo(bySigns[pool.at(-1) ?? 0] ?? 0, 6)
   })
 
   test.each([2, 30])('the choice of links at %i dimensions', (dimension) => {

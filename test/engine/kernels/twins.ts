@@ -64,8 +64,7 @@ export function cosineByCode(query: Split, row: Split): number {
 
 export function cosineBySigns(query: Split, row: Split, slack: number): number {
   const root = Math.sqrt(query.direction.length)
-  const level = (value: number) =>
-    Math.sign(value) * (1 + 2 * Math.min(3, Math.floor((Math.abs(value) * root) / 0.586)))
+  const level = (value: number) => Math.sign(value) * Math.min(3, Math.round((Math.abs(value) * root) / 0.651))
   const levels = query.direction.map(level)
   const bySigns = productOf(levels, row.direction.map(Math.sign)) / productOf(levels, query.direction)
   return bySigns / sumOf(row.direction.map(Math.abs)) + (slack * 0.8) / root

@@ -98,6 +98,25 @@ describe(`a graph (SEED=${seed})`, () => {
     }
   })
 
+  test.each([0.3, 0.1, 0.03])(
+    'finds the nearest in clusters of the width %d, where signs tell little',
+    async (width) => {
+      const random = new SeededRandom(seed)
+      const searched = graphField(192, 'L2', 16)
+      const centres = times(4, () => random.vector(searched.length))
+      const axes = times(8, () => random.vector(searched.length))
+      const next = () => {
+        const weights = random.vector(axes.length)
+        const offset = (at: number) => axes.reduce((sum, axis, n) => sum + (axis[at] ?? 0) * (weights[n] ?? 0), 0)
+        return Float32Array.from(random.pick(centres), (value, at) => value + width * offset(at))
+      }
+      const part = await maker.part(searched, times(2 * rows, next), 'graph')
+      const {recall, by} = await measured(searched, [part], times(40, next))
+      expect(by).toBe('index')
+      expect(recall).toBeGreaterThan(0.95)
+    },
+  )
+
   test('serves filters, bounds on the score, many hits and several parts', async () => {
     const random = new SeededRandom(seed)
     const next = topics(random, dimension)
