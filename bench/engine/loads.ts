@@ -1,6 +1,6 @@
 /** What a load costs a server in time, bytes written and disk, and what 1 % more documents cost after it. */
 import {comparedBuilds} from '../builds.js'
-import {type Goal, goalRow, type Row} from '../table.js'
+import {type Goal, goalRow, median, type Row} from '../table.js'
 import {megabytes} from './allocated-bytes.js'
 import {type Batches, type BenchServer, withServers} from './bench-server.js'
 import {type DataSet, dataSets, sumsOf} from './data-set.js'
@@ -19,33 +19,40 @@ const goals = {
   stepPercent: {must: 5, aim: 2},
 } satisfies Record<string, Goal>
 
+/** A load is short, and the speed of a machine varies, so the builds take turns. A ratio is the median of these rounds. */
+const loadRounds = 3
+
 export async function loadSection(settings: Settings): Promise<Row[]> {
   const set = await setOfSize(settings)
   const rows: Row[] = []
-  const costs: Cost[] = []
-  for (const [name, program] of comparedBuilds()) {
-    progress(`${set.name}: loading ${name}`)
-    await withServers(async (start) => {
-      const server = await start(set, {program})
-      // Making the requests would take a tenth of the processor from the server.
-      const bodies = server.batches(0, set.documents).map((make) => Buffer.from(make()))
-      const cost = await loadCost(
-        server,
-        bodies.map((body) => () => body),
-      )
-      const own = await loadRows(`${set.name}, ${name}`, server, cost)
-      rows.push(...(costs.length === 0 ? own : own.map(({what, figure}) => ({what, figure}))))
-      costs.push(cost)
-    })
+  const costs = new Map<string, Cost[]>()
+  for (let round = 1; round <= loadRounds; round++) {
+    for (const [name, program] of comparedBuilds()) {
+      progress(`${set.name}: loading ${name}`)
+      await withServers(async (start) => {
+        const server = await start(set, {program})
+        // Making the requests meanwhile would take a tenth of the processor from the server.
+        const bodies = server.batches(0, set.documents).map((make) => Buffer.from(make()))
+        const cost = await loadCost(
+          server,
+          bodies.map((body) => () => body),
+        )
+        costs.set(name, [...(costs.get(name) ?? []), cost])
+        if (round < loadRounds) return
+        const own = await loadRows(`${set.name}, ${name}`, server, cost)
+        rows.push(...(rows.length === 0 ? own : own.map(({what, figure}) => ({what, figure}))))
+      })
+    }
   }
-  const [own, baseline] = costs
+  const [own, baseline] = costs.values()
   if (own === undefined || baseline === undefined) return rows
-  const ratioRow = (what: string, ratio: number) => goalRow(what, ratio.toFixed(2), ratio, goals.loadTime)
-  return [
-    ...rows,
-    ratioRow('this build / baseline: time until indexed', own.seconds / baseline.seconds),
-    ratioRow('this build / baseline: processor time', own.cpuSeconds / baseline.cpuSeconds),
-  ]
+  const ratioRow = (what: string, time: 'seconds' | 'cpuSeconds') => {
+    const pairs = own.map((cost, round) => [cost[time], baseline[round]?.[time] ?? Number.NaN] as const)
+    const ratio = median(pairs.map(([a, b]) => a / b))
+    const each = pairs.map(([a, b]) => `${a.toFixed(1)} of ${b.toFixed(1)} s`).join(', ')
+    return goalRow(`this build / baseline: ${what}`, `${ratio.toFixed(2)}: ${each}`, ratio, goals.loadTime)
+  }
+  return [...rows, ratioRow('time until indexed', 'seconds'), ratioRow('processor time', 'cpuSeconds')]
 }
 
 /** Loads the rows, and ends with a checkpoint, so that no work is left for later. */
