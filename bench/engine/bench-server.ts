@@ -99,6 +99,12 @@ export class BenchServer {
     })
   }
 
+  /** As `batches`, but the bodies are made now, so that making them takes no time from the server or from a reader. */
+  preparedBatches(from: number, to: number): Batches {
+    const bodies = this.batches(from, to).map((make) => Buffer.from(make()))
+    return bodies.map((body) => () => body)
+  }
+
   async write(batches: Batches): Promise<void> {
     await throughput(writers, batches, (body) => this.#client.post('/document/upsert?timeout=600000', body()))
   }

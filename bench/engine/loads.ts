@@ -31,12 +31,7 @@ export async function loadSection(settings: Settings): Promise<Row[]> {
       progress(`${set.name}: loading ${name}`)
       await withServers(async (start) => {
         const server = await start(set, {program})
-        // Making the requests meanwhile would take a tenth of the processor from the server.
-        const bodies = server.batches(0, set.documents).map((make) => Buffer.from(make()))
-        const cost = await loadCost(
-          server,
-          bodies.map((body) => () => body),
-        )
+        const cost = await loadCost(server, server.preparedBatches(0, set.documents))
         costs.set(name, [...(costs.get(name) ?? []), cost])
         if (round < loadRounds) return
         const own = await loadRows(`${set.name}, ${name}`, server, cost)

@@ -6,7 +6,7 @@
 import {setTimeout as delay} from 'node:timers/promises'
 import {comparedBuilds} from '../builds.js'
 import {goalRow, type Row} from '../table.js'
-import {type BenchServer, withServers} from './bench-server.js'
+import {type Batches, type BenchServer, withServers} from './bench-server.js'
 import {setOfSize} from './loads.js'
 import {progress, type Settings} from './settings.js'
 
@@ -29,13 +29,12 @@ export async function waitingSection(settings: Settings): Promise<Row[]> {
     await withServers(async (start) => {
       const server = await start(set, {program})
       await server.load(server.batches(0, half))
-      // The bodies are made in advance, because the reader shares this thread.
-      const bodies = server.batches(half, set.documents).map((make) => Buffer.from(make()))
+      const batches = server.preparedBatches(half, set.documents)
       // The first reads only warm up the compiler.
       await timesOf(server, (turn) => turn < settings.queries)
       const atRest = await timesOf(server, (turn) => turn < settings.queries)
       let isBusy = true
-      const work = loadAndMerge(server, bodies).finally(() => {
+      const work = loadAndMerge(server, batches).finally(() => {
         isBusy = false
       })
       const [busy] = await Promise.all([timesOf(server, () => isBusy), work])
@@ -50,8 +49,7 @@ export async function waitingSection(settings: Settings): Promise<Row[]> {
   return rows
 }
 
-async function loadAndMerge(server: BenchServer, bodies: readonly Buffer[]): Promise<void> {
-  const batches = bodies.map((body) => () => body)
+async function loadAndMerge(server: BenchServer, batches: Batches): Promise<void> {
   const part = Math.ceil(batches.length / checkpoints)
   for (let first = 0; first < batches.length; first += part) {
     await Promise.all([server.write(batches.slice(first, first + part)), server.checkpoint()])

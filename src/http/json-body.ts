@@ -21,6 +21,7 @@ export function parseJsonBody(bytes: Uint8Array): unknown {
   assertShallow(bytes)
   const text = decoded(bytes)
   const body = parseJson(text)
+  // Most bodies have no backslash, and the search for one is much faster than the pattern.
   if (!text.includes('\\') || !surrogateEscape.test(text)) return body
   const place = placeOfHalfPair(body)
   if (place !== null) throw new SyntaxError(`not text: half of a surrogate pair in ${place || 'the body'}`)

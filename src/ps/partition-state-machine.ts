@@ -126,7 +126,7 @@ export class PartitionStateMachine implements StateMachine<CommandResult> {
     return this.#changedIndex
   }
 
-  /** When that entry had been applied, or this object began. */
+  /** The time at which the last command was applied, or at which this object was created. */
   get changedAtMs(): number {
     return this.#changedAtMs
   }

@@ -23,6 +23,7 @@ export function parseVector(field: VectorFormat, value: unknown): Float32Array {
   if (read !== null && !field.isNormalised && field.metric !== 'Hamming') return read
   const values = read ?? requireValues(field.name, FloatList.asWritten(value))
   if (values.length !== field.length) throw wrongLength(field, values)
+  // Floats that were just decoded from base64 are checked and normalised in place.
   const vector = typeof value === 'string' && values instanceof Float32Array ? values : new Float32Array(field.length)
   readVector(field, values, 0, vector)
   return vector

@@ -34,10 +34,10 @@ it('updates count as writing, although the number of documents stays', () => {
 })
 
 it.each([
-  ['many new documents', 900, 200, 'quiet'],
-  ['not in the middle of a load', 900, 199, 'writing'],
-  ['not a few', 901, 999, 'writing'],
-])('a short pause is an end of writing for %s', (_, indexed, nowMs, expected) => {
+  ['ends writing if many documents are new', 900, 200, 'quiet'],
+  ['does not if it is too short', 900, 199, 'writing'],
+  ['does not if few are new', 901, 999, 'writing'],
+])('a short pause %s', (_, indexed, nowMs, expected) => {
   expect(answers([{indexed, nowMs}])).toEqual([expected])
 })
 

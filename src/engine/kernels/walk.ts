@@ -18,6 +18,7 @@ const STARTS: usize = 8
 const ENTRIES_PER_BATCH: usize = 32
 /** Following the links of two rows at once lets more cache misses overlap. */
 const ROWS_PER_STEP: usize = 2
+/** The links of so many further rows are prefetched. */
 const ROWS_AHEAD: usize = 3
 /** In the second walk, the standard deviations by which the signs of a row may be too far, and its code is still read. */
 const SIGN_SLACK: f64 = 1

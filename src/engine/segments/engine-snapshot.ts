@@ -53,8 +53,8 @@ export class EngineSnapshot {
     const hits: Hit[][] = []
     for (const found of await nearestRows(this.runtime, field, parts, search)) {
       const best = found
-        .map(({part, row, score}) => ({part: this.#part(part), row, score}))
-        .sort((a, b) => compareScores(field.metric, a.score, b.score) || (a.part.id(a.row) < b.part.id(b.row) ? -1 : 1))
+        .map(({part, row, score}) => ({part: this.#part(part), row, score, id: this.#part(part).id(row)}))
+        .sort((a, b) => compareScores(field.metric, a.score, b.score) || (a.id < b.id ? -1 : 1))
         .slice(0, search.topK)
       const documents = await this.#documents(best, search.projection, pause)
       hits.push(documents.map((document, at) => ({document, score: best[at]?.score ?? 0})))

@@ -23,7 +23,7 @@ import {
   useDraft,
 } from './graph-draft.js'
 import {entryCount, slotCount, useCodesOf} from './index-layout.js'
-import {gatherNeighbours, type LinkingSlice, orderingTasks, shuffleTask} from './linking-order.js'
+import {type LinkingSlice, orderingTasks, shuffleTask, sortByNearestEntry} from './linking-order.js'
 import {scratchOf} from './scratch.js'
 import {walkMicros} from './search-costs.js'
 import {type BuildTurn, buildInSlices} from './slices.js'
@@ -46,7 +46,7 @@ export async function buildGraph(
   const entries = Math.min(to, from + entryCount(rows))
   const itemMicros = 1.5 * walkMicros(dimension, linkingPoolRows(draft))
   await buildInSlices(runtime, linkTask, {draft, entries}, {from, to: entries, itemMicros, builders: 1}, turn)
-  await gatherNeighbours(runtime, draft, {from: entries, to}, turn)
+  await sortByNearestEntry(runtime, draft, {from: entries, to}, turn)
   await buildInSlices(runtime, linkTask, {draft, entries}, {from: entries, to, itemMicros}, turn)
   await runtime.build(connectTask, draft, onePass)
 }

@@ -54,7 +54,7 @@ export function startsIn(buffer: SharedArrayBuffer, {at, index}: GraphDraft): Ui
   return new Uint32Array(buffer, at.starts, index.rows * startsPerRow)
 }
 
-/** `efConstruction` counts rows with so many links. Where signs tell, a walk of a wider graph finds as much with a smaller pool. */
+/** Above this degree, a build that walks by signs uses a pool smaller than `efConstruction`, because each step meets more rows. */
 const usualDegree = 32
 
 export function linkingPoolRows({index, efConstruction}: GraphDraft): number {

@@ -15,13 +15,13 @@ import {type BuildTurn, buildInSlices, type Slice} from './slices.js'
 /** A slice of `order`, whose first rows are the entries of the build. */
 export type LinkingSlice = Slice & {readonly input: {readonly draft: GraphDraft; readonly entries: number}}
 
-/** A round makes the graph so many times as large. */
+/** Each round multiplies the number of linked nodes by this factor. */
 const roundGrowth = 3
 const rowsPerPause = 65_536
 const startedRowsPerPause = 64
 
-/** Finds the starts of a slice of `order`, before which are the entries, and sorts its rounds. */
-export async function gatherNeighbours(
+/** Finds the nearest entries of each row in the slice of `order`, and sorts each round by them. The rows before `from` are the entries. */
+export async function sortByNearestEntry(
   runtime: EngineRuntime,
   draft: GraphDraft,
   {from, to}: Slice,

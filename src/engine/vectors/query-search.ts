@@ -14,6 +14,7 @@ import {type Codes, paddedDimension, type ResidentIndex, useCodesOf} from './ind
 import {scratchOf, type VectorScratch} from './scratch.js'
 import {codeMicros, readMicros, scoreMicros} from './search-costs.js'
 import {type DistanceRange, Shortlist} from './shortlist.js'
+import type {Smallest} from './smallest.js'
 import {readVectors, type StoredVectors, storedVectorBytes, type VectorShape} from './stored-vectors.js'
 
 /** A `VectorPart` as plain data. */
@@ -44,8 +45,8 @@ export class QuerySearch {
   readonly shortlist: Shortlist
   /** Whether a hit may have been missed. */
   isApproximate = false
-  /** For each walk, the distances of the rows that it has found. */
-  readonly walked: (readonly number[])[] = []
+  /** The distances of the nearest rows that walks have found. */
+  walked: Smallest | null = null
   /** By part and row: what lists the other rows with the very same vector. */
   readonly #copies: Map<number, () => readonly number[]>[] = []
   #micros = 0

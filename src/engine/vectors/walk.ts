@@ -39,7 +39,8 @@ function isWalkCheaper({dimension}: ResidentIndex, poolRows: number, scannedRows
 export function* walkGraph(search: QuerySearch, part: number, searched: IndexedPart, ef: number): Steps<boolean> {
   const {index, accepted} = searched
   const {topK, near, far} = search.terms
-  const horizon = horizonOf(search.walked, Math.ceil(rowsPerEf * ef))
+  search.walked ??= new Smallest(Math.ceil(rowsPerEf * ef))
+  const horizon = search.walked.last
   const equals = new Uint32Array(search.withCodes(index).buffer, index.at.equals, index.rows)
   const groups = new EqualRows(equals, accepted?.bitmap ?? null)
   let poolRows = firstPoolRows(searched, ef)
@@ -48,7 +49,7 @@ export function* walkGraph(search: QuerySearch, part: number, searched: IndexedP
     const {rows, distances} = acceptedIn(pool, groups, near, ef)
     if (search.spend(walkMicros(index.dimension, poolRows))) yield
     if (distances.length >= Math.max(topK, sufficientShare * ef) || pool.reach > Math.min(horizon, far)) {
-      search.walked.push(distances)
+      for (const distance of distances) search.walked.add(distance)
       for (const row of rows) {
         if (groups.hasCopies(row)) search.noteCopies(part, row, () => groups.copiesOf(row, Math.max(topK, tiesMax)))
       }
@@ -61,13 +62,6 @@ export function* walkGraph(search: QuerySearch, part: number, searched: IndexedP
     if (!isWalkCheaper(index, poolRows, (accepted?.count ?? index.rows) / 2)) poolRows = null
   }
   return false
-}
-
-/** The distance within which the earlier walks have found `count` rows. */
-function horizonOf(walked: readonly (readonly number[])[], count: number): number {
-  const nearest = new Smallest(count)
-  for (const distances of walked) for (const distance of distances) nearest.add(distance)
-  return nearest.last
 }
 
 /** The arrays are in the scratch area. */

@@ -31,7 +31,7 @@ describe('the engine merges', () => {
 describe('a build takes', () => {
   const [writing, quiet] = [{automatic: 'writing'}, {automatic: 'quiet'}] as const
   test.each<[string, PartFigures[], BuildOptions, number, number[][]]>([
-    ['nothing during writes while a scan is short', [built(10), fresh(49_000)], writing, 49_000, []],
+    ['nothing during writes while a scan is short', [built(10), fresh(99_000)], writing, 99_000, []],
     ['a long scan during writes', [built(500_000), built(90_000), fresh(100_000)], writing, 0, [[100_000, 90_000]]],
     ['a few new documents alone', [built(100_000), fresh(1_000)], quiet, 1_000, [[1_000]]],
     ['a tiny segment along', [built(100_000), built(400), fresh(1)], quiet, 1, [[400, 1]]],
