@@ -60,6 +60,11 @@ export function distanceTo(head: usize, length: f64, along: f64, cosine: f64): f
   return gap * gap + length * length + rowLength * (rowLength - 2 * length * cosine)
 }
 
+/** The standard deviation of a row's distance by its signs. */
+export function signError(head: usize): f64 {
+  return ((isInnerProduct ? 1 : 2) * queryLength * lengthIn(head) * SIGN_DEVIATION) / sqrt(f64(paddedDimension))
+}
+
 /**
  * Writes the distances by the signs, each as if its cosine were larger by `slack` standard deviations of its error. A slack
  * of 3 makes all but one in a thousand lower bounds.

@@ -3,11 +3,10 @@
  * frontier those of them whose links are still to be followed.
  *
  * Where signs tell enough, a walk judges by them alone, which takes one cache line for a row, and reads the 8-bit codes of its
- * pool at the end. These show how much the signs have erred. If that may have cost a wanted row, as it does in a tight
- * cluster, a second walk judges by the codes.
+ * pool at the end. If the error of signs may have hidden a wanted row, as in a tight cluster, a second walk judges by the codes.
  */
-import {headBytes, heads} from './codes'
-import {estimateByCodes, keepWithin, screenBySigns, touch} from './estimates'
+import {headBytes, headOf, heads} from './codes'
+import {estimateByCodes, keepWithin, screenBySigns, signError, touch} from './estimates'
 import {degree, linksOf, rowCount} from './graph'
 import {distanceIn, keyAt, keyOf, popKey, pushKey, replaceTop, rowIn} from './heap'
 import {f64At, setF64, setU32, u32At} from './lanes'
@@ -20,6 +19,8 @@ const ENTRIES_PER_BATCH: usize = 32
 const ROWS_PER_STEP: usize = 2
 /** The links of so many further rows are prefetched. */
 const ROWS_AHEAD: usize = 3
+/** The standard deviations by which a walk by signs must have looked beyond the last wanted row. */
+const REACH_SLACK: f64 = 0.7
 /** In the second walk, the standard deviations by which the signs of a row may be too far, and its code is still read. */
 const SIGN_SLACK: f64 = 1
 
@@ -49,9 +50,11 @@ export function useEffort(nearest: usize, least: usize, most: usize, enough: f64
 export function walk(entries: usize, entryCount: usize, rows: usize, distances: usize): usize {
   explore(rows, nearestEntries(entries, entryCount, rows, distances), hasTellingSigns)
   if (!hasTellingSigns) return drainPool(rows, distances)
-  const error = rankPoolByCodes(rows, distances)
+  rankPoolByCodes(rows, distances)
   const count = drainPool(rows, distances)
-  if (count == 0 || min(horizon, f64At(distances, min(wanted, count) - 1)) + error <= reach) return count
+  if (count == 0) return 0
+  const last = min(wanted, count) - 1
+  if (min(horizon, f64At(distances, last)) + REACH_SLACK * signError(headOf(u32At(rows, last))) <= reach) return count
   explore(rows, min(STARTS, count), false)
   return drainPool(rows, distances)
 }
@@ -95,17 +98,11 @@ function explore(rows: usize, startCount: usize, isBySigns: bool): void {
   reach = poolLimit()
 }
 
-/** Gives the rows of the pool their distances by the codes. Returns the mean error of those that they had. */
-function rankPoolByCodes(rows: usize, distances: usize): f64 {
+/** Gives the rows of the pool their distances by the codes. */
+function rankPoolByCodes(rows: usize, distances: usize): void {
   for (let at: usize = 0; at < poolSize; at++) setU32(rows, at, rowIn(~keyAt(pool, at)))
   estimateByCodes(rows, poolSize, distances)
-  let errors: f64 = 0
-  for (let at: usize = 0; at < poolSize; at++) {
-    const distance = f64At(distances, at)
-    errors += abs(distance - distanceIn(~keyAt(pool, at)))
-    pushKey(pool, at, ~keyOf(distance, u32At(rows, at)))
-  }
-  return errors / f64(poolSize)
+  for (let at: usize = 0; at < poolSize; at++) pushKey(pool, at, ~keyOf(f64At(distances, at), u32At(rows, at)))
 }
 
 function clearVisited(): void {

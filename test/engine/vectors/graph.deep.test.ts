@@ -98,7 +98,7 @@ describe(`a graph (SEED=${seed})`, () => {
     }
   })
 
-  test.each([0.3, 0.1, 0.05])(
+  test.each([0.3, 0.1, 0.05, 0.03])(
     'finds the nearest in clusters of the width %d, where signs tell little',
     async (width) => {
       const random = new SeededRandom(seed)
