@@ -32,7 +32,7 @@ const batchDocuments = 100
 const writers = 4
 /** Longer than any load, build or backup should take. */
 const patienceMs = 4 * 3_600_000
-const pollMs = 200
+const pollMs = 100
 /** After this time without writes, a server has removed its older checkpoint and given back the memory of its builds. */
 const restMs = 20_000
 const spacePath = `/dbs/${at.db_name}/spaces/${at.space_name}`
@@ -109,12 +109,13 @@ export class BenchServer {
     await throughput(writers, batches, (body) => this.#client.post('/document/upsert?timeout=600000', body()))
   }
 
-  /** Writes the rows, and waits until they are indexed. */
-  async load(batches: Batches = this.batches(0, this.set.documents)): Promise<void> {
+  /** Writes the rows, waits until they are indexed, and returns the seconds that this took. */
+  async load(batches: Batches = this.batches(0, this.set.documents)): Promise<number> {
+    const startedAt = performance.now()
     await this.write(batches)
     // The baseline pauses for up to a minute between builds, which is not held against it.
     if (this.program !== binary) await this.merge()
-    await this.untilIndexed()
+    return ((await this.untilIndexed()) - startedAt) / 1_000
   }
 
   async merge(): Promise<void> {
@@ -125,15 +126,17 @@ export class BenchServer {
     await this.#cluster.ask('POST', '/index/flush?timeout=600000', at)
   }
 
-  /** Waits until all documents are indexed, and no build has run for two looks. */
-  async untilIndexed(): Promise<void> {
-    let looks = 0
+  /** Waits until all documents are indexed, and no build has run for three looks. Returns the time of the first of them. */
+  async untilIndexed(): Promise<number> {
+    let looks: number[] = []
     const isIndexed = async () => {
       const [partition] = (await this.#cluster.ask<{partitions: PartitionState[]}>('GET', spacePath)).partitions
-      looks = partition?.index_num === partition?.doc_num && partition?.index_status !== 1 ? looks + 1 : 0
-      return looks >= 2
+      const isDone = partition?.index_num === partition?.doc_num && partition?.index_status !== 1
+      looks = isDone ? [...looks, performance.now()] : []
+      return looks.length >= 3
     }
     await until('everything is indexed', isIndexed, patienceMs, pollMs)
+    return Math.min(...looks)
   }
 
   rest(): Promise<void> {

@@ -52,9 +52,8 @@ export async function loadSection(settings: Settings): Promise<Row[]> {
 
 /** Loads the rows, and ends with a checkpoint, so that no work is left for later. */
 export async function loadCost(server: BenchServer, batches?: Batches): Promise<Cost> {
-  const [before, startedAt] = [await server.figures(), performance.now()]
-  await server.load(batches)
-  const seconds = (performance.now() - startedAt) / 1_000
+  const before = await server.figures()
+  const seconds = await server.load(batches)
   await server.checkpoint()
   const after = await server.figures()
   return {

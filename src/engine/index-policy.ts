@@ -35,20 +35,28 @@ const pauseShare = 0.2
 export class IndexPolicy {
   #checkedAtMs = Number.NEGATIVE_INFINITY
   #restedAtMs = Number.NEGATIVE_INFINITY
+  #awaitsPause = false
   #threshold: {readonly space: Space; readonly documents: number} | null = null
 
-  /** Returns the kind of automatic build that may begin, at most once in a refresh interval; otherwise null. */
+  /** Whether many new documents wait for a pause in writing, so that `allowed` is worth calling more often. */
+  get awaitsPause(): boolean {
+    return this.#awaitsPause
+  }
+
+  /** Returns the kind of automatic build that may begin, once in a refresh interval and at an awaited pause; otherwise null. */
   allowed(figures: IndexingFigures): NonNullable<BuildOptions['automatic']> | null {
     const {space, refreshIntervalMs, changedAtMs, documents, indexed, nowMs} = figures
-    if (refreshIntervalMs < 0 || nowMs - this.#checkedAtMs < refreshIntervalMs) return null
+    const hasPaused = nowMs >= changedAtMs + refreshIntervalMs * pauseShare
+    const isDue = nowMs - this.#checkedAtMs >= refreshIntervalMs || (this.#awaitsPause && hasPaused)
+    if (!isDue) return null
     this.#checkedAtMs = nowMs
+    this.#awaitsPause = false
     if (this.#threshold?.space !== space) this.#threshold = {space, documents: buildThreshold(space)}
-    if (documents < this.#threshold.documents) return null
-    const quietAtMs =
-      documents - indexed >= documents * fewShare
-        ? changedAtMs + refreshIntervalMs * pauseShare
-        : Math.max(changedAtMs + refreshIntervalMs, this.#restedAtMs)
-    return nowMs >= quietAtMs ? 'quiet' : 'writing'
+    if (refreshIntervalMs < 0 || documents < this.#threshold.documents) return null
+    const areManyNew = documents - indexed >= documents * fewShare
+    this.#awaitsPause = areManyNew && !hasPaused
+    const isQuiet = areManyNew ? hasPaused : nowMs >= Math.max(changedAtMs + refreshIntervalMs, this.#restedAtMs)
+    return isQuiet ? 'quiet' : 'writing'
   }
 
   noteQuietBuild(startedAtMs: number, endedAtMs: number): void {

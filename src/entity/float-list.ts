@@ -1,7 +1,7 @@
 import type {Buffer} from 'node:buffer'
 import {parseJson} from './json.js'
 
-/** A list of numbers in a request, which was read as 32-bit floats because it is probably a vector. All of them are finite. */
+/** A list of numbers or a base64 string in a request, read as 32-bit floats because it is probably a vector. All of them are finite. */
 export class FloatList {
   constructor(
     readonly floats: Float32Array,
@@ -10,7 +10,7 @@ export class FloatList {
     private readonly to: number,
   ) {}
 
-  /** Returns the value with the numbers that the client wrote, for everything but a valid vector. */
+  /** Returns the value as the client wrote it, for everything but a valid vector. */
   static asWritten(value: unknown): unknown {
     return value instanceof FloatList ? parseJson(value.json.toString('latin1', value.from, value.to)) : value
   }

@@ -1,18 +1,20 @@
 /**
- * Parses a body that is mostly vectors. Their numbers go from the bytes to 32-bit floats directly, which is several times as fast
+ * Parses a body that is mostly vectors. Their numbers or their base64 go from the bytes to 32-bit floats directly, which is several times as fast
  * as `JSON.parse`. Only the rest of the body is parsed as usual, with a numbered mark in the place of each vector.
  *
  * A body that is invalid, or has numbers in an unexpected place, is parsed as usual from the beginning, so its errors are the same.
  */
 import {Buffer} from 'node:buffer'
+import {floatsOfBase64} from '../entity/base64-vector.js'
 import {FloatList} from '../entity/float-list.js'
 import {isObject, ownField} from '../entity/json.js'
 import {parseJsonBody} from './json-body.js'
 import {endOfString, listBegin, listEnd, objectBegin, objectEnd, quote} from './json-depth.js'
 import {beginsWithNumber, FloatReader} from './json-floats.js'
 
-/** `JSON.parse` is as fast for shorter lists. */
+/** `JSON.parse` is as fast for shorter lists and strings. */
 const dimensionMin = 8
+const base64LengthMin = 256
 
 /** Where a body has its vectors: in the objects of a list. */
 export interface VectorPlace {
@@ -22,7 +24,7 @@ export interface VectorPlace {
   readonly key?: string
 }
 
-/** As `parseJsonBody`, but lists of numbers in that place may be a `FloatList`. Throws SyntaxError. */
+/** As `parseJsonBody`, but lists of numbers and base64 strings in that place may be a `FloatList`. Throws SyntaxError. */
 export function parseWithVectors(bytes: Buffer, place: VectorPlace): unknown {
   return parseMostlyVectors(bytes, place, bytes.length) ?? parseJsonBody(bytes)
 }
@@ -39,25 +41,30 @@ interface CutBody {
   readonly vectors: readonly FloatList[]
 }
 
-/** Cuts out the lists of numbers that are inside `depth` brackets. Null if there are none, or one is not a vector. */
+/** Cuts out the vectors that are inside `depth` brackets. Null if there are none, or a list of numbers there is no vector. */
 function cutVectors(bytes: Buffer, depth: number): CutBody | null {
-  const found: {from: number; to: number; first: number; end: number}[] = []
+  const found: {from: number; to: number; floats: () => Float32Array}[] = []
   let reader: FloatReader | null = null
   for (let at = 0, open = 0; at < bytes.length; at++) {
     const byte = bytes[at]
-    if (byte === quote) at = endOfString(bytes, at)
-    else if (byte === listEnd || byte === objectEnd) open--
+    const from = at
+    if (byte === quote) {
+      at = endOfString(bytes, at)
+      const floats = open === depth ? floatsInString(bytes, from + 1, at) : null
+      if (floats !== null) found.push({from, to: at + 1, floats: () => floats})
+    } else if (byte === listEnd || byte === objectEnd) open--
     else if (byte === listBegin && open === depth && beginsWithNumber(bytes, at)) {
       reader ??= new FloatReader(bytes)
-      const first = reader.count
-      const to = reader.read(at)
-      if (to < 0 || reader.count - first < dimensionMin) return null
-      found.push({from: at, to, first, end: reader.count})
+      const [numbers, first, to] = [reader, reader.count, reader.read(at)]
+      const end = reader.count
+      if (to < 0 || end - first < dimensionMin) return null
+      // The reader's memory moves as it grows.
+      found.push({from, to, floats: () => numbers.floats(first, end)})
       at = to - 1
     } else if (byte === listBegin || byte === objectBegin) open++
   }
-  if (reader === null) return null
-  const vectors = found.map(({from, to, first, end}) => new FloatList(reader.floats(first, end), bytes, from, to))
+  if (found.length === 0) return null
+  const vectors = found.map(({from, to, floats}) => new FloatList(floats(), bytes, from, to))
   // Latin-1 keeps the bytes as they are.
   let [rest, kept] = ['', 0]
   for (const [number, {from, to}] of found.entries()) {
@@ -65,6 +72,17 @@ function cutVectors(bytes: Buffer, depth: number): CutBody | null {
     kept = to
   }
   return {rest: Buffer.from(rest + bytes.toString('latin1', kept), 'latin1'), vectors}
+}
+
+/** Null unless the content of the string is base64 of finite floats. Other text may look like that too, and is restored by its reader. */
+function floatsInString(bytes: Buffer, from: number, to: number): Float32Array | null {
+  if (to - from < base64LengthMin || to === bytes.length) return null
+  const text = bytes.toString('latin1', from, to)
+  const floats = text.includes(' ') ? null : floatsOfBase64(text)
+  if (floats === null) return null
+  let sum = 0
+  for (let at = 0; at < floats.length; at++) sum += floats[at] ?? 0
+  return Number.isFinite(sum) ? floats : null
 }
 
 /** Null if the rest is invalid, or not every vector is in its place. */

@@ -58,7 +58,7 @@ export interface RouteSpec {
   readonly body?: 'required' | 'optional' | 'raw'
   /** A key of the body whose value is a list. If the body is large, the list is parsed in pieces. */
   readonly list?: string
-  /** Lists of numbers in this place may reach the handler as a `FloatList`. */
+  /** Lists of numbers and base64 strings in this place may reach the handler as a `FloatList`. */
   readonly vectors?: VectorPlace
   readonly errorStatus: ErrorStatus
   /** Operators see these requests while they run, and can cancel them. `write` if the request changes something. */

@@ -32,6 +32,11 @@ export class PartitionIndexing {
     this.#upkeep = new Upkeep(parts.clock, parts.events)
   }
 
+  /** As `IndexPolicy.awaitsPause`. */
+  get awaitsPause(): boolean {
+    return this.#policy.awaitsPause
+  }
+
   /** Begins the build that is due and returns its completion, or null. */
   tick(refreshIntervalMs: number): Promise<void> | null {
     if (this.#builds > 0) return null

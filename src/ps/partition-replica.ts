@@ -364,6 +364,10 @@ export class PartitionReplica {
     return this.#maintained()?.indexing.tick(this.settings.refreshIntervalMs(this.space)) ?? null
   }
 
+  get awaitsPause(): boolean {
+    return this.#maintained()?.indexing.awaitsPause === true
+  }
+
   /** Null while background work is impossible. After files were deleted, it would need new ones. */
   #maintained(): OpenPartition | null {
     return this.stopped || this.#deletedFile !== null ? null : this.#open

@@ -44,6 +44,7 @@ import {isOutOfResources} from './resources.js'
 import {Scrubber} from './scrubber.js'
 
 const tickMs = 1_000
+const looksPerTick = 20
 /** Vearch measures every minute. A measurement costs microseconds, and a disk can fill up within a minute. */
 const measureMs = 5_000
 const checkWaitMs = 200
@@ -349,7 +350,17 @@ export class Partitions {
       void this.#scrubber.tick(this.#stop.signal)
       const pinning = new Set(this.host.sharedLog.pinned().map(({group}) => group))
       for (const [id, lifecycle] of [...this.#lifecycles]) this.#tick(id, lifecycle, {now, isPinning: pinning.has(id)})
-      await env.clock.sleep(tickMs, this.#stop.signal).catch(() => {})
+      await this.#untilNextTick()
+    }
+  }
+
+  /** Meanwhile it watches the partitions that are being loaded, so that a build begins soon after the last write. */
+  async #untilNextTick(): Promise<void> {
+    const loading = [...this.#lifecycles.values()].filter(({partition}) => partition?.awaitsPause)
+    const looks = loading.length === 0 ? 1 : looksPerTick
+    for (let look = 0; look < looks && !this.#stop.signal.aborted; look++) {
+      for (const lifecycle of loading.filter((one) => this.#lifecycles.get(one.id) === one)) this.#build(lifecycle)
+      await this.host.env.clock.sleep(tickMs / looks, this.#stop.signal).catch(() => {})
     }
   }
 
@@ -397,8 +408,12 @@ export class Partitions {
     else if (partition !== null) {
       partition.tick()
       this.#maintain(lifecycle, 'checkpoints', () => partition.checkpointIfDue(isPinning))
-      this.#maintain(lifecycle, 'builds', () => partition.buildIfDue())
+      this.#build(lifecycle)
     }
+  }
+
+  #build(lifecycle: ReplicaLifecycle): void {
+    this.#maintain(lifecycle, 'builds', () => lifecycle.partition?.buildIfDue() ?? null)
   }
 
   #maintain(lifecycle: ReplicaLifecycle, kind: keyof typeof runningMax, beginDue: () => Promise<void> | null): void {

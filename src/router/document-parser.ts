@@ -45,7 +45,11 @@ export class DocumentParser {
       try {
         return this.parse(value)
       } catch (thrown) {
-        throw withPlace(thrown, first + position, isObject(value) ? ownField(value, '_id') : undefined)
+        throw withPlace(
+          thrown,
+          first + position,
+          isObject(value) ? FloatList.asWritten(ownField(value, '_id')) : undefined,
+        )
       }
     })
   }

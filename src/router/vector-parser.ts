@@ -1,5 +1,5 @@
 /**
- * Reads vectors into float32, from JSON arrays of numbers or from base64, in one pass over the elements. Most arrays were read
+ * Reads vectors into float32, from JSON arrays of numbers or from base64, in one pass over the elements. Most were read
  * with the body already (`http/json-vectors.ts`).
  *
  * A finite sum of squares proves that every element is finite, because the square of a float32 fits a double.

@@ -41,6 +41,17 @@ it.each([
   expect(answers([{indexed, nowMs}])).toEqual([expected])
 })
 
+it('the pause after a load is noticed before the next refresh interval, and once', () => {
+  const policy = new IndexPolicy()
+  const looks = [0, 100, 200, 300].map((nowMs) => [policy.allowed({...figures, indexed: 0, nowMs}), policy.awaitsPause])
+  expect(looks).toEqual([
+    ['writing', true],
+    [null, true],
+    ['quiet', false],
+    [null, false],
+  ])
+})
+
 it.each([
   ['a few documents wait for twenty times the last build', 100, 999, 2],
   ['but at most for five seconds', 60_000, 999, 5],

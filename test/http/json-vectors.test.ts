@@ -1,6 +1,7 @@
 import {Buffer} from 'node:buffer'
 import fc from 'fast-check'
 import {describe, expect, test} from 'vitest'
+import {base64OfFloats} from '../../src/entity/base64-vector.js'
 import {FloatList} from '../../src/entity/float-list.js'
 import {systemRandom} from '../../src/env/random.js'
 import {parseJsonBody} from '../../src/http/json-body.js'
@@ -14,6 +15,8 @@ import {makeSpace} from '../router/spaces.js'
 
 const inDocuments = {list: 'documents'}
 const eight = '[1,2,3,4,5,6,7,8.5]'
+const base64 = (last: number) =>
+  `"${base64OfFloats(Float32Array.from({length: 64}, (_, at) => (at < 63 ? at : last)))}"`
 
 function floatsOf(list: string): number[] | null {
   const reader = new FloatReader(Buffer.from(list))
@@ -97,6 +100,13 @@ describe('a body', () => {
     `{"documents":[{"v":${eight},"t":"\xb1\xb1"}]}`,
     `{"documents":[{"v":${eight},"t":${'['.repeat(200)}${']'.repeat(200)}}]}`,
     `{"documents":[{"v":${eight.slice(0, -1)}`,
+    `{"documents":[{"v":${base64(1)},"w":${eight},"t":${base64(Number.NaN)}}]}`,
+    `{"documents":[{"v":${base64(1)},"v":${base64(2)}}]}`,
+    `{"documents":[{${base64(1)}:1}]}`,
+    `{"documents":[[${base64(1)}]]}`,
+    `{"documents":[{"v":${base64(1).replace('A', '\n')}}]}`,
+    `{"documents":[{"v":${base64(1).replace('A', '\\u0041')}}]}`,
+    `{"documents":[{"v":${base64(1).slice(0, -1)}`,
   ])('has the value or the error that it has without floats: %s', (text) => {
     const bytes = Buffer.from(text, 'latin1')
     expect(outcome(() => withNumbers(parseWithVectors(bytes, inDocuments)))).toEqual(
@@ -111,22 +121,31 @@ describe('a body', () => {
   })
 })
 
-test.each(['v', 'unit', 'longer', 'n', 'tags', '_id', 'unknown'])(
-  'a document with a list of numbers for %s is taken or refused as without floats',
-  (field) => {
-    const space = makeSpace({
-      v: {type: 'vector', dimension: 8},
-      unit: {type: 'vector', dimension: 8, format: 'normalization'},
-      longer: {type: 'vector', dimension: 9},
-      n: {type: 'integer'},
-      tags: {type: 'string_array'},
-    })
-    const parser = new DocumentParser(space, systemRandom)
-    const bytes = Buffer.from(`[{"_id":"a","${field}":[0.1,2,3,4,5,6,7,9007199254740993]}]`)
-    const documents = parseWithVectors(bytes, {}) as readonly Record<string, unknown>[]
-    expect(documents[0]?.[field]).toBeInstanceOf(FloatList)
-    expect(outcome(() => parser.parseBatch(documents))).toEqual(
-      outcome(() => parser.parseBatch(parseJsonBody(bytes) as readonly unknown[])),
-    )
-  },
-)
+describe.each([
+  ['a list of numbers', 8, '[0.1,2,3,4,5,6,7,9007199254740993]'],
+  ['base64', 64, base64(0.1)],
+])('a document with %s', (_, dimension, value) => {
+  const space = makeSpace({
+    v: {type: 'vector', dimension},
+    unit: {type: 'vector', dimension, format: 'normalization'},
+    longer: {type: 'vector', dimension: dimension + 1},
+    n: {type: 'integer'},
+    text: {type: 'string'},
+    tags: {type: 'string_array'},
+  })
+  const parser = new DocumentParser(space, systemRandom)
+
+  test.each(['v', 'unit', 'longer', 'n', 'text', 'tags', '_id', 'unknown'])(
+    'for %s is taken or refused as without floats',
+    (field) => {
+      for (const fault of ['', ',"other":1']) {
+        const bytes = Buffer.from(`[{"_id":"a","${field}":${value}${fault}}]`)
+        const documents = parseWithVectors(bytes, {}) as readonly Record<string, unknown>[]
+        expect(documents[0]?.[field]).toBeInstanceOf(FloatList)
+        expect(outcome(() => parser.parseBatch(documents))).toEqual(
+          outcome(() => parser.parseBatch(parseJsonBody(bytes) as readonly unknown[])),
+        )
+      }
+    },
+  )
+})

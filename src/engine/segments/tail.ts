@@ -160,7 +160,7 @@ export class Tail extends Part {
     const bytes = storedVectorBytes(field)
     let memory = this.#vectors.get(field.name) ?? new Uint8Array()
     if (memory.length < (row + 1) * bytes) {
-      const larger = new Uint8Array(new SharedArrayBuffer(Math.max(16, 4 * row) * bytes))
+      const larger = new Uint8Array(new SharedArrayBuffer(roomAfter(row, bytes) * bytes))
       larger.set(memory)
       memory = larger
       this.#vectors.set(field.name, memory)
@@ -168,6 +168,12 @@ export class Tail extends Part {
     memory.set(encodeVector(field, vector), row * bytes)
     this.bytes += bytes
   }
+}
+
+/** The rows that a larger memory has room for. Pages cost nothing until they are written, so a tail that keeps growing gets all at once. */
+function roomAfter(rows: number, rowBytes: number): number {
+  const fullRows = Math.min(tailRowsMax, Math.ceil(tailBytesMax / rowBytes))
+  return rows < fullRows / 32 ? Math.max(16, 4 * rows) : 2 * Math.max(rows, fullRows)
 }
 
 function bytesOfValue(value: FieldValue): number {
