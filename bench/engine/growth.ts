@@ -40,6 +40,7 @@ export async function growthSection(settings: Settings): Promise<Row[]> {
       progress(`${server.set.name}: loading`)
       rows.push(...(await loadRows(`${server.set.documents} documents`, server, await loadCost(server))))
     }
+    rows.push(await memoryRow(large, 'HNSW', empty, 'after the load'))
     const searches = [await searchesOf(small, queries), await searchesOf(large, queries)] as const
     const efforts = searches.map(({effort, recall}) => `${effort} (recall ${recall.toFixed(3)})`)
     const grown = async (what: string, goal: object, ofSmall: Reads, ofLarge: Reads) => {
@@ -64,8 +65,7 @@ export async function growthSection(settings: Settings): Promise<Row[]> {
         newestHalf(small, queries),
         newestHalf(large, queries),
       ),
-      await memoryRow(large, 'HNSW', empty, 'after the load'),
-      ...(await startRows(small)),
+      await memoryRow(large, 'HNSW', empty, 'after these reads'),
       ...(await startRows(large)),
     )
     await searches[1].reads()

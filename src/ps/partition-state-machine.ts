@@ -72,7 +72,8 @@ export class PartitionStateMachine implements StateMachine<CommandResult> {
   readonly #turns = new Turns()
   /** Batches that were decoded before they were proposed, by the payload of their entry. */
   readonly #decoded = new WeakMap<Uint8Array, Batch>()
-  #image: StateImage
+  #image: Omit<StateImage, 'nextDocid'>
+  #nextDocid: number
   #shape: DocumentShape
   readonly transfer: TransferAccount
   #changedIndex: number
@@ -98,8 +99,9 @@ export class PartitionStateMachine implements StateMachine<CommandResult> {
     /** Without an id, the partition has no part in a change of the partitions of its space. */
     id: PartitionId | null = null,
   ) {
-    const {transfer, behind, ...rest} = image
+    const {transfer, behind, nextDocid, ...rest} = image
     this.#image = rest
+    this.#nextDocid = nextDocid
     this.transfer = new TransferAccount(
       id,
       image.space,
@@ -132,7 +134,7 @@ export class PartitionStateMachine implements StateMachine<CommandResult> {
   }
 
   get nextDocid(): number {
-    return this.#image.nextDocid
+    return this.#nextDocid
   }
 
   get space(): Space {
@@ -223,7 +225,7 @@ export class PartitionStateMachine implements StateMachine<CommandResult> {
   whilePaused<T>(task: (image: StateImage) => Promise<T>): Promise<T> {
     return this.#turns.run(async () => {
       if (this.failure !== null) throw new CodedError('PARTITION_IS_INVALID', this.failure.message, {retryable: true})
-      return task(this.#image)
+      return task({...this.#image, nextDocid: this.#nextDocid})
     })
   }
 
@@ -296,7 +298,7 @@ export class PartitionStateMachine implements StateMachine<CommandResult> {
       const docid = docids.get(id)
       const missing = docid === undefined ? this.#shape.missingVectors(document) : []
       if (missing.length > 0) return {id, ...unfit, msg: `${unfit.msg}: a new document needs ${missing.join(', ')}`}
-      written.set(id, this.#shape.complete(document, docid ?? this.#takeDocid()))
+      written.set(id, this.#shape.complete(document, docid ?? this.#nextDocid++))
       return {id, code: 0}
     })
     return {results, written: written.values()}
@@ -319,12 +321,6 @@ export class PartitionStateMachine implements StateMachine<CommandResult> {
     ])
   }
 
-  #takeDocid(): number {
-    const docid = this.#image.nextDocid
-    this.#image = {...this.#image, nextDocid: docid + 1}
-    return docid
-  }
-
   async #delete(ids: readonly string[]): Promise<CommandResult> {
     if (!this.takesWrites) return {kind: 'refused'}
     this.transfer.note(ids)
@@ -340,7 +336,7 @@ export class PartitionStateMachine implements StateMachine<CommandResult> {
       const some = new Map(taken.slice(from, from + writeBatchMax).map((document) => [document.id, document]))
       await this.#write(() => {
         const docids = this.engine.docids([...some.keys()])
-        return [...some].map(([id, document]) => this.#shape.complete(document, docids.get(id) ?? this.#takeDocid()))
+        return [...some].map(([id, document]) => this.#shape.complete(document, docids.get(id) ?? this.#nextDocid++))
       })
     }
     return {kind: 'done'}

@@ -1,4 +1,9 @@
-/** The rows of the filters that a segment has met last. A segment never changes, so no entry becomes wrong. */
+/**
+ * The rows of the filters that a segment has met last, and more than once. A segment never changes, so no entry becomes wrong.
+ *
+ * Many filters never come again, such as those with the present time. Their bitmaps would reach the old generation of the heap
+ * in the cache, and stay in memory long after they have left it.
+ */
 import {createHash} from 'node:crypto'
 import {type Condition, type Filter, isGroup} from '../../entity/document.js'
 import type {RowSet} from '../bitmap.js'
@@ -12,8 +17,8 @@ const keyUnitsMax = 256
 const keys = new WeakMap<Filter, string>()
 
 export class FilterCache {
-  /** The entry that was used longest ago comes first. */
-  readonly #entries = new Map<string, RowSet>()
+  /** The entry that was used longest ago comes first. A filter that was met once has no rows. */
+  readonly #entries = new Map<string, RowSet | undefined>()
 
   get(filter: Filter): RowSet | undefined {
     const key = keyOf(filter)
@@ -22,17 +27,18 @@ export class FilterCache {
     return rows
   }
 
-  /** Returns the rows that the cache has for the filter afterwards: those of an equal filter, if that was faster. */
+  /** Returns `rows`, or those of an equal filter that were kept meanwhile. */
   keep(filter: Filter, rows: RowSet): RowSet {
     const known = this.get(filter)
     if (known !== undefined) return known
+    const isRepeated = this.#entries.delete(keyOf(filter))
     // All bitmaps of a segment have the same size.
     const capacity = Math.min(entriesMax, bytesMax / rows.bitmap.byteLength)
     for (const key of this.#entries.keys()) {
       if (this.#entries.size + 1 <= capacity) break
       this.#entries.delete(key)
     }
-    this.#entries.set(keyOf(filter), rows)
+    this.#entries.set(keyOf(filter), isRepeated ? rows : undefined)
     return rows
   }
 }

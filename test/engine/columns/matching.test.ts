@@ -101,9 +101,11 @@ describe(`the rows of a filter, seed ${seed}`, () => {
 })
 
 describe('a segment', () => {
-  test('returns the same rows at once for an equal filter, until many others have come', async () => {
+  test('returns the same rows at once for a filter that has come twice, until many others have come', async () => {
     const columns = await countingSegment(10, true)
+    const once = [1, 2].map((bound) => columns.matching(all(below(bound)), noPause))
     const [used, unused] = [columns.matching(all(below(1)), noPause), columns.matching(all(below(2)), noPause)]
+    expect(used).not.toBe(once[0])
     for (let bound = 3; bound < 100; bound++) {
       columns.matching(all(below(bound)), noPause)
       expect(columns.matching(all(below(1)), async () => {})).toBe(used)
@@ -114,13 +116,13 @@ describe('a segment', () => {
   test('tells filters apart that are printed alike', async () => {
     const specs = [{field: 'n', type: FieldType.long, isNullable: false, isIndexed: true}]
     const columns = await segmentOf(specs, rowsOf([{id: 'a', docid: 0, fields: {n: 2n ** 60n}}]))
-    expect(columns.matching(all(below(2 ** 60)), noPause)).toMatchObject({count: 0})
+    for (const _ of [1, 2]) expect(columns.matching(all(below(2 ** 60)), noPause)).toMatchObject({count: 0})
     expect(columns.matching(all(below(BigInt(`${2 ** 60}`))), noPause)).toMatchObject({count: 1})
   })
 
   test('forgets the rows of filters when its fields change', async () => {
     const columns = await countingSegment(10, true)
-    expect(columns.matching(all(below(1)), noPause)).toMatchObject({count: 1})
+    for (const _ of [1, 2]) expect(columns.matching(all(below(1)), noPause)).toMatchObject({count: 1})
     columns.useSpecs([{field: 'n', type: FieldType.int, isNullable: false, isIndexed: true}])
     expect(columns.matching(all(below(1)), noPause)).toMatchObject({count: 10})
   })
@@ -137,10 +139,10 @@ describe('a segment', () => {
     expect(alone).toBeGreaterThan(10)
 
     const gone = columns.matching(filter(1), () => Promise.reject(new Error('gone')))
-    const waiting = [1_000, 2_000, 3_000, 3_000].map((bound) => columns.matching(filter(bound), pause))
+    const waiting = [1_000, 3_000, 3_000, 3_000].map((bound) => columns.matching(filter(bound), pause))
     await expect(gone).rejects.toThrow('gone')
     const found = await Promise.all(waiting)
-    expect(found.map(({count}) => count)).toEqual([1, 2, 3, 3])
+    expect(found.map(({count}) => count)).toEqual([1, 3, 3, 3])
     expect(found[3]).toBe(found[2])
     expect(pauses - alone).toBeLessThanOrEqual(alone)
     expect(columns.matching(filter(4_000), pause)).toMatchObject({count: 4})
