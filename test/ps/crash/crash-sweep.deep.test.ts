@@ -46,6 +46,9 @@ describe('a partition server', {timeout: 900_000}, () => {
     expect(sweep.failures).toEqual([])
   })
 
+  // With these seeds, an operation follows a change of the members at once.
+  it.each([9, 13, 4711])('keeps them without a fault (seed %i)', (other) => new Sweep(other).everyCall([]))
+
   it('reaches every failpoint', () => {
     const rarely = everySite.filter(
       (site) => (sweep.hits.get(site) ?? 0) < hitsMin && coveredElsewhere[site] === undefined,

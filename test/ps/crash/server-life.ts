@@ -280,7 +280,7 @@ export class ServerLife {
     const replica = this.#replica
     // The simulated leader uses a term in which this server never stands for election, so each term has one leader.
     const term = partition.leadership.term + termsAhead
-    const index = (this.#log?.group(this.#id).lastIndex ?? 0) + 1 + this.#random.below(5)
+    const index = (replica?.report().lastIndex ?? 0) + 1 + this.#random.below(5)
     const state = this.external.ledger.expected.after({
       kind: 'upsert',
       documents: [whole(`d${this.#random.below(idsMax)}`, this.#random.below(1_000)), whole('elsewhere', index)],
@@ -363,7 +363,13 @@ export class ServerLife {
     const change = {action: isLearner ? 'remove' : 'add-learner', node: otherNode} as const
     await this.#tolerating(async () => {
       await replica.changeMembership({kind: 'one', change})
+      // A barrier may pass before the change is committed.
       await replica.readBarrier()
+      for (let poll = 0; replica.membership.learners.includes(otherNode) === isLearner; poll++) {
+        must(poll < pollsMax, 'a change of the members never takes effect')
+        await this.#clock.sleep(pollMs)
+        await replica.readBarrier()
+      }
     })
   }
 
