@@ -12,6 +12,8 @@ import {progress, type Settings} from './settings.js'
 
 const goal = {must: 3, aim: 2}
 const pauseMs = 2
+/** The p99 of one round is its seventh longest wait, which varies much. So the waits of several rounds are taken together. */
+const rounds = 3
 /** The number of checkpoints during the load. */
 const checkpoints = 5
 const reads = {
@@ -19,34 +21,46 @@ const reads = {
   'a search': (server: BenchServer, turn: number) => server.search(server.set.vector(turn % server.set.documents)),
 }
 
+type Waits = Record<'atRest' | 'busy', number[][]>
+
 export async function waitingSection(settings: Settings): Promise<Row[]> {
   const set = await setOfSize(settings)
-  const half = Math.floor(set.documents / 2)
   const rows: Row[] = []
   for (const [name, program] of comparedBuilds()) {
     progress(`${set.name}: reads beside a load of ${name}`)
     const judged = rows.length === 0 ? goal : {}
-    await withServers(async (start) => {
-      const server = await start(set, {program})
-      await server.load(server.batches(0, half))
-      const batches = server.preparedBatches(half, set.documents)
-      // The first reads only warm up the compiler.
-      await timesOf(server, (turn) => turn < settings.queries)
-      const atRest = await timesOf(server, (turn) => turn < settings.queries)
-      let isBusy = true
-      const work = loadAndMerge(server, batches).finally(() => {
-        isBusy = false
-      })
-      const [busy] = await Promise.all([timesOf(server, () => isBusy), work])
-      for (const [at, read] of Object.keys(reads).entries()) {
-        const [before, during] = [p99(atRest[at]), p99(busy[at])]
-        const longest = `the longest of ${busy[at]?.length}: ${busy[at]?.at(-1)?.toFixed(0)} ms`
-        const figure = `${before.toFixed(1)} ms, ${during.toFixed(1)} ms: ${(during / before).toFixed(1)} times; ${longest}`
-        rows.push(goalRow(`${name}, ${read}: p99 at rest, during a load`, figure, during / before, judged))
-      }
-    })
+    const measured: Waits[] = []
+    for (let round = 0; round < rounds; round++) {
+      measured.push(await withServers(async (start) => waitsOf(await start(set, {program}), settings.queries)))
+    }
+    for (const [at, read] of Object.keys(reads).entries()) {
+      const [before = [], during = []] = (['atRest', 'busy'] as const).map((when) =>
+        measured.flatMap((waits) => waits[when][at] ?? []).sort((a, b) => a - b),
+      )
+      const ratio = p99(during) / p99(before)
+      const longest = `the longest of ${during.length}: ${during.at(-1)?.toFixed(0)} ms`
+      const figure = `${p99(before).toFixed(1)} ms, ${p99(during).toFixed(1)} ms: ${ratio.toFixed(1)} times; ${longest}`
+      rows.push(goalRow(`${name}, ${read}: p99 at rest, during a load`, figure, ratio, judged))
+    }
   }
   return rows
+}
+
+/** Reads among half of the documents, and then while the others are loaded. */
+async function waitsOf(server: BenchServer, count: number): Promise<Waits> {
+  const {documents} = server.set
+  const half = Math.floor(documents / 2)
+  await server.load(server.batches(0, half))
+  const batches = server.preparedBatches(half, documents)
+  // The first reads only warm up the compiler.
+  await timesOf(server, (turn) => turn < count)
+  const atRest = await timesOf(server, (turn) => turn < count)
+  let isBusy = true
+  const work = loadAndMerge(server, batches).finally(() => {
+    isBusy = false
+  })
+  const [busy] = await Promise.all([timesOf(server, () => isBusy), work])
+  return {atRest, busy}
 }
 
 async function loadAndMerge(server: BenchServer, batches: Batches): Promise<void> {
@@ -58,7 +72,7 @@ async function loadAndMerge(server: BenchServer, batches: Batches): Promise<void
   await server.untilIndexed()
 }
 
-/** The milliseconds that each kind of read took, in ascending order. */
+/** The milliseconds that each kind of read took. */
 async function timesOf(server: BenchServer, goesOn: (turn: number) => boolean): Promise<number[][]> {
   const kinds = Object.values(reads).map((read) => ({read, times: [] as number[]}))
   for (let turn = 0; goesOn(turn); turn++) {
@@ -69,9 +83,9 @@ async function timesOf(server: BenchServer, goesOn: (turn: number) => boolean): 
       await delay(pauseMs)
     }
   }
-  return kinds.map(({times}) => times.sort((a, b) => a - b))
+  return kinds.map(({times}) => times)
 }
 
-function p99(sorted: readonly number[] = []): number {
+function p99(sorted: readonly number[]): number {
   return sorted[Math.floor(sorted.length * 0.99)] ?? Number.NaN
 }

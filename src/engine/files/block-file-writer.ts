@@ -33,11 +33,12 @@ export async function writeBlockFile(
   await disk.remove(path)
   try {
     const file = await disk.open(path, {create: true})
+    const writer = new BlockFileWriter(file)
     try {
-      const writer = new BlockFileWriter(file)
       await fill(writer)
       return {path: basename(path), ...(await writer.finish())}
     } finally {
+      await writer.settled()
       await file.close()
     }
   } catch (thrown) {
@@ -52,6 +53,9 @@ export class BlockFileWriter {
   #section = {position: 0, bytes: 0, blockBytes: 0}
   /** The bytes that are not written yet. They end with `#blockFill` bytes of a block that has no checksum yet. */
   #buffer = Buffer.allocUnsafe(4096)
+  /** The disk takes the bytes of this buffer while the other one is filled. */
+  #spare = Buffer.alloc(0)
+  #writing: Promise<unknown> = Promise.resolve()
   #buffered = 0
   #blockFill = 0
   #written = 0
@@ -101,14 +105,23 @@ export class BlockFileWriter {
     }
   }
 
-  /** Writes the complete blocks. */
+  /** Begins to write the complete blocks, after the write before it. It throws the error of that one. */
   async drain(): Promise<void> {
-    const complete = this.#buffer.subarray(0, this.#buffered - this.#blockFill)
+    const full = this.#buffer
+    const complete = full.subarray(0, this.#buffered - this.#blockFill)
     this.#crc = crc32(complete, this.#crc)
-    await this.file.write(complete, this.#written)
+    await this.#writing
+    this.#writing = this.file.write(complete, this.#written)
+    void this.settled()
     this.#written += complete.length
-    this.#buffer.copyWithin(0, complete.length, this.#buffered)
-    this.#buffered = this.#blockFill
+    this.#buffer = this.#spare.length < full.length ? Buffer.allocUnsafe(full.length) : this.#spare
+    this.#spare = full
+    this.#buffered = full.copy(this.#buffer, 0, complete.length, this.#buffered)
+  }
+
+  /** Resolves when no write is running, whether or not the last one has failed. */
+  async settled(): Promise<void> {
+    await this.#writing.catch(() => {})
   }
 
   async finish(): Promise<Omit<FileSummary, 'path'>> {
@@ -124,6 +137,7 @@ export class BlockFileWriter {
     this.#put(directory)
     this.#put(trailer)
     await this.drain()
+    await this.#writing
     return {bytes: this.#written, crc: this.#crc}
   }
 

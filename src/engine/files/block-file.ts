@@ -22,9 +22,8 @@ export interface FileSection extends SectionPlace {
   readonly descriptor: number
 }
 
-/** One read of the disk takes as many blocks as fit into this size, and at least one. */
+/** One read of the disk takes as many blocks as fit into this size, and at least one. Requests wait while they are verified and copied. */
 const readBytes = 256 * 1024
-const loadBytes = 4 * 1024 * 1024
 
 export class BlockFile {
   private constructor(
@@ -76,7 +75,7 @@ export class BlockFile {
   async loadInto(name: string, target: ArrayBufferView): Promise<void> {
     const section = this.section(name)
     if (target.byteLength !== section.bytes) throw damagedFile(this.path, `section ${name} has the wrong size`)
-    const step = blocksWithin(section, loadBytes) * section.blockBytes
+    const step = blocksWithin(section, readBytes) * section.blockBytes
     const stored = Buffer.allocUnsafe(storedRange(section, 0, Math.min(step, section.bytes)).bytes)
     for (let offset = 0; offset < section.bytes; offset += step) {
       const part = bytesOfArray(target).subarray(offset, offset + step)

@@ -170,10 +170,10 @@ export class Tail extends Part {
   }
 }
 
-/** The rows that a larger memory has room for. Pages cost nothing until they are written, so a tail that keeps growing gets all at once. */
+/** The rows that a larger memory has room for. A tail that keeps growing gets all at once, with some more for the batch that fills it. */
 function roomAfter(rows: number, rowBytes: number): number {
   const fullRows = Math.min(tailRowsMax, Math.ceil(tailBytesMax / rowBytes))
-  return rows < fullRows / 32 ? Math.max(16, 4 * rows) : 2 * Math.max(rows, fullRows)
+  return rows < fullRows / 32 ? Math.max(16, 4 * rows) : Math.ceil(1.25 * Math.max(rows, fullRows))
 }
 
 function bytesOfValue(value: FieldValue): number {

@@ -22,8 +22,8 @@ import {
   statesIn,
   useDraft,
 } from './graph-draft.js'
-import {entryCount, slotCount, useCodesOf} from './index-layout.js'
-import {type LinkingSlice, orderingTasks, shuffleTask, sortByNearestEntry} from './linking-order.js'
+import {slotCount, useCodesOf} from './index-layout.js'
+import {buildEntryCount, type LinkingSlice, orderingTasks, shuffleTask, sortByNearestEntry} from './linking-order.js'
 import {scratchOf} from './scratch.js'
 import {walkMicros} from './search-costs.js'
 import {type BuildTurn, buildInSlices} from './slices.js'
@@ -43,7 +43,7 @@ export async function buildGraph(
   if (base !== null) await adoptGraph(runtime, draft, base, turn)
   const {from, to} = await runtime.build(shuffleTask, draft, onePass)
   // The first nodes are the entries for all later ones, so they are linked before those.
-  const entries = Math.min(to, from + entryCount(rows))
+  const entries = Math.min(to, from + buildEntryCount(rows))
   const itemMicros = 1.5 * walkMicros(dimension, linkingPoolRows(draft))
   await buildInSlices(runtime, linkTask, {draft, entries}, {from, to: entries, itemMicros, builders: 1}, turn)
   await sortByNearestEntry(runtime, draft, {from: entries, to}, turn)

@@ -20,6 +20,11 @@ const roundGrowth = 3
 const rowsPerPause = 65_536
 const startedRowsPerPause = 64
 
+/** A build has fewer entries than a search. Its walks then begin farther away, and leave the long links that searches need. */
+export function buildEntryCount(rows: number): number {
+  return Math.ceil(entryCount(rows) / 4)
+}
+
 /** Finds the nearest entries of each row in the slice of `order`, and sorts each round by them. The rows before `from` are the entries. */
 export async function sortByNearestEntry(
   runtime: EngineRuntime,
@@ -58,7 +63,7 @@ export const shuffleTask: Task<GraphDraft, Slice> = {
     await thread.pause()
     const from = copyRows(
       nodes.subarray(0, count),
-      order.subarray(0, entryCount(states.length)),
+      order.subarray(0, buildEntryCount(states.length)),
       states,
       rowStates.linked,
     )
