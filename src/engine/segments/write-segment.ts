@@ -13,7 +13,13 @@ import {BlockFile} from '../files/block-file.js'
 import {type BlockFileWriter, writeBlockFile} from '../files/block-file-writer.js'
 import {damagedFile} from '../files/block-format.js'
 import type {Task, TaskPause, TaskThread} from '../runtime/runtime.js'
-import {readVectors, type StoredVectors, storedVectorBytes, vectorBlockBytes} from '../vectors/stored-vectors.js'
+import {
+  type RowOrigins,
+  readVectors,
+  type StoredVectors,
+  storedVectorBytes,
+  vectorBlockBytes,
+} from '../vectors/stored-vectors.js'
 import type {VectorField} from '../vectors/vector-field.js'
 import type {EngineSchema} from './schema.js'
 import type {TailRows} from './tail.js'
@@ -26,8 +32,8 @@ export interface SegmentInput {
   readonly sources: readonly {readonly rows: FileSummary | TailRows; readonly live: Bitmap | null}[]
 }
 
-export interface SegmentOutput {
-  readonly file: FileSummary
+export interface RowOrder {
+  readonly origins: RowOrigins
   /** For each source, the row in the new segment of each of its rows; -1 for a dead one. */
   readonly newRows: readonly Int32Array[]
 }
@@ -36,37 +42,47 @@ interface Source extends DocumentRows {
   vectors(field: VectorField): StoredVectors
 }
 
-/** For each row of the new segment, the source and the row there. */
-interface Origins {
-  readonly sources: Uint32Array
-  readonly rows: Uint32Array
-}
-
 const copiedBytesMax = 256 * 1024
 const rowsBetweenPauses = 8_192
 
-export const writeSegment: Task<SegmentInput, SegmentOutput> = {
+export const writeSegment: Task<SegmentInput, Pick<RowOrder, 'newRows'> & {readonly file: FileSummary}> = {
   name: 'writeSegment',
-  async run(input, thread) {
-    const files: BlockFile[] = []
-    try {
-      const sources: Source[] = []
-      for (const {rows} of input.sources) {
-        if ('ids' in rows) sources.push(tailSource(rows))
-        else {
-          const file = await BlockFile.open(thread.disk, input.folder, rows)
-          files.push(file)
-          sources.push(segmentSource(file, await SegmentColumns.open(file, input.schema.columns)))
-        }
-      }
-      return await write(input, sources, thread)
-    } finally {
-      for (const file of files) await file.close()
-    }
-  },
+  run: (input, thread) =>
+    withSources(input, thread, async (sources) => {
+      const {origins, newRows} = await orderOf(input, sources, thread.pause)
+      return {file: await write(input, sources, origins, thread), newRows}
+    }),
 }
 
-export const segmentTasks: readonly Task<never, unknown>[] = [writeSegment]
+/** Tells beforehand which rows `writeSegment` writes. */
+export const orderRows: Task<SegmentInput, RowOrder> = {
+  name: 'orderRows',
+  run: (input, thread) => withSources(input, thread, (sources) => orderOf(input, sources, thread.pause)),
+}
+
+export const segmentTasks: readonly Task<never, unknown>[] = [writeSegment, orderRows]
+
+async function withSources<T>(
+  input: SegmentInput,
+  {disk}: TaskThread,
+  use: (sources: readonly Source[]) => Promise<T>,
+): Promise<T> {
+  const files: BlockFile[] = []
+  try {
+    const sources: Source[] = []
+    for (const {rows} of input.sources) {
+      if ('ids' in rows) sources.push(tailSource(rows))
+      else {
+        const file = await BlockFile.open(disk, input.folder, rows)
+        files.push(file)
+        sources.push(segmentSource(file, await SegmentColumns.open(file, input.schema.columns)))
+      }
+    }
+    return await use(sources)
+  } finally {
+    for (const file of files) await file.close()
+  }
+}
 
 export function segmentVectors(file: BlockFile, field: VectorField, rows: number): StoredVectors {
   const section = file.section(vectorSection(field))
@@ -78,9 +94,12 @@ function vectorSection({name}: VectorField): string {
   return `vectors:${name}`
 }
 
-async function write(input: SegmentInput, sources: readonly Source[], thread: TaskThread): Promise<SegmentOutput> {
-  const liveRows = sources.map((source, at) => liveRowsInOrder(source, input.sources[at]?.live ?? null))
-  const origins = await interleave(sources, liveRows, thread.pause)
+function write(
+  input: SegmentInput,
+  sources: readonly Source[],
+  origins: RowOrigins,
+  thread: TaskThread,
+): Promise<FileSummary> {
   const sourceOf = (row: number) => sourceAt(sources, origins.sources[row])
   const merged: DocumentRows = {
     count: origins.rows.length,
@@ -88,13 +107,23 @@ async function write(input: SegmentInput, sources: readonly Source[], thread: Ta
     id: (row) => sourceOf(row).id(origins.rows[row] ?? 0),
     value: (field, row) => sourceOf(row).value(field, origins.rows[row] ?? 0),
   }
-  const file = await writeBlockFile(thread.disk, join(input.folder, input.name), async (writer) => {
+  return writeBlockFile(thread.disk, join(input.folder, input.name), async (writer) => {
     await writeColumns(writer, input.schema.columns, merged, thread.pause)
-    for (const field of input.schema.vectors) await copyVectors(writer, field, sources, origins, thread)
+    for (const field of input.schema.vectors) {
+      const vectors = {rows: merged.count, sources: sources.map((source) => source.vectors(field)), origins}
+      await copyVectors(writer, field, vectors, thread)
+    }
   })
+}
+
+async function orderOf(input: SegmentInput, sources: readonly Source[], pause: TaskPause): Promise<RowOrder> {
+  const liveRows = sources.map((source, at) => liveRowsInOrder(source, input.sources[at]?.live ?? null))
+  const origins = await interleave(sources, liveRows, pause)
   const newRows = sources.map(({count}) => new Int32Array(count).fill(-1))
-  for (let row = 0; row < merged.count; row++) sourceAt(newRows, origins.sources[row])[origins.rows[row] ?? 0] = row
-  return {file, newRows}
+  for (let row = 0; row < origins.rows.length; row++) {
+    sourceAt(newRows, origins.sources[row])[origins.rows[row] ?? 0] = row
+  }
+  return {origins, newRows}
 }
 
 /** Only the rows of a tail may be out of order, because an update keeps the docid. */
@@ -117,9 +146,10 @@ async function interleave(
   sources: readonly Source[],
   liveRows: readonly Uint32Array[],
   pause: TaskPause,
-): Promise<Origins> {
+): Promise<RowOrigins> {
   const count = liveRows.reduce((sum, {length}) => sum + length, 0)
-  const origins = {sources: new Uint32Array(count), rows: new Uint32Array(count)}
+  const shared = () => new Uint32Array(new SharedArrayBuffer(count * Uint32Array.BYTES_PER_ELEMENT))
+  const origins = {sources: shared(), rows: shared()}
   const taken = sources.map(() => 0)
   const nextDocid = (source: number) => {
     const row = liveRows[source]?.[taken[source] ?? 0]
@@ -141,27 +171,20 @@ async function interleave(
   return origins
 }
 
-/** Reads consecutive rows of a source at once. */
 async function copyVectors(
   writer: BlockFileWriter,
   field: VectorField,
-  sources: readonly Source[],
-  origins: Origins,
+  vectors: StoredVectors,
   {disk, pause}: TaskThread,
 ): Promise<void> {
   const bytes = storedVectorBytes(field)
-  const runMax = Math.min(origins.rows.length, Math.ceil(copiedBytesMax / bytes))
-  const buffer = new Uint8Array(runMax * bytes)
-  const stored = sources.map((source) => source.vectors(field))
+  const step = Math.min(vectors.rows, Math.ceil(copiedBytesMax / bytes))
+  const buffer = new Uint8Array(step * bytes)
   writer.begin(vectorSection(field), vectorBlockBytes(field))
-  for (let row = 0; row < origins.rows.length; ) {
-    const [source, first = 0] = [origins.sources[row], origins.rows[row]]
-    let run = 1
-    while (run < runMax && origins.sources[row + run] === source && origins.rows[row + run] === first + run) run++
-    const vectors = buffer.subarray(0, run * bytes)
-    readVectors(disk, sourceAt(stored, source), field, first, vectors)
-    writer.append(vectors)
-    row += run
+  for (let row = 0; row < vectors.rows; row += step) {
+    const some = buffer.subarray(0, Math.min(step, vectors.rows - row) * bytes)
+    readVectors(disk, vectors, field, row, some)
+    writer.append(some)
     if (!writer.isFull) continue
     await writer.drain()
     await pause()

@@ -1,5 +1,6 @@
-/** The full vectors of one field, row after row: in the file of a segment, or in the memory of a tail. */
+/** The full vectors of one field, row after row: in the file of a segment, in the memory of a tail, or in the sources of a merge. */
 import type {Disk} from '../../env/disk.js'
+import {assert} from '../../errors/assert.js'
 import {type FileSection, readSection} from '../files/block-file.js'
 import {bytesOfArray} from '../files/block-format.js'
 
@@ -9,8 +10,18 @@ export interface VectorShape {
   readonly metric: 'L2' | 'InnerProduct' | 'Hamming'
 }
 
-/** Plain data that any thread can read with. `memory` is a view of a `SharedArrayBuffer`. */
-export type StoredVectors = {readonly rows: number} & ({readonly section: FileSection} | {readonly memory: Uint8Array})
+/** For each row of a merged segment, its source and its row there. */
+export interface RowOrigins {
+  readonly sources: Uint32Array
+  readonly rows: Uint32Array
+}
+
+/** Plain data that any thread can read with. Its arrays are views of a `SharedArrayBuffer`. */
+export type StoredVectors = {readonly rows: number} & (
+  | {readonly section: FileSection}
+  | {readonly memory: Uint8Array}
+  | {readonly sources: readonly StoredVectors[]; readonly origins: RowOrigins}
+)
 
 export function storedVectorBytes({length, metric}: VectorShape): number {
   return metric === 'Hamming' ? length : length * Float32Array.BYTES_PER_ELEMENT
@@ -32,7 +43,29 @@ export function readVectors(
 ): void {
   const offset = row * storedVectorBytes(shape)
   if ('section' in vectors) readSection(disk, vectors.section, offset, target)
-  else target.set(vectors.memory.subarray(offset, offset + target.length))
+  else if ('memory' in vectors) target.set(vectors.memory.subarray(offset, offset + target.length))
+  else gatherVectors(disk, vectors.sources, vectors.origins, shape, row, target)
+}
+
+/** Reads consecutive rows of a source at once. */
+function gatherVectors(
+  disk: Disk,
+  sources: readonly StoredVectors[],
+  origins: RowOrigins,
+  shape: VectorShape,
+  firstRow: number,
+  target: Uint8Array,
+): void {
+  const bytes = storedVectorBytes(shape)
+  for (let row = firstRow, end = firstRow + target.length / bytes; row < end; ) {
+    const [source = -1, first = 0, offset] = [origins.sources[row], origins.rows[row], (row - firstRow) * bytes]
+    const stored = sources[source]
+    assert(stored !== undefined, 'every row has a source')
+    let run = 1
+    while (row + run < end && origins.sources[row + run] === source && origins.rows[row + run] === first + run) run++
+    readVectors(disk, stored, shape, first, target.subarray(offset, offset + run * bytes))
+    row += run
+  }
 }
 
 /** Outside the engine, a binary vector has one float for each of its bytes. */
