@@ -20,7 +20,7 @@ const goals = {
 } satisfies Record<string, Goal>
 
 /** A load is short, and the speed of a machine varies, so the builds take turns. A ratio is the median of these rounds. */
-const loadRounds = 3
+const loadRounds = 5
 
 export async function loadSection(settings: Settings): Promise<Row[]> {
   const set = await setOfSize(settings)

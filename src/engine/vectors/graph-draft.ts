@@ -55,7 +55,7 @@ export function startsIn(buffer: SharedArrayBuffer, {at, index}: GraphDraft): Ui
 }
 
 /** Above this degree, a build that walks by signs uses a pool smaller than `efConstruction`, because each step meets more rows. */
-const usualDegree = 32
+const usualDegree = 30
 
 export function linkingPoolRows({index, efConstruction}: GraphDraft): number {
   return Math.ceil(efConstruction * (isWalkedBySigns(index.dimension) ? Math.min(1, usualDegree / index.degree) : 1))

@@ -13,7 +13,7 @@ export interface Slice {
   readonly to: number
 }
 
-const sliceMicros = 100_000
+const sliceMicros = 40_000
 
 /** Runs the task for all items of `work`. It settles only when no task runs any more, so the caller may then free their memory. */
 export async function buildInSlices<Input>(
