@@ -5,6 +5,7 @@ import type {Projection, ReplicaEngine} from '../../../src/engine/engine.js'
 import {inlineEngines} from '../../harness/engines.js'
 import {SeededRandom, testSeed} from '../../harness/random.js'
 import {SimDisk} from '../../harness/sim-disk.js'
+import {until} from '../../harness/until.js'
 import {documentOf, indexed, spaceOf, vectorField} from '../spaces.js'
 
 const space = spaceOf([vectorField(8, 'HNSW'), indexed('number', 'integer'), indexed('text', 'string', 'FTS')])
@@ -67,6 +68,29 @@ test('a failure of any disk call of a flush, a merge or a checkpoint changes no 
     expect(await answers(await inlineEngines(disk)('/second', space))).toEqual(expected)
   }
   expect(failures).toBeGreaterThan(15)
+})
+
+test('so does a failure in a merge that builds a graph while it writes the documents', async () => {
+  const disk = new SimDisk(new SeededRandom(1))
+  const large = spaceOf([vectorField(8, 'HNSW', {nlinks: 8, efConstruction: 16}), indexed('number', 'integer')])
+  const engine = await inlineEngines(disk)('/live', large)
+  for (let docid = 0; docid < 8_400; docid++) engine.upsert([documentOf(large, docid, {number: docid})])
+  engine.delete(['doc2'])
+  const before = (await engine.checkpoint('/first')).map(({path}) => path)
+  const expected = await engine.scan(0, 1e9, 1e9, everything)
+  const failed: string[] = []
+  for (let later = 0; engine.status().indexed === 0; later++) {
+    disk.failNext('EIO', later)
+    const call = disk.calls + later
+    await engine.buildIndex().catch(async (thrown: NodeJS.ErrnoException) => {
+      failed.push(disk.trace[call] ?? '')
+      expect(thrown.code).toBe('EIO')
+      await until('no new file remains', async () => (await disk.list('/live')).every((name) => before.includes(name)))
+    })
+  }
+  expect(failed.join()).toMatch(/write \S+\.segment.*write \S+\.vectors/)
+  expect(await engine.scan(0, 1e9, 1e9, everything)).toEqual(expected)
+  await engine.close()
 })
 
 test('writes wait for room when the disk is full, and go on when it has room again', async () => {
