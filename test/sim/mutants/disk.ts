@@ -94,8 +94,8 @@ export const disk: readonly Mutant[] = [
     'omit the last entry from a snapshot',
     'P3',
     'ps/partition-state-machine.js',
-    'return task(this.#image);',
-    'return task({ ...this.#image, appliedIndex: this.appliedIndex + (this.appliedIndex > 1 ? 1 : 0) });',
+    'return task({ ...this.#image, nextDocid',
+    'return task({ ...this.#image, appliedIndex: this.appliedIndex + (this.appliedIndex > 1 ? 1 : 0), nextDocid',
   ),
   mutant(
     'copy the state while entries are applied',
