@@ -32,7 +32,7 @@ export interface SegmentInput {
   readonly sources: readonly {readonly rows: FileSummary | TailRows; readonly live: Bitmap | null}[]
 }
 
-export interface RowOrder {
+export interface MergedOrder {
   readonly origins: RowOrigins
   /** For each source, the row in the new segment of each of its rows; -1 for a dead one. */
   readonly newRows: readonly Int32Array[]
@@ -45,7 +45,7 @@ interface Source extends DocumentRows {
 const copiedBytesMax = 256 * 1024
 const rowsBetweenPauses = 8_192
 
-export const writeSegment: Task<SegmentInput, Pick<RowOrder, 'newRows'> & {readonly file: FileSummary}> = {
+export const writeSegment: Task<SegmentInput, Pick<MergedOrder, 'newRows'> & {readonly file: FileSummary}> = {
   name: 'writeSegment',
   run: (input, thread) =>
     withSources(input, thread, async (sources) => {
@@ -55,7 +55,7 @@ export const writeSegment: Task<SegmentInput, Pick<RowOrder, 'newRows'> & {reado
 }
 
 /** Tells beforehand which rows `writeSegment` writes. */
-export const orderRows: Task<SegmentInput, RowOrder> = {
+export const orderRows: Task<SegmentInput, MergedOrder> = {
   name: 'orderRows',
   run: (input, thread) => withSources(input, thread, (sources) => orderOf(input, sources, thread.pause)),
 }
@@ -116,7 +116,7 @@ function write(
   })
 }
 
-async function orderOf(input: SegmentInput, sources: readonly Source[], pause: TaskPause): Promise<RowOrder> {
+async function orderOf(input: SegmentInput, sources: readonly Source[], pause: TaskPause): Promise<MergedOrder> {
   const liveRows = sources.map((source, at) => liveRowsInOrder(source, input.sources[at]?.live ?? null))
   const origins = await interleave(sources, liveRows, pause)
   const newRows = sources.map(({count}) => new Int32Array(count).fill(-1))
