@@ -43,7 +43,7 @@ interface CutBody {
 
 /** Cuts out the vectors that are inside `depth` brackets. Null if there are none, or a list of numbers there is no vector. */
 function cutVectors(bytes: Buffer, depth: number): CutBody | null {
-  const found: {from: number; to: number; floats: () => Float32Array}[] = []
+  const found: {from: number; to: number; floats: Float32Array}[] = []
   let reader: FloatReader | null = null
   for (let at = 0, open = 0; at < bytes.length; at++) {
     const byte = bytes[at]
@@ -51,20 +51,19 @@ function cutVectors(bytes: Buffer, depth: number): CutBody | null {
     if (byte === quote) {
       at = endOfString(bytes, at)
       const floats = open === depth ? floatsInString(bytes, from + 1, at) : null
-      if (floats !== null) found.push({from, to: at + 1, floats: () => floats})
+      if (floats !== null) found.push({from, to: at + 1, floats})
     } else if (byte === listEnd || byte === objectEnd) open--
     else if (byte === listBegin && open === depth && beginsWithNumber(bytes, at)) {
       reader ??= new FloatReader(bytes)
-      const [numbers, first, to] = [reader, reader.count, reader.read(at)]
-      const end = reader.count
-      if (to < 0 || end - first < dimensionMin) return null
-      // The reader's memory moves as it grows.
-      found.push({from, to, floats: () => numbers.floats(first, end)})
+      const first = reader.count
+      const to = reader.read(at)
+      if (to < 0 || reader.count - first < dimensionMin) return null
+      found.push({from, to, floats: reader.floats(first, reader.count)})
       at = to - 1
     } else if (byte === listBegin || byte === objectBegin) open++
   }
   if (found.length === 0) return null
-  const vectors = found.map(({from, to, floats}) => new FloatList(floats(), bytes, from, to))
+  const vectors = found.map(({from, to, floats}) => new FloatList(floats, bytes, from, to))
   // Latin-1 keeps the bytes as they are.
   let [rest, kept] = ['', 0]
   for (const [number, {from, to}] of found.entries()) {
@@ -74,7 +73,7 @@ function cutVectors(bytes: Buffer, depth: number): CutBody | null {
   return {rest: Buffer.from(rest + bytes.toString('latin1', kept), 'latin1'), vectors}
 }
 
-/** Null unless the content of the string is base64 of finite floats. Other text may look like that too, and is restored by its reader. */
+/** Null unless the content of the string is base64 of finite floats. If it was meant as text, `FloatList.asWritten` returns it. */
 function floatsInString(bytes: Buffer, from: number, to: number): Float32Array | null {
   if (to - from < base64LengthMin || to === bytes.length) return null
   const text = bytes.toString('latin1', from, to)

@@ -44,6 +44,7 @@ import {isOutOfResources} from './resources.js'
 import {Scrubber} from './scrubber.js'
 
 const tickMs = 1_000
+/** How often in a tick a partition that is being loaded is checked for a pause in writing. */
 const looksPerTick = 20
 /** Vearch measures every minute. A measurement costs microseconds, and a disk can fill up within a minute. */
 const measureMs = 5_000
@@ -354,7 +355,7 @@ export class Partitions {
     }
   }
 
-  /** Meanwhile it watches the partitions that are being loaded, so that a build begins soon after the last write. */
+  /** Sleeps for a tick, and meanwhile polls the partitions that are being loaded, so that a build begins soon after the last write. */
   async #untilNextTick(): Promise<void> {
     const loading = [...this.#lifecycles.values()].filter(({partition}) => partition?.awaitsPause)
     const looks = loading.length === 0 ? 1 : looksPerTick

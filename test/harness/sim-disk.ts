@@ -313,7 +313,7 @@ export class SimDisk implements Disk {
 
   /** `torn` is half of the effect, `lost` what an error leaves. */
   async #call(what: string, effect: () => void, torn: () => void = effect, lost: () => void = () => {}): Promise<void> {
-    if (this.#isCrashed) return never()
+    if (this.#isCrashed) return new Promise(() => {})
     this.calls += 1
     this.trace.push(what)
     if (this.#fault?.at !== this.calls) return effect()
@@ -325,7 +325,7 @@ export class SimDisk implements Disk {
     if (kind === 'crash after') effect()
     if (kind === 'crash torn') torn()
     this.crash()
-    return never()
+    return new Promise(() => {})
   }
 
   #changeEntry(what: string, change: EntryChange): Promise<void> {
@@ -432,9 +432,6 @@ function copyOf(node: Node, copies: Map<Node, Node>): Node {
   }
   return directory
 }
-
-/** A shared promise would keep all who wait for it in memory. */
-const never = () => new Promise<never>(() => {})
 
 function change(inode: Inode, made: Change): void {
   inode.cached.apply(made)

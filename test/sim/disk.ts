@@ -9,8 +9,6 @@ import {SimDisk, type Tear} from '../harness/sim-disk.js'
 import type {Prng} from './prng.js'
 import type {Process} from './process.js'
 
-/** A shared promise would keep all who wait for it in memory. */
-const never = () => new Promise<never>(() => {})
 const totalBytes = 2 ** 40
 const nearlyFullFreeBytes = totalBytes / 200
 const noticeMs = 500
@@ -107,12 +105,12 @@ export class HostDisk {
   of(process: Process): Disk {
     /** The operating system answers some calls from memory, which is fast. Other calls must wait for the device. */
     const fromMemory = async <T>(call: () => Promise<T>): Promise<T> => {
-      if (!process.isAlive) return never()
+      if (!process.isAlive) return new Promise(() => {})
       if (this.slowUs > 0) await this.#wait(process, this.random.exponential(this.slowUs))
       return call()
     }
     const fromDevice = async <T>(call: () => Promise<T>): Promise<T> => {
-      if (!process.isAlive) return never()
+      if (!process.isAlive) return new Promise(() => {})
       await this.#wait(process, this.random.exponential(this.meanUs) + this.random.exponential(this.slowUs))
       return call()
     }

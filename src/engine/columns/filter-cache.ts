@@ -1,8 +1,8 @@
 /**
  * The rows of the filters that a segment has met last, and more than once. A segment never changes, so no entry becomes wrong.
  *
- * Many filters never come again, such as those with the present time. Their bitmaps would reach the old generation of the heap
- * in the cache, and stay in memory long after they have left it.
+ * Many filters never come again, such as those with the present time. Cached, their bitmaps would be promoted to the heap's
+ * old generation, and stay in memory long after their eviction.
  */
 import {createHash} from 'node:crypto'
 import {type Condition, type Filter, isGroup} from '../../entity/document.js'

@@ -105,13 +105,14 @@ export class BlockFileWriter {
     }
   }
 
-  /** Begins to write the complete blocks, after the write before it. It throws the error of that one. */
+  /** Waits for the previous write, throws its error, and starts to write the complete blocks in the background. */
   async drain(): Promise<void> {
     const full = this.#buffer
     const complete = full.subarray(0, this.#buffered - this.#blockFill)
     this.#crc = crc32(complete, this.#crc)
     await this.#writing
     this.#writing = this.file.write(complete, this.#written)
+    // A failure is thrown by the next `drain` or by `finish`, so it is no unhandled rejection.
     void this.settled()
     this.#written += complete.length
     this.#buffer = this.#spare.length < full.length ? Buffer.allocUnsafe(full.length) : this.#spare

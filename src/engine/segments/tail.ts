@@ -170,7 +170,7 @@ export class Tail extends Part {
   }
 }
 
-/** The rows that a larger memory has room for. A tail that keeps growing gets all at once, with some more for the batch that fills it. */
+/** The next capacity in rows. Past a 32nd of its limit, a tail is allocated in full, plus a quarter because the last batch overshoots. */
 function roomAfter(rows: number, rowBytes: number): number {
   const fullRows = Math.min(tailRowsMax, Math.ceil(tailBytesMax / rowBytes))
   return rows < fullRows / 32 ? Math.max(16, 4 * rows) : Math.ceil(1.25 * Math.max(rows, fullRows))

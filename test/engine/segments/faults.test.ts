@@ -70,7 +70,7 @@ test('a failure of any disk call of a flush, a merge or a checkpoint changes no 
   expect(failures).toBeGreaterThan(15)
 })
 
-test('so does a failure in a merge that builds a graph while it writes the documents', async () => {
+test('a failure of any disk call of a merge that builds a graph changes no document and leaves no file', async () => {
   const disk = new SimDisk(new SeededRandom(1))
   const large = spaceOf([vectorField(8, 'HNSW', {nlinks: 8, efConstruction: 16}), indexed('number', 'integer')])
   const engine = await inlineEngines(disk)('/live', large)
