@@ -1,6 +1,6 @@
 /**
- * The engine of a simulated server: the real one without threads, on the disk of the host. Its searches and builds can be
- * slow, and its checkpoints can fail. A hash of its documents is always available.
+ * The engine of a simulated server: the real one without threads, on the disk of the host. Its searches, builds and writes can
+ * be slow, and its checkpoints can fail. A hash of its documents is always available.
  */
 import {crc32} from 'node:zlib'
 import type {OpenReplicaEngine, ReplicaEngine} from '../../src/engine/engine.js'
@@ -49,6 +49,8 @@ export const noRoomFailure = 'an engine was written on a nearly full disk'
 export interface EngineFaults {
   /** The time that a search or a build waits at most for its thread. */
   readonly waitMsMax: number
+  /** The time that each write waits, as for a flush. Other work then meets an apply that is half done. */
+  writeWaitMs(): number
   failsCheckpoints(): boolean
   mayWrite(): boolean
   endProcess(error: Error): void
@@ -68,7 +70,11 @@ export function simulatedEngines(env: Env, faults: EngineFaults): OpenReplicaEng
       // The engine has noted the damage, as after the read of a client.
       if (!isDamage(thrown)) throw thrown
     }
-    const {upsert, delete: remove, checkpoint} = engine
+    const {prepareWrite, upsert, delete: remove, checkpoint} = engine
+    engine.prepareWrite = () => {
+      const waitMs = faults.writeWaitMs()
+      return waitMs === 0 ? prepareWrite.call(engine) : env.clock.sleep(waitMs).then(() => prepareWrite.call(engine))
+    }
     engine.upsert = (documents) => {
       if (!faults.mayWrite()) {
         const error = new Error(noRoomFailure)

@@ -94,6 +94,8 @@ export function serverRole(parts: RoleParts): Role {
   const {env, config, store, keys, http, host, segmentBytes, engineMsMax, fail} = parts
   const openEngine = simulatedEngines(env, {
     waitMsMax: engineMsMax,
+    // A tenth of the delay of an apply, which may have many writes.
+    writeWaitMs: () => host.slowApplyUs / 10_000,
     failsCheckpoints: () => host.checkpointFaults > 0,
     mayWrite: () => host.mayWriteEngines,
     endProcess: fail,

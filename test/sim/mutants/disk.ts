@@ -103,6 +103,7 @@ export const disk: readonly Mutant[] = [
     'ps/partition-state-machine.js',
     'whilePaused(task) {\n        return this.#turns.run(async () => {',
     'whilePaused(task) {\n        return ((run) => run())(async () => {',
+    {plan: 'checkpoint-while-applying.json'},
   ),
   mutant(
     'write to an engine whose disk is nearly full',

@@ -5,10 +5,6 @@
  * Reading order: this file, `planted.ts` and the lists that it imports (the bugs), `apply.ts` (creates a copy with one
  * bug), `main.ts` (executes runs until a checker reports a violation).
  *
- * Measured with the plans that target the bugs, and then seeds of 40 virtual seconds: all 46 bugs are found, 42 of them
- * by the first run, the others by the seventh at the latest. With seeds of 90 seconds and without plans, 44 of 45 were
- * found within 200 runs, and 38 within seven.
- *
  * Shorter runs with fewer operations are cheaper, but need as much processor time to find the same bugs: for 20 of them, 88 s with 30
  * seconds and a third of the operations, and 94 s with 90 seconds, when each search ended after 12 s. So more seeds in the same time
  * would prove no more.
