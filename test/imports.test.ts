@@ -60,7 +60,7 @@ const owners: Readonly<Record<string, RegExp>> = {
   'prom-client': /^src\/metrics\//,
   koffi: /^src\/env\/memory-release\.ts$/,
   lmdb: /^src\/meta\/embedded\//,
-  fastify: /^src\/http\//,
+  'find-my-way': /^src\/http\//,
   '@iarna/toml': /^src\/config\/toml-syntax\.ts$/,
   '@oclif/core': /^src\/cli\//,
   inquirer: /^src\/cli\//,

@@ -22,25 +22,49 @@ export function nextTurn(clock: Pick<Clock, 'soon'>): Promise<void> {
   return new Promise((resolve) => clock.soon(resolve))
 }
 
+/** Timers of this length are mostly deadlines, which are cancelled at once. They become timers of the platform only after `deferralMs`. */
+const deferredFromMs = 1_000
+const deferralMs = 100
+let deferred: SystemTimer[] = []
+
+class SystemTimer implements Timer {
+  readonly #dueMs: number
+  #callback: (() => void) | null
+  #timeout: NodeJS.Timeout | null = null
+
+  constructor(ms: number, callback: () => void) {
+    this.#dueMs = performance.now() + ms
+    this.#callback = callback
+    if (!(ms >= deferredFromMs)) this.#arm(ms)
+    else if (deferred.push(this) === 1) setTimeout(SystemTimer.#armDeferred, deferralMs).unref()
+  }
+
+  cancel(): void {
+    this.#callback = null
+    if (this.#timeout !== null) clearTimeout(this.#timeout)
+  }
+
+  static #armDeferred(): void {
+    const timers = deferred
+    deferred = []
+    for (const timer of timers) if (timer.#callback !== null) timer.#arm(Math.max(0, timer.#dueMs - performance.now()))
+  }
+
+  /** The platform counts whole milliseconds and may call back up to one too early, which would make a deadline expire too soon. */
+  #arm(ms: number): void {
+    const onTime = () => {
+      const leftMs = this.#dueMs - performance.now()
+      if (leftMs > 0) this.#arm(leftMs)
+      else this.#callback?.()
+    }
+    this.#timeout = setTimeout(onTime, Math.ceil(ms)).unref()
+  }
+}
+
 export const systemClock: Clock = {
   wallMs: () => Date.now(),
   nowMs: () => performance.now(),
   sleep: (ms, signal) => delay(ms, undefined, signal === undefined ? {} : {signal}),
-  after: (ms, callback) => {
-    const dueMs = performance.now() + ms
-    // The platform counts whole milliseconds and may call back up to one too early, which would make a deadline expire
-    // too soon.
-    const onTime = () => {
-      const leftMs = dueMs - performance.now()
-      if (leftMs > 0) arm(leftMs)
-      else callback()
-    }
-    const arm = (leftMs: number): void => {
-      timeout = setTimeout(onTime, Math.ceil(leftMs)).unref()
-    }
-    let timeout: NodeJS.Timeout
-    arm(ms)
-    return {cancel: () => clearTimeout(timeout)}
-  },
+  after: (ms, callback) => new SystemTimer(ms, callback),
   soon: (callback) => void setImmediate(callback),
 }

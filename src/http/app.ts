@@ -11,28 +11,27 @@
  *   The body of a request for an unknown path is never read.
  * - The body is read as JSON whatever its content type is, and its 64-bit integers are preserved.
  *
- * Reading order: this file (the server), `route.ts` (one request), `deadline.ts`, `envelope.ts`, `site-guard.ts`,
- * `auth.ts`, `privilege.ts`, `body-memory.ts`, then `routes/` (what is served).
+ * Reading order: this file (the server), `exchange.ts`, `route.ts` (the stages of a request), `deadline.ts`, `envelope.ts`,
+ * `site-guard.ts`, `auth.ts`, `privilege.ts`, `body-memory.ts`, then `routes/` (what is served).
  */
 
-import {Buffer} from 'node:buffer'
-import type {Server as TlsServer} from 'node:https'
-import Fastify, {type FastifyInstance, type FastifyReply, type FastifyRequest} from 'fastify'
-import {limits} from '../entity/limits.js'
+import {once} from 'node:events'
+import {createServer, type IncomingMessage, type Server, type ServerResponse} from 'node:http'
+import {createServer as createTlsServer} from 'node:https'
+import findMyWay from 'find-my-way'
 import {sentence} from '../entity/sentence.js'
 import type {Clock} from '../env/clock.js'
 import type {Log} from '../env/log.js'
 import type {TlsListenOptions} from '../env/net/network.js'
 import type {Random} from '../env/random.js'
-import {CodedError} from '../errors/coded-error.js'
+import {CodedError, toCodedError} from '../errors/coded-error.js'
 import {errorCodes} from '../errors/codes.js'
 import type {RequestLog} from '../requests/request-log.js'
 import type {Authenticator} from './auth.js'
 import {bodyMemory} from './body-memory.js'
-import {faultBody, HttpFault} from './envelope.js'
-import {readBody} from './read-body.js'
+import {HttpFault, paramFault} from './envelope.js'
+import {Exchange, type RequestTarget} from './exchange.js'
 import {SiteGuard, type Sites} from './site-guard.js'
-import {sendRefusal} from './unread-body.js'
 
 export interface AppOptions {
   readonly log: Log
@@ -68,83 +67,95 @@ export interface AuditedRequest {
   readonly status: number | null
 }
 
-/** What a route says of its bodies. */
-interface BodyConfig {
-  readonly bodyWeight?: number
-  readonly bodyBytesMax?: number
-}
+/** Answers a request. If it throws or rejects instead, that is a bug, which is logged and ends the connection. */
+export type HttpEndpoint = (exchange: Exchange) => Promise<void> | void
 
-export interface App {
-  readonly http: FastifyInstance
-  readonly options: AppOptions
-}
-
-/** What a client that is refused for lack of room has to wait. */
-const retryAfterSeconds = 1
-const busyStatuses = [429, 503]
-const jsonType = 'application/json; charset=utf-8'
-const notFound = {status: 404, type: 'text/plain', body: '404 page not found'}
 /** A client that takes longer to send its request is disconnected. */
 const receiveTimeoutMs = 300_000
+/** Longer than load balancers keep an idle connection, so that they never send a request into one that is being closed. */
+const keepAliveMs = 72_000
 const pathParameterLengthMax = 4_096
 /** How long a server that closes waits for answers under way. */
 export const closeGraceMs = 5_000
 
-/** Routes check their own input. Without this, Fastify loads its schema compilers at every start, which takes 70 ms. */
-function noSchemas(): never {
-  throw new Error('routes have no schemas for Fastify')
+const noRoute: RequestTarget = {route: null, params: {}, query: {}}
+
+export class App {
+  readonly server: Server
+  /** Called after each answer that was sent whole. */
+  onAnswer: ((exchange: Exchange, ms: number) => void) | null = null
+  isClosing = false
+  readonly #guard: SiteGuard | null
+  readonly #routes = findMyWay({
+    ignoreTrailingSlash: true,
+    maxParamLength: pathParameterLengthMax,
+    querystringParser: firstValues,
+    defaultRoute: (request, response) => this.#receive(request, response, noRoute, notFound),
+    onBadUrl: (path, request, response) =>
+      this.#receive(request, response, noRoute, refusing(`'${path}' is not a valid url component`)),
+    onMaxParamLength: (path, request, response) =>
+      this.#receive(request, response, noRoute, refusing(`'${path}' is exceeding the max param length`)),
+  })
+
+  constructor(readonly options: AppOptions) {
+    const {tls, sites} = options
+    this.#guard = sites === undefined ? null : new SiteGuard(sites, tls !== undefined)
+    this.server = tls === undefined ? createServer() : tlsServer(tls)
+    this.server.requestTimeout = receiveTimeoutMs
+    this.server.keepAliveTimeout = keepAliveMs
+    this.server.on('request', (request, response) => this.#routes.lookup(request, response))
+  }
+
+  /** Parameters of the path are written as `:name`, and `*` stands for its rest. */
+  add(method: findMyWay.HTTPMethod, route: string, endpoint: HttpEndpoint): void {
+    this.#routes.on(method, route, (request, response, params, _store, query) =>
+      this.#receive(request, response, {route, params: params as Record<string, string>, query}, endpoint),
+    )
+  }
+
+  #receive(request: IncomingMessage, response: ServerResponse, target: RequestTarget, endpoint: HttpEndpoint): void {
+    const {clock, random} = this.options
+    const exchange = new Exchange(request, response, requestId(request.headers['x-request-id'], random), target, clock)
+    const {onAnswer} = this
+    if (onAnswer !== null) {
+      const beganAtMs = clock.nowMs()
+      response.on('finish', () => onAnswer(exchange, clock.nowMs() - beganAtMs))
+    }
+    try {
+      if (this.#admit(exchange)) endpoint(exchange)?.catch((thrown: unknown) => this.#fail(exchange, thrown))
+    } catch (thrown) {
+      this.#fail(exchange, thrown)
+    }
+  }
+
+  /** Returns false if it has answered the request itself. */
+  #admit(exchange: Exchange): boolean {
+    const verdict = this.isClosing ? closing(exchange) : (this.#guard?.check(exchange) ?? null)
+    if (verdict === 'preflight') exchange.sendStatus(204)
+    else if (verdict !== null) exchange.sendFault(verdict)
+    else if (exchange.target.route === null) return true
+    else if (hasTrailingSlash(exchange.url)) redirectWithoutSlash(exchange)
+    else {
+      bodyMemory.follow(exchange.request, exchange.response)
+      return true
+    }
+    return false
+  }
+
+  #fail(exchange: Exchange, thrown: unknown): void {
+    this.options.log.error('http.transport.failed', {path: exchange.url, error: toCodedError(thrown).message})
+    exchange.response.destroy()
+  }
 }
 
 export function createApp(options: AppOptions): App {
-  const bodyBytesMax = options.bodyBytesMax ?? limits.routerBody.max
-  const {tls} = options
-  const http = Fastify({
-    ...(tls === undefined ? {} : {https: tls as object}),
-    requestTimeout: receiveTimeoutMs,
-    exposeHeadRoutes: false,
-    schemaController: {compilersFactory: {buildValidator: noSchemas, buildSerializer: noSchemas}},
-    forceCloseConnections: 'idle',
-    routerOptions: {ignoreTrailingSlash: true, maxParamLength: pathParameterLengthMax},
-    genReqId: (request) => requestId(request.headers['x-request-id'], options.random),
-    frameworkErrors: (error, request, reply) => {
-      const fault = new HttpFault(400, errorCodes.PARAM_ERROR.code, `param_error:${error.message}`)
-      sendFault(options, request, reply, fault)
-    },
-  })
-  tls?.onRenewed?.((context) => (http.server as unknown as TlsServer).setSecureContext({...tls, ...context}))
-  http.removeAllContentTypeParsers()
-  http.addContentTypeParser('*', async ({raw, routeOptions}: FastifyRequest) => {
-    const {bodyWeight: weight = 1, bodyBytesMax: ofRoute = bodyBytesMax} = routeOptions.config as BodyConfig
-    return readBody(raw, {
-      bytesMax: Math.min(ofRoute, bodyBytesMax),
-      weight,
-      memory: bodyMemory,
-      clock: options.clock,
-    })
-  })
-  const guard = options.sites === undefined ? null : new SiteGuard(options.sites, tls !== undefined)
-  http.addHook('onRequest', async (request, reply) => {
-    reply.header('X-Request-Id', request.id)
-    const verdict = guard?.check(request, reply) ?? null
-    if (verdict !== null) return verdict === 'preflight' ? reply.send() : sendFault(options, request, reply, verdict)
-    if (request.is404) return sendRefusal(options.clock, request, reply, notFound)
-    bodyMemory.follow(request.raw, reply.raw)
-    // The body is parsed as JSON in any case, so an unusual content type must not make Fastify refuse it.
-    delete request.raw.headers['content-type']
-    return redirectTrailingSlash(request, reply)
-  })
-  http.setErrorHandler((error, request, reply) => {
-    const fault = transportFault(error)
-    if (fault.status === 500) options.log.error('http.transport.failed', {path: request.url, error: fault.message})
-    sendFault(options, request, reply, fault)
-  })
-  return {http, options}
+  return new App(options)
 }
 
 /** Listens and returns the port, which the system chooses if `port` is 0. Throws PORT_TAKEN. */
-export async function listen(app: App, address: {readonly host: string; readonly port: number}): Promise<number> {
+export async function listen({server}: App, address: {readonly host: string; readonly port: number}): Promise<number> {
   try {
-    await app.http.listen({host: address.host, port: address.port})
+    await once(server.listen({host: address.host, port: address.port}), 'listening')
   } catch (thrown) {
     if ((thrown as NodeJS.ErrnoException).code !== 'EADDRINUSE') throw thrown
     throw new CodedError('PORT_TAKEN', `${address.host}:${address.port} is in use`, {
@@ -152,7 +163,7 @@ export async function listen(app: App, address: {readonly host: string; readonly
       cause: thrown,
     })
   }
-  const bound = app.http.server.address()
+  const bound = server.address()
   return typeof bound === 'object' && bound !== null ? bound.port : address.port
 }
 
@@ -160,50 +171,54 @@ export async function listen(app: App, address: {readonly host: string; readonly
  * Stops listening, waits up to `closeGraceMs` for answers under way, then closes the remaining connections. Idempotent.
  */
 export async function closeApp(app: App): Promise<void> {
-  const timer = app.options.clock.after(closeGraceMs, () => app.http.server.closeAllConnections())
-  try {
-    await app.http.close()
-  } finally {
-    timer.cancel()
-  }
+  app.isClosing = true
+  const timer = app.options.clock.after(closeGraceMs, () => app.server.closeAllConnections())
+  await new Promise((resolve) => app.server.close(resolve))
+  timer.cancel()
 }
 
-export function sendFault(
-  {clock}: Pick<AppOptions, 'clock'>,
-  request: FastifyRequest,
-  reply: FastifyReply,
-  fault: HttpFault,
-  status = fault.status,
-): FastifyReply {
-  reply.header('X-Request-Id', request.id)
-  if (busyStatuses.includes(fault.status)) reply.header('Retry-After', retryAfterSeconds)
-  return sendRefusal(clock, request, reply, {status, type: jsonType, body: faultBody(request.id, fault)})
-}
-
-export function sendJson(reply: FastifyReply, status: number, body: string): FastifyReply {
-  return reply.status(status).type(jsonType).send(body)
+function tlsServer(tls: TlsListenOptions): Server {
+  const server = createTlsServer(tls as object)
+  tls.onRenewed?.((context) => server.setSecureContext({...tls, ...context}))
+  return server
 }
 
 /** The client's own id or, as in Vearch, ten characters of the base64 of a UUID. */
 function requestId(clientId: string | string[] | undefined, random: Random): string {
   if (typeof clientId === 'string' && clientId !== '') return clientId
-  const hex = Buffer.from(random.bytes(4)).toString('hex')
-  return Buffer.from(hex).toString('base64').slice(0, 10)
+  return btoa(
+    random
+      .below(2 ** 32)
+      .toString(16)
+      .padStart(8, '0'),
+  ).slice(0, 10)
 }
 
-function redirectTrailingSlash(request: FastifyRequest, reply: FastifyReply): FastifyReply | undefined {
-  const [path = '', query] = request.url.split(/\?(.*)/s, 2)
-  if (path.length < 2 || !path.endsWith('/')) return undefined
-  const target = path.replace(/\/+$/, '').replace(/^\/+/, '/')
-  return reply.redirect(query === undefined ? target : `${target}?${query}`, request.method === 'GET' ? 301 : 307)
+function firstValues(query: string): RequestTarget['query'] {
+  return query === '' ? noRoute.query : Object.fromEntries([...new URLSearchParams(query)].reverse())
 }
 
-/** Errors of the HTTP server itself: a body that is refused or incomplete, or a request that is not HTTP. */
-function transportFault(error: unknown): HttpFault {
-  if (error instanceof HttpFault) return error
-  const {statusCode, message} = error as {statusCode?: number; message: string}
-  const status = statusCode ?? 500
-  return status < 500
-    ? new HttpFault(status, errorCodes.PARAM_ERROR.code, `param_error:${message}`)
-    : new HttpFault(status, errorCodes.INTERNAL_ERROR.code, message)
+function notFound(exchange: Exchange): void {
+  exchange.sendRefusal(404, 'text/plain', '404 page not found')
+}
+
+function refusing(reason: string): HttpEndpoint {
+  return (exchange) => exchange.sendFault(paramFault(400, reason))
+}
+
+/** A connection that is busy stays open while the server closes, and its client may send another request. */
+function closing(exchange: Exchange): HttpFault {
+  exchange.addHeader('connection', 'close')
+  return new HttpFault(503, errorCodes.SERVICE_UNAVAILABLE.code, 'the server is stopping')
+}
+
+function hasTrailingSlash(url: string): boolean {
+  const query = url.indexOf('?')
+  const last = (query < 0 ? url.length : query) - 1
+  return last > 0 && url[last] === '/'
+}
+
+function redirectWithoutSlash(exchange: Exchange): void {
+  const location = exchange.url.replace(/^[^?]*/, (path) => path.replace(/\/+$/, '').replace(/^\/+/, '/'))
+  exchange.addHeader('location', location).sendStatus(exchange.request.method === 'GET' ? 301 : 307)
 }

@@ -20,13 +20,7 @@ import {equalInConstantTime, type PasswordHasher} from '../master/password.js'
 import type {Accounts} from './accounts.js'
 import {HttpFault} from './envelope.js'
 import {PasswordChecks} from './password-checks.js'
-import {type Needed, privilegeNeeded, resourceOf} from './privilege.js'
-
-export interface RouteNeeds {
-  readonly method: string
-  readonly path: string
-  readonly needs?: Needed
-}
+import type {RoutePrivilege} from './privilege.js'
 
 export interface Credentials {
   readonly user: string
@@ -77,13 +71,16 @@ export class Authenticator {
   /**
    * Returns the name of the user if the header authenticates it and its role allows the route. Otherwise throws a 401.
    */
-  async requirePrivilege(header: string | undefined, route: RouteNeeds, connection: ClientSocket): Promise<string> {
+  async requirePrivilege(
+    header: string | undefined,
+    {resource, needed}: RoutePrivilege,
+    connection: ClientSocket,
+  ): Promise<string> {
     const user = await this.requireUser(header, connection)
     const roleName = user.role_name ?? ''
     const role = builtInRoles.get(roleName) ?? (await this.accounts.role(roleName))
     if (role === null) throw new HttpFault(401, errorCodes.ROLE_NOT_EXIST.code, `role_not_exist:${roleName}`)
-    const resource = resourceOf(route.path)
-    if (!allows(role, resource, route.needs ?? privilegeNeeded(route.path, route.method))) {
+    if (!allows(role, resource, needed)) {
       throw denied(`role:${role.name} don't have privilege for resource: ${resource}`)
     }
     return user.name
@@ -135,7 +132,7 @@ export class Authenticator {
 
 /** An IPv4 client gets the same address on a dual-stack socket as on a plain one. */
 export function clientAddress({remoteAddress = ''}: ClientSocket): string {
-  return remoteAddress.replace(/^::ffff:(?=\d+\.)/i, '')
+  return remoteAddress[0] !== ':' ? remoteAddress : remoteAddress.replace(/^::ffff:(?=\d+\.)/i, '')
 }
 
 /** The user that the header names, whether or not the password is right; null if there is none. */

@@ -13,7 +13,7 @@ import {HttpFault} from './envelope.js'
 /** The part of the heap that bodies may fill, with the values that they are parsed to. */
 const heapShare = 0.5
 /** Bodies below this size are not counted, because there cannot be enough of them. */
-const countedFrom = 64 * 1024
+export const countedFrom = 64 * 1024
 /** A sender is slow below about 1 MiB in a second. What it has sent faster makes up for a pause of `creditMsMax`. */
 const slowBytesPerMs = 1024
 const creditMsMax = 1_000

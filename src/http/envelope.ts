@@ -2,6 +2,7 @@
 import {stringifyJson} from '../entity/json.js'
 import {CodedError, toCodedError} from '../errors/coded-error.js'
 import {errorCodes} from '../errors/codes.js'
+import {Refusal} from '../router/refusal.js'
 
 /** An error answer that the HTTP layer makes itself, with its status, code and text. */
 export class HttpFault extends Error {
@@ -21,6 +22,11 @@ export class HttpFault extends Error {
 /** The error for a body that the route does not accept: 400 with code 1 and the decoder's text. */
 export function bindFault(text: string): HttpFault {
   return new HttpFault(400, errorCodes.INTERNAL_ERROR.code, text)
+}
+
+/** The error for a request that is refused before its route sees it. */
+export function paramFault(status: number, text: string): HttpFault {
+  return new HttpFault(status, errorCodes.PARAM_ERROR.code, `param_error:${text}`)
 }
 
 /** The status of a route's error answers: a fixed one, or one that depends on the error. */
@@ -62,6 +68,7 @@ const ownCodesFrom = 900
  */
 export function faultOf(thrown: unknown, errorStatus: ErrorStatus): HttpFault {
   if (thrown instanceof HttpFault) return thrown
+  if (thrown instanceof Refusal) return new HttpFault(thrown.status, faultOf(thrown.error, 500).code, thrown.message)
   if (!(thrown instanceof CodedError)) {
     return new HttpFault(500, errorCodes.RECOVER.code, `recover:${toCodedError(thrown).detail}`)
   }

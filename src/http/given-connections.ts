@@ -18,7 +18,7 @@ export class GivenConnections {
     }
     this.#open.add(connection)
     connection.once('close', () => this.#open.delete(connection))
-    this.app.http.server.emit('connection', connection.setNoDelay(true))
+    this.app.server.emit('connection', connection.setNoDelay(true))
     connection.resume()
   }
 
@@ -26,7 +26,7 @@ export class GivenConnections {
   async close(): Promise<void> {
     this.#isClosed = true
     const {clock} = this.app.options
-    const {server} = this.app.http
+    const {server} = this.app
     const endsAtMs = clock.nowMs() + closeGraceMs
     while (this.#open.size > 0 && clock.nowMs() < endsAtMs) {
       server.closeIdleConnections()

@@ -1,5 +1,5 @@
 /** Reads a JSON list of numbers from bytes into 32-bit floats, with the result of `Math.fround` after `JSON.parse`. */
-import type {Buffer} from 'node:buffer'
+import {Buffer} from 'node:buffer'
 import {comma, listEnd} from './json-depth.js'
 
 const [plus, minus, point, zero, lowerE, upperE] = [0x2b, 0x2d, 0x2e, 0x30, 0x65, 0x45]
@@ -15,7 +15,7 @@ export class FloatReader {
 
   constructor(private readonly bytes: Buffer) {
     // Most numbers have more than six characters.
-    this.#floats = new Float32Array(Math.ceil(bytes.length / 6))
+    this.#floats = unfilledFloats(Math.ceil(bytes.length / 6))
   }
 
   /** The number of floats that were read, in all lists. */
@@ -81,11 +81,17 @@ export class FloatReader {
   }
 
   #grow(): Float32Array {
-    const larger = new Float32Array(2 * this.#floats.length)
+    const larger = unfilledFloats(2 * this.#floats.length)
     larger.set(this.#floats)
     this.#floats = larger
     return larger
   }
+}
+
+/** A small array comes from Node's pool, which is aligned and costs much less than a buffer of its own. */
+function unfilledFloats(count: number): Float32Array {
+  const {buffer, byteOffset} = Buffer.allocUnsafe(count * Float32Array.BYTES_PER_ELEMENT)
+  return new Float32Array(buffer, byteOffset, count)
 }
 
 /** Whether the list that begins at `begin` has a number first. */

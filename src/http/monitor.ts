@@ -8,28 +8,17 @@ export interface Monitored {
   readonly metrics: Metrics
 }
 
+const textType = 'text/plain; charset=utf-8'
+
 export function monitorApp(monitored: Monitored, options: Omit<AppOptions, 'authenticator'>): App {
   const app = createApp({...options, authenticator: null})
-  const {http} = app
-  http.get('/metrics', async (request, reply) => {
-    const {text, contentType} = await monitored.metrics.read(request.headers.accept ?? '')
-    return reply.header('content-type', contentType).send(text)
+  app.add('GET', '/metrics', async (exchange) => {
+    const {text, contentType} = await monitored.metrics.read(exchange.request.headers.accept ?? '')
+    exchange.send(200, contentType, text)
   })
-  http.get('/live', (_request, reply) => reply.send('live\n'))
-  http.get('/ready', (_request, reply) =>
-    monitored.isReady() ? reply.send('ready\n') : reply.status(503).send('not ready\n'),
+  app.add('GET', '/live', (exchange) => exchange.send(200, textType, 'live\n'))
+  app.add('GET', '/ready', (exchange) =>
+    monitored.isReady() ? exchange.send(200, textType, 'ready\n') : exchange.send(503, textType, 'not ready\n'),
   )
   return app
-}
-
-/** Calls `ended` after each answer, with the path as the route defines it, so that there are only as many as routes. */
-export function onAnswer(
-  {http}: App,
-  ended: (request: {readonly method: string; readonly route: string; readonly code: string}, ms: number) => void,
-): void {
-  http.addHook('onResponse', (request, reply, done) => {
-    const route = request.routeOptions.url ?? 'none'
-    ended({method: request.method, route, code: String(reply.statusCode)}, reply.elapsedTime)
-    done()
-  })
 }

@@ -2,6 +2,12 @@ import type {Resource} from '../entity/role.js'
 
 export type Needed = 'ReadOnly' | 'WriteOnly'
 
+/** What the role of a route's user must allow. */
+export interface RoutePrivilege {
+  readonly resource: Resource
+  readonly needed: Needed
+}
+
 /** In the order in which Vearch tries them. A path that matches none needs ResourceAll, which in effect only root has. */
 const resourceByPrefix: readonly (readonly [string, Resource])[] = [
   ['/cluster', 'ResourceCluster'],

@@ -2,9 +2,9 @@ import {Buffer} from 'node:buffer'
 import type {IncomingMessage} from 'node:http'
 import type {Clock} from '../env/clock.js'
 import {threadShare} from '../env/thread-share.js'
-import {errorCodes} from '../errors/codes.js'
-import type {ArrivingBody, BodyMemory} from './body-memory.js'
-import {HttpFault} from './envelope.js'
+import {type ArrivingBody, type BodyMemory, countedFrom} from './body-memory.js'
+import {type HttpFault, paramFault} from './envelope.js'
+import {hasBody} from './exchange.js'
 
 export interface BodyBounds {
   readonly bytesMax: number
@@ -23,16 +23,26 @@ const turnBytes = 512 * 1024
 const announcedFactorMax = 32
 const nothing = Buffer.alloc(0)
 
-/** Reads a body, and reserves its memory as it arrives. Throws a fault with status 400, 413 or 503. */
-export async function readBody(
-  request: IncomingMessage,
-  {bytesMax, weight, memory, clock}: BodyBounds,
-): Promise<Buffer> {
-  const tooLarge = () =>
-    new HttpFault(413, errorCodes.PARAM_ERROR.code, `param_error:request body is larger than ${bytesMax} bytes`)
+/** Reads a body, and reserves its memory as it arrives. That of a GET is ignored. Throws a fault with status 400, 413 or 503. */
+export function readBody(request: IncomingMessage, bounds: BodyBounds): Buffer | Promise<Buffer> {
+  if (request.method === 'GET' || !hasBody(request)) return nothing
   const {'content-length': header} = request.headers
   const announced = header === undefined ? null : Number(header)
-  if (announced !== null && announced > bytesMax) throw tooLarge()
+  if (announced !== null && announced > bounds.bytesMax) throw tooLarge(bounds.bytesMax)
+  // A small body has usually come with its headers.
+  if (announced === request.readableLength && announced < countedFrom) return request.read()
+  return readArriving(request, announced, bounds)
+}
+
+function tooLarge(bytesMax: number): HttpFault {
+  return paramFault(413, `request body is larger than ${bytesMax} bytes`)
+}
+
+function readArriving(
+  request: IncomingMessage,
+  announced: number | null,
+  {bytesMax, weight, memory, clock}: BodyBounds,
+): Promise<Buffer> {
   const thread = threadShare(clock)
   let bytes = nothing
   let received = 0
@@ -56,7 +66,7 @@ export async function readBody(
     const body: ArrivingBody = {weight, announced, refuse}
     request.on('data', (chunk: Buffer) => {
       try {
-        if (received + chunk.length > bytesMax) throw tooLarge()
+        if (received + chunk.length > bytesMax) throw tooLarge(bytesMax)
         memory.reserve(request, body, chunk.length, clock.nowMs())
         append(chunk)
       } catch (thrown) {
@@ -70,8 +80,6 @@ export async function readBody(
       memory.complete(request)
       resolve(received === bytes.length ? bytes : bytes.subarray(0, received))
     })
-    request.once('error', ({message}) =>
-      refuse(new HttpFault(400, errorCodes.PARAM_ERROR.code, `param_error:${message}`)),
-    )
+    request.once('error', ({message}) => refuse(paramFault(400, message)))
   })
 }

@@ -1,32 +1,25 @@
 /** One route, and the stages of a request on it: deadline, authentication, body, handler, answer. */
-import {Buffer} from 'node:buffer'
-import {Readable} from 'node:stream'
-import type {FastifyReply, FastifyRequest} from 'fastify'
+import type {Buffer} from 'node:buffer'
 import {isObject, stringifyJson} from '../entity/json.js'
 import {limits} from '../entity/limits.js'
 import type {RequestContext} from '../entity/request.js'
-import {threadShare} from '../env/thread-share.js'
-import {CodedError} from '../errors/coded-error.js'
-import type {RequestStart, RunningRequest} from '../requests/running-request.js'
-import {type App, sendFault, sendJson} from './app.js'
-import {claimedUser, clientAddress} from './auth.js'
+import {errorCodes} from '../errors/codes.js'
+import type {RunningRequest} from '../requests/running-request.js'
+import type {App, AppOptions} from './app.js'
+import {type Authenticator, claimedUser, clientAddress} from './auth.js'
+import {bodyMemory} from './body-memory.js'
 import {Deadline, parseTimeout} from './deadline.js'
-import {bindFault, type ErrorStatus, faultOf, HttpFault, successBody} from './envelope.js'
+import {type ErrorStatus, faultOf, HttpFault, successBody} from './envelope.js'
+import {type Exchange, jsonContentType} from './exchange.js'
 import {HttpContext} from './http-context.js'
-import {parseJsonBody} from './json-body.js'
-import {parseInSteps, stepBytes} from './json-steps.js'
-import {parseMostlyVectors, parseWithVectors, type VectorPlace} from './json-vectors.js'
-import {BodyPieces, wholeBytesMax} from './list-cutter.js'
-import {type Needed, privilegeNeeded} from './privilege.js'
+import {type BodySpec, isLargeBody, type ParsedBody, parseBody, parseLargeBody} from './parse-body.js'
+import {type Needed, privilegeNeeded, type RoutePrivilege, resourceOf} from './privilege.js'
+import {type BodyBounds, readBody} from './read-body.js'
 
-export interface RouteRequest {
+export interface RouteRequest extends ParsedBody {
   readonly params: Readonly<Record<string, string>>
   /** The first value of each query parameter. */
   readonly query: Readonly<Record<string, string | undefined>>
-  /** The parsed body; undefined if there was none, or if the route takes the body raw. */
-  readonly body: unknown
-  /** The elements of the route's `list`, if the body is so large that they are not in `body`; otherwise null. */
-  readonly pieces: AsyncIterable<readonly unknown[]> | null
   readonly rawBody: Buffer
   /** Path and query as the client sent them. */
   readonly url: string
@@ -41,8 +34,7 @@ export interface RouteRequest {
  */
 export type Handler = (request: RouteRequest, context: RequestContext) => unknown
 
-export interface RouteSpec {
-  readonly method: 'GET' | 'POST' | 'PUT' | 'DELETE'
+export interface RouteSpec extends BodySpec {
   /** Parameters are written as `:name`. The path also determines for which resource the user needs a privilege. */
   readonly path: string
   /** `none`: anyone. `user`: a user whose role allows it. `internal`: the cluster's own processes, by the signkey. */
@@ -51,15 +43,6 @@ export interface RouteSpec {
   readonly needs?: Needed
   /** Set for a GET that changes something. */
   readonly isChange?: boolean
-  /**
-   * `required` (the default for POST and PUT): an empty body is a 400. `optional`: it may be empty. `raw`: it is not
-   * parsed.
-   */
-  readonly body?: 'required' | 'optional' | 'raw'
-  /** A key of the body whose value is a list. If the body is large, the list is parsed in pieces. */
-  readonly list?: string
-  /** Lists of numbers and base64 strings in this place may reach the handler as a `FloatList`. */
-  readonly vectors?: VectorPlace
   readonly errorStatus: ErrorStatus
   /** Operators see these requests while they run, and can cancel them. `write` if the request changes something. */
   readonly recorded?: 'read' | 'write'
@@ -73,7 +56,7 @@ export class RawReply {
   constructor(
     readonly status: number,
     readonly body: string | Uint8Array,
-    readonly contentType = 'application/json; charset=utf-8',
+    readonly contentType = jsonContentType,
     readonly headers: Readonly<Record<string, string>> = {},
   ) {}
 }
@@ -96,238 +79,173 @@ export class StreamedData {
 /** The bytes of memory that a byte of a body takes: as a value, or with a piece of it at a time and what is made of it. */
 const [valueWeight, pieceWeight] = [8, 3]
 
-/** This many bytes of vectors are read in one step of about 4 ms. */
-const vectorBytesMax = 1024 * 1024
-
-interface Exchange {
-  readonly deadline: Deadline
-  readonly context: RequestContext
-  readonly remoteAddress: string
-  /** Null if the route is not recorded. */
-  readonly running: RunningRequest | null
-  readonly subject: ChangeSubject
-}
-
-/** What a request changes, which becomes known when its body is read. */
-interface ChangeSubject {
-  name: string | null
-  destination?: string
+/** What is the same for all requests of a route. */
+interface PreparedRoute {
+  readonly spec: RouteSpec
+  readonly options: AppOptions
+  readonly privilege: RoutePrivilege
+  readonly isChange: boolean
+  readonly bounds: BodyBounds
 }
 
 export function route(app: App, spec: RouteSpec): void {
-  const exchanges = new WeakMap<FastifyRequest, Exchange>()
-  app.http.route({
-    method: spec.method,
-    url: spec.path,
-    config:
-      spec.list === undefined
-        ? {bodyWeight: valueWeight, bodyBytesMax: limits.readBody.max}
-        : {bodyWeight: pieceWeight},
-    onRequest: async (request, reply) => {
-      try {
-        exchanges.set(request, await begin(app, spec, request, reply))
-        return undefined
-      } catch (thrown) {
-        // If the user could not be looked up, the status is 500, whatever status the route has for its own errors.
-        return refuse(app, {...spec, errorStatus: 500}, request, reply, thrown)
-      }
-    },
-    handler: async (request, reply) => {
-      const exchange = exchanges.get(request)
-      if (exchange === undefined) return refuse(app, spec, request, reply, new Error('request without a beginning'))
-      try {
-        return answer(reply, request.id, await handle(app, spec, request, exchange))
-      } catch (thrown) {
-        if (exchange.running !== null) exchange.running.failure = faultOf(thrown, spec.errorStatus).message
-        return refuse(app, spec, request, reply, thrown)
-      }
-    },
-  })
+  const {options} = app
+  const {method, path, list} = spec
+  const usual = privilegeNeeded(path, method)
+  const prepared: PreparedRoute = {
+    spec,
+    options,
+    privilege: {resource: resourceOf(path), needed: spec.needs ?? usual},
+    isChange: spec.isChange ?? usual === 'WriteOnly',
+    bounds:
+      list === undefined
+        ? bodyBounds(options, limits.readBody.max, valueWeight)
+        : bodyBounds(options, limits.routerBody.max, pieceWeight),
+  }
+  app.add(method, path, (exchange) => new RouteCall(prepared, exchange).serve())
 }
 
-async function begin(app: App, spec: RouteSpec, request: FastifyRequest, reply: FastifyReply): Promise<Exchange> {
-  const deadline = new Deadline(
-    app.options.clock,
-    parseTimeout(firstValues(request.query).timeout, app.options.timeoutMs),
-  )
-  const remoteAddress = clientAddress(request.socket)
-  let isReceiving = false
-  const subject: ChangeSubject = {name: null}
-  const running: RunningRequest | null = record(
-    app,
-    spec,
-    {client: remoteAddress, requestId: request.id, traceparent: request.headers.traceparent},
-    (fault) => {
-      deadline.cancel(fault)
-      // The handler, which would answer, begins when the body is complete, and that may take a client minutes.
-      if (isReceiving && running?.workBeganAtMs === 0) {
-        running.failure = fault.message
-        sendFault(app.options, request, reply, fault)
-      }
-    },
-  )
-  reply.raw.once('close', () => {
-    const isAnswered = reply.raw.writableFinished
-    if (isAnswered) deadline.end()
-    else deadline.clientHasGone()
-    if (app.options.onChange !== undefined && spec.auth === 'user' && isChange(spec)) {
-      app.options.onChange({
-        requestId: request.id,
-        user: app.options.authenticator === null ? null : claimedUser(request.headers.authorization),
-        client: remoteAddress,
-        method: request.method,
-        path: request.url.replace(/\?.*$/s, ''),
-        ...subject,
-        status: isAnswered ? reply.raw.statusCode : null,
+export function bodyBounds({bodyBytesMax, clock}: AppOptions, routeBytesMax: number, weight: number): BodyBounds {
+  return {bytesMax: Math.min(routeBytesMax, bodyBytesMax ?? routeBytesMax), weight, memory: bodyMemory, clock}
+}
+
+class RouteCall {
+  readonly #client: string
+  /** Null if the route is not recorded. */
+  #running: RunningRequest | null = null
+  #isReceiving = false
+  /** What the request changes, which becomes known when its body is read. */
+  #name: string | null = null
+  #destination: string | null = null
+
+  constructor(
+    private readonly route: PreparedRoute,
+    private readonly exchange: Exchange,
+  ) {
+    this.#client = clientAddress(exchange.request.socket)
+  }
+
+  async serve(): Promise<void> {
+    const {spec, options, bounds, isChange} = this.route
+    const {request, target, id, url} = this.exchange
+    const {authenticator, clock} = options
+    // If the user could not be looked up, the status is 500, whatever status the route has for its own errors.
+    let errorStatus: ErrorStatus = 500
+    try {
+      const deadline = this.#begin()
+      const running = this.#running
+      const user = await deadline.within(() => this.#authenticate(authenticator))
+      errorStatus = spec.errorStatus
+      if (running !== null) running.user = user
+
+      this.#isReceiving = true
+      const arriving = readBody(request, bounds)
+      const rawBody = arriving instanceof Promise ? await arriving : arriving
+      this.#isReceiving = false
+
+      running?.workBegins()
+      const {body, pieces} = isLargeBody(rawBody, spec)
+        ? await deadline.within(() => parseLargeBody(rawBody, spec, clock, deadline.stop))
+        : {body: parseBody(rawBody, spec), pieces: null}
+      if (isObject(body) && typeof body.name === 'string') this.#name = body.name
+      this.#destination = spec.destination?.(body) ?? null
+
+      const {params, query} = target
+      const asked = {params, query, body, pieces, rawBody, url, headers: request.headers, remoteAddress: this.#client}
+      const context = new HttpContext(id, deadline, user, running)
+      const result = await deadline.within(() => spec.handler(asked, context))
+      // The client of a change is told that it has succeeded, however late.
+      if (!isChange) deadline.check()
+      this.#answer(result)
+    } catch (thrown) {
+      this.#refuse(thrown, errorStatus)
+    }
+  }
+
+  /** From here on, the request is among those that run. It leaves them when the client has the whole answer. */
+  #begin(): Deadline {
+    const {spec, options} = this.route
+    const {request, response, target, id} = this.exchange
+    const deadline = new Deadline(options.clock, parseTimeout(target.query.timeout, options.timeoutMs))
+    if (spec.recorded !== undefined && options.requests !== undefined) {
+      this.#running = options.requests.begin({
+        route: spec.path,
+        isWrite: spec.recorded === 'write',
+        client: this.#client,
+        requestId: id,
+        traceparent: request.headers.traceparent,
+        cancel: ({code, message, outcome}) => {
+          const fault = new HttpFault(500, code, message, outcome === 'unknown' ? outcome : undefined)
+          deadline.cancel(fault)
+          // The handler, which would answer, begins when the body is complete, and that may take a client minutes.
+          if (this.#isReceiving) this.#refuse(fault, 500)
+        },
       })
     }
+    response.on('close', () => this.#end(deadline))
+    return deadline
+  }
+
+  #authenticate(authenticator: Authenticator | null): Promise<string | null> | null {
+    const {spec, privilege} = this.route
+    const {headers, socket} = this.exchange.request
+    if (authenticator === null || spec.auth === 'none') return null
+    if (spec.auth === 'user') return authenticator.requirePrivilege(headers.authorization, privilege, socket)
+    return authenticator.requireSignkey(headers.authorization, socket).then(() => null)
+  }
+
+  #answer(result: unknown): void {
+    const {exchange} = this
+    if (result instanceof RawReply) {
+      for (const [name, value] of Object.entries(result.headers)) exchange.addHeader(name, value)
+      exchange.send(result.status, result.contentType, result.body)
+    } else if (result instanceof StreamedData) exchange.sendPieces(jsonContentType, envelopeAround(exchange.id, result))
+    else exchange.send(200, jsonContentType, successBody(exchange.id, result))
+  }
+
+  #refuse(thrown: unknown, errorStatus: ErrorStatus): void {
+    const {spec, options} = this.route
+    const fault = faultOf(thrown, errorStatus)
+    if (fault.code === errorCodes.RECOVER.code) {
+      const {stack} = thrown instanceof Error ? thrown : {stack: undefined}
+      options.log.error('http.handler.threw', {
+        path: spec.path,
+        requestId: this.exchange.id,
+        error: fault.message,
+        stack,
+      })
+    }
+    if (this.#running !== null) this.#running.failure = fault.message
+    this.exchange.sendFault(fault)
+  }
+
+  #end(deadline: Deadline): void {
+    const {spec, options, isChange} = this.route
+    const {request, response, id, url} = this.exchange
+    const isAnswered = response.writableFinished
+    if (isAnswered) deadline.end()
+    else deadline.clientHasGone()
+    if (isChange && spec.auth === 'user') {
+      options.onChange?.({
+        requestId: id,
+        user: options.authenticator === null ? null : claimedUser(request.headers.authorization),
+        client: this.#client,
+        method: spec.method,
+        path: url.replace(/\?.*$/s, ''),
+        name: this.#name,
+        ...(this.#destination === null ? {} : {destination: this.#destination}),
+        status: isAnswered ? response.statusCode : null,
+      })
+    }
+    const running = this.#running
     if (running === null) return
     if (!isAnswered) running.failure ??= 'the client closed the connection'
-    running.end(!isAnswered || reply.raw.statusCode >= 400)
-  })
-  const user = await deadline.within(() => authenticate(app, spec, request))
-  if (running !== null) running.user = user
-  isReceiving = true
-  const context = new HttpContext(request.id, deadline, user, running)
-  return {deadline, context, remoteAddress, running, subject}
-}
-
-/** From here on, the request is among those that run. It leaves them when the client has the whole answer. */
-function record(
-  {options}: App,
-  {path, recorded}: RouteSpec,
-  who: Pick<RequestStart, 'client' | 'requestId' | 'traceparent'>,
-  cancel: (fault: HttpFault) => void,
-): RunningRequest | null {
-  if (recorded === undefined || options.requests === undefined) return null
-  return options.requests.begin({
-    route: path,
-    isWrite: recorded === 'write',
-    ...who,
-    cancel: ({code, message, outcome}) =>
-      cancel(new HttpFault(500, code, message, outcome === 'unknown' ? outcome : undefined)),
-  })
-}
-
-function isChange(spec: RouteSpec): boolean {
-  return spec.isChange ?? privilegeNeeded(spec.path, spec.method) === 'WriteOnly'
-}
-
-async function authenticate(
-  app: App,
-  spec: RouteSpec,
-  {headers: {authorization: header}, socket}: FastifyRequest,
-): Promise<string | null> {
-  const {authenticator} = app.options
-  if (authenticator === null || spec.auth === 'none') return null
-  if (spec.auth === 'internal') {
-    await authenticator.requireSignkey(header, socket)
-    return null
+    running.end(!isAnswered || response.statusCode >= 400)
   }
-  return authenticator.requirePrivilege(header, spec, socket)
-}
-
-async function handle(app: App, spec: RouteSpec, request: FastifyRequest, exchange: Exchange): Promise<unknown> {
-  const {deadline, context, remoteAddress, running, subject} = exchange
-  running?.workBegins()
-  const rawBody = Buffer.isBuffer(request.body) ? request.body : Buffer.alloc(0)
-  const {body, pieces} =
-    spec.body === 'raw' || rawBody.length <= stepBytes
-      ? {body: parseBody(rawBody, spec), pieces: null}
-      : await deadline.within(() => parseLargeBody(rawBody, spec, app, deadline))
-  if (isObject(body) && typeof body.name === 'string') subject.name = body.name
-  const destination = spec.destination?.(body) ?? null
-  if (destination !== null) subject.destination = destination
-  const routeRequest: RouteRequest = {
-    params: request.params as Record<string, string>,
-    query: firstValues(request.query),
-    body,
-    pieces,
-    rawBody,
-    url: request.url,
-    headers: request.headers,
-    remoteAddress,
-  }
-  const result = await deadline.within(() => spec.handler(routeRequest, context))
-  // The client of a change is told that it has succeeded, however late.
-  if (!isChange(spec)) deadline.check()
-  return result
-}
-
-async function parseLargeBody(
-  bytes: Buffer,
-  spec: RouteSpec,
-  {options}: App,
-  {stop}: Deadline,
-): Promise<Pick<RouteRequest, 'body' | 'pieces'>> {
-  const turn = async () => {
-    await threadShare(options.clock).step()
-    stop.throwIfAborted()
-  }
-  if (spec.list === undefined) {
-    if (spec.vectors !== undefined && bytes.length <= vectorBytesMax) {
-      await turn()
-      const body = parseMostlyVectors(bytes, spec.vectors, stepBytes)
-      if (body !== null) return {body, pieces: null}
-    }
-    const body = await parseInSteps(bytes, turn).catch((thrown: unknown) => {
-      throw thrown instanceof SyntaxError ? bindFault(thrown.message) : thrown
-    })
-    return {body, pieces: null}
-  }
-  await turn()
-  if (bytes.length <= wholeBytesMax) return {body: parseBody(bytes, spec), pieces: null}
-  const pieces = await BodyPieces.of(bytes, spec.list, turn)
-  return {body: pieces.rest, pieces}
-}
-
-function parseBody(body: Buffer, spec: RouteSpec): unknown {
-  if (spec.body === 'raw') return undefined
-  if (body.length === 0) {
-    const required =
-      spec.body === 'required' || (spec.body === undefined && (spec.method === 'POST' || spec.method === 'PUT'))
-    if (required) throw bindFault('EOF')
-    return undefined
-  }
-  try {
-    return spec.vectors === undefined ? parseJsonBody(body) : parseWithVectors(body, spec.vectors)
-  } catch (thrown) {
-    throw bindFault((thrown as Error).message)
-  }
-}
-
-function answer(reply: FastifyReply, requestId: string, result: unknown): FastifyReply {
-  if (result instanceof RawReply)
-    return reply.status(result.status).headers(result.headers).type(result.contentType).send(result.body)
-  if (result instanceof StreamedData) {
-    reply.status(200).type('application/json; charset=utf-8')
-    return reply.send(Readable.from(envelopeAround(requestId, result)))
-  }
-  return sendJson(reply, 200, successBody(requestId, result))
 }
 
 async function* envelopeAround(requestId: string, data: StreamedData): AsyncGenerator<string> {
   yield `{"code":0,"request_id":${stringifyJson(requestId)},"data":${data.first ?? 'null'}`
   for (let piece = await data.rest.next(); piece.done !== true; piece = await data.rest.next()) yield piece.value
   yield '}'
-}
-
-function refuse(
-  app: App,
-  spec: RouteSpec,
-  request: FastifyRequest,
-  reply: FastifyReply,
-  thrown: unknown,
-): FastifyReply {
-  const fault = faultOf(thrown, spec.errorStatus)
-  if (!(thrown instanceof HttpFault || thrown instanceof CodedError)) {
-    const {stack} = thrown instanceof Error ? thrown : {stack: undefined}
-    app.options.log.error('http.handler.threw', {path: spec.path, requestId: request.id, error: fault.message, stack})
-  }
-  return sendFault(app.options, request, reply, fault)
-}
-
-function firstValues(query: unknown): Record<string, string | undefined> {
-  const entries = Object.entries(query as Record<string, string | string[]>)
-  return Object.fromEntries(entries.map(([key, value]) => [key, Array.isArray(value) ? value[0] : value]))
 }

@@ -5,9 +5,9 @@
  * without them refuses a foreign `Origin`, and a foreign `Host`: the owner of a DNS name can point it at this machine
  * (DNS rebinding), after which the browser takes this server for the page's own, and names no origin in a GET.
  */
-import type {FastifyReply, FastifyRequest} from 'fastify'
 import {errorCodes} from '../errors/codes.js'
 import {HttpFault} from './envelope.js'
+import type {Exchange} from './exchange.js'
 
 export interface Sites {
   /** `router.allow_origins` */
@@ -21,13 +21,13 @@ export interface Sites {
   } | null
 }
 
-const preflightSeconds = 43_200
+const preflightSeconds = '43200'
 const allowedHeaders = 'Origin,Content-Length,Content-Type,Authorization,X-Request-Id,Traceparent'
 /** Names that nobody can register in the public DNS: IP addresses, names without a dot, and private top-level domains. */
 const privateName =
   /^(\[[\da-f:.]+(%.*)?\]|\d+(\.\d+){3}|[^.]*|.+\.(localhost|localdomain|local|internal|svc|home\.arpa))$/
 /** Routes that change nothing, and to which pages of other sites may link. */
-const linkedRoutes: readonly (string | undefined)[] = ['/', '/ui', '/openapi.json', '/metrics', '/live', '/ready']
+const linkedRoutes: readonly (string | null)[] = ['/', '/ui', '/openapi.json', '/metrics', '/live', '/ready']
 /** A refusal repeats this much of a header. */
 const shownLengthMax = 255
 
@@ -47,25 +47,26 @@ export class SiteGuard {
     this.#hosts = withoutPasswords === null || isHttps ? null : [...withoutPasswords.hosts, ...ofOrigins].map(hostName)
   }
 
-  /** Sets the headers of CORS. Returns the refusal, `preflight` if nothing is left but to send the reply, or null. */
-  check(request: FastifyRequest, reply: FastifyReply): HttpFault | 'preflight' | null {
+  /** Sets the headers of CORS. Returns the refusal, `preflight` if nothing is left but to send the headers, or null. */
+  check(exchange: Exchange): HttpFault | 'preflight' | null {
     const {origins, withoutPasswords} = this.sites
     if (withoutPasswords === null && origins.length === 0) return null
+    const {request, target} = exchange
     const {origin, host, 'sec-fetch-site': site} = request.headers
     const isForeign = origin !== undefined && site !== 'same-origin' && !isOwn(origin, host)
     if (isForeign) {
       if (!origins.includes('*') && !origins.includes(origin)) return foreignOrigin(origin)
-      reply
-        .header('Access-Control-Allow-Origin', origin)
-        .header('Access-Control-Allow-Credentials', 'true')
-        .header('Access-Control-Expose-Headers', 'X-Request-Id,Retry-After')
-        .header('Vary', 'Origin')
+      exchange
+        .addHeader('Access-Control-Allow-Origin', origin)
+        .addHeader('Access-Control-Allow-Credentials', 'true')
+        .addHeader('Access-Control-Expose-Headers', 'X-Request-Id,Retry-After')
+        .addHeader('Vary', 'Origin')
       // The browser then sends the request itself, whose page can read why its host is refused.
-      if (request.method === 'OPTIONS') return allowPreflight(reply)
+      if (request.method === 'OPTIONS') return allowPreflight(exchange)
     }
     if (withoutPasswords === null) return null
     if (origin === undefined && (site === 'cross-site' || site === 'same-site')) {
-      if (!origins.includes('*') && !linkedRoutes.includes(request.routeOptions.url)) return foreignLink()
+      if (!origins.includes('*') && !linkedRoutes.includes(target.route)) return foreignLink()
     }
     if (host === undefined || this.#isOwnHost(host)) return null
     // Browsers name the origin of everything but a GET or a HEAD, so this is a program.
@@ -83,13 +84,12 @@ export class SiteGuard {
   }
 }
 
-function allowPreflight(reply: FastifyReply): 'preflight' {
-  reply
-    .header('Access-Control-Allow-Methods', 'GET,POST,PUT,PATCH,DELETE,HEAD,OPTIONS')
-    .header('Access-Control-Allow-Headers', allowedHeaders)
-    .header('Access-Control-Allow-Private-Network', 'true')
-    .header('Access-Control-Max-Age', preflightSeconds)
-    .status(204)
+function allowPreflight(exchange: Exchange): 'preflight' {
+  exchange
+    .addHeader('Access-Control-Allow-Methods', 'GET,POST,PUT,PATCH,DELETE,HEAD,OPTIONS')
+    .addHeader('Access-Control-Allow-Headers', allowedHeaders)
+    .addHeader('Access-Control-Allow-Private-Network', 'true')
+    .addHeader('Access-Control-Max-Age', preflightSeconds)
   return 'preflight'
 }
 

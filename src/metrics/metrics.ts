@@ -2,27 +2,10 @@
  * The metrics of one process, for Prometheus. Requests are counted as they end; everything else is read from the roles
  * when someone asks, so it costs nothing otherwise.
  */
-import {
-  Counter,
-  collectDefaultMetrics,
-  Gauge,
-  Histogram,
-  type Metric,
-  Registry,
-  type RegistryContentType,
-} from 'prom-client'
+import {Counter, collectDefaultMetrics, Gauge, type Metric, Registry, type RegistryContentType} from 'prom-client'
 import type {Log} from '../env/log.js'
-import {
-  type FamilyName,
-  families,
-  type HistogramName,
-  type LabelsOf,
-  type MetricFamily,
-  type SampledName,
-} from './families.js'
-
-/** From half a millisecond to half a minute. */
-const buckets = [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30]
+import {Durations} from './durations.js'
+import {families, type HistogramName, type LabelsOf, type MetricFamily, type SampledName} from './families.js'
 
 const openMetrics = Registry.OPENMETRICS_CONTENT_TYPE
 /** The library's gauges with names of counters; `nodejs_active_resources` has the same figures. */
@@ -39,7 +22,8 @@ export type MetricSample = <Name extends SampledName>(name: Name, value: number,
 
 export class Metrics {
   readonly #registry = new Registry<RegistryContentType>()
-  readonly #metrics = new Map<FamilyName, Metric>()
+  readonly #metrics = new Map<SampledName, Counter | Gauge>()
+  readonly #durations = new Map<HistogramName, Durations>()
   readonly #sources: MetricSource[] = []
   #reading: Promise<unknown> = Promise.resolve()
 
@@ -57,8 +41,13 @@ export class Metrics {
   }
 
   observe<Name extends HistogramName>(name: Name, seconds: number, labels: LabelsOf<Name>): void {
-    const metric = this.#metricOf(name)
-    if (metric instanceof Histogram) metric.observe(labels, seconds)
+    let durations = this.#durations.get(name)
+    if (durations === undefined) {
+      durations = new Durations(name, families[name].help)
+      this.#durations.set(name, durations)
+      this.#registry.registerMetric(durations as unknown as Metric)
+    }
+    durations.observe(labels, seconds)
   }
 
   /** All metrics in OpenMetrics' format if the client accepts that, otherwise in Prometheus' older one. */
@@ -70,11 +59,8 @@ export class Metrics {
 
   async #read(isOpenMetrics: boolean): Promise<MetricsText> {
     // A partition that has moved away must not keep its last values.
-    for (const metric of this.#metrics.values()) if (!(metric instanceof Histogram)) metric.reset()
-    const sample: MetricSample = (name, value, labels) => {
-      const metric = this.#metricOf(name)
-      if (metric instanceof Gauge || metric instanceof Counter) metric.inc(labels, value)
-    }
+    for (const metric of this.#metrics.values()) metric.reset()
+    const sample: MetricSample = (name, value, labels) => this.#metricOf(name).inc(labels, value)
     await Promise.all(
       this.#sources.map(async (source) => {
         try {
@@ -93,17 +79,12 @@ export class Metrics {
     return {text: await this.#registry.metrics(), contentType}
   }
 
-  #metricOf(name: FamilyName): Metric {
+  #metricOf(name: SampledName): Counter | Gauge {
     const known = this.#metrics.get(name)
     if (known !== undefined) return known
     const {type, help, labels = []}: MetricFamily = families[name]
     const options = {name, help, labelNames: labels, registers: [this.#registry]}
-    const metric =
-      type === 'histogram'
-        ? new Histogram({...options, buckets})
-        : type === 'counter'
-          ? new Counter(options)
-          : new Gauge(options)
+    const metric = type === 'counter' ? new Counter(options) : new Gauge(options)
     this.#metrics.set(name, metric)
     return metric
   }

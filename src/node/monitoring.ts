@@ -10,7 +10,7 @@ import type {NodeId} from '../entity/ids.js'
 import type {Env} from '../env/env.js'
 import {toCodedError} from '../errors/coded-error.js'
 import {type App, closeApp, listen} from '../http/app.js'
-import {monitorApp, onAnswer} from '../http/monitor.js'
+import {monitorApp} from '../http/monitor.js'
 import {Metrics} from '../metrics/metrics.js'
 import type {EndedRequest} from '../requests/request-log.js'
 import {allowedSites} from './allowed-sites.js'
@@ -57,11 +57,12 @@ export class Monitoring {
     await Promise.all(this.#apps.splice(0).map(closeApp))
   }
 
-  /** Measures the answers of a role's HTTP port. */
+  /** Measures the answers of a role's HTTP port, by the path as the route defines it, so that there are few series. */
   watch(app: App, role: 'master' | 'router'): void {
-    onAnswer(app, ({method, route, code}, ms) =>
-      this.metrics.observe('vearch_http_request_duration_seconds', ms / 1_000, {role, method, route, code}),
-    )
+    app.onAnswer = ({request: {method = ''}, response, target}, ms) => {
+      const labels = {role, method, route: target.route ?? 'none', code: String(response.statusCode)}
+      this.metrics.observe('vearch_http_request_duration_seconds', ms / 1_000, labels)
+    }
   }
 
   /** Measures the calls of a partition server. */

@@ -125,15 +125,13 @@ export class PartitionReads {
     if (search.topK > hitsMax) throw limitTooHigh()
     inRange('limit', search.topK, 1, hitsMax)
     inRange('offset', search.offset, 0, hitsMax - search.topK)
-    const lists = await coded('SEARCH_ENGINE_ERR', () =>
-      Promise.all([
-        this.#searchField(search, first, search.projection, notes?.[0]),
-        ...others.map((vector, at) => this.#searchField(search, vector, nothing, notes?.[at + 1])),
-      ]),
-    )
-    const [hits = []] = others.length === 0 ? lists : [this.#intersect(search, lists)]
-    const window = {from: search.offset, to: search.offset + search.topK}
-    return hits.map((ofQuery) => ofQuery.slice(window.from, window.to))
+    const hits = await coded('SEARCH_ENGINE_ERR', () => {
+      const ofFirst = this.#searchField(search, first, search.projection, notes?.[0])
+      if (others.length === 0) return ofFirst
+      const ofOthers = others.map(async (vector, at) => this.#searchField(search, vector, nothing, notes?.[at + 1]))
+      return Promise.all([ofFirst, ...ofOthers]).then((lists) => this.#intersect(search, lists))
+    })
+    return hits.map((ofQuery) => ofQuery.slice(search.offset, search.offset + search.topK))
   }
 
   counts(): Pick<EngineStatus, 'documents' | 'indexed'> {
@@ -196,8 +194,8 @@ export class PartitionReads {
       queries,
       topK: search.topK + search.offset,
       filter: search.filter,
-      ...(vector.minScore === undefined ? {} : {minScore: vector.minScore}),
-      ...(vector.maxScore === undefined ? {} : {maxScore: vector.maxScore}),
+      minScore: vector.minScore ?? -Infinity,
+      maxScore: vector.maxScore ?? Infinity,
       exact: search.exact,
       params: search.params,
       projection,

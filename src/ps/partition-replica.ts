@@ -297,8 +297,8 @@ export class PartitionReplica {
   }
 
   /** As `ReadFreshness.require`. */
-  async freshEnough(atLeast: number): Promise<void> {
-    await this.#freshness.require(this.#opened(), atLeast)
+  freshEnough(atLeast: number): Promise<void> {
+    return this.#freshness.require(this.#opened(), atLeast)
   }
 
   /** Lets another replica lead, because this one cannot take writes. */

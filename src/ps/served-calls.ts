@@ -98,7 +98,7 @@ export class ServedCalls {
     method: M,
     task: (request: PsRequest<M>, signal: AbortSignal) => Promise<PsResponse<M>>,
   ): (request: PsRequest<M>, context: PsCallContext) => Promise<PsResponse<M>> {
-    return (request, {signal}) => this.#run(method, signal, () => task(request, platformSignalOf(signal)))
+    return async (request, {signal}) => this.#run(method, signal, () => task(request, platformSignalOf(signal)))
   }
 
   #placeOf(id: PartitionId | undefined): {readonly db_id?: DbId; readonly space_name?: string} {
@@ -109,7 +109,7 @@ export class ServedCalls {
   }
 
   /** Counts the request while it runs, and answers the caller at the deadline at the latest. */
-  async #run<T>(method: string, signal: StopSignal, task: () => Promise<T>): Promise<T> {
+  #run<T>(method: string, signal: StopSignal, task: () => Promise<T>): Promise<T> {
     if (this.#draining) {
       throw new CodedError('SERVICE_UNAVAILABLE', `node ${this.parts.nodeId} is stopping`, {retryable: true})
     }

@@ -247,8 +247,7 @@ export class Services {
     ) =>
       pool.run(async () => {
         running.workBegins()
-        running.callBegins()
-        const partition = await this.#readable(request).finally(() => running.callEnds())
+        const partition = await this.#readable(request, running)
         const caller = this.#callerOf(request, signal)
         const answer = await task(partition.reads.of(caller))
         // The answer is encoded in this step.
@@ -365,15 +364,20 @@ export class Services {
    * A read from the leader sees everything that was acknowledged before, so the leader must first confirm that it still
    * leads.
    */
-  async #readable(request: Addressed & ReadMode): Promise<PartitionReplica> {
+  async #readable(request: Addressed & ReadMode, running: RunningRequest): Promise<PartitionReplica> {
     const {leader, atLeast = 0} = request
-    const partition = this.#replica(request)
-    if (leader) {
-      partition.assertLeader()
-      await partition.readBarrier(atLeast)
-    } else await partition.freshEnough(atLeast)
-    partition.assertServing()
-    return partition
+    running.callBegins()
+    try {
+      const partition = this.#replica(request)
+      if (leader) {
+        partition.assertLeader()
+        await partition.readBarrier(atLeast)
+      } else await partition.freshEnough(atLeast)
+      partition.assertServing()
+      return partition
+    } finally {
+      running.callEnds()
+    }
   }
 
   #replica({partitionId, space, owner}: Addressed): PartitionReplica {

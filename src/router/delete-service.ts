@@ -46,7 +46,7 @@ export class DeleteService {
   /** `before` has the ids that an earlier attempt has deleted. */
   async #delete(request: SearchRequest, before: Set<string>, context: RequestContext): Promise<DeleteReply> {
     const space = await withStatus(500, () => this.parts.spaces.find(request, context))
-    const {filter, partitions} = await withStatus(400, () => {
+    const {filter, partitions} = withStatus(400, () => {
       const {filter} = checkedAgainst(space, request)
       checkTarget(request, filter)
       return {filter, partitions: partitionsOf(space, request)}

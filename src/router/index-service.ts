@@ -58,7 +58,7 @@ export class IndexService {
   ): Promise<IndexReply> {
     const space = await withStatus(500, () => this.parts.spaces.find(request, context))
     const {partitionId} = request
-    const partitions = await withStatus(400, () =>
+    const partitions = withStatus(400, () =>
       partitionId === 0 ? routingOf(space).all : [requirePartition(space, partitionId)],
     )
     const outcomes = await Promise.all(

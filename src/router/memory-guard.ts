@@ -61,7 +61,7 @@ export class MemoryGuard {
 
   #limitPercent(): number | null {
     const record = this.view.records.get(this.view.keys.memoryLimit)
-    const limit = {...defaultMemoryLimit, ...(isObject(record) ? record : {})}
+    const limit = isObject(record) ? {...defaultMemoryLimit, ...record} : defaultMemoryLimit
     const percent = limit.router_memory_limit
     return limit.memory_limit_enabled === true && typeof percent === 'number' && percent > 0 ? percent : null
   }

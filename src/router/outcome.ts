@@ -21,10 +21,11 @@ export interface PartialFailure {
 
 /** Names each partition once that failed in any of several searches. */
 export function allFailures(failures: readonly PartialFailure[]): PartialFailure {
+  if (failures.every(({failed_partitions: failed}) => failed === undefined)) return {}
   const byPartition = new Map(
     failures.flatMap(({failed_partitions: failed = []}) => failed.map((one) => [one.partition_id, one])),
   )
-  return byPartition.size === 0 ? {} : {failed_partitions: [...byPartition.values()]}
+  return {failed_partitions: [...byPartition.values()]}
 }
 
 /** One outcome for each partition, in their order. The error of a partition does not reject the promise. */

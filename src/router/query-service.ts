@@ -59,8 +59,8 @@ export class QueryService {
 
   async query(request: SearchRequest, context: RequestContext): Promise<QueryReply> {
     const space = await withStatus(500, () => this.parts.spaces.find(request, context))
-    const {filter, projection} = await withStatus(400, () => checkedAgainst(space, request))
-    const partitions = await withStatus(400, () => routingOf(space).named(request.partitionNames))
+    const {filter, projection} = withStatus(400, () => checkedAgainst(space, request))
+    const partitions = withStatus(400, () => routingOf(space).named(request.partitionNames))
     const query = {request, space, filter, projection, context}
     if (request.documentIds.length > 0) return this.#byIds(query, partitions)
     return withStatus(400, () => {
@@ -75,10 +75,10 @@ export class QueryService {
     partitions: readonly PartitionId[],
   ): Promise<QueryReply> {
     const ids = request.documentIds
-    await withStatus(400, () => {
+    withStatus(400, () => {
       if (filter !== null) throw new CodedError('QUERY_INVALID_PARAMS_BOTH_DOCUMENT_IDS_AND_FILTER')
     })
-    await withStatus(422, () => {
+    withStatus(422, () => {
       if (ids.length > limits.ids.max) throw new CodedError('QUERY_INVALID_PARAMS_LENGTH_OF_DOCUMENT_IDS_BEYOND_500')
     })
     const {gets} = this.parts
@@ -86,7 +86,7 @@ export class QueryService {
     const get = {space, partitions, ids, projection, loadBalance, context}
     const {partitionId} = request
     if (partitionId !== undefined) {
-      const partition = await withStatus(400, () => requirePartition(space, partitionId))
+      const partition = withStatus(400, () => requirePartition(space, partitionId))
       return withStatus(500, () => gets.getByDocid(get, partition, request.next))
     }
     return request.getByHash ? withStatus(500, () => gets.getByHash(get)) : withStatus(422, () => gets.get(get))

@@ -8,7 +8,7 @@ import {limits} from '../entity/limits.js'
 import type {Space} from '../entity/space.js'
 import {paramError} from '../errors/coded-error.js'
 import type {WireSearch} from '../rpc/ps-messages.js'
-import {readVector, textHint} from './vector-parser.js'
+import {isTakenAsRead, readVector, textHint} from './vector-parser.js'
 
 /** One element of `vectors`, as the client sent it. */
 export interface VectorQuery {
@@ -66,7 +66,9 @@ function readVectorQuery(space: Space, query: VectorQuery) {
     throw paramError(`${count} query vectors in one request, at most ${limits.queries.max}`)
   }
   if (!formats.includes(format)) throw paramError(`unknow vector process format:[${format}]`)
-  const features = readFeatures(vector, values)
+  const isReady = query.feature instanceof FloatList && isTakenAsRead(vector)
+  const {buffer, byteOffset, byteLength} = isReady ? query.feature.floats : readFeatures(vector, values)
+  const features = Buffer.from(buffer, byteOffset, byteLength)
   return {field, count, dimension, values: values.length, wire: {field, features, ...bounds(query)}}
 }
 
@@ -83,12 +85,12 @@ function featureOf({feature}: VectorQuery): ArrayLike<unknown> {
 }
 
 /** Normalises each query vector by itself, never a batch as one long vector. */
-function readFeatures(field: VectorField, values: ArrayLike<unknown>): Uint8Array {
+function readFeatures(field: VectorField, values: ArrayLike<unknown>): Float32Array {
   const floats = new Float32Array(values.length)
   for (let from = 0; from < values.length; from += field.length) {
     readVector(field, values, from, floats.subarray(from, from + field.length))
   }
-  return Buffer.from(floats.buffer)
+  return floats
 }
 
 /** `symbol` and `value` are the older way to write a bound, and take precedence over the newer one. */

@@ -17,13 +17,16 @@ export class Refusal extends Error {
   }
 }
 
-/** Runs a step and gives its coded errors this status. An error that already has a status keeps it. */
-export async function withStatus<T>(status: number, step: () => T | Promise<T>): Promise<T> {
+/** Runs a step, which may be asynchronous, and gives its coded errors this status. An error that already has a status keeps it. */
+export function withStatus<T>(status: number, step: () => T): T {
+  const refuse = (thrown: unknown): never => {
+    throw thrown instanceof CodedError ? new Refusal(status, thrown) : thrown
+  }
   try {
-    return await step()
+    const result = step()
+    return result instanceof Promise ? (result.catch(refuse) as T) : result
   } catch (thrown) {
-    if (thrown instanceof CodedError) throw new Refusal(status, thrown)
-    throw thrown
+    return refuse(thrown)
   }
 }
 

@@ -69,14 +69,9 @@ export class ReplicaChoice {
     this.#faultyUntilMs.delete(node)
   }
 
-  /** Counts a call as in flight on the node while it runs. */
-  async counted<T>(node: NodeId, call: () => Promise<T>): Promise<T> {
-    this.#inFlight.set(node, this.#calls(node) + 1)
-    try {
-      return await call()
-    } finally {
-      this.#inFlight.set(node, this.#calls(node) - 1)
-    }
+  /** Counts a call to the node when it begins, and when it ends. */
+  count(node: NodeId, change: 1 | -1): void {
+    this.#inFlight.set(node, this.#calls(node) + change)
   }
 
   #ordered(servers: readonly Server[], loadBalance: LoadBalance): readonly Server[] {
@@ -91,7 +86,7 @@ export class ReplicaChoice {
   }
 
   #live({replicas = []}: Partition): readonly Server[] {
-    return replicas.flatMap((node) => this.view.servers.get(node) ?? [])
+    return replicas.map((node) => this.view.servers.get(node)).filter((server) => server !== undefined)
   }
 
   #mayServe({status}: Partition, node: NodeId): boolean {

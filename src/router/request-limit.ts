@@ -15,6 +15,11 @@ export type RequestKind = 'read' | 'write'
 /** How many requests may arrive at once, as a share of the requests of one second. */
 const burstShare = 1.1
 
+const keys = {
+  read: {ofAll: 'read_request_limit_count', ofUser: 'user_read_request_limit_count'},
+  write: {ofAll: 'write_request_limit_count', ofUser: 'user_write_request_limit_count'},
+} as const
+
 interface Bucket {
   tokens: number
   filledAtMs: number
@@ -32,23 +37,25 @@ export class RequestLimiter {
   /** Throws a Refusal if the request exceeds a limit. `user` is null if users are not checked. */
   admit(kind: RequestKind, user: string | null): void {
     const record = this.view.records.get(this.view.keys.requestLimit)
-    const limit: Readonly<Record<string, unknown>> = {...defaultRequestLimit, ...(isObject(record) ? record : {})}
+    const limit = isObject(record) ? {...defaultRequestLimit, ...record} : defaultRequestLimit
     if (limit.request_limit_enabled !== true) return
     // A user who is over the limit takes nothing from the others.
-    if (user !== null)
-      this.#take(`${kind} ${user}`, limit[`user_${kind}_request_limit_count`], `${kind} request of ${user}`)
-    this.#take(kind, limit[`${kind}_request_limit_count`], `${kind} request`)
+    if (user !== null) this.#take(kind, user, limit[keys[kind].ofUser])
+    this.#take(kind, null, limit[keys[kind].ofAll])
   }
 
   /** `total` is the number of requests a second at all routers. */
-  #take(name: string, total: unknown, what: string): void {
+  #take(kind: RequestKind, user: string | null, total: unknown): void {
     if (typeof total !== 'number') return
+    const name = user === null ? kind : `${kind} ${user}`
     const perSecond = total / Math.max(1, this.view.routers.size)
     const burst = Math.floor(perSecond * burstShare)
     const nowMs = this.clock.nowMs()
     const {tokens, filledAtMs} = this.#buckets.get(name) ?? {tokens: burst, filledAtMs: nowMs}
     const filled = Math.min(burst, tokens + ((nowMs - filledAtMs) / 1_000) * perSecond)
     this.#buckets.set(name, {tokens: Math.max(0, filled - 1), filledAtMs: nowMs})
-    if (filled < 1) throw overLimit(429, `document ${what} too frequency, have reached limit ${burst}`)
+    if (filled >= 1) return
+    const whose = user === null ? '' : ` of ${user}`
+    throw overLimit(429, `document ${kind} request${whose} too frequency, have reached limit ${burst}`)
   }
 }

@@ -16,7 +16,7 @@
  */
 import {type NodeId, nodeId, type PartitionId} from '../entity/ids.js'
 import type {Partition} from '../entity/partition.js'
-import type {RequestContext, TracedCall} from '../entity/request.js'
+import type {RequestContext} from '../entity/request.js'
 import type {Server} from '../entity/server.js'
 import {identityOf, type Space} from '../entity/space.js'
 import type {Env} from '../env/env.js'
@@ -63,7 +63,7 @@ const declined: readonly ErrorName[] = [
   'PARTITION_IS_INVALID',
 ]
 
-/** Makes the request for a partition. For a read, `atLeast` says how much of the log the answer must include. */
+/** Makes a new request for a partition. For a read, `atLeast` says how much of the log the answer must include. */
 type Call<M extends PsMethod> = (partition: PartitionId, atLeast: number) => PsRequest<M>
 
 export class Scatter {
@@ -82,10 +82,9 @@ export class Scatter {
     {loadBalance, context}: {readonly loadBalance: LoadBalance; readonly context: RequestContext},
   ): Promise<PsResponse<M>> {
     if (loadBalance === 'leader') return this.write(space, partition, method, request, context)
-    const servers = await this.#awaitServers(
-      () => this.parts.replicas.forRead(this.#partition(space, partition), loadBalance),
-      context,
-    )
+    const find = () => this.parts.replicas.forRead(this.#partition(space, partition), loadBalance)
+    let servers = find()
+    if (servers.length === 0) servers = await this.#awaitServers(find, context)
     let last: CodedError | null = null
     let wasServerLost = false
     for (const server of servers) {
@@ -215,48 +214,41 @@ export class Scatter {
     request: Call<M>,
     context: RequestContext,
   ): Promise<PsResponse<M>> {
-    const {watermark} = this.parts
-    const wire = {owner: identityOf(space), ...request(partition, watermark?.of(partition) ?? 0)}
-    const thread = threadShare(this.parts.env.clock)
+    const {watermark, replicas, rpc, env} = this.parts
+    const {notes = null} = context
+    const wire = Object.assign(request(partition, watermark?.of(partition) ?? 0), {owner: identityOf(space)})
+    if (notes !== null) Object.assign(wire, {partOf: notes.id, slowMs: notes.slowMs})
+    const traced = notes?.trace?.call(method, callAttributes(server, partition))
+    if (traced !== undefined) Object.assign(wire, {traceparent: traced.traceparent})
+    const thread = threadShare(env.clock)
     const isRead = 'projection' in wire
     const isLarge = isRead && isLargeRead(wire as ReadSize)
     if (isRead && !isLarge) thread.noteSmallRequest()
-    const traced = context.notes?.trace?.call(method, callAttributes(server, partition))
-    const answer = await (traced === undefined
-      ? this.#call(server, method, wire, context)
-      : withTrace(traced, () => this.#call(server, method, {traceparent: traced.traceparent, ...wire}, context)))
-    watermark?.note(partition, answer)
-    // The answer is merged and rendered in this step.
-    if (isLarge) await thread.step()
-    return answer
-  }
-
-  async #call<M extends PsMethod>(
-    server: Server,
-    method: M,
-    request: PsRequest<M>,
-    context: RequestContext,
-  ): Promise<PsResponse<M>> {
-    const {replicas, rpc, env} = this.parts
-    const options = {timeoutMs: Math.max(1, this.#deadlineMs(context)), signal: context.stop}
-    const {notes = null} = context
-    const named = notes === null ? request : {partOf: notes.id, slowMs: notes.slowMs, ...request}
     const place = {node: server.name, host: server.ip, port: server.rpc_port}
+    const options = {timeoutMs: Math.max(1, this.#deadlineMs(context)), signal: context.stop}
+    let answer: PsResponse<M>
     notes?.callBegins()
+    replicas.count(server.name, 1)
     try {
-      const answer = await replicas.counted(server.name, () => rpc.call(place, method, named, options))
-      replicas.markReached(server.name)
-      return answer
+      answer = await rpc.call(place, method, wire, options)
     } catch (thrown) {
       const error = toCodedError(thrown)
+      traced?.end(error.message)
       if (unreached.includes(error.errorName)) {
         replicas.markFaulty(server.name)
         env.log.warn('router.server.faulty', {nodeId: server.name, method, reason: error.message})
       }
       throw error
     } finally {
+      replicas.count(server.name, -1)
       notes?.callEnds()
     }
+    traced?.end(null)
+    replicas.markReached(server.name)
+    watermark?.note(partition, answer)
+    // The answer is merged and rendered in this step.
+    if (isLarge) await thread.step()
+    return answer
   }
 
   #hinted({facts: {leader}}: CodedError, refused: ReadonlySet<NodeId>): Server | undefined {
@@ -290,17 +282,6 @@ export class Scatter {
 
 function callAttributes({name, ip, rpc_port: port}: Server, partition: PartitionId) {
   return {'server.address': ip, 'server.port': port, 'vearch.node.id': name, 'vearch.partition.id': partition}
-}
-
-async function withTrace<T>(traced: TracedCall, call: () => Promise<T>): Promise<T> {
-  try {
-    const answer = await call()
-    traced.end(null)
-    return answer
-  } catch (thrown) {
-    traced.end(toCodedError(thrown).message)
-    throw thrown
-  }
 }
 
 function noLeader(partition: PartitionId): CodedError {

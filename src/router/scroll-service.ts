@@ -66,7 +66,7 @@ export class ScrollService {
 
   async scroll(request: ScrollRequest, context: RequestContext): Promise<ScrollReply> {
     const space = await withStatus(500, () => this.parts.spaces.find(request, context))
-    const {scroll, scope, start} = await withStatus(400, () => {
+    const {scroll, scope, start} = withStatus(400, () => {
       const {limit, cursor, partitionId, partitionNames} = request
       if (limit < 1 || limit > limitMax) {
         throw paramError(`limit is ${limit}, but a page has 1 to ${limitMax} documents: the cursor leads to the others`)

@@ -7,6 +7,7 @@
  */
 
 import {metricOf} from '../engine/metric.js'
+import type {StoredDocument} from '../entity/document.js'
 import type {PartitionId} from '../entity/ids.js'
 import {limits} from '../entity/limits.js'
 import type {RequestContext} from '../entity/request.js'
@@ -46,6 +47,8 @@ interface Search {
   readonly projection: WireProjection
   readonly filter: WireSearch['filter']
   readonly query: QueryVectors
+  /** Whether it is made in pieces. */
+  readonly isLarge: boolean
   readonly texts: ReturnType<typeof readTextQueries>
   readonly params: WireSearch['params']
   readonly context: RequestContext
@@ -66,32 +69,37 @@ export class SearchService {
   /** Returns the reply; for a search with many vectors, as pieces of JSON. */
   async search(request: SearchRequest, context: RequestContext): Promise<SearchReply | AsyncGenerator<string>> {
     const space = await withStatus(500, () => this.parts.spaces.find(request, context))
-    const checked = await withStatus(400, () => {
-      const common = checkedAgainst(space, request)
-      const query = readQueryVectors(space, request.vectors, request.ranker)
-      return {
-        query,
-        isLarge: hasPieces(query, windowOf(request.page).to),
-        texts: readTextQueries(space, request.texts, query.queries),
-        partitions: partitionsOf(space, request),
-        params: readIndexParams(request.indexParams),
-        ...common,
-      }
-    })
-    return withStatus(500, async () => {
-      const explanation = request.explain ? new SearchExplanation(this.parts.clock) : null
-      const search = {request, space, context, explanation, page: null, ...checked}
+    const search = withStatus(400, () => this.#checked(request, space, context))
+    return await withStatus(500, () => {
+      const {query, explanation} = search
       if (request.texts.length === 0 && request.vectors.length === 0) {
         throw new CodedError('SEARCH_INVALID_PARAMS_SHOULD_HAVE_VECTOR_FIELD')
       }
       const explain = () => (explanation === null ? {} : {explain: explanation.read()})
-      if (checked.isLarge) {
-        const {to} = windowOf(request.page)
-        return searchPieces(checked.query, to, (query) => this.#answer({...search, query}), explain)
-      }
-      const reply = await this.#answer(search)
-      return explanation === null ? reply : {...reply, ...explain()}
+      const {to} = windowOf(request.page)
+      if (search.isLarge) return searchPieces(query, to, (query) => this.#answer({...search, query}), explain)
+      const answer = this.#answer(search)
+      return explanation === null ? answer : answer.then((reply) => ({...reply, ...explain()}))
     })
+  }
+
+  #checked(request: SearchRequest, space: Space, context: RequestContext): Search {
+    const {filter, projection} = checkedAgainst(space, request)
+    const query = readQueryVectors(space, request.vectors, request.ranker)
+    return {
+      request,
+      space,
+      context,
+      filter,
+      projection,
+      query,
+      isLarge: hasPieces(query, windowOf(request.page).to),
+      texts: readTextQueries(space, request.texts, query.queries),
+      partitions: partitionsOf(space, request),
+      params: readIndexParams(request.indexParams),
+      explanation: request.explain ? new SearchExplanation(this.parts.clock) : null,
+      page: null,
+    }
   }
 
   async #run(search: Search): Promise<SearchReply> {
@@ -99,9 +107,9 @@ export class SearchService {
     const window = windowOf(request.page)
     if (window.to <= window.from) return {documents: Array.from({length: query.queries}, () => [])}
     const {merged, hasSelected, failure} = await this.#nearest(search, window.to)
-    const hits = merged.map((ofQuery) => ofQuery.slice(window.from))
-    const {documents, ...others} = await answerOf(search, hits, [failure])
-    return {documents: hasSelected ? documents : [], ...others}
+    const hits = window.from === 0 ? merged : merged.map((ofQuery) => ofQuery.slice(window.from))
+    const reply = await answerOf(search, hits, [failure])
+    return hasSelected ? reply : {...reply, documents: []}
   }
 
   async #answer(search: Search): Promise<SearchReply> {
@@ -156,7 +164,8 @@ export class SearchService {
     const lists = answers.map(({hits}) => hits)
     const metric = metricOf(space, query.vectors[0]?.field ?? '')
     const ofQuery = (index: number) => lists.map((list) => list[index] ?? [])
-    const merged = Array.from({length: query.queries}, (_, index) => mergeHits(ofQuery(index), metric, topK))
+    const merged: HitList[] = []
+    for (let index = 0; index < query.queries; index++) merged.push(mergeHits(ofQuery(index), metric, topK))
     return {merged, failure, hasSelected: !selectedNothing(search, lists)}
   }
 
@@ -166,34 +175,38 @@ export class SearchService {
     size: AnswerSize,
   ): Promise<readonly ItemOutcome<{hits: readonly HitList[]}>[]> {
     const loadBalance = readLoadBalance(request.loadBalance)
-    const wire = {
-      topK,
-      // The offset is applied after the merge. Here, it would skip the best hits of every partition.
-      offset: 0,
-      filter,
-      exact: request.bruteForce,
-      params,
-      projection,
-      leader: loadBalance === 'leader',
-      ...query,
-      ...(explanation === null ? {} : {explain: true}),
+    const {vectors, weights, queries, isPiece = false} = query
+    const how = {loadBalance, context}
+    const ask = (partition: PartitionId, bytesMax: number) => {
+      const call = (partitionId: PartitionId, atLeast: number) => ({
+        partitionId,
+        atLeast,
+        bytesMax,
+        topK,
+        // The offset is applied after the merge. Here, it would skip the best hits of every partition.
+        offset: 0,
+        filter,
+        exact: request.bruteForce,
+        params,
+        projection,
+        leader: loadBalance === 'leader',
+        vectors,
+        weights,
+        queries,
+        isPiece,
+        explain: explanation !== null,
+      })
+      return this.parts.scatter.read(space, partition, 'search', call, how)
     }
-    const ask = (partition: PartitionId, bytesMax: number) =>
-      this.parts.scatter.read(
-        space,
-        partition,
-        'search',
-        (partitionId, atLeast) => ({partitionId, atLeast, bytesMax, ...wire}),
-        {
-          loadBalance,
-          context,
-        },
-      )
     const timed = explanation?.timing(ask) ?? ask
-    const documentsOf = ({hits}: {hits: readonly HitList[]}) =>
-      hits.flatMap((list) => list.map(({document}) => document))
     return boundedOutcomes(partitions, size, page?.noting(timed, documentsOf) ?? timed, documentsOf)
   }
+}
+
+function documentsOf({hits}: {readonly hits: readonly HitList[]}): StoredDocument[] {
+  const documents: StoredDocument[] = []
+  for (const list of hits) for (const {document} of list) documents.push(document)
+  return documents
 }
 
 function answerSize({query}: Search): AnswerSize {
@@ -211,10 +224,9 @@ async function answerOf(
   failures: readonly PartialFailure[],
 ): Promise<SearchReply> {
   const {space, page} = search
-  const {hits, failure} = (await page?.read(found, answerSize(search))) ?? {hits: found, failure: {}}
+  const {hits, failure} = page === null ? {hits: found, failure: {}} : await page.read(found, answerSize(search))
   // A document that several vectors have found was read only once.
-  if (page !== null && hits.length > 1)
-    answerSize(search).add(hits.flatMap((list) => list.map(({document}) => document)))
+  if (page !== null && hits.length > 1) answerSize(search).add(documentsOf({hits}))
   const view = new DocumentView(space)
   const documents = hits.map((list) => list.map(({document, score}) => view.render(document, {_score: score})))
   return {documents, ...allFailures([...failures, failure])}

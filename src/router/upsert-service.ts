@@ -85,8 +85,8 @@ export class UpsertService {
     let first = 0
     for await (const values of pieces) {
       context.signal.throwIfAborted()
-      const documents = await withStatus(500, () => parser.parseBatch(values, first))
-      await withStatus(422, () => routingOf(space).group(documents, override, first))
+      const documents = withStatus(500, () => parser.parseBatch(values, first))
+      withStatus(422, () => routingOf(space).group(documents, override, first))
       checked.push(encodeDocuments(documents))
       first += values.length
     }
@@ -109,7 +109,7 @@ export class UpsertService {
   async #write({request, space, override, batch, items}: Writing, context: RequestContext): Promise<void> {
     const {scatter, layouts, spaces} = this.parts
     const {revision} = layouts
-    const groups = await withStatus(422, () => routingOf(space).group(batch.documents, override))
+    const groups = withStatus(422, () => routingOf(space).group(batch.documents, override))
     const outcomes = await outcomesOf([...groups.keys()], (partition) => {
       const encoded = encodeDocuments(groups.get(partition)?.documents ?? [])
       const ask = (partitionId: PartitionId) => ({partitionId, documents: encoded})

@@ -20,13 +20,18 @@ export type VectorFormat = Pick<VectorField, 'name' | 'length' | 'metric' | 'isN
 /** Reads the vector of a document. Throws PARAM_ERROR. */
 export function parseVector(field: VectorFormat, value: unknown): Float32Array {
   const read = value instanceof FloatList && value.floats.length === field.length ? value.floats : null
-  if (read !== null && !field.isNormalised && field.metric !== 'Hamming') return read
+  if (read !== null && isTakenAsRead(field)) return read
   const values = read ?? requireValues(field.name, FloatList.asWritten(value))
   if (values.length !== field.length) throw wrongLength(field, values)
   // Floats that were just decoded from base64 are checked and normalised in place.
   const vector = typeof value === 'string' && values instanceof Float32Array ? values : new Float32Array(field.length)
   readVector(field, values, 0, vector)
   return vector
+}
+
+/** Whether the floats of a `FloatList` need no check and no change. */
+export function isTakenAsRead({isNormalised, metric}: VectorFormat): boolean {
+  return !isNormalised && metric !== 'Hamming'
 }
 
 /** Fills `target` with the vector that begins at position `from`, as the cluster keeps it. Throws PARAM_ERROR. */

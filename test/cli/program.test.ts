@@ -45,7 +45,7 @@ describe('only needed modules are loaded:', () => {
     'cli-table3',
     'lmdb',
     '@zvec/zvec',
-    'fastify',
+    'find-my-way',
     'pino',
     '@iarna/toml',
   ]

@@ -26,4 +26,17 @@ describe('a timer of the system clock', () => {
     await clock.sleep(10)
     expect(called).toBe(0)
   })
+
+  it('that is long fires in its order, unless it is cancelled at once or later', async () => {
+    const fired: string[] = []
+    const beganMs = clock.nowMs()
+    const note = (name: string) => () => fired.push(clock.nowMs() - beganMs >= 1_000 ? name : 'too early')
+    clock.after(1_000, note('cancelled at once')).cancel()
+    const later = clock.after(1_000, note('cancelled later'))
+    clock.after(300, () => later.cancel())
+    clock.after(1_400, note('second'))
+    clock.after(1_000, note('first'))
+    while (!fired.includes('second')) await clock.sleep(50)
+    expect(fired).toEqual(['first', 'second'])
+  })
 })

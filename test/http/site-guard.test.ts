@@ -1,10 +1,13 @@
+import {once} from 'node:events'
+import {type IncomingMessage, request} from 'node:http'
+import {text as textOf} from 'node:stream/consumers'
 import {describe, expect, test} from 'vitest'
 import {embeddedToml} from '../../src/config/embedded.js'
 import {loadConfig} from '../../src/config/load.js'
 import {systemClock} from '../../src/env/clock.js'
 import {silentLog} from '../../src/env/log.js'
 import {systemRandom} from '../../src/env/random.js'
-import {createApp} from '../../src/http/app.js'
+import {closeApp, createApp, listen} from '../../src/http/app.js'
 import {route} from '../../src/http/route.js'
 import {allowedSites} from '../../src/node/allowed-sites.js'
 
@@ -16,11 +19,17 @@ function serverWith(...edits: readonly (readonly [string, string])[]) {
   const {config} = loadConfig(text, 'c.toml')
   if (config === null) throw new Error('the file is not valid')
   const sites = allowedSites(config)
-  const app = createApp({log: silentLog, clock: systemClock, random: systemRandom, authenticator: null, sites})
   const open = {auth: 'none', body: 'raw', errorStatus: 500, handler: () => 1} as const
-  for (const method of ['GET', 'POST'] as const) for (const path of ['/x', '/ui']) route(app, {...open, method, path})
-  return (method: Method, headers: Record<string, string>, url = '/x') =>
-    app.http.inject({method, url, headers: {host: '127.0.0.1:9001', ...headers}})
+  return async (method: Method, headers: Record<string, string>, path = '/x') => {
+    const app = createApp({log: silentLog, clock: systemClock, random: systemRandom, authenticator: null, sites})
+    for (const method of ['GET', 'POST'] as const) for (const path of ['/x', '/ui']) route(app, {...open, method, path})
+    const port = await listen(app, {host: '127.0.0.1', port: 0})
+    const sent = request({host: '127.0.0.1', port, method, path, headers: {host: '127.0.0.1:9001', ...headers}}).end()
+    const [answer] = (await once(sent, 'response')) as [IncomingMessage]
+    const body = await textOf(answer)
+    await closeApp(app)
+    return {statusCode: answer.statusCode, headers: answer.headers, body}
+  }
 }
 
 const origins = ['[router]', '[router]\nallow_origins = ["http://app.example:3000"]'] as const

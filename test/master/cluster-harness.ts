@@ -178,7 +178,7 @@ export class RunningMaster {
   /** Ends the master as a kill would: its lease ends, and it cleans nothing up. */
   async die(): Promise<void> {
     await this.store.close()
-    this.app.http.server.closeAllConnections()
+    this.app.server.closeAllConnections()
     await closeApp(this.app)
     await this.rpc.stop()
   }

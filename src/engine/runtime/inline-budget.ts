@@ -9,7 +9,7 @@
 import type {Clock} from '../../env/clock.js'
 
 /** Such a search costs the calling thread less than handing it over. */
-const trivialMs = 0.05
+const trivialMs = 0.15
 /** The allowance of a turn. */
 const turnMs = 0.6
 /** Two cores have none to spare for a lone search: the server and its clients need the other one. */

@@ -53,8 +53,8 @@ export class EngineSnapshot {
     const hits: Hit[][] = []
     for (const found of await nearestRows(this.runtime, field, parts, search)) {
       const best = found
-        .map(({part, row, score}) => ({part: this.#part(part), row, score, id: this.#part(part).id(row)}))
-        .sort((a, b) => compareScores(field.metric, a.score, b.score) || (a.id < b.id ? -1 : 1))
+        .map(({part, row, score}) => ({part: this.#part(part), row, score, id: null}))
+        .sort((a, b) => compareScores(field.metric, a.score, b.score) || (idOf(a) < idOf(b) ? -1 : 1))
         .slice(0, search.topK)
       const documents = await this.#documents(best, search.projection, pause)
       hits.push(documents.map((document, at) => ({document, score: best[at]?.score ?? 0})))
@@ -109,6 +109,12 @@ export class EngineSnapshot {
     for (const {part, row} of rows) if (documents.push(read(part, row)) % documentsBetweenPauses === 0) await pause()
     return documents
   }
+}
+
+/** Only hits with equal scores are compared by their ids. */
+function idOf(hit: PlacedRow & {id: string | null}): string {
+  hit.id ??= hit.part.id(hit.row)
+  return hit.id
 }
 
 function* takeRows(walk: DocidWalk, limit: number, to: number): Generator<PlacedRow> {

@@ -38,6 +38,8 @@ export type NearestSearch = Omit<VectorSearch, 'field' | 'filter' | 'projection'
 
 /** Queries are spread over several threads only if each gets this much work. */
 const taskMicrosMin = 1_000
+/** The size of the pool from which Node cuts small buffers. */
+const spareBytesMax = 8 * 1024
 
 /**
  * Returns for each query the best `topK` rows within the score bounds, best first, and those that tie with the last
@@ -50,7 +52,7 @@ export function nearestRows(
   search: NearestSearch,
 ): Awaitable<readonly (readonly FoundRow[])[]> {
   const {caller} = search
-  const queries = search.queries.map(withOwnBuffer)
+  const queries = search.queries.map(withSmallBuffer)
   if (search.topK === 0) return queries.map(() => [])
   const terms = termsOf(field, parts, search)
   const plans = planSearch(terms)
@@ -71,8 +73,8 @@ export function nearestRows(
 }
 
 /** A hand-over to another thread copies the whole buffer of a view. */
-function withOwnBuffer(query: Float32Array): Float32Array {
-  return query.byteLength === query.buffer.byteLength ? query : query.slice()
+function withSmallBuffer(query: Float32Array): Float32Array {
+  return query.buffer.byteLength <= query.byteLength + spareBytesMax ? query : query.slice()
 }
 
 function termsOf(field: VectorField, parts: readonly VectorPart[], search: NearestSearch): SearchTerms {

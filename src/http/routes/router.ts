@@ -3,21 +3,20 @@
  * about metadata to a master.
  */
 import {Buffer} from 'node:buffer'
-import type {FastifyReply, FastifyRequest} from 'fastify'
 import {stringifyJson} from '../../entity/json.js'
 import {limits} from '../../entity/limits.js'
 import {CodedError, toCodedError} from '../../errors/coded-error.js'
 import {errorCodes} from '../../errors/codes.js'
 import type {Master} from '../../master/master.js'
 import {PasswordHasher} from '../../master/password.js'
-import {Refusal} from '../../router/refusal.js'
 import type {RequestKind} from '../../router/request-limit.js'
 import type {Router} from '../../router/router.js'
-import {type App, type AppOptions, createApp, sendFault} from '../app.js'
+import {type App, type AppOptions, createApp} from '../app.js'
 import {Authenticator} from '../auth.js'
 import {faultOf, HttpFault} from '../envelope.js'
 import {idleServices, openApi} from '../openapi.js'
-import {type Handler, RawReply, type RouteSpec, route, StreamedData} from '../route.js'
+import {readBody} from '../read-body.js'
+import {bodyBounds, type Handler, RawReply, type RouteSpec, route, StreamedData} from '../route.js'
 import {type Console, consoleRoutes} from './console.js'
 import {masterRoutes} from './master.js'
 import {pageReply} from './page-reply.js'
@@ -59,24 +58,11 @@ export function routerRoutes(router: Router): RouteSpec[] {
 }
 
 function post(path: string, handler: Handler): RouteSpec {
-  return {method: 'POST', path, auth: 'user', errorStatus: 500, handler: withRefusalStatus(handler)}
+  return {method: 'POST', path, auth: 'user', errorStatus: 500, handler}
 }
 
 function get(path: string, handler: Handler): RouteSpec {
   return {method: 'GET', path, auth: 'user', body: 'raw', errorStatus: 500, handler}
-}
-
-/** Answers a Refusal with the status that it has. */
-function withRefusalStatus(handler: Handler): Handler {
-  return async (request, context) => {
-    try {
-      return await handler(request, context)
-    } catch (thrown) {
-      if (!(thrown instanceof Refusal)) throw thrown
-      const {status, code} = faultOf(thrown.error, thrown.status)
-      throw new HttpFault(status, code, thrown.message)
-    }
-  }
 }
 
 function documentRoutes(router: Router): RouteSpec[] {
@@ -250,44 +236,29 @@ const proxyTimeoutMs = 60_000
  */
 function proxy(app: App, router: Router, {method, path, auth}: Pick<RouteSpec, 'method' | 'path' | 'auth'>): void {
   const {authenticator} = app.options
-  const onRequest = async (request: FastifyRequest, reply: FastifyReply) => {
+  const bounds = bodyBounds(app.options, limits.masterBody.max, 1)
+  app.add(method, path, async (exchange) => {
+    const {request, target} = exchange
+    const {authorization} = request.headers
     try {
-      if (auth !== 'none') await authenticator?.requireUser(request.headers.authorization, request.socket)
-      return undefined
+      if (auth !== 'none') await authenticator?.requireUser(authorization, request.socket)
+      const body = await readBody(request, bounds)
+      const timeoutMs = Math.max(proxyTimeoutMs, wantedTimeoutMs(target.query.timeout))
+      const answer = await router.proxy
+        .forward({method, url: exchange.url, authorization, requestId: exchange.id, body, timeoutMs})
+        .catch((thrown: unknown) => {
+          throw new HttpFault(500, errorCodes.INTERNAL_ERROR.code, toCodedError(thrown).detail)
+        })
+      exchange.send(answer.contentType.includes('json') ? 200 : answer.status, answer.contentType, answer.body)
     } catch (thrown) {
       const fault = faultOf(thrown, 500)
-      return sendFault(app.options, request, reply, fault, fault.status === 401 ? 200 : fault.status)
+      exchange.sendFault(fault, fault.status === 401 ? 200 : fault.status)
     }
-  }
-  const handler = async (request: FastifyRequest, reply: FastifyReply) => {
-    try {
-      const {status, contentType, body} = await router.proxy.forward({
-        method,
-        url: request.url,
-        authorization: request.headers.authorization,
-        requestId: request.id,
-        body: Buffer.isBuffer(request.body) ? request.body : Buffer.alloc(0),
-        timeoutMs: Math.max(proxyTimeoutMs, wantedTimeoutMs(request.query)),
-      })
-      const isEnvelope = contentType.includes('json')
-      return reply
-        .status(isEnvelope ? 200 : status)
-        .type(contentType)
-        .send(Buffer.from(body))
-    } catch (thrown) {
-      return sendFault(
-        app.options,
-        request,
-        reply,
-        new HttpFault(500, errorCodes.INTERNAL_ERROR.code, toCodedError(thrown).detail),
-      )
-    }
-  }
-  app.http.route({method, url: path, config: {bodyBytesMax: limits.masterBody.max}, onRequest, handler})
+  })
 }
 
 /** The timeout that the master will read, plus a second in which the master can answer that the time is up. */
-function wantedTimeoutMs(query: unknown): number {
-  const timeout = Number(Object(query).timeout ?? 0)
+function wantedTimeoutMs(text = '0'): number {
+  const timeout = Number(text)
   return Number.isFinite(timeout) ? timeout + 1_000 : 0
 }
