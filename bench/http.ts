@@ -13,29 +13,42 @@ export interface Answer {
   readonly body: string
 }
 
-/** A number of connections, each with one request at a time. */
-export class Connections {
-  readonly #url: URL
-  readonly #idle: Connection[] = []
-  readonly #waiting: ((connection: Connection) => void)[] = []
-  readonly #all: Connection[]
+/** Lends connections, each to one request at a time. */
+export class Lanes<Lane> {
+  readonly #idle: Lane[]
+  readonly #waiting: ((lane: Lane) => void)[] = []
 
-  constructor(url: string, connections: number, headers: Readonly<Record<string, string>> = {}) {
-    this.#url = new URL(url)
-    const lines = Object.entries(headers).map(([name, value]) => `${name}: ${value}\r\n`)
-    this.#all = Array.from({length: connections}, () => new Connection(this.#url, lines.join('')))
-    this.#idle.push(...this.#all)
+  constructor(all: readonly Lane[]) {
+    this.#idle = [...all]
   }
 
-  async send(method: string, path: string, body: string | Buffer): Promise<Answer> {
-    const connection = this.#idle.pop() ?? (await new Promise<Connection>((resolve) => this.#waiting.push(resolve)))
+  async use<T>(request: (lane: Lane) => Promise<T>): Promise<T> {
+    const lane = this.#idle.pop() ?? (await new Promise<Lane>((resolve) => this.#waiting.push(resolve)))
     try {
-      return await connection.send(method, path, typeof body === 'string' ? Buffer.from(body) : body)
+      return await request(lane)
     } finally {
       const next = this.#waiting.shift()
-      if (next === undefined) this.#idle.push(connection)
-      else next(connection)
+      if (next === undefined) this.#idle.push(lane)
+      else next(lane)
     }
+  }
+}
+
+/** A number of HTTP connections. */
+export class Connections {
+  readonly #all: Connection[]
+  readonly #lanes: Lanes<Connection>
+
+  constructor(url: string, connections: number, headers: Readonly<Record<string, string>> = {}) {
+    const lines = Object.entries(headers).map(([name, value]) => `${name}: ${value}\r\n`)
+    this.#all = Array.from({length: connections}, () => new Connection(new URL(url), lines.join('')))
+    this.#lanes = new Lanes(this.#all)
+  }
+
+  send(method: string, path: string, body: string | Buffer): Promise<Answer> {
+    return this.#lanes.use((connection) =>
+      connection.send(method, path, typeof body === 'string' ? Buffer.from(body) : body),
+    )
   }
 
   async close(): Promise<void> {

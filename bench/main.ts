@@ -11,7 +11,7 @@ import {cliBench} from './cli.js'
 import {coldStart} from './cold-start.js'
 import {dimensionsBench} from './dimensions.js'
 import {engineSections} from './engine/engine-sections.js'
-import {engineFlags} from './engine/settings.js'
+import {engineFlags, settingsOf} from './engine/settings.js'
 import {groupCommit} from './group-commit.js'
 import {metadataBench} from './metadata.js'
 import {peerFlags, peersBench} from './peers.js'
@@ -44,7 +44,7 @@ const parts: typeof benches = {
   'cold-start': coldStart,
   tracing: tracingBench,
   processes: processesBench,
-  peers: () => peersBench(flags),
+  peers: () => peersBench(settingsOf(flags), flags),
 }
 
 const named = {...benches, ...parts}

@@ -1,68 +1,117 @@
 /**
- * This database beside others, with the same documents, at the same recall, in one run. The others must run already:
- * their addresses are given by `--pgvector postgres://…`, `--chroma http://…` and `--weaviate http://…`.
+ * This database beside others, with the same embeddings, at the same recall, in one run. The others must run already: their
+ * addresses are given by `--redis redis://…`, `--pgvector postgres://…`, and `--chroma`, `--weaviate` and `--vearch http://…`.
+ * `--contenders` chooses among the servers that the benchmark starts itself.
  */
+import {binary} from '../test/harness/cluster.js'
+import {comparedBuilds} from './builds.js'
+import {type DataSet, dataSets} from './engine/data-set.js'
+import {progress, type Settings} from './engine/settings.js'
 import {chroma} from './peers/chroma.js'
-import {
-  clients,
-  compare,
-  documentCount,
-  documentsOf,
-  type Load,
-  load,
-  recallWanted,
-  shares,
-} from './peers/comparison.js'
-import {own} from './peers/own.js'
+import {compare, recallWanted, type SearchFigures, type Share, shares, write} from './peers/comparison.js'
+import {apart, least, together} from './peers/own.js'
 import type {Peer} from './peers/peer.js'
 import {pgvector} from './peers/pgvector.js'
+import {redis} from './peers/redis.js'
+import {vearch} from './peers/vearch.js'
 import {weaviate} from './peers/weaviate.js'
-import {atLeast, type Row} from './table.js'
+import {atLeast, goalRow, type Row} from './table.js'
 
-const kinds = {pgvector, chroma, weaviate}
-export const peerFlags = {pgvector: {type: 'string'}, chroma: {type: 'string'}, weaviate: {type: 'string'}} as const
-const peerNames = Object.keys(kinds) as readonly (keyof typeof kinds)[]
-export type PeerAddresses = Readonly<Partial<Record<keyof typeof kinds, string>>>
+const others = {redis, pgvector, chroma, weaviate, vearch}
+type OtherName = keyof typeof others
+const otherNames = Object.keys(others) as OtherName[]
+export const peerFlags = Object.fromEntries(otherNames.map((name) => [name, {type: 'string'}])) as Record<
+  OtherName,
+  {readonly type: 'string'}
+>
+export type PeerAddresses = Readonly<Partial<Record<OtherName, string>>>
 
-const fasterWanted = 2
-
-export async function peersBench(addresses: PeerAddresses): Promise<Row[]> {
-  const others = peerNames.flatMap((name) => {
-    const url = addresses[name]
-    return url === undefined ? [] : [() => kinds[name](url, clients)]
-  })
-  const peers: Peer[] = []
-  try {
-    for (const open of [() => own(clients), ...others]) peers.push(await open())
-    const documents = documentsOf(documentCount)
-    const rows: Row[] = []
-    for (const peer of peers) {
-      process.stderr.write(`loading ${peer.name}\n`)
-      rows.push({what: `${peer.name}: load`, figure: loadText(await load(peer, documents))})
-    }
-    for (const share of shares) {
-      process.stderr.write(`searching ${share} %\n`)
-      const figures = await compare(peers, documents, share)
-      for (const [peer, {effort, recall, perSecond, p99Ms, cpuMs}] of figures) {
-        const cpu = cpuMs === null ? '' : `, ${cpuMs.toFixed(2)} ms of processor time`
-        rows.push({
-          what: `${peer.name}: searches of ${share} %`,
-          figure: `${Math.round(perSecond)}/s, p99 ${p99Ms.toFixed(1)} ms${cpu}, recall ${recall.toFixed(3)} (ef ${effort})`,
-        })
-      }
-      const [first, ...rest] = [...figures.values()]
-      const best = Math.max(...rest.filter(({recall}) => recall >= recallWanted).map(({perSecond}) => perSecond))
-      if (first !== undefined && best > 0)
-        rows.push(atLeast(`searches of ${share} %: times the best other`, first.perSecond / best, fasterWanted))
-    }
-    return rows
-  } finally {
-    for (const peer of peers) await peer.close()
-  }
+const baseline = comparedBuilds().get('baseline')
+const started: Readonly<Record<string, (() => Promise<Peer>) | null>> = {
+  own: () => together('vearchctl', binary),
+  baseline: baseline === undefined ? null : () => together('baseline', baseline),
+  least: () => least('least server'),
+  apart: () => apart('router apart', binary),
+  partitions: () => together('8 partitions', binary, 8),
 }
 
-function loadText({seconds, indexSeconds, diskBytes, residentBytes}: Load): string {
-  const mib = (bytes: number) => `${Math.round(bytes / 2 ** 20)} MiB`
-  const memory = residentBytes === null ? '' : `, ${mib(residentBytes)} of memory`
-  return `${seconds.toFixed(0)} s, of which index ${indexSeconds.toFixed(0)} s; ${mib(diskBytes)} on disk${memory}`
+export async function peersBench(settings: Settings, addresses: PeerAddresses): Promise<Row[]> {
+  const rows: Row[] = []
+  for (const set of (await dataSets(settings)).filter(({isEmbedding}) => isEmbedding)) {
+    const peers = new Map<string, Peer>()
+    try {
+      for (const [name, start] of Object.entries(started)) {
+        if (start !== null && (settings.contenders?.includes(name) ?? true)) peers.set(name, await start())
+      }
+      for (const name of otherNames)
+        if (addresses[name] !== undefined) peers.set(name, await others[name](addresses[name]))
+      rows.push({what: set.name, figure: ''}, ...(await loadRows(peers, set)))
+      for (const share of shares) rows.push(...(await searchRows(peers, set, share)))
+    } finally {
+      for (const peer of peers.values()) await peer.close()
+    }
+    if (settings.contenders?.includes('replicas') ?? true) rows.push(...(await replicaRows(set)))
+  }
+  if (rows.length === 0) throw new Error('none of the data sets has embeddings')
+  return rows
+}
+
+async function loadRows(peers: ReadonlyMap<string, Peer>, set: DataSet): Promise<Row[]> {
+  const rows: Row[] = []
+  const rates = new Map<string, number>()
+  for (const [name, peer] of peers) {
+    progress(`${set.name}: loading ${peer.name}`)
+    const perSecond = await write(peer, set)
+    const writtenAt = performance.now()
+    await peer.index(set.documents)
+    const seconds = set.documents / perSecond + (performance.now() - writtenAt) / 1_000
+    rates.set(name, perSecond)
+    rows.push({what: `load: ${peer.name}`, figure: `${Math.round(perSecond)}/s, indexed after ${seconds.toFixed(1)} s`})
+  }
+  return [...rows, ...ratioRow('writes / baseline', rates.get('own'), rates.get('baseline'), 2)]
+}
+
+async function replicaRows(set: DataSet): Promise<Row[]> {
+  const rows: Row[] = []
+  const rates: number[] = []
+  for (const [name, program] of comparedBuilds()) {
+    progress(`${set.name}: three replicas of ${name}`)
+    const peer = await apart(name, program, 3)
+    const perSecond = await write(peer, set).finally(() => peer.close())
+    rates.push(perSecond)
+    rows.push({what: `three replicas: ${peer.name}`, figure: `${Math.round(perSecond)}/s`})
+  }
+  return [...rows, ...ratioRow('three replicas: writes / baseline', rates[0], rates[1], 1.5)]
+}
+
+async function searchRows(peers: ReadonlyMap<string, Peer>, set: DataSet, share: Share): Promise<Row[]> {
+  progress(`${set.name}: searching ${share} %`)
+  const figures = await compare([...peers.values()], set, share)
+  const of = (name: string) => figures.get(peers.get(name) as Peer)
+  const rivals = otherNames.flatMap((name) => of(name) ?? []).filter(({recall}) => recall >= recallWanted)
+  const best = (figure: keyof SearchFigures, choose: typeof Math.max) =>
+    rivals.length === 0 ? undefined : choose(...rivals.map((rival) => rival[figure]))
+  const costRow = (name: string, goal: {must: number; aim: number}) => {
+    const times = (of(name)?.cpuMs ?? Number.NaN) / (of('least')?.cpuMs ?? Number.NaN)
+    return Number.isNaN(times) ? [] : [goalRow(`processor time: ${name} / least`, times.toFixed(2), times, goal)]
+  }
+  const rows = [
+    ...[...figures].map(([{name}, each]) => ({what: name, figure: figuresText(each)})),
+    ...ratioRow('searches / baseline', of('own')?.perSecond, of('baseline')?.perSecond, 2.5),
+    ...ratioRow('searches / best other', of('own')?.perSecond, best('perSecond', Math.max), 1),
+    ...ratioRow('best other p99 / own', best('p99Ms', Math.min), of('own')?.p99Ms, 1),
+    ...costRow('own', {must: 2, aim: 1.3}),
+    ...costRow('apart', {must: 3, aim: 2}),
+  ]
+  return rows.map((row) => ({...row, what: `${share} %: ${row.what}`}))
+}
+
+function figuresText({effort, recall, perSecond, p99Ms, cpuMs}: SearchFigures): string {
+  const cpu = Number.isNaN(cpuMs) ? '' : `, ${cpuMs.toFixed(2)} ms of processor`
+  return `${Math.round(perSecond)}/s${cpu}, p99 ${p99Ms.toFixed(1)} ms, recall ${recall.toFixed(3)} (ef ${effort})`
+}
+
+/** No row unless both were measured. */
+function ratioRow(what: string, figure: number | undefined, other: number | undefined, wanted: number): Row[] {
+  return figure === undefined || other === undefined ? [] : [atLeast(what, figure / other, wanted)]
 }

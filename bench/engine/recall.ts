@@ -13,15 +13,24 @@ const effortPrecision = 1.05
 export type RecallOf = (found: readonly (readonly number[])[]) => number
 
 export async function recallFor(set: DataSet, queries: number, filter: RankFilter | null): Promise<RecallOf> {
-  const values = filter === null ? null : (await rankValues(set))[filter.field]
-  const exact = await cachedIntegers(cachePath(set, `nearest-${filterName(filter)}-${queries}.i32`), () => {
-    if (filter === null || values === null) return exactNeighbours(set, queries, () => true)
-    const ranges = Array.from({length: queries}, (_, query) => rankRange(set, filter, query))
-    return exactNeighbours(set, queries, (query, row) => {
-      const [{from = 0, to = 0} = {}, value = 0] = [ranges[query], values[row]]
-      return value >= from && value < to
-    })
+  if (filter === null) return recallAmong(set, queries, filterName(filter), () => true)
+  const values = (await rankValues(set))[filter.field]
+  const ranges = Array.from({length: queries}, (_, query) => rankRange(set, filter, query))
+  return recallAmong(set, queries, filterName(filter), (query, row) => {
+    const [{from = 0, to = 0} = {}, value = 0] = [ranges[query], values[row]]
+    return value >= from && value < to
   })
+}
+
+/** As `recallFor`, among the rows that pass. Their neighbours are cached under `name`. */
+export async function recallAmong(
+  set: DataSet,
+  queries: number,
+  name: string,
+  passes: (query: number, row: number) => boolean,
+): Promise<RecallOf> {
+  const path = cachePath(set, `nearest-${name}-${queries}.i32`)
+  const exact = await cachedIntegers(path, () => exactNeighbours(set, queries, passes))
   return (found) => {
     const wanted = exact.subarray(0, found.length * topK)
     const hits = wanted.filter((row, at) => found[Math.floor(at / topK)]?.includes(row))

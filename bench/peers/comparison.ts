@@ -2,156 +2,118 @@
  * Loads the same documents into every database, then searches them in turns, each with the least effort that finds 95 %
  * of the nearest documents.
  */
-import {statfs} from 'node:fs/promises'
-import {tmpdir} from 'node:os'
-import {SeededRandom} from '../../test/harness/random.js'
+import {setTimeout as delay} from 'node:timers/promises'
+import type {DataSet} from '../engine/data-set.js'
+import {leastEffort, recallAmong} from '../engine/recall.js'
 import {throughput} from '../http.js'
 import {median} from '../table.js'
-import {dimension, Points} from '../vectors.js'
-import type {Document, Peer, Search} from './peer.js'
-import {serverFigures} from './server-figures.js'
+import {clients, type Document, type Peer, type Prepared} from './peer.js'
+import {serverSeconds} from './server-seconds.js'
 
-export const documentCount = 100_000
-export const clients = 2
 export const recallWanted = 0.95
-const topK = 10
-const batch = 500
-const rounds = 5
-/** A round ends after this many searches, or after this time. */
-const roundMax = {searches: 2_000, ms: 3_000}
-const recallSearches = 100
-const efforts = [16, 24, 32, 48, 64, 96, 128, 192, 256, 384, 512, 768, 1_000]
+const batch = 100
+const recallSearches = 200
+/** pgvector takes no larger one. */
+const effortMax = 1_000
+const [rounds, roundMs] = [3, 1_000]
+const pacedMs = 2_000
+/** Before its first measurement, a server answers so many searches unless that takes too long, and compiles its code. */
+const warmUp = {searches: 6_000, ms: 4_000}
 
 /** The share of the documents that a search may find, in percent. */
 export const shares = [100, 50, 10, 1] as const
 export type Share = (typeof shares)[number]
 
-export interface Load {
-  readonly seconds: number
-  readonly indexSeconds: number
-  readonly diskBytes: number
-  readonly residentBytes: number | null
-}
-
 export interface SearchFigures {
   readonly effort: number
   readonly recall: number
   readonly perSecond: number
+  /** At half of that rate. */
   readonly p99Ms: number
-  /** Processor time of the server, null if it is on another machine. */
-  readonly cpuMs: number | null
+  /** Processor time of the server; NaN if it is on another machine. */
+  readonly cpuMs: number
 }
 
-export function documentsOf(count: number): readonly Document[] {
-  const [points, random] = [new Points(3), new SeededRandom(5)]
-  return Array.from({length: count}, (_, id) => ({id, g: random.below(100), v: points.next()}))
-}
+type Searches = readonly Prepared<readonly number[]>[]
 
-export async function load(peer: Peer, documents: readonly Document[]): Promise<Load> {
-  const usedBefore = await usedBytes()
-  await peer.create(dimension)
+const groupOf = (row: number) => row % 100
+
+/** Writes all documents into an empty collection, and returns how many that were in a second. */
+export async function write(peer: Peer, set: DataSet): Promise<number> {
+  await peer.create(set.dimension)
+  const documents: Document[] = Array.from({length: set.documents}, (_, id) => ({
+    id,
+    g: groupOf(id),
+    v: set.vector(id),
+  }))
   const batches = Array.from({length: Math.ceil(documents.length / batch)}, (_, at) =>
-    documents.slice(at * batch, (at + 1) * batch),
+    peer.add(documents.slice(at * batch, (at + 1) * batch)),
   )
-  const startedAt = performance.now()
-  await throughput(clients, batches, (some) => peer.add(some))
-  const loadedAt = performance.now()
-  await peer.index(documents.length)
-  const indexedAt = performance.now()
-  return {
-    seconds: (indexedAt - startedAt) / 1_000,
-    indexSeconds: (indexedAt - loadedAt) / 1_000,
-    diskBytes: (await usedBytes()) - usedBefore,
-    residentBytes: (await serverFigures(peer.port))?.residentBytes ?? null,
-  }
+  return ((await throughput(clients, batches, (send) => send())) * documents.length) / batches.length
 }
 
 /** Searches among one share of the documents. The peers take turns, so that other work on the machine slows all alike. */
-export async function compare(
-  peers: readonly Peer[],
-  documents: readonly Document[],
-  share: Share,
-): Promise<ReadonlyMap<Peer, SearchFigures>> {
+export async function compare(peers: readonly Peer[], set: DataSet, share: Share): Promise<Map<Peer, SearchFigures>> {
   const below = share === 100 ? null : share
-  const points = new Points(11)
-  const sample = Array.from({length: recallSearches}, () => points.next())
-  const nearest = sample.map((vector) => exactly(documents, vector, below))
-  const chosen = new Map<Peer, {effort: number; recall: number}>()
+  const recallOf = await recallAmong(set, recallSearches, `below-${share}`, (_, row) => groupOf(row) < share)
+  const runs = []
   for (const peer of peers) {
-    for (const effort of efforts) {
-      await peer.prepare?.(effort, topK)
-      const recall = await recallOf(peer, sample, nearest, {topK, below, effort})
-      chosen.set(peer, {effort, recall})
-      if (recall >= recallWanted) break
+    const prepared = async (effort: number, count: number): Promise<Searches> => {
+      await peer.useEffort?.(effort)
+      return set.queries.slice(0, count).map((vector) => peer.search({vector, below, effort}))
+    }
+    const recallAt = async (effort: number) => {
+      const searches = await prepared(Math.min(effort, effortMax), recallSearches)
+      return recallOf(await Promise.all(searches.map((search) => search())))
+    }
+    const effort = Math.min(await leastEffort(recallWanted, recallAt), effortMax)
+    const [recall, searches] = [await recallAt(effort), await prepared(effort, set.queries.length)]
+    await saturate(searches, share === shares[0] ? warmUp : {ms: roundMs / 2})
+    runs.push({peer, effort, recall, searches, rates: [] as number[], costs: [] as number[]})
+  }
+  for (let round = 0; round < rounds; round++) {
+    for (const {peer, searches, rates, costs} of runs) {
+      const before = await cpuSeconds(peer)
+      const {count, perSecond} = await saturate(searches, {ms: roundMs})
+      rates.push(perSecond)
+      costs.push((((await cpuSeconds(peer)) - before) * 1_000) / count)
     }
   }
-  const measured = new Map(
-    peers.map((peer) => [peer, {rates: [] as number[], times: [] as number[], cpu: [] as number[]}]),
-  )
-  for (let round = 0; round <= rounds; round++) {
-    const queries = Array.from({length: roundMax.searches}, () => points.next())
-    for (const [peer, figures] of measured) {
-      const {effort = 0} = chosen.get(peer) ?? {}
-      await peer.prepare?.(effort, topK)
-      const before = await serverFigures(peer.port)
-      const times: number[] = []
-      const roundAt = performance.now()
-      await throughput(clients, queries, async (vector) => {
-        const startedAt = performance.now()
-        if (startedAt - roundAt > roundMax.ms) return
-        await peer.search({vector, topK, below, effort})
-        times.push(performance.now() - startedAt)
-      })
-      const seconds = (performance.now() - roundAt) / 1_000
-      const after = await serverFigures(peer.port)
-      // The first round only warms up.
-      if (round === 0) continue
-      figures.rates.push(times.length / seconds)
-      figures.times.push(...times)
-      if (before !== null && after !== null)
-        figures.cpu.push(((after.cpuSeconds - before.cpuSeconds) * 1_000) / times.length)
-    }
+  const figures = new Map<Peer, SearchFigures>()
+  for (const {peer, effort, recall, searches, rates, costs} of runs) {
+    const perSecond = median(rates)
+    figures.set(peer, {effort, recall, perSecond, cpuMs: median(costs), p99Ms: await p99At(searches, perSecond / 2)})
   }
-  return new Map(
-    [...measured].map(([peer, {rates, times, cpu}]) => {
-      const {effort = 0, recall = 0} = chosen.get(peer) ?? {}
-      const p99Ms = times.sort((a, b) => a - b)[Math.floor(times.length * 0.99)] ?? Number.NaN
-      return [peer, {effort, recall, perSecond: median(rates), p99Ms, cpuMs: cpu.length === 0 ? null : median(cpu)}]
-    }),
-  )
+  return figures
 }
 
-async function recallOf(
-  peer: Peer,
-  sample: readonly Float32Array[],
-  nearest: readonly ReadonlySet<number>[],
-  search: Omit<Search, 'vector'>,
-): Promise<number> {
-  let found = 0
-  for (const [at, vector] of sample.entries()) {
-    const ids = await peer.search({...search, vector})
-    found += ids.filter((id) => nearest[at]?.has(id)).length
+/** Each client sends its next search when it has the answer. */
+async function saturate(searches: Searches, until: {readonly ms: number; readonly searches?: number}) {
+  const startedAt = performance.now()
+  let count = 0
+  const client = async () => {
+    while (performance.now() - startedAt < until.ms && count < (until.searches ?? Infinity))
+      await searches[count++ % searches.length]?.()
   }
-  return found / (sample.length * search.topK)
+  await Promise.all(Array.from({length: clients}, client))
+  return {count, perSecond: (count * 1_000) / (performance.now() - startedAt)}
 }
 
-/** The ids of the nearest documents, by a comparison with all. */
-function exactly(documents: readonly Document[], vector: Float32Array, below: number | null): ReadonlySet<number> {
-  const best: {id: number; distance: number}[] = []
-  for (const {id, g, v} of documents) {
-    if (below !== null && g >= below) continue
-    let distance = 0
-    for (let at = 0; at < dimension; at++) distance += ((v[at] ?? 0) - (vector[at] ?? 0)) ** 2
-    if (best.length === topK && distance >= (best.at(-1)?.distance ?? 0)) continue
-    best.push({id, distance})
-    best.sort((a, b) => a.distance - b.distance)
-    if (best.length > topK) best.pop()
+/** Searches begin on schedule whether or not earlier ones are answered, so the wait for a connection counts too. */
+async function p99At(searches: Searches, perSecond: number): Promise<number> {
+  const timed = async (at: number) => {
+    const sentAt = performance.now()
+    await searches[at % searches.length]?.()
+    return performance.now() - sentAt
   }
-  return new Set(best.map(({id}) => id))
+  const times: Promise<number>[] = []
+  for (let startedAt = performance.now(), ms = 0; ms < pacedMs; ms = performance.now() - startedAt) {
+    while (times.length < (ms * perSecond) / 1_000) times.push(timed(times.length))
+    await delay(1)
+  }
+  return (await Promise.all(times)).sort((a, b) => a - b)[Math.floor(times.length * 0.99)] ?? Number.NaN
 }
 
-/** Of the file system where databases on this machine are expected to keep their data. */
-async function usedBytes(): Promise<number> {
-  const {blocks, bfree, bsize} = await statfs(tmpdir())
-  return (blocks - bfree) * bsize
+async function cpuSeconds({ports}: Peer): Promise<number> {
+  return (await Promise.all(ports.map(serverSeconds))).reduce((sum, each) => sum + each, 0)
 }

@@ -1,7 +1,7 @@
 import {until} from '../../test/harness/until.js'
-import {decimals} from '../vectors.js'
+import {topK} from '../engine/recall.js'
 import {JsonServer} from './json-server.js'
-import {collection, type Document, graph, type Peer, type Search} from './peer.js'
+import {collection, type Document, graph, numbersOf, type Peer, type Search} from './peer.js'
 
 /** The name of a class begins with a capital. */
 const name = `${collection.charAt(0).toUpperCase()}${collection.slice(1)}`
@@ -25,32 +25,34 @@ interface Nodes {
 const uuidOf = (id: number) => `00000000-0000-4000-8000-${String(id).padStart(12, '0')}`
 
 /** By REST and GraphQL. Weaviate's own clients use gRPC, which is faster. */
-export async function weaviate(url: string, connections: number): Promise<Peer> {
-  const server = new JsonServer(url, connections)
+export async function weaviate(url: string): Promise<Peer> {
+  const server = new JsonServer(url)
   const {version} = await server.ask<{version: string}>('GET', '/v1/meta')
   const remove = () => server.ask('DELETE', schemaPath)
   return {
     name: `Weaviate ${version}`,
-    port: server.port,
+    ports: [server.port],
     async create() {
       await remove()
       await server.ask('POST', '/v1/schema', {
         class: name,
         vectorizer: 'none',
         properties: [{name: 'g', dataType: ['int'], indexRangeFilters: true}],
-        vectorIndexConfig: {distance: 'l2-squared', maxConnections: graph.links, efConstruction: graph.efConstruction},
+        vectorIndexConfig: {distance: 'dot', maxConnections: graph.links, efConstruction: graph.efConstruction},
       })
     },
-    async add(documents: readonly Document[]) {
+    add(documents: readonly Document[]) {
       const objects = documents.map(({id, g, v}) => ({
         class: name,
         id: uuidOf(id),
         properties: {g},
-        vector: decimals(v),
+        vector: numbersOf(v),
       }))
-      const written = await server.ask<readonly Written[]>('POST', '/v1/batch/objects', {fields: ['id'], objects})
-      const errors = written.find(({result}) => result?.errors !== undefined)?.result?.errors
-      if (errors !== undefined) throw new Error(`Weaviate refused a document: ${JSON.stringify(errors)}`)
+      const send = server.prepare<readonly Written[]>('POST', '/v1/batch/objects', {fields: ['id'], objects})
+      return async () => {
+        const errors = (await send()).find(({result}) => result?.errors !== undefined)?.result?.errors
+        if (errors !== undefined) throw new Error(`Weaviate refused a document: ${JSON.stringify(errors)}`)
+      }
     },
     // There is a queue only with ASYNC_INDEXING.
     async index() {
@@ -60,16 +62,19 @@ export async function weaviate(url: string, connections: number): Promise<Peer> 
       }
       await until('Weaviate has indexed everything', isIndexed, indexedWithinMs, 200)
     },
-    async prepare(effort: number) {
+    async useEffort(effort: number) {
       const schema = await server.ask<{vectorIndexConfig: object}>('GET', schemaPath)
       await server.ask('PUT', schemaPath, {...schema, vectorIndexConfig: {...schema.vectorIndexConfig, ef: effort}})
     },
-    async search({vector, topK, below}: Search) {
+    search({vector, below}: Search) {
       const where = below === null ? '' : `, where: {path: ["g"], operator: LessThan, valueInt: ${below}}`
-      const query = `{Get {${name}(limit: ${topK}, nearVector: {vector: [${decimals(vector)}]}${where}) {_additional {id}}}}`
-      const {data, errors} = await server.ask<Found>('POST', '/v1/graphql', {query})
-      if (errors !== undefined) throw new Error(`Weaviate refused a search: ${JSON.stringify(errors)}`)
-      return (data?.Get[name] ?? []).map(({_additional: {id}}) => Number(id.slice(-12)))
+      const query = `{Get {${name}(limit: ${topK}, nearVector: {vector: [${numbersOf(vector)}]}${where}) {_additional {id}}}}`
+      const send = server.prepare<Found>('POST', '/v1/graphql', {query})
+      return async () => {
+        const {data, errors} = await send()
+        if (errors !== undefined) throw new Error(`Weaviate refused a search: ${JSON.stringify(errors)}`)
+        return (data?.Get[name] ?? []).map(({_additional: {id}}) => Number(id.slice(-12)))
+      }
     },
     async close() {
       await remove()

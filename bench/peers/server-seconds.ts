@@ -1,21 +1,15 @@
-/** Processor time and memory of a server on this machine, with all of its child processes, found by its port. */
+/** The processor time of a server on this machine, with all of its child processes, found by its port. */
 import {readdir, readFile, readlink} from 'node:fs/promises'
 import {type Process, processIn, ticksPerSecond} from '../process-figures.js'
 
 /** The state of a listening socket in /proc/net/tcp. */
 const listening = '0A'
 
-export interface ServerFigures {
-  readonly cpuSeconds: number
-  /** Memory that several processes share is counted once. */
-  readonly residentBytes: number
-}
-
-/** Null if no process on this machine listens there, or if it belongs to another user. */
-export async function serverFigures(port: number): Promise<ServerFigures | null> {
+/** NaN if no process on this machine listens there, or if it belongs to another user. */
+export async function serverSeconds(port: number): Promise<number> {
   const pids = await numbersIn('/proc')
   const root = await listenerOf(port, pids)
-  if (root === null) return null
+  if (root === null) return Number.NaN
   const processes = new Map<number, Process>()
   for (const pid of pids) {
     const found = await processOf(pid)
@@ -23,13 +17,11 @@ export async function serverFigures(port: number): Promise<ServerFigures | null>
   }
   const isOfServer = (pid: number): boolean => pid === root || (pid > 1 && isOfServer(processes.get(pid)?.parent ?? 0))
   let ticks = processes.get(root)?.endedTicks ?? 0
-  let residentBytes = 0
   for (const [pid, process] of processes) {
     if (!isOfServer(pid)) continue
     ticks += process.ticks
-    residentBytes += await memoryOf(pid)
   }
-  return {cpuSeconds: ticks / ticksPerSecond, residentBytes}
+  return ticks / ticksPerSecond
 }
 
 /** The process that listens at the port; the first one if its children do as well. */
@@ -53,11 +45,6 @@ async function listenerOf(port: number, pids: readonly number[]): Promise<number
 async function processOf(pid: number): Promise<Process | null> {
   const stat = await readFile(`/proc/${pid}/stat`, 'utf8').catch(() => null)
   return stat === null ? null : processIn(stat)
-}
-
-async function memoryOf(pid: number): Promise<number> {
-  const text = await readFile(`/proc/${pid}/smaps_rollup`, 'utf8').catch(() => '')
-  return Number(/^Pss: +(\d+) kB/m.exec(text)?.[1] ?? 0) * 1024
 }
 
 /** The entries of a directory that are numbers, in order. */
