@@ -54,14 +54,15 @@ export function startsIn(buffer: SharedArrayBuffer, {at, index}: GraphDraft): Ui
   return new Uint32Array(buffer, at.starts, index.rows * startsPerRow)
 }
 
-/** Above this degree, a build that walks by signs uses a pool smaller than `efConstruction`, because each step meets more rows. */
-const usualDegree = 30
+/** Above this degree, a build uses a pool smaller than `efConstruction`, because each step meets more rows. */
+const usualDegree = {bySigns: 30, byCodes: 40}
 /** Above this size the pool grows again, because neighbours are harder to find. */
 const usualRows = 100_000
 
 export function linkingPoolRows({index, efConstruction}: GraphDraft): number {
-  const share = (usualDegree / index.degree) * Math.max(1, index.rows / usualRows) ** 0.25
-  return Math.ceil(efConstruction * (isWalkedBySigns(index.dimension) ? Math.min(1, share) : 1))
+  const degree = isWalkedBySigns(index.dimension) ? usualDegree.bySigns : usualDegree.byCodes
+  const share = (degree / index.degree) * Math.max(1, index.rows / usualRows) ** 0.25
+  return Math.ceil(efConstruction * Math.min(1, share))
 }
 
 /** The share of a walk's pool that must really be the nearest rows. The others become links only for their direction. */
