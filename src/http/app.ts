@@ -3,7 +3,7 @@
  * databases are made in the services.
  *
  * Invariants
- * - Every answer has `X-Request-Id` and, unless the path is unknown, the common envelope (`envelope.ts`).
+ * - Every answer has `X-Request-Id` and, unless the path is unknown or the server stops, the common envelope (`envelope.ts`).
  * - Every request has a deadline (`?timeout=` in milliseconds). When it passes, the client gets a 504 at once, the
  *   handler's signal is aborted, and a late result is dropped.
  * - A request's state belongs to that request alone, and a handler that throws affects no other request.
@@ -25,11 +25,10 @@ import type {Log} from '../env/log.js'
 import type {TlsListenOptions} from '../env/net/network.js'
 import type {Random} from '../env/random.js'
 import {CodedError, toCodedError} from '../errors/coded-error.js'
-import {errorCodes} from '../errors/codes.js'
 import type {RequestLog} from '../requests/request-log.js'
 import type {Authenticator} from './auth.js'
 import {bodyMemory} from './body-memory.js'
-import {HttpFault, paramFault} from './envelope.js'
+import {paramFault} from './envelope.js'
 import {Exchange, type RequestTarget} from './exchange.js'
 import {SiteGuard, type Sites} from './site-guard.js'
 
@@ -130,9 +129,10 @@ export class App {
 
   /** Returns false if it has answered the request itself. */
   #admit(exchange: Exchange): boolean {
-    const verdict = this.isClosing ? closing(exchange) : (this.#guard?.check(exchange) ?? null)
+    const verdict = this.#guard?.check(exchange) ?? null
     if (verdict === 'preflight') exchange.sendStatus(204)
     else if (verdict !== null) exchange.sendFault(verdict)
+    else if (this.isClosing) stopping(exchange)
     else if (exchange.target.route === null) return true
     else if (hasTrailingSlash(exchange.url)) redirectWithoutSlash(exchange)
     else {
@@ -206,10 +206,9 @@ function refusing(reason: string): HttpEndpoint {
   return (exchange) => exchange.sendFault(paramFault(400, reason))
 }
 
-/** A connection that is busy stays open while the server closes, and its client may send another request. */
-function closing(exchange: Exchange): HttpFault {
-  exchange.addHeader('connection', 'close')
-  return new HttpFault(503, errorCodes.SERVICE_UNAVAILABLE.code, 'the server is stopping')
+/** A busy connection stays open while the server closes, and may bring another request. Without an envelope, commands try the next master. */
+function stopping(exchange: Exchange): void {
+  exchange.addHeader('connection', 'close').sendRefusal(503, 'text/plain', 'the server is stopping')
 }
 
 function hasTrailingSlash(url: string): boolean {

@@ -327,6 +327,37 @@ test.each([
   expect((await fetch(`${url}/ok`)).status).toBe(200)
 })
 
+test('a server that closes answers what is under way, and refuses the next request of that connection', async () => {
+  const [begun, slow] = [deferred<void>(), deferred<number>()]
+  const handler = () => {
+    begun.resolve()
+    return slow.promise
+  }
+  const {app, port} = await serve([{method: 'GET', path: '/slow', handler}])
+  const socket = createConnection(port, '127.0.0.1')
+  const request = 'GET /slow HTTP/1.1\r\nHost: x\r\n\r\n'
+  socket.write(request)
+  await begun.promise
+  const closed = closeApp(app)
+  socket.write(request)
+  slow.resolve(7)
+  let answers = ''
+  for await (const chunk of socket) answers += chunk
+  await closed
+  expect(answers).toMatch(/^HTTP\/1.1 200 .*"data":7}HTTP\/1.1 503 .*the server is stopping$/s)
+})
+
+test('reads the first value of a query parameter, and pipelined small bodies each by itself', async () => {
+  const {port} = await serve([{path: '/x', handler: ({query, body}) => [query.a, body]}])
+  const socket = createConnection(port, '127.0.0.1')
+  const post = (body: string, more = '') =>
+    `POST /x?a=b+%63&a=2 HTTP/1.1\r\nHost: x\r\n${more}Content-Length: ${body.length}\r\n\r\n${body}`
+  socket.write(post('1') + post('{') + post('33', 'Connection: close\r\n'))
+  let answers = ''
+  for await (const chunk of socket) answers += chunk
+  expect(answers).toMatch(/^HTTP\/1.1 200 .*\["b c",1].*HTTP\/1.1 400 .*HTTP\/1.1 200 .*\["b c",33]}$/s)
+})
+
 test('tells of each request that may change something, with its user, name and end', async () => {
   const changes: AuditedRequest[] = []
   const hanging = deferred<void>()
