@@ -34,7 +34,9 @@ test.each(Object.keys(limitCases) as LimitName[])(
     const url = (isForMaster ? cluster.masters : cluster.routers)[0]?.url ?? ''
     for (const [position, count] of countsOf(name).entries()) {
       const {path, body} = request(count)
-      const {status, text} = await send(`${url}${path}`, body)
+      const {status, text, closed} = await send(`${url}${path}`, body)
+      // If the cluster is killed during an upload that has its answer, Node's client throws where nobody can catch it.
+      await closed
       const answer = `${status} ${text.slice(0, 500)}`
       if (position < 2) {
         expect(answer, `${count}`).toMatch(accepted)

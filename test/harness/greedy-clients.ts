@@ -121,24 +121,29 @@ export class PoliteClient {
   }
 }
 
-/** The status is 0, and the text the error, if there is no answer. Of a long text it returns the beginning. */
+/**
+ * The status is 0, and the text the error, if there is no answer. Of a long text it returns the beginning. A refusal may
+ * come before the body is sent; `closed` resolves after both.
+ */
 export function send(
   url: string,
   body: string | Buffer,
   patienceMs?: number,
   agent?: Agent,
-): Promise<{status: number; text: string}> {
+): Promise<{status: number; text: string; closed: Promise<unknown>}> {
   return new Promise((resolve) => {
+    const end = (status: number, text: string) => resolve({status, text, closed})
     const sent = request(url, {method: 'POST', ...(agent === undefined ? {} : {agent})}, (response) => {
       let text = ''
       response.setEncoding('utf8')
       response.on('data', (some: string) => {
         if (text.length < 1_000) text += some
       })
-      response.on('end', () => resolve({status: response.statusCode ?? 0, text}))
-      response.on('error', ({message}) => resolve({status: 0, text: message}))
+      response.on('end', () => end(response.statusCode ?? 0, text))
+      response.on('error', ({message}) => end(0, message))
     })
-    sent.on('error', ({message}) => resolve({status: 0, text: message}))
+    const closed = new Promise((resolve) => sent.on('close', resolve))
+    sent.on('error', ({message}) => end(0, message))
     if (patienceMs !== undefined) {
       const timer = setTimeout(() => sent.destroy(new Error('abandoned')), patienceMs)
       sent.on('close', () => clearTimeout(timer))
