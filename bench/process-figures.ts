@@ -52,11 +52,25 @@ export interface ProcessorTime {
 }
 
 export async function processorTime(pid: number | undefined): Promise<ProcessorTime> {
-  const micros = async (thread: string) =>
-    Number((await readFile(`/proc/${pid}/task/${thread}/schedstat`, 'utf8')).split(' ')[0]) / 1_000
-  const times = await Promise.all((await readdir(`/proc/${pid}/task`)).map((thread) => micros(thread).catch(() => 0)))
-  const ofChildren = await Promise.all(childrenOf(pid).map(async (child) => (await processorTime(child)).all))
-  return {thread: await micros(String(pid)), all: [...times, ...ofChildren].reduce((sum, time) => sum + time, 0)}
+  const times = await threadMicros(pid)
+  return {thread: times.get(String(pid)) ?? 0, all: [...times.values()].reduce((sum, time) => sum + time, 0)}
+}
+
+/** The microseconds that a process and its children use during `task`. An idle thread that ends meanwhile takes nothing away. */
+export async function microsDuring(pid: number | undefined, task: () => Promise<unknown>): Promise<number> {
+  const before = await threadMicros(pid)
+  await task()
+  return [...(await threadMicros(pid))].reduce((sum, [thread, time]) => sum + time - (before.get(thread) ?? 0), 0)
+}
+
+async function threadMicros(pid: number | undefined): Promise<Map<string, number>> {
+  const times = new Map<string, number>()
+  for (const thread of await readdir(`/proc/${pid}/task`)) {
+    const text = await readFile(`/proc/${pid}/task/${thread}/schedstat`, 'utf8').catch(() => null)
+    if (text !== null) times.set(thread, Number(text.split(' ')[0]) / 1_000)
+  }
+  const ofChildren = await Promise.all(childrenOf(pid).map(threadMicros))
+  return new Map([times, ...ofChildren].flatMap((each) => [...each]))
 }
 
 export interface Process {

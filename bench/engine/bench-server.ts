@@ -7,7 +7,7 @@ import {basic, binary} from '../../test/harness/cluster.js'
 import {until} from '../../test/harness/until.js'
 import {WholeCluster} from '../../test/harness/whole-cluster.js'
 import {Client, throughput} from '../http.js'
-import {type ProcessFigures, processFigures, processorTime} from '../process-figures.js'
+import {microsDuring, type ProcessFigures, processFigures} from '../process-figures.js'
 import {at} from '../space.js'
 import {allocatedBytes} from './allocated-bytes.js'
 import type {DataSet} from './data-set.js'
@@ -185,10 +185,8 @@ export class BenchServer {
   }
 
   /** The server's processor time during `task`, in microseconds. */
-  async microsOf(task: () => Promise<unknown>): Promise<number> {
-    const before = await processorTime(this.#cluster.process.pid)
-    await task()
-    return (await processorTime(this.#cluster.process.pid)).all - before.all
+  microsOf(task: () => Promise<unknown>): Promise<number> {
+    return microsDuring(this.#cluster.process.pid, task)
   }
 
   figures(): Promise<ProcessFigures> {
