@@ -150,6 +150,7 @@ class SegmentEngine implements ReplicaEngine {
   }
 
   search(search: VectorSearch): Promise<(readonly Hit[])[]> {
+    this.parts.noteSearch()
     return this.#read((snapshot) => snapshot.search(search))
   }
 

@@ -8,12 +8,15 @@
 import {setFlagsFromString} from 'node:v8'
 import {runInNewContext} from 'node:vm'
 import type {Clock, Timer} from './clock.js'
+import {threadShare} from './thread-share.js'
 
 /** One collection serves all requests of this time. */
 const intervalMs = 2_000
 /** Twice the growth of external memory at which V8 begins to mark. */
 const ballastBytes = 128 * 1024 * 1024
 const attemptsBeforeForce = 3
+/** A collection delays requests by some milliseconds, so while small ones come, it is put off for so many intervals. */
+const delaysMax = 4
 
 export class GarbageSweep {
   #timer: Timer | null = null
@@ -21,10 +24,11 @@ export class GarbageSweep {
   #served = 0
   /** Since the last collection. */
   #attempts = 0
+  #delays = 0
   /** Each request leaves an object behind, whose end shows that a collection has followed. */
   readonly #witnesses = new FinalizationRegistry<number>((request) => {
     this.#served = Math.max(this.#served, request)
-    this.#attempts = 0
+    this.#attempts = this.#delays = 0
   })
 
   constructor(private readonly clock: Clock) {}
@@ -41,6 +45,10 @@ export class GarbageSweep {
   #sweep(): void {
     this.#timer = null
     if (this.#served === this.#requested) return
+    if (threadShare(this.clock).hasSmallRequests && this.#delays++ < delaysMax) {
+      this.#timer = this.clock.after(intervalMs, () => this.#sweep())
+      return
+    }
     if (++this.#attempts > attemptsBeforeForce) {
       this.#served = this.#requested
       collectNow()

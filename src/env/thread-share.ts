@@ -12,7 +12,7 @@ import type {Clock} from './clock.js'
 const recentMs = 250
 /** The pause after a step is its length times a factor, which is its length in units of this: 8 ms after a step of 4 ms. */
 const shortStepMs = 2
-const pauseFactorMax = 8
+export const pauseFactorMax = 8
 /** Limits a pause, so that large work goes on even after a very long step, as on a machine that was frozen. */
 const pauseMsMax = 250
 
@@ -39,10 +39,10 @@ export class ThreadShare {
   }
 
   /** Counts large work that cannot wait for its turn. The next step waits as if that work had been one. */
-  charge(tookMs: number): void {
+  charge(tookMs: number, factorMin = 1): void {
     if (!this.hasSmallRequests) return
     const nowMs = this.clock.nowMs()
-    const pauseMs = tookMs * Math.min(pauseFactorMax, Math.max(1, tookMs / shortStepMs))
+    const pauseMs = tookMs * Math.min(pauseFactorMax, Math.max(factorMin, tookMs / shortStepMs))
     this.#pausedUntilMs = Math.min(Math.max(this.#pausedUntilMs, nowMs) + pauseMs, nowMs + pauseMsMax)
   }
 

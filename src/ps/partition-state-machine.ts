@@ -17,7 +17,7 @@ import type {PartitionId} from '../entity/ids.js'
 import type {Space} from '../entity/space.js'
 import {nextTurn} from '../env/clock.js'
 import type {Env} from '../env/env.js'
-import {threadShare} from '../env/thread-share.js'
+import {pauseFactorMax, threadShare} from '../env/thread-share.js'
 import {Turns} from '../env/turns.js'
 import {assert} from '../errors/assert.js'
 import {CodedError} from '../errors/coded-error.js'
@@ -395,7 +395,8 @@ export class PartitionStateMachine implements StateMachine<CommandResult> {
     const {clock} = this.env
     const startedAtMs = clock.nowMs()
     const result = work()
-    threadShare(clock).charge(clock.nowMs() - startedAtMs)
+    // The log, the flush and the garbage of a write take several times as long, on threads that share the cores with requests.
+    threadShare(clock).charge(clock.nowMs() - startedAtMs, pauseFactorMax)
     return result
   }
 }

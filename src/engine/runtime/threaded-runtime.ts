@@ -20,6 +20,7 @@ import type {Env} from '../../env/env.js'
 import {GarbageSweep} from '../../env/garbage-sweep.js'
 import {readKernels} from '../../env/kernel-module.js'
 import {packageRoot} from '../../env/package-root.js'
+import {threadShare} from '../../env/thread-share.js'
 import {hasThreadPriorities, readThreadProgram} from '../../env/threads.js'
 import {assert} from '../../errors/assert.js'
 import type {Caller} from '../read-turns.js'
@@ -54,7 +55,7 @@ export class ThreadedRuntime implements EngineRuntime {
   readonly #pools: Readonly<Record<WorkerStart['work'], WorkerPool>>
   readonly #inline: InlineBudget
   readonly #searches: SearchQueue
-  readonly #builds: Readonly<Record<'urgent' | 'short' | 'long', BuildQueue>>
+  readonly #builds: Readonly<Record<'urgent' | 'short' | 'givingWay' | 'long', BuildQueue>>
   readonly #sweep: GarbageSweep
 
   constructor(
@@ -93,6 +94,8 @@ export class ThreadedRuntime implements EngineRuntime {
       // An urgent build waits for the disk much of its time.
       urgent: new BuildQueue(clock, 2 * flushers),
       short: new BuildQueue(clock, this.builders),
+      // A low priority is not enough for small requests: Linux lets a running thread keep its core for milliseconds.
+      givingWay: new BuildQueue(clock, Math.max(1, this.builders - 1)),
       long: new BuildQueue(clock, this.builders),
     }
     this.here = this.#threadFor(null)
@@ -147,7 +150,8 @@ export class ThreadedRuntime implements EngineRuntime {
   ): Promise<Output> {
     const {expectedMicros, caller, isUrgent = false} = options
     const pool = this.#pools[isUrgent ? 'urgent builds' : 'builds']
-    const queue = this.#builds[isUrgent ? 'urgent' : expectedMicros < longBuildMicrosMin ? 'short' : 'long']
+    const short = threadShare(this.env.clock).hasSmallRequests ? 'givingWay' : 'short'
+    const queue = this.#builds[isUrgent ? 'urgent' : expectedMicros < longBuildMicrosMin ? short : 'long']
     const isInline = expectedMicros <= (pool.hasReadyWorker ? inlineBuildMicrosMax : coldBuildMicrosMax)
     return queue.run(caller, async () => {
       // A flush leaves the shared memory of its tail behind.

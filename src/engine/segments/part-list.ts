@@ -37,6 +37,10 @@ export class PartList {
     return this.#parts.filter((part) => part instanceof OpenSegment)
   }
 
+  noteSearch(): void {
+    this.#tail.isSearched = true
+  }
+
   useSchema(schema: EngineSchema): void {
     this.#schema = schema
     for (const part of this.#parts) part.useSchema(schema)

@@ -17,6 +17,8 @@ import {matchingTailRows} from './tail-filter.js'
 /** A search compares every vector of a tail, and a flush hands its values to another thread. These limit both. */
 const tailRowsMax = 8_192
 const tailBytesMax = 16 * 1024 * 1024
+/** A tail that is being searched is flushed sooner. That costs more merges, but a search takes 3 ms for a tail of the full size. */
+const searchedBytesMax = 4 * 1024 * 1024
 const valueBytes = 8
 
 /** The rows of a tail as plain data. */
@@ -32,6 +34,8 @@ export class Tail extends Part {
   /** Whether the rows are in docid order. */
   #isOrdered = true
   bytes = 0
+  /** Whether a search has compared its vectors. */
+  isSearched = false
   readonly #ids: string[] = []
   readonly #docids: number[] = []
   readonly #values = new Map<string, FieldValue[]>()
@@ -54,7 +58,7 @@ export class Tail extends Part {
   }
 
   get isFull(): boolean {
-    return this.count >= tailRowsMax || this.bytes >= tailBytesMax
+    return this.count >= tailRowsMax || this.bytes >= (this.isSearched ? searchedBytesMax : tailBytesMax)
   }
 
   get rows(): TailRows {
