@@ -48,3 +48,11 @@ test('work that could not wait for its turn delays the next step, up to a limit'
   await work('b', 0)
   expect(events).toEqual(['alone', 'pause 3', 'a', 'pause 250', 'b'])
 })
+
+test('work that costs other threads more than itself is charged with a factor of its own', async () => {
+  const {share, events, work} = thread()
+  share.noteSmallRequest()
+  share.charge(0.5, 8)
+  await work('a', 0)
+  expect(events).toEqual(['pause 4', 'a'])
+})

@@ -1,6 +1,8 @@
 import {getPriority} from 'node:os'
 import {threadId} from 'node:worker_threads'
 import {expect, test} from 'vitest'
+import {systemClock} from '../../../src/env/clock.js'
+import {threadShare} from '../../../src/env/thread-share.js'
 import {BrokenInvariant} from '../../../src/errors/assert.js'
 import {until} from '../../harness/until.js'
 import {trialRuntime} from './trial-runtime.js'
@@ -102,4 +104,15 @@ test('a stop ends a task that never pauses', async () => {
   await runtime.stop()
   await failed
   await expect(runtime.build(whereAmI, null, long)).rejects.toMatchObject({errorName: 'CANCELED'})
+})
+
+test('while small requests come, short builds leave a core free', async () => {
+  const {runtime} = trialRuntime()
+  const {cells, begun, open} = newGate()
+  threadShare(systemClock).noteSmallRequest()
+  const builds = [1, 2].map(() => runtime.build(workUntilOpen, {cells}, {expectedMicros: 100_000}))
+  await until('a build runs', () => begun() > 0)
+  open()
+  // The second has waited for the thread of the first.
+  expect(new Set(await Promise.all(builds)).size).toBe(1)
 })
