@@ -9,8 +9,11 @@ test(
   async () => {
     const load = await mixedLoad({quietMs: 30_000, busyMs, restMs: 90_000})
     const waited = (client: typeof load.busy) =>
-      [0.5, 0.99, 1].map((share) => `${Math.round(client.quantileMs(share))} ms`).join(', ')
+      [0.5, 0.99, 1].map((share) => `${client.quantileMs(share).toFixed(1)} ms`).join(', ')
     process.stderr.write(`p50, p99 and most: alone ${waited(load.quiet)}; beside greedy clients ${waited(load.busy)}\n`)
+    process.stderr.write(
+      `p99: ${(load.busy.quantileMs(0.99) / load.quiet.quantileMs(0.99)).toFixed(2)} times that at rest\n`,
+    )
     process.stderr.write(`${[...load.answers].map(([answer, times]) => `${times} × ${answer}`).join('\n')}\n`)
     process.stderr.write(`memory at the start, after the load, and without the space:\n${load.memory.join('\n')}\n`)
     expect(faultsOf(load)).toEqual([])

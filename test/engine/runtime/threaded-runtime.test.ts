@@ -1,7 +1,6 @@
 import {getPriority} from 'node:os'
 import {threadId} from 'node:worker_threads'
 import {expect, test} from 'vitest'
-import {systemClock} from '../../../src/env/clock.js'
 import {threadShare} from '../../../src/env/thread-share.js'
 import {BrokenInvariant} from '../../../src/errors/assert.js'
 import {until} from '../../harness/until.js'
@@ -107,9 +106,9 @@ test('a stop ends a task that never pauses', async () => {
 })
 
 test('while small requests come, short builds leave a core free', async () => {
-  const {runtime} = trialRuntime()
+  const {runtime, clock} = trialRuntime()
   const {cells, begun, open} = newGate()
-  threadShare(systemClock).noteSmallRequest()
+  threadShare(clock).noteSmallRequest()
   const builds = [1, 2].map(() => runtime.build(workUntilOpen, {cells}, {expectedMicros: 100_000}))
   await until('a build runs', () => begun() > 0)
   open()

@@ -32,5 +32,5 @@ export function trialRuntime({cores = 2, speed = 1} = {}) {
   // As after an upgrade, workers start without the file.
   rmSync(folder, {recursive: true})
   onTestFinished(() => runtime.stop())
-  return {runtime, events}
+  return {runtime, events, clock}
 }
