@@ -149,11 +149,17 @@ describe('spaces with concurrent requests', () => {
     for (let timeout = 1; timeout < 300; timeout = Math.ceil(timeout * 1.7)) {
       const {status, body} = await viaMaster(0, 'POST', `/dbs/db/spaces?timeout=${timeout}`, space('hurried'))
       if (body.code !== 0) expect({status, code: body.code}, body.msg).toEqual({status: 504, code: 5})
+      // The time may be up while the last transaction is under way, so a 504 can also leave a whole space.
+      const isWhole = async () => {
+        const {data} = (await cluster.request('GET', '/dbs/db/spaces/hurried')).body
+        return (data as {status?: string} | undefined)?.status === 'green'
+      }
+      const isAbsent = async () => !(await names()).includes('hurried')
       await until(
-        'the space exists if the answer was a success',
-        async () => (await names()).includes('hurried') === (body.code === 0),
+        'the space is whole or undone',
+        async () => (await isWhole()) || (body.code !== 0 && (await isAbsent())),
       )
-      if (body.code !== 0) continue
+      if (body.code !== 0 && (await isAbsent())) continue
       const {status: colour} = await cluster.ask<{status: string}>('GET', '/dbs/db/spaces/hurried')
       expect(colour).toBe('green')
       await cluster.ask('DELETE', '/dbs/db/spaces/hurried')
