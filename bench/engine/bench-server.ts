@@ -3,6 +3,7 @@ import {mkdtemp, rm} from 'node:fs/promises'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {setTimeout as delay} from 'node:timers/promises'
+import {base64OfFloats} from '../../src/entity/base64-vector.js'
 import {basic, binary} from '../../test/harness/cluster.js'
 import {until} from '../../test/harness/until.js'
 import {WholeCluster} from '../../test/harness/whole-cluster.js'
@@ -95,7 +96,10 @@ export class BenchServer {
     return Array.from({length: Math.ceil((to - from) / batchDocuments)}, (_, batch) => () => {
       const first = from + batch * batchDocuments
       const rows = Array.from({length: Math.min(batchDocuments, to - first)}, (_, at) => first + at)
-      return JSON.stringify({...at, documents: rows.map((n) => ({_id: String(n), n, v: base64(this.set.vector(n))}))})
+      return JSON.stringify({
+        ...at,
+        documents: rows.map((n) => ({_id: String(n), n, v: base64OfFloats(this.set.vector(n))})),
+      })
     })
   }
 
@@ -162,7 +166,7 @@ export class BenchServer {
 
   /** Returns the rows of the nearest documents. Without an effort, the index has its default. */
   async search(query: Float32Array, efSearch?: number): Promise<number[]> {
-    const vectors = [{field: 'v', feature: base64(query)}]
+    const vectors = [{field: 'v', feature: base64OfFloats(query)}]
     const body = {...at, limit: topK, fields: ['_id'], vectors, index_params: efSearch && {efSearch}}
     const {documents} = await this.#client.post<{documents: {_id: string}[][]}>(
       '/document/search',
@@ -224,8 +228,4 @@ export class BenchServer {
 /** With a connection for a reader beside those of the writers. */
 function clientOf(cluster: WholeCluster): Client {
   return new Client(cluster.url, writers + 1, headers)
-}
-
-function base64(vector: Float32Array): string {
-  return Buffer.from(vector.buffer, vector.byteOffset, vector.byteLength).toString('base64')
 }

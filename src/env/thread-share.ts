@@ -38,7 +38,7 @@ export class ThreadShare {
     })
   }
 
-  /** Counts large work that cannot wait for its turn. The next step waits as if that work had been one. */
+  /** Counts large work that cannot wait for its turn. The next step waits as if that work had been one, and at least `factorMin` times its length. */
   charge(tookMs: number, factorMin = 1): void {
     if (!this.hasSmallRequests) return
     const nowMs = this.clock.nowMs()

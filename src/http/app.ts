@@ -186,12 +186,8 @@ function tlsServer(tls: TlsListenOptions): Server {
 /** The client's own id or, as in Vearch, ten characters of the base64 of a UUID. */
 function requestId(clientId: string | string[] | undefined, random: Random): string {
   if (typeof clientId === 'string' && clientId !== '') return clientId
-  return btoa(
-    random
-      .below(2 ** 32)
-      .toString(16)
-      .padStart(8, '0'),
-  ).slice(0, 10)
+  const hex = random.below(2 ** 32).toString(16)
+  return btoa(hex.padStart(8, '0')).slice(0, 10)
 }
 
 function firstValues(query: string): RequestTarget['query'] {

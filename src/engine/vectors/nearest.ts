@@ -38,7 +38,7 @@ export type NearestSearch = Omit<VectorSearch, 'field' | 'filter' | 'projection'
 
 /** Queries are spread over several threads only if each gets this much work. */
 const taskMicrosMin = 1_000
-/** The size of the pool from which Node cuts small buffers. */
+/** A query is not copied for the sake of this many other bytes in its buffer, which is the size of Node's buffer pool. */
 const spareBytesMax = 8 * 1024
 
 /**
