@@ -1,6 +1,6 @@
 /** Renders a table that is too long for a person to read, which must be fast all the same. */
-import {render} from '../src/cli/render.js'
-import type {View} from '../src/cli/view.js'
+import {render} from '../src/cli/output/render.js'
+import type {View} from '../src/cli/output/view.js'
 import {median, type Row} from './table.js'
 
 const rows = 20_000

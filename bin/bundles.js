@@ -2,7 +2,7 @@
 /**
  * Puts what the most frequent commands load into a few files for each, in `dist/bundles`, as part of every build. Node.js
  * needs about a millisecond for each file that it loads: a server has some 700 of them, and `health` 200. The program of
- * the engine's workers becomes one file too, in the form that `src/env/threads.ts` runs.
+ * the engine's workers becomes one file too, in the form that `src/env/process/threads.ts` runs.
  *
  * Packages are not included: they stay as npm installed them, so that `npm audit` sees them.
  */

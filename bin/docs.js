@@ -7,8 +7,8 @@
 import {mkdirSync, readFileSync, writeFileSync} from 'node:fs'
 import {dirname, join} from 'node:path'
 import {fileURLToPath} from 'node:url'
-import {withConfigurationKeys} from '../dist/src/cli/configuration-reference.js'
-import {referencePage} from '../dist/src/cli/reference.js'
+import {withConfigurationKeys} from '../dist/src/cli/help/configuration-reference.js'
+import {referencePage} from '../dist/src/cli/help/reference.js'
 import {withLimits} from '../dist/src/entity/limits.js'
 import {withMetrics} from '../dist/src/metrics/reference.js'
 

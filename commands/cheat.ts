@@ -1,7 +1,7 @@
-import {BaseCommand} from '../src/cli/base-command.js'
-import {type CheatLine, cheatSheet, cheatView} from '../src/cli/cheat-sheet.js'
+import {BaseCommand} from '../src/cli/command/base-command.js'
+import {type CheatLine, cheatSheet, cheatView} from '../src/cli/help/cheat-sheet.js'
+import {type Result, shown} from '../src/cli/output/view.js'
 import {string} from '../src/cli/parameters/args.js'
-import {type Result, shown} from '../src/cli/view.js'
 
 export default class Cheat extends BaseCommand<typeof Cheat> {
   static override summary = 'Show the most useful commands, pipes, variables and keys on one screen.'

@@ -1,9 +1,9 @@
-import {BaseCommand} from '../src/cli/base-command.js'
+import {BaseCommand} from '../src/cli/command/base-command.js'
 import {shellScripts, shells} from '../src/cli/completion/shell-scripts.js'
-import {write} from '../src/cli/output.js'
+import {write} from '../src/cli/output/output.js'
+import type {Result} from '../src/cli/output/view.js'
 import {string} from '../src/cli/parameters/args.js'
 import {resultOf} from '../src/cli/repl/rows-view.js'
-import type {Result} from '../src/cli/view.js'
 import {CodedError} from '../src/errors/coded-error.js'
 
 export default class Completion extends BaseCommand<typeof Completion> {

@@ -1,8 +1,8 @@
 import {type ClusterEvent, type EventKind, eventKinds} from '../src/admin/events/cluster-event.js'
-import {BaseCommand} from '../src/cli/base-command.js'
-import {clusterEventView} from '../src/cli/event-view.js'
+import {BaseCommand} from '../src/cli/command/base-command.js'
+import type {Result} from '../src/cli/output/view.js'
 import {custom} from '../src/cli/parameters/flags.js'
-import type {Result} from '../src/cli/view.js'
+import {clusterEventView} from '../src/cli/views/event-view.js'
 import {sentence} from '../src/entity/sentence.js'
 import {CodedError} from '../src/errors/coded-error.js'
 

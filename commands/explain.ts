@@ -1,8 +1,8 @@
 import {type Explanation, explain} from '../src/admin/explain.js'
-import {BaseCommand} from '../src/cli/base-command.js'
-import {explanationText, explanationView} from '../src/cli/explanation-view.js'
+import {BaseCommand} from '../src/cli/command/base-command.js'
+import {type Result, shown} from '../src/cli/output/view.js'
 import {string} from '../src/cli/parameters/args.js'
-import {type Result, shown} from '../src/cli/view.js'
+import {explanationText, explanationView} from '../src/cli/views/explanation-view.js'
 import {keyNotesOf} from '../src/cli/words/language.js'
 
 export default class Explain extends BaseCommand<typeof Explain> {

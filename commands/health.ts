@@ -1,9 +1,9 @@
 import {type Health, healthExit, healthOf} from '../src/admin/health/health.js'
 import {collectSnapshot} from '../src/admin/snapshot/collect-snapshot.js'
-import {BaseCommand} from '../src/cli/base-command.js'
-import {explainedHealth, healthView} from '../src/cli/health-view.js'
+import {BaseCommand} from '../src/cli/command/base-command.js'
+import type {Result} from '../src/cli/output/view.js'
 import {boolean, string} from '../src/cli/parameters/flags.js'
-import type {Result} from '../src/cli/view.js'
+import {explainedHealth, healthView} from '../src/cli/views/health-view.js'
 import {exitNameOf} from '../src/errors/codes.js'
 
 export default class HealthCommand extends BaseCommand<typeof HealthCommand> {

@@ -1,10 +1,10 @@
 import {stateDirectory} from '../src/admin/changes/journal.js'
-import {BaseCommand} from '../src/cli/base-command.js'
-import {carriedFlags} from '../src/cli/carried-flags.js'
+import {BaseCommand} from '../src/cli/command/base-command.js'
+import {carriedFlags} from '../src/cli/flags/carried-flags.js'
+import type {Result} from '../src/cli/output/view.js'
 import {string} from '../src/cli/parameters/flags.js'
 import {linesOf} from '../src/cli/repl/script.js'
 import {startRepl} from '../src/cli/repl/start-repl.js'
-import type {Result} from '../src/cli/view.js'
 
 export default class Repl extends BaseCommand<typeof Repl> {
   static override summary = 'Start the interactive prompt, with history, completion, pipes and variables.'

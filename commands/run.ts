@@ -1,9 +1,9 @@
-import {BaseCommand} from '../src/cli/base-command.js'
-import {carriedFlags} from '../src/cli/carried-flags.js'
+import {BaseCommand} from '../src/cli/command/base-command.js'
+import {carriedFlags} from '../src/cli/flags/carried-flags.js'
+import type {Result} from '../src/cli/output/view.js'
 import {string} from '../src/cli/parameters/args.js'
 import {boolean} from '../src/cli/parameters/flags.js'
 import {linesOf, runScript} from '../src/cli/repl/script.js'
-import type {Result} from '../src/cli/view.js'
 
 export default class Run extends BaseCommand<typeof Run> {
   static override summary = 'Run commands from a file.'

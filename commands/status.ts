@@ -2,9 +2,9 @@ import {healthExit} from '../src/admin/health/health.js'
 import {type StatusCard, statusCard} from '../src/admin/health/status-card.js'
 import {knownRouterFigures} from '../src/admin/requests/rate-figures.js'
 import {collectSnapshot} from '../src/admin/snapshot/collect-snapshot.js'
-import {BaseCommand} from '../src/cli/base-command.js'
-import {statusText, statusView} from '../src/cli/health-view.js'
-import type {Result} from '../src/cli/view.js'
+import {BaseCommand} from '../src/cli/command/base-command.js'
+import type {Result} from '../src/cli/output/view.js'
+import {statusText, statusView} from '../src/cli/views/health-view.js'
 import {exitNameOf} from '../src/errors/codes.js'
 
 export default class Status extends BaseCommand<typeof Status> {

@@ -1,12 +1,12 @@
 import {knownRouterFigures} from '../src/admin/requests/rate-figures.js'
 import {askForPasswords, collectSnapshot} from '../src/admin/snapshot/collect-snapshot.js'
-import {BaseCommand} from '../src/cli/base-command.js'
-import type {OutputFormat} from '../src/cli/global-flags.js'
-import {hasColors} from '../src/cli/output.js'
+import {BaseCommand} from '../src/cli/command/base-command.js'
+import type {OutputFormat} from '../src/cli/flags/global-flags.js'
+import {hasColors} from '../src/cli/output/output.js'
+import type {Result} from '../src/cli/output/view.js'
 import {boolean} from '../src/cli/parameters/flags.js'
 import {runTop, type TopReading} from '../src/cli/top/top.js'
 import {paneRows, paneView} from '../src/cli/top/top-views.js'
-import type {Result} from '../src/cli/view.js'
 
 /** Refresh interval of the screen without `--watch`. */
 const everyMsDefault = 2_000

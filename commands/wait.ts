@@ -5,14 +5,14 @@ import {listLocks} from '../src/admin/meta/lock-list.js'
 import {listNodes, nodeStates} from '../src/admin/nodes/list-nodes.js'
 import {listPartitions} from '../src/admin/partitions/list-partitions.js'
 import {partitionStates} from '../src/admin/partitions/partition-health.js'
-import {BaseCommand} from '../src/cli/base-command.js'
-import {aliasView, dbView, spaceView} from '../src/cli/entity-view.js'
-import {lockView} from '../src/cli/lock-view.js'
-import {nodeView} from '../src/cli/node-view.js'
+import {BaseCommand} from '../src/cli/command/base-command.js'
+import {type Result, shown} from '../src/cli/output/view.js'
 import {string} from '../src/cli/parameters/args.js'
 import {boolean, string as text} from '../src/cli/parameters/flags.js'
-import {partitionView} from '../src/cli/partition-view.js'
-import {type Result, shown} from '../src/cli/view.js'
+import {aliasView, dbView, spaceView} from '../src/cli/views/entity-view.js'
+import {lockView} from '../src/cli/views/lock-view.js'
+import {nodeView} from '../src/cli/views/node-view.js'
+import {partitionView} from '../src/cli/views/partition-view.js'
 import {sentence} from '../src/entity/sentence.js'
 import {CodedError} from '../src/errors/coded-error.js'
 import type {MetaReading} from '../src/meta/reading.js'
@@ -70,7 +70,7 @@ export default class Wait extends BaseCommand<typeof Wait> {
   }
 
   async run(): Promise<Result<unknown>> {
-    const {waitFor} = await import('../src/cli/wait.js')
+    const {waitFor} = await import('../src/cli/command/wait.js')
     const {for: condition, state, gone} = this.flags
     const {timeout = timeoutMsDefault} = this.globals
     const {things: named} = this.args

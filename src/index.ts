@@ -31,7 +31,7 @@ export {requireConfig} from './config/loaded.js'
 export {nodeId, partitionId} from './entity/ids.js'
 export type {Env} from './env/env.js'
 export {type Log, silentLog} from './env/log.js'
-export {openLog} from './env/log-file.js'
+export {openLog} from './env/process/log-file.js'
 export {systemEnv} from './env/system-env.js'
 export {CodedError} from './errors/coded-error.js'
 export type {

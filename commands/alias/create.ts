@@ -1,8 +1,8 @@
 import {createAlias} from '../../src/admin/entities/requests.js'
 import {spaceNamed} from '../../src/admin/entities/space-row.js'
+import {RequestCommand} from '../../src/cli/command/request-command.js'
+import type {Result} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
-import {RequestCommand} from '../../src/cli/request-command.js'
-import type {Result} from '../../src/cli/view.js'
 
 export default class AliasCreate extends RequestCommand<typeof AliasCreate> {
   static override summary = 'Create an alias for a space.'

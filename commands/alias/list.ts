@@ -1,7 +1,7 @@
 import {type AliasRow, listAliases} from '../../src/admin/entities/account-row.js'
-import {BaseCommand} from '../../src/cli/base-command.js'
-import {aliasView} from '../../src/cli/entity-view.js'
-import {type Result, shown} from '../../src/cli/view.js'
+import {BaseCommand} from '../../src/cli/command/base-command.js'
+import {type Result, shown} from '../../src/cli/output/view.js'
+import {aliasView} from '../../src/cli/views/entity-view.js'
 
 export default class AliasList extends BaseCommand<typeof AliasList> {
   static override summary = 'List the aliases of spaces.'

@@ -1,8 +1,8 @@
 import {type AliasRow, listAliases} from '../../src/admin/entities/account-row.js'
-import {BaseCommand} from '../../src/cli/base-command.js'
-import {aliasView} from '../../src/cli/entity-view.js'
+import {BaseCommand} from '../../src/cli/command/base-command.js'
+import {type Result, shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
-import {type Result, shown} from '../../src/cli/view.js'
+import {aliasView} from '../../src/cli/views/entity-view.js'
 
 export default class AliasShow extends BaseCommand<typeof AliasShow> {
   static override summary = 'Show the space that an alias points to.'

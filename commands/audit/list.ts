@@ -1,7 +1,7 @@
 import {type AuditRow, listAudit} from '../../src/admin/changes/audit.js'
-import {auditView} from '../../src/cli/audit-view.js'
-import {BaseCommand} from '../../src/cli/base-command.js'
-import {type Result, shown} from '../../src/cli/view.js'
+import {BaseCommand} from '../../src/cli/command/base-command.js'
+import {type Result, shown} from '../../src/cli/output/view.js'
+import {auditView} from '../../src/cli/views/audit-view.js'
 
 export default class AuditList extends BaseCommand<typeof AuditList> {
   static override summary = 'List changes made from this machine, newest first.'

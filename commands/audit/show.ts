@@ -1,8 +1,8 @@
 import {type AuditedField, showAudit} from '../../src/admin/changes/audit.js'
-import {auditedFieldView} from '../../src/cli/audit-view.js'
-import {BaseCommand} from '../../src/cli/base-command.js'
+import {BaseCommand} from '../../src/cli/command/base-command.js'
+import {type Result, shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
-import {type Result, shown} from '../../src/cli/view.js'
+import {auditedFieldView} from '../../src/cli/views/audit-view.js'
 import {Keys} from '../../src/meta/keys.js'
 
 export default class AuditShow extends BaseCommand<typeof AuditShow> {

@@ -1,11 +1,11 @@
 import {deleteBackupRequest} from '../../src/admin/backup/backup-requests.js'
 import {namedStorage} from '../../src/admin/backup/storage.js'
 import {spaceNamed} from '../../src/admin/entities/space-row.js'
+import {RequestCommand} from '../../src/cli/command/request-command.js'
+import {storageFlags} from '../../src/cli/flags/storage-flags.js'
+import type {Result} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {string as text} from '../../src/cli/parameters/flags.js'
-import {RequestCommand} from '../../src/cli/request-command.js'
-import {storageFlags} from '../../src/cli/storage-flags.js'
-import type {Result} from '../../src/cli/view.js'
 
 export default class BackupDelete extends RequestCommand<typeof BackupDelete> {
   static override summary = 'Delete a backup of documents, and the files that no other backup needs.'

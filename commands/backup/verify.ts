@@ -1,11 +1,11 @@
 import {verifyBackups, wantedBackups} from '../../src/admin/backup/list-backups.js'
 import {namedStorage} from '../../src/admin/backup/storage.js'
-import {BaseCommand} from '../../src/cli/base-command.js'
-import {backupVerdictView} from '../../src/cli/document-backup-view.js'
+import {BaseCommand} from '../../src/cli/command/base-command.js'
+import {storageFlags} from '../../src/cli/flags/storage-flags.js'
+import {type Result, shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {string as text} from '../../src/cli/parameters/flags.js'
-import {storageFlags} from '../../src/cli/storage-flags.js'
-import {type Result, shown} from '../../src/cli/view.js'
+import {backupVerdictView} from '../../src/cli/views/document-backup-view.js'
 
 export default class BackupVerify extends BaseCommand<typeof BackupVerify> {
   static override summary = 'Check that backups of documents are whole.'

@@ -1,9 +1,9 @@
 import {type ConfigDifference, configDifference} from '../../src/admin/config/config-difference.js'
 
-import {BaseCommand} from '../../src/cli/base-command.js'
-import {configDifferenceView} from '../../src/cli/config-view.js'
+import {BaseCommand} from '../../src/cli/command/base-command.js'
+import {type Result, shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
-import {type Result, shown} from '../../src/cli/view.js'
+import {configDifferenceView} from '../../src/cli/views/config-view.js'
 
 export default class ConfigDiff extends BaseCommand<typeof ConfigDiff> {
   static override summary = 'Compare the settings of two configuration files or running partition servers.'

@@ -1,8 +1,8 @@
 import {checkConfig} from '../../src/admin/config/show-config.js'
-import {BaseCommand} from '../../src/cli/base-command.js'
-import {findingResult} from '../../src/cli/config-view.js'
+import {BaseCommand} from '../../src/cli/command/base-command.js'
+import type {Result} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
-import type {Result} from '../../src/cli/view.js'
+import {findingResult} from '../../src/cli/views/config-view.js'
 import {translatorFor} from '../../src/cli/words/language.js'
 import type {EnglishFinding} from '../../src/config/loaded.js'
 

@@ -1,8 +1,8 @@
 import {type ConfigChange, setConfigValue} from '../../src/admin/config/change-config.js'
-import {BaseCommand} from '../../src/cli/base-command.js'
-import {configChangeView} from '../../src/cli/config-view.js'
+import {BaseCommand} from '../../src/cli/command/base-command.js'
+import {type Result, shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
-import {type Result, shown} from '../../src/cli/view.js'
+import {configChangeView} from '../../src/cli/views/config-view.js'
 import {sentence} from '../../src/entity/sentence.js'
 import {CodedError} from '../../src/errors/coded-error.js'
 

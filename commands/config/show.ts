@@ -1,8 +1,8 @@
 import {type ConfigRow, showConfig} from '../../src/admin/config/show-config.js'
-import {BaseCommand} from '../../src/cli/base-command.js'
-import {configView} from '../../src/cli/config-view.js'
+import {BaseCommand} from '../../src/cli/command/base-command.js'
+import {type Result, shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
-import {type Result, shown} from '../../src/cli/view.js'
+import {configView} from '../../src/cli/views/config-view.js'
 
 export default class ConfigShow extends BaseCommand<typeof ConfigShow> {
   static override summary = 'Show every setting in effect and where it comes from.'

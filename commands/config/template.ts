@@ -1,7 +1,7 @@
-import {BaseCommand} from '../../src/cli/base-command.js'
-import {lineView} from '../../src/cli/config-view.js'
+import {BaseCommand} from '../../src/cli/command/base-command.js'
+import {type Result, shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
-import {type Result, shown} from '../../src/cli/view.js'
+import {lineView} from '../../src/cli/views/config-view.js'
 import {everyRole} from '../../src/config/key.js'
 
 export default class ConfigTemplate extends BaseCommand<typeof ConfigTemplate> {

@@ -1,9 +1,9 @@
 import type {ContextField} from '../../src/admin/contexts/contexts.js'
-import {BaseCommand} from '../../src/cli/base-command.js'
-import {contextFieldView} from '../../src/cli/context-view.js'
+import {BaseCommand} from '../../src/cli/command/base-command.js'
+import {type Result, shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {boolean} from '../../src/cli/parameters/flags.js'
-import {type Result, shown} from '../../src/cli/view.js'
+import {contextFieldView} from '../../src/cli/views/context-view.js'
 
 export default class ContextCreate extends BaseCommand<typeof ContextCreate> {
   static override summary = 'Save the cluster flags of this command line as a named context.'

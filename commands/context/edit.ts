@@ -1,8 +1,8 @@
 import type {ContextRow} from '../../src/admin/contexts/contexts.js'
-import {BaseCommand} from '../../src/cli/base-command.js'
-import {contextView} from '../../src/cli/context-view.js'
-import {editFile} from '../../src/cli/editor.js'
-import {type Result, shown} from '../../src/cli/view.js'
+import {BaseCommand} from '../../src/cli/command/base-command.js'
+import {editFile} from '../../src/cli/input/editor.js'
+import {type Result, shown} from '../../src/cli/output/view.js'
+import {contextView} from '../../src/cli/views/context-view.js'
 
 export default class ContextEdit extends BaseCommand<typeof ContextEdit> {
   static override summary = 'Edit contexts.toml in $VISUAL or $EDITOR, and check the result.'

@@ -1,7 +1,7 @@
 import type {ContextRow} from '../../src/admin/contexts/contexts.js'
-import {BaseCommand} from '../../src/cli/base-command.js'
-import {contextView} from '../../src/cli/context-view.js'
-import {type Result, shown} from '../../src/cli/view.js'
+import {BaseCommand} from '../../src/cli/command/base-command.js'
+import {type Result, shown} from '../../src/cli/output/view.js'
+import {contextView} from '../../src/cli/views/context-view.js'
 
 export default class ContextList extends BaseCommand<typeof ContextList> {
   static override summary = 'List the contexts. * marks the current one.'

@@ -1,8 +1,8 @@
 import type {ContextField} from '../../src/admin/contexts/contexts.js'
-import {BaseCommand} from '../../src/cli/base-command.js'
-import {contextFieldView} from '../../src/cli/context-view.js'
+import {BaseCommand} from '../../src/cli/command/base-command.js'
+import {type Result, shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
-import {type Result, shown} from '../../src/cli/view.js'
+import {contextFieldView} from '../../src/cli/views/context-view.js'
 
 export default class ContextShow extends BaseCommand<typeof ContextShow> {
   static override summary = 'Show the settings of a context, by default the current one.'

@@ -1,7 +1,7 @@
 import type {TestedPart} from '../../src/admin/contexts/test-target.js'
-import {BaseCommand} from '../../src/cli/base-command.js'
-import {testedView} from '../../src/cli/context-view.js'
-import {type Result, shown} from '../../src/cli/view.js'
+import {BaseCommand} from '../../src/cli/command/base-command.js'
+import {type Result, shown} from '../../src/cli/output/view.js'
+import {testedView} from '../../src/cli/views/context-view.js'
 
 export default class ContextTest extends BaseCommand<typeof ContextTest> {
   static override summary = 'Test the connection and the login to etcd and the masters.'

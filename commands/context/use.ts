@@ -1,8 +1,8 @@
 import type {ContextRow} from '../../src/admin/contexts/contexts.js'
-import {BaseCommand} from '../../src/cli/base-command.js'
-import {contextView} from '../../src/cli/context-view.js'
+import {BaseCommand} from '../../src/cli/command/base-command.js'
+import {type Result, shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
-import {type Result, shown} from '../../src/cli/view.js'
+import {contextView} from '../../src/cli/views/context-view.js'
 
 export default class ContextUse extends BaseCommand<typeof ContextUse> {
   static override summary = 'Set the current context, used when no flag or variable names a cluster. - switches back.'

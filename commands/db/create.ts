@@ -1,7 +1,7 @@
 import {createDb} from '../../src/admin/entities/requests.js'
+import {RequestCommand} from '../../src/cli/command/request-command.js'
+import type {Result} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
-import {RequestCommand} from '../../src/cli/request-command.js'
-import type {Result} from '../../src/cli/view.js'
 
 export default class DbCreate extends RequestCommand<typeof DbCreate> {
   static override summary = 'Create a db.'

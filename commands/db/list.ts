@@ -1,7 +1,7 @@
 import {type DbRow, listDbs} from '../../src/admin/entities/db-row.js'
-import {BaseCommand} from '../../src/cli/base-command.js'
-import {dbView} from '../../src/cli/entity-view.js'
-import {type Result, shown} from '../../src/cli/view.js'
+import {BaseCommand} from '../../src/cli/command/base-command.js'
+import {type Result, shown} from '../../src/cli/output/view.js'
+import {dbView} from '../../src/cli/views/entity-view.js'
 
 export default class DbList extends BaseCommand<typeof DbList> {
   static override summary = 'List the dbs and their spaces.'

@@ -1,8 +1,8 @@
 import {type DbRow, showDb} from '../../src/admin/entities/db-row.js'
-import {BaseCommand} from '../../src/cli/base-command.js'
-import {dbView} from '../../src/cli/entity-view.js'
+import {BaseCommand} from '../../src/cli/command/base-command.js'
+import {type Result, shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
-import {type Result, shown} from '../../src/cli/view.js'
+import {dbView} from '../../src/cli/views/entity-view.js'
 
 export default class DbShow extends BaseCommand<typeof DbShow> {
   static override summary = 'Show one db.'

@@ -1,9 +1,9 @@
 import type {Check} from '../../src/admin/doctor/check.js'
 import {checkOf} from '../../src/admin/doctor/doctor.js'
-import {BaseCommand} from '../../src/cli/base-command.js'
-import {checkView, explainedCheck} from '../../src/cli/finding-view.js'
+import {BaseCommand} from '../../src/cli/command/base-command.js'
+import type {Result} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
-import type {Result} from '../../src/cli/view.js'
+import {checkView, explainedCheck} from '../../src/cli/views/finding-view.js'
 
 export default class DoctorExplain extends BaseCommand<typeof DoctorExplain> {
   static override summary = 'Explain a check: what it compares, what a finding means and what to do.'

@@ -1,8 +1,8 @@
 import {catalogue as checks} from '../../src/admin/doctor/catalogue.js'
 import type {Check} from '../../src/admin/doctor/check.js'
-import {BaseCommand} from '../../src/cli/base-command.js'
-import {checkView} from '../../src/cli/finding-view.js'
-import {type Result, shown} from '../../src/cli/view.js'
+import {BaseCommand} from '../../src/cli/command/base-command.js'
+import {type Result, shown} from '../../src/cli/output/view.js'
+import {checkView} from '../../src/cli/views/finding-view.js'
 
 export default class DoctorList extends BaseCommand<typeof DoctorList> {
   static override summary = 'List all checks.'

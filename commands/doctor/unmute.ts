@@ -1,8 +1,8 @@
 import {unmuteFinding} from '../../src/admin/doctor/mute-finding.js'
-import {BaseCommand} from '../../src/cli/base-command.js'
-import {muteView} from '../../src/cli/finding-view.js'
+import {BaseCommand} from '../../src/cli/command/base-command.js'
+import {shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
-import {shown} from '../../src/cli/view.js'
+import {muteView} from '../../src/cli/views/finding-view.js'
 
 export default class DoctorUnmute extends BaseCommand<typeof DoctorUnmute> {
   static override summary = 'Show a muted finding again.'

@@ -1,7 +1,7 @@
 import {countDocuments} from '../../src/admin/documents/read-documents.js'
-import {DocumentsCommand, filterFlag, spaceArg} from '../../src/cli/documents-command.js'
-import {documentCountView} from '../../src/cli/documents-view.js'
-import type {Result} from '../../src/cli/view.js'
+import {DocumentsCommand, filterFlag, spaceArg} from '../../src/cli/command/documents-command.js'
+import type {Result} from '../../src/cli/output/view.js'
+import {documentCountView} from '../../src/cli/views/documents-view.js'
 
 const countTimeoutMs = 600_000
 

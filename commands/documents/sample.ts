@@ -1,7 +1,7 @@
 import {sampleDocuments} from '../../src/admin/documents/read-documents.js'
-import {DocumentsCommand, fieldFlags, filterFlag, spaceArg} from '../../src/cli/documents-command.js'
+import {DocumentsCommand, fieldFlags, filterFlag, spaceArg} from '../../src/cli/command/documents-command.js'
+import type {Result} from '../../src/cli/output/view.js'
 import {integer} from '../../src/cli/parameters/flags.js'
-import type {Result} from '../../src/cli/view.js'
 
 const limitDefault = 5
 const sampleTimeoutMs = 600_000

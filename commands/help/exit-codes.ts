@@ -1,6 +1,6 @@
-import {BaseCommand} from '../../src/cli/base-command.js'
-import {type ExitRow, exitRows, exitView} from '../../src/cli/exit-view.js'
-import {type Result, shown} from '../../src/cli/view.js'
+import {BaseCommand} from '../../src/cli/command/base-command.js'
+import {type Result, shown} from '../../src/cli/output/view.js'
+import {type ExitRow, exitRows, exitView} from '../../src/cli/views/exit-view.js'
 
 export default class HelpExitCodes extends BaseCommand<typeof HelpExitCodes> {
   static override summary = 'Show the meaning of each exit code.'

@@ -1,9 +1,9 @@
 import {prepareBump} from '../../src/admin/meta/sequence-ids.js'
-import {BaseCommand} from '../../src/cli/base-command.js'
-import {changedView} from '../../src/cli/change-view.js'
+import {BaseCommand} from '../../src/cli/command/base-command.js'
+import {type Result, shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {integer} from '../../src/cli/parameters/flags.js'
-import {type Result, shown} from '../../src/cli/view.js'
+import {changedView} from '../../src/cli/views/change-view.js'
 import {sequences} from '../../src/meta/keys.js'
 
 export default class IdsBump extends BaseCommand<typeof IdsBump> {

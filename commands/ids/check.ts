@@ -1,7 +1,7 @@
 import {checkSequences, type SequenceRow} from '../../src/admin/meta/sequence-ids.js'
-import {BaseCommand} from '../../src/cli/base-command.js'
-import {sequenceDetailView} from '../../src/cli/sequence-view.js'
-import {type Result, shown} from '../../src/cli/view.js'
+import {BaseCommand} from '../../src/cli/command/base-command.js'
+import {type Result, shown} from '../../src/cli/output/view.js'
+import {sequenceDetailView} from '../../src/cli/views/sequence-view.js'
 
 export default class IdsCheck extends BaseCommand<typeof IdsCheck> {
   static override summary = 'Check that no sequence is about to assign an id that is in use.'

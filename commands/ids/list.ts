@@ -1,7 +1,7 @@
 import {peekSequences, type SequenceRow} from '../../src/admin/meta/sequence-ids.js'
-import {BaseCommand} from '../../src/cli/base-command.js'
-import {sequenceDetailView} from '../../src/cli/sequence-view.js'
-import {type Result, shown} from '../../src/cli/view.js'
+import {BaseCommand} from '../../src/cli/command/base-command.js'
+import {type Result, shown} from '../../src/cli/output/view.js'
+import {sequenceDetailView} from '../../src/cli/views/sequence-view.js'
 import {sequences} from '../../src/meta/keys.js'
 
 export default class IdsList extends BaseCommand<typeof IdsList> {

@@ -1,7 +1,7 @@
 import {type LockRow, listLocks} from '../../src/admin/meta/lock-list.js'
-import {BaseCommand} from '../../src/cli/base-command.js'
-import {lockView} from '../../src/cli/lock-view.js'
-import {type Result, shown} from '../../src/cli/view.js'
+import {BaseCommand} from '../../src/cli/command/base-command.js'
+import {type Result, shown} from '../../src/cli/output/view.js'
+import {lockView} from '../../src/cli/views/lock-view.js'
 
 export default class LocksList extends BaseCommand<typeof LocksList> {
   static override summary = 'List the locks in the metadata and whether they are held.'

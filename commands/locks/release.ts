@@ -1,8 +1,8 @@
 import {prepareRelease} from '../../src/admin/meta/lock-list.js'
-import {BaseCommand} from '../../src/cli/base-command.js'
-import {changedView} from '../../src/cli/change-view.js'
+import {BaseCommand} from '../../src/cli/command/base-command.js'
+import {type Result, shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
-import {type Result, shown} from '../../src/cli/view.js'
+import {changedView} from '../../src/cli/views/change-view.js'
 
 export default class LocksRelease extends BaseCommand<typeof LocksRelease> {
   static override summary = 'Delete an abandoned lock.'

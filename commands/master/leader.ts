@@ -1,7 +1,7 @@
 import {type MasterLine, mastersOnDuty} from '../../src/admin/masters/master-line.js'
-import {BaseCommand} from '../../src/cli/base-command.js'
-import {masterDutyView} from '../../src/cli/process-view.js'
-import {type Result, shown} from '../../src/cli/view.js'
+import {BaseCommand} from '../../src/cli/command/base-command.js'
+import {type Result, shown} from '../../src/cli/output/view.js'
+import {masterDutyView} from '../../src/cli/views/process-view.js'
 import {sourceOf} from '../../src/meta/reading.js'
 
 export default class MasterLeader extends BaseCommand<typeof MasterLeader> {

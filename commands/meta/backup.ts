@@ -1,9 +1,9 @@
 import type {BackupRow} from '../../src/admin/meta/backup.js'
-import {backupView} from '../../src/cli/backup-view.js'
-import {BaseCommand} from '../../src/cli/base-command.js'
+import {BaseCommand} from '../../src/cli/command/base-command.js'
+import {type Result, shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {boolean, string as text} from '../../src/cli/parameters/flags.js'
-import {type Result, shown} from '../../src/cli/view.js'
+import {backupView} from '../../src/cli/views/backup-view.js'
 
 export default class MetaBackup extends BaseCommand<typeof MetaBackup> {
   static override summary = 'Back up all metadata of the cluster to a file.'

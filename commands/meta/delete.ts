@@ -1,9 +1,9 @@
-import {BaseCommand} from '../../src/cli/base-command.js'
-import {changedView} from '../../src/cli/change-view.js'
-import {notify} from '../../src/cli/output.js'
+import {BaseCommand} from '../../src/cli/command/base-command.js'
+import {notify} from '../../src/cli/output/output.js'
+import {type Result, shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {boolean, integer} from '../../src/cli/parameters/flags.js'
-import {type Result, shown} from '../../src/cli/view.js'
+import {changedView} from '../../src/cli/views/change-view.js'
 import {translatorFor} from '../../src/cli/words/language.js'
 
 export default class MetaDelete extends BaseCommand<typeof MetaDelete> {

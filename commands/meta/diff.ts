@@ -1,11 +1,11 @@
 import type {PointInTime} from '../../src/admin/meta/point-in-time.js'
 import type {Plan} from '../../src/admin/plan/plan.js'
-import {BaseCommand} from '../../src/cli/base-command.js'
-import {differenceView, planFileView} from '../../src/cli/difference-view.js'
-import {jsonText} from '../../src/cli/json-text.js'
+import {BaseCommand} from '../../src/cli/command/base-command.js'
+import {jsonText} from '../../src/cli/output/json-text.js'
+import {type Result, shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {string as text} from '../../src/cli/parameters/flags.js'
-import {type Result, shown} from '../../src/cli/view.js'
+import {differenceView, planFileView} from '../../src/cli/views/difference-view.js'
 
 export default class MetaDiff extends BaseCommand<typeof MetaDiff> {
   static override summary = 'Compare the metadata of two points in time, files or clusters.'

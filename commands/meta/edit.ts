@@ -1,10 +1,10 @@
 import type {EditableRecord} from '../../src/admin/meta/record-edit.js'
-import {BaseCommand} from '../../src/cli/base-command.js'
-import {changedView} from '../../src/cli/change-view.js'
-import {editText} from '../../src/cli/editor.js'
-import {notify} from '../../src/cli/output.js'
+import {BaseCommand} from '../../src/cli/command/base-command.js'
+import {editText} from '../../src/cli/input/editor.js'
+import {notify} from '../../src/cli/output/output.js'
+import {type Result, shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
-import {type Result, shown} from '../../src/cli/view.js'
+import {changedView} from '../../src/cli/views/change-view.js'
 import {CodedError} from '../../src/errors/coded-error.js'
 
 /** An operator whose edits conflict this often is competing with a program. */

@@ -1,9 +1,9 @@
 import {decodings, getMeta, type MetaRecord} from '../../src/admin/meta/show-meta.js'
-import {BaseCommand} from '../../src/cli/base-command.js'
-import {keyView, storedText} from '../../src/cli/meta-view.js'
+import {BaseCommand} from '../../src/cli/command/base-command.js'
+import {type Result, shown} from '../../src/cli/output/view.js'
 import {string as word} from '../../src/cli/parameters/args.js'
 import {boolean, string} from '../../src/cli/parameters/flags.js'
-import {type Result, shown} from '../../src/cli/view.js'
+import {keyView, storedText} from '../../src/cli/views/meta-view.js'
 
 export default class MetaGet extends BaseCommand<typeof MetaGet> {
   static override summary = 'Show the metadata record at a key, with its revisions and lease.'

@@ -1,9 +1,9 @@
 import type {HistoryRow} from '../../src/admin/meta/history.js'
-import {BaseCommand} from '../../src/cli/base-command.js'
-import {historyView} from '../../src/cli/difference-view.js'
+import {BaseCommand} from '../../src/cli/command/base-command.js'
+import {type Result, shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {integer} from '../../src/cli/parameters/flags.js'
-import {type Result, shown} from '../../src/cli/view.js'
+import {historyView} from '../../src/cli/views/difference-view.js'
 
 const changesDefault = 20
 const changesMax = 1_000

@@ -1,8 +1,8 @@
 import type {InspectedCluster} from '../../src/admin/meta/inspection.js'
-import {inspectionView} from '../../src/cli/backup-view.js'
-import {BaseCommand} from '../../src/cli/base-command.js'
+import {BaseCommand} from '../../src/cli/command/base-command.js'
+import {type Result, shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
-import {type Result, shown} from '../../src/cli/view.js'
+import {inspectionView} from '../../src/cli/views/backup-view.js'
 
 export default class MetaInspect extends BaseCommand<typeof MetaInspect> {
   static override summary = 'Show what a metadata backup or etcd snapshot contains.'

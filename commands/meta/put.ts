@@ -1,10 +1,10 @@
 import type {Belief} from '../../src/admin/meta/record-change.js'
-import {BaseCommand} from '../../src/cli/base-command.js'
-import {changedView} from '../../src/cli/change-view.js'
-import {contentOf} from '../../src/cli/content.js'
+import {BaseCommand} from '../../src/cli/command/base-command.js'
+import {contentOf} from '../../src/cli/input/content.js'
+import {type Result, shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {boolean, integer, string as text} from '../../src/cli/parameters/flags.js'
-import {type Result, shown} from '../../src/cli/view.js'
+import {changedView} from '../../src/cli/views/change-view.js'
 import {leaseId} from '../../src/meta/store.js'
 
 export default class MetaPut extends BaseCommand<typeof MetaPut> {

@@ -1,11 +1,11 @@
 import {metaKinds} from '../../src/admin/snapshot/record-kinds.js'
-import {consequenceView} from '../../src/cli/backup-view.js'
-import {BaseCommand} from '../../src/cli/base-command.js'
-import {changedView} from '../../src/cli/change-view.js'
-import {notify} from '../../src/cli/output.js'
+import {BaseCommand} from '../../src/cli/command/base-command.js'
+import {notify} from '../../src/cli/output/output.js'
+import {type Result, shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {boolean, string as text} from '../../src/cli/parameters/flags.js'
-import {type Result, shown} from '../../src/cli/view.js'
+import {consequenceView} from '../../src/cli/views/backup-view.js'
+import {changedView} from '../../src/cli/views/change-view.js'
 
 export default class MetaRestore extends BaseCommand<typeof MetaRestore> {
   static override summary = 'Restore the metadata from a backup or an etcd snapshot.'

@@ -1,10 +1,10 @@
 import {listMeta, summarizeMeta} from '../../src/admin/meta/show-meta.js'
 import {metaKinds} from '../../src/admin/snapshot/record-kinds.js'
-import {BaseCommand} from '../../src/cli/base-command.js'
-import {recordView, summaryView} from '../../src/cli/meta-view.js'
+import {BaseCommand} from '../../src/cli/command/base-command.js'
+import {type Result, shown, withColumns} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {boolean} from '../../src/cli/parameters/flags.js'
-import {type Result, shown, withColumns} from '../../src/cli/view.js'
+import {recordView, summaryView} from '../../src/cli/views/meta-view.js'
 
 export default class MetaShow extends BaseCommand<typeof MetaShow> {
   static override summary = 'Show the records of one kind, or count all kinds.'

@@ -1,9 +1,9 @@
 import {type MetaBranch, metaTree} from '../../src/admin/meta/meta-tree.js'
-import {BaseCommand} from '../../src/cli/base-command.js'
-import {treeView} from '../../src/cli/meta-view.js'
+import {BaseCommand} from '../../src/cli/command/base-command.js'
+import {type Result, shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {boolean, integer} from '../../src/cli/parameters/flags.js'
-import {type Result, shown} from '../../src/cli/view.js'
+import {treeView} from '../../src/cli/views/meta-view.js'
 
 export default class MetaTree extends BaseCommand<typeof MetaTree> {
   static override summary = 'Show the metadata keys as a tree, with the number of keys and bytes.'

@@ -1,7 +1,7 @@
-import {BaseCommand} from '../../src/cli/base-command.js'
-import {changedView} from '../../src/cli/change-view.js'
+import {BaseCommand} from '../../src/cli/command/base-command.js'
+import {type Result, shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
-import {type Result, shown} from '../../src/cli/view.js'
+import {changedView} from '../../src/cli/views/change-view.js'
 
 export default class MetaUndo extends BaseCommand<typeof MetaUndo> {
   static override summary = 'Undo a metadata change that was made from this machine.'

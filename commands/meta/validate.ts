@@ -1,9 +1,9 @@
 import {type Schema, schemas} from '../../src/admin/meta/known-fields.js'
 import type {RecordFault} from '../../src/admin/meta/validation.js'
-import {BaseCommand} from '../../src/cli/base-command.js'
-import {faultView} from '../../src/cli/fault-view.js'
+import {BaseCommand} from '../../src/cli/command/base-command.js'
+import {type Result, shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/flags.js'
-import {type Result, shown} from '../../src/cli/view.js'
+import {faultView} from '../../src/cli/views/fault-view.js'
 
 export default class MetaValidate extends BaseCommand<typeof MetaValidate> {
   static override summary = 'Check that every metadata record is valid and refers to existing objects.'

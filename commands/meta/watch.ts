@@ -1,10 +1,10 @@
 import type {MetaEvent} from '../../src/admin/meta/watching.js'
 import {metaKinds} from '../../src/admin/snapshot/record-kinds.js'
-import {BaseCommand} from '../../src/cli/base-command.js'
-import {eventView} from '../../src/cli/difference-view.js'
+import {BaseCommand} from '../../src/cli/command/base-command.js'
+import type {Result} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {integer} from '../../src/cli/parameters/flags.js'
-import type {Result} from '../../src/cli/view.js'
+import {eventView} from '../../src/cli/views/difference-view.js'
 import {Keys} from '../../src/meta/keys.js'
 
 export default class MetaWatch extends BaseCommand<typeof MetaWatch> {

@@ -1,9 +1,9 @@
 import {cordon} from '../../src/admin/nodes/cordon.js'
-import {BaseCommand} from '../../src/cli/base-command.js'
-import {cordonView} from '../../src/cli/node-card-view.js'
+import {BaseCommand} from '../../src/cli/command/base-command.js'
+import {shown} from '../../src/cli/output/view.js'
 import {integer} from '../../src/cli/parameters/args.js'
 import {string} from '../../src/cli/parameters/flags.js'
-import {shown} from '../../src/cli/view.js'
+import {cordonView} from '../../src/cli/views/node-card-view.js'
 import {nodeId} from '../../src/entity/ids.js'
 
 export default class NodeCordon extends BaseCommand<typeof NodeCordon> {

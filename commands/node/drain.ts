@@ -1,7 +1,7 @@
 import {planDrain} from '../../src/admin/plan/node-plans.js'
+import {deadlineFlag, PlanCommand} from '../../src/cli/command/plan-command.js'
 import {integer} from '../../src/cli/parameters/args.js'
 import {boolean} from '../../src/cli/parameters/flags.js'
-import {deadlineFlag, PlanCommand} from '../../src/cli/plan-command.js'
 import {nodeId} from '../../src/entity/ids.js'
 
 export default class NodeDrain extends PlanCommand<typeof NodeDrain> {

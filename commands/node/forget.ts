@@ -1,6 +1,6 @@
 import {planForget} from '../../src/admin/plan/node-plans.js'
+import {PlanCommand} from '../../src/cli/command/plan-command.js'
 import {integer} from '../../src/cli/parameters/args.js'
-import {PlanCommand} from '../../src/cli/plan-command.js'
 import {nodeId} from '../../src/entity/ids.js'
 
 export default class NodeForget extends PlanCommand<typeof NodeForget> {

@@ -2,11 +2,11 @@ import type {AskedNode} from '../../src/admin/nodes/list-asked-nodes.js'
 import {type NodeRow, nodeListing, nodeRoles, nodeStates} from '../../src/admin/nodes/list-nodes.js'
 import {askedStates} from '../../src/admin/nodes/node-state.js'
 import {listedSnapshot} from '../../src/admin/snapshot/listed-snapshot.js'
-import {BaseCommand} from '../../src/cli/base-command.js'
-import type {OutputFormat} from '../../src/cli/global-flags.js'
-import {nodeView} from '../../src/cli/node-view.js'
+import {BaseCommand} from '../../src/cli/command/base-command.js'
+import type {OutputFormat} from '../../src/cli/flags/global-flags.js'
+import {type Result, shown, withColumns} from '../../src/cli/output/view.js'
 import {boolean, string} from '../../src/cli/parameters/flags.js'
-import {type Result, shown, withColumns} from '../../src/cli/view.js'
+import {nodeView} from '../../src/cli/views/node-view.js'
 import {sentence} from '../../src/entity/sentence.js'
 import {CodedError} from '../../src/errors/coded-error.js'
 
@@ -43,7 +43,7 @@ export default class NodeList extends BaseCommand<typeof NodeList> {
     if (live) {
       const [{listAskedNodes}, {askedNodeView}] = await Promise.all([
         import('../../src/admin/nodes/list-asked-nodes.js'),
-        import('../../src/cli/asked-node-view.js'),
+        import('../../src/cli/views/asked-node-view.js'),
       ])
       return shown(await listAskedNodes(this.session, {role, zone, state: this.#state(askedStates)}), askedNodeView)
     }

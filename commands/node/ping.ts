@@ -1,10 +1,10 @@
 import {isWell, type PingLine, pingNodes} from '../../src/admin/nodes/ping.js'
-import {BaseCommand} from '../../src/cli/base-command.js'
-import {wordIds} from '../../src/cli/id-words.js'
-import {pingView} from '../../src/cli/node-card-view.js'
+import {BaseCommand} from '../../src/cli/command/base-command.js'
+import {wordIds} from '../../src/cli/flags/id-words.js'
+import type {Result} from '../../src/cli/output/view.js'
 import {integer} from '../../src/cli/parameters/args.js'
 import {integer as number} from '../../src/cli/parameters/flags.js'
-import type {Result} from '../../src/cli/view.js'
+import {pingView} from '../../src/cli/views/node-card-view.js'
 import {sentence} from '../../src/entity/sentence.js'
 
 export default class NodePing extends BaseCommand<typeof NodePing> {

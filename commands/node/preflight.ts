@@ -1,9 +1,9 @@
 import {type PreflightLine, preflight} from '../../src/admin/nodes/preflight.js'
 import {collectSnapshot} from '../../src/admin/snapshot/collect-snapshot.js'
-import {BaseCommand} from '../../src/cli/base-command.js'
-import {preflightView} from '../../src/cli/node-card-view.js'
+import {BaseCommand} from '../../src/cli/command/base-command.js'
+import type {Result} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/flags.js'
-import type {Result} from '../../src/cli/view.js'
+import {preflightView} from '../../src/cli/views/node-card-view.js'
 
 export default class NodePreflight extends BaseCommand<typeof NodePreflight> {
   static override summary = 'Check whether the partition server on this machine can start safely.'

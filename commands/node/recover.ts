@@ -1,7 +1,7 @@
 import {planRecover} from '../../src/admin/plan/node-plans.js'
+import {PlanCommand} from '../../src/cli/command/plan-command.js'
 import {integer} from '../../src/cli/parameters/args.js'
 import {integer as number} from '../../src/cli/parameters/flags.js'
-import {PlanCommand} from '../../src/cli/plan-command.js'
 import {nodeId} from '../../src/entity/ids.js'
 
 export default class NodeRecover extends PlanCommand<typeof NodeRecover> {

@@ -1,7 +1,7 @@
 import {planReplace} from '../../src/admin/plan/node-plans.js'
+import {PlanCommand} from '../../src/cli/command/plan-command.js'
 import {integer} from '../../src/cli/parameters/args.js'
 import {string} from '../../src/cli/parameters/flags.js'
-import {PlanCommand} from '../../src/cli/plan-command.js'
 import {nodeId} from '../../src/entity/ids.js'
 
 export default class NodeReplace extends PlanCommand<typeof NodeReplace> {

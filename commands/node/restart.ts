@@ -1,9 +1,9 @@
 import {restartNodes, restartsOf} from '../../src/admin/nodes/restart-nodes.js'
-import {BaseCommand} from '../../src/cli/base-command.js'
-import {restartedView} from '../../src/cli/node-card-view.js'
+import {BaseCommand} from '../../src/cli/command/base-command.js'
+import {shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {boolean, integer} from '../../src/cli/parameters/flags.js'
-import {shown} from '../../src/cli/view.js'
+import {restartedView} from '../../src/cli/views/node-card-view.js'
 import {sentence} from '../../src/entity/sentence.js'
 import {CodedError} from '../../src/errors/coded-error.js'
 

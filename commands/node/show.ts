@@ -1,9 +1,9 @@
 import {type NodeCard, nodeCard} from '../../src/admin/nodes/node-card.js'
 import {collectSnapshot} from '../../src/admin/snapshot/collect-snapshot.js'
-import {BaseCommand} from '../../src/cli/base-command.js'
-import {nodeCardText, nodeCardView} from '../../src/cli/node-card-view.js'
+import {BaseCommand} from '../../src/cli/command/base-command.js'
+import type {Result} from '../../src/cli/output/view.js'
 import {integer} from '../../src/cli/parameters/args.js'
-import type {Result} from '../../src/cli/view.js'
+import {nodeCardText, nodeCardView} from '../../src/cli/views/node-card-view.js'
 import {nodeId} from '../../src/entity/ids.js'
 
 export default class NodeShow extends BaseCommand<typeof NodeShow> {

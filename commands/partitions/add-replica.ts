@@ -1,7 +1,7 @@
 import {planAddReplica} from '../../src/admin/plan/replica-plans.js'
+import {PlanCommand} from '../../src/cli/command/plan-command.js'
 import {integer} from '../../src/cli/parameters/args.js'
 import {integer as number} from '../../src/cli/parameters/flags.js'
-import {PlanCommand} from '../../src/cli/plan-command.js'
 import {nodeId, partitionId} from '../../src/entity/ids.js'
 
 export default class PartitionsAddReplica extends PlanCommand<typeof PartitionsAddReplica> {

@@ -1,10 +1,10 @@
 import {collectSnapshot} from '../../src/admin/snapshot/collect-snapshot.js'
 import type {Cause} from '../../src/admin/why/cause.js'
 import {explainPlacement} from '../../src/admin/why/placement.js'
-import {BaseCommand} from '../../src/cli/base-command.js'
-import {causeResult} from '../../src/cli/cause-view.js'
+import {BaseCommand} from '../../src/cli/command/base-command.js'
+import type {Result} from '../../src/cli/output/view.js'
 import {integer} from '../../src/cli/parameters/args.js'
-import type {Result} from '../../src/cli/view.js'
+import {causeResult} from '../../src/cli/views/cause-view.js'
 import {partitionId} from '../../src/entity/ids.js'
 
 export default class PartitionsExplain extends BaseCommand<typeof PartitionsExplain> {

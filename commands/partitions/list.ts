@@ -5,10 +5,10 @@ import type {PartitionLine} from '../../src/admin/partitions/partition-line.js'
 import type {PartitionRow} from '../../src/admin/partitions/partition-row.js'
 import type {ReplicaLine} from '../../src/admin/partitions/replica-line.js'
 import {listedSnapshot} from '../../src/admin/snapshot/listed-snapshot.js'
-import {BaseCommand} from '../../src/cli/base-command.js'
+import {BaseCommand} from '../../src/cli/command/base-command.js'
+import {type Result, shown} from '../../src/cli/output/view.js'
 import {boolean, integer, string} from '../../src/cli/parameters/flags.js'
-import {partitionView} from '../../src/cli/partition-view.js'
-import {type Result, shown} from '../../src/cli/view.js'
+import {partitionView} from '../../src/cli/views/partition-view.js'
 import {nodeId} from '../../src/entity/ids.js'
 
 export default class PartitionsList extends BaseCommand<typeof PartitionsList> {
@@ -55,14 +55,14 @@ export default class PartitionsList extends BaseCommand<typeof PartitionsList> {
     if (sources) {
       const [{listSources}, {sourcesView}] = await Promise.all([
         import('../../src/admin/partitions/list-sources.js'),
-        import('../../src/cli/replica-view.js'),
+        import('../../src/cli/views/replica-view.js'),
       ])
       return shown(await listSources(this.session, filter), sourcesView)
     }
     if (live) {
       const [{listLive}, {livePartitionView}] = await Promise.all([
         import('../../src/admin/partitions/list-live.js'),
-        import('../../src/cli/live-partition-view.js'),
+        import('../../src/cli/views/live-partition-view.js'),
       ])
       return shown(await listLive(this.session, filter), livePartitionView(await this.catalogue()))
     }

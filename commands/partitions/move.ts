@@ -1,8 +1,8 @@
 import {planMove} from '../../src/admin/plan/replica-plans.js'
-import {byteSize} from '../../src/cli/byte-size-flag.js'
+import {PlanCommand} from '../../src/cli/command/plan-command.js'
+import {byteSize} from '../../src/cli/flags/byte-size-flag.js'
 import {integer} from '../../src/cli/parameters/args.js'
 import {boolean, integer as number} from '../../src/cli/parameters/flags.js'
-import {PlanCommand} from '../../src/cli/plan-command.js'
 import {nodeId, partitionId} from '../../src/entity/ids.js'
 
 export default class PartitionsMove extends PlanCommand<typeof PartitionsMove> {

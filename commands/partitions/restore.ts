@@ -1,9 +1,9 @@
 import {preparePartitionRestore, restoreMs} from '../../src/admin/partitions/restore-partition.js'
-import {BaseCommand} from '../../src/cli/base-command.js'
+import {BaseCommand} from '../../src/cli/command/base-command.js'
+import {type Result, shown} from '../../src/cli/output/view.js'
 import {integer} from '../../src/cli/parameters/args.js'
 import {boolean, integer as integerFlag} from '../../src/cli/parameters/flags.js'
-import {restoredView} from '../../src/cli/quarantine-view.js'
-import {type Result, shown} from '../../src/cli/view.js'
+import {restoredView} from '../../src/cli/views/quarantine-view.js'
 import {nodeId, partitionId} from '../../src/entity/ids.js'
 
 export default class PartitionsRestore extends BaseCommand<typeof PartitionsRestore> {

@@ -1,8 +1,8 @@
 import {prepareSalvage, salvage, salvageMs} from '../../src/admin/partitions/salvage.js'
-import {BaseCommand} from '../../src/cli/base-command.js'
+import {BaseCommand} from '../../src/cli/command/base-command.js'
+import {type Result, shown} from '../../src/cli/output/view.js'
 import {integer} from '../../src/cli/parameters/args.js'
-import {salvageView} from '../../src/cli/quarantine-view.js'
-import {type Result, shown} from '../../src/cli/view.js'
+import {salvageView} from '../../src/cli/views/quarantine-view.js'
 import {partitionId} from '../../src/entity/ids.js'
 
 export default class PartitionsSalvage extends BaseCommand<typeof PartitionsSalvage> {

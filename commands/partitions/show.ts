@@ -1,10 +1,10 @@
 import {partitionCard} from '../../src/admin/partitions/partition-card.js'
 import type {ReplicaLine} from '../../src/admin/partitions/replica-line.js'
 import {collectSnapshot} from '../../src/admin/snapshot/collect-snapshot.js'
-import {BaseCommand} from '../../src/cli/base-command.js'
+import {BaseCommand} from '../../src/cli/command/base-command.js'
+import {type Result, shown} from '../../src/cli/output/view.js'
 import {integer} from '../../src/cli/parameters/args.js'
-import {replicaView} from '../../src/cli/replica-view.js'
-import {type Result, shown} from '../../src/cli/view.js'
+import {replicaView} from '../../src/cli/views/replica-view.js'
 import {partitionId} from '../../src/entity/ids.js'
 
 export default class PartitionsShow extends BaseCommand<typeof PartitionsShow> {

@@ -9,12 +9,12 @@ import {
 import type {ClusterSnapshot} from '../../src/admin/snapshot/cluster-snapshot.js'
 import {collectSnapshot} from '../../src/admin/snapshot/collect-snapshot.js'
 import type {ObservedPartition} from '../../src/admin/snapshot/observed-partition.js'
-import {BaseCommand} from '../../src/cli/base-command.js'
-import {wordIds} from '../../src/cli/id-words.js'
+import {BaseCommand} from '../../src/cli/command/base-command.js'
+import {wordIds} from '../../src/cli/flags/id-words.js'
+import {type Result, shown} from '../../src/cli/output/view.js'
 import {integer} from '../../src/cli/parameters/args.js'
 import {boolean} from '../../src/cli/parameters/flags.js'
-import {verificationView} from '../../src/cli/replica-view.js'
-import {type Result, shown} from '../../src/cli/view.js'
+import {verificationView} from '../../src/cli/views/replica-view.js'
 import {partitionId} from '../../src/entity/ids.js'
 
 export default class PartitionsVerify extends BaseCommand<typeof PartitionsVerify> {

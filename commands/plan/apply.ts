@@ -1,6 +1,6 @@
 import {findPlan} from '../../src/admin/plan/find-plan.js'
+import {PlanCommand, runFlags} from '../../src/cli/command/plan-command.js'
 import {string} from '../../src/cli/parameters/args.js'
-import {PlanCommand, runFlags} from '../../src/cli/plan-command.js'
 
 export default class PlanApply extends PlanCommand<typeof PlanApply> {
   static override summary = 'Apply a saved plan.'

@@ -1,10 +1,10 @@
 import {proposal} from '../../src/admin/changes/proposal.js'
 import {cancelPlan} from '../../src/admin/plan/cancel-plan.js'
 import {findPlan} from '../../src/admin/plan/find-plan.js'
-import {BaseCommand} from '../../src/cli/base-command.js'
+import {BaseCommand} from '../../src/cli/command/base-command.js'
+import {shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
-import {planHistoryView} from '../../src/cli/step-view.js'
-import {shown} from '../../src/cli/view.js'
+import {planHistoryView} from '../../src/cli/views/step-view.js'
 
 export default class PlanCancel extends BaseCommand<typeof PlanCancel> {
   static override summary = 'Cancel a plan.'

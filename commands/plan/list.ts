@@ -1,8 +1,8 @@
 import {planJournal} from '../../src/admin/plan/apply-plan.js'
 import type {PlanHistory} from '../../src/admin/plan/plan-journal.js'
-import {BaseCommand} from '../../src/cli/base-command.js'
-import {planHistoryView} from '../../src/cli/step-view.js'
-import {type Result, shown} from '../../src/cli/view.js'
+import {BaseCommand} from '../../src/cli/command/base-command.js'
+import {type Result, shown} from '../../src/cli/output/view.js'
+import {planHistoryView} from '../../src/cli/views/step-view.js'
 
 export default class PlanList extends BaseCommand<typeof PlanList> {
   static override summary = 'List the plans made on this machine for this cluster, oldest first.'

@@ -1,10 +1,10 @@
 import {findPlan} from '../../src/admin/plan/find-plan.js'
 import {type Rehearsal, rehearse} from '../../src/admin/plan/rehearsal.js'
 import {collectSnapshot} from '../../src/admin/snapshot/collect-snapshot.js'
-import {BaseCommand} from '../../src/cli/base-command.js'
+import {BaseCommand} from '../../src/cli/command/base-command.js'
+import type {Result} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
-import {rehearsalText, rehearsalView} from '../../src/cli/rehearsal-view.js'
-import type {Result} from '../../src/cli/view.js'
+import {rehearsalText, rehearsalView} from '../../src/cli/views/rehearsal-view.js'
 
 export default class PlanRehearse extends BaseCommand<typeof PlanRehearse> {
   static override summary = 'Simulate a plan without changing the cluster.'

@@ -1,6 +1,6 @@
 import {findPlan} from '../../src/admin/plan/find-plan.js'
+import {PlanCommand, runFlags} from '../../src/cli/command/plan-command.js'
 import {string} from '../../src/cli/parameters/args.js'
-import {PlanCommand, runFlags} from '../../src/cli/plan-command.js'
 import {sentence} from '../../src/entity/sentence.js'
 import {CodedError} from '../../src/errors/coded-error.js'
 

@@ -1,9 +1,9 @@
 import {findPlan} from '../../src/admin/plan/find-plan.js'
 import type {PlanHistory} from '../../src/admin/plan/plan-journal.js'
-import {BaseCommand} from '../../src/cli/base-command.js'
+import {BaseCommand} from '../../src/cli/command/base-command.js'
+import type {Result} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
-import {planHistoryView, planText} from '../../src/cli/step-view.js'
-import type {Result} from '../../src/cli/view.js'
+import {planHistoryView, planText} from '../../src/cli/views/step-view.js'
 
 export default class PlanShow extends BaseCommand<typeof PlanShow> {
   static override summary = 'Show the steps of a plan, their progress and errors.'

@@ -1,6 +1,6 @@
 import {planRepair} from '../../src/admin/plan/repair.js'
+import {PlanCommand} from '../../src/cli/command/plan-command.js'
 import {string} from '../../src/cli/parameters/args.js'
-import {PlanCommand} from '../../src/cli/plan-command.js'
 
 export default class Repair extends PlanCommand<typeof Repair> {
   static override summary = 'Repair the problems that one doctor check finds.'

@@ -1,7 +1,7 @@
 import {readFindings} from '../../src/admin/plan/plan-file.js'
 import {planRepairs} from '../../src/admin/plan/repair.js'
+import {PlanCommand} from '../../src/cli/command/plan-command.js'
 import {string} from '../../src/cli/parameters/flags.js'
-import {PlanCommand} from '../../src/cli/plan-command.js'
 
 export default class RepairPlan extends PlanCommand<typeof RepairPlan> {
   static override summary = 'Repair all repairable findings of the doctor with one plan.'

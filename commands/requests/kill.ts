@@ -1,7 +1,7 @@
-import {BaseCommand} from '../../src/cli/base-command.js'
+import {BaseCommand} from '../../src/cli/command/base-command.js'
+import {type Result, shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
-import {runningView} from '../../src/cli/request-view.js'
-import {type Result, shown} from '../../src/cli/view.js'
+import {runningView} from '../../src/cli/views/request-view.js'
 
 export default class RequestsKill extends BaseCommand<typeof RequestsKill> {
   static override summary = 'Cancel a request.'

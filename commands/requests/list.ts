@@ -1,6 +1,6 @@
-import {BaseCommand} from '../../src/cli/base-command.js'
-import {runningView} from '../../src/cli/request-view.js'
-import {type Result, shown} from '../../src/cli/view.js'
+import {BaseCommand} from '../../src/cli/command/base-command.js'
+import {type Result, shown} from '../../src/cli/output/view.js'
+import {runningView} from '../../src/cli/views/request-view.js'
 
 export default class RequestsList extends BaseCommand<typeof RequestsList> {
   static override summary = 'List the requests for documents and indexes that run now.'

@@ -1,6 +1,6 @@
-import {BaseCommand} from '../../src/cli/base-command.js'
-import {slowView} from '../../src/cli/request-view.js'
-import {type Result, shown} from '../../src/cli/view.js'
+import {BaseCommand} from '../../src/cli/command/base-command.js'
+import {type Result, shown} from '../../src/cli/output/view.js'
+import {slowView} from '../../src/cli/views/request-view.js'
 
 export default class RequestsSlow extends BaseCommand<typeof RequestsSlow> {
   static override summary = 'List the newest slow requests, and where their time went.'

@@ -1,8 +1,8 @@
 import {assignments, createRole} from '../../src/admin/entities/requests.js'
+import {RequestCommand} from '../../src/cli/command/request-command.js'
+import type {Result} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {string as text} from '../../src/cli/parameters/flags.js'
-import {RequestCommand} from '../../src/cli/request-command.js'
-import type {Result} from '../../src/cli/view.js'
 
 export default class RoleCreate extends RequestCommand<typeof RoleCreate> {
   static override summary = 'Create a custom role.'

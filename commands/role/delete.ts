@@ -1,8 +1,8 @@
 import {keysOf} from '../../src/admin/entities/master-request.js'
 import {deleteRole} from '../../src/admin/entities/requests.js'
+import {RequestCommand} from '../../src/cli/command/request-command.js'
+import type {Result} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
-import {RequestCommand} from '../../src/cli/request-command.js'
-import type {Result} from '../../src/cli/view.js'
 
 export default class RoleDelete extends RequestCommand<typeof RoleDelete> {
   static override summary = 'Delete a custom role.'

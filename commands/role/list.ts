@@ -1,7 +1,7 @@
 import {listRoles, type RoleRow} from '../../src/admin/entities/account-row.js'
-import {BaseCommand} from '../../src/cli/base-command.js'
-import {roleView} from '../../src/cli/entity-view.js'
-import {type Result, shown} from '../../src/cli/view.js'
+import {BaseCommand} from '../../src/cli/command/base-command.js'
+import {type Result, shown} from '../../src/cli/output/view.js'
+import {roleView} from '../../src/cli/views/entity-view.js'
 
 export default class RoleList extends BaseCommand<typeof RoleList> {
   static override summary = 'List built-in and custom roles and their users.'

@@ -1,8 +1,8 @@
 import {listRoles, type RoleRow} from '../../src/admin/entities/account-row.js'
-import {BaseCommand} from '../../src/cli/base-command.js'
-import {roleView} from '../../src/cli/entity-view.js'
+import {BaseCommand} from '../../src/cli/command/base-command.js'
+import {type Result, shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
-import {type Result, shown} from '../../src/cli/view.js'
+import {roleView} from '../../src/cli/views/entity-view.js'
 
 export default class RoleShow extends BaseCommand<typeof RoleShow> {
   static override summary = 'Show one role and its users.'

@@ -1,8 +1,8 @@
 import {forgetRouter} from '../../src/admin/nodes/forget-router.js'
-import {BaseCommand} from '../../src/cli/base-command.js'
+import {BaseCommand} from '../../src/cli/command/base-command.js'
+import {shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
-import {forgottenRouterView} from '../../src/cli/process-view.js'
-import {shown} from '../../src/cli/view.js'
+import {forgottenRouterView} from '../../src/cli/views/process-view.js'
 
 export default class RouterForget extends BaseCommand<typeof RouterForget> {
   static override summary = 'Stop reporting a crashed router that will not come back.'

@@ -1,12 +1,12 @@
 import type {CreationRow} from '../../src/admin/entities/creation-check.js'
 import {createSpace} from '../../src/admin/entities/requests.js'
 import {type SpaceName, spaceNamed} from '../../src/admin/entities/space-row.js'
-import {textOf} from '../../src/cli/content.js'
-import {creationView} from '../../src/cli/creation-view.js'
+import {RequestCommand} from '../../src/cli/command/request-command.js'
+import {textOf} from '../../src/cli/input/content.js'
+import {type Result, shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {boolean} from '../../src/cli/parameters/flags.js'
-import {RequestCommand} from '../../src/cli/request-command.js'
-import {type Result, shown} from '../../src/cli/view.js'
+import {creationView} from '../../src/cli/views/creation-view.js'
 
 export default class SpaceCreate extends RequestCommand<typeof SpaceCreate> {
   static override summary = 'Create a space.'

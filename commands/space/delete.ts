@@ -1,9 +1,9 @@
 import {keysOf} from '../../src/admin/entities/master-request.js'
 import {deleteSpace} from '../../src/admin/entities/requests.js'
 import {showSpace} from '../../src/admin/entities/space-row.js'
+import {RequestCommand} from '../../src/cli/command/request-command.js'
+import type {Result} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
-import {RequestCommand} from '../../src/cli/request-command.js'
-import type {Result} from '../../src/cli/view.js'
 
 export default class SpaceDelete extends RequestCommand<typeof SpaceDelete> {
   static override summary = 'Delete a space and all its documents.'

@@ -1,8 +1,8 @@
 import type {SpaceHealthRow} from '../../src/admin/entities/space-health.js'
-import {BaseCommand} from '../../src/cli/base-command.js'
-import {spaceHealthView} from '../../src/cli/entity-view.js'
+import {BaseCommand} from '../../src/cli/command/base-command.js'
+import {type Result, shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
-import {type Result, shown} from '../../src/cli/view.js'
+import {spaceHealthView} from '../../src/cli/views/entity-view.js'
 
 export default class SpaceHealth extends BaseCommand<typeof SpaceHealth> {
   static override summary = 'Show the health of a space, as the masters report it.'

@@ -1,8 +1,8 @@
 import {type LimitRow, spaceLimits} from '../../src/admin/entities/space-limits.js'
-import {BaseCommand} from '../../src/cli/base-command.js'
-import {limitView} from '../../src/cli/entity-view.js'
+import {BaseCommand} from '../../src/cli/command/base-command.js'
+import {type Result, shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
-import {type Result, shown} from '../../src/cli/view.js'
+import {limitView} from '../../src/cli/views/entity-view.js'
 
 export default class SpaceLimits extends BaseCommand<typeof SpaceLimits> {
   static override summary = 'Show the limits of a space and which of its partitions refuse documents.'

@@ -1,8 +1,8 @@
 import {listSpaces, type SpaceRow} from '../../src/admin/entities/space-row.js'
-import {BaseCommand} from '../../src/cli/base-command.js'
-import {spaceView} from '../../src/cli/entity-view.js'
+import {BaseCommand} from '../../src/cli/command/base-command.js'
+import {type Result, shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
-import {type Result, shown} from '../../src/cli/view.js'
+import {spaceView} from '../../src/cli/views/entity-view.js'
 
 export default class SpaceList extends BaseCommand<typeof SpaceList> {
   static override summary = 'List the spaces of all dbs or of one db.'

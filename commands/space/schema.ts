@@ -1,8 +1,8 @@
 import {type FieldRow, showSchema} from '../../src/admin/entities/space-row.js'
-import {BaseCommand} from '../../src/cli/base-command.js'
-import {fieldView} from '../../src/cli/entity-view.js'
+import {BaseCommand} from '../../src/cli/command/base-command.js'
+import {type Result, shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
-import {type Result, shown} from '../../src/cli/view.js'
+import {fieldView} from '../../src/cli/views/entity-view.js'
 
 export default class SpaceSchema extends BaseCommand<typeof SpaceSchema> {
   static override summary = 'Show the fields of a space and their indexes.'

@@ -1,8 +1,8 @@
 import {type SpaceRow, showSpace} from '../../src/admin/entities/space-row.js'
-import {BaseCommand} from '../../src/cli/base-command.js'
-import {spaceView} from '../../src/cli/entity-view.js'
+import {BaseCommand} from '../../src/cli/command/base-command.js'
+import {type Result, shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
-import {type Result, shown} from '../../src/cli/view.js'
+import {spaceView} from '../../src/cli/views/entity-view.js'
 
 export default class SpaceShow extends BaseCommand<typeof SpaceShow> {
   static override summary = 'Show one space. JSON and YAML output contain the full record.'

@@ -1,10 +1,10 @@
 import {originOf} from '../../src/admin/snapshot/cluster-snapshot.js'
 import {checkUpgrade} from '../../src/admin/upgrade/check-upgrade.js'
 import {type UpgradeCheck, upgradeExit} from '../../src/admin/upgrade/upgrade-check.js'
-import {BaseCommand} from '../../src/cli/base-command.js'
+import {BaseCommand} from '../../src/cli/command/base-command.js'
+import type {Result} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/flags.js'
-import {upgradeText, upgradeView} from '../../src/cli/upgrade-view.js'
-import type {Result} from '../../src/cli/view.js'
+import {upgradeText, upgradeView} from '../../src/cli/views/upgrade-view.js'
 
 export default class UpgradeCheckCommand extends BaseCommand<typeof UpgradeCheckCommand> {
   static override summary = 'Check what this version would do to the running cluster, before you start it there.'

@@ -1,8 +1,8 @@
 import {keysOf} from '../../src/admin/entities/master-request.js'
 import {deleteUser} from '../../src/admin/entities/requests.js'
+import {RequestCommand} from '../../src/cli/command/request-command.js'
+import type {Result} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
-import {RequestCommand} from '../../src/cli/request-command.js'
-import type {Result} from '../../src/cli/view.js'
 
 export default class UserDelete extends RequestCommand<typeof UserDelete> {
   static override summary = 'Delete a user.'

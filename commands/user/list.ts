@@ -1,7 +1,7 @@
 import {listUsers, type UserRow} from '../../src/admin/entities/account-row.js'
-import {BaseCommand} from '../../src/cli/base-command.js'
-import {userView} from '../../src/cli/entity-view.js'
-import {type Result, shown} from '../../src/cli/view.js'
+import {BaseCommand} from '../../src/cli/command/base-command.js'
+import {type Result, shown} from '../../src/cli/output/view.js'
+import {userView} from '../../src/cli/views/entity-view.js'
 
 export default class UserList extends BaseCommand<typeof UserList> {
   static override summary = 'List the users and their roles.'

@@ -1,9 +1,9 @@
 import {changePassword} from '../../src/admin/entities/requests.js'
-import {newPassword} from '../../src/cli/new-password.js'
+import {RequestCommand} from '../../src/cli/command/request-command.js'
+import {newPassword} from '../../src/cli/input/new-password.js'
+import type {Result} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {string as text} from '../../src/cli/parameters/flags.js'
-import {RequestCommand} from '../../src/cli/request-command.js'
-import type {Result} from '../../src/cli/view.js'
 
 export default class UserPasswd extends RequestCommand<typeof UserPasswd> {
   static override summary = 'Change the password of a user.'

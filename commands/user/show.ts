@@ -1,8 +1,8 @@
 import {listUsers, type UserRow} from '../../src/admin/entities/account-row.js'
-import {BaseCommand} from '../../src/cli/base-command.js'
-import {userView} from '../../src/cli/entity-view.js'
+import {BaseCommand} from '../../src/cli/command/base-command.js'
+import {type Result, shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
-import {type Result, shown} from '../../src/cli/view.js'
+import {userView} from '../../src/cli/views/entity-view.js'
 
 export default class UserShow extends BaseCommand<typeof UserShow> {
   static override summary = 'Show one user. Passwords are never shown.'

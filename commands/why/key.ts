@@ -2,10 +2,10 @@ import {wholeKey} from '../../src/admin/meta/show-meta.js'
 import {collectSnapshot} from '../../src/admin/snapshot/collect-snapshot.js'
 import type {Cause} from '../../src/admin/why/cause.js'
 import {whyKey} from '../../src/admin/why/why-key.js'
-import {BaseCommand} from '../../src/cli/base-command.js'
-import {causeResult} from '../../src/cli/cause-view.js'
+import {BaseCommand} from '../../src/cli/command/base-command.js'
+import type {Result} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
-import type {Result} from '../../src/cli/view.js'
+import {causeResult} from '../../src/cli/views/cause-view.js'
 
 export default class WhyKey extends BaseCommand<typeof WhyKey> {
   static override summary = 'Explain a metadata key: its purpose, who writes it and whether it is valid.'

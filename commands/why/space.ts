@@ -1,10 +1,10 @@
 import {collectSnapshot} from '../../src/admin/snapshot/collect-snapshot.js'
 import type {Cause} from '../../src/admin/why/cause.js'
 import {hasSpace, spaceToExplain, whyLostSpace, whySpace} from '../../src/admin/why/why-space.js'
-import {BaseCommand} from '../../src/cli/base-command.js'
-import {causeResult} from '../../src/cli/cause-view.js'
+import {BaseCommand} from '../../src/cli/command/base-command.js'
+import type {Result} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
-import type {Result} from '../../src/cli/view.js'
+import {causeResult} from '../../src/cli/views/cause-view.js'
 
 export default class WhySpace extends BaseCommand<typeof WhySpace> {
   static override summary = 'Explain the state of a space, worst partitions first.'

@@ -1,6 +1,6 @@
 /** Parses the words of a command line before any command is loaded. Pure. */
 import {distance} from 'fastest-levenshtein'
-import {globalFlags, globalSwitches, watchDefault} from './global-flags.js'
+import {globalFlags, globalSwitches, watchDefault} from './flags/global-flags.js'
 import {topicNamed} from './topic-name.js'
 
 export type Meaning =

@@ -4,8 +4,8 @@
  * Global flags may stand before the command, a mistyped command gets a suggestion, and every outcome has its exit code
  * (`vearchctl help exit-codes`). The command line library is loaded only for lines of an unusual form.
  *
- * Reading order: `command-line.ts` (parsing the words), this file, `command-set.ts` (the commands), `base-command.ts` (base
- * class), `parameters/parse.ts`, `help/help.ts`, `failure.ts`.
+ * Reading order: `command-line.ts` (parsing the words), this file, `command-set.ts` (the commands), `command/base-command.ts` (base
+ * class), `parameters/parse.ts`, `help/help.ts`, `output/failure.ts`.
  */
 
 import {sentence} from '../entity/sentence.js'
@@ -13,9 +13,9 @@ import {systemClock} from '../env/clock.js'
 import {CodedError} from '../errors/coded-error.js'
 import {understand} from './command-line.js'
 import {CommandSet, type LoadedCommands} from './command-set.js'
-import {failureOf, reportFailure} from './failure.js'
-import {habitHint} from './habits.js'
-import {isInteractive, tolerateClosedPipes} from './output.js'
+import {habitHint} from './help/habits.js'
+import {failureOf, reportFailure} from './output/failure.js'
+import {isInteractive, tolerateClosedPipes} from './output/output.js'
 import {wordsFor} from './words/language.js'
 import type {Words} from './words/words.js'
 

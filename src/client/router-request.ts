@@ -1,9 +1,9 @@
 /** One request to the routers, with its repetitions. */
 import {basicAuth} from '../entity/basic-auth.js'
 import {isObject, parseJson, stringifyJson} from '../entity/json.js'
-import {BackOff} from '../env/back-off.js'
 import {systemClock} from '../env/clock.js'
 import {systemRandom} from '../env/random.js'
+import {BackOff} from '../env/tasks/back-off.js'
 import {CodedError} from '../errors/coded-error.js'
 import {errorNameOf} from '../errors/codes.js'
 import {neverSent} from '../errors/never-sent.js'

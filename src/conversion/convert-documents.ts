@@ -12,7 +12,7 @@ import type {OpenReplicaEngine, Projection, ReplicaEngine} from '../engine/engin
 import type {StoredDocument} from '../entity/document.js'
 import type {Space} from '../entity/space.js'
 import type {Disk} from '../env/disk.js'
-import type {FileSummary} from '../env/file-summary.js'
+import type {FileSummary} from '../env/files/file-summary.js'
 import {CodedError} from '../errors/coded-error.js'
 import type {OldDocuments} from './old-engine.js'
 

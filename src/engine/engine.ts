@@ -8,7 +8,7 @@
  */
 import type {Filter, StoredDocument} from '../entity/document.js'
 import type {Space} from '../entity/space.js'
-import type {FileSummary} from '../env/file-summary.js'
+import type {FileSummary} from '../env/files/file-summary.js'
 import type {Caller} from './read-turns.js'
 import type {SearchNotes} from './search-notes.js'
 import type {TextMatch, TextStatistics} from './text/text-score.js'

@@ -3,7 +3,7 @@
  * of them comes before those who have had many. So a small request waits for the reads that run, and not for the
  * thousands that a large one still has to make.
  */
-import type {ThreadShare} from '../env/thread-share.js'
+import type {ThreadShare} from '../env/tasks/thread-share.js'
 import {CodedError} from '../errors/coded-error.js'
 
 /** What a request waits with. An `AbortSignal` is one. */

@@ -19,8 +19,8 @@
  */
 import type {StoredDocument} from '../entity/document.js'
 import type {Space} from '../entity/space.js'
-import type {FileSummary} from '../env/file-summary.js'
-import {isDamage} from '../env/sealed-file.js'
+import type {FileSummary} from '../env/files/file-summary.js'
+import {isDamage} from '../env/files/sealed-file.js'
 import {assert} from '../errors/assert.js'
 import {CodedError} from '../errors/coded-error.js'
 import {

@@ -47,7 +47,7 @@ export interface StartedServer {
   readonly unit?: string
   /** Absent in a container. */
   readonly pid?: number
-  /** How often it has started and stopped: see `ps/run-count.ts`. Absent in records of earlier versions. */
+  /** How often it has started and stopped: see `ps/server/run-count.ts`. Absent in records of earlier versions. */
   readonly runs?: number
   /** When it registered, in wall-clock milliseconds, as are the others. */
   readonly sinceMs: number

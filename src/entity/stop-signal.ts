@@ -1,4 +1,4 @@
-/** Tells work when to stop. Every AbortSignal is one; `env/stop.ts` has a cheaper one. */
+/** Tells work when to stop. Every AbortSignal is one; `env/tasks/stop.ts` has a cheaper one. */
 export interface StopSignal {
   readonly aborted: boolean
   /** Why, once it is aborted. */

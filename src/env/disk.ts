@@ -6,9 +6,9 @@
 import {constants, readdirSync, readFileSync, readSync} from 'node:fs'
 import {copyFile, cp, link, open, readdir, readFile, rename, rm, stat, statfs} from 'node:fs/promises'
 import {join, relative} from 'node:path'
-import {type DirectoryLock, lockDirectory} from './directory-lock.js'
-import {makeDirectory} from './make-directory.js'
-import {syncPath} from './sync-path.js'
+import {makeDirectory} from './files/make-directory.js'
+import {syncPath} from './files/sync-path.js'
+import {type DirectoryLock, lockDirectory} from './process/directory-lock.js'
 
 export interface DiskFile {
   /** Names the open file for `Disk.readNow`, on any thread. */

@@ -6,8 +6,8 @@ import type {Clock} from './clock.js'
 import type {Disk} from './disk.js'
 import type {Failpoints} from './failpoints.js'
 import type {Log} from './log.js'
-import type {MachineMemory} from './machine-memory.js'
 import type {Network} from './net/network.js'
+import type {MachineMemory} from './process/machine-memory.js'
 import type {Random} from './random.js'
 
 export interface Env {

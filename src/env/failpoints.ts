@@ -1,6 +1,6 @@
 /**
  * Named places where a test may make the process die, fail or wait: one mechanism for the crash sweep, which visits every site,
- * for the simulator, which arms some of them by seed, and for real processes (`armed-failpoints.ts`).
+ * for the simulator, which arms some of them by seed, and for real processes (`process/armed-failpoints.ts`).
  *
  * A site is declared here and nowhere else, with what is true at that moment; a name that is not declared does not compile.
  * Sites stand between two effects that a crash must not part: what is on disk after the one and before the other must be

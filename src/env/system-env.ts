@@ -3,8 +3,8 @@ import {systemDisk} from './disk.js'
 import type {Env} from './env.js'
 import {noFailpoints} from './failpoints.js'
 import type {Log} from './log.js'
-import {systemMemory} from './machine-memory.js'
 import {systemNetwork} from './net/network.js'
+import {systemMemory} from './process/machine-memory.js'
 import {systemRandom} from './random.js'
 
 /** The real environment, with the given log. */

@@ -1,6 +1,6 @@
 import type {StopSignal} from '../entity/stop-signal.js'
 import type {Clock} from '../env/clock.js'
-import {TimedStop} from '../env/stop.js'
+import {TimedStop} from '../env/tasks/stop.js'
 import {CodedError} from '../errors/coded-error.js'
 import {errorCodes} from '../errors/codes.js'
 import {HttpFault} from './envelope.js'

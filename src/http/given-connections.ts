@@ -1,5 +1,5 @@
 /** Connections that another process of the node has accepted. They are served like those of the server's own port. */
-import type {AcceptedConnection} from '../env/worker-process.js'
+import type {AcceptedConnection} from '../env/process/worker-process.js'
 import {type App, closeGraceMs} from './app.js'
 
 /** Pause between two looks for connections that have become idle. */

@@ -2,7 +2,7 @@
 import type {Buffer} from 'node:buffer'
 import type {StopSignal} from '../entity/stop-signal.js'
 import type {Clock} from '../env/clock.js'
-import {threadShare} from '../env/thread-share.js'
+import {threadShare} from '../env/tasks/thread-share.js'
 import {bindFault} from './envelope.js'
 import {parseJsonBody} from './json-body.js'
 import {parseInSteps, stepBytes} from './json-steps.js'

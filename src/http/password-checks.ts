@@ -11,7 +11,7 @@ import {createHmac} from 'node:crypto'
 import type {Clock} from '../env/clock.js'
 import type {Random} from '../env/random.js'
 import {errorCodes} from '../errors/codes.js'
-import type {PasswordHasher} from '../master/password.js'
+import type {PasswordHasher} from '../master/accounts/password.js'
 import {HttpFault} from './envelope.js'
 
 /** The most accounts, wrong passwords and clients that are remembered, and the most passwords that wait. */

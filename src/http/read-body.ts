@@ -1,7 +1,7 @@
 import {Buffer} from 'node:buffer'
 import type {IncomingMessage} from 'node:http'
 import type {Clock} from '../env/clock.js'
-import {threadShare} from '../env/thread-share.js'
+import {threadShare} from '../env/tasks/thread-share.js'
 import {type ArrivingBody, type BodyMemory, countedFrom} from './body-memory.js'
 import {type HttpFault, paramFault} from './envelope.js'
 import {hasBody} from './exchange.js'

@@ -1,6 +1,6 @@
 import type {KeyValue} from '../meta/store.js'
 import type {Call, Dependencies} from './dependencies.js'
-import {onEach} from './partition-servers.js'
+import {onEach} from './servers/partition-servers.js'
 
 /**
  * Deletes locks that have no holder: those without a lease, and those whose lease has ended. A lock that is held stays,

@@ -5,13 +5,13 @@
  * - A master has no state of its own. Everything is in the metadata store, and any number of masters may work at once.
  * - Every write that depends on stored records is a transaction that compares them (`amend.ts`). No lock guards a write.
  * - A space exists either completely or not at all, and its leftovers are deleted, whichever process dies at whatever
- *   moment (`space-creation.ts`, `space-removal.ts`, `reconcile.ts`).
+ *   moment (`spaces/space-creation.ts`, `spaces/space-removal.ts`, `servers/reconcile.ts`).
  * - Data is deleted only because a space was removed, never because the metadata does not know it.
- * - The raft group of a partition decides on its members; the metadata follows (`replica-change-plan.ts`).
+ * - The raft group of a partition decides on its members; the metadata follows (`replicas/replica-change-plan.ts`).
  * - Partition servers are asked in parallel, with a time limit. A server that could not be asked is reported as such.
  *
- * Reading order: `dependencies.ts` and `amend.ts` (used by everything here), `placement.ts`, `space-creation.ts`,
- * `space-removal.ts`, `reconcile.ts`, `registration.ts`, `replica-change-plan.ts` and `replica-change-runner.ts`, `partition-changes.ts`, then
+ * Reading order: `dependencies.ts` and `amend.ts` (used by everything here), `spaces/placement.ts`, `spaces/space-creation.ts`,
+ * `spaces/space-removal.ts`, `servers/reconcile.ts`, `servers/registration.ts`, `replicas/replica-change-plan.ts` and `replicas/replica-change-runner.ts`, `repartition/partition-changes.ts`, then
  * one file per noun. The REST routes are in `http/routes/master.ts`.
  */
 import type {GlobalConfig, MasterConfig, PsConfig} from '../config/config.js'
@@ -20,7 +20,7 @@ import type {Clock} from '../env/clock.js'
 import type {Disk} from '../env/disk.js'
 import type {Log} from '../env/log.js'
 import {nodeRequest} from '../env/net/node-request.js'
-import type {StartedWith} from '../env/own-process.js'
+import type {StartedWith} from '../env/process/own-process.js'
 import type {Random} from '../env/random.js'
 import type {CodedError} from '../errors/coded-error.js'
 import {isStoreFull} from '../meta/etcd-refusal.js'
@@ -30,39 +30,39 @@ import {MetaRepository} from '../meta/repository.js'
 import type {MetaStore} from '../meta/store.js'
 import {whenReachable} from '../meta/when-reachable.js'
 import type {PsCaller} from '../rpc/ps-api.js'
-import {Aliases} from './aliases.js'
-import {type AskRouter, askRouter} from './ask-router.js'
-import {Background} from './background.js'
-import {BackupTasks} from './backup-tasks.js'
-import {Backups} from './backups.js'
-import {Databases} from './databases.js'
+import {PasswordHasher} from './accounts/password.js'
+import {Roles} from './accounts/roles.js'
+import {StoreAccounts} from './accounts/store-accounts.js'
+import {Users} from './accounts/users.js'
+import {BackupTasks} from './backup/backup-tasks.js'
+import {Backups} from './backup/backups.js'
+import {Restores} from './backup/restores.js'
 import type {Dependencies} from './dependencies.js'
-import {FailServers} from './fail-servers.js'
-import {Indexes} from './indexes.js'
-import {LeaderElectedTask} from './leader-elected-task.js'
-import {Members} from './members.js'
-import {PartitionChangeRunner} from './partition-change-runner.js'
-import {PartitionChangeSteps} from './partition-change-steps.js'
-import {PartitionChanges, partitionChangesTask} from './partition-changes.js'
-import {PasswordHasher} from './password.js'
-import {Reconciler} from './reconciler.js'
-import {RegistrationService} from './registration.js'
-import {ReplicaChangeRunner} from './replica-change-runner.js'
-import {ReplicaChanges, replicaChangesTask} from './replica-changes.js'
-import {ReplicaNumbers} from './replica-numbers.js'
-import {Restores} from './restores.js'
-import {Roles} from './roles.js'
-import {ServedRequests} from './served-requests.js'
-import {ServerRecovery} from './server-recovery.js'
-import {Servers} from './servers.js'
+import {PartitionChangeRunner} from './repartition/partition-change-runner.js'
+import {PartitionChangeSteps} from './repartition/partition-change-steps.js'
+import {PartitionChanges, partitionChangesTask} from './repartition/partition-changes.js'
+import {ReplicaChangeRunner} from './replicas/replica-change-runner.js'
+import {ReplicaChanges, replicaChangesTask} from './replicas/replica-changes.js'
+import {ReplicaNumbers} from './replicas/replica-numbers.js'
+import {ServerRecovery} from './replicas/server-recovery.js'
+import {StrayReplicas} from './replicas/stray-replicas.js'
+import {type AskRouter, askRouter} from './servers/ask-router.js'
+import {FailServers} from './servers/fail-servers.js'
+import {Members} from './servers/members.js'
+import {Reconciler} from './servers/reconciler.js'
+import {RegistrationService} from './servers/registration.js'
+import {ServedRequests} from './servers/served-requests.js'
+import {Servers} from './servers/servers.js'
 import {MasterSession} from './session.js'
 import {Settings} from './settings.js'
-import {SpaceCreation} from './space-creation.js'
-import {SpaceRemoval} from './space-removal.js'
-import {Spaces} from './spaces.js'
-import {StoreAccounts} from './store-accounts.js'
-import {StrayReplicas} from './stray-replicas.js'
-import {Users} from './users.js'
+import {Aliases} from './spaces/aliases.js'
+import {Databases} from './spaces/databases.js'
+import {Indexes} from './spaces/indexes.js'
+import {SpaceCreation} from './spaces/space-creation.js'
+import {SpaceRemoval} from './spaces/space-removal.js'
+import {Spaces} from './spaces/spaces.js'
+import {Background} from './tasks/background.js'
+import {LeaderElectedTask} from './tasks/leader-elected-task.js'
 
 /** The part of the configuration that a master uses. */
 export interface MasterSettings {

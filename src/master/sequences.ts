@@ -8,7 +8,7 @@ import {requireLastId} from '../meta/sequence.js'
 import type {CallOptions, Compare, Operation} from '../meta/store.js'
 import {idsOnServers, idsTimeoutMs, type ServerIds} from '../rpc/ids-on-servers.js'
 import {type Call, type Dependencies, whenServersSeen} from './dependencies.js'
-import {callServer} from './partition-servers.js'
+import {callServer} from './servers/partition-servers.js'
 
 export interface NextIds {
   /** The first of `count` consecutive ids. */

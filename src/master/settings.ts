@@ -14,7 +14,7 @@ import {CodedError, paramError} from '../errors/coded-error.js'
 import {putRecord} from '../meta/repository.js'
 import {amend, asRead} from './amend.js'
 import {type Call, type Dependencies, findDb, findSpace, liveServer} from './dependencies.js'
-import {callServer, onEach} from './partition-servers.js'
+import {callServer, onEach} from './servers/partition-servers.js'
 
 export interface ResourceLimit {
   /** Accepted without effect, as in Vearch. */

@@ -1,6 +1,6 @@
-import {BackOff} from '../env/back-off.js'
 import type {Clock} from '../env/clock.js'
 import type {Random} from '../env/random.js'
+import {BackOff} from '../env/tasks/back-off.js'
 import {CodedError} from '../errors/coded-error.js'
 
 const pause = {firstMs: 200, mostMs: 5_000}

@@ -7,9 +7,9 @@
 
 import {execFile} from 'node:child_process'
 import {promisify} from 'node:util'
-import {childEnvironment} from '../env/child-environment.js'
 import {type Disk, writeFileAtomic} from '../env/disk.js'
 import type {Env} from '../env/env.js'
+import {childEnvironment} from '../env/process/child-environment.js'
 import {CodedError} from '../errors/coded-error.js'
 import type {EtcdSpec} from './etcd-spec.js'
 

@@ -1,5 +1,5 @@
 import type {NodeRequest} from '../env/net/node-request.js'
-import type {HttpPost} from '../ps/master-client.js'
+import type {HttpPost} from '../ps/server/master-client.js'
 
 /** Uses pooled connections and reads the whole answer. */
 export const httpPost =

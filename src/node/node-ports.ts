@@ -5,7 +5,7 @@
  */
 import type {Config, MasterConfig} from '../config/config.js'
 import type {RoleName} from '../config/key.js'
-import type {NamedPort} from '../ps/ports.js'
+import type {NamedPort} from '../ps/server/ports.js'
 
 export function httpPorts(
   {router}: Config,

@@ -6,9 +6,9 @@ import type {Clock} from '../env/clock.js'
 import type {Master} from '../master/master.js'
 import type {MetaRepository} from '../meta/repository.js'
 import type {MetricSample, MetricSource} from '../metrics/metrics.js'
-import type {PartitionReplica} from '../ps/partition-replica.js'
 import type {PartitionServer} from '../ps/partition-server.js'
-import type {MachineStats} from '../ps/server-stats.js'
+import type {PartitionReplica} from '../ps/replica/partition-replica.js'
+import type {MachineStats} from '../ps/server/server-stats.js'
 import type {Router} from '../router/router.js'
 
 /** Short, because a scrape waits for etcd members that are down. */

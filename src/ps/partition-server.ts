@@ -1,9 +1,9 @@
 /**
  * The role `ps`: a process that holds replicas of partitions and serves requests for them.
  *
- * Reading order: `command.ts` (the content of the log), `partition-state-machine.ts` (its effects), `checkpoints.ts`
- * and `restore.ts` (how the state survives a restart), `partition-checkpointing.ts` (when checkpoints are made),
- * `partition-replica.ts` and `partitions.ts` (one partition and all of them), `services.ts` (the requests), and this
+ * Reading order: `state/command.ts` (the content of the log), `state/partition-state-machine.ts` (its effects), `checkpoint/checkpoints.ts`
+ * and `recovery/restore.ts` (how the state survives a restart), `checkpoint/partition-checkpointing.ts` (when checkpoints are made),
+ * `replica/partition-replica.ts` and `partitions.ts` (one partition and all of them), `calls/services.ts` (the requests), and this
  * file: the order in which a server starts and stops.
  *
  * Invariants of the start:
@@ -23,11 +23,11 @@ import {isUnderWay} from '../entity/replica-change.js'
 import type {Sentence} from '../entity/sentence.js'
 import type {BuildVersion, Registration, Server} from '../entity/server.js'
 import type {Space, SpaceConfig} from '../entity/space.js'
-import {BackOff} from '../env/back-off.js'
 import type {Env} from '../env/env.js'
 import type {Tls} from '../env/net/tls.js'
-import type {OwnProcess} from '../env/own-process.js'
-import {Pool} from '../env/pool.js'
+import type {OwnProcess} from '../env/process/own-process.js'
+import {BackOff} from '../env/tasks/back-off.js'
+import {Pool} from '../env/tasks/pool.js'
 import {CodedError, toCodedError} from '../errors/coded-error.js'
 import type {MetaRepository} from '../meta/repository.js'
 import {RaftHost} from '../raftstore/raft-host.js'
@@ -39,24 +39,24 @@ import type {RequestTracing} from '../requests/role-tracing.js'
 import {RpcClient} from '../rpc/client.js'
 import type {OwnServer} from '../rpc/direct-calls.js'
 import {RpcServer} from '../rpc/server.js'
+import {Services} from './calls/services.js'
 import {ConversionTurns} from './conversion/conversion-turns.js'
-import {DataDirectories} from './data-directories.js'
-import {formerServerWarning} from './former-server.js'
-import {ServerHeartbeat} from './heartbeat.js'
-import {LeaderAnnouncer} from './leader-announcer.js'
-import {type HttpPost, MasterClient} from './master-client.js'
-import {assertIdentity, raftDirectory, readIdentity, takeIdentity} from './node-identity.js'
-import {withAdvice} from './only-copies.js'
-import {whenIdIsFree} from './own-record.js'
-import {partitionsOnDisk} from './partition-files.js'
 import {Partitions} from './partitions.js'
-import {PeerDirectory} from './peer-directory.js'
-import {assertPortsFree} from './ports.js'
-import {register} from './registration.js'
-import {assertCurrent, countRun} from './run-count.js'
-import {raiseSequences, takeNodeId} from './server-ids.js'
-import {MachineStats} from './server-stats.js'
-import {Services} from './services.js'
+import {withAdvice} from './recovery/only-copies.js'
+import {partitionsOnDisk} from './replica/partition-files.js'
+import {DataDirectories} from './server/data-directories.js'
+import {formerServerWarning} from './server/former-server.js'
+import {ServerHeartbeat} from './server/heartbeat.js'
+import {LeaderAnnouncer} from './server/leader-announcer.js'
+import {type HttpPost, MasterClient} from './server/master-client.js'
+import {assertIdentity, raftDirectory, readIdentity, takeIdentity} from './server/node-identity.js'
+import {whenIdIsFree} from './server/own-record.js'
+import {PeerDirectory} from './server/peer-directory.js'
+import {assertPortsFree} from './server/ports.js'
+import {register} from './server/registration.js'
+import {assertCurrent, countRun} from './server/run-count.js'
+import {raiseSequences, takeNodeId} from './server/server-ids.js'
+import {MachineStats} from './server/server-stats.js'
 
 export interface PartitionServerParts {
   readonly env: Env

@@ -1,14 +1,14 @@
 /**
  * All partitions of this node: creates, recovers, maintains and removes them.
  *
- * - The operations on one partition run one after the other (`replica-lifecycle.ts`); different partitions do not wait
+ * - The operations on one partition run one after the other (`replica/replica-lifecycle.ts`); different partitions do not wait
  *   for each other.
  * - If a partition cannot be opened or its state fails, its error is reported and it is retried; the others are not
  *   affected.
  * - Data is never deleted because the metadata does not mention it. A replica that its group has removed, or that the
- *   metadata lists on other nodes, goes into quarantine (`quarantine.ts`). A partition that the metadata does not know
+ *   metadata lists on other nodes, goes into quarantine (`recovery/quarantine.ts`). A partition that the metadata does not know
  *   is an orphan, which stays where it is and is reported.
- * - A call that names one space never touches the replica of another (`replica-owner.ts`).
+ * - A call that names one space never touches the replica of another (`replica/replica-owner.ts`).
  */
 import {availableParallelism} from 'node:os'
 import {type PartitionId, partitionId} from '../entity/ids.js'
@@ -26,22 +26,22 @@ import {CodedError, toCodedError} from '../errors/coded-error.js'
 import type {HighestIds} from '../meta/highest-ids.js'
 import type {PsRequest} from '../rpc/ps-api.js'
 import type {LogLoss} from '../rpc/ps-messages.js'
-import {diskUsage} from './disk-usage.js'
-import {HeldIds} from './held-ids.js'
-import {LogReserve} from './log-reserve.js'
-import {OwnFiles} from './own-files.js'
-import {stateFrom} from './partition-backup.js'
-import {PartitionFiles, partitionsOnDisk} from './partition-files.js'
-import {invalidInfo} from './partition-info.js'
-import type {PartitionHost} from './partition-opening.js'
-import type {PartitionReplica} from './partition-replica.js'
-import {finishQuarantine, listQuarantined} from './quarantine.js'
-import {bySpace, clearQuarantine, expired, quarantinedData} from './quarantined-data.js'
-import {type LifecycleListener, ReplicaLifecycle} from './replica-lifecycle.js'
-import {ownedByAnother} from './replica-owner.js'
-import {removeReplica} from './replica-removal.js'
-import {isOutOfResources} from './resources.js'
-import {Scrubber} from './scrubber.js'
+import {stateFrom} from './checkpoint/partition-backup.js'
+import {Scrubber} from './checkpoint/scrubber.js'
+import {finishQuarantine, listQuarantined} from './recovery/quarantine.js'
+import {bySpace, clearQuarantine, expired, quarantinedData} from './recovery/quarantined-data.js'
+import {PartitionFiles, partitionsOnDisk} from './replica/partition-files.js'
+import {invalidInfo} from './replica/partition-info.js'
+import type {PartitionHost} from './replica/partition-opening.js'
+import type {PartitionReplica} from './replica/partition-replica.js'
+import {type LifecycleListener, ReplicaLifecycle} from './replica/replica-lifecycle.js'
+import {ownedByAnother} from './replica/replica-owner.js'
+import {removeReplica} from './replica/replica-removal.js'
+import {diskUsage} from './server/disk-usage.js'
+import {HeldIds} from './server/held-ids.js'
+import {LogReserve} from './server/log-reserve.js'
+import {OwnFiles} from './server/own-files.js'
+import {isOutOfResources} from './server/resources.js'
 
 const tickMs = 1_000
 /** How often in a tick a partition that is being loaded is checked for a pause in writing. */

@@ -5,7 +5,7 @@ import {FieldType} from '../entity/field.js'
 import {shortest} from '../entity/field-number.js'
 import type {Space} from '../entity/space.js'
 import type {Clock} from '../env/clock.js'
-import {threadShare} from '../env/thread-share.js'
+import {threadShare} from '../env/tasks/thread-share.js'
 
 export type DocumentJson = Record<string, unknown>
 

@@ -3,7 +3,7 @@ import {getHeapStatistics} from 'node:v8'
 import {defaultMemoryLimit} from '../entity/cluster-config.js'
 import {isObject} from '../entity/json.js'
 import type {Clock} from '../env/clock.js'
-import type {MachineMemory} from '../env/machine-memory.js'
+import type {MachineMemory} from '../env/process/machine-memory.js'
 import type {LiveView} from '../meta/live-view.js'
 import {overLimit} from './refusal.js'
 

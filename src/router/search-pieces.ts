@@ -5,7 +5,7 @@
 import {Buffer} from 'node:buffer'
 import {stringifyJson} from '../entity/json.js'
 import {limits} from '../entity/limits.js'
-import {someAtOnce} from '../env/some-at-once.js'
+import {someAtOnce} from '../env/tasks/some-at-once.js'
 import {paramError} from '../errors/coded-error.js'
 import {answerTooLarge} from '../rpc/answer-size.js'
 import type {DocumentJson} from './document-view.js'

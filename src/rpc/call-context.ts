@@ -1,6 +1,6 @@
 import type {StopSignal} from '../entity/stop-signal.js'
 import type {Clock} from '../env/clock.js'
-import {TimedStop} from '../env/stop.js'
+import {TimedStop} from '../env/tasks/stop.js'
 import {CodedError} from '../errors/coded-error.js'
 
 /** What a server knows of a call that it works on. Its signal is aborted when nobody waits for the answer any more. */

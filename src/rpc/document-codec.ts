@@ -28,7 +28,7 @@ export interface WireHit {
 const version = 1
 const Shape = {documents: 1, stored: 2, hits: 3} as const
 type Shape = (typeof Shape)[keyof typeof Shape]
-/** These are stored in the raft log: a new one raises `entries` in `ps/stored-formats.ts`. */
+/** These are stored in the raft log: a new one raises `entries` in `ps/server/stored-formats.ts`. */
 const ValueType = {number: 0, bigint: 1, string: 2, strings: 3, null: 4} as const
 const headerBytes = 12
 const floatBytes = 4

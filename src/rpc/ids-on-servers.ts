@@ -1,6 +1,6 @@
 /** Asks partition servers for the highest ids that they hold, which the metadata may have forgotten. */
 import type {Server} from '../entity/server.js'
-import {someAtOnce} from '../env/some-at-once.js'
+import {someAtOnce} from '../env/tasks/some-at-once.js'
 import {type HighestIds, noIds, noteIds} from '../meta/highest-ids.js'
 import type {PsMethod, PsRequest, PsResponse} from './ps-api.js'
 

@@ -7,7 +7,7 @@ import {readConfig} from '../../src/admin/config/read-config.js'
 import {Contexts} from '../../src/admin/contexts/contexts.js'
 import {createSpace} from '../../src/admin/entities/requests.js'
 import {readPassword, readText} from '../../src/admin/text-file.js'
-import {contentOf, textOf} from '../../src/cli/content.js'
+import {contentOf, textOf} from '../../src/cli/input/content.js'
 import {systemDisk as disk} from '../../src/env/disk.js'
 
 let directory: string

@@ -1,7 +1,7 @@
 import {readFileSync} from 'node:fs'
 import {expect, test} from 'vitest'
-import {carriedFlags, isOfTarget, redefinedFlags, withCarried} from '../../src/cli/carried-flags.js'
-import {globalFlags} from '../../src/cli/global-flags.js'
+import {carriedFlags, isOfTarget, redefinedFlags, withCarried} from '../../src/cli/flags/carried-flags.js'
+import {globalFlags} from '../../src/cli/flags/global-flags.js'
 
 const globals = {
   etcd: ['a:1', 'b:2'],

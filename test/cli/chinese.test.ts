@@ -1,7 +1,7 @@
 /** Every text of the command line must have a Chinese translation. */
 import {readFile} from 'node:fs/promises'
 import {describe, expect, test} from 'vitest'
-import {cheatSheet} from '../../src/cli/cheat-sheet.js'
+import {cheatSheet} from '../../src/cli/help/cheat-sheet.js'
 import {backupSentences} from '../../src/cli/words/chinese/backup-sentences.js'
 import {cheats} from '../../src/cli/words/chinese/cheat.js'
 import {commandSentences} from '../../src/cli/words/chinese/command-sentences.js'

@@ -1,6 +1,6 @@
 import {describe, expect, test} from 'vitest'
 import {documentFields} from '../../src/admin/documents/document-schema.js'
-import {type DocumentFilter, documentFilter} from '../../src/cli/documents-filter.js'
+import {type DocumentFilter, documentFilter} from '../../src/cli/flags/documents-filter.js'
 
 const index = {type: 'INVERTED'}
 const fields = documentFields(

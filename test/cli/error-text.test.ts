@@ -1,6 +1,6 @@
 /** Errors as people read them. */
 import {expect, test} from 'vitest'
-import {errorText} from '../../src/cli/error-text.js'
+import {errorText} from '../../src/cli/output/error-text.js'
 import {englishWords} from '../../src/cli/words/en.js'
 import {translatorFor} from '../../src/cli/words/language.js'
 import {chineseWords} from '../../src/cli/words/zh.js'

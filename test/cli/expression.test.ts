@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import {describe, expect, test} from 'vitest'
-import {type Expression, evaluate, isTrue, parseExpression} from '../../src/cli/expression.js'
+import {type Expression, evaluate, isTrue, parseExpression} from '../../src/cli/flags/expression.js'
 import {CodedError} from '../../src/errors/coded-error.js'
 import {property} from '../harness/property.js'
 

@@ -1,7 +1,7 @@
 import {readFile} from 'node:fs/promises'
 import {expect, test} from 'vitest'
 import {understand} from '../../src/cli/command-line.js'
-import {habitHint} from '../../src/cli/habits.js'
+import {habitHint} from '../../src/cli/help/habits.js'
 import {runCli} from '../harness/run-cli.js'
 
 const hints = [

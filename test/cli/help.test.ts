@@ -4,7 +4,7 @@ import {describe, expect, test} from 'vitest'
 import {CommandSet} from '../../src/cli/command-set.js'
 import {helpPage} from '../../src/cli/help/help.js'
 import {pageText, type Section} from '../../src/cli/help/layout.js'
-import {textWidths} from '../../src/cli/text-width.js'
+import {textWidths} from '../../src/cli/output/text-width.js'
 import {helpWordsOf} from '../../src/cli/words/language.js'
 
 const plain = {width: 80, colors: false}

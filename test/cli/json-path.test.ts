@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import {expect, test} from 'vitest'
-import {selectPath} from '../../src/cli/json-path.js'
+import {selectPath} from '../../src/cli/output/json-path.js'
 import {anyJson} from '../harness/json-values.js'
 import {property} from '../harness/property.js'
 

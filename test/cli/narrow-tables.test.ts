@@ -2,10 +2,10 @@
 import {expect, test} from 'vitest'
 import type {NodeRow} from '../../src/admin/nodes/list-nodes.js'
 import type {QuarantineLine} from '../../src/admin/partitions/quarantine.js'
-import {nodeView} from '../../src/cli/node-view.js'
-import {quarantineView} from '../../src/cli/quarantine-view.js'
-import {type RenderOptions, render} from '../../src/cli/render.js'
-import {withColumns} from '../../src/cli/view.js'
+import {type RenderOptions, render} from '../../src/cli/output/render.js'
+import {withColumns} from '../../src/cli/output/view.js'
+import {nodeView} from '../../src/cli/views/node-view.js'
+import {quarantineView} from '../../src/cli/views/quarantine-view.js'
 import {nodeId, partitionId} from '../../src/entity/ids.js'
 
 const terminal: RenderOptions = {format: 'table', columns: null, headers: true, colors: false, width: 80}

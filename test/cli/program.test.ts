@@ -3,8 +3,8 @@ import {mkdtemp, readdir, readFile, rm, writeFile} from 'node:fs/promises'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {afterAll, beforeAll, describe, expect, test} from 'vitest'
+import {referencePage} from '../../src/cli/help/reference.js'
 import type {Manifest} from '../../src/cli/manifest.js'
-import {referencePage} from '../../src/cli/reference.js'
 import {runCli, runJson} from '../harness/run-cli.js'
 
 let directory: string

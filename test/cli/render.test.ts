@@ -1,9 +1,9 @@
 import fc from 'fast-check'
 import stringWidth from 'string-width'
 import {describe, expect, test} from 'vitest'
-import {type RenderOptions, render} from '../../src/cli/render.js'
-import {filterRows, sortRows} from '../../src/cli/row-fields.js'
-import type {View} from '../../src/cli/view.js'
+import {type RenderOptions, render} from '../../src/cli/output/render.js'
+import {filterRows, sortRows} from '../../src/cli/output/row-fields.js'
+import type {View} from '../../src/cli/output/view.js'
 import {unguarded} from '../../src/formats/formula-guard.js'
 import {property} from '../harness/property.js'
 

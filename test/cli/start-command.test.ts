@@ -1,6 +1,6 @@
 import {resolve} from 'node:path'
 import {expect, test} from 'vitest'
-import {startCommandOf} from '../../src/cli/start-command.js'
+import {startCommandOf} from '../../src/cli/command/start-command.js'
 import {wordsOfCommand} from '../../src/entity/shell-word.js'
 
 test.each<[words: string, conf: string | null, command: string]>([

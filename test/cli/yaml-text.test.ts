@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import {expect, test} from 'vitest'
-import {yamlText} from '../../src/cli/yaml-text.js'
+import {yamlText} from '../../src/cli/output/yaml-text.js'
 import {stringifyJson} from '../../src/entity/json.js'
 import {anyJson} from '../harness/json-values.js'
 import {property} from '../harness/property.js'

@@ -3,7 +3,7 @@ import {mkdir, writeFile} from 'node:fs/promises'
 import {join} from 'node:path'
 import {afterAll, beforeAll, expect, test} from 'vitest'
 import {systemDisk} from '../../src/env/disk.js'
-import {writeSealed} from '../../src/env/sealed-file.js'
+import {writeSealed} from '../../src/env/files/sealed-file.js'
 import {TestCluster} from '../harness/cluster.js'
 import {runCli, runJson} from '../harness/run-cli.js'
 

@@ -10,7 +10,7 @@ import type {BuildOptions, Hit, Page, PageQuery, Projection, ReplicaEngine} from
 import type {Condition, Filter, StoredDocument} from '../../src/entity/document.js'
 import type {Space} from '../../src/entity/space.js'
 import {nextTurn, systemClock} from '../../src/env/clock.js'
-import {fileSummaries} from '../../src/env/file-summary.js'
+import {fileSummaries} from '../../src/env/files/file-summary.js'
 import {documentOf, indexed, spaceOf, vectorField} from '../engine/spaces.js'
 import {inlineEngines} from '../harness/engines.js'
 import {reportFigures} from '../harness/figures.js'

@@ -1,7 +1,7 @@
 import {readdir, readFile} from 'node:fs/promises'
 import {join} from 'node:path'
 import {expect, test} from 'vitest'
-import {childEnvironment} from '../../src/env/child-environment.js'
+import {childEnvironment} from '../../src/env/process/child-environment.js'
 
 test('a child gets all variables but those by which systemd talks with the service', () => {
   const kept = {PATH: '/bin', INVOCATION_ID: 'a', VEARCH_LISTEN_HOST: 'b'}

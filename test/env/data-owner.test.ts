@@ -2,7 +2,7 @@ import {chown, mkdir, mkdtemp, rm, writeFile} from 'node:fs/promises'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {afterEach, beforeEach, expect, test} from 'vitest'
-import {assertOwnData, foreignFile} from '../../src/env/data-owner.js'
+import {assertOwnData, foreignFile} from '../../src/env/process/data-owner.js'
 
 let directory: string
 beforeEach(async () => {

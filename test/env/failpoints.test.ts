@@ -1,7 +1,7 @@
 import {describe, expect, it} from 'vitest'
-import {failpointsFrom} from '../../src/env/armed-failpoints.js'
 import {noFailpoints} from '../../src/env/failpoints.js'
 import {silentLog} from '../../src/env/log.js'
+import {failpointsFrom} from '../../src/env/process/armed-failpoints.js'
 import {systemEnv} from '../../src/env/system-env.js'
 
 /** Parses the text into failpoints and records what they do. */

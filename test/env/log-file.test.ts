@@ -2,7 +2,7 @@ import {mkdir, mkdtemp, readdir, readFile, rm, rmdir, stat} from 'node:fs/promis
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {afterEach, beforeEach, describe, expect, it, vi} from 'vitest'
-import {type LogFileOptions, openLog} from '../../src/env/log-file.js'
+import {type LogFileOptions, openLog} from '../../src/env/process/log-file.js'
 import {CodedError} from '../../src/errors/coded-error.js'
 import {until} from '../harness/until.js'
 

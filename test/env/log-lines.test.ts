@@ -4,7 +4,7 @@ import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {afterAll, beforeAll, expect, test} from 'vitest'
 import {systemDisk} from '../../src/env/disk.js'
-import {type LogPosition, readLogPart} from '../../src/env/log-lines.js'
+import {type LogPosition, readLogPart} from '../../src/env/process/log-lines.js'
 
 let directory: string
 const all = {level: 'trace', sinceMs: null, partition: null} as const

@@ -1,5 +1,5 @@
 import {expect, test} from 'vitest'
-import {type MemorySources, memoryFrom, systemMemory} from '../../src/env/machine-memory.js'
+import {type MemorySources, memoryFrom, systemMemory} from '../../src/env/process/machine-memory.js'
 
 const MiB = 2 ** 20
 type Files = Readonly<Record<string, string>>

@@ -1,5 +1,5 @@
 import {describe, expect, it} from 'vitest'
-import {Pool} from '../../src/env/pool.js'
+import {Pool} from '../../src/env/tasks/pool.js'
 
 describe('a pool', () => {
   function gate() {

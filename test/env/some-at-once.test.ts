@@ -1,5 +1,5 @@
 import {expect, test} from 'vitest'
-import {someAtOnce} from '../../src/env/some-at-once.js'
+import {someAtOnce} from '../../src/env/tasks/some-at-once.js'
 
 test('at most as many tasks run as allowed, and the results have the order of the items', async () => {
   let running = 0

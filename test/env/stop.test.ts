@@ -1,6 +1,6 @@
 import {describe, expect, it, vi} from 'vitest'
 import type {StopSignal} from '../../src/entity/stop-signal.js'
-import {platformSignalOf, Stop, TimedStop} from '../../src/env/stop.js'
+import {platformSignalOf, Stop, TimedStop} from '../../src/env/tasks/stop.js'
 import {VirtualClock} from '../harness/virtual-clock.js'
 
 /** What code sees that waits for it. */

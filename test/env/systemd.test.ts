@@ -1,5 +1,5 @@
 import {expect, test} from 'vitest'
-import {unitIn} from '../../src/env/systemd.js'
+import {unitIn} from '../../src/env/process/systemd.js'
 
 const own = {pid: 7, ppid: 1, env: {INVOCATION_ID: 'a', SYSTEMD_EXEC_PID: '7'}}
 

@@ -1,6 +1,6 @@
 import {expect, test} from 'vitest'
 import {nextTurn, systemClock} from '../../src/env/clock.js'
-import {ThreadShare} from '../../src/env/thread-share.js'
+import {ThreadShare} from '../../src/env/tasks/thread-share.js'
 
 /** The real event loop, in which time passes only by steps and pauses. */
 function thread() {

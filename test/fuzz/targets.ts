@@ -4,7 +4,7 @@
  */
 import {strict as assert} from 'node:assert'
 import {Buffer} from 'node:buffer'
-import {evaluate, parseExpression} from '../../src/cli/expression.js'
+import {evaluate, parseExpression} from '../../src/cli/flags/expression.js'
 import {embeddedToml} from '../../src/config/embedded.js'
 import {loadConfig} from '../../src/config/load.js'
 import {tomlPlaces} from '../../src/config/toml-lines.js'

@@ -6,7 +6,7 @@ import {type ChildProcess, spawn} from 'node:child_process'
 import {mkdir, mkdtemp, rm, writeFile} from 'node:fs/promises'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
-import {packageRoot} from '../../src/env/package-root.js'
+import {packageRoot} from '../../src/env/process/package-root.js'
 import {freePorts} from './etcd.js'
 import {until} from './until.js'
 

@@ -21,8 +21,8 @@ interface Parts {
   readonly commands: CommandSet
   readonly run: typeof import('../../src/cli/run.js')
   readonly hosts: typeof import('../../src/cli/host.js')
-  readonly presenting: typeof import('../../src/cli/present.js')
-  readonly failing: typeof import('../../src/cli/failure.js')
+  readonly presenting: typeof import('../../src/cli/output/present.js')
+  readonly failing: typeof import('../../src/cli/output/failure.js')
   readonly connections: typeof import('../../src/admin/session/connections.js')
   readonly language: typeof import('../../src/cli/words/language.js')
 }

@@ -7,8 +7,8 @@
  * `afterCrash` gives the disk that the next start finds.
  */
 import {basename, dirname, join} from 'node:path'
-import type {DirectoryLock} from '../../src/env/directory-lock.js'
 import type {Disk, DiskFile, FileFacts} from '../../src/env/disk.js'
+import type {DirectoryLock} from '../../src/env/process/directory-lock.js'
 import {CodedError} from '../../src/errors/coded-error.js'
 import type {SeededRandom} from './random.js'
 

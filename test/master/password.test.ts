@@ -1,6 +1,6 @@
 import {expect, test} from 'vitest'
 import {systemRandom} from '../../src/env/random.js'
-import {equalInConstantTime, PasswordHasher} from '../../src/master/password.js'
+import {equalInConstantTime, PasswordHasher} from '../../src/master/accounts/password.js'
 
 const hasher = new PasswordHasher(systemRandom)
 

@@ -2,7 +2,13 @@ import fc from 'fast-check'
 import {describe, expect, test} from 'vitest'
 import {type NodeId, nodeId} from '../../src/entity/ids.js'
 import type {Server} from '../../src/entity/server.js'
-import {type AntiAffinity, eligibleServers, type PlacementRequest, place, placeOne} from '../../src/master/placement.js'
+import {
+  type AntiAffinity,
+  eligibleServers,
+  type PlacementRequest,
+  place,
+  placeOne,
+} from '../../src/master/spaces/placement.js'
 import {property} from '../harness/property.js'
 
 const server = (name: number, fields: Partial<Server> = {}): Server => ({

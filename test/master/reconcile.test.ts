@@ -3,7 +3,7 @@ import {dbId, nodeId, partitionId, spaceId} from '../../src/entity/ids.js'
 import type {Removal} from '../../src/entity/removal.js'
 import type {FailServer, Server} from '../../src/entity/server.js'
 import type {Space} from '../../src/entity/space.js'
-import {type Action, decide, type ObservedState} from '../../src/master/reconcile.js'
+import {type Action, decide, type ObservedState} from '../../src/master/servers/reconcile.js'
 
 const nothing: ObservedState = {
   spaces: [],

@@ -1,8 +1,8 @@
 import {describe, expect, it} from 'vitest'
 import {dbId, type NodeId, nodeId, partitionId, spaceId} from '../../src/entity/ids.js'
 import type {ReplicaChange} from '../../src/entity/replica-change.js'
-import type {Holding} from '../../src/master/observe-group.js'
-import {nextStep, type ObservedGroup} from '../../src/master/replica-change-plan.js'
+import type {Holding} from '../../src/master/replicas/observe-group.js'
+import {nextStep, type ObservedGroup} from '../../src/master/replicas/replica-change-plan.js'
 import {decideChange, type Membership, membershipOf} from '../../src/raft/membership.js'
 
 /** The state of a group in short form: its members, its leader, dead and silent nodes, and the change in progress. */

@@ -5,7 +5,7 @@
 import {afterAll, beforeAll, beforeEach, expect} from 'vitest'
 import {nodeId, partitionId} from '../../src/entity/ids.js'
 import type {ReplicaChange} from '../../src/entity/replica-change.js'
-import {platformSignalOf} from '../../src/env/stop.js'
+import {platformSignalOf} from '../../src/env/tasks/stop.js'
 import {CodedError} from '../../src/errors/coded-error.js'
 import type {TestEtcd} from '../harness/etcd.js'
 import {until} from '../harness/until.js'

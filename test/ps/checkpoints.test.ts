@@ -2,9 +2,9 @@
 import {join} from 'node:path'
 import {expect, test} from 'vitest'
 import {noFailpoints} from '../../src/env/failpoints.js'
-import {fileSummaries} from '../../src/env/file-summary.js'
-import {Checkpoints} from '../../src/ps/checkpoints.js'
-import type {SavedImage} from '../../src/ps/partition-state-machine.js'
+import {fileSummaries} from '../../src/env/files/file-summary.js'
+import {Checkpoints} from '../../src/ps/checkpoint/checkpoints.js'
+import type {SavedImage} from '../../src/ps/state/partition-state-machine.js'
 import {SeededRandom} from '../harness/random.js'
 import {SimDisk} from '../harness/sim-disk.js'
 

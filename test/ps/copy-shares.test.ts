@@ -2,7 +2,7 @@ import {expect, test} from 'vitest'
 import {parseTimestamp} from '../../src/entity/date.js'
 import {partitionId} from '../../src/entity/ids.js'
 import type {Space} from '../../src/entity/space.js'
-import {copyShares} from '../../src/ps/copy-shares.js'
+import {copyShares} from '../../src/ps/repartition/copy-shares.js'
 
 const ruleOf = (...years: number[]) => ({
   field: 't',

@@ -5,7 +5,7 @@
  */
 import {describe, expect, it} from 'vitest'
 import {partitionId} from '../../src/entity/ids.js'
-import {readIdentity, takeIdentity} from '../../src/ps/node-identity.js'
+import {readIdentity, takeIdentity} from '../../src/ps/server/node-identity.js'
 import {encodeDocuments} from '../../src/rpc/document-codec.js'
 import type {PsCaller} from '../../src/rpc/ps-api.js'
 import {SeededRandom} from '../harness/random.js'

@@ -1,6 +1,6 @@
 import {expect, test} from 'vitest'
 import {systemDisk} from '../../src/env/disk.js'
-import {withFilesLeft} from '../../src/ps/files-left.js'
+import {withFilesLeft} from '../../src/ps/server/files-left.js'
 
 const opened = async () => 'opened'
 

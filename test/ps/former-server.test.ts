@@ -4,7 +4,7 @@ import {nodeId, partitionId} from '../../src/entity/ids.js'
 import {stringifyJson} from '../../src/entity/json.js'
 import {Keys} from '../../src/meta/keys.js'
 import {MetaRepository} from '../../src/meta/repository.js'
-import {formerServerWarning} from '../../src/ps/former-server.js'
+import {formerServerWarning} from '../../src/ps/server/former-server.js'
 import {startEmbedded, type TestStore} from '../harness/embedded-store.js'
 
 let metadata: TestStore

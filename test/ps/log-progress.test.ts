@@ -1,5 +1,5 @@
 import {expect, test} from 'vitest'
-import {LogProgress} from '../../src/ps/log-progress.js'
+import {LogProgress} from '../../src/ps/replica/log-progress.js'
 
 test('a replica stands still if it applies nothing for five seconds although entries wait', () => {
   const progress = new LogProgress()

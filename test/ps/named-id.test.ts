@@ -5,7 +5,7 @@ import {stringifyJson} from '../../src/entity/json.js'
 import {Keys} from '../../src/meta/keys.js'
 import {MetaRepository} from '../../src/meta/repository.js'
 import {Sequence} from '../../src/meta/sequence.js'
-import {takeNamedId} from '../../src/ps/named-id.js'
+import {takeNamedId} from '../../src/ps/server/named-id.js'
 import {startEmbedded, type TestStore} from '../harness/embedded-store.js'
 
 let metadata: TestStore

@@ -3,8 +3,8 @@ import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {afterEach, beforeEach, describe, expect, it} from 'vitest'
 import {systemDisk} from '../../src/env/disk.js'
-import {DataDirectories} from '../../src/ps/data-directories.js'
-import {takeIdentity} from '../../src/ps/node-identity.js'
+import {DataDirectories} from '../../src/ps/server/data-directories.js'
+import {takeIdentity} from '../../src/ps/server/node-identity.js'
 import {testEnv} from './fixtures.js'
 
 let root: string

@@ -2,7 +2,7 @@ import {expect, it} from 'vitest'
 import {translatorFor} from '../../src/cli/words/language.js'
 import {nodeId, type PartitionId, partitionId} from '../../src/entity/ids.js'
 import type {Space} from '../../src/entity/space.js'
-import {keepData, type StrandedData} from '../../src/ps/only-copies.js'
+import {keepData, type StrandedData} from '../../src/ps/recovery/only-copies.js'
 import {testSpace} from './fixtures.js'
 
 const node = nodeId(1)

@@ -1,7 +1,7 @@
 import {expect, it} from 'vitest'
 import {partitionId} from '../../src/entity/ids.js'
 import type {QuarantinedData} from '../../src/entity/report.js'
-import {expired} from '../../src/ps/quarantined-data.js'
+import {expired} from '../../src/ps/recovery/quarantined-data.js'
 
 const day = 86_400
 const nowS = 100 * day

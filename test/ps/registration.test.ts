@@ -2,8 +2,8 @@ import {createServer, type IncomingMessage, type Server} from 'node:http'
 import type {AddressInfo} from 'node:net'
 import {afterEach, describe, expect, it} from 'vitest'
 import {nodeId} from '../../src/entity/ids.js'
-import {type HttpPost, MasterClient} from '../../src/ps/master-client.js'
-import {register} from '../../src/ps/registration.js'
+import {type HttpPost, MasterClient} from '../../src/ps/server/master-client.js'
+import {register} from '../../src/ps/server/registration.js'
 import {postJson, testConfig, testEnv} from './fixtures.js'
 
 const servers: Server[] = []

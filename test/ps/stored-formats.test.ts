@@ -3,7 +3,7 @@ import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {expect, test} from 'vitest'
 import {systemDisk} from '../../src/env/disk.js'
-import {formatsOnDisk} from '../../src/ps/stored-formats.js'
+import {formatsOnDisk} from '../../src/ps/server/stored-formats.js'
 
 const golden = join(import.meta.dirname, '..', 'golden')
 

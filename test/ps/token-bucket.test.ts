@@ -1,6 +1,6 @@
 /** The rate limit of a transfer, on a virtual clock that advances only when a caller waits. */
 import {afterEach, beforeEach, expect, test} from 'vitest'
-import {TokenBucket} from '../../src/ps/token-bucket.js'
+import {TokenBucket} from '../../src/ps/checkpoint/token-bucket.js'
 import {SeededRandom, testSeed} from '../harness/random.js'
 import {VirtualClock} from '../harness/virtual-clock.js'
 

@@ -2,7 +2,7 @@
  * Verification of a stopped server's directory: intact files pass, any flipped bit is detected, and nothing is changed.
  */
 import {describe, expect, it} from 'vitest'
-import {verifyDirectory} from '../../src/ps/verification.js'
+import {verifyDirectory} from '../../src/ps/recovery/verification.js'
 import {encodeDocuments} from '../../src/rpc/document-codec.js'
 import {SeededRandom} from '../harness/random.js'
 import {SimDisk} from '../harness/sim-disk.js'

@@ -1,6 +1,6 @@
 import {expect, test} from 'vitest'
 import {nodeId} from '../../src/entity/ids.js'
-import {WriteConfirmation} from '../../src/ps/write-confirmation.js'
+import {WriteConfirmation} from '../../src/ps/calls/write-confirmation.js'
 import {membershipOf} from '../../src/raft/membership.js'
 import type {RaftReport} from '../../src/raft/status.js'
 

@@ -2,8 +2,9 @@
  * The disk of a host: `SimDisk` with delays, a limited size and faults. It outlives the processes that use it. If the
  * process of a call has ended, the call does nothing and never returns.
  */
-import type {DirectoryLock} from '../../src/env/directory-lock.js'
+
 import type {Disk, DiskFile} from '../../src/env/disk.js'
+import type {DirectoryLock} from '../../src/env/process/directory-lock.js'
 import {CodedError} from '../../src/errors/coded-error.js'
 import {SimDisk, type Tear} from '../harness/sim-disk.js'
 import type {Prng} from './prng.js'

@@ -9,7 +9,7 @@ import type {EngineRuntime} from '../../src/engine/runtime/runtime.js'
 import {segmentEngines} from '../../src/engine/segment-engine.js'
 import type {StoredDocument} from '../../src/entity/document.js'
 import type {Env} from '../../src/env/env.js'
-import {isDamage} from '../../src/env/sealed-file.js'
+import {isDamage} from '../../src/env/files/sealed-file.js'
 import {encodeStored} from '../../src/rpc/document-codec.js'
 
 /** The sum of the hashes of all documents, so that an update only has to hash the documents that it changes. */

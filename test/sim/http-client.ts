@@ -1,6 +1,6 @@
 /** The HTTP client of a simulated process. It implements the interfaces through which the roles use HTTP. */
 import type {Clock} from '../../src/env/clock.js'
-import type {HttpPost} from '../../src/ps/master-client.js'
+import type {HttpPost} from '../../src/ps/server/master-client.js'
 import type {HttpSend} from '../../src/router/master-proxy.js'
 import type {HttpReply, HttpRequest} from './http-handler.js'
 import type {Process} from './process.js'

@@ -1,8 +1,8 @@
 import {type CapturedSnapshot, capturedSnapshots} from '../../../src/admin/debug/capture/captured-timeline.js'
-import {BaseCommand} from '../../../src/cli/base-command.js'
-import {capturedSnapshotView} from '../../../src/cli/capture-view.js'
+import {BaseCommand} from '../../../src/cli/command/base-command.js'
+import {type Result, shown} from '../../../src/cli/output/view.js'
 import {string} from '../../../src/cli/parameters/args.js'
-import {type Result, shown} from '../../../src/cli/view.js'
+import {capturedSnapshotView} from '../../../src/cli/views/capture-view.js'
 
 export default class DebugCaptureShow extends BaseCommand<typeof DebugCaptureShow> {
   static override summary = 'Show the health of the cluster over the time of a capture.'

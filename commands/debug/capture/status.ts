@@ -1,7 +1,7 @@
 import {type CaptureRow, Captures} from '../../../src/admin/debug/capture/captures.js'
-import {BaseCommand} from '../../../src/cli/base-command.js'
-import {captureView} from '../../../src/cli/capture-view.js'
-import {type Result, shown} from '../../../src/cli/view.js'
+import {BaseCommand} from '../../../src/cli/command/base-command.js'
+import {type Result, shown} from '../../../src/cli/output/view.js'
+import {captureView} from '../../../src/cli/views/capture-view.js'
 
 export default class DebugCaptureStatus extends BaseCommand<typeof DebugCaptureStatus> {
   static override summary = 'List the running and recent captures of this machine.'

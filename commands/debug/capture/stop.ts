@@ -1,9 +1,9 @@
 import {type CaptureRow, captureRow} from '../../../src/admin/debug/capture/captures.js'
 import {captureToStop, stopCapture} from '../../../src/admin/debug/capture/stop-capture.js'
-import {BaseCommand} from '../../../src/cli/base-command.js'
-import {captureView} from '../../../src/cli/capture-view.js'
+import {BaseCommand} from '../../../src/cli/command/base-command.js'
+import {type Result, shown} from '../../../src/cli/output/view.js'
 import {string} from '../../../src/cli/parameters/args.js'
-import {type Result, shown} from '../../../src/cli/view.js'
+import {captureView} from '../../../src/cli/views/capture-view.js'
 
 export default class DebugCaptureStop extends BaseCommand<typeof DebugCaptureStop> {
   static override summary = 'Stop a capture and print the name of its bundle.'

@@ -1,7 +1,7 @@
 import {disarm, disarmPlan} from '../../../src/admin/masters/etcd-space.js'
-import {BaseCommand} from '../../../src/cli/base-command.js'
-import {alarmView} from '../../../src/cli/etcd-view.js'
+import {BaseCommand} from '../../../src/cli/command/base-command.js'
 import {boolean} from '../../../src/cli/parameters/flags.js'
+import {alarmView} from '../../../src/cli/views/etcd-view.js'
 
 export default class MasterEtcdAlarm extends BaseCommand<typeof MasterEtcdAlarm> {
   static override summary = 'List the alarms of etcd, or clear them.'

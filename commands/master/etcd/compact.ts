@@ -6,11 +6,11 @@ import {
   disarm,
   reclaimPlan,
 } from '../../../src/admin/masters/etcd-space.js'
-import {BaseCommand} from '../../../src/cli/base-command.js'
-import {compactedView, defragmentedView} from '../../../src/cli/etcd-view.js'
+import {BaseCommand} from '../../../src/cli/command/base-command.js'
+import {shown} from '../../../src/cli/output/view.js'
 import {integer} from '../../../src/cli/parameters/args.js'
 import {boolean} from '../../../src/cli/parameters/flags.js'
-import {shown} from '../../../src/cli/view.js'
+import {compactedView, defragmentedView} from '../../../src/cli/views/etcd-view.js'
 
 export default class MasterEtcdCompact extends BaseCommand<typeof MasterEtcdCompact> {
   static override summary = 'Delete the metadata history before a revision.'

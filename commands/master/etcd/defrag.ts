@@ -1,8 +1,8 @@
 import {defragment, defragPlan, defragTimeoutMs} from '../../../src/admin/masters/etcd-space.js'
-import {BaseCommand} from '../../../src/cli/base-command.js'
-import {defragmentedView} from '../../../src/cli/etcd-view.js'
+import {BaseCommand} from '../../../src/cli/command/base-command.js'
+import {shown} from '../../../src/cli/output/view.js'
 import {string} from '../../../src/cli/parameters/args.js'
-import {shown} from '../../../src/cli/view.js'
+import {defragmentedView} from '../../../src/cli/views/etcd-view.js'
 
 export default class MasterEtcdDefrag extends BaseCommand<typeof MasterEtcdDefrag> {
   static override strict = false

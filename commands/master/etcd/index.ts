@@ -1,8 +1,8 @@
 import {type StoreFacts, storeFacts} from '../../../src/admin/masters/store-facts.js'
 import {collectSnapshot} from '../../../src/admin/snapshot/collect-snapshot.js'
-import {BaseCommand} from '../../../src/cli/base-command.js'
-import {storeView} from '../../../src/cli/process-view.js'
-import type {Result} from '../../../src/cli/view.js'
+import {BaseCommand} from '../../../src/cli/command/base-command.js'
+import type {Result} from '../../../src/cli/output/view.js'
+import {storeView} from '../../../src/cli/views/process-view.js'
 
 export default class MasterEtcd extends BaseCommand<typeof MasterEtcd> {
   static override summary = 'Show the version, size, revision and alarms of etcd.'

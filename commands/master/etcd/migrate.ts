@@ -1,8 +1,8 @@
 import {migrateMetadata, migrationPlan} from '../../../src/admin/masters/migrate-metadata.js'
-import {BaseCommand} from '../../../src/cli/base-command.js'
-import {migratedView} from '../../../src/cli/etcd-view.js'
+import {BaseCommand} from '../../../src/cli/command/base-command.js'
+import {shown} from '../../../src/cli/output/view.js'
 import {string} from '../../../src/cli/parameters/args.js'
-import {shown} from '../../../src/cli/view.js'
+import {migratedView} from '../../../src/cli/views/etcd-view.js'
 
 const migrationTimeoutMs = 600_000
 

@@ -1,7 +1,7 @@
 import {type EtcdLine, etcdStatus} from '../../../src/admin/masters/etcd-status.js'
-import {BaseCommand} from '../../../src/cli/base-command.js'
-import {etcdView} from '../../../src/cli/etcd-view.js'
-import {type Result, shown} from '../../../src/cli/view.js'
+import {BaseCommand} from '../../../src/cli/command/base-command.js'
+import {type Result, shown} from '../../../src/cli/output/view.js'
+import {etcdView} from '../../../src/cli/views/etcd-view.js'
 
 export default class MasterEtcdStatus extends BaseCommand<typeof MasterEtcdStatus> {
   static override summary = 'Show the role, size and alarms of each etcd endpoint.'

@@ -1,8 +1,8 @@
 import {additionPlan, addMember, changeTimeoutMs} from '../../../src/admin/masters/etcd-members.js'
-import {BaseCommand} from '../../../src/cli/base-command.js'
-import {memberView} from '../../../src/cli/etcd-view.js'
+import {BaseCommand} from '../../../src/cli/command/base-command.js'
+import {shown} from '../../../src/cli/output/view.js'
 import {string} from '../../../src/cli/parameters/args.js'
-import {shown} from '../../../src/cli/view.js'
+import {memberView} from '../../../src/cli/views/etcd-view.js'
 
 export default class MasterMembersAdd extends BaseCommand<typeof MasterMembersAdd> {
   static override summary = 'Add a member to the etcd that the masters run.'

@@ -1,8 +1,8 @@
 import {type ProcessLine, processLines} from '../../../src/admin/nodes/process-line.js'
 import {collectSnapshot} from '../../../src/admin/snapshot/collect-snapshot.js'
-import {BaseCommand} from '../../../src/cli/base-command.js'
-import {processView} from '../../../src/cli/process-view.js'
-import {type Result, shown} from '../../../src/cli/view.js'
+import {BaseCommand} from '../../../src/cli/command/base-command.js'
+import {type Result, shown} from '../../../src/cli/output/view.js'
+import {processView} from '../../../src/cli/views/process-view.js'
 
 export default class MasterMembers extends BaseCommand<typeof MasterMembers> {
   static override summary = 'List the masters and whether they respond.'

@@ -1,8 +1,8 @@
 import {changeTimeoutMs, prepareRemoval, removeMember} from '../../../src/admin/masters/etcd-members.js'
-import {BaseCommand} from '../../../src/cli/base-command.js'
-import {memberView} from '../../../src/cli/etcd-view.js'
+import {BaseCommand} from '../../../src/cli/command/base-command.js'
+import {shown} from '../../../src/cli/output/view.js'
 import {string} from '../../../src/cli/parameters/args.js'
-import {shown} from '../../../src/cli/view.js'
+import {memberView} from '../../../src/cli/views/etcd-view.js'
 
 export default class MasterMembersRemove extends BaseCommand<typeof MasterMembersRemove> {
   static override summary = 'Remove a member from the etcd that the masters run, and its master record.'

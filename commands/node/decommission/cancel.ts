@@ -1,9 +1,9 @@
 import {proposal} from '../../../src/admin/changes/proposal.js'
 import {changesLeaving} from '../../../src/admin/nodes/decommission-status.js'
-import {BaseCommand} from '../../../src/cli/base-command.js'
-import {cancelledView} from '../../../src/cli/leaving-view.js'
+import {BaseCommand} from '../../../src/cli/command/base-command.js'
+import {shown} from '../../../src/cli/output/view.js'
 import {integer} from '../../../src/cli/parameters/args.js'
-import {shown} from '../../../src/cli/view.js'
+import {cancelledView} from '../../../src/cli/views/leaving-view.js'
 import {nodeId} from '../../../src/entity/ids.js'
 
 export default class NodeDecommissionCancel extends BaseCommand<typeof NodeDecommissionCancel> {

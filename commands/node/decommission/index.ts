@@ -1,7 +1,7 @@
 import {planDecommission} from '../../../src/admin/plan/node-plans.js'
+import {PlanCommand} from '../../../src/cli/command/plan-command.js'
 import {integer} from '../../../src/cli/parameters/args.js'
 import {boolean, integer as number} from '../../../src/cli/parameters/flags.js'
-import {PlanCommand} from '../../../src/cli/plan-command.js'
 import {nodeId} from '../../../src/entity/ids.js'
 
 export default class NodeDecommission extends PlanCommand<typeof NodeDecommission> {

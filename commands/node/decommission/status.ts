@@ -1,8 +1,8 @@
 import {decommissionStatus, type LeavingReplica} from '../../../src/admin/nodes/decommission-status.js'
-import {BaseCommand} from '../../../src/cli/base-command.js'
-import {leavingView} from '../../../src/cli/leaving-view.js'
+import {BaseCommand} from '../../../src/cli/command/base-command.js'
+import {type Result, shown} from '../../../src/cli/output/view.js'
 import {integer} from '../../../src/cli/parameters/args.js'
-import {type Result, shown} from '../../../src/cli/view.js'
+import {leavingView} from '../../../src/cli/views/leaving-view.js'
 import {nodeId} from '../../../src/entity/ids.js'
 
 export default class NodeDecommissionStatus extends BaseCommand<typeof NodeDecommissionStatus> {

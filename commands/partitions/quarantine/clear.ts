@@ -5,10 +5,10 @@ import {
   listQuarantine,
 } from '../../../src/admin/partitions/quarantine.js'
 import {collectSnapshot} from '../../../src/admin/snapshot/collect-snapshot.js'
-import {BaseCommand} from '../../../src/cli/base-command.js'
+import {BaseCommand} from '../../../src/cli/command/base-command.js'
+import {type Result, shown} from '../../../src/cli/output/view.js'
 import {integer} from '../../../src/cli/parameters/flags.js'
-import {quarantineView} from '../../../src/cli/quarantine-view.js'
-import {type Result, shown} from '../../../src/cli/view.js'
+import {quarantineView} from '../../../src/cli/views/quarantine-view.js'
 import {partitionId} from '../../../src/entity/ids.js'
 
 export default class PartitionsQuarantineClear extends BaseCommand<typeof PartitionsQuarantineClear> {

@@ -1,8 +1,8 @@
 import {listQuarantine, type QuarantineLine} from '../../../src/admin/partitions/quarantine.js'
-import {BaseCommand} from '../../../src/cli/base-command.js'
+import {BaseCommand} from '../../../src/cli/command/base-command.js'
+import {type Result, shown} from '../../../src/cli/output/view.js'
 import {integer} from '../../../src/cli/parameters/flags.js'
-import {quarantineView} from '../../../src/cli/quarantine-view.js'
-import {type Result, shown} from '../../../src/cli/view.js'
+import {quarantineView} from '../../../src/cli/views/quarantine-view.js'
 import {nodeId, partitionId} from '../../../src/entity/ids.js'
 
 export default class PartitionsQuarantine extends BaseCommand<typeof PartitionsQuarantine> {

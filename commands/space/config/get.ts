@@ -1,8 +1,8 @@
 import {getSpaceConfig} from '../../../src/admin/entities/space-config.js'
-import {BaseCommand} from '../../../src/cli/base-command.js'
-import {settingView} from '../../../src/cli/entity-view.js'
+import {BaseCommand} from '../../../src/cli/command/base-command.js'
+import {type Result, shown} from '../../../src/cli/output/view.js'
 import {string} from '../../../src/cli/parameters/args.js'
-import {type Result, shown} from '../../../src/cli/view.js'
+import {settingView} from '../../../src/cli/views/entity-view.js'
 
 export default class SpaceConfigGet extends BaseCommand<typeof SpaceConfigGet> {
   static override summary = 'Show the engine settings of a space that differ from the defaults.'

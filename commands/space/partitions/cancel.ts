@@ -1,8 +1,8 @@
 import {cancelPartitions} from '../../../src/admin/entities/partition-requests.js'
 import {showSpace} from '../../../src/admin/entities/space-row.js'
+import {RequestCommand} from '../../../src/cli/command/request-command.js'
+import type {Result} from '../../../src/cli/output/view.js'
 import {string} from '../../../src/cli/parameters/args.js'
-import {RequestCommand} from '../../../src/cli/request-command.js'
-import type {Result} from '../../../src/cli/view.js'
 
 export default class SpacePartitionsCancel extends RequestCommand<typeof SpacePartitionsCancel> {
   static override summary = 'Give up a change of the partitions of a space.'

@@ -1,8 +1,8 @@
 import {setPartitions} from '../../../src/admin/entities/partition-requests.js'
 import {showSpace} from '../../../src/admin/entities/space-row.js'
+import {RequestCommand} from '../../../src/cli/command/request-command.js'
+import type {Result} from '../../../src/cli/output/view.js'
 import {integer, string} from '../../../src/cli/parameters/args.js'
-import {RequestCommand} from '../../../src/cli/request-command.js'
-import type {Result} from '../../../src/cli/view.js'
 
 export default class SpacePartitionsSet extends RequestCommand<typeof SpacePartitionsSet> {
   static override summary = 'Give a space more partitions, while it serves.'

@@ -1,8 +1,8 @@
 import {addRange} from '../../../src/admin/entities/partition-requests.js'
 import {showSpace} from '../../../src/admin/entities/space-row.js'
+import {RequestCommand} from '../../../src/cli/command/request-command.js'
+import type {Result} from '../../../src/cli/output/view.js'
 import {string} from '../../../src/cli/parameters/args.js'
-import {RequestCommand} from '../../../src/cli/request-command.js'
-import type {Result} from '../../../src/cli/view.js'
 
 export default class SpaceRangesAdd extends RequestCommand<typeof SpaceRangesAdd> {
   static override summary = 'Add a date range to a space that is partitioned by date.'

@@ -1,9 +1,9 @@
 import {keysOf} from '../../../src/admin/entities/master-request.js'
 import {dropRange} from '../../../src/admin/entities/partition-requests.js'
 import {showSpace} from '../../../src/admin/entities/space-row.js'
+import {RequestCommand} from '../../../src/cli/command/request-command.js'
+import type {Result} from '../../../src/cli/output/view.js'
 import {string} from '../../../src/cli/parameters/args.js'
-import {RequestCommand} from '../../../src/cli/request-command.js'
-import type {Result} from '../../../src/cli/view.js'
 
 export default class SpaceRangesDrop extends RequestCommand<typeof SpaceRangesDrop> {
   static override summary = 'Drop a date range of a space, with all its documents.'

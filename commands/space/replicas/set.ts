@@ -1,8 +1,8 @@
 import {setReplicas} from '../../../src/admin/entities/requests.js'
 import {showSpace} from '../../../src/admin/entities/space-row.js'
+import {RequestCommand} from '../../../src/cli/command/request-command.js'
+import type {Result} from '../../../src/cli/output/view.js'
 import {integer, string} from '../../../src/cli/parameters/args.js'
-import {RequestCommand} from '../../../src/cli/request-command.js'
-import type {Result} from '../../../src/cli/view.js'
 
 export default class SpaceReplicasSet extends RequestCommand<typeof SpaceReplicasSet> {
   static override summary = 'Set the number of replicas of every partition of a space.'

@@ -10,7 +10,7 @@ import {join} from 'node:path'
 import {baseDirectory} from '../../config/base-directory.js'
 import {isObject, parseJson, stringifyJson} from '../../entity/json.js'
 import type {Disk} from '../../env/disk.js'
-import {appendPrivately} from '../../env/private-file.js'
+import {appendPrivately} from '../../env/files/private-file.js'
 import {CodedError, type Outcome} from '../../errors/coded-error.js'
 
 export interface JournalChange {

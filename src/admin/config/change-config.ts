@@ -1,6 +1,6 @@
 /** Changes one value in a configuration file. */
 import type {Env} from '../../env/env.js'
-import {writePrivately} from '../../env/private-file.js'
+import {writePrivately} from '../../env/files/private-file.js'
 import type {Listing} from '../listing.js'
 import {readText} from '../text-file.js'
 

@@ -5,7 +5,7 @@
 
 import type {NodeId} from '../../entity/ids.js'
 import {sentence} from '../../entity/sentence.js'
-import {type LogFilter, type LogLine, matchesLogFilter} from '../../env/log-lines.js'
+import {type LogFilter, type LogLine, matchesLogFilter} from '../../env/process/log-lines.js'
 import {CodedError} from '../../errors/coded-error.js'
 import {type LogSource, nodeLogs} from '../nodes/read-logs.js'
 import type {Session} from '../session/session.js'

@@ -1,5 +1,5 @@
 import type {NodeId} from '../../entity/ids.js'
-import type {LogLine} from '../../env/log-lines.js'
+import type {LogLine} from '../../env/process/log-lines.js'
 import type {LeaseId, MetaStatus} from '../../meta/store.js'
 import type {ClusterSnapshot} from '../snapshot/cluster-snapshot.js'
 import type {MasterReport, NodeReport, RouterReport} from '../snapshot/reports.js'

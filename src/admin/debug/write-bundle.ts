@@ -1,6 +1,6 @@
 import {Buffer} from 'node:buffer'
 import type {NodeId} from '../../entity/ids.js'
-import {writePrivately} from '../../env/private-file.js'
+import {writePrivately} from '../../env/files/private-file.js'
 import {CodedError} from '../../errors/coded-error.js'
 import {type HealthWord, healthOf} from '../health/health.js'
 import type {Session} from '../session/session.js'

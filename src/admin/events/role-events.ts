@@ -3,7 +3,7 @@
  * but servers of this program log them and provide their logs. A server with a log level above `info` provides none.
  */
 import type {NodeId} from '../../entity/ids.js'
-import type {LogLine, LogPosition} from '../../env/log-lines.js'
+import type {LogLine, LogPosition} from '../../env/process/log-lines.js'
 import {registeredServers, rpcAddress} from '../nodes/registered.js'
 import type {NodeAddress} from '../session/node-calls.js'
 import type {Session} from '../session/session.js'

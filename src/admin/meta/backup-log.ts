@@ -4,7 +4,7 @@
  */
 import {isAbsolute, join, resolve} from 'node:path'
 import {isObject, parseJson, stringifyJson} from '../../entity/json.js'
-import {appendPrivately} from '../../env/private-file.js'
+import {appendPrivately} from '../../env/files/private-file.js'
 import type {Session} from '../session/session.js'
 import {type Answer, answered, failed} from '../snapshot/answer.js'
 import type {Source} from '../snapshot/source.js'

@@ -6,7 +6,7 @@
 import {Buffer} from 'node:buffer'
 import {createHash} from 'node:crypto'
 import type {Env} from '../../env/env.js'
-import {writePrivately} from '../../env/private-file.js'
+import {writePrivately} from '../../env/files/private-file.js'
 import {CodedError} from '../../errors/coded-error.js'
 import {backupLines} from '../../meta/offline/meta-backup.js'
 import {type MetaReading, sourceOf} from '../../meta/reading.js'

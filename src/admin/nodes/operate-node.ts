@@ -4,8 +4,8 @@
  */
 import type {NodeId} from '../../entity/ids.js'
 import type {LogLevel} from '../../env/log.js'
-import type {ProcessFacts} from '../../env/own-process.js'
-import type {ProfileKind} from '../../env/profile.js'
+import type {ProcessFacts} from '../../env/process/own-process.js'
+import type {ProfileKind} from '../../env/process/profile.js'
 import type {GuardedWriter} from '../changes/guarded-writer.js'
 import {type Proposal, proposal} from '../changes/proposal.js'
 import type {Session} from '../session/session.js'

@@ -2,8 +2,8 @@
 
 import {isObject, parseJson, stringifyJson} from '../../entity/json.js'
 import {sentence} from '../../entity/sentence.js'
-import {type OnProgress, startDetached, tellStarter} from '../../env/detached.js'
 import type {Env} from '../../env/env.js'
+import {type OnProgress, startDetached, tellStarter} from '../../env/process/detached.js'
 import {CodedError, toCodedError} from '../../errors/coded-error.js'
 import {errorData, errorFrom} from '../../errors/error-data.js'
 

@@ -5,9 +5,15 @@
  *
  * A process that crashes is started again, while the others continue. One that an operator stops stays stopped.
  */
-import {askToStop} from '../../env/directory-lock.js'
+
 import type {Env} from '../../env/env.js'
-import {type AcceptedConnection, acceptConnections, startWorker, type WorkerProcess} from '../../env/worker-process.js'
+import {askToStop} from '../../env/process/directory-lock.js'
+import {
+  type AcceptedConnection,
+  acceptConnections,
+  startWorker,
+  type WorkerProcess,
+} from '../../env/process/worker-process.js'
 import {toCodedError} from '../../errors/coded-error.js'
 import {listenHost} from '../../node/listen-host.js'
 import {readyIn} from './start-detached.js'

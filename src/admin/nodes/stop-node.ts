@@ -4,14 +4,14 @@
  * the server transfers its leadership and completes work in flight. It is never killed.
  *
  * A process id alone does not identify a server, because ids are reused. A process counts as a server while it holds
- * the lock of a data directory, which also records when the process started (`env/directory-lock.ts`).
+ * the lock of a data directory, which also records when the process started (`env/process/directory-lock.ts`).
  */
 
 import {basename, join} from 'node:path'
 import type {NodeId} from '../../entity/ids.js'
 import {sentence} from '../../entity/sentence.js'
-import {openFilesOf} from '../../env/directory-claim.js'
-import {askToStop, directoriesOf, findHolder, holderOf} from '../../env/directory-lock.js'
+import {openFilesOf} from '../../env/process/directory-claim.js'
+import {askToStop, directoriesOf, findHolder, holderOf} from '../../env/process/directory-lock.js'
 import {CodedError} from '../../errors/coded-error.js'
 import type {GuardedWriter} from '../changes/guarded-writer.js'
 import {type Objection, type Proposal, proposal} from '../changes/proposal.js'

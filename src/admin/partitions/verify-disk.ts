@@ -1,9 +1,9 @@
 import {sentence, type Text} from '../../entity/sentence.js'
-import {holderOf} from '../../env/directory-lock.js'
 import type {Disk} from '../../env/disk.js'
+import {holderOf} from '../../env/process/directory-lock.js'
 import {CodedError} from '../../errors/coded-error.js'
-import {raftDirectory} from '../../ps/node-identity.js'
-import {type VerifiedFile, verifyDirectory} from '../../ps/verification.js'
+import {type VerifiedFile, verifyDirectory} from '../../ps/recovery/verification.js'
+import {raftDirectory} from '../../ps/server/node-identity.js'
 import type {Listing} from '../listing.js'
 
 export type {VerifiedFile}

@@ -1,7 +1,7 @@
 /** Finds the servers that may take a replica, best first, by the rules of placement. */
 import type {NodeId} from '../../entity/ids.js'
 import type {Server} from '../../entity/server.js'
-import {type AntiAffinity, eligibleServers} from '../../master/placement.js'
+import {type AntiAffinity, eligibleServers} from '../../master/spaces/placement.js'
 import {fullResources} from '../health/conditions.js'
 import type {ClusterSnapshot} from '../snapshot/cluster-snapshot.js'
 import {replicasByNode} from '../snapshot/node-load.js'

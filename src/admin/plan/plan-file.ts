@@ -1,7 +1,7 @@
 import {isObject, stringifyJson} from '../../entity/json.js'
 import {sentence} from '../../entity/sentence.js'
 import type {Disk} from '../../env/disk.js'
-import {writePrivately} from '../../env/private-file.js'
+import {writePrivately} from '../../env/files/private-file.js'
 import {CodedError} from '../../errors/coded-error.js'
 import {objectOrNull} from '../loose-json.js'
 import {readText} from '../text-file.js'

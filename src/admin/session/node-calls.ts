@@ -4,7 +4,7 @@
  */
 import type {NodeId} from '../../entity/ids.js'
 import type {Env} from '../../env/env.js'
-import {someAtOnce} from '../../env/some-at-once.js'
+import {someAtOnce} from '../../env/tasks/some-at-once.js'
 import {CodedError, toCodedError} from '../../errors/coded-error.js'
 import type {PsCaller, PsMethod, PsRequest, PsResponse} from '../../rpc/ps-api.js'
 

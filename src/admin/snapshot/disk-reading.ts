@@ -31,7 +31,7 @@ async function partitionsIn(disk: Disk, root: string): Promise<DiskPartition[]> 
   const ids = [...names].filter((name) => /^\d{1,10}$/.test(name)).map(Number)
   const found: DiskPartition[] = []
   for (const id of ids.sort((a, b) => a - b)) {
-    // This partition is being created or removed, so its files do not count (`ps/partition-files.ts`).
+    // This partition is being created or removed, so its files do not count (`ps/replica/partition-files.ts`).
     if (await disk.exists(join(root, 'meta', String(id), 'discard'))) continue
     const path = join(root, 'data', String(id))
     const dataBytes = await bytesBelow(disk, path)

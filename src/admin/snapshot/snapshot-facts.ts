@@ -1,7 +1,7 @@
 /** What was observed of a cluster, by source. `ClusterSnapshot` adds the partitions, which several sources describe. */
 import type {LoadedConfig} from '../../config/loaded.js'
 import type {NodeId, PartitionId} from '../../entity/ids.js'
-import type {AntiAffinity} from '../../master/placement.js'
+import type {AntiAffinity} from '../../master/spaces/placement.js'
 import type {LeaseId, MetaStatus} from '../../meta/store.js'
 import type {Deletion} from '../changes/deletions.js'
 import type {Answer} from './answer.js'

@@ -1,6 +1,6 @@
 /** What becomes of stored data when this version takes over, and whether the version before can read it afterwards. */
 import {firstFormats, type StoredFormats} from '../../entity/stored-formats.js'
-import type {FoundFormats} from '../../ps/stored-formats.js'
+import type {FoundFormats} from '../../ps/server/stored-formats.js'
 import {type Finding, ofCluster, type Severity} from '../doctor/finding.js'
 import {type Message, texts} from '../messages/message.js'
 import type {ServerProcess} from './server-process.js'

@@ -6,7 +6,7 @@
 import type {PartitionId} from '../../entity/ids.js'
 import {sentence} from '../../entity/sentence.js'
 import {CodedError} from '../../errors/coded-error.js'
-import {eligibleServers} from '../../master/placement.js'
+import {eligibleServers} from '../../master/spaces/placement.js'
 import {raftEvidence, recordEvidence} from '../doctor/finding.js'
 import {texts} from '../messages/message.js'
 import {labelNames} from '../plan/candidates.js'

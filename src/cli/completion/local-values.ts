@@ -1,7 +1,7 @@
 /** Completion of local things: files, and plans made on this machine. */
 import {PlanJournal, planDirectory} from '../../admin/plan/plan-journal.js'
-import {directoryNames} from '../../env/directory-names.js'
 import type {Disk} from '../../env/disk.js'
+import {directoryNames} from '../../env/files/directory-names.js'
 import type {Candidate} from './completer.js'
 import type {ValueKind} from './value-kinds.js'
 

@@ -5,7 +5,7 @@
  * typed.
  */
 import {completableAt} from '../command-set.js'
-import {write} from '../output.js'
+import {write} from '../output/output.js'
 import {completeWords, type ValuesOf} from './completer.js'
 import type {ValueKind} from './value-kinds.js'
 

@@ -1,5 +1,5 @@
 /** Formats a help page: sections with headers, and lists of names with their meanings, wrapped to the width of the terminal. */
-import {textWidths, type WidthOf} from '../text-width.js'
+import {textWidths, type WidthOf} from '../output/text-width.js'
 
 /** A name and its meaning. */
 export interface HelpEntry {

@@ -1,4 +1,4 @@
-import {hasColors, terminalWidth, write} from '../output.js'
+import {hasColors, terminalWidth, write} from '../output/output.js'
 import {helpWordsOf} from '../words/language.js'
 import type {Words} from '../words/words.js'
 import {type Documented, helpPage} from './help.js'

@@ -6,18 +6,18 @@
  * - Commands run in this process and are loaded once. Each gets its own host (`repl-host.ts`) with the interrupt of the line.
  * - The full result of a command is remembered, even if only a part of it was shown.
  *
- * Reading order: `line.ts` (syntax), this file, `stages.ts`, `variables.ts`, `carried-flags.ts`; then `repl.ts` for the terminal.
+ * Reading order: `line.ts` (syntax), this file, `stages.ts`, `variables.ts`, `flags/carried-flags.ts`; then `repl.ts` for the terminal.
  */
 
 import type {Clock} from '../../env/clock.js'
 import {CodedError} from '../../errors/coded-error.js'
 import {exitCode} from '../../errors/codes.js'
-import {type CarriedFlags, withCarried} from '../carried-flags.js'
 import {understand} from '../command-line.js'
 import type {CommandSet} from '../command-set.js'
-import {failureOf, reportFailure} from '../failure.js'
+import {type CarriedFlags, withCarried} from '../flags/carried-flags.js'
 import {currentHost, exitOf, type Host} from '../host.js'
-import {plainOptions, present} from '../present.js'
+import {failureOf, reportFailure} from '../output/failure.js'
+import {plainOptions, present} from '../output/present.js'
 import {runWords} from '../run.js'
 import type {Words} from '../words/words.js'
 import {KeptConnections} from './kept-connections.js'

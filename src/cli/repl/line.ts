@@ -6,7 +6,7 @@
  *     stage    = see `stages.ts`; `> file` needs no bar before it
  *     command  = words as in a shell: '…' is literal, "…" and unquoted text may contain $name, \ escapes one character
  *
- * Expressions are those of `expression.ts`. Bars and brackets within quotes, and `||`, do not end an expression.
+ * Expressions are those of `flags/expression.ts`. Bars and brackets within quotes, and `||`, do not end an expression.
  */
 import {sentence} from '../../entity/sentence.js'
 import {CodedError} from '../../errors/coded-error.js'

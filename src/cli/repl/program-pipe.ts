@@ -1,6 +1,6 @@
 import {spawn} from 'node:child_process'
 import {once} from 'node:events'
-import {childEnvironment} from '../../env/child-environment.js'
+import {childEnvironment} from '../../env/process/child-environment.js'
 import {CodedError} from '../../errors/coded-error.js'
 
 /** Runs a shell command with `input` as its stdin. Errors: USAGE if the command fails. */

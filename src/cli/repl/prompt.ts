@@ -6,7 +6,7 @@
 import {basename} from 'node:path'
 import type {Target} from '../../admin/contexts/target.js'
 import type {LiveCluster} from '../../admin/session/live-cluster.js'
-import type {Tone} from '../view.js'
+import type {Tone} from '../output/view.js'
 
 type Seen = Pick<Target, 'snapshot' | 'at' | 'readOnlyBecause'>
 type Known = Pick<LiveCluster, 'state' | 'cluster' | 'servers'>

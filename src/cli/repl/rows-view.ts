@@ -1,7 +1,7 @@
 import type {Listing} from '../../admin/listing.js'
 import {isObject} from '../../entity/json.js'
-import {jsonText} from '../json-text.js'
-import {type Result, shown, type View} from '../view.js'
+import {jsonText} from '../output/json-text.js'
+import {type Result, shown, type View} from '../output/view.js'
 
 /** A result from values that did not come from a command. Objects get a column for each field. */
 export function resultOf(

@@ -8,7 +8,7 @@
 import {nearestName} from '../../config/nearest.js'
 import {sentence} from '../../entity/sentence.js'
 import {CodedError} from '../../errors/coded-error.js'
-import {evaluate, parseExpression} from '../expression.js'
+import {evaluate, parseExpression} from '../flags/expression.js'
 import type {ShownResult} from './repl-host.js'
 import {resultOf, valueText} from './rows-view.js'
 

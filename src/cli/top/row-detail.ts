@@ -5,9 +5,9 @@ import {partitionCard} from '../../admin/partitions/partition-card.js'
 import type {ClusterSnapshot} from '../../admin/snapshot/cluster-snapshot.js'
 import {nodeId, partitionId} from '../../entity/ids.js'
 import {CodedError} from '../../errors/coded-error.js'
-import {nodeCardText} from '../node-card-view.js'
-import {render} from '../render.js'
-import {replicaView} from '../replica-view.js'
+import {render} from '../output/render.js'
+import {nodeCardText} from '../views/node-card-view.js'
+import {replicaView} from '../views/replica-view.js'
 import type {OpenedRow} from './top-state.js'
 
 export interface DetailSource {

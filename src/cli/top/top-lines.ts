@@ -1,10 +1,10 @@
 /** Content of the screen: lines that never exceed its width and height. Pure. */
 import type {Health} from '../../admin/health/health.js'
-import {type Cell, painted} from '../aligned-text.js'
-import {healthTones, shareText} from '../health-view.js'
-import {cellText, inert} from '../render.js'
-import {fitted, type WidthOf} from '../text-width.js'
-import type {Tone, View} from '../view.js'
+import {cellText, inert} from '../output/render.js'
+import {type Cell, painted} from '../output/table.js'
+import {fitted, type WidthOf} from '../output/text-width.js'
+import type {Tone, View} from '../output/view.js'
+import {healthTones, shareText} from '../views/health-view.js'
 import {type RowOrder, selectedRow, type TopState, topPanes} from './top-state.js'
 import type {TopWords} from './top-words.js'
 

@@ -1,4 +1,4 @@
-import type {Language} from '../global-flags.js'
+import type {Language} from '../flags/global-flags.js'
 import type {TopPane} from './top-state.js'
 
 /** The texts of the screen. */

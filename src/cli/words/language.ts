@@ -1,5 +1,5 @@
 import type {Catalogue} from '../../admin/messages/message.js'
-import {type Language, languages} from '../global-flags.js'
+import {type Language, languages} from '../flags/global-flags.js'
 import type {HelpWords} from '../help/words.js'
 import {englishWords} from './en.js'
 import {type Translate, translation} from './translation.js'

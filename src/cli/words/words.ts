@@ -2,7 +2,7 @@
  * The texts of the command line, in each language. Codes, JSON and the names of commands and flags are the same in all languages.
  */
 import type {ErrorName} from '../../errors/codes.js'
-import type {Language} from '../global-flags.js'
+import type {Language} from '../flags/global-flags.js'
 import type {englishWords} from './en.js'
 
 /** Every language has the texts that English has. */

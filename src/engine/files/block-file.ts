@@ -2,7 +2,7 @@
 import {join} from 'node:path'
 import {crc32} from 'node:zlib'
 import type {Disk, DiskFile} from '../../env/disk.js'
-import type {FileSummary} from '../../env/file-summary.js'
+import type {FileSummary} from '../../env/files/file-summary.js'
 import {tooNew} from '../../errors/too-new.js'
 import {
   type BlockDirectory,

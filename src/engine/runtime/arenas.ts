@@ -4,7 +4,7 @@
  * own while there are few arenas. An arena is dropped with its last region, except the home arena, in which tasks without a region
  * work.
  */
-import {kernelModule} from '../../env/kernel-module.js'
+import {kernelModule} from '../../env/process/kernel-module.js'
 import {assert} from '../../errors/assert.js'
 import {attachArena, clearMemory, createArena, homeArena, regionAlignment, regionsAddress} from './arena.js'
 import {FreeRanges} from './free-ranges.js'

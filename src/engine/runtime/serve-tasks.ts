@@ -4,8 +4,8 @@
  */
 import {nextTurn, systemClock} from '../../env/clock.js'
 import {systemDisk} from '../../env/disk.js'
-import {GarbageSweep} from '../../env/garbage-sweep.js'
-import {joinStarter, lowerThreadPriority} from '../../env/threads.js'
+import {GarbageSweep} from '../../env/process/garbage-sweep.js'
+import {joinStarter, lowerThreadPriority} from '../../env/process/threads.js'
 import {assert} from '../../errors/assert.js'
 import {attachArena, homeArena} from './arena.js'
 import {throwIfGone} from './canceled.js'

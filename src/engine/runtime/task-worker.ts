@@ -3,7 +3,7 @@
  * caller may then release its memory and files. The worker keeps the process alive only while it has tasks.
  */
 import type {Clock, Timer} from '../../env/clock.js'
-import {type StartedThread, startThread, type ThreadProgram} from '../../env/threads.js'
+import {type StartedThread, startThread, type ThreadProgram} from '../../env/process/threads.js'
 import {CodedError} from '../../errors/coded-error.js'
 import type {TaskOptions} from './runtime.js'
 import {thrownFrom, type WorkerOrder, type WorkerReport, type WorkerStart} from './worker-messages.js'

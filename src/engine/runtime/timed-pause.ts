@@ -1,5 +1,5 @@
 import {type Clock, nextTurn} from '../../env/clock.js'
-import {threadShare} from '../../env/thread-share.js'
+import {threadShare} from '../../env/tasks/thread-share.js'
 import type {Caller} from '../read-turns.js'
 import {throwIfGone} from './canceled.js'
 import type {TaskPause} from './runtime.js'

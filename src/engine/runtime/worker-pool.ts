@@ -1,7 +1,7 @@
 /** The workers for one kind of work. They start when there is work for them, and a task goes to the one that has the least. */
 import type {Env} from '../../env/env.js'
-import {kernelModule} from '../../env/kernel-module.js'
-import type {ThreadProgram} from '../../env/threads.js'
+import {kernelModule} from '../../env/process/kernel-module.js'
+import type {ThreadProgram} from '../../env/process/threads.js'
 import type {Arenas} from './arenas.js'
 import {workCanceled} from './canceled.js'
 import type {Task, TaskOptions} from './runtime.js'

@@ -1,7 +1,7 @@
 /** The directory in which an engine works: it names new files, opens files, and removes those that nobody holds any more. */
 import {join} from 'node:path'
 import type {Disk} from '../../env/disk.js'
-import type {FileSummary} from '../../env/file-summary.js'
+import type {FileSummary} from '../../env/files/file-summary.js'
 import {BlockFile} from '../files/block-file.js'
 import type {EngineRuntime} from '../runtime/runtime.js'
 import {ReferenceCounted} from './reference-counted.js'

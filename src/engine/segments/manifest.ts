@@ -4,7 +4,7 @@
  */
 import {join} from 'node:path'
 import type {Disk} from '../../env/disk.js'
-import type {FileSummary} from '../../env/file-summary.js'
+import type {FileSummary} from '../../env/files/file-summary.js'
 import {type Bitmap, emptyBitmap, nextRow} from '../bitmap.js'
 import {BlockFile} from '../files/block-file.js'
 import {writeBlockFile} from '../files/block-file-writer.js'

@@ -2,8 +2,8 @@
  * Runs the merges and builds that `merge-policy.ts` chooses. Each of them claims its segments, writes a new one from
  * their rows of one instant, and then puts it in their place; reads and writes never wait for that.
  */
-import {isDamage} from '../../env/sealed-file.js'
-import {Turns} from '../../env/turns.js'
+import {isDamage} from '../../env/files/sealed-file.js'
+import {Turns} from '../../env/tasks/turns.js'
 import type {BuildOptions} from '../engine.js'
 import {throwIfGone} from '../runtime/canceled.js'
 import {segmentRowsMax} from '../vectors/build-vector-index.js'

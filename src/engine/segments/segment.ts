@@ -3,7 +3,7 @@
  * It never changes. A segment that gets other indexes is a new object, which shares files and delete marks with the old one.
  */
 import type {FieldValue, Filter} from '../../entity/document.js'
-import type {FileSummary} from '../../env/file-summary.js'
+import type {FileSummary} from '../../env/files/file-summary.js'
 import type {RowSet} from '../bitmap.js'
 import {SegmentColumns} from '../columns/segment-columns.js'
 import type {BlockFile} from '../files/block-file.js'

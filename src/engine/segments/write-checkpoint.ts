@@ -1,6 +1,6 @@
 /** Makes a directory the image of one instant: links to the files of its segments, and a manifest with their dead rows. */
 import {join} from 'node:path'
-import type {FileSummary} from '../../env/file-summary.js'
+import type {FileSummary} from '../../env/files/file-summary.js'
 import {assert} from '../../errors/assert.js'
 import {addRow, type Bitmap, emptyBitmap, fullBitmap, hasRow, rowsWithout} from '../bitmap.js'
 import type {EngineFolder} from './engine-folder.js'

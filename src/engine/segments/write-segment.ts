@@ -3,7 +3,7 @@
  * merge has several segments. The file has the sections of `../columns`, and one with the full vectors of each field.
  */
 import {join} from 'node:path'
-import type {FileSummary} from '../../env/file-summary.js'
+import type {FileSummary} from '../../env/files/file-summary.js'
 import {assert} from '../../errors/assert.js'
 import {type Bitmap, hasRow} from '../bitmap.js'
 import type {DocumentRows} from '../columns/column-spec.js'

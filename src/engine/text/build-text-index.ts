@@ -1,5 +1,5 @@
 /** Builds the text index of a field from the finished file of a segment, as a task. */
-import type {FileSummary} from '../../env/file-summary.js'
+import type {FileSummary} from '../../env/files/file-summary.js'
 import {assert} from '../../errors/assert.js'
 import type {ColumnSpec} from '../columns/column-spec.js'
 import {SegmentColumns} from '../columns/segment-columns.js'

@@ -4,7 +4,7 @@
  * depend on where runs end.
  */
 import {join} from 'node:path'
-import type {FileSummary} from '../../env/file-summary.js'
+import type {FileSummary} from '../../env/files/file-summary.js'
 import {BlockFile} from '../files/block-file.js'
 import {type BlockFileWriter, writeBlockFile} from '../files/block-file-writer.js'
 import type {TaskPause, TaskThread} from '../runtime/runtime.js'

@@ -1,6 +1,6 @@
 /** Builds the index file of one vector field from the full vectors of a segment. */
 import {join} from 'node:path'
-import type {FileSummary} from '../../env/file-summary.js'
+import type {FileSummary} from '../../env/files/file-summary.js'
 import {writeBlockFile} from '../files/block-file-writer.js'
 import {regionBytesMax} from '../runtime/arena.js'
 import type {EngineRuntime, Task} from '../runtime/runtime.js'

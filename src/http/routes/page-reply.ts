@@ -1,7 +1,7 @@
 /** Writes the JSON of a long page of documents in steps, between which others are answered. */
 import {stringifyJson} from '../../entity/json.js'
 import type {Clock} from '../../env/clock.js'
-import {threadShare} from '../../env/thread-share.js'
+import {threadShare} from '../../env/tasks/thread-share.js'
 import {StreamedData} from '../route.js'
 
 const stepDocuments = 200

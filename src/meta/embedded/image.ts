@@ -8,8 +8,8 @@
  */
 import {join} from 'node:path'
 import {open, type RootDatabase, type Transaction} from 'lmdb'
-import {type DirectoryLock, lockDirectory} from '../../env/directory-lock.js'
 import type {Disk} from '../../env/disk.js'
+import {type DirectoryLock, lockDirectory} from '../../env/process/directory-lock.js'
 import {assert} from '../../errors/assert.js'
 import {CodedError} from '../../errors/coded-error.js'
 import {databasesMax, type LmdbDatabases, openDatabases} from './databases.js'

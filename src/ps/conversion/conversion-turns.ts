@@ -2,10 +2,10 @@
 import {conversionBytes, conversionsMax, type OldEngine} from '../../conversion/old-engine.js'
 import type {Clock} from '../../env/clock.js'
 import {bytesBelow, type Disk} from '../../env/disk.js'
-import {Pool} from '../../env/pool.js'
+import {Pool} from '../../env/tasks/pool.js'
 import {CodedError} from '../../errors/coded-error.js'
-import type {PartitionFiles} from '../partition-files.js'
-import {diskRoom, reservedShare} from '../resources.js'
+import type {PartitionFiles} from '../replica/partition-files.js'
+import {diskRoom, reservedShare} from '../server/resources.js'
 import type {FoundState} from './old-states.js'
 
 /** Larger than the number of partitions that a server may have. */

@@ -9,7 +9,7 @@ import type {Log} from '../../env/log.js'
 import {CodedError} from '../../errors/coded-error.js'
 import type {PsCaller} from '../../rpc/ps-api.js'
 import type {ReplicaReport} from '../../rpc/ps-messages.js'
-import type {Peers} from '../partition-snapshots.js'
+import type {Peers} from '../checkpoint/partition-snapshots.js'
 
 export interface MixedGroup {
   readonly rpc: PsCaller

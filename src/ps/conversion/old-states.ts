@@ -9,11 +9,11 @@
 import {dirname, join} from 'node:path'
 import {manifestName} from '../../engine/segments/manifest.js'
 import type {Disk} from '../../env/disk.js'
-import {type FileSummary, fileSummaries} from '../../env/file-summary.js'
-import {isDamage, readSealed} from '../../env/sealed-file.js'
-import {type Checkpoint, type Checkpoints, engineDirectoryOf} from '../checkpoints.js'
-import type {PartitionFiles} from '../partition-files.js'
-import type {SavedImage} from '../partition-state-machine.js'
+import {type FileSummary, fileSummaries} from '../../env/files/file-summary.js'
+import {isDamage, readSealed} from '../../env/files/sealed-file.js'
+import {type Checkpoint, type Checkpoints, engineDirectoryOf} from '../checkpoint/checkpoints.js'
+import type {PartitionFiles} from '../replica/partition-files.js'
+import type {SavedImage} from '../state/partition-state-machine.js'
 
 export interface FoundState {
   readonly image: SavedImage

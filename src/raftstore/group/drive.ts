@@ -4,7 +4,7 @@
  */
 import type {PartitionId} from '../../entity/ids.js'
 import type {Env} from '../../env/env.js'
-import type {Pool} from '../../env/pool.js'
+import type {Pool} from '../../env/tasks/pool.js'
 import {toCodedError} from '../../errors/coded-error.js'
 import type {RaftMessage} from '../../raft/message.js'
 import type {Raft} from '../../raft/raft.js'

@@ -6,8 +6,8 @@
 import {join} from 'node:path'
 import type {PartitionId} from '../../entity/ids.js'
 import type {Disk} from '../../env/disk.js'
-import {readSealed, writeSealed} from '../../env/sealed-file.js'
-import {Turns} from '../../env/turns.js'
+import {readSealed, writeSealed} from '../../env/files/sealed-file.js'
+import {Turns} from '../../env/tasks/turns.js'
 import type {GroupDamage} from './survey.js'
 
 export interface StoredDamage {

@@ -23,9 +23,9 @@
  */
 import {type PartitionId, partitionId} from '../../entity/ids.js'
 import {nextTurn, type Timer} from '../../env/clock.js'
-import type {DirectoryLock} from '../../env/directory-lock.js'
 import type {Disk} from '../../env/disk.js'
 import type {Env} from '../../env/env.js'
+import type {DirectoryLock} from '../../env/process/directory-lock.js'
 import {assert} from '../../errors/assert.js'
 import {CodedError} from '../../errors/coded-error.js'
 import type {PinningGroup, SharedLog} from '../log.js'

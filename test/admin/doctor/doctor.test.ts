@@ -9,7 +9,7 @@ import {sarifOf} from '../../../src/admin/doctor/output/sarif.js'
 import {healthOf} from '../../../src/admin/health/health.js'
 import {messageText} from '../../../src/admin/messages/message.js'
 import {unanswered} from '../../../src/admin/snapshot/answer.js'
-import {gapLines} from '../../../src/cli/finding-view.js'
+import {gapLines} from '../../../src/cli/views/finding-view.js'
 import {nodeId, partitionId} from '../../../src/entity/ids.js'
 import {type ClusterFixture, fixture, fromMaster, infoOf, keys, nowMs} from '../cluster-fixture.js'
 

@@ -6,7 +6,7 @@ import {changedKeys} from '../../../src/admin/upgrade/changed-keys.js'
 import type {ServerProcess} from '../../../src/admin/upgrade/server-process.js'
 import {type UpgradeFacts, upgradeCheck} from '../../../src/admin/upgrade/upgrade-check.js'
 import {nodeId} from '../../../src/entity/ids.js'
-import {storedFormats} from '../../../src/ps/stored-formats.js'
+import {storedFormats} from '../../../src/ps/server/stored-formats.js'
 import {testConfig} from '../../ps/fixtures.js'
 import {ClusterFixture, keys, statsOf} from '../cluster-fixture.js'
 

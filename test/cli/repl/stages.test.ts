@@ -2,11 +2,11 @@ import {mkdtemp, readFile, rm, stat} from 'node:fs/promises'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {beforeAll, expect, test, vi} from 'vitest'
-import {plainOptions, resultText} from '../../../src/cli/present.js'
+import {plainOptions, resultText} from '../../../src/cli/output/present.js'
+import {shown, type View} from '../../../src/cli/output/view.js'
 import type {ShownResult} from '../../../src/cli/repl/repl-host.js'
 import {runStage} from '../../../src/cli/repl/stages.js'
 import {Variables} from '../../../src/cli/repl/variables.js'
-import {shown, type View} from '../../../src/cli/view.js'
 import {englishWords} from '../../../src/cli/words/en.js'
 
 // The messages to the operator would mix with the output of the test run.

@@ -1,7 +1,7 @@
 import {getPriority} from 'node:os'
 import {threadId} from 'node:worker_threads'
 import {expect, test} from 'vitest'
-import {threadShare} from '../../../src/env/thread-share.js'
+import {threadShare} from '../../../src/env/tasks/thread-share.js'
 import {BrokenInvariant} from '../../../src/errors/assert.js'
 import {until} from '../../harness/until.js'
 import {trialRuntime} from './trial-runtime.js'

@@ -67,7 +67,7 @@ export const disk: readonly Mutant[] = [
     plan: 'power-fails-between-two-syncs.json',
     edits: [
       {
-        file: 'ps/partition-checkpointing.js',
+        file: 'ps/checkpoint/partition-checkpointing.js',
         find: 'const files = await writing;',
         replace: 'const files = await writing; await this.parts.release(saved.appliedIndex, true);',
       },
@@ -79,12 +79,12 @@ export const disk: readonly Mutant[] = [
     plan: 'power-fails-between-two-syncs.json',
     edits: [
       {
-        file: 'ps/partition-snapshots.js',
+        file: 'ps/checkpoint/partition-snapshots.js',
         find: 'await checkpoints.adopt(index);',
         replace: 'await log.truncatePrefix(index, term);',
       },
       {
-        file: 'ps/partition-snapshots.js',
+        file: 'ps/checkpoint/partition-snapshots.js',
         find: "await log.truncatePrefix(index, term);\n        await env.failpoints.hit('snapshot.install.after')",
         replace: "await checkpoints.adopt(index);\n        await env.failpoints.hit('snapshot.install.after')",
       },
@@ -93,14 +93,14 @@ export const disk: readonly Mutant[] = [
   mutant(
     'omit the last entry from a snapshot',
     'P3',
-    'ps/partition-state-machine.js',
+    'ps/state/partition-state-machine.js',
     'return task({ ...this.#image, nextDocid',
     'return task({ ...this.#image, appliedIndex: this.appliedIndex + (this.appliedIndex > 1 ? 1 : 0), nextDocid',
   ),
   mutant(
     'copy the state while entries are applied',
     'P3',
-    'ps/partition-state-machine.js',
+    'ps/state/partition-state-machine.js',
     'whilePaused(task) {\n        return this.#turns.run(async () => {',
     'whilePaused(task) {\n        return ((run) => run())(async () => {',
     {plan: 'checkpoint-while-applying.json'},
@@ -108,14 +108,20 @@ export const disk: readonly Mutant[] = [
   mutant(
     'write to an engine whose disk is nearly full',
     'P11',
-    'ps/partition-state-machine.js',
+    'ps/state/partition-state-machine.js',
     'await this.whenRoom(() => this.engine.prepareWrite());',
     '',
     {
       plan: 'disk-nearly-full.json',
     },
   ),
-  mutant('never sync the files of a checkpoint', 'P9', 'ps/checkpoints.js', 'await this.#sync(engine);', ';'),
+  mutant(
+    'never sync the files of a checkpoint',
+    'P9',
+    'ps/checkpoint/checkpoints.js',
+    'await this.#sync(engine);',
+    ';',
+  ),
   mutant(
     'lose the delete marks of a checkpoint',
     'P3',
@@ -141,14 +147,14 @@ export const disk: readonly Mutant[] = [
   mutant(
     'apply twice after a restart',
     'P3',
-    'ps/partition-opening.js',
+    'ps/replica/partition-opening.js',
     'const state = new PartitionStateMachine(engine, image, ',
     'const state = new PartitionStateMachine(engine, { ...image, appliedIndex: Math.max(log.firstIndex - 1, image.appliedIndex - 1) }, ',
   ),
   mutant(
     'store no applied index with the data',
     'P3',
-    'ps/partition-opening.js',
+    'ps/replica/partition-opening.js',
     'const state = new PartitionStateMachine(engine, image, ',
     'const state = new PartitionStateMachine(engine, { ...image, appliedIndex: log.hardState.commit }, ',
   ),

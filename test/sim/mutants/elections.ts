@@ -31,7 +31,7 @@ export const elections: readonly Mutant[] = [
   mutant(
     'return to a group without a join point',
     'P1',
-    'ps/partition-opening.js',
+    'ps/replica/partition-opening.js',
     'await files.joinPoint();',
     'await files.joinPoint().then(() => undefined);',
     {plan: 'only-replica-moves-back.json'},

@@ -87,7 +87,7 @@ export const replication: readonly Mutant[] = [
   mutant(
     'read at a leader that does not confirm its leadership',
     'P2',
-    'ps/services.js',
+    'ps/calls/services.js',
     'await partition.readBarrier(atLeast);',
     '',
     {

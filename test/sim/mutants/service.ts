@@ -20,14 +20,14 @@ export const service: readonly Mutant[] = [
   mutant(
     'give a wiped node an id that is in use',
     'P8',
-    'ps/server-ids.js',
+    'ps/server/server-ids.js',
     'return ids.allocate(1, { signal, above });',
     'return Math.max(1, above);',
   ),
   mutant(
     'replace a newer leader by an older one in the metadata',
     'P7',
-    'master/registration.js',
+    'master/servers/registration.js',
     'return reportedTerm > knownTerm;',
     'return true;',
     {plan: 'late-leader-announcement.json'},
@@ -35,7 +35,7 @@ export const service: readonly Mutant[] = [
   mutant(
     'write a partition’s record without comparing what was read',
     'P7',
-    'master/registration.js',
+    'master/servers/registration.js',
     'const compare = [...asRead(key, stored), unchanged(space)];',
     'const compare = [];',
     {plan: 'leaders-change-while-etcd-is-slow.json'},
@@ -43,7 +43,7 @@ export const service: readonly Mutant[] = [
   mutant(
     'leave an incomplete space when its creation fails',
     'P7',
-    'master/reconcile.js',
+    'master/servers/reconcile.js',
     'version <= 1 && !claimed.has(id)',
     'version <= 0 && !claimed.has(id)',
     {plan: 'master-dies-while-creating-space.json'},

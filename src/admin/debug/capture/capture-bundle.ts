@@ -2,9 +2,9 @@
 
 import {Buffer} from 'node:buffer'
 import {sentence} from '../../../entity/sentence.js'
-import type {DirectoryLock} from '../../../env/directory-lock.js'
 import type {Env} from '../../../env/env.js'
-import {writePrivately} from '../../../env/private-file.js'
+import {writePrivately} from '../../../env/files/private-file.js'
+import type {DirectoryLock} from '../../../env/process/directory-lock.js'
 import {CodedError} from '../../../errors/coded-error.js'
 import {Keys} from '../../../meta/keys.js'
 import {backupLines, keyValuesIn} from '../../../meta/offline/meta-backup.js'

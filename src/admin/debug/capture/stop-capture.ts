@@ -1,5 +1,5 @@
 import {sentence} from '../../../entity/sentence.js'
-import {askToStop, holderOf} from '../../../env/directory-lock.js'
+import {askToStop, holderOf} from '../../../env/process/directory-lock.js'
 import {CodedError} from '../../../errors/coded-error.js'
 import type {Session} from '../../session/session.js'
 import {finishCapture} from './capture-bundle.js'

@@ -1,0 +1,346 @@
+/**
+ * Base class of all commands. A command parses its flags, calls one function of `admin` and returns the result.
+ *
+ * - `run()` returns rows and their view. The base class shows them, so text, JSON, the REPL and tests use the same value.
+ * - Data goes to stdout, everything else to stderr. An error is text on stderr or, with `--json`, an envelope on stdout; the exit
+ *   code is the same (`vearchctl help exit-codes`).
+ * - `session` opens connections only when it is first used, and has one deadline for the whole command.
+ * - Every change goes through `carryOut`: it shows the plan, asks for a confirmation, and only then provides a writer.
+ *   If the command fails afterwards, its error lists what the writer has changed.
+ * - Clients, prompts and table libraries are imported where they are used, so that other commands start quickly.
+ *
+ * Reading order: `output/view.ts` (what a command returns), this file, `output/present.ts` (how it is shown), `host.ts` (shell or REPL),
+ * `output/failure.ts`, `words/` (languages).
+ */
+import type {ArgInput, FlagInput, InferredArgs, InferredFlags} from '@oclif/core/interfaces'
+import type {GuardedWriter} from '../../admin/changes/guarded-writer.js'
+import {stateDirectory} from '../../admin/changes/journal.js'
+import {overrule, type Proposal, type ProposedStep, proposalListing} from '../../admin/changes/proposal.js'
+import {Contexts} from '../../admin/contexts/contexts.js'
+import type {Target} from '../../admin/contexts/target.js'
+import {type Catalogue, messageText} from '../../admin/messages/message.js'
+import type {Connections} from '../../admin/session/connections.js'
+import {Session} from '../../admin/session/session.js'
+import type {Context} from '../../config/context.js'
+import type {Env} from '../../env/env.js'
+import {CodedError, toCodedError} from '../../errors/coded-error.js'
+import type {CommandSet} from '../command-set.js'
+import {globalFlags, nodeTimeoutMsDefault, type OutputFormat, timeoutMsDefault} from '../flags/global-flags.js'
+import {contextOf, targetOf} from '../flags/target-flags.js'
+import {currentHost, type Host, ShellHost} from '../host.js'
+import {approve, passwordPrompt} from '../input/approve.js'
+import {failureOf, wantsJson, withChanges} from '../output/failure.js'
+import {notify} from '../output/output.js'
+import type {PresentOptions} from '../output/present.js'
+import {type Result, shown, type View} from '../output/view.js'
+import type {Parameters} from '../parameters/parameters.js'
+import {parse} from '../parameters/parse.js'
+import {planView} from '../views/plan-view.js'
+import {catalogueOf, wordsFor} from '../words/language.js'
+import type {Words} from '../words/words.js'
+import {commandEnv} from './command-env.js'
+
+type FlagsOf<C> = C extends {flags: infer F} ? InferredFlags<F> : unknown
+type ArgsOf<C> = C extends {args: infer A} ? InferredArgs<A> : unknown
+
+export abstract class BaseCommand<C extends Parameters> {
+  // help, completion and the command line library's manifest are built from these static fields
+  static summary = ''
+  static description?: string
+  static examples: string[] = []
+  /** Alternative ids of the command. */
+  static aliases: string[] = []
+  static hidden = false
+  static args: ArgInput = {}
+  static flags: FlagInput = {}
+  static baseFlags = globalFlags
+  /** Whether the command refuses more words than it has arguments. */
+  static strict = true
+
+  /** Flags of this command. */
+  protected flags!: FlagsOf<C>
+  /** Flags that every command has. */
+  protected globals!: InferredFlags<typeof globalFlags>
+  protected args!: ArgsOf<C>
+  /** All words that are not flags, for commands that take any number of them. */
+  protected argvWords: readonly string[] = []
+  protected env!: Env
+  protected words: Words = wordsFor([], {})
+  readonly #host: Host = currentHost.getStore() ?? new ShellHost()
+  #connections: Connections | null = null
+  /** Why `#connections` is null. */
+  #targetFault: unknown = new Error('no cluster is asked before the flags are parsed')
+  #session: Session | null = null
+  #contexts: Contexts | null = null
+  #typed: ReadonlySet<string> = new Set()
+  /** Deadline of the whole command without `--timeout`. */
+  protected timeoutMs: number = timeoutMsDefault
+
+  constructor(
+    protected readonly argv: readonly string[],
+    /** All commands of the program. */
+    protected readonly commands: CommandSet,
+    /** Id of this command. */
+    private readonly id: string,
+  ) {}
+
+  static async run(
+    this: new (
+      argv: readonly string[],
+      commands: CommandSet,
+      id: string,
+    ) => BaseCommand<Parameters>,
+    argv: readonly string[],
+    commands: CommandSet,
+    id: string,
+  ): Promise<void> {
+    await new this(argv, commands, id).#execute()
+  }
+
+  abstract run(): Promise<Result<unknown>>
+
+  /** Session with the cluster that the flags select. */
+  protected get session(): Session {
+    this.#session ??= this.#begin(this.interrupt)
+    return this.#session
+  }
+
+  /** Starts a new session with a full deadline, for a command that repeats itself. */
+  protected anew(interrupt: AbortSignal): Session {
+    this.#session?.end()
+    this.#session = this.#begin(interrupt)
+    return this.#session
+  }
+
+  protected get contexts(): Contexts {
+    this.#contexts ??= new Contexts(this.env.disk, this.#host.environment, this.globals['dry-run'])
+    return this.#contexts
+  }
+
+  /** For changes outside the cluster, which need no plan. */
+  protected announceDryRun(): void {
+    if (this.globals['dry-run']) notify(this.words.dryRun)
+  }
+
+  /** Texts of the messages from `admin`, in the language of the command. */
+  protected catalogue(): Promise<Catalogue> {
+    return catalogueOf(this.words.language)
+  }
+
+  /** The cluster settings given as flags on the command line. */
+  protected typedContext(): Context {
+    return contextOf(this.globals, this.#typed)
+  }
+
+  /** The cluster that the command will use. Errors: NOT_FOUND, CONFIG_ERROR. */
+  protected target(): Promise<Target> {
+    return targetOf(this.globals, this.#typed, this.contexts)
+  }
+
+  /** Names of the flags given on the command line. */
+  protected get typedFlags(): ReadonlySet<string> {
+    return this.#typed
+  }
+
+  /** Whether the command handles `--watch` itself. */
+  protected get watchesItself(): boolean {
+    return false
+  }
+
+  /** Whether the command may write to a cluster that has no records, because it brings them back. */
+  protected get createsRecords(): boolean {
+    return false
+  }
+
+  /** Output format without `--output`. */
+  protected get formatDefault(): OutputFormat {
+    return 'table'
+  }
+
+  protected get hasScreen(): boolean {
+    return this.#host.hasScreen
+  }
+
+  protected get interrupt(): AbortSignal {
+    return this.#host.interrupt
+  }
+
+  protected get environment(): Host['environment'] {
+    return this.#host.environment
+  }
+
+  /**
+   * Shows the plan, asks for a confirmation and lets `act` make the change. A dry run returns the plan instead. Errors:
+   * NOT_FOUND for a cluster without records; GUARD_FAILED if changes are not allowed, the cluster lacks a capability or a safety check
+   * objects; UNCONFIRMED.
+   */
+  protected async carryOut<Row>(
+    plan: Proposal,
+    act: (writer: GuardedWriter) => Promise<Result<Row>>,
+  ): Promise<Result<Row> | Result<ProposedStep>> {
+    const forced = this.globals.force ?? []
+    const writer = await this.session.writer()
+    for (const capability of plan.needs) await this.session.require(capability, forced)
+    if (writer === null) {
+      notify(this.words.planned)
+      return shown(proposalListing(plan, forced), planView)
+    }
+    if (!this.createsRecords) await this.session.requireCluster()
+    overrule(plan, forced)
+    if (plan.needsApproval) await this.agree(plan)
+    return act(writer)
+  }
+
+  /** Shows the plan and asks for a confirmation. Errors: UNCONFIRMED. */
+  protected async agree(plan: Proposal): Promise<void> {
+    const {isProtected, context} = this.session.target
+    const cluster = await this.session.cluster()
+    const {yes, confirm = null} = this.globals
+    const protectedContext = isProtected ? context : null
+    await this.session.whileAsking(() => approve(plan, {yes, confirm, protectedContext, cluster, words: this.words}))
+  }
+
+  /** Shows rows as they arrive, until they end, the user interrupts, or `--timeout` is over. The returned result is empty. */
+  protected async stream<Row>(
+    view: View<Row>,
+    rows: (signal: AbortSignal) => AsyncIterable<Row>,
+  ): Promise<Result<Row>> {
+    const {streamRows} = await import('../output/stream.js')
+    const {timeout = null} = this.globals
+    const source = await this.session.connections.place()
+    const options = {presentation: this.presentation, clock: this.env.clock, source, interrupt: this.#host.interrupt}
+    await this.session.whileAsking(() => streamRows(rows, view, {...options, forMs: timeout}))
+    return {rows: [], source: null, warnings: [], view, isShown: true}
+  }
+
+  get #parameters(): Parameters {
+    const {args, flags, strict} = this.constructor as unknown as Parameters
+    return {args, flags: {...globalFlags, ...flags}, strict}
+  }
+
+  async #prepare(): Promise<void> {
+    this.words = wordsFor(this.argv, this.#host.environment)
+    const {flags, args, words, typed} = await parse(this.argv, this.#parameters, this.id)
+    this.flags = flags as typeof this.flags
+    this.globals = flags as typeof this.globals
+    this.args = args as typeof this.args
+    this.argvWords = words.map(String)
+    this.env = commandEnv({debug: this.globals.debug})
+    this.#typed = typed
+    try {
+      const target = await targetOf(this.globals, this.#typed, this.contexts)
+      if (target.language !== null) this.words = wordsFor(this.argv, this.#host.environment, target.language)
+      const askPassword = passwordPrompt(this.words)
+      this.#connections = this.#host.connect(target, {...this.env, secrets: this.#host.environment, askPassword})
+    } catch (thrown) {
+      // a command that needs no cluster still works: it may be the one that repairs the contexts
+      this.#targetFault = thrown
+    }
+  }
+
+  /** Runs the command once, or repeatedly with `--watch`, and shows the result. */
+  async #execute(): Promise<void> {
+    try {
+      await this.#prepare()
+      const {watch} = this.globals
+      if (watch === undefined || this.watchesItself) {
+        const result = await this.#result()
+        await this.#host.show(result, this.presentation)
+        await result.afterwards?.()
+      } else {
+        const {watchRows} = await import('../output/watch.js')
+        const options = {everyMs: watch, presentation: this.presentation, env: this.env}
+        await watchRows(() => this.#again(), {...options, signal: this.#host.interrupt})
+      }
+    } catch (thrown) {
+      await this.#fail(thrown)
+    } finally {
+      this.#session?.end()
+      if (this.#connections !== null) await this.#host.release(this.#connections)
+    }
+  }
+
+  async #again(): Promise<Result<unknown>> {
+    this.anew(this.interrupt)
+    return this.#result()
+  }
+
+  /** Runs the command, and tells a cluster that does not exist from one that lacks something. */
+  async #result(): Promise<Result<unknown>> {
+    // what the command says counts if etcd does not answer this question
+    const absence = async (thrown?: unknown) => (await this.#session?.absence(thrown).catch(() => null)) ?? null
+    const result = await this.run().catch(async (thrown: unknown) => {
+      throw (await absence(thrown)) ?? thrown
+    })
+    const isEmptyList = result.rows.length === 0 && result.isShown !== true && result.text === undefined
+    const error = isEmptyList ? await absence() : null
+    if (error !== null) throw error
+    const {warnings = []} = this.#session ?? {}
+    if (warnings.length === 0) return result
+    return {...result, warnings: [...warnings, ...result.warnings], leadingWarnings: warnings.length}
+  }
+
+  async #fail(thrown: unknown): Promise<void> {
+    const cut = this.#session?.signal
+    const cause = cut?.aborted === true && !knowsBetter(thrown, cut.reason) ? cut.reason : thrown
+    const {error, hint} = await this.#examined(cause).catch(() => ({error: cause, hint: null}))
+    const failure = withChanges(failureOf(error, this.words), this.#session?.changes ?? [])
+    await this.#host.fail(hint === null ? failure : {...failure, hint}, this.argv, this.words)
+    if (this.argv.includes('--debug') && thrown instanceof Error) notify(thrown.stack ?? '')
+  }
+
+  /** Finds out whether etcd caused the error. The hint says what to do then. */
+  async #examined(cause: unknown): Promise<{readonly error: unknown; readonly hint: string | null}> {
+    if (this.#session === null || !(cause instanceof CodedError)) return {error: cause, hint: null}
+    const {checkedTimeout, storeAdvice} = await import('../../admin/masters/store-advice.js')
+    const error = await checkedTimeout(this.#session, cause)
+    const advice = await storeAdvice(this.#session, error)
+    return {
+      error,
+      hint: advice === null ? null : messageText(advice, wantsJson(this.argv) ? {} : await this.catalogue()),
+    }
+  }
+
+  #begin(interrupt: AbortSignal): Session {
+    if (this.#connections === null) throw this.#targetFault
+    const {timeout = this.timeoutMs, 'node-timeout': nodeTimeout = nodeTimeoutMsDefault, verbose} = this.globals
+    return new Session(this.#connections, {
+      timeoutMs: timeout,
+      nodeTimeoutMs: nodeTimeout,
+      isDryRun: this.globals['dry-run'],
+      stateDirectory: stateDirectory(this.#host.environment),
+      interrupt,
+      ...(verbose ? {onAsk: notify} : {}),
+    })
+  }
+
+  protected get presentation(): PresentOptions {
+    const {output, json, quiet, columns, filter, sort, limit, color, verbose, snapshot, at} = this.globals
+    const format = json ? 'json' : quiet ? 'name' : (output?.format ?? this.formatDefault)
+    return {
+      format,
+      path: output?.path ?? '',
+      columns: columns ?? null,
+      filter: filter ?? null,
+      sort: sort ?? null,
+      limit: limit ?? null,
+      headers: !this.globals['no-headers'],
+      truncate: !this.globals['no-truncate'],
+      guardsFormulas: !this.globals['no-formula-guard'],
+      color: color === 'always' || color === 'never' ? color : 'auto',
+      // Rows that are not the present state must say so.
+      hasSource: verbose || snapshot !== undefined || at !== undefined,
+      words: this.words,
+    }
+  }
+}
+
+/**
+ * Whether the error of an interrupted call is more useful than the reason of the interruption. That is the case for an error that
+ * waited for the deadline itself, and for a plan that says how to continue.
+ */
+function knowsBetter(thrown: unknown, reason: unknown): boolean {
+  if (!(thrown instanceof CodedError)) return false
+  const isForReason = thrown.errorName === toCodedError(reason).errorName && thrown.hint !== undefined
+  return thrown.errorName === 'NOT_YET' || isForReason
+}

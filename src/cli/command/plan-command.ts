@@ -1,0 +1,247 @@
+/**
+ * Base class of commands that change a cluster step by step. The plan is made from a snapshot of the cluster, saved in the
+ * journal of plans, shown, confirmed, and then run by this process or in the background. A dry run only saves the plan; `plan
+ * apply` finds it by its id.
+ */
+
+import type {InferredFlags} from '@oclif/core/interfaces'
+import type {GuardedWriter} from '../../admin/changes/guarded-writer.js'
+import type {Proposal, ProposedStep} from '../../admin/changes/proposal.js'
+import {findingText} from '../../admin/doctor/finding.js'
+import {type Catalogue, messageText, texts} from '../../admin/messages/message.js'
+import {type AppliedStep, type ApplyOptions, applyPlan, planJournal, proposalOf} from '../../admin/plan/apply-plan.js'
+import {changesUnder} from '../../admin/plan/changes-under.js'
+import {type ForcibleGuard, forcibleGuards} from '../../admin/plan/guards.js'
+import {type Plan, planStepMessage} from '../../admin/plan/plan.js'
+import type {PlanHistory} from '../../admin/plan/plan-journal.js'
+import {firstCondition, refuseOtherCluster, stalePlan} from '../../admin/plan/plan-run.js'
+import type {ClusterSnapshot} from '../../admin/snapshot/cluster-snapshot.js'
+import {collectSnapshot} from '../../admin/snapshot/collect-snapshot.js'
+import {stringifyJson} from '../../entity/json.js'
+import {sentence} from '../../entity/sentence.js'
+import {startDetached} from '../../env/process/detached.js'
+import {CodedError} from '../../errors/coded-error.js'
+import {carriedFlags, isOfTarget} from '../flags/carried-flags.js'
+import {duration} from '../flags/duration-flag.js'
+import {notify} from '../output/output.js'
+import {type Result, shown} from '../output/view.js'
+import {boolean, integer} from '../parameters/flags.js'
+import type {Parameters} from '../parameters/parameters.js'
+import {planView} from '../views/plan-view.js'
+import {appliedView, planHistoryView} from '../views/step-view.js'
+import {BaseCommand} from './base-command.js'
+
+const say = texts({
+  'change.otherPlan': 'the cluster changed; a new plan would be: {steps}',
+})
+
+/** Enough to copy a replica. If a plan takes longer, the command says how to continue it. */
+const planTimeoutMs = 600_000
+
+export const deadlineFlag = duration({
+  description: 'start no new step after this time, and list what is unfinished; exit code 8',
+  helpValue: '30m',
+})
+
+/** Flags of the commands that run an existing plan. */
+export const runFlags = {
+  deadline: deadlineFlag,
+  step: integer({min: 1, helpValue: 'N', description: 'run only the next N steps'}),
+  'stop-on-error': boolean({
+    description: 'check the cluster after each step, and stop if vearchctl doctor finds a new critical problem',
+  }),
+}
+
+export abstract class PlanCommand<C extends Parameters> extends BaseCommand<C> {
+  protected override timeoutMs = planTimeoutMs
+
+  protected get forced(): readonly ForcibleGuard[] {
+    const {force = []} = this.globals
+    return forcibleGuards.filter((guard) => force.includes(guard))
+  }
+
+  protected runOptions({step, deadline, 'stop-on-error': stopsOnError}: InferredFlags<typeof runFlags>) {
+    return {stopsOnError, deadlineMs: deadline ?? null, ...(step === undefined ? {} : {stepsMax: step})}
+  }
+
+  protected async propose(
+    make: (snapshot: ClusterSnapshot) => Plan,
+    options: Pick<CarryOutOptions, 'isDetached' | 'deadlineMs'> = {},
+  ): Promise<Result<AppliedStep | ProposedStep | PlanHistory>> {
+    const snapshot = await collectSnapshot(this.session)
+    return this.carryOutPlan(make(snapshot), {snapshot, make, ...options})
+  }
+
+  /**
+   * Shows a plan and a final action as one proposal, asks once, and runs the action after the plan. Errors: GUARD_FAILED if a
+   * part of the plan is blocked; then nothing is changed.
+   */
+  protected async proposeBefore<Row>(
+    make: (snapshot: ClusterSnapshot) => Plan,
+    snapshot: ClusterSnapshot,
+    {proposal: rest, act}: Sequel<Row>,
+  ): Promise<Result<Row> | Result<ProposedStep>> {
+    const catalogue = await this.catalogue()
+    const plan = make(snapshot)
+    if (plan.blocked.length > 0) throw blockedPlan(plan, catalogue)
+    if (plan.steps.length === 0) return this.carryOut(rest, act)
+    await this.#keep(plan, snapshot)
+    const first = proposalOf(plan, catalogue)
+    const proposal = {...rest, steps: [...first.steps, ...rest.steps]}
+    return this.carryOut(proposal, async (writer) => {
+      const harmless = await this.#settleChanges({plan, proposal, catalogue, make, since: plan.revision})
+      await this.#apply(writer, plan, catalogue, {harmless})
+      return act(writer)
+    })
+  }
+
+  protected async carryOutPlan(
+    plan: Plan,
+    {
+      done = 0,
+      isOnlyPlanned = this.globals['dry-run'],
+      isDetached = false,
+      snapshot,
+      make,
+      ...run
+    }: CarryOutOptions = {},
+  ): Promise<Result<AppliedStep | ProposedStep | PlanHistory>> {
+    const catalogue = await this.catalogue()
+    const blocked = plan.blocked.map((reason) => messageText(reason, catalogue))
+    if (plan.steps.length === 0 && blocked.length > 0) throw blockedPlan(plan, catalogue)
+    if (plan.steps.length > 0) await this.#keep(plan, snapshot)
+    const proposal = proposalOf(plan, catalogue, {done, ...run})
+    if (isOnlyPlanned) {
+      if (plan.steps.length > 0) notify(this.words.toApply(`vearchctl plan apply ${plan.id}`))
+      notify(this.words.planned)
+      const exit = blocked.length > 0 ? 'partial' : 'ok'
+      return shown({rows: proposal.steps, source: null, warnings: blocked, exit}, planView)
+    }
+    if (plan.steps.length === 0) return shown({rows: [], source: null, warnings: []}, appliedView(catalogue))
+    for (const reason of blocked) notify(`${this.words.warning}: ${reason}`)
+    const question = {plan, proposal, catalogue, make, since: plan.revision}
+    // a plan made earlier is first compared with the current cluster
+    const {revision: since} = snapshot === undefined ? await this.#showChanges(question) : plan
+    const settle = () => this.#settleChanges({...question, since})
+    if (isDetached) {
+      return this.carryOut(proposal, async () => {
+        await settle()
+        return this.#runInBackground(plan, run)
+      }) as Promise<Result<PlanHistory>>
+    }
+    return this.carryOut(proposal, async (writer): Promise<Result<AppliedStep>> => {
+      const harmless = await settle()
+      const applied = await this.#apply(writer, plan, catalogue, {...run, harmless})
+      if (applied.rows.length < plan.steps.length) notify(this.words.toContinue(`vearchctl plan resume ${plan.id}`))
+      return shown(applied, appliedView(catalogue))
+    }) as Promise<Result<AppliedStep | ProposedStep>>
+  }
+
+  #apply(writer: GuardedWriter, plan: Plan, catalogue: Catalogue, run: RunOptions = {}) {
+    return applyPlan(this.session, writer, plan, {
+      catalogue,
+      ...run,
+      onWait: (waits) => notify(`  ${messageText(waits, catalogue)}`),
+      onStep: ({step, at, of, state}) => {
+        if (state === 'begun') notify(`${at + 1}/${of} ${messageText(planStepMessage(step), catalogue)}`)
+      },
+    })
+  }
+
+  async #keep(plan: Plan, snapshot: ClusterSnapshot | undefined): Promise<void> {
+    const journal = await planJournal(this.session)
+    await journal.keep(plan)
+    if (snapshot === undefined) return
+    const {examine} = await import('../../admin/doctor/doctor.js')
+    const {findings, muted} = examine(snapshot)
+    await journal.keepFindings(plan.id, [...findings, ...muted].map(findingText))
+  }
+
+  /**
+   * The cluster may change while the user thinks about the question. Shows such changes and asks again. Errors: GUARD_FAILED if
+   * the plan can no longer be applied; UNCONFIRMED.
+   */
+  async #settleChanges(question: Question): Promise<ReadonlyMap<string, number>> {
+    const {plan, proposal, catalogue, make} = question
+    const isAsked = !this.globals.yes && this.globals.confirm === undefined
+    let {since} = question
+    let {steps} = plan
+    for (;;) {
+      const changes = await this.#showChanges({...question, since})
+      const currentSteps = isAsked && make !== undefined ? make(await collectSnapshot(this.session)).steps : steps
+      const isDifferent = stringifyJson(currentSteps) !== stringifyJson(steps)
+      if (isDifferent) {
+        const texts = currentSteps.map((step) => messageText(planStepMessage(step), catalogue))
+        notify(`${this.words.warning}: ${messageText(say('change.otherPlan', {steps: texts}), catalogue)}`)
+      }
+      if (!isAsked || (changes.count === 0 && !isDifferent)) return changes.harmless
+      await this.agree(proposal)
+      since = changes.revision
+      steps = currentSteps
+    }
+  }
+
+  /** Shows what has changed since a revision. Errors: GUARD_FAILED if the plan can no longer be applied. */
+  async #showChanges({plan, since, catalogue}: Question) {
+    const {session} = this
+    refuseOtherCluster(plan, await session.cluster())
+    const history = await (await planJournal(session)).keep(plan)
+    const journal = await (await session.journal()).changes(this.env.disk)
+    const [then, now] = await Promise.all([session.readingAt(since), session.readAnew()])
+    const {broken, notes, harmless} = await changesUnder(plan, {fromStep: firstCondition(history), then, now, journal})
+    const reasons = broken.map((each) => messageText(each))
+    if (reasons.length > 0) throw stalePlan(history, reasons)
+    for (const each of notes) notify(`${this.words.warning}: ${messageText(each, catalogue)}`)
+    return {count: notes.length, revision: Math.max(since, now.revision), harmless}
+  }
+
+  /** Runs the plan in a background process. The plan is in the journal, so the user can follow, cancel and resume it. */
+  async #runInBackground({id}: Plan, {deadlineMs = null}: RunOptions): Promise<Result<PlanHistory>> {
+    const carried = [...carriedFlags(this.globals, this.typedFlags)].filter(([name]) => goesAlong(name))
+    const deadline = deadlineMs === null ? [] : ['--deadline', `${deadlineMs}ms`]
+    startDetached(['plan', 'apply', id, '--yes', ...deadline, ...carried.flatMap(([, words]) => words)]).leave()
+    notify(this.words.toFollow(`vearchctl plan show ${id}`))
+    return shown(
+      {rows: [await (await planJournal(this.session)).read(id)], source: null, warnings: []},
+      planHistoryView,
+    )
+  }
+}
+
+/** An action that follows a plan once the plan has succeeded. */
+export interface Sequel<Row> {
+  readonly proposal: Proposal
+  act(writer: GuardedWriter): Promise<Result<Row>>
+}
+
+type RunOptions = Pick<ApplyOptions, 'stepsMax' | 'stopsOnError' | 'deadlineMs' | 'harmless'>
+
+interface CarryOutOptions extends RunOptions {
+  readonly done?: number
+  readonly isOnlyPlanned?: boolean
+  /** Runs the plan in a background process. */
+  readonly isDetached?: boolean
+  /** The snapshot from which the plan was just made, and the function that made it. */
+  readonly snapshot?: ClusterSnapshot
+  readonly make?: ((snapshot: ClusterSnapshot) => Plan) | undefined
+}
+
+function blockedPlan({blocked}: Plan, catalogue: Catalogue): CodedError {
+  const reasons = blocked.map((reason) => messageText(reason, catalogue))
+  return new CodedError('GUARD_FAILED', reasons.join('; '), {hint: sentence`nothing was changed`})
+}
+
+/** Includes the flags that answer the confirmation, because the user has already confirmed here. */
+function goesAlong(name: string): boolean {
+  return isOfTarget(name) || name === 'confirm' || name === 'force'
+}
+
+/** What the user is asked to confirm. */
+interface Question {
+  readonly plan: Plan
+  readonly proposal: Proposal
+  readonly catalogue: Catalogue
+  readonly make: CarryOutOptions['make']
+  /** Changes up to this revision have already been shown. */
+  readonly since: number
+}

@@ -1,0 +1,38 @@
+/** The command line that starts a node again from anywhere on its machine, for the advice of other commands. */
+import {resolve} from 'node:path'
+import {shellWord} from '../../entity/shell-word.js'
+import type {StartedWith} from '../../env/process/own-process.js'
+
+/** Flags of `node start` that make it another node, with their values. */
+const valued = new Set(
+  `master name api-port ps processes data-dir rpc-port raft-heartbeat-port raft-replicate-port resource zone rack port
+  pid-file`.split(/\s+/),
+)
+const switches = new Set(['private', 'no-private'])
+const paths = new Set(['data-dir', 'pid-file'])
+
+/**
+ * `words` are the command line after `node start`; `conf` is its configuration file, wherever that was named. A process in the
+ * background does not have `--detach` among its words.
+ */
+export function startCommandOf(
+  words: readonly string[],
+  {
+    roles,
+    conf,
+    isDetached,
+  }: {readonly roles: readonly string[]; readonly conf: string | null; readonly isDetached: boolean},
+): StartedWith {
+  const kept = ['node', 'start', ...roles]
+  const file = conf === null ? null : resolve(conf)
+  if (file !== null) kept.push('--conf', file)
+  for (const [at, word] of words.entries()) {
+    const [, name = '', given] = /^--([\w-]+)(?:=(.*))?$/s.exec(word) ?? []
+    if (switches.has(name)) kept.push(word)
+    if (!valued.has(name)) continue
+    const value = given ?? words[at + 1] ?? ''
+    kept.push(`--${name}`, paths.has(name) ? resolve(value) : value)
+  }
+  if (isDetached) kept.push('--detach')
+  return {command: kept.map(shellWord).join(' '), ...(file === null ? {} : {conf: file})}
+}

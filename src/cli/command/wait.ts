@@ -1,0 +1,92 @@
+/**
+ * Waits for a condition: the rows are read repeatedly until the condition is true for each of them.
+ *
+ * If the metadata cannot be read for a while, the wait continues, because that may be the very outage that the user is waiting
+ * out.
+ */
+import {sentence, type Text} from '../../entity/sentence.js'
+import type {Clock} from '../../env/clock.js'
+import {CodedError} from '../../errors/coded-error.js'
+import {filterRows} from '../output/row-fields.js'
+import type {Result} from '../output/view.js'
+
+export interface Waiting {
+  /** An expression over the fields of a row; null: wait until there is no row. */
+  readonly until: string | null
+  /** Selects the rows to check; null: all. */
+  readonly filter: string | null
+  /** Name of the only row to check. */
+  readonly name: string | null
+  readonly timeoutMs: number
+  readonly clock: Pick<Clock, 'sleep' | 'after' | 'nowMs'>
+  readonly signal: AbortSignal
+}
+
+const everyMs = 500
+const namedMax = 5
+
+/** Returns the rows that fulfil the condition. Errors: TIMEOUT with the exit code `timedOut`; USAGE for an invalid expression. */
+export async function waitFor<Row>(read: () => Promise<Result<Row>>, waiting: Waiting): Promise<Result<Row>> {
+  const {clock, timeoutMs} = waiting
+  const over = new AbortController()
+  const signal = AbortSignal.any([waiting.signal, over.signal])
+  let status: Text = sentence`the cluster did not respond`
+  const poll = async (): Promise<Result<Row>> => {
+    for (;;) {
+      signal.throwIfAborted()
+      try {
+        const result = await read()
+        const missing = missingIn(result, waiting)
+        if (missing === null) return {...result, rows: selected(result, waiting), warnings: [], exit: 'ok'}
+        status = missing
+      } catch (thrown) {
+        if (!isPassing(thrown)) throw thrown
+        status = thrown.said.detail
+      }
+      await clock.sleep(everyMs, signal)
+    }
+  }
+  const late = new Promise<never>((_, reject) => {
+    const timer = clock.after(timeoutMs, () => {
+      over.abort()
+      reject(
+        new CodedError('TIMEOUT', sentence`timed out after ${timeoutMs} ms: ${status}`, {
+          exit: 'timedOut',
+          hint: sentence`wait longer with --timeout 10m`,
+        }),
+      )
+    })
+    signal.addEventListener('abort', () => timer.cancel(), {once: true})
+  })
+  try {
+    return await Promise.race([poll(), late])
+  } finally {
+    over.abort()
+  }
+}
+
+function selected<Row>({rows, view}: Result<Row>, {filter, name}: Waiting): readonly Row[] {
+  const filtered = filter === null ? rows : filterRows(rows, view, filter)
+  return name === null ? filtered : filtered.filter((row) => view.name(row) === name)
+}
+
+/** What does not fulfil the condition yet; null: nothing. */
+function missingIn<Row>(result: Result<Row>, waiting: Waiting): Text | null {
+  const rows = selected(result, waiting)
+  const {until} = waiting
+  const {view} = result
+  const names = (some: readonly Row[]) =>
+    `${some
+      .slice(0, namedMax)
+      .map((row) => view.name(row))
+      .join(', ')}${some.length > namedMax ? ', …' : ''}`
+  if (until === null) return rows.length === 0 ? null : sentence`still there: ${names(rows)}`
+  if (rows.length === 0) return sentence`no matching object exists`
+  const fulfilled = new Set(filterRows(rows, view, until))
+  const others = rows.filter((row) => !fulfilled.has(row))
+  return others.length === 0 ? null : sentence`not yet: ${names(others)} (${others.length} of ${rows.length})`
+}
+
+function isPassing(thrown: unknown): thrown is CodedError {
+  return thrown instanceof CodedError && ['META_UNREACHABLE', 'TIMEOUT'].includes(thrown.errorName)
+}

@@ -1,0 +1,158 @@
+/**
+ * Translates an expression into the filter of the REST interface: conditions on single fields, joined by AND or OR. Negations
+ * are moved to the conditions, and what has to be equal to one of several values becomes a list. Pure.
+ */
+
+import type {DocumentField, DocumentSchema} from '../../admin/documents/document-schema.js'
+import {nearestName} from '../../config/nearest.js'
+import {FieldType} from '../../entity/field.js'
+import {sentence, type Text} from '../../entity/sentence.js'
+import {shellWord} from '../../entity/shell-word.js'
+import {CodedError} from '../../errors/coded-error.js'
+import {type Expression, parseExpression} from './expression.js'
+
+export interface DocumentFilter {
+  readonly operator: 'AND' | 'OR'
+  readonly conditions: readonly (FieldCondition | DocumentFilter)[]
+}
+
+interface FieldCondition {
+  readonly field: string
+  readonly operator: string
+  /** Absent where the operator is a test for null. */
+  readonly value?: unknown
+}
+
+const opposite: Readonly<Record<string, string>> = {
+  ...{'<': '>=', '<=': '>', '>': '<=', '>=': '<', '=': '!=', '!=': '='},
+  ...{IN: 'NOT IN', 'NOT IN': 'IN'},
+}
+const mirrored: Readonly<Record<string, string>> = {'<': '>', '<=': '>=', '>': '<', '>=': '<='}
+
+/** Errors: USAGE if the text is no expression, or says what a filter cannot. */
+export function documentFilter(text: string, schema: DocumentSchema): DocumentFilter {
+  return new FilterReader(text, schema).read(parseExpression(text), false)
+}
+
+class FilterReader {
+  constructor(
+    private readonly text: string,
+    private readonly schema: DocumentSchema,
+  ) {}
+
+  read(expression: Expression, isNegated: boolean): DocumentFilter {
+    switch (expression.type) {
+      case 'not':
+        return this.read(expression.of, !isNegated)
+      case 'and':
+      case 'or': {
+        const operator = (expression.type === 'and') === isNegated ? 'OR' : 'AND'
+        return joined(operator, [this.read(expression.left, isNegated), this.read(expression.right, isNegated)])
+      }
+      case 'compare':
+        return this.#comparison(expression, isNegated)
+      default:
+        throw this.#wrong(sentence`it has a value without a comparison`)
+    }
+  }
+
+  #comparison(expression: Expression & {readonly type: 'compare'}, isNegated: boolean): DocumentFilter {
+    const isTurned = expression.right.type === 'path'
+    const [path, other] = isTurned ? [expression.right, expression.left] : [expression.left, expression.right]
+    if (path.type !== 'path' || path.steps.length !== 1 || other.type === 'path') {
+      throw this.#wrong(sentence`a condition compares one field with a value`)
+    }
+    const field = this.#field(String(path.steps[0]))
+    if (other.type === 'literal' && other.value === null && /^[!=]=$/.test(expression.operator)) {
+      const isNull = (expression.operator === '==') !== isNegated
+      const condition = {field: field.name, operator: isNull ? 'IS NULL' : 'IS NOT NULL'}
+      return {operator: 'AND', conditions: [condition]}
+    }
+    const values = this.#values(other)
+    const isText = field.type === FieldType.string || field.type === FieldType.stringArray
+    const sign = this.#sign(expression.operator, {field, isTurned, isList: other.type === 'list'})
+    const isIn = sign === 'IN'
+    const one = (operator: string, value: unknown): FieldCondition => {
+      return {field: field.name, operator: isNegated ? (opposite[operator] ?? operator) : operator, value}
+    }
+    if (isText) {
+      if (!['IN', '=', '!='].includes(sign))
+        throw this.#wrong(sentence`${field.name} is a text: compare it with == or in`)
+      return {operator: 'AND', conditions: [one(sign === '!=' ? 'NOT IN' : 'IN', values.map(String))]}
+    }
+    if (!isIn) return {operator: 'AND', conditions: [one(sign, values[0])]}
+    return {operator: isNegated ? 'AND' : 'OR', conditions: values.map((value) => one('=', value))}
+  }
+
+  /** The operator of the REST interface, with the field on its left side. */
+  #sign(
+    operator: string,
+    {field, isTurned, isList}: {field: DocumentField; isTurned: boolean; isList: boolean},
+  ): string {
+    const isMember = (operator === 'in' && !isTurned && isList) || (operator === 'contains' && isTurned && isList)
+    const hasElement =
+      field.type === FieldType.stringArray &&
+      ((operator === 'contains' && !isTurned) || (operator === 'in' && isTurned)) &&
+      !isList
+    if (isMember || hasElement) return 'IN'
+    if (operator === '==') return isList ? 'IN' : '='
+    if (operator === '!=' && !isList) return '!='
+    const sign = isTurned ? mirrored[operator] : mirrored[operator] === undefined ? undefined : operator
+    if (sign !== undefined && !isList) return sign
+    throw this.#wrong(sentence`${operator} is not possible in a filter on ${field.name}`)
+  }
+
+  #field(name: string): DocumentField {
+    const {fields, db, space} = this.schema
+    const field = fields.find((each) => each.name === name)
+    if (field === undefined) {
+      const names = fields.map((each) => each.name)
+      const near = nearestName(name, names)
+      throw new CodedError('USAGE', sentence`${`${db}/${space}`} has no field ${name}`, {
+        hint:
+          name === '_id'
+            ? sentence`to read documents by their ids: vearchctl documents get ${shellWord(db)}/${shellWord(space)} ID`
+            : near === null
+              ? sentence`its fields are ${names.join(', ')}`
+              : sentence`did you mean ${near}?`,
+      })
+    }
+    if (field.type === FieldType.vector) throw this.#wrong(sentence`${name} is a vector`)
+    if (field.isIndexed) return field
+    throw new CodedError('USAGE', sentence`a filter on ${name} needs an index on it`, {
+      hint: sentence`to add one while the space is in use: POST /dbs/${db}/spaces/${space}/indexes`,
+    })
+  }
+
+  #values(expression: Expression): unknown[] {
+    if (expression.type === 'list') return expression.items.flatMap((item) => this.#values(item))
+    if (expression.type === 'literal' && expression.value !== null) return [expression.value]
+    throw this.#wrong(sentence`a condition compares one field with a value`)
+  }
+
+  #wrong(reason: Text): CodedError {
+    return new CodedError('USAGE', sentence`--filter ${this.text}: ${reason}`, {
+      hint: sentence`example: price < 50 && tag in ["a", "b"]`,
+    })
+  }
+}
+
+function joined(operator: 'AND' | 'OR', parts: readonly DocumentFilter[]): DocumentFilter {
+  const conditions = parts.flatMap((part) =>
+    part.conditions.length === 1 || part.operator === operator ? part.conditions : [part],
+  )
+  return {operator, conditions: operator === 'OR' ? merged(conditions) : conditions}
+}
+
+/** `tag == "a" || tag == "b"` is one list. */
+function merged(conditions: DocumentFilter['conditions']): DocumentFilter['conditions'] {
+  const found: (FieldCondition | DocumentFilter)[] = []
+  for (const condition of conditions) {
+    const list = 'value' in condition && condition.operator === 'IN' ? condition : undefined
+    const same = found.findIndex((each) => 'value' in each && each.operator === 'IN' && each.field === list?.field)
+    const earlier = found[same]
+    if (list === undefined || earlier === undefined || !('value' in earlier)) found.push(condition)
+    else found[same] = {...earlier, value: [...(earlier.value as unknown[]), ...(list.value as unknown[])]}
+  }
+  return found
+}

@@ -1,0 +1,51 @@
+/**
+ * Determines the target cluster from the flags, the environment and the contexts. `admin/contexts/target.ts` defines the
+ * precedence.
+ */
+import {resolve} from 'node:path'
+import type {InferredFlags} from '@oclif/core/interfaces'
+import type {Contexts} from '../../admin/contexts/contexts.js'
+import {chooseTarget, type Target, type TargetFields, targetFields} from '../../admin/contexts/target.js'
+import {type Context, contextFiles, contextKeys} from '../../config/context.js'
+import type {globalFlags} from './global-flags.js'
+
+type Globals = InferredFlags<typeof globalFlags>
+
+/**
+ * `typed` are the names of the flags on the command line; the values of other flags come from the environment. Errors: NOT_FOUND,
+ * CONFIG_ERROR.
+ */
+export async function targetOf(globals: Globals, typed: ReadonlySet<string>, contexts: Contexts): Promise<Target> {
+  const only = (names: 'typed' | 'environment') =>
+    fieldsOf(pick(globals, (name) => typed.has(name) === (names === 'typed')))
+  const [flags, environment] = [only('typed'), only('environment')]
+  const sources = {named: typed.has('context') ? (globals.context ?? null) : null, flags, environment}
+  // most targets need neither of the two files
+  if (sources.named === null && (flags.etcd ?? flags.conf ?? flags.snapshot) !== undefined) {
+    return chooseTarget({...sources, inUse: null, contexts: new Map()})
+  }
+  const [inUse, known] = await Promise.all([contexts.inUse(), contexts.targets()])
+  return chooseTarget({...sources, inUse, contexts: known})
+}
+
+function pick(globals: Globals, isWanted: (name: string) => boolean): Partial<Globals> {
+  return Object.fromEntries(Object.entries(globals).filter(([name]) => isWanted(name)))
+}
+
+function fieldsOf(flags: Partial<Globals>): TargetFields {
+  const {snapshot, 'passphrase-file': passphraseFile, at} = flags
+  return {...targetFields(flags), snapshot, passphraseFile, ...pointInTimeOf(at)}
+}
+
+/** Returns only one of the two fields, so that a flag also replaces the other field from the environment. */
+function pointInTimeOf(at: string | undefined): Pick<TargetFields, 'at' | 'atTime'> {
+  if (at === undefined) return {}
+  return /^\d+$/.test(at) ? {at: Number(at)} : {atTime: at}
+}
+
+/** The flags as fields of a context, with absolute paths for files. */
+export function contextOf(globals: Globals, typed: ReadonlySet<string>): Context {
+  const typedFlags = Object.entries(globals).filter(([name]) => typed.has(name) && Object.hasOwn(contextKeys, name))
+  const isFile = (name: string) => contextFiles.some((file) => file === name)
+  return Object.fromEntries(typedFlags.map(([name, value]) => [name, isFile(name) ? resolve(String(value)) : value]))
+}

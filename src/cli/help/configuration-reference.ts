@@ -1,0 +1,58 @@
+/**
+ * The keys of the configuration file as tables of Markdown, from the schema: what is documented is what is read. The rest of
+ * `docs/configuration.md` is written by hand and stays as it is.
+ */
+import type {ConfigKey} from '../../config/key.js'
+import {deadAnywhere, deadKeys, type SectionName, schema} from '../../config/schema.js'
+import {markdownRows} from '../../entity/markdown-rows.js'
+
+/** By the name that the page gives each part: `<!-- generated: keys -->`, up to `<!-- end -->`. */
+const parts: Readonly<Record<string, () => string>> = {keys: keySections, 'old keys': oldKeys}
+
+/** The page with its generated parts as they ought to be. Throws if it has no place for one of them. */
+export function withConfigurationKeys(page: string): string {
+  return Object.entries(parts).reduce((text, [name, content]) => {
+    const [begin, end] = [`<!-- generated: ${name} -->`, '<!-- end -->']
+    const from = text.indexOf(begin) + begin.length
+    const to = text.indexOf(end, from)
+    if (from < begin.length || to < 0) throw new Error(`the page has no ${begin} with an ${end} after it`)
+    return `${text.slice(0, from)}\n\n${content()}\n\n${text.slice(to)}`
+  }, page)
+}
+
+function keySections(): string {
+  const names = Object.keys(schema) as SectionName[]
+  return names
+    .map((name) => {
+      const rows = Object.entries(schema[name]) as [string, ConfigKey<unknown>][]
+      const header = name === 'masters' ? '[[masters]]' : `[${name}]`
+      const lines = rows.map(([key, {fallback, expects, usedBy, note}]) => [
+        `\`${key}\``,
+        fallback === undefined ? 'required' : `\`${JSON.stringify(fallback)}\``,
+        marked(expects),
+        usedBy.length === 3 ? 'all' : usedBy.join(', '),
+        sentence(note),
+      ])
+      return `### ${header}\n\n${markdownRows(['key', 'default', 'value', 'read by', 'meaning'], lines)}`
+    })
+    .join('\n\n')
+}
+
+function oldKeys(): string {
+  const dead = Object.entries(deadKeys).flatMap(([section, keys]) =>
+    Object.entries(keys).map(([key, why]) => [`\`[${section}] ${key}\``, sentence(why)]),
+  )
+  const anywhere = Object.entries(deadAnywhere).map(([key, why]) => [`\`${key}\`, in any table`, sentence(why)])
+  return markdownRows(['key', 'meaning'], [...dead, ...anywhere])
+}
+
+/** Notes begin in lower case and end without a stop, because they stand within other sentences, too. */
+function sentence(note: string): string {
+  const text = marked(note)
+  return `${text.charAt(0).toUpperCase()}${text.slice(1)}.`
+}
+
+/** Names of keys, tables and variables as code. */
+function marked(text: string): string {
+  return text.replace(/\[[a-z]+\]|\b\w+_\w+\b(?: = true)?|\b(?:true|false)(?=:)|(?<= )\*(?= )/g, '`$&`')
+}

@@ -1,0 +1,78 @@
+/** Questions on the terminal, written to stderr. Without a terminal, a change that needs a confirmation is refused at once. */
+import type {Proposal} from '../../admin/changes/proposal.js'
+import {isObject} from '../../entity/json.js'
+import {CodedError} from '../../errors/coded-error.js'
+import {jsonText} from '../output/json-text.js'
+import {isInteractive, notify} from '../output/output.js'
+import type {Words} from '../words/words.js'
+
+export interface Approval {
+  /** Value of `--yes`. */
+  readonly yes: boolean
+  /** Value of `--confirm`. */
+  readonly confirm: string | null
+  /** Name of the current context if it is protected. */
+  readonly protectedContext: string | null
+  readonly cluster: string
+  readonly words: Words
+}
+
+/** Shows the plan and asks for a confirmation. Errors: UNCONFIRMED. */
+export async function approve(plan: Proposal, approval: Approval): Promise<void> {
+  const {yes, confirm, protectedContext, cluster, words} = approval
+  for (const {step, before, after, isInWords} of plan.steps) {
+    notify(`- ${step}${isInWords ? '' : await change(before, after)}`)
+  }
+  const needsName = plan.isDestructive && protectedContext !== null
+  if (needsName ? confirm === cluster : yes) return
+  if (!isInteractive()) {
+    throw needsName
+      ? new CodedError('UNCONFIRMED', words.protectedContext(protectedContext), {hint: words.addConfirm(cluster)})
+      : new CodedError('UNCONFIRMED', words.noTerminal, {hint: words.addYes})
+  }
+  const agreed = needsName
+    ? (await ask('input', words.typeCluster(cluster), words)) === cluster
+    : await ask('confirm', words.confirmChange, words)
+  if (agreed !== true) throw new CodedError('UNCONFIRMED', words.declined)
+}
+
+/** Null without a terminal to ask. */
+export function passwordPrompt(words: Words): ((of: string) => Promise<string>) | null {
+  if (!isInteractive()) return null
+  return async (of) => String(await ask('password', words.password(of), words))
+}
+
+async function ask(type: 'confirm' | 'input' | 'password', message: string, {declined}: Words): Promise<unknown> {
+  const {default: inquirer} = await import('inquirer')
+  const prompt = inquirer.createPromptModule({output: process.stderr})
+  const question = {type, name: 'answer', message, ...(type === 'confirm' ? {default: false} : {})}
+  try {
+    return (await prompt([question])).answer
+  } catch (thrown) {
+    // Ctrl-C was pressed, or the terminal was closed
+    if (!(thrown instanceof Error) || thrown.name !== 'ExitPromptError') throw thrown
+    throw new CodedError('CANCELED', declined, {cause: thrown})
+  }
+}
+
+/** A new value is whole, because the operator decides by it. */
+async function change(before: unknown, after: unknown): Promise<string> {
+  if (before === null && after === null) return ''
+  if (after === null) return `: ${brief(valueText(before))} → –`
+  if (!isObject(before) || !isObject(after)) return `: ${valueText(before)} → ${valueText(after)}`
+  const {fieldChanges} = await import('../../admin/meta/field-change.js')
+  return fieldChanges(before, after)
+    .map(({field, before: was, after: is}) => `\n    ${field}: ${valueText(was)} → ${valueText(is)}`)
+    .join('')
+}
+
+function valueText(value: unknown): string {
+  if (value === null) return '–'
+  return typeof value === 'string' ? value : jsonText(value)
+}
+
+const briefMax = 60
+
+function brief(text: string): string {
+  return text.length > briefMax ? `${text.slice(0, briefMax)}…` : text
+}

@@ -1,0 +1,59 @@
+/** Tells on stderr how far an import is, and which rows were refused. */
+
+import type {RowFault} from '../../admin/documents/document-builder.js'
+import type {ImportProgress, ImportWatcher} from '../../admin/documents/import-file.js'
+import type {RefusedRow} from '../../admin/documents/import-ledger.js'
+import {joined, sentence, type Text} from '../../entity/sentence.js'
+import type {Clock} from '../../env/clock.js'
+import {notify} from './output.js'
+import {cellText} from './render.js'
+import {TransferLine} from './transfer-line.js'
+
+/** The others are in the file of refused rows. */
+const refusedShownMax = 10
+const valueCharactersMax = 60
+
+export class DocumentsProgress implements ImportWatcher {
+  readonly #line: TransferLine
+  #refused = 0
+  #waits = ''
+
+  constructor(
+    clock: Clock,
+    private readonly translate: (text: Text) => string,
+  ) {
+    this.#line = new TransferLine(clock)
+  }
+
+  onProgress({file, rows, share}: ImportProgress): void {
+    this.#waits = ''
+    this.#line.show({name: file, done: rows, unit: 'rows', share})
+  }
+
+  onRefused(row: RefusedRow, file: string, hasLines: boolean): void {
+    if (++this.#refused > refusedShownMax) return
+    this.end()
+    notify(this.translate(refusedText(row, file, hasLines)))
+    if (this.#refused < refusedShownMax) return
+    notify(this.translate(sentence`further refused rows are only counted; all are in ${`${file}.rejected.jsonl`}`))
+  }
+
+  onWait(reason: string): void {
+    if (this.#waits === reason) return
+    this.#waits = reason
+    this.end()
+    notify(this.translate(sentence`waiting for the cluster: ${reason}`))
+  }
+
+  end(): void {
+    this.#line.end()
+  }
+}
+
+/** `products.csv, line 7: price 12 Euro: it is not a number`. */
+export function refusedText({place, field, value, reason}: RowFault, file: string, hasLines: boolean): Text {
+  const cell = cellText(value, '')
+  const shown = cell.length > valueCharactersMax ? `${cell.slice(0, valueCharactersMax)}…` : cell
+  const where = hasLines ? sentence`${file}, line ${place}` : sentence`${file}, row ${place}`
+  return field === null ? joined([where, reason], ': ') : joined([where, `${field} ${shown}`.trimEnd(), reason], ': ')
+}

@@ -1,0 +1,103 @@
+/** Shows a result: the selected rows in their order and format on stdout, and remarks about them on stderr. */
+
+import type {Text} from '../../entity/sentence.js'
+import type {OutputFormat} from '../flags/global-flags.js'
+import {translatorFor} from '../words/language.js'
+import type {Words} from '../words/words.js'
+import {successEnvelope} from './envelope.js'
+import {jsonText} from './json-text.js'
+import {hasColors, notify, terminalWidth, write} from './output.js'
+import {type RenderOptions, render} from './render.js'
+import {filterRows, sortRows} from './row-fields.js'
+import type {Result} from './view.js'
+
+export interface PresentOptions {
+  readonly format: OutputFormat
+  readonly path: string
+  readonly columns: readonly string[] | null
+  readonly filter: string | null
+  readonly sort: string | null
+  readonly limit: number | null
+  readonly headers: boolean
+  readonly truncate: boolean
+  /** See `RenderOptions`. */
+  readonly guardsFormulas?: boolean
+  readonly color: 'auto' | 'always' | 'never'
+  /** Whether the source of the rows is named below them. */
+  readonly hasSource: boolean
+  readonly words: Words
+}
+
+/** Options without any output flags. */
+export function plainOptions(words: Words): PresentOptions {
+  return {
+    format: 'table',
+    path: '',
+    columns: null,
+    filter: null,
+    sort: null,
+    limit: null,
+    headers: true,
+    truncate: true,
+    color: 'auto',
+    hasSource: false,
+    words,
+  }
+}
+
+export async function present<Row>(result: Result<Row>, options: PresentOptions): Promise<void> {
+  const {rows, hidden} = chosenRows(result, options)
+  const {warnings, leadingWarnings = 0} = result
+  await warn(warnings.slice(0, leadingWarnings), options)
+  await write(await resultText({...result, rows}, options))
+  await warn(warnings.slice(leadingWarnings), options)
+  await comment(result, {rows: rows.length, hidden}, options)
+}
+
+/** Everything that is written to stdout. */
+export async function resultText<Row>(result: Result<Row>, options: PresentOptions): Promise<string> {
+  const {format} = options
+  const {rows, view} = result
+  if (format === 'json') return `${jsonText(successEnvelope(result), 2)}\n`
+  if (format === 'yaml') return (await import('./yaml-text.js')).yamlText(successEnvelope(result))
+  const isPlain = (format === 'table' || format === 'wide') && options.columns === null
+  if (result.text !== undefined && isPlain) return result.text
+  return render(rows, view, {...renderOptions(options), format, isTerminal: process.stdout.isTTY === true})
+}
+
+/** Applies `--filter`, `--sort` and `--limit`. */
+export function chosenRows<Row>(
+  {rows, view}: Result<Row>,
+  {filter, sort, limit}: PresentOptions,
+): {rows: readonly Row[]; hidden: number} {
+  const filtered = filter === null ? rows : filterRows(rows, view, filter)
+  const sorted = sort === null ? filtered : sortRows(filtered, view, sort)
+  const limited = limit === null ? sorted : sorted.slice(0, limit)
+  return {rows: limited, hidden: sorted.length - limited.length}
+}
+
+function renderOptions(options: PresentOptions): Omit<RenderOptions, 'format'> {
+  const {path, columns, headers, truncate, color, guardsFormulas = true} = options
+  const width = truncate ? terminalWidth() : null
+  return {path, columns, headers, guardsFormulas, colors: hasColors(process.stdout, color), width}
+}
+
+/** JSON and YAML have the warnings in themselves. */
+async function warn(warnings: readonly Text[], {format, words}: PresentOptions): Promise<void> {
+  if (warnings.length === 0 || format === 'json' || format === 'yaml') return
+  const translated = await translatorFor(words.language)
+  for (const warning of warnings) notify(`${words.warning}: ${translated(warning)}`)
+}
+
+async function comment<Row>(
+  {source, footnote, exit = 'ok'}: Result<Row>,
+  {rows, hidden}: {rows: number; hidden: number},
+  {format, hasSource, words}: PresentOptions,
+): Promise<void> {
+  if (format !== 'table' && format !== 'wide') return
+  // An incomplete answer without rows does not mean that there are none.
+  if (rows === 0 && exit !== 'partial' && exit !== 'unreachable') notify(words.none)
+  if (hidden > 0) notify(words.moreRows(hidden))
+  if (footnote !== undefined) notify((await translatorFor(words.language))(footnote))
+  if (hasSource && source !== null) notify(`${words.source}: ${source}`)
+}

@@ -1,0 +1,80 @@
+/**
+ * Finds columns and fields by name: a column of the view, or a path into the row (`value.leader_name`, `replicas[0]`).
+ * `--columns`, `--sort`, `--filter` and the REPL use the same names.
+ */
+
+import {nearestName} from '../../config/nearest.js'
+import {sentence} from '../../entity/sentence.js'
+import {CodedError} from '../../errors/coded-error.js'
+import {evaluate, isNumeric, isTrue, ownValue, parseExpression, rootNames} from '../flags/expression.js'
+import type {Column, View} from './view.js'
+
+export type NamedColumn<Row> = readonly [name: string, column: Column<Row>]
+
+/** Errors: USAGE for a name that is neither a column nor a field of any row. */
+export function columnNamed<Row>(name: string, rows: readonly Row[], {columns}: View<Row>): NamedColumn<Row> {
+  const column = ownValue(columns, name.toLowerCase())
+  if (column !== undefined) return [name.toLowerCase(), column]
+  const path = parseExpression(name)
+  const [root] = rootNames(path)
+  if (path.type !== 'path' || root === undefined) throw noColumn(name, Object.keys(columns))
+  requireNames([root], rows, {columns})
+  return [name, {get: (row) => evaluate(path, (field) => ownValue(row, field))}]
+}
+
+/** The rows for which the expression `text` is true. Errors: USAGE. */
+export function filterRows<Row>(rows: readonly Row[], view: View<Row>, text: string): Row[] {
+  const expression = parseExpression(text)
+  requireNames(rootNames(expression), rows, view)
+  return rows.filter((row) => isTrue(evaluate(expression, (name) => fieldOf(row, name, view))))
+}
+
+/**
+ * Sorts by `NAME` or `NAME:desc`. Numbers are compared by value, everything else as text; rows without a value come last. Errors:
+ * USAGE.
+ */
+export function sortRows<Row>(rows: readonly Row[], view: View<Row>, order: string): Row[] {
+  const [name = '', direction = 'asc'] = order.split(':')
+  if (direction !== 'asc' && direction !== 'desc') {
+    throw new CodedError('USAGE', `--sort ${order}: the direction must be asc or desc`, {
+      hint: sentence`example: ${name}:desc`,
+    })
+  }
+  const [, column] = columnNamed(name, rows, view)
+  const sign = direction === 'desc' ? -1 : 1
+  const texts = new Intl.Collator('en', {numeric: true})
+  return rows
+    .map((row) => ({row, by: column.get(row) ?? null}))
+    .sort((a, b) => {
+      if (a.by === null || b.by === null) return Number(a.by === null) - Number(b.by === null)
+      return sign * compare(a.by, b.by, texts)
+    })
+    .map(({row}) => row)
+}
+
+function compare(a: unknown, b: unknown, texts: Intl.Collator): number {
+  if (isNumeric(a) && isNumeric(b)) return a < b ? -1 : Number(a > b)
+  return texts.compare(String(a), String(b))
+}
+
+/** Prefers the field of the row to the column, because a column may contain formatted text. */
+function fieldOf<Row>(row: Row, name: string, {columns}: View<Row>): unknown {
+  const own = ownValue(row, name)
+  return own === undefined ? ownValue(columns, name.toLowerCase())?.get(row) : own
+}
+
+function requireNames<Row>(names: Iterable<string>, rows: readonly Row[], {columns}: Pick<View<Row>, 'columns'>): void {
+  if (rows.length === 0) return
+  for (const name of names) {
+    if (Object.hasOwn(columns, name.toLowerCase())) continue
+    if (rows.some((row) => ownValue(row, name) !== undefined)) continue
+    throw noColumn(name, [...new Set([...Object.keys(columns), ...Object.keys(Object(rows[0]))])])
+  }
+}
+
+function noColumn(name: string, names: readonly string[]): CodedError {
+  const nearest = nearestName(name, names)
+  return new CodedError('USAGE', sentence`column ${name} does not exist`, {
+    hint: nearest === null ? sentence`available: ${names.join(', ')}` : sentence`did you mean ${nearest}?`,
+  })
+}

@@ -1,0 +1,32 @@
+import {evidenceText} from '../../admin/doctor/output/sarif.js'
+import {type Catalogue, messageText} from '../../admin/messages/message.js'
+import type {Cause} from '../../admin/why/cause.js'
+import type {Result, View} from '../output/view.js'
+
+function causeView(catalogue: Catalogue): View<Cause> {
+  return {
+    name: ({message}) => message.id,
+    columns: {
+      cause: {get: ({message}) => messageText(message, catalogue)},
+      evidence: {get: ({evidence}) => evidence.map(evidenceText)},
+      next: {get: ({next}) => next},
+    },
+  }
+}
+
+/** Shows the causes as an indented tree; JSON output has the full structure. The exit code tells if there is no such object. */
+export function causeResult(cause: Cause, catalogue: Catalogue, source: string | null): Result<Cause> {
+  const text = `${linesOf(cause, catalogue, '').join('\n')}\n`
+  const exit = cause.message.id.endsWith('.nowhere') ? 'notFound' : 'ok'
+  return {rows: [cause], source, warnings: [], view: causeView(catalogue), text, exit}
+}
+
+function linesOf({message, evidence, because, next}: Cause, catalogue: Catalogue, indent: string): string[] {
+  const below = `${indent}  `
+  return [
+    `${indent === '' ? '' : `${indent.slice(2)}← `}${messageText(message, catalogue)}`,
+    ...evidence.map((one) => `${below}  ${evidenceText(one)}`),
+    ...because.flatMap((one) => linesOf(one, catalogue, below)),
+    ...(next === null ? [] : [`${below}→ ${next}`]),
+  ]
+}

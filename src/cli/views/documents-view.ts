@@ -1,0 +1,78 @@
+import type {WrittenDocument} from '../../admin/documents/change-documents.js'
+import type {ExportRow} from '../../admin/documents/export-file.js'
+import type {ImportRow} from '../../admin/documents/import-totals.js'
+import type {ExplainedSearch} from '../../admin/documents/read-documents.js'
+import {isObject} from '../../entity/json.js'
+import type {OutputFormat} from '../flags/global-flags.js'
+import {type Column, fieldColumns, type View} from '../output/view.js'
+
+/** Numbers of a vector that a table shows. */
+const elementsShown = 3
+
+/** Has a column for each field of the documents. Vectors are shortened unless the format is for programs. */
+export function documentView(documents: readonly unknown[], format: OutputFormat): View<unknown> {
+  const isWhole = format !== 'table' && format !== 'wide'
+  const names = new Set(documents.flatMap((document) => (isObject(document) ? Object.keys(document) : [])))
+  const columns = [...names].map((name): [string, Column<unknown>] => [
+    name,
+    {get: (row) => (isWhole ? valueIn(row, name) : brief(valueIn(row, name))), narrow: 'cut'},
+  ])
+  return {name: (row) => String(valueIn(row, '_id')), columns: Object.fromEntries(columns)}
+}
+
+function valueIn(row: unknown, name: string): unknown {
+  return isObject(row) && Object.hasOwn(row, name) ? row[name] : null
+}
+
+function brief(value: unknown): unknown {
+  if (!Array.isArray(value) || value.length <= elementsShown || typeof value[0] !== 'number') return value
+  return `[${value.slice(0, elementsShown).join(', ')}, … ${value.length}]`
+}
+
+export const explainedSearchView: View<ExplainedSearch> = {
+  name: ({partition}) => String(partition),
+  columns: {
+    ...fieldColumns('partition', 'node', 'field', 'by', 'candidates', 'documents', 'indexed'),
+    engine_ms: {get: ({engineMs}) => engineMs},
+    ms: {get: ({ms}) => ms},
+  },
+}
+
+export const importView: View<ImportRow> = {
+  name: ({file}) => file,
+  columns: {
+    ...fieldColumns('file', 'rows', 'written'),
+    refused: {get: ({refused}) => refused, tone: ({refused}) => (refused > 0 ? 'uncertain' : null)},
+    replaced: {get: ({replaced}) => replaced, tone: ({replaced}) => (replaced > 0 ? 'uncertain' : null)},
+    seconds: {get: ({seconds}) => seconds},
+    per_second: {get: ({perSecond}) => perSecond},
+    refused_file: {get: ({refusedFile}) => refusedFile, wide: true},
+  },
+}
+
+export const documentCountView: View<{readonly space: string; readonly documents: number}> = {
+  name: ({documents}) => String(documents),
+  columns: fieldColumns('space', 'documents'),
+}
+
+export const deletedView: View<{readonly space: string; readonly deleted: number}> = {
+  name: ({deleted}) => String(deleted),
+  columns: fieldColumns('space', 'deleted'),
+}
+
+export const writtenView: View<WrittenDocument> = {
+  name: ({id}) => id,
+  columns: {
+    id: {get: ({id}) => id},
+    error: {get: ({error}) => error, tone: ({error}) => (error === null ? null : 'bad')},
+    replaced: {
+      get: ({replaced}) => (replaced ? 'by a later one' : null),
+      tone: ({replaced}) => (replaced ? 'uncertain' : null),
+    },
+  },
+}
+
+export const exportView: View<ExportRow> = {
+  name: ({file}) => file,
+  columns: fieldColumns('file', 'documents', 'bytes', 'seconds'),
+}

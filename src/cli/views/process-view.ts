@@ -1,0 +1,42 @@
+import type {MasterLine} from '../../admin/masters/master-line.js'
+import type {StoreFacts} from '../../admin/masters/store-facts.js'
+import type {ForgottenRouter} from '../../admin/nodes/forget-router.js'
+import type {ProcessLine} from '../../admin/nodes/process-line.js'
+import {fieldColumns, type View} from '../output/view.js'
+
+export const processView: View<ProcessLine> = {
+  name: ({name}) => name,
+  columns: {
+    ...fieldColumns('name', 'address'),
+    state: {
+      get: ({state}) => state,
+      tone: ({state}) => (state === 'up' || state === 'leased' ? 'good' : state === 'announced' ? null : 'bad'),
+    },
+    version: {get: ({version}) => version},
+    'lease-ttl': {get: ({leaseTtl}) => leaseTtl},
+  },
+}
+
+export const forgottenRouterView: View<ForgottenRouter> = {
+  name: ({address}) => address,
+  columns: {address: {get: ({address}) => address}},
+}
+
+export const masterDutyView: View<MasterLine> = {
+  name: ({master}) => master,
+  columns: {
+    ...fieldColumns('duty', 'master'),
+    revision: {get: ({modRevision}) => modRevision},
+  },
+}
+
+export const storeView: View<StoreFacts> = {
+  name: ({endpoint}) => endpoint,
+  columns: {
+    ...fieldColumns('endpoint', 'backend', 'version'),
+    bytes: {get: ({dbBytes}) => dbBytes},
+    content: {get: ({contentBytes}) => contentBytes},
+    revision: {get: ({revision}) => revision},
+    errors: {get: ({errors}) => errors, tone: ({errors}) => (errors.length > 0 ? 'bad' : null)},
+  },
+}

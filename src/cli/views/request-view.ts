@@ -1,0 +1,36 @@
+import type {ListedRequest} from '../../admin/requests/list-requests.js'
+import {fieldColumns, type View} from '../output/view.js'
+
+/** For example `queue 0.1, work 812`. */
+function phasesText({phases}: ListedRequest): string {
+  return Object.entries(phases)
+    .map(([name, ms]) => `${name} ${ms}`)
+    .join(', ')
+}
+
+const later: View<ListedRequest>['columns'] = {
+  partition: {get: ({partition}) => partition, wide: true},
+  user: {get: ({user}) => user, wide: true},
+  'part-of': {get: ({partOf}) => partOf, wide: true},
+  'request-id': {get: ({requestId}) => requestId, wide: true},
+}
+
+const first: View<ListedRequest>['columns'] = {
+  ...fieldColumns('id', 'since', 'ms', 'route', 'space', 'client'),
+  node: {get: ({role, node}) => `${role} ${node}`},
+}
+
+export const runningView: View<ListedRequest> = {
+  name: ({id}) => id,
+  columns: {...first, phases: {get: phasesText, wide: true}, ...later},
+}
+
+export const slowView: View<ListedRequest> = {
+  name: ({id}) => id,
+  columns: {
+    ...first,
+    phases: {get: phasesText},
+    error: {get: ({error}) => error, narrow: 'below', tone: () => 'bad'},
+    ...later,
+  },
+}

@@ -1,0 +1,77 @@
+/**
+ * A small file that only this program reads: JSON with the number of its format and a checksum of both. The body may
+ * change with the format, but this envelope never does, so that damage can be distinguished from a format that is too
+ * new.
+ *
+ *     {"format":1,"crc32":2774158632,"body":{…}}
+ *
+ * Files of earlier versions contain the body alone.
+ */
+import {crc32} from 'node:zlib'
+import {parseJson, stringifyJson} from '../../entity/json.js'
+import {CodedError} from '../../errors/coded-error.js'
+import {tooNew} from '../../errors/too-new.js'
+import {type Disk, writeFileAtomic} from '../disk.js'
+
+/** The highest format that this version reads, and the one of its checkpoints. */
+export const fileFormat = 2
+/** The other files have not changed, so an earlier version can go on with a directory whose data was not converted. */
+export const firstFileFormat = 1
+const sealed = /^\{"format":(\d{1,9}),"crc32":(\d{1,10}),"body":(.*)\}$/s
+const sealNames = ['format', 'crc32', 'body']
+
+/** Returns null if the file does not exist. Errors: DATA_CORRUPT, DATA_TOO_NEW. */
+export async function readSealed<T extends object>(disk: Disk, path: string): Promise<T | null> {
+  const bytes = await disk.readFile(path)
+  if (bytes === null) return null
+  const [, found, checksum, body] = sealed.exec(textOf(bytes, path)) ?? []
+  if (body === undefined) return parsedBare<T>(bytes, path)
+  if (checksumOf(Number(found), body) !== Number(checksum)) throw damaged(path)
+  if (Number(found) > fileFormat) throw tooNew(path, Number(found), fileFormat)
+  return parseJson(body) as T
+}
+
+/** Returns the format of a file by its first bytes; 0 for a file of the versions that wrote no format. */
+export function fileFormatOf(start: Uint8Array): number {
+  const [, found = 0] = /^\{"format":(\d{1,9}),/.exec(new TextDecoder().decode(start)) ?? []
+  return Number(found)
+}
+
+/** After a crash the file is either the old or the new one, never a part of it; durable on return. */
+export function writeSealed(disk: Disk, path: string, value: object, format = firstFileFormat): Promise<void> {
+  const body = stringifyJson(value)
+  const text = `{"format":${format},"crc32":${checksumOf(format, body)},"body":${body}}`
+  return writeFileAtomic(disk, path, new TextEncoder().encode(text))
+}
+
+function checksumOf(number: number, body: string): number {
+  return crc32(body, crc32(String(number)))
+}
+
+export function isDamage(thrown: unknown): boolean {
+  return thrown instanceof CodedError && thrown.errorName === 'DATA_CORRUPT'
+}
+
+function parsedBare<T extends object>(bytes: Uint8Array, path: string): T {
+  let value: unknown
+  try {
+    value = parseJson(textOf(bytes, path))
+  } catch {
+    throw damaged(path)
+  }
+  if (typeof value !== 'object' || value === null) throw damaged(path)
+  if (sealNames.some((name) => Object.hasOwn(value, name))) throw damaged(path)
+  return value as T
+}
+
+function textOf(bytes: Uint8Array, path: string): string {
+  try {
+    return new TextDecoder('utf-8', {fatal: true}).decode(bytes)
+  } catch {
+    throw damaged(path)
+  }
+}
+
+function damaged(path: string): CodedError {
+  return new CodedError('DATA_CORRUPT', `${path} is damaged: its content has changed since it was written`)
+}

@@ -1,0 +1,69 @@
+/**
+ * Frees shared memory that this thread no longer refers to. V8 does not count such memory when it decides whether to collect
+ * garbage, so a quiet thread would hold gigabytes of it for ever.
+ *
+ * A collection that is asked for directly stops the thread for its whole length. So the sweep first makes a buffer that V8 does
+ * count, and never touches it: V8 answers with an incremental collection. Only if that does not come, it is forced.
+ */
+import {setFlagsFromString} from 'node:v8'
+import {runInNewContext} from 'node:vm'
+import type {Clock, Timer} from '../clock.js'
+import {threadShare} from '../tasks/thread-share.js'
+
+/** One collection serves all requests of this time. */
+const intervalMs = 2_000
+/** Twice the growth of external memory at which V8 begins to mark. */
+const ballastBytes = 128 * 1024 * 1024
+const attemptsBeforeForce = 3
+/** A collection delays requests by some milliseconds, so while small ones come, it is put off for so many intervals. */
+const delaysMax = 4
+
+export class GarbageSweep {
+  #timer: Timer | null = null
+  #requested = 0
+  #served = 0
+  /** Since the last collection. */
+  #attempts = 0
+  #delays = 0
+  /** Each request leaves an object behind, whose end shows that a collection has followed. */
+  readonly #witnesses = new FinalizationRegistry<number>((request) => {
+    this.#served = Math.max(this.#served, request)
+    this.#attempts = this.#delays = 0
+  })
+
+  constructor(private readonly clock: Clock) {}
+
+  request(): void {
+    this.#witnesses.register({}, ++this.#requested)
+    this.#timer ??= this.clock.after(intervalMs, () => this.#sweep())
+  }
+
+  stop(): void {
+    this.#timer?.cancel()
+  }
+
+  #sweep(): void {
+    this.#timer = null
+    if (this.#served === this.#requested) return
+    if (threadShare(this.clock).hasSmallRequests && this.#delays++ < delaysMax) {
+      this.#timer = this.clock.after(intervalMs, () => this.#sweep())
+      return
+    }
+    if (++this.#attempts > attemptsBeforeForce) {
+      this.#served = this.#requested
+      collectNow()
+      return
+    }
+    this.#timer = this.clock.after(intervalMs, () => this.#sweep())
+    try {
+      Buffer.allocUnsafeSlow(ballastBytes)
+    } catch {
+      // V8 has collected all that it could before it refused.
+    }
+  }
+}
+
+function collectNow(): void {
+  setFlagsFromString('--expose-gc')
+  runInNewContext('gc()')
+}

@@ -1,0 +1,125 @@
+/**
+ * Reads the JSON lines of all logs in a directory, or those that were added since the last read.
+ *
+ * A log may be larger than memory, and the reader may be the node itself, so only the end of each file is read.
+ */
+import {join} from 'node:path'
+import {isObject, parseJson} from '../../entity/json.js'
+import type {Disk} from '../disk.js'
+import {type LogLevel, logLevels} from '../log.js'
+
+export interface LogLine {
+  /** The file's name without its directory: `PS.INFO.log`. */
+  readonly file: string
+  readonly time: string
+  readonly level: string
+  readonly event: string
+  readonly fields: Readonly<Record<string, unknown>>
+}
+
+export interface LogFilter {
+  /** The lowest level that is included. */
+  readonly level: LogLevel
+  /** Wall time in milliseconds since the epoch. */
+  readonly sinceMs: number | null
+  readonly partition: number | null
+}
+
+/** The number of bytes already read, by file. */
+export type LogPosition = Readonly<Record<string, number>>
+
+export interface LogPart {
+  /** The lines of one file after the other, each file in its own order. */
+  readonly lines: readonly LogLine[]
+  /** The position for the next read. */
+  readonly position: LogPosition
+  /** The number of lines that are not in this program's format. */
+  readonly strange: number
+  /** Files of which only the end was read. */
+  readonly cut: readonly string[]
+}
+
+/** Limit on the bytes read of each file. */
+const readBytesMax = 4 * 1024 * 1024
+/** Limit on the lines, so that they fit into one response to another node; the last ones are kept. */
+const linesMax = 10_000
+const newline = 0x0a
+
+/** Reads the new lines, or all if `position` is null. A file that is shorter than before counts as new. */
+export async function readLogPart(
+  disk: Disk,
+  directory: string,
+  position: LogPosition | null,
+  filter: LogFilter,
+): Promise<LogPart> {
+  const lines: LogLine[] = []
+  const read: Record<string, number> = {}
+  const cut: string[] = []
+  let strange = 0
+  for (const file of (await disk.list(directory)).filter((name) => name.endsWith('.log'))) {
+    const piece = await endOf(disk, join(directory, file), position?.[file] ?? 0)
+    if (piece === null) continue
+    read[file] = piece.endsAt
+    if (piece.isCut) cut.push(file)
+    for (const text of piece.text.split('\n').filter((each) => each !== '')) {
+      const line = lineIn(file, text)
+      if (line === null) strange++
+      else if (matchesLogFilter(line, filter)) lines.push(line)
+    }
+  }
+  return {lines: lines.slice(-linesMax), position: read, strange, cut}
+}
+
+interface Piece {
+  readonly text: string
+  readonly endsAt: number
+  readonly isCut: boolean
+}
+
+/**
+ * Returns only complete lines, because the last one may still be written. Returns null if the file was rotated away
+ * meanwhile.
+ */
+async function endOf(disk: Disk, path: string, from: number): Promise<Piece | null> {
+  const file = await disk.open(path, {readOnly: true}).catch((thrown: NodeJS.ErrnoException) => {
+    if (thrown.code === 'ENOENT') return null
+    throw thrown
+  })
+  if (file === null) return null
+  try {
+    const size = await file.size()
+    const wanted = from > size ? 0 : from
+    const start = Math.max(wanted, size - readBytesMax)
+    const bytes = new Uint8Array(size - start)
+    const piece = bytes.subarray(0, await file.read(bytes, start))
+    const isCut = start > wanted
+    const first = isCut ? piece.indexOf(newline) + 1 : 0
+    const end = piece.lastIndexOf(newline) + 1
+    return {text: new TextDecoder().decode(piece.subarray(first, end)), endsAt: start + end, isCut}
+  } finally {
+    await file.close()
+  }
+}
+
+function lineIn(file: string, text: string): LogLine | null {
+  try {
+    const record = parseJson(text)
+    if (!isObject(record)) return null
+    const {time, level, event, ...fields} = record
+    if (typeof time !== 'string' || typeof level !== 'string') return null
+    return {file, time, level, event: String(event ?? ''), fields}
+  } catch {
+    return null
+  }
+}
+
+export function matchesLogFilter(
+  {time, level, fields}: LogLine,
+  {level: least, sinceMs, partition}: LogFilter,
+): boolean {
+  return (
+    logLevels.indexOf(level as LogLevel) >= logLevels.indexOf(least) &&
+    (sinceMs === null || Date.parse(time) >= sinceMs) &&
+    (partition === null || Number(fields.partitionId) === partition)
+  )
+}

@@ -1,0 +1,52 @@
+/**
+ * Returns freed memory to the operating system while the process has little to do. glibc keeps what the engine and
+ * buffers have freed, unless `malloc_trim` is called, for which Node.js has no function.
+ */
+import type {Timer} from '../clock.js'
+import type {Env} from '../env.js'
+
+const intervalMs = 10_000
+/** A process that uses more of a core would soon need the memory again. */
+const busyShare = 0.1
+/** A process that has grown by less since its start has nothing to return. */
+const growthBytesMin = 32 * 1024 * 1024
+
+export class MemoryRelease {
+  readonly #startBytes = process.memoryUsage.rss()
+  #timer: Timer | null = null
+  #trim: Promise<() => Promise<void>> | null = null
+
+  constructor(private readonly env: Pick<Env, 'clock' | 'log'>) {}
+
+  start(): void {
+    if (process.platform !== 'linux') return
+    const before = process.cpuUsage()
+    this.#timer = this.env.clock.after(intervalMs, () => {
+      const {user, system} = process.cpuUsage(before)
+      const isIdle = (user + system) / 1_000 < intervalMs * busyShare
+      this.start()
+      if (isIdle && process.memoryUsage.rss() - this.#startBytes >= growthBytesMin) void this.#release()
+    })
+  }
+
+  stop(): void {
+    this.#timer?.cancel()
+  }
+
+  async #release(): Promise<void> {
+    try {
+      this.#trim ??= loadTrim()
+      await (await this.#trim)()
+    } catch (thrown) {
+      this.stop()
+      this.env.log.info('memory.release.unavailable', {error: String(thrown)})
+    }
+  }
+}
+
+/** Rejects if the optional package is missing, or the C library is not glibc. The call runs on another thread. */
+async function loadTrim(): Promise<() => Promise<void>> {
+  const {default: koffi} = await import('koffi')
+  const trim = koffi.load('libc.so.6').func('int malloc_trim(size_t)')
+  return () => new Promise((resolve) => trim.async(0, () => resolve()))
+}

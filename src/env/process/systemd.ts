@@ -1,0 +1,81 @@
+/**
+ * Tells systemd what a node does, if systemd started it: ready, stopping, and regularly that it is not stuck. Node.js cannot open
+ * systemd's kind of socket, so `systemd-notify` sends the messages, which needs `NotifyAccess=all` in the unit.
+ */
+import {execFile} from 'node:child_process'
+import {readFile, readlink} from 'node:fs/promises'
+import {shellWord} from '../../entity/shell-word.js'
+import type {Clock, Timer} from '../clock.js'
+import type {Log} from '../log.js'
+import type {StartedWith} from './own-process.js'
+
+export class SystemdUnit {
+  #watchdog: Timer | null = null
+
+  constructor(
+    private readonly env: {readonly clock: Clock; readonly log: Log},
+    private readonly environment: Readonly<Record<string, string | undefined>>,
+  ) {}
+
+  /** From here on, systemd restarts the process if its event loop stands still for `WatchdogSec`. */
+  ready(): void {
+    this.#tell('READY=1')
+    const limitMs = Number(this.environment.WATCHDOG_USEC) / 1_000
+    if (limitMs > 0) this.#keepAlive(limitMs / 3)
+  }
+
+  stopping(): void {
+    this.#watchdog?.cancel()
+    this.#tell('STOPPING=1')
+  }
+
+  #keepAlive(everyMs: number): void {
+    this.#watchdog = this.env.clock.after(everyMs, () => {
+      this.#tell('WATCHDOG=1')
+      this.#keepAlive(everyMs)
+    })
+  }
+
+  #tell(state: string): void {
+    if (this.environment.NOTIFY_SOCKET === undefined) return
+    const env = {...this.environment}
+    execFile('systemd-notify', [state], {env}, (error) => {
+      if (error !== null) this.env.log.warn('systemd.notify.failed', {state, error: error.message})
+    })
+  }
+}
+
+/** How operators find this process on its machine. */
+export async function supervisionOf({
+  pid,
+  ppid,
+  env,
+  platform,
+}: Pick<NodeJS.Process, 'pid' | 'ppid' | 'env' | 'platform'> = process): Promise<Pick<StartedWith, 'unit' | 'pid'>> {
+  if (platform !== 'linux') return {pid}
+  const [groups, space] = await Promise.all([
+    readFile('/proc/self/cgroup', 'utf8').catch(() => ''),
+    readlink('/proc/self/ns/pid').catch(() => ''),
+  ])
+  const unit = unitIn(groups, {pid, ppid, env})
+  return {...(unit === null ? {} : {unit}), ...(space === hostProcesses ? {pid} : {})}
+}
+
+/** The namespace of process ids that the kernel begins with has this number on every machine. */
+const hostProcesses = 'pid:[4026531836]'
+
+/**
+ * The service that this process belongs to, from the contents of `/proc/self/cgroup`, as `StartedWith` has it. Null if systemd did
+ * not start the process or its parent: what is started in a terminal may belong to the service of the terminal.
+ */
+export function unitIn(groups: string, {pid, ppid, env}: Pick<NodeJS.Process, 'pid' | 'ppid' | 'env'>): string | null {
+  const {INVOCATION_ID, SYSTEMD_EXEC_PID} = env
+  if (INVOCATION_ID === undefined) return null
+  if (SYSTEMD_EXEC_PID !== undefined && ![pid, ppid].includes(Number(SYSTEMD_EXEC_PID))) return null
+  // The hierarchy of systemd itself: `0::` is that of version 2, and version 1 has it under a name.
+  const paths = [...groups.matchAll(/^\d+:(?:name=systemd)?:(.*)$/gm)].map(([, path = '']) => path)
+  const path = paths.find((one) => one.endsWith('.service'))
+  if (path === undefined) return null
+  const isOfUser = /\/user@\d+\.service\//.test(path)
+  return `${isOfUser ? '--user ' : ''}${shellWord(path.slice(path.lastIndexOf('/') + 1))}`
+}

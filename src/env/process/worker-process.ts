@@ -1,0 +1,102 @@
+/**
+ * Starts this program again in several processes, and hands them connections that this one has accepted. (`node:cluster` does the
+ * same, but if the process has just crashed, the client waits for ever.)
+ *
+ * A process ends when the one that started it has ended. It does not get the signals of a terminal.
+ */
+
+import {fork} from 'node:child_process'
+import {once} from 'node:events'
+import {createServer, type Socket} from 'node:net'
+import type {Readable} from 'node:stream'
+import {listenError} from '../net/network.js'
+import {childEnvironment} from './child-environment.js'
+import {pipeVariable, tellProgress, wordFrom} from './detached.js'
+
+/** The variable that tells a process its number, counted from 0. */
+const variable = 'VEARCHCTL_PROCESS'
+/** The file descriptor of the pipe for the message of `tellStarter`. */
+const pipe = 4
+
+/** A connection that another process than the one which serves it may have accepted. */
+export type AcceptedConnection = Socket
+
+export interface WorkerProcess {
+  readonly pid: number
+  /** What it sent with `tellStarter`; null if it ended without a message. */
+  readonly word: Promise<string | null>
+  /** Its exit code, or the name of the signal that ended it. */
+  readonly ended: Promise<number | string>
+  /** The connection must come from `acceptConnections`. */
+  give(connection: Socket): void
+  askToStop(): void
+}
+
+/** `onReturned` is called with each connection that the process did not get before it ended. */
+export function startWorker(
+  words: readonly string[],
+  number: number,
+  onReturned: (connection: Socket) => void,
+): WorkerProcess {
+  const child = fork(process.argv[1] ?? '', words, {
+    detached: true,
+    stdio: ['ignore', 'ignore', 'inherit', 'ipc', 'pipe'],
+    env: {...childEnvironment(), [variable]: String(number), [pipeVariable]: String(pipe)},
+  })
+  const given = new Map<number, Socket>()
+  let lastId = 0
+  child.on('message', (id: number) => {
+    // The other process keeps the connection open.
+    given.get(id)?.destroy()
+    given.delete(id)
+  })
+  const ended = new Promise<number | string>((resolve) =>
+    child.on('exit', (code, signal) => resolve(signal ?? code ?? 0)),
+  )
+  void ended.then(() => {
+    for (const connection of given.values()) onReturned(connection)
+  })
+  return {
+    pid: child.pid ?? 0,
+    word: wordFrom(child, child.stdio[pipe] as Readable, (line) => tellProgress(process.env, line)),
+    ended,
+    give: (connection) => {
+      given.set(++lastId, connection)
+      // A failure means that the process has ended, which is reported too.
+      child.send(lastId, connection, {keepOpen: true}, () => {})
+    },
+    askToStop: () => void child.kill('SIGTERM'),
+  }
+}
+
+/** The number of this process, if `startWorker` started it; otherwise null. */
+export function workerNumber(environment: NodeJS.ProcessEnv): number | null {
+  const number = environment[variable]
+  return number === undefined ? null : Number(number)
+}
+
+/** Accepts connections until `close` is called. Throws PORT_TAKEN. */
+export async function acceptConnections(
+  address: {readonly host: string; readonly port: number},
+  take: (connection: Socket) => void,
+): Promise<{close(): void}> {
+  const server = createServer({pauseOnConnect: true}, take)
+  server.listen(address)
+  await once(server, 'listening').catch((thrown: NodeJS.ErrnoException) => {
+    throw listenError(thrown, address.host, address.port)
+  })
+  return server
+}
+
+/** Calls `accept` with each connection that this process gets. */
+export function takeConnections(accept: (connection: Socket) => void): void {
+  process.on('message', (id, connection) => {
+    process.send?.(id)
+    // It is absent if the client has closed it meanwhile.
+    if (connection !== undefined) accept(connection as Socket)
+  })
+}
+
+export function endWithStarter(): void {
+  process.once('disconnect', () => process.exit())
+}

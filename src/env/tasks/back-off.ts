@@ -1,0 +1,32 @@
+import type {Clock} from '../clock.js'
+import type {Random} from '../random.js'
+
+export interface BackOffBounds {
+  readonly firstMs: number
+  readonly mostMs: number
+}
+
+/**
+ * Waits longer after each failure. A quarter of the time is random, so that many nodes do not retry at the same time.
+ */
+export class BackOff {
+  #failures = 0
+
+  constructor(
+    private readonly env: {readonly clock: Clock; readonly random: Random},
+    private readonly bounds: BackOffBounds,
+  ) {}
+
+  reset(): void {
+    this.#failures = 0
+  }
+
+  /** Returns the milliseconds waited; rejects when the signal is aborted. */
+  async wait(signal?: AbortSignal): Promise<number> {
+    const {firstMs, mostMs} = this.bounds
+    const full = Math.min(mostMs, firstMs * 2 ** Math.min(this.#failures++, 20))
+    const ms = full - this.env.random.below(Math.max(1, Math.floor(full / 4)))
+    await this.env.clock.sleep(ms, signal)
+    return ms
+  }
+}

@@ -1,0 +1,79 @@
+/**
+ * Shares the thread that answers requests between small and large ones.
+ *
+ * Large work is done in steps, and the event loop turns between any two of them, so a small request waits for one step at
+ * most, however many large ones there are. While small requests keep coming, steps are also followed by pauses. A long step
+ * is what delays them, so the pause grows faster than the step: none below a millisecond, the step's own length up to two,
+ * and then a multiple of it. Without small requests, large work runs at full speed.
+ */
+import type {Clock} from '../clock.js'
+
+/** Small requests count as coming for this long after the last one. */
+const recentMs = 250
+/** The pause after a step is its length times a factor, which is its length in units of this: 8 ms after a step of 4 ms. */
+const shortStepMs = 2
+export const pauseFactorMax = 8
+/** Limits a pause, so that large work goes on even after a very long step, as on a machine that was frozen. */
+const pauseMsMax = 250
+
+export class ThreadShare {
+  readonly #waiting: (() => void)[] = []
+  #smallAtMs = Number.NEGATIVE_INFINITY
+  #pausedUntilMs = Number.NEGATIVE_INFINITY
+
+  constructor(private readonly clock: Clock) {}
+
+  noteSmallRequest(): void {
+    this.#smallAtMs = this.clock.nowMs()
+  }
+
+  get hasSmallRequests(): boolean {
+    return this.clock.nowMs() - this.#smallAtMs < recentMs
+  }
+
+  /** Resolves when it is the caller's turn. Its step is all that it does until it waits for an event. */
+  step(): Promise<void> {
+    return new Promise((resolve) => {
+      if (this.#waiting.push(resolve) === 1) void this.#giveTurns()
+    })
+  }
+
+  /** Counts large work that cannot wait for its turn. The next step waits as if that work had been one, and at least `factorMin` times its length. */
+  charge(tookMs: number, factorMin = 1): void {
+    if (!this.hasSmallRequests) return
+    const nowMs = this.clock.nowMs()
+    const pauseMs = tookMs * Math.min(pauseFactorMax, Math.max(factorMin, tookMs / shortStepMs))
+    this.#pausedUntilMs = Math.min(Math.max(this.#pausedUntilMs, nowMs) + pauseMs, nowMs + pauseMsMax)
+  }
+
+  async #giveTurns(): Promise<void> {
+    for (let begin = this.#waiting[0]; begin !== undefined; begin = this.#waiting[0]) {
+      const pauseMs = this.#pausedUntilMs - this.clock.nowMs()
+      if (pauseMs >= 1) await this.clock.sleep(pauseMs)
+      this.charge(await this.#timed(begin))
+      this.#waiting.shift()
+    }
+  }
+
+  /** What `begin` has resolved runs between the two callbacks, and nothing else does. */
+  #timed(begin: () => void): Promise<number> {
+    const {clock} = this
+    let beganAtMs = 0
+    clock.soon(() => {
+      beganAtMs = clock.nowMs()
+      begin()
+    })
+    return new Promise((resolve) => clock.soon(() => resolve(clock.nowMs() - beganAtMs)))
+  }
+}
+
+const shares = new WeakMap<Clock, ThreadShare>()
+
+/** All roles of a process have one thread and one clock; simulated processes have a clock each. */
+export function threadShare(clock: Clock): ThreadShare {
+  const known = shares.get(clock)
+  if (known !== undefined) return known
+  const share = new ThreadShare(clock)
+  shares.set(clock, share)
+  return share
+}

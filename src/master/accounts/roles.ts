@@ -1,0 +1,123 @@
+import {nameFault} from '../../entity/names.js'
+import {
+  builtInRoles,
+  isPrivilege,
+  isResource,
+  type Privilege,
+  type Resource,
+  type Role,
+  rootRoleName,
+  unionOf,
+} from '../../entity/role.js'
+import {CodedError, paramError} from '../../errors/coded-error.js'
+import {putRecord} from '../../meta/repository.js'
+import {amend, asRead} from '../amend.js'
+import type {Call, Dependencies} from '../dependencies.js'
+import {deleteWithinOwn, findRole, type Requester, requireWithinOwn} from './grantor.js'
+
+export interface RoleChange {
+  readonly name: string
+  /**
+   * `Grant` adds privileges to the role, `Revoke` removes the listed resources whatever their value, and an empty text
+   * changes nothing.
+   */
+  readonly operator: string
+  readonly privileges: Readonly<Record<string, string>>
+}
+
+/** Nobody can create, change or delete a role that is stronger than their own, or make one stronger than that. */
+export class Roles {
+  constructor(private readonly dependencies: Dependencies) {}
+
+  async create(
+    role: {readonly name: string; readonly privileges: Readonly<Record<string, string>>},
+    requester: Requester,
+    call: Call,
+  ): Promise<Role> {
+    const {repository} = this.dependencies
+    refuseReserved(role.name)
+    const created: Role = {name: role.name, privileges: checked(role.privileges)}
+    await this.#requireNoStronger(created, 'create', requester, call)
+    const key = repository.keys.role(role.name)
+    return amend(
+      repository.store,
+      async () => {
+        const stored = await repository.role(role.name, call)
+        if (stored !== null || builtInRoles.has(role.name)) throw new CodedError('ROLE_EXIST', `role:[${role.name}]`)
+        return {transaction: {compare: asRead(key, stored), then: [putRecord(key, created)]}, result: created}
+      },
+      call,
+    )
+  }
+
+  async change({name, operator, privileges}: RoleChange, requester: Requester, call: Call): Promise<Role> {
+    const {repository} = this.dependencies
+    refuseReserved(name)
+    const changes = checked(privileges)
+    if (!['', 'Grant', 'Revoke'].includes(operator))
+      throw paramError(`operator:[${operator}] should be Grant or Revoke`)
+    const key = repository.keys.role(name)
+    return amend(
+      repository.store,
+      async () => {
+        const stored = await repository.role(name, call)
+        if (stored === null) throw new CodedError('ROLE_NOT_EXIST', `role:[${name}]`)
+        const role = {name, privileges: changed(stored.value.privileges ?? {}, operator, changes)}
+        await this.#requireNoStronger(operator === 'Grant' ? role : stored.value, 'change', requester, call)
+        return {transaction: {compare: asRead(key, stored), then: [putRecord(key, role)]}, result: role}
+      },
+      call,
+    )
+  }
+
+  /** Finds a built-in or a custom role. */
+  async get(name: string, call: Call): Promise<Role> {
+    const role = await findRole(this.dependencies, name, call)
+    if (role === null) throw new CodedError('ROLE_NOT_EXIST', `role:[${name}]`)
+    return role
+  }
+
+  /** Lists the custom roles. */
+  async list(call: Call): Promise<Role[]> {
+    return (await this.dependencies.repository.roles(call)).items.map(({value}) => value)
+  }
+
+  /** Deleting a built-in role has no effect and is no error, as in Vearch. */
+  async delete(name: string, requester: Requester, call: Call): Promise<void> {
+    if (builtInRoles.has(name)) return
+    const {repository} = this.dependencies
+    const isDeleted = await deleteWithinOwn(this.dependencies, requester, call, {
+      key: repository.keys.role(name),
+      read: () => repository.role(name, call),
+      check: (role) => this.#requireNoStronger(role, 'delete', requester, call),
+    })
+    if (!isDeleted) throw new CodedError('ROLE_NOT_EXIST', `role:[${name}]`)
+  }
+
+  #requireNoStronger(role: Role, verb: string, requester: Requester, call: Call): Promise<void> {
+    return requireWithinOwn(this.dependencies, {requester, action: `${verb} role:[${role.name}]`, role}, call)
+  }
+}
+
+function refuseReserved(name: string): void {
+  const fault = nameFault('role', name)
+  if (fault !== null) throw paramError(fault)
+  if (name.toLowerCase() === rootRoleName) throw paramError(`role name can't be ${rootRoleName}`)
+}
+
+function checked(privileges: Readonly<Record<string, string>>): Readonly<Partial<Record<Resource, Privilege>>> {
+  for (const [resource, privilege] of Object.entries(privileges)) {
+    if (!isResource(resource)) throw paramError(`resource:[${resource}] is not known`)
+    if (!isPrivilege(privilege)) throw paramError(`privilege:[${privilege}] is not known`)
+  }
+  return privileges as Partial<Record<Resource, Privilege>>
+}
+
+function changed(held: Role['privileges'], operator: string, changes: Role['privileges']): Role['privileges'] {
+  const after: Partial<Record<Resource, Privilege>> = {...held}
+  for (const [resource, privilege] of Object.entries(changes) as [Resource, Privilege][]) {
+    if (operator === 'Grant') after[resource] = unionOf(after[resource], privilege)
+    if (operator === 'Revoke') delete after[resource]
+  }
+  return after
+}

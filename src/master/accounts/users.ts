@@ -1,0 +1,186 @@
+/**
+ * User accounts. Passwords are hashed before they are stored, and are never returned. Nobody can give a role that is
+ * stronger than their own, or change or delete a user who has one.
+ */
+import {nameFault} from '../../entity/names.js'
+import {builtInRoles, type Role, rootRoleName} from '../../entity/role.js'
+import type {User} from '../../entity/user.js'
+import {CodedError, paramError} from '../../errors/coded-error.js'
+import {putRecord, type Stored} from '../../meta/repository.js'
+import {type Amendment, amend, asRead} from '../amend.js'
+import type {Call, Dependencies} from '../dependencies.js'
+import {deleteWithinOwn, findRole, type Requester, requireWithinOwn} from './grantor.js'
+import type {PasswordHasher} from './password.js'
+
+export const rootUserName = 'root'
+
+export interface UserRole {
+  readonly name: string
+  readonly role: Role | null
+}
+
+export interface UserChange {
+  readonly name: string
+  readonly password?: string
+  readonly old_password?: string
+  readonly role_name?: string
+}
+
+export class Users {
+  constructor(
+    private readonly dependencies: Dependencies,
+    private readonly hasher: PasswordHasher,
+  ) {}
+
+  /** Creates `root` with the signkey as its password if there is no root user. */
+  async bootstrap(signkey: string): Promise<void> {
+    const {repository, log} = this.dependencies
+    if ((await repository.user(rootUserName)) !== null) return
+    const key = repository.keys.user(rootUserName)
+    const root: User = {name: rootUserName, password: await this.hasher.hash(signkey), role_name: rootRoleName}
+    const {succeeded} = await repository.store.transact({compare: asRead(key, null), then: [putRecord(key, root)]})
+    if (succeeded) log.info('master.root.created')
+  }
+
+  /** Whether `root` has this password. It may differ from the signkey after either of them was changed. */
+  async isRootPassword(password: string): Promise<boolean> {
+    const root = await this.dependencies.repository.user(rootUserName)
+    return root !== null && this.hasher.verify(password, root.value.password ?? '')
+  }
+
+  async create(
+    {name, password, role_name: roleName}: UserChange,
+    requester: Requester,
+    call: Call,
+  ): Promise<{name: string}> {
+    const {repository} = this.dependencies
+    const fault = nameFault('user', name)
+    if (fault !== null) throw paramError(fault)
+    if (isRoot(name)) throw paramError(`user name can't be ${rootUserName}`)
+    if (roleName === undefined || roleName === '') throw paramError('role name is empty')
+    if (isRoot(roleName)) throw paramError(`role name can't be ${rootRoleName}`)
+    if (password === undefined || password === '') throw paramError('user password is empty')
+    await this.#requireGrantable(roleName, requester, call)
+    const user: User = {name, password: await this.hasher.hash(password), role_name: roleName}
+    const key = repository.keys.user(name)
+    return amend(
+      repository.store,
+      async () => {
+        const stored = await repository.user(name, call)
+        if (stored !== null) throw new CodedError('USER_EXIST', `user:[${name}]`)
+        return {transaction: {compare: asRead(key, stored), then: [putRecord(key, user)]}, result: {name}}
+      },
+      call,
+    )
+  }
+
+  /** Changes either the role or the password. The result has no password. */
+  async change(change: UserChange, requester: Requester, call: Call): Promise<Omit<User, 'password'>> {
+    const {repository} = this.dependencies
+    const {name, role_name: roleName} = change
+    if (roleName !== undefined && roleName !== '') {
+      if (change.password || change.old_password) throw paramError("don't update role or password at the same time")
+      await this.#requireGrantable(roleName, requester, call)
+    }
+    return amend(
+      repository.store,
+      async () => {
+        const stored = await repository.user(name, call)
+        if (stored === null) throw new CodedError('USER_NOT_EXIST', `user:[${name}]`)
+        if (!roleName) return this.#withPassword(stored, change, requester)
+        await this.#requireNoStronger(stored.value, 'change', requester, call)
+        return this.#withRole(stored, roleName)
+      },
+      call,
+    )
+  }
+
+  async get(name: string, call: Call): Promise<UserRole> {
+    const user = await this.dependencies.repository.user(name, call)
+    if (user === null) throw new CodedError('USER_NOT_EXIST', `user:[${name}]`)
+    return {name, role: await findRole(this.dependencies, user.value.role_name ?? '', call)}
+  }
+
+  async list(call: Call): Promise<UserRole[]> {
+    const {repository} = this.dependencies
+    const [users, roles] = await Promise.all([repository.users(call), repository.roles(call)])
+    const custom = new Map(roles.items.map(({value}) => [value.name, value]))
+    return users.items.map(({value: {name, role_name: role = ''}}) => ({
+      name,
+      role: builtInRoles.get(role) ?? custom.get(role) ?? null,
+    }))
+  }
+
+  async delete(name: string, requester: Requester, call: Call): Promise<void> {
+    if (isRoot(name)) throw paramError(`user ${rootUserName} can't be deleted`)
+    const {repository} = this.dependencies
+    const isDeleted = await deleteWithinOwn(this.dependencies, requester, call, {
+      key: repository.keys.user(name),
+      read: () => repository.user(name, call),
+      check: (user) => this.#requireNoStronger(user, 'delete', requester, call),
+    })
+    if (!isDeleted) throw new CodedError('USER_NOT_EXIST', `user:[${name}]`)
+  }
+
+  #withRole(stored: Stored<User>, roleName: string): Amendment<Omit<User, 'password'>> {
+    if (isRoot(stored.value.name) && !isRoot(roleName)) throw paramError(`the role of ${rootUserName} can't be changed`)
+    const user: User = {...stored.value, role_name: roleName}
+    return {
+      transaction: {compare: asRead(stored.key, stored), then: [putRecord(stored.key, withoutOldPassword(user))]},
+      result: withoutPassword(user),
+    }
+  }
+
+  /** Root may set the password of any other user. Everyone else, and root for itself, has to give the old password. */
+  async #withPassword(
+    stored: Stored<User>,
+    {password = '', old_password: old = ''}: UserChange,
+    requester: Requester,
+  ): Promise<Amendment<Omit<User, 'password'>>> {
+    const {name, password: current = ''} = stored.value
+    if (password === '') throw paramError('password is empty')
+    const mayReset = requester === null || (requester === rootUserName && name !== rootUserName)
+    if (!mayReset) {
+      if (requester !== rootUserName && requester !== name) {
+        throw new CodedError('AUTHENTICATION_FAILED', `user:[${requester}] can't change the password of user:[${name}]`)
+      }
+      if (old === '') throw paramError('old password is empty')
+      if (current === '' || !(await this.hasher.verify(old, current))) {
+        throw new CodedError('AUTHENTICATION_FAILED', 'old password is invalid')
+      }
+    }
+    if (current !== '' && (await this.hasher.verify(password, current))) {
+      throw paramError('password is same with old password')
+    }
+    const user: User = {...stored.value, password: await this.hasher.hash(password)}
+    return {
+      transaction: {compare: asRead(stored.key, stored), then: [putRecord(stored.key, withoutOldPassword(user))]},
+      result: withoutPassword(user),
+    }
+  }
+
+  async #requireGrantable(name: string, requester: Requester, call: Call): Promise<void> {
+    const role = await findRole(this.dependencies, name, call)
+    if (role === null) throw new CodedError('ROLE_NOT_EXIST', `role:[${name}]`)
+    await requireWithinOwn(this.dependencies, {requester, action: `grant role:[${name}]`, role}, call)
+  }
+
+  async #requireNoStronger(user: User, verb: string, requester: Requester, call: Call): Promise<void> {
+    const role = await findRole(this.dependencies, user.role_name ?? '', call)
+    await requireWithinOwn(this.dependencies, {requester, action: `${verb} user:[${user.name}]`, role}, call)
+  }
+}
+
+function isRoot(name: string): boolean {
+  return name.toLowerCase() === rootUserName
+}
+
+function withoutPassword({password: _, ...user}: User): Omit<User, 'password'> {
+  return withoutOldPassword(user)
+}
+
+/** Vearch leaves the old password in the record after a change. The next change here removes it. */
+function withoutOldPassword<T extends User>(user: T): T {
+  const {old_password: _, ...rest} = user as T & {readonly old_password?: string}
+  return rest as unknown as T
+}

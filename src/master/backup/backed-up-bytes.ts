@@ -1,0 +1,67 @@
+/** Asks the partitions of a backup how much the storage has of them, and shows the sum as the progress of the task. */
+import {type NodeId, nodeId, type PartitionId} from '../../entity/ids.js'
+import type {Partition} from '../../entity/partition.js'
+import {type Call, type Dependencies, liveServer} from '../dependencies.js'
+import {callServer, onEach, reportTimeoutMs} from '../servers/partition-servers.js'
+import type {RunningTask} from './backup-tasks.js'
+
+/** A server counts the documents for its answer, which takes 23 ms for each million. */
+const everyMs = 5_000
+
+export class BackedUpBytes {
+  readonly #sizes = new Map<PartitionId, {readonly total: number; readonly stored: number}>()
+  readonly #left: Set<PartitionId>
+
+  constructor(
+    private readonly dependencies: Dependencies,
+    partitions: readonly Partition[],
+    private readonly task: Pick<RunningTask, 'stored'>,
+  ) {
+    this.#left = new Set(partitions.map(({id}) => id))
+  }
+
+  /** Shows the progress until the work has ended. Partitions that do not answer are left as they were. */
+  async shownDuring<T>(call: Call, work: () => Promise<T>): Promise<T> {
+    const ended = new AbortController()
+    const signal = AbortSignal.any([call.signal, ended.signal])
+    const showing = this.#show({...call, signal}).catch(() => {})
+    try {
+      return await work()
+    } finally {
+      ended.abort()
+      await showing
+    }
+  }
+
+  complete(id: PartitionId, bytes: number): void {
+    this.#left.delete(id)
+    this.#sizes.set(id, {total: bytes, stored: bytes})
+    this.#report()
+  }
+
+  async #show(call: Call): Promise<void> {
+    for (;;) {
+      const byLeader = new Map<NodeId, PartitionId[]>()
+      for (const id of this.#left) {
+        const leader = nodeId(this.dependencies.view.partitions.get(id)?.leader_name ?? 0)
+        byLeader.set(leader, [...(byLeader.get(leader) ?? []), id])
+      }
+      await onEach([...byLeader], async ([node, partitionIds]) => {
+        const server = liveServer(this.dependencies, node)
+        const request = {partitionIds, detail: false}
+        const answer = await callServer(this.dependencies, server, 'partitionInfo', request, call, reportTimeoutMs)
+        for (const {pid, size = 0, backup_bytes: stored = 0} of answer.partitions) {
+          if (this.#left.has(pid)) this.#sizes.set(pid, {total: Math.max(size, stored), stored})
+        }
+      })
+      this.#report()
+      await this.dependencies.clock.sleep(everyMs, call.signal)
+    }
+  }
+
+  #report(): void {
+    const sizes = [...this.#sizes.values()]
+    const sum = (of: 'total' | 'stored') => sizes.reduce((all, size) => all + size[of], 0)
+    this.task.stored(sum('stored'), sum('total'))
+  }
+}

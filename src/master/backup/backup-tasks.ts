@@ -1,0 +1,324 @@
+/**
+ * The records of backups and restores: one task of each kind at a time for a space, and how far it is. A backup and
+ * the deletion of a backup exclude each other, because the one counts on blocks that the other finds unused.
+ *
+ * A record is never the basis of the work. It has no credentials, so no other master can continue a task whose master has
+ * died. The task then counts as failed, and the client sends the request again: what is stored already is not stored
+ * twice.
+ */
+import type {RemovalLock} from '../../backup/backup-removal.js'
+import type {BackupTask, BackupTaskKind} from '../../entity/backup.js'
+import {CodedError, paramError, toCodedError} from '../../errors/coded-error.js'
+import {errorCodes} from '../../errors/codes.js'
+import {absent, putRecord, unchanged} from '../../meta/repository.js'
+import type {Operation} from '../../meta/store.js'
+import {amend, asRead} from '../amend.js'
+import type {Call, Dependencies} from '../dependencies.js'
+import type {MasterSession} from '../session.js'
+import type {Background} from '../tasks/background.js'
+import {persistently} from '../tasks/persistently.js'
+
+/** Vearch's answer. Values that are zero are left out. */
+export interface BackupProgress {
+  readonly total_tasks?: number
+  readonly completed_tasks?: number
+  readonly success_ratio?: number
+  readonly status: BackupTask['status'] | 'not_found'
+  readonly version_id?: string
+  /** About how large the partitions are, and how much of them is in the storage. Vearch has none of the keys from here on. */
+  readonly total_bytes?: number
+  readonly stored_bytes?: number
+  /** Why it failed. */
+  readonly error?: string
+  /** Why a part has to be repeated. */
+  readonly waits_for?: string
+  /** The master that did the work has stopped, so the same request can succeed. */
+  readonly interrupted?: true
+}
+
+/** What a task is about. */
+export type TaskSubject = Pick<BackupTask, 'db_name' | 'space_name' | 'version_id' | 'backup_id' | 'place'> & {
+  readonly kind: BackupTaskKind
+}
+
+const completedMax = 100
+/** The time limit of a whole backup or restore. */
+const taskTimeoutMs = 7 * 24 * 3_600_000
+/** The end of a task is written down even if the task was aborted. */
+const writing = {timeoutMs: 10_000}
+const interrupted =
+  'the master that did the work has stopped; send the request again, and what is stored already is not stored twice'
+
+export class BackupTasks {
+  #claims = 0
+
+  constructor(
+    private readonly dependencies: Dependencies,
+    private readonly session: MasterSession,
+    private readonly background: Background,
+  ) {}
+
+  /** Errors: PARAM_ERROR if a task of the same kind is running for the space, or a backup meets a deletion. */
+  async begin({kind, ...subject}: TaskSubject, call: Call): Promise<RunningTask> {
+    const {repository} = this.dependencies
+    const key = repository.keys.backupTask(kind, subject.db_name, subject.space_name)
+    await this.session.renew({signal: call.signal})
+    const lease = this.session.leaseId
+    const claim = `${repository.keys.lock('backup')}/${lease}-${++this.#claims}`
+    const options = {signal: call.signal}
+    const excluding = kind === 'backup' ? [this.#removalKey(subject.db_name, subject.space_name)] : []
+    await amend(
+      repository.store,
+      async () => {
+        const known = await repository.record<BackupTask>(key, options)
+        if (known !== null && (await this.#isRunning(known.value, call))) {
+          const {version_id, completed_tasks, total_tasks} = known.value
+          throw paramError(
+            `a ${kind} of db:[${subject.db_name}] space:[${subject.space_name}] is running: version ${version_id}, ${completed_tasks} of ${total_tasks} tasks are done`,
+            {retryable: true},
+          )
+        }
+        for (const lock of excluding) {
+          if ((await repository.store.get(lock, options)) !== null)
+            throw beingRemoved(subject.db_name, subject.space_name)
+        }
+        const now = this.#seconds()
+        const progress = {status: 'running', total_tasks: 0, completed_tasks: 0, began: now, changed: now} as const
+        const task: BackupTask = {...subject, ...progress, claim, completed: known?.value.completed ?? []}
+        const claimed = {type: 'put', key: claim, value: `${subject.db_name}/${subject.space_name}`, lease} as const
+        const compare = [...asRead(key, known), ...excluding.map(absent)]
+        return {transaction: {compare, then: [putRecord(key, task), claimed]}, result: undefined}
+      },
+      options,
+    )
+    return new RunningTask(this.dependencies, this.background, key, claim)
+  }
+
+  /** Without a version, the progress of the last task. */
+  async progress(
+    kind: BackupTaskKind,
+    {db, space, version}: {readonly db: string; readonly space: string; readonly version?: string},
+    call: Call,
+  ): Promise<BackupProgress> {
+    const known = await this.#read(this.dependencies.repository.keys.backupTask(kind, db, space), call)
+    if (known === null) return {status: 'not_found'}
+    const {task, isLost} = known
+    if (version !== undefined && version !== task.version_id) {
+      return task.completed.includes(version)
+        ? {success_ratio: 1, status: 'completed', version_id: version}
+        : {status: 'not_found'}
+    }
+    const isRemoved = task.status === 'completed' && !task.completed.includes(task.version_id)
+    if (isRemoved) return {status: 'not_found'}
+    const {total_tasks, completed_tasks, total_bytes, stored_bytes, version_id, waits_for = '', error} = task
+    const reason = isLost ? interrupted : error?.msg
+    const isInterrupted = isLost || error?.code === errorCodes.CANCELED.code
+    return {
+      ...(total_tasks > 0 ? {total_tasks} : {}),
+      ...(completed_tasks > 0 ? {completed_tasks, success_ratio: completed_tasks / total_tasks} : {}),
+      ...(total_bytes === undefined || stored_bytes === undefined ? {} : {total_bytes, stored_bytes}),
+      status: isLost ? 'failed' : task.status,
+      version_id,
+      ...(reason === undefined ? {} : {error: reason}),
+      ...(waits_for === '' || task.status !== 'running' ? {} : {waits_for}),
+      ...(isInterrupted ? {interrupted: true} : {}),
+    }
+  }
+
+  /**
+   * Does the work while no backup of the space runs, and no other work of this kind, on any master. Errors: PARAM_ERROR if
+   * one does.
+   */
+  async withoutBackups<T>(db: string, space: string, call: Call, work: (lock: RemovalLock) => Promise<T>): Promise<T> {
+    const {repository} = this.dependencies
+    const [taskKey, key] = [repository.keys.backupTask('backup', db, space), this.#removalKey(db, space)]
+    const options = {signal: call.signal}
+    await this.session.renew(options)
+    const lease = this.session.leaseId
+    const value = `${lease}-${++this.#claims}`
+    try {
+      const last = await amend(
+        repository.store,
+        async () => {
+          const known = await repository.record<BackupTask>(taskKey, options)
+          if (known !== null && (await this.#isRunning(known.value, call))) {
+            throw paramError(`a backup of db:[${db}] space:[${space}] is running`, {retryable: true})
+          }
+          if ((await repository.store.get(key, options)) !== null) throw beingRemoved(db, space)
+          const compare = [...asRead(taskKey, known), absent(key)]
+          return {transaction: {compare, then: [{type: 'put', key, value, lease}]}, result: known}
+        },
+        options,
+      )
+      const assertHeld = async () => {
+        const held = await repository.store.get(key, writing)
+        // Masters of earlier releases do not know the lock, but they too write the record before they store anything.
+        const task = await repository.record<BackupTask>(taskKey, writing)
+        if (held?.lease === lease && task?.modRevision === last?.modRevision) return
+        throw paramError(`a backup of db:[${db}] space:[${space}] may have begun meanwhile`, {retryable: true})
+      }
+      return await work({versions: last === null ? [] : [last.value.version_id, ...last.value.completed], assertHeld})
+    } finally {
+      await this.#unlock(key, value)
+    }
+  }
+
+  /** Forgets a version that was removed. */
+  async forget(db: string, space: string, version: string): Promise<void> {
+    const {repository} = this.dependencies
+    const key = repository.keys.backupTask('backup', db, space)
+    await amend(
+      repository.store,
+      async () => {
+        const stored = await repository.record<BackupTask>(key, writing)
+        if (stored === null) return {transaction: null, result: undefined}
+        const {value: task} = stored
+        const completed = task.completed.filter((one) => one !== version)
+        const operation =
+          task.version_id === version && completed.length === 0
+            ? ({type: 'delete', key} as const)
+            : putRecord(key, {...task, completed})
+        return {transaction: {compare: [unchanged(stored)], then: [operation]}, result: undefined}
+      },
+      writing,
+    )
+  }
+
+  /** `isLost`: the task was running, and its master is gone. */
+  async #read(key: string, call: Call): Promise<{readonly task: BackupTask; readonly isLost: boolean} | null> {
+    const {repository} = this.dependencies
+    for (;;) {
+      const stored = await repository.record<BackupTask>(key, call)
+      if (stored === null) return null
+      const {value: task, modRevision} = stored
+      if (task.status !== 'running' || (await this.#isRunning(task, call))) return {task, isLost: false}
+      // The end of a task deletes its claim too, so only a record that is still the same has lost its master.
+      if ((await repository.record<BackupTask>(key, call))?.modRevision === modRevision) return {task, isLost: true}
+    }
+  }
+
+  async #isRunning({status, claim}: BackupTask, {signal}: Call): Promise<boolean> {
+    return status === 'running' && (await this.dependencies.repository.store.get(claim, {signal})) !== null
+  }
+
+  #removalKey(db: string, space: string): string {
+    return `${this.dependencies.repository.keys.lock('backup-deletion')}/${db}/${space}`
+  }
+
+  /** Deletes the lock if it still has this value. While it stays, no backup can begin, so a failure is not the end. */
+  async #unlock(key: string, value: string): Promise<void> {
+    const {store} = this.dependencies.repository
+    const unlock = async () => {
+      const held = await store.get(key, writing)
+      if (held === null || new TextDecoder().decode(held.value) !== value) return
+      await store.transact({compare: [unchanged(held)], then: [{type: 'delete', key}]}, writing)
+    }
+    await unlock().catch(() =>
+      this.background.run('end of the deletion of a backup', taskTimeoutMs, (call) =>
+        persistently(this.dependencies, {what: key, waits: () => {}}, call, unlock),
+      ),
+    )
+  }
+
+  #seconds(): number {
+    return Math.floor(this.dependencies.clock.wallMs() / 1_000)
+  }
+}
+
+function beingRemoved(db: string, space: string): CodedError {
+  return paramError(`a backup of db:[${db}] space:[${space}] is being deleted; try again after that`, {retryable: true})
+}
+
+type TaskState = Pick<BackupTask, 'total_tasks' | 'completed_tasks' | 'total_bytes' | 'stored_bytes' | 'waits_for'>
+
+/** A task that this master does. */
+export class RunningTask {
+  #progress: TaskState = {total_tasks: 0, completed_tasks: 0}
+  /** The writes of the progress, one after the other. */
+  #written: Promise<void> = Promise.resolve()
+
+  constructor(
+    private readonly dependencies: Dependencies,
+    private readonly background: Background,
+    private readonly key: string,
+    private readonly claim: string,
+  ) {}
+
+  plan(total: number): void {
+    this.#show({total_tasks: total, completed_tasks: 0})
+  }
+
+  oneDone(): void {
+    const {completed_tasks} = this.#progress
+    this.#show({...this.#progress, completed_tasks: completed_tasks + 1, waits_for: ''})
+  }
+
+  stored(bytes: number, total: number): void {
+    const {stored_bytes, total_bytes} = this.#progress
+    if (bytes !== stored_bytes || total !== total_bytes) {
+      this.#show({...this.#progress, stored_bytes: bytes, total_bytes: total})
+    }
+  }
+
+  readonly waits = (reason: string): void => this.#show({...this.#progress, waits_for: reason})
+
+  /** Throws if other masters have taken this one for dead, and so may have deleted what the task has stored. */
+  async assertClaimed(call: Call): Promise<void> {
+    const read = () => this.dependencies.repository.store.get(this.claim, writing)
+    const claim = await persistently(this.dependencies, {what: 'the metadata', waits: this.waits}, call, read)
+    if (claim === null) throw new CodedError('CANCELED', interrupted)
+  }
+
+  /** Does a part of the task before the answer to the client. If it fails, so does the task. */
+  async orFailed<T>(work: () => Promise<T>, stopping?: AbortSignal): Promise<T> {
+    try {
+      return await work()
+    } catch (thrown) {
+      const {code, message: msg} = toCodedError(thrown)
+      const error = stopping?.aborted ? {code: errorCodes.CANCELED.code, msg: interrupted} : {code, msg}
+      await this.#end((task) => ({...task, status: 'failed', error}))
+      throw thrown
+    }
+  }
+
+  /** Does the rest of the task after the answer. */
+  run(work: (call: Call) => Promise<void>): void {
+    this.background.run('backup or restore', taskTimeoutMs, async (call) => {
+      await this.orFailed(() => work(call), call.signal)
+      await this.#end((task) => {
+        const earlier = task.completed.filter((version) => version !== task.version_id)
+        return {...task, status: 'completed', completed: [...earlier, task.version_id].slice(-completedMax)}
+      })
+    })
+  }
+
+  /** The progress is for people, so a failed write of it does not matter. */
+  #show(progress: TaskState): void {
+    this.#progress = progress
+    this.#written = this.#written.then(() => this.#change((task) => task)).catch(() => {})
+  }
+
+  async #end(change: (task: BackupTask) => BackupTask): Promise<void> {
+    await this.#written
+    await this.#change(change, [{type: 'delete', key: this.claim}])
+  }
+
+  /** Has no effect if another task has replaced this one, which can happen after the master had lost its lease. */
+  async #change(change: (task: BackupTask) => BackupTask, more: readonly Operation[] = []): Promise<void> {
+    const {repository, clock} = this.dependencies
+    const changed = Math.floor(clock.wallMs() / 1_000)
+    await amend(
+      repository.store,
+      async () => {
+        const stored = await repository.record<BackupTask>(this.key, writing)
+        if (stored === null || stored.value.claim !== this.claim) return {transaction: null, result: undefined}
+        const task = change({...stored.value, ...this.#progress, changed})
+        return {
+          transaction: {compare: [unchanged(stored)], then: [putRecord(this.key, task), ...more]},
+          result: undefined,
+        }
+      },
+      writing,
+    )
+  }
+}

@@ -1,0 +1,202 @@
+/**
+ * Backups of documents to a storage (`src/backup`).
+ *
+ * The leader of each partition stores its newest state, so a backup has one state for each partition, with everything
+ * that was acknowledged before the backup began. The record of the backup is written when all of them are stored. If a
+ * server dies meanwhile, its partition is stored again, and only what is new costs anything.
+ */
+import {blocksIn, readBackup, readStoredPartition, writeBackup} from '../../backup/backup-catalogue.js'
+import {type BackedUpSpace, type BackupName, isVersion, schemaKey} from '../../backup/backup-layout.js'
+import {removeBackup} from '../../backup/backup-removal.js'
+import type {ObjectStore} from '../../backup/object-calls.js'
+import {openObjectStore} from '../../backup/object-store.js'
+import {addToIndex} from '../../backup/version-index.js'
+import type {BackupStorage, PartitionSummary, SpaceBackup} from '../../entity/backup.js'
+import {stringifyJson} from '../../entity/json.js'
+import {identityOf, isBeingCreated, type Space} from '../../entity/space.js'
+import type {Env} from '../../env/env.js'
+import {type CodedError, paramError, toCodedError} from '../../errors/coded-error.js'
+import {type Call, type Dependencies, findDb, findSpace} from '../dependencies.js'
+import {callLeader, onAll} from '../servers/partition-servers.js'
+import {persistently} from '../tasks/persistently.js'
+import {BackedUpBytes} from './backed-up-bytes.js'
+import type {BackupProgress, BackupTasks, RunningTask} from './backup-tasks.js'
+
+export interface BackupRequest {
+  readonly storage: BackupStorage
+  readonly backupId?: number
+  readonly version?: string
+  /** Writes everything again instead of only what is new. */
+  readonly isFull: boolean
+  /** The most that each partition server sends to the storage. */
+  readonly bytesPerSecond?: number
+}
+
+/** Vearch's answer to a request that begins a backup or a restore. */
+export interface BegunBackup {
+  readonly backup_id: number
+  readonly version_id: string
+}
+
+interface StoredPartitions {
+  readonly space: Space
+  readonly partitions: readonly PartitionSummary[]
+}
+
+/** How often the partitions are asked again if indexes or partitions have changed during the backup. */
+const roundsMax = 5
+const backupIdBelow = 2 ** 31
+
+export class Backups {
+  constructor(
+    private readonly dependencies: Dependencies,
+    private readonly env: Pick<Env, 'disk' | 'clock' | 'random'>,
+    private readonly tasks: BackupTasks,
+    private readonly cluster: string,
+  ) {}
+
+  /** Resolves when the storage has accepted the first object; the backup goes on after that. */
+  async begin(dbName: string, spaceName: string, request: BackupRequest, call: Call): Promise<BegunBackup> {
+    const db = await findDb(this.dependencies, dbName, call)
+    const {value: space} = await findSpace(this.dependencies, db, spaceName, call)
+    if (isBeingCreated(space)) throw paramError(`space:[${spaceName}] is being created`, {retryable: true})
+    const store = openObjectStore(request.storage, this.env)
+    const source = {cluster: this.cluster, db: db.value.name, space: space.name}
+    const name = {...source, version: await this.#newVersion(store, source, request.version)}
+    const subject = {
+      db_name: name.db,
+      space_name: name.space,
+      version_id: name.version,
+      backup_id: request.backupId ?? this.env.random.below(backupIdBelow),
+    }
+    const task = await this.tasks.begin({kind: 'backup', ...subject, place: store.place}, call)
+    await task.orFailed(async () => {
+      await store.write(schemaKey(name), new TextEncoder().encode(stringifyJson(space)), call.signal)
+      await addToIndex(store, source, name.version)
+    })
+    task.run(async (own) => {
+      const began = this.env.clock.wallMs()
+      const {partitions, space: stored} = await this.#storePartitions(name, {store, request, task}, own)
+      const backup: SpaceBackup = {
+        cluster: name.cluster,
+        ...subject,
+        began,
+        ended: this.env.clock.wallMs(),
+        documents: partitions.reduce((sum, {documents}) => sum + documents, 0),
+        bytes: partitions.reduce((sum, {bytes}) => sum + bytes, 0),
+        space: stored,
+        partitions,
+      }
+      await task.assertClaimed(own)
+      await writeBackup(store, name, backup, own.signal)
+      // Without the claim, a deletion may have taken blocks away since they were looked for.
+      await task.assertClaimed(own)
+    })
+    return {backup_id: subject.backup_id, version_id: subject.version_id}
+  }
+
+  /** Begins a backup of every space of the db, all with the same version. Throws the first failure. */
+  async beginAll(dbName: string, request: BackupRequest, call: Call): Promise<BegunBackup> {
+    const db = await findDb(this.dependencies, dbName, call)
+    const {items} = await this.dependencies.repository.spacesOf(db.value.id, call)
+    const names = items.filter(({value}) => !isBeingCreated(value)).map(({value}) => value.name)
+    const [first, ...rest] = names
+    if (first === undefined) throw paramError(`db:[${dbName}] has no spaces`)
+    const begun = await this.begin(dbName, first, request, call)
+    const same = {...request, version: begun.version_id, backupId: begun.backup_id}
+    for (const name of rest) await this.begin(dbName, name, same, call)
+    return begun
+  }
+
+  progress(db: string, space: string, version: string, call: Call): Promise<BackupProgress> {
+    return this.tasks.progress('backup', {db, space, version}, call)
+  }
+
+  /** Removes a version, also that of a space that does not exist any more. Returns the number of removed objects, 0 if there is none. */
+  async remove(name: Omit<BackupName, 'cluster'>, storage: BackupStorage, call: Call): Promise<number> {
+    if (!isVersion(name.version)) throw badVersion(name.version)
+    const store = openObjectStore(storage, this.env)
+    return this.tasks.withoutBackups(name.db, name.space, call, async (lock) => {
+      const forget = () => this.tasks.forget(name.db, name.space, name.version)
+      const removed = await removeBackup(store, {cluster: this.cluster, ...name}, lock).catch(
+        async (thrown: unknown) => {
+          // A backup that is half deleted is not completed any more.
+          if (toCodedError(thrown).outcome === 'unknown') await forget().catch(() => {})
+          throw thrown
+        },
+      )
+      if (removed > 0) await forget()
+      return removed
+    })
+  }
+
+  /** Versions are times, as Vearch's are, but with seconds and in UTC. */
+  async #newVersion(store: ObjectStore, source: BackedUpSpace, wanted: string | undefined): Promise<string> {
+    const isThere = async (version: string) => (await readBackup(store, {...source, version})) !== null
+    if (wanted !== undefined) {
+      if (!isVersion(wanted)) throw badVersion(wanted)
+      if (await isThere(wanted)) throw paramError(`version_id:[${wanted}] already exists in ${store.place}`)
+      return wanted
+    }
+    for (let at = this.env.clock.wallMs(); ; at += 1_000) {
+      const version = new Date(at).toISOString().replace(/\D/g, '').slice(0, 14)
+      if (!(await isThere(version))) return version
+    }
+  }
+
+  /** Asks the partitions again until all of them had the same indexes, and the space the same partitions as before. */
+  async #storePartitions(
+    name: BackupName,
+    {store, request, task}: {readonly store: ObjectStore; readonly request: BackupRequest; readonly task: RunningTask},
+    call: Call,
+  ): Promise<StoredPartitions> {
+    const {version: _, ...source} = name
+    const {storage, isFull, bytesPerSecond} = request
+    const rate = bytesPerSecond === undefined ? {} : {bytesPerSecond}
+    const asked = {storage, source, mark: schemaKey(name), isFull, ...rate}
+    const blocks = blocksIn(store, name)
+    for (let round = 1; round <= roundsMax; round++) {
+      const space = await this.#space(name, call)
+      const owned = {...asked, owner: identityOf(space)}
+      task.plan(space.partitions.length)
+      const bytes = new BackedUpBytes(this.dependencies, space.partitions, task)
+      const partitions = await bytes.shownDuring(call, () =>
+        onAll(space.partitions, call, async (partition, own) => {
+          const summary = await persistently(
+            this.dependencies,
+            {what: `partition ${partition.id}`, waits: task.waits},
+            own,
+            () =>
+              callLeader(this.dependencies, partition, 'backUpPartition', {partitionId: partition.id, ...owned}, own),
+          )
+          task.oneDone()
+          bytes.complete(partition.id, summary.bytes)
+          return summary
+        }),
+      )
+      const schemas = new Map<string, Space>()
+      for (const {state} of partitions) {
+        const {space: found} = await readStoredPartition(blocks, state)
+        schemas.set(stringifyJson([found.fields, found.indexes]), found)
+      }
+      const [schema] = schemas.values()
+      if (schema === undefined || schemas.size > 1) continue
+      if (slotsIn(await this.#space(name, call)) !== slotsIn(space)) continue
+      const {fields, space_properties, indexes = []} = schema
+      return {space: {...space, fields, space_properties, indexes}, partitions}
+    }
+    throw paramError('the indexes or the partitions of the space kept changing during the backup', {retryable: true})
+  }
+
+  async #space({db, space}: BackupName, call: Call): Promise<Space> {
+    return (await findSpace(this.dependencies, await findDb(this.dependencies, db, call), space, call)).value
+  }
+}
+
+function slotsIn({partitions}: Space): string {
+  return partitions.map(({id, partition_slot}) => `${id}:${partition_slot}`).join()
+}
+
+function badVersion(version: string): CodedError {
+  return paramError(`version_id:[${version}] should have only letters, digits, dots, dashes and underscores`)
+}

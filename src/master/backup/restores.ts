@@ -1,0 +1,163 @@
+/**
+ * Restores spaces from a storage (`src/backup`).
+ *
+ * A restore creates a space whose replicas begin with the files of the backup. The space is published when all of them
+ * have their documents; until then it is a creation like any other, which is undone if it fails or its master dies.
+ */
+import {backupNames, newestBackup, readBackup, readListedBackup} from '../../backup/backup-catalogue.js'
+import type {BackedUpSpace} from '../../backup/backup-layout.js'
+import type {ObjectStore} from '../../backup/object-calls.js'
+import {openObjectStore} from '../../backup/object-store.js'
+import type {BackupStorage, SpaceBackup} from '../../entity/backup.js'
+import {nameFault} from '../../entity/names.js'
+import type {Space} from '../../entity/space.js'
+import {refreshIntervalMsDefault, type SpacePlan} from '../../entity/space-request.js'
+import type {Env} from '../../env/env.js'
+import {CodedError, paramError} from '../../errors/coded-error.js'
+import {type Call, type Dependencies, findDb, liveServer, spaceOrNull} from '../dependencies.js'
+import {callServer} from '../servers/partition-servers.js'
+import type {MasterSession} from '../session.js'
+import type {SpaceContent, SpaceCreation} from '../spaces/space-creation.js'
+import {persistently} from '../tasks/persistently.js'
+import type {BackupProgress, BackupTasks, RunningTask} from './backup-tasks.js'
+import type {BegunBackup} from './backups.js'
+
+export interface RestoreRequest {
+  readonly storage: BackupStorage
+  /** The newest one by default. */
+  readonly version?: string
+  /** What was backed up, where it differs from the new space. */
+  readonly source: Partial<BackedUpSpace>
+  /** As in the backup by default. */
+  readonly replicaNum?: number
+}
+
+export class Restores {
+  constructor(
+    private readonly dependencies: Dependencies,
+    private readonly env: Pick<Env, 'disk' | 'clock' | 'random'>,
+    private readonly parts: {
+      readonly tasks: BackupTasks
+      readonly creation: SpaceCreation
+      readonly session: MasterSession
+      readonly cluster: string
+    },
+  ) {}
+
+  /** Resolves when the backup is found and the name is free; the restore goes on after that. */
+  async begin(dbName: string, spaceName: string, request: RestoreRequest, call: Call): Promise<BegunBackup> {
+    const fault = nameFault('space', spaceName)
+    if (fault !== null) throw paramError(fault)
+    const {value: db} = await findDb(this.dependencies, dbName, call)
+    if ((await spaceOrNull(this.dependencies, db, spaceName, call)) !== null) {
+      throw new CodedError('SPACE_EXIST', `db:[${db.name}] space:[${spaceName}] already exists`)
+    }
+    const {tasks, creation, cluster} = this.parts
+    const store = openObjectStore(request.storage, this.env)
+    const source = {cluster, db: db.name, space: spaceName, ...request.source}
+    const backup = await foundBackup(store, source, request.version)
+    const {version_id, backup_id} = backup
+    const subject = {db_name: db.name, space_name: spaceName, version_id, backup_id}
+    const task = await tasks.begin({kind: 'restore', ...subject, place: store.place}, call)
+    task.run(async (own) => {
+      const plan = planFor(backup.space, spaceName, request.replicaNum)
+      task.plan(backup.partitions.length * plan.replica_num)
+      await creation.createPlanned(db.name, plan, this.#contentOf(backup, source, request.storage, task), own)
+    })
+    return {backup_id, version_id}
+  }
+
+  /** Restores every space of which the storage has the version, or a space for each by its newest version. */
+  async beginAll(dbName: string, request: RestoreRequest, call: Call): Promise<BegunBackup> {
+    const {value: db} = await findDb(this.dependencies, dbName, call)
+    const store = openObjectStore(request.storage, this.env)
+    const source = {cluster: this.parts.cluster, db: db.name, ...request.source}
+    const found = await backupNames(store, {...source, space: null})
+    const spaces = new Set<string>()
+    for (const name of found.filter(({version}) => request.version === undefined || version === request.version)) {
+      if (!spaces.has(name.space) && (await readListedBackup(store, name)) !== null) spaces.add(name.space)
+    }
+    let begun: BegunBackup | null = null
+    for (const space of spaces) {
+      begun = await this.begin(dbName, space, {...request, source: {...request.source, space}}, call)
+    }
+    if (begun === null) throw noBackup(store, `db:[${source.db}] of cluster ${source.cluster}`, request.version, [])
+    return begun
+  }
+
+  progress(db: string, space: string, call: Call): Promise<BackupProgress> {
+    return this.parts.tasks.progress('restore', {db, space}, call)
+  }
+
+  #contentOf(backup: SpaceBackup, source: BackedUpSpace, storage: BackupStorage, task: RunningTask): SpaceContent {
+    // One replica that cannot be restored ends the transfers of all others.
+    const failed = new AbortController()
+    return {
+      session: this.parts.session,
+      slots: backup.space.partitions.map(({partition_slot}) => partition_slot),
+      createReplica: async (node, space, position, call) => {
+        const partition = space.partitions[position]
+        const state = backup.partitions[position]?.state
+        if (partition === undefined || state === undefined)
+          throw new CodedError('DATA_CORRUPT', 'the backup has no such partition')
+        const own = {...call, signal: AbortSignal.any([call.signal, failed.signal])}
+        const request = {partitionId: partition.id, space, storage, source, state}
+        try {
+          await persistently(
+            this.dependencies,
+            {what: `partition ${partition.id} on node ${node}`, waits: task.waits},
+            own,
+            () => callServer(this.dependencies, liveServer(this.dependencies, node), 'restorePartition', request, own),
+          )
+          task.oneDone()
+        } catch (thrown) {
+          failed.abort(thrown)
+          throw thrown
+        }
+      },
+    }
+  }
+}
+
+/** Errors: PARAM_ERROR, which lists the versions that exist; DATA_CORRUPT. */
+async function foundBackup(
+  store: ObjectStore,
+  source: BackedUpSpace,
+  wanted: string | undefined,
+): Promise<SpaceBackup> {
+  const found =
+    wanted === undefined ? await newestBackup(store, source) : await readBackup(store, {...source, version: wanted})
+  if (found !== null) return found
+  const complete: string[] = []
+  for (const name of wanted === undefined ? [] : await backupNames(store, source)) {
+    if ((await readBackup(store, name)) !== null) complete.push(name.version)
+  }
+  const what = `db:[${source.db}] space:[${source.space}] of cluster ${source.cluster}`
+  throw noBackup(store, what, wanted, complete)
+}
+
+function noBackup(
+  {place}: ObjectStore,
+  what: string,
+  version: string | undefined,
+  complete: readonly string[],
+): CodedError {
+  const which = version === undefined ? 'no complete backup' : `no complete backup ${version}`
+  const others = complete.length === 0 ? '' : `; there are ${complete.join(', ')}`
+  return paramError(`${place} has ${which} of ${what}${others}`)
+}
+
+/** The settings of the space that was backed up, with new ids and places. */
+function planFor(space: Space, name: string, replicaNum: number | undefined): SpacePlan {
+  const {id: _, db_id: __, version: ___, enabled: ____, partition_change: _____, partitions, ...settings} = space
+  return {
+    refresh_interval: refreshIntervalMsDefault,
+    enable_id_cache: false,
+    enable_realtime: false,
+    indexes: [],
+    ...settings,
+    name,
+    replica_num: replicaNum ?? space.replica_num,
+    partitionNames: partitions.map((partition) => partition.name),
+  }
+}

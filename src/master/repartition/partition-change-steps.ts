@@ -1,0 +1,356 @@
+/**
+ * The steps in which the partitions of a space change while it serves. Each begins with the record of the space, and
+ * ends with a newer one, which is written only if the record is still the same. So any master can take the next step, and
+ * one that has lost its task changes nothing.
+ *
+ * | state       | what is done                                                    | the old partitions   | the new partitions |
+ * | ----------- | --------------------------------------------------------------- | -------------------- | ------------------ |
+ * | `creating`  | the new partitions are created and elect leaders                | serve                | take only copies   |
+ * | `copying`   | documents are copied and indexed until few changes are left     | serve, note changes  | take only copies   |
+ * | `sealed`    | the last changes are copied                                     | refuse writes        | take only copies   |
+ * | `switching` | both are told; then the record lists only the new partitions    | refuse everything    | serve              |
+ * | `undoing`   | the old partitions are told; then the new ones are removed      | serve                | are removed        |
+ *
+ * A space that only gets ranges after its last one goes from `creating` to `switching`.
+ *
+ * - A partition learns its part from the record of its space, which goes through the log of its group
+ *   (`ps/repartition/transfer-account.ts`). It ignores records with an older version. A step waits until the leader of every
+ *   partition has applied the record that the step is based on.
+ * - No write is lost: writes that are in the log behind the `sealed` record are refused, and everything before it was
+ *   copied when the state becomes `switching`. A refused write has not happened, so routers send it again.
+ * - No write is applied twice or undone by a late copy: the new partitions take no copies once they serve.
+ * - No read sees two versions of the space: the old partitions refuse reads before the new ones take writes. Routers then
+ *   wait for the new record and ask all partitions again.
+ * - Until `switching`, any failure leaves the old partitions complete. A seal that lasts too long is taken back.
+ */
+import type {PartitionId, SpaceId} from '../../entity/ids.js'
+import type {Partition} from '../../entity/partition.js'
+import {
+  everyPartition,
+  type PartitionRole,
+  partitionChangeUnderWay,
+  partitionRole,
+  withPartitions,
+} from '../../entity/partition-change.js'
+import {identityOf, type PartitionChange, type PartitionChangeState, type Space} from '../../entity/space.js'
+import {CodedError} from '../../errors/coded-error.js'
+import type {ErrorName} from '../../errors/codes.js'
+import {putRecord, type Stored, unchanged} from '../../meta/repository.js'
+import type {Operation, Transaction} from '../../meta/store.js'
+import {addressOf, type Call, type Dependencies, liveServer} from '../dependencies.js'
+import {type CallOutcome, callLeader, callServer, onEach} from '../servers/partition-servers.js'
+import type {SpaceRemoval} from '../spaces/space-removal.js'
+import {tellPartitions} from '../spaces/tell-partitions.js'
+
+const createTimeoutMs = 30_000
+/** How long a call copies documents. */
+const copyMs = 1_000
+const copyTimeoutMs = 30_000
+/** With at most this many changed documents left in each partition, writes are stopped to copy the last ones. */
+const waitingMax = 500
+/** A partition with this many documents can do without an index for a while. */
+const scannedMax = 10_000
+/** The `index_status` of a partition that builds an index. */
+const building = 1
+/** A partition that builds its indexes by itself begins within this time. */
+const buildBeginsMs = 30_000
+const indexPollMs = 1_000
+/** Writes are not stopped for longer than this. */
+const sealedMsMax = 5_000
+/** New partitions that have no leader after this time are given up. */
+const electionSecondsMax = 300
+/** A replaced partition that cannot be told so in this time has no leader, which means that it answers no reads. */
+const untoldMsMax = 10_000
+/** How often the progress of copying is logged. */
+const progressMs = 10_000
+/** How long the replaced partitions stay, for requests that began before. */
+const graceSeconds = 3
+
+/** The record for the next step; null if the change has ended, or has to wait for something. */
+export type StepOutcome = Stored<Space> | null
+
+export class PartitionChangeSteps {
+  /** When this master took the first step from the latest record of each space. */
+  readonly #begun = new Map<SpaceId, {readonly version: number; readonly atMs: number}>()
+  /** Since when no new partition of a space builds an index, although one needs it. */
+  readonly #unindexed = new Map<SpaceId, {readonly change: number; readonly atMs: number}>()
+  #notedAtMs = Number.NEGATIVE_INFINITY
+  /** The latest record that all old partitions of a space have applied, by its version. */
+  readonly #told = new Map<SpaceId, number>()
+
+  constructor(
+    private readonly dependencies: Dependencies,
+    private readonly removal: SpaceRemoval,
+  ) {}
+
+  /**
+   * Takes the next step. Errors: those of the servers. One that is not retryable and has the outcome `rejected` will
+   * stay.
+   */
+  async take(stored: Stored<Space>, change: PartitionChange, call: Call): Promise<StepOutcome> {
+    switch (change.state) {
+      case 'creating':
+        return this.#create(stored, change, call)
+      case 'copying':
+        return this.#copy(stored, change, call)
+      case 'sealed':
+        return this.#copyLast(stored, change, call)
+      case 'switching':
+        return this.#switch(stored, change, call)
+      case 'undoing':
+        return this.#undo(stored, change, call)
+      default:
+        return null
+    }
+  }
+
+  /** Begins to undo the change. Has no effect if the record has changed. */
+  undo(stored: Stored<Space>, {code, message}: CodedError, call: Call): Promise<StepOutcome> {
+    return this.#enter(stored, 'undoing', call, {error: {code, msg: message}})
+  }
+
+  /** Creates the replicas that do not exist yet. Creating one again changes nothing. */
+  async #create(stored: Stored<Space>, change: PartitionChange, call: Call): Promise<StepOutcome> {
+    const {dependencies} = this
+    const leaderless = () => change.partitions.filter(({id}) => !dependencies.view.partitions.get(id)?.leader_name)
+    const replicas = leaderless().flatMap(({id, replicas: nodes = []}) => nodes.map((node) => ({id, node})))
+    const space = complete(stored.value)
+    const created = await onEach(replicas, ({id: partitionId, node}) => {
+      const request = {partitionId, space}
+      return callServer(dependencies, liveServer(dependencies, node), 'createPartition', request, call, createTimeoutMs)
+    })
+    valuesOf(created)
+    const waiting = leaderless().map(({id}) => id)
+    if (waiting.length > 0) {
+      if (dependencies.clock.wallMs() / 1_000 - change.began < electionSecondsMax) return null
+      throw new CodedError('PARTITION_NO_LEADER', `the new partitions [${waiting}] have elected no leader`)
+    }
+    return this.#enter(stored, change.replaces === undefined ? 'switching' : 'copying', call)
+  }
+
+  async #copy(stored: Stored<Space>, change: PartitionChange, call: Call): Promise<StepOutcome> {
+    const copies = await this.#copied(stored, change, call)
+    this.#noteProgress(stored.value, copies)
+    if (copies.some(({docid, nextDocid, waiting}) => docid < nextDocid || waiting > waitingMax)) return stored
+    if (!(await this.#areIndexed(stored.value, change, call))) {
+      await this.dependencies.clock.sleep(indexPollMs, call.signal)
+      return stored
+    }
+    return this.#enter(stored, 'sealed', call)
+  }
+
+  /** Whether searches in the new partitions will use their indexes, or those are not going to be built by themselves. */
+  async #areIndexed({id}: Space, {id: change, partitions}: PartitionChange, call: Call): Promise<boolean> {
+    const {clock} = this.dependencies
+    const reports = valuesOf(
+      await onEach(partitions, (partition) =>
+        callLeader(this.dependencies, partition, 'partitionInfo', {partitionIds: [partition.id], detail: false}, call),
+      ),
+    ).flatMap((report) => report.partitions)
+    const behind = reports.filter(({doc_num, index_num}) => doc_num > scannedMax && index_num < doc_num / 2)
+    if (behind.length === 0 || behind.some(({index_status}) => index_status === building)) {
+      this.#unindexed.delete(id)
+      return behind.length === 0
+    }
+    const since = this.#unindexed.get(id)
+    if (since?.change === change) return clock.nowMs() - since.atMs > buildBeginsMs
+    this.#unindexed.set(id, {change, atMs: clock.nowMs()})
+    return false
+  }
+
+  async #copyLast(stored: Stored<Space>, change: PartitionChange, call: Call): Promise<StepOutcome> {
+    const {id, name} = stored.value
+    const isLate = () => this.#msSince(stored.value) > sealedMsMax
+    isLate()
+    const copies = await this.#copied(stored, change, call).catch((thrown: unknown) => {
+      if (!isLate()) throw thrown
+      return []
+    })
+    const isComplete = copies.every(
+      ({docid, nextDocid, waiting, isSealed}) => isSealed && waiting === 0 && docid >= nextDocid,
+    )
+    if (copies.length > 0 && isComplete) return this.#enter(stored, 'switching', call)
+    if (!isLate()) return stored
+    this.dependencies.log.warn('master.partitions.unsealed', {space: name, id, change: change.id})
+    return this.#enter(stored, 'copying', call)
+  }
+
+  #noteProgress({id, name}: Space, copies: readonly {docid: number; nextDocid: number; waiting: number}[]): void {
+    const {clock, log} = this.dependencies
+    if (clock.nowMs() - this.#notedAtMs < progressMs) return
+    this.#notedAtMs = clock.nowMs()
+    const sum = (of: (copy: (typeof copies)[number]) => number) => copies.reduce((total, copy) => total + of(copy), 0)
+    const [copied, all, changed] = [
+      sum(({docid}) => docid),
+      sum(({nextDocid}) => nextDocid),
+      sum(({waiting}) => waiting),
+    ]
+    log.info('master.partitions.copied', {space: name, id, copied, all, changed})
+  }
+
+  /** Has the old partitions copy for a while, all at the same time. */
+  async #copied({value: space}: Stored<Space>, {id: change, partitions, replaces = []}: PartitionChange, call: Call) {
+    const {dependencies} = this
+    const old = space.partitions.filter(({id}) => replaces.includes(id))
+    if (this.#told.get(space.id) !== space.version) await this.#tell(space, old, call)
+    this.#told.set(space.id, space.version)
+    const targets = partitions.map(({id}) => {
+      const leader = dependencies.view.partitions.get(id)?.leader_name
+      if (!leader) throw new CodedError('PARTITION_NO_LEADER', `partition:[${id}]`, {retryable: true})
+      return {partition: id, ...addressOf(liveServer(dependencies, leader))}
+    })
+    const timed: Call = {signal: call.signal, remainingMs: () => Math.min(copyTimeoutMs, call.remainingMs())}
+    return valuesOf(
+      await onEach(old, (partition) => {
+        const request = {partitionId: partition.id, owner: identityOf(space), change, targets, budgetMs: copyMs}
+        return callLeader(dependencies, partition, 'copyDocuments', request, timed)
+      }),
+    )
+  }
+
+  async #switch(stored: Stored<Space>, change: PartitionChange, call: Call): Promise<StepOutcome> {
+    const {value: space} = stored
+    const {replaces = [], partitions, partition_num, partition_rule} = change
+    const old = space.partitions.filter(({id}) => replaces.includes(id))
+    const isLate = this.#msSince(space) > untoldMsMax
+    await this.#tell(space, partitions, call)
+    await this.#tell(space, old, call).catch((thrown: unknown) => {
+      if (!isLate) throw thrown
+    })
+    const left = everyPartition(space).filter(({id}) => !replaces.includes(id))
+    const after = {...withPartitions(space, left, partition_rule), partition_num}
+    const removal = old.length === 0 ? nothing : await this.removal.removalOf(space, old, call, {graceSeconds})
+    const ended = await this.#end(stored, after, 'done', removal, call)
+    if (ended === null) return null
+    this.dependencies.log.info('master.partitions.changed', {
+      space: space.name,
+      id: space.id,
+      change: change.id,
+      partitions: ended.value.partitions.length,
+    })
+    await tellPartitions(this.dependencies, ended.value, call)
+    if (old.length === 0) return null
+    // If this master dies meanwhile, a reconciler removes them.
+    await this.dependencies.clock.sleep((graceSeconds + 1) * 1_000, call.signal)
+    await this.removal.workOff(space.id, call)
+    return null
+  }
+
+  async #undo(stored: Stored<Space>, {replaces = [], partitions}: PartitionChange, call: Call): Promise<StepOutcome> {
+    const {value: space} = stored
+    const old = space.partitions.filter(({id}) => replaces.includes(id))
+    await this.#tell(space, old, call)
+    const removal = await this.removal.removalOf(space, partitions, call, {isUnused: replaces.length === 0})
+    const ended = await this.#end(stored, space, 'undone', removal, call)
+    if (ended === null) return null
+    const error = ended.value.partition_change?.error?.msg
+    this.dependencies.log.warn('master.partitions.undone', {space: space.name, id: space.id, error})
+    await this.removal.workOff(space.id, call)
+    return null
+  }
+
+  /** How long ago this master first asked this for this record. */
+  #msSince({id, version}: Space): number {
+    const atMs = this.dependencies.clock.nowMs()
+    const known = this.#begun.get(id)
+    if (known?.version === version) return atMs - known.atMs
+    this.#begun.set(id, {version, atMs})
+    return 0
+  }
+
+  /** Resolves when the leaders of these partitions have applied the record, and do what it says. */
+  async #tell(space: Space, partitions: readonly Partition[], call: Call): Promise<void> {
+    const made = new Set<PartitionId>(partitionChangeUnderWay(space)?.partitions.map(({id}) => id))
+    const told = await onEach(partitions, async (partition) => {
+      const {id: partitionId} = partition
+      // A new partition must find itself among those of its space.
+      const request = {partitionId, space: made.has(partitionId) ? complete(space) : space}
+      const {role} = await callLeader(this.dependencies, partition, 'followSpace', request, call)
+      assertRole(partitionId, role, partitionRole(space, partitionId))
+    })
+    valuesOf(told)
+  }
+
+  async #enter(
+    stored: Stored<Space>,
+    state: PartitionChangeState,
+    call: Call,
+    more: Pick<PartitionChange, 'error'> = {},
+  ): Promise<StepOutcome> {
+    const {value: space} = stored
+    const {partition_change: change} = space
+    if (change === undefined) return null
+    const after = {...space, partition_change: {...change, ...more, state}, version: space.version + 1}
+    const written = await this.#write(stored, after, nothing, call)
+    const {log} = this.dependencies
+    if (written !== null)
+      log.info('master.partitions.step', {space: space.name, id: space.id, change: change.id, state})
+    return written
+  }
+
+  #end(
+    stored: Stored<Space>,
+    after: Space,
+    state: 'done' | 'undone',
+    removal: Required<Pick<Transaction, 'compare' | 'then'>>,
+    call: Call,
+  ): Promise<StepOutcome> {
+    const {partition_change: change, version} = stored.value
+    if (change === undefined) return Promise.resolve(null)
+    const {partition_rule: _, replaces: __, ...rest} = change
+    const ended = Math.floor(this.dependencies.clock.wallMs() / 1_000)
+    const partition_change: PartitionChange = {...rest, state, partitions: [], ended}
+    return this.#write(stored, {...after, partition_change, version: version + 1}, removal, call)
+  }
+
+  /** Null if the record is no longer the one that was read. */
+  async #write(
+    stored: Stored<Space>,
+    space: Space,
+    more: {readonly compare: NonNullable<Transaction['compare']>; readonly then: readonly Operation[]},
+    call: Call,
+  ): Promise<StepOutcome> {
+    const {succeeded, revision} = await this.dependencies.repository.store.transact(
+      {compare: [unchanged(stored), ...more.compare], then: [putRecord(stored.key, space), ...more.then]},
+      {signal: call.signal},
+    )
+    return succeeded ? {...stored, value: space, modRevision: revision} : null
+  }
+}
+
+const nothing = {compare: [], then: []}
+
+/** The record as a new partition needs it, which looks for itself and its members there. */
+function complete(space: Space): Space {
+  return {...space, partitions: everyPartition(space)}
+}
+
+function assertRole(partition: PartitionId, role: PartitionRole, expected: PartitionRole): void {
+  if (role === expected) return
+  throw new CodedError(
+    'GUARD_FAILED',
+    `partition ${partition} has a newer record of its space than the metadata, and is ${role} instead of ${expected}`,
+    {retryable: true},
+  )
+}
+
+/** Throws the failure that says most: one that will stay, or else the first. */
+function valuesOf<T>(outcomes: readonly CallOutcome<T>[]): readonly T[] {
+  const errors = outcomes.flatMap((outcome) => (outcome.ok ? [] : [outcome.error]))
+  const error = errors.find(staysFailed) ?? errors[0]
+  if (error !== undefined) throw error
+  return outcomes.flatMap((outcome) => (outcome.ok ? [outcome.value] : []))
+}
+
+/** The errors that a repetition would give again, unless they say that they are retryable. */
+const lasting: readonly ErrorName[] = [
+  'GUARD_FAILED',
+  'METHOD_NOT_IMPLEMENT',
+  'PARAM_ERROR',
+  'PARTITION_EXIST',
+  'PARTITION_NO_LEADER',
+]
+
+export function staysFailed({errorName, retryable}: CodedError): boolean {
+  return !retryable && lasting.includes(errorName)
+}

@@ -1,0 +1,302 @@
+/**
+ * Changes of the partitions of a space that has data, as clients request them: they are checked, begun, cancelled and
+ * awaited here. The master that holds the leader-elected task carries them out (`partition-change-runner.ts`), whether or
+ * not a client waits.
+ *
+ * A range is dropped in one transaction: its partitions leave the space and enter the record of what is to be removed.
+ */
+import {type PartitionId, partitionId} from '../../entity/ids.js'
+import type {Partition} from '../../entity/partition.js'
+import {partitionChangeUnderWay, withPartitions} from '../../entity/partition-change.js'
+import {inOrder, newRangesFault, partitionsTotalMax, rangeParts} from '../../entity/partition-rule.js'
+import {
+  isBeingCreated,
+  type PartitionChange,
+  type PartitionRange,
+  type PartitionRule,
+  type Space,
+} from '../../entity/space.js'
+import {partitionNumMax} from '../../entity/space-request.js'
+import {CodedError, paramError} from '../../errors/coded-error.js'
+import {errorCodes, errorNameOf} from '../../errors/codes.js'
+import {putRecord, type Stored, unchanged} from '../../meta/repository.js'
+import {waitForView} from '../../meta/view-wait.js'
+import {type Amendment, amend} from '../amend.js'
+import {type Call, type Dependencies, findDb, findSpace} from '../dependencies.js'
+import {nextIds} from '../sequences.js'
+import {type Ability, requireAbility} from '../servers/server-abilities.js'
+import {assignNodes, liveCandidates} from '../spaces/new-partitions.js'
+import type {AntiAffinity} from '../spaces/placement.js'
+import type {SpaceRemoval} from '../spaces/space-removal.js'
+
+/** The leader-elected task of making new partitions. */
+export const partitionChangesTask = 'partition_changes'
+
+/** How long before the end of the request's time the answer is sent. */
+const answerMs = 250
+
+/** The keys of `PUT /dbs/:db/spaces/:space` that change partitions. */
+export interface PartitionUpdate {
+  readonly partition_num?: number
+  readonly partition_name?: string
+  readonly operator_type?: string
+  readonly partition_rule?: unknown
+}
+
+export function changesPartitions(update: PartitionUpdate): boolean {
+  const {partition_name, operator_type, partition_rule, partition_num = 0} = update
+  return Boolean(partition_name || operator_type || partition_rule) || partition_num > 0
+}
+
+/** What a space is to have when its new partitions serve. */
+interface NewLayout {
+  /** The range of each new partition; empty names if there is no rule. */
+  readonly names: readonly string[]
+  readonly replaces?: readonly PartitionId[]
+  readonly partition_num: number
+  readonly partition_rule?: PartitionRule
+  readonly needs?: Ability
+}
+
+/** A new range that ends before another one takes some of its documents, so that one gets new partitions as well. */
+function layoutWithRanges(
+  {partitions, partition_num}: Space,
+  rule: PartitionRule,
+  added: readonly PartitionRange[],
+): NewLayout {
+  const partition_rule = {...rule, ranges: inOrder([...rule.ranges, ...added])}
+  const divided = rule.ranges.filter(({name}) => rangeParts(name, rule, partition_rule).length > 1)
+  const names = [...added, ...divided].flatMap(({name}) => Array.from({length: partition_num}, () => name))
+  const replaces = partitions.filter(({name}) => divided.some((range) => range.name === name)).map(({id}) => id)
+  if (replaces.length === 0) return {names, partition_num, partition_rule}
+  const divisions = (rule.divisions ?? 0) + 1
+  return {names, partition_num, partition_rule: {...partition_rule, divisions}, replaces, needs: 'dividesRanges'}
+}
+
+export class PartitionChanges {
+  constructor(
+    private readonly dependencies: Dependencies,
+    private readonly removal: SpaceRemoval,
+    private readonly antiAffinity: AntiAffinity,
+    private readonly delayOf: (space: Space['id']) => string | null,
+  ) {}
+
+  /**
+   * Resolves with the changed space. Errors: PARAM_ERROR; GUARD_FAILED while another change is under way;
+   * MASTER_PS_NOT_ENOUGH_SELECT; that of a change that was undone; TIMEOUT with outcome `unknown`.
+   */
+  change(dbName: string, name: string, update: PartitionUpdate, call: Call): Promise<Space> {
+    const {operator_type: operator = '', partition_name, partition_rule} = update
+    if (operator === 'DROP') return this.#dropRange(dbName, name, partition_name ?? '', call)
+    if (operator === 'ADD') return this.#addRanges(dbName, name, partition_rule, call)
+    if (operator !== '') throw paramError(`operator_type:[${operator}] should be ADD or DROP`)
+    if (partition_name || partition_rule) {
+      throw paramError('operator_type should be ADD or DROP', {
+        hint: '"ADD" needs "partition_rule" with the new "ranges", and "DROP" needs "partition_name"',
+      })
+    }
+    return this.#setNumber(dbName, name, update.partition_num ?? 0, call)
+  }
+
+  /** Throws GUARD_FAILED if there is nothing to cancel, or the new partitions have begun to serve. */
+  cancel(dbName: string, name: string, call: Call): Promise<Space> {
+    return amend(
+      this.dependencies.repository.store,
+      async () => {
+        const stored = await this.#find(dbName, name, call)
+        const change = partitionChangeUnderWay(stored.value)
+        if (change === null || change.state === 'switching') {
+          throw new CodedError('GUARD_FAILED', `no change of the partitions of space:[${name}] can be cancelled`)
+        }
+        const error = {code: errorCodes.CANCELED.code, msg: 'cancelled on request'}
+        const cancelled: PartitionChange = {...change, state: 'undoing', error}
+        const space = {...stored.value, partition_change: cancelled, version: stored.value.version + 1}
+        return {transaction: {compare: [unchanged(stored)], then: [putRecord(stored.key, space)]}, result: space}
+      },
+      call,
+    )
+  }
+
+  /** All partitions are replaced by new ones, which divide the slots evenly. A request that is repeated waits for the same change. */
+  async #setNumber(dbName: string, name: string, wanted: number, call: Call): Promise<Space> {
+    const {value: space} = await this.#find(dbName, name, call)
+    const running = partitionChangeUnderWay(space)
+    if (running?.partition_num === wanted && wanted > space.partition_num && running.state !== 'undoing')
+      return this.#whenEnded(space, call)
+    const begun = await amend(
+      this.dependencies.repository.store,
+      async () => {
+        const stored = await this.#findSettled(dbName, name, call)
+        const {partition_num: before, partition_rule: rule, partitions} = stored.value
+        if (wanted <= before) {
+          throw paramError(`partition_num:[${wanted}] should be greater than the current number [${before}]`)
+        }
+        const ranges = rule?.ranges ?? [{name: ''}]
+        const total = wanted * ranges.length
+        if (wanted > partitionNumMax) throw paramError(`partition_num:[${wanted}] should not exceed ${partitionNumMax}`)
+        if (total > partitionsTotalMax)
+          throw paramError(`partitions:[${total}] should not exceed ${partitionsTotalMax}`)
+        const layout = {
+          names: ranges.flatMap((range) => Array.from({length: wanted}, () => range.name)),
+          replaces: partitions.map(({id}) => id),
+          partition_num: wanted,
+          ...(rule === undefined ? {} : {partition_rule: rule}),
+        }
+        return this.#begin(dbName, stored, layout, call)
+      },
+      call,
+    )
+    return this.#whenEnded(begun, call)
+  }
+
+  async #dropRange(dbName: string, name: string, range: string, call: Call): Promise<Space> {
+    const {repository, log} = this.dependencies
+    const changed = await amend(
+      repository.store,
+      async () => {
+        const {stored, rule} = await this.#findRuled(dbName, name, call)
+        const space = stored.value
+        const ranges = rule.ranges.filter((one) => one.name !== range)
+        if (ranges.length === rule.ranges.length) {
+          const names = rule.ranges.map((one) => one.name).join(' ')
+          throw paramError(`partition name [${range}] not in space partition rule, which has [${names}]`)
+        }
+        if (ranges.length === 0) {
+          throw paramError(`partition name [${range}] is the only range left; to remove it, delete the space`)
+        }
+        const dropped = space.partitions.filter((one) => one.name === range)
+        const left = space.partitions.filter((one) => one.name !== range)
+        const after = {...withPartitions(space, left, {...rule, ranges}), version: space.version + 1}
+        const removal = await this.removal.removalOf(space, dropped, call)
+        const transaction = {
+          compare: [unchanged(stored), ...removal.compare],
+          then: [putRecord(stored.key, after), ...removal.then],
+        }
+        return {transaction, result: after}
+      },
+      call,
+    )
+    log.info('master.range.dropped', {space: name, id: changed.id, range})
+    // What cannot be deleted now is deleted by the reconciler.
+    await this.removal.workOff(changed.id, call).catch(() => {})
+    return changed
+  }
+
+  async #addRanges(dbName: string, name: string, sent: unknown, call: Call): Promise<Space> {
+    const {dependencies} = this
+    const ranges = (sent as Partial<PartitionRule> | null | undefined)?.ranges
+    const begun = await amend(
+      dependencies.repository.store,
+      async () => {
+        const {stored, rule} = await this.#findRuled(dbName, name, call)
+        const added = inOrder(ranges)
+        const fault = newRangesFault(rule, added, stored.value.partition_num)
+        if (fault !== null) throw paramError(fault)
+        return this.#begin(dbName, stored, layoutWithRanges(stored.value, rule, added), call)
+      },
+      call,
+    )
+    return this.#whenEnded(begun, call)
+  }
+
+  /** Reserves the ids and the servers of new partitions, in the record of the space. */
+  async #begin(
+    dbName: string,
+    stored: Stored<Space>,
+    {names, needs = 'replacesPartitions', ...after}: NewLayout,
+    call: Call,
+  ): Promise<Amendment<Space>> {
+    const {dependencies} = this
+    const {replica_num, resource_name, id: space_id, db_id, version} = stored.value
+    const {value: db} = await findDb(dependencies, dbName, call)
+    const {servers, held} = await liveCandidates(dependencies, db, stored.value, call)
+    const ids = await nextIds(dependencies, 'partition', {count: names.length, held}, call)
+    await dependencies.view.whenAtLeast(stored.modRevision, call.signal)
+    const nodes = assignNodes(dependencies, db, servers, {
+      partitions: names.length,
+      replica_num,
+      resource_name,
+      rotation: ids.first - 1,
+      antiAffinity: this.antiAffinity,
+    })
+    const made = names.map(
+      (name, position): Partition => ({
+        id: partitionId(ids.first + position),
+        name,
+        space_id,
+        db_id,
+        partition_slot: 0,
+        replicas: nodes[position] ?? [],
+        resourceExhausted: false,
+      }),
+    )
+    await this.#requireCurrentServers([...stored.value.partitions, ...made], needs, call)
+    const {partitions} = withPartitions(stored.value, made)
+    const began = Math.floor(dependencies.clock.wallMs() / 1_000)
+    const change: PartitionChange = {id: version + 1, state: 'creating', partitions, ...after, began}
+    const space: Space = {...stored.value, partition_change: change, version: version + 1}
+    const transaction = {
+      compare: [unchanged(stored), ...ids.compare],
+      then: [ids.put, putRecord(stored.key, space)],
+    }
+    return {transaction, result: space}
+  }
+
+  /** A server of an earlier version would take writes for a replaced partition, or copy documents to the wrong range. */
+  async #requireCurrentServers(partitions: readonly Partition[], needs: Ability, call: Call): Promise<void> {
+    const nodes = [...new Set(partitions.flatMap(({replicas = []}) => replicas))]
+    await requireAbility(this.dependencies, nodes, {needs, action: 'change partitions'}, call)
+  }
+
+  async #find(dbName: string, name: string, call: Call): Promise<Stored<Space>> {
+    const stored = await findSpace(this.dependencies, await findDb(this.dependencies, dbName, call), name, call)
+    if (isBeingCreated(stored.value)) throw paramError(`space:[${name}] is being created`, {retryable: true})
+    return stored
+  }
+
+  async #findSettled(dbName: string, name: string, call: Call): Promise<Stored<Space>> {
+    const stored = await this.#find(dbName, name, call)
+    if (partitionChangeUnderWay(stored.value) !== null) {
+      throw new CodedError('GUARD_FAILED', `the partitions of space:[${name}] are being changed by another request`, {
+        retryable: true,
+      })
+    }
+    return stored
+  }
+
+  async #findRuled(
+    dbName: string,
+    name: string,
+    call: Call,
+  ): Promise<{readonly stored: Stored<Space>; readonly rule: PartitionRule}> {
+    const stored = await this.#findSettled(dbName, name, call)
+    const {partition_rule: rule} = stored.value
+    if (rule === undefined) throw paramError(`space:[${name}] has no partition_rule`)
+    return {stored, rule}
+  }
+
+  async #whenEnded({id, name, partition_change: begun}: Space, {signal, remainingMs}: Call): Promise<Space> {
+    const {view, clock} = this.dependencies
+    const isWaiting = () => {
+      const now = view.spaces.get(id)
+      return now !== undefined && now.version >= (begun?.id ?? 0) && partitionChangeUnderWay(now)?.id === begun?.id
+    }
+    const isBehind = () => (view.spaces.get(id)?.version ?? Number.POSITIVE_INFINITY) < (begun?.id ?? 0)
+    const isOver = () => (isBehind() || isWaiting() ? undefined : true)
+    const timeoutMs = Math.max(0, remainingMs() - answerMs)
+    await waitForView({view, clock}, isOver, {timeoutMs, signal}).catch(() => {})
+    if (isBehind() || isWaiting()) {
+      const delay = this.delayOf(id)
+      const why = delay === null ? '' : `; the last step failed: ${delay}`
+      throw new CodedError('TIMEOUT', `the partitions of space:[${name}] are still being changed${why}`, {
+        outcome: 'unknown',
+        hint: 'the masters go on; "partition_change" in the record of the space says how it ends',
+      })
+    }
+    const space = view.spaces.get(id)
+    if (space === undefined) throw new CodedError('SPACE_NOT_EXIST', `space:[${name}] was deleted`)
+    const {id: last, state, error} = space.partition_change ?? {}
+    if (last !== begun?.id || state !== 'undone') return space
+    throw new CodedError(errorNameOf(error?.code ?? errorCodes.UNKNOWN_ERROR.code), error?.msg ?? '')
+  }
+}

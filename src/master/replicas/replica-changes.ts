@@ -1,0 +1,257 @@
+/**
+ * Changes of a partition's members as clients request them: they are checked, begun, listed, cancelled and awaited here.
+ * The master that holds the leader-elected task carries them out (`replica-change-runner.ts`), whether or not a client
+ * waits.
+ */
+import type {NodeId, PartitionId} from '../../entity/ids.js'
+import type {Partition} from '../../entity/partition.js'
+import {type ChangeReason, isUnderWay, type ReplicaChange} from '../../entity/replica-change.js'
+import {identityOf, isBeingCreated, type Space} from '../../entity/space.js'
+import {CodedError, paramError} from '../../errors/coded-error.js'
+import {errorCodes, errorNameOf} from '../../errors/codes.js'
+import {putRecord, type Stored, unchanged} from '../../meta/repository.js'
+import {waitForView} from '../../meta/view-wait.js'
+import {amend, asRead} from '../amend.js'
+import {type Call, type Dependencies, whenServersSeen} from '../dependencies.js'
+import {type CallOutcome, callLeader, onEach} from '../servers/partition-servers.js'
+import {type AntiAffinity, labelsOf} from '../spaces/placement.js'
+import {observeGroup} from './observe-group.js'
+import {changeFault, type WantedChange} from './replica-guards.js'
+
+/** The most partitions in one request. */
+const partitionsMax = 1_024
+/** How long before the end of the request's time the answer is sent. */
+const answerMs = 250
+
+/** The leader-elected task of carrying out replica changes. */
+export const replicaChangesTask = 'replica_changes'
+
+export interface ChangeList {
+  readonly count: number
+  /** The master that carries out the changes; null while no master has the task. */
+  readonly runner: string | null
+  readonly changes: readonly ReplicaChange[]
+}
+
+export interface MovedLeader {
+  readonly partition_id: PartitionId
+  readonly leader: NodeId
+}
+
+export class ReplicaChanges {
+  constructor(
+    private readonly dependencies: Dependencies,
+    private readonly antiAffinity: AntiAffinity,
+  ) {}
+
+  /**
+   * Begins all changes, or none if the check of one fails. Errors: PARTITION_NOT_EXIST, PARAM_ERROR,
+   * PARTITION_SERVER_NOT_EXIST, PARTITION_NO_LEADER, GUARD_FAILED. All of them are rejected, unless the store does not
+   * know the outcome of a write.
+   */
+  async begin(
+    wanted: readonly WantedChange[],
+    more: {readonly reason: ChangeReason; readonly replica_num?: number},
+    call: Call,
+  ): Promise<readonly ReplicaChange[]> {
+    if (wanted.length > partitionsMax)
+      throw paramError(`partitions:[${wanted.length}] should not exceed ${partitionsMax}`)
+    if (new Set(wanted.map(({partition}) => partition)).size < wanted.length)
+      throw paramError('the same partition is listed twice')
+    await whenServersSeen(this.dependencies, call)
+    valuesOf(await onEach(wanted, (change) => this.#check(change, call)))
+    return valuesOf(await onEach(wanted, (change) => this.#begin(change, more, call)))
+  }
+
+  /**
+   * Resolves with the ended changes. Errors: that of a change that failed or was cancelled; TIMEOUT with outcome
+   * `unknown`.
+   */
+  async whenEnded(changes: readonly ReplicaChange[], {signal, remainingMs}: Call): Promise<readonly ReplicaChange[]> {
+    const {view, clock} = this.dependencies
+    const now = () => changes.map((change) => this.#withProgress(change))
+    const waiting = () => now().filter(isUnderWay)
+    const areOver = () => (waiting().length > 0 ? undefined : true)
+    const timeoutMs = Math.max(0, remainingMs() - answerMs)
+    await waitForView({view, clock}, areOver, {timeoutMs, signal}).catch(() => {})
+    const [late] = waiting()
+    if (late !== undefined) throw stillUnderWay(late, waiting().length)
+    const ended = now()
+    for (const change of ended) if (change.state !== 'done') throw failureOf(change)
+    return ended
+  }
+
+  /**
+   * Lists for each partition the change under way or the last one that ended, ordered by partition. All partitions if
+   * none is named.
+   */
+  async list(
+    {partitions, running}: {readonly partitions: readonly number[]; readonly running: boolean},
+    call: Call,
+  ): Promise<ChangeList> {
+    const {repository} = this.dependencies
+    const runner = await repository.store.get(repository.keys.duty(replicaChangesTask), {signal: call.signal})
+    const {items} = await repository.replicaChanges(call)
+    const changes = items
+      .map(({value}) => value)
+      .filter(({partition_id: id}) => partitions.length === 0 || partitions.includes(id))
+      .filter((change) => !running || isUnderWay(change))
+      .sort((a, b) => a.partition_id - b.partition_id)
+    return {count: changes.length, runner: runner === null ? null : new TextDecoder().decode(runner.value), changes}
+  }
+
+  /**
+   * Removes the new member again unless it has been promoted; then the change is completed. Throws GUARD_FAILED if none
+   * is under way.
+   */
+  async cancel(partition: PartitionId, call: Call): Promise<ReplicaChange> {
+    const {repository} = this.dependencies
+    return amend(
+      repository.store,
+      async () => {
+        const stored = await repository.replicaChange(partition, call)
+        if (stored === null || !isUnderWay(stored.value)) {
+          throw new CodedError('GUARD_FAILED', `no replica change of partition:[${partition}] is running`)
+        }
+        const error = {code: errorCodes.CANCELED.code, msg: 'cancelled on request'}
+        const change: ReplicaChange = {...stored.value, state: 'cancelling', error}
+        return {transaction: {compare: [unchanged(stored)], then: [putRecord(stored.key, change)]}, result: change}
+      },
+      call,
+    )
+  }
+
+  /** Transfers leadership of the partitions to the node or, if that is null, to the voter that has most of the log. */
+  async transferLeaders(ids: readonly PartitionId[], to: NodeId | null, call: Call): Promise<readonly MovedLeader[]> {
+    return valuesOf(
+      await onEach(ids, async (id) => {
+        const {space, partition} = await this.#find(id, call)
+        const request = {partitionId: id, owner: identityOf(space.value), to}
+        const {leader} = await callLeader(this.dependencies, partition, 'transferLeadership', request, call)
+        return {partition_id: id, leader}
+      }),
+    )
+  }
+
+  /** The view may not have the change yet, and the change is deleted together with its space. */
+  #withProgress(change: ReplicaChange): ReplicaChange {
+    const {view} = this.dependencies
+    const seen = view.replicaChanges.get(change.partition_id)
+    if (seen !== undefined && seen.id > change.id) return {...change, ...cancelled('replaced by a later change')}
+    if (seen !== undefined && seen.id === change.id) return seen
+    return view.spaces.has(change.space_id) ? change : {...change, ...cancelled('the space was deleted')}
+  }
+
+  async #check(wanted: WantedChange, call: Call): Promise<void> {
+    const {dependencies} = this
+    const {view, repository} = dependencies
+    const {space, partition} = await this.#find(wanted.partition, call)
+    if (isBeingCreated(space.value)) {
+      throw paramError(`space:[${space.value.name}] is being created`, {retryable: true})
+    }
+    const {leader, holdings} = await observeGroup(
+      dependencies,
+      space.value,
+      partition,
+      [wanted.add, wanted.remove],
+      call,
+    )
+    const fault = changeFault(wanted, {
+      voters: leader?.membership.voters ?? null,
+      servers: view.servers,
+      holdings,
+      known: (await repository.replicaChange(wanted.partition, call))?.value ?? null,
+      labelOf: labelsOf(view, this.antiAffinity),
+      pool: {
+        resourceName: space.value.resource_name,
+        dbServers: view.dbs.get(space.value.db_id)?.ps ?? [],
+        cordoned: view.cordoned,
+      },
+    })
+    if (fault !== null) throw fault
+  }
+
+  /** The write compares the partition's records, so that of two changes that begin at the same time only one succeeds. */
+  #begin(
+    {partition: id, add, remove, bytesPerSecond}: WantedChange,
+    {reason, replica_num}: {readonly reason: ChangeReason; readonly replica_num?: number},
+    call: Call,
+  ): Promise<ReplicaChange> {
+    const {repository, clock, log} = this.dependencies
+    return amend(
+      repository.store,
+      async () => {
+        const {space} = await this.#find(id, call)
+        const known = await repository.replicaChange(id, call)
+        if (known !== null && isUnderWay(known.value)) {
+          throw new CodedError(
+            'GUARD_FAILED',
+            `a replica change of partition:[${id}] is already running (${known.value.reason})`,
+          )
+        }
+        const began = Math.floor(clock.wallMs() / 1_000)
+        const change: ReplicaChange = {
+          id: (known?.value.id ?? 0) + 1,
+          partition_id: id,
+          space_id: space.value.id,
+          db_id: space.value.db_id,
+          ...(add === undefined ? {} : {add}),
+          ...(remove === undefined ? {} : {remove}),
+          ...(replica_num === undefined ? {} : {replica_num}),
+          ...(bytesPerSecond === undefined ? {} : {bytes_per_second: bytesPerSecond}),
+          reason,
+          state: 'running',
+          step: 'begin',
+          waits_for: '',
+          since: began,
+          began,
+        }
+        log.info('master.change.begun', {partition: id, change: change.id, add, remove, reason})
+        const key = repository.keys.replicaChange(id)
+        const compare = [...asRead(key, known), unchanged(space)]
+        return {transaction: {compare, then: [putRecord(key, change)]}, result: change}
+      },
+      call,
+    )
+  }
+
+  /** Finds the stored space of a partition. Throws PARTITION_NOT_EXIST if no space has the partition. */
+  async #find(id: PartitionId, call: Call): Promise<{space: Stored<Space>; partition: Partition}> {
+    const {repository, view} = this.dependencies
+    const seen = [...view.spaces.values()].find(({partitions}) => partitions.some((one) => one.id === id))
+    const space = seen === undefined ? null : await repository.space(seen.db_id, seen.id, call)
+    const partition = space?.value.partitions.find((one) => one.id === id)
+    if (space === null || partition === undefined) {
+      throw new CodedError('PARTITION_NOT_EXIST', `partition:[${id}] belongs to no space`)
+    }
+    return {space, partition}
+  }
+}
+
+function cancelled(msg: string): Pick<ReplicaChange, 'state' | 'error'> {
+  return {state: 'cancelled', error: {code: errorCodes.CANCELED.code, msg}}
+}
+
+/** Throws the first failure. */
+function valuesOf<T>(outcomes: readonly CallOutcome<T>[]): readonly T[] {
+  return outcomes.map((outcome) => {
+    if (!outcome.ok) throw outcome.error
+    return outcome.value
+  })
+}
+
+function stillUnderWay({partition_id, step, waits_for}: ReplicaChange, count: number): CodedError {
+  const what = waits_for === '' ? step : `${step}, waiting for ${waits_for}`
+  return new CodedError(
+    'TIMEOUT',
+    `partition:[${partition_id}]: ${what}; ${count} replica changes are still running, see GET /schedule/replica_changes`,
+    {
+      outcome: 'unknown',
+    },
+  )
+}
+
+function failureOf({partition_id, state, error}: ReplicaChange): CodedError {
+  const name = errorNameOf(error?.code ?? errorCodes.UNKNOWN_ERROR.code)
+  return new CodedError(name, `partition:[${partition_id}]: replica change ${state}: ${error?.msg ?? ''}`)
+}

@@ -1,0 +1,108 @@
+/** Adds or removes one replica of every partition of a space. */
+import type {Db} from '../../entity/db.js'
+import type {NodeId} from '../../entity/ids.js'
+import type {Partition} from '../../entity/partition.js'
+import type {Space} from '../../entity/space.js'
+import {CodedError, paramError} from '../../errors/coded-error.js'
+import {putRecord, unchanged} from '../../meta/repository.js'
+import {amend} from '../amend.js'
+import {type Call, type Dependencies, findDb, findSpace} from '../dependencies.js'
+import {type AntiAffinity, labelsOf, placeOne, replicasPerServer} from '../spaces/placement.js'
+import type {ReplicaChanges} from './replica-changes.js'
+import type {WantedChange} from './replica-guards.js'
+
+export class ReplicaNumbers {
+  constructor(
+    private readonly dependencies: Dependencies,
+    private readonly changes: ReplicaChanges,
+    private readonly antiAffinity: AntiAffinity,
+  ) {}
+
+  /**
+   * Resolves when every partition has the new number of replicas. If an earlier call was left unfinished, a repeated
+   * call continues with the partitions that still differ. Errors: those of `ReplicaChanges`;
+   * MASTER_PS_NOT_ENOUGH_SELECT; GUARD_FAILED for the last replica.
+   */
+  async step(dbName: string, spaceName: string, by: 1 | -1, call: Call): Promise<void> {
+    const db = await findDb(this.dependencies, dbName, call)
+    const {value: space} = await findSpace(this.dependencies, db, spaceName, call)
+    const goal = space.replica_num + by
+    if (goal < 1) {
+      throw new CodedError(
+        'GUARD_FAILED',
+        `space:[${spaceName}] has only one replica left; to remove it, delete the space`,
+      )
+    }
+    const wanted = by === 1 ? this.#additions(space, db.value, goal) : this.#removals(space, goal)
+    const begun = await this.changes.begin(wanted, {reason: 'change_replicas', replica_num: goal}, call)
+    await this.changes.whenEnded(begun, call)
+    await this.#recordNumber(space, goal, call)
+  }
+
+  #additions(space: Space, db: Db, goal: number): WantedChange[] {
+    const {view} = this.dependencies
+    const load = replicasPerServer(view)
+    return space.partitions
+      .filter(({replicas = []}) => replicas.length < goal)
+      .map(({id, replicas: holders = []}) => {
+        const add = placeOne([...view.servers.values()], load, {
+          resourceName: space.resource_name,
+          dbServers: db.ps ?? [],
+          cordoned: view.cordoned,
+          holders,
+          labelOf: labelsOf(view, this.antiAffinity),
+        })
+        if (add === null) {
+          const detail = `no server can take one more replica of partition:[${id}], need ${goal} replicas`
+          throw new CodedError('MASTER_PS_NOT_ENOUGH_SELECT', detail, {retryable: true, hint: 'Start more servers.'})
+        }
+        load.set(add, (load.get(add) ?? 0) + 1)
+        return {partition: id, add}
+      })
+  }
+
+  /** Prefers a replica that is not alive, then one that does not lead, then one on the server with the most replicas. */
+  #removals(space: Space, goal: number): WantedChange[] {
+    const {view} = this.dependencies
+    const load = replicasPerServer(view)
+    const rank = ({id}: Partition, node: NodeId) =>
+      !view.servers.has(node) ? 0 : view.partitions.get(id)?.leader_name === node ? 2 : 1
+    return space.partitions
+      .filter(({replicas = []}) => replicas.length > goal)
+      .map((partition) => {
+        const [remove] = [...(partition.replicas ?? [])].sort(
+          (a, b) => rank(partition, a) - rank(partition, b) || (load.get(b) ?? 0) - (load.get(a) ?? 0),
+        )
+        if (remove === undefined) throw paramError(`partition:[${partition.id}] has no replica`)
+        load.set(remove, (load.get(remove) ?? 1) - 1)
+        return {partition: partition.id, remove}
+      })
+  }
+
+  /**
+   * Writes the new number of replicas. The last change that ended has already done so, unless there was no change to
+   * make.
+   */
+  async #recordNumber({id, db_id, name}: Space, goal: number, call: Call): Promise<void> {
+    const {repository} = this.dependencies
+    await amend(
+      repository.store,
+      async () => {
+        const stored = await repository.space(db_id, id, call)
+        if (stored === null) throw new CodedError('SPACE_NOT_EXIST', `space:[${name}]`)
+        if (stored.value.replica_num === goal) return {transaction: null, result: undefined}
+        const others = stored.value.partitions.filter(({replicas = []}) => replicas.length !== goal)
+        if (others.length > 0) {
+          const ids = others.map((partition) => partition.id)
+          throw new CodedError(
+            'GUARD_FAILED',
+            `partitions [${ids}] do not have ${goal} replicas yet; send the request again`,
+          )
+        }
+        const space: Space = {...stored.value, replica_num: goal, version: stored.value.version + 1}
+        return {transaction: {compare: [unchanged(stored)], then: [putRecord(stored.key, space)]}, result: undefined}
+      },
+      call,
+    )
+  }
+}

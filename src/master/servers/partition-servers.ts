@@ -1,0 +1,107 @@
+/**
+ * Calls from the master to partition servers. They run in parallel with a limit, and a slow server does not delay the
+ * others.
+ */
+import {setMaxListeners} from 'node:events'
+import type {NodeId} from '../../entity/ids.js'
+import type {Partition} from '../../entity/partition.js'
+import type {Server} from '../../entity/server.js'
+import {CodedError, toCodedError} from '../../errors/coded-error.js'
+import type {PsMethod, PsRequest, PsResponse} from '../../rpc/ps-api.js'
+import {addressOf, type Call, type Dependencies, liveServer} from '../dependencies.js'
+
+/** The most calls that one request has under way at once. */
+const concurrentMax = 64
+/** How long a report waits for one server. A dead server delays the report by no more than this. */
+export const reportTimeoutMs = 3_000
+const leaderHopsMax = 3
+
+export type CallOutcome<T> = {readonly ok: true; readonly value: T} | {readonly ok: false; readonly error: CodedError}
+
+/** Runs `work` on every item, at most `concurrentMax` at once. The outcomes are in the order of the items. */
+export async function onEach<Item, T>(
+  items: readonly Item[],
+  work: (item: Item) => Promise<T>,
+): Promise<readonly CallOutcome<T>[]> {
+  const outcomes = new Array<CallOutcome<T>>(items.length)
+  const queue = items.entries()
+  const worker = async () => {
+    for (const [position, item] of queue) {
+      try {
+        outcomes[position] = {ok: true, value: await work(item)}
+      } catch (thrown) {
+        outcomes[position] = {ok: false, error: toCodedError(thrown)}
+      }
+    }
+  }
+  await Promise.all(Array.from({length: Math.min(concurrentMax, items.length)}, worker))
+  return outcomes
+}
+
+/** As `onEach`, but the first failure ends the work on the other items, and is thrown. */
+export async function onAll<Item, T>(
+  items: readonly Item[],
+  call: Call,
+  work: (item: Item, own: Call) => Promise<T>,
+): Promise<readonly T[]> {
+  const failed = new AbortController()
+  const signal = AbortSignal.any([call.signal, failed.signal])
+  setMaxListeners(0, signal)
+  const outcomes = await onEach(items, async (item) => {
+    signal.throwIfAborted()
+    return work(item, {...call, signal}).catch((thrown: unknown) => {
+      failed.abort(thrown)
+      throw thrown
+    })
+  })
+  if (failed.signal.aborted) throw failed.signal.reason
+  return outcomes.map((outcome) => {
+    if (!outcome.ok) throw outcome.error
+    return outcome.value
+  })
+}
+
+/** Null if there is none. */
+export function firstFailure(outcomes: readonly CallOutcome<unknown>[]): CodedError | null {
+  return outcomes.find((outcome) => !outcome.ok)?.error ?? null
+}
+
+export function callServer<M extends PsMethod>(
+  dependencies: Dependencies,
+  server: Server,
+  method: M,
+  request: PsRequest<M>,
+  call: Call,
+  timeoutMs = Number.POSITIVE_INFINITY,
+): Promise<PsResponse<M>> {
+  return dependencies.ps.call(addressOf(server), method, request, {
+    timeoutMs: Math.min(timeoutMs, call.remainingMs()),
+    signal: call.signal,
+  })
+}
+
+/** Calls the partition's leader. If a server no longer leads, the call follows its hint to the new leader. */
+export async function callLeader<M extends PsMethod>(
+  dependencies: Dependencies,
+  partition: Partition,
+  method: M,
+  request: PsRequest<M>,
+  call: Call,
+): Promise<PsResponse<M>> {
+  let node = leaderOf(dependencies, partition)
+  for (let hop = 1; ; hop++) {
+    try {
+      return await callServer(dependencies, liveServer(dependencies, node), method, request, call)
+    } catch (thrown) {
+      const hinted = thrown instanceof CodedError && thrown.errorName === 'PARTITION_NOT_LEADER' && thrown.facts.leader
+      if (typeof hinted !== 'number' || hop === leaderHopsMax) throw thrown
+      node = hinted as NodeId
+    }
+  }
+}
+
+function leaderOf({view}: Dependencies, partition: Partition): NodeId {
+  const node = view.partitions.get(partition.id)?.leader_name || partition.replicas?.[0]
+  if (node === undefined) throw new CodedError('PARTITION_NO_LEADER', `partition:[${partition.id}]`, {retryable: true})
+  return node
+}

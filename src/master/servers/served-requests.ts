@@ -1,0 +1,146 @@
+/**
+ * What all routers and partition servers are doing. Each keeps its own requests, and a master asks them all.
+ *
+ * A process that does not answer is named in `errors`, so that its requests are not taken for absent. A call that a
+ * partition server got from a router has the client of the router's request, where that one is listed too.
+ */
+import type {RequestRates, RequestRecord, ServedBy} from '../../entity/request-record.js'
+import type {Server} from '../../entity/server.js'
+import type {PsMethod, PsRequest, PsResponse} from '../../rpc/ps-api.js'
+import type {Call, Dependencies} from '../dependencies.js'
+import type {AskRouter, RouterQuestion} from './ask-router.js'
+import {callServer, onEach, reportTimeoutMs} from './partition-servers.js'
+
+interface Unheard {
+  /** The processes that did not answer; absent if all did. */
+  readonly errors?: readonly (ServedBy & {readonly error: string})[]
+}
+
+export interface RequestList extends Unheard {
+  readonly requests: readonly (RequestRecord & ServedBy)[]
+}
+
+export interface RatesList extends Unheard {
+  readonly rates: readonly (RequestRates & ServedBy)[]
+}
+
+/** Who asks, and which processes are to be asked. */
+export interface RequestAsker {
+  readonly authorization: string | undefined
+  /** Both if absent. */
+  readonly role?: ServedBy['role'] | undefined
+}
+
+interface Answers<T> extends Unheard {
+  readonly answers: readonly (ServedBy & {readonly value: T})[]
+}
+
+export class ServedRequests {
+  constructor(
+    private readonly dependencies: Dependencies,
+    private readonly ask: AskRouter,
+  ) {}
+
+  running(asker: RequestAsker, call: Call): Promise<RequestList> {
+    return this.#list(asker, {method: 'GET', path: '/requests'}, 'requestRecords', {which: 'running'}, call)
+  }
+
+  slow(asker: RequestAsker, call: Call): Promise<RequestList> {
+    return this.#list(asker, {method: 'GET', path: '/requests/slow'}, 'requestRecords', {which: 'slow'}, call)
+  }
+
+  /** Lists the request that was cancelled, or none if no process has it. */
+  cancel(id: string, asker: RequestAsker, call: Call): Promise<RequestList> {
+    const path = `/requests/${encodeURIComponent(id)}`
+    return this.#list(asker, {method: 'DELETE', path}, 'cancelRequest', {id}, call)
+  }
+
+  async rates(asker: RequestAsker, call: Call): Promise<RatesList> {
+    const {answers, ...unheard} = await this.#askAll(
+      asker,
+      (router) => this.#router<RequestRates>(router, {method: 'GET', path: '/requests/rates'}, asker, call),
+      (server) => callServer(this.dependencies, server, 'requestRates', {}, call, reportTimeoutMs),
+      call,
+    )
+    return {rates: answers.map(({value, ...by}) => ({...by, ...value})), ...unheard}
+  }
+
+  async #list<M extends PsMethod & ('requestRecords' | 'cancelRequest')>(
+    asker: RequestAsker,
+    question: Pick<RouterQuestion, 'method'> & {readonly path: string},
+    method: M,
+    request: PsRequest<M>,
+    call: Call,
+  ): Promise<RequestList> {
+    const {answers, ...unheard} = await this.#askAll<PsResponse<M>>(
+      asker,
+      (router) => this.#router(router, question, asker, call),
+      (server) => callServer(this.dependencies, server, method, request, call, reportTimeoutMs),
+      call,
+    )
+    const records = answers.flatMap(({role, node, value}) => value.requests.map((each) => ({role, node, ...each})))
+    return {requests: this.#completed(records), ...unheard}
+  }
+
+  #router<T>(
+    address: string,
+    {method, path}: Pick<RouterQuestion, 'method'> & {readonly path: string},
+    {authorization}: RequestAsker,
+    call: Call,
+  ): Promise<T> {
+    const timeoutMs = Math.max(1, Math.min(reportTimeoutMs, call.remainingMs()))
+    return this.ask(`http://${address}${path}`, {method, authorization, timeoutMs, signal: call.signal}) as Promise<T>
+  }
+
+  async #askAll<T>(
+    {role}: RequestAsker,
+    askRouter: (address: string) => Promise<T>,
+    askServer: (server: Server) => Promise<T>,
+    call: Call,
+  ): Promise<Answers<T>> {
+    const [routers, servers] = await Promise.all([
+      role === 'ps' ? [] : this.#routers(call),
+      role === 'router' ? [] : this.#servers(call),
+    ])
+    const asked = [
+      ...routers.map((address) => ({role: 'router' as const, node: address, ask: () => askRouter(address)})),
+      ...servers.map((server) => ({role: 'ps' as const, node: String(server.name), ask: () => askServer(server)})),
+    ]
+    const outcomes = await onEach(asked, ({ask}) => ask())
+    const answers: (ServedBy & {readonly value: T})[] = []
+    const errors: (ServedBy & {readonly error: string})[] = []
+    for (const [at, {role, node}] of asked.entries()) {
+      const outcome = outcomes[at]
+      if (outcome?.ok === true) answers.push({role, node, value: outcome.value})
+      else errors.push({role, node, error: outcome?.error.message ?? 'not asked'})
+    }
+    return {answers, ...(errors.length === 0 ? {} : {errors})}
+  }
+
+  async #routers(call: Call): Promise<string[]> {
+    const {store, keys} = this.dependencies.repository
+    const {kvs} = await store.range(keys.routerPrefix, call)
+    return kvs.map(({value}) => new TextDecoder().decode(value))
+  }
+
+  async #servers(call: Call): Promise<Server[]> {
+    const {items} = await this.dependencies.repository.servers(call)
+    return items.map(({value}) => value)
+  }
+
+  /** A partition server knows neither the name of the database nor the client. */
+  #completed(records: readonly (RequestRecord & ServedBy)[]): (RequestRecord & ServedBy)[] {
+    const {dbs} = this.dependencies.view
+    const ofRouters = new Map(records.map((record) => [record.id, record]))
+    return records.map(({db_id: id, ...record}) => {
+      const db = id === undefined ? undefined : dbs.get(id)
+      const {client, user} = ofRouters.get(record.part_of ?? '') ?? {}
+      return {
+        ...record,
+        ...(db === undefined ? {} : {db_name: db.name}),
+        ...(client === undefined ? {} : {client}),
+        ...(user === undefined ? {} : {user}),
+      }
+    })
+  }
+}

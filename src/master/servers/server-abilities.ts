@@ -1,0 +1,52 @@
+/** During a rolling upgrade, masters refuse at the outset what some partition servers could not do. */
+
+import {FieldType} from '../../entity/field.js'
+import type {NodeId} from '../../entity/ids.js'
+import type {SpacePlan} from '../../entity/space-request.js'
+import {CodedError} from '../../errors/coded-error.js'
+import {type Call, type Dependencies, liveServer} from '../dependencies.js'
+import {callServer, onEach, reportTimeoutMs} from './partition-servers.js'
+
+/** What the servers must say that they can do. */
+export type Ability = 'replacesPartitions' | 'dividesRanges' | 'hasSegments'
+
+/** The most that servers without segments take. */
+const earlierVectorFieldsMax = 5
+
+/** Throws GUARD_FAILED if one of the nodes answers, and lacks the ability. `action` completes "which can not …". */
+export async function requireAbility(
+  dependencies: Dependencies,
+  nodes: readonly NodeId[],
+  {needs, action}: {readonly needs: Ability; readonly action: string},
+  call: Call,
+): Promise<void> {
+  const live = nodes.filter((node) => dependencies.view.servers.has(node))
+  const pings = await onEach(live, (node) =>
+    callServer(dependencies, liveServer(dependencies, node), 'ping', {}, call, reportTimeoutMs),
+  )
+  const old = live.filter((_, position) => {
+    const ping = pings[position]
+    return ping?.ok === true && ping.value[needs] !== true
+  })
+  if (old.length === 0) return
+  throw new CodedError('GUARD_FAILED', `nodes [${old}] run an earlier version, which can not ${action}`, {
+    hint: 'update all partition servers first',
+  })
+}
+
+/** Throws GUARD_FAILED if one of the nodes could not hold a replica of the space. */
+export async function requireServersFor(
+  dependencies: Dependencies,
+  nodes: readonly NodeId[],
+  plan: SpacePlan,
+  call: Call,
+): Promise<void> {
+  const action = newAbilityFor(plan)
+  if (action !== null) await requireAbility(dependencies, nodes, {needs: 'hasSegments', action}, call)
+}
+
+function newAbilityFor({indexes, space_properties: properties}: SpacePlan): string | null {
+  if (indexes.some(({type}) => type === 'BINARYIVF')) return 'store binary vectors'
+  const vectors = Object.values(properties).filter(({field_type}) => field_type === FieldType.vector)
+  return vectors.length > earlierVectorFieldsMax ? `store more than ${earlierVectorFieldsMax} vector fields` : null
+}

@@ -1,0 +1,127 @@
+/**
+ * Aliases, and how they follow their space. Whoever points an alias at a space also writes the record of that space
+ * again. So a renaming or deletion, which compares the record, has seen every alias of the space.
+ */
+import {type Alias, standsFor} from '../../entity/alias.js'
+import type {Db} from '../../entity/db.js'
+import {nameFault} from '../../entity/names.js'
+import {isBeingCreated, type Space} from '../../entity/space.js'
+import {CodedError, paramError} from '../../errors/coded-error.js'
+import {putRecord, type Stored, unchanged} from '../../meta/repository.js'
+import type {Transaction} from '../../meta/store.js'
+import {amend, asRead} from '../amend.js'
+import {type Call, type Dependencies, findDb, findSpace} from '../dependencies.js'
+
+/** Below etcd's limit of 128 operations in a transaction. */
+const aliasesAtOnceMax = 120
+
+export class Aliases {
+  constructor(private readonly dependencies: Dependencies) {}
+
+  async create(alias: Alias, call: Call): Promise<Alias> {
+    const fault = nameFault('alias', alias.name)
+    if (fault !== null) throw paramError(fault)
+    return this.#put(alias, call, (existing) => {
+      if (existing) throw new CodedError('ALIAS_EXIST', `alias:[${alias.name}]`)
+    })
+  }
+
+  async update(alias: Alias, call: Call): Promise<Alias> {
+    return this.#put(alias, call, (existing) => {
+      if (!existing) throw new CodedError('ALIAS_NOT_EXIST', `alias:[${alias.name}]`)
+    })
+  }
+
+  async get(name: string, call: Call): Promise<Alias> {
+    const alias = await this.dependencies.repository.alias(name, call)
+    if (alias === null) throw new CodedError('ALIAS_NOT_EXIST', `alias:[${name}]`)
+    return shown(alias.value)
+  }
+
+  async list(call: Call): Promise<Alias[]> {
+    return (await this.dependencies.repository.aliases(call)).items.map(({value}) => shown(value))
+  }
+
+  async delete(name: string, call: Call): Promise<void> {
+    const {repository} = this.dependencies
+    await amend(
+      repository.store,
+      async () => {
+        const stored = await repository.alias(name, call)
+        if (stored === null) throw new CodedError('ALIAS_NOT_EXIST', `alias:[${name}]`)
+        return {
+          transaction: {compare: asRead(stored.key, stored), then: [{type: 'delete', key: stored.key}]},
+          result: undefined,
+        }
+      },
+      call,
+    )
+  }
+
+  /** The part of the transaction that renames a space in which its aliases follow. */
+  async renaming(db: Db, space: Space, name: string, call: Call): Promise<AliasChanges> {
+    const aliases = await this.#of(db, space, call)
+    if (aliases.length <= aliasesAtOnceMax) return changesOf(aliases, {space_name: name})
+    throw paramError(
+      `space:[${space.name}] has ${aliases.length} aliases, but at most ${aliasesAtOnceMax} can follow it to a new name; delete some first`,
+    )
+  }
+
+  /**
+   * Binds the aliases to a space that is about to be deleted. That changes nothing while the space exists, so the
+   * deletion may still fail. Returns false if the space or an alias has changed since it was read.
+   */
+  async bind(db: Db, space: Stored<Space>, call: Call): Promise<boolean> {
+    const {store} = this.dependencies.repository
+    const aliases = await this.#of(db, space.value, call)
+    for (let from = 0; from < aliases.length; from += aliasesAtOnceMax) {
+      const {compare, then} = changesOf(aliases.slice(from, from + aliasesAtOnceMax), {space_id: space.value.id})
+      if (!(await store.transact({compare: [unchanged(space), ...compare], then}, call)).succeeded) return false
+    }
+    return true
+  }
+
+  async #of(db: Db, space: Space, call: Call): Promise<readonly Stored<Alias>[]> {
+    const {items} = await this.dependencies.repository.aliases(call)
+    return items.filter(
+      ({value}) => value.db_name === db.name && value.space_name === space.name && standsFor(value, space),
+    )
+  }
+
+  async #put(wanted: Alias, call: Call, check: (existing: boolean) => void): Promise<Alias> {
+    const {repository} = this.dependencies
+    const key = repository.keys.alias(wanted.name)
+    return amend(
+      repository.store,
+      async () => {
+        const db = await findDb(this.dependencies, wanted.db_name, call)
+        const space = await findSpace(this.dependencies, db, wanted.space_name, call)
+        // The request may name the db by its id.
+        const alias = {...wanted, db_name: db.value.name}
+        const stored = await repository.alias(alias.name, call)
+        check(stored !== null)
+        // A creation needs its record unchanged, and nothing renames or deletes the space before it has ended.
+        const again = isBeingCreated(space.value) ? [] : [putRecord(space.key, space.value)]
+        return {
+          transaction: {compare: [unchanged(space), ...asRead(key, stored)], then: [putRecord(key, alias), ...again]},
+          result: alias,
+        }
+      },
+      call,
+    )
+  }
+}
+
+type AliasChanges = Required<Pick<Transaction, 'compare' | 'then'>>
+
+function changesOf(aliases: readonly Stored<Alias>[], change: Partial<Alias>): AliasChanges {
+  return {
+    compare: aliases.map((alias) => unchanged(alias)),
+    then: aliases.map(({key, value}) => putRecord(key, {...value, ...change})),
+  }
+}
+
+/** With Vearch's keys only. */
+function shown({space_id: _, ...alias}: Alias): Alias {
+  return alias
+}

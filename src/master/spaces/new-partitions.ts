@@ -1,0 +1,67 @@
+/** Chooses servers for new partitions, of a new space or of one that exists. */
+import type {Db} from '../../entity/db.js'
+import type {NodeId} from '../../entity/ids.js'
+import type {Server} from '../../entity/server.js'
+import {CodedError} from '../../errors/coded-error.js'
+import type {HighestIds} from '../../meta/highest-ids.js'
+import type {Call, Dependencies} from '../dependencies.js'
+import {askServers} from '../sequences.js'
+import {type AntiAffinity, eligibleServers, place, replicasPerServer} from './placement.js'
+
+export interface LiveCandidates {
+  /** The eligible servers that answer. */
+  readonly servers: readonly Server[]
+  /** The ids that any server holds, eligible or not. */
+  readonly held: HighestIds
+}
+
+interface Wanted {
+  readonly resource_name: string
+  readonly replica_num: number
+}
+
+/** Throws MASTER_PS_NOT_ENOUGH_SELECT if they are too few. */
+export async function liveCandidates(
+  dependencies: Dependencies,
+  db: Db,
+  wanted: Wanted,
+  call: Call,
+): Promise<LiveCandidates> {
+  const {answered, highest: held} = await askServers(dependencies, call)
+  const servers = eligibleServers(answered, {
+    resourceName: wanted.resource_name,
+    dbServers: db.ps ?? [],
+    cordoned: dependencies.view.cordoned,
+  })
+  if (servers.length < wanted.replica_num) throw notEnough(wanted, servers.length)
+  return {servers, held}
+}
+
+/** Returns the nodes of each partition, by the load that the view shows. Throws MASTER_PS_NOT_ENOUGH_SELECT. */
+export function assignNodes(
+  {view}: Dependencies,
+  db: Db,
+  servers: readonly Server[],
+  wanted: Wanted & {readonly partitions: number; readonly rotation: number; readonly antiAffinity: AntiAffinity},
+): readonly (readonly NodeId[])[] {
+  const {partitions, replica_num: replicas, resource_name: resourceName, rotation, antiAffinity} = wanted
+  const placement = place(servers, replicasPerServer(view), {
+    partitions,
+    replicas,
+    resourceName,
+    dbServers: db.ps ?? [],
+    cordoned: view.cordoned,
+    antiAffinity,
+    rotation,
+  })
+  if (!placement.placed) throw notEnough(wanted, placement.available, placement.reason)
+  return placement.assignment
+}
+
+function notEnough({replica_num: needed}: Wanted, available: number, reason?: string): CodedError {
+  const text = reason ?? `not enough partition servers, need ${needed} replicas but only have ${available}`
+  return new CodedError('MASTER_PS_NOT_ENOUGH_SELECT', text, {
+    retryable: true,
+    hint: `start more servers, or pass "replica_num": ${Math.max(available, 1)}`,
+  })
+}

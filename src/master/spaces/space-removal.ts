@@ -1,0 +1,262 @@
+/**
+ * How a space, or some of its partitions, is removed completely, even if a process dies meanwhile.
+ *
+ * One transaction deletes the space's record and its configuration, and writes a removal record, which lists the nodes
+ * of each partition. From then on the space does not exist. Then the removal is worked off: the keys of the partitions
+ * are deleted, and their replicas are deleted on every live node. Replicas on other nodes stay in the removal record,
+ * and the reconciler of any master continues when a node is back. Only replicas in a removal record are ever deleted:
+ * data is not wiped because its partition is unknown. Records and replicas of another space with the same partition ids stay.
+ */
+import {dbId, type NodeId, type PartitionId, type SpaceId, spaceId} from '../../entity/ids.js'
+import type {Partition} from '../../entity/partition.js'
+import {everyPartition} from '../../entity/partition-change.js'
+import type {Removal} from '../../entity/removal.js'
+import {isUnderWay} from '../../entity/replica-change.js'
+import type {Space} from '../../entity/space.js'
+
+import {decodeRecord, putRecord, type Stored, unchanged} from '../../meta/repository.js'
+import type {KeyValue, Operation, Transaction} from '../../meta/store.js'
+import {amend, asRead} from '../amend.js'
+import {type Call, type Dependencies, liveServer} from '../dependencies.js'
+import {callServer, onEach} from '../servers/partition-servers.js'
+import type {Claim} from '../session.js'
+import type {Background} from '../tasks/background.js'
+
+interface RemovalOptions {
+  /** How long the replicas stay. */
+  readonly graceSeconds?: number
+  /** As `unused` in `PendingPartition`. */
+  readonly isUnused?: boolean
+}
+
+/** Well below etcd's limit of operations in a transaction. */
+const partitionsPerTransaction = 50
+const deleteTimeoutMs = 10_000
+/** The time limit for undoing a creation, which can go on after its request was answered. */
+const undoTimeoutMs = 60_000
+const undoAttemptsMax = 5
+const undoPauseMs = 500
+
+/** The value of a creation's claim: it names the space. */
+export function claimValue({db_id, id}: Space): string {
+  return `${db_id}/${id}`
+}
+
+export class SpaceRemoval {
+  constructor(
+    private readonly dependencies: Dependencies,
+    private readonly background: Background,
+  ) {}
+
+  /** Removes the space if it is as it was read, and does what can be done now. Returns false if the space has changed. */
+  async remove(
+    stored: Stored<Space>,
+    call: Call,
+    {claimKey, isUnused = false}: {readonly claimKey?: string; readonly isUnused?: boolean} = {},
+  ): Promise<boolean> {
+    const {repository, log} = this.dependencies
+    const {keys, store} = repository
+    const {id, db_id, name} = stored.value
+    const partitions = everyPartition(stored.value)
+    const removal = await this.removalOf(stored.value, partitions, call, {isUnused})
+    const then: Operation[] = [
+      {type: 'delete', key: stored.key},
+      {type: 'delete', key: keys.spaceConfig(db_id, id)},
+      ...removal.then,
+    ]
+    if (claimKey !== undefined) then.push({type: 'delete', key: claimKey})
+    const compare = [unchanged(stored), ...removal.compare]
+    const {succeeded} = await store.transact({compare, then}, {signal: call.signal})
+    if (!succeeded) return false
+    log.info('master.space.removed', {space: name, id, partitions: partitions.length})
+    await this.workOff(id, call)
+    return true
+  }
+
+  /**
+   * The part of a transaction after which these partitions of the space are removed, beside those that an earlier
+   * removal has not finished.
+   */
+  async removalOf(
+    {id, uuid = '', db_id, name}: Space,
+    partitions: readonly Partition[],
+    {signal}: Pick<Call, 'signal'>,
+    {graceSeconds = 0, isUnused = false}: RemovalOptions = {},
+  ): Promise<Required<Pick<Transaction, 'compare' | 'then'>>> {
+    const {repository, view, clock} = this.dependencies
+    const key = repository.keys.removal(id)
+    const earlier = await repository.record<Removal>(key, {signal})
+    const pending = partitions.map(({id: partition, replicas = []}) => {
+      const change = view.replicaChanges.get(partition)
+      const newMembers = change?.add !== undefined && isUnderWay(change) ? [change.add] : []
+      return {
+        partition,
+        nodes: [...new Set([...replicas, ...newMembers])],
+        ...(isUnused ? {unused: true as const} : {}),
+      }
+    })
+    const time_stamp = Math.floor(clock.wallMs() / 1_000)
+    const removal: Removal = {
+      space_id: id,
+      space_uuid: uuid,
+      db_id,
+      name,
+      time_stamp,
+      ...(graceSeconds === 0 ? {} : {not_before: time_stamp + graceSeconds}),
+      pending: [...(earlier?.value.pending ?? []), ...pending],
+    }
+    return {compare: asRead(key, earlier), then: [putRecord(key, removal)]}
+  }
+
+  /** Does what can be done now of a removal. Has no effect if there is none. */
+  async workOff(id: SpaceId, call: Call): Promise<void> {
+    const {repository, log} = this.dependencies
+    const {keys, store} = repository
+    const stored = await repository.record<Removal>(keys.removal(id), {signal: call.signal})
+    if (stored === null) return
+    const {pending, name} = stored.value
+    for (let from = 0; from < pending.length; from += partitionsPerTransaction) {
+      const page = pending.slice(from, from + partitionsPerTransaction)
+      const gone = page.flatMap(({partition}) => [keys.partition(partition), keys.replicaChange(partition)])
+      await this.#deleteRecords(id, gone, call)
+    }
+    const done = await this.#deleteReplicas(stored.value, call)
+    const left = await amend(
+      store,
+      async () => {
+        const current = await repository.record<Removal>(keys.removal(id), {signal: call.signal})
+        if (current === null) return {transaction: null, result: []}
+        const rest = withoutReplicas(current.value.pending, done)
+        if (rest.length > 0 && done.size === 0) return {transaction: null, result: rest}
+        const then: Operation[] =
+          rest.length === 0
+            ? [{type: 'delete', key: current.key}]
+            : [putRecord(current.key, {...current.value, pending: rest})]
+        return {transaction: {compare: [unchanged(current)], then}, result: rest}
+      },
+      {signal: call.signal},
+    )
+    if (left.length > 0) log.info('master.space.removal.waits', {space: name, id, replicas: left})
+  }
+
+  /** Undoes a creation in the background, which can outlast the request. If that fails, the reconciler continues. */
+  undoCreation(claim: Claim): void {
+    this.background.run('undo creation', undoTimeoutMs, (call) => this.#undo(claim, call))
+  }
+
+  async #undo(claim: Claim, call: Call): Promise<void> {
+    for (let attempt = 1; ; attempt++) {
+      try {
+        return await this.removeClaimed(claim.key, call)
+      } catch (thrown) {
+        if (attempt === undoAttemptsMax || call.signal.aborted) throw thrown
+        await this.dependencies.clock.sleep(undoPauseMs * attempt, call.signal)
+      }
+    }
+  }
+
+  /**
+   * Removes the space that a claim names. If the claim is gone, the space is complete or already removed, and stays as
+   * it is.
+   */
+  async removeClaimed(claimKey: string, call: Call, {isUnused = false} = {}): Promise<void> {
+    const {repository} = this.dependencies
+    const kv = await repository.store.get(claimKey, {signal: call.signal})
+    if (kv === null) return
+    const [db = 0, id = 0] = new TextDecoder().decode(kv.value).split('/').map(Number)
+    const space = await repository.space(dbId(db), spaceId(id), {signal: call.signal})
+    if (space === null)
+      await repository.store.transact({then: [{type: 'delete', key: claimKey}]}, {signal: call.signal})
+    else await this.remove(space, call, {claimKey, isUnused})
+  }
+
+  /** Deletes the records of partitions, except those that name another space. */
+  async #deleteRecords(space: SpaceId, keys: readonly string[], call: Call): Promise<void> {
+    const {store} = this.dependencies.repository
+    await amend(
+      store,
+      async () => {
+        const {results} = await store.transact({then: keys.map((key) => ({type: 'get', key}))}, call)
+        const found = results.flatMap((result) => (result.type === 'get' && result.kv) || [])
+        const own = found.filter((kv) => (spaceNamedIn(kv) ?? space) === space)
+        const then = own.map(({key}): Operation => ({type: 'delete', key}))
+        return {transaction: own.length === 0 ? null : {compare: own.map(unchanged), then}, result: undefined}
+      },
+      call,
+    )
+  }
+
+  /** Deletes the replicas on every live node, and returns those that the nodes no longer have. */
+  async #deleteReplicas(
+    {pending, name, space_id: id, space_uuid: uuid}: Removal,
+    call: Call,
+  ): Promise<ReadonlySet<string>> {
+    const {view, log} = this.dependencies
+    const reachable = pending.flatMap(({partition, nodes, unused: isUnused = false}) =>
+      nodes.filter((node) => view.servers.has(node)).map((node) => ({partition, node, isUnused})),
+    )
+    // If the record does not say which space it was, each server compares its replica with the record.
+    const named = uuid === undefined ? {} : {owner: {id, uuid}}
+    // A request in which the space was removed succeeds, also if a server is slow: its replicas can be deleted later.
+    const timeoutMs = Math.min(deleteTimeoutMs, Math.ceil(call.remainingMs() / 2))
+    const outcomes = await onEach(reachable, ({partition: partitionId, node, isUnused}) =>
+      callServer(
+        this.dependencies,
+        liveServer(this.dependencies, node),
+        'deletePartition',
+        {partitionId, isUnused, ...named},
+        call,
+        timeoutMs,
+      ),
+    )
+    const done = new Set<string>()
+    for (const [position, {partition, node}] of reachable.entries()) {
+      const outcome = outcomes[position]
+      // The replica of another space proves that the node has none of this one.
+      if (outcome?.ok === true || outcome?.error.errorName === 'PARTITION_EXIST') done.add(replicaKey(partition, node))
+      if (outcome?.ok !== true)
+        log.warn('master.replica.not-deleted', {space: name, partition, node, error: outcome?.error.message})
+    }
+    return done
+  }
+
+  /** Drops the replicas of a node that will never come back. */
+  async forgetNode(node: NodeId, call: Call): Promise<void> {
+    const {repository} = this.dependencies
+    const {items} = await repository.list<Removal>(repository.keys.removalPrefix, {signal: call.signal})
+    for (const {key} of items) {
+      await amend(
+        repository.store,
+        async () => {
+          const current = await repository.record<Removal>(key, {signal: call.signal})
+          if (current === null) return {transaction: null, result: undefined}
+          const pending = current.value.pending.map((left) => ({
+            ...left,
+            nodes: left.nodes.filter((other) => other !== node),
+          }))
+          const then = [putRecord(key, {...current.value, pending})]
+          return {transaction: {compare: [unchanged(current)], then}, result: undefined}
+        },
+        {signal: call.signal},
+      )
+    }
+  }
+}
+
+function withoutReplicas(pending: Removal['pending'], done: ReadonlySet<string>): Removal['pending'] {
+  return pending
+    .map((left) => ({...left, nodes: left.nodes.filter((node) => !done.has(replicaKey(left.partition, node)))}))
+    .filter(({nodes}) => nodes.length > 0)
+}
+
+function spaceNamedIn({value}: KeyValue): SpaceId | undefined {
+  try {
+    return decodeRecord<Partial<Partition>>(value).space_id
+  } catch {
+    return undefined
+  }
+}
+
+function replicaKey(partition: PartitionId, node: NodeId): string {
+  return `${partition}@${node}`
+}

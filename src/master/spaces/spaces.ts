@@ -1,0 +1,132 @@
+import type {FieldSpec} from '../../entity/field.js'
+import {nameFault} from '../../entity/names.js'
+import type {SpaceInfo} from '../../entity/report.js'
+import {isBeingCreated, type Space} from '../../entity/space.js'
+import {CodedError, paramError} from '../../errors/coded-error.js'
+import {putRecord, unchanged} from '../../meta/repository.js'
+import {amend} from '../amend.js'
+import {type Call, type Dependencies, findDb, findSpace, spaceOrNull} from '../dependencies.js'
+import {changesPartitions, type PartitionChanges, type PartitionUpdate} from '../repartition/partition-changes.js'
+import {Aliases} from './aliases.js'
+import type {SpaceRemoval} from './space-removal.js'
+import {describeSpaces} from './space-report.js'
+import {tellPartitions} from './tell-partitions.js'
+
+/** The body of `PUT /dbs/:db/spaces/:space`. Absent settings stay as they are. */
+export interface SpaceUpdate extends PartitionUpdate {
+  readonly name?: string
+  readonly enabled?: boolean
+  readonly replica_num?: number
+  readonly fields?: unknown
+}
+
+const removalAttemptsMax = 8
+
+export class Spaces {
+  readonly #aliases: Aliases
+
+  constructor(
+    private readonly dependencies: Dependencies,
+    private readonly removal: SpaceRemoval,
+    private readonly partitionChanges: PartitionChanges,
+  ) {
+    this.#aliases = new Aliases(dependencies)
+  }
+
+  async describe(dbName: string, name: string, detail: boolean, call: Call): Promise<SpaceInfo> {
+    const db = await findDb(this.dependencies, dbName, call)
+    const {value: space, modRevision: atLeast} = await findSpace(this.dependencies, db, name, call)
+    const [info] = await describeSpaces(this.dependencies, [{dbName: db.value.name, space}], {detail, atLeast}, call)
+    if (info === undefined) throw new CodedError('SPACE_NOT_EXIST', `db:[${dbName}] space:[${name}]`)
+    return info
+  }
+
+  async list(dbName: string, detail: boolean, call: Call): Promise<SpaceInfo[]> {
+    const db = await findDb(this.dependencies, dbName, call)
+    const {items} = await this.dependencies.repository.spacesOf(db.value.id, call)
+    const spaces = items.map(({value: space}) => ({dbName: db.value.name, space}))
+    const atLeast = Math.max(0, ...items.map(({modRevision}) => modRevision))
+    return describeSpaces(this.dependencies, spaces, {detail, atLeast}, call)
+  }
+
+  async delete(dbName: string, name: string, call: Call): Promise<void> {
+    const db = await findDb(this.dependencies, dbName, call)
+    for (let attempt = 1; attempt <= removalAttemptsMax; attempt++) {
+      const space = await findSpace(this.dependencies, db, name, call)
+      if (isBeingCreated(space.value)) throw paramError(`space:[${name}] is being created`, {retryable: true})
+      if ((await this.#aliases.bind(db.value, space, call)) && (await this.removal.remove(space, call))) return
+    }
+    throw new CodedError('META_REFUSED', `space:[${name}] was changed by other requests; try again`, {retryable: true})
+  }
+
+  /**
+   * Renames the space, sets `enabled`, or changes its partitions. A new name must be free, and the aliases of the space
+   * follow it. Routers learn of it through their watch.
+   */
+  async update(dbName: string, name: string, update: SpaceUpdate, call: Call): Promise<Space> {
+    if (changesPartitions(update)) {
+      if ((update.name || name) === name) return this.partitionChanges.change(dbName, name, update, call)
+      throw paramError('one request can not both rename a space and change its partitions; send one for each')
+    }
+    const {repository} = this.dependencies
+    const space = await amend(
+      repository.store,
+      async () => {
+        const db = await findDb(this.dependencies, dbName, call)
+        const stored = await findSpace(this.dependencies, db, name, call)
+        if (isBeingCreated(stored.value)) throw paramError(`space:[${name}] is being created`, {retryable: true})
+        const fault = updateFault(stored.value, update)
+        if (fault !== null) throw paramError(fault)
+        const newName = update.name ?? name
+        if (newName !== name && (await spaceOrNull(this.dependencies, db.value, newName, call)) !== null) {
+          throw new CodedError('SPACE_EXIST', `db:[${db.value.name}] space:[${newName}] already exists`)
+        }
+        const space: Space = {
+          ...stored.value,
+          name: newName,
+          enabled: update.enabled ?? stored.value.enabled,
+          version: stored.value.version + 1,
+        }
+        const aliases = newName === name ? null : await this.#aliases.renaming(db.value, stored.value, newName, call)
+        // Every creation and renaming compares the db's record, so two spaces of a db cannot take the same name.
+        return {
+          transaction: {
+            compare: [unchanged(stored), unchanged(db), ...(aliases?.compare ?? [])],
+            then: [putRecord(stored.key, space), putRecord(db.key, db.value), ...(aliases?.then ?? [])],
+          },
+          result: space,
+        }
+      },
+      call,
+    )
+    await tellPartitions(this.dependencies, space, call)
+    return space
+  }
+}
+
+function updateFault(space: Space, {name, replica_num, fields}: SpaceUpdate): string | null {
+  if (replica_num !== undefined && replica_num !== 0 && replica_num !== space.replica_num) {
+    return `replica_num can not be changed from ${space.replica_num} to ${replica_num} here`
+  }
+  return (name === undefined ? null : nameFault('space', name)) ?? fieldsChangeFault(space.fields, fields)
+}
+
+/** The fields of a space cannot change, but a client may send the same fields again. */
+function fieldsChangeFault(current: readonly FieldSpec[], sent: unknown): string | null {
+  if (sent === undefined || sent === null) return null
+  if (!Array.isArray(sent)) return 'fields should be a list'
+  const byName = new Map(current.map((field) => [field.name, field]))
+  for (const field of sent as Partial<FieldSpec>[]) {
+    const before = byName.get(field?.name ?? '')
+    if (before === undefined) return `field addition not supported for field:[${field?.name}]`
+    byName.delete(before.name)
+    if (field.type !== before.type || (field.dimension ?? 0) !== (before.dimension ?? 0)) {
+      return `field:[${before.name}] can not change its type or dimension`
+    }
+    if (JSON.stringify(field.index) !== JSON.stringify(before.index)) {
+      return `field:[${before.name}] index can not be changed here, use the indexes API`
+    }
+  }
+  const [missing] = byName.keys()
+  return missing === undefined ? null : `field:[${missing}] can not be removed`
+}

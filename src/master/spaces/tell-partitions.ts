@@ -1,0 +1,18 @@
+import type {Space} from '../../entity/space.js'
+import type {Call, Dependencies} from '../dependencies.js'
+import {callLeader, onEach} from '../servers/partition-servers.js'
+
+/**
+ * Sends a changed space to its partitions. The stored record is authoritative and is read at every start, so a server
+ * that cannot be reached now is only late.
+ */
+export async function tellPartitions(dependencies: Dependencies, space: Space, call: Call): Promise<void> {
+  const outcomes = await onEach(space.partitions, (partition) =>
+    callLeader(dependencies, partition, 'updatePartition', {partitionId: partition.id, space}, call),
+  )
+  for (const [position, outcome] of outcomes.entries()) {
+    if (outcome.ok) continue
+    const partition = space.partitions[position]?.id
+    dependencies.log.warn('master.space.not-told', {space: space.name, partition, error: outcome.error.message})
+  }
+}

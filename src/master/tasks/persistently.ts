@@ -1,0 +1,36 @@
+import {BackOff} from '../../env/tasks/back-off.js'
+import {CodedError} from '../../errors/coded-error.js'
+import type {ErrorName} from '../../errors/codes.js'
+import type {Call, Dependencies} from '../dependencies.js'
+
+/** Within this time a server that was restarted is back, or another one leads. */
+const patienceMs = 600_000
+const pauses = {firstMs: 500, mostMs: 10_000}
+/** These cannot be repeated as they are, but a server that stops or starts causes them too. */
+const passing: ReadonlySet<ErrorName> = new Set(['CANCELED', 'PARTITION_NOT_LEADER', 'PARTITION_NOT_EXIST'])
+
+/**
+ * Repeats work on a partition while a repetition can succeed, for a limited time. `waits` is told why it has to be
+ * repeated.
+ */
+export async function persistently<T>(
+  {clock, random, log}: Pick<Dependencies, 'clock' | 'random' | 'log'>,
+  {what, waits}: {readonly what: string; readonly waits: (reason: string) => void},
+  {signal}: Call,
+  work: () => Promise<T>,
+): Promise<T> {
+  const backOff = new BackOff({clock, random}, pauses)
+  const startedAt = clock.nowMs()
+  for (;;) {
+    try {
+      return await work()
+    } catch (thrown) {
+      signal.throwIfAborted()
+      const mayRepeat = thrown instanceof CodedError && (thrown.retryable || passing.has(thrown.errorName))
+      if (!mayRepeat || clock.nowMs() - startedAt > patienceMs) throw thrown
+      log.warn('master.work.repeated', {what, error: thrown.message})
+      waits(`${what}: ${thrown.message}`)
+      await backOff.wait(signal)
+    }
+  }
+}

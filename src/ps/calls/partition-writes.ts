@@ -1,0 +1,167 @@
+/** What changes a partition: each change is proposed to its raft group, and has the same effect on every replica. */
+import type {Filter} from '../../entity/document.js'
+import type {IndexSpec} from '../../entity/field.js'
+import type {PartitionId} from '../../entity/ids.js'
+import type {PartitionRole} from '../../entity/partition-change.js'
+import type {Space} from '../../entity/space.js'
+import type {Env} from '../../env/env.js'
+import {assert} from '../../errors/assert.js'
+import {CodedError, paramError} from '../../errors/coded-error.js'
+import {decodeDocuments} from '../../rpc/document-codec.js'
+import type {PsRequest} from '../../rpc/ps-api.js'
+import type {ItemResult} from '../../rpc/ps-messages.js'
+import {slowdownMs} from '../repartition/transfer-account.js'
+import type {OpenPartition} from '../replica/partition-opening.js'
+import type {ReplicaSettings} from '../replica/replica-settings.js'
+import {type Command, encodeCommand} from '../state/command.js'
+import type {CommandResult} from '../state/partition-state-machine.js'
+
+/** What the parts of a replica need of it. */
+export interface ReplicaAccess {
+  readonly id: PartitionId
+  readonly env: Env
+  /** Throws PARTITION_IS_CLOSED or PARTITION_IS_INVALID. */
+  readonly opened: () => OpenPartition
+  /** Throws PARTITION_NOT_LEADER or PARTITION_NO_LEADER. */
+  readonly assertLeader: () => void
+}
+
+interface WrittenPartition extends ReplicaAccess {
+  readonly settings: ReplicaSettings
+  /** A file of the open partition that somebody has deleted; null if there is none. */
+  readonly deletedFile: () => string | null
+}
+
+export class PartitionWrites {
+  constructor(private readonly parts: WrittenPartition) {}
+
+  /**
+   * `documents` is a batch from `encodeDocuments`; the results have the same order. Errors:
+   * PARTITION_RESOURCE_EXHAUSTED before the disk is full; those of the replica.
+   */
+  async upsert(documents: Uint8Array): Promise<readonly ItemResult[]> {
+    // Without a pause here, requests reach the log in the order in which they came.
+    if (this.parts.settings.mustMeasure(documents.length)) await this.parts.settings.measureDisk()
+    this.#assertRoom()
+    const {state, replica} = this.parts.opened()
+    this.#assertApplying()
+    if (!state.takesWrites) throw replacedError(this.parts.id)
+    const slowMs = slowdownMs(state.transfer.waiting)
+    if (slowMs > 0) await this.parts.env.clock.sleep(slowMs)
+    const result = await replica.propose(state.upsertCommand(documents))
+    if (result.kind === 'refused') throw replacedError(this.parts.id)
+    assert(result.kind === 'upserted', 'an upsert answers for its items')
+    return result.items
+  }
+
+  /** Returns the ids that existed. */
+  async delete(ids: readonly string[]): Promise<readonly string[]> {
+    if (!ids.every((id) => typeof id === 'string'))
+      throw new CodedError('RPC_PARAM_ERROR', 'document ids must be strings')
+    if (!this.parts.opened().state.takesWrites) throw replacedError(this.parts.id)
+    const result = await this.#propose({kind: 'delete', ids})
+    if (result.kind === 'refused') throw replacedError(this.parts.id)
+    assert(result.kind === 'deleted', 'a delete answers with ids')
+    return result.ids
+  }
+
+  /**
+   * The leader finds the ids first and then proposes them, so that the log entry has the same effect on every replica.
+   * `more` says whether the filter matched further documents.
+   */
+  async deleteByFilter(
+    filter: Filter,
+    limit: number,
+    bytesMax?: number,
+  ): Promise<{deleted: readonly string[]; more: boolean}> {
+    this.parts.assertLeader()
+    const {state, reads, replica} = this.parts.opened()
+    // While the log is applied after a start, the filter would meet old versions of the documents.
+    if (!replica.hasCaughtUp) await replica.readBarrier()
+    if (!state.takesWrites) throw replacedError(this.parts.id)
+    const found = await reads.query({
+      filter,
+      offset: 0,
+      limit: limit + 1,
+      bytesMax,
+      projection: {fields: [], vectors: []},
+    })
+    const chosen = found.slice(0, limit).map(({id}) => id)
+    return {deleted: chosen.length === 0 ? [] : await this.delete(chosen), more: found.length > limit}
+  }
+
+  async updateSpace(space: Space): Promise<void> {
+    const names = ({space_properties}: Space) => Object.keys(space_properties).sort().join()
+    if (names(space) !== names(this.parts.opened().state.space))
+      throw paramError('fields of a space can not be added or removed')
+    await this.#propose({kind: 'updateSpace', space})
+  }
+
+  /** Errors: those of `updateSpace`. */
+  async followSpace(space: Space): Promise<PartitionRole> {
+    await this.updateSpace(space)
+    return this.parts.opened().state.transfer.role
+  }
+
+  /** Errors: GUARD_FAILED if these documents come too late, or the partition does not take the place of others. */
+  async takeDocuments({source, since, until, documents, gone}: PsRequest<'takeDocuments'>): Promise<void> {
+    if (this.parts.settings.mustMeasure(documents.length)) await this.parts.settings.measureDisk()
+    this.#assertRoom()
+    // Everything in the log must stay readable.
+    decodeDocuments(documents)
+    const result = await this.#propose({kind: 'take', source, since, until, documents, gone})
+    if (result.kind !== 'refused') return
+    throw new CodedError(
+      'GUARD_FAILED',
+      `partition ${this.parts.id} does not take these documents of partition ${source}`,
+      {
+        retryable: true,
+      },
+    )
+  }
+
+  async changeIndexes(space: Space, add: readonly IndexSpec[], remove: readonly string[]): Promise<void> {
+    await this.#propose({kind: 'changeIndexes', space, add, remove})
+  }
+
+  #assertRoom(): void {
+    if (!this.parts.settings.exhausted) return
+    throw new CodedError('PARTITION_RESOURCE_EXHAUSTED', `partition ${this.parts.id} resource exhausted`, {
+      retryable: true,
+    })
+  }
+
+  async #propose(command: Command): Promise<CommandResult> {
+    const {replica} = this.parts.opened()
+    this.#assertApplying()
+    return replica.propose(encodeCommand(command))
+  }
+
+  /**
+   * While the engine waits for disk space, the log would still accept writes, and never answer them. An engine whose files were
+   * deleted can be read until it has to open a new one, so a write could end what may be the last copy.
+   */
+  #assertApplying(): void {
+    const deleted = this.parts.deletedFile()
+    if (deleted !== null) {
+      throw new CodedError(
+        'DATA_CORRUPT',
+        `partition ${this.parts.id} can only be read, because ${deleted} was deleted`,
+      )
+    }
+    const {room, confirmation} = this.parts.opened()
+    confirmation.assertPossible(`partition ${this.parts.id}`)
+    if (!room.isHolding) return
+    throw new CodedError('PARTITION_RESOURCE_EXHAUSTED', `partition ${this.parts.id}: the disk is full`, {
+      retryable: true,
+    })
+  }
+}
+
+/** Routers know it by `replaced`, and ask again when they know the new partitions. */
+export function replacedError(id: PartitionId): CodedError {
+  return new CodedError('PARTITION_IS_CLOSED', `partition ${id} is being replaced by others`, {
+    retryable: true,
+    facts: {replaced: true},
+  })
+}

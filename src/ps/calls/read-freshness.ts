@@ -1,0 +1,46 @@
+import type {PartitionId} from '../../entity/ids.js'
+import {CodedError} from '../../errors/coded-error.js'
+import {LogProgress} from '../replica/log-progress.js'
+import type {OpenPartition, PartitionHost} from '../replica/partition-opening.js'
+
+type ReadReplica = Pick<OpenPartition, 'replica' | 'state'>
+
+/** Decides whether a replica may answer reads that tolerate slightly old data. */
+export class ReadFreshness {
+  readonly #progress = new LogProgress()
+
+  constructor(
+    private readonly id: PartitionId,
+    private readonly host: Pick<PartitionHost, 'config' | 'env'>,
+  ) {}
+
+  /**
+   * Resolves when the replica may answer, and its state includes the log up to `atLeast`. Errors: PARTITION_NO_LEADER until
+   * the replica has applied everything that was acknowledged before its start, and with `raft_consistent` also while it
+   * knows no leader; PARTITION_IS_INVALID while it is more than `raft_diff_count` entries behind or stands still.
+   */
+  async require(open: ReadReplica, atLeast: number): Promise<void> {
+    const {replica, state} = open
+    const {ps, global} = this.host.config
+    const lacksLeader = global.raft_consistent && replica.leadership.leader === null
+    if (!replica.hasCaughtUp || lacksLeader) {
+      const progress = `it has applied entry ${state.appliedIndex} of ${replica.report().lastIndex}`
+      throw new CodedError('PARTITION_NO_LEADER', `partition ${this.id} has not caught up: ${progress}`, {
+        retryable: true,
+      })
+    }
+    if (replica.lag > ps.raft_diff_count || this.isStalled(open)) {
+      throw new CodedError('PARTITION_IS_INVALID', `partition ${this.id} is ${replica.lag} entries behind`, {
+        retryable: true,
+      })
+    }
+    // Everything that another replica has shown to a client is committed, so the current leader has it.
+    if (state.appliedIndex < atLeast) await replica.readBarrier()
+  }
+
+  /** Without a leader, no other replica has newer data for certain. To be called at least once a second. */
+  isStalled({replica, state}: ReadReplica): boolean {
+    const progress = {index: state.appliedIndex, lag: replica.lag}
+    return this.#progress.isStalled(progress, this.host.env.clock.nowMs()) && replica.leadership.leader !== null
+  }
+}

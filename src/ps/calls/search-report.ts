@@ -1,0 +1,43 @@
+/** Measures how a partition finds the hits of searches, for its metrics and for a client that asks with `explain`. */
+import {SearchNotes} from '../../engine/search-notes.js'
+import type {Filter} from '../../entity/document.js'
+import type {NodeId} from '../../entity/ids.js'
+import type {Clock} from '../../env/clock.js'
+import type {SearchReport} from '../../rpc/ps-messages.js'
+import type {PartitionReads} from './partition-reads.js'
+
+export interface Reporting {
+  readonly nodeId: NodeId
+  readonly env: {readonly clock: Pick<Clock, 'nowMs'>}
+}
+
+interface AskedSearch {
+  readonly explain?: boolean
+  readonly filter: Filter | null
+  /** Absent in a search for vectors. */
+  readonly text?: string
+}
+
+/** Searches `fields`, with notes for each of them. The answer has a report only if the request asks for it. */
+export async function withReport<T extends object>(
+  {explain = false, filter, text}: AskedSearch,
+  fields: readonly string[],
+  reads: PartitionReads,
+  {nodeId, env}: Reporting,
+  search: (notes: readonly SearchNotes[]) => Promise<T>,
+): Promise<T & {readonly report?: SearchReport}> {
+  const notes = fields.map(() => new SearchNotes())
+  const begunMs = env.clock.nowMs()
+  const answer = await search(notes)
+  const ms = env.clock.nowMs() - begunMs
+  reads.searches.add(ms, notes)
+  if (!explain) return answer
+  const {documents, indexed} = reads.counts()
+  const reports = notes.map((each, at) => {
+    // a vector index that has no documents yet is a scan, too
+    const by = text === undefined && indexed === 0 ? 'scan' : each.by
+    const candidates = by === 'index' ? each.candidates : filter === null ? documents : null
+    return {field: fields[at] ?? '', by, candidates}
+  })
+  return {...answer, report: {nodeId, ms, documents, indexed, fields: reports}}
+}

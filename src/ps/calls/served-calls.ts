@@ -1,0 +1,151 @@
+/**
+ * What all calls to this server have in common: they are refused while it stops, each is counted until it has ended, its
+ * caller gets an answer at the deadline at the latest, and operators can see and cancel those of clients.
+ */
+import type {DbId, NodeId, PartitionId} from '../../entity/ids.js'
+import type {StopSignal} from '../../entity/stop-signal.js'
+import type {Clock} from '../../env/clock.js'
+import type {Env} from '../../env/env.js'
+import {platformSignalOf} from '../../env/tasks/stop.js'
+import {CodedError, toCodedError} from '../../errors/coded-error.js'
+import {type EndedRequest, RequestLog, slowMsDefault} from '../../requests/request-log.js'
+import type {RequestTracing} from '../../requests/role-tracing.js'
+import type {RunningRequest} from '../../requests/running-request.js'
+import type {PsCallContext, PsMethod, PsRequest, PsResponse} from '../../rpc/ps-api.js'
+import type {Partitions} from '../partitions.js'
+
+const drainPollMs = 10
+
+type RecordedMethod =
+  | 'upsert'
+  | 'delete'
+  | 'deleteByFilter'
+  | 'get'
+  | 'getByDocid'
+  | 'query'
+  | 'scroll'
+  | 'search'
+  | 'searchText'
+
+export interface CallParts {
+  readonly nodeId: NodeId
+  readonly env: Env
+  readonly partitions: Partitions
+  /** Called after each call for documents. */
+  readonly onCall?: ((call: EndedRequest) => void) | undefined
+  /** Absent if no request is traced. */
+  readonly tracing?: RequestTracing | undefined
+}
+
+export class ServedCalls {
+  /** The calls for documents that run, and the slow ones. */
+  readonly requests: RequestLog
+  #running = 0
+  #draining = false
+
+  constructor(private readonly parts: CallParts) {
+    this.requests = new RequestLog({
+      env: parts.env,
+      phases: ['queue', 'ready', 'work'],
+      slowMsOf: ({start}) => start.slowMs ?? slowMsDefault,
+      placeOf: ({start}) => this.#placeOf(start.partitionId),
+      onEnd: parts.onCall,
+      tracing: parts.tracing,
+    })
+  }
+
+  /** Refuses new requests, and resolves when the running ones have ended or `signal` is aborted. */
+  async drain(signal: AbortSignal): Promise<void> {
+    this.#draining = true
+    while (this.#running > 0 && !signal.aborted) await this.parts.env.clock.sleep(drainPollMs, signal).catch(() => {})
+  }
+
+  /** As `serve`, for calls of clients, which operators can see and cancel. */
+  record<M extends RecordedMethod>(
+    method: M,
+    kind: 'read' | 'write',
+    task: (request: PsRequest<M>, signal: StopSignal, running: RunningRequest) => Promise<PsResponse<M>>,
+  ): (request: PsRequest<M>, context: PsCallContext) => Promise<PsResponse<M>> {
+    return async (request, context) => {
+      let cancelled: CodedError | null = null
+      const running = this.requests.begin({
+        route: method,
+        isWrite: kind === 'write',
+        partitionId: request.partitionId,
+        partOf: request.partOf,
+        slowMs: request.slowMs,
+        traceparent: request.traceparent,
+        cancel: (error) => {
+          cancelled = error
+          context.abort?.(error)
+        },
+      })
+      const {signal} = context
+      try {
+        const answer = await this.#run(method, signal, () => task(request, signal, running))
+        running.end(false)
+        return answer
+      } catch (thrown) {
+        // If the caller has gone, that says more than the timeout that followed from it.
+        running.failure = toCodedError(signal.aborted ? signal.reason : thrown).message
+        running.end(true)
+        throw cancelled ?? thrown
+      }
+    }
+  }
+
+  serve<M extends PsMethod>(
+    method: M,
+    task: (request: PsRequest<M>, signal: AbortSignal) => Promise<PsResponse<M>>,
+  ): (request: PsRequest<M>, context: PsCallContext) => Promise<PsResponse<M>> {
+    return async (request, {signal}) => this.#run(method, signal, () => task(request, platformSignalOf(signal)))
+  }
+
+  #placeOf(id: PartitionId | undefined): {readonly db_id?: DbId; readonly space_name?: string} {
+    const partition = this.parts.partitions.opened().find((each) => each.id === id)
+    return partition === undefined || partition.stopped
+      ? {}
+      : {db_id: partition.space.db_id, space_name: partition.space.name}
+  }
+
+  /** Counts the request while it runs, and answers the caller at the deadline at the latest. */
+  #run<T>(method: string, signal: StopSignal, task: () => Promise<T>): Promise<T> {
+    if (this.#draining) {
+      throw new CodedError('SERVICE_UNAVAILABLE', `node ${this.parts.nodeId} is stopping`, {retryable: true})
+    }
+    this.#running++
+    const ended = () => {
+      this.#running--
+    }
+    return beforeAbort(task(), ended, this.parts.env.clock, signal, method)
+  }
+}
+
+function beforeAbort<T>(
+  work: Promise<T>,
+  ended: () => void,
+  clock: Clock,
+  signal: StopSignal,
+  method: string,
+): Promise<T> {
+  return new Promise((resolve, reject) => {
+    const giveUp = () => {
+      const error = new CodedError('TIMEOUT', `request of method[${method}] time out`, {
+        outcome: 'unknown',
+        retryable: true,
+      })
+      // The timeout is reported one turn later: a task that was still waiting for a place then reports first that it
+      // never began.
+      clock.soon(() => reject(error))
+    }
+    signal.addEventListener('abort', giveUp, {once: true})
+    const settle =
+      <Outcome>(outcome: (value: Outcome) => void) =>
+      (value: Outcome) => {
+        ended()
+        signal.removeEventListener('abort', giveUp)
+        outcome(value)
+      }
+    work.then(settle(resolve), settle(reject))
+  })
+}

@@ -1,0 +1,34 @@
+import type {NodeId} from '../../entity/ids.js'
+import {CodedError} from '../../errors/coded-error.js'
+import type {RaftReport} from '../../raft/status.js'
+import {LogProgress} from '../replica/log-progress.js'
+
+/**
+ * Notices that a leader's log grows while too few replicas store it, because their disks are full or do not respond.
+ * Further writes would wait until their clients give up, and what they add would have to be stored before anything else.
+ */
+export class WriteConfirmation {
+  readonly #progress = new LogProgress()
+  #missing: readonly NodeId[] = []
+
+  /** To be called at least once a second. */
+  note({id, role, commit, lastIndex, durable, members, membership: {voters}}: RaftReport, nowMs: number): void {
+    const lag = role === 'leader' ? lastIndex - commit : 0
+    const isStalled = this.#progress.isStalled({index: commit, lag}, nowMs)
+    const stored = [{node: id, match: durable}, ...members]
+    const missing = stored.filter(({node, match}) => match <= commit && voters.includes(node))
+    this.#missing = isStalled ? missing.map(({node}) => node) : []
+  }
+
+  /** The nodes whose replicas store nothing new, if that keeps writes from being confirmed. */
+  get missing(): readonly NodeId[] {
+    return this.#missing
+  }
+
+  /** Errors: PARTITION_RESOURCE_EXHAUSTED. */
+  assertPossible(name: string): void {
+    if (this.#missing.length === 0) return
+    const detail = `${name}: too few replicas store new writes; those on nodes ${this.#missing.join(', ')} do not, their disks may be full`
+    throw new CodedError('PARTITION_RESOURCE_EXHAUSTED', detail, {retryable: true})
+  }
+}

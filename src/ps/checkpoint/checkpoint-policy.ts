@@ -1,0 +1,39 @@
+/**
+ * Decides from figures alone when a partition takes a checkpoint, and when one keeps too much on disk.
+ *
+ * A checkpoint writes only what the engine has in memory, whatever the size of the partition. So its time is set by the
+ * replay that it saves, which should take seconds.
+ */
+import type {FileSummary} from '../../env/files/file-summary.js'
+
+export const replayBytesMax = 64 * 1024 * 1024
+/** Small documents take longer to replay than their size suggests. */
+const replayDocumentsMax = 100_000
+
+export interface CheckpointFigures {
+  /** Size of the commands applied since the last checkpoint. */
+  readonly changedBytes: number
+  /** The documents that they have written or deleted. */
+  readonly changedDocuments: number
+  readonly changedEntries: number
+  readonly sinceLastMs: number
+  /** The setting `ps.flush_time_interval`. */
+  readonly intervalMs: number
+}
+
+export type CheckpointReason = 'log has grown' | 'interval has passed'
+
+export function checkpointReason(figures: CheckpointFigures): CheckpointReason | null {
+  if (figures.changedEntries === 0) return null
+  if (figures.changedBytes > replayBytesMax || figures.changedDocuments > replayDocumentsMax) return 'log has grown'
+  return figures.sinceLastMs >= figures.intervalMs ? 'interval has passed' : null
+}
+
+const obsoleteBytesMin = 64 * 1024
+const obsoleteShareMax = 0.03
+
+/** Whether the files that only a checkpoint keeps on disk, after the engine has merged them away, are worth freeing. */
+export function isWorthFreeing(obsolete: readonly FileSummary[], engineBytes: number): boolean {
+  const bytes = obsolete.reduce((sum, file) => sum + file.bytes, 0)
+  return bytes > Math.max(obsoleteBytesMin, engineBytes * obsoleteShareMax)
+}

@@ -1,0 +1,121 @@
+/**
+ * Backs up the state of a partition and restores it. The files of a checkpoint go to the storage and come from there;
+ * the log is not part of a backup.
+ *
+ * Every replica of a restored partition begins with the same files, as the state after entry 1 of a log that has only
+ * later entries. A replica that joins the group afterwards therefore gets a checkpoint, as it must: a log from entry 1
+ * on would give it an empty engine.
+ */
+import {blocksIn, encodeStoredPartition, readStoredPartition} from '../../backup/backup-catalogue.js'
+import {openObjectStore} from '../../backup/object-store.js'
+import {storeFiles, writeFiles} from '../../backup/stored-files.js'
+import type {PartitionSummary, StoredPartition} from '../../entity/backup.js'
+import type {Env} from '../../env/env.js'
+import type {FileSummary} from '../../env/files/file-summary.js'
+import {paramError} from '../../errors/coded-error.js'
+import type {GroupLog} from '../../raftstore/log.js'
+import type {PsRequest} from '../../rpc/ps-api.js'
+import {type Checkpoint, type Checkpoints, engineDirectoryOf} from './checkpoints.js'
+import type {TokenBucket} from './token-bucket.js'
+
+type BackupEnv = Pick<Env, 'disk' | 'clock' | 'random'>
+
+/** The position in the log of a state that came from a backup. */
+const restoredEntry = {index: 1, term: 1} as const
+
+/** How a backup goes on. */
+export interface BackupPace {
+  /** Limits what is sent to the storage; null for no limit. */
+  readonly rate: TokenBucket | null
+  readonly onStored: (bytes: number) => void
+}
+
+/** Stores a checkpoint. Errors: those of the storage; DATA_CORRUPT if the checkpoint is damaged. */
+export async function storeCheckpoint(
+  env: BackupEnv,
+  checkpoints: Checkpoints,
+  checkpoint: Checkpoint,
+  {partitionId, storage, source, mark, isFull, time}: PsRequest<'backUpPartition'> & {readonly time: number},
+  signal: AbortSignal,
+  {rate, onStored}: BackupPace,
+): Promise<PartitionSummary> {
+  const store = openObjectStore(storage, env)
+  if ((await store.size(mark, signal)) === null) {
+    const what = storage.kind === 'directory' ? 'directory' : 'storage'
+    throw paramError(
+      `the server of partition ${partitionId} does not find ${mark} in ${store.place}, where the master wrote it: the ${what} must be one that all servers share`,
+    )
+  }
+  const pace = rate === null ? {} : {pace: (bytes: number) => rate.take(bytes, signal)}
+  const blocks = blocksIn(store, source)
+  const {appliedIndex, term, nextDocid, documents, space} = await checkpoints.image(checkpoint)
+  const files = await storeFiles(env.disk, engineDirectoryOf(checkpoint), blocks, {
+    ...{signal, isFull, onStored},
+    ...pace,
+  })
+  await checkpoints.assertIntact(checkpoint, files)
+  const summary = {
+    partition_id: partitionId,
+    applied_index: appliedIndex,
+    term,
+    time,
+    next_docid: nextDocid,
+    documents,
+    bytes: files.reduce((sum, {bytes}) => sum + bytes, 0),
+  }
+  const state: StoredPartition = {...summary, space, files}
+  return {...summary, state: await blocks.write(encodeStoredPartition(state), {signal, isFull})}
+}
+
+/** What a new replica begins with. */
+export interface FirstState {
+  readonly appliedIndex: number
+  readonly term: number
+  readonly nextDocid: number
+  readonly documents: number
+  readonly bytes: number
+  /** Writes the engine's files and returns them; there are none if the engine is empty. */
+  writeEngine(directory: string): Promise<readonly FileSummary[]>
+}
+
+export const emptyState: FirstState = {
+  appliedIndex: 0,
+  term: 0,
+  nextDocid: 0,
+  documents: 0,
+  bytes: 0,
+  writeEngine: () => Promise.resolve([]),
+}
+
+/** Errors: those of the storage; DATA_CORRUPT if the backup is damaged. */
+export async function stateFrom(
+  env: BackupEnv,
+  {storage, source, state}: Pick<PsRequest<'restorePartition'>, 'storage' | 'source' | 'state'>,
+  signal: AbortSignal,
+): Promise<FirstState> {
+  const store = openObjectStore(storage, env)
+  const blocks = blocksIn(store, source)
+  if (storage.kind === 'directory' && (await store.size(blocks.keyOf(state), signal)) === null) {
+    throw paramError(
+      `a partition server does not find ${blocks.keyOf(state)} in ${store.place}: the directory must be one that all servers share, and the backup whole (vearchctl backup verify)`,
+    )
+  }
+  const {next_docid: nextDocid, documents, bytes, files} = await readStoredPartition(blocks, state)
+  return {
+    appliedIndex: restoredEntry.index,
+    term: restoredEntry.term,
+    nextDocid,
+    documents,
+    bytes,
+    async writeEngine(directory) {
+      await writeFiles(env.disk, directory, blocks, {files, signal})
+      return files.map(({path, bytes, crc}) => ({path, bytes, crc}))
+    },
+  }
+}
+
+/** Begins the log of a new replica after its first state. */
+export async function beginLog(log: GroupLog, {appliedIndex, term}: FirstState): Promise<void> {
+  if (appliedIndex === 0) return
+  await Promise.all([log.restart(appliedIndex, term), log.saveHardState({term, vote: 0, commit: appliedIndex})])
+}

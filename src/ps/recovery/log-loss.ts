@@ -1,0 +1,136 @@
+/**
+ * Opens a replica of which the node's damaged log has lost something (`raftstore/wal/open-shared-log.ts`).
+ *
+ * Until it is whole again, it takes no part in its raft group. It is whole if a state on this disk includes every lost
+ * entry, or if it has been restored from the leader. If there is no other replica, what is lost is lost for good, and the
+ * partition opens without it once an operator has agreed.
+ */
+
+import type {NodeId} from '../../entity/ids.js'
+import {sentence} from '../../entity/sentence.js'
+import {isDamage} from '../../env/files/sealed-file.js'
+import {CodedError, toCodedError} from '../../errors/coded-error.js'
+import type {GroupDamage} from '../../raftstore/wal/survey.js'
+import type {LogLoss} from '../../rpc/ps-messages.js'
+import {adoptCleanStop} from '../conversion/old-states.js'
+import type {PartitionFiles} from '../replica/partition-files.js'
+import {firstMembership} from '../replica/partition-opening.js'
+import type {SavedImage} from '../state/partition-state-machine.js'
+import {continueAfter, type PeerRestoreParts, restoreFromLeader} from './restore-from-peer.js'
+
+export interface DamagedReplicaParts extends PeerRestoreParts {
+  readonly files: PartitionFiles
+}
+
+/**
+ * Makes the replica whole, or finds that it may be. Returns the last lost entry: the caller must open only a state that
+ * includes it, and the replica is whole if that succeeds. 0 means that it is whole already. Errors: DATA_CORRUPT if it
+ * must stay closed, with what is lost and what to do; with `mayFetch` only after other replicas were asked.
+ */
+export async function makeWhole(
+  parts: DamagedReplicaParts,
+  damage: GroupDamage,
+  {mayFetch, signal}: {readonly mayFetch: boolean; readonly signal: AbortSignal},
+): Promise<number> {
+  const {id, log, files} = parts
+  await adoptCleanStop(files, parts.checkpoints)
+  if (!damage.mayLackEntries && (await intactImage(parts, damage.through)) !== null) return damage.through
+  const others = await othersOf(parts)
+  const isAlone = others.length === 0
+  const stop = isAlone ? await files.readStop() : null
+  const clean = stop === null ? null : await intactImage(parts, stop.appliedIndex)
+  if (clean !== null) {
+    // Everything that was acknowledged was applied, and nothing was acknowledged after the clean stop.
+    await continueAfter(log, {index: clean.appliedIndex, term: clean.term ?? log.lastTerm})
+    return 0
+  }
+  const lost = `the damaged log of this server has lost ${lossOf(damage)} of partition ${id}`
+  if (isAlone) {
+    throw new CodedError(
+      'DATA_CORRUPT',
+      `${lost}, which has no other replica. To open it without what is lost: vearchctl partitions salvage ${id}`,
+    )
+  }
+  // The other member of two cannot lead without this one.
+  const advice = others.length === 1 ? `. If it has no leader: vearchctl partitions salvage ${id}` : ''
+  if (!mayFetch) throw new CodedError('DATA_CORRUPT', `${lost}; it will be restored from its leader${advice}`)
+  await restoreFromLeader(parts, signal).catch((cause: unknown) => {
+    signal.throwIfAborted()
+    const fault = `${lost}; restoring it from its leader failed: ${toCodedError(cause).detail}`
+    throw new CodedError('DATA_CORRUPT', `${fault}${advice}`)
+  })
+  return 0
+}
+
+/** Errors: GUARD_FAILED if several other servers have the partition: they can elect a leader, which restores this one. */
+export async function lossFor(parts: DamagedReplicaParts, damage: GroupDamage): Promise<LogLoss> {
+  const others = await othersOf(parts)
+  if (others.length > 1) {
+    throw new CodedError(
+      'GUARD_FAILED',
+      sentence`partition ${parts.id} has other replicas on nodes ${others.join(', ')}, and is restored from its leader`,
+    )
+  }
+  return {
+    other: others[0] ?? null,
+    lost: damage.lost,
+    mayLackMore: damage.mayLackEntries,
+    checkpoint: (await newestImage(parts))?.appliedIndex ?? null,
+    lastIndex: parts.log.lastIndex,
+  }
+}
+
+/**
+ * Lets the replica take part again without what is lost.
+ *
+ * - A replica that is alone keeps its log, with empty entries in place of the lost ones.
+ * - One of two returns with the state of its newest checkpoint. Whatever was committed is on the other one as well,
+ *   because both had to acknowledge it, and that one becomes the leader, because it has the longer log.
+ */
+export async function acceptLoss(parts: DamagedReplicaParts, {other}: LogLoss): Promise<void> {
+  const newest = await newestImage(parts)
+  if (newest === null || (other === null && newest.appliedIndex <= parts.log.lastIndex)) return
+  await continueAfter(parts.log, {index: newest.appliedIndex, term: newest.term ?? parts.log.lastTerm})
+}
+
+/** "entries 12 to 14, 20". */
+function lossOf({lost, mayLackEntries}: GroupDamage): string {
+  if (lost.length === 0) return 'perhaps the last log entries'
+  const ranges = lost.map(([from, to]) => (from === to ? String(from) : `${from} to ${to}`))
+  const isOne = lost.length === 1 && lost[0]?.[0] === lost[0]?.[1]
+  return `log ${isOne ? 'entry' : 'entries'} ${ranges.join(', ')}${mayLackEntries ? ' and perhaps more' : ''}`
+}
+
+/** Returns the image of the newest undamaged checkpoint that includes the entry; null if there is none. */
+async function intactImage({checkpoints}: DamagedReplicaParts, atLeast: number): Promise<SavedImage | null> {
+  for (const checkpoint of await checkpoints.list()) {
+    if (checkpoint.appliedIndex < atLeast) continue
+    const fault = await checkpoints.verify(checkpoint).then(() => null, faultOf)
+    if (fault === null) return checkpoints.image(checkpoint)
+  }
+  return null
+}
+
+/** Returns the newest readable checkpoint; its engine may still be damaged. */
+async function newestImage({checkpoints}: DamagedReplicaParts): Promise<SavedImage | null> {
+  for (const checkpoint of await checkpoints.list()) {
+    const image = await checkpoints.image(checkpoint).catch(faultOf)
+    if (!(image instanceof Error)) return image
+  }
+  return null
+}
+
+/** If the metadata does not know the partition, its own state says who has it. */
+async function othersOf(parts: DamagedReplicaParts): Promise<readonly NodeId[]> {
+  const {id, host} = parts
+  const listed = await host.membersOf(id)
+  const image = listed.length > 0 ? null : await newestImage(parts)
+  // Images of earlier versions have no membership.
+  const voters = image === null ? [] : (image.membership ?? firstMembership(id, image.space, host.nodeId)).voters
+  return [...listed, ...voters].filter((node) => node !== host.nodeId)
+}
+
+function faultOf(thrown: unknown): Error {
+  if (isDamage(thrown)) return thrown as Error
+  throw thrown
+}

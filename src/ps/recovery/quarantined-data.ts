@@ -1,0 +1,82 @@
+/** Everything that a server keeps although nothing uses it any more: replicas that left, and damaged logs. */
+
+import {join} from 'node:path'
+import type {QuarantinedData} from '../../entity/report.js'
+import {sentence} from '../../entity/sentence.js'
+import {bytesBelow, type Disk} from '../../env/disk.js'
+import {readSealed} from '../../env/files/sealed-file.js'
+import {CodedError} from '../../errors/coded-error.js'
+import {type DamagedLogNote, damagedLogNote, damagedLogs} from '../../raftstore/wal/open-shared-log.js'
+import {PartitionFiles} from '../replica/partition-files.js'
+import {storedOwner} from '../replica/replica-owner.js'
+import {raftDirectory} from '../server/node-identity.js'
+import {listQuarantined} from './quarantine.js'
+import {documentsIn} from './quarantined-state.js'
+
+const daySeconds = 86_400
+
+/** Returns everything in quarantine below the data directories, oldest first. */
+export async function quarantinedData(disk: Disk, roots: readonly string[]): Promise<QuarantinedData[]> {
+  const found: QuarantinedData[] = []
+  for (const replica of await listQuarantined(disk, roots)) {
+    const documents = await documentsIn(disk, replica.directory, replica.partition_id)
+    const known = documents === null ? {} : {documents}
+    found.push({...replica, bytes: await bytesBelow(disk, replica.directory), ...known})
+  }
+  for (const directory of await damagedLogs(disk, raftDirectory(roots[0] ?? ''))) {
+    const note = await readSealed<DamagedLogNote>(disk, join(directory, damagedLogNote)).catch(() => null)
+    const reason = 'segments of a damaged log, which a new one has replaced'
+    const bytes = await bytesBelow(disk, directory)
+    found.push({partition_id: null, directory, reason, time_stamp: note?.time_stamp ?? 0, bytes})
+  }
+  return found.sort((a, b) => a.time_stamp - b.time_stamp)
+}
+
+/** Divides the data by its space, because a copy of one space does not supersede that of another with the same partition id. */
+export async function bySpace(disk: Disk, data: readonly QuarantinedData[]): Promise<QuarantinedData[][]> {
+  const groups = new Map<string, QuarantinedData[]>()
+  for (const item of data) {
+    const {partition_id: id, directory} = item
+    const owner = id === null ? null : await storedOwner(new PartitionFiles(disk, directory, id))
+    const key = `${owner?.id} ${owner?.uuid}`
+    groups.set(key, [...(groups.get(key) ?? []), item])
+  }
+  return [...groups.values()]
+}
+
+/**
+ * Returns what is older than `days`. The newest copy of each partition is kept, as is one of unknown age. Damaged logs are kept while a
+ * partition still lacks something that was in them. With 0 days nothing expires.
+ */
+export function expired(
+  data: readonly QuarantinedData[],
+  {nowMs, days, isLogWhole}: {readonly nowMs: number; readonly days: number; readonly isLogWhole: boolean},
+): QuarantinedData[] {
+  if (days === 0) return []
+  const newest = new Map(
+    data.toSorted((a, b) => a.time_stamp - b.time_stamp).map(({partition_id, directory}) => [partition_id, directory]),
+  )
+  return data.filter(({partition_id, directory, time_stamp}) => {
+    const isOld = nowMs / 1_000 - time_stamp > days * daySeconds
+    return isOld && (partition_id === null ? isLogWhole : time_stamp > 0 && newest.get(partition_id) !== directory)
+  })
+}
+
+/** Deletes directories that are in quarantine. Errors: PARAM_ERROR, before anything is deleted, if one is not. */
+export async function clearQuarantine(
+  disk: Disk,
+  roots: readonly string[],
+  directories: readonly string[],
+): Promise<QuarantinedData[]> {
+  const present = await quarantinedData(disk, roots)
+  const chosen = directories.map((directory) => {
+    const data = present.find((item) => item.directory === directory)
+    if (data === undefined) throw new CodedError('PARAM_ERROR', sentence`${directory} is not in quarantine`)
+    return data
+  })
+  for (const {directory} of chosen) {
+    await disk.remove(directory)
+    await disk.syncDirectory(join(directory, '..'))
+  }
+  return chosen
+}

@@ -1,0 +1,92 @@
+/** What a copy in quarantine holds, and how a new replica begins with it. */
+import type {PartitionId} from '../../entity/ids.js'
+import {stringifyJson} from '../../entity/json.js'
+import {sentence} from '../../entity/sentence.js'
+import {isSameSpace, type Space} from '../../entity/space.js'
+import {bytesBelow, type Disk} from '../../env/disk.js'
+import {noFailpoints} from '../../env/failpoints.js'
+import {CodedError} from '../../errors/coded-error.js'
+import {Checkpoints} from '../checkpoint/checkpoints.js'
+import {emptyState, type FirstState} from '../checkpoint/partition-backup.js'
+import {linkCleanStop, oldCleanStop} from '../conversion/old-states.js'
+import {PartitionFiles} from '../replica/partition-files.js'
+import type {SavedImage} from '../state/partition-state-machine.js'
+
+interface QuarantinedImage {
+  readonly image: SavedImage
+  /** Has the engine's files. */
+  readonly directory: string
+  readonly writeEngine: FirstState['writeEngine']
+}
+
+/** Returns the newest state in the directory that matches its image; null if there is none. */
+export async function newestImage(disk: Disk, directory: string, id: PartitionId): Promise<QuarantinedImage | null> {
+  const files = new PartitionFiles(disk, directory, id)
+  const clean = await oldCleanStop(files)
+  if (clean !== null) return {...clean, writeEngine: (target) => linkCleanStop(files, target)}
+  const checkpoints = new Checkpoints({disk, failpoints: noFailpoints}, files.checkpoints)
+  for (const checkpoint of await checkpoints.list()) {
+    const image = await checkpoints.image(checkpoint).catch(() => null)
+    if (image === null) continue
+    const writeEngine = async (target: string) => {
+      await checkpoints.verify(checkpoint)
+      return checkpoints.linkEngine(checkpoint, target)
+    }
+    return {image, directory: checkpoint.directory, writeEngine}
+  }
+  return null
+}
+
+/** Null if no replica could begin with the directory. */
+export async function documentsIn(disk: Disk, directory: string, id: PartitionId): Promise<number | null> {
+  return (await newestImage(disk, directory, id).catch(() => null))?.image.documents ?? null
+}
+
+/**
+ * The first state of a group that begins anew after `term`. Its log begins after that state, so replicas that join later
+ * get a checkpoint. Errors: DATA_CORRUPT if the directory has no usable state; GUARD_FAILED if it is another space's,
+ * or has other fields. Its indexes may differ, because an engine gives itself those of the space when it is opened.
+ */
+export async function firstStateIn(
+  disk: Disk,
+  {directory, id, space, term}: {directory: string | null; id: PartitionId; space: Space; term: number},
+): Promise<FirstState> {
+  if (directory === null) return {...emptyState, appliedIndex: 1, term}
+  const found = await newestImage(disk, directory, id)
+  if (found === null)
+    throw new CodedError('DATA_CORRUPT', sentence`${directory} has no usable state of partition ${id}`)
+  const {image, writeEngine} = found
+  if (!isSameSpace(image.space, space)) {
+    throw new CodedError(
+      'GUARD_FAILED',
+      sentence`the documents in ${directory} belong to another space: ${image.space.name}, with the id ${image.space.id}`,
+    )
+  }
+  const changed = changedFields(image.space, space)
+  if (changed.length > 0) {
+    throw new CodedError(
+      'GUARD_FAILED',
+      sentence`the documents in ${directory} have other fields than space ${space.name}: ${changed.join(', ')}`,
+      {
+        hint: sentence`restore a backup of its space, or let it begin without documents: vearchctl partitions restore ${id} --empty`,
+      },
+    )
+  }
+  return {
+    appliedIndex: Math.max(1, image.appliedIndex),
+    term: Math.max(term, image.term ?? 0),
+    nextDocid: image.nextDocid,
+    documents: image.documents,
+    bytes: await bytesBelow(disk, found.directory),
+    writeEngine,
+  }
+}
+
+/** The names of fields that only one of the spaces has, or that differ in more than their index. */
+function changedFields(before: Space, after: Space): readonly string[] {
+  const [old, current] = [before, after].map(
+    ({fields}) => new Map(fields.map(({index: _, ...field}) => [field.name, stringifyJson(field)])),
+  )
+  const names = new Set([...(old?.keys() ?? []), ...(current?.keys() ?? [])])
+  return [...names].filter((name) => old?.get(name) !== current?.get(name))
+}

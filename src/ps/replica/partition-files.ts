@@ -1,0 +1,204 @@
+/**
+ * The files of a partition on disk, including the small ones that record the state it was left in.
+ *
+ *     <root>/meta/<id>/meta.txt        the space, in Vearch's format, for people; the partition exists if this file exists
+ *     <root>/meta/<id>/settings.json   settings that an operator made for this replica alone
+ *     <root>/meta/<id>/discard         exists while the partition is being created or removed: its files do not count
+ *     <root>/meta/<id>/joined.json     the replica change that added this replica, and its join point; absent if it is an original member
+ *     <root>/meta/<id>/aside.json      why and to where the replica is being moved into quarantine: see `recovery/quarantine.ts`
+ *     <root>/data/<id>/live/           the engine in use; every start replaces it by links to the files of a checkpoint
+ *     <root>/data/<id>/checkpoints/    see `checkpoint/checkpoints.ts`
+ *     <root>/data/<id>/stopped.json    names the checkpoint of a clean stop; exists only until the next start
+ *     <root>/data/<id>/suspect         the engine has met a damaged file: a start reads all files before it uses them
+ */
+
+import {join} from 'node:path'
+import type {PartitionId} from '../../entity/ids.js'
+import {isObject, parseJson} from '../../entity/json.js'
+import type {QuarantinedReplica} from '../../entity/report.js'
+import type {Space, SpaceConfig} from '../../entity/space.js'
+import type {Disk} from '../../env/disk.js'
+import {isDamage, readSealed, writeSealed} from '../../env/files/sealed-file.js'
+import type {JoinPoint} from '../../raft/join-point.js'
+import {encodeJson, writeJson} from './json-file.js'
+
+export interface PartitionSettings {
+  readonly config: SpaceConfig
+  /** An operator has closed the partition to upserts. */
+  readonly exhausted: boolean
+}
+
+/** How a replica was added to an existing group. */
+export interface Joining {
+  /** The id of the replica change. */
+  readonly change: number
+  readonly joinPoint?: JoinPoint | undefined
+}
+
+/** A clean stop: nothing was acknowledged that its checkpoint lacks. */
+export interface CleanStop {
+  readonly appliedIndex: number
+}
+
+export class PartitionFiles {
+  readonly meta: string
+  readonly data: string
+
+  constructor(
+    readonly disk: Disk,
+    readonly root: string,
+    readonly id: PartitionId,
+  ) {
+    this.meta = join(root, 'meta', String(id))
+    this.data = join(root, 'data', String(id))
+  }
+
+  /** Uses Vearch's placement: partition id modulo the number of data directories. */
+  static of(disk: Disk, directories: readonly string[], id: PartitionId): PartitionFiles {
+    return new PartitionFiles(disk, directories[id % directories.length] ?? '', id)
+  }
+
+  get live(): string {
+    return join(this.data, 'live')
+  }
+
+  get checkpoints(): string {
+    return join(this.data, 'checkpoints')
+  }
+
+  hasSpace = () => this.disk.exists(join(this.meta, 'meta.txt'))
+
+  /** Null if the file is missing or cannot be read. */
+  async readSpace(): Promise<Space | null> {
+    try {
+      const bytes = await this.disk.readFile(join(this.meta, 'meta.txt'))
+      const space = bytes === null ? null : parseJson(new TextDecoder().decode(bytes))
+      return isObject(space) && typeof space.id === 'number' && Array.isArray(space.partitions)
+        ? (space as unknown as Space)
+        : null
+    } catch {
+      return null
+    }
+  }
+
+  /** Writes the file only if its content differs. */
+  async writeSpace(space: Space): Promise<void> {
+    const path = join(this.meta, 'meta.txt')
+    const present = await this.disk.readFile(path)
+    if (present === null || !Buffer.from(present).equals(encodeJson(space))) await writeJson(this.disk, path, space)
+  }
+
+  readSettings = () => readSealed<PartitionSettings>(this.disk, join(this.meta, 'settings.json'))
+  writeSettings = (settings: PartitionSettings) => writeSealed(this.disk, join(this.meta, 'settings.json'), settings)
+
+  /** Returns the replica change that added this replica; 0 for an original member of its group. */
+  async joinedBy(): Promise<number> {
+    return (await this.#readJoined())?.change ?? 0
+  }
+
+  /** A damaged file counts as absent: the point matters only until the replica has caught up, and must not keep it closed for ever. */
+  async joinPoint(): Promise<JoinPoint | undefined> {
+    return (await this.#readJoined().catch(absentIfDamaged))?.joinPoint
+  }
+
+  /** For a replica that goes on alone with what it has, which may be less than its join point. */
+  async forgetJoinPoint(): Promise<void> {
+    if ((await this.joinPoint()) !== undefined) await this.writeJoined({change: await this.joinedBy()})
+  }
+
+  #readJoined = () => readSealed<Joining>(this.disk, join(this.meta, 'joined.json'))
+  writeJoined = (joining: Joining) => writeSealed(this.disk, join(this.meta, 'joined.json'), joining)
+
+  /** Returns the paths that an open partition needs, of those that exist: a new engine has no files yet. */
+  async needed(): Promise<readonly string[]> {
+    const paths = [join(this.meta, 'meta.txt'), this.checkpoints, this.live]
+    const exist = await Promise.all(paths.map((path) => this.disk.exists(path)))
+    return paths.filter((_, at) => exist[at])
+  }
+
+  async firstMissing(paths: readonly string[]): Promise<string | null> {
+    for (const path of paths) if (!(await this.disk.exists(path))) return path
+    return null
+  }
+
+  isDiscarded = () => this.disk.exists(join(this.meta, 'discard'))
+
+  /** Marks the partition's files for removal, by this process or by the next start. */
+  async markDiscarded(): Promise<void> {
+    await this.#makeDurable(this.meta)
+    await writeJson(this.disk, join(this.meta, 'discard'), {})
+  }
+
+  /** Removes that mark, which makes the partition valid. */
+  async keep(): Promise<void> {
+    await this.disk.remove(join(this.meta, 'discard'))
+    await this.disk.syncDirectory(this.meta)
+  }
+
+  makeMeta = () => this.#makeDurable(this.meta)
+  makeData = () => this.#makeDurable(this.data)
+
+  /** Removes all files; the mark that requires their removal goes last. */
+  async removeAll(): Promise<void> {
+    await this.disk.remove(this.data)
+    if (await this.disk.exists(join(this.root, 'data'))) await this.disk.syncDirectory(join(this.root, 'data'))
+    await this.disk.remove(this.meta)
+    await this.disk.syncDirectory(join(this.root, 'meta'))
+  }
+
+  markStopped = (stop: CleanStop) => writeSealed(this.disk, join(this.data, 'stopped.json'), stop)
+
+  /** A damaged file counts as absent. */
+  readStop = () => readSealed<CleanStop>(this.disk, join(this.data, 'stopped.json')).catch(absentIfDamaged)
+
+  /** As `readStop`, and removes the mark durably, because the next write makes it untrue. */
+  async takeStop(): Promise<CleanStop | null> {
+    const path = join(this.data, 'stopped.json')
+    if (!(await this.disk.exists(path))) return null
+    const stop = await this.readStop()
+    await this.disk.remove(path)
+    await this.disk.syncDirectory(this.data)
+    return stop
+  }
+
+  isSuspect = () => this.disk.exists(join(this.data, 'suspect'))
+
+  /** The mark is an empty file, so that a full disk takes it as well. */
+  async markSuspect(): Promise<void> {
+    await (await this.disk.open(join(this.data, 'suspect'), {create: true})).close()
+    await this.disk.syncDirectory(this.data)
+  }
+
+  clearSuspect = () => this.disk.remove(join(this.data, 'suspect'))
+
+  readQuarantineNote = () => readSealed<QuarantinedReplica>(this.disk, join(this.meta, 'aside.json'))
+
+  async writeQuarantineNote(note: QuarantinedReplica): Promise<void> {
+    await this.#makeDurable(this.meta)
+    await writeSealed(this.disk, join(this.meta, 'aside.json'), note)
+  }
+
+  removeQuarantined = () => this.disk.remove(join(this.meta, 'aside.json'))
+
+  async #makeDurable(directory: string): Promise<void> {
+    await this.disk.makeDirectory(directory)
+    await this.disk.syncDirectory(join(directory, '..'))
+    await this.disk.syncDirectory(this.root)
+  }
+}
+
+function absentIfDamaged(thrown: unknown): null {
+  if (isDamage(thrown)) return null
+  throw thrown
+}
+
+/** Returns the ids of all partitions that have files below the data directories, in ascending order. */
+export async function partitionsOnDisk(disk: Disk, directories: readonly string[]): Promise<number[]> {
+  const found = new Set<number>()
+  for (const directory of directories) {
+    for (const kind of ['meta', 'data']) {
+      for (const name of await disk.list(join(directory, kind))) if (/^\d+$/.test(name)) found.add(Number(name))
+    }
+  }
+  return [...found].sort((a, b) => a - b)
+}

@@ -1,0 +1,90 @@
+/**
+ * Runs the index builds of an open partition, one at a time: those that clients ask for, and those that
+ * `engine/index-policy.ts` allows. A checkpoint follows each, so that a restart need not repeat it.
+ */
+import type {BuildOptions} from '../../engine/engine.js'
+import {IndexPolicy} from '../../engine/index-policy.js'
+import type {Clock} from '../../env/clock.js'
+import type {Log} from '../../env/log.js'
+import {Turns} from '../../env/tasks/turns.js'
+import type {Checkpoints} from '../checkpoint/checkpoints.js'
+import type {PartitionStateMachine} from '../state/partition-state-machine.js'
+import {Upkeep} from './upkeep.js'
+
+export interface IndexingParts {
+  readonly state: PartitionStateMachine
+  readonly checkpoints: Pick<Checkpoints, 'assertRoom'>
+  /** Takes a checkpoint even if no document has changed. */
+  readonly renew: () => Promise<void>
+  readonly clock: Clock
+  readonly events: Log
+}
+
+export class PartitionIndexing {
+  readonly #turns = new Turns()
+  readonly #policy = new IndexPolicy()
+  readonly #upkeep: Upkeep
+  /** Builds that run or wait for their turn. */
+  #builds = 0
+  #isClosed = false
+
+  constructor(private readonly parts: IndexingParts) {
+    this.#upkeep = new Upkeep(parts.clock, parts.events)
+  }
+
+  /** As `IndexPolicy.awaitsPause`. */
+  get awaitsPause(): boolean {
+    return this.#policy.awaitsPause
+  }
+
+  /** Begins the build that is due and returns its completion, or null. */
+  tick(refreshIntervalMs: number): Promise<void> | null {
+    if (this.#builds > 0) return null
+    return this.#upkeep.begin(() => {
+      const options = this.#wanted(refreshIntervalMs)
+      return options === null || this.parts.state.engine.buildBytes(options) === null ? null : this.build(options)
+    })
+  }
+
+  /** Resolves when the documents that existed at the start of the build are indexed, or the partition closes. */
+  async build(options: BuildOptions): Promise<void> {
+    this.#builds++
+    try {
+      await this.#turns.run(() => this.#build(options))
+    } catch (thrown) {
+      if (!this.#isClosed) throw thrown
+    } finally {
+      this.#builds--
+    }
+  }
+
+  /** Begins no further build. The running one ends when the engine is closed. */
+  close(): void {
+    this.#isClosed = true
+  }
+
+  #wanted(refreshIntervalMs: number): BuildOptions | null {
+    const {state, clock} = this.parts
+    const {space, changedAtMs} = state
+    const {documents, indexed, isOutdated} = state.engine.status()
+    if (isOutdated) return {onlyStructure: true}
+    const figures = {space, refreshIntervalMs, changedAtMs, documents, indexed, nowMs: clock.nowMs()}
+    const automatic = this.#policy.allowed(figures)
+    return automatic === null ? null : {automatic}
+  }
+
+  async #build(options: BuildOptions): Promise<void> {
+    const {state, checkpoints, renew, events, clock} = this.parts
+    const {engine} = state
+    if (this.#isClosed) return
+    await checkpoints.assertRoom(engine.buildBytes(options) ?? 0)
+    if (this.#isClosed) return
+    const startedAtMs = clock.nowMs()
+    events.info('partition.index.started', {documents: engine.status().documents, rebuild: false, ...options})
+    await engine.buildIndex(options)
+    const ms = Math.round(clock.nowMs() - startedAtMs)
+    events.info('partition.index.built', {indexed: engine.status().indexed, ms})
+    await renew()
+    if (options.automatic === 'quiet') this.#policy.noteQuietBuild(startedAtMs, clock.nowMs())
+  }
+}

@@ -1,0 +1,29 @@
+/** Which space the files of a replica belong to, and the refusal of a call that means another one. */
+import type {PartitionId} from '../../entity/ids.js'
+import {isSameSpace, type Space, type SpaceIdentity} from '../../entity/space.js'
+import {CodedError} from '../../errors/coded-error.js'
+import {newestImage} from '../recovery/quarantined-state.js'
+import type {PartitionFiles} from './partition-files.js'
+
+/** Null if no file says it. Images are asked before `meta.txt`, because they have checksums. */
+export async function storedOwner(files: PartitionFiles): Promise<Space | null> {
+  const found = await newestImage(files.disk, files.root, files.id).catch(() => null)
+  return found?.image.space ?? files.readSpace()
+}
+
+/** Whether both are known to be the same space, or neither is known. */
+export function isSameOwner(one: SpaceIdentity | null, other: SpaceIdentity | null): boolean {
+  return one === null || other === null ? one === other : isSameSpace(one, other)
+}
+
+export function ownedByAnother(
+  errorName: 'PARTITION_EXIST' | 'PARTITION_NOT_EXIST',
+  partition: PartitionId,
+  {id, name}: Space,
+): CodedError {
+  return new CodedError(
+    errorName,
+    `partition ${partition} already exists on this node and belongs to space ${id} (${name}), which is not the one that was meant`,
+    {hint: 'the metadata may be older than the data of this server: vearchctl doctor'},
+  )
+}

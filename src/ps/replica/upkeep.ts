@@ -1,0 +1,34 @@
+import type {Clock} from '../../env/clock.js'
+import type {Log} from '../../env/log.js'
+import {CodedError} from '../../errors/coded-error.js'
+
+/** Pause after a failed task, which would most likely fail again at once. */
+const retryMs = 60_000
+
+/** One kind of background work of a partition: one task at a time, and a pause after a failure. */
+export class Upkeep {
+  #isRunning = false
+  #failedAtMs = Number.NEGATIVE_INFINITY
+
+  constructor(
+    private readonly clock: Clock,
+    private readonly events: Log,
+  ) {}
+
+  /** `beginDue` begins a task, or returns null if none is due. Returns the end of the task, which never rejects, or null. */
+  begin(beginDue: () => Promise<void> | null): Promise<void> | null {
+    if (this.#isRunning || this.clock.nowMs() - this.#failedAtMs < retryMs) return null
+    const task = beginDue()
+    if (task === null) return null
+    this.#isRunning = true
+    return task
+      .catch((thrown: unknown) => {
+        if (thrown instanceof CodedError && thrown.errorName === 'PARTITION_IS_CLOSED') return
+        this.#failedAtMs = this.clock.nowMs()
+        this.events.error('partition.upkeep.failed', {error: String(thrown), retryInMs: retryMs})
+      })
+      .finally(() => {
+        this.#isRunning = false
+      })
+  }
+}

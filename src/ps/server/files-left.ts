@@ -1,0 +1,30 @@
+/** Keeps partitions from using up the files that the process may open, which its log and its connections need as well. */
+import type {OpenFiles} from '../../env/disk.js'
+import {CodedError} from '../../errors/coded-error.js'
+
+/** What an open partition uses, with room for the segments that it gets while documents are written. */
+const filesEach = 24
+/** The share of the limit that checkpoints, index builds and other work keep. */
+const othersShare = 0.1
+
+/** Partitions that are being opened, whose files are not open yet. */
+let opening = 0
+
+/** Runs `open` if `files` says that there are files left for one more partition. Errors: PARTITION_RESOURCE_EXHAUSTED. */
+export async function withFilesLeft<T>(files: OpenFiles | null, open: () => Promise<T>): Promise<T> {
+  if (files === null) return await open()
+  if (files.open + (opening + 1) * filesEach > files.limit * (1 - othersShare)) {
+    throw new CodedError(
+      'PARTITION_RESOURCE_EXHAUSTED',
+      `the process may have ${files.limit} files open and has ${files.open}, which leaves none for another partition; ` +
+        'start it with a higher limit: LimitNOFILE=65536 in its systemd unit, or ulimit -n 65536 in the shell that starts it',
+      {retryable: true},
+    )
+  }
+  opening++
+  try {
+    return await open()
+  } finally {
+    opening--
+  }
+}

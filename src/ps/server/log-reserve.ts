@@ -1,0 +1,60 @@
+/**
+ * Room in the log for the way off a full disk. A replica can leave its server only after the log has taken the change of
+ * the members, which a completely full disk would prevent for ever. So the server keeps a file that it can delete then. A change
+ * needs a leader, and a leader may need this server's vote, so there is a second file for votes.
+ */
+import {join} from 'node:path'
+import type {Env} from '../../env/env.js'
+import {raftDirectory} from './node-identity.js'
+
+const reserveBytes = 256 * 1_024
+/** With less room, the reserve is left for later. */
+const freeBytesMin = 16 * reserveBytes
+
+export class LogReserve {
+  readonly #directory: string
+  readonly #path: string
+
+  /** `root` is the first data directory. */
+  constructor(
+    private readonly env: Pick<Env, 'disk' | 'log'>,
+    root: string,
+    name: 'reserve' | 'reserve-votes',
+  ) {
+    this.#directory = raftDirectory(root)
+    this.#path = join(this.#directory, name)
+  }
+
+  /** Writes the file if it is missing and there is room for it. */
+  async keep(): Promise<void> {
+    const {disk} = this.env
+    if (!(await disk.exists(this.#directory)) || (await disk.exists(this.#path))) return
+    if ((await disk.space(this.#directory)).freeBytes < freeBytesMin) return
+    const file = await disk.open(this.#path, {create: true})
+    try {
+      await file.write(incompressible(reserveBytes), 0)
+      await file.sync()
+    } finally {
+      await file.close()
+    }
+  }
+
+  /** Deletes the file if the disk is full. */
+  async release(): Promise<void> {
+    const {disk, log} = this.env
+    if (!(await disk.exists(this.#path)) || (await disk.space(this.#directory)).freeBytes >= reserveBytes) return
+    await disk.remove(this.#path)
+    log.warn('ps.log.reserve.released', {path: this.#path, bytes: reserveBytes})
+  }
+}
+
+/** Some file systems store zeros without taking room for them. */
+function incompressible(count: number): Uint8Array {
+  const bytes = new Uint8Array(count)
+  let state = 1
+  for (let at = 0; at < count; at++) {
+    state = (Math.imul(state, 1_103_515_245) + 12_345) & 0x7fff_ffff
+    bytes[at] = state >> 16
+  }
+  return bytes
+}

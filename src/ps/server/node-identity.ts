@@ -1,0 +1,181 @@
+/**
+ * The identity of this node: its id is stored in the file `server_meta.txt` in the first data directory.
+ *
+ * An id is used only after its file is durable. A node that crashes before that wastes an id, but never shares one. If
+ * the file belongs to another cluster or cannot be read, the start fails and leaves the file as it is.
+ *
+ * The node's votes are in its raft log, so the id must not be used without that log. A random log id is therefore
+ * written first beside the log and then beside the node id, and a start is refused unless both are the same. A node
+ * that has lost its log must return under another id.
+ */
+
+import {Buffer} from 'node:buffer'
+import {join} from 'node:path'
+import {crc32} from 'node:zlib'
+import {type NodeId, nodeId, partitionId} from '../../entity/ids.js'
+import {joined, sentence} from '../../entity/sentence.js'
+import type {Disk} from '../../env/disk.js'
+import type {Env} from '../../env/env.js'
+import {readSealed, writeSealed} from '../../env/files/sealed-file.js'
+import {CodedError} from '../../errors/coded-error.js'
+import {keepData} from '../recovery/only-copies.js'
+import {writeJson} from '../replica/json-file.js'
+import {partitionsOnDisk} from '../replica/partition-files.js'
+
+export interface NodeIdentity {
+  readonly nodeId: NodeId
+  /** Whether this start allocated the id. */
+  readonly isNew: boolean
+}
+
+const fileName = 'server_meta.txt'
+const markName = 'log_id.txt'
+const markBytes = 12
+
+interface IdentityFile {
+  readonly Id: number
+  readonly ClusterName: string
+  /** The log id; files of earlier versions have none. */
+  readonly LogId?: string
+  readonly Crc32?: number
+}
+
+/**
+ * Returns the id in the directory's file, or null if there is none. Changes nothing. Errors: FOREIGN_NODE_ID,
+ * DATA_CORRUPT, DATA_DIR_UNWRITABLE.
+ */
+export async function readIdentity(disk: Disk, directory: string, cluster: string): Promise<NodeId | null> {
+  const file = await readOwnFile(disk, directory, cluster)
+  return file === null ? null : nodeId(file.Id)
+}
+
+async function readOwnFile(disk: Disk, directory: string, cluster: string): Promise<IdentityFile | null> {
+  const path = identityPath(directory)
+  const bytes = await disk.readFile(path).catch((cause: Error) => {
+    throw new CodedError('DATA_DIR_UNWRITABLE', cause.message, {cause})
+  })
+  if (bytes === null) return null
+  const record = parsed(bytes)
+  if (record === null) {
+    throw new CodedError('DATA_CORRUPT', sentence`${path} does not contain a valid node id`, {
+      hint: `Restore ${fileName} from a backup. The list of servers in the metadata also shows the id of this node.`,
+    })
+  }
+  if (record.ClusterName !== cluster) {
+    const detail = sentence`${path} belongs to cluster ${record.ClusterName}, but the configuration is for cluster ${cluster}`
+    throw new CodedError('FOREIGN_NODE_ID', detail, {
+      hint: sentence`Correct global.name, or set global.data to another directory.`,
+    })
+  }
+  await assertLog(disk, directory, record)
+  return record
+}
+
+/** Checks that this log holds the votes that were cast under this node id. */
+async function assertLog(disk: Disk, directory: string, {Id, LogId}: IdentityFile): Promise<void> {
+  const mark = await readMark(disk, directory)
+  // Files of earlier versions have no log id. If there is data without a log, the log was lost.
+  const partitions = (await partitionsOnDisk(disk, [directory])).map(partitionId)
+  const isWhole = LogId === undefined ? (await hasLog(disk, directory)) || partitions.length === 0 : mark === LogId
+  if (isWhole) return
+  const found = mark === null ? 'is missing' : 'belongs to another node'
+  throw new CodedError('DATA_CORRUPT', `the raft log of node ${Id} ${found}: ${raftDirectory(directory)}`, {
+    hint: joined(
+      [
+        sentence`Without this log, its earlier votes are unknown, so it must not run as node ${Id}. Move the original raft directory back. If it is lost, start a server on a new, empty directory (--data-dir), and then run: vearchctl node replace ${Id} NEW`,
+        keepData({directories: [directory], node: nodeId(Id), partitions, registration: null}),
+      ],
+      '\n',
+    ),
+  })
+}
+
+async function hasLog(disk: Disk, directory: string): Promise<boolean> {
+  return (await disk.list(raftDirectory(directory))).some((name) => name.endsWith('.wal'))
+}
+
+async function readMark(disk: Disk, directory: string): Promise<string | null> {
+  return (await readSealed<{LogId: string}>(disk, logMarkPath(directory)).catch(() => null))?.LogId ?? null
+}
+
+export function identityPath(directory: string): string {
+  return join(directory, fileName)
+}
+
+/** The file beside the log that ties it to the node id. */
+export function logMarkPath(directory: string): string {
+  return join(raftDirectory(directory), markName)
+}
+
+/** The directory of the log that all raft groups of the node share. */
+export function raftDirectory(directory: string): string {
+  return join(directory, 'raft')
+}
+
+/**
+ * Checks that the directory belongs to the named node or is unused. A directory with data but without an id belonged to
+ * an unknown node, and is refused. Errors: GUARD_FAILED.
+ */
+export async function assertIdentity(
+  disk: Disk,
+  directory: string,
+  known: NodeId | null,
+  named: NodeId,
+): Promise<void> {
+  if (known === named) return
+  const isEmpty = !(await hasLog(disk, directory)) && (await partitionsOnDisk(disk, [directory])).length === 0
+  if (known === null && isEmpty) return
+  const whose = known === null ? 'contains data of a server whose id is missing' : `belongs to node ${known}`
+  throw new CodedError('GUARD_FAILED', `${directory} ${whose}, so it cannot be used for node ${named}`, {
+    hint:
+      known === null
+        ? `Restore ${fileName}, or keep this directory as it is and start with another, empty one.`
+        : 'Omit --node-id, or keep this directory as it is and start with another, empty one.',
+  })
+}
+
+/** Returns the node's id; if there is none, allocates one and writes it to disk first. */
+export async function takeIdentity(
+  {disk, random, failpoints}: Pick<Env, 'disk' | 'random' | 'failpoints'>,
+  directory: string,
+  cluster: string,
+  allocate: () => Promise<number>,
+): Promise<NodeIdentity> {
+  const known = await readOwnFile(disk, directory, cluster)
+  const id = known?.Id ?? (await allocate())
+  if (known === null) await failpoints.hit('identity.allocated')
+  if (known?.LogId === undefined) {
+    const LogId = Buffer.from(random.bytes(markBytes)).toString('hex')
+    await disk.makeDirectory(raftDirectory(directory))
+    await writeSealed(disk, logMarkPath(directory), {LogId})
+    const Crc32 = checksum(id, cluster)
+    await writeJson(disk, identityPath(directory), {
+      Id: id,
+      ClusterName: cluster,
+      LogId,
+      Crc32,
+    } satisfies IdentityFile)
+    await failpoints.hit('identity.written')
+  }
+  return {nodeId: nodeId(id), isNew: known === null}
+}
+
+/**
+ * A checksum of the id, which Vearch's file does not have. With a flipped digit the node would act under the id of
+ * another node.
+ */
+function checksum(id: number, cluster: string): number {
+  return crc32(`${id} ${cluster}`)
+}
+
+function parsed(bytes: Uint8Array): IdentityFile | null {
+  try {
+    const text = new TextDecoder('utf-8', {fatal: true}).decode(bytes)
+    const {Id, ClusterName, LogId, Crc32} = JSON.parse(text) as Record<string, unknown>
+    if (typeof ClusterName !== 'string' || !Number.isSafeInteger(Id) || Number(Id) <= 0) return null
+    if (Crc32 !== undefined && Crc32 !== checksum(Number(Id), ClusterName)) return null
+    return {Id: Number(Id), ClusterName, ...(typeof LogId === 'string' ? {LogId} : {})}
+  } catch {
+    return null
+  }
+}

@@ -1,0 +1,84 @@
+/**
+ * Notices that somebody deletes files that all partitions of a running server need.
+ *
+ * Without the shared log, nothing that the server holds outlives its process. A lost `server_meta.txt` alone is written
+ * again: without it, the next start would take a new id and leave the data unused.
+ */
+import {join} from 'node:path'
+import {sentence} from '../../entity/sentence.js'
+import {CodedError} from '../../errors/coded-error.js'
+import type {PartitionHost} from '../replica/partition-opening.js'
+import {identityPath, logMarkPath, raftDirectory, takeIdentity} from './node-identity.js'
+
+export class OwnFiles {
+  /** Only files that were there at the start are missed later. */
+  #hasMark = false
+  #hasSegments = false
+  #hasIdentity = false
+  #deleted: string | null = null
+
+  /** `onChange` is called when `deleted` has changed. */
+  constructor(
+    private readonly host: Pick<PartitionHost, 'env' | 'config' | 'nodeId'>,
+    private readonly onChange: () => void,
+  ) {}
+
+  /** A deleted file of the log, as of the last check; null if it is whole. */
+  get deleted(): string | null {
+    return this.#deleted
+  }
+
+  async start(): Promise<void> {
+    const {disk} = this.host.env
+    this.#hasMark = await disk.exists(logMarkPath(this.#directory))
+    this.#hasSegments = await this.#findsSegments()
+    this.#hasIdentity = await disk.exists(identityPath(this.#directory))
+  }
+
+  async check(): Promise<void> {
+    const {log} = this.host.env
+    const deleted = await this.#missing()
+    if (deleted === null) await this.#keepIdentity()
+    if (deleted === this.#deleted) return
+    this.#deleted = deleted
+    if (deleted === null) log.info('ps.files.back')
+    else log.error('ps.files.deleted', {path: deleted})
+    this.onChange()
+  }
+
+  /** Errors: GUARD_FAILED if a new replica would be lost when this server stops. */
+  async assertWhole(): Promise<void> {
+    await this.check()
+    if (this.#deleted === null) return
+    const {nodeId} = this.host
+    throw new CodedError(
+      'GUARD_FAILED',
+      sentence`node ${nodeId} takes no new replicas, because ${this.#deleted} was deleted while it was running`,
+      {hint: `vearchctl why node ${nodeId}`},
+    )
+  }
+
+  /** The first data directory has the identity and the log. */
+  get #directory(): string {
+    return this.host.config.global.data[0] ?? ''
+  }
+
+  async #missing(): Promise<string | null> {
+    const mark = logMarkPath(this.#directory)
+    if (this.#hasMark && !(await this.host.env.disk.exists(mark))) return mark
+    return this.#hasSegments && !(await this.#findsSegments()) ? join(raftDirectory(this.#directory), '*.wal') : null
+  }
+
+  async #findsSegments(): Promise<boolean> {
+    const names = await this.host.env.disk.list(raftDirectory(this.#directory))
+    return names.some((name) => name.endsWith('.wal'))
+  }
+
+  async #keepIdentity(): Promise<void> {
+    const {env, config, nodeId} = this.host
+    const path = identityPath(this.#directory)
+    if (!this.#hasIdentity || (await env.disk.exists(path))) return
+    await takeIdentity(env, this.#directory, config.global.name, async () => nodeId)
+    env.log.warn('ps.identity.rewritten', {path})
+  }
+}

@@ -1,0 +1,94 @@
+/**
+ * The shape of a complete document of a space: its scalar fields with their zero values, and its vectors with their
+ * dimensions.
+ */
+
+import {defaultValueOf} from '../../engine/columns/column-spec.js'
+import {vectorFields} from '../../engine/vectors/vector-field.js'
+import type {Document, FieldValue, StoredDocument} from '../../entity/document.js'
+import {FieldType} from '../../entity/field.js'
+import type {Space} from '../../entity/space.js'
+
+export class DocumentShape {
+  readonly #types: ReadonlyMap<string, FieldType>
+  readonly #nullable: ReadonlySet<string>
+  readonly #zeros: Readonly<Record<string, FieldValue>>
+  readonly #dimensions: ReadonlyMap<string, number>
+
+  constructor(space: Space) {
+    const zeros: Record<string, FieldValue> = {}
+    const types = new Map<string, FieldType>()
+    for (const [name, property] of Object.entries(space.space_properties)) {
+      if (property.field_type === FieldType.vector) continue
+      types.set(name, property.field_type)
+      zeros[name] = defaultValueOf({type: property.field_type, isNullable: property.nullable === true})
+    }
+    this.#types = types
+    this.#nullable = new Set(Object.keys(zeros).filter((name) => zeros[name] === null))
+    this.#zeros = zeros
+    this.#dimensions = new Map(vectorFields(space).map(({name, length}) => [name, length]))
+  }
+
+  /** Returns the number of elements, each of which has 8 bits in a binary vector, or undefined if there is no such vector field. */
+  dimensionOf(field: string): number | undefined {
+    return this.#dimensions.get(field)
+  }
+
+  get vectors(): readonly string[] {
+    return [...this.#dimensions.keys()]
+  }
+
+  /**
+   * Whether each field of the document exists in the space and has its type, and each vector has the right dimension.
+   */
+  fits(document: Document): boolean {
+    return (
+      Object.entries(document.fields).every(([name, value]) =>
+        value === null ? this.#nullable.has(name) : isOfType(value, this.#types.get(name)),
+      ) && Object.entries(document.vectors).every(([name, vector]) => vector.length === this.#dimensions.get(name))
+    )
+  }
+
+  missingVectors(document: Document): string[] {
+    return [...this.#dimensions.keys()].filter((name) => !Object.hasOwn(document.vectors, name))
+  }
+
+  hasEveryScalar(document: Document): boolean {
+    for (const name of this.#types.keys()) if (!Object.hasOwn(document.fields, name)) return false
+    return true
+  }
+
+  /** Completes a new document: missing scalar fields get null if they are nullable, or else their zero value. The document must have every vector. */
+  complete(document: Document, docid: number): StoredDocument {
+    const {id, fields, vectors} = document
+    return {id, docid, fields: this.hasEveryScalar(document) ? fields : {...this.#zeros, ...fields}, vectors}
+  }
+}
+
+/** Applies the fields and vectors in `changes` to the document; all others and the docid stay. */
+export function updated(before: StoredDocument, changes: Document): StoredDocument {
+  return {
+    ...before,
+    fields: {...before.fields, ...changes.fields},
+    vectors: {...before.vectors, ...changes.vectors},
+  }
+}
+
+function isOfType(value: FieldValue, type: FieldType | undefined): boolean {
+  switch (type) {
+    case FieldType.int:
+      return typeof value === 'number' && (value | 0) === value
+    case FieldType.float:
+    case FieldType.double:
+      return Number.isFinite(value)
+    case FieldType.long:
+    case FieldType.date:
+      return typeof value === 'bigint'
+    case FieldType.string:
+      return typeof value === 'string'
+    case FieldType.stringArray:
+      return Array.isArray(value)
+    default:
+      return false
+  }
+}
