@@ -1,4 +1,4 @@
-import {type ClusterEvent, type EventKind, eventKinds} from '../src/admin/events/cluster-event.js'
+import {type ClusterEvent, type EventKind, eventKinds} from '../src/admin/snapshot/cluster-event.js'
 import {BaseCommand} from '../src/cli/command/base-command.js'
 import type {Result} from '../src/cli/output/view.js'
 import {custom} from '../src/cli/parameters/flags.js'
@@ -39,7 +39,7 @@ After a lost connection no event is missing. If etcd has already compacted that 
   }
 
   async run(): Promise<Result<ClusterEvent>> {
-    const {clusterEvents} = await import('../src/admin/events/events.js')
+    const {clusterEvents} = await import('../src/admin/topics/events/events.js')
     const {kind: kinds = [], since = null} = this.flags
     const catalogue = await this.catalogue()
     return this.stream(clusterEventView, (signal) => clusterEvents(this.session, {kinds, since, catalogue, signal}))

@@ -1,4 +1,4 @@
-import {type Explanation, explain} from '../src/admin/explain.js'
+import {type Explanation, explain} from '../src/admin/topics/explain.js'
 import {BaseCommand} from '../src/cli/command/base-command.js'
 import {type Result, shown} from '../src/cli/output/view.js'
 import {string} from '../src/cli/parameters/args.js'

@@ -1,4 +1,4 @@
-import {type Health, healthExit, healthOf} from '../src/admin/health/health.js'
+import {type Health, healthExit, healthOf} from '../src/admin/diagnosis/health/health.js'
 import {collectSnapshot} from '../src/admin/snapshot/collect-snapshot.js'
 import {BaseCommand} from '../src/cli/command/base-command.js'
 import type {Result} from '../src/cli/output/view.js'
@@ -31,21 +31,21 @@ All servers are asked at the same time, each for at most --node-timeout, so a se
 
   async run(): Promise<Result<Health>> {
     const {wait, explain, prometheus} = this.flags
-    const nagios = this.flags.nagios ? await import('../src/admin/health/nagios.js') : null
+    const nagios = this.flags.nagios ? await import('../src/admin/diagnosis/health/monitoring-formats.js') : null
     const catalogue = await this.catalogue()
     try {
       const {session} = this
       const health =
         wait === undefined
           ? healthOf(await collectSnapshot(session, {canUseRemembered: true}))
-          : await (await import('../src/admin/health/wait-healthy.js')).waitHealthy(session, atLeast(wait))
+          : await (await import('../src/admin/diagnosis/health/wait-healthy.js')).waitHealthy(session, atLeast(wait))
       const result = {rows: [health], source: null, warnings: [], view: healthView}
       if (nagios !== null) {
         const text = `${nagios.nagiosText(health, catalogue)}\n`
         return {...result, text, exit: exitNameOf(nagios.nagiosExit[health.word])}
       }
       if (prometheus) {
-        const {prometheusText} = await import('../src/admin/health/prometheus.js')
+        const {prometheusText} = await import('../src/admin/diagnosis/health/monitoring-formats.js')
         return {...result, text: prometheusText(health, await session.cluster()), exit: 'ok'}
       }
       const text = explain ? {text: explainedHealth(health, catalogue)} : {}

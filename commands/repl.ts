@@ -1,4 +1,4 @@
-import {stateDirectory} from '../src/admin/changes/journal.js'
+import {stateDirectory} from '../src/admin/session/changes/journal.js'
 import {BaseCommand} from '../src/cli/command/base-command.js'
 import {carriedFlags} from '../src/cli/flags/carried-flags.js'
 import type {Result} from '../src/cli/output/view.js'

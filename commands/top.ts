@@ -1,5 +1,5 @@
-import {knownRouterFigures} from '../src/admin/requests/rate-figures.js'
 import {askForPasswords, collectSnapshot} from '../src/admin/snapshot/collect-snapshot.js'
+import {knownRouterFigures} from '../src/admin/topics/requests/rate-figures.js'
 import {BaseCommand} from '../src/cli/command/base-command.js'
 import type {OutputFormat} from '../src/cli/flags/global-flags.js'
 import {hasColors} from '../src/cli/output/output.js'

@@ -19,13 +19,13 @@
  */
 import {inEnglish} from './library.js'
 
-export type {Change, GuardedWriter} from './admin/changes/guarded-writer.js'
-export type {Target, TargetSources} from './admin/contexts/target.js'
-export type {NodeRow} from './admin/nodes/list-nodes.js'
-export type {PartitionFilter} from './admin/partitions/partition-filter.js'
-export type {PartitionRow} from './admin/partitions/partition-row.js'
+export type {Change, GuardedWriter} from './admin/session/changes/guarded-writer.js'
 export {Connections, type ConnectionsEnv} from './admin/session/connections.js'
+export type {Target, TargetSources} from './admin/session/contexts/target.js'
 export {Session, type SessionOptions} from './admin/session/session.js'
+export type {NodeRow} from './admin/topics/nodes/list-nodes.js'
+export type {PartitionFilter} from './admin/topics/partitions/partition-filter.js'
+export type {PartitionRow} from './admin/topics/partitions/partition-row.js'
 export type {Config} from './config/config.js'
 export {requireConfig} from './config/loaded.js'
 export {nodeId, partitionId} from './entity/ids.js'

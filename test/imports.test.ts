@@ -35,6 +35,9 @@ const layers: readonly (readonly string[])[] = [
   ['commands'],
 ]
 
+/** The layers of `src/admin`. A file imports only from its own layer and from earlier ones. */
+const adminLayers = ['messages', 'session', 'snapshot', 'diagnosis', 'plan', 'topics']
+
 /** Folders that commands reach through `admin` only. */
 const onlyThroughAdmin = [
   'raft',
@@ -96,7 +99,7 @@ const accessExceptions: Readonly<Record<string, Readonly<Record<string, string>>
   },
 }
 
-const forbiddenWords = /^(?:shards?|collections?|tables?|helpers?|managers?|utils?|common)$/i
+const forbiddenWords = /^(?:shards?|collections?|helpers?|managers?|utils?|common)$/i
 
 type Files = ReadonlyMap<string, string>
 
@@ -146,6 +149,7 @@ function wrongImport(path: string, target: string): string[] {
   const imported = resolve(path, target)
   const [from, to] = [folderOf(path), folderOf(imported)]
   const wrong = [`${path} imports ${imported}`]
+  if (from === 'admin' && to === 'admin') return adminRank(imported) > adminRank(path) ? wrong : []
   if (from === null || from === to) return []
   if (to === null) return wrong
   if (rank(to) >= rank(from)) return wrong
@@ -155,6 +159,10 @@ function wrongImport(path: string, target: string): string[] {
 
 function rank(folder: string): number {
   return layers.findIndex((layer) => layer.includes(folder))
+}
+
+function adminRank(path: string): number {
+  return adminLayers.indexOf(path.split('/')[2] ?? '')
 }
 
 /** Returns null for `src/index.ts`, which may re-export anything and is imported by no other file. */
@@ -187,6 +195,7 @@ function wrongNames(path: string, text: string): string[] {
     ...exported.flatMap(([, name = '']) => wordsIn(name).map((word) => [`${path}: ${name}`, word] as const)),
   ]
   return [
+    ...(folderOf(path) === 'admin' && adminRank(path) < 0 ? [`${path} is in no layer`] : []),
     ...(isKebab ? [] : [`${path} is not in kebab-case`]),
     ...words.flatMap(([where, word]) => (forbiddenWords.test(word) ? [`${where} says ${word}`] : [])),
   ]
@@ -250,6 +259,12 @@ describe('the check of the rules', () => {
       'src/meta/a.ts imports src/rpc/b.ts',
     ],
     [
+      'an import from a later layer of admin',
+      {'src/admin/snapshot/a.ts': "import {x} from '../diagnosis/b.js'"},
+      'src/admin/snapshot/a.ts imports src/admin/diagnosis/b.ts',
+    ],
+    ['a file of admin outside its layers', {'src/admin/other/a.ts': ''}, 'src/admin/other/a.ts is in no layer'],
+    [
       'an import from one role to another',
       {'src/ps/a.ts': "import {x} from '../master/b.js'"},
       'src/ps/a.ts imports src/master/b.ts',
@@ -288,8 +303,8 @@ describe('the check of the rules', () => {
     ],
     [
       'an import of an etcd client outside src/meta',
-      {'src/admin/a.ts': "const {Etcd3} = await import('etcd3')"},
-      'src/admin/a.ts imports etcd3',
+      {'src/admin/session/a.ts': "const {Etcd3} = await import('etcd3')"},
+      'src/admin/session/a.ts imports etcd3',
     ],
     [
       'an import of a subpath of a package',

@@ -1,5 +1,5 @@
-import {keysOf} from '../../src/admin/entities/master-request.js'
-import {deleteAlias} from '../../src/admin/entities/requests.js'
+import {keysOf} from '../../src/admin/topics/entities/master-request.js'
+import {deleteAlias} from '../../src/admin/topics/entities/requests.js'
 import {RequestCommand} from '../../src/cli/command/request-command.js'
 import type {Result} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'

@@ -1,4 +1,4 @@
-import {type AliasRow, listAliases} from '../../src/admin/entities/account-row.js'
+import {type AliasRow, listAliases} from '../../src/admin/topics/entities/account-row.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {type Result, shown} from '../../src/cli/output/view.js'
 import {aliasView} from '../../src/cli/views/entity-view.js'

@@ -1,4 +1,4 @@
-import {type AuditRow, listAudit} from '../../src/admin/changes/audit.js'
+import {type AuditRow, listAudit} from '../../src/admin/session/changes/audit.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {type Result, shown} from '../../src/cli/output/view.js'
 import {auditView} from '../../src/cli/views/audit-view.js'

@@ -1,4 +1,4 @@
-import {type AuditedField, showAudit} from '../../src/admin/changes/audit.js'
+import {type AuditedField, showAudit} from '../../src/admin/session/changes/audit.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {type Result, shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'

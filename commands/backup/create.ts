@@ -1,7 +1,7 @@
-import {type BackupTaskRow, backupRequest, carryOutTask} from '../../src/admin/backup/backup-requests.js'
-import {wantedBackups} from '../../src/admin/backup/list-backups.js'
-import {namedStorage} from '../../src/admin/backup/storage.js'
-import {listSpaces, spaceNamed} from '../../src/admin/entities/space-row.js'
+import {type BackupTaskRow, backupRequest, carryOutTask} from '../../src/admin/topics/backup/backup-requests.js'
+import {wantedBackups} from '../../src/admin/topics/backup/list-backups.js'
+import {namedStorage} from '../../src/admin/topics/backup/storage.js'
+import {listSpaces, spaceNamed} from '../../src/admin/topics/entities/space-row.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {byteSize} from '../../src/cli/flags/byte-size-flag.js'
 import {storageFlags} from '../../src/cli/flags/storage-flags.js'
@@ -34,7 +34,7 @@ A directory must be shared by all masters and partition servers, at the same pat
 
   async run(): Promise<Result<unknown>> {
     const storage = await namedStorage(this.flags.to, this.flags, this.env, this.environment)
-    const {requestPlan} = await import('../../src/admin/entities/master-request.js')
+    const {requestPlan} = await import('../../src/admin/topics/entities/master-request.js')
     const spaces = await this.#spaces()
     const how = {isFull: this.flags.full, bytesPerSecond: this.flags.rate}
     const plan = {...requestPlan(spaces.map((space) => backupRequest(space, storage, how))), needsApproval: false}

@@ -1,5 +1,5 @@
-import {listDocumentBackups, wantedBackups} from '../../src/admin/backup/list-backups.js'
-import {namedStorage} from '../../src/admin/backup/storage.js'
+import {listDocumentBackups, wantedBackups} from '../../src/admin/topics/backup/list-backups.js'
+import {namedStorage} from '../../src/admin/topics/backup/storage.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {storageFlags} from '../../src/cli/flags/storage-flags.js'
 import {type Result, shown} from '../../src/cli/output/view.js'

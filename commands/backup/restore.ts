@@ -3,11 +3,11 @@ import {
   carryOutTask,
   createDbRequest,
   restoreRequest,
-} from '../../src/admin/backup/backup-requests.js'
-import {backedUpSpaces} from '../../src/admin/backup/list-backups.js'
-import {namedStorage} from '../../src/admin/backup/storage.js'
-import {listDbs} from '../../src/admin/entities/db-row.js'
-import {listSpaces, type SpaceName, spaceNamed} from '../../src/admin/entities/space-row.js'
+} from '../../src/admin/topics/backup/backup-requests.js'
+import {backedUpSpaces} from '../../src/admin/topics/backup/list-backups.js'
+import {namedStorage} from '../../src/admin/topics/backup/storage.js'
+import {listDbs} from '../../src/admin/topics/entities/db-row.js'
+import {listSpaces, type SpaceName, spaceNamed} from '../../src/admin/topics/entities/space-row.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {storageFlags} from '../../src/cli/flags/storage-flags.js'
 import {taskProgress} from '../../src/cli/output/task-progress.js'
@@ -44,7 +44,7 @@ For a backup of another cluster, name that cluster with --of-cluster.`
     const {from, 'of-cluster': cluster = null, 'backup-version': version = null, replicas = null} = this.flags
     const storage = await namedStorage(from, this.flags, this.env, this.environment)
     const {store} = storage
-    const {requestPlan, sendRequests} = await import('../../src/admin/entities/master-request.js')
+    const {requestPlan, sendRequests} = await import('../../src/admin/topics/entities/master-request.js')
     const {db, wanted, present} = this.args.name.includes('/') ? this.#oneSpace() : await this.#wholeDb(store)
     const {rows: dbs} = await listDbs(await this.session.reading())
     const first = dbs.some(({name}) => name === db) ? [] : [createDbRequest(db)]

@@ -1,4 +1,4 @@
-import {type ConfigDifference, configDifference} from '../../src/admin/config/config-difference.js'
+import {type ConfigDifference, configDifference} from '../../src/admin/session/config/config-difference.js'
 
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {type Result, shown} from '../../src/cli/output/view.js'

@@ -1,4 +1,4 @@
-import {checkConfig} from '../../src/admin/config/show-config.js'
+import {checkConfig} from '../../src/admin/session/config/show-config.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import type {Result} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'

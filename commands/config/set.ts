@@ -1,4 +1,4 @@
-import {type ConfigChange, setConfigValue} from '../../src/admin/config/change-config.js'
+import {type ConfigChange, setConfigValue} from '../../src/admin/session/config/change-config.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {type Result, shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'

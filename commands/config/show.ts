@@ -1,4 +1,4 @@
-import {type ConfigRow, showConfig} from '../../src/admin/config/show-config.js'
+import {type ConfigRow, showConfig} from '../../src/admin/session/config/show-config.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {type Result, shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'

@@ -1,4 +1,4 @@
-import type {ContextField} from '../../src/admin/contexts/contexts.js'
+import type {ContextField} from '../../src/admin/session/contexts/contexts.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {type Result, shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'

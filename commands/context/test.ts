@@ -1,4 +1,4 @@
-import type {TestedPart} from '../../src/admin/contexts/test-target.js'
+import type {TestedPart} from '../../src/admin/session/contexts/test-target.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {type Result, shown} from '../../src/cli/output/view.js'
 import {testedView} from '../../src/cli/views/context-view.js'
@@ -12,7 +12,7 @@ export default class ContextTest extends BaseCommand<typeof ContextTest> {
   ]
 
   async run(): Promise<Result<TestedPart>> {
-    const {testTarget} = await import('../../src/admin/contexts/test-target.js')
+    const {testTarget} = await import('../../src/admin/session/contexts/test-target.js')
     return shown(await testTarget(this.session), testedView)
   }
 }

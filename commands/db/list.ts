@@ -1,4 +1,4 @@
-import {type DbRow, listDbs} from '../../src/admin/entities/db-row.js'
+import {type DbRow, listDbs} from '../../src/admin/topics/entities/db-row.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {type Result, shown} from '../../src/cli/output/view.js'
 import {dbView} from '../../src/cli/views/entity-view.js'

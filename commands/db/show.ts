@@ -1,4 +1,4 @@
-import {type DbRow, showDb} from '../../src/admin/entities/db-row.js'
+import {type DbRow, showDb} from '../../src/admin/topics/entities/db-row.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {type Result, shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'

@@ -1,4 +1,4 @@
-import {muteFinding} from '../../src/admin/doctor/mute-finding.js'
+import {muteFinding} from '../../src/admin/diagnosis/doctor/mute-finding.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {parseDurationMs} from '../../src/cli/flags/duration.js'
 import {shown} from '../../src/cli/output/view.js'

@@ -1,4 +1,4 @@
-import {unmuteFinding} from '../../src/admin/doctor/mute-finding.js'
+import {unmuteFinding} from '../../src/admin/diagnosis/doctor/mute-finding.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'

@@ -1,4 +1,4 @@
-import {type ExportRow, exportFile} from '../../src/admin/documents/export-file.js'
+import {type ExportRow, exportFile} from '../../src/admin/topics/documents/export-file.js'
 import {DocumentsCommand, filterFlag, spaceArg} from '../../src/cli/command/documents-command.js'
 import {list} from '../../src/cli/flags/global-flags.js'
 import {TransferLine} from '../../src/cli/output/transfer-line.js'

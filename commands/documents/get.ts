@@ -1,4 +1,4 @@
-import {getDocuments} from '../../src/admin/documents/read-documents.js'
+import {getDocuments} from '../../src/admin/topics/documents/read-documents.js'
 import {DocumentsCommand, fieldFlags, spaceArg} from '../../src/cli/command/documents-command.js'
 import type {Result} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'

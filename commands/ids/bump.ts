@@ -1,9 +1,9 @@
-import {prepareBump} from '../../src/admin/meta/sequence-ids.js'
+import {prepareBump} from '../../src/admin/topics/meta/sequence-ids.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {type Result, shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {integer} from '../../src/cli/parameters/flags.js'
-import {changedView} from '../../src/cli/views/change-view.js'
+import {changedView} from '../../src/cli/views/audit-view.js'
 import {sequences} from '../../src/meta/keys.js'
 
 export default class IdsBump extends BaseCommand<typeof IdsBump> {
@@ -19,7 +19,7 @@ export default class IdsBump extends BaseCommand<typeof IdsBump> {
 
   async run(): Promise<Result<unknown>> {
     const sequence = sequences.find((name) => name === this.args.sequence) ?? 'node'
-    const {applyChange} = await import('../../src/admin/meta/record-change.js')
+    const {applyChange} = await import('../../src/admin/topics/meta/record-change.js')
     const prepared = await prepareBump(await this.session.reading(), sequence, this.flags.to)
     return this.carryOut(prepared.plan, async (writer) => shown(await applyChange(writer, prepared), changedView))
   }

@@ -1,4 +1,4 @@
-import {peekSequences, type SequenceRow} from '../../src/admin/meta/sequence-ids.js'
+import {peekSequences, type SequenceRow} from '../../src/admin/topics/meta/sequence-ids.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {type Result, shown} from '../../src/cli/output/view.js'
 import {sequenceDetailView} from '../../src/cli/views/sequence-view.js'

@@ -1,5 +1,5 @@
-import {allocateIds, allocationPlan, peekSequences} from '../../src/admin/meta/sequence-ids.js'
-import {idsOfServers} from '../../src/admin/nodes/ids-of-servers.js'
+import {allocateIds, allocationPlan, peekSequences} from '../../src/admin/topics/meta/sequence-ids.js'
+import {idsOfServers} from '../../src/admin/topics/nodes/ids-of-servers.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {type Result, shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'

@@ -1,7 +1,7 @@
-import {type LockRow, listLocks} from '../../src/admin/meta/lock-list.js'
+import {type LockRow, listLocks} from '../../src/admin/topics/meta/lock-list.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {type Result, shown} from '../../src/cli/output/view.js'
-import {lockView} from '../../src/cli/views/lock-view.js'
+import {lockView} from '../../src/cli/views/meta-view.js'
 
 export default class LocksList extends BaseCommand<typeof LocksList> {
   static override summary = 'List the locks in the metadata and whether they are held.'

@@ -1,8 +1,8 @@
-import {prepareRelease} from '../../src/admin/meta/lock-list.js'
+import {prepareRelease} from '../../src/admin/topics/meta/lock-list.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {type Result, shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
-import {changedView} from '../../src/cli/views/change-view.js'
+import {changedView} from '../../src/cli/views/audit-view.js'
 
 export default class LocksRelease extends BaseCommand<typeof LocksRelease> {
   static override summary = 'Delete an abandoned lock.'
@@ -13,7 +13,7 @@ export default class LocksRelease extends BaseCommand<typeof LocksRelease> {
   }
 
   async run(): Promise<Result<unknown>> {
-    const {applyChange} = await import('../../src/admin/meta/record-change.js')
+    const {applyChange} = await import('../../src/admin/topics/meta/record-change.js')
     const store = this.session.isLive ? await this.session.observed() : null
     const prepared = await prepareRelease(await this.session.reading(), this.args.key, store)
     return this.carryOut(prepared.plan, async (writer) => shown(await applyChange(writer, prepared), changedView))

@@ -1,4 +1,4 @@
-import {type MasterLine, mastersOnDuty} from '../../src/admin/masters/master-line.js'
+import {type MasterLine, mastersOnDuty} from '../../src/admin/topics/masters/master-line.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {type Result, shown} from '../../src/cli/output/view.js'
 import {masterDutyView} from '../../src/cli/views/process-view.js'

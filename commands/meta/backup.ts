@@ -1,4 +1,4 @@
-import type {BackupRow} from '../../src/admin/meta/backup.js'
+import type {BackupRow} from '../../src/admin/topics/meta/backup.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {type Result, shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
@@ -29,8 +29,8 @@ export default class MetaBackup extends BaseCommand<typeof MetaBackup> {
 
   async run(): Promise<Result<BackupRow>> {
     const [{backUp, takeEtcd, takeRecords}, {noteBackup}] = await Promise.all([
-      import('../../src/admin/meta/backup.js'),
-      import('../../src/admin/meta/backup-log.js'),
+      import('../../src/admin/topics/meta/backup.js'),
+      import('../../src/admin/snapshot/backup-log.js'),
     ])
     const {'etcd-snapshot': ofEtcd, 'include-stats': withStats, 'encrypt-to': passphraseFile = null} = this.flags
     const take = () => (ofEtcd ? takeEtcd(this.session) : takeRecords(this.session, {withStats}))

@@ -3,7 +3,7 @@ import {notify} from '../../src/cli/output/output.js'
 import {type Result, shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {boolean, integer} from '../../src/cli/parameters/flags.js'
-import {changedView} from '../../src/cli/views/change-view.js'
+import {changedView} from '../../src/cli/views/audit-view.js'
 import {translatorFor} from '../../src/cli/words/language.js'
 
 export default class MetaDelete extends BaseCommand<typeof MetaDelete> {
@@ -28,7 +28,7 @@ export default class MetaDelete extends BaseCommand<typeof MetaDelete> {
   }
 
   async run(): Promise<Result<unknown>> {
-    const {prepareDelete, applyChange} = await import('../../src/admin/meta/record-change.js')
+    const {prepareDelete, applyChange} = await import('../../src/admin/topics/meta/record-change.js')
     const {'expect-count': count} = this.flags
     const prepared = await prepareDelete(await this.session.reading(), {key: this.args.key, count: count ?? null})
     const translated = await translatorFor(this.words.language)

@@ -1,5 +1,5 @@
-import type {PointInTime} from '../../src/admin/meta/point-in-time.js'
 import type {Plan} from '../../src/admin/plan/plan.js'
+import type {PointInTime} from '../../src/admin/topics/meta/point-in-time.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {jsonText} from '../../src/cli/output/json-text.js'
 import {type Result, shown} from '../../src/cli/output/view.js'
@@ -33,8 +33,8 @@ Exit code 12 if there are differences, 0 if not.`
 
   async run(): Promise<Result<unknown>> {
     const [{pointInTimeNamed}, {metaDifference}] = await Promise.all([
-      import('../../src/admin/meta/point-in-time.js'),
-      import('../../src/admin/meta/difference.js'),
+      import('../../src/admin/topics/meta/point-in-time.js'),
+      import('../../src/admin/topics/meta/difference.js'),
     ])
     const {before: earlier, after: later = 'live'} = this.args
     const before = await pointInTimeNamed(this.session, this.contexts, earlier)
@@ -47,7 +47,7 @@ Exit code 12 if there are differences, 0 if not.`
     }
   }
   async #patch({reading, isOfCluster}: PointInTime, after: PointInTime, points: string): Promise<Result<Plan>> {
-    const {metaPatch} = await import('../../src/admin/meta/patch.js')
+    const {metaPatch} = await import('../../src/admin/topics/meta/patch.js')
     const action = `meta diff ${points} --format patch`
     const options = {action, isOfCluster, nowMs: this.env.clock.wallMs()}
     const {plan, warnings} = await metaPatch(reading, after.reading, options)

@@ -1,10 +1,10 @@
-import type {EditableRecord} from '../../src/admin/meta/record-edit.js'
+import type {EditableRecord} from '../../src/admin/topics/meta/record-edit.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {editText} from '../../src/cli/input/editor.js'
 import {notify} from '../../src/cli/output/output.js'
 import {type Result, shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
-import {changedView} from '../../src/cli/views/change-view.js'
+import {changedView} from '../../src/cli/views/audit-view.js'
 import {CodedError} from '../../src/errors/coded-error.js'
 
 /** An operator whose edits conflict this often is competing with a program. */
@@ -23,7 +23,7 @@ export default class MetaEdit extends BaseCommand<typeof MetaEdit> {
   }
 
   async run(): Promise<Result<unknown>> {
-    const {draftPath, editable, keepingText} = await import('../../src/admin/meta/record-edit.js')
+    const {draftPath, editable, keepingText} = await import('../../src/admin/topics/meta/record-edit.js')
     const record = await editable(await this.session.reading(), this.args.key)
     const path = draftPath(this.session, record)
     const text = await this.#edited(record.text, path)
@@ -31,8 +31,8 @@ export default class MetaEdit extends BaseCommand<typeof MetaEdit> {
   }
 
   async #write(record: EditableRecord, text: string, path: string, edits = 1): Promise<Result<unknown>> {
-    const {editable, editedMeanwhile, prepareEdit} = await import('../../src/admin/meta/record-edit.js')
-    const {applyChange} = await import('../../src/admin/meta/record-change.js')
+    const {editable, editedMeanwhile, prepareEdit} = await import('../../src/admin/topics/meta/record-edit.js')
+    const {applyChange} = await import('../../src/admin/topics/meta/record-change.js')
     const prepared = prepareEdit(record, text)
     if (prepared === null) return shown({rows: [], source: record.source, warnings: []}, changedView)
     try {

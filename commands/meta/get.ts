@@ -1,4 +1,4 @@
-import {decodings, getMeta, type MetaRecord} from '../../src/admin/meta/show-meta.js'
+import {decodings, getMeta, type MetaRecord} from '../../src/admin/topics/meta/show-meta.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {type Result, shown} from '../../src/cli/output/view.js'
 import {string as word} from '../../src/cli/parameters/args.js'

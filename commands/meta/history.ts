@@ -1,4 +1,4 @@
-import type {HistoryRow} from '../../src/admin/meta/history.js'
+import type {HistoryRow} from '../../src/admin/topics/meta/history.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {type Result, shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
@@ -31,7 +31,7 @@ export default class MetaHistory extends BaseCommand<typeof MetaHistory> {
   }
 
   async run(): Promise<Result<HistoryRow>> {
-    const {keyNamed, recordHistory} = await import('../../src/admin/meta/history.js')
+    const {keyNamed, recordHistory} = await import('../../src/admin/topics/meta/history.js')
     const meta = await this.session.reading()
     const key = await keyNamed(meta, this.args.key, this.args.id ?? null)
     const readingAt = (revision: number) => this.session.readingAt(revision)

@@ -1,4 +1,4 @@
-import type {InspectedCluster} from '../../src/admin/meta/inspection.js'
+import type {InspectedCluster} from '../../src/admin/topics/meta/inspection.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {type Result, shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
@@ -14,7 +14,7 @@ export default class MetaInspect extends BaseCommand<typeof MetaInspect> {
   static override args = {file: string({description: 'backup or etcd snapshot', required: true})}
 
   async run(): Promise<Result<InspectedCluster>> {
-    const {inspectFile} = await import('../../src/admin/meta/inspection.js')
+    const {inspectFile} = await import('../../src/admin/topics/meta/inspection.js')
     return shown(await inspectFile(this.session, this.args.file), inspectionView)
   }
 }

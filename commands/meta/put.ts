@@ -1,10 +1,10 @@
-import type {Belief} from '../../src/admin/meta/record-change.js'
+import type {ExpectedRecord} from '../../src/admin/topics/meta/record-change.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {contentOf} from '../../src/cli/input/content.js'
 import {type Result, shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {boolean, integer, string as text} from '../../src/cli/parameters/flags.js'
-import {changedView} from '../../src/cli/views/change-view.js'
+import {changedView} from '../../src/cli/views/audit-view.js'
 import {leaseId} from '../../src/meta/store.js'
 
 export default class MetaPut extends BaseCommand<typeof MetaPut> {
@@ -35,19 +35,19 @@ export default class MetaPut extends BaseCommand<typeof MetaPut> {
   }
 
   async run(): Promise<Result<unknown>> {
-    const {preparePut, applyChange} = await import('../../src/admin/meta/record-change.js')
+    const {preparePut, applyChange} = await import('../../src/admin/topics/meta/record-change.js')
     const {key, value = '-'} = this.args
     const {lease} = this.flags
     const prepared = await preparePut(await this.session.reading(), {
       key,
       value: await this.session.whileAsking(() => contentOf(value, this.env.disk)),
-      belief: await this.#belief(),
+      expectation: await this.#expectation(),
       lease: lease === undefined ? null : leaseId(lease),
     })
     return this.carryOut(prepared.plan, async (writer) => shown(await applyChange(writer, prepared), changedView))
   }
 
-  async #belief(): Promise<Belief | null> {
+  async #expectation(): Promise<ExpectedRecord | null> {
     const {'if-rev': revision, 'if-absent': absent, 'if-value': value} = this.flags
     if (revision !== undefined) return {is: 'revision', revision}
     if (value !== undefined) return {is: 'value', value: await contentOf(value, this.env.disk)}

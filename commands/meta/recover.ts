@@ -1,7 +1,7 @@
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {type Result, shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
-import {changedView} from '../../src/cli/views/change-view.js'
+import {changedView} from '../../src/cli/views/audit-view.js'
 
 export default class MetaRecover extends BaseCommand<typeof MetaRecover> {
   static override summary = 'Restore a metadata record that was deleted or is damaged.'
@@ -21,8 +21,8 @@ export default class MetaRecover extends BaseCommand<typeof MetaRecover> {
 
   async run(): Promise<Result<unknown>> {
     const [{prepareRecovery}, {applyChange}] = await Promise.all([
-      import('../../src/admin/meta/recover-record.js'),
-      import('../../src/admin/meta/record-change.js'),
+      import('../../src/admin/topics/meta/recover-record.js'),
+      import('../../src/admin/topics/meta/record-change.js'),
     ])
     const prepared = await prepareRecovery(this.session, this.args.key ?? '')
     return this.carryOut(prepared.plan, async (writer) => shown(await applyChange(writer, prepared), changedView))

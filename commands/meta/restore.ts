@@ -1,11 +1,11 @@
-import {metaKinds} from '../../src/admin/snapshot/record-kinds.js'
+import {metaKinds} from '../../src/admin/session/records/record-kinds.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {notify} from '../../src/cli/output/output.js'
 import {type Result, shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {boolean, string as text} from '../../src/cli/parameters/flags.js'
+import {changedView} from '../../src/cli/views/audit-view.js'
 import {consequenceView} from '../../src/cli/views/backup-view.js'
-import {changedView} from '../../src/cli/views/change-view.js'
 
 export default class MetaRestore extends BaseCommand<typeof MetaRestore> {
   static override summary = 'Restore the metadata from a backup or an etcd snapshot.'
@@ -32,8 +32,8 @@ Servers, routers, members and locks are not changed, and id sequences are never 
   }
 
   async run(): Promise<Result<unknown>> {
-    const {restoreFrom, simulateRestore} = await import('../../src/admin/meta/restore-file.js')
-    const {restoreRecords} = await import('../../src/admin/meta/restoration.js')
+    const {restoreFrom, simulateRestore} = await import('../../src/admin/topics/meta/restore-file.js')
+    const {restoreRecords} = await import('../../src/admin/topics/meta/restoration.js')
     const only = metaKinds.filter((kind) => this.flags.only?.includes(kind))
     const prepared = await restoreFrom(this.session, this.args.file, {
       only: only.length === 0 ? null : only,

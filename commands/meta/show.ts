@@ -1,5 +1,5 @@
-import {listMeta, summarizeMeta} from '../../src/admin/meta/show-meta.js'
-import {metaKinds} from '../../src/admin/snapshot/record-kinds.js'
+import {metaKinds} from '../../src/admin/session/records/record-kinds.js'
+import {listMeta, summarizeMeta} from '../../src/admin/topics/meta/show-meta.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {type Result, shown, withColumns} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'

@@ -1,4 +1,4 @@
-import {type MetaBranch, metaTree} from '../../src/admin/meta/meta-tree.js'
+import {type MetaBranch, metaTree} from '../../src/admin/topics/meta/meta-tree.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {type Result, shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'

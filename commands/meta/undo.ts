@@ -1,7 +1,7 @@
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {type Result, shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
-import {changedView} from '../../src/cli/views/change-view.js'
+import {changedView} from '../../src/cli/views/audit-view.js'
 
 export default class MetaUndo extends BaseCommand<typeof MetaUndo> {
   static override summary = 'Undo a metadata change that was made from this machine.'
@@ -17,8 +17,8 @@ export default class MetaUndo extends BaseCommand<typeof MetaUndo> {
 
   async run(): Promise<Result<unknown>> {
     const [{prepareUndo}, {applyChange}] = await Promise.all([
-      import('../../src/admin/meta/undo.js'),
-      import('../../src/admin/meta/record-change.js'),
+      import('../../src/admin/topics/meta/undo.js'),
+      import('../../src/admin/topics/meta/record-change.js'),
     ])
     const [meta, journal] = await Promise.all([this.session.reading(), this.session.journal()])
     const prepared = await prepareUndo(meta, await journal.changes(this.env.disk), this.args.txn ?? null)

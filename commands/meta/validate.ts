@@ -1,9 +1,9 @@
-import {type Schema, schemas} from '../../src/admin/meta/known-fields.js'
-import type {RecordFault} from '../../src/admin/meta/validation.js'
+import {type Schema, schemas} from '../../src/admin/topics/meta/known-fields.js'
+import type {RecordFault} from '../../src/admin/topics/meta/validation.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {type Result, shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/flags.js'
-import {faultView} from '../../src/cli/views/fault-view.js'
+import {faultView} from '../../src/cli/views/meta-view.js'
 
 export default class MetaValidate extends BaseCommand<typeof MetaValidate> {
   static override summary = 'Check that every metadata record is valid and refers to existing objects.'
@@ -24,7 +24,7 @@ export default class MetaValidate extends BaseCommand<typeof MetaValidate> {
 
   async run(): Promise<Result<RecordFault>> {
     const schema: Schema = schemas.find((name) => name === this.flags.schema) ?? 'vearchctl'
-    const {validateMeta} = await import('../../src/admin/meta/validation.js')
+    const {validateMeta} = await import('../../src/admin/topics/meta/validation.js')
     return shown(await validateMeta(await this.session.reading(), schema), faultView)
   }
 }

@@ -1,5 +1,5 @@
-import type {MetaEvent} from '../../src/admin/meta/watching.js'
-import {metaKinds} from '../../src/admin/snapshot/record-kinds.js'
+import {metaKinds} from '../../src/admin/session/records/record-kinds.js'
+import type {MetaEvent} from '../../src/admin/topics/meta/watching.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import type {Result} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
@@ -26,7 +26,7 @@ export default class MetaWatch extends BaseCommand<typeof MetaWatch> {
   }
 
   async run(): Promise<Result<MetaEvent>> {
-    const {metaEvents} = await import('../../src/admin/meta/watching.js')
+    const {metaEvents} = await import('../../src/admin/topics/meta/watching.js')
     const kind = metaKinds.find((name) => name === this.args.kind) ?? null
     const [store, cluster] = await Promise.all([this.session.watched(), this.session.cluster()])
     const {from} = this.flags

@@ -1,7 +1,7 @@
-import type {AskedNode} from '../../src/admin/nodes/list-asked-nodes.js'
-import {type NodeRow, nodeListing, nodeRoles, nodeStates} from '../../src/admin/nodes/list-nodes.js'
-import {askedStates} from '../../src/admin/nodes/node-state.js'
-import {listedSnapshot} from '../../src/admin/snapshot/listed-snapshot.js'
+import {listedSnapshot} from '../../src/admin/diagnosis/listed-snapshot.js'
+import {askedStates} from '../../src/admin/snapshot/states/node-state.js'
+import type {AskedNode} from '../../src/admin/topics/nodes/list-asked-nodes.js'
+import {type NodeRow, nodeListing, nodeRoles, nodeStates} from '../../src/admin/topics/nodes/list-nodes.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import type {OutputFormat} from '../../src/cli/flags/global-flags.js'
 import {type Result, shown, withColumns} from '../../src/cli/output/view.js'
@@ -42,8 +42,8 @@ export default class NodeList extends BaseCommand<typeof NodeList> {
     const role = nodeRoles.find((name) => name === this.flags.role)
     if (live) {
       const [{listAskedNodes}, {askedNodeView}] = await Promise.all([
-        import('../../src/admin/nodes/list-asked-nodes.js'),
-        import('../../src/cli/views/asked-node-view.js'),
+        import('../../src/admin/topics/nodes/list-asked-nodes.js'),
+        import('../../src/cli/views/node-view.js'),
       ])
       return shown(await listAskedNodes(this.session, {role, zone, state: this.#state(askedStates)}), askedNodeView)
     }

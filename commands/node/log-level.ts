@@ -1,4 +1,4 @@
-import {levelPlan, processOf, setLogLevel} from '../../src/admin/nodes/operate-node.js'
+import {levelPlan, processOf, setLogLevel} from '../../src/admin/topics/nodes/operate-node.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {type Result, shown} from '../../src/cli/output/view.js'
 import {integer, string} from '../../src/cli/parameters/args.js'

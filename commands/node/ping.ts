@@ -1,4 +1,4 @@
-import {isWell, type PingLine, pingNodes} from '../../src/admin/nodes/ping.js'
+import {isWell, type PingLine, pingNodes} from '../../src/admin/topics/nodes/ping.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {wordIds} from '../../src/cli/flags/id-words.js'
 import type {Result} from '../../src/cli/output/view.js'

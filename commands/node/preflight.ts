@@ -1,5 +1,5 @@
-import {type PreflightLine, preflight} from '../../src/admin/nodes/preflight.js'
 import {collectSnapshot} from '../../src/admin/snapshot/collect-snapshot.js'
+import {type PreflightLine, preflight} from '../../src/admin/topics/nodes/preflight.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import type {Result} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/flags.js'

@@ -1,6 +1,6 @@
-import type {GuardedWriter} from '../../src/admin/changes/guarded-writer.js'
-import {overrule} from '../../src/admin/changes/proposal.js'
-import type {RegisteredNode, RegisterRequest} from '../../src/admin/nodes/register-node.js'
+import type {GuardedWriter} from '../../src/admin/session/changes/guarded-writer.js'
+import {overrule} from '../../src/admin/session/changes/proposal.js'
+import type {RegisteredNode, RegisterRequest} from '../../src/admin/topics/nodes/register-node.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {portFlag} from '../../src/cli/flags/port-flag.js'
 import {notify} from '../../src/cli/output/output.js'
@@ -64,14 +64,14 @@ With --role router, only checks whether this machine would be accepted as a rout
   async #router(): Promise<Result<RegisteredNode>> {
     const stray = serverFlags.find((name) => this.flags[name] !== undefined)
     if (stray !== undefined) throw new CodedError('USAGE', `--${stray} cannot be used with --role router`)
-    const {registerRouter} = await import('../../src/admin/nodes/register-node.js')
+    const {registerRouter} = await import('../../src/admin/topics/nodes/register-node.js')
     const {router} = await this.session.config()
     const {ip = null} = this.flags
     return shown(await registerRouter(this.session, {ip, port: router.port}), registeredView)
   }
 
   async #server(): Promise<Result<unknown>> {
-    const {registerNode, registrationPlan} = await import('../../src/admin/nodes/register-node.js')
+    const {registerNode, registrationPlan} = await import('../../src/admin/topics/nodes/register-node.js')
     const request = await this.#request()
     const plan = await registrationPlan(this.session, request)
     const register = async (writer: GuardedWriter | null) =>

@@ -1,4 +1,4 @@
-import {restartNodes, restartsOf} from '../../src/admin/nodes/restart-nodes.js'
+import {restartNodes, restartsOf} from '../../src/admin/topics/nodes/restart-nodes.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'

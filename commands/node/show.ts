@@ -1,5 +1,5 @@
-import {type NodeCard, nodeCard} from '../../src/admin/nodes/node-card.js'
 import {collectSnapshot} from '../../src/admin/snapshot/collect-snapshot.js'
+import {type NodeCard, nodeCard} from '../../src/admin/topics/nodes/node-card.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import type {Result} from '../../src/cli/output/view.js'
 import {integer} from '../../src/cli/parameters/args.js'

@@ -1,12 +1,17 @@
 import {availableParallelism} from 'node:os'
-import type {Instead, ReadyNode, StartedNode, StartHooks, StartRequest} from '../../src/admin/nodes/start-node.js'
-import type {RestartedProcess} from '../../src/admin/nodes/start-processes.js'
+import type {
+  Instead,
+  ReadyNode,
+  StartedNode,
+  StartHooks,
+  StartRequest,
+} from '../../src/admin/topics/nodes/start-node.js'
+import type {RestartedProcess} from '../../src/admin/topics/nodes/start-processes.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
-import {startCommandOf} from '../../src/cli/command/start-command.js'
+import {startCommandOf, withoutFlags} from '../../src/cli/command/start-command.js'
 import {StopSignals} from '../../src/cli/command/stop-signals.js'
-import {duration} from '../../src/cli/flags/duration-flag.js'
+import {duration} from '../../src/cli/flags/duration.js'
 import {portFlag} from '../../src/cli/flags/port-flag.js'
-import {withoutFlags} from '../../src/cli/flags/without-flags.js'
 import {notify} from '../../src/cli/output/output.js'
 import {type Result, shown} from '../../src/cli/output/view.js'
 import {string as stringArg} from '../../src/cli/parameters/args.js'
@@ -115,7 +120,7 @@ A partition server keeps the node id of its data directory; a new server gets th
     const who = {roles, nodeId: this.#namedId(roles), servers: this.#servers(roles)}
     if (this.flags.preflight !== undefined && roles.includes('ps')) await this.#preflight()
     if (this.flags.detach) return this.#startInBackground()
-    const {tellFailure, tellReady} = await import('../../src/admin/nodes/start-detached.js')
+    const {tellFailure, tellReady} = await import('../../src/admin/topics/nodes/start-detached.js')
     const pidFile = this.flags['pid-file'] ?? null
     try {
       const started = await this.#start(who, pidFile)
@@ -174,10 +179,10 @@ A partition server keeps the node id of its data directory; a new server gets th
     // The words of one of several processes still have their number, because they start the whole node again.
     const count = workerNumber(process.env) === null ? (this.flags.processes ?? 1) : 1
     if (count === 1) {
-      const {startRoles} = await import('../../src/admin/nodes/start-node.js')
+      const {startRoles} = await import('../../src/admin/topics/nodes/start-node.js')
       return startRoles(this.env, request, hooks)
     }
-    const {startProcesses} = await import('../../src/admin/nodes/start-processes.js')
+    const {startProcesses} = await import('../../src/admin/topics/nodes/start-processes.js')
     const onRestart = ({number, end, pauseMs}: RestartedProcess) =>
       notify(`process ${number + 1} ended: ${end}; it is started again in ${pauseMs / 1_000} s`)
     const words = this.#wordsWithout('pid-file', 'preflight')
@@ -214,7 +219,7 @@ A partition server keeps the node id of its data directory; a new server gets th
   }
 
   async #startInBackground(): Promise<Result<ReadyNode>> {
-    const {startInBackground} = await import('../../src/admin/nodes/start-detached.js')
+    const {startInBackground} = await import('../../src/admin/topics/nodes/start-detached.js')
     const request = {
       words: this.#wordsWithout('preflight'),
       output: this.flags['log-file'] ?? null,
@@ -229,7 +234,7 @@ A partition server keeps the node id of its data directory; a new server gets th
   async #preflight(): Promise<void> {
     const [{collectSnapshot}, {preflight}] = await Promise.all([
       import('../../src/admin/snapshot/collect-snapshot.js'),
-      import('../../src/admin/nodes/preflight.js'),
+      import('../../src/admin/topics/nodes/preflight.js'),
     ])
     const directories = startData(await this.session.config(), this.#startPlace())
     const dataDirectories = Array.from({length: this.flags.processes ?? this.flags.ps}, (_, at) =>

@@ -1,6 +1,6 @@
-import {type NodeStats, nodeStats} from '../../src/admin/nodes/node-stats.js'
-import type {RouterFigures} from '../../src/admin/requests/rate-figures.js'
 import {collectSnapshot} from '../../src/admin/snapshot/collect-snapshot.js'
+import {type NodeStats, nodeStats} from '../../src/admin/topics/nodes/node-stats.js'
+import type {RouterFigures} from '../../src/admin/topics/requests/rate-figures.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {wordIds} from '../../src/cli/flags/id-words.js'
 import {type Result, shown} from '../../src/cli/output/view.js'
@@ -40,7 +40,7 @@ export default class NodeStatsCommand extends BaseCommand<typeof NodeStatsComman
         hint: sentence`leave out the ids, or --role router`,
       })
     }
-    const {routerFigures} = await import('../../src/admin/requests/rate-figures.js')
+    const {routerFigures} = await import('../../src/admin/topics/requests/rate-figures.js')
     return shown(await routerFigures(this.session), routerFiguresView)
   }
 }

@@ -1,12 +1,18 @@
-import {overrule} from '../../src/admin/changes/proposal.js'
-import {heldBy} from '../../src/admin/nodes/decommission-status.js'
-import {type NodeProcess, namedProcess, remoteNode, runningNode, stopNode} from '../../src/admin/nodes/stop-node.js'
 import {planDrain} from '../../src/admin/plan/node-plans.js'
+import {overrule} from '../../src/admin/session/changes/proposal.js'
 import type {ClusterSnapshot} from '../../src/admin/snapshot/cluster-snapshot.js'
 import {collectSnapshot} from '../../src/admin/snapshot/collect-snapshot.js'
 import {collectUntil} from '../../src/admin/snapshot/collect-until.js'
+import {heldBy} from '../../src/admin/topics/nodes/decommission-status.js'
+import {
+  type NodeProcess,
+  namedProcess,
+  remoteNode,
+  runningNode,
+  stopNode,
+} from '../../src/admin/topics/nodes/stop-node.js'
 import {PlanCommand} from '../../src/cli/command/plan-command.js'
-import {duration} from '../../src/cli/flags/duration-flag.js'
+import {duration} from '../../src/cli/flags/duration.js'
 import {shown} from '../../src/cli/output/view.js'
 import {integer} from '../../src/cli/parameters/args.js'
 import {boolean, string} from '../../src/cli/parameters/flags.js'

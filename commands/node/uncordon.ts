@@ -1,4 +1,4 @@
-import {uncordon} from '../../src/admin/nodes/cordon.js'
+import {uncordon} from '../../src/admin/topics/nodes/cordon.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {shown} from '../../src/cli/output/view.js'
 import {integer} from '../../src/cli/parameters/args.js'

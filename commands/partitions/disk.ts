@@ -1,8 +1,8 @@
-import {fullResources} from '../../src/admin/health/conditions.js'
 import {percent} from '../../src/admin/messages/message.js'
-import type {DiskUsageLine} from '../../src/admin/partitions/disk-usage.js'
-import type {VerifiedFile} from '../../src/admin/partitions/verify-disk.js'
 import {collectSnapshot} from '../../src/admin/snapshot/collect-snapshot.js'
+import {fullResources} from '../../src/admin/snapshot/states/conditions.js'
+import type {DiskUsageLine} from '../../src/admin/topics/partitions/disk-usage.js'
+import type {VerifiedFile} from '../../src/admin/topics/partitions/verify-disk.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {type Result, shown} from '../../src/cli/output/view.js'
 import {boolean, integer, string} from '../../src/cli/parameters/flags.js'
@@ -32,14 +32,14 @@ export default class PartitionsDisk extends BaseCommand<typeof PartitionsDisk> {
   }
 
   async #verify(): Promise<Result<VerifiedFile>> {
-    const {verifyDisks} = await import('../../src/admin/partitions/verify-disk.js')
+    const {verifyDisks} = await import('../../src/admin/topics/partitions/verify-disk.js')
     const directories = this.flags['data-dir'] ?? (await this.session.config()).global.data
     return shown(await verifyDisks(this.env.disk, directories, this.interrupt), verifiedFileView)
   }
 
   async #list(): Promise<Result<DiskUsageLine>> {
     const {node, 'data-dir': given = []} = this.flags
-    const {diskUsageLines, directoriesByServer} = await import('../../src/admin/partitions/disk-usage.js')
+    const {diskUsageLines, directoriesByServer} = await import('../../src/admin/topics/partitions/disk-usage.js')
     const directories = await directoriesByServer(this.env.disk, given)
     const snapshot = await collectSnapshot(this.session, {dataDirectories: directories})
     const only = node === undefined ? undefined : nodeId(node)

@@ -1,10 +1,10 @@
-import {requireNode} from '../../src/admin/nodes/registered.js'
-import {partitionListing} from '../../src/admin/partitions/list-partitions.js'
-import {partitionStates} from '../../src/admin/partitions/partition-health.js'
-import type {PartitionLine} from '../../src/admin/partitions/partition-line.js'
-import type {PartitionRow} from '../../src/admin/partitions/partition-row.js'
-import type {ReplicaLine} from '../../src/admin/partitions/replica-line.js'
-import {listedSnapshot} from '../../src/admin/snapshot/listed-snapshot.js'
+import {listedSnapshot} from '../../src/admin/diagnosis/listed-snapshot.js'
+import {partitionStates} from '../../src/admin/snapshot/states/partition-health.js'
+import {requireNode} from '../../src/admin/topics/nodes/registered.js'
+import {partitionListing} from '../../src/admin/topics/partitions/list-partitions.js'
+import type {PartitionLine} from '../../src/admin/topics/partitions/partition-line.js'
+import type {PartitionRow} from '../../src/admin/topics/partitions/partition-row.js'
+import type {ReplicaLine} from '../../src/admin/topics/partitions/replica-line.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {type Result, shown} from '../../src/cli/output/view.js'
 import {boolean, integer, string} from '../../src/cli/parameters/flags.js'
@@ -54,15 +54,15 @@ export default class PartitionsList extends BaseCommand<typeof PartitionsList> {
     } as const
     if (sources) {
       const [{listSources}, {sourcesView}] = await Promise.all([
-        import('../../src/admin/partitions/list-sources.js'),
+        import('../../src/admin/topics/partitions/list-sources.js'),
         import('../../src/cli/views/replica-view.js'),
       ])
       return shown(await listSources(this.session, filter), sourcesView)
     }
     if (live) {
       const [{listLive}, {livePartitionView}] = await Promise.all([
-        import('../../src/admin/partitions/list-live.js'),
-        import('../../src/cli/views/live-partition-view.js'),
+        import('../../src/admin/topics/partitions/list-live.js'),
+        import('../../src/cli/views/partition-view.js'),
       ])
       return shown(await listLive(this.session, filter), livePartitionView(await this.catalogue()))
     }

@@ -1,10 +1,10 @@
-import {locate} from '../../src/admin/partitions/location.js'
+import {spaceToExplain} from '../../src/admin/diagnosis/why/why-space.js'
 import {collectSnapshot} from '../../src/admin/snapshot/collect-snapshot.js'
-import {spaceToExplain} from '../../src/admin/why/why-space.js'
+import {locate} from '../../src/admin/topics/partitions/location.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {type Result, shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/flags.js'
-import {type LocatedRow, locatedView} from '../../src/cli/views/located-view.js'
+import {type LocatedRow, locatedView} from '../../src/cli/views/partition-view.js'
 
 export default class PartitionsLocate extends BaseCommand<typeof PartitionsLocate> {
   static override summary = 'Find the partition and the leader for a document.'

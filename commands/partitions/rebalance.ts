@@ -1,9 +1,10 @@
-import {planRebalance, rebalanceMeasures} from '../../src/admin/plan/rebalance.js'
+import {rebalanceMeasures} from '../../src/admin/diagnosis/placement/balance.js'
+import {planRebalance} from '../../src/admin/plan/rebalance.js'
 import {collectSnapshot} from '../../src/admin/snapshot/collect-snapshot.js'
 import {PlanCommand} from '../../src/cli/command/plan-command.js'
 import {notify} from '../../src/cli/output/output.js'
 import {boolean, integer, string} from '../../src/cli/parameters/flags.js'
-import {poolLine} from '../../src/cli/views/pool-line.js'
+import {poolLine} from '../../src/cli/views/plan-view.js'
 
 export default class PartitionsRebalance extends PlanCommand<typeof PartitionsRebalance> {
   static override summary = 'Balance the load between the servers of each pool.'

@@ -1,4 +1,4 @@
-import {preparePartitionRestore, restoreMs} from '../../src/admin/partitions/restore-partition.js'
+import {preparePartitionRestore, restoreMs} from '../../src/admin/topics/partitions/restore-partition.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {type Result, shown} from '../../src/cli/output/view.js'
 import {integer} from '../../src/cli/parameters/args.js'

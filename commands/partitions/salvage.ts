@@ -1,4 +1,4 @@
-import {prepareSalvage, salvage, salvageMs} from '../../src/admin/partitions/salvage.js'
+import {prepareSalvage, salvage, salvageMs} from '../../src/admin/topics/partitions/salvage.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {type Result, shown} from '../../src/cli/output/view.js'
 import {integer} from '../../src/cli/parameters/args.js'

@@ -1,6 +1,6 @@
-import {partitionCard} from '../../src/admin/partitions/partition-card.js'
-import type {ReplicaLine} from '../../src/admin/partitions/replica-line.js'
 import {collectSnapshot} from '../../src/admin/snapshot/collect-snapshot.js'
+import {partitionCard} from '../../src/admin/topics/partitions/partition-card.js'
+import type {ReplicaLine} from '../../src/admin/topics/partitions/replica-line.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {type Result, shown} from '../../src/cli/output/view.js'
 import {integer} from '../../src/cli/parameters/args.js'

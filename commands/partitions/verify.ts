@@ -1,14 +1,14 @@
-import type {DeepOptions} from '../../src/admin/partitions/deep-verification.js'
-import {observedPartition} from '../../src/admin/partitions/partition-card.js'
+import type {ClusterSnapshot} from '../../src/admin/snapshot/cluster-snapshot.js'
+import {collectSnapshot} from '../../src/admin/snapshot/collect-snapshot.js'
+import type {ObservedPartition} from '../../src/admin/snapshot/observed-partition.js'
+import type {DeepOptions} from '../../src/admin/topics/partitions/deep-verification.js'
+import {observedPartition} from '../../src/admin/topics/partitions/partition-card.js'
 import {
   deepVerificationOf,
   type Verification,
   verificationListing,
   verificationOf,
-} from '../../src/admin/partitions/verification.js'
-import type {ClusterSnapshot} from '../../src/admin/snapshot/cluster-snapshot.js'
-import {collectSnapshot} from '../../src/admin/snapshot/collect-snapshot.js'
-import type {ObservedPartition} from '../../src/admin/snapshot/observed-partition.js'
+} from '../../src/admin/topics/partitions/verification.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {wordIds} from '../../src/cli/flags/id-words.js'
 import {type Result, shown} from '../../src/cli/output/view.js'

@@ -4,7 +4,7 @@ import {collectSnapshot} from '../../src/admin/snapshot/collect-snapshot.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import type {Result} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
-import {rehearsalText, rehearsalView} from '../../src/cli/views/rehearsal-view.js'
+import {rehearsalText, rehearsalView} from '../../src/cli/views/plan-view.js'
 
 export default class PlanRehearse extends BaseCommand<typeof PlanRehearse> {
   static override summary = 'Simulate a plan without changing the cluster.'

@@ -11,7 +11,7 @@ export default class RequestsKill extends BaseCommand<typeof RequestsKill> {
   static override args = {id: string({description: 'id from vearchctl requests list', required: true})}
 
   async run(): Promise<Result<unknown>> {
-    const {prepareKill, killRequest} = await import('../../src/admin/requests/kill-request.js')
+    const {prepareKill, killRequest} = await import('../../src/admin/topics/requests/kill-request.js')
     const {id} = this.args
     return this.carryOut(await prepareKill(this.session, id), async (writer) =>
       shown(await killRequest(this.session, writer, id), runningView),

@@ -12,7 +12,7 @@ export default class RequestsList extends BaseCommand<typeof RequestsList> {
   ]
 
   async run(): Promise<Result<unknown>> {
-    const {listRunning} = await import('../../src/admin/requests/list-requests.js')
+    const {listRunning} = await import('../../src/admin/topics/requests/list-requests.js')
     return shown(await listRunning(this.session), runningView)
   }
 }

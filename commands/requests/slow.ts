@@ -14,7 +14,7 @@ PHASES, in ms, at a router: receive (until the whole request was there), partiti
   ]
 
   async run(): Promise<Result<unknown>> {
-    const {listSlow} = await import('../../src/admin/requests/list-requests.js')
+    const {listSlow} = await import('../../src/admin/topics/requests/list-requests.js')
     return shown(await listSlow(this.session), slowView)
   }
 }

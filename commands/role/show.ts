@@ -1,4 +1,4 @@
-import {listRoles, type RoleRow} from '../../src/admin/entities/account-row.js'
+import {listRoles, type RoleRow} from '../../src/admin/topics/entities/account-row.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {type Result, shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'

@@ -1,8 +1,8 @@
-import {type CachedSpace, routerCache} from '../../src/admin/nodes/router-cache.js'
+import {type CachedSpace, routerCache} from '../../src/admin/topics/nodes/router-cache.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {type Result, shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
-import {routerCacheView} from '../../src/cli/views/router-cache-view.js'
+import {routerCacheView} from '../../src/cli/views/node-view.js'
 import {sentence} from '../../src/entity/sentence.js'
 import {CodedError} from '../../src/errors/coded-error.js'
 

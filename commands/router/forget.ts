@@ -1,4 +1,4 @@
-import {forgetRouter} from '../../src/admin/nodes/forget-router.js'
+import {forgetRouter} from '../../src/admin/topics/nodes/forget-router.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'

@@ -1,5 +1,5 @@
-import {type ProcessLine, processLines} from '../../src/admin/nodes/process-line.js'
 import {collectSnapshot} from '../../src/admin/snapshot/collect-snapshot.js'
+import {type ProcessLine, processLines} from '../../src/admin/topics/nodes/process-line.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {type Result, shown} from '../../src/cli/output/view.js'
 import {processView} from '../../src/cli/views/process-view.js'

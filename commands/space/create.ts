@@ -1,12 +1,12 @@
-import type {CreationRow} from '../../src/admin/entities/creation-check.js'
-import {createSpace} from '../../src/admin/entities/requests.js'
-import {type SpaceName, spaceNamed} from '../../src/admin/entities/space-row.js'
+import type {CreationRow} from '../../src/admin/topics/entities/creation-check.js'
+import {createSpace} from '../../src/admin/topics/entities/requests.js'
+import {type SpaceName, spaceNamed} from '../../src/admin/topics/entities/space-row.js'
 import {RequestCommand} from '../../src/cli/command/request-command.js'
 import {textOf} from '../../src/cli/input/content.js'
 import {type Result, shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {boolean} from '../../src/cli/parameters/flags.js'
-import {creationView} from '../../src/cli/views/creation-view.js'
+import {creationView} from '../../src/cli/views/entity-view.js'
 
 export default class SpaceCreate extends RequestCommand<typeof SpaceCreate> {
   static override summary = 'Create a space.'
@@ -35,7 +35,7 @@ export default class SpaceCreate extends RequestCommand<typeof SpaceCreate> {
   }
 
   async #check(name: SpaceName, body: string): Promise<Result<CreationRow>> {
-    const {checkSpace} = await import('../../src/admin/entities/check-space.js')
+    const {checkSpace} = await import('../../src/admin/topics/entities/check-space.js')
     return shown(await checkSpace(this.session, name, body), creationView(await this.catalogue()))
   }
 }

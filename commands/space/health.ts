@@ -1,4 +1,4 @@
-import type {SpaceHealthRow} from '../../src/admin/entities/space-health.js'
+import type {SpaceHealthRow} from '../../src/admin/topics/entities/space-health.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {type Result, shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
@@ -11,7 +11,7 @@ export default class SpaceHealth extends BaseCommand<typeof SpaceHealth> {
   static override args = {space: string({description: 'DB/SPACE', required: true})}
 
   async run(): Promise<Result<SpaceHealthRow>> {
-    const {spaceHealth} = await import('../../src/admin/entities/space-health.js')
+    const {spaceHealth} = await import('../../src/admin/topics/entities/space-health.js')
     return shown(await spaceHealth(this.session, this.args.space), spaceHealthView)
   }
 }

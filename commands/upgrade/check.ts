@@ -1,6 +1,6 @@
 import {originOf} from '../../src/admin/snapshot/cluster-snapshot.js'
-import {checkUpgrade} from '../../src/admin/upgrade/check-upgrade.js'
-import {type UpgradeCheck, upgradeExit} from '../../src/admin/upgrade/upgrade-check.js'
+import {checkUpgrade} from '../../src/admin/topics/upgrade/check-upgrade.js'
+import {type UpgradeCheck, upgradeExit} from '../../src/admin/topics/upgrade/upgrade-check.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import type {Result} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/flags.js'

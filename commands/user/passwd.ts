@@ -1,4 +1,4 @@
-import {changePassword} from '../../src/admin/entities/requests.js'
+import {changePassword} from '../../src/admin/topics/entities/requests.js'
 import {RequestCommand} from '../../src/cli/command/request-command.js'
 import {newPassword} from '../../src/cli/input/new-password.js'
 import type {Result} from '../../src/cli/output/view.js'

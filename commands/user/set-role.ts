@@ -1,4 +1,4 @@
-import {changeRole} from '../../src/admin/entities/requests.js'
+import {changeRole} from '../../src/admin/topics/entities/requests.js'
 import {RequestCommand} from '../../src/cli/command/request-command.js'
 import type {Result} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'

@@ -1,4 +1,4 @@
-import {listUsers, type UserRow} from '../../src/admin/entities/account-row.js'
+import {listUsers, type UserRow} from '../../src/admin/topics/entities/account-row.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {type Result, shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'

@@ -1,6 +1,6 @@
+import type {Cause} from '../../src/admin/diagnosis/why/cause.js'
+import {whyNode} from '../../src/admin/diagnosis/why/why-node.js'
 import {collectSnapshot} from '../../src/admin/snapshot/collect-snapshot.js'
-import type {Cause} from '../../src/admin/why/cause.js'
-import {whyNode} from '../../src/admin/why/why-node.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import type {Result} from '../../src/cli/output/view.js'
 import {integer} from '../../src/cli/parameters/args.js'

@@ -1,6 +1,6 @@
+import type {Cause} from '../../src/admin/diagnosis/why/cause.js'
+import {hasSpace, spaceToExplain, whyLostSpace, whySpace} from '../../src/admin/diagnosis/why/why-space.js'
 import {collectSnapshot} from '../../src/admin/snapshot/collect-snapshot.js'
-import type {Cause} from '../../src/admin/why/cause.js'
-import {hasSpace, spaceToExplain, whyLostSpace, whySpace} from '../../src/admin/why/why-space.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import type {Result} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'

@@ -4,8 +4,8 @@
  */
 
 import {AsyncLocalStorage} from 'node:async_hooks'
-import type {Target} from '../admin/contexts/target.js'
 import {Connections, type ConnectionsEnv} from '../admin/session/connections.js'
+import type {Target} from '../admin/session/contexts/target.js'
 import {sentence} from '../entity/sentence.js'
 import {CodedError} from '../errors/coded-error.js'
 import {exitCode} from '../errors/codes.js'

@@ -1,6 +1,11 @@
 /** Opens a data file in the format that its name or its content tells. */
+
+import {tmpdir} from 'node:os'
+import {join} from 'node:path'
 import {sentence} from '../entity/sentence.js'
+import type {Disk} from '../env/disk.js'
 import type {Env} from '../env/env.js'
+import type {Random} from '../env/random.js'
 import {CodedError} from '../errors/coded-error.js'
 import {csvRows} from './csv-rows.js'
 import {type FileBytes, openBytes, openForReading} from './file-bytes.js'
@@ -8,7 +13,6 @@ import {textOfFile} from './file-text.js'
 import {jsonLineRows, jsonListRows} from './json-rows.js'
 import {npyColumns, npyHeader, npyRows, vecsRows} from './matrix-rows.js'
 import {type FileFormat, fileFormats, type ReadingOptions, type RowSource} from './row-source.js'
-import {spooled} from './spooled-file.js'
 
 type OutsideWorld = Pick<Env, 'disk' | 'random'>
 
@@ -106,4 +110,25 @@ function isLineOfJson(head: Buffer): boolean {
 /** Whether it is text in UTF-16, half of which is zeros. */
 function isWide(head: Buffer): boolean {
   return head.length > 1 && (head[0] === 0) !== (head[1] === 0)
+}
+
+/** Writes the bytes to a temporary file, for a format that is not read from beginning to end. It is gone when `open` has opened it. */
+async function spooled<T>(
+  {disk, random}: {readonly disk: Disk; readonly random: Random},
+  {chunks}: FileBytes,
+  open: (path: string) => Promise<T>,
+): Promise<T> {
+  const path = join(tmpdir(), `vearchctl-${random.below(2 ** 47).toString(36)}.tmp`)
+  const file = await disk.open(path, {create: true})
+  try {
+    let position = 0
+    for await (const chunk of chunks) {
+      await file.write(chunk, position)
+      position += chunk.length
+    }
+    return await open(path)
+  } finally {
+    await file.close()
+    await disk.remove(path)
+  }
 }

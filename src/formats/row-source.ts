@@ -4,7 +4,7 @@
  *
  * Every format is read as rows of cells, in pieces, so that memory does not grow with the file. A cell is what the file has: a
  * text in CSV, a value in JSON and Parquet, a typed array in a matrix. What the cells mean in a space is decided in
- * `admin/documents`.
+ * `admin/topics/documents`.
  *
  * Reading order: this file, `open-rows.ts` (which format a file has), `file-bytes.ts` and `file-text.ts` (gzip, encodings),
  * `csv-dialect.ts` and `csv-rows.ts`, then the other formats.

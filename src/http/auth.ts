@@ -10,14 +10,13 @@
  */
 import {Buffer} from 'node:buffer'
 import type {GlobalConfig} from '../config/config.js'
-import {allows, builtInRoles} from '../entity/role.js'
+import {allows, builtInRoles, type Role} from '../entity/role.js'
 import type {User} from '../entity/user.js'
 import type {Env} from '../env/env.js'
 import {FailedLogins} from '../env/failed-logins.js'
 import {CodedError} from '../errors/coded-error.js'
 import {errorCodes} from '../errors/codes.js'
 import {equalInConstantTime, type PasswordHasher} from '../master/accounts/password.js'
-import type {Accounts} from './accounts.js'
 import {HttpFault} from './envelope.js'
 import {PasswordChecks} from './password-checks.js'
 import type {RoutePrivilege} from './privilege.js'
@@ -144,7 +143,7 @@ export function claimedUser(header: string | undefined): string | null {
   }
 }
 
-export function parseBasic(header: string | undefined): Credentials {
+function parseBasic(header: string | undefined): Credentials {
   if (header === undefined || header === '') throw unauthorized('auth header is empty')
   const [scheme, encoded, ...rest] = header.split(' ')
   if (scheme !== 'Basic' || encoded === undefined || rest.length > 0) throw unauthorized('auth header type is invalid')
@@ -167,4 +166,13 @@ function denied(detail: string): HttpFault {
     errorCodes.AUTHENTICATION_FAILED.code,
     new CodedError('AUTHENTICATION_FAILED', detail).message,
   )
+}
+
+/** Looks up users and roles: the master reads the store, the router its live view. */
+export interface Accounts {
+  user(name: string): Promise<User | null>
+  /** The user as it is stored now. Absent if `user` is never behind. */
+  latestUser?(name: string): Promise<User | null>
+  /** A custom role; the built-in ones are in `entity/role.ts`. */
+  role(name: string): Promise<Role | null>
 }

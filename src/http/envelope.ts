@@ -2,7 +2,7 @@
 import {stringifyJson} from '../entity/json.js'
 import {CodedError, toCodedError} from '../errors/coded-error.js'
 import {errorCodes} from '../errors/codes.js'
-import {Refusal} from '../router/refusal.js'
+import {Refusal, type RefusalKind} from '../router/refusal.js'
 
 /** An error answer that the HTTP layer makes itself, with its status, code and text. */
 export class HttpFault extends Error {
@@ -43,6 +43,15 @@ const statusByName = new Map<string, number>([
   ['PARTITION_SERVER_NOT_EXIST', 404],
 ])
 
+/** Vearch answers with 500 where a limit is reached, which does not say that waiting helps. */
+const statusByKind: Readonly<Record<RefusalKind, number>> = {
+  invalid: 400,
+  unprocessable: 422,
+  overRate: 429,
+  failed: 500,
+  overloaded: 503,
+}
+
 /** The status that most routes use: it depends on the error's code. */
 export function statusByCode(error: CodedError): number {
   return statusByName.get(error.errorName) ?? 500
@@ -68,7 +77,8 @@ const ownCodesFrom = 900
  */
 export function faultOf(thrown: unknown, errorStatus: ErrorStatus): HttpFault {
   if (thrown instanceof HttpFault) return thrown
-  if (thrown instanceof Refusal) return new HttpFault(thrown.status, faultOf(thrown.error, 500).code, thrown.message)
+  if (thrown instanceof Refusal)
+    return new HttpFault(statusByKind[thrown.kind], faultOf(thrown.error, 500).code, thrown.message)
   if (!(thrown instanceof CodedError)) {
     return new HttpFault(500, errorCodes.RECOVER.code, `recover:${toCodedError(thrown).detail}`)
   }

@@ -18,7 +18,7 @@ import {CodedError, paramError} from '../errors/coded-error.js'
 import {isAnswerTooLarge} from '../rpc/answer-size.js'
 import {isReplaced, type LayoutChanges} from './layout-changes.js'
 import {outcomesOf, type PartialFailure, partialAnswers} from './outcome.js'
-import {withStatus} from './refusal.js'
+import {refusing} from './refusal.js'
 import {routingOf} from './routing.js'
 import type {Scatter} from './scatter.js'
 import {checkedAgainst, partitionsOf, type SearchRequest} from './search-request.js'
@@ -45,13 +45,13 @@ export class DeleteService {
 
   /** `before` has the ids that an earlier attempt has deleted. */
   async #delete(request: SearchRequest, before: Set<string>, context: RequestContext): Promise<DeleteReply> {
-    const space = await withStatus(500, () => this.parts.spaces.find(request, context))
-    const {filter, partitions} = withStatus(400, () => {
+    const space = await refusing('failed', () => this.parts.spaces.find(request, context))
+    const {filter, partitions} = refusing('invalid', () => {
       const {filter} = checkedAgainst(space, request)
       checkTarget(request, filter)
       return {filter, partitions: partitionsOf(space, request)}
     })
-    return withStatus(422, () =>
+    return refusing('unprocessable', () =>
       filter === null
         ? this.#byIds(space, partitions, request.documentIds, before, context)
         : this.#byFilter(space, partitions, filter, request, context),

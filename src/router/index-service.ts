@@ -6,7 +6,7 @@ import type {RequestContext} from '../entity/request.js'
 import type {PsRequest} from '../rpc/ps-api.js'
 import {requirePartition} from './get-service.js'
 import {type ItemOutcome, outcomesOf} from './outcome.js'
-import {withStatus} from './refusal.js'
+import {refusing} from './refusal.js'
 import {routingOf} from './routing.js'
 import type {Scatter} from './scatter.js'
 import type {SpaceLookup, SpaceNames} from './space-lookup.js'
@@ -32,7 +32,7 @@ export class IndexService {
 
   /** Flushes every partition through its leader. */
   async flush(request: IndexRequest, context: RequestContext): Promise<IndexReply> {
-    const space = await withStatus(500, () => this.parts.spaces.find(request, context))
+    const space = await refusing('failed', () => this.parts.spaces.find(request, context))
     const outcomes = await outcomesOf(routingOf(space).all, (partition) =>
       this.parts.scatter.write(space, partition, 'flush', (partitionId) => ({partitionId}), context),
     )
@@ -56,9 +56,9 @@ export class IndexService {
     ask: (partition: PartitionId) => PsRequest<M>,
     context: RequestContext,
   ): Promise<IndexReply> {
-    const space = await withStatus(500, () => this.parts.spaces.find(request, context))
+    const space = await refusing('failed', () => this.parts.spaces.find(request, context))
     const {partitionId} = request
-    const partitions = withStatus(400, () =>
+    const partitions = refusing('invalid', () =>
       partitionId === 0 ? routingOf(space).all : [requirePartition(space, partitionId)],
     )
     const outcomes = await Promise.all(

@@ -48,7 +48,7 @@ export class MemoryGuard {
     const limitBytes = Math.floor((this.memory.totalBytes * percent) / 100)
     this.#sample()
     if (this.#usedBytes + bodyBytes <= limitBytes && this.#usedHeapShare * 100 <= percent) return
-    throw overLimit(503, `memory usage have reached limit ${limitBytes} before execute request`)
+    throw overLimit('overloaded', `memory usage have reached limit ${limitBytes} before execute request`)
   }
 
   #sample(): void {

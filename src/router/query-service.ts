@@ -20,7 +20,7 @@ import {DocumentView} from './document-view.js'
 import {type GetService, type QueryReply, requirePartition} from './get-service.js'
 import {type Window, windowOf} from './merge.js'
 import {isDeep, onlyIds} from './page-documents.js'
-import {withStatus} from './refusal.js'
+import {refusing} from './refusal.js'
 import {readLoadBalance} from './replica-choice.js'
 import {routingOf} from './routing.js'
 import type {Scatter} from './scatter.js'
@@ -58,15 +58,15 @@ export class QueryService {
   ) {}
 
   async query(request: SearchRequest, context: RequestContext): Promise<QueryReply> {
-    const space = await withStatus(500, () => this.parts.spaces.find(request, context))
-    const {filter, projection} = withStatus(400, () => checkedAgainst(space, request))
-    const partitions = withStatus(400, () => routingOf(space).named(request.partitionNames))
+    const space = await refusing('failed', () => this.parts.spaces.find(request, context))
+    const {filter, projection} = refusing('invalid', () => checkedAgainst(space, request))
+    const partitions = refusing('invalid', () => routingOf(space).named(request.partitionNames))
     const query = {request, space, filter, projection, context}
     if (request.documentIds.length > 0) return this.#byIds(query, partitions)
-    return withStatus(400, () => {
+    return refusing('invalid', () => {
       if (filter === null) throw new CodedError('QUERY_INVALID_PARAMS_SHOULD_HAVE_ONE_OF_DOCUMENT_IDS_OR_FILTER')
       const asked = partitionsOf(space, request)
-      return withStatus(422, () => this.#byFilter(query, asked))
+      return refusing('unprocessable', () => this.#byFilter(query, asked))
     })
   }
 
@@ -75,10 +75,10 @@ export class QueryService {
     partitions: readonly PartitionId[],
   ): Promise<QueryReply> {
     const ids = request.documentIds
-    withStatus(400, () => {
+    refusing('invalid', () => {
       if (filter !== null) throw new CodedError('QUERY_INVALID_PARAMS_BOTH_DOCUMENT_IDS_AND_FILTER')
     })
-    withStatus(422, () => {
+    refusing('unprocessable', () => {
       if (ids.length > limits.ids.max) throw new CodedError('QUERY_INVALID_PARAMS_LENGTH_OF_DOCUMENT_IDS_BEYOND_500')
     })
     const {gets} = this.parts
@@ -86,10 +86,12 @@ export class QueryService {
     const get = {space, partitions, ids, projection, loadBalance, context}
     const {partitionId} = request
     if (partitionId !== undefined) {
-      const partition = withStatus(400, () => requirePartition(space, partitionId))
-      return withStatus(500, () => gets.getByDocid(get, partition, request.next))
+      const partition = refusing('invalid', () => requirePartition(space, partitionId))
+      return refusing('failed', () => gets.getByDocid(get, partition, request.next))
     }
-    return request.getByHash ? withStatus(500, () => gets.getByHash(get)) : withStatus(422, () => gets.get(get))
+    return request.getByHash
+      ? refusing('failed', () => gets.getByHash(get))
+      : refusing('unprocessable', () => gets.get(get))
   }
 
   async #byFilter(query: Query, partitions: readonly PartitionId[]): Promise<QueryReply> {

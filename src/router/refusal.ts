@@ -1,15 +1,22 @@
 /**
- * An error with its HTTP status. Vearch gives the same error different statuses in different places, so the status is
- * chosen where the error is handled.
+ * An error with the kind of step in which it arose. Vearch answers the same error differently from step to step, and
+ * `http/envelope.ts` has the status for each kind.
  */
 import {CodedError} from '../errors/coded-error.js'
+
+/**
+ * - `invalid`: the request does not fit the schema of the space.
+ * - `unprocessable`: partitions could not be chosen for it, or could not carry it out.
+ * - `overRate`, `overloaded`: a limit of requests per second, or of memory, is reached.
+ */
+export type RefusalKind = 'invalid' | 'unprocessable' | 'failed' | 'overRate' | 'overloaded'
 
 export class Refusal extends Error {
   override readonly name = 'Refusal'
 
   /** `text` replaces the error's message where Vearch sends the plain text only. */
   constructor(
-    readonly status: number,
+    readonly kind: RefusalKind,
     readonly error: CodedError,
     text = error.message,
   ) {
@@ -17,10 +24,10 @@ export class Refusal extends Error {
   }
 }
 
-/** Runs a step, which may be asynchronous, and gives its coded errors this status. An error that already has a status keeps it. */
-export function withStatus<T>(status: number, step: () => T): T {
+/** Runs a step, which may be asynchronous, and gives its coded errors this kind. An error that already has a kind keeps it. */
+export function refusing<T>(kind: RefusalKind, step: () => T): T {
   const refuse = (thrown: unknown): never => {
-    throw thrown instanceof CodedError ? new Refusal(status, thrown) : thrown
+    throw thrown instanceof CodedError ? new Refusal(kind, thrown) : thrown
   }
   try {
     const result = step()
@@ -30,7 +37,7 @@ export function withStatus<T>(status: number, step: () => T): T {
   }
 }
 
-/** An error with code 1 whose message is the plain text. Vearch gives it the status 500, which does not say that waiting helps. */
-export function overLimit(status: 429 | 503, text: string): Refusal {
-  return new Refusal(status, new CodedError('INTERNAL_ERROR', text, {retryable: true}), text)
+/** An error with code 1 whose message is the plain text. */
+export function overLimit(kind: 'overRate' | 'overloaded', text: string): Refusal {
+  return new Refusal(kind, new CodedError('INTERNAL_ERROR', text, {retryable: true}), text)
 }

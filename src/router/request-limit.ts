@@ -56,6 +56,6 @@ export class RequestLimiter {
     this.#buckets.set(name, {tokens: Math.max(0, filled - 1), filledAtMs: nowMs})
     if (filled >= 1) return
     const whose = user === null ? '' : ` of ${user}`
-    throw overLimit(429, `document ${kind} request${whose} too frequency, have reached limit ${burst}`)
+    throw overLimit('overRate', `document ${kind} request${whose} too frequency, have reached limit ${burst}`)
   }
 }

@@ -19,7 +19,7 @@ import {paramError} from '../errors/coded-error.js'
 import {AnswerSize, documentBytes} from '../rpc/answer-size.js'
 import type {WireProjection} from '../rpc/ps-messages.js'
 import {type DocumentJson, DocumentView} from './document-view.js'
-import {withStatus} from './refusal.js'
+import {refusing} from './refusal.js'
 import {type LoadBalance, readLoadBalance} from './replica-choice.js'
 import type {Scatter} from './scatter.js'
 import {readCursor, type ScrollPosition, writeCursor} from './scroll-cursor.js'
@@ -65,8 +65,8 @@ export class ScrollService {
   ) {}
 
   async scroll(request: ScrollRequest, context: RequestContext): Promise<ScrollReply> {
-    const space = await withStatus(500, () => this.parts.spaces.find(request, context))
-    const {scroll, scope, start} = withStatus(400, () => {
+    const space = await refusing('failed', () => this.parts.spaces.find(request, context))
+    const {scroll, scope, start} = refusing('invalid', () => {
       const {limit, cursor, partitionId, partitionNames} = request
       if (limit < 1 || limit > limitMax) {
         throw paramError(`limit is ${limit}, but a page has 1 to ${limitMax} documents: the cursor leads to the others`)
@@ -79,7 +79,7 @@ export class ScrollService {
       const start = cursor === undefined ? null : readCursor(cursor, scope)
       return {scroll: {space, filter, projection, partitions, limit, loadBalance, context}, scope, start}
     })
-    const {documents, position} = await withStatus(422, () => this.#page(scroll, start))
+    const {documents, position} = await refusing('unprocessable', () => this.#page(scroll, start))
     return {documents, cursor: position === null ? null : writeCursor(position, scope)}
   }
 

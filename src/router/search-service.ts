@@ -23,7 +23,7 @@ import {type HitList, mergeHits, windowOf} from './merge.js'
 import {allFailures, type ItemOutcome, type PartialFailure, partialAnswers} from './outcome.js'
 import {isDeep, onlyIds, PageDocuments} from './page-documents.js'
 import {type QueryVectors, readQueryVectors} from './query-vectors.js'
-import {withStatus} from './refusal.js'
+import {refusing} from './refusal.js'
 import {readLoadBalance} from './replica-choice.js'
 import type {Scatter} from './scatter.js'
 import {SearchExplanation, type SearchedField} from './search-explanation.js'
@@ -68,9 +68,9 @@ export class SearchService {
 
   /** Returns the reply; for a search with many vectors, as pieces of JSON. */
   async search(request: SearchRequest, context: RequestContext): Promise<SearchReply | AsyncGenerator<string>> {
-    const space = await withStatus(500, () => this.parts.spaces.find(request, context))
-    const search = withStatus(400, () => this.#checked(request, space, context))
-    return await withStatus(500, () => {
+    const space = await refusing('failed', () => this.parts.spaces.find(request, context))
+    const search = refusing('invalid', () => this.#checked(request, space, context))
+    return await refusing('failed', () => {
       const {query, explanation} = search
       if (request.texts.length === 0 && request.vectors.length === 0) {
         throw new CodedError('SEARCH_INVALID_PARAMS_SHOULD_HAVE_VECTOR_FIELD')

@@ -15,7 +15,7 @@ import type {ItemResult} from '../rpc/ps-messages.js'
 import type {DocumentParsers} from './document-parser.js'
 import {isReplaced, type LayoutChanges} from './layout-changes.js'
 import {outcomesOf} from './outcome.js'
-import {Refusal, withStatus} from './refusal.js'
+import {Refusal, refusing} from './refusal.js'
 import {type PartitionGroup, routingOf} from './routing.js'
 import type {Scatter} from './scatter.js'
 import type {SpaceLookup, SpaceNames} from './space-lookup.js'
@@ -56,7 +56,7 @@ export class UpsertService {
   ) {}
 
   async upsert(request: UpsertRequest, context: RequestContext): Promise<UpsertReply> {
-    const {space, documents, override} = await withStatus(500, async () => {
+    const {space, documents, override} = await refusing('failed', async () => {
       const space = await this.parts.spaces.find(request, context)
       const override = routingOf(space).checkOverride(request.partitions)
       return {space, override, documents: this.parts.parsers.of(space).parseBatch(request.documents)}
@@ -76,7 +76,7 @@ export class UpsertService {
     pieces: AsyncIterable<readonly unknown[]>,
     context: RequestContext,
   ): AsyncGenerator<string> {
-    const {space, override} = await withStatus(500, async () => {
+    const {space, override} = await refusing('failed', async () => {
       const space = await this.parts.spaces.find(request, context)
       return {space, override: routingOf(space).checkOverride(request.partitions)}
     })
@@ -85,8 +85,8 @@ export class UpsertService {
     let first = 0
     for await (const values of pieces) {
       context.signal.throwIfAborted()
-      const documents = withStatus(500, () => parser.parseBatch(values, first))
-      withStatus(422, () => routingOf(space).group(documents, override, first))
+      const documents = refusing('failed', () => parser.parseBatch(values, first))
+      refusing('unprocessable', () => routingOf(space).group(documents, override, first))
       checked.push(encodeDocuments(documents))
       first += values.length
     }
@@ -109,7 +109,7 @@ export class UpsertService {
   async #write({request, space, override, batch, items}: Writing, context: RequestContext): Promise<void> {
     const {scatter, layouts, spaces} = this.parts
     const {revision} = layouts
-    const groups = withStatus(422, () => routingOf(space).group(batch.documents, override))
+    const groups = refusing('unprocessable', () => routingOf(space).group(batch.documents, override))
     const outcomes = await outcomesOf([...groups.keys()], (partition) => {
       const encoded = encodeDocuments(groups.get(partition)?.documents ?? [])
       const ask = (partitionId: PartitionId) => ({partitionId, documents: encoded})

@@ -6,9 +6,9 @@
  * Records are stored as texts under their keys, so the values that a test breaks are parsed like those from etcd.
  */
 
+import {metadataOf} from '../../src/admin/session/records/metadata-reader.js'
 import {type Answer, answered, type NoAnswer, unanswered} from '../../src/admin/snapshot/answer.js'
 import {type ClusterSnapshot, clusterSnapshot} from '../../src/admin/snapshot/cluster-snapshot.js'
-import {metadataOf} from '../../src/admin/snapshot/metadata-reader.js'
 import {withAnswers} from '../../src/admin/snapshot/overtaken-records.js'
 import type {DiskReport, MasterReport, NodeReport, RouterReport} from '../../src/admin/snapshot/reports.js'
 import {

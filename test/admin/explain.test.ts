@@ -5,10 +5,10 @@
 import {readdir, readFile} from 'node:fs/promises'
 import {join} from 'node:path'
 import {describe, expect, test} from 'vitest'
-import {explain} from '../../src/admin/explain.js'
 import {keyNotes} from '../../src/admin/messages/chinese/configuration-keys.js'
 import {chinese} from '../../src/admin/messages/chinese.js'
-import {partitionStates} from '../../src/admin/partitions/partition-health.js'
+import {partitionStates} from '../../src/admin/snapshot/states/partition-health.js'
+import {explain} from '../../src/admin/topics/explain.js'
 import type {ConfigKey} from '../../src/config/key.js'
 import {deadAnywhere, deadKeys, schema} from '../../src/config/schema.js'
 

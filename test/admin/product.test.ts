@@ -1,8 +1,8 @@
 import {expect, test} from 'vitest'
-import {asWritten} from '../../src/admin/meta/value-fault.js'
-import {advisable} from '../../src/admin/product/capabilities.js'
-import {productOf} from '../../src/admin/product/product.js'
-import {metadataOf} from '../../src/admin/snapshot/metadata-reader.js'
+import {advisable} from '../../src/admin/session/product/capabilities.js'
+import {productOf} from '../../src/admin/session/product/product.js'
+import {metadataOf} from '../../src/admin/session/records/metadata-reader.js'
+import {asWritten} from '../../src/admin/session/records/value-fault.js'
 import {Keys} from '../../src/meta/keys.js'
 import {memberId} from '../../src/meta/member-id.js'
 

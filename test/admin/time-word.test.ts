@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import {afterAll, beforeAll, describe, expect, test} from 'vitest'
-import {timeNamed} from '../../src/admin/time-word.js'
+import {timeNamed} from '../../src/admin/session/time-word.js'
 import {property} from '../harness/property.js'
 
 const now = new Date(2026, 7, 1, 14, 30, 0).getTime()

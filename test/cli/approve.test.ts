@@ -1,6 +1,6 @@
 /** Approval of a change without a terminal. The REPL tests cover approval by a user at a terminal. */
 import {beforeAll, expect, test, vi} from 'vitest'
-import {overrule, type Proposal, proposal, proposalListing} from '../../src/admin/changes/proposal.js'
+import {overrule, type Proposal, proposal, proposalListing} from '../../src/admin/session/changes/proposal.js'
 import {type Approval, approve} from '../../src/cli/input/approve.js'
 import {englishWords} from '../../src/cli/words/en.js'
 

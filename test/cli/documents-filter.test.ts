@@ -1,5 +1,5 @@
 import {describe, expect, test} from 'vitest'
-import {documentFields} from '../../src/admin/documents/document-schema.js'
+import {documentFields} from '../../src/admin/topics/documents/document-schema.js'
 import {type DocumentFilter, documentFilter} from '../../src/cli/flags/documents-filter.js'
 
 const index = {type: 'INVERTED'}

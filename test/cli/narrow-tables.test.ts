@@ -1,7 +1,7 @@
 /** Tables at the usual width of a terminal, 80 columns. */
 import {expect, test} from 'vitest'
-import type {NodeRow} from '../../src/admin/nodes/list-nodes.js'
-import type {QuarantineLine} from '../../src/admin/partitions/quarantine.js'
+import type {QuarantineLine} from '../../src/admin/snapshot/quarantined-copies.js'
+import type {NodeRow} from '../../src/admin/topics/nodes/list-nodes.js'
 import {type RenderOptions, render} from '../../src/cli/output/render.js'
 import {withColumns} from '../../src/cli/output/view.js'
 import {nodeView} from '../../src/cli/views/node-view.js'

@@ -1,7 +1,7 @@
 /** That `docs/metadata.md` has every kind of record, under the keys where they are. */
 import {readFile} from 'node:fs/promises'
 import {expect, test} from 'vitest'
-import {kindOf, metaKinds} from '../../src/admin/snapshot/record-kinds.js'
+import {kindOf, metaKinds} from '../../src/admin/session/records/record-kinds.js'
 import {Keys} from '../../src/meta/keys.js'
 
 const page = await readFile('docs/metadata.md', 'utf8')

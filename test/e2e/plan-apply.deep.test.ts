@@ -4,8 +4,8 @@
  */
 import {join} from 'node:path'
 import {afterAll, beforeAll, describe, expect, it} from 'vitest'
-import {examine} from '../../src/admin/doctor/doctor.js'
-import {healthOf} from '../../src/admin/health/health.js'
+import {examine} from '../../src/admin/diagnosis/doctor/doctor.js'
+import {healthOf} from '../../src/admin/diagnosis/health/health.js'
 import {MasterStepExecutor} from '../../src/admin/plan/master-step-executor.js'
 import {planDrain} from '../../src/admin/plan/node-plans.js'
 import {planOf} from '../../src/admin/plan/plan.js'

@@ -1,5 +1,5 @@
 import {expect, onTestFinished, test, vi} from 'vitest'
-import {healthOf} from '../../src/admin/health/health.js'
+import {healthOf} from '../../src/admin/diagnosis/health/health.js'
 import {collectSnapshot} from '../../src/admin/snapshot/collect-snapshot.js'
 import {Connections, chooseTarget, Session, silentLog, systemEnv} from '../../src/index.js'
 import {TestCluster} from '../harness/cluster.js'

@@ -1,15 +1,15 @@
-import {hasServerLogs} from '../../../src/admin/debug/bundle-logs.js'
-import {type WrittenBundle, writeBundle} from '../../../src/admin/debug/write-bundle.js'
+import {hasServerLogs} from '../../../src/admin/topics/debug/bundle-logs.js'
+import {type WrittenBundle, writeBundle} from '../../../src/admin/topics/debug/write-bundle.js'
 import {BaseCommand} from '../../../src/cli/command/base-command.js'
 import {byteSize} from '../../../src/cli/flags/byte-size-flag.js'
-import {duration} from '../../../src/cli/flags/duration-flag.js'
+import {duration} from '../../../src/cli/flags/duration.js'
 import {list} from '../../../src/cli/flags/global-flags.js'
 import {wordIds} from '../../../src/cli/flags/id-words.js'
 import {redactFlag, redactionOf} from '../../../src/cli/flags/redact-flag.js'
 import {type Result, shown} from '../../../src/cli/output/view.js'
 import {string} from '../../../src/cli/parameters/args.js'
 import {boolean} from '../../../src/cli/parameters/flags.js'
-import {bundleView} from '../../../src/cli/views/bundle-view.js'
+import {bundleView} from '../../../src/cli/views/capture-view.js'
 
 const logsForMsDefault = 3_600_000
 

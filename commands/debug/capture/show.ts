@@ -1,4 +1,4 @@
-import {type CapturedSnapshot, capturedSnapshots} from '../../../src/admin/debug/capture/captured-timeline.js'
+import {type CapturedSnapshot, capturedSnapshots} from '../../../src/admin/topics/debug/capture/captured-timeline.js'
 import {BaseCommand} from '../../../src/cli/command/base-command.js'
 import {type Result, shown} from '../../../src/cli/output/view.js'
 import {string} from '../../../src/cli/parameters/args.js'

@@ -1,8 +1,8 @@
-import type {CaptureRow} from '../../../src/admin/debug/capture/captures.js'
+import type {CaptureRow} from '../../../src/admin/topics/debug/capture/captures.js'
 import {BaseCommand} from '../../../src/cli/command/base-command.js'
 import {StopSignals} from '../../../src/cli/command/stop-signals.js'
 import {byteSize} from '../../../src/cli/flags/byte-size-flag.js'
-import {duration} from '../../../src/cli/flags/duration-flag.js'
+import {duration} from '../../../src/cli/flags/duration.js'
 import {redactFlag, redactionOf} from '../../../src/cli/flags/redact-flag.js'
 import {type Result, shown} from '../../../src/cli/output/view.js'
 import {string} from '../../../src/cli/parameters/args.js'
@@ -60,8 +60,8 @@ Commands that only read can use the bundle: --snapshot FILE shows the cluster at
 
   async #capture(bounds: {everyMs: number; forMs: number; sizeMax: number}): Promise<CaptureRow> {
     const [{runCapture}, {tellFailure, tellReady}] = await Promise.all([
-      import('../../../src/admin/debug/capture/run-capture.js'),
-      import('../../../src/admin/nodes/start-detached.js'),
+      import('../../../src/admin/topics/debug/capture/run-capture.js'),
+      import('../../../src/admin/topics/nodes/start-detached.js'),
     ])
     const signals = new StopSignals()
     signals.whenStarted()
@@ -88,7 +88,7 @@ Commands that only read can use the bundle: --snapshot FILE shows the cluster at
   }
 
   async #startInBackground(): Promise<CaptureRow> {
-    const {startInBackground} = await import('../../../src/admin/nodes/start-detached.js')
+    const {startInBackground} = await import('../../../src/admin/topics/nodes/start-detached.js')
     const words = ['debug', 'capture', 'start', ...this.argv, '--foreground']
     const waitMs = (this.globals.timeout ?? this.timeoutMs) + startMs
     return startInBackground<CaptureRow>(this.env, {words, output: null, waitMs}, this.interrupt)

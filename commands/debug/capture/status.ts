@@ -1,4 +1,4 @@
-import {type CaptureRow, Captures} from '../../../src/admin/debug/capture/captures.js'
+import {type CaptureRow, Captures} from '../../../src/admin/topics/debug/capture/captures.js'
 import {BaseCommand} from '../../../src/cli/command/base-command.js'
 import {type Result, shown} from '../../../src/cli/output/view.js'
 import {captureView} from '../../../src/cli/views/capture-view.js'

@@ -1,5 +1,5 @@
-import {type CaptureRow, captureRow} from '../../../src/admin/debug/capture/captures.js'
-import {captureToStop, stopCapture} from '../../../src/admin/debug/capture/stop-capture.js'
+import {type CaptureRow, captureRow} from '../../../src/admin/topics/debug/capture/captures.js'
+import {captureToStop, stopCapture} from '../../../src/admin/topics/debug/capture/stop-capture.js'
 import {BaseCommand} from '../../../src/cli/command/base-command.js'
 import {type Result, shown} from '../../../src/cli/output/view.js'
 import {string} from '../../../src/cli/parameters/args.js'

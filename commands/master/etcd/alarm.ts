@@ -1,4 +1,4 @@
-import {disarm, disarmPlan} from '../../../src/admin/masters/etcd-space.js'
+import {disarm, disarmPlan} from '../../../src/admin/topics/masters/etcd-space.js'
 import {BaseCommand} from '../../../src/cli/command/base-command.js'
 import {boolean} from '../../../src/cli/parameters/flags.js'
 import {alarmView} from '../../../src/cli/views/etcd-view.js'

@@ -5,7 +5,7 @@ import {
   defragTimeoutMs,
   disarm,
   reclaimPlan,
-} from '../../../src/admin/masters/etcd-space.js'
+} from '../../../src/admin/topics/masters/etcd-space.js'
 import {BaseCommand} from '../../../src/cli/command/base-command.js'
 import {shown} from '../../../src/cli/output/view.js'
 import {integer} from '../../../src/cli/parameters/args.js'

@@ -1,4 +1,4 @@
-import {defragment, defragPlan, defragTimeoutMs} from '../../../src/admin/masters/etcd-space.js'
+import {defragment, defragPlan, defragTimeoutMs} from '../../../src/admin/topics/masters/etcd-space.js'
 import {BaseCommand} from '../../../src/cli/command/base-command.js'
 import {shown} from '../../../src/cli/output/view.js'
 import {string} from '../../../src/cli/parameters/args.js'

@@ -1,5 +1,5 @@
-import {type StoreFacts, storeFacts} from '../../../src/admin/masters/store-facts.js'
 import {collectSnapshot} from '../../../src/admin/snapshot/collect-snapshot.js'
+import {type StoreFacts, storeFacts} from '../../../src/admin/topics/masters/store-facts.js'
 import {BaseCommand} from '../../../src/cli/command/base-command.js'
 import type {Result} from '../../../src/cli/output/view.js'
 import {storeView} from '../../../src/cli/views/process-view.js'

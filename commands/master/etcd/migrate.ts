@@ -1,4 +1,4 @@
-import {migrateMetadata, migrationPlan} from '../../../src/admin/masters/migrate-metadata.js'
+import {migrateMetadata, migrationPlan} from '../../../src/admin/topics/masters/migrate-metadata.js'
 import {BaseCommand} from '../../../src/cli/command/base-command.js'
 import {shown} from '../../../src/cli/output/view.js'
 import {string} from '../../../src/cli/parameters/args.js'

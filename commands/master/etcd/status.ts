@@ -1,4 +1,4 @@
-import {type EtcdLine, etcdStatus} from '../../../src/admin/masters/etcd-status.js'
+import {type EtcdLine, etcdStatus} from '../../../src/admin/topics/masters/etcd-status.js'
 import {BaseCommand} from '../../../src/cli/command/base-command.js'
 import {type Result, shown} from '../../../src/cli/output/view.js'
 import {etcdView} from '../../../src/cli/views/etcd-view.js'

@@ -1,4 +1,4 @@
-import {changeTimeoutMs, prepareRemoval, removeMember} from '../../../src/admin/masters/etcd-members.js'
+import {changeTimeoutMs, prepareRemoval, removeMember} from '../../../src/admin/topics/masters/etcd-members.js'
 import {BaseCommand} from '../../../src/cli/command/base-command.js'
 import {shown} from '../../../src/cli/output/view.js'
 import {string} from '../../../src/cli/parameters/args.js'

@@ -1,5 +1,5 @@
-import {proposal} from '../../../src/admin/changes/proposal.js'
-import {changesLeaving} from '../../../src/admin/nodes/decommission-status.js'
+import {proposal} from '../../../src/admin/session/changes/proposal.js'
+import {changesLeaving} from '../../../src/admin/topics/nodes/decommission-status.js'
 import {BaseCommand} from '../../../src/cli/command/base-command.js'
 import {shown} from '../../../src/cli/output/view.js'
 import {integer} from '../../../src/cli/parameters/args.js'

@@ -1,4 +1,4 @@
-import {decommissionStatus, type LeavingReplica} from '../../../src/admin/nodes/decommission-status.js'
+import {decommissionStatus, type LeavingReplica} from '../../../src/admin/topics/nodes/decommission-status.js'
 import {BaseCommand} from '../../../src/cli/command/base-command.js'
 import {type Result, shown} from '../../../src/cli/output/view.js'
 import {integer} from '../../../src/cli/parameters/args.js'

@@ -1,10 +1,10 @@
+import {collectSnapshot} from '../../../src/admin/snapshot/collect-snapshot.js'
 import {
   clearingObjections,
   clearingPlan,
   deleteQuarantined,
   listQuarantine,
-} from '../../../src/admin/partitions/quarantine.js'
-import {collectSnapshot} from '../../../src/admin/snapshot/collect-snapshot.js'
+} from '../../../src/admin/topics/partitions/quarantine.js'
 import {BaseCommand} from '../../../src/cli/command/base-command.js'
 import {type Result, shown} from '../../../src/cli/output/view.js'
 import {integer} from '../../../src/cli/parameters/flags.js'

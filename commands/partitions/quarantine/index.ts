@@ -1,4 +1,5 @@
-import {listQuarantine, type QuarantineLine} from '../../../src/admin/partitions/quarantine.js'
+import type {QuarantineLine} from '../../../src/admin/snapshot/quarantined-copies.js'
+import {listQuarantine} from '../../../src/admin/topics/partitions/quarantine.js'
 import {BaseCommand} from '../../../src/cli/command/base-command.js'
 import {type Result, shown} from '../../../src/cli/output/view.js'
 import {integer} from '../../../src/cli/parameters/flags.js'

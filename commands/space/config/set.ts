@@ -1,5 +1,5 @@
-import {assignments, setSpaceConfig} from '../../../src/admin/entities/requests.js'
-import {spaceNamed} from '../../../src/admin/entities/space-row.js'
+import {assignments, setSpaceConfig} from '../../../src/admin/topics/entities/requests.js'
+import {spaceNamed} from '../../../src/admin/topics/entities/space-row.js'
 import {RequestCommand} from '../../../src/cli/command/request-command.js'
 import type {Result} from '../../../src/cli/output/view.js'
 import {string} from '../../../src/cli/parameters/args.js'

@@ -1,5 +1,5 @@
-import {cancelPartitions} from '../../../src/admin/entities/partition-requests.js'
-import {showSpace} from '../../../src/admin/entities/space-row.js'
+import {cancelPartitions} from '../../../src/admin/topics/entities/partition-requests.js'
+import {showSpace} from '../../../src/admin/topics/entities/space-row.js'
 import {RequestCommand} from '../../../src/cli/command/request-command.js'
 import type {Result} from '../../../src/cli/output/view.js'
 import {string} from '../../../src/cli/parameters/args.js'

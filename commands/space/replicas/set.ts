@@ -1,5 +1,5 @@
-import {setReplicas} from '../../../src/admin/entities/requests.js'
-import {showSpace} from '../../../src/admin/entities/space-row.js'
+import {setReplicas} from '../../../src/admin/topics/entities/requests.js'
+import {showSpace} from '../../../src/admin/topics/entities/space-row.js'
 import {RequestCommand} from '../../../src/cli/command/request-command.js'
 import type {Result} from '../../../src/cli/output/view.js'
 import {integer, string} from '../../../src/cli/parameters/args.js'

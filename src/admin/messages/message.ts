@@ -86,3 +86,19 @@ export function elapsedText(ms: number): string {
   if (seconds < 7_200) return `${Math.round(seconds / 60)} min`
   return seconds < 172_800 ? `${Math.round(seconds / 3_600)} h` : `${Math.round(seconds / 86_400)} d`
 }
+
+/** `1 partition`, `2 partitions`: for texts that exist in English only. */
+export function counted(count: number | string, one: string, many = `${one}s`): string {
+  return `${count} ${Number(count) === 1 ? one : many}`
+}
+
+export interface Examples<Item> {
+  readonly examples: readonly Item[]
+  /** Null if none is left out. */
+  readonly more: number | null
+}
+
+/** The parameters for a text that ends with `{examples}[ and {more} more]`, so that no cut list looks complete. */
+export function firstExamples<Item>(items: readonly Item[], max: number): Examples<Item> {
+  return {examples: items.slice(0, max), more: items.length > max ? items.length - max : null}
+}

@@ -1,6 +1,6 @@
 import {sentence} from '../../entity/sentence.js'
 import {CodedError} from '../../errors/coded-error.js'
-import type {GuardedWriter} from '../changes/guarded-writer.js'
+import type {GuardedWriter} from '../session/changes/guarded-writer.js'
 import type {Session} from '../session/session.js'
 import {planJournal} from './apply-plan.js'
 import {changedPartition} from './plan.js'

@@ -6,13 +6,14 @@
 import type {NodeId} from '../../entity/ids.js'
 import {stringifyJson} from '../../entity/json.js'
 import {sentence} from '../../entity/sentence.js'
+import type {Server} from '../../entity/server.js'
 import {CodedError} from '../../errors/coded-error.js'
-import {cordonRecord} from '../nodes/cordon.js'
-import {unknownNode} from '../nodes/registered.js'
+import {refused, requireAlive} from '../diagnosis/placement/guards.js'
+import {unknownNode} from '../session/node-calls.js'
+import type {CordonRecord} from '../session/records/metadata.js'
 import {type ClusterSnapshot, isAlive} from '../snapshot/cluster-snapshot.js'
 import {leadersByNode} from '../snapshot/node-load.js'
 import type {ObservedPartition} from '../snapshot/observed-partition.js'
-import {refused, requireAlive} from './guards.js'
 import {blockedBy, type Plan} from './plan.js'
 import {type DraftOptions, flagsText, PlanDraft} from './plan-draft.js'
 
@@ -176,4 +177,8 @@ function requireKnown({metadata, partitions}: ClusterSnapshot, node: NodeId): vo
   if (!metadata.startedServers.has(node) && !metadata.cordons.has(node)) throw unknownNode(node)
   const detail = sentence`node ${node} is stopped and has no replicas, so there is nothing to move`
   throw new CodedError('PARTITION_SERVER_NOT_EXIST', detail, {hint: `vearchctl why node ${node}`})
+}
+
+export function cordonRecord(reason: string, sinceMs: number, {ip = '', rpc_port = 0}: Partial<Server>): CordonRecord {
+  return {reason, sinceMs, ...(ip === '' ? {} : {address: `${ip}:${rpc_port}`})}
 }

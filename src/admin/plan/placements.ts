@@ -1,30 +1,20 @@
 /** The replicas and leaders of partitions, as they are and as the steps of a plan would change them. */
 import type {NodeId, PartitionId} from '../../entity/ids.js'
+import {type PartitionPlacement, presentPlacement} from '../diagnosis/placement/candidates.js'
 import type {ClusterSnapshot} from '../snapshot/cluster-snapshot.js'
-import {intendedReplicas, leaderOf} from '../snapshot/observed-partition.js'
 import type {Step} from './plan.js'
-
-export interface PartitionPlacement {
-  readonly replicas: readonly NodeId[]
-  readonly leader: NodeId | null
-}
 
 export class Placements {
   readonly #changed = new Map<PartitionId, PartitionPlacement>()
 
   constructor(private readonly snapshot: ClusterSnapshot) {}
 
-  /**
-   * The members according to the raft leader if it answered, or else according to the records. Undefined if no source
-   * names the partition.
-   */
+  /** Undefined if no source names the partition. */
   of(id: PartitionId): PartitionPlacement | undefined {
     const changed = this.#changed.get(id)
     if (changed !== undefined) return changed
     const observed = this.snapshot.partitions.get(id)
-    if (observed === undefined) return undefined
-    const members = observed.raft?.members ?? []
-    return {replicas: members.length > 0 ? members : intendedReplicas(observed), leader: leaderOf(observed)}
+    return observed === undefined ? undefined : presentPlacement(observed)
   }
 
   /** The partitions that the steps changed. */

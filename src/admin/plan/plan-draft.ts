@@ -4,16 +4,21 @@ import type {NodeId, PartitionId} from '../../entity/ids.js'
 import {parseJson} from '../../entity/json.js'
 import {sentence} from '../../entity/sentence.js'
 import {CodedError} from '../../errors/coded-error.js'
+import {Candidates, type PartitionPlacement} from '../diagnosis/placement/candidates.js'
+import {
+  type ForcibleGuard,
+  guardReplicaSet,
+  type ReplicaSetChange,
+  requireAlive,
+} from '../diagnosis/placement/guards.js'
 import type {Message} from '../messages/message.js'
-import {requireCapability} from '../product/capabilities.js'
-import {type Product, productOf} from '../product/product.js'
+import {requireCapability} from '../session/product/capabilities.js'
+import {type Product, productOf} from '../session/product/product.js'
+import type {StoredRecord} from '../session/records/record.js'
+import {recordAt} from '../session/records/record-at.js'
 import {type ClusterSnapshot, isAlive} from '../snapshot/cluster-snapshot.js'
 import type {ObservedPartition} from '../snapshot/observed-partition.js'
-import type {StoredRecord} from '../snapshot/record.js'
-import {recordAt} from '../snapshot/record-at.js'
-import {Candidates} from './candidates.js'
-import {type ForcibleGuard, guardReplicaSet, type ReplicaSetChange, requireAlive} from './guards.js'
-import {type PartitionPlacement, Placements} from './placements.js'
+import {Placements} from './placements.js'
 import {blockedBy, type Plan, type Precondition, planOf, type Step, type Verify} from './plan.js'
 
 type RecordStep = Step & {readonly do: 'writeRecord'}

@@ -13,7 +13,7 @@ import {sentence} from '../../entity/sentence.js'
 import type {Disk} from '../../env/disk.js'
 import {isIdentityAlive, ownIdentity} from '../../env/process/process-identity.js'
 import {CodedError} from '../../errors/coded-error.js'
-import {jsonOrNull, objectOrNull, wholeLines} from '../loose-json.js'
+import {jsonOrNull, objectOrNull, wholeLines} from '../session/loose-json.js'
 import type {Plan} from './plan.js'
 
 export type PlanEvent =

@@ -1,8 +1,8 @@
 import {stringifyJson} from '../../entity/json.js'
 import type {Keys} from '../../meta/keys.js'
 import type {KeyValue} from '../../meta/store.js'
-import {MetadataReader} from '../snapshot/metadata-reader.js'
-import {readableAt} from '../snapshot/record-at.js'
+import {MetadataReader} from '../session/records/metadata-reader.js'
+import {readableAt} from '../session/records/record-at.js'
 
 /** Encodes a decoded record: text as it is, everything else as JSON. */
 export function recordText(value: unknown): string {

@@ -3,9 +3,9 @@
  * Pure.
  */
 import type {NodeId, PartitionId} from '../../entity/ids.js'
-import {examine} from '../doctor/doctor.js'
-import {type Finding, subjectText} from '../doctor/finding.js'
-import {type Health, healthOf} from '../health/health.js'
+import {examine} from '../diagnosis/doctor/doctor.js'
+import {type Finding, subjectText} from '../diagnosis/doctor/finding.js'
+import {type Health, healthOf} from '../diagnosis/health/health.js'
 import {type ClusterSnapshot, isAlive} from '../snapshot/cluster-snapshot.js'
 import {replicasByNode} from '../snapshot/node-load.js'
 import {sizeOf} from '../snapshot/observed-partition.js'

@@ -2,8 +2,8 @@
 import {sentence} from '../../entity/sentence.js'
 import type {Disk} from '../../env/disk.js'
 import {CodedError} from '../../errors/coded-error.js'
-import type {Target} from '../contexts/target.js'
-import {readBytes, readText} from '../text-file.js'
+import type {Target} from './contexts/target.js'
+import {readBytes, readText} from './text-file.js'
 
 /** Errors: NOT_FOUND, AUTHENTICATION_FAILED, DATA_CORRUPT; each names the file. */
 export async function contentBytes(

@@ -11,8 +11,8 @@ import {sentence} from '../../entity/sentence.js'
 import {CodedError} from '../../errors/coded-error.js'
 import {errorNameOf} from '../../errors/codes.js'
 import {etcdRefusal, isStoreFull} from '../../meta/etcd-refusal.js'
-import {objectOrNull} from '../loose-json.js'
 import {type HttpCall, type HttpReply, type HttpTls, httpCall} from './http-call.js'
+import {objectOrNull} from './loose-json.js'
 
 export interface MasterReply {
   /** The URL of the master that answered. */

@@ -3,6 +3,7 @@
  * the others. An answer and a missing answer are both values, never exceptions.
  */
 import type {NodeId} from '../../entity/ids.js'
+import {sentence} from '../../entity/sentence.js'
 import type {Env} from '../../env/env.js'
 import {someAtOnce} from '../../env/tasks/some-at-once.js'
 import {CodedError, toCodedError} from '../../errors/coded-error.js'
@@ -75,4 +76,10 @@ export class NodeCalls {
   ): Promise<NodeAnswer<PsResponse<M>>[]> {
     return someAtOnce(nodes, concurrentMax, (node) => this.ask(node, method, request(node.id)))
   }
+}
+
+export function unknownNode(id: number): CodedError {
+  return new CodedError('PARTITION_SERVER_NOT_EXIST', sentence`node ${id} does not exist`, {
+    hint: 'vearchctl node list',
+  })
 }

@@ -19,15 +19,15 @@ import type {EtcdMaintenance} from '../../meta/etcd-store-maintenance.js'
 import {Keys} from '../../meta/keys.js'
 import {ContentReading, type MetaReading, StoreReading, sourceOf} from '../../meta/reading.js'
 import type {MetaStore} from '../../meta/store.js'
-import type {GuardedWriter, MadeChange} from '../changes/guarded-writer.js'
-import type {Journal} from '../changes/journal.js'
-import type {Target} from '../contexts/target.js'
-import type {Capability} from '../product/capabilities.js'
-import type {Product} from '../product/product.js'
+import type {GuardedWriter, MadeChange} from './changes/guarded-writer.js'
+import type {Journal} from './changes/journal.js'
 import type {Connections} from './connections.js'
+import type {Target} from './contexts/target.js'
 import {CommandDeadline} from './deadline.js'
 import type {MasterCalls, MasterReply} from './master-calls.js'
 import type {NodeCalls} from './node-calls.js'
+import type {Capability} from './product/capabilities.js'
+import type {Product} from './product/product.js'
 
 /** The requests that tell the health of the metadata store. */
 export type ObservedStore = Pick<MetaStore, 'status' | 'leaseTimeToLive'>
@@ -112,7 +112,7 @@ export class Session {
     const meta = await this.#latest
     if (thrown !== null && !(thrown instanceof Error && thrown.message.includes(sourceOf(meta)))) return null
     for await (const _ of meta.scan(meta.keys.all, {keysOnly: true})) return null
-    const {absentCluster} = await import('../meta/absent-cluster.js')
+    const {absentCluster} = await import('./absent-cluster.js')
     return absentCluster(meta)
   }
 
@@ -139,10 +139,7 @@ export class Session {
   }
 
   async #readingAsOf(time: string): Promise<MetaReading> {
-    const [{revisionAt}, {requireTime}] = await Promise.all([
-      import('../meta/revision-at.js'),
-      import('../time-word.js'),
-    ])
+    const [{revisionAt}, {requireTime}] = await Promise.all([import('./revision-at.js'), import('./time-word.js')])
     const timeMs = requireTime(time, this.env.clock.wallMs())
     if (this.target.snapshot !== null) {
       const {sampledRevision} = await import('./timed-samples.js')
@@ -194,7 +191,7 @@ export class Session {
    * of the REPL outlive a change from one to the other.
    */
   product(): Promise<Product | null> {
-    this.#product ??= Promise.all([import('../product/identify.js'), this.#latest]).then(([{identify}, meta]) =>
+    this.#product ??= Promise.all([import('./product/identify.js'), this.#latest]).then(([{identify}, meta]) =>
       identify(this, meta),
     )
     return this.#product
@@ -202,7 +199,7 @@ export class Session {
 
   /** Errors: GUARD_FAILED if the cluster lacks the capability, and `forced` does not overrule that. */
   async require(capability: Capability, forced: readonly string[] = []): Promise<void> {
-    const [{requireCapability}, product] = await Promise.all([import('../product/capabilities.js'), this.product()])
+    const [{requireCapability}, product] = await Promise.all([import('./product/capabilities.js'), this.product()])
     requireCapability(product, capability, forced)
   }
 
@@ -221,7 +218,7 @@ export class Session {
         hint: sentence`to see what would change, add --dry-run`,
       })
     }
-    const [{GuardedWriter}, journal] = await Promise.all([import('../changes/guarded-writer.js'), this.journal()])
+    const [{GuardedWriter}, journal] = await Promise.all([import('./changes/guarded-writer.js'), this.journal()])
     const [cluster, place] = await Promise.all([this.cluster(), this.connections.place()])
     return new GuardedWriter({
       store: () => this.#store(),
@@ -239,7 +236,7 @@ export class Session {
 
   /** The journal of the changes made from this machine. */
   async journal(): Promise<Journal> {
-    const {Journal, journalPath} = await import('../changes/journal.js')
+    const {Journal, journalPath} = await import('./changes/journal.js')
     return new Journal(journalPath(this.options.stateDirectory, await this.cluster()))
   }
 

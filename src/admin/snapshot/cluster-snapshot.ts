@@ -16,8 +16,8 @@
 import type {DbId, NodeId, PartitionId} from '../../entity/ids.js'
 import {sentence, type Text} from '../../entity/sentence.js'
 import type {Space} from '../../entity/space.js'
+import type {Metadata} from '../session/records/metadata.js'
 import {unanswered} from './answer.js'
-import type {Metadata} from './metadata.js'
 import {type ObservedPartition, observedPartitions} from './observed-partition.js'
 import {clusterSettingsDefault, type SnapshotFacts} from './snapshot-facts.js'
 

@@ -4,20 +4,22 @@
  * no signkey to ask the servers with. A debug bundle contains a finished snapshot.
  */
 
+import type {LoadedConfig} from '../../config/loaded.js'
 import type {NodeId} from '../../entity/ids.js'
 import {sentence} from '../../entity/sentence.js'
+import type {Env} from '../../env/env.js'
 import {addressIn, portState} from '../../env/net/port-state.js'
 import {CodedError} from '../../errors/coded-error.js'
 import {quotaIn} from '../../meta/etcd-quota.js'
 import type {MetaReading} from '../../meta/reading.js'
-import type {Deletion} from '../changes/deletions.js'
-import {loadedConfig} from '../config/loaded-config.js'
-import {bundledSnapshot} from '../debug/bundle.js'
-import {lastBackup} from '../meta/backup-log.js'
-import {partitionHealth} from '../partitions/partition-health.js'
+import type {Deletion} from '../session/changes/deletions.js'
+import {readConfig} from '../session/config/read-config.js'
 import {httpCall} from '../session/http-call.js'
 import {MasterCalls} from '../session/master-calls.js'
 import type {Session} from '../session/session.js'
+import {type Answer, answered, failed} from './answer.js'
+import {lastBackup} from './backup-log.js'
+import {bundledSnapshot} from './bundle/bundle.js'
 import {type ClusterSnapshot, hasNodeReports} from './cluster-snapshot.js'
 import {collect} from './collect.js'
 import {readDataDirectories} from './disk-reading.js'
@@ -27,6 +29,8 @@ import {RememberingReading, rememberedMetadata} from './remembered-metadata.js'
 import {lostSpaces, metadataLoss, spacesWithoutDb, strandedPartitions, unrecordedPartitions} from './replica-facts.js'
 import {type RouterReport, routerReportIn} from './reports.js'
 import type {FormerRecords} from './snapshot-facts.js'
+import type {Source} from './source.js'
+import {partitionHealth} from './states/partition-health.js'
 
 export interface CollectOptions {
   /** Data directories on this machine to read, one list for each server. */
@@ -127,7 +131,7 @@ async function observe(
       ...(hasNone || unrecordedPartitions(collected).length > 0 ? {deletions: await deletions(session)} : {}),
     }
     if (snapshot.metadata.bytes === 0 && canUseRemembered && metadataLoss(snapshot) === null) {
-      const {absentCluster} = await import('../meta/absent-cluster.js')
+      const {absentCluster} = await import('../session/absent-cluster.js')
       throw await absentCluster(metadata)
     }
     await reading.save(session, {isWhole: isWhole(snapshot)})
@@ -144,7 +148,7 @@ async function observe(
 }
 
 async function deletions(session: Session): Promise<ReadonlyMap<string, Deletion>> {
-  const [{deletionsIn}, journal] = await Promise.all([import('../changes/deletions.js'), session.journal()])
+  const [{deletionsIn}, journal] = await Promise.all([import('../session/changes/deletions.js'), session.journal()])
   return deletionsIn(await journal.changes(session.env.disk).catch(() => []))
 }
 
@@ -222,4 +226,13 @@ async function askQuota({connections}: Session, endpoint: string, signal: AbortS
   const url = /^https?:/.test(endpoint) ? endpoint : `${tls === null ? 'http' : 'https'}://${endpoint}`
   const {body} = await httpCall(`${url}/metrics`, {method: 'GET', headers: {}, body: null, tls, signal})
   return quotaIn(body)
+}
+
+/** The loaded file, or the reason why it could not be read. */
+async function loadedConfig(env: Pick<Env, 'disk'>, path: string): Promise<Answer<LoadedConfig>> {
+  const source: Source = {from: 'config', path, line: null}
+  return readConfig(env, path).then(
+    (loaded) => answered(loaded, source),
+    (thrown: unknown) => failed(thrown, source),
+  )
 }

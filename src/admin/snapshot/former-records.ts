@@ -1,8 +1,8 @@
 import {shellCommand} from '../../entity/shell-word.js'
 import type {MetaReading} from '../../meta/reading.js'
-import {newestMetadataBackup} from '../meta/backup-log.js'
+import {metadataOf} from '../session/records/metadata-reader.js'
 import type {Session} from '../session/session.js'
-import {metadataOf} from './metadata-reader.js'
+import {newestMetadataBackup} from './backup-log.js'
 import {wholeMetadata} from './remembered-metadata.js'
 import type {FormerRecords} from './snapshot-facts.js'
 

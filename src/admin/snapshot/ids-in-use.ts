@@ -1,6 +1,6 @@
 import {type SequenceName, sequences} from '../../meta/keys.js'
+import type {StoredRecord} from '../session/records/record.js'
 import type {ClusterSnapshot} from './cluster-snapshot.js'
-import type {StoredRecord} from './record.js'
 import {holdersOf} from './replica-facts.js'
 
 export interface SequenceUse {

@@ -1,4 +1,4 @@
-import type {Metadata} from './metadata.js'
+import type {Metadata} from '../session/records/metadata.js'
 
 /**
  * The address of each router, by its name: that of its registration, or `ip:port` of one that was started, was not stopped, and has

@@ -7,15 +7,15 @@
 import type {NodeId} from '../../entity/ids.js'
 import {type Partition, sameNodes} from '../../entity/partition.js'
 import type {Server} from '../../entity/server.js'
-import {fullResources} from '../health/conditions.js'
-import {advisable} from '../product/capabilities.js'
-import {productOf} from '../product/product.js'
+import {advisable} from '../session/product/capabilities.js'
+import {productOf} from '../session/product/product.js'
+import type {Metadata} from '../session/records/metadata.js'
+import type {StoredRecord} from '../session/records/record.js'
 import {areRecordsOld, type ClusterSnapshot} from './cluster-snapshot.js'
-import type {Metadata} from './metadata.js'
 import {intendedReplicas, type ObservedPartition, type ObservedRaft, observedPartitions} from './observed-partition.js'
-import type {StoredRecord} from './record.js'
 import {hasReport, running} from './replica-facts.js'
 import type {SnapshotFacts} from './snapshot-facts.js'
+import {fullResources} from './states/conditions.js'
 
 /** When the records were read, as ISO 8601; null if they are current. */
 export function recordsAsOf({metadata}: Pick<SnapshotFacts, 'metadata'>): string | null {

@@ -1,6 +1,6 @@
 import type {MetaReading} from '../../meta/reading.js'
+import {metadataOf} from '../session/records/metadata-reader.js'
 import type {Session} from '../session/session.js'
-import {metadataOf} from './metadata-reader.js'
 import {wholeMetadata} from './remembered-metadata.js'
 
 /** The last known names of all spaces, as `db/space` by the keys of their records. Empty if this machine knows none. */

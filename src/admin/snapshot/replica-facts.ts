@@ -4,8 +4,9 @@ import type {Partition} from '../../entity/partition.js'
 import {isBeingMade, partitionChangeUnderWay} from '../../entity/partition-change.js'
 import {type PartitionInfo, PartitionStatus} from '../../entity/report.js'
 import {isBeingCreated, type Space} from '../../entity/space.js'
+import type {Metadata} from '../session/records/metadata.js'
+import type {StoredRecord} from '../session/records/record.js'
 import type {ClusterSnapshot} from './cluster-snapshot.js'
-import type {Metadata} from './metadata.js'
 import {
   docsOf,
   intendedReplicas,
@@ -14,7 +15,6 @@ import {
   type ObservedReplica,
   type SpaceListing,
 } from './observed-partition.js'
-import type {StoredRecord} from './record.js'
 import type {Source} from './source.js'
 
 export interface ListedPartition extends ObservedPartition {

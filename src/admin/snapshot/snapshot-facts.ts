@@ -3,9 +3,9 @@ import type {LoadedConfig} from '../../config/loaded.js'
 import type {NodeId, PartitionId} from '../../entity/ids.js'
 import type {AntiAffinity} from '../../master/spaces/placement.js'
 import type {LeaseId, MetaStatus} from '../../meta/store.js'
-import type {Deletion} from '../changes/deletions.js'
+import type {Deletion} from '../session/changes/deletions.js'
+import type {Metadata} from '../session/records/metadata.js'
 import type {Answer} from './answer.js'
-import type {Metadata} from './metadata.js'
 import type {DiskReport, MasterReport, NodeReport, RouterReport} from './reports.js'
 
 export interface SnapshotFacts {

@@ -1,7 +1,7 @@
 import type {NodeId} from '../../entity/ids.js'
 import type {Server, StartedServer} from '../../entity/server.js'
-import type {Metadata} from './metadata.js'
-import type {StoredRecord} from './record.js'
+import type {Metadata} from '../session/records/metadata.js'
+import type {StoredRecord} from '../session/records/record.js'
 
 /**
  * Finds the live server at the address of one that is gone, for example after its disk was replaced by an empty one: then it

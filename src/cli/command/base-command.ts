@@ -13,13 +13,13 @@
  * `output/failure.ts`, `words/` (languages).
  */
 import type {ArgInput, FlagInput, InferredArgs, InferredFlags} from '@oclif/core/interfaces'
-import type {GuardedWriter} from '../../admin/changes/guarded-writer.js'
-import {stateDirectory} from '../../admin/changes/journal.js'
-import {overrule, type Proposal, type ProposedStep, proposalListing} from '../../admin/changes/proposal.js'
-import {Contexts} from '../../admin/contexts/contexts.js'
-import type {Target} from '../../admin/contexts/target.js'
 import {type Catalogue, messageText} from '../../admin/messages/message.js'
+import type {GuardedWriter} from '../../admin/session/changes/guarded-writer.js'
+import {stateDirectory} from '../../admin/session/changes/journal.js'
+import {overrule, type Proposal, type ProposedStep, proposalListing} from '../../admin/session/changes/proposal.js'
 import type {Connections} from '../../admin/session/connections.js'
+import {Contexts} from '../../admin/session/contexts/contexts.js'
+import type {Target} from '../../admin/session/contexts/target.js'
 import {Session} from '../../admin/session/session.js'
 import type {Context} from '../../config/context.js'
 import type {Env} from '../../env/env.js'
@@ -292,7 +292,7 @@ export abstract class BaseCommand<C extends Parameters> {
   /** Finds out whether etcd caused the error. The hint says what to do then. */
   async #examined(cause: unknown): Promise<{readonly error: unknown; readonly hint: string | null}> {
     if (this.#session === null || !(cause instanceof CodedError)) return {error: cause, hint: null}
-    const {checkedTimeout, storeAdvice} = await import('../../admin/masters/store-advice.js')
+    const {checkedTimeout, storeAdvice} = await import('../../admin/topics/masters/store-advice.js')
     const error = await checkedTimeout(this.#session, cause)
     const advice = await storeAdvice(this.#session, error)
     return {

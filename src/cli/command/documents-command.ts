@@ -1,7 +1,7 @@
-import type {DocumentSchema} from '../../admin/documents/document-schema.js'
-import type {OpenSpace} from '../../admin/documents/open-space.js'
-import type {DocumentRecord, Selection} from '../../admin/documents/read-documents.js'
-import {spaceNamed} from '../../admin/entities/space-row.js'
+import type {DocumentSchema} from '../../admin/topics/documents/document-schema.js'
+import type {OpenSpace} from '../../admin/topics/documents/open-space.js'
+import type {DocumentRecord, Selection} from '../../admin/topics/documents/read-documents.js'
+import {spaceNamed} from '../../admin/topics/entities/space-row.js'
 import {sentence, type Text} from '../../entity/sentence.js'
 import {CodedError} from '../../errors/coded-error.js'
 import {list} from '../flags/global-flags.js'
@@ -38,7 +38,7 @@ export abstract class DocumentsCommand<C extends Parameters> extends BaseCommand
   }
 
   protected async open(space: string): Promise<OpenSpace> {
-    const {openSpace} = await import('../../admin/documents/open-space.js')
+    const {openSpace} = await import('../../admin/topics/documents/open-space.js')
     return openSpace(this.session, spaceNamed(space))
   }
 

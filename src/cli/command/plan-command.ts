@@ -5,16 +5,16 @@
  */
 
 import type {InferredFlags} from '@oclif/core/interfaces'
-import type {GuardedWriter} from '../../admin/changes/guarded-writer.js'
-import type {Proposal, ProposedStep} from '../../admin/changes/proposal.js'
-import {findingText} from '../../admin/doctor/finding.js'
+import {findingText} from '../../admin/diagnosis/doctor/finding.js'
+import {type ForcibleGuard, forcibleGuards} from '../../admin/diagnosis/placement/guards.js'
 import {type Catalogue, messageText, texts} from '../../admin/messages/message.js'
 import {type AppliedStep, type ApplyOptions, applyPlan, planJournal, proposalOf} from '../../admin/plan/apply-plan.js'
 import {changesUnder} from '../../admin/plan/changes-under.js'
-import {type ForcibleGuard, forcibleGuards} from '../../admin/plan/guards.js'
 import {type Plan, planStepMessage} from '../../admin/plan/plan.js'
 import type {PlanHistory} from '../../admin/plan/plan-journal.js'
 import {firstCondition, refuseOtherCluster, stalePlan} from '../../admin/plan/plan-run.js'
+import type {GuardedWriter} from '../../admin/session/changes/guarded-writer.js'
+import type {Proposal, ProposedStep} from '../../admin/session/changes/proposal.js'
 import type {ClusterSnapshot} from '../../admin/snapshot/cluster-snapshot.js'
 import {collectSnapshot} from '../../admin/snapshot/collect-snapshot.js'
 import {stringifyJson} from '../../entity/json.js'
@@ -22,7 +22,7 @@ import {sentence} from '../../entity/sentence.js'
 import {startDetached} from '../../env/process/detached.js'
 import {CodedError} from '../../errors/coded-error.js'
 import {carriedFlags, isOfTarget} from '../flags/carried-flags.js'
-import {duration} from '../flags/duration-flag.js'
+import {duration} from '../flags/duration.js'
 import {notify} from '../output/output.js'
 import {type Result, shown} from '../output/view.js'
 import {boolean, integer} from '../parameters/flags.js'
@@ -152,7 +152,7 @@ export abstract class PlanCommand<C extends Parameters> extends BaseCommand<C> {
     const journal = await planJournal(this.session)
     await journal.keep(plan)
     if (snapshot === undefined) return
-    const {examine} = await import('../../admin/doctor/doctor.js')
+    const {examine} = await import('../../admin/diagnosis/doctor/doctor.js')
     const {findings, muted} = examine(snapshot)
     await journal.keepFindings(plan.id, [...findings, ...muted].map(findingText))
   }

@@ -1,5 +1,5 @@
-import type {ProposedStep} from '../../admin/changes/proposal.js'
-import type {MasterRequest, RequestRow} from '../../admin/entities/master-request.js'
+import type {ProposedStep} from '../../admin/session/changes/proposal.js'
+import type {MasterRequest, RequestRow} from '../../admin/topics/entities/master-request.js'
 import {fieldColumns, type Result, shown, type View} from '../output/view.js'
 import type {Parameters} from '../parameters/parameters.js'
 import {BaseCommand} from './base-command.js'
@@ -8,7 +8,7 @@ import {BaseCommand} from './base-command.js'
 export abstract class RequestCommand<C extends Parameters> extends BaseCommand<C> {
   /** Shows the requests, asks for a confirmation and sends them to a master. */
   protected async ask(...requests: readonly MasterRequest[]): Promise<Result<RequestRow> | Result<ProposedStep>> {
-    const {requestPlan, sendRequests} = await import('../../admin/entities/master-request.js')
+    const {requestPlan, sendRequests} = await import('../../admin/topics/entities/master-request.js')
     return this.carryOut(requestPlan(requests), async (writer) =>
       shown(await sendRequests(this.session, writer, requests), requestView),
     )

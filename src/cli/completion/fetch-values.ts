@@ -1,8 +1,8 @@
 /** Ids and names from the cluster that a line would use, for a shell, which keeps no state between two presses of Tab. */
 
-import {stateDirectory} from '../../admin/changes/journal.js'
-import {Contexts} from '../../admin/contexts/contexts.js'
+import {stateDirectory} from '../../admin/session/changes/journal.js'
 import {Connections} from '../../admin/session/connections.js'
+import {Contexts} from '../../admin/session/contexts/contexts.js'
 import {Session} from '../../admin/session/session.js'
 import type {Log} from '../../env/log.js'
 import {LiveView} from '../../meta/live-view.js'

@@ -1,5 +1,5 @@
 /** Names and ids of the cluster as candidates. They come from a view that a watch keeps current, so completion makes no calls. */
-import {counted} from '../../admin/messages/counted.js'
+import {counted} from '../../admin/messages/message.js'
 import {type NodeId, partitionId} from '../../entity/ids.js'
 import type {LiveView} from '../../meta/live-view.js'
 import {type Candidate, holdsLetters, type ValuesOf} from './completer.js'

@@ -3,7 +3,7 @@
  * are moved to the conditions, and what has to be equal to one of several values becomes a list. Pure.
  */
 
-import type {DocumentField, DocumentSchema} from '../../admin/documents/document-schema.js'
+import type {DocumentField, DocumentSchema} from '../../admin/topics/documents/document-schema.js'
 import {nearestName} from '../../config/nearest.js'
 import {FieldType} from '../../entity/field.js'
 import {sentence, type Text} from '../../entity/sentence.js'

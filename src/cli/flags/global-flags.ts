@@ -1,10 +1,10 @@
 /** The flags that every command has. Settings that an operator uses for all commands can also come from the environment. */
 
-import {timeNamed} from '../../admin/time-word.js'
+import {timeNamed} from '../../admin/session/time-word.js'
 import {sentence} from '../../entity/sentence.js'
 import {CodedError} from '../../errors/coded-error.js'
 import {boolean, custom, integer, string} from '../parameters/flags.js'
-import {duration} from './duration-flag.js'
+import {duration} from './duration.js'
 
 export const outputFormats = ['table', 'wide', 'json', 'jsonl', 'yaml', 'csv', 'tsv', 'name', 'jsonpath'] as const
 export type OutputFormat = (typeof outputFormats)[number]

@@ -1,4 +1,4 @@
-import {type Redaction, StrictRedaction, secretsHidden} from '../../admin/debug/redaction.js'
+import {type Redaction, StrictRedaction, secretsHidden} from '../../admin/snapshot/bundle/redaction.js'
 import {string} from '../parameters/flags.js'
 
 export const redactFlag = string({

@@ -1,4 +1,4 @@
-import type {DocumentField, DocumentSchema} from '../../admin/documents/document-schema.js'
+import type {DocumentField, DocumentSchema} from '../../admin/topics/documents/document-schema.js'
 import {FieldType} from '../../entity/field.js'
 import {sentence} from '../../entity/sentence.js'
 import {CodedError} from '../../errors/coded-error.js'

@@ -1,11 +1,11 @@
 /**
- * Determines the target cluster from the flags, the environment and the contexts. `admin/contexts/target.ts` defines the
+ * Determines the target cluster from the flags, the environment and the contexts. `admin/session/contexts/target.ts` defines the
  * precedence.
  */
 import {resolve} from 'node:path'
 import type {InferredFlags} from '@oclif/core/interfaces'
-import type {Contexts} from '../../admin/contexts/contexts.js'
-import {chooseTarget, type Target, type TargetFields, targetFields} from '../../admin/contexts/target.js'
+import type {Contexts} from '../../admin/session/contexts/contexts.js'
+import {chooseTarget, type Target, type TargetFields, targetFields} from '../../admin/session/contexts/target.js'
 import {type Context, contextFiles, contextKeys} from '../../config/context.js'
 import type {globalFlags} from './global-flags.js'
 

@@ -1,5 +1,5 @@
 import {Buffer} from 'node:buffer'
-import {readBytes, textFromBytes} from '../../admin/text-file.js'
+import {readBytes, textFromBytes} from '../../admin/session/text-file.js'
 import {sentence} from '../../entity/sentence.js'
 import type {Disk} from '../../env/disk.js'
 import {CodedError} from '../../errors/coded-error.js'

@@ -1,6 +1,6 @@
 import {spawn} from 'node:child_process'
 import {once} from 'node:events'
-import {readText} from '../../admin/text-file.js'
+import {readText} from '../../admin/session/text-file.js'
 import {sentence, type Text} from '../../entity/sentence.js'
 import {systemDisk} from '../../env/disk.js'
 import {writePrivately} from '../../env/files/private-file.js'

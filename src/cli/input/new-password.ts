@@ -1,4 +1,4 @@
-import {readPassword} from '../../admin/text-file.js'
+import {readPassword} from '../../admin/session/text-file.js'
 import {sentence} from '../../entity/sentence.js'
 import type {Disk} from '../../env/disk.js'
 import {CodedError} from '../../errors/coded-error.js'

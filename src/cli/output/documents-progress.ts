@@ -1,8 +1,8 @@
 /** Tells on stderr how far an import is, and which rows were refused. */
 
-import type {RowFault} from '../../admin/documents/document-builder.js'
-import type {ImportProgress, ImportWatcher} from '../../admin/documents/import-file.js'
-import type {RefusedRow} from '../../admin/documents/import-ledger.js'
+import type {RowFault} from '../../admin/topics/documents/document-builder.js'
+import type {ImportProgress, ImportWatcher} from '../../admin/topics/documents/import-file.js'
+import type {RefusedRow} from '../../admin/topics/documents/import-ledger.js'
 import {joined, sentence, type Text} from '../../entity/sentence.js'
 import type {Clock} from '../../env/clock.js'
 import {notify} from './output.js'

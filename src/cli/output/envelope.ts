@@ -1,7 +1,7 @@
 /** The JSON object that every command prints with `--json`. New versions only add fields. */
 
-import type {MadeChange} from '../../admin/changes/guarded-writer.js'
-import type {Listing} from '../../admin/listing.js'
+import type {MadeChange} from '../../admin/session/changes/guarded-writer.js'
+import type {Listing} from '../../admin/session/listing.js'
 import type {Text} from '../../entity/sentence.js'
 
 const apiVersion = 'vearchctl/v1'

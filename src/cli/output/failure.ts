@@ -1,7 +1,7 @@
 /**
  * How a command reports an error: as text on stderr, or as the error of the JSON envelope. The exit code is the same for both.
  */
-import type {MadeChange} from '../../admin/changes/guarded-writer.js'
+import type {MadeChange} from '../../admin/session/changes/guarded-writer.js'
 import {CodedError} from '../../errors/coded-error.js'
 import {exitCode} from '../../errors/codes.js'
 import {translatorFor} from '../words/language.js'

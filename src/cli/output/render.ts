@@ -7,10 +7,10 @@ import {guarded} from '../../formats/formula-guard.js'
 import type {OutputFormat} from '../flags/global-flags.js'
 import {jsonText} from './json-text.js'
 import {columnNamed, type NamedColumn} from './row-fields.js'
-import type {AlignedTextOptions, Cell} from './table.js'
+import type {Cell, TableOptions} from './table.js'
 import type {View} from './view.js'
 
-export interface RenderOptions extends AlignedTextOptions {
+export interface RenderOptions extends TableOptions {
   readonly format: Exclude<OutputFormat, 'json' | 'yaml'>
   /** Path of the format `jsonpath`. */
   readonly path?: string
@@ -39,14 +39,14 @@ export async function render<Row>(rows: readonly Row[], view: View<Row>, options
     case 'tsv':
       return delimited(rows, view, options, tsvLine)
     default: {
-      const {alignedText, nothing} = await import('./table.js')
+      const {tableText, nothing} = await import('./table.js')
       const columns = chosenColumns(rows, view, options)
       const cells = rows.map((row) =>
         columns.map(([, column]): Cell => {
           return {text: cellText(column.get(row), nothing), tone: column.tone?.(row) ?? null}
         }),
       )
-      return alignedText(
+      return tableText(
         columns.map(([name, {narrow}]) => ({name: name.toUpperCase(), narrow})),
         cells,
         options,

@@ -11,7 +11,7 @@ export interface Cell {
   readonly tone: Tone | null
 }
 
-export interface AlignedTextOptions {
+export interface TableOptions {
   readonly headers: boolean
   readonly colors: boolean
   /** Width of the terminal; null: unlimited. */
@@ -28,7 +28,7 @@ const columnWidthMin = 8
 
 const escapes: Readonly<Record<Tone, number>> = {good: 32, uncertain: 33, bad: 31}
 
-export interface AlignedColumn {
+export interface TableColumn {
   readonly name: string
   readonly narrow: Narrow | undefined
 }
@@ -36,10 +36,10 @@ export interface AlignedColumn {
 /** The text of a cell without a value. */
 export const nothing = '–'
 
-export async function alignedText(
-  columns: readonly AlignedColumn[],
+export async function tableText(
+  columns: readonly TableColumn[],
   rows: readonly (readonly Cell[])[],
-  options: AlignedTextOptions,
+  options: TableOptions,
 ): Promise<string> {
   const widthOf = await textWidths(textsOf(columns, rows))
   const natural = columnWidths(options.headers ? columns.map(({name}) => name) : columns.map(() => ''), rows, widthOf)
@@ -72,10 +72,10 @@ const indent = '    '
  * those of hidden columns.
  */
 function placed(
-  columns: readonly AlignedColumn[],
+  columns: readonly TableColumn[],
   rows: readonly (readonly Cell[])[],
   natural: readonly number[],
-  {headers, width}: AlignedTextOptions,
+  {headers, width}: TableOptions,
   widthOf: WidthOf,
 ): {rooms: readonly number[]; hidden: ReadonlySet<number>} {
   const rooms = [...natural]
@@ -112,7 +112,7 @@ function sumOf(numbers: readonly number[]): number {
 }
 
 interface TableContent {
-  readonly columns: readonly AlignedColumn[]
+  readonly columns: readonly TableColumn[]
   readonly rows: readonly (readonly Cell[])[]
   readonly natural: readonly number[]
 }
@@ -120,7 +120,7 @@ interface TableContent {
 /** Returns one line for the header and for each row, or null if shortened columns would not fit either. */
 async function tableLines(
   {columns, rows, natural}: TableContent,
-  {headers, colors, width}: AlignedTextOptions,
+  {headers, colors, width}: TableOptions,
   widthOf: WidthOf,
 ): Promise<readonly string[] | null> {
   const widths = width === null ? natural : narrowed(natural, columns, width)
@@ -141,7 +141,7 @@ async function tableLines(
     : largeTable(all, widths)
 }
 
-function* textsOf(columns: readonly AlignedColumn[], rows: readonly (readonly Cell[])[]): Generator<string> {
+function* textsOf(columns: readonly TableColumn[], rows: readonly (readonly Cell[])[]): Generator<string> {
   for (const {name} of columns) yield name
   for (const cells of rows) for (const {text} of cells) yield text
 }
@@ -157,7 +157,7 @@ function columnWidths(names: readonly string[], rows: readonly (readonly Cell[])
 }
 
 /** Takes width from the widest column that may be shortened until all columns fit; null if that is not enough. */
-function narrowed(natural: readonly number[], columns: readonly AlignedColumn[], total: number): number[] | null {
+function narrowed(natural: readonly number[], columns: readonly TableColumn[], total: number): number[] | null {
   const widths = [...natural]
   if (columns.every(({narrow}) => narrow !== 'cut')) return widths
   const least = columns.map(({name, narrow}, at) =>
@@ -209,9 +209,9 @@ function largeTable(
 
 /** One list of `NAME  value` for each row, with an empty line between rows. */
 function recordsText(
-  columns: readonly AlignedColumn[],
+  columns: readonly TableColumn[],
   rows: readonly (readonly Cell[])[],
-  {width, colors}: AlignedTextOptions,
+  {width, colors}: TableOptions,
   widthOf: WidthOf,
 ): string {
   const nameWidth = Math.max(0, ...columns.map(({name}) => widthOf(name)))

@@ -1,6 +1,6 @@
 /** How the rows of a command are shown. Commands return rows as data; a view defines the columns. */
 
-import type {Listing} from '../../admin/listing.js'
+import type {Listing} from '../../admin/session/listing.js'
 import type {Text} from '../../entity/sentence.js'
 
 export type Tone = 'good' | 'uncertain' | 'bad'

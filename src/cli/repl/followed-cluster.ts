@@ -1,5 +1,5 @@
-import type {Target} from '../../admin/contexts/target.js'
 import {Connections, type ConnectionsEnv} from '../../admin/session/connections.js'
+import type {Target} from '../../admin/session/contexts/target.js'
 import {LiveCluster} from '../../admin/session/live-cluster.js'
 import type {ValuesOf} from '../completion/completer.js'
 import {liveValues} from '../completion/live-values.js'

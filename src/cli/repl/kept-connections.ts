@@ -1,5 +1,5 @@
-import type {Target} from '../../admin/contexts/target.js'
 import {Connections, type ConnectionsEnv} from '../../admin/session/connections.js'
+import type {Target} from '../../admin/session/contexts/target.js'
 
 /** Above this number, the oldest connections are closed: the user is switching between many clusters. */
 const connectionsMax = 8

@@ -4,7 +4,7 @@
  * revision, read-only. The prompt never claims that a cluster is healthy.
  */
 import {basename} from 'node:path'
-import type {Target} from '../../admin/contexts/target.js'
+import type {Target} from '../../admin/session/contexts/target.js'
 import type {LiveCluster} from '../../admin/session/live-cluster.js'
 import type {Tone} from '../output/view.js'
 

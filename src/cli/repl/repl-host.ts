@@ -3,8 +3,8 @@
  * then the next command opens new ones, because the connections may be the reason.
  */
 
-import type {Target} from '../../admin/contexts/target.js'
 import type {Connections, ConnectionsEnv} from '../../admin/session/connections.js'
+import type {Target} from '../../admin/session/contexts/target.js'
 import {exitCode} from '../../errors/codes.js'
 import {exitOf, type Host} from '../host.js'
 import type {Failure} from '../output/envelope.js'

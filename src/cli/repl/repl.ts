@@ -9,9 +9,9 @@
  */
 
 import {type REPLServer, Recoverable, start} from 'node:repl'
-import type {Contexts} from '../../admin/contexts/contexts.js'
-import type {Target} from '../../admin/contexts/target.js'
 import type {Secrets} from '../../admin/session/connections.js'
+import type {Contexts} from '../../admin/session/contexts/contexts.js'
+import type {Target} from '../../admin/session/contexts/target.js'
 import {sentence} from '../../entity/sentence.js'
 import type {Timer} from '../../env/clock.js'
 import type {Env} from '../../env/env.js'

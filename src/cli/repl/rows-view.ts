@@ -1,4 +1,4 @@
-import type {Listing} from '../../admin/listing.js'
+import type {Listing} from '../../admin/session/listing.js'
 import {isObject} from '../../entity/json.js'
 import {jsonText} from '../output/json-text.js'
 import {type Result, shown, type View} from '../output/view.js'

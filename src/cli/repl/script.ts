@@ -1,7 +1,7 @@
 /** Runs lines from a file or a pipe, in the language of the prompt, with `#` comments and `set -e`. */
 import {createInterface} from 'node:readline'
 import {Readable} from 'node:stream'
-import {readText} from '../../admin/text-file.js'
+import {readText} from '../../admin/session/text-file.js'
 import {utf16Of} from '../../entity/text-encoding.js'
 import type {Disk} from '../../env/disk.js'
 import {CodedError} from '../../errors/coded-error.js'

@@ -1,6 +1,6 @@
 /** Flags that the session adds to each line: those it was started with, as changed by `.use`, `.set` and `.read-only`. */
-import type {Contexts} from '../../admin/contexts/contexts.js'
-import type {Target} from '../../admin/contexts/target.js'
+import type {Contexts} from '../../admin/session/contexts/contexts.js'
+import type {Target} from '../../admin/session/contexts/target.js'
 import {type CarriedFlags, isOfTarget} from '../flags/carried-flags.js'
 import {globalFlags} from '../flags/global-flags.js'
 import {targetOf} from '../flags/target-flags.js'

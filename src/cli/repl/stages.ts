@@ -3,9 +3,12 @@
  * write the result elsewhere instead of to the screen.
  */
 
+import {spawn} from 'node:child_process'
+import {once} from 'node:events'
 import {nearestName} from '../../config/nearest.js'
 import {sentence} from '../../entity/sentence.js'
 import {writePrivately} from '../../env/files/private-file.js'
+import {childEnvironment} from '../../env/process/child-environment.js'
 import {CodedError} from '../../errors/coded-error.js'
 import {jsonText} from '../output/json-text.js'
 import {notify} from '../output/output.js'
@@ -13,7 +16,6 @@ import {resultText} from '../output/present.js'
 import {cellText} from '../output/render.js'
 import {columnNamed, filterRows, sortRows} from '../output/row-fields.js'
 import type {Result} from '../output/view.js'
-import {pipeToProgram} from './program-pipe.js'
 import type {ShownResult} from './repl-host.js'
 import {resultOf} from './rows-view.js'
 import type {Variables} from './variables.js'
@@ -226,4 +228,14 @@ function namesIn(text: string): string[] {
 /** Removes the quotes around a whole text: `> "my file"`. Quotes within an expression stay. */
 function unquoted(text: string): string {
   return /^(?:"[^"\\]*"|'[^'\\]*')$/.test(text) ? text.slice(1, -1) : text.trim()
+}
+
+/** Runs a shell command with `input` as its stdin. Errors: USAGE if the command fails. */
+async function pipeToProgram(command: string, input: string): Promise<void> {
+  const child = spawn('sh', ['-c', command], {stdio: ['pipe', 'inherit', 'inherit'], env: childEnvironment()})
+  // the program may close its stdin before it has read everything
+  child.stdin.on('error', () => {})
+  child.stdin.end(input)
+  const [code] = await once(child, 'close')
+  if (code !== 0) throw new CodedError('USAGE', `${command} exited with code ${code}`)
 }

@@ -1,8 +1,8 @@
 /** The lines that Enter opens for a row: what `node show` and `partitions show` print about it. */
 import type {Catalogue} from '../../admin/messages/message.js'
-import {nodeCard} from '../../admin/nodes/node-card.js'
-import {partitionCard} from '../../admin/partitions/partition-card.js'
 import type {ClusterSnapshot} from '../../admin/snapshot/cluster-snapshot.js'
+import {nodeCard} from '../../admin/topics/nodes/node-card.js'
+import {partitionCard} from '../../admin/topics/partitions/partition-card.js'
 import {nodeId, partitionId} from '../../entity/ids.js'
 import {CodedError} from '../../errors/coded-error.js'
 import {render} from '../output/render.js'

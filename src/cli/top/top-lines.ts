@@ -1,5 +1,5 @@
 /** Content of the screen: lines that never exceed its width and height. Pure. */
-import type {Health} from '../../admin/health/health.js'
+import type {Health} from '../../admin/diagnosis/health/health.js'
 import {cellText, inert} from '../output/render.js'
 import {type Cell, painted} from '../output/table.js'
 import {fitted, type WidthOf} from '../output/text-width.js'

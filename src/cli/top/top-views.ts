@@ -1,9 +1,9 @@
 /** Columns of each pane. The most important ones come first, because a narrow screen shows only as many as fit. */
 
-import {type NodeLine, nodeLines} from '../../admin/nodes/node-line.js'
-import {type PartitionLine, partitionLines} from '../../admin/partitions/partition-line.js'
-import {type RateFigures, type RouterFigures, rateFigures} from '../../admin/requests/rate-figures.js'
 import type {ClusterSnapshot} from '../../admin/snapshot/cluster-snapshot.js'
+import {type NodeLine, nodeLines} from '../../admin/topics/nodes/node-line.js'
+import {type PartitionLine, partitionLines} from '../../admin/topics/partitions/partition-line.js'
+import {type RateFigures, type RouterFigures, rateFigures} from '../../admin/topics/requests/rate-figures.js'
 import {fieldColumns, type Result, type View} from '../output/view.js'
 import {rateColumns, routerFiguresView} from '../views/node-stats-view.js'
 import {nodeTones} from '../views/node-view.js'

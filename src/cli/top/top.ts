@@ -7,10 +7,10 @@
  *   terminal, and this file is the loop between them.
  */
 import {once} from 'node:events'
-import {healthOf} from '../../admin/health/health.js'
+import {healthOf} from '../../admin/diagnosis/health/health.js'
 import {type Catalogue, messageText} from '../../admin/messages/message.js'
-import type {RouterFigures} from '../../admin/requests/rate-figures.js'
 import {type ClusterSnapshot, originOf} from '../../admin/snapshot/cluster-snapshot.js'
+import type {RouterFigures} from '../../admin/topics/requests/rate-figures.js'
 import {type Clock, nextTurn} from '../../env/clock.js'
 import {errorText} from '../output/error-text.js'
 import {failureOf} from '../output/failure.js'

@@ -1,4 +1,5 @@
-import type {AuditedField, AuditRow} from '../../admin/changes/audit.js'
+import type {AuditedField, AuditRow} from '../../admin/session/changes/audit.js'
+import type {ChangedKey} from '../../admin/topics/meta/record-change.js'
 import {fieldColumns, type View} from '../output/view.js'
 
 export const auditView: View<AuditRow> = {
@@ -20,4 +21,9 @@ export const auditView: View<AuditRow> = {
 export const auditedFieldView: View<AuditedField> = {
   name: ({key}) => key,
   columns: fieldColumns('key', 'field', 'before', 'after'),
+}
+
+export const changedView: View<ChangedKey> = {
+  name: ({key}) => key,
+  columns: fieldColumns('key', 'change', 'revision', 'txn'),
 }

@@ -1,6 +1,6 @@
-import type {BackupRow} from '../../admin/meta/backup.js'
-import type {Consequence} from '../../admin/meta/consequences.js'
-import type {InspectedCluster} from '../../admin/meta/inspection.js'
+import type {BackupRow} from '../../admin/topics/meta/backup.js'
+import type {Consequence} from '../../admin/topics/meta/consequences.js'
+import type {InspectedCluster} from '../../admin/topics/meta/inspection.js'
 import {fieldColumns, type View} from '../output/view.js'
 
 export const inspectionView: View<InspectedCluster> = {

@@ -1,6 +1,7 @@
-import type {CapturedSnapshot} from '../../admin/debug/capture/captured-timeline.js'
-import type {CaptureRow} from '../../admin/debug/capture/captures.js'
 import {type Catalogue, messageText} from '../../admin/messages/message.js'
+import type {CapturedSnapshot} from '../../admin/topics/debug/capture/captured-timeline.js'
+import type {CaptureRow} from '../../admin/topics/debug/capture/captures.js'
+import type {WrittenBundle} from '../../admin/topics/debug/write-bundle.js'
 import {fieldColumns, type Tone, type View} from '../output/view.js'
 
 const stateTones: Readonly<Partial<Record<CaptureRow['state'], Tone>>> = {running: 'good', 'cut off': 'bad'}
@@ -39,4 +40,13 @@ export function capturedSnapshotView(catalogue: Catalogue): View<CapturedSnapsho
       },
     },
   }
+}
+
+export const bundleView: View<WrittenBundle> = {
+  name: ({file}) => file,
+  columns: {
+    ...fieldColumns('file', 'bytes', 'revision', 'health'),
+    heard: {get: ({nodesHeard, nodesAsked}) => `${nodesHeard} of ${nodesAsked}`},
+    'log-lines': {get: ({logLines}) => logLines},
+  },
 }

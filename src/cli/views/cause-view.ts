@@ -1,6 +1,6 @@
-import {evidenceText} from '../../admin/doctor/output/sarif.js'
+import {evidenceText} from '../../admin/diagnosis/doctor/output/sarif.js'
+import type {Cause} from '../../admin/diagnosis/why/cause.js'
 import {type Catalogue, messageText} from '../../admin/messages/message.js'
-import type {Cause} from '../../admin/why/cause.js'
 import type {Result, View} from '../output/view.js'
 
 function causeView(catalogue: Catalogue): View<Cause> {

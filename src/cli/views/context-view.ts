@@ -1,5 +1,5 @@
-import type {ContextField, ContextRow} from '../../admin/contexts/contexts.js'
-import type {TestedPart} from '../../admin/contexts/test-target.js'
+import type {ContextField, ContextRow} from '../../admin/session/contexts/contexts.js'
+import type {TestedPart} from '../../admin/session/contexts/test-target.js'
 import {fieldColumns, type View} from '../output/view.js'
 
 export const contextView: View<ContextRow> = {

@@ -1,7 +1,7 @@
-import type {RecordDifference} from '../../admin/meta/difference.js'
-import type {HistoryRow} from '../../admin/meta/history.js'
-import type {MetaEvent} from '../../admin/meta/watching.js'
 import type {Plan} from '../../admin/plan/plan.js'
+import type {RecordDifference} from '../../admin/topics/meta/difference.js'
+import type {HistoryRow} from '../../admin/topics/meta/history.js'
+import type {MetaEvent} from '../../admin/topics/meta/watching.js'
 import {fieldColumns, type Tone, type View} from '../output/view.js'
 
 export const differenceView: View<RecordDifference> = {

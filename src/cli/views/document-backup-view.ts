@@ -1,5 +1,5 @@
-import type {BackupTaskRow} from '../../admin/backup/backup-requests.js'
-import type {BackedUpPartition, BackupVerdict, DocumentBackupRow} from '../../admin/backup/list-backups.js'
+import type {BackupTaskRow} from '../../admin/topics/backup/backup-requests.js'
+import type {BackedUpPartition, BackupVerdict, DocumentBackupRow} from '../../admin/topics/backup/list-backups.js'
 import {fieldColumns, type View} from '../output/view.js'
 
 export const documentBackupView: View<DocumentBackupRow> = {

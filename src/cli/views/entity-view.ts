@@ -1,9 +1,11 @@
-import type {AliasRow, RoleRow, UserRow} from '../../admin/entities/account-row.js'
-import type {DbRow} from '../../admin/entities/db-row.js'
-import type {SpaceHealthRow} from '../../admin/entities/space-health.js'
-import type {LimitRow} from '../../admin/entities/space-limits.js'
-import type {FieldRow, SpaceRow} from '../../admin/entities/space-row.js'
-import {fieldColumns, type View} from '../output/view.js'
+import {type Catalogue, messageText} from '../../admin/messages/message.js'
+import type {AliasRow, RoleRow, UserRow} from '../../admin/topics/entities/account-row.js'
+import type {CreationRow} from '../../admin/topics/entities/creation-check.js'
+import type {DbRow} from '../../admin/topics/entities/db-row.js'
+import type {SpaceHealthRow} from '../../admin/topics/entities/space-health.js'
+import type {LimitRow} from '../../admin/topics/entities/space-limits.js'
+import type {FieldRow, SpaceRow} from '../../admin/topics/entities/space-row.js'
+import {fieldColumns, type Tone, type View} from '../output/view.js'
 
 const revision = {get: ({modRevision}: {readonly modRevision: number | null}) => modRevision, wide: true}
 
@@ -81,4 +83,23 @@ export const roleView: View<RoleRow> = {
     ...fieldColumns('name', 'origin', 'privileges', 'users'),
     revision,
   },
+}
+
+const tones: Readonly<Record<CreationRow['verdict'], Tone>> = {
+  ok: 'good',
+  refused: 'bad',
+  waits: 'bad',
+  out: 'uncertain',
+  doubtful: 'uncertain',
+}
+
+export function creationView(catalogue: Catalogue): View<CreationRow> {
+  return {
+    name: ({subject}) => subject,
+    columns: {
+      ...fieldColumns('check', 'subject'),
+      verdict: {get: ({verdict}) => verdict, tone: ({verdict}) => tones[verdict]},
+      detail: {get: ({detail}) => messageText(detail, catalogue), narrow: 'below'},
+    },
+  }
 }

@@ -1,4 +1,4 @@
-import type {ClusterEvent, EventKind} from '../../admin/events/cluster-event.js'
+import type {ClusterEvent, EventKind} from '../../admin/snapshot/cluster-event.js'
 import {fieldColumns, type Tone, type View} from '../output/view.js'
 
 const tones: Readonly<Partial<Record<EventKind, Tone>>> = {leader: 'uncertain', history: 'bad'}

@@ -1,4 +1,4 @@
-import type {Explanation} from '../../admin/explain.js'
+import type {Explanation} from '../../admin/topics/explain.js'
 import {fieldColumns, type View} from '../output/view.js'
 
 export const explanationView: View<Explanation> = {

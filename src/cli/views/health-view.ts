@@ -1,6 +1,6 @@
-import type {Health, HealthShare, HealthWord} from '../../admin/health/health.js'
-import type {StatusCard} from '../../admin/health/status-card.js'
+import type {Health, HealthShare, HealthWord} from '../../admin/diagnosis/health/health.js'
 import {type Catalogue, messageText} from '../../admin/messages/message.js'
+import type {StatusCard} from '../../admin/topics/status-card.js'
 import {fieldColumns, type Tone, type View} from '../output/view.js'
 
 export const healthTones: Readonly<Record<HealthWord, Tone>> = {

@@ -1,4 +1,4 @@
-import type {LeavingReplica} from '../../admin/nodes/decommission-status.js'
+import type {LeavingReplica} from '../../admin/topics/nodes/decommission-status.js'
 import type {PartitionId} from '../../entity/ids.js'
 import type {View} from '../output/view.js'
 

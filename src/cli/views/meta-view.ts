@@ -1,6 +1,8 @@
-import type {MetaBranch} from '../../admin/meta/meta-tree.js'
-import type {KindSummary, MetaRecord} from '../../admin/meta/show-meta.js'
-import {type MetaKind, shownFields} from '../../admin/snapshot/record-kinds.js'
+import {type MetaKind, shownFields} from '../../admin/session/records/record-kinds.js'
+import type {LockRow} from '../../admin/topics/meta/lock-list.js'
+import type {MetaBranch} from '../../admin/topics/meta/meta-tree.js'
+import type {KindSummary, MetaRecord} from '../../admin/topics/meta/show-meta.js'
+import type {RecordFault} from '../../admin/topics/meta/validation.js'
 import {inertLines} from '../output/render.js'
 import {type Column, fieldColumns, type View} from '../output/view.js'
 
@@ -70,5 +72,33 @@ export const keyView: View<MetaRecord> = {
     revision: {get: ({modRevision}) => modRevision},
     ...fieldColumns('version', 'lease'),
     broken: {get: ({broken}) => broken, wide: true, tone: () => 'bad'},
+  },
+}
+
+export const faultView: View<RecordFault> = {
+  name: ({subject}) => subject,
+  columns: {
+    severity: {
+      get: ({severity}) => severity,
+      tone: ({severity}) => (severity === 'critical' ? 'bad' : severity === 'warning' ? 'uncertain' : null),
+    },
+    ...fieldColumns('code', 'subject'),
+    fault: {get: ({fault}) => fault, narrow: 'below'},
+    next: {get: ({next}) => next, wide: true, narrow: 'below'},
+  },
+}
+
+export const lockView: View<LockRow> = {
+  name: ({key}) => key,
+  columns: {
+    key: {get: ({key}) => key},
+    name: {get: ({name}) => name, wide: true},
+    owner: {get: ({owner}) => owner, wide: true},
+    ...fieldColumns('lease', 'ttl'),
+    state: {
+      get: ({state}) => state,
+      tone: ({state}) => (state === 'held' ? 'good' : state === 'abandoned' ? 'bad' : 'uncertain'),
+    },
+    revision: {get: ({modRevision}) => modRevision, wide: true},
   },
 }

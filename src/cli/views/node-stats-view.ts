@@ -1,5 +1,5 @@
-import type {NodeStats} from '../../admin/nodes/node-stats.js'
-import type {RateFigures, RouterFigures} from '../../admin/requests/rate-figures.js'
+import type {NodeStats} from '../../admin/topics/nodes/node-stats.js'
+import type {RateFigures, RouterFigures} from '../../admin/topics/requests/rate-figures.js'
 import {fieldColumns, type View} from '../output/view.js'
 
 /** The last minute. The percentiles are in milliseconds. */

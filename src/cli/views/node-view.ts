@@ -1,7 +1,10 @@
-import type {NodeRow, NodeState} from '../../admin/nodes/list-nodes.js'
-import type {AskedState} from '../../admin/nodes/node-state.js'
-import type {RegisteredNode} from '../../admin/nodes/register-node.js'
-import type {ReadyNode} from '../../admin/nodes/start-node.js'
+import type {AskedState} from '../../admin/snapshot/states/node-state.js'
+import type {AskedNode} from '../../admin/topics/nodes/list-asked-nodes.js'
+import type {NodeRow, NodeState} from '../../admin/topics/nodes/list-nodes.js'
+import {fieldsText, type LoggedLine} from '../../admin/topics/nodes/read-logs.js'
+import type {RegisteredNode} from '../../admin/topics/nodes/register-node.js'
+import type {CachedSpace} from '../../admin/topics/nodes/router-cache.js'
+import type {ReadyNode} from '../../admin/topics/nodes/start-node.js'
 import {type ConfigFinding, describeFinding} from '../../config/loaded.js'
 import type {NodeStep, NodeWait} from '../../node/cluster-node.js'
 import {fieldColumns, type Tone, type View} from '../output/view.js'
@@ -76,4 +79,49 @@ export function waitLines({seconds, reason, hint}: NodeWait, words: Words, trans
 export function findingLine(finding: ConfigFinding, translated: Translate = String): string {
   const {severity, text, hint} = finding
   return `${severity}: ${describeFinding({...finding, text: translated(text), hint: translated(hint)})}`
+}
+
+const percent = (value: number | null) => (value === null ? null : Math.round(value))
+
+export const askedNodeView: View<AskedNode> = {
+  name: ({id}) => id,
+  columns: {
+    ...fieldColumns('id', 'role', 'address'),
+    state: {get: ({state}) => state, tone: ({state}) => nodeTones[state]},
+    'lease-ttl': {get: ({leaseTtl}) => leaseTtl, narrow: 'hide'},
+    version: {get: ({version}) => version, narrow: 'hide'},
+    zone: {get: ({zone}) => zone, narrow: 'hide'},
+    parts: {get: ({partitions}) => partitions},
+    leaders: {get: ({leaders}) => leaders},
+    docs: {get: ({docs}) => docs, narrow: 'hide'},
+    'mem%': {get: ({memoryPercent}) => percent(memoryPercent), narrow: 'hide'},
+    'disk%': {get: ({diskPercent}) => percent(diskPercent)},
+    lag: {get: ({lag}) => lag, narrow: 'hide'},
+    rack: {get: ({rack}) => rack, wide: true},
+    pool: {get: ({pool}) => pool, wide: true},
+    'failed-at': {get: ({failedAt}) => failedAt, wide: true},
+  },
+}
+
+export const logView: View<LoggedLine> = {
+  name: ({time, event}) => `${time} ${event}`,
+  columns: {
+    ...fieldColumns('node', 'time'),
+    level: {
+      get: ({level}) => level,
+      tone: ({level}) => (level === 'warn' ? 'uncertain' : level === 'error' ? 'bad' : null),
+    },
+    event: {get: ({event}) => event},
+    fields: {get: fieldsText},
+    file: {get: ({file}) => file, wide: true},
+  },
+}
+
+export const routerCacheView: View<CachedSpace> = {
+  name: ({router}) => router,
+  columns: {
+    router: {get: ({router}) => router},
+    same: {get: ({same}) => (same ? 'yes' : 'no'), tone: ({same}) => (same ? 'good' : 'bad')},
+    space: {get: ({value}) => value},
+  },
 }

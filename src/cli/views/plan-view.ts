@@ -1,4 +1,8 @@
-import type {ProposedStep} from '../../admin/changes/proposal.js'
+import {type Finding, subjectText} from '../../admin/diagnosis/doctor/finding.js'
+import {type Catalogue, messageText} from '../../admin/messages/message.js'
+import type {PoolBalance} from '../../admin/plan/rebalance.js'
+import type {Rehearsal} from '../../admin/plan/rehearsal.js'
+import type {ProposedStep} from '../../admin/session/changes/proposal.js'
 import type {View} from '../output/view.js'
 
 export const planView: View<ProposedStep> = {
@@ -9,4 +13,38 @@ export const planView: View<ProposedStep> = {
     before: {get: ({before, isInWords}) => (isInWords ? null : before)},
     after: {get: ({after, isInWords}) => (isInWords ? null : after)},
   },
+}
+
+/** For example `pool default: imbalance 0.50 → 0.00 (node 1: 3 → 2, node 2: 1 → 2)`. */
+export function poolLine({pool, before, after, loads}: PoolBalance): string {
+  const nodes = loads.map(({node, before: was, after: is}) => `node ${node}: ${was} → ${is}`).join(', ')
+  return `pool ${pool}: imbalance ${before.toFixed(2)} → ${after.toFixed(2)} (${nodes})`
+}
+
+export const rehearsalView: View<Rehearsal> = {
+  name: ({after}) => after.word,
+  columns: {
+    before: {get: ({before}) => before.word},
+    after: {get: ({after}) => after.word},
+    cured: {get: ({cured}) => cured.length},
+    caused: {get: ({caused}) => caused.length},
+    bytes: {get: ({bytes}) => bytes},
+  },
+}
+
+export function rehearsalText(rehearsal: Rehearsal, catalogue: Catalogue): string {
+  const {before, after, cured, caused, thin, bytes, nodes} = rehearsal
+  const finding = (mark: string) => (found: Finding) =>
+    `${mark} ${found.code} ${subjectText(found.subject)}: ${messageText(found.message, catalogue)}`
+  return [
+    `health ${before.word} → ${after.word}`,
+    ...cured.map(finding('cured ')),
+    ...caused.map(finding('caused')),
+    ...thin.map(
+      ({step, partition, live, of}) => `step ${step + 1}: partition ${partition} has ${live} of ${of} replicas up`,
+    ),
+    `to copy: ${bytes === null ? 'unknown' : `${bytes} bytes`}`,
+    ...nodes.map(({node, before: was, after: is}) => `node ${node}: ${was} → ${is} replicas`),
+    '',
+  ].join('\n')
 }

@@ -1,7 +1,7 @@
-import type {MasterLine} from '../../admin/masters/master-line.js'
-import type {StoreFacts} from '../../admin/masters/store-facts.js'
-import type {ForgottenRouter} from '../../admin/nodes/forget-router.js'
-import type {ProcessLine} from '../../admin/nodes/process-line.js'
+import type {MasterLine} from '../../admin/topics/masters/master-line.js'
+import type {StoreFacts} from '../../admin/topics/masters/store-facts.js'
+import type {ForgottenRouter} from '../../admin/topics/nodes/forget-router.js'
+import type {ProcessLine} from '../../admin/topics/nodes/process-line.js'
 import {fieldColumns, type View} from '../output/view.js'
 
 export const processView: View<ProcessLine> = {

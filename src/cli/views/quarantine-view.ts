@@ -1,6 +1,6 @@
-import type {QuarantineLine} from '../../admin/partitions/quarantine.js'
-import type {RestoredPartition} from '../../admin/partitions/restore-partition.js'
-import {lossText, type SalvageLine} from '../../admin/partitions/salvage.js'
+import type {QuarantineLine} from '../../admin/snapshot/quarantined-copies.js'
+import type {RestoredPartition} from '../../admin/topics/partitions/restore-partition.js'
+import {lossText, type SalvageLine} from '../../admin/topics/partitions/salvage.js'
 import type {View} from '../output/view.js'
 
 export const quarantineView: View<QuarantineLine> = {

@@ -1,7 +1,7 @@
-import type {DiskUsageLine} from '../../admin/partitions/disk-usage.js'
-import type {ReplicaLine, ReplicaVerdict} from '../../admin/partitions/replica-line.js'
-import type {Verification} from '../../admin/partitions/verification.js'
-import type {VerifiedFile} from '../../admin/partitions/verify-disk.js'
+import type {DiskUsageLine} from '../../admin/topics/partitions/disk-usage.js'
+import type {ReplicaLine, ReplicaVerdict} from '../../admin/topics/partitions/replica-line.js'
+import type {Verification} from '../../admin/topics/partitions/verification.js'
+import type {VerifiedFile} from '../../admin/topics/partitions/verify-disk.js'
 import {fieldColumns, type Tone, type View} from '../output/view.js'
 
 const tones: Readonly<Record<ReplicaVerdict, Tone>> = {

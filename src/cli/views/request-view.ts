@@ -1,4 +1,4 @@
-import type {ListedRequest} from '../../admin/requests/list-requests.js'
+import type {ListedRequest} from '../../admin/topics/requests/list-requests.js'
 import {fieldColumns, type View} from '../output/view.js'
 
 /** For example `queue 0.1, work 812`. */

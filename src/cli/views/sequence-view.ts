@@ -1,4 +1,4 @@
-import type {AllocatedId, SequenceRow} from '../../admin/meta/sequence-ids.js'
+import type {AllocatedId, SequenceRow} from '../../admin/topics/meta/sequence-ids.js'
 import {fieldColumns, type View} from '../output/view.js'
 
 export const sequenceView: View<SequenceRow> = {

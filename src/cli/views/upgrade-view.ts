@@ -1,6 +1,6 @@
-import {subjectText} from '../../admin/doctor/finding.js'
+import {subjectText} from '../../admin/diagnosis/doctor/finding.js'
 import {type Catalogue, messageText} from '../../admin/messages/message.js'
-import type {RunningVersion, UpgradeCheck, UpgradeWord} from '../../admin/upgrade/upgrade-check.js'
+import type {RunningVersion, UpgradeCheck, UpgradeWord} from '../../admin/topics/upgrade/upgrade-check.js'
 import type {Tone, View} from '../output/view.js'
 
 const tones: Readonly<Record<UpgradeWord, Tone>> = {

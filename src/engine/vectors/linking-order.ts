@@ -5,12 +5,21 @@
  * (Amenta, Choi and Rote, 2003).
  */
 import type {EngineRuntime, Task} from '../runtime/runtime.js'
-import {chooseEntries} from './choose-entries.js'
-import {type GraphDraft, linkingOrderIn, rowStates, startsIn, startsPerRow, statesIn, useDraft} from './graph-draft.js'
-import {entryCount} from './index-layout.js'
+import {
+  entriesIn,
+  type GraphDraft,
+  linkingOrderIn,
+  rowStates,
+  startsIn,
+  startsPerRow,
+  statesIn,
+  useDraft,
+} from './graph-draft.js'
+import {entryCount, headBytes, type ResidentIndex} from './index-layout.js'
 import {scratchOf} from './scratch.js'
 import {screenMicros} from './search-costs.js'
 import {type BuildTurn, buildInSlices, type Slice} from './slices.js'
+import {Smallest} from './smallest.js'
 
 /** A slice of `order`, whose first rows are the entries of the build. */
 export type LinkingSlice = Slice & {readonly input: {readonly draft: GraphDraft; readonly entries: number}}
@@ -128,3 +137,25 @@ const sortTask: Task<LinkingSlice, void> = {
 }
 
 export const orderingTasks = [shuffleTask, startsTask, sortTask]
+
+/**
+ * Chooses the nodes at which walks begin: the first of `nodes`, which are in a random order. If they are too few, entries repeat. For
+ * inner products, half are the longest vectors, which are hits of many queries and may be too few for links to lead to them.
+ */
+function chooseEntries(buffer: SharedArrayBuffer, index: ResidentIndex, nodes: Uint32Array): void {
+  const entries = entriesIn(buffer, index)
+  for (let at = 0; at < entries.length; at++) entries[at] = nodes[at % nodes.length] ?? 0
+  if (!index.isInnerProduct || nodes.length <= entries.length) return
+  const longest = longestNodes(buffer, index, nodes, entries.length >> 1)
+  entries.set(longest, entries.length - longest.length)
+}
+
+function longestNodes(buffer: SharedArrayBuffer, index: ResidentIndex, nodes: Uint32Array, count: number): Uint32Array {
+  const stride = headBytes(index.dimension) / Float32Array.BYTES_PER_ELEMENT
+  const heads = new Float32Array(buffer, index.at.heads, index.rows * stride)
+  // A head begins with the two components of its vector, which are at a right angle.
+  const shortness = (row: number) => -((heads[row * stride] ?? 0) ** 2 + (heads[row * stride + 1] ?? 0) ** 2)
+  const longest = new Smallest(count)
+  for (const row of nodes) longest.add(shortness(row))
+  return nodes.filter((row) => shortness(row) <= longest.last).subarray(0, count)
+}

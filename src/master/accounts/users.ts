@@ -6,13 +6,13 @@ import {nameFault} from '../../entity/names.js'
 import {builtInRoles, type Role, rootRoleName} from '../../entity/role.js'
 import type {User} from '../../entity/user.js'
 import {CodedError, paramError} from '../../errors/coded-error.js'
-import {putRecord, type Stored} from '../../meta/repository.js'
+import {type MetaRepository, putRecord, type Stored} from '../../meta/repository.js'
 import {type Amendment, amend, asRead} from '../amend.js'
 import type {Call, Dependencies} from '../dependencies.js'
 import {deleteWithinOwn, findRole, type Requester, requireWithinOwn} from './grantor.js'
 import type {PasswordHasher} from './password.js'
 
-export const rootUserName = 'root'
+const rootUserName = 'root'
 
 export interface UserRole {
   readonly name: string
@@ -183,4 +183,17 @@ function withoutPassword({password: _, ...user}: User): Omit<User, 'password'> {
 function withoutOldPassword<T extends User>(user: T): T {
   const {old_password: _, ...rest} = user as T & {readonly old_password?: string}
   return rest as unknown as T
+}
+
+/** Users and roles as they are stored now, so that a change takes effect with the next request. */
+export class StoreAccounts {
+  constructor(private readonly repository: MetaRepository) {}
+
+  async user(name: string): Promise<User | null> {
+    return (await this.repository.user(name))?.value ?? null
+  }
+
+  async role(name: string): Promise<Role | null> {
+    return (await this.repository.role(name))?.value ?? null
+  }
 }

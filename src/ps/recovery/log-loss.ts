@@ -1,7 +1,7 @@
 /**
  * Opens a replica of which the node's damaged log has lost something (`raftstore/wal/open-shared-log.ts`).
  *
- * Until it is whole again, it takes no part in its raft group. It is whole if a state on this disk includes every lost
+ * Until it is repaired, it takes no part in its raft group. It is repaired if a checkpoint on this disk includes every lost
  * entry, or if it has been restored from the leader. If there is no other replica, what is lost is lost for good, and the
  * partition opens without it once an operator has agreed.
  */
@@ -23,11 +23,11 @@ export interface DamagedReplicaParts extends PeerRestoreParts {
 }
 
 /**
- * Makes the replica whole, or finds that it may be. Returns the last lost entry: the caller must open only a state that
- * includes it, and the replica is whole if that succeeds. 0 means that it is whole already. Errors: DATA_CORRUPT if it
+ * Repairs the replica, or finds that a checkpoint may do so. Returns the last lost entry: the caller must open only a
+ * checkpoint that includes it. 0 means that nothing is lost any more. Errors: DATA_CORRUPT if it
  * must stay closed, with what is lost and what to do; with `mayFetch` only after other replicas were asked.
  */
-export async function makeWhole(
+export async function repairLogLoss(
   parts: DamagedReplicaParts,
   damage: GroupDamage,
   {mayFetch, signal}: {readonly mayFetch: boolean; readonly signal: AbortSignal},

@@ -22,7 +22,7 @@ import type {LogLoss} from '../../rpc/ps-messages.js'
 import {Checkpoints} from '../checkpoint/checkpoints.js'
 import type {FirstState} from '../checkpoint/partition-backup.js'
 import {type ConvertedReplica, ReplicaConversion} from '../conversion/replica-conversion.js'
-import {acceptLoss, type DamagedReplicaParts, lossFor, makeWhole} from '../recovery/log-loss.js'
+import {acceptLoss, type DamagedReplicaParts, lossFor, repairLogLoss} from '../recovery/log-loss.js'
 import {listQuarantined, quarantine} from '../recovery/quarantine.js'
 import {firstStateIn} from '../recovery/quarantined-state.js'
 import {restoreFromPeer} from '../recovery/restore-from-peer.js'
@@ -432,7 +432,7 @@ export class ReplicaLifecycle {
     const lostThrough =
       damage === null
         ? 0
-        : await this.#restoring((signal) => makeWhole(this.#restoreParts(), damage, {mayFetch, signal}))
+        : await this.#restoring((signal) => repairLogLoss(this.#restoreParts(), damage, {mayFetch, signal}))
     const partition = new PartitionReplica(id, host, files)
     if (lostThrough === 0) await host.damage?.healed(id)
     await this.#assertConverted(lostThrough)

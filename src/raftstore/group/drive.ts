@@ -29,8 +29,8 @@ export interface DriveParts {
   send(message: RaftMessage): void
 }
 
-/** The parts of a replica that the drive works on. */
-export interface Driven {
+/** What the handling of raft's `Ready` needs of the replica. */
+export interface DriveTarget {
   readonly window: EntryWindow
   readonly writer: Pick<ReadyWriter, 'write'>
   readonly barriers: ReadBarriers
@@ -57,7 +57,7 @@ export class Drive {
 
   constructor(
     private readonly parts: DriveParts,
-    private readonly replica: Driven,
+    private readonly replica: DriveTarget,
   ) {}
 
   soon(): void {

@@ -1,6 +1,6 @@
 import {expect, test} from 'vitest'
-import {deletionsIn} from '../../../src/admin/changes/deletions.js'
-import type {JournalChange, JournalledChange} from '../../../src/admin/changes/journal.js'
+import {deletionsIn} from '../../../src/admin/session/changes/deletions.js'
+import type {JournalChange, JournalledChange} from '../../../src/admin/session/changes/journal.js'
 
 const value = {text: '{}'}
 const at = '2026-12-24T12:00:00.000Z'

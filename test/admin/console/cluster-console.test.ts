@@ -1,7 +1,7 @@
 /** The overview that a router takes of masters and routers, some of which do not answer. No request leaves the process. */
 import {afterEach, beforeEach, expect, test} from 'vitest'
-import {ClusterConsole} from '../../../src/admin/console/cluster-console.js'
-import type {ClusterOverview} from '../../../src/admin/console/cluster-overview.js'
+import {ClusterConsole} from '../../../src/admin/topics/console/cluster-console.js'
+import type {ClusterOverview} from '../../../src/admin/topics/console/cluster-overview.js'
 import {loadConfig} from '../../../src/config/load.js'
 import {requireConfig} from '../../../src/config/loaded.js'
 import {silentLog} from '../../../src/env/log.js'

@@ -1,8 +1,8 @@
 /** A capture stores a snapshot in parts. These parts must give the same state as a bundle of the whole snapshot. */
 import {expect, test} from 'vitest'
-import {bundled} from '../../../src/admin/debug/bundled.js'
-import {bundledIn, partsOf} from '../../../src/admin/debug/capture/snapshot-parts.js'
-import {secretsHidden} from '../../../src/admin/debug/redaction.js'
+import {bundled} from '../../../src/admin/snapshot/bundle/bundled.js'
+import {secretsHidden} from '../../../src/admin/snapshot/bundle/redaction.js'
+import {bundledIn, partsOf} from '../../../src/admin/snapshot/bundle/snapshot-parts.js'
 import {parseJson, stringifyJson} from '../../../src/entity/json.js'
 import {keyValuesIn} from '../../../src/meta/offline/meta-backup.js'
 import {Differences, lastSampledState, type Sample} from '../../../src/meta/offline/samples.js'

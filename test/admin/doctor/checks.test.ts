@@ -4,11 +4,11 @@
  * reported as not checked.
  */
 import {describe, expect, test} from 'vitest'
-import {catalogue} from '../../../src/admin/doctor/catalogue.js'
-import {checkOf, examine} from '../../../src/admin/doctor/doctor.js'
-import {findingsOf} from '../../../src/admin/doctor/examination.js'
-import {subjectText} from '../../../src/admin/doctor/finding.js'
-import {healthOf} from '../../../src/admin/health/health.js'
+import {catalogue} from '../../../src/admin/diagnosis/doctor/catalogue.js'
+import {checkOf, examine} from '../../../src/admin/diagnosis/doctor/doctor.js'
+import {findingsOf} from '../../../src/admin/diagnosis/doctor/examination.js'
+import {subjectText} from '../../../src/admin/diagnosis/doctor/finding.js'
+import {healthOf} from '../../../src/admin/diagnosis/health/health.js'
 import {messageText} from '../../../src/admin/messages/message.js'
 import {planRepair} from '../../../src/admin/plan/repair.js'
 import {answered, unanswered} from '../../../src/admin/snapshot/answer.js'

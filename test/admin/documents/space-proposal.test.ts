@@ -1,7 +1,7 @@
 /** The types that `documents import --create` proposes for the columns of a file. */
 import {expect, test} from 'vitest'
-import {proposeSpace} from '../../../src/admin/documents/space-proposal.js'
-import type {DecimalSign} from '../../../src/admin/documents/written-number.js'
+import {proposeSpace} from '../../../src/admin/topics/documents/space-proposal.js'
+import type {DecimalSign} from '../../../src/admin/topics/documents/written-number.js'
 import {Decimal} from '../../../src/formats/decimal.js'
 
 test.each<[readonly unknown[], DecimalSign | null, string]>([

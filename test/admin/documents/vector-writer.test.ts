@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import {expect, test} from 'vitest'
-import {asArray, vectorArray, vectorBase64} from '../../../src/admin/documents/vector-writer.js'
+import {asArray, vectorArray, vectorBase64} from '../../../src/admin/topics/documents/vector-writer.js'
 import {property} from '../../harness/property.js'
 
 property(

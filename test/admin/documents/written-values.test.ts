@@ -1,10 +1,10 @@
 /** Numbers and dates as people write them, and what a file has to say about them. */
 import {describe, expect, test} from 'vitest'
-import {CellFault} from '../../../src/admin/documents/cell-fault.js'
-import {cellReader, idOfCell} from '../../../src/admin/documents/cell-value.js'
-import {conventionsOf, type WrittenCell} from '../../../src/admin/documents/conventions.js'
-import {writtenDate} from '../../../src/admin/documents/written-date.js'
-import {writtenNumber} from '../../../src/admin/documents/written-number.js'
+import {CellFault} from '../../../src/admin/topics/documents/cell-fault.js'
+import {cellReader, idOfCell} from '../../../src/admin/topics/documents/cell-value.js'
+import {conventionsOf, type WrittenCell} from '../../../src/admin/topics/documents/conventions.js'
+import {writtenDate} from '../../../src/admin/topics/documents/written-date.js'
+import {writtenNumber} from '../../../src/admin/topics/documents/written-number.js'
 import {FieldType} from '../../../src/entity/field.js'
 import {Decimal} from '../../../src/formats/decimal.js'
 

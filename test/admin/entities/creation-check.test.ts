@@ -3,9 +3,9 @@
  * reason.
  */
 import {expect, test} from 'vitest'
-import {type CreationRow, checkCreation, isCreatable} from '../../../src/admin/entities/creation-check.js'
 import {messageText} from '../../../src/admin/messages/message.js'
 import {answered} from '../../../src/admin/snapshot/answer.js'
+import {type CreationRow, checkCreation, isCreatable} from '../../../src/admin/topics/entities/creation-check.js'
 import {dbId, nodeId} from '../../../src/entity/ids.js'
 import type {SpaceRequest} from '../../../src/entity/space-request.js'
 import {type ClusterFixture, configFile, fixture, fromMaster, keys, statsOf} from '../cluster-fixture.js'

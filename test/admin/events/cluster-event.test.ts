@@ -1,5 +1,5 @@
 import {expect, test} from 'vitest'
-import {happenings} from '../../../src/admin/events/cluster-event.js'
+import {happenings} from '../../../src/admin/topics/events/metadata-events.js'
 import {Keys} from '../../../src/meta/keys.js'
 
 const keys = new Keys('vearch')

@@ -1,5 +1,5 @@
 import {expect, test} from 'vitest'
-import {merged} from '../../../src/admin/events/merged.js'
+import {merged} from '../../../src/admin/topics/events/merged.js'
 
 async function* numbers(from: number, to: number): AsyncGenerator<number> {
   for (let at = from; at <= to; at++) yield at

@@ -1,5 +1,5 @@
 import {expect, test} from 'vitest'
-import {storeFault} from '../../../src/admin/masters/store-fault.js'
+import {storeFault} from '../../../src/admin/diagnosis/store-fault.js'
 import {messageText} from '../../../src/admin/messages/message.js'
 import {loadConfig} from '../../../src/config/load.js'
 import type {PortState} from '../../../src/env/net/port-state.js'

@@ -1,8 +1,8 @@
 import {expect, test} from 'vitest'
-import {catalogue} from '../../../src/admin/doctor/catalogue.js'
-import {fieldMeanings} from '../../../src/admin/field-meanings.js'
+import {catalogue} from '../../../src/admin/diagnosis/doctor/catalogue.js'
 import {chinese} from '../../../src/admin/messages/chinese.js'
 import {type Message, messageText, texts} from '../../../src/admin/messages/message.js'
+import {fieldMeanings} from '../../../src/admin/topics/field-meanings.js'
 import {definedMessages} from '../../source-texts.js'
 
 const say = texts({

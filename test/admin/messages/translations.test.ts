@@ -1,9 +1,9 @@
 import {readdir, readFile} from 'node:fs/promises'
 import {resolve} from 'node:path'
 import {expect, test} from 'vitest'
-import {fieldMeanings} from '../../../src/admin/field-meanings.js'
 import {chinese} from '../../../src/admin/messages/chinese.js'
 import {messageIds} from '../../../src/admin/messages/message.js'
+import {fieldMeanings} from '../../../src/admin/topics/field-meanings.js'
 
 test('every message exists in Chinese, and no translation is unused', async () => {
   const files = (await readdir('src', {recursive: true})).filter((name) => name.endsWith('.ts'))

@@ -1,6 +1,6 @@
 /** The differences between any two JSON values, field by field. */
 import {describe, expect, test} from 'vitest'
-import {fieldChanges} from '../../../src/admin/meta/field-change.js'
+import {fieldChanges} from '../../../src/admin/session/changes/field-change.js'
 import {stringifyJson} from '../../../src/entity/json.js'
 import {anyEdits, anyJson, anyObject, edited} from '../../harness/json-values.js'
 import {property} from '../../harness/property.js'

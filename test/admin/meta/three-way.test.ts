@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import {describe, expect, test} from 'vitest'
-import {hasMarks, mergedText} from '../../../src/admin/meta/three-way.js'
+import {hasMarks, mergedText} from '../../../src/admin/topics/meta/three-way.js'
 import {parseJson, stringifyJson} from '../../../src/entity/json.js'
 import {anyEdits, anyObject, edited} from '../../harness/json-values.js'
 import {property} from '../../harness/property.js'

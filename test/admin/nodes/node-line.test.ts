@@ -1,5 +1,5 @@
 import {expect, test} from 'vitest'
-import {nodeLines} from '../../../src/admin/nodes/node-line.js'
+import {nodeLines} from '../../../src/admin/topics/nodes/node-line.js'
 import {type ClusterFixture, fixture} from '../cluster-fixture.js'
 
 type Change = (cluster: ClusterFixture) => void

@@ -1,6 +1,6 @@
 import {expect, test} from 'vitest'
-import {processLines} from '../../../src/admin/nodes/process-line.js'
 import {unanswered} from '../../../src/admin/snapshot/answer.js'
+import {processLines} from '../../../src/admin/topics/nodes/process-line.js'
 import {type ClusterFixture, fixture, fromMaster, keys} from '../cluster-fixture.js'
 
 type Change = (cluster: ClusterFixture) => void

@@ -1,5 +1,5 @@
 import {expect, test} from 'vitest'
-import {stopObjections} from '../../../src/admin/nodes/stop-objections.js'
+import {stopObjections} from '../../../src/admin/diagnosis/remedies/stop-objections.js'
 import {nodeId} from '../../../src/entity/ids.js'
 import {type ClusterFixture, fixture} from '../cluster-fixture.js'
 

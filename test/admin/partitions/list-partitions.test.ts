@@ -1,6 +1,6 @@
 import {expect, test} from 'vitest'
-import {listPartitions} from '../../../src/admin/partitions/list-partitions.js'
-import {partitionLines} from '../../../src/admin/partitions/partition-line.js'
+import {listPartitions} from '../../../src/admin/topics/partitions/list-partitions.js'
+import {partitionLines} from '../../../src/admin/topics/partitions/partition-line.js'
 import {spaceId} from '../../../src/entity/ids.js'
 import {ContentReading} from '../../../src/meta/reading.js'
 import {ClusterFixture, keys} from '../cluster-fixture.js'

@@ -1,5 +1,5 @@
 import {expect, test} from 'vitest'
-import {partitionListing} from '../../../src/admin/partitions/list-partitions.js'
+import {partitionListing} from '../../../src/admin/topics/partitions/list-partitions.js'
 import {dbId, nodeId, partitionId, spaceId} from '../../../src/entity/ids.js'
 import {ClusterFixture, keys} from '../cluster-fixture.js'
 

@@ -1,5 +1,6 @@
 import {describe, expect, test} from 'vitest'
-import {clearingObjections, clearingPlan, type QuarantineLine} from '../../../src/admin/partitions/quarantine.js'
+import type {QuarantineLine} from '../../../src/admin/snapshot/quarantined-copies.js'
+import {clearingObjections, clearingPlan} from '../../../src/admin/topics/partitions/quarantine.js'
 import {nodeId, partitionId} from '../../../src/entity/ids.js'
 import {type ClusterFixture, fixture} from '../cluster-fixture.js'
 

@@ -1,5 +1,5 @@
 import {expect, test} from 'vitest'
-import {survivor} from '../../../src/admin/partitions/restore-partition.js'
+import {survivor} from '../../../src/admin/topics/partitions/restore-partition.js'
 import {nodeId, partitionId} from '../../../src/entity/ids.js'
 import {type ClusterFixture, fixture} from '../cluster-fixture.js'
 

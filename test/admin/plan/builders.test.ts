@@ -1,5 +1,6 @@
 /** The steps of each kind of plan, and the requests that are refused. */
 import {describe, expect, test} from 'vitest'
+import type {RebalanceMeasure} from '../../../src/admin/diagnosis/placement/balance.js'
 import {messageText} from '../../../src/admin/messages/message.js'
 import {
   planDecommission,
@@ -9,7 +10,7 @@ import {
   planTransferFrom,
 } from '../../../src/admin/plan/node-plans.js'
 import {type Plan, planStepMessage} from '../../../src/admin/plan/plan.js'
-import {planRebalance, type RebalanceMeasure} from '../../../src/admin/plan/rebalance.js'
+import {planRebalance} from '../../../src/admin/plan/rebalance.js'
 import {planAddReplica, planMove, planRemoveReplica, planTransfer} from '../../../src/admin/plan/replica-plans.js'
 import type {ClusterSnapshot} from '../../../src/admin/snapshot/cluster-snapshot.js'
 import {dbId, nodeId, partitionId, spaceId} from '../../../src/entity/ids.js'

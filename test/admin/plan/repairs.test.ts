@@ -1,9 +1,9 @@
 /** Plans that repair many findings at once, and the findings that are new since a plan. */
 import {expect, test} from 'vitest'
-import {examine} from '../../../src/admin/doctor/doctor.js'
-import {findingText} from '../../../src/admin/doctor/finding.js'
-import {baselineOf} from '../../../src/admin/doctor/news.js'
+import {examine} from '../../../src/admin/diagnosis/doctor/doctor.js'
+import {findingText} from '../../../src/admin/diagnosis/doctor/finding.js'
 import {messageText} from '../../../src/admin/messages/message.js'
+import {baselineOf} from '../../../src/admin/plan/news.js'
 import {planDrain} from '../../../src/admin/plan/node-plans.js'
 import {type Plan, planStepMessage} from '../../../src/admin/plan/plan.js'
 import {PlanJournal} from '../../../src/admin/plan/plan-journal.js'

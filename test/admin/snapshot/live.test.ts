@@ -3,13 +3,13 @@
  * API over HTTP.
  */
 import {afterAll, beforeAll, expect} from 'vitest'
-import {examine} from '../../../src/admin/doctor/doctor.js'
-import {healthOf} from '../../../src/admin/health/health.js'
-import {chosenPartitions} from '../../../src/admin/partitions/list-sources.js'
+import {examine} from '../../../src/admin/diagnosis/doctor/doctor.js'
+import {healthOf} from '../../../src/admin/diagnosis/health/health.js'
 import {collect, type SnapshotSources} from '../../../src/admin/snapshot/collect.js'
 import type {MasterSource} from '../../../src/admin/snapshot/master-answers.js'
 import {metadataSource} from '../../../src/admin/snapshot/metadata-source.js'
 import {docsOf} from '../../../src/admin/snapshot/observed-partition.js'
+import {chosenPartitions} from '../../../src/admin/topics/partitions/list-sources.js'
 import {nodeId} from '../../../src/entity/ids.js'
 import {isObject, parseJson} from '../../../src/entity/json.js'
 import {systemClock} from '../../../src/env/clock.js'

@@ -2,7 +2,7 @@
 import {stripVTControlCharacters} from 'node:util'
 import stringWidth from 'string-width'
 import {describe, expect, test} from 'vitest'
-import {healthOf} from '../../../src/admin/health/health.js'
+import {healthOf} from '../../../src/admin/diagnosis/health/health.js'
 import {type TopScene, topLines} from '../../../src/cli/top/top-lines.js'
 import {firstState, type TopPane, topPanes} from '../../../src/cli/top/top-state.js'
 import {paneRows} from '../../../src/cli/top/top-views.js'

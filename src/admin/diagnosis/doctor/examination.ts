@@ -1,0 +1,125 @@
+/**
+ * Examines a cluster snapshot with given checks. `doctor.ts` knows all of them, and takes longer to load.
+ */
+import {exitCode} from '../../../errors/codes.js'
+import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
+import {isOvertaken, possibleNow, recordsAsOf} from '../../snapshot/overtaken-records.js'
+import {type Check, type Gap, gapsOf, type SourceKind} from './check.js'
+import {bySeverity, type Finding, findingText, type Severity} from './finding.js'
+import {isMuted, mutesIn} from './mutes.js'
+
+export interface Examination {
+  readonly results: readonly CheckResult[]
+  readonly findings: readonly Finding[]
+  readonly muted: readonly Finding[]
+  /** The checks that could not be run because a running cluster did not answer, so their faults may be unseen. */
+  readonly unchecked: readonly Check[]
+}
+
+export interface CheckResult {
+  readonly check: Check
+  readonly verdict: 'ok' | 'found' | 'partlyChecked' | 'notChecked'
+  /** The number of findings without muted ones. */
+  readonly findings: number
+  readonly gaps: readonly Gap[]
+}
+
+export interface FindingOptions {
+  /** The lowest severity to report. */
+  readonly severity?: Severity
+  /** The texts of known findings, which are left out. */
+  readonly known?: ReadonlySet<string>
+}
+
+export function examineBy(
+  checks: readonly Check[],
+  given: ClusterSnapshot,
+  {severity = 'note', known = new Set()}: FindingOptions = {},
+): Examination {
+  const asOf = recordsAsOf(given)
+  const snapshot = asOf === null ? given : withoutDoubts(given)
+  const mutes = mutesIn(snapshot)
+  const gaps = new Map<SourceKind, readonly Gap[]>()
+  const findings: Finding[] = []
+  const muted: Finding[] = []
+  const results = checks.map((check): CheckResult => {
+    if (asOf !== null && check.restsOnAnswers !== true) {
+      const why = `etcd does not respond; records as of ${asOf}`
+      return {check, verdict: 'notChecked', findings: 0, gaps: [{source: 'metadata', subject: null, why}]}
+    }
+    const found = findingsOf(check, snapshot).filter(
+      (finding) => bySeverity(finding, {severity}) <= 0 && !known.has(findingText(finding)),
+    )
+    let shown = 0
+    for (const finding of found) {
+      if (isMuted(finding, mutes)) muted.push(finding)
+      else {
+        findings.push(finding)
+        shown++
+      }
+    }
+    const missing = check.needs.flatMap((kind) => {
+      const ofKind = gaps.get(kind) ?? gapsOf(snapshot, kind)
+      gaps.set(kind, ofKind)
+      return ofKind
+    })
+    return {check, verdict: verdictOf(shown, missing), findings: shown, gaps: missing}
+  })
+  const first = hasNoMaster(given) ? checks.filter(({isOfMasters}) => isOfMasters === true) : []
+  const isFirst = ({code}: Finding) => first.some((check) => check.code === code)
+  const unchecked = isOffline(given) ? [] : results.filter(isUnanswered).map(({check}) => check)
+  return {results, findings: sorted(findings, isFirst), muted: sorted(muted, isFirst), unchecked}
+}
+
+export function findingsOf({code, severity, check}: Check, snapshot: ClusterSnapshot): Finding[] {
+  return Array.from(check(snapshot), (found) => ({severity, ...found, next: possibleNow(found.next, snapshot), code}))
+}
+
+/** While etcd does not answer, nothing can be changed, and partitions that may have moved or gone are not judged. */
+function withoutDoubts(snapshot: ClusterSnapshot): ClusterSnapshot {
+  const certain = [...snapshot.partitions].filter(([, observed]) => !isOvertaken(observed, snapshot))
+  return {...snapshot, partitions: new Map(certain)}
+}
+
+/** Whether servers and routers that start now would wait, because etcd or every master is away. */
+function hasNoMaster({store, masters}: ClusterSnapshot): boolean {
+  return !store.answered || !masters.some(({answered}) => answered)
+}
+
+/** A snapshot file has no servers that could answer. */
+function isOffline({store}: ClusterSnapshot): boolean {
+  return !store.answered && store.noAnswer.reason === 'notAsked'
+}
+
+/** Sources that only need another flag, and files on this machine, do not count. */
+function isUnanswered({verdict, gaps}: CheckResult): boolean {
+  const isOfCluster = ({source, subject, flag}: Gap) =>
+    subject === null && flag === undefined && !['disks', 'config', 'backups'].includes(source)
+  return verdict === 'notChecked' && gaps.some(isOfCluster)
+}
+
+/**
+ * Returns 11 for a critical finding, 10 for a warning, 4 if no check could be run, 8 if the cluster did not answer what
+ * some checks need, and else 0.
+ */
+export function examinationExit({findings, results, unchecked}: Examination): number {
+  if (findings.some(({severity}) => severity === 'critical')) return exitCode.critical
+  if (findings.some(({severity}) => severity === 'warning')) return exitCode.degraded
+  const hasCheckedNothing = results.length > 0 && results.every(({verdict}) => verdict === 'notChecked')
+  if (hasCheckedNothing) return exitCode.unreachable
+  return unchecked.length > 0 ? exitCode.partial : exitCode.ok
+}
+
+function verdictOf(findings: number, gaps: readonly Gap[]): CheckResult['verdict'] {
+  if (findings > 0) return 'found'
+  if (gaps.length === 0) return 'ok'
+  return gaps.some(({subject}) => subject === null) ? 'notChecked' : 'partlyChecked'
+}
+
+/** By severity, then by code, after those that have to be repaired first. */
+function sorted(findings: readonly Finding[], isFirst: (finding: Finding) => boolean): Finding[] {
+  return findings.toSorted(
+    (a, b) =>
+      Number(isFirst(b)) - Number(isFirst(a)) || bySeverity(a, b) || (a.code < b.code ? -1 : a.code > b.code ? 1 : 0),
+  )
+}

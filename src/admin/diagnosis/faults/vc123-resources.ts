@@ -1,0 +1,109 @@
+import type {NodeId, PartitionId} from '../../../entity/ids.js'
+import {shellCommand} from '../../../entity/shell-word.js'
+import {percent, texts} from '../../messages/message.js'
+import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
+import {hasLeader, intendedReplicas, leaderOf} from '../../snapshot/observed-partition.js'
+import {unconfirmedBy} from '../../snapshot/replica-facts.js'
+import {clusterSettingsDefault} from '../../snapshot/snapshot-facts.js'
+import {fullResources, isLimitLow, refusingServers} from '../../snapshot/states/conditions.js'
+import {doctorCheck} from '../doctor/check.js'
+import {evidence, ofNode, ofPartition, recordEvidence} from '../doctor/finding.js'
+import {restartCommand} from '../remedies/server-commands.js'
+import {stopObjections} from '../remedies/stop-objections.js'
+
+const say = texts({
+  'VC123.disk': 'disk {used} full; at {limit} (resource_limit_rate) its partitions refuse writes',
+  'VC123.diskOver':
+    'disk {used} full, above the limit of {limit} (resource_limit_rate); no partition refuses writes for it now[; stuck on it: {stuck|partition|partitions} {stuck}]',
+  'VC123.diskRefusing':
+    'disk {used} full, above the limit of {limit} (resource_limit_rate): partitions on it refuse writes[; stuck on it: {stuck|partition|partitions} {stuck}]',
+  'VC123.memory': 'memory {used} full; at {limit} (resource_limit_rate) its partitions refuse writes',
+  'VC123.memoryOver':
+    'memory {used} full, above the limit of {limit} (resource_limit_rate); no partition refuses writes for it now',
+  'VC123.memoryRefusing':
+    'memory {used} full, above the limit of {limit} (resource_limit_rate): partitions on it refuse writes',
+  'VC123.closed': 'it refuses writes: its leader, node {leader}, is out of disk space or memory',
+  'VC123.diskClosed':
+    'it refuses writes: the disk of its leader, node {leader}, is {used} full, above the limit of {limit} (resource_limit_rate)',
+  'VC123.memoryClosed':
+    'it refuses writes: the memory of its leader, node {leader}, is {used} full, above the limit of {limit} (resource_limit_rate)',
+})
+
+export const vc123 = doctorCheck({
+  code: 'VC123',
+  group: 'resources',
+  severity: 'warning',
+  title: 'disk or memory nearly full',
+  explanation:
+    'Above resource_limit_rate, partitions refuse writes until space is freed. Delete data, move partitions away or add disks before that limit is reached. A server takes the limit from its own configuration file; one that is far below 0.9 can be raised there.',
+  needs: ['metadata', 'nodes'],
+  restsOnAnswers: true,
+  *check(snapshot) {
+    const refusing = refusingServers(snapshot)
+    const uses = fullResources(snapshot)
+    for (const use of uses) {
+      const {node, resource, share, limit, isOver, usedBytes, totalBytes} = use
+      const isRefusing = isOver && refusing.has(node)
+      const id = `VC123.${resource}${isRefusing ? 'Refusing' : isOver ? 'Over' : ''}` as const
+      const says = {total_in_bytes: totalBytes, used_in_bytes: usedBytes}
+      yield {
+        severity: isRefusing ? 'critical' : 'warning',
+        subject: ofNode(node),
+        message: say(id, {used: percent(share), limit: percent(limit), stuck: stuckOn(node, snapshot)}),
+        evidence: [evidence({from: 'node', node, question: 'stats'}, says)],
+        next: isLimitLow(use)
+          ? raisedLimit(node, snapshot)
+          : ((isOver ? unblocking(node, snapshot) : null) ?? usageOf(node, resource)),
+      }
+    }
+    for (const {id, record} of snapshot.partitions.values()) {
+      if (record?.value.resourceExhausted !== true) continue
+      const leader = record.value.leader_name || null
+      const use = uses.find(({node, isOver}) => isOver && node === leader)
+      yield {
+        severity: 'critical',
+        subject: ofPartition(id),
+        message:
+          use === undefined
+            ? say('VC123.closed', {leader})
+            : say(`VC123.${use.resource}Closed`, {leader, used: percent(use.share), limit: percent(use.limit)}),
+        evidence: [recordEvidence(record, {resourceExhausted: true})],
+        next:
+          use !== undefined && isLimitLow(use)
+            ? raisedLimit(use.node, snapshot)
+            : `vearchctl partitions disk --node ${leader ?? ''}`.trimEnd(),
+      }
+    }
+  },
+})
+
+/**
+ * A leader on a full server refuses its partition's writes. Another replica can take them; the only one has to move. Null if the
+ * server leads nothing, or if even its log has no room: only free space is sure to help then.
+ */
+function unblocking(node: NodeId, snapshot: ClusterSnapshot): string | null {
+  const serving = [...snapshot.partitions.values()].filter((one) => one.listing !== null && hasLeader(one, snapshot))
+  if (serving.some((observed) => unconfirmedBy(observed).includes(node))) return null
+  const led = serving.filter((observed) => leaderOf(observed) === node)
+  if (led.some((observed) => intendedReplicas(observed).length > 1)) {
+    return `vearchctl partitions transfer-leader --from ${node}`
+  }
+  const [only] = led
+  return only === undefined ? null : `vearchctl partitions move ${only.id} --from ${node}`
+}
+
+function stuckOn(node: NodeId, {partitions}: ClusterSnapshot): PartitionId[] {
+  return [...partitions.values()].filter(({replicas}) => replicas.get(node)?.info?.stalled).map(({id}) => id)
+}
+
+/** A server reads its limit when it starts. */
+function raisedLimit(node: NodeId, snapshot: ClusterSnapshot): string {
+  const {conf = 'FILE'} = snapshot.metadata.startedServers.get(node)?.value ?? {}
+  const rate = clusterSettingsDefault.resourceLimitRate
+  const set = shellCommand`vearchctl config set global.resource_limit_rate ${rate} --conf ${conf}`
+  return `${set} && ${restartCommand(node, snapshot, {isForced: stopObjections(snapshot, [node]).length > 0})}`
+}
+
+function usageOf(node: NodeId, resource: 'disk' | 'memory'): string {
+  return resource === 'disk' ? `vearchctl partitions disk --node ${node}` : `vearchctl node stats ${node}`
+}

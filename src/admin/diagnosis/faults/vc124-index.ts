@@ -1,0 +1,48 @@
+import {texts} from '../../messages/message.js'
+import {running} from '../../snapshot/replica-facts.js'
+import {doctorCheck} from '../doctor/check.js'
+import {evidence, ofPartition} from '../doctor/finding.js'
+
+const say = texts({
+  VC124: 'node {node}: index build failed for {indexes}',
+  'VC124.unbuilt': 'node {node}: {docs} documents without an index; every search scans all of them',
+})
+
+/** Vearch's training threshold. With fewer documents, an index is rightly not built yet. */
+const documentsMin = 10_000
+
+export const vc124 = doctorCheck({
+  code: 'VC124',
+  group: 'partitions',
+  severity: 'warning',
+  title: 'index missing or failed',
+  explanation:
+    'Without an index, a search compares every vector. An index that failed stays failed until it is rebuilt.',
+  needs: ['nodes'],
+  restsOnAnswers: true,
+  *check({partitions}) {
+    for (const observed of partitions.values()) {
+      for (const {node, info, source} of running(observed)) {
+        const broken = Object.entries(info.index_build_state ?? {}).filter(([, state]) => state === 'FAILED')
+        if (broken.length > 0) {
+          const indexes = broken.map(([name]) => name)
+          yield {
+            subject: ofPartition(observed.id),
+            message: say('VC124', {node, indexes}),
+            evidence: [evidence(source, {FAILED: indexes})],
+            next: `vearchctl partitions show ${observed.id}`,
+          }
+          continue
+        }
+        if (info.index_status !== 0 || info.doc_num < documentsMin) continue
+        yield {
+          severity: 'note',
+          subject: ofPartition(observed.id),
+          message: say('VC124.unbuilt', {node, docs: info.doc_num}),
+          evidence: [evidence(source, {doc_num: info.doc_num, index_num: info.index_num, index_status: 0})],
+          next: `vearchctl partitions show ${observed.id}`,
+        }
+      }
+    }
+  },
+})

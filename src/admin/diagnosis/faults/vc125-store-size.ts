@@ -1,0 +1,60 @@
+import {percent, texts} from '../../messages/message.js'
+import {isQuotaReached, storeErrors, storeUse} from '../../snapshot/states/conditions.js'
+import {doctorCheck} from '../doctor/check.js'
+import {evidence, ofCluster, ofMaster} from '../doctor/finding.js'
+import {hasExternalStore} from '../store-fault.js'
+
+const say = texts({
+  VC125:
+    '{used} of the quota is used ({bytes} bytes); when it is full, etcd refuses all writes. Compact it, then defragment it',
+  'VC125.errors': 'etcd member reports: {errors}',
+  'VC125.silent': 'its etcd member does not respond: {errors}',
+  'VC125.full':
+    'etcd has reached its quota and refuses every change ({errors}): compact it, defragment it, then clear the alarm',
+  'VC125.loose': 'fragmented: the file has {bytes} bytes for {live} bytes of records',
+})
+
+const warnFrom = 0.5
+const criticalFrom = 0.8
+/**
+ * The file is worth a defragmentation if it is larger than `fragmentedBytesMin` and than this many times its content.
+ */
+const fragmentedFactor = 10
+const fragmentedBytesMin = 256 * 1024 * 1024
+
+export const vc125 = doctorCheck({
+  code: 'VC125',
+  group: 'resources',
+  severity: 'warning',
+  title: 'etcd is large, fragmented or has errors',
+  explanation:
+    'etcd keeps history until it is compacted, and does not free disk space until it is defragmented. At its quota etcd raises an alarm and refuses every write: no failover, no new spaces.',
+  needs: ['store', 'masters'],
+  restsOnAnswers: true,
+  *check(snapshot) {
+    const isFull = isQuotaReached(snapshot)
+    for (const {member, master, errors, isSilent, source} of storeErrors(snapshot)) {
+      yield {
+        // The other members go on without one that does not answer.
+        severity: isSilent ? 'warning' : 'critical',
+        subject: hasExternalStore(snapshot) ? ofCluster : ofMaster(master ?? member),
+        message: isSilent ? say('VC125.silent', {errors}) : say(isFull ? 'VC125.full' : 'VC125.errors', {errors}),
+        evidence: [evidence(source, {member_id: member, errors})],
+        next: `vearchctl master etcd ${isSilent ? 'status' : isFull ? 'compact --reclaim' : 'alarm'}`,
+      }
+    }
+    const use = storeUse(snapshot)
+    if (use === null) return
+    const {usedBytes: bytes, quotaBytes, share} = use
+    const {bytes: live} = snapshot.metadata
+    const says = [evidence(snapshot.store.source, {dbSize: bytes, live, quota: quotaBytes})]
+    if (share >= warnFrom) {
+      const severity = share >= criticalFrom ? 'critical' : 'warning'
+      const message = say('VC125', {used: percent(share), bytes})
+      yield {severity, subject: ofCluster, message, evidence: says, next: 'vearchctl master etcd compact --reclaim'}
+    } else if (bytes > fragmentedBytesMin && bytes > live * fragmentedFactor) {
+      const message = say('VC125.loose', {bytes, live})
+      yield {severity: 'note', subject: ofCluster, message, evidence: says, next: 'vearchctl master etcd defrag'}
+    }
+  },
+})

@@ -1,0 +1,65 @@
+import {shellCommand} from '../../../entity/shell-word.js'
+import {texts} from '../../messages/message.js'
+import type {StoredRecord} from '../../session/records/record.js'
+import {clockSkews, skewMaxMs} from '../../snapshot/states/conditions.js'
+import {doctorCheck} from '../doctor/check.js'
+import {
+  type Evidence,
+  evidence,
+  type Found,
+  ofNode,
+  ofPartition,
+  recordEvidence,
+  type Subject,
+} from '../doctor/finding.js'
+
+const say = texts({
+  VC127: 'its clock differs from this machine by {seconds} s',
+  'VC127.future': 'its record is dated {seconds} s in the future: the clock of a master is fast, or this one is slow',
+})
+
+const nanosPerMilli = 1_000_000n
+
+export const vc127 = doctorCheck({
+  code: 'VC127',
+  group: 'nodes',
+  severity: 'warning',
+  title: 'clocks differ',
+  explanation:
+    'Vearch orders registrations and recoveries by system time. If clocks differ, an older change can win. Run NTP on all machines, including this one.',
+  needs: ['metadata', 'masters', 'nodes'],
+  *check(snapshot) {
+    const {metadata, takenAtMs} = snapshot
+    for (const {subject, aheadMs, source} of clockSkews(snapshot)) {
+      yield {
+        subject,
+        message: say('VC127', {seconds: seconds(aheadMs)}),
+        evidence: [evidence(source, {aheadMs})],
+        next: subject.kind === 'master' ? 'vearchctl master members list' : `vearchctl node show ${subject.name}`,
+      }
+    }
+    const future = (subject: Subject, record: StoredRecord<unknown>, atMs: number, says: Evidence['says']): Found => ({
+      subject,
+      message: say('VC127.future', {seconds: seconds(atMs - takenAtMs)}),
+      evidence: [recordEvidence(record, {...says, here: new Date(takenAtMs).toISOString()})],
+      next: shellCommand`vearchctl meta get ${record.key}`,
+    })
+    for (const [node, record] of metadata.failServers) {
+      const {time_stamp} = record.value
+      if (time_stamp * 1000 > takenAtMs + skewMaxMs) yield future(ofNode(node), record, time_stamp * 1000, {time_stamp})
+    }
+    // One finding stands for all partitions whose leader registered in the future, because the clock of one master is the cause.
+    let latestMs = takenAtMs + skewMaxMs
+    let latest: Found | null = null
+    for (const [id, record] of metadata.partitions) {
+      const update_time = record.value.update_time ?? 0
+      const atMs = Number(BigInt(update_time) / nanosPerMilli)
+      if (atMs <= latestMs) continue
+      latestMs = atMs
+      latest = future(ofPartition(id), record, atMs, {update_time})
+    }
+    if (latest !== null) yield latest
+  },
+})
+
+const seconds = (ms: number) => Math.round(ms / 1000)

@@ -1,0 +1,30 @@
+import {texts} from '../../messages/message.js'
+import {spaceName} from '../../snapshot/cluster-snapshot.js'
+import {doctorCheck} from '../doctor/check.js'
+import {ofPartition, recordEvidence} from '../doctor/finding.js'
+
+const say = texts({
+  VC136: 'listed by several spaces: {spaces}',
+})
+
+export const vc136 = doctorCheck({
+  code: 'VC136',
+  group: 'metadata',
+  severity: 'critical',
+  title: 'partition belongs to two spaces',
+  explanation:
+    'A partition belongs to one space. If two records list it, one was copied by hand, or the id was assigned twice: see VC114.',
+  needs: ['metadata'],
+  *check(snapshot) {
+    for (const {id, listing, moreListings} of snapshot.partitions.values()) {
+      if (listing === null || moreListings.length === 0) continue
+      const spaces = [listing, ...moreListings].map(({space}) => space)
+      yield {
+        subject: ofPartition(id),
+        message: say('VC136', {spaces: spaces.map(({value}) => spaceName(snapshot, value))}),
+        evidence: spaces.map((space) => recordEvidence(space, {partitions: [id]})),
+        next: `vearchctl partitions show ${id}`,
+      }
+    }
+  },
+})

@@ -1,0 +1,58 @@
+import {texts} from '../../messages/message.js'
+import {isThere} from '../../snapshot/answer.js'
+import {machineOfRouter} from '../../snapshot/known-routers.js'
+import {lacksRouters, routerFaults} from '../../snapshot/states/conditions.js'
+import {doctorCheck} from '../doctor/check.js'
+import {evidence, ofCluster, ofRouter} from '../doctor/finding.js'
+import {nextForSilentProcess, usualStart} from '../remedies/start-commands.js'
+
+const say = texts({
+  VC138: 'not responding: {detail}; start it again',
+  'VC138.stuck':
+    'accepts connections but does not respond: the process is busy or frozen; if this lasts, end it and start it again',
+  'VC138.taken':
+    'it is not running, and another program listens at its address ({detail}): end that or change router.port, then start the router',
+  'VC138.none':
+    'no router is running, so clients cannot reach the documents[; {placeholder} stands for the configuration file of the cluster]',
+})
+
+export const vc138 = doctorCheck({
+  code: 'VC138',
+  group: 'nodes',
+  severity: 'warning',
+  title: 'router does not serve',
+  explanation:
+    'Clients reach documents only through a router. Routers have no data: start the router again on its machine, or start one on another machine and point the clients to it. `vearchctl router forget` removes one that will not come back.',
+  needs: ['metadata', 'routers'],
+  restsOnAnswers: true,
+  check(snapshot) {
+    const {metadata, routers, config} = snapshot
+    const startRouter = usualStart('router', snapshot)
+    const isCritical = lacksRouters(snapshot)
+    if (routers.size === 0 && isCritical) {
+      const records = evidence(
+        {from: 'metadata', key: metadata.keys.routerPrefix, revision: metadata.revision},
+        {records: 0},
+      )
+      const message = say('VC138.none', {placeholder: config.answered ? null : 'FILE'})
+      return [
+        {severity: 'critical', subject: ofCluster, message, evidence: [records], next: `vearchctl ${startRouter}`},
+      ]
+    }
+    return routerFaults(snapshot).map(({address, detail, noAnswer, source}) => ({
+      severity: isCritical ? 'critical' : 'warning',
+      subject: ofRouter(address),
+      message:
+        noAnswer.isTaken === true
+          ? say('VC138.taken', {detail})
+          : isThere(noAnswer)
+            ? say('VC138.stuck')
+            : say('VC138', {detail}),
+      evidence: [evidence(source, {noAnswer: detail})],
+      next: nextForSilentProcess(noAnswer, address, metadata.startedRouters.get(address)?.value ?? {}, {
+        usual: startRouter,
+        machine: machineOfRouter(address),
+      }),
+    }))
+  },
+})

@@ -1,0 +1,72 @@
+import {shellWord} from '../../../entity/shell-word.js'
+import {authorityOf} from '../../../node/etcd-spec.js'
+import {texts} from '../../messages/message.js'
+import {isNotResponding, isThere, masterUrlOf} from '../../snapshot/answer.js'
+import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
+import {registeredMaster} from '../../snapshot/states/registered-master.js'
+import {doctorCheck} from '../doctor/check.js'
+import {evidence, ofCluster, ofMaster} from '../doctor/finding.js'
+import {nextForSilentProcess, usualStart} from '../remedies/start-commands.js'
+import {observedStoreFault} from '../store-fault.js'
+
+const say = texts({
+  VC140: 'not responding: {detail}',
+  'VC140.unregistered':
+    'not responding, and no master is registered at this address ({detail}): start it; if it was removed, that needs an empty data directory, or take it out of the configuration files',
+  'VC140.stuck':
+    'accepts connections but does not respond: the process is busy or frozen; if this lasts, end it and start it again',
+  'VC140.taken':
+    'it is not running, and another program listens at its address ({detail}): end that or change api_port, then start the master',
+})
+
+export const vc140 = doctorCheck({
+  code: 'VC140',
+  group: 'nodes',
+  severity: 'warning',
+  title: 'master or etcd does not respond',
+  explanation:
+    'Without etcd, documents can be written and read, but nothing in the metadata can be changed and no failed server is replaced. A master that manages an etcd member starts it again, with its data.',
+  needs: ['metadata'],
+  restsOnAnswers: true,
+  isOfMasters: true,
+  *check(snapshot) {
+    const {masters, store, metadata} = snapshot
+    const fault = observedStoreFault(snapshot)
+    if (fault !== null && !store.answered && isNotResponding(store.noAnswer)) {
+      const says = evidence(store.source, {noAnswer: store.noAnswer.detail})
+      yield {subject: ofCluster, message: fault.message, evidence: [says], next: fault.next}
+    }
+    for (const answer of masters) {
+      if (answer.answered || !isNotResponding(answer.noAnswer)) continue
+      const {source, noAnswer} = answer
+      const name = masterUrlOf(answer)
+      const started = registeredMaster(name, 'api_port', metadata)
+      const isUnregistered = started === null && masters.some(({answered}) => answered)
+      yield {
+        subject: ofMaster(name),
+        message:
+          noAnswer.isTaken === true
+            ? say('VC140.taken', {detail: noAnswer.detail})
+            : isThere(noAnswer)
+              ? say('VC140.stuck')
+              : say(isUnregistered ? 'VC140.unregistered' : 'VC140', {detail: noAnswer.detail}),
+        evidence: [evidence(source, {noAnswer: noAnswer.detail})],
+        next: nextForSilentProcess(noAnswer, name, started ?? {}, {
+          usual: `${usualStart('master', snapshot)}${masterFlag(name, snapshot)}`,
+          machine: hostIn(name),
+        }),
+      }
+    }
+  },
+})
+
+function hostIn(url: string): string {
+  return URL.canParse(url) ? new URL(url).hostname : url
+}
+
+/** Several masters may share a machine, where the address does not tell which one is to start. */
+function masterFlag(url: string, {config}: ClusterSnapshot): string {
+  const listed = config.answered ? (config.value.config?.masters ?? []) : []
+  const own = listed.find(({address, api_port}) => url.endsWith(`/${authorityOf(address, api_port)}`))
+  return listed.length > 1 && own !== undefined ? ` --master ${shellWord(own.name)}` : ''
+}

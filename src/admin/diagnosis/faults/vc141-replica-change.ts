@@ -1,0 +1,38 @@
+import {texts} from '../../messages/message.js'
+import {doctorCheck} from '../doctor/check.js'
+import {evidence, ofPartition} from '../doctor/finding.js'
+
+const say = texts({
+  VC141: 'is moving from node {from} to node {to}[; it waits for {waits}]',
+  'VC141.add': 'gets a replica on node {to}[; it waits for {waits}]',
+  'VC141.remove': 'gives up its replica on node {from}[; it waits for {waits}]',
+})
+
+export const vc141 = doctorCheck({
+  code: 'VC141',
+  group: 'partitions',
+  severity: 'note',
+  title: 'replicas of a partition are changing',
+  explanation:
+    'A master is moving, adding or removing a replica, for example for `vearchctl partitions move`. Until it has finished, the records, the raft group and the servers list different replicas, which is no fault. The partition can be written and read.',
+  needs: ['metadata'],
+  *check({partitions, metadata}) {
+    for (const {id, change} of partitions.values()) {
+      if (change === null) continue
+      const {add: to = null, remove: from = null, step, waits_for: waits = ''} = change
+      const message =
+        from === null
+          ? say('VC141.add', {to, waits})
+          : to === null
+            ? say('VC141.remove', {from, waits})
+            : say('VC141', {from, to, waits})
+      const source = {from: 'metadata', key: metadata.keys.replicaChange(id), revision: metadata.revision} as const
+      yield {
+        subject: ofPartition(id),
+        message,
+        evidence: [evidence(source, {add: to, remove: from, step})],
+        next: `vearchctl partitions show ${id}`,
+      }
+    }
+  },
+})

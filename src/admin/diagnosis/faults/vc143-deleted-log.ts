@@ -1,0 +1,30 @@
+import {texts} from '../../messages/message.js'
+import {doctorCheck} from '../doctor/check.js'
+import {ofNode, recordEvidence} from '../doctor/finding.js'
+import {nextForDamaged} from '../remedies/server-commands.js'
+
+const say = texts({
+  VC143: '{file} was deleted while the server was running: what it holds is lost when it stops',
+})
+
+export const vc143 = doctorCheck({
+  code: 'VC143',
+  group: 'nodes',
+  severity: 'critical',
+  title: 'files of a running server were deleted',
+  explanation:
+    'Somebody deleted the log of a server while it was running. The server still has the files open and answers reads, but what it holds is lost when it stops, so it refuses writes and new replicas. Move away every partition of which it has the only copy, then stop it and start a server on a new, empty directory. That gets a new id, which takes over the other replicas with `vearchctl node replace`.',
+  needs: ['metadata'],
+  *check(snapshot) {
+    for (const [node, record] of snapshot.metadata.servers) {
+      const {deleted_file: file} = record.value
+      if (file === undefined) continue
+      yield {
+        subject: ofNode(node),
+        message: say('VC143', {file}),
+        evidence: [recordEvidence(record, {deleted_file: file})],
+        next: nextForDamaged(node, snapshot),
+      }
+    }
+  },
+})

@@ -1,0 +1,30 @@
+import {shellCommand} from '../../../entity/shell-word.js'
+import {texts} from '../../messages/message.js'
+import {missingRoot} from '../../snapshot/states/conditions.js'
+import {doctorCheck} from '../doctor/check.js'
+import {evidence} from '../doctor/finding.js'
+
+const say = texts({
+  VC145: 'its record is missing, so its requests are refused',
+})
+
+export const vc145 = doctorCheck({
+  code: 'VC145',
+  group: 'metadata',
+  severity: 'critical',
+  title: 'the account root is missing',
+  explanation:
+    'With authentication, clients and commands log in as this account. Write its record back. If the history of etcd no longer has it, restart a master: it creates the account again, with the signkey as the password.',
+  needs: ['metadata', 'config'],
+  *check(snapshot) {
+    const key = missingRoot(snapshot)
+    if (key === null) return
+    const source = {from: 'metadata', key, revision: snapshot.metadata.revision} as const
+    yield {
+      subject: {kind: 'key', name: key},
+      message: say('VC145'),
+      evidence: [evidence(source, {value: null})],
+      next: shellCommand`vearchctl meta recover ${key}`,
+    }
+  },
+})

@@ -1,0 +1,50 @@
+import {elapsedText, firstExamples, texts} from '../../messages/message.js'
+import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
+import {type MetadataLoss, metadataLoss} from '../../snapshot/replica-facts.js'
+import {doctorCheck} from '../doctor/check.js'
+import {evidence, ofCluster} from '../doctor/finding.js'
+
+const say = texts({
+  VC146:
+    'servers have data of {count} {count|partition|partitions}, but there is no record of any space: {partitions}[ and {more} more]',
+  'VC146.gone':
+    'the records of {count} {count|partition|partitions}, which were there {age} ago, are gone: {partitions}[ and {more} more]',
+})
+
+const idsShownMax = 20
+
+export const vc146 = doctorCheck({
+  code: 'VC146',
+  group: 'metadata',
+  severity: 'critical',
+  title: 'the records of all spaces are lost',
+  explanation:
+    'Servers have data, but there is no record of any space, for example because the directory of the master was lost. Stop the partition servers, restore a backup of the metadata, and start them again. Create no space before: a new partition could get the id of an old one. If the spaces were deleted on purpose, mute this finding.',
+  needs: ['metadata', 'nodes'],
+  *check(snapshot) {
+    const loss = metadataLoss(snapshot)
+    if (loss === null) return
+    const {partitions: ids, seenAtMs} = loss
+    const {keys, revision} = snapshot.metadata
+    const {examples: partitions, more} = firstExamples(ids, idsShownMax)
+    yield {
+      subject: ofCluster,
+      message:
+        seenAtMs === null
+          ? say('VC146', {count: ids.length, partitions, more})
+          : say('VC146.gone', {count: ids.length, partitions, more, age: elapsedText(snapshot.takenAtMs - seenAtMs)}),
+      evidence: [evidence({from: 'metadata', key: keys.spacePrefix, revision}, {records: 0})],
+      next: whileStopped(loss),
+    }
+  },
+})
+
+function whileStopped({restore}: MetadataLoss): string {
+  return `${restore}  # with the partition servers stopped`
+}
+
+/** What has to be done before any other change if all metadata was lost; null if it was not. */
+export function restoreFirst(snapshot: ClusterSnapshot): string | null {
+  const loss = metadataLoss(snapshot)
+  return loss === null ? null : whileStopped(loss)
+}

@@ -1,0 +1,100 @@
+/** Finds the servers that may take a replica, best first, by the rules of placement. */
+import type {NodeId} from '../../../entity/ids.js'
+import type {Server} from '../../../entity/server.js'
+import {type AntiAffinity, eligibleServers} from '../../../master/spaces/placement.js'
+import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
+import {replicasByNode} from '../../snapshot/node-load.js'
+import {intendedReplicas, leaderOf, type ObservedPartition} from '../../snapshot/observed-partition.js'
+import {fullResources} from '../../snapshot/states/conditions.js'
+
+/** The field of a server's record by which an anti-affinity strategy separates replicas. */
+export const labelNames = {0: null, 1: 'host_ip', 2: 'host_rack', 3: 'host_zone'} as const satisfies Record<
+  AntiAffinity,
+  string | null
+>
+
+/** Empty if the server has no such label. It then conflicts with no other server. */
+export function labelOf(server: Server, strategy: AntiAffinity): string {
+  const name = labelNames[strategy]
+  return name === null ? '' : (server[name] ?? '')
+}
+
+/** The record of a live server, or the last one of a failed server. */
+export function serverOf({metadata}: Pick<ClusterSnapshot, 'metadata'>, node: NodeId): Server | null {
+  return metadata.servers.get(node)?.value ?? metadata.failServers.get(node)?.value.server ?? null
+}
+
+export class Candidates {
+  readonly #load: Map<NodeId, number>
+  readonly #eligible = new Map<string, readonly Server[]>()
+  /** Servers whose disk or memory is full. They refuse writes, so they get neither replicas nor leaders. */
+  readonly #full: ReadonlySet<NodeId>
+
+  constructor(private readonly snapshot: ClusterSnapshot) {
+    this.#load = replicasByNode(snapshot)
+    this.#full = new Set(fullResources(snapshot).flatMap(({node, isOver}) => (isOver ? [node] : [])))
+  }
+
+  /** Sorted by load, then by id. `leaving` is a replica that is being removed, so its label is free again. */
+  forReplica(observed: ObservedPartition, leaving: NodeId | null = null): readonly NodeId[] {
+    const staying = intendedReplicas(observed).filter((node) => node !== leaving)
+    const labels = new Set(staying.map((node) => this.labelAt(node)).filter((label) => label !== ''))
+    return this.#eligibleFor(observed)
+      .map(({name}) => name)
+      .filter((node) => !this.isFull(node) && !intendedReplicas(observed).includes(node))
+      .filter((node) => !labels.has(this.labelAt(node)))
+      .sort((a, b) => this.loadOf(a) - this.loadOf(b) || a - b)
+  }
+
+  /** As `labelOf`, by the strategy of the cluster. */
+  labelAt(node: NodeId): string {
+    const server = serverOf(this.snapshot, node)
+    return server === null ? '' : labelOf(server, this.snapshot.settings.antiAffinity)
+  }
+
+  isEligible(observed: ObservedPartition, node: NodeId): boolean {
+    return this.#eligibleFor(observed).some(({name}) => name === node)
+  }
+
+  isFull(node: NodeId): boolean {
+    return this.#full.has(node)
+  }
+
+  loadOf(node: NodeId): number {
+    return this.#load.get(node) ?? 0
+  }
+
+  /** Updates the load, so that later steps of a plan take earlier ones into account. */
+  moved(from: NodeId | null, to: NodeId): void {
+    if (from !== null) this.#load.set(from, this.loadOf(from) - 1)
+    this.#load.set(to, this.loadOf(to) + 1)
+  }
+
+  #eligibleFor({listing}: ObservedPartition): readonly Server[] {
+    if (listing === null) return []
+    const {resource_name: resourceName, db_id: db} = listing.space.value
+    const key = `${db} ${resourceName}`
+    const known = this.#eligible.get(key)
+    if (known !== undefined) return known
+    const {servers, dbs, cordons} = this.snapshot.metadata
+    const live = [...servers].map(([name, {value}]) => ({...value, name}))
+    const found = eligibleServers(live, {
+      resourceName,
+      dbServers: dbs.get(db)?.value.ps ?? [],
+      cordoned: new Set(cordons.keys()),
+    })
+    this.#eligible.set(key, found)
+    return found
+  }
+}
+
+export interface PartitionPlacement {
+  readonly replicas: readonly NodeId[]
+  readonly leader: NodeId | null
+}
+
+/** The members according to the raft leader if it answered, or else according to the records. */
+export function presentPlacement(observed: ObservedPartition): PartitionPlacement {
+  const members = observed.raft?.members ?? []
+  return {replicas: members.length > 0 ? members : intendedReplicas(observed), leader: leaderOf(observed)}
+}

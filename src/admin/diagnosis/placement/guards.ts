@@ -1,0 +1,111 @@
+/**
+ * The rules that a plan must not break. Rules of placement can be overruled one by one; those against data loss and a
+ * permanent loss of writes cannot.
+ */
+
+import type {NodeId} from '../../../entity/ids.js'
+import {sentence, type Text} from '../../../entity/sentence.js'
+import {CodedError} from '../../../errors/coded-error.js'
+import {type ClusterSnapshot, isAlive} from '../../snapshot/cluster-snapshot.js'
+import type {ObservedPartition} from '../../snapshot/observed-partition.js'
+import type {PartitionPlacement} from './candidates.js'
+import {type Candidates, serverOf} from './candidates.js'
+
+export const forcibleGuards = ['quorum', 'placement', 'anti-affinity'] as const
+export type ForcibleGuard = (typeof forcibleGuards)[number]
+
+export interface ReplicaSetChange {
+  readonly add?: NodeId
+  readonly remove?: NodeId
+}
+
+export interface GuardContext {
+  readonly snapshot: ClusterSnapshot
+  readonly candidates: Candidates
+  readonly force: ReadonlySet<ForcibleGuard>
+}
+
+/** Errors: GUARD_FAILED if the change is not allowed. */
+export function guardReplicaSet(
+  observed: ObservedPartition,
+  {replicas, leader}: PartitionPlacement,
+  {add, remove}: ReplicaSetChange,
+  context: GuardContext,
+): void {
+  const {snapshot} = context
+  const {id} = observed
+  const why = `vearchctl why partition ${id}`
+  if (observed.listing === null) throw refused(sentence`partition ${id} belongs to no space`, why)
+  if (add !== undefined && replicas.includes(add))
+    throw refused(sentence`partition ${id} already has a replica on node ${add}`, sentence`nothing to do`)
+  if (remove !== undefined && !replicas.includes(remove))
+    throw refused(sentence`partition ${id} has no replica on node ${remove}`, `vearchctl partitions show ${id}`)
+  if (leader === null || !isAlive(snapshot, leader))
+    throw refused(sentence`partition ${id} has no leader that responds, which is needed to change its replicas`, why)
+  const live = replicas.filter((node) => isAlive(snapshot, node))
+  if (live.length * 2 <= replicas.length) {
+    throw refused(
+      `partition ${id}: only ${live.length} of its replicas (nodes ${replicas.join(', ')}) ${live.length === 1 ? 'is' : 'are'} up; changing them needs a majority`,
+      why,
+    )
+  }
+  if (add !== undefined) requireAlive(snapshot, add)
+  if (add !== undefined && serverOf(snapshot, add)?.deleted_file !== undefined)
+    throw refused(
+      sentence`files of node ${add} were deleted while it was running, so it takes no replicas`,
+      `vearchctl why node ${add}`,
+    )
+  const after = [...replicas.filter((node) => node !== remove), ...(add === undefined ? [] : [add])]
+  if (after.length === 0)
+    throw refused(
+      `partition ${id}: its last replica is on node ${remove}`,
+      `first add another replica: vearchctl partitions add-replica ${id}`,
+    )
+  guardQuorum(observed, after, remove, context)
+  if (add !== undefined) guardPlace(observed, after, add, context)
+}
+
+function guardQuorum(
+  {id}: ObservedPartition,
+  after: readonly NodeId[],
+  remove: NodeId | undefined,
+  {snapshot, force}: GuardContext,
+): void {
+  const live = after.filter((node) => isAlive(snapshot, node)).length
+  const remaining = `remaining replicas (nodes ${after.join(', ')})`
+  if (live === 0) throw refused(`partition ${id}: all ${remaining} are down`, 'first start one of these nodes')
+  if (remove === undefined || live * 2 > after.length || force.has('quorum')) return
+  throw forcible('quorum', `partition ${id}: only ${live} of the ${remaining} would be up, which is not a majority`)
+}
+
+function guardPlace(
+  observed: ObservedPartition,
+  after: readonly NodeId[],
+  add: NodeId,
+  {candidates, force}: GuardContext,
+): void {
+  const of = `partition ${observed.id}`
+  if (!candidates.isEligible(observed, add) && !force.has('placement')) {
+    throw forcible(
+      'placement',
+      `${of}: node ${add} cannot be used for its space (check resource_name, private, the servers of the db, and cordon)`,
+    )
+  }
+  const label = candidates.labelAt(add)
+  const conflicting = after.find((node) => node !== add && label !== '' && candidates.labelAt(node) === label)
+  if (conflicting === undefined || force.has('anti-affinity')) return
+  throw forcible('anti-affinity', `${of}: nodes ${add} and ${conflicting} are both in ${label}`)
+}
+
+/** Errors: GUARD_FAILED. */
+export function requireAlive(snapshot: ClusterSnapshot, node: NodeId): void {
+  if (!isAlive(snapshot, node)) throw refused(sentence`node ${node} is down`, 'vearchctl node list')
+}
+
+export function refused(detail: Text, hint: Text): CodedError {
+  return new CodedError('GUARD_FAILED', detail, {hint})
+}
+
+function forcible(guard: ForcibleGuard, detail: string): CodedError {
+  return new CodedError('GUARD_FAILED', detail, {hint: sentence`to override: --force=${guard}`, facts: {guard}})
+}

@@ -1,0 +1,144 @@
+/** The commands that bring a partition server back, chosen by what is known of its process. Pure. */
+import type {NodeId} from '../../../entity/ids.js'
+import {shellWord} from '../../../entity/shell-word.js'
+import type {Metadata} from '../../session/records/metadata.js'
+import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
+import {absenceOf, endedWithoutLog, lastKnown} from '../../snapshot/states/node-state.js'
+import {successorAtAddress} from '../../snapshot/successor-at-address.js'
+import {endAndStartAgain, on, type ProcessPlace, portHolder, type Started, startAgain} from './start-commands.js'
+import {stopObjections} from './stop-objections.js'
+
+/**
+ * The command for a server that is down: to start it again, since it keeps its data. If another server has taken its
+ * address, that gets its replicas. Its failure may not be recorded yet; then the address is unknown.
+ */
+export function nextForFailed(id: NodeId, snapshot: Pick<ClusterSnapshot, 'metadata'>): string {
+  const start = startCommand(id, snapshot)
+  if (start !== null) return start
+  const [successor = null] = successorAtAddress(snapshot.metadata, id) ?? []
+  if (successor !== null) return `vearchctl node replace ${id} ${successor} --by id`
+  return snapshot.metadata.failServers.has(id) ? `vearchctl node recover ${id}` : `vearchctl why node ${id}`
+}
+
+/**
+ * The command that brings a server back, with the machine on which it has to run. `FILE` stands for its configuration file if
+ * no record names that. Null if no record has its address, or if another server has taken it.
+ */
+export function startCommand(id: NodeId, {metadata}: Pick<ClusterSnapshot, 'metadata'>): string | null {
+  const [started, place] = startOf(id, metadata)
+  return place.machine === '' || successorAtAddress(metadata, id) !== null ? null : startAgain(started, place)
+}
+
+/** The command that ends a server which does not answer, and starts it again; null as for `startCommand`. */
+function endAndStartCommand(id: NodeId, {metadata}: Pick<ClusterSnapshot, 'metadata'>): string | null {
+  const [started, place] = startOf(id, metadata)
+  return place.machine === '' || successorAtAddress(metadata, id) !== null ? null : endAndStartAgain(started, place)
+}
+
+/** The command that shows which program has the RPC port of a server that is down; null if no record has its address. */
+export function portHolderCommand(id: NodeId, {metadata}: Pick<ClusterSnapshot, 'metadata'>): string | null {
+  const place = lastKnown(id, metadata)
+  return place === undefined ? null : portHolder(place.rpc_port, place.ip)
+}
+
+/** The command that restarts a server that runs. `isForced` is for one without which partitions lose their majority meanwhile. */
+export function restartCommand(
+  id: NodeId,
+  {metadata}: Pick<ClusterSnapshot, 'metadata'>,
+  {isForced = false}: {readonly isForced?: boolean} = {},
+): string {
+  const [{conf = 'FILE', unit}, {machine}] = startOf(id, metadata)
+  // The file would restart every server of the machine that was started with it.
+  const isShared = [...metadata.startedServers].some(
+    ([other, {value}]) => other !== id && value.conf === conf && value.ip === machine,
+  )
+  const command =
+    unit === undefined
+      ? `vearchctl node restart ${isShared ? id : shellWord(conf)}${isForced ? ' --force=quorum' : ''}`
+      : `systemctl restart ${unit}`
+  return on(machine, command)
+}
+
+/** As in the systemd unit of the packages. */
+const openFilesMin = 65_536
+
+/**
+ * The command that restarts a server with a higher limit of open files than `limit`: that of its systemd unit, or of the shell that
+ * starts it.
+ */
+export function raisedFileLimit(
+  id: NodeId,
+  limit: number,
+  snapshot: Pick<ClusterSnapshot, 'metadata'>,
+  options: {readonly isForced: boolean},
+): string {
+  const restart = restartCommand(id, snapshot, options)
+  const files = Math.max(openFilesMin, 2 * limit)
+  const {unit} = snapshot.metadata.startedServers.get(id)?.value ?? {}
+  // A shell that may not have as many may still have more than before, and the server takes what it gets.
+  if (unit === undefined) return `ulimit -n ${files}; ${restart}`
+  const [place, user] = unit.startsWith('--user ') ? ['~/.config/systemd/user', ' --user'] : ['/etc/systemd/system', '']
+  const directory = `${place}/${unit.replace(/^--user /, '')}.d`
+  const setting = `printf '[Service]\\nLimitNOFILE=${files}\\n' > ${directory}/files.conf`
+  return `mkdir -p ${directory} && ${setting} && systemctl${user} daemon-reload && ${restart}`
+}
+
+function startOf(id: NodeId, metadata: Metadata): [Started, ProcessPlace] {
+  const started = metadata.startedServers.get(id)?.value
+  const {ip = ''} = lastKnown(id, metadata) ?? {}
+  const place = {usual: 'node start ps --conf FILE', machine: ip}
+  if (!endedWithoutLog(id, metadata)) return [started ?? {}, place]
+  const command = inNewDirectory(started?.command ?? place.usual, started?.data[0])
+  return [{...started, command}, place]
+}
+
+/** `used` is the directory that cannot be used again. A unit has no such option, so its configuration file has to name the new one. */
+function inNewDirectory(command: string, used: string | undefined): string {
+  const others = command.replaceAll(/ --data-dir[= ]('[^']*'|\S+)/g, '')
+  return `${others} --data-dir ${used === undefined ? 'DIRECTORY' : shellWord(`${used}.new`)}`
+}
+
+/**
+ * The command that brings back a server that does not serve, by what is known of its process: a frozen one has to be ended
+ * first, because it still has its ports and data directories, and one that runs without a lease does not reach etcd.
+ */
+export function returnCommand(node: NodeId, snapshot: ClusterSnapshot): string {
+  const start = startCommand(node, snapshot)
+  if (start === null) return nextForFailed(node, snapshot)
+  switch (absenceOf(node, snapshot)) {
+    case 'starting':
+      return 'vearchctl health --wait ok --timeout 10m'
+    case 'displaced':
+      return portHolderCommand(node, snapshot) ?? start
+    case 'stuck':
+      // A healthy server on a busy machine can be late once.
+      return wasAskedAgain(node, snapshot)
+        ? (endAndStartCommand(node, snapshot) ?? start)
+        : `vearchctl node ping ${node}`
+    case 'withoutLease':
+      return `vearchctl master etcd status${start.slice(start.lastIndexOf('  #'))}`
+    case 'storeFull':
+      return 'vearchctl master etcd compact --reclaim'
+    default:
+      return start
+  }
+}
+
+/** For a server that has a lease and does not answer. */
+export function nextForSilent(node: NodeId, snapshot: ClusterSnapshot): string {
+  const isKnown = ['ended', 'starting', 'displaced', 'stuck'].includes(absenceOf(node, snapshot) ?? '')
+  return isKnown ? returnCommand(node, snapshot) : `vearchctl node ping ${node}`
+}
+
+function wasAskedAgain(node: NodeId, {nodes, failedNodes}: ClusterSnapshot): boolean {
+  const answer = nodes.get(node) ?? failedNodes.get(node)
+  return answer?.answered === false && answer.noAnswer.wasAskedAgain === true
+}
+
+/**
+ * The next command for a running server whose log was deleted: it has to be stopped and started, but not before every
+ * partition that needs it has moved.
+ */
+export function nextForDamaged(node: NodeId, snapshot: ClusterSnapshot): string {
+  return `vearchctl node ${stopObjections(snapshot, [node]).length > 0 ? 'drain' : 'stop'} ${node}`
+}

@@ -1,0 +1,67 @@
+/**
+ * The commands that start a process again, from what its record says of its last start. A comment in them names the machine on which
+ * they have to run. Pure.
+ */
+import type {StartedServer} from '../../../entity/server.js'
+import {shellWord} from '../../../entity/shell-word.js'
+import {addressIn} from '../../../env/net/port-state.js'
+import {isThere, type NoAnswer} from '../../snapshot/answer.js'
+import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
+
+export type Started = Partial<Pick<StartedServer, 'command' | 'conf' | 'unit' | 'pid'>>
+
+export interface ProcessPlace {
+  /** The command of a process whose record does not have it, without `vearchctl`. `FILE` stands for its configuration file. */
+  readonly usual: string
+  /** Its address without a port; empty if unknown. */
+  readonly machine: string
+}
+
+/**
+ * The command that starts a master or router without a record of its last start. The configuration file that this command was given
+ * serves for both; `FILE` stands for it if there is none.
+ */
+export function usualStart(role: 'master' | 'router', {config}: Pick<ClusterSnapshot, 'config'>): string {
+  return `node start ${role} --conf ${config.answered ? shellWord(config.value.path) : 'FILE'}`
+}
+
+/** For a process that has ended. */
+export function startAgain({command, unit}: Started, {usual, machine}: ProcessPlace): string {
+  return on(machine, unit === undefined ? `vearchctl ${command ?? usual}` : `systemctl start ${unit}`)
+}
+
+/**
+ * For a process that does not answer. It has its ports and its data directories until it ends, and may be unable to end by itself;
+ * what it acknowledged is on disk. Without a process id, `node start` names the process that is in the way.
+ */
+export function endAndStartAgain(started: Started, place: ProcessPlace): string {
+  const {command, unit, pid} = started
+  if (unit !== undefined) return on(place.machine, `systemctl restart ${unit}`)
+  if (pid === undefined) return startAgain(started, place)
+  // Another program may have the id since, and the port.
+  const kill = `ps -o args= -p ${pid} | grep -q 'node start' && kill -9 ${pid}`
+  // The process that started several of them starts this one again.
+  const isStartedAgain = / --processes /.test(command ?? '')
+  return on(place.machine, isStartedAgain ? kill : `${kill}; vearchctl ${command ?? place.usual}`)
+}
+
+/** Shows the program that listens at a port of a process which has ended. */
+export function portHolder(port: number, machine: string): string {
+  return on(machine, `ss -ltnp 'sport = :${port}'`)
+}
+
+/** The command for a master or router that does not answer at its address, by what is known of its process. */
+export function nextForSilentProcess(
+  noAnswer: NoAnswer,
+  address: string,
+  started: Started,
+  place: ProcessPlace,
+): string {
+  if (noAnswer.isTaken === true) return portHolder(addressIn(address).port, place.machine)
+  const isFrozen = isThere(noAnswer) && noAnswer.wasAskedAgain === true
+  return (isFrozen ? endAndStartAgain : startAgain)(started, place)
+}
+
+export function on(machine: string, command: string): string {
+  return machine === '' ? command : `${command}  # on ${machine}`
+}

@@ -1,0 +1,51 @@
+/** What speaks against stopping servers, even for a moment. Pure. */
+import type {NodeId} from '../../../entity/ids.js'
+import {counted} from '../../messages/message.js'
+import type {Objection} from '../../session/changes/proposal.js'
+import {type ClusterSnapshot, isAlive, isUnreachable} from '../../snapshot/cluster-snapshot.js'
+import {intendedReplicas, type ObservedPartition} from '../../snapshot/observed-partition.js'
+import {hasOnlyOpenFiles, hasReport, lastOpenReplica} from '../../snapshot/replica-facts.js'
+
+/** The partitions that have a majority of serving replicas now, and none while these nodes are stopped. */
+export function partitionsLostWithout(snapshot: ClusterSnapshot, nodes: readonly NodeId[]): ObservedPartition[] {
+  return [...snapshot.partitions.values()].filter((observed) => {
+    const replicas = intendedReplicas(observed)
+    if (!replicas.some((id) => nodes.includes(id))) return false
+    const serving = replicas.filter((id) => isServedBy(id, observed, snapshot))
+    const left = serving.filter((id) => !nodes.includes(id))
+    return serving.length * 2 > replicas.length && left.length * 2 <= replicas.length
+  })
+}
+
+function isServedBy(node: NodeId, {replicas}: ObservedPartition, snapshot: ClusterSnapshot): boolean {
+  if (!isAlive(snapshot, node) || isUnreachable(snapshot, node)) return false
+  if (!hasReport(snapshot, node)) return true
+  const replica = replicas.get(node)
+  return replica?.info != null && (!replica.info.error || hasOnlyOpenFiles(replica))
+}
+
+/** Objects if partitions lose their majority, or their last copy. */
+export function stopObjections(snapshot: ClusterSnapshot, nodes: readonly NodeId[]): Objection[] {
+  const description = `node ${nodes.join(' and ')}`
+  const ended = [...snapshot.partitions.values()].filter((observed) =>
+    nodes.some((node) => lastOpenReplica(observed)?.node === node),
+  )
+  const lost = partitionsLostWithout(snapshot, nodes).filter((observed) => !ended.includes(observed))
+  const objections: Objection[] = []
+  if (ended.length > 0) {
+    const reason = `${description} has the only copy of ${counted(ended.length, 'partition')}, whose files were deleted: it is lost when the server stops: ${firstOf(ended)}`
+    objections.push({guard: 'last-copy', reason})
+  }
+  if (lost.length > 0) {
+    const reason = `without ${description}, ${counted(lost.length, 'partition loses its', 'partitions lose their')} majority: ${firstOf(lost)}`
+    objections.push({guard: 'quorum', reason})
+  }
+  return objections
+}
+
+function firstOf(partitions: readonly ObservedPartition[]): string {
+  return partitions
+    .slice(0, 5)
+    .map(({id}) => id)
+    .join(', ')
+}

@@ -1,0 +1,96 @@
+/** What is wrong with an etcd that does not answer, and the command that brings it back. Pure. */
+import type {LoadedConfig} from '../../config/loaded.js'
+import {addressIn, type PortState} from '../../env/net/port-state.js'
+import {authorityOf} from '../../node/etcd-spec.js'
+import {type Message, texts} from '../messages/message.js'
+import type {ClusterSnapshot} from '../snapshot/cluster-snapshot.js'
+import {registeredMaster} from '../snapshot/states/registered-master.js'
+import {endAndStartAgain, type Started, startAgain} from './remedies/start-commands.js'
+
+const say = texts({
+  'store.fault': 'etcd[ at {endpoints}][, which master {master} runs,] does not respond[; to see why: {next}]',
+  'store.fault.open':
+    'etcd at {endpoints}[, which master {master} runs,] accepts connections but does not respond: it is busy or frozen[, or {origin} is wrong]; if this lasts, restart it[: {next}]',
+  'store.fault.closed':
+    'nothing listens at {endpoints}: etcd[, which master {master} runs,] is not running[, or {origin} is wrong]; start it[: {next}]',
+  'store.fault.silent':
+    'no connection to etcd at {endpoints}[, which master {master} runs]: its machine is down, or the network to it is cut[, or {origin} is wrong][; to check: {next}]',
+  'store.fault.unnamed':
+    'no cluster was named, and none runs at {endpoints}, where it would be without a name; name it with --conf FILE or the variable VEARCH_CONF, with --etcd HOST:PORT --cluster NAME, or save it as a context: vearchctl context create NAME --conf FILE',
+})
+
+/** For a command without any word about the cluster, which looks at the usual address on this machine. */
+export function unnamedCluster(endpoints: readonly string[]): Message {
+  return say('store.fault.unnamed', {endpoints})
+}
+
+export interface StoreFault {
+  readonly message: Message
+  /** The same with the command, for places that do not show that beside it. */
+  readonly advice: Message
+  readonly next: string
+}
+
+/** A master that runs a member of etcd. */
+type Host = Started & {readonly name: string}
+
+/** An etcd that lacks a majority accepts connections at the others, so members that are down come first. */
+const worstFirst: readonly PortState[] = ['closed', 'silent', 'open']
+
+/**
+ * `hostOf` finds the master that runs the etcd at an endpoint; null if etcd runs on its own. `config` is the file that names the
+ * endpoints.
+ */
+export function storeFault(
+  ports: Readonly<Record<string, PortState>>,
+  hostOf: (endpoint: string) => Host | null,
+  config: LoadedConfig | null = null,
+): StoreFault {
+  const state = worstFirst.find((one) => Object.values(ports).includes(one)) ?? null
+  const endpoints = Object.keys(ports).filter((endpoint) => ports[endpoint] === state)
+  const [first] = endpoints
+  const host = first === undefined ? null : hostOf(first)
+  const next = first === undefined || state === null ? 'vearchctl master etcd status' : remedy(first, state, host)
+  const id = state === null ? 'store.fault' : (`store.fault.${state}` as const)
+  const origin = first === undefined || config === null ? null : originOf(first, config)
+  const parameters = {endpoints, master: host?.name ?? null, origin}
+  return {
+    message: say(id, {...parameters, next: null}),
+    advice: say(id, {...parameters, next}),
+    next,
+  }
+}
+
+/** The key of the port in the file, for example `masters[0].etcd_client_port (cluster.toml, line 12)`. */
+function originOf(endpoint: string, {path, config, values}: LoadedConfig): string | null {
+  const {port} = addressIn(endpoint)
+  const at = config?.masters.findIndex(
+    ({address, etcd_client_port}) => authorityOf(address, etcd_client_port) === endpoint,
+  )
+  const keys = [`masters[${at}].etcd_client_port`, 'etcd.etcd_client_port']
+  const found = values.find(({key, value}) => keys.includes(key) && value === port)
+  if (found === undefined) return null
+  const line = found.origin.from === 'file' && found.origin.line !== null ? `, line ${found.origin.line}` : ''
+  return `${found.key} (${path}${line})`
+}
+
+function remedy(endpoint: string, state: PortState, host: Host | null): string {
+  const {host: machine} = addressIn(endpoint)
+  if (state === 'silent') return `ping -c 3 ${machine}`
+  const started = host ?? {unit: 'etcd'}
+  const place = {usual: 'node start master --conf FILE', machine}
+  return state === 'open' ? endAndStartAgain(started, place) : startAgain(started, place)
+}
+
+/** Whether etcd is known to run on its own, and not under the masters. */
+export function hasExternalStore({config}: Pick<ClusterSnapshot, 'config'>): boolean {
+  return config.answered && config.value.config?.global.self_manage_etcd === true
+}
+
+/** Null if etcd answers, or was not asked. */
+export function observedStoreFault({store, metadata, config}: ClusterSnapshot): StoreFault | null {
+  if (store.answered || store.noAnswer.reason === 'notAsked') return null
+  const isExternal = hasExternalStore({config})
+  const hostOf = (endpoint: string) => (isExternal ? null : registeredMaster(endpoint, 'etcd_client_port', metadata))
+  return storeFault(store.noAnswer.ports ?? {}, hostOf, config.answered ? config.value : null)
+}

@@ -1,0 +1,301 @@
+import type {NodeId} from '../../../entity/ids.js'
+import {type Message, texts} from '../../messages/message.js'
+import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
+import {replicasByNode} from '../../snapshot/node-load.js'
+import {hasLeader, intendedReplicas} from '../../snapshot/observed-partition.js'
+import {recordsAsOf} from '../../snapshot/overtaken-records.js'
+import {
+  absenceOf,
+  emptyNodeState,
+  endedWithoutLog,
+  type LiveNodeState,
+  nodeState,
+} from '../../snapshot/states/node-state.js'
+import {presentLeader} from '../../snapshot/states/partition-health.js'
+import {successorAtAddress, successorInDirectory} from '../../snapshot/successor-at-address.js'
+import {type Evidence, evidence, ofNode, recordEvidence, type Subject, subjectText} from '../doctor/finding.js'
+import {vc123} from '../faults/vc123-resources.js'
+import {hasReplicaToRebuild} from '../remedies/replica-commands.js'
+import {
+  nextForDamaged,
+  nextForFailed,
+  nextForSilent,
+  portHolderCommand,
+  returnCommand,
+  startCommand,
+} from '../remedies/server-commands.js'
+import {type Cause, cause, withPossibleCommands} from './cause.js'
+
+const say = texts({
+  'why.node.up': 'node {node} is up',
+  'why.node.damaged':
+    'node {node} runs, but {file} was deleted: what the node holds is lost when it stops, so it gets no new replicas',
+  'why.node.restart':
+    'when it has no only copy of a partition any more, stop it and start a server on a new, empty directory: that gets a new id, and `vearchctl node replace {node} NEW` gives it the replicas',
+  'why.node.leased': 'node {node} has a valid lease; it was not asked',
+  'why.node.failed': 'node {node} is down: its lease expired, noticed at {at}',
+  'why.node.ghost':
+    'node {node} has replicas but is not registered: its lease has just ended, or ended while no master was running',
+  'why.node.nowhere': 'node {node} does not exist: no server with this id is known',
+  'why.node.stopped': 'node {node} was stopped in order at {at}, and has no replicas',
+  'why.node.gone': 'node {node} has not run[ since {at}], and has no replicas; it was not stopped in order',
+  'why.node.again': 'it can be started again, and then gets replicas',
+  'why.node.cordoned': 'it is cordoned, so it gets no replicas before this',
+  'why.node.forget': 'if it will not come back, its records can be deleted',
+  'why.node.silent': 'node {node} has a valid lease but does not respond: {detail}',
+  'why.node.silentSince':
+    'node {node} does not respond: {detail}; whether its lease is valid cannot be told, because etcd does not respond either',
+  'why.node.leasedAt': 'node {node} had a valid lease at {at}; it was not asked',
+  'why.node.leaseEnded': 'the lease of node {node} expired, noticed at {at}',
+  'why.node.impostor': 'another server answers at the address of node {node}: {detail}',
+  'why.node.starting': 'it listens at its ports for raft only: it is starting, and opens its partitions',
+  'why.node.ended': 'nothing listens at its address: the process is not running',
+  'why.node.displaced':
+    'another program listens at its address, and its own process is not running: end that program or change ps.rpc_port, then start the server',
+  'why.node.stuck':
+    'its address accepts connections, so its process is there: it is busy or frozen; if this lasts, end it and start it again',
+  'why.node.unresponsive': 'no response from its address: the machine is down or cut off, or the process is frozen',
+  'why.node.withoutLease': 'it runs at its address, but its lease expired: it does not reach etcd',
+  'why.node.storeFull': 'it runs at its address, but cannot register while etcd is full',
+  'why.node.return': 'it returns with the data on its disk, so bring it back first',
+  'why.node.emptyDirectory':
+    'its data directory {directory} was empty when node {successor} started there: if the disk is not mounted or the directory was moved, stop node {successor}, put the directory back and start the server again',
+  'why.node.newDisk':
+    'if its disk was replaced, it returns empty and under a new id, and `vearchctl node replace {node} NEW` makes its replicas there',
+  'why.node.emptied':
+    'its log was deleted while it was running, so it cannot return: start a server on a new, empty directory (--data-dir, or global.data in its configuration file); that gets a new id[, and `vearchctl node replace {node} NEW` gives it the replicas]',
+  'why.node.rebuild': 'if it cannot come back, its replicas can be rebuilt on other servers',
+  'why.node.moved':
+    'its address changed from {before} to {now}; it cannot register from the new address until the old lease expires',
+  'why.node.successor': 'its address {ip} now belongs to node {successor}, which started there without its data',
+  'why.node.lease': 'its lease expires in {ttl} s',
+  'why.node.onlyHere': '{count|partition|partitions} {ids} {count|has|have} no leader without it',
+  'why.node.faulty': 'it reports a fault of {ids|partition|partitions} {ids}',
+  'why.node.holds': 'it has {count} {count|replica|replicas} and leads {leaders}',
+})
+
+/** Explains the state of a node, and adds the replicas and leaders that depend on it. */
+export function whyNode(snapshot: ClusterSnapshot, node: NodeId): Cause {
+  const count = replicasByNode(snapshot).get(node) ?? 0
+  if (count === 0 && emptyNodeState(node, snapshot) === 'stopped')
+    return withPossibleCommands(stoppedCause(snapshot, node), snapshot)
+  const root = nodeCause(snapshot, node)
+  const leaders = [...snapshot.partitions.values()].filter((one) => presentLeader(one, snapshot) === node).length
+  const because = [
+    ...root.because,
+    ...(count > 0 && keepsData(snapshot, node) ? [cause(say('why.node.newDisk', {node}))] : []),
+    ...fullCauses(snapshot, ofNode(node)),
+    cause(say('why.node.holds', {count, leaders})),
+    ...faultyReplicas(snapshot, node),
+    ...onlyHere(snapshot, node),
+  ]
+  return withPossibleCommands({...root, because}, snapshot)
+}
+
+/** Whether a server that is down returns with what it holds, unless its disk was replaced. */
+function keepsData(snapshot: ClusterSnapshot, node: NodeId): boolean {
+  const isDown = nodeState(node, snapshot) === 'failed' && startCommand(node, snapshot) !== null
+  return isDown && !endedWithoutLog(node, snapshot.metadata)
+}
+
+/** Explains a server that is not registered and holds nothing, which is no fault. */
+function stoppedCause({metadata}: ClusterSnapshot, node: NodeId): Cause {
+  const [record, cordon] = [metadata.startedServers.get(node), metadata.cordons.get(node)]
+  if (record === undefined && cordon === undefined)
+    return cause(say('why.node.nowhere', {node}), {next: 'vearchctl node list'})
+  const {stoppedMs, goneMs} = record?.value ?? {}
+  const at = (ms: number) => new Date(ms).toISOString()
+  const message =
+    stoppedMs !== undefined
+      ? say('why.node.stopped', {node, at: at(stoppedMs)})
+      : say('why.node.gone', {node, at: goneMs === undefined ? null : at(goneMs)})
+  const start = startCommand(node, {metadata})
+  const isEmptied = endedWithoutLog(node, metadata)
+  return cause(message, {
+    evidence: [record, cordon].flatMap((one) => (one === undefined ? [] : [recordEvidence(one, {...one.value})])),
+    because: [
+      ...(start === null
+        ? []
+        : [cause(isEmptied ? say('why.node.emptied', {node: null}) : say('why.node.again'), {next: start})]),
+      ...addressCauses({metadata}, node, false),
+      ...(cordon === undefined || isEmptied
+        ? []
+        : [cause(say('why.node.cordoned'), {next: `vearchctl node uncordon ${node}`})]),
+      cause(say('why.node.forget'), {next: `vearchctl node forget ${node}`}),
+    ],
+  })
+}
+
+/** A full disk or memory, in the words and with the next command of the doctor. */
+export function fullCauses(snapshot: ClusterSnapshot, wanted: Subject): Cause[] {
+  return [...vc123.check(snapshot)]
+    .filter(({subject}) => subjectText(subject) === subjectText(wanted))
+    .map(({message, evidence, next}) => cause(message, {evidence, next}))
+}
+
+/** A server whose log is damaged has a cause of its own, which covers all of its replicas. */
+function faultyReplicas(snapshot: ClusterSnapshot, node: NodeId): Cause[] {
+  const ids = [...snapshot.partitions.values()]
+    .filter(({replicas}) => replicas.get(node)?.info?.error)
+    .map(({id}) => id)
+  return ids.length === 0 || nodeState(node, snapshot) === 'damaged'
+    ? []
+    : [cause(say('why.node.faulty', {ids}), {next: `vearchctl why partition ${ids[0]}`})]
+}
+
+/** The partitions that are lost with the server, because nothing can be copied from other replicas. */
+function onlyHere(snapshot: ClusterSnapshot, node: NodeId): Cause[] {
+  if (nodeState(node, snapshot) !== 'failed' || startCommand(node, snapshot) !== null) return []
+  const ids = [...snapshot.partitions.values()]
+    .filter((observed) => intendedReplicas(observed).includes(node) && !hasLeader(observed, snapshot))
+    .map(({id}) => id)
+  return ids.length === 0
+    ? []
+    : [cause(say('why.node.onlyHere', {ids, count: ids.length}), {next: `vearchctl why partition ${ids[0]}`})]
+}
+
+/**
+ * Explains why the node is up or not. With `canRebuild`, which tells whether a replica can be rebuilt elsewhere, it is
+ * cheap enough to be called for every replica of a partition.
+ */
+export function nodeCause(
+  snapshot: ClusterSnapshot,
+  node: NodeId,
+  {canRebuild = hasReplicaToRebuild(snapshot, node)}: {readonly canRebuild?: boolean} = {},
+): Cause {
+  const {servers, failServers, keys, revision} = snapshot.metadata
+  const state = nodeState(node, snapshot)
+  const [live, failed] = [servers.get(node), failServers.get(node)]
+  // The lease of a remembered record may have ended since.
+  const lease = recordsAsOf(snapshot) === null ? {lease: live?.lease ?? null} : {}
+  const evidences: Evidence[] = [
+    ...(live === undefined
+      ? [evidence({from: 'metadata', key: keys.server(node), revision}, {record: null})]
+      : [recordEvidence(live, {ip: live.value.ip, rpc_port: live.value.rpc_port, ...lease})]),
+    ...(failed === undefined
+      ? []
+      : [recordEvidence(failed, {time_stamp: failed.value.time_stamp, ip: failed.value.server.ip})]),
+  ]
+  return cause(nodeStateMessage(state, snapshot, node), {
+    evidence: evidences,
+    because: [
+      ...leaseCause(snapshot, node),
+      ...(state === 'damaged' ? [cause(say('why.node.restart', {node}))] : []),
+      ...absenceCauses(snapshot, node, canRebuild),
+      ...addressCauses(snapshot, node, canRebuild),
+    ],
+    next: nextOf(state, node, snapshot, canRebuild),
+  })
+}
+
+function nodeStateMessage(state: LiveNodeState, snapshot: ClusterSnapshot, node: NodeId): Message {
+  const {metadata, nodes} = snapshot
+  const asOf = recordsAsOf(snapshot)
+  const answer = nodes.get(node)
+  const detail = answer?.answered === false ? answer.noAnswer.detail : ''
+  switch (state) {
+    case 'up':
+      return say('why.node.up', {node})
+    case 'damaged':
+      return say('why.node.damaged', {node, file: metadata.servers.get(node)?.value.deleted_file ?? ''})
+    case 'leased':
+      return asOf === null ? say('why.node.leased', {node}) : say('why.node.leasedAt', {node, at: asOf})
+    case 'silent':
+      return asOf === null ? say('why.node.silent', {node, detail}) : say('why.node.silentSince', {node, detail})
+    case 'impostor':
+      return say('why.node.impostor', {node, detail})
+    case 'ghost':
+    case 'stopped':
+      return say('why.node.ghost', {node})
+    case 'failed': {
+      const seconds = metadata.failServers.get(node)?.value.time_stamp ?? 0
+      const at = new Date(seconds * 1000).toISOString()
+      const isThere = ['starting', 'stuck', 'withoutLease', 'storeFull'].includes(absenceOf(node, snapshot) ?? '')
+      return isThere ? say('why.node.leaseEnded', {node, at}) : say('why.node.failed', {node, at})
+    }
+  }
+}
+
+function nextOf(state: LiveNodeState, node: NodeId, snapshot: ClusterSnapshot, canRebuild: boolean): string | null {
+  switch (state) {
+    case 'failed':
+      // Otherwise `absenceCauses` names the command that brings it back, or `addressCauses` the one that replaces it.
+      return startCommand(node, snapshot) === null && successorAtAddress(snapshot.metadata, node) === null && canRebuild
+        ? nextForFailed(node, snapshot)
+        : null
+    case 'ghost':
+      if (successorAtAddress(snapshot.metadata, node) !== null) return null
+      return startCommand(node, snapshot) === null ? `vearchctl node recover ${node}` : returnCommand(node, snapshot)
+    case 'damaged':
+      return nextForDamaged(node, snapshot)
+    case 'silent':
+      return nextForSilent(node, snapshot)
+    case 'impostor':
+      return `vearchctl node ping ${node}`
+    default:
+      return null
+  }
+}
+
+/** A server that returns keeps its data, so bringing it back comes before rebuilding its replicas. */
+function absenceCauses(snapshot: ClusterSnapshot, node: NodeId, canRebuild: boolean): Cause[] {
+  const absence = absenceOf(node, snapshot)
+  const start = nodeState(node, snapshot) === 'failed' ? startCommand(node, snapshot) : null
+  // The port has to be free before the server can be started.
+  const before = absence === 'displaced' && start !== null ? portHolderCommand(node, snapshot) : null
+  const source = (snapshot.nodes.get(node) ?? snapshot.failedNodes.get(node))?.source
+  const causes =
+    absence === null || source === undefined
+      ? []
+      : [cause(say(`why.node.${absence}`), {evidence: [evidence(source, {state: absence})], next: before})]
+  if (start === null) return causes
+  const isEmptied = endedWithoutLog(node, snapshot.metadata)
+  const empty = emptyDirectory(snapshot, node)
+  return [
+    ...causes,
+    cause(isEmptied ? say('why.node.emptied', {node}) : (empty ?? say('why.node.return')), {
+      next: before === null ? returnCommand(node, snapshot) : start,
+    }),
+    ...(canRebuild ? [cause(say('why.node.rebuild'), {next: `vearchctl node recover ${node}`})] : []),
+  ]
+}
+
+/** What to do first about a server whose data was not in its directory at a later start. Null if there was no such start. */
+function emptyDirectory({metadata}: Pick<ClusterSnapshot, 'metadata'>, node: NodeId): Message | null {
+  const successor = successorInDirectory(metadata, node)
+  const [directory = ''] = metadata.startedServers.get(node)?.value.data ?? []
+  return successor === null ? null : say('why.node.emptyDirectory', {directory, successor})
+}
+
+function leaseCause({metadata, leases}: ClusterSnapshot, node: NodeId): Cause[] {
+  const lease = metadata.servers.get(node)?.lease ?? null
+  if (lease === null || !leases.answered) return []
+  const ttl = leases.value.get(lease) ?? null
+  return [cause(say('why.node.lease', {ttl}), {evidence: [evidence(leases.source, {lease, ttl})]})]
+}
+
+/**
+ * Vearch identifies servers by address. So a server that moved, or whose address another server has taken, explains
+ * many failures.
+ */
+function addressCauses({metadata}: Pick<ClusterSnapshot, 'metadata'>, node: NodeId, canRebuild: boolean): Cause[] {
+  const failed = metadata.failServers.get(node)
+  const before = failed?.value.server.ip ?? ''
+  const live = metadata.servers.get(node)
+  if (live !== undefined) {
+    if (failed === undefined || before === '' || live.value.ip === before) return []
+    const says = [recordEvidence(failed, {ip: before}), recordEvidence(live, {ip: live.value.ip})]
+    return [cause(say('why.node.moved', {before, now: live.value.ip}), {evidence: says})]
+  }
+  const successor = successorAtAddress(metadata, node)
+  if (successor === null) return []
+  const [id, record] = successor
+  const empty = emptyDirectory({metadata}, node)
+  return [
+    ...(empty === null ? [] : [cause(empty, {next: `vearchctl node stop ${id}`})]),
+    cause(say('why.node.successor', {successor: id, ip: record.value.ip}), {
+      evidence: [recordEvidence(record, {ip: record.value.ip, rpc_port: record.value.rpc_port})],
+      next: canRebuild ? `vearchctl node replace ${node} ${id} --by id` : null,
+    }),
+  ]
+}

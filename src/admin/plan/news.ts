@@ -1,0 +1,28 @@
+import {CodedError} from '../../errors/coded-error.js'
+import {examine} from '../diagnosis/doctor/doctor.js'
+import {findingText} from '../diagnosis/doctor/finding.js'
+import type {ClusterSnapshot} from '../snapshot/cluster-snapshot.js'
+import type {PlanJournal} from './plan-journal.js'
+
+/** The findings at the time when a plan was made, and those among them that are resolved. */
+export interface Baseline {
+  readonly known: ReadonlySet<string>
+  readonly gone: readonly string[]
+}
+
+/** Errors: NOT_FOUND if no findings were stored with the plan. */
+export async function baselineOf(
+  journal: Pick<PlanJournal, 'findings'>,
+  plan: string,
+  snapshot: ClusterSnapshot,
+): Promise<Baseline> {
+  const before = await journal.findings(plan)
+  if (before === null) {
+    throw new CodedError('NOT_FOUND', `the findings from when plan ${plan} was made are not on this machine`, {
+      hint: 'only plans made on this machine have them: vearchctl plan list',
+    })
+  }
+  const {findings, muted} = examine(snapshot)
+  const now = new Set([...findings, ...muted].map(findingText))
+  return {known: new Set(before), gone: before.filter((text) => !now.has(text))}
+}

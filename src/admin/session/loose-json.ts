@@ -1,0 +1,39 @@
+/** Reads JSON that may be damaged or come from another program, where a wrong shape is not an error. */
+import {isObject, parseJson} from '../../entity/json.js'
+
+type JsonObject = Readonly<Record<string, unknown>>
+
+const newline = 0x0a
+
+/** Null if there is no content, or if it is not JSON. */
+export function jsonOrNull(content: string | Uint8Array | null): unknown {
+  if (content === null) return null
+  try {
+    return parseJson(typeof content === 'string' ? content : new TextDecoder().decode(content))
+  } catch {
+    return null
+  }
+}
+
+export function objectOrNull(content: string | Uint8Array | null): JsonObject | null {
+  const value = jsonOrNull(content)
+  return isObject(value) ? value : null
+}
+
+/** The objects in a list; none if the value is no list. */
+export function objectsAmong(value: unknown): JsonObject[] {
+  return Array.isArray(value) ? (value as unknown[]).filter(isObject) : []
+}
+
+/** Returns the lines before the first one that is incomplete or for which `read` returns null, and the offset where that begins. */
+export function wholeLines(bytes: Uint8Array, read: (line: Uint8Array) => JsonObject | null) {
+  const lines: JsonObject[] = []
+  let end = 0
+  for (let next = bytes.indexOf(newline); next >= 0; next = bytes.indexOf(newline, end)) {
+    const line = read(bytes.subarray(end, next))
+    if (line === null) break
+    lines.push(line)
+    end = next + 1
+  }
+  return {lines, end}
+}

@@ -1,0 +1,34 @@
+/** Finds out which product a session talks to, from the sources that its command uses anyway. */
+import {isObject} from '../../../entity/json.js'
+import type {MetaReading} from '../../../meta/reading.js'
+import {recordsUnder} from '../records/records.js'
+import type {Session} from '../session.js'
+import {type Product, productAmong, productOf, productOfBuild} from './product.js'
+
+/**
+ * `meta` is null for a command that has not read the metadata, and may have no access to it. Masters that the operator has named are
+ * asked in any case, because they may belong to another cluster than the metadata. Errors: those of the only source.
+ */
+export async function identify(session: Session, meta: MetaReading | null): Promise<Product | null> {
+  // Such a command has a dry run also while no master answers.
+  if (meta === null) return session.options.isDryRun ? ofPromptMasters(session) : ofMasters(session)
+  const {keys} = meta
+  const prefixes = [keys.serverPrefix, keys.failServerPrefix, keys.startedServerPrefix, keys.memberPrefix]
+  const recorded = productOf(await recordsUnder(meta, prefixes))
+  if (recorded?.name === 'Vearch' || session.target.masters === null || !session.isLive) return recorded
+  return productAmong([recorded, await ofPromptMasters(session)])
+}
+
+/** Null if no master answers in the time that a server gets. */
+async function ofPromptMasters(session: Session): Promise<Product | null> {
+  const late = new AbortController()
+  const timer = session.env.clock.after(session.options.nodeTimeoutMs, () => late.abort())
+  return ofMasters(session, late.signal)
+    .catch(() => null)
+    .finally(() => timer.cancel())
+}
+
+async function ofMasters(session: Session, until?: AbortSignal): Promise<Product | null> {
+  const {data} = await session.aboutMasters(until)
+  return isObject(data) ? productOfBuild(data.version) : null
+}

@@ -1,0 +1,104 @@
+/** Sorts the records of a cluster into `Metadata`. */
+import type {ParsedKey} from '../../../meta/keys.js'
+import type {KeyValue} from '../../../meta/store.js'
+import type {Metadata, MetadataOrigin} from './metadata.js'
+import type {StoredRecord} from './record.js'
+import {decodedRecord, homeOf} from './record-kinds.js'
+
+type Draft = {
+  -readonly [Field in keyof Metadata]: Metadata[Field] extends ReadonlyMap<infer K, infer V>
+    ? Map<K, V>
+    : Metadata[Field] extends readonly (infer T)[]
+      ? T[]
+      : Metadata[Field]
+}
+
+/**
+ * Builds `metadata` from the records that `add` receives. It is complete when all records of the revision have been
+ * added.
+ */
+export class MetadataReader {
+  readonly metadata: Metadata
+  readonly #draft: Draft
+
+  constructor(at: MetadataOrigin, draft: Partial<Draft> = {}) {
+    this.#draft = {
+      bytes: 0,
+      sequences: new Map(),
+      dbs: new Map(),
+      dbNames: new Map(),
+      dbIds: new Map(),
+      spaces: new Map(),
+      partitions: new Map(),
+      servers: new Map(),
+      failServers: new Map(),
+      routers: new Map(),
+      startedRouters: new Map(),
+      startedServers: new Map(),
+      aliases: new Map(),
+      users: new Map(),
+      roles: new Map(),
+      members: new Map(),
+      locks: [],
+      mutes: [],
+      cordons: new Map(),
+      others: [],
+      strays: [],
+      broken: new Map(),
+      ...draft,
+      ...at,
+    }
+    this.metadata = this.#draft
+  }
+
+  /** Continues from metadata that was read before, which is not modified. */
+  static of(metadata: Metadata): MetadataReader {
+    const copied = Object.entries(metadata).map(([name, value]) => {
+      if (value instanceof Map) return [name, new Map(value)]
+      return [name, Array.isArray(value) ? [...value] : value]
+    })
+    const {keys, place, revision} = metadata
+    return new MetadataReader({keys, place, revision}, Object.fromEntries(copied))
+  }
+
+  set revision(revision: number) {
+    this.#draft.revision = revision
+  }
+
+  add({key, value, createRevision, modRevision, lease}: KeyValue): void {
+    const parsed = this.#draft.keys.parse(key)
+    this.#draft.bytes += key.length + value.length
+    try {
+      this.#keep(parsed, {value: decodedRecord(parsed, value), key, createRevision, modRevision, lease})
+    } catch (thrown) {
+      const {message: reason} = thrown as Error
+      this.#draft.broken.set(key, {key, value, createRevision, modRevision, reason})
+    }
+  }
+
+  remove(key: string): void {
+    this.#draft.broken.delete(key)
+    const home = homeOf(this.#draft, this.#draft.keys.parse(key))
+    if ('map' in home) (home.map as Map<unknown, unknown>).delete(home.id)
+    else {
+      const at = home.list.findIndex((record) => record.key === key)
+      if (at >= 0) (home.list as StoredRecord<unknown>[]).splice(at, 1)
+    }
+  }
+
+  /**
+   * The casts are safe: the draft's containers are mutable, and `decodedRecord` has checked that the value has the
+   * shape that its key requires.
+   */
+  #keep(parsed: ParsedKey, known: StoredRecord<unknown>): void {
+    const home = homeOf(this.#draft, parsed)
+    if ('map' in home) (home.map as Map<unknown, unknown>).set(home.id, known)
+    else (home.list as StoredRecord<unknown>[]).push(known)
+  }
+}
+
+export function metadataOf(at: MetadataOrigin, kvs: Iterable<KeyValue>): Metadata {
+  const reader = new MetadataReader(at)
+  for (const kv of kvs) reader.add(kv)
+  return reader.metadata
+}

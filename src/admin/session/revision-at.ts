@@ -1,0 +1,118 @@
+/**
+ * Finds the revision of the metadata at a given time. The store counts changes but records no times. So the revision is
+ * found by the dates in records (the registration of partitions, the beginning of replica changes, failures and
+ * cordons) and in this machine's journal.
+ *
+ * The result is the last revision at which no record is dated later than the given time. It may include a change
+ * without a date that was made after that time, which commands point out.
+ */
+import {isObject} from '../../entity/json.js'
+import {CodedError} from '../../errors/coded-error.js'
+import type {MetaReading} from '../../meta/reading.js'
+import {decodeRecord} from '../../meta/repository.js'
+import type {JournalledChange} from './changes/journal.js'
+
+export interface RevisionSearch {
+  /** Wall-clock milliseconds. */
+  readonly timeMs: number
+  /** Null for the current revision. */
+  readingAt(revision: number | null): Promise<MetaReading>
+  readonly journal: readonly JournalledChange[]
+}
+
+/** Errors: META_COMPACTED if the time is too long ago; NOT_FOUND if there are no dates. */
+export async function revisionAt({timeMs, readingAt, journal}: RevisionSearch): Promise<number> {
+  const now = await readingAt(null)
+  const latestNow = await latestDate(now)
+  const [least, most] = journalBounds(journal, timeMs, now.revision)
+  if (latestNow === null && journal.length === 0) {
+    throw new CodedError('NOT_FOUND', 'the metadata contains no times', {hint: 'give a revision instead'})
+  }
+  const fitOf = async (revision: number): Promise<RevisionFit> => {
+    const latest = revision === now.revision ? latestNow : await latestAt(revision, readingAt)
+    if (latest === 'compacted') return latest
+    return latest !== null && latest > timeMs ? 'later' : 'fits'
+  }
+  const found = await lastThatIsNotLater(least, most, fitOf)
+  if ((await fitOf(found)) === 'fits') return found
+  throw new CodedError('META_COMPACTED', `the history in etcd starts after ${new Date(timeMs).toISOString()}`, {
+    hint: 'read an older snapshot or backup with --snapshot FILE',
+  })
+}
+
+/** Whether a revision contains a date later than the given time, or has been compacted. */
+type RevisionFit = 'fits' | 'later' | 'compacted'
+
+/** Binary search. Compacted revisions come first, then those that fit, then the later ones. */
+async function lastThatIsNotLater(
+  least: number,
+  most: number,
+  fitOf: (revision: number) => Promise<RevisionFit>,
+): Promise<number> {
+  let [low, high] = [least, most]
+  while (low < high) {
+    const middle = Math.ceil((low + high) / 2)
+    if ((await fitOf(middle)) === 'later') high = middle - 1
+    else low = middle
+  }
+  return low
+}
+
+/** The bounds that the journal proves: a revision that existed at the given time, and one that did not exist yet. */
+function journalBounds(
+  journal: readonly JournalledChange[],
+  timeMs: number,
+  now: number,
+): [least: number, most: number] {
+  let [least, most] = [1, now]
+  for (const {end} of journal) {
+    if (end?.phase !== 'done' || end.revision === null) continue
+    if (Date.parse(end.at) <= timeMs) least = Math.max(least, end.revision)
+    else most = Math.min(most, end.revision - 1)
+  }
+  return least <= most ? [least, most] : [1, now]
+}
+
+async function latestAt(
+  revision: number,
+  readingAt: RevisionSearch['readingAt'],
+): Promise<number | null | 'compacted'> {
+  try {
+    return await latestDate(await readingAt(revision))
+  } catch (thrown) {
+    // A backup contains only its own revision.
+    if (thrown instanceof CodedError && ['META_COMPACTED', 'NOT_FOUND'].includes(thrown.errorName)) return 'compacted'
+    throw thrown
+  }
+}
+
+/** The latest date in wall-clock milliseconds; null if there is none. */
+async function latestDate(meta: MetaReading): Promise<number | null> {
+  const {keys} = meta
+  let latest: number | null = null
+  for (const prefix of [keys.partitionPrefix, keys.replicaChangePrefix, keys.failServerPrefix, keys.cordonPrefix]) {
+    for await (const {value} of meta.scan(prefix)) {
+      for (const ms of datesIn(value)) latest = Math.max(latest ?? 0, ms)
+    }
+  }
+  return latest
+}
+
+function datesIn(value: Uint8Array): number[] {
+  const {update_time: ns, since, time_stamp: failed, sinceMs} = objectIn(value)
+  const dates = [scaled(ns, 1e-6), scaled(since, 1_000), scaled(failed, 1_000), scaled(sinceMs, 1)]
+  return dates.filter((ms) => ms > 0)
+}
+
+function scaled(value: unknown, toMs: number): number {
+  return typeof value === 'number' || typeof value === 'bigint' ? Number(value) * toMs : 0
+}
+
+function objectIn(value: Uint8Array): Readonly<Record<string, unknown>> {
+  try {
+    const record = decodeRecord(value)
+    return isObject(record) ? record : {}
+  } catch {
+    return {}
+  }
+}

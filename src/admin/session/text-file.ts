@@ -1,0 +1,54 @@
+import {Buffer} from 'node:buffer'
+import {sentence} from '../../entity/sentence.js'
+import type {EncodingError} from '../../entity/text.js'
+import {decodeFileText, likelyEncoding, type TextTraits, utf16Of} from '../../entity/text-encoding.js'
+import type {Disk} from '../../env/disk.js'
+import {CodedError} from '../../errors/coded-error.js'
+
+/** Errors: NOT_FOUND; USAGE if the file is neither in UTF-8 nor in UTF-16. */
+export async function readText(disk: Disk, path: string, traits?: TextTraits): Promise<string> {
+  return textFromBytes(await readBytes(disk, path), path, traits)
+}
+
+/** `path` names the origin of the bytes in the error. Errors: USAGE. */
+export function textFromBytes(bytes: Uint8Array, path: string, traits?: TextTraits): string {
+  try {
+    return decodeFileText(bytes, traits)
+  } catch (thrown) {
+    const {fault} = thrown as EncodingError
+    const iconv = {GBK: 'GBK', 'Latin-1': 'CP1252'}[likelyEncoding(bytes)]
+    const hint = String(fault).includes('UTF-16')
+      ? sentence`save it as UTF-8`
+      : sentence`save it as UTF-8; if it is ${likelyEncoding(bytes)}: iconv -f ${iconv} -t UTF-8 OLD > NEW`
+    throw new CodedError('USAGE', sentence`${path} is not UTF-8: ${fault}`, {hint, cause: thrown})
+  }
+}
+
+/** Returns the password in the file, without its final newline. Errors: NOT_FOUND, USAGE. */
+export async function readPassword(disk: Disk, path: string): Promise<string> {
+  const password = (await readText(disk, path, {isSecret: true})).replace(/\r?\n$/, '')
+  if (password !== '') return password
+  throw new CodedError('USAGE', sentence`the password file ${path} is empty`)
+}
+
+/** Returns text in UTF-16 as UTF-8, for readers that know nothing else, and other bytes as they are. Errors: USAGE. */
+export function inUtf8(bytes: Uint8Array, path: string): Uint8Array {
+  return utf16Of(bytes) === null ? bytes : Buffer.from(textFromBytes(bytes, path))
+}
+
+/** Errors: NOT_FOUND. */
+export async function readBytes(disk: Disk, path: string): Promise<Uint8Array> {
+  const bytes = await disk.readFile(path).catch((thrown: unknown) => {
+    throw new CodedError('NOT_FOUND', sentence`cannot read ${path}: ${(thrown as Error).message}`, {cause: thrown})
+  })
+  if (bytes === null) throw new CodedError('NOT_FOUND', sentence`file ${path} does not exist`)
+  return bytes
+}
+
+/** Errors: GUARD_FAILED. */
+export async function requireNewFile(disk: Pick<Disk, 'exists'>, path: string): Promise<void> {
+  if (!(await disk.exists(path))) return
+  throw new CodedError('GUARD_FAILED', sentence`file ${path} already exists`, {
+    hint: sentence`choose another name; existing files are never overwritten`,
+  })
+}

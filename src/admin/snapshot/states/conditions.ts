@@ -1,0 +1,207 @@
+/**
+ * Faults of routers, etcd, machines and clocks. `health` and the checks of the doctor read them from here, so that they
+ * agree. Faults of partitions and servers are in `partition-health.ts` and `node-state.ts`. Pure.
+ */
+import type {NodeId} from '../../../entity/ids.js'
+import {type Answer, isNotResponding, masterUrlOf, type NoAnswer} from '../answer.js'
+import {areRecordsOld, type ClusterSnapshot, hasNodeReports} from '../cluster-snapshot.js'
+import {leaderOf} from '../observed-partition.js'
+import {isServing, unconfirmedBy} from '../replica-facts.js'
+import {clusterSettingsDefault} from '../snapshot-facts.js'
+import type {Source} from '../source.js'
+import {registeredMaster} from './registered-master.js'
+
+/** A router whose record is there and which does not serve. */
+export interface RouterFault {
+  readonly address: string
+  readonly detail: string
+  /** False if it only was late, which a busy machine explains as well. */
+  readonly isCertain: boolean
+  readonly noAnswer: NoAnswer
+  readonly source: Source
+}
+
+/** Why a master or router does not serve. One that refuses the question, for example because of the password, is at work. */
+export function processFault(answer: Answer<unknown>): NoAnswer | null {
+  return answer.answered || ['notAsked', 'refused'].includes(answer.noAnswer.reason) ? null : answer.noAnswer
+}
+
+export function routerFaults({routers}: Pick<ClusterSnapshot, 'routers'>): RouterFault[] {
+  return [...routers].flatMap(([ip, answer]): RouterFault[] => {
+    const fault = processFault(answer)
+    if (fault === null) return []
+    const {source} = answer
+    const address = source.from === 'router' ? source.router : ip
+    return [{address, detail: fault.detail, isCertain: fault.reason !== 'late', noAnswer: fault, source}]
+  })
+}
+
+/**
+ * Whether the cluster serves documents but no router can reach them for clients. Without an answer of any master or
+ * server, as with a snapshot file, nothing is known of routers either; nor of new ones while the records are old.
+ */
+export function lacksRouters(snapshot: ClusterSnapshot): boolean {
+  const isServingAny = [...snapshot.partitions.values()].some(isServing)
+  const dead = routerFaults(snapshot).filter(({isCertain}) => isCertain)
+  const isAnswered = hasNodeReports(snapshot) || snapshot.masters.some(({answered}) => answered)
+  return isServingAny && isAnswered && dead.length === snapshot.routers.size && !areRecordsOld(snapshot)
+}
+
+/** Whether no router has answered, and one of them may only be busy. Nobody knows then whether clients are served. */
+export function areRoutersLate(snapshot: ClusterSnapshot): boolean {
+  const faults = routerFaults(snapshot)
+  return faults.length === snapshot.routers.size && faults.some(({isCertain}) => !isCertain)
+}
+
+type AccountSources = Pick<ClusterSnapshot, 'metadata' | 'store' | 'config' | 'masters'>
+
+/**
+ * The key of the account `root` if its record is missing although servers ask for accounts. A master creates the account before it
+ * announces itself, so a cluster without members is only being started. Remembered metadata and some files have no accounts.
+ */
+export function missingRoot({metadata, store, config, masters}: AccountSources): string | null {
+  const {keys, users, broken, members, rememberedAtMs} = metadata
+  const key = keys.user('root')
+  if (users.has('root') || broken.has(key) || members.size === 0 || rememberedAtMs !== undefined) return null
+  if (!store.answered && store.noAnswer.reason === 'notAsked') return null
+  const settings = config.answered ? config.value.config?.global : undefined
+  const isRefused = masters.some((answer) => !answer.answered && answer.noAnswer.reason === 'refused')
+  return settings?.skip_auth === false || isRefused ? key : null
+}
+
+/** The limit that Vearch and this program set for an etcd that they run. */
+const quotaBytesDefault = 8_589_934_592
+
+export interface StoreUse {
+  readonly usedBytes: number
+  readonly quotaBytes: number
+  readonly share: number
+}
+
+/** Null if the store did not answer. */
+export function storeUse({store}: Pick<ClusterSnapshot, 'store'>): StoreUse | null {
+  if (!store.answered) return null
+  const {dbBytes: usedBytes, quotaBytes = quotaBytesDefault} = store.value
+  return {usedBytes, quotaBytes, share: usedBytes / quotaBytes}
+}
+
+export interface StoreErrors {
+  /** The id of an etcd member, or the endpoint that answered. */
+  readonly member: string
+  /** The name of the master that manages the member, if it is known. */
+  readonly master: string | null
+  readonly errors: readonly string[]
+  /** Whether the errors say why the member does not answer. */
+  readonly isSilent: boolean
+  readonly source: Source
+}
+
+type StoreSources = Pick<ClusterSnapshot, 'store' | 'masters' | 'metadata'>
+
+/**
+ * Alarms and faults of etcd's members. Each member is reported once, however many sources name it. One that ended with
+ * its master is left out, because that is the master's fault, and so is every silent one while etcd itself does not respond.
+ */
+export function storeErrors({store, masters, metadata}: StoreSources): StoreErrors[] {
+  const silentMasters = masters.flatMap(({source, ...answer}) =>
+    source.from === 'master' && !answer.answered && isNotResponding(answer.noAnswer)
+      ? registeredMaster(source.master, 'api_port', metadata)
+      : [],
+  )
+  const isStoreSilent = !store.answered && isNotResponding(store.noAnswer)
+  const found = new Map<string, StoreErrors>()
+  for (const answer of masters) {
+    if (!answer.answered) continue
+    for (const {id, errors, endpoint = '', isSilent = false} of answer.value.memberErrors) {
+      // A member that does not answer does not tell its id either.
+      const member = id === '0' && endpoint !== '' ? endpoint : id
+      const master = registeredMaster(endpoint, 'etcd_client_port', metadata)
+      // A master that was removed has neither a record nor a member.
+      const hasEnded =
+        isSilent && (isStoreSilent || ((master !== null || id === '0') && silentMasters.includes(master)))
+      if (errors.length > 0 && !hasEnded && !found.has(member))
+        found.set(member, {member, master: master?.name ?? null, errors, isSilent, source: answer.source})
+    }
+  }
+  if (found.size > 0 || !store.answered) return [...found.values()]
+  const {endpoint: member, errors = []} = store.value
+  return errors.length === 0 ? [] : [{member, master: null, errors, isSilent: false, source: store.source}]
+}
+
+/** Whether etcd refuses every change because it has reached its quota. */
+export function isQuotaReached(snapshot: StoreSources): boolean {
+  return storeErrors(snapshot).some(({errors}) => errors.some((error) => /NOSPACE/i.test(error)))
+}
+
+export interface ResourceUse {
+  readonly node: NodeId
+  readonly resource: 'disk' | 'memory'
+  readonly share: number
+  /** `resource_limit_rate` of the server, or of the configuration file of this machine if it did not report its own. */
+  readonly limit: number
+  /** Whether the limit is reached from which a server refuses writes to the partitions that it leads. */
+  readonly isOver: boolean
+  readonly usedBytes: number
+  readonly totalBytes: number
+}
+
+/** A resource is reported from this far below the limit. */
+const warnBefore = 0.1
+
+/** The servers whose disk or memory is nearly or completely full. */
+export function fullResources({nodes, settings}: Pick<ClusterSnapshot, 'nodes' | 'settings'>): ResourceUse[] {
+  return [...nodes].flatMap(([node, answer]) => {
+    if (!answer.answered || answer.value.stats === null) return []
+    const {fs, mem, resource_limit_rate: limit = settings.resourceLimitRate} = answer.value.stats
+    const uses = [
+      ['disk', fs],
+      ['memory', mem],
+    ] as const
+    return uses.flatMap(([resource, {total_in_bytes: totalBytes, used_in_bytes: usedBytes}]): ResourceUse[] => {
+      const share = totalBytes > 0 ? usedBytes / totalBytes : 0
+      if (share < limit - warnBefore) return []
+      return [{node, resource, share, limit, isOver: share >= limit, usedBytes, totalBytes}]
+    })
+  })
+}
+
+/** Whether a resource is reported only because its limit is lower than the default, so that raising the limit is a remedy. */
+export function isLimitLow({share}: Pick<ResourceUse, 'share'>): boolean {
+  return share < clusterSettingsDefault.resourceLimitRate - warnBefore
+}
+
+/**
+ * The servers on which partitions refuse writes for want of disk space or memory: their leaders, and replicas without which no write
+ * is confirmed. A full server usually leads none, because it passes its leadership on; and it may have another limit than the
+ * configuration file of this machine.
+ */
+export function refusingServers({partitions}: Pick<ClusterSnapshot, 'partitions'>): ReadonlySet<NodeId> {
+  const refusing = [...partitions.values()].flatMap((observed) => {
+    const leader = observed.record?.value.resourceExhausted === true ? leaderOf(observed) : null
+    return leader === null ? unconfirmedBy(observed) : [leader, ...unconfirmedBy(observed)]
+  })
+  return new Set(refusing)
+}
+
+export interface ClockSkew {
+  readonly subject: {readonly kind: 'master' | 'node'; readonly name: string}
+  /** Positive if the clock is ahead of this machine's. */
+  readonly aheadMs: number
+  readonly source: Source
+}
+
+/** A larger difference cannot be explained by the time that the answer took. */
+export const skewMaxMs = 10_000
+
+export function clockSkews({masters, nodes}: Pick<ClusterSnapshot, 'masters' | 'nodes'>): ClockSkew[] {
+  const ofMasters = masters.flatMap((answer): ClockSkew[] => {
+    if (!answer.answered || answer.value.aheadMs === null) return []
+    const name = masterUrlOf(answer)
+    return [{subject: {kind: 'master', name}, aheadMs: answer.value.aheadMs, source: answer.source}]
+  })
+  const ofNodes = [...nodes].flatMap(([node, answer]): ClockSkew[] => {
+    const aheadMs = answer.answered ? (answer.value.aheadMs ?? null) : null
+    return aheadMs === null ? [] : [{subject: {kind: 'node', name: String(node)}, aheadMs, source: answer.source}]
+  })
+  return [...ofMasters, ...ofNodes].filter(({aheadMs}) => Math.abs(aheadMs) > skewMaxMs)
+}

@@ -1,0 +1,16 @@
+import {authorityOf} from '../../../node/etcd-spec.js'
+import type {MasterMember, Metadata} from '../../session/records/metadata.js'
+
+/** Finds the record of the master that has this URL or `host:port`, for its API or for its member of etcd. */
+export function registeredMaster(
+  address: string,
+  port: 'api_port' | 'etcd_client_port',
+  {members}: Pick<Metadata, 'members'>,
+): MasterMember | null {
+  const wanted = address.replace(/^https?:\/\//, '')
+  const found = [...members.values()].find(({value}) => {
+    const {address: host = '', [port]: number = 0} = value
+    return authorityOf(host, number) === wanted
+  })
+  return found?.value ?? null
+}

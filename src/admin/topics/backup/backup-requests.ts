@@ -1,0 +1,190 @@
+/**
+ * Backups and restores that masters carry out. A command may end at any time: the master continues. If the master ends, the
+ * command sends its request again, and what was stored already is not stored twice.
+ */
+import {isObject} from '../../../entity/json.js'
+import {sentence} from '../../../entity/sentence.js'
+import {CodedError} from '../../../errors/coded-error.js'
+import type {GuardedWriter} from '../../session/changes/guarded-writer.js'
+import type {Session} from '../../session/session.js'
+import {dbPath, type MasterRequest, requestLine, spacePath} from '../entities/master-request.js'
+import type {SpaceName} from '../entities/space-row.js'
+import type {NamedStorage} from './storage.js'
+
+export interface BackupTaskRow {
+  readonly task: 'backup' | 'restore'
+  readonly space: string
+  readonly version: string
+  readonly status: string
+  readonly done: number
+  readonly of: number
+  /** How much of the partitions is stored; null for a restore, and where the masters do not say. */
+  readonly bytes: number | null
+  readonly ofBytes: number | null
+}
+
+/** How often a request is repeated after a master has died. */
+const repeatsMax = 5
+const pollMs = 500
+const undoneWithinMs = 60_000
+
+export interface BackupWords {
+  readonly isFull: boolean
+  readonly bytesPerSecond: number | undefined
+  /** The master chooses one by default. */
+  readonly version?: string | undefined
+}
+
+export function backupRequest(
+  {db, space}: SpaceName,
+  storage: NamedStorage,
+  {isFull, bytesPerSecond, version}: BackupWords,
+): MasterRequest {
+  const rate = bytesPerSecond === undefined ? {} : {bytes_per_second: bytesPerSecond}
+  const named = version === undefined ? {} : {version_id: version}
+  return {
+    action: 'backup create',
+    step: `back up ${db}/${space}`,
+    method: 'POST',
+    path: `/backup${spacePath(db, space)}`,
+    body: {command: 'backup', backup_type: isFull ? 'full' : 'incremental', ...rate, ...named, ...storage.body},
+    destination: storage.address,
+  }
+}
+
+export interface RestoreWords {
+  readonly cluster: string | null
+  readonly source: SpaceName
+  readonly version: string | null
+  readonly replicas: number | null
+}
+
+export function restoreRequest(target: SpaceName, storage: NamedStorage, from: RestoreWords): MasterRequest {
+  const {cluster, source, version, replicas} = from
+  return {
+    action: 'backup restore',
+    step: `restore ${source.db}/${source.space} as the new space ${target.db}/${target.space}`,
+    method: 'POST',
+    path: `/backup${spacePath(target.db, target.space)}`,
+    body: {
+      ...{command: 'restore', source_db_name: source.db, source_space_name: source.space, ...storage.body},
+      ...(cluster === null ? {} : {source_cluster_name: cluster}),
+      ...(version === null ? {} : {version_id: version}),
+      ...(replicas === null ? {} : {replica_num: replicas}),
+    },
+    destination: storage.address,
+  }
+}
+
+export function deleteBackupRequest({db, space}: SpaceName, version: string, storage: NamedStorage): MasterRequest {
+  return {
+    action: 'backup delete',
+    step: `delete the backup ${version} of ${db}/${space}`,
+    method: 'DELETE',
+    path: `/backup${spacePath(db, space)}/versions/${encodeURIComponent(version)}`,
+    body: storage.body,
+    destination: storage.address,
+    isDestructive: true,
+  }
+}
+
+export const createDbRequest = (db: string): MasterRequest => ({
+  ...{action: 'backup restore', step: `create db ${db}`, method: 'POST', path: dbPath(db)},
+})
+
+/** Called when a part is done, or has to be repeated for this reason. */
+export type OnTaskProgress = (row: BackupTaskRow, waitsFor: string) => void
+
+/** Begins the task of the request and waits for its end. */
+export async function carryOutTask(
+  session: Session,
+  writer: GuardedWriter,
+  {request, space: {db, space}}: {readonly request: MasterRequest; readonly space: SpaceName},
+  onProgress: OnTaskProgress,
+): Promise<BackupTaskRow> {
+  const masters = await session.masters()
+  const task = request.action === 'backup create' ? 'backup' : 'restore'
+  let body = request.body as Readonly<Record<string, unknown>>
+  for (let repeats = 0; ; repeats++) {
+    const {action, method, path} = request
+    const {value} = await writer.request({action, request: requestLine(request)}, () =>
+      repeats === 0 ? masters.call(method, path, body) : whenUndone(session, () => masters.call(method, path, body)),
+    )
+    const version = isObject(value.data) ? String(value.data.version_id) : ''
+    const progressPath =
+      task === 'backup'
+        ? `/backup${spacePath(db, space)}/versions/${encodeURIComponent(version)}/progress`
+        : `/restore${spacePath(db, space)}/progress`
+    const read = async () => rowOf(task, `${db}/${space}`, (await masters.get(progressPath)).data)
+    const {row, error, isInterrupted} = await ended(session, read, onProgress)
+    if (row.status === 'completed') return row
+    if (!isInterrupted || repeats === repeatsMax) {
+      const lacksServers = task === 'restore' && error.startsWith('master_ps_not_enough_select')
+      throw new CodedError('INTERNAL_ERROR', sentence`the ${task} of ${db}/${space} has failed: ${error}`, {
+        ...(lacksServers ? {hint: sentence`start more servers, or restore fewer replicas: --replicas 1`} : {}),
+      })
+    }
+    body = {...body, version_id: version}
+  }
+}
+
+/** The half space of an interrupted restore is removed by another master, which takes a moment. */
+async function whenUndone<T>(session: Session, call: () => Promise<T>): Promise<T> {
+  const {clock} = session.env
+  const startedAt = clock.nowMs()
+  for (;;) {
+    try {
+      return await call()
+    } catch (thrown) {
+      const isThere = thrown instanceof CodedError && thrown.errorName === 'SPACE_EXIST'
+      if (!isThere || clock.nowMs() - startedAt > undoneWithinMs) throw thrown
+      await clock.sleep(pollMs, session.signal)
+    }
+  }
+}
+
+interface SeenTask {
+  readonly row: BackupTaskRow
+  readonly waitsFor: string
+  readonly error: string
+  readonly isInterrupted: boolean
+}
+
+/** Masters that do not answer for a while do not end the wait: the work may go on without them. */
+async function ended(session: Session, read: () => Promise<SeenTask>, onProgress: OnTaskProgress): Promise<SeenTask> {
+  const {clock} = session.env
+  return session.onItsOwnTime(async () => {
+    for (let shown = ''; ; ) {
+      session.signal.throwIfAborted()
+      const seen = await read().catch((thrown: unknown) => {
+        if (thrown instanceof CodedError && thrown.errorName === 'SERVICE_UNAVAILABLE') return null
+        throw thrown
+      })
+      if (seen !== null) {
+        const {row, waitsFor} = seen
+        const tenths = Math.floor(((row.bytes ?? 0) / (row.ofBytes || 1)) * 10)
+        const news = `${row.done} ${tenths} ${waitsFor}`
+        if (news !== shown && row.of > 0) onProgress(row, waitsFor)
+        shown = news
+        if (row.status !== 'running') return seen
+      }
+      await clock.sleep(pollMs, session.signal)
+    }
+  })
+}
+
+function rowOf(task: BackupTaskRow['task'], space: string, data: unknown): SeenTask {
+  const progress = isObject(data) ? data : {}
+  const {status = 'unknown', version_id = '', total_tasks = 0, completed_tasks = 0, error = '', interrupted} = progress
+  return {
+    row: {
+      ...{task, space, version: String(version_id), status: String(status)},
+      ...{done: Number(completed_tasks), of: Number(total_tasks)},
+      bytes: progress.stored_bytes === undefined ? null : Number(progress.stored_bytes),
+      ofBytes: progress.total_bytes === undefined ? null : Number(progress.total_bytes),
+    },
+    waitsFor: String(progress.waits_for ?? ''),
+    error: String(error),
+    isInterrupted: interrupted === true,
+  }
+}

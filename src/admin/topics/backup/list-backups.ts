@@ -1,0 +1,151 @@
+/** What is in a storage of backups. It needs no cluster. */
+import {backupFaults, backupNames, newestBackup, readListedBackup} from '../../../backup/backup-catalogue.js'
+import type {BackupName} from '../../../backup/backup-layout.js'
+import type {ObjectStore} from '../../../backup/object-calls.js'
+import {sentence} from '../../../entity/sentence.js'
+import {CodedError, toCodedError} from '../../../errors/coded-error.js'
+import type {Listing} from '../../session/listing.js'
+
+export interface WantedBackups {
+  readonly cluster: string | null
+  readonly db: string | null
+  readonly space: string | null
+  readonly version: string | null
+}
+
+export interface DocumentBackupRow {
+  readonly space: string
+  readonly version: string
+  readonly cluster: string
+  /** Null if the record of the backup cannot be read. */
+  readonly time: string | null
+  readonly documents: number | null
+  readonly bytes: number | null
+  readonly partitions: number | null
+  readonly error: string | null
+}
+
+/** The state of a partition in a backup. */
+export interface BackedUpPartition {
+  readonly space: string
+  readonly version: string
+  readonly partition: number
+  /** The last entry of the log that is included. */
+  readonly index: number
+  readonly term: number
+  /** What was acknowledged before this time is included. */
+  readonly time: string
+  readonly documents: number
+  readonly bytes: number
+}
+
+export interface BackupVerdict {
+  readonly space: string
+  readonly version: string
+  readonly partition: number | null
+  readonly file: string | null
+  readonly verdict: 'whole' | 'damaged'
+  readonly error: string | null
+}
+
+/** `WEB/IMAGES`, `WEB` or nothing. Errors: USAGE. */
+export function wantedBackups(name: string | undefined): Pick<WantedBackups, 'db' | 'space'> {
+  const [db = null, space = null, ...rest] = (name ?? '').split('/').map((part) => (part === '' ? null : part))
+  if (rest.length === 0 && (space === null || db !== null)) return {db, space}
+  throw new CodedError('USAGE', sentence`${name} is not a space name`, {hint: sentence`write DB/SPACE`})
+}
+
+/** The newest backup of each space comes last. Backups that were not completed are left out. */
+export async function listDocumentBackups(
+  store: ObjectStore,
+  wanted: WantedBackups,
+): Promise<Listing<DocumentBackupRow>> {
+  const rows: DocumentBackupRow[] = []
+  for (const name of await namesOf(store, wanted)) {
+    const backup = await readListedBackup(store, name).catch(toCodedError)
+    if (backup === null) continue
+    const named = {space: `${name.db}/${name.space}`, version: name.version, cluster: name.cluster}
+    if (backup instanceof CodedError) {
+      rows.push({...named, time: null, documents: null, bytes: null, partitions: null, error: backup.message})
+      continue
+    }
+    const {ended, documents, bytes, partitions} = backup
+    rows.push({...named, time: timeOf(ended), documents, bytes, partitions: partitions.length, error: null})
+  }
+  return {rows, source: store.place, warnings: []}
+}
+
+/** The spaces that have a complete backup, as `DB/SPACE`. Errors: NOT_FOUND if there is none. */
+export async function backedUpSpaces(store: ObjectStore, wanted: WantedBackups): Promise<string[]> {
+  const {rows} = await listDocumentBackups(store, wanted)
+  if (rows.length === 0) throw noBackups(store, wanted)
+  return [...new Set(rows.map(({space}) => space))]
+}
+
+/** Errors: NOT_FOUND. */
+export async function listBackedUpPartitions(
+  store: ObjectStore,
+  wanted: WantedBackups,
+): Promise<Listing<BackedUpPartition>> {
+  const {version} = wanted
+  const backup =
+    version === null
+      ? await newestBackup(store, wanted)
+      : ((await Promise.all((await namesOf(store, wanted)).map((name) => readListedBackup(store, name))))[0] ?? null)
+  if (backup === null) throw noBackups(store, wanted)
+  const space = `${backup.db_name}/${backup.space_name}`
+  const rows = backup.partitions.map(
+    ({partition_id, applied_index, term, time, documents, bytes}): BackedUpPartition => ({
+      ...{space, version: backup.version_id, partition: partition_id},
+      ...{index: applied_index, term, time: timeOf(time), documents, bytes},
+    }),
+  )
+  return {rows, source: store.place, warnings: []}
+}
+
+/** Reads every file of the chosen backups. Errors: NOT_FOUND if there are none. */
+export async function verifyBackups(
+  store: ObjectStore,
+  wanted: WantedBackups,
+  signal: AbortSignal,
+): Promise<Listing<BackupVerdict>> {
+  const rows: BackupVerdict[] = []
+  for (const name of await namesOf(store, wanted)) {
+    const named = {space: `${name.db}/${name.space}`, version: name.version}
+    const damaged = (partition: number | null, file: string | null, {message}: Error): BackupVerdict => ({
+      ...{...named, partition, file, verdict: 'damaged', error: message},
+    })
+    const backup = await readListedBackup(store, name).catch(toCodedError)
+    if (backup === null) continue
+    if (backup instanceof CodedError) {
+      if (backup.errorName !== 'DATA_CORRUPT') throw backup
+      rows.push(damaged(null, null, backup))
+      continue
+    }
+    const before = rows.length
+    for await (const {partition, file, error} of backupFaults(store, name, backup, signal)) {
+      rows.push(damaged(partition.partition_id, file, error))
+    }
+    if (rows.length === before) rows.push({...named, partition: null, file: null, verdict: 'whole', error: null})
+  }
+  if (rows.length === 0) throw noBackups(store, wanted)
+  const isDamaged = rows.some(({verdict}) => verdict === 'damaged')
+  return {rows, source: store.place, warnings: [], exit: isDamaged ? 'critical' : 'ok'}
+}
+
+async function namesOf(store: ObjectStore, wanted: WantedBackups): Promise<BackupName[]> {
+  const names = await backupNames(store, wanted)
+  return names.filter(({version}) => wanted.version === null || version === wanted.version)
+}
+
+function noBackups(store: ObjectStore, {cluster, db, space, version}: WantedBackups): CodedError {
+  const what = [cluster, db, space, version].filter((part) => part !== null).join('/')
+  const text = what === '' ? sentence`no backup in ${store.place}` : sentence`no backup of ${what} in ${store.place}`
+  return new CodedError('NOT_FOUND', text, {
+    hint: sentence`to see what is there: vearchctl backup list --from …`,
+  })
+}
+
+function timeOf(ms: number): string {
+  return new Date(ms).toISOString()
+}

@@ -1,0 +1,187 @@
+/**
+ * Turns a cell of a file into the JSON of a field's value. A text is read as people write it; a value that already has a type is
+ * checked and kept.
+ */
+import {Buffer} from 'node:buffer'
+import {FieldType} from '../../../entity/field.js'
+import {readDouble, readFloat, readInt, readLong} from '../../../entity/field-number.js'
+import {isObject} from '../../../entity/json.js'
+import {limits} from '../../../entity/limits.js'
+import {sentence, type Text} from '../../../entity/sentence.js'
+import {Decimal} from '../../../formats/decimal.js'
+import {jsonOrNull} from '../../session/loose-json.js'
+import {CellFault} from './cell-fault.js'
+import type {Conventions} from './conventions.js'
+import type {DocumentField} from './document-schema.js'
+import {type VectorWriter, vectorArray} from './vector-writer.js'
+import {writtenDate} from './written-date.js'
+import {writtenNumber} from './written-number.js'
+
+const {max: stringBytesMax} = limits.string
+const indexedStringBytesMax = 1_024
+/** What programs write where a number or a date is missing. */
+const nothing = /^(?:null|none|nil|na|n\/a|#n\/a|nan|nat|-+|\\n|\?)$/i
+
+export function standsForNothing(cell: unknown): boolean {
+  return typeof cell === 'string' && nothing.test(cell.trim())
+}
+
+export type CellReader = (cell: unknown) => string | null
+
+/** The reader returns JSON, or null if the cell sets nothing. It throws a CellFault. */
+export function cellReader(
+  field: DocumentField,
+  conventions: Conventions,
+  writeVector: VectorWriter = vectorArray,
+): CellReader {
+  const read =
+    field.type === FieldType.vector ? vectorReader(field.dimension, writeVector) : typedReader(field, conventions)
+  return (cell) => {
+    if (cell === null) return field.isNullable === true ? 'null' : null
+    return cell === undefined || (cell === '' && field.type !== FieldType.string) ? null : read(cell)
+  }
+}
+
+function typedReader(field: DocumentField, conventions: Conventions): CellReader {
+  const bytesMax = field.hasOwnIndex ? indexedStringBytesMax : stringBytesMax
+  switch (field.type) {
+    case FieldType.string:
+      return (cell) => JSON.stringify(bounded(textOfCell(cell), bytesMax))
+    case FieldType.stringArray:
+      return (cell) => JSON.stringify(textsOf(cell).map((text) => bounded(text, bytesMax)))
+    case FieldType.date:
+      return (cell) => dateIn(cell, conventions)
+    default:
+      return (cell) => numberIn(cell, field.type, conventions)
+  }
+}
+
+/** Throws a CellFault. */
+export function idOfCell(cell: unknown): string {
+  if (cell === undefined || cell === null || cell === '') throw new CellFault(sentence`it is empty`)
+  if (typeof cell === 'number' && !(Math.abs(cell) <= Number.MAX_SAFE_INTEGER)) {
+    throw new CellFault(sentence`it is a floating-point number that cannot hold all digits of an id`)
+  }
+  return textOfCell(cell)
+}
+
+export function textOfCell(cell: unknown): string {
+  if (typeof cell === 'string') {
+    if (!/\p{Surrogate}/u.test(cell)) return cell
+    throw new CellFault(sentence`it has half a character, which no encoding can store`)
+  }
+  if (isNumberCell(cell) || typeof cell === 'boolean') return String(cell)
+  throw new CellFault(sentence`it is ${kindOf(cell)}, not a text`)
+}
+
+export function isNumberCell(cell: unknown): cell is number | bigint | Decimal {
+  return typeof cell === 'number' || typeof cell === 'bigint' || cell instanceof Decimal
+}
+
+function bounded(text: string, bytesMax: number): string {
+  if (text.length * 3 <= bytesMax || Buffer.byteLength(text) <= bytesMax) return text
+  throw new CellFault(sentence`it has ${Buffer.byteLength(text)} bytes, and the field takes ${bytesMax}`)
+}
+
+const postgresItem = String.raw`(?:"(?:[^"\\]|\\.)*"|[^\s",{}\\]+)`
+const postgresList = new RegExp(`^\\{(?:${postgresItem}(?:,${postgresItem})*)?\\}$`, 's')
+
+/** A list as JSON, as Python or PostgreSQL print it, or as words with a sign between them. */
+function textsOf(cell: unknown): string[] {
+  if (Array.isArray(cell)) return cell.map(textOfCell)
+  const text = textOfCell(cell)
+  if (/^\s*\[[\s\S]*\]\s*$/.test(text)) {
+    const list = parsedList(text) ?? parsedList(text.replaceAll(/'((?:[^'\\"]|\\.)*)'/g, '"$1"'))
+    if (list === null) throw new CellFault(sentence`it begins like a list in JSON, but is none`)
+    return list.map(textOfCell)
+  }
+  if (postgresList.test(text)) {
+    const items: readonly string[] = text.match(new RegExp(postgresItem, 'gs')) ?? []
+    if (items.includes('NULL')) throw new CellFault(sentence`it is ${'null'}, not a text`)
+    return items.map((item) => (item[0] === '"' ? item.slice(1, -1).replaceAll(/\\(.)/gs, '$1') : item))
+  }
+  const sign = ['\u0001', '|', ';', ','].find((each) => text.includes(each))
+  return sign === undefined ? [text] : text.split(sign).map((part) => part.trim())
+}
+
+function parsedList(text: string): unknown[] | null {
+  const value = jsonOrNull(text)
+  return Array.isArray(value) ? value : null
+}
+
+function dateIn(written: unknown, {dates}: Conventions): string | null {
+  if (standsForNothing(written)) return null
+  const cell = written instanceof Decimal ? written.whole : written
+  const isWhole = typeof cell === 'bigint' || (typeof cell === 'number' && Number.isInteger(cell))
+  // A small number is what the server reads, too: seconds since 1970.
+  if (isWhole && Math.abs(Number(cell)) < 1e9) return String(cell)
+  const text = isWhole ? String(cell) : typeof cell === 'string' ? cell : null
+  const date = text === null ? null : writtenDate(text, dates)
+  if (date === null) throw new CellFault(sentence`it is not a date, such as 2024-04-01 or 2024-04-01T08:00:00Z`)
+  return JSON.stringify(date)
+}
+
+function numberIn(cell: unknown, type: FieldType, {decimal}: Conventions): string | null {
+  if (typeof cell === 'string') {
+    if (cell.trim() === '' || standsForNothing(cell)) return null
+    const text = writtenNumber(cell, decimal)
+    if (text === null) throw new CellFault(sentence`it is not a number`)
+    return checked(() => numberText(text, type, /^-?\d+$/.test(text)))
+  }
+  if (!isNumberCell(cell)) throw new CellFault(sentence`it is ${kindOf(cell)}, not a number`)
+  // how Parquet and NumPy write that there is none
+  if (Number.isNaN(cell)) return null
+  if (typeof cell !== 'number') return checked(() => numberText(String(cell), type, true))
+  // A large double is printed with zeros in the place of its last digits.
+  return checked(() => (type === FieldType.long ? String(readLong(cell)) : numberText(String(cell), type, false)))
+}
+
+/**
+ * `isExact` if every digit is meant, as in an integer or a DECIMAL, and not only the nearest floating-point number. Throws a
+ * RangeError or a CellFault if the number does not fit its type.
+ */
+function numberText(text: string, type: FieldType, isExact: boolean): string {
+  if (type === FieldType.float) readFloat(Number(text))
+  else if (type === FieldType.double) {
+    readDouble(Number(text))
+    if (isExact && !new Decimal(text).fitsDouble) throw new CellFault(sentence`it has more digits than a double holds`)
+  } else {
+    const whole = /^-?\d+$/.test(text) ? BigInt(text) : (new Decimal(text).whole ?? Number.NaN)
+    return String(type === FieldType.int ? readInt(whole) : readLong(whole))
+  }
+  return text
+}
+
+function checked(read: () => string): string {
+  try {
+    return read()
+  } catch (thrown) {
+    if (thrown instanceof RangeError) throw new CellFault(thrown.message)
+    throw thrown
+  }
+}
+
+export function vectorReader(dimension: number, write: VectorWriter): CellReader {
+  return (cell) => write(numbersIn(cell), dimension)
+}
+
+/** A vector as JSON, as NumPy, pandas or PostgreSQL print it, or as an array of numbers. */
+function numbersIn(cell: unknown): ArrayLike<unknown> {
+  if (typeof cell === 'string') {
+    const list = cell.startsWith('[') ? parsedList(cell) : null
+    if (list !== null) return list
+    if (cell.includes('...')) throw new CellFault(sentence`it was shortened with "..." when it was written`)
+    const parts = cell.replaceAll(/^\s*[[({]|[\])}]\s*$/g, '').trim()
+    return parts.split(/\s*[,;\s]\s*/).map((part) => (part === '' ? null : Number(part)))
+  }
+  if (Array.isArray(cell) && cell[0] instanceof Decimal)
+    return cell.map((item) => (item instanceof Decimal ? Number(item.text) : item))
+  if (Array.isArray(cell) || ArrayBuffer.isView(cell)) return cell as unknown as ArrayLike<unknown>
+  throw new CellFault(sentence`it is ${kindOf(cell)}, not a vector`)
+}
+
+function kindOf(value: unknown): Text {
+  if (Array.isArray(value)) return sentence`a list`
+  if (isObject(value) && !isNumberCell(value)) return sentence`an object`
+  return `${value}`
+}

@@ -1,0 +1,48 @@
+/** Writes single documents through the routers. */
+import {isObject, ownField} from '../../../entity/json.js'
+import {sentence, type Text} from '../../../entity/sentence.js'
+import {CodedError} from '../../../errors/coded-error.js'
+import type {Listing} from '../../session/listing.js'
+import {objectsAmong} from '../../session/loose-json.js'
+import type {MasterCalls} from '../../session/master-calls.js'
+import {documentKey} from './document-key.js'
+import type {DocumentSchema} from './document-schema.js'
+
+export interface WrittenDocument {
+  readonly id: string
+  /** Null if the document was written. */
+  readonly error: string | null
+  /** Whether a later document of the command has the same id, and was written over this one. */
+  readonly replaced: boolean
+}
+
+/** Errors: those of the router if it refuses all documents. */
+export async function upsertDocuments(
+  calls: MasterCalls,
+  schema: DocumentSchema,
+  documents: readonly unknown[],
+): Promise<Listing<WrittenDocument>> {
+  const {db, space, ranges} = schema
+  const {data} = await calls.call('POST', '/document/upsert', {db_name: db, space_name: space, documents})
+  const items = objectsAmong(isObject(data) ? data.document_ids : [])
+  if (items.length !== documents.length) {
+    throw new CodedError(
+      'INTERNAL_ERROR',
+      sentence`the router answered for ${items.length} of ${documents.length} documents`,
+      {outcome: 'unknown'},
+    )
+  }
+  const keys = items.map(({_id: id, code = 0}, at) => {
+    const document = documents[at]
+    const date = ranges !== undefined && isObject(document) ? ownField(document, ranges.field) : null
+    return code === 0 ? documentKey(schema, String(id), date) : null
+  })
+  const lastByKey = new Map(keys.map((key, at) => [key, at]))
+  const rows = items.map(({_id: id, code = 0, msg}, at): WrittenDocument => {
+    if (code !== 0) return {id: String(id), error: String(msg ?? `code ${code}`), replaced: false}
+    return {id: String(id), error: null, replaced: lastByKey.get(keys[at] ?? null) !== at}
+  })
+  const failed = rows.filter(({error}) => error !== null).length
+  const warnings: Text[] = failed === 0 ? [] : [sentence`${failed} of ${rows.length} documents were not written`]
+  return {rows, source: null, warnings}
+}

@@ -1,0 +1,63 @@
+/**
+ * How a file writes numbers and dates, found in its first rows. Where they leave it open, the operator decides: a wrong guess would
+ * store other values without an error. Pure.
+ */
+import {FieldType} from '../../../entity/field.js'
+import {sentence} from '../../../entity/sentence.js'
+import {CodedError} from '../../../errors/coded-error.js'
+import {type DateOrder, orderIn} from './written-date.js'
+import {type DecimalSign, decimalSignIn} from './written-number.js'
+
+export interface Conventions {
+  readonly decimal: DecimalSign
+  /** Null if no date needs it. */
+  readonly dates: DateOrder | null
+}
+
+export interface WrittenCell {
+  readonly text: string
+  readonly place: number
+  readonly field: string
+  readonly type: FieldType
+}
+
+const numberTypes: readonly FieldType[] = [FieldType.int, FieldType.long, FieldType.float, FieldType.double]
+const integerTypes: readonly FieldType[] = [FieldType.int, FieldType.long]
+
+/** `wanted` are the operator's own decisions. `usesSemicolons` is a sign of decimal commas. Errors: USAGE. */
+export function conventionsOf(
+  cells: readonly WrittenCell[],
+  wanted: {readonly decimal: DecimalSign | null; readonly dates: DateOrder | null},
+  usesSemicolons: boolean,
+): Conventions {
+  return {
+    decimal: wanted.decimal ?? decimalSign(cells, usesSemicolons),
+    dates: wanted.dates ?? dateOrder(cells),
+  }
+}
+
+function decimalSign(cells: readonly WrittenCell[], usesSemicolons: boolean): DecimalSign {
+  const proofs = cells
+    .filter(({type}) => numberTypes.includes(type))
+    .map((cell) => ({cell, proof: decimalSignIn(cell.text, integerTypes.includes(cell.type))}))
+  if (proofs.some(({proof}) => proof === '.')) return '.'
+  if (proofs.some(({proof}) => proof === ',')) return ','
+  const open = proofs.find(({proof}) => proof === 'either' || (usesSemicolons && proof === 'likely .'))
+  if (open === undefined) return '.'
+  const {place, field, text} = open.cell
+  throw new CodedError('USAGE', sentence`line ${place}: ${field} ${text} can be read in two ways`, {
+    hint: sentence`name the decimal sign: --decimal . or --decimal ,`,
+  })
+}
+
+function dateOrder(cells: readonly WrittenCell[]): DateOrder | null {
+  const proofs = cells.filter(({type}) => type === FieldType.date).map((cell) => ({cell, proof: orderIn(cell.text)}))
+  const proved = proofs.find(({proof}) => proof === 'dmy' || proof === 'mdy')?.proof
+  if (proved === 'dmy' || proved === 'mdy') return proved
+  const open = proofs.find(({proof}) => proof === 'either')
+  if (open === undefined) return null
+  const {place, field, text} = open.cell
+  throw new CodedError('USAGE', sentence`line ${place}: ${field} ${text} can be read in two ways`, {
+    hint: sentence`name the order of day and month: --dates dmy or --dates mdy`,
+  })
+}

@@ -1,0 +1,82 @@
+import {parseTimestamp} from '../../../entity/date.js'
+import {type FieldSpec, FieldType, fieldTypeOf} from '../../../entity/field.js'
+import {isObject} from '../../../entity/json.js'
+import {sentence} from '../../../entity/sentence.js'
+import {shellWord} from '../../../entity/shell-word.js'
+import {CodedError} from '../../../errors/coded-error.js'
+import {objectsAmong} from '../../session/loose-json.js'
+import type {MasterCalls} from '../../session/master-calls.js'
+import {spacePath} from '../entities/master-request.js'
+import type {SpaceName} from '../entities/space-row.js'
+
+export interface DocumentField {
+  readonly name: string
+  readonly type: FieldType
+  /** The numbers in a vector, each of which has 8 bits in a binary one; 0 if it is not a vector. */
+  readonly dimension: number
+  /** Whether a filter can use the field. */
+  readonly isIndexed: boolean
+  /** Whether its text can be searched. */
+  readonly hasTextIndex: boolean
+  /** A field with an index of its own takes shorter texts. */
+  readonly hasOwnIndex: boolean
+  readonly isNullable?: boolean
+}
+
+/** What a document of a space can have. */
+export interface DocumentSchema extends SpaceName {
+  readonly fields: readonly DocumentField[]
+  /** Documents that the partitions report; null if one of them is missing, or has not applied its log yet. */
+  readonly documents: number | null
+  /** Of a space that is partitioned by date: the field that decides, and where each range ends, in nanoseconds. */
+  readonly ranges?: {readonly field: string; readonly upperBounds: readonly bigint[]}
+}
+
+/** Errors: NOT_FOUND; those of the router. */
+export async function documentSchema(calls: MasterCalls, {db, space}: SpaceName): Promise<DocumentSchema> {
+  const {data} = await calls.get(spacePath(db, space)).catch((thrown: unknown) => {
+    const isMissing = thrown instanceof CodedError && /_NOT_EXIST$/.test(thrown.errorName)
+    if (!isMissing) throw thrown
+    throw new CodedError('NOT_FOUND', sentence`space ${`${db}/${space}`} does not exist`, {
+      cause: thrown,
+      hint: sentence`to see all: vearchctl space list; to make one from a file: vearchctl documents import FILE --into ${shellWord(db)}/${shellWord(space)} --create`,
+    })
+  })
+  const {
+    schema,
+    doc_num: documents = 0,
+    partition_num: expected = 0,
+    partitions,
+    partition_rule: rule,
+  } = isObject(data) ? data : {}
+  const {fields = [], indexes = []} = isObject(schema) ? schema : {}
+  const isCounted =
+    objectsAmong(partitions).filter(({error, catching_up}) => !error && !catching_up).length >= Number(expected)
+  const plain = {db, space, documents: isCounted ? Number(documents) : null, fields: documentFields(fields, indexes)}
+  if (!isObject(rule)) return plain
+  const upperBounds = objectsAmong(rule.ranges).map(({value}) => parseTimestamp(String(value)) ?? 0n)
+  return {...plain, ranges: {field: String(rule.field), upperBounds}}
+}
+
+export function documentFields(fields: unknown, indexes: unknown): DocumentField[] {
+  const indexesOf = (name: string, own: unknown) => [
+    ...(isObject(own) ? [own] : []),
+    ...objectsAmong(indexes).filter(({field_name: one, field_names: several}) =>
+      Array.isArray(several) ? several.includes(name) : one === name,
+    ),
+  ]
+  return objectsAmong(fields).map((field) => {
+    const type = fieldTypeOf(field as FieldSpec)
+    const name = String(field.name)
+    const types = indexesOf(name, field.index).map((index) => index.type)
+    return {
+      name,
+      type,
+      dimension: type === FieldType.vector ? Number(field.dimension ?? 0) / (types.includes('BINARYIVF') ? 8 : 1) : 0,
+      isIndexed: types.some((each) => each !== 'FTS'),
+      hasTextIndex: types.includes('FTS'),
+      hasOwnIndex: isObject(field.index),
+      isNullable: field.nullable === true,
+    }
+  })
+}

@@ -1,0 +1,309 @@
+/**
+ * Exports all documents of a space, or those that match a filter, page by page, so that memory does not grow with them.
+ *
+ * The file has a temporary name until it is complete. After each page, the length of the file and the position in the space are
+ * remembered, so an interrupted export continues there, even after `kill -9`.
+ */
+import {Buffer} from 'node:buffer'
+import {createHash} from 'node:crypto'
+import {join, resolve} from 'node:path'
+import {FieldType} from '../../../entity/field.js'
+import {stringifyJson} from '../../../entity/json.js'
+import {sentence} from '../../../entity/sentence.js'
+import type {Clock} from '../../../env/clock.js'
+import type {Disk, DiskFile} from '../../../env/disk.js'
+import {CodedError, toCodedError} from '../../../errors/coded-error.js'
+import type {EncodedColumn, FileEncoder} from '../../../formats/encoder.js'
+import {type EncodedFile, fileEncoder, hasFormulaGuard} from '../../../formats/file-encoder.js'
+import {VectorEncoder} from '../../../formats/vector-encoder.js'
+import type {MasterCalls} from '../../session/master-calls.js'
+import type {Session} from '../../session/session.js'
+import {requireNewFile} from '../../session/text-file.js'
+import type {DocumentField, DocumentSchema} from './document-schema.js'
+import {type DocumentPage, type DocumentRecord, documentPage, type Selection} from './read-documents.js'
+import {readTransferState, saveTransferState, transferStatePath} from './transfer-state.js'
+
+export interface ExportOptions extends EncodedFile {
+  /** A file of its own for the vectors. */
+  readonly vectorsPath: string | null
+  readonly filters: unknown
+  readonly fields: readonly string[] | null
+  readonly resume: boolean
+  readonly startsAgain: boolean
+  onProgress(documents: number): void
+}
+
+export interface ExportRow {
+  readonly file: string
+  readonly documents: number
+  readonly bytes: number
+  readonly seconds: number
+}
+
+interface ExportState {
+  readonly cursor: string | null
+  readonly documents: number
+  readonly bytes: number
+  readonly vectorBytes: number
+  /** Of the encoder, in base64. */
+  readonly encoder: string | null
+  /** What was exported, which must be the same to continue. */
+  readonly selection: string
+}
+
+const saveEveryMs = 1_000
+const pageDocuments = 2_000
+
+/** Errors: GUARD_FAILED, USAGE; SERVICE_UNAVAILABLE and CANCELED, after which the export can be resumed. */
+export async function exportFile(
+  session: Session,
+  calls: MasterCalls,
+  schema: DocumentSchema,
+  options: ExportOptions,
+): Promise<ExportRow> {
+  const {env} = session
+  const {path, vectorsPath, filters} = options
+  const startedAtMs = env.clock.nowMs()
+  const statePath = transferStatePath(session.options.stateDirectory, 'exports', resolve(path))
+  if (options.resume) await undoHalfCompletion(env.disk, statePath, options)
+  for (const each of [path, vectorsPath]) if (each !== null) await requireNewFile(env.disk, each)
+  const fields = exportedFields(schema, options.fields)
+  const vectorField = vectorsPath === null ? null : ownVectors(fields)
+  const columns = [{name: '_id', type: 'text' as const}, ...fields.filter((each) => each !== vectorField).map(columnOf)]
+  const selection: Selection = {filters, fields: ['_id', ...fields.map(({name}) => name)], hasVectors: true}
+  const digest = createHash('sha256')
+    .update(stringifyJson([schema.db, schema.space, selection, vectorsPath, options.format]))
+    .update(hasFormulaGuard(options) ? 'guarded' : '')
+    .digest('hex')
+  const start = await startingState(env.disk, statePath, digest, options)
+  const encoder = await fileEncoder(
+    options,
+    columns,
+    start.encoder === null ? null : Buffer.from(start.encoder, 'base64'),
+  )
+  const vectors =
+    vectorField === null || vectorsPath === null ? null : new VectorEncoder(vectorsPath, vectorField.dimension)
+
+  const file = await OutputFile.open(env.disk, path, start.bytes)
+  const vectorFile = vectorsPath === null ? null : await OutputFile.open(env.disk, vectorsPath, start.vectorBytes)
+  const pageAt = (cursor: string | null) => documentPage(calls, schema, selection, {cursor, limit: pageDocuments})
+  const save = (state: ExportState) => saveTransferState(env.disk, statePath, state)
+  try {
+    await save(start)
+    const run = {file, vectorFile, encoder, vectors, vectorField, pageAt, save, clock: env.clock}
+    const documents = await writePages(run, start, options.onProgress)
+    await file.complete()
+    await vectorFile?.complete()
+    await env.disk.remove(statePath)
+    const seconds = Math.round((env.clock.nowMs() - startedAtMs) / 100) / 10
+    return {file: path, documents, bytes: file.bytes, seconds}
+  } catch (thrown) {
+    const error = toCodedError(thrown)
+    // The same command would be refused again, so there is nothing to resume.
+    if (error.errorName === 'USAGE')
+      await Promise.all([file.discard(), vectorFile?.discard(), env.disk.remove(statePath)])
+    if (!['CANCELED', 'SERVICE_UNAVAILABLE', 'TIMEOUT', 'INTERNAL_ERROR'].includes(error.errorName)) throw thrown
+    throw new CodedError(error.errorName, error.said.detail, {
+      cause: thrown,
+      hint: sentence`to continue, run the same command with --resume`,
+    })
+  } finally {
+    await file.close()
+    await vectorFile?.close()
+  }
+}
+
+interface ExportRun {
+  readonly file: OutputFile
+  readonly vectorFile: OutputFile | null
+  readonly encoder: FileEncoder
+  readonly vectors: VectorEncoder | null
+  readonly vectorField: DocumentField | null
+  readonly clock: Clock
+  pageAt(cursor: string | null): Promise<DocumentPage>
+  save(state: ExportState): Promise<void>
+}
+
+/** Returns the number of documents in the file. */
+async function writePages(run: ExportRun, start: ExportState, onProgress: (count: number) => void): Promise<number> {
+  const {file, vectorFile, encoder, vectors, clock, pageAt, save} = run
+  let {documents} = start
+  if (start.bytes === 0) {
+    await file.append(await encoder.begin())
+    if (vectors !== null) await vectorFile?.append(vectors.header(0))
+  }
+  let savedAtMs = clock.nowMs()
+  let next: Promise<DocumentPage> | null = pageAt(start.cursor)
+  while (next !== null) {
+    const page: DocumentPage = await next
+    next = page.cursor === null ? null : pageAt(page.cursor)
+    // a failure is thrown when the page is awaited
+    next?.catch(() => {})
+    await writePage(run, page.documents)
+    documents += page.documents.length
+    onProgress(documents)
+    if (next === null || clock.nowMs() - savedAtMs < saveEveryMs) continue
+    savedAtMs = clock.nowMs()
+    await file.sync()
+    await vectorFile?.sync()
+    const [bytes, vectorBytes] = [file.bytes, vectorFile?.bytes ?? 0]
+    const state = encoder.state?.toString('base64') ?? null
+    await save({...start, cursor: page.cursor, documents, bytes, vectorBytes, encoder: state})
+  }
+  await file.append(await encoder.end())
+  if (vectors !== null) await vectorFile?.replaceStart(vectors.header(documents))
+  return documents
+}
+
+async function writePage(run: ExportRun, documents: readonly DocumentRecord[]): Promise<void> {
+  const {file, vectorFile, encoder, vectors, vectorField} = run
+  if (vectors === null || vectorField === null) return file.append(await encoder.add(documents))
+  const {name} = vectorField
+  await file.append(await encoder.add(documents.map(({[name]: _, ...rest}) => rest)))
+  await vectorFile?.append(vectors.add(documents.map((document) => document[name] as readonly number[])))
+}
+
+/** A file that has its name only when it is complete. */
+class OutputFile {
+  #isOpen = true
+
+  private constructor(
+    private readonly disk: Disk,
+    private readonly path: string,
+    private readonly file: DiskFile,
+    public bytes: number,
+  ) {}
+
+  static async open(disk: Disk, path: string, bytes: number): Promise<OutputFile> {
+    const file = await disk.open(`${path}.part`, {create: true}).catch((thrown: unknown) => {
+      throw new CodedError('USAGE', sentence`${path} cannot be written: ${(thrown as Error).message}`, {cause: thrown})
+    })
+    if ((await file.size()) < bytes) {
+      await file.close()
+      throw new CodedError(
+        'GUARD_FAILED',
+        sentence`${`${path}.part`} is shorter than when the export was interrupted`,
+        {
+          hint: sentence`begin again with --force=unfinished`,
+        },
+      )
+    }
+    await file.truncate(bytes)
+    return new OutputFile(disk, path, file, bytes)
+  }
+
+  async append(bytes: Uint8Array): Promise<void> {
+    await this.file.write(bytes, this.bytes)
+    this.bytes += bytes.length
+  }
+
+  async replaceStart(bytes: Uint8Array): Promise<void> {
+    await this.file.write(bytes, 0)
+  }
+
+  sync(): Promise<void> {
+    return this.file.sync()
+  }
+
+  async complete(): Promise<void> {
+    await this.file.sync()
+    await this.close()
+    await this.disk.rename(`${this.path}.part`, this.path)
+    await this.disk.syncDirectory(join(resolve(this.path), '..'))
+  }
+
+  async discard(): Promise<void> {
+    await this.close()
+    await this.disk.remove(`${this.path}.part`)
+  }
+
+  async close(): Promise<void> {
+    if (this.#isOpen) await this.file.close()
+    this.#isOpen = false
+  }
+}
+
+/** Errors: USAGE if a field does not exist. */
+function exportedFields(
+  {fields, db, space}: DocumentSchema,
+  names: readonly string[] | null,
+): readonly DocumentField[] {
+  if (names === null) return fields
+  return names
+    .filter((name) => name !== '_id')
+    .map((name) => {
+      const field = fields.find((each) => each.name === name)
+      if (field !== undefined) return field
+      throw new CodedError('USAGE', sentence`${`${db}/${space}`} has no field ${name}`, {
+        hint: sentence`its fields are ${fields.map((each) => each.name).join(', ')}`,
+      })
+    })
+}
+
+/** Errors: USAGE unless there is exactly one vector field. */
+function ownVectors(fields: readonly DocumentField[]): DocumentField {
+  const [field, ...more] = fields.filter(({type}) => type === FieldType.vector)
+  if (field !== undefined && more.length === 0) return field
+  throw new CodedError(
+    'USAGE',
+    sentence`--vectors takes one vector field, and ${more.length + (field === undefined ? 0 : 1)} are exported`,
+    {
+      hint: sentence`choose the fields with --fields`,
+    },
+  )
+}
+
+const columnTypes: Readonly<Record<number, EncodedColumn['type']>> = {
+  [FieldType.int]: 'integer',
+  [FieldType.long]: 'long',
+  [FieldType.float]: 'float',
+  [FieldType.double]: 'double',
+  [FieldType.date]: 'date',
+  [FieldType.stringArray]: 'texts',
+  [FieldType.vector]: 'vector',
+}
+
+function columnOf({name, type}: DocumentField): EncodedColumn {
+  return {name, type: columnTypes[type] ?? 'text'}
+}
+
+/** An export may have been killed when only the first of its two files had its name. */
+async function undoHalfCompletion(disk: Disk, statePath: string, {path, vectorsPath}: ExportOptions): Promise<void> {
+  if (vectorsPath === null || (await disk.exists(`${path}.part`))) return
+  const found = await Promise.all([statePath, path, `${vectorsPath}.part`].map((each) => disk.exists(each)))
+  if (found.every(Boolean)) await disk.rename(path, `${path}.part`)
+}
+
+/** Errors: GUARD_FAILED, NOT_FOUND. */
+async function startingState(
+  disk: Disk,
+  statePath: string,
+  selection: string,
+  {path, resume, startsAgain}: ExportOptions,
+): Promise<ExportState> {
+  const earlier = (await readTransferState(disk, statePath)) as ExportState | null
+  const fresh = {cursor: null, documents: 0, bytes: 0, vectorBytes: 0, encoder: null, selection}
+  if (!(await disk.exists(`${path}.part`))) {
+    if (!resume) return fresh
+    throw new CodedError('NOT_FOUND', sentence`no export to ${path} was interrupted`, {
+      hint: sentence`leave out --resume`,
+    })
+  }
+  if (startsAgain || earlier === null || earlier.documents === 0) return fresh
+  if (resume && earlier.selection === selection) return earlier
+  throw resume
+    ? new CodedError(
+        'GUARD_FAILED',
+        sentence`the export to ${path} that was interrupted had other documents or fields`,
+        {
+          hint: sentence`repeat its flags, or begin again with --force=unfinished`,
+        },
+      )
+    : new CodedError(
+        'GUARD_FAILED',
+        sentence`an export to ${path} was interrupted after ${earlier.documents} documents`,
+        {
+          hint: sentence`continue it with --resume, or begin again with --force=unfinished`,
+        },
+      )
+}

@@ -1,0 +1,56 @@
+/** Finds the routers and the schema of a space. Routers serve documents without masters and etcd, so this works without them too. */
+import {isObject} from '../../../entity/json.js'
+import {CodedError} from '../../../errors/coded-error.js'
+import {exitCode} from '../../../errors/codes.js'
+import type {MasterCalls} from '../../session/master-calls.js'
+import type {Session} from '../../session/session.js'
+import {within} from '../../snapshot/asking.js'
+import {spacePath} from '../entities/master-request.js'
+import type {SpaceName} from '../entities/space-row.js'
+import {type DocumentSchema, documentFields, documentSchema} from './document-schema.js'
+import {registeredRouters, routerCalls, routerUrls} from './router-calls.js'
+
+export interface OpenSpace {
+  readonly calls: MasterCalls
+  readonly schema: DocumentSchema
+}
+
+/** Errors: those of `routerUrls` and `documentSchema`. */
+export async function openSpace(session: Session, name: SpaceName): Promise<OpenSpace> {
+  const routers = await withFallback(session, routerUrls(session), () => rememberedRouters(session))
+  const calls = await routerCalls(session, routers)
+  return {calls, schema: await withFallback(session, documentSchema(calls, name), () => cachedSchema(calls, name))}
+}
+
+/** Tries `fallback` if the usual source is late or cannot be reached. If that has nothing either, the usual source decides. */
+async function withFallback<T>(session: Session, usual: Promise<T>, fallback: () => Promise<T | null>): Promise<T> {
+  const {env, signal, options} = session
+  // An interrupted command no longer waits for it.
+  usual.catch(() => {})
+  try {
+    return await within(() => usual, env, {signal, nodeTimeoutMs: options.nodeTimeoutMs})
+  } catch (thrown) {
+    if (!isUnreachable(thrown)) throw thrown
+    return (await fallback().catch(() => null)) ?? usual
+  }
+}
+
+/** A router reports a master that it cannot reach as an internal error, and so does a master for etcd. */
+function isUnreachable(thrown: unknown): boolean {
+  return (
+    thrown instanceof CodedError && (thrown.exitCode === exitCode.unreachable || thrown.errorName === 'INTERNAL_ERROR')
+  )
+}
+
+async function rememberedRouters(session: Session): Promise<readonly string[] | null> {
+  const {rememberedMetadata} = await import('../../snapshot/remembered-metadata.js')
+  const remembered = await rememberedMetadata(session, await session.reading())
+  const addresses = remembered === null ? [] : await registeredRouters(remembered)
+  return addresses.length === 0 ? null : session.connections.routerUrls(addresses)
+}
+
+/** The router's copy of the space's record, which has no count of documents. */
+async function cachedSchema(calls: MasterCalls, {db, space}: SpaceName): Promise<DocumentSchema | null> {
+  const {data} = await calls.get(`/cache${spacePath(db, space)}`)
+  return isObject(data) ? {db, space, documents: null, fields: documentFields(data.fields, data.indexes)} : null
+}

@@ -1,0 +1,48 @@
+import {sentence} from '../../../entity/sentence.js'
+import type {Env} from '../../../env/env.js'
+import {CodedError} from '../../../errors/coded-error.js'
+import {openRows} from '../../../formats/open-rows.js'
+import type {ReadingOptions, Row, RowSource} from '../../../formats/row-source.js'
+
+/** Rows that are looked at before anything is decided about a file. */
+const headRows = 1_000
+
+export interface OpenedFile {
+  readonly path: string
+  readonly source: RowSource
+  /** The first rows, which are part of `pieces` too. */
+  readonly head: readonly Row[]
+  readonly pieces: AsyncIterable<readonly Row[]>
+  close(): Promise<void>
+}
+
+/** `input` is standard input, which is read if `path` is `-`. Errors: NOT_FOUND; USAGE, also if there are no rows. */
+export async function openFile(
+  env: Pick<Env, 'disk' | 'random'>,
+  path: string,
+  reading: ReadingOptions,
+  input: AsyncIterable<Uint8Array> | null,
+): Promise<OpenedFile> {
+  const name = path === '-' ? 'stdin' : path
+  const source = await openRows(env, name, reading, path === '-' ? input : null)
+  const rest = source.pieces[Symbol.asyncIterator]()
+  const first: (readonly Row[])[] = []
+  try {
+    for (let rows = 0; rows < headRows; rows += first.at(-1)?.length ?? 0) {
+      const {value, done} = await rest.next()
+      if (done === true) break
+      first.push(value)
+    }
+    const head = first.flat()
+    if (head.length === 0) throw new CodedError('USAGE', sentence`${name} has no rows`)
+    return {path: name, source, head, pieces: joined(first, rest), close: source.close}
+  } catch (thrown) {
+    await source.close()
+    throw thrown
+  }
+}
+
+async function* joined(first: (readonly Row[])[], rest: AsyncIterator<readonly Row[]>): AsyncGenerator<readonly Row[]> {
+  for (let piece = first.shift(); piece !== undefined; piece = first.shift()) yield piece
+  for (let next = await rest.next(); next.done !== true; next = await rest.next()) yield next.value
+}

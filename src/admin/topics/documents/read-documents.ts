@@ -1,0 +1,184 @@
+/** Reads documents through the routers: by ids, by filter, by similarity, or at random. */
+import {isObject} from '../../../entity/json.js'
+import {sentence} from '../../../entity/sentence.js'
+import type {Random} from '../../../env/random.js'
+import {CodedError} from '../../../errors/coded-error.js'
+import {objectsAmong} from '../../session/loose-json.js'
+import type {MasterCalls} from '../../session/master-calls.js'
+import type {SpaceName} from '../entities/space-row.js'
+
+export type DocumentRecord = Readonly<Record<string, unknown>>
+
+export interface Selection {
+  /** A filter of the REST interface; null for all documents. */
+  readonly filters: unknown
+  /** Null for all scalar fields. */
+  readonly fields: readonly string[] | null
+  readonly hasVectors: boolean
+}
+
+/** One request takes fewer than 500 ids. */
+export const idsAtOnce = 400
+const pageSize = 5_000
+
+function bodyOf({db, space}: SpaceName, {filters, fields, hasVectors}: Selection): Record<string, unknown> {
+  return {
+    db_name: db,
+    space_name: space,
+    ...(filters === null ? {} : {filters}),
+    ...(fields === null ? {} : {fields}),
+    ...(hasVectors ? {vector_value: true} : {}),
+  }
+}
+
+export interface SearchOptions extends Selection {
+  readonly vectors: readonly {readonly field: string; readonly feature: readonly number[]}[]
+  readonly texts: readonly {readonly field: string; readonly text: string}[]
+  readonly limit: number
+  /** Whether every vector is compared instead of using the index. */
+  readonly isExact: boolean
+  /** Whether the routers report how the partitions searched. */
+  readonly isExplained: boolean
+}
+
+/** The search of one field in one partition. A server of an earlier version reports only the time. */
+export interface ExplainedSearch {
+  readonly partition: number
+  readonly node: number | null
+  readonly field: string | null
+  /** `index`, `scan`, or `index and scan`. */
+  readonly by: string | null
+  /** Documents among which the hits were chosen, if the engine says. */
+  readonly candidates: number | null
+  readonly documents: number | null
+  readonly indexed: number | null
+  readonly engineMs: number | null
+  readonly ms: number
+}
+
+export interface FoundDocuments {
+  /** Best first. */
+  readonly documents: readonly DocumentRecord[]
+  /** How each partition searched; null if that was not asked, or if the routers do not know the question. */
+  readonly explained: readonly ExplainedSearch[] | null
+  /** Partitions whose documents are missing, and why. */
+  readonly failed: readonly {readonly partition: number; readonly reason: string}[]
+}
+
+export async function searchDocuments(
+  calls: MasterCalls,
+  space: SpaceName,
+  {vectors, texts, limit, isExact, isExplained, ...selection}: SearchOptions,
+): Promise<FoundDocuments> {
+  const {data} = await calls.call('POST', '/document/search', {
+    ...bodyOf(space, selection),
+    ...(isExact ? {is_brute_search: 1} : {}),
+    ...(isExplained ? {explain: true} : {}),
+    ...(vectors.length === 0 ? {} : {vectors}),
+    ...(texts.length === 0 ? {} : {texts}),
+    limit,
+  })
+  const {documents, explain, failed_partitions: failed} = isObject(data) ? data : {}
+  const [found] = Array.isArray(documents) ? (documents as unknown[]) : []
+  return {
+    documents: objectsAmong(found),
+    explained: Array.isArray(explain) ? objectsAmong(explain).map(explainedSearch) : null,
+    failed: objectsAmong(failed).map(({partition_id: id, msg}) => ({partition: Number(id), reason: String(msg)})),
+  }
+}
+
+function explainedSearch(record: DocumentRecord): ExplainedSearch {
+  const number = (key: string) => (record[key] === undefined ? null : Number(record[key]))
+  const text = (key: string) => (record[key] === undefined ? null : String(record[key]))
+  return {
+    partition: Number(record.partition_id),
+    node: number('node_id'),
+    field: text('field'),
+    by: text('by'),
+    candidates: number('candidates'),
+    documents: number('documents'),
+    indexed: number('indexed'),
+    engineMs: number('engine_ms'),
+    ms: Number(record.ms),
+  }
+}
+
+/** In the order of the ids. Those that do not exist are left out. */
+export async function getDocuments(
+  calls: MasterCalls,
+  space: SpaceName,
+  ids: readonly string[],
+  selection: Selection,
+): Promise<readonly DocumentRecord[]> {
+  const found: DocumentRecord[] = []
+  for (let at = 0; at < ids.length; at += idsAtOnce) {
+    const body = {...bodyOf(space, selection), document_ids: ids.slice(at, at + idsAtOnce)}
+    const {data} = await calls.call('POST', '/document/query', body)
+    found.push(...objectsAmong(isObject(data) ? data.documents : []))
+  }
+  return found
+}
+
+export interface DocumentPage {
+  readonly documents: readonly DocumentRecord[]
+  /** Null after the last page. */
+  readonly cursor: string | null
+}
+
+/** One page of all documents. Errors: METHOD_NOT_IMPLEMENT if the routers are those of Vearch. */
+export async function documentPage(
+  calls: MasterCalls,
+  space: SpaceName,
+  selection: Selection,
+  {cursor, limit = pageSize}: {readonly cursor: string | null; readonly limit?: number},
+): Promise<DocumentPage> {
+  // the leader has every write that was acknowledged before
+  const body = {...bodyOf(space, selection), load_balance: 'leader', limit, ...(cursor === null ? {} : {cursor})}
+  const {data} = await calls.call('POST', '/document/scroll', body).catch((thrown: unknown) => {
+    if (!(thrown instanceof CodedError) || !/status 404/.test(thrown.detail)) throw thrown
+    throw new CodedError('METHOD_NOT_IMPLEMENT', sentence`the routers cannot list documents`, {
+      cause: thrown,
+      hint: sentence`they run an older version or original Vearch: vearchctl context test`,
+    })
+  })
+  const {documents, cursor: next = null} = isObject(data) ? data : {}
+  return {documents: objectsAmong(documents), cursor: typeof next === 'string' ? next : null}
+}
+
+async function* documentPages(
+  calls: MasterCalls,
+  space: SpaceName,
+  selection: Selection,
+): AsyncGenerator<readonly DocumentRecord[]> {
+  let cursor: string | null = null
+  do {
+    const page: DocumentPage = await documentPage(calls, space, selection, {cursor})
+    yield page.documents
+    cursor = page.cursor
+  } while (cursor !== null)
+}
+
+export async function countDocuments(calls: MasterCalls, space: SpaceName, filters: unknown): Promise<number> {
+  let documents = 0
+  for await (const page of documentPages(calls, space, {filters, fields: ['_id'], hasVectors: false})) {
+    documents += page.length
+  }
+  return documents
+}
+
+/** Documents that are chosen at random, each with the same probability. */
+export async function sampleDocuments(
+  calls: MasterCalls,
+  space: SpaceName,
+  {count, random, ...selection}: Selection & {readonly count: number; readonly random: Random},
+): Promise<readonly DocumentRecord[]> {
+  const ids: string[] = []
+  let seen = 0
+  for await (const page of documentPages(calls, space, {...selection, fields: ['_id'], hasVectors: false})) {
+    for (const {_id: id} of page) {
+      const place = seen++ < count ? ids.length : random.below(seen)
+      if (place < count) ids[place] = String(id)
+    }
+  }
+  return getDocuments(calls, space, ids, {...selection, filters: null})
+}

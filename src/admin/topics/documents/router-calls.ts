@@ -1,0 +1,47 @@
+import {isObject} from '../../../entity/json.js'
+import {sentence} from '../../../entity/sentence.js'
+import {CodedError} from '../../../errors/coded-error.js'
+import type {MetaReading} from '../../../meta/reading.js'
+import {MasterCalls} from '../../session/master-calls.js'
+import type {Session} from '../../session/session.js'
+import {within} from '../../snapshot/asking.js'
+
+/** URLs of the routers that the target names, or else of those that are registered. Errors: GUARD_FAILED, NOT_FOUND. */
+export async function routerUrls(session: Session): Promise<readonly string[]> {
+  session.requireLive(sentence`a snapshot or an old revision has no documents`)
+  const addresses = session.target.routers ?? (await registeredRouters(await session.reading()))
+  if (addresses.length > 0) return session.connections.routerUrls(addresses)
+  await session.requireCluster()
+  throw new CodedError('NOT_FOUND', sentence`no router is registered`, {
+    hint: sentence`start one with vearchctl node start router, or name one with --router HOST:PORT`,
+  })
+}
+
+export async function registeredRouters(reading: MetaReading): Promise<string[]> {
+  const addresses: string[] = []
+  for await (const {value} of reading.scan(reading.keys.routerPrefix)) addresses.push(new TextDecoder().decode(value))
+  return addresses
+}
+
+/** The routers' own API. They are asked one after the other until one answers. */
+export async function routerCalls(session: Session, routers: readonly string[]): Promise<MasterCalls> {
+  const {connections, signal, options} = session
+  const [{user, password}, tls] = await Promise.all([connections.credentials(), connections.httpTls()])
+  const onAsk = (question: string) => options.onAsk?.(question)
+  return new MasterCalls({masters: routers, user, password, tls, signal, kind: 'router', onAsk})
+}
+
+/** Whether all of the routers take vectors as base64. One that does not answer counts as if it did not. */
+export async function takeBase64(session: Session, routers: readonly string[]): Promise<boolean> {
+  const {env, signal, options} = session
+  const answers = await Promise.all(
+    routers.map(async (router) => {
+      const calls = await routerCalls(session, [router])
+      const ask = (until: AbortSignal) => calls.call('GET', '/', undefined, until)
+      return within(ask, env, {signal, nodeTimeoutMs: options.nodeTimeoutMs}).catch(() => null)
+    }),
+  )
+  signal.throwIfAborted()
+  const formatsIn = (data: unknown) => (isObject(data) && Array.isArray(data.vector_formats) ? data.vector_formats : [])
+  return answers.every((answer) => formatsIn(answer?.data).includes('base64'))
+}

@@ -1,0 +1,165 @@
+/**
+ * Sends batches of documents to the routers and says what became of each document.
+ *
+ * A refused batch is halved until the refused document stands alone, because a server refuses a batch as a whole. What is only
+ * delayed, such as a partition without a leader, is sent again: an upsert with the same `_id` can be repeated without harm.
+ */
+import {basicAuth} from '../../../entity/basic-auth.js'
+import {isObject} from '../../../entity/json.js'
+import {sentence, type Text} from '../../../entity/sentence.js'
+import type {Clock} from '../../../env/clock.js'
+import {CodedError} from '../../../errors/coded-error.js'
+import {errorNameOf} from '../../../errors/codes.js'
+import {passingErrors} from '../../../errors/passing-errors.js'
+import {type HttpReply, type HttpTls, httpCall} from '../../session/http-call.js'
+import {objectsAmong} from '../../session/loose-json.js'
+import {envelopeIn, refusedAccount} from '../../session/master-calls.js'
+import type {SpaceName} from '../entities/space-row.js'
+import type {BuiltDocument} from './document-builder.js'
+import type {UpsertWindow} from './upsert-window.js'
+
+export interface RefusedDocument {
+  readonly document: BuiltDocument
+  readonly reason: Text
+}
+
+export interface UpsertCallsOptions extends SpaceName {
+  /** URLs without a path. */
+  readonly routers: readonly string[]
+  readonly user: string
+  readonly password: string
+  readonly tls: HttpTls | null
+  readonly signal: AbortSignal
+  readonly clock: Clock
+  readonly window: UpsertWindow
+  /** Called when the cluster takes nothing for a moment, with its reason. */
+  onWait(reason: string): void
+}
+
+/** How long the cluster may take no document before the import ends. */
+const patienceMs = 60_000
+const pauseMs = {first: 250, max: 5_000}
+const answerMs = 60_000
+
+type Item = Readonly<Record<string, unknown>>
+
+type Answer =
+  | {readonly type: 'taken'; readonly itemById: ReadonlyMap<unknown, Item>}
+  | {readonly type: 'delayed'; readonly reason: string; readonly waitMs: number | null}
+  | {readonly type: 'refused'; readonly reason: string}
+  | {readonly type: 'too large'}
+
+export class UpsertCalls {
+  readonly #headers: Readonly<Record<string, string>>
+  readonly #head: string
+  #turn = 0
+  #takenAtMs: number
+
+  constructor(private readonly options: UpsertCallsOptions) {
+    const {user, password, db, space, clock} = options
+    const authorization = basicAuth(user, password)
+    this.#headers = {authorization, 'content-type': 'application/json'}
+    this.#head = `{"db_name":${JSON.stringify(db)},"space_name":${JSON.stringify(space)},"documents":[`
+    this.#takenAtMs = clock.nowMs()
+  }
+
+  /** Resolves when every document was written or refused. No id may occur twice. Errors: SERVICE_UNAVAILABLE, AUTHENTICATION_FAILED, NOT_FOUND. */
+  async upsert(documents: readonly BuiltDocument[]): Promise<RefusedDocument[]> {
+    let left = documents
+    const refused: RefusedDocument[] = []
+    for (let pause = pauseMs.first; left.length > 0; pause = Math.min(pause * 2, pauseMs.max)) {
+      const answer = await this.#send(left)
+      if (answer.type === 'refused' || answer.type === 'too large') {
+        const [document] = left
+        if (left.length > 1 || document === undefined) return [...refused, ...(await this.#halves(left))]
+        const reason = answer.type === 'refused' ? answer.reason : sentence`it is larger than a request may be`
+        return [...refused, {document, reason}]
+      }
+      if (answer.type === 'taken') {
+        const delayed: BuiltDocument[] = []
+        let reason = ''
+        for (const document of left) {
+          const fault = itemFault(answer.itemById.get(document.id))
+          if (fault === null) continue
+          if (fault.isPassing) {
+            delayed.push(document)
+            reason = fault.reason
+          } else refused.push({document, reason: fault.reason})
+        }
+        if (delayed.length < left.length) this.#takenAtMs = this.options.clock.nowMs()
+        left = delayed
+        if (left.length > 0) await this.#wait(pause, reason)
+      } else await this.#wait(answer.waitMs ?? pause, answer.reason)
+    }
+    return refused
+  }
+
+  async #halves(documents: readonly BuiltDocument[]): Promise<RefusedDocument[]> {
+    const middle = Math.ceil(documents.length / 2)
+    return [...(await this.upsert(documents.slice(0, middle))), ...(await this.upsert(documents.slice(middle)))]
+  }
+
+  async #wait(ms: number, reason: string): Promise<void> {
+    const {clock, signal, window, onWait} = this.options
+    window.slowDown()
+    if (clock.nowMs() - this.#takenAtMs > patienceMs) {
+      throw new CodedError(
+        'SERVICE_UNAVAILABLE',
+        sentence`the cluster has taken no documents for ${patienceMs / 1_000} s: ${reason}`,
+      )
+    }
+    onWait(reason)
+    await clock.sleep(ms, signal)
+  }
+
+  async #send(documents: readonly BuiltDocument[]): Promise<Answer> {
+    const {routers, tls, signal, clock, window} = this.options
+    const router = routers[this.#turn++ % routers.length] ?? ''
+    const body = `${this.#head}${documents.map(({json}) => json).join(',')}]}`
+    const startedAtMs = clock.nowMs()
+    try {
+      const url = `${router}/document/upsert?timeout=${answerMs}`
+      const reply = await httpCall(url, {method: 'POST', headers: this.#headers, body, tls, signal})
+      window.noteAnswer((clock.nowMs() - startedAtMs) / documents.length)
+      return answerIn(reply)
+    } catch (thrown) {
+      if (thrown instanceof CodedError) throw thrown
+      signal.throwIfAborted()
+      return {type: 'delayed', reason: `${router}: ${(thrown as Error).message}`, waitMs: null}
+    }
+  }
+}
+
+function answerIn(reply: HttpReply): Answer {
+  const {status, body} = reply
+  if (status === 413) return {type: 'too large'}
+  const envelope = envelopeIn(reply)
+  if (envelope === null) return {type: 'delayed', reason: `status ${status}: ${body.slice(0, 200)}`, waitMs: null}
+  const {code, data, detail: reason} = envelope
+  if (code === 0) {
+    const items = objectsAmong(isObject(data) ? data.document_ids : [])
+    return {type: 'taken', itemById: new Map(items.map((item) => [item._id, item]))}
+  }
+  const name = errorNameOf(code)
+  if (status === 401 || name === 'AUTHENTICATION_FAILED') throw refusedAccount(reason)
+  if (status === 403) throw new CodedError('CONFIG_ERROR', reason)
+  if (/err:\[(?:db|space)_not_exist\]/.test(reason)) throw new CodedError('NOT_FOUND', reason)
+  // Code 1 with status 500 is a limit on requests or memory.
+  const isPassing =
+    status === 429 || status === 503 || status === 504 || passingErrors.has(name) || (code === 1 && status >= 500)
+  return isPassing ? {type: 'delayed', reason, waitMs: null} : {type: 'refused', reason: plain(reason)}
+}
+
+function itemFault(item: Item | undefined): {reason: string; isPassing: boolean} | null {
+  if (item === undefined) return {reason: 'the answer of the router does not name the document', isPassing: true}
+  if (item.code === undefined || item.code === 0) return null
+  const reason = String(item.msg ?? `code ${item.code}`)
+  const name = reason.slice(0, Math.max(0, reason.indexOf(':'))).toUpperCase()
+  return {reason: plain(reason), isPassing: item.outcome === 'unknown' || passingErrors.has(name)}
+}
+
+/** Without the name of the error, and in words where Vearch has a number. */
+function plain(reason: string): string {
+  if (reason.endsWith('add doc failed, err code -3')) return 'a new document needs all vectors of the space'
+  return reason.replace(/^[a-z_]+_error:(?:add doc failed, err code -\d+: )?/, '')
+}

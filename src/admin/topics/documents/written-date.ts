@@ -1,0 +1,86 @@
+/**
+ * Dates as people and spreadsheets write them, beside those that a server reads itself. Pure.
+ *
+ * `01/02/2024` is 1 February or 2 January; `DateOrder` decides.
+ */
+import {parseDate, renderDate} from '../../../entity/date.js'
+
+export type DateOrder = 'dmy' | 'mdy'
+
+const months = ['jan', 'feb', 'mar', 'apr', 'may', 'jun', 'jul', 'aug', 'sep', 'oct', 'nov', 'dec']
+
+const time =
+  '(?:[T ,]+(?<hour>\\d{1,2}):(?<minute>\\d{2})(?::(?<second>\\d{2})(?:[.,](?<fraction>\\d{1,9}))?)? ?(?<half>[AaPp]\\.?[Mm]\\.?)?)?(?: ?(?<zone>Z|UTC|GMT|[+-]\\d{2}:?\\d{2}))?'
+const withTime = (date: string) => new RegExp(`^${date}${time}$`, 'u')
+
+const yearFirst = [
+  withTime('(?<year>\\d{4})[-/.](?<month>\\d{1,2})[-/.](?<day>\\d{1,2})'),
+  withTime('(?<year>\\d{4})年(?<month>\\d{1,2})月(?<day>\\d{1,2})日'),
+  withTime('(?<year>(?:19|20)\\d{2})(?<month>0[1-9]|1[0-2])(?<day>0[1-9]|[12]\\d|3[01])'),
+]
+const named = [
+  withTime(
+    '(?:\\p{L}{3,9}\\.?,? )?(?<day>\\d{1,2})(?:st|nd|rd|th|\\.)?[ -](?<name>\\p{L}{3,9})\\.?,?[ -](?<year>\\d{4})',
+  ),
+  withTime('(?:\\p{L}{3,9}\\.?,? )?(?<name>\\p{L}{3,9})\\.? (?<day>\\d{1,2})(?:st|nd|rd|th)?,? (?<year>\\d{4})'),
+]
+/** In German and many other languages, points always stand behind the day first. */
+const dayFirst = withTime('(?<day>\\d{1,2})\\.(?<month>\\d{1,2})\\.(?<year>\\d{4})')
+const eitherFirst = withTime('(?<first>\\d{1,2})(?<sign>[/-])(?<second_>\\d{1,2})\\k<sign>(?<year>\\d{4})')
+
+type Parts = Readonly<Record<string, string | undefined>>
+
+/** Which order a text proves: the day can be more than 12. Null if it has another form; `either` if both orders are possible. */
+export function orderIn(text: string): DateOrder | 'either' | null {
+  const {first, second_: second} = eitherFirst.exec(text.trim())?.groups ?? {}
+  if (first === undefined || second === undefined) return null
+  if (Number(first) > 12) return 'dmy'
+  if (Number(second) > 12) return 'mdy'
+  return first === second ? null : 'either'
+}
+
+/** Returns the date as RFC 3339 in UTC; null if it is not a date. */
+export function writtenDate(written: string, order: DateOrder | null): string | null {
+  const text = written.trim()
+  if (/^-?\d{9,19}$/.test(text)) return sinceEpoch(text)
+  const nanos = parseDate(text)
+  if (nanos !== null) return renderDate(nanos)
+  for (const pattern of [...yearFirst, ...named, dayFirst]) {
+    const parts = pattern.exec(text)?.groups
+    if (parts !== undefined) return dateOf(parts, parts.month ?? monthNamed(parts.name), parts.day)
+  }
+  const parts = eitherFirst.exec(text)?.groups
+  if (parts === undefined || order === null) return null
+  const {first, second_: second} = parts
+  return order === 'dmy' ? dateOf(parts, second, first) : dateOf(parts, first, second)
+}
+
+/** Seconds, or what only milliseconds, microseconds or nanoseconds can be: 1e11 seconds are in the year 5138. */
+function sinceEpoch(digits: string): string {
+  const length = digits.replace('-', '').length
+  const [, nanos = 1n] =
+    (
+      [
+        [11, 1_000_000_000n],
+        [14, 1_000_000n],
+        [17, 1_000n],
+      ] as const
+    ).find(([max]) => length <= max) ?? []
+  return renderDate(BigInt(digits) * nanos)
+}
+
+function monthNamed(name = ''): string | undefined {
+  const at = months.indexOf(name.slice(0, 3).toLowerCase())
+  return at < 0 ? undefined : String(at + 1)
+}
+
+function dateOf(parts: Parts, month = '', day = ''): string | null {
+  const {year, hour = '0', minute = '00', second = '00', fraction, half, zone = ''} = parts
+  const hours = half === undefined ? Number(hour) : (Number(hour) % 12) + (/^p/i.test(half) ? 12 : 0)
+  const two = (part: string | number) => String(part).padStart(2, '0')
+  const offset = zone === '' || /^[ZUG]/.test(zone) ? 'Z' : zone
+  const rest = fraction === undefined ? '' : `.${fraction}`
+  const text = `${year}-${two(month)}-${two(day)}T${two(hours)}:${minute}:${second}${rest}${offset}`
+  const nanos = parseDate(text)
+  return nanos === null ? null : renderDate(nanos)
+}

@@ -1,0 +1,156 @@
+/**
+ * A change that a master makes, with its description for the proposal. The journal records the request and, for a
+ * deletion, the deleted records.
+ */
+
+import {isObject, stringifyJson} from '../../../entity/json.js'
+import {sentence, type Text} from '../../../entity/sentence.js'
+import {CodedError} from '../../../errors/coded-error.js'
+import {Keys} from '../../../meta/keys.js'
+import type {KeyValue} from '../../../meta/store.js'
+import {messageText} from '../../messages/message.js'
+import {changedRecordMessage, recordRead} from '../../session/changes/changed-record.js'
+import type {GuardedWriter} from '../../session/changes/guarded-writer.js'
+import {type Proposal, type ProposedStep, proposal} from '../../session/changes/proposal.js'
+import type {HttpCall} from '../../session/http-call.js'
+import type {Listing} from '../../session/listing.js'
+import type {Capability} from '../../session/product/capabilities.js'
+import type {Session} from '../../session/session.js'
+
+export interface MasterRequest {
+  /** The name of the command: `space create`. */
+  readonly action: string
+  /** For example `create space web/images`. */
+  readonly step: string
+  readonly method: HttpCall['method']
+  readonly path: string
+  readonly body?: unknown
+  /** The values that the proposal shows. They never include a password. */
+  readonly before?: unknown
+  readonly after?: unknown
+  readonly isDestructive?: boolean
+  /** The storage of backups that the body names, without credentials. The journal records it. */
+  readonly destination?: string
+  readonly needs?: readonly Capability[]
+  /** The key of a record that the master changes in several steps, of which an error may leave some done. */
+  readonly changesStepwise?: string
+  /** The keys whose values the request deletes. */
+  readonly loses?: readonly string[]
+  /**
+   * Whether the master stores the fields of the body, which GET then returns at the same path, before it tells them to the servers. If
+   * one of these is down, masters of version 0.2 and older report an error although the change was made.
+   */
+  readonly isStoredFirst?: boolean
+}
+
+export interface RequestRow {
+  readonly done: string
+  readonly master: string
+  readonly txn: string
+  readonly answer: unknown
+}
+
+/** The request as the journal records it. */
+export function requestLine({method, path, destination}: MasterRequest): string {
+  return destination === undefined ? `${method} ${path}` : `${method} ${path} (storage ${destination})`
+}
+
+export function requestPlan(requests: readonly MasterRequest[]): Proposal {
+  const [first] = requests
+  const steps = requests.map(
+    ({step, method, path, before = null, after = null}): ProposedStep => ({
+      step,
+      subject: `${method} ${path}`,
+      before,
+      after,
+    }),
+  )
+  const isDestructive = requests.some((request) => request.isDestructive === true)
+  return proposal(first?.action ?? '', steps, {isDestructive, needs: [...new Set(requests.flatMap(needsOf))]})
+}
+
+function needsOf({needs = [], path, body}: MasterRequest): readonly Capability[] {
+  return path.startsWith('/backup/') && hasOwnBackupOptions(path, body) ? [...needs, 'backupOptions'] : needs
+}
+
+/** Whether a request for a backup has keys that only the masters of this program read. */
+function hasOwnBackupOptions(path: string, body: unknown): boolean {
+  if (!isObject(body)) return false
+  const {
+    s3_param: s3,
+    bytes_per_second: rate,
+    replica_num: replicas,
+    source_db_name: db,
+    source_space_name: space,
+  } = body
+  const isRenamed = space !== undefined && path !== `/backup${spacePath(String(db), String(space))}`
+  return !isObject(s3) || Boolean(s3.prefix) || rate !== undefined || replicas !== undefined || isRenamed
+}
+
+/**
+ * Sends the requests one after the other, and stops at the first that is refused. A stored change that a server has not heard of is a
+ * warning. Errors: those of the master.
+ */
+export async function sendRequests(
+  session: Session,
+  writer: GuardedWriter,
+  requests: readonly MasterRequest[],
+): Promise<Listing<RequestRow>> {
+  const masters = await session.masters()
+  const rows: RequestRow[] = []
+  const warnings: Text[] = []
+  for (const request of requests) {
+    const {action, step, method, path, body, loses = [], changesStepwise} = request
+    const before = await recordsAt(session, loses)
+    const [stepwise] = await recordsAt(session, changesStepwise === undefined ? [] : [changesStepwise])
+    const {txn, value} = await writer.request({action, request: requestLine(request), before}, () =>
+      masters.call(method, path, body).catch(async (thrown: unknown) => {
+        if (stepwise !== undefined) throw await withStepsDone(session, thrown, stepwise)
+        const stored = request.isStoredFirst === true ? await masters.get(path).catch(() => null) : null
+        if (!(thrown instanceof CodedError) || stored === null || !hasFields(stored.data, body)) throw thrown
+        warnings.push(unused(thrown.message))
+        return stored
+      }),
+    )
+    warnings.push(...notApplied(value.data).map(({error}) => unused(error)))
+    rows.push({done: step, master: value.master, txn, answer: value.data ?? null})
+  }
+  return {rows, source: null, warnings}
+}
+
+function unused(error: string): Text {
+  const server = error.replace(/^.*\bnode:\[(\d+)\]$/, 'node $1')
+  return sentence`stored, but a server does not use it yet, and will when it is started: ${server}`
+}
+
+/** What a master says of the servers that it could not tell (`src/master/settings.ts`). */
+function notApplied(answer: unknown): readonly {readonly error: string}[] {
+  return isObject(answer) && Array.isArray(answer.not_applied) ? answer.not_applied : []
+}
+
+function hasFields(stored: unknown, wanted: unknown): boolean {
+  if (!isObject(stored) || !isObject(wanted)) return false
+  return Object.entries(wanted).every(([name, value]) => stringifyJson(stored[name] ?? null) === stringifyJson(value))
+}
+
+/** Adds to an error how the record differs from what it was before the request. */
+async function withStepsDone(session: Session, thrown: unknown, before: KeyValue): Promise<unknown> {
+  const [now = null] = await recordsAt(session, [before.key]).catch(() => [before])
+  if (!(thrown instanceof CodedError) || now?.modRevision === before.modRevision) return thrown
+  const change = messageText(changedRecordMessage(recordRead(before.key, before), now, []))
+  return new CodedError(thrown.errorName, `${thrown.detail}; ${change}`, {outcome: 'unknown', cause: thrown})
+}
+
+async function recordsAt(session: Session, keys: readonly string[]): Promise<KeyValue[]> {
+  if (keys.length === 0) return []
+  const meta = await session.readingAt(null)
+  const values = await Promise.all(keys.map((key) => meta.get(key)))
+  return values.filter((kv) => kv !== null)
+}
+
+export const dbPath = (db: string): string => `/dbs/${encodeURIComponent(db)}`
+export const spacePath = (db: string, space: string): string => `${dbPath(db)}/spaces/${encodeURIComponent(space)}`
+
+export async function keysOf(session: Session): Promise<Keys> {
+  return new Keys(await session.cluster())
+}

@@ -1,0 +1,106 @@
+/**
+ * The events of a cluster in one stream: changes of the metadata (`metadata-events.ts`), role changes in raft groups
+ * (`role-events.ts`), and the steps of plans that run on this machine.
+ *
+ * Masters and servers record leaders, members and leases in the metadata, so a real Vearch has the same events. After
+ * an interruption the stream resumes without losing events. If the store has compacted some of them, an event says so.
+ */
+import {sentence} from '../../../entity/sentence.js'
+import {CodedError} from '../../../errors/coded-error.js'
+import {Keys} from '../../../meta/keys.js'
+import type {MetaReading} from '../../../meta/reading.js'
+import type {Catalogue} from '../../messages/message.js'
+import {planJournal} from '../../plan/apply-plan.js'
+import type {Session} from '../../session/session.js'
+import type {ClusterEvent, EventKind} from '../../snapshot/cluster-event.js'
+import {namesServers} from '../../snapshot/collect-snapshot.js'
+import {metaChanges} from '../meta/watching.js'
+import {merged} from './merged.js'
+import {happenings} from './metadata-events.js'
+import {oldestReading} from './oldest-reading.js'
+import {planEvents} from './plan-events.js'
+import {roleEvents} from './role-events.js'
+
+export interface EventOptions {
+  /** Empty for all kinds. */
+  readonly kinds: readonly EventKind[]
+  /** The first revision to report; `all` for everything that the store still has; null for new events only. */
+  readonly since: number | 'all' | null
+  readonly catalogue: Catalogue
+  readonly signal: AbortSignal
+}
+
+/** Ends when the signal is aborted. */
+export async function* clusterEvents(session: Session, options: EventOptions): AsyncGenerator<ClusterEvent> {
+  const {kinds, catalogue} = options
+  const isWanted = ({kind}: ClusterEvent) => kinds.length === 0 || kind === 'history' || kinds.includes(kind)
+  const {snapshot} = session.target
+  if (snapshot !== null) {
+    yield* (await capturedEvents(session, snapshot, options.since)).filter(isWanted)
+    return
+  }
+  const journal = await planJournal(session)
+  const {clock} = session.env
+  const withRoles = namesServers(session) && (kinds.length === 0 || kinds.includes('role'))
+  const streams = (signal: AbortSignal) => [
+    metadataEvents(session, {...options, signal}),
+    planEvents(journal, {catalogue, clock, signal}),
+    ...(withRoles ? [roleEvents(session, signal)] : []),
+  ]
+  for await (const event of merged(options.signal, streams)) {
+    if (isWanted(event)) yield event
+  }
+}
+
+/** Returns the events in a bundle that a capture made. Errors: NOT_FOUND for any other file. */
+async function capturedEvents(
+  session: Session,
+  path: string,
+  since: EventOptions['since'],
+): Promise<readonly ClusterEvent[]> {
+  const {captureIn} = await import('../debug/capture/captured-timeline.js')
+  const {captured} = await captureIn(session, path)
+  const events = captured.samples.flatMap((sample) => sample.events)
+  return typeof since === 'number' ? events.filter(({revision}) => revision === null || revision >= since) : events
+}
+
+async function* metadataEvents(session: Session, {since, signal}: EventOptions): AsyncGenerator<ClusterEvent> {
+  const [store, cluster] = await Promise.all([session.watched(), session.cluster()])
+  const keys = new Keys(cluster)
+  const wallMs = () => session.env.clock.wallMs()
+  const begin = since === null ? null : await readingBefore(session, since)
+  let reported = begin?.revision ?? (await store.status({signal})).revision
+  if (since !== null && since !== 'all' && reported >= since)
+    yield lost(since, reported + 1, 'events continue from there')
+  const options = {keys, kind: null, signal, since: begin, wallMs}
+  for await (const {at, event, revision, changes} of metaChanges(store, options)) {
+    if (event === 'resumed')
+      yield {...lost(reported + 1, revision, 'the changes in between are shown as one difference'), at}
+    for (const change of changes) {
+      for (const happening of happenings(keys, change)) yield {at, revision: change.revision, ...happening}
+    }
+    reported = revision
+  }
+}
+
+/** Reports a range of revisions whose events are missing. */
+function lost(from: number, to: number, remark: string): ClusterEvent {
+  const change = `etcd has compacted the history up to revision ${to}; ${remark}`
+  return {at: null, revision: to, kind: 'history', subject: `revision ${from}`, change}
+}
+
+/**
+ * Reads the metadata as it was before revision `since`, or at the oldest revision that the store still has. Errors:
+ * NOT_FOUND for a future revision.
+ */
+async function readingBefore(session: Session, since: number | 'all'): Promise<MetaReading> {
+  const readingAt = (revision: number) => session.readingAt(revision)
+  const {revision: now} = await (await session.observed()).status({signal: session.signal})
+  if (since === 'all') return oldestReading(readingAt, {from: 1, to: now})
+  if (since > now + 1) {
+    throw new CodedError('NOT_FOUND', sentence`revision ${since} does not exist yet`, {
+      hint: sentence`the latest revision is ${now}`,
+    })
+  }
+  return oldestReading(readingAt, {from: since - 1, to: now})
+}

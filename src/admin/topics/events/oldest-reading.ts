@@ -1,0 +1,31 @@
+import {CodedError} from '../../../errors/coded-error.js'
+import type {MetaReading} from '../../../meta/reading.js'
+
+/**
+ * Reads the metadata at the oldest revision from `from` on that the store has not compacted. The binary search needs
+ * about twenty reads of one key for a million revisions.
+ */
+export async function oldestReading(
+  readingAt: (revision: number) => Promise<MetaReading>,
+  {from, to}: {readonly from: number; readonly to: number},
+): Promise<MetaReading> {
+  let [low, high] = [from, to]
+  while (low < high) {
+    const middle = low + Math.floor((high - low) / 2)
+    // `from` is tried first, because usually nothing has been compacted.
+    const tried = low === from && high === to ? from : middle
+    if (await isThere(await readingAt(tried))) high = tried
+    else low = tried + 1
+  }
+  return readingAt(low)
+}
+
+async function isThere(reading: MetaReading): Promise<boolean> {
+  try {
+    await reading.get(reading.keys.sequence('node'))
+    return true
+  } catch (thrown) {
+    if (thrown instanceof CodedError && thrown.errorName === 'META_COMPACTED') return false
+    throw thrown
+  }
+}

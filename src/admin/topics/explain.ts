@@ -1,0 +1,127 @@
+/**
+ * `explain`: describes a configuration key, a column or state of a command's output, or a doctor check, by its name
+ * alone. No cluster is needed.
+ */
+
+import type {ConfigKey} from '../../config/key.js'
+import {nearestName} from '../../config/nearest.js'
+import {deadAnywhere, deadKeys, type SectionName, schema} from '../../config/schema.js'
+import {sentence} from '../../entity/sentence.js'
+import {CodedError} from '../../errors/coded-error.js'
+import {catalogue as checks} from '../diagnosis/doctor/catalogue.js'
+import {type Catalogue, type Message, messageText, texts} from '../messages/message.js'
+import {fieldMeanings} from './field-meanings.js'
+
+const say = texts({
+  'key.expects': 'must be {expects}',
+  'key.needed': 'required',
+  'key.empty': 'default: empty',
+  'key.fallback': 'default: {value}',
+  'key.readers': 'used by {roles}',
+  'key.dead': 'no effect',
+})
+
+export interface Explanation {
+  /** For example `ps.raft_retain_logs`, `lag` or `VC104`. */
+  readonly word: string
+  readonly of: 'configuration' | 'answer' | 'check'
+  readonly means: string
+  /**
+   * For a configuration key: the accepted values, the default and the roles that read it. For a check: its severity.
+   */
+  readonly more: string | null
+  /** The command that shows the value, if there is one. */
+  readonly next: string | null
+}
+
+export interface ExplainWords {
+  readonly catalogue: Catalogue
+  /** Translations of the notes in the configuration schema. A note without a translation is shown as it is. */
+  readonly notes: Readonly<Record<string, string>>
+}
+
+/** Returns the explanations of a word, or of every word if `word` is null. Errors: NOT_FOUND. */
+export function explain(word: string | null, {catalogue, notes}: ExplainWords): Explanation[] {
+  const note = (text: string) => notes[text] ?? text
+  const all = [
+    ...keysOfFile(catalogue, note),
+    ...deadKeysOfFile(catalogue, note),
+    ...fieldsOfAnswers(catalogue),
+    ...checksOfDoctor(catalogue),
+  ]
+  if (word === null) return all
+  const wanted = normal(word)
+  const found = all.filter((one) => normal(one.word) === wanted || normal(lastPart(one.word)) === wanted)
+  if (found.length > 0) return found
+  const names = all.flatMap(({word: one}) => [one, lastPart(one)])
+  const nearest = nearestName(word, names)
+  throw new CodedError('NOT_FOUND', sentence`unknown word: ${word}`, {
+    hint: nearest === null ? sentence`to list all words: vearchctl explain` : sentence`did you mean ${nearest}?`,
+  })
+}
+
+type Note = (text: string) => string
+
+function keysOfFile(catalogue: Catalogue, note: Note): Explanation[] {
+  return (Object.keys(schema) as SectionName[]).flatMap((section) =>
+    (Object.entries(schema[section]) as [string, ConfigKey<unknown>][]).map(([name, key]) => ({
+      word: `${section}.${name}`,
+      of: 'configuration' as const,
+      means: note(key.note),
+      more: [say('key.expects', {expects: note(key.expects)}), fallback(key), say('key.readers', {roles: key.usedBy})]
+        .map((message) => messageText(message, catalogue))
+        .join('; '),
+      next: `vearchctl config show ${section}.${name}`,
+    })),
+  )
+}
+
+function fallback({fallback: value, isSecret}: ConfigKey<unknown>): Message {
+  if (value === undefined) return say('key.needed')
+  if (isSecret || value === '') return say('key.empty')
+  return say('key.fallback', {value: JSON.stringify(value)})
+}
+
+function deadKeysOfFile(catalogue: Catalogue, note: Note): Explanation[] {
+  const dead = (word: string, means: string): Explanation => {
+    return {
+      word,
+      of: 'configuration',
+      means: note(means),
+      more: messageText(say('key.dead'), catalogue),
+      next: null,
+    }
+  }
+  return [
+    ...Object.entries(deadKeys).flatMap(([section, keys]) =>
+      Object.entries(keys).map(([name, why]) => dead(`${section}.${name}`, why)),
+    ),
+    ...Object.entries(deadAnywhere).map(([name, why]) => dead(name, why)),
+  ]
+}
+
+function fieldsOfAnswers(catalogue: Catalogue): Explanation[] {
+  return Object.entries(fieldMeanings).map(([word, english]) => {
+    const means = catalogue[`field.${word}`] ?? english
+    return {word, of: 'answer', means, more: null, next: null}
+  })
+}
+
+function checksOfDoctor(catalogue: Catalogue): Explanation[] {
+  return checks.map(({code, title, severity}) => ({
+    word: code,
+    of: 'check',
+    means: messageText(title, catalogue),
+    more: severity,
+    next: `vearchctl doctor explain ${code}`,
+  }))
+}
+
+/** Treats `-` and `_` as equal, and ignores case because column headers are in capitals. */
+function normal(word: string): string {
+  return word.toLowerCase().replaceAll('-', '_')
+}
+
+function lastPart(word: string): string {
+  return word.slice(word.lastIndexOf('.') + 1)
+}

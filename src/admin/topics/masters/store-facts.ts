@@ -1,0 +1,27 @@
+import {CodedError} from '../../../errors/coded-error.js'
+import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
+
+/** The metadata store's own status. */
+export interface StoreFacts {
+  readonly endpoint: string
+  readonly backend: string
+  readonly version: string
+  readonly dbBytes: number
+  /** What a store without history would hold. */
+  readonly contentBytes: number
+  readonly revision: number
+  /** Alarms and connection failures of the store's members, as far as a master reports them. */
+  readonly errors: readonly string[]
+}
+
+/** Errors: META_UNREACHABLE. */
+export function storeFacts({store, masters, metadata}: ClusterSnapshot): StoreFacts {
+  if (!store.answered) throw new CodedError('META_UNREACHABLE', `${metadata.place}: ${store.noAnswer.detail}`)
+  const {endpoint, backend, version, dbBytes, revision} = store.value
+  const errors = masters.flatMap((answer) =>
+    answer.answered
+      ? answer.value.memberErrors.flatMap(({id, errors: of}) => of.map((error) => `${id}: ${error}`))
+      : [],
+  )
+  return {endpoint, backend, version, dbBytes, contentBytes: metadata.bytes, revision, errors: [...new Set(errors)]}
+}

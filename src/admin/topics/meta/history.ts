@@ -1,0 +1,82 @@
+/**
+ * The history of one record, change by change, back to the creation of the key or to the oldest revision that has not
+ * been compacted.
+ *
+ * A key carries the revision of its last change, and at the revision before that it still has its previous value. So
+ * each change costs one read, however long the history is.
+ */
+import {sentence} from '../../../entity/sentence.js'
+import {CodedError} from '../../../errors/coded-error.js'
+import {type MetaReading, sourceOf} from '../../../meta/reading.js'
+import type {KeyValue} from '../../../meta/store.js'
+import {type FieldChange, recordChanges} from '../../session/changes/field-change.js'
+import type {Listing} from '../../session/listing.js'
+import {kindOf, metaKinds, prefixOf} from '../../session/records/record-kinds.js'
+import {wholeKey} from './show-meta.js'
+
+export interface HistoryRow extends FieldChange {
+  readonly revision: number
+  /** The number of times that the key had been written by then. */
+  readonly version: number
+  readonly change: 'created' | 'changed'
+}
+
+export interface HistoryOptions {
+  readonly key: string
+  /** The maximum number of changes to return. */
+  readonly limit: number
+  readingAt(revision: number): Promise<MetaReading>
+}
+
+/** Newest first. Errors: NOT_FOUND if the key does not exist at the revision of the reading. */
+export async function recordHistory(meta: MetaReading, options: HistoryOptions): Promise<Listing<HistoryRow>> {
+  const {key, limit, readingAt} = options
+  let current = await meta.get(key)
+  if (current === null) {
+    throw new CodedError('NOT_FOUND', sentence`key ${key} does not exist (${sourceOf(meta)})`, {
+      hint: 'if it was deleted, use --at with a revision at which it existed',
+    })
+  }
+  const rows: HistoryRow[] = []
+  const warnings: string[] = []
+  for (let changes = 0; changes < limit && current !== null; changes++) {
+    const {modRevision: revision, version}: KeyValue = current
+    const before: KeyValue | null = version === 1 ? null : await asOf(revision - 1, key, readingAt, warnings)
+    if (version > 1 && before === null) break
+    const change = version === 1 ? 'created' : 'changed'
+    const fields = recordChanges(before?.value ?? null, current.value)
+    const written = fields.length > 0 ? fields : [{field: '(written again)', before: null, after: null}]
+    rows.push(...written.map((field) => ({revision, version, change, ...field}) as const))
+    current = before
+  }
+  return {rows, source: sourceOf(meta), warnings, exit: 'ok'}
+}
+
+async function asOf(
+  revision: number,
+  key: string,
+  readingAt: HistoryOptions['readingAt'],
+  warnings: string[],
+): Promise<KeyValue | null> {
+  try {
+    return await (await readingAt(revision)).get(key)
+  } catch (thrown) {
+    if (!(thrown instanceof CodedError) || thrown.errorName !== 'META_COMPACTED') throw thrown
+    warnings.push(`etcd has compacted the history before revision ${revision + 1}; an older snapshot may contain it`)
+    return null
+  }
+}
+
+/** Returns the key of a record that is named by its kind and id, or by its key. Errors: NOT_FOUND. */
+export async function keyNamed(meta: MetaReading, word: string, id: string | null): Promise<string> {
+  if (id === null) return wholeKey(meta.keys, word)
+  const kind = metaKinds.find((name) => name === word)
+  if (kind !== undefined) {
+    for await (const {key} of meta.scan(prefixOf(kind, meta.keys), {keysOnly: true})) {
+      if (kindOf(meta.keys.parse(key)) === kind && key.slice(key.lastIndexOf('/') + 1) === id) return key
+    }
+  }
+  throw new CodedError('NOT_FOUND', sentence`${id} does not exist in ${word} (${sourceOf(meta)})`, {
+    hint: kind === undefined ? `kinds: ${metaKinds.join(', ')}` : `vearchctl meta show ${kind}`,
+  })
+}

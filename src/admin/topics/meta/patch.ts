@@ -1,0 +1,82 @@
+/**
+ * Turns the difference between two points in time into a plan that changes the first into the second. `plan apply`
+ * carries it out, `plan rehearse` previews it, and its steps can be undone.
+ *
+ * It leaves out what `meta restore` leaves out, and also users, because a plan is a file that may be passed on and must
+ * not contain passwords.
+ */
+import type {MetaReading} from '../../../meta/reading.js'
+import type {KeyValue} from '../../../meta/store.js'
+import {type Plan, planOf, type Step} from '../../plan/plan.js'
+import {decodedText, recordText} from '../../plan/record-text.js'
+import type {Change} from '../../session/changes/guarded-writer.js'
+import {kindOf, metaKinds} from '../../session/records/record-kinds.js'
+import {metaDifference} from './difference.js'
+import {prepareRestore} from './restoration.js'
+import {exactText} from './stored-value.js'
+
+export interface PatchOptions {
+  /** The name of the command, which is shown with the plan. */
+  readonly action: string
+  /**
+   * Whether the revisions in `before` are those of the cluster that the plan is for. If so, each key must still be at
+   * the revision at which it was read; otherwise it must have the same value.
+   */
+  readonly isOfCluster: boolean
+  readonly nowMs: number
+}
+
+export interface MetaPatch {
+  readonly plan: Plan
+  readonly warnings: readonly string[]
+}
+
+type RecordStep = Step & {readonly do: 'writeRecord'}
+
+const patchedKinds = metaKinds.filter((kind) => kind !== 'users')
+
+export async function metaPatch(
+  before: MetaReading,
+  after: MetaReading,
+  {action, isOfCluster, nowMs}: PatchOptions,
+): Promise<MetaPatch> {
+  const {keys} = before
+  const kvs = new Map<string, KeyValue>()
+  for await (const kv of after.scan(after.keys.all)) kvs.set(kv.key, kv)
+  const saved = {content: {revision: after.revision, kvs}, from: after.keys.cluster}
+  const {changes} = await prepareRestore(before, saved, {only: patchedKinds, aliveServers: 0})
+  const written = changes.filter(isText)
+  const steps = written.map(
+    ({key, before: was, after: becomes}): RecordStep => ({
+      do: 'writeRecord',
+      key,
+      before: was === null ? null : decodedText(keys, was),
+      after: becomes === null ? null : recordText(becomes),
+    }),
+  )
+  const preconditions = isOfCluster
+    ? written.map(({key, before: was}, step) => ({key, modRevision: was?.modRevision ?? 0, step}))
+    : []
+  const {revision} = before
+  const plan = planOf({action, cluster: keys.cluster, revision, preconditions, steps, verify: [], blocked: []}, nowMs)
+  return {plan, warnings: await leftOut(before, after, new Set(written.map(({key}) => key)))}
+}
+
+async function leftOut(before: MetaReading, after: MetaReading, written: ReadonlySet<string>): Promise<string[]> {
+  const {rows} = await metaDifference(before, after)
+  const counts = new Map<string, Set<string>>()
+  for (const {key} of rows) {
+    const whole = `${before.keys.all}${key}`
+    if (written.has(whole)) continue
+    const kind = kindOf(before.keys.parse(whole))
+    counts.set(kind, (counts.get(kind) ?? new Set()).add(key))
+  }
+  if (counts.size === 0) return []
+  const kinds = [...counts].map(([kind, found]) => `${found.size} of ${kind}`)
+  return [`skipped, because a plan cannot write them: ${kinds.join(', ')}`]
+}
+
+/** A plan is JSON, which cannot represent bytes that are not valid UTF-8. */
+function isText({after}: Change): boolean {
+  return after === null || typeof after === 'string' || exactText(after) !== null
+}

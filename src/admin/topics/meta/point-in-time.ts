@@ -1,0 +1,73 @@
+/**
+ * The metadata at a point in time that the operator names: `live`, a revision (`@88`), a time (`@2h-ago`), another
+ * context, or a file. A file is an etcd snapshot or a backup, at its last revision or at another one (`prod.db@88`).
+ */
+
+import {basename} from 'node:path'
+import {sentence} from '../../../entity/sentence.js'
+import {CodedError} from '../../../errors/coded-error.js'
+import {Keys} from '../../../meta/keys.js'
+import {ContentReading, type MetaReading} from '../../../meta/reading.js'
+import {Connections} from '../../session/connections.js'
+import {contentBytes} from '../../session/content-bytes.js'
+import type {Contexts} from '../../session/contexts/contexts.js'
+import {chooseTarget, type TargetFields} from '../../session/contexts/target.js'
+import {Session} from '../../session/session.js'
+
+export interface PointInTime {
+  readonly reading: MetaReading
+  /**
+   * Whether the metadata comes from the session's own cluster, at any revision. Only then are its revisions those of
+   * the cluster.
+   */
+  readonly isOfCluster: boolean
+  /** Closes the connections that were opened for this reading only. */
+  close(): Promise<void>
+}
+
+/** Errors: NOT_FOUND if the name is neither a context nor a file; those of reading the file. */
+export async function pointInTimeNamed(session: Session, contexts: Contexts, name: string): Promise<PointInTime> {
+  const isOfCluster = session.target.snapshot === null
+  if (name === 'live') return withoutClose(await session.readingAt(null), isOfCluster)
+  const [, revision] = /^@(\d+)$/.exec(name) ?? []
+  if (revision !== undefined) return withoutClose(await session.readingAt(Number(revision)), isOfCluster)
+  const [, time] = /^@(.+)$/.exec(name) ?? []
+  if (time !== undefined) return withoutClose(await session.readingAsOf(time), isOfCluster)
+  const known = await contexts.targets()
+  return known.has(name) ? pointInTimeOf(session, name, known) : withoutClose(await pointInTimeIn(session, name), false)
+}
+
+function withoutClose(reading: MetaReading, isOfCluster: boolean): PointInTime {
+  return {reading, isOfCluster, close: async () => {}}
+}
+
+async function pointInTimeOf(
+  session: Session,
+  context: string,
+  contexts: ReadonlyMap<string, TargetFields>,
+): Promise<PointInTime> {
+  const target = chooseTarget({named: context, flags: {}, environment: {}, inUse: null, contexts})
+  const other = new Session(new Connections(target, session.connections.env), session.options)
+  const close = async () => {
+    other.end()
+    await other.connections.close()
+  }
+  return {reading: await other.reading(), isOfCluster: false, close}
+}
+
+async function pointInTimeIn(session: Session, name: string): Promise<MetaReading> {
+  const [, path = name, revision] = /^(.+)@(\d+)$/.exec(name) ?? []
+  const {disk} = session.env
+  if (!(await disk.exists(path))) {
+    throw new CodedError('NOT_FOUND', sentence`${name} is not live, @REVISION, @TIME, a context or a file`, {
+      hint: 'vearchctl context list',
+    })
+  }
+  const {readContent, onlyCluster} = await import('../../../meta/offline/content-file.js')
+  const content = readContent(await contentBytes(disk, path, session.target), {
+    path,
+    revision: revision === undefined ? null : Number(revision),
+  })
+  const cluster = session.target.cluster ?? onlyCluster(content, path)
+  return new ContentReading(new Keys(cluster), `file ${basename(path)}`, content)
+}

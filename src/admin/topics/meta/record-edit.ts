@@ -1,0 +1,113 @@
+/** A record as text for an editor, and the change that results from the edited text. */
+
+import {Buffer} from 'node:buffer'
+import {join} from 'node:path'
+import {stringify} from 'lossless-json'
+import {sentence} from '../../../entity/sentence.js'
+import type {Disk} from '../../../env/disk.js'
+import {CodedError} from '../../../errors/coded-error.js'
+import type {Keys} from '../../../meta/keys.js'
+import {type MetaReading, sourceOf} from '../../../meta/reading.js'
+import {decodeRecord, encodeRecord} from '../../../meta/repository.js'
+import type {KeyValue} from '../../../meta/store.js'
+import {isJsonKind, kindOf} from '../../session/records/record-kinds.js'
+import {requireOwnKey} from '../../session/records/value-fault.js'
+import type {Session} from '../../session/session.js'
+import {type PreparedChange, preparedChange, schemaObjections} from './record-change.js'
+import {wholeKey} from './show-meta.js'
+import {exactText} from './stored-value.js'
+import {hasMarks, mergedText} from './three-way.js'
+
+export interface EditableRecord {
+  readonly keys: Keys
+  readonly before: KeyValue
+  /** Formatted JSON, or the raw text if the record is not valid JSON. */
+  readonly text: string
+  /** Whether the text is formatted JSON that must be encoded again. */
+  readonly isJson: boolean
+  readonly source: string
+}
+
+/** Errors: NOT_FOUND; USAGE if the value is not text. */
+export async function editable(meta: MetaReading, asked: string): Promise<EditableRecord> {
+  const {keys} = meta
+  const key = wholeKey(keys, asked)
+  requireOwnKey(keys, key)
+  const before = await meta.get(key)
+  const source = sourceOf(meta)
+  if (before === null)
+    throw new CodedError('NOT_FOUND', sentence`key ${key} does not exist (${source})`, {hint: 'vearchctl meta put'})
+  const laidOut = isJsonKind(kindOf(keys.parse(key))) ? layOut(before.value) : null
+  if (laidOut !== null) return {keys, before, text: laidOut, isJson: true, source}
+  const text = exactText(before.value)
+  if (text === null) {
+    throw new CodedError('USAGE', `the value of ${key} is binary`, {hint: 'vearchctl meta put KEY @FILE'})
+  }
+  return {keys, before, text, isJson: false, source}
+}
+
+/** The file that holds the text during an edit. Every edit has its own. */
+export function draftPath({env, options}: Session, {before}: EditableRecord): string {
+  const once = Buffer.from(env.random.bytes(4)).toString('hex')
+  return join(options.stateDirectory, 'drafts', `${encodeURIComponent(before.key)}-${once}.json`)
+}
+
+/** Merges the edited text with the record's current value, so that it can be edited again. */
+export function editedMeanwhile({text: base}: EditableRecord, mine: string, {text: theirs}: EditableRecord): string {
+  return mergedText({base, mine, theirs})
+}
+
+/** Returns null if nothing was changed. Errors: USAGE for invalid JSON, or if conflict markers remain. */
+export function prepareEdit({keys, before, text, isJson}: EditableRecord, edited: string): PreparedChange | null {
+  const {key} = before
+  const kept = edited.replace(/\n$/, '')
+  if (kept === text.replace(/\n$/, '')) return null
+  if (hasMarks(kept)) {
+    throw new CodedError('USAGE', `the edited text for ${key} still contains a conflict`, {
+      hint: 'keep one of the two values, and delete the lines <<<<<<<, ======= and >>>>>>>',
+    })
+  }
+  const after = Buffer.from(isJson ? compact(key, kept) : kept)
+  const change = {key, before, after, ...(before.lease === null ? {} : {lease: before.lease})}
+  return preparedChange('meta edit', {keys}, [change], {objections: schemaObjections(keys, key, after)})
+}
+
+/** Ensures that the edited text is never lost: if `write` fails, the file at `path` remains, and the error names it. */
+export async function keepingText<T>(
+  {disk, path}: {readonly disk: Pick<Disk, 'remove'>; readonly path: string},
+  write: () => Promise<T>,
+): Promise<T> {
+  let result: T
+  try {
+    result = await write()
+  } catch (thrown) {
+    if (!(thrown instanceof CodedError)) throw thrown
+    const {errorName, detail, outcome, retryable} = thrown
+    throw new CodedError(errorName, detail, {
+      outcome,
+      retryable,
+      cause: thrown,
+      hint: sentence`your text is saved in ${path}`,
+    })
+  }
+  await disk.remove(path)
+  return result
+}
+
+function layOut(value: Uint8Array): string | null {
+  try {
+    return `${stringify(decodeRecord(value), null, 2) ?? ''}\n`
+  } catch {
+    return null
+  }
+}
+
+function compact(key: string, text: string): string {
+  try {
+    return encodeRecord(decodeRecord(Buffer.from(text)))
+  } catch (thrown) {
+    throw new CodedError('USAGE', `the edited text for ${key} is not valid JSON: ${(thrown as Error).message}`, {
+      cause: thrown,
+    })
+  }
+}

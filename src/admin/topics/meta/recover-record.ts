@@ -1,0 +1,104 @@
+/**
+ * Writes back the last valid value of a record that was deleted or cannot be read.
+ *
+ * The value comes from etcd's own history. If etcd has compacted it, it comes from the copy of the metadata that the last
+ * command on this machine kept. Records under a lease are left alone, because their process writes them itself.
+ */
+import {shellWord} from '../../../entity/shell-word.js'
+import {CodedError} from '../../../errors/coded-error.js'
+import type {MetaReading} from '../../../meta/reading.js'
+import type {KeyValue} from '../../../meta/store.js'
+import {proposal} from '../../session/changes/proposal.js'
+import {requireOwnKey, valueFault} from '../../session/records/value-fault.js'
+import type {Session} from '../../session/session.js'
+import {wholeMetadata} from '../../snapshot/remembered-metadata.js'
+import {oldestReading} from '../events/oldest-reading.js'
+import {type PreparedChange, stepOf} from './record-change.js'
+import {wholeKey} from './show-meta.js'
+
+/** Errors: NOT_FOUND if no valid value is known; GUARD_FAILED if the record is valid; USAGE for a foreign key. */
+export async function prepareRecovery(session: Session, word: string): Promise<PreparedChange> {
+  const meta = await session.reading()
+  const key = wholeKey(meta.keys, word)
+  requireOwnKey(meta.keys, key)
+  const now = await meta.get(key)
+  if (now !== null && valueFault(meta.keys, now) === null) {
+    throw new CodedError('GUARD_FAILED', `${key} is valid, so there is nothing to recover`, {
+      hint: `to undo a change: vearchctl meta history ${shellWord(key)}`,
+    })
+  }
+  const last = (await lastInHistory(session, meta, key, now)) ?? (await remembered(session, meta, key))
+  if (last === null) {
+    throw new CodedError('NOT_FOUND', `no valid value of ${key} is known`, {
+      hint: 'search a backup: vearchctl meta get KEY --snapshot FILE; write it back with vearchctl meta put',
+    })
+  }
+  const change = {key, before: now, after: last.kv.value}
+  const {step, ...shown} = stepOf(meta, change)
+  const from = `${step} with its value at revision ${last.kv.modRevision}, from ${last.source}`
+  return {plan: proposal('meta recover', [{step: from, ...shown}]), changes: [change]}
+}
+
+interface FoundValue {
+  readonly kv: KeyValue
+  readonly source: string
+}
+
+/** Returns null if the key was never valid in the history that etcd still has. */
+async function lastInHistory(
+  session: Session,
+  meta: MetaReading,
+  key: string,
+  now: KeyValue | null,
+): Promise<FoundValue | null> {
+  const readingAt = (revision: number) => session.readingAt(revision)
+  const isValid = (kv: KeyValue) => kv.lease === null && valueFault(meta.keys, kv) === null
+  const source = `the history of ${meta.place}`
+  try {
+    let kv = now ?? (await lastBeforeDeletion(readingAt, meta, key))
+    while (kv !== null && !isValid(kv)) {
+      kv = kv.version === 1 ? null : await (await readingAt(kv.modRevision - 1)).get(key)
+    }
+    return kv === null ? null : {kv, source}
+  } catch (thrown) {
+    if (thrown instanceof CodedError && thrown.errorName === 'META_COMPACTED') return null
+    throw thrown
+  }
+}
+
+/**
+ * A binary search between a revision at which the key existed and now. The search for the former goes back in growing
+ * steps, so that a recent deletion is found with few reads.
+ */
+async function lastBeforeDeletion(
+  readingAt: (revision: number) => Promise<MetaReading>,
+  meta: MetaReading,
+  key: string,
+): Promise<KeyValue | null> {
+  const oldest = (await oldestReading(readingAt, {from: 1, to: meta.revision})).revision
+  const at = async (revision: number) => (await readingAt(revision)).get(key)
+  let missing = meta.revision
+  for (let back = 1; ; back *= 2) {
+    const revision = Math.max(oldest, meta.revision - back)
+    const kv = await at(revision)
+    if (kv === null) {
+      if (revision === oldest) return null
+      missing = revision
+      continue
+    }
+    let present = revision
+    while (missing - present > 1) {
+      const middle = present + Math.floor((missing - present) / 2)
+      if ((await at(middle)) === null) missing = middle
+      else present = middle
+    }
+    return at(present)
+  }
+}
+
+async function remembered(session: Session, meta: MetaReading, key: string): Promise<FoundValue | null> {
+  const copy = await wholeMetadata(session, meta)
+  const kv = (await copy?.get(key)) ?? null
+  if (kv === null || valueFault(meta.keys, kv) !== null) return null
+  return {kv, source: 'the copy that the last command on this machine kept'}
+}

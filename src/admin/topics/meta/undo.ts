@@ -1,0 +1,195 @@
+/**
+ * Undoes a change from the journal by restoring the previous value of every key.
+ *
+ * This is possible only if no key has been changed since. Each key must still be as the change left it, or as a later
+ * undo restored it. Other records may have been written since that refer to what the change wrote, such as a space in a
+ * database that it created. The undo would leave them without it, so it needs force then.
+ */
+
+import {Buffer} from 'node:buffer'
+import {sentence, type Text} from '../../../entity/sentence.js'
+import {shellWord} from '../../../entity/shell-word.js'
+import {CodedError} from '../../../errors/coded-error.js'
+import type {MetaReading} from '../../../meta/reading.js'
+import type {KeyValue} from '../../../meta/store.js'
+import {subjectText} from '../../diagnosis/doctor/finding.js'
+import {messageText} from '../../messages/message.js'
+import type {Change} from '../../session/changes/guarded-writer.js'
+import {type JournalledChange, type JournalValue, journalledBytes, undoPrefix} from '../../session/changes/journal.js'
+import {proposal} from '../../session/changes/proposal.js'
+import {metadataOf} from '../../session/records/metadata-reader.js'
+import {asWritten} from '../../session/records/value-fault.js'
+import {needsOf, type PreparedChange, stepOf} from './record-change.js'
+import {recordFindings} from './validation.js'
+
+export interface PreparedUndo extends PreparedChange {
+  /** Says so if the change was only a part of what its command did. */
+  readonly warnings: readonly Text[]
+}
+
+/**
+ * Undoes the named change, or the last one that has not been undone. Repeated calls go further back, but never past a
+ * change that cannot be undone. Errors: NOT_FOUND, GUARD_FAILED.
+ */
+export async function prepareUndo(
+  meta: MetaReading,
+  journal: readonly JournalledChange[],
+  txn: string | null,
+): Promise<PreparedUndo> {
+  const change = changeToUndo(journal, txn)
+  const {begun} = change
+  const revisions = change.end?.phase === 'done' ? revisionsOf([change, ...journal.filter(isUndoing)]) : null
+  const changes: Change[] = []
+  for (const {key, before, after} of begun.changes) {
+    const now = await meta.get(key)
+    if (!isAsLeft(now, after, revisions)) {
+      throw new CodedError('GUARD_FAILED', sentence`${key} has changed again since change ${begun.txn}`, {
+        hint: sentence`check the current value: vearchctl meta get ${shellWord(key)}`,
+      })
+    }
+    const lease = now?.lease ?? undefined
+    const back = before === null ? null : journalledBytes(before)
+    changes.push({key, before: now, after: back, ...(lease === undefined || back === null ? {} : {lease})})
+  }
+  const steps = changes.map((back) => stepOf(meta, back))
+  const undone = `undoes ${begun.action} of ${begun.at}`
+  const objections = (await builtOn(meta, changes, change)).map((fault) => ({
+    guard: 'later',
+    reason: sentence`later changes need what change ${begun.txn} wrote: ${fault}`,
+  }))
+  if (!isSamePlace(begun.place, meta.place)) {
+    const reason = sentence`change ${begun.txn} was made at ${begun.place}, which may hold another cluster of this name`
+    objections.push({guard: 'place', reason})
+  }
+  const rest =
+    txn === null ? openChanges(journal).filter((other) => other !== change && firstOf(other) === firstOf(change)) : []
+  return {
+    plan: proposal(
+      `${undoPrefix}${begun.txn}`,
+      steps.map((each) => ({...each, step: `${each.step} (${undone})`})),
+      {objections, needs: needsOf(meta.keys, changes)},
+    ),
+    changes,
+    warnings:
+      rest.length === 0
+        ? []
+        : [
+            sentence`${begun.action} made ${rest.length} more changes before this one; to go on, run vearchctl meta undo again`,
+          ],
+  }
+}
+
+/** Identifies the command that made a change. */
+const firstOf = ({begun}: JournalledChange): string => begun.follows ?? begun.txn
+
+/** Clusters of the same name share a journal. Places such as `etcd a:2379,b:2379` are the same if they have an endpoint in common. */
+function isSamePlace(one: string, other: string): boolean {
+  const endpointsOf = (place: string) => place.split(' ')[1]?.split(',') ?? []
+  return endpointsOf(one).some((endpoint) => endpointsOf(other).includes(endpoint))
+}
+
+/**
+ * The faults that the undo would cause in records that were written after the change. A fault that also appears without
+ * these records was there before the change.
+ */
+async function builtOn(meta: MetaReading, changes: readonly Change[], {end}: JournalledChange): Promise<string[]> {
+  const revision = end?.phase === 'done' ? (end.revision ?? 0) : 0
+  const now = new Map<string, KeyValue>()
+  for await (const kv of meta.scan(meta.keys.all)) now.set(kv.key, kv)
+  const then = new Map(now)
+  for (const {key, after} of changes) {
+    if (after === null) then.delete(key)
+    else then.set(key, asWritten(key, Buffer.from(after)))
+  }
+  const old = new Map([...then].filter(([, {modRevision}]) => modRevision <= revision))
+  const known = new Set([...faultsIn(meta, now).keys(), ...faultsIn(meta, old).keys()])
+  return [...faultsIn(meta, then)].flatMap(([fault, text]) => (known.has(fault) ? [] : [text]))
+}
+
+/** The texts by check and subject: a text may have a figure that changes although the fault stays. */
+function faultsIn(meta: MetaReading, kvs: ReadonlyMap<string, KeyValue>): ReadonlyMap<string, string> {
+  const findings = recordFindings(metadataOf(meta, kvs.values()))
+  return new Map(
+    findings.map(({code, subject, message}) => {
+      const about = subjectText(subject)
+      return [`${code} ${about}`, `${about}: ${messageText(message)}`]
+    }),
+  )
+}
+
+/**
+ * Whether a key is still at a revision that the change wrote, or at one that an undo wrote to restore it. If the
+ * change's revision is unknown, only the value is compared.
+ */
+function isAsLeft(now: KeyValue | null, after: JournalValue | null, revisions: ReadonlySet<number> | null): boolean {
+  if (now === null || after === null) return now === null && after === null
+  const hasItsValue = Buffer.from(now.value).equals(journalledBytes(after))
+  return hasItsValue && (revisions === null || revisions.has(now.modRevision))
+}
+
+function revisionsOf(changes: readonly JournalledChange[]): ReadonlySet<number> {
+  return new Set(changes.flatMap(({end}) => (end?.phase === 'done' && end.revision !== null ? [end.revision] : [])))
+}
+
+const isUndoing = ({begun}: JournalledChange): boolean => begun.action.startsWith(undoPrefix)
+
+/** The changes that have been undone, and the undos themselves. An undone undo makes its change count again. */
+function undoneBy(journal: readonly JournalledChange[]): ReadonlySet<string> {
+  const undone = new Set<string>()
+  const undoneAt = new Map<string, string>()
+  for (const {begun} of journal.filter(isUndoing)) {
+    const txn = begun.action.slice(undoPrefix.length)
+    undone.add(begun.txn).add(txn)
+    undoneAt.set(begun.txn, txn)
+    undone.delete(undoneAt.get(txn) ?? '')
+  }
+  return undone
+}
+
+const mayHaveHappened = ({end}: JournalledChange): boolean => end?.phase !== 'failed' || end.outcome === 'unknown'
+
+/** The changes that may have been made and were not undone, oldest first. */
+function openChanges(journal: readonly JournalledChange[]): JournalledChange[] {
+  const made = journal.filter(mayHaveHappened)
+  const undone = undoneBy(made)
+  return made.filter(({begun}) => !undone.has(begun.txn) && (begun.request !== undefined || begun.changes.length > 0))
+}
+
+function changeToUndo(journal: readonly JournalledChange[], txn: string | null): JournalledChange {
+  if (txn === null) {
+    const last = openChanges(journal).at(-1)
+    if (last !== undefined && isOfKeys(last)) return last
+    if (last !== undefined) {
+      const {action, txn: id} = last.begun
+      throw new CodedError('GUARD_FAILED', sentence`the last change, ${action} (${id}), cannot be undone`, {
+        hint: sentence`nothing was changed; to undo an earlier change, name its id from vearchctl audit list`,
+      })
+    }
+    throw new CodedError('NOT_FOUND', sentence`there is no change to undo in the journal of this machine`, {
+      hint: 'vearchctl audit list',
+    })
+  }
+  const named = journal.find(({begun}) => begun.txn === txn)
+  if (named === undefined) {
+    throw new CodedError('NOT_FOUND', sentence`change ${txn} does not exist in the journal of this machine`, {
+      hint: 'vearchctl audit list',
+    })
+  }
+  if (!mayHaveHappened(named)) throw new CodedError('GUARD_FAILED', `change ${txn} was never applied`)
+  if (isOfKeys(named)) return named
+  throw new CodedError(
+    'GUARD_FAILED',
+    `change ${txn} was made by a master (${named.begun.request}) and cannot be undone here`,
+    {
+      hint: `to see what it changed: vearchctl audit show ${txn}`,
+    },
+  )
+}
+
+/**
+ * Whether both values of every key are known. They are not for a request to a master, which decides itself what it
+ * changes.
+ */
+function isOfKeys({begun}: JournalledChange): boolean {
+  return begun.request === undefined && begun.changes.length > 0
+}

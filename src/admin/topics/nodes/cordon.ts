@@ -1,0 +1,48 @@
+/**
+ * A cordoned server gets no new replicas and keeps those that it has, until it is uncordoned. The placement of this
+ * program's masters and all plans honour the cordon. The masters of a real Vearch ignore it.
+ */
+
+import type {NodeId} from '../../../entity/ids.js'
+import {stringifyJson} from '../../../entity/json.js'
+import {CodedError} from '../../../errors/coded-error.js'
+import type {MetaReading} from '../../../meta/reading.js'
+import {cordonRecord} from '../../plan/node-plans.js'
+import {unknownNode} from '../../session/node-calls.js'
+import type {CordonRecord} from '../../session/records/metadata.js'
+import {recordsUnder} from '../../session/records/records.js'
+import {type RecordChange, recordChange} from './record-change.js'
+
+export interface CordonRow {
+  readonly node: NodeId
+  readonly cordoned: boolean
+  readonly reason: string | null
+}
+
+type CordonChange = RecordChange<CordonRow>
+
+/** Errors: PARTITION_SERVER_NOT_EXIST. */
+export async function cordon(meta: MetaReading, node: NodeId, reason: string, nowMs: number): Promise<CordonChange> {
+  const {keys} = meta
+  const places = [keys.server(node), keys.failServer(node)]
+  const {servers, failServers, broken} = await recordsUnder(meta, places)
+  const server = servers.get(node)?.value ?? failServers.get(node)?.value.server
+  // A server whose record cannot be read may be cordoned too.
+  if (server === undefined && !places.some((key) => broken.has(key))) throw unknownNode(node)
+  return change(meta, node, cordonRecord(reason, nowMs, server ?? {}))
+}
+
+/** Errors: NOT_FOUND. */
+export async function uncordon(meta: MetaReading, node: NodeId): Promise<CordonChange> {
+  return change(meta, node, null)
+}
+
+async function change(meta: MetaReading, node: NodeId, after: CordonRecord | null): Promise<CordonChange> {
+  const key = meta.keys.cordon(node)
+  const before = await meta.get(key)
+  if (before === null && after === null) throw new CodedError('NOT_FOUND', `node ${node} is not cordoned`)
+  const verb = after === null ? 'uncordon' : 'cordon'
+  const value = after === null ? null : stringifyJson(after)
+  const row = {node, cordoned: after !== null, reason: after?.reason ?? null}
+  return recordChange({action: `node ${verb} ${node}`, step: `${verb} node ${node}`, row}, {key, before, after: value})
+}

@@ -1,0 +1,59 @@
+import {sentence, type Text} from '../../../entity/sentence.js'
+import {unknownNode} from '../../session/node-calls.js'
+import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
+import {type RateFigures, rateFigures} from '../requests/rate-figures.js'
+import {type NodeLine, nodeLines} from './node-line.js'
+
+export interface NodeStats
+  extends Pick<NodeLine, 'id' | 'address' | 'partitions' | 'leaders' | 'docs' | 'lag'>,
+    RateFigures {
+  readonly memoryBytes: number
+  readonly memoryPercent: number
+  readonly diskFreeBytes: number
+  readonly diskPercent: number
+  readonly cpuPercent: number
+}
+
+/**
+ * The statistics of the nodes in `ids`, or of all if it is empty. A node without statistics is a warning. Errors:
+ * PARTITION_SERVER_NOT_EXIST.
+ */
+export function nodeStats(snapshot: ClusterSnapshot, ids: readonly number[]): {rows: NodeStats[]; warnings: Text[]} {
+  const lines = nodeLines(snapshot)
+  const chosen = ids.length === 0 ? lines.filter(({id}) => snapshot.nodes.has(id)) : ids.map((id) => lineOf(lines, id))
+  const rows: NodeStats[] = []
+  const warnings: Text[] = []
+  for (const line of chosen) {
+    const row = statsOf(snapshot, line)
+    if (row === null) warnings.push(sentence`no data from node ${line.id}: it is ${line.state}`)
+    else rows.push(row)
+  }
+  return {rows, warnings}
+}
+
+function lineOf(lines: readonly NodeLine[], id: number): NodeLine {
+  const line = lines.find((each) => each.id === id)
+  if (line !== undefined) return line
+  throw unknownNode(id)
+}
+
+function statsOf({nodes}: ClusterSnapshot, {id, address, partitions, leaders, docs, lag}: NodeLine): NodeStats | null {
+  const answer = nodes.get(id)
+  const stats = answer?.answered === true ? answer.value.stats : null
+  if (stats === null) return null
+  const {mem, fs, cpu} = stats
+  return {
+    id,
+    address,
+    partitions,
+    leaders,
+    docs,
+    lag,
+    memoryBytes: mem.used_in_bytes,
+    memoryPercent: mem.used_percent,
+    diskFreeBytes: fs.free_in_bytes,
+    diskPercent: fs.used_percent,
+    cpuPercent: cpu.user_percent + cpu.sys_percent,
+    ...rateFigures(stats.requests),
+  }
+}

@@ -1,0 +1,86 @@
+/** The live partition servers in the metadata, with the ports at which they can be asked. */
+
+import type {NodeId} from '../../../entity/ids.js'
+import {sentence, type Text} from '../../../entity/sentence.js'
+import type {Server} from '../../../entity/server.js'
+import {CodedError} from '../../../errors/coded-error.js'
+import {type MetaReading, sourceOf} from '../../../meta/reading.js'
+import {startCommand} from '../../diagnosis/remedies/server-commands.js'
+import type {NodeAddress} from '../../session/node-calls.js'
+import type {Metadata} from '../../session/records/metadata.js'
+import {brokenWarnings, readableRecord, recordsUnder} from '../../session/records/records.js'
+
+export interface Registered {
+  readonly servers: readonly Server[]
+  /** One warning for each unreadable record. */
+  readonly warnings: readonly Text[]
+}
+
+/**
+ * Returns the servers in `ids` in that order, or all in the order of their ids. `withFailed` adds failed servers with
+ * their last address. Errors: PARTITION_SERVER_NOT_EXIST.
+ */
+export async function registeredServers(
+  meta: MetaReading,
+  ids: readonly number[],
+  {withFailed = false} = {},
+): Promise<Registered> {
+  const {serverPrefix, failServerPrefix, cordonPrefix, startedServerPrefix} = meta.keys
+  const metadata = await recordsUnder(meta, [serverPrefix, failServerPrefix, cordonPrefix, startedServerPrefix])
+  const {failServers} = metadata
+  const failed = withFailed ? [...failServers].map(([id, {value}]) => [id, {...value.server, name: id}] as const) : []
+  const live = [...metadata.servers].map(([id, {value}]) => [id, {...value, name: id}] as const)
+  const found = new Map<number, Server>([...failed, ...live])
+  const all = [...found.values()].sort((a, b) => a.name - b.name)
+  const servers = ids.length === 0 ? all : ids.map((id) => found.get(id) ?? absent(id as NodeId, metadata))
+  return {servers, warnings: brokenWarnings(metadata)}
+}
+
+/** Errors: PARTITION_SERVER_NOT_EXIST; DATA_CORRUPT if the record cannot be read. */
+export async function registeredServer(meta: MetaReading, id: NodeId): Promise<Server> {
+  const kv = await meta.get(meta.keys.server(id))
+  if (kv !== null) return {...(readableRecord(kv) as unknown as Server), name: id}
+  const {keys} = meta
+  return absent(id, await recordsUnder(meta, [keys.failServer(id), keys.cordon(id), keys.startedServer(id)]))
+}
+
+/** Errors: NOT_FOUND if neither a live nor a failed server has this id. */
+export async function requireNode(meta: MetaReading, id: NodeId): Promise<void> {
+  const {keys} = meta
+  const records = await Promise.all([meta.get(keys.server(id)), meta.get(keys.failServer(id))])
+  if (records.some((kv) => kv !== null)) return
+  throw new CodedError('NOT_FOUND', sentence`node ${id} does not exist (${sourceOf(meta)})`, {
+    hint: 'vearchctl node list',
+  })
+}
+
+function absent(id: NodeId, metadata: Metadata): never {
+  const {failServers, cordons, startedServers} = metadata
+  const failed = failServers.get(id)?.value
+  const started = startedServers.get(id)?.value
+  const address = started === undefined ? cordons.get(id)?.value.address : `${started.ip}:${started.rpc_port}`
+  const start = startCommand(id, {metadata})
+  if (failed === undefined && address !== undefined) {
+    throw new CodedError(
+      'PARTITION_SERVER_NOT_EXIST',
+      sentence`node ${id} is not running, and holds nothing; it was at ${address}`,
+      {hint: start ?? sentence`start it again there, then run vearchctl node uncordon ${id}`},
+    )
+  }
+  if (failed === undefined) {
+    throw new CodedError('PARTITION_SERVER_NOT_EXIST', sentence`node ${id} is not registered`, {
+      hint: `vearchctl why node ${id}`,
+    })
+  }
+  const {server, time_stamp: seconds} = failed
+  const since = new Date(seconds * 1_000).toISOString()
+  throw new CodedError(
+    'PARTITION_SERVER_NOT_EXIST',
+    sentence`node ${id} is down since ${since}; it was at ${server.ip}:${server.rpc_port}`,
+    {hint: `to start it again: ${start ?? `on ${server.ip}`}; to see why it is down: vearchctl why node ${id}`},
+  )
+}
+
+export function rpcAddress({name: id, ip: host, rpc_port: port}: Server): NodeAddress {
+  return {id, host, port}
+}

@@ -1,0 +1,256 @@
+/**
+ * Restarts partition servers on this machine, one or a few at a time. The next ones are restarted only when the last
+ * ones are back and all their partitions are healthy. Servers with the fewest leaders go first, so that leadership
+ * moves as rarely as possible.
+ */
+
+import {resolve} from 'node:path'
+import {type NodeId, nodeId} from '../../../entity/ids.js'
+import {sentence} from '../../../entity/sentence.js'
+import type {StartedServer} from '../../../entity/server.js'
+import {shellCommand, shellWord, wordsOfCommand} from '../../../entity/shell-word.js'
+import {startDetached} from '../../../env/process/detached.js'
+import {findHolder} from '../../../env/process/directory-lock.js'
+import {CodedError} from '../../../errors/coded-error.js'
+import {restartCommand} from '../../diagnosis/remedies/server-commands.js'
+import {stopObjections} from '../../diagnosis/remedies/stop-objections.js'
+import type {GuardedWriter} from '../../session/changes/guarded-writer.js'
+import {overrule, type Proposal, proposal} from '../../session/changes/proposal.js'
+import {readConfig} from '../../session/config/read-config.js'
+import type {Listing} from '../../session/listing.js'
+import type {Session} from '../../session/session.js'
+import {type ClusterSnapshot, isAlive} from '../../snapshot/cluster-snapshot.js'
+import {collectSnapshot} from '../../snapshot/collect-snapshot.js'
+import {collectUntil} from '../../snapshot/collect-until.js'
+import {leadersByNode} from '../../snapshot/node-load.js'
+import {intendedReplicas} from '../../snapshot/observed-partition.js'
+import {partitionHealth} from '../../snapshot/states/partition-health.js'
+import {registeredServer} from './registered.js'
+import {type NodeProcess, runningNode, stopNode} from './stop-node.js'
+
+export interface Restart {
+  readonly conf: string
+  /** The words that start it again. */
+  readonly words: readonly string[]
+  readonly node: NodeId
+  readonly process: NodeProcess
+}
+
+export interface RestartOptions {
+  /** The number of servers that may be down at the same time. */
+  readonly unavailableMax: number
+  /** If true, servers are ordered by their number of leaders, fewest first; otherwise they keep the given order. */
+  readonly leadersLast: boolean
+}
+
+export interface RestartedNode {
+  readonly node: NodeId
+  readonly conf: string
+  readonly ms: number
+}
+
+const everyMs = 250
+
+/**
+ * Groups the servers that may be down together. Each name is a node id or a configuration file. Errors: NOT_FOUND if a server does
+ * not run; USAGE if it runs on another machine; CONFIG_ERROR; GUARD_FAILED.
+ */
+export async function restartsOf(
+  session: Session,
+  names: readonly string[],
+  {unavailableMax, leadersLast}: RestartOptions,
+): Promise<{plan: Proposal; groups: readonly (readonly Restart[])[]}> {
+  const snapshot = await collectSnapshot(session)
+  const restarts: Restart[] = []
+  for (const name of names) {
+    const isId = /^[1-9]\d*$/.test(name) && !(await session.env.disk.exists(name))
+    const places = isId
+      ? [await placeOfNode(session, nodeId(Number(name)), snapshot)]
+      : await placesOfFile(session, name, snapshot)
+    for (const place of places) {
+      const restart = await restartOf(session, place, snapshot)
+      if (!restarts.some(({node}) => node === restart.node)) restarts.push(restart)
+    }
+  }
+  const leading = leadersByNode(snapshot)
+  const leads = ({node}: Restart) => leading.get(node) ?? 0
+  if (leadersLast) restarts.sort((a, b) => leads(a) - leads(b))
+  const groups: Restart[][] = []
+  for (let at = 0; at < restarts.length; at += unavailableMax) groups.push(restarts.slice(at, at + unavailableMax))
+  const steps = restarts.map(({conf, node, process: {pid}}) => ({
+    step: `restart node ${node} (process ${pid}) with ${conf}`,
+    subject: conf,
+  }))
+  const objections = groups.flatMap((group) => stopObjections(snapshot, group.map(nodeOf)))
+  return {plan: proposal('node restart', steps, {objections}), groups}
+}
+
+interface StartPlace extends Pick<Restart, 'conf' | 'words'> {
+  readonly directory: string
+}
+
+/** Null if the server does not run on this machine, or if its record does not say how it was started. */
+async function placeHere({conf, command, pid, data: [directory]}: StartedServer): Promise<StartPlace | null> {
+  if (conf === undefined || command === undefined || directory === undefined) return null
+  const holder = await findHolder(directory)
+  // The same path may be in use on another machine.
+  if (holder === null || (pid !== undefined && holder.pid !== pid)) return null
+  return {conf, directory, words: wordsOfCommand(command).filter((word) => word !== '--detach')}
+}
+
+async function placeOfNode(session: Session, id: NodeId, snapshot: ClusterSnapshot): Promise<StartPlace> {
+  await registeredServer(await session.reading(), id)
+  const started = snapshot.metadata.startedServers.get(id)?.value
+  const place = started === undefined || started.unit !== undefined ? null : await placeHere(started)
+  if (place !== null) return place
+  throw new CodedError('USAGE', sentence`node ${id} runs on another machine, or was started by another program`, {
+    hint: restartCommand(id, snapshot),
+  })
+}
+
+/**
+ * The servers that run here and were started with the file. Flags may have given them other data directories and ports than the file
+ * has. Without a record of their start, the file tells.
+ */
+async function placesOfFile(
+  session: Session,
+  conf: string,
+  {metadata}: ClusterSnapshot,
+): Promise<readonly StartPlace[]> {
+  const places: StartPlace[] = []
+  for (const {value} of metadata.startedServers.values()) {
+    const place = value.conf === resolve(conf) ? await placeHere(value) : null
+    if (place !== null) places.push({...place, conf})
+  }
+  if (places.length > 0) return places
+  const {config} = await readConfig(session.env, conf)
+  const directory = config?.global.data[0]
+  if (directory === undefined)
+    throw new CodedError('CONFIG_ERROR', `${conf} sets no data directory`, {
+      hint: shellCommand`vearchctl config lint ${conf}`,
+    })
+  return [{conf, directory, words: ['node', 'start', 'ps', '--conf', conf]}]
+}
+
+async function restartOf(
+  session: Session,
+  {conf, directory, words}: StartPlace,
+  snapshot: ClusterSnapshot,
+): Promise<Restart> {
+  const running = await runningNode(session, directory, snapshot)
+  const shared = running.plan.objections.find(({guard}) => guard === 'roles')
+  if (shared !== undefined) {
+    throw new CodedError('GUARD_FAILED', sentence`process ${running.pid} cannot be restarted: ${shared.reason}`, {
+      hint: sentence`this command starts only the partition server again; stop the process and start all of its roles`,
+    })
+  }
+  const [node, ...others] = running.nodes
+  if (node !== undefined && snapshot.metadata.servers.get(node)?.value.deleted_file !== undefined) {
+    throw new CodedError(
+      'GUARD_FAILED',
+      sentence`node ${node} would not return under its id, because its files were deleted while it was running`,
+      {hint: `vearchctl why node ${node}`},
+    )
+  }
+  if (node !== undefined && others.length === 0) return {conf, words, node, process: running}
+  const detail = `process ${running.pid}, which uses ${directory}, runs ${running.nodes.length} partition servers`
+  throw new CodedError('GUARD_FAILED', detail, {
+    hint: 'it cannot be restarted with one configuration file; stop it and start it again',
+  })
+}
+
+const nodeOf = ({node}: Restart) => node
+
+export interface RestartCare {
+  /**
+   * If true, all partitions of a server must be healthy before the next servers are restarted; otherwise the server
+   * only has to answer.
+   */
+  readonly waitHealthy: boolean
+  /** The guards that the operator overrules. */
+  readonly forced: readonly string[]
+}
+
+/**
+ * Errors: NOT_YET if a server is not healthy in time; GUARD_FAILED if the next servers would leave a partition without
+ * a majority. In both cases the remaining servers are not restarted.
+ */
+export async function restartNodes(
+  session: Session,
+  writer: GuardedWriter,
+  groups: readonly (readonly Restart[])[],
+  {waitHealthy, forced}: RestartCare,
+): Promise<Listing<RestartedNode>> {
+  const rows: RestartedNode[] = []
+  const of = groups.flat().length
+  for (const group of groups) {
+    if (rows.length > 0) await refuseLoss(session, group, forced)
+    const restarting = group.map((restart) =>
+      restartOne(session, writer, restart, {waitHealthy, done: rows.length, of}),
+    )
+    // All restarts of the group must end before a failure is reported.
+    for (const end of await Promise.allSettled(restarting)) {
+      if (end.status === 'rejected') throw end.reason
+      rows.push(end.value)
+    }
+  }
+  return {rows, source: null, warnings: []}
+}
+
+/** Checks again, because other servers may have failed since the plan was made. */
+async function refuseLoss(session: Session, group: readonly Restart[], forced: readonly string[]): Promise<void> {
+  const against = (snapshot: ClusterSnapshot) => stopObjections(snapshot, group.map(nodeOf))
+  const objections = against(await collectUntil(session, (snapshot) => against(snapshot).length === 0))
+  overrule(proposal('node restart', [], {objections}), forced)
+}
+
+async function restartOne(
+  session: Session,
+  writer: GuardedWriter,
+  {conf, words, node, process}: Restart,
+  {waitHealthy, ...progress}: {readonly waitHealthy: boolean; readonly done: number; readonly of: number},
+): Promise<RestartedNode> {
+  const {clock} = session.env
+  const startedAtMs = clock.nowMs()
+  await stopNode(session, writer, process)
+  await writer.request({action: 'node restart', request: words.map(shellWord).join(' ')}, async () =>
+    startDetached(words).leave(),
+  )
+  await untilBack(session, node, waitHealthy ? isHealthy : isServing, progress)
+  return {node, conf, ms: Math.round(clock.nowMs() - startedAtMs)}
+}
+
+async function untilBack(
+  session: Session,
+  node: NodeId,
+  isBack: (snapshot: ClusterSnapshot, node: NodeId) => boolean,
+  {done, of}: {readonly done: number; readonly of: number},
+): Promise<void> {
+  const {signal, env, options} = session
+  while (!signal.aborted) {
+    const snapshot = await collectSnapshot(session).catch((thrown: unknown) => {
+      if (!signal.aborted) throw thrown
+      return null
+    })
+    if (snapshot !== null && isBack(snapshot, node)) return
+    await env.clock.sleep(everyMs, signal).catch(() => {})
+  }
+  options.interrupt.throwIfAborted()
+  throw new CodedError(
+    'NOT_YET',
+    `node ${node} was restarted but is not healthy yet; ${done} of ${of} servers are done`,
+    {
+      outcome: 'unknown',
+      hint: `vearchctl why node ${node}; see also the log of the node`,
+    },
+  )
+}
+
+function isServing(snapshot: ClusterSnapshot, node: NodeId): boolean {
+  return isAlive(snapshot, node) && snapshot.nodes.get(node)?.answered === true
+}
+
+function isHealthy(snapshot: ClusterSnapshot, node: NodeId): boolean {
+  const held = [...snapshot.partitions.values()].filter((observed) => intendedReplicas(observed).includes(node))
+  return isServing(snapshot, node) && held.every((observed) => partitionHealth(observed, snapshot).state === 'ok')
+}

@@ -1,0 +1,45 @@
+import {stringifyJson} from '../../../entity/json.js'
+import {sentence} from '../../../entity/sentence.js'
+import {CodedError} from '../../../errors/coded-error.js'
+import type {Listing} from '../../session/listing.js'
+import {MasterCalls} from '../../session/master-calls.js'
+import type {Session} from '../../session/session.js'
+
+export interface CachedSpace {
+  readonly router: string
+  /** The space in the router's cache. */
+  readonly value: unknown
+  readonly same: boolean
+}
+
+/** Compares the cached definition of a space in all routers that the target names. Errors: USAGE. */
+export async function routerCache(session: Session, db: string, space: string): Promise<Listing<CachedSpace>> {
+  const {connections, target, signal} = session
+  if (target.routers === null)
+    throw new CodedError('USAGE', sentence`--router is missing`, {hint: sentence`example: --router 10.0.0.8:9001`})
+  const [routers, {user, password}, tls] = await Promise.all([
+    connections.routerUrls(target.routers),
+    connections.credentials(),
+    connections.httpTls(),
+  ])
+  const path = `/cache/dbs/${encodeURIComponent(db)}/spaces/${encodeURIComponent(space)}`
+  const found: {router: string; value: unknown}[] = []
+  const warnings: string[] = []
+  for (const router of routers) {
+    const calls = new MasterCalls({masters: [router], user, password, tls, signal, kind: 'router', onAsk: () => {}})
+    try {
+      found.push({router, value: (await calls.get(path)).data})
+    } catch (thrown) {
+      signal.throwIfAborted()
+      if (target.routers.length === 1) throw thrown
+      warnings.push((thrown as Error).message)
+    }
+  }
+  const [first] = found
+  const rows = found.map(({router, value}) => ({
+    router,
+    value,
+    same: stringifyJson(value) === stringifyJson(first?.value),
+  }))
+  return {rows, source: null, warnings}
+}

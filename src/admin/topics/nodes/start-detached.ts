@@ -1,0 +1,66 @@
+/** Starts a long-running command in a process of its own, and waits until that process reports that it is ready. */
+
+import {isObject, parseJson, stringifyJson} from '../../../entity/json.js'
+import {sentence} from '../../../entity/sentence.js'
+import type {Env} from '../../../env/env.js'
+import {type OnProgress, startDetached, tellStarter} from '../../../env/process/detached.js'
+import {CodedError, toCodedError} from '../../../errors/coded-error.js'
+import {errorData, errorFrom} from '../../../errors/error-data.js'
+
+export interface DetachRequest {
+  /** The words of the command line that starts it in the foreground. */
+  readonly words: readonly string[]
+  /** The file for the process's output. */
+  readonly output: string | null
+  readonly waitMs: number
+  readonly onProgress?: OnProgress
+}
+
+/**
+ * Errors: those of the start; NOT_YET if it takes longer than `waitMs`, in which case the process continues to start.
+ */
+export async function startInBackground<Ready>(
+  {clock}: Pick<Env, 'clock'>,
+  {words, output, waitMs, onProgress}: DetachRequest,
+  interrupt: AbortSignal,
+): Promise<Ready> {
+  const {pid, word: message, leave} = startDetached(words, output, onProgress)
+  const settled = new AbortController()
+  const timeout = clock.sleep(waitMs, AbortSignal.any([interrupt, settled.signal])).then(() => 'late' as const)
+  try {
+    const received = await Promise.race([message, timeout])
+    if (received === 'late') {
+      throw new CodedError('NOT_YET', `process ${pid} is not ready after ${waitMs} ms, but still starting`, {
+        outcome: 'unknown',
+        hint:
+          output === null
+            ? 'see its log for the progress, or wait longer with --wait'
+            : `see ${output} for the progress`,
+      })
+    }
+    return readyIn(received, pid, output) as Ready
+  } finally {
+    settled.abort()
+    timeout.catch(() => {})
+    leave()
+  }
+}
+
+export function tellReady(environment: NodeJS.ProcessEnv, ready: unknown): void {
+  tellStarter(environment, JSON.stringify({ready}))
+}
+
+export function tellFailure(environment: NodeJS.ProcessEnv, thrown: unknown): void {
+  tellStarter(environment, stringifyJson({error: errorData(toCodedError(thrown))}))
+}
+
+/** Errors: that which the process reported; INTERNAL_ERROR if it ended without a message. */
+export function readyIn(received: string | null, pid: number, output: string | null): unknown {
+  const message = received === null ? null : parseJson(received)
+  if (isObject(message) && isObject(message.ready)) return message.ready
+  if (isObject(message) && isObject(message.error)) throw errorFrom(message.error)
+  throw new CodedError('INTERNAL_ERROR', sentence`process ${pid} exited before it was ready`, {
+    hint:
+      output === null ? sentence`start it without --detach to see the reason` : sentence`see ${output} for the reason`,
+  })
+}

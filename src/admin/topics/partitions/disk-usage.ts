@@ -1,0 +1,125 @@
+/** The lines of `partitions disk`: everything that servers keep on their disks, also what no replica uses any more. */
+import {join} from 'node:path'
+import type {NodeId, PartitionId} from '../../../entity/ids.js'
+import type {PartitionBytes, QuarantinedData} from '../../../entity/report.js'
+import {bytesBelow, type Disk} from '../../../env/disk.js'
+import {quarantinedData} from '../../../ps/recovery/quarantined-data.js'
+import {diskUsage} from '../../../ps/server/disk-usage.js'
+import type {Session} from '../../session/session.js'
+import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
+import {registeredServers, rpcAddress} from '../nodes/registered.js'
+import {type DiskLine, diskLines} from './disk-line.js'
+
+export interface DiskUsageLine extends Omit<DiskLine, 'partition' | 'verdict'> {
+  /** Null for the log of a stopped server, which its partitions share, and for what was damaged in it. */
+  readonly partition: PartitionId | null
+  /** Null if the server does not tell. */
+  readonly checkpointBytes: number | null
+  readonly quarantinedBytes: number | null
+  /** `quarantine`: nothing uses the data any more. */
+  readonly verdict: DiskLine['verdict'] | 'quarantine'
+}
+
+interface Usage {
+  readonly partitions: readonly PartitionBytes[]
+  readonly quarantined: readonly QuarantinedData[]
+  /** The log that the partitions share, if its size is not known for each of them. */
+  readonly log: {readonly path: string; readonly bytes: number} | null
+}
+
+/**
+ * Asks the servers that answered for the snapshot. `directories` are data directories on this machine, a list for each of the
+ * snapshot's disks, which are read instead.
+ */
+export async function diskUsageLines(
+  session: Session,
+  snapshot: ClusterSnapshot,
+  {only, directories}: {readonly only: NodeId | undefined; readonly directories: readonly (readonly string[])[]},
+): Promise<DiskUsageLine[]> {
+  const served = session.isLive ? await askServers(session, snapshot, only) : new Map<NodeId, Usage>()
+  const local = new Map<NodeId, Usage>()
+  for (const [at, disk] of snapshot.disks.entries()) {
+    const node = disk.answered ? disk.value.identity?.node : undefined
+    if (node === undefined || (only !== undefined && node !== only)) continue
+    local.set(node, await readUsage(session.env.disk, directories[at] ?? []))
+  }
+  const lines = diskLines(snapshot, only)
+  const listed = lines.map((line): DiskUsageLine => {
+    const bytesIn = (usage?: Usage) => usage?.partitions.find(({partition_id: id}) => id === line.partition)
+    const [read, told] = [bytesIn(local.get(line.node)), bytesIn(served.get(line.node))]
+    return {
+      ...line,
+      dataBytes: read?.engine_bytes ?? line.dataBytes,
+      raftBytes: line.raftBytes || (told?.log_bytes ?? null),
+      checkpointBytes: (read ?? told)?.checkpoint_bytes ?? null,
+      quarantinedBytes: (read ?? told)?.quarantined_bytes ?? null,
+    }
+  })
+  const isListed = (node: NodeId, id: PartitionId) => lines.some((line) => line.node === node && line.partition === id)
+  const others = [...new Map([...served, ...local])].flatMap(([node, {partitions, quarantined, log}]) => [
+    ...partitions
+      .filter(({partition_id: id}) => !isListed(node, id))
+      .map((bytes) => unlisted(node, bytes.partition_id, bytes.quarantined_bytes, bytes)),
+    ...quarantined
+      .filter(({partition_id: id}) => id === null)
+      .map(({bytes, directory: path}) => ({...unlisted(node, null, bytes), path})),
+    ...(log === null || served.has(node)
+      ? []
+      : [{...unlisted(node, null, 0), path: log.path, raftBytes: log.bytes, verdict: 'ok' as const}]),
+  ])
+  return [...listed, ...others].sort((a, b) => a.node - b.node || (a.partition ?? 0) - (b.partition ?? 0))
+}
+
+function unlisted(
+  node: NodeId,
+  partition: PartitionId | null,
+  quarantinedBytes: number,
+  {engine_bytes: dataBytes = 0, checkpoint_bytes: checkpointBytes = 0}: Partial<PartitionBytes> = {},
+): DiskUsageLine {
+  const verdict = dataBytes + checkpointBytes > 0 ? 'orphan' : 'quarantine'
+  return {node, partition, path: null, dataBytes, checkpointBytes, raftBytes: null, quarantinedBytes, verdict}
+}
+
+async function askServers(
+  session: Session,
+  snapshot: ClusterSnapshot,
+  only: NodeId | undefined,
+): Promise<Map<NodeId, Usage>> {
+  const [{servers}, nodes] = await Promise.all([registeredServers(await session.reading(), []), session.nodes()])
+  const isAsked = (node: NodeId) => (only ?? node) === node && snapshot.nodes.get(node)?.answered === true
+  const addresses = servers.filter(({name}) => isAsked(name)).map(rpcAddress)
+  const [sizes, quarantines] = await Promise.all([
+    nodes.askAll(addresses, 'diskUsage', () => ({})),
+    nodes.askAll(addresses, 'quarantine', () => ({})),
+  ])
+  const quarantined = new Map(quarantines.map((answer) => [answer.node, answer.answered ? answer.value.data : []]))
+  const usages = new Map<NodeId, Usage>()
+  for (const {node, value} of sizes.filter((answer) => answer.answered))
+    usages.set(node, {partitions: value.partitions, quarantined: quarantined.get(node) ?? [], log: null})
+  return usages
+}
+
+async function readUsage(disk: Disk, directories: readonly string[]): Promise<Usage> {
+  const path = join(directories[0] ?? '.', 'raft')
+  const quarantined = await quarantinedData(disk, directories)
+  // damaged segments stay below the log
+  const damaged = quarantined.reduce((sum, {partition_id: id, bytes}) => sum + (id === null ? bytes : 0), 0)
+  // original Vearch has a directory for each partition instead
+  const isShared = (await disk.list(path)).some((name) => name.endsWith('.wal'))
+  return {
+    partitions: await diskUsage(disk, directories, () => null),
+    quarantined,
+    log: isShared ? {path, bytes: (await bytesBelow(disk, path)) - damaged} : null,
+  }
+}
+
+/** The data directories of each server: its identity is in the first of them. */
+export async function directoriesByServer(disk: Disk, directories: readonly string[]): Promise<string[][]> {
+  const servers: string[][] = []
+  for (const directory of directories) {
+    const last = servers.at(-1)
+    if (last === undefined || (await disk.exists(join(directory, 'server_meta.txt')))) servers.push([directory])
+    else last.push(directory)
+  }
+  return servers
+}

@@ -1,0 +1,34 @@
+/**
+ * `partitions list --sources`: takes a cluster snapshot and lists what each of the four sources says of a replica. This
+ * file is loaded only for that option.
+ */
+import type {Listing} from '../../session/listing.js'
+import type {Session} from '../../session/session.js'
+import {type ClusterSnapshot, dbNameOf, originOf, unreachableWarnings} from '../../snapshot/cluster-snapshot.js'
+import {collectSnapshot} from '../../snapshot/collect-snapshot.js'
+import {leaderOf, type ObservedPartition} from '../../snapshot/observed-partition.js'
+import {partitionHealth} from '../../snapshot/states/partition-health.js'
+import {matchesPartitionFilter, type PartitionFilter} from './partition-filter.js'
+import {type ReplicaLine, replicaLines} from './replica-line.js'
+
+export async function listSources(session: Session, filter: PartitionFilter): Promise<Listing<ReplicaLine>> {
+  const snapshot = await collectSnapshot(session)
+  const rows = chosenPartitions(snapshot, filter).flatMap((observed) => replicaLines(observed, snapshot))
+  return {rows, source: originOf(snapshot), warnings: unreachableWarnings(snapshot)}
+}
+
+/** A node counts as a replica if any source lists it. */
+export function chosenPartitions(snapshot: ClusterSnapshot, filter: PartitionFilter): ObservedPartition[] {
+  return [...snapshot.partitions.values()].filter((observed) => {
+    const {listing, record, replicas} = observed
+    const dbId = listing?.space.value.db_id ?? record?.value.db_id
+    const known = {
+      db: dbId === undefined ? null : dbNameOf(snapshot.metadata, dbId),
+      space: listing?.space.value.name ?? null,
+      leader: leaderOf(observed),
+      replicas: [...replicas.keys()],
+      state: partitionHealth(observed, snapshot).state,
+    }
+    return matchesPartitionFilter(known, filter)
+  })
+}

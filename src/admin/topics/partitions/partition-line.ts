@@ -1,0 +1,72 @@
+/** One row for each partition that any source names. */
+import type {NodeId} from '../../../entity/ids.js'
+import {slotsIn} from '../../../entity/partition-change.js'
+import type {PartitionInfo} from '../../../entity/report.js'
+import type {Message} from '../../messages/message.js'
+import {type ClusterSnapshot, dbNameOf} from '../../snapshot/cluster-snapshot.js'
+import {docsOf, intendedReplicas, type ObservedPartition, sizeOf} from '../../snapshot/observed-partition.js'
+import {lags, partitionHealth, presentLeader} from '../../snapshot/states/partition-health.js'
+import type {PartitionRow} from './partition-row.js'
+
+export interface PartitionLine
+  extends Pick<PartitionRow, 'id' | 'db' | 'space' | 'slots' | 'leader' | 'replicas' | 'state'> {
+  readonly reason: Message | null
+  readonly writable: boolean | null
+  /** This and the following fields are null if no server that knows them answered. */
+  readonly docs: number | null
+  readonly bytes: number | null
+  readonly index: 'UNINDEXED' | 'BUILDING' | 'READY' | 'FAILED' | null
+  /** The lag of the replica that is furthest behind. */
+  readonly lag: number | null
+  readonly term: number | null
+  readonly commit: number | null
+  readonly applied: number | null
+  readonly unreachable: readonly NodeId[]
+  readonly path: string | null
+  /** Of the partition's own record. */
+  readonly modRevision: number | null
+}
+
+/** Without partitions that were removed. */
+export function partitionLines(snapshot: ClusterSnapshot): PartitionLine[] {
+  return [...snapshot.partitions.values()]
+    .filter(({isRemoved}) => !isRemoved)
+    .map((observed) => partitionLine(observed, snapshot))
+}
+
+function partitionLine(observed: ObservedPartition, snapshot: ClusterSnapshot): PartitionLine {
+  const {listing, record, raft} = observed
+  const {state, reason, writable} = partitionHealth(observed, snapshot)
+  const leader = presentLeader(observed, snapshot)
+  const ofLeader = (leader === null ? null : observed.replicas.get(leader)?.info) ?? null
+  const dbOf = listing?.space.value.db_id ?? record?.value.db_id
+  const behind = lags(raft).map(({lag}) => lag)
+  return {
+    id: observed.id,
+    db: dbOf === undefined ? null : dbNameOf(snapshot.metadata, dbOf),
+    space: listing?.space.value.name ?? null,
+    slots: listing === null ? null : slotsIn(listing.space.value, listing.position),
+    leader,
+    replicas: intendedReplicas(observed),
+    state,
+    reason,
+    writable,
+    docs: docsOf(observed),
+    bytes: sizeOf(observed),
+    index: ofLeader === null ? null : indexOf(ofLeader),
+    lag: behind.length === 0 ? null : Math.max(...behind),
+    term: raft?.term ?? record?.value.term ?? null,
+    commit: raft === null ? null : Number(raft.status.Commit),
+    applied: raft === null ? null : Number(raft.status.Applied),
+    unreachable: ofLeader?.unreachable ?? [],
+    path: ofLeader?.path ?? null,
+    modRevision: record?.modRevision ?? null,
+  }
+}
+
+function indexOf({index_status, index_build_state = {}}: PartitionInfo): PartitionLine['index'] {
+  const states = Object.values(index_build_state)
+  if (states.includes('FAILED')) return 'FAILED'
+  if (states.includes('BUILDING') || index_status === 1) return 'BUILDING'
+  return index_status === 0 ? 'UNINDEXED' : 'READY'
+}

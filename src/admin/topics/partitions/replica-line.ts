@@ -1,0 +1,126 @@
+/**
+ * `partitions list --sources` and `partitions show`: one row for each replica, with what each of the four sources says
+ * of it, and the verdict that follows.
+ */
+
+import type {NodeId, PartitionId} from '../../../entity/ids.js'
+import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
+import {
+  intendedReplicas,
+  type ObservedPartition,
+  type ObservedRaft,
+  type ObservedReplica,
+} from '../../snapshot/observed-partition.js'
+import {hasOnlyOpenFiles, hasReport} from '../../snapshot/replica-facts.js'
+import {contactWith} from '../../snapshot/states/node-state.js'
+
+/**
+ * - `missing`: the node should have the replica, but does not.
+ * - `extra`: the node has the replica, but should not.
+ * - `closed`: the server has the replica and cannot open it.
+ * - `damaged`: its files were deleted, and it can be read until the server stops.
+ * - `stalled`: it applies no new entries, as on a full disk or with an engine that hangs.
+ * - `doomed`: the next start of a Vearch server deletes the replica.
+ * - `unrecorded`: the replica is a raft member but is missing from a record, or the reverse.
+ * - `unknown`: the server did not answer.
+ */
+export type ReplicaVerdict =
+  | 'ok'
+  | 'down'
+  | 'missing'
+  | 'extra'
+  | 'doomed'
+  | 'unrecorded'
+  | 'closed'
+  | 'damaged'
+  | 'stalled'
+  | 'unknown'
+
+export interface ReplicaLine {
+  readonly partition: PartitionId
+  readonly node: NodeId
+  readonly spaceRecord: boolean
+  /** Null if the partition has no readable record. */
+  readonly partitionRecord: boolean | null
+  /** Null if no leader answered. */
+  readonly raft: 'leader' | 'follower' | 'none' | null
+  readonly raftState: string | null
+  /** Null if neither the server nor its disk could be read. */
+  readonly bytes: number | null
+  readonly docs: number | null
+  readonly maxDocid: number | null
+  readonly match: number | null
+  readonly lag: number | null
+  readonly applied: number | null
+  /** The last time that the leader heard from the replica, in ISO 8601; null if unknown. */
+  readonly lastActive: string | null
+  readonly index: Readonly<Record<string, string>>
+  readonly path: string | null
+  readonly error: string | null
+  readonly verdict: ReplicaVerdict
+}
+
+export function replicaLines(observed: ObservedPartition, snapshot: ClusterSnapshot): ReplicaLine[] {
+  return [...observed.replicas.values()]
+    .map((replica) => replicaLine(observed, replica, snapshot))
+    .sort((a, b) => a.node - b.node)
+}
+
+function replicaLine(observed: ObservedPartition, replica: ObservedReplica, snapshot: ClusterSnapshot): ReplicaLine {
+  const {raft} = observed
+  const {node, info, onDisk} = replica
+  const progress = raft?.status.Replicas?.[String(node)]
+  const match = progress === undefined ? null : Number(progress.Match)
+  const spaceRecord = observed.listing !== null && intendedReplicas(observed).includes(node)
+  const partitionRecord = observed.record === null ? null : (observed.record.value.replicas ?? []).includes(node)
+  const role = roleOf(raft, node)
+  return {
+    partition: observed.id,
+    node,
+    spaceRecord,
+    partitionRecord,
+    raft: role,
+    raftState: info?.raft_status?.State ?? null,
+    bytes: info?.size ?? onDisk?.dataBytes ?? null,
+    docs: info?.doc_num ?? null,
+    maxDocid: info?.max_docid ?? null,
+    match,
+    lag: match === null || raft === null ? null : Math.max(0, Number(raft.status.Commit) - match),
+    applied: info?.raft_status === undefined ? null : Number(info.raft_status.Applied),
+    lastActive: lastActiveOf(progress?.LastActive),
+    index: info?.index_build_state ?? {},
+    path: info?.path ?? onDisk?.path ?? null,
+    error: info?.error ?? null,
+    verdict: verdictOf(replica, {spaceRecord, partitionRecord, raft: role}, snapshot),
+  }
+}
+
+/** Converts Vearch's nanoseconds. */
+function lastActiveOf(nanoseconds: unknown): string | null {
+  const ms = Math.round(Number(nanoseconds ?? 0) / 1_000_000)
+  return ms > 0 ? new Date(ms).toISOString() : null
+}
+
+function roleOf(raft: ObservedRaft | null, node: NodeId): ReplicaLine['raft'] {
+  if (raft === null || raft.members.length === 0) return raft?.leader === node ? 'leader' : null
+  if (raft.leader === node) return 'leader'
+  return raft.members.includes(node) ? 'follower' : 'none'
+}
+
+function verdictOf(
+  replica: ObservedReplica,
+  {spaceRecord, partitionRecord, raft: role}: Pick<ReplicaLine, 'spaceRecord' | 'partitionRecord' | 'raft'>,
+  snapshot: ClusterSnapshot,
+): ReplicaVerdict {
+  const {node, info, onDisk, inServerRecord} = replica
+  const isThere = info !== null || onDisk !== null || inServerRecord
+  const isMember = role === 'leader' || role === 'follower'
+  if (isThere && partitionRecord === false) return isMember ? 'unrecorded' : 'doomed'
+  if (isThere && !spaceRecord) return 'extra'
+  if (contactWith(node, snapshot) === 'down') return 'down'
+  if (!hasReport(snapshot, node)) return 'unknown'
+  if (info === null) return 'missing'
+  if (info.error) return hasOnlyOpenFiles(replica) ? 'damaged' : 'closed'
+  if (info.stalled) return 'stalled'
+  return partitionRecord === null || role === 'none' ? 'unrecorded' : 'ok'
+}

@@ -1,0 +1,257 @@
+/**
+ * `partitions restore`: brings back a partition that has lost the majority of its replicas for good. One that is left leads alone;
+ * if none is, the partition begins anew, with the data that a server has in quarantine, or empty. It then has one replica; more
+ * are added as to any other partition.
+ */
+
+import type {NodeId, PartitionId} from '../../../entity/ids.js'
+import {stringifyJson} from '../../../entity/json.js'
+import {isUnderWay, type ReplicaChange} from '../../../entity/replica-change.js'
+import type {PartitionInfo} from '../../../entity/report.js'
+import {sentence} from '../../../entity/sentence.js'
+import {identityOf, type Space} from '../../../entity/space.js'
+import {CodedError} from '../../../errors/coded-error.js'
+import {decodeRecord} from '../../../meta/repository.js'
+import type {KeyValue} from '../../../meta/store.js'
+import {Candidates} from '../../diagnosis/placement/candidates.js'
+import {startCommand} from '../../diagnosis/remedies/server-commands.js'
+import type {GuardedWriter} from '../../session/changes/guarded-writer.js'
+import {type Objection, type Proposal, proposal} from '../../session/changes/proposal.js'
+import type {Session} from '../../session/session.js'
+import {type ClusterSnapshot, isAlive, isUnreachable} from '../../snapshot/cluster-snapshot.js'
+import {collectSnapshot} from '../../snapshot/collect-snapshot.js'
+import {
+  hasLostMajority,
+  intendedReplicas,
+  type ObservedPartition,
+  votingReplicas,
+} from '../../snapshot/observed-partition.js'
+import {type QuarantineLine, usableCopies} from '../../snapshot/quarantined-copies.js'
+import {type ListedPartition, running} from '../../snapshot/replica-facts.js'
+import {registeredServers, rpcAddress} from '../nodes/registered.js'
+import {listQuarantine} from './quarantine.js'
+
+export interface RestoredPartition {
+  readonly partition: PartitionId
+  readonly node: NodeId
+  readonly documents: number
+}
+
+export interface PartitionRestore {
+  readonly plan: Proposal
+  apply(writer: GuardedWriter): Promise<RestoredPartition>
+}
+
+export interface RestoreChoice {
+  readonly partition: PartitionId
+  /** The server whose copy is used; null for the newest copy. */
+  readonly node: NodeId | null
+  /** Whether the partition is to begin without documents. */
+  readonly isEmpty: boolean
+}
+
+/** The time that a server may take to copy the data and to open it. */
+export const restoreMs = 300_000
+
+/** Errors: PARTITION_NOT_EXIST; NOT_FOUND if there is no copy; GUARD_FAILED on Vearch, or if the partition is not lost. */
+export async function preparePartitionRestore(
+  session: Session,
+  {partition, node, isEmpty}: RestoreChoice,
+): Promise<PartitionRestore> {
+  await session.reading()
+  await session.require('restorePartition')
+  const snapshot = await collectSnapshot(session)
+  const observed = lostPartition(snapshot, partition)
+  const subject = `partition ${partition}`
+  const left = survivor(snapshot, observed, {node, isEmpty})
+  if (left !== null) return leadingAlone(session, snapshot, observed, left)
+  const {rows} = await listQuarantine(session, {node, partition})
+  const copies = usableCopies(rows)
+  const copy = isEmpty ? null : copies[0]
+  if (copy === undefined) {
+    throw new CodedError(
+      'NOT_FOUND',
+      sentence`no server that is up has documents of partition ${partition} in quarantine`,
+      {
+        hint: sentence`restore a backup of its space, or let it begin without documents: vearchctl partitions restore ${partition} --empty`,
+      },
+    )
+  }
+  const target = copy?.node ?? node ?? emptyPlace(snapshot, observed)
+  const source = copy === null ? 'without documents' : `with ${copy.documents} documents, as of ${copy.since}`
+  const steps = [{step: `begin ${subject} anew on node ${target}, ${source}`, subject, after: copy, isInWords: true}]
+  const objections = [...awayObjections(snapshot, observed), ...(isEmpty ? copyObjections(copies) : [])]
+  return {
+    plan: proposal('partitions restore', steps, {isDestructive: true, objections}),
+    apply: (writer) => beginOn(session, writer, observed, {target, call: 'beginAnew', directory: copy?.path ?? null}),
+  }
+}
+
+function leadingAlone(
+  session: Session,
+  snapshot: ClusterSnapshot,
+  observed: ListedPartition,
+  {node: target, info}: Survivor,
+): PartitionRestore {
+  const subject = `partition ${observed.id}`
+  const step = `let the replica on node ${target} lead ${subject} alone, with ${info.doc_num} documents; writes that only the others have are lost`
+  const steps = [{step, subject, after: {node: target, documents: info.doc_num}, isInWords: true}]
+  return {
+    plan: proposal('partitions restore', steps, {isDestructive: true, objections: awayObjections(snapshot, observed)}),
+    apply: (writer) => beginOn(session, writer, observed, {target, call: 'leadAlone'}),
+  }
+}
+
+/** Errors: PARTITION_NOT_EXIST; GUARD_FAILED if its replicas are being changed and a majority of them is up. */
+function lostPartition(snapshot: ClusterSnapshot, id: PartitionId): ListedPartition {
+  const observed = snapshot.partitions.get(id)
+  const refused = (errorName: 'PARTITION_NOT_EXIST' | 'GUARD_FAILED', detail: ReturnType<typeof sentence>) =>
+    new CodedError(errorName, detail, {hint: `vearchctl why partition ${id}`})
+  if (observed === undefined || observed.listing === null)
+    throw refused('PARTITION_NOT_EXIST', sentence`partition ${id} belongs to no space`)
+  if (observed.change !== null && !hasLostMajority(observed, awayFrom(snapshot, observed)))
+    throw refused('GUARD_FAILED', sentence`the replicas of partition ${id} are being changed`)
+  return observed as ListedPartition
+}
+
+interface Survivor {
+  readonly node: NodeId
+  readonly info: PartitionInfo
+}
+
+/**
+ * The replica that can lead alone: the most advanced one, on this node if one is given. Null if none has documents. Errors:
+ * GUARD_FAILED if there are documents, and a majority may still serve them or no replica with them could lead. One whose files were
+ * deleted while it was open has its documents until it is closed.
+ */
+export function survivor(
+  snapshot: ClusterSnapshot,
+  observed: ObservedPartition,
+  {node, isEmpty}: Pick<RestoreChoice, 'node' | 'isEmpty'>,
+): Survivor | null {
+  const progress = ({info: {raft_status: status}}: Survivor, field: 'Commit' | 'Index') => Number(status?.[field] ?? 0)
+  const holders = running(observed)
+    .flatMap((replica) =>
+      replica.info === null || replica.info.doc_num === 0 ? [] : [{...replica, info: replica.info}],
+    )
+    .sort((a, b) => progress(b, 'Commit') - progress(a, 'Commit') || progress(b, 'Index') - progress(a, 'Index'))
+  const [first] = holders
+  if (first === undefined) return null
+  const away = awayFrom(snapshot, observed)
+  const left = holders.find((replica) => !replica.info.error && (node === null || replica.node === node))
+  if (left !== undefined && !isEmpty && hasLostMajority(observed, away)) return left
+  throw new CodedError(
+    'GUARD_FAILED',
+    sentence`partition ${observed.id} is not lost: node ${first.node} has ${first.info.doc_num} documents`,
+    {hint: `vearchctl why partition ${observed.id}`},
+  )
+}
+
+function awayFrom(snapshot: ClusterSnapshot, observed: ObservedPartition): NodeId[] {
+  return votingReplicas(observed).filter((node) => isAway(snapshot, node))
+}
+
+function isAway(snapshot: ClusterSnapshot, node: NodeId): boolean {
+  return !isAlive(snapshot, node) || isUnreachable(snapshot, node)
+}
+
+function emptyPlace(snapshot: ClusterSnapshot, observed: ObservedPartition): NodeId {
+  const [node] = [
+    ...intendedReplicas(observed).filter((id) => !isAway(snapshot, id)),
+    ...new Candidates(snapshot).forReplica(observed),
+  ]
+  if (node !== undefined) return node
+  throw new CodedError('NOT_FOUND', sentence`no server can take a replica of partition ${observed.id}`, {
+    hint: 'vearchctl node list',
+  })
+}
+
+/** A server that is away may return with everything. */
+function awayObjections(snapshot: ClusterSnapshot, observed: ObservedPartition): Objection[] {
+  return awayFrom(snapshot, observed).map((node) => {
+    const start = startCommand(node, snapshot)
+    const reason =
+      start === null
+        ? sentence`node ${node} was replaced; if its old data directory still exists, first start a server on it`
+        : sentence`node ${node} is down and may still have all documents; first try to bring it back: ${start}`
+    return {guard: 'down', reason}
+  })
+}
+
+function copyObjections([copy]: readonly QuarantineLine[]): Objection[] {
+  if (copy === undefined) return []
+  const {node, documents} = copy
+  return [{guard: 'last-copy', reason: sentence`node ${node} has a copy with ${documents} documents in quarantine`}]
+}
+
+type Beginning =
+  | {readonly target: NodeId; readonly call: 'leadAlone'}
+  | {readonly target: NodeId; readonly call: 'beginAnew'; readonly directory: string | null}
+
+async function beginOn(
+  session: Session,
+  writer: GuardedWriter,
+  {id, listing, record, replicas}: ListedPartition,
+  {target, ...beginning}: Beginning,
+): Promise<RestoredPartition> {
+  const meta = await session.readAnew()
+  const {servers} = await registeredServers(meta, [])
+  const addresses = new Map(servers.map((server) => [server.name, rpcAddress(server)]))
+  const address = addresses.get(target)
+  if (address === undefined) throw new CodedError('PARTITION_SERVER_NOT_EXIST', sentence`node ${target} is down`)
+  const before = await meta.get(listing.space.key)
+  const space = before === null ? null : placedOn(before, id, target)
+  if (before === null || space === null)
+    throw new CodedError(
+      'GUARD_FAILED',
+      sentence`the partitions of space ${listing.space.value.name} are being changed`,
+    )
+  const action = 'partitions restore'
+  const change = await meta.get(meta.keys.replicaChange(id))
+  // A server that cannot be asked, for example with another signkey, is found out before the record is changed.
+  await (await session.nodes()).demand(address, 'ping', {})
+  const nodes = await session.nodes({workMs: restoreMs})
+  const begin = () =>
+    beginning.call === 'leadAlone'
+      ? nodes.demand(address, 'leadAlone', {partitionId: id, space})
+      : nodes.demand(address, 'beginAnew', {
+          ...{partitionId: id, space, directory: beginning.directory},
+          term: record?.value.term ?? 0,
+        })
+  // The record comes first, because a server gives up a replica that the metadata has elsewhere.
+  const changes = [{key: listing.space.key, before, after: stringifyJson(space)}, ...cancellationOf(change)]
+  const {value} = await writer.applyFor(action, changes, () =>
+    writer.request({action, request: `${beginning.call} ${id} of node ${target}`}, begin),
+  )
+  // Another replica that is left would go on as a group of its own. It keeps its data until the chosen one leads.
+  for (const {node, info} of replicas.values()) {
+    const other = addresses.get(node)
+    if (info === null || node === target || other === undefined) continue
+    const reason = `partition ${id} began anew on node ${target}`
+    await writer.request({action, request: `retireReplica ${id} of node ${node}`}, () =>
+      nodes.demand(other, 'retireReplica', {
+        partitionId: id,
+        owner: identityOf(space),
+        change: Number.MAX_SAFE_INTEGER,
+        reason,
+      }),
+    )
+  }
+  return {partition: id, node: target, documents: value.documents}
+}
+
+/** A change of the replicas that has lost its majority can never end by itself, and means nothing to the new group. */
+function cancellationOf(before: KeyValue | null): {key: string; before: KeyValue; after: string}[] {
+  if (before === null) return []
+  const change = decodeRecord<ReplicaChange>(before.value)
+  const cancelled: ReplicaChange = {...change, state: 'cancelled', step: 'end', waits_for: '', ended: change.since}
+  return isUnderWay(change) ? [{key: before.key, before, after: stringifyJson(cancelled)}] : []
+}
+
+/** The record of the space with the node as the only replica of the partition; null if it does not list the partition. */
+function placedOn({value}: KeyValue, id: PartitionId, node: NodeId): Space | null {
+  const space = decodeRecord<Space>(value)
+  if (!space.partitions.some((partition) => partition.id === id)) return null
+  const partitions = space.partitions.map((each) => (each.id === id ? {...each, replicas: [node]} : each))
+  return {...space, partitions}
+}

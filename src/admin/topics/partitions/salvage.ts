@@ -1,0 +1,97 @@
+/** `partitions salvage`: opens a replica without the log entries that its server has lost. */
+
+import type {NodeId, PartitionId} from '../../../entity/ids.js'
+import {isUnderWay, type ReplicaChange} from '../../../entity/replica-change.js'
+import {sentence} from '../../../entity/sentence.js'
+import {identityOf, type Space} from '../../../entity/space.js'
+import {CodedError} from '../../../errors/coded-error.js'
+import type {MetaReading} from '../../../meta/reading.js'
+import type {Owned} from '../../../rpc/ps-api.js'
+import type {LogLoss} from '../../../rpc/ps-messages.js'
+import type {GuardedWriter} from '../../session/changes/guarded-writer.js'
+import {type Proposal, proposal} from '../../session/changes/proposal.js'
+import {jsonOrNull} from '../../session/loose-json.js'
+import type {NodeAddress} from '../../session/node-calls.js'
+import {readableRecord} from '../../session/records/records.js'
+import type {Session} from '../../session/session.js'
+import {registeredServers, rpcAddress} from '../nodes/registered.js'
+
+export interface SalvageLine extends LogLoss {
+  readonly partition: PartitionId
+  readonly node: NodeId
+}
+
+export interface Salvage {
+  readonly address: NodeAddress
+  readonly plan: Proposal
+}
+
+/** The time that a server may take to check its checkpoints, or to open one and replay the log. */
+export const salvageMs = 300_000
+
+/**
+ * Finds out what the partition has lost. Errors: PARTITION_NOT_EXIST if no live server has it; GUARD_FAILED if nothing
+ * is lost, or several other servers have a replica.
+ */
+export async function prepareSalvage(session: Session, partition: PartitionId): Promise<Salvage> {
+  const meta = await session.readAnew()
+  const change = await meta.get(meta.keys.replicaChange(partition))
+  if (change !== null && isUnderWay(readableRecord(change) as unknown as ReplicaChange)) {
+    // A new member may have a part in what was acknowledged, and the metadata does not name it yet.
+    throw new CodedError('GUARD_FAILED', sentence`the replicas of partition ${partition} are being changed`, {
+      hint: `vearchctl partitions explain ${partition}`,
+    })
+  }
+  const {servers} = await registeredServers(meta, [])
+  const holders = servers.filter(({p_ids = []}) => p_ids.includes(partition)).map(rpcAddress)
+  const nodes = await session.nodes({workMs: salvageMs})
+  const answers = await nodes.askAll(holders, 'salvagePartition', () => ({partitionId: partition, accept: false}))
+  for (const [at, answer] of answers.entries()) {
+    const address = holders[at]
+    if (answer.answered && address !== undefined)
+      return {address, plan: salvagePlan(partition, address.id, answer.value)}
+  }
+  const refusal = answers.find((answer) => !answer.answered)
+  if (refusal !== undefined && !refusal.answered) throw refusal.error
+  throw new CodedError('PARTITION_NOT_EXIST', sentence`no server that is up has partition ${partition}`, {
+    hint: `vearchctl why partition ${partition}`,
+  })
+}
+
+function salvagePlan(partition: PartitionId, node: NodeId, loss: LogLoss): Proposal {
+  const what = `partition ${partition} on node ${node} without ${lossText(loss)}`
+  const step = loss.other === null ? `open ${what}` : `open ${what}, which node ${loss.other} has`
+  const steps = [{step, subject: `partition ${partition}`, before: loss, after: null, isInWords: true}]
+  return proposal('partitions salvage', steps, {isDestructive: true})
+}
+
+export async function salvage(
+  session: Session,
+  writer: GuardedWriter,
+  partition: PartitionId,
+  address: NodeAddress,
+): Promise<SalvageLine> {
+  const nodes = await session.nodes({workMs: salvageMs})
+  const request = `salvagePartition ${partition} of node ${address.id}`
+  const named = await ownerOf(await session.readAnew(), partition)
+  const {value} = await writer.request({action: 'partitions salvage', request}, () =>
+    nodes.demand(address, 'salvagePartition', {partitionId: partition, accept: true, ...named}),
+  )
+  return {partition, node: address.id, ...value}
+}
+
+/** Empty if no space that can be read has the partition. */
+async function ownerOf(meta: MetaReading, partition: PartitionId): Promise<Owned> {
+  for await (const kv of meta.scan(meta.keys.spacePrefix)) {
+    const space = jsonOrNull(kv.value) as Space | null
+    if (space?.partitions?.some(({id}) => id === partition)) return {owner: identityOf(space)}
+  }
+  return {}
+}
+
+/** "entries 12 to 14, 20 of its log, and perhaps the last ones". */
+export function lossText({lost, mayLackMore}: Pick<LogLoss, 'lost' | 'mayLackMore'>): string {
+  const ranges = lost.map(([from, to]) => (from === to ? String(from) : `${from} to ${to}`)).join(', ')
+  if (ranges === '') return 'perhaps the last entries of its log'
+  return `entries ${ranges} of its log${mayLackMore ? ', and perhaps the last ones' : ''}`
+}

@@ -1,0 +1,80 @@
+/** `partitions verify`: whether the replicas of a partition hold the same data. */
+
+import type {NodeId, PartitionId} from '../../../entity/ids.js'
+import {sentence, type Text} from '../../../entity/sentence.js'
+import type {Listing} from '../../session/listing.js'
+import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
+import {contentsByApplied, divergence, type ReplicaContent} from '../../snapshot/divergence.js'
+import {intendedReplicas, type ObservedPartition} from '../../snapshot/observed-partition.js'
+import {running} from '../../snapshot/replica-facts.js'
+import {compareDocuments, type DeepComparison, type DeepOptions} from './deep-verification.js'
+
+export interface Verification {
+  readonly partition: PartitionId
+  /** `partly`: the compared replicas are equal, but not all could be compared. */
+  readonly verdict: 'equal' | 'different' | 'partly' | 'notComparable'
+  readonly replicas: readonly (ReplicaContent & {readonly applied: number})[]
+  /** Replicas that did not answer, or did so without a raft status. */
+  readonly missing: readonly NodeId[]
+  /** Null if only counts were compared. */
+  readonly deep: DeepComparison | null
+}
+
+export function verificationOf(observed: ObservedPartition): Verification {
+  const groups = [...contentsByApplied(running(observed))]
+  const replicas = groups.flatMap(([applied, contents]) => contents.map((content) => ({...content, applied})))
+  const missing = intendedReplicas(observed).filter((node) => !replicas.some((replica) => replica.node === node))
+  const compared = Math.max(0, ...groups.map(([, contents]) => contents.length))
+  const all = Math.max(1, intendedReplicas(observed).length)
+  const isDifferent = divergence(observed).length > 0
+  const verdict = isDifferent ? 'different' : compared >= all ? 'equal' : compared > 1 ? 'partly' : 'notComparable'
+  return {partition: observed.id, verdict, replicas, missing, deep: null}
+}
+
+/**
+ * The result is complete only if something was compared, and no replica was left out. A single replica is `equal` without a
+ * comparison.
+ */
+export function verificationListing(rows: readonly Verification[], source: string): Listing<Verification> {
+  const listing = {rows, source, warnings: gapsIn(rows)}
+  return rows.some(({verdict}) => verdict === 'different') ? {...listing, exit: 'critical'} : listing
+}
+
+function gapsIn(rows: readonly Verification[]): Text[] {
+  if (
+    rows.every(({verdict, replicas, deep}) => verdict === 'notComparable' || (deep === null && replicas.length < 2))
+  ) {
+    return [
+      sentence`nothing was compared: no partition has two replicas that answer and have applied the same log entry`,
+    ]
+  }
+  const open = rows.filter(({verdict}) => verdict === 'partly' || verdict === 'notComparable').length
+  return open === 0 ? [] : [sentence`in ${open} of ${rows.length} partitions, not all replicas were compared`]
+}
+
+/** Compares documents one by one, on the replicas that had answered when the snapshot was taken. */
+export async function deepVerificationOf(
+  observed: ObservedPartition,
+  {metadata}: Pick<ClusterSnapshot, 'metadata'>,
+  options: DeepOptions,
+): Promise<Verification> {
+  const nodes = running(observed).flatMap(({node}) => {
+    const server = metadata.servers.get(node)?.value
+    return server === undefined ? [] : [{id: node, host: server.ip, port: server.rpc_port}]
+  })
+  const shallow = verificationOf(observed)
+  if (nodes.length < 2) return shallow
+  const deep = await compareDocuments(observed.id, nodes, options)
+  const unreachable = deep.silent.map(({node}) => node)
+  const missing = [...new Set([...shallow.missing, ...unreachable])]
+  return {...shallow, deep, missing, verdict: deepVerdict(deep, {missing, compared: nodes.length - unreachable.length})}
+}
+
+function deepVerdict(
+  {differing, unsettled}: DeepComparison,
+  {missing, compared}: {readonly missing: readonly NodeId[]; readonly compared: number},
+): Verification['verdict'] {
+  if (differing.length > 0) return 'different'
+  if (compared < 2) return 'notComparable'
+  return missing.length > 0 || unsettled > 0 ? 'partly' : 'equal'
+}

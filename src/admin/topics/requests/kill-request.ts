@@ -1,0 +1,54 @@
+import {sentence, type Text} from '../../../entity/sentence.js'
+import {CodedError} from '../../../errors/coded-error.js'
+import type {GuardedWriter} from '../../session/changes/guarded-writer.js'
+import {type Proposal, proposal} from '../../session/changes/proposal.js'
+import type {Listing} from '../../session/listing.js'
+import type {Session} from '../../session/session.js'
+import {askMasters, unheardWarnings} from './ask-masters.js'
+import {type ListedRequest, listRunning, requestsIn} from './list-requests.js'
+
+const action = 'requests kill'
+
+/** Shows what would be cancelled. Errors: as for `killRequest`. */
+export async function prepareKill(session: Session, id: string): Promise<Proposal> {
+  const {rows, warnings} = await listRunning(session)
+  const request = rows.find((each) => each.id === id)
+  if (request === undefined) throw notFound(id, warnings)
+  const {route, space, client, ms} = request
+  const on = space === null ? '' : ` on ${space}`
+  const from = client === null ? '' : ` from ${client}`
+  const step = `cancel ${route}${on}${from}, which has run for ${Math.round(ms)} ms`
+  return proposal(action, [{step, subject: pathOf(id)}])
+}
+
+/**
+ * Errors: NOT_FOUND if the request does not run; SERVICE_UNAVAILABLE if it may run on a node that did not respond; those
+ * of `askMasters`.
+ */
+export async function killRequest(
+  session: Session,
+  writer: GuardedWriter,
+  id: string,
+): Promise<Listing<ListedRequest>> {
+  const {value} = await writer.request({action, request: `DELETE ${pathOf(id)}`}, () =>
+    askMasters(session, pathOf(id), {method: 'DELETE'}),
+  )
+  const rows = requestsIn(value.data)
+  if (rows.length === 0) throw notFound(id, unheardWarnings(value.data))
+  return {rows, source: `master ${value.master}`, warnings: []}
+}
+
+function pathOf(id: string): string {
+  return `/requests/${encodeURIComponent(id)}`
+}
+
+function notFound(id: string, unheard: readonly Text[]): CodedError {
+  if (unheard.length === 0) {
+    return new CodedError('NOT_FOUND', sentence`request ${id} is not running`, {
+      hint: sentence`it may have ended; see vearchctl requests list`,
+    })
+  }
+  return new CodedError('SERVICE_UNAVAILABLE', sentence`request ${id} was not found, but not all nodes responded`, {
+    hint: sentence`try again later: ${unheard.join('; ')}`,
+  })
+}

@@ -1,0 +1,69 @@
+/** The requests of all routers and partition servers: those that run now, and the newest ones that were slow. */
+import {isObject} from '../../../entity/json.js'
+import type {RequestRecord, ServedBy} from '../../../entity/request-record.js'
+import type {Listing} from '../../session/listing.js'
+import type {Session} from '../../session/session.js'
+import {askMasters, unheardWarnings} from './ask-masters.js'
+
+export interface ListedRequest {
+  readonly id: string
+  /** The time at which it began, in ISO 8601. */
+  readonly since: string
+  readonly ms: number
+  readonly route: string
+  /** `DB/SPACE`; null if the request named none that exists, or has not come so far. */
+  readonly space: string | null
+  readonly partition: number | null
+  readonly client: string | null
+  readonly user: string | null
+  readonly role: ServedBy['role']
+  readonly node: string
+  /** The parts of `ms`. */
+  readonly phases: Readonly<Record<string, number>>
+  /** The request of a router that a partition server's call belongs to. */
+  readonly partOf: string | null
+  /** The `X-Request-Id` that the client got. */
+  readonly requestId: string | null
+  readonly error: string | null
+}
+
+/** The longest first. Errors: those of `askMasters`. */
+export async function listRunning(session: Session): Promise<Listing<ListedRequest>> {
+  const {rows, ...listing} = await listed(session, '/requests')
+  return {...listing, rows: rows.toSorted((a, b) => b.ms - a.ms)}
+}
+
+/** The newest first. Errors: those of `askMasters`. */
+export async function listSlow(session: Session): Promise<Listing<ListedRequest>> {
+  const {rows, ...listing} = await listed(session, '/requests/slow')
+  return {...listing, rows: rows.toSorted((a, b) => endOf(b) - endOf(a))}
+}
+
+function endOf({since, ms}: ListedRequest): number {
+  return Date.parse(since) + ms
+}
+
+async function listed(session: Session, path: string): Promise<Listing<ListedRequest>> {
+  const {data, master} = await askMasters(session, path)
+  return {rows: requestsIn(data), source: `master ${master}`, warnings: unheardWarnings(data)}
+}
+
+export function requestsIn(data: unknown): ListedRequest[] {
+  const requests = isObject(data) && Array.isArray(data.requests) ? data.requests : []
+  return (requests as readonly (RequestRecord & ServedBy)[]).map((request) => ({
+    id: request.id,
+    since: request.since,
+    ms: request.ms,
+    route: request.route,
+    space: request.space_name === undefined ? null : `${request.db_name ?? `#${request.db_id}`}/${request.space_name}`,
+    partition: request.partition_id ?? null,
+    client: request.client ?? null,
+    user: request.user ?? null,
+    role: request.role,
+    node: request.node,
+    phases: request.phases,
+    partOf: request.part_of ?? null,
+    requestId: request.request_id ?? null,
+    error: request.error ?? null,
+  }))
+}

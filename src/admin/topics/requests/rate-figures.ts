@@ -1,0 +1,57 @@
+/** How busy and how fast a router or a partition server was in the last minute. */
+import {isObject} from '../../../entity/json.js'
+import type {RequestRates, ServedBy} from '../../../entity/request-record.js'
+import type {Listing} from '../../session/listing.js'
+import type {Session} from '../../session/session.js'
+import {within} from '../../snapshot/asking.js'
+import {namesMasters} from '../../snapshot/collect-snapshot.js'
+import {askMasters, unheardIn, unheardWarnings} from './ask-masters.js'
+
+/** All are null if the process did not tell, and the percentiles also if it had no requests. */
+export interface RateFigures {
+  readonly requestsPerSecond: number | null
+  readonly p50Ms: number | null
+  readonly p99Ms: number | null
+  /** The requests of the last minute that were answered with an error. */
+  readonly errors: number | null
+}
+
+export interface RouterFigures extends RateFigures {
+  readonly address: string
+}
+
+export function rateFigures(rates: Partial<RequestRates> | undefined): RateFigures {
+  return {
+    requestsPerSecond: rates?.per_second ?? null,
+    p50Ms: rates?.p50_ms ?? null,
+    p99Ms: rates?.p99_ms ?? null,
+    errors: rates?.errors ?? null,
+  }
+}
+
+/** Every router that is registered. Errors: those of `askMasters`. */
+export async function routerFigures(session: Session): Promise<Listing<RouterFigures>> {
+  const {env, signal, options} = session
+  const {data, master} = await within(
+    (until) => askMasters(session, '/requests/rates?role=router', {until}),
+    {clock: env.clock},
+    {signal, nodeTimeoutMs: options.nodeTimeoutMs},
+  )
+  const rates = isObject(data) && Array.isArray(data.rates) ? (data.rates as readonly (RequestRates & ServedBy)[]) : []
+  const rows = [
+    ...rates.map((each) => ({address: each.node, ...rateFigures(each)})),
+    ...unheardIn(data).map(({node}) => ({address: node, ...rateFigures(undefined)})),
+  ]
+  return {rows, source: `master ${master}`, warnings: unheardWarnings(data)}
+}
+
+/** For a summary that has other figures too: without an answer there are none. Only an interrupt is thrown. */
+export async function knownRouterFigures(session: Session): Promise<readonly RouterFigures[]> {
+  if (!session.isLive || !namesMasters(session)) return []
+  try {
+    return (await routerFigures(session)).rows
+  } catch {
+    session.signal.throwIfAborted()
+    return []
+  }
+}

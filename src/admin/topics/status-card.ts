@@ -1,0 +1,83 @@
+/** `status`: a summary of the cluster. A field is null if its source could not be asked. */
+
+import type {ServedBy} from '../../entity/request-record.js'
+import {mutesIn} from '../diagnosis/doctor/mutes.js'
+import {type Health, healthOf} from '../diagnosis/health/health.js'
+import type {ClusterSnapshot} from '../snapshot/cluster-snapshot.js'
+import {docsOf} from '../snapshot/observed-partition.js'
+import {routerFaults} from '../snapshot/states/conditions.js'
+import {absenceOf} from '../snapshot/states/node-state.js'
+import {type RateFigures, type RouterFigures, rateFigures} from './requests/rate-figures.js'
+
+export interface StatusCard {
+  readonly cluster: string
+  readonly place: string
+  readonly revision: number
+  readonly takenAt: string
+  readonly health: Health
+  readonly masters: {readonly answering: number; readonly asked: number; readonly announced: number}
+  readonly store: {readonly backend: string; readonly version: string; readonly dbBytes: number} | null
+  /** `failed` includes servers that do not answer although their lease is valid. */
+  readonly servers: {
+    readonly alive: number
+    readonly failed: number
+    /** Those among the failed that accept connections, and are busy or frozen. */
+    readonly stuck: number
+  }
+  /** Those that answer, or were not asked. */
+  readonly routers: number
+  readonly dbs: number
+  readonly spaces: number
+  readonly partitions: number
+  /** The documents of the partitions whose servers answered. */
+  readonly docs: number | null
+  readonly locks: number
+  readonly mutes: number
+  readonly unreadableRecords: number
+  /** The last minute of each router and partition server that told about it. */
+  readonly requests: readonly (ServedBy & RateFigures)[]
+}
+
+/** The routers are not part of a snapshot. */
+export function statusCard(snapshot: ClusterSnapshot, routers: readonly RouterFigures[] = []): StatusCard {
+  const {metadata, masters, store, partitions} = snapshot
+  const health = healthOf(snapshot)
+  const {up, leased, ...others} = health.nodes
+  const asked = [...snapshot.nodes.keys(), ...snapshot.failedNodes.keys()]
+  const knownDocs = [...partitions.values()].flatMap((observed) => docsOf(observed) ?? [])
+  return {
+    cluster: metadata.keys.cluster,
+    place: metadata.place,
+    revision: metadata.revision,
+    takenAt: new Date(snapshot.takenAtMs).toISOString(),
+    health,
+    masters: {
+      answering: masters.filter((answer) => answer.answered).length,
+      asked: masters.length,
+      announced: metadata.members.size,
+    },
+    store: store.answered
+      ? {backend: store.value.backend, version: store.value.version, dbBytes: store.value.dbBytes}
+      : null,
+    servers: {
+      alive: up + leased,
+      failed: Object.values(others).reduce((sum, count) => sum + count, 0),
+      stuck: asked.filter((node) => absenceOf(node, snapshot) === 'stuck').length,
+    },
+    routers: snapshot.routers.size - routerFaults(snapshot).length,
+    dbs: metadata.dbs.size,
+    spaces: metadata.spaces.size,
+    partitions: partitions.size,
+    docs: knownDocs.length === 0 ? null : knownDocs.reduce((sum, docs) => sum + docs, 0),
+    locks: metadata.locks.length,
+    mutes: mutesIn(snapshot).length,
+    unreadableRecords: metadata.broken.size,
+    requests: [
+      ...routers.map(({address, ...figures}) => ({role: 'router' as const, node: address, ...figures})),
+      ...[...snapshot.nodes].map(([id, answer]) => ({
+        ...{role: 'ps' as const, node: String(id)},
+        ...rateFigures(answer.answered ? answer.value.stats?.requests : undefined),
+      })),
+    ].filter(({requestsPerSecond}) => requestsPerSecond !== null),
+  }
+}
