@@ -22,15 +22,17 @@ await plugin.load()
 const found = Object.values(plugin.manifest.commands)
 const names = {
   commands: Object.fromEntries(found.map(({id, relativePath}) => [id, relativePath.slice(2).join('/')])),
-  aliases: Object.fromEntries(found.flatMap(({id, aliases}) => aliases.map((alias) => [alias, id]))),
+  aliases: Object.fromEntries(
+    found.flatMap(({id, aliases, hiddenAliases}) => [...aliases, ...hiddenAliases].map((alias) => [alias, id])),
+  ),
 }
 const manifest = {flags: {}, commands: {}}
-for (const {id, summary, description, examples, aliases, hidden, strict, args, flags} of found) {
+for (const {id, summary, description, examples, aliases, hiddenAliases, hidden, strict, args, flags} of found) {
   const {flags: own} = await plugin.findCommand(id, {must: true})
   const isOwn = ([name]) => Object.hasOwn(own, name)
   Object.assign(manifest.flags, Object.fromEntries(Object.entries(flags).filter((each) => !isOwn(each))))
   manifest.commands[id] = {
-    ...{id, summary, description, aliases, hidden, strict, args},
+    ...{id, summary, description, aliases, hiddenAliases, hidden, strict, args},
     examples: examples?.map((example) => example.replaceAll('<%= config.bin %>', plugin.pjson.oclif.bin)),
     flags: Object.fromEntries(Object.entries(flags).filter(isOwn)),
   }

@@ -41,7 +41,7 @@ After a lost connection no event is missing. If etcd has already compacted that 
   async run(): Promise<Result<ClusterEvent>> {
     const {clusterEvents} = await import('../src/admin/topics/events/events.js')
     const {kind: kinds = [], since = null} = this.flags
-    const catalogue = await this.catalogue()
+    const {catalogue} = this.words
     return this.stream(clusterEventView, (signal) => clusterEvents(this.session, {kinds, since, catalogue, signal}))
   }
 }

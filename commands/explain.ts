@@ -3,7 +3,6 @@ import {BaseCommand} from '../src/cli/command/base-command.js'
 import {type Result, shown} from '../src/cli/output/view.js'
 import {string} from '../src/cli/parameters/args.js'
 import {explanationText, explanationView} from '../src/cli/views/explanation-view.js'
-import {keyNotesOf} from '../src/cli/words/language.js'
 
 export default class Explain extends BaseCommand<typeof Explain> {
   static override summary = 'Explain a configuration key, column, state or doctor check.'
@@ -20,8 +19,7 @@ export default class Explain extends BaseCommand<typeof Explain> {
 
   async run(): Promise<Result<Explanation>> {
     const {field = null} = this.args
-    const [catalogue, notes] = await Promise.all([this.catalogue(), keyNotesOf(this.words.language)])
-    const rows = explain(field, {catalogue, notes})
+    const rows = explain(field, this.words.catalogue)
     const result = shown({rows, source: null, warnings: []}, explanationView)
     return field === null ? result : {...result, text: explanationText(rows)}
   }

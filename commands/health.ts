@@ -1,12 +1,14 @@
 import {type Health, healthExit, healthOf} from '../src/admin/diagnosis/health/health.js'
 import {collectSnapshot} from '../src/admin/snapshot/collect-snapshot.js'
+import type {StatusCard} from '../src/admin/topics/status-card.js'
 import {BaseCommand} from '../src/cli/command/base-command.js'
 import type {Result} from '../src/cli/output/view.js'
 import {boolean, string} from '../src/cli/parameters/flags.js'
-import {explainedHealth, healthView} from '../src/cli/views/health-view.js'
+import {explainedHealth, healthView, statusText, statusView} from '../src/cli/views/health-view.js'
 import {exitNameOf} from '../src/errors/codes.js'
 
 export default class HealthCommand extends BaseCommand<typeof HealthCommand> {
+  static override hiddenAliases = ['status']
   static override summary = 'Show overall cluster health.'
   static override description =
     `Prints OK, DEGRADED, CRITICAL or UNKNOWN, and how many partitions can be written and read. Exit code 0, 10, 11 or 4. UNKNOWN: the servers needed to tell did not respond.
@@ -15,6 +17,7 @@ All servers are asked at the same time, each for at most --node-timeout, so a se
   static override examples = [
     '<%= config.bin %> health',
     '<%= config.bin %> health --explain',
+    '<%= config.bin %> health --summary',
     '<%= config.bin %> health --wait ok --timeout 60s',
     '<%= config.bin %> health --nagios',
     '<%= config.bin %> health --prometheus > /var/lib/node_exporter/vearch.prom',
@@ -25,14 +28,36 @@ All servers are asked at the same time, each for at most --node-timeout, so a se
       options: ['ok', 'degraded'],
     }),
     explain: boolean({description: 'show the reasons'}),
+    summary: boolean({
+      description: 'also show masters, etcd, servers, spaces, partitions by state, and the requests of the last minute',
+      exclusive: ['wait', 'nagios', 'prometheus'],
+    }),
     nagios: boolean({description: 'print one line for Nagios, with its exit codes 0 to 3', exclusive: ['prometheus']}),
     prometheus: boolean({description: 'print metrics in the Prometheus text format; exit code 0'}),
   }
 
-  async run(): Promise<Result<Health>> {
+  run(): Promise<Result<Health> | Result<StatusCard>> {
+    return this.flags.summary || this.id === 'status' ? this.#summary() : this.#health()
+  }
+
+  async #summary(): Promise<Result<StatusCard>> {
+    const {readStatusCard} = await import('../src/admin/topics/status-card.js')
+    const card = await readStatusCard(this.session)
+    const text = statusText(card, this.words.catalogue)
+    return {
+      rows: [card],
+      source: null,
+      warnings: [],
+      view: statusView,
+      text,
+      exit: exitNameOf(healthExit[card.health.word]),
+    }
+  }
+
+  async #health(): Promise<Result<Health>> {
     const {wait, explain, prometheus} = this.flags
     const nagios = this.flags.nagios ? await import('../src/admin/diagnosis/health/monitoring-formats.js') : null
-    const catalogue = await this.catalogue()
+    const {catalogue} = this.words
     try {
       const {session} = this
       const health =

@@ -46,7 +46,7 @@ STATE silent: the server has a lease but does not respond. ghost: partitions lis
       interrupt: this.interrupt,
       ...{pane, sort, filter, words},
       colors: hasColors(process.stdout, color),
-      catalogue: await this.catalogue(),
+      catalogue: this.words.catalogue,
     })
     return {rows: [], view: paneView(pane), source: null, warnings: [], isShown: true}
   }

@@ -14,7 +14,7 @@ const root = join(dirname(fileURLToPath(import.meta.url)), '..')
 
 /** A folder may import only folders of earlier layers. Folders of the same layer never import each other. */
 const layers: readonly (readonly string[])[] = [
-  ['entity'],
+  ['entity', 'chinese'],
   ['errors'],
   ['config'],
   ['env'],
@@ -61,7 +61,7 @@ const owners: Readonly<Record<string, RegExp>> = {
   aws4fetch: /^src\/backup\/s3-store\.ts$/,
   '@zvec/zvec': /^src\/conversion\/zvec-reader-main\.ts$/,
   'prom-client': /^src\/metrics\//,
-  koffi: /^src\/env\/memory-release\.ts$/,
+  koffi: /^src\/env\/process\/memory-release\.ts$/,
   lmdb: /^src\/meta\/embedded\//,
   'find-my-way': /^src\/http\//,
   '@iarna/toml': /^src\/config\/toml-syntax\.ts$/,

@@ -7,12 +7,12 @@ type Syntax = Readonly<Record<string, unknown>> & {readonly type: string}
 
 const root = join(import.meta.dirname, '..')
 
-/** Calls `visit` with every node of the files in `src` and `commands` that contain the text. */
-async function visitSources(containing: string, visit: (node: Syntax) => void): Promise<void> {
+/** Calls `visit` with every node of the files in `src` and `commands` that match. */
+async function visitSources(containing: RegExp, visit: (node: Syntax) => void): Promise<void> {
   for (const top of ['src', 'commands']) {
     for (const file of await readdir(join(root, top), {recursive: true})) {
       const text = file.endsWith('.ts') ? await readFile(join(root, top, file), 'utf8') : ''
-      if (text.includes(containing)) visitTree(parseAst(text, {lang: 'ts'}), visit)
+      if (containing.test(text)) visitTree(parseAst(text, {lang: 'ts'}), visit)
     }
   }
 }
@@ -26,7 +26,7 @@ function visitTree(tree: unknown, visit: (node: Syntax) => void): void {
 /** Every message with its text, as `texts({id: 'text'})` defines it. */
 export async function definedMessages(): Promise<[id: string, text: string][]> {
   const found: [string, string][] = []
-  await visitSources('texts({', ({type, callee, arguments: defined}) => {
+  await visitSources(/texts\(\{/, ({type, callee, arguments: defined}) => {
     if (type !== 'CallExpression' || (callee as Syntax).name !== 'texts') return
     visitTree(defined, (node) => {
       if (node.type !== 'Property') return
@@ -37,11 +37,11 @@ export async function definedMessages(): Promise<[id: string, text: string][]> {
   return found
 }
 
-/** The templates of all texts that are tagged as `sentence`. */
+/** The templates of all texts that are tagged as `sentence` or `say`. */
 export async function sentenceTemplates(): Promise<Set<string>> {
   const found = new Set<string>()
-  await visitSources('sentence`', ({type, tag, quasi}) => {
-    if (type !== 'TaggedTemplateExpression' || (tag as Syntax).name !== 'sentence') return
+  await visitSources(/\b(?:sentence|say)`/, ({type, tag, quasi}) => {
+    if (type !== 'TaggedTemplateExpression' || !['sentence', 'say'].includes(String((tag as Syntax).name))) return
     const {quasis} = quasi as {quasis: readonly {value: {cooked: string}}[]}
     found.add(quasis.map(({value}) => value.cooked).join('{}'))
   })

@@ -3,7 +3,6 @@ import {BaseCommand} from '../../src/cli/command/base-command.js'
 import type {Result} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {findingResult} from '../../src/cli/views/config-view.js'
-import {translatorFor} from '../../src/cli/words/language.js'
 import type {EnglishFinding} from '../../src/config/loaded.js'
 
 export default class ConfigLint extends BaseCommand<typeof ConfigLint> {
@@ -16,6 +15,6 @@ export default class ConfigLint extends BaseCommand<typeof ConfigLint> {
 
   async run(): Promise<Result<EnglishFinding>> {
     const findings = await checkConfig(this.env, this.args.file ?? this.globals.conf ?? null)
-    return findingResult(findings, await translatorFor(this.words.language))
+    return findingResult(findings, this.words.translate)
   }
 }

@@ -11,7 +11,7 @@ export default class DoctorExplain extends BaseCommand<typeof DoctorExplain> {
   static override args = {code: string({description: 'code of the check, for example VC103', required: true})}
 
   async run(): Promise<Result<Check>> {
-    const catalogue = await this.catalogue()
+    const {catalogue} = this.words
     const check = checkOf(this.args.code)
     const text = explainedCheck(check, catalogue)
     return {rows: [check], source: null, warnings: [], view: checkView(catalogue), text}

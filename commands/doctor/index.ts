@@ -78,7 +78,7 @@ Exit code 0: no problems, or notes only; 10: warnings; 11: critical problems; 8:
     })
     const {findings, unchecked} = examination
     if (file !== undefined) await this.#writeFixes(file, snapshot, findings)
-    const catalogue = await this.catalogue()
+    const {catalogue} = this.words
     const text = reportText(output?.report ?? null, examination, catalogue)
     const gone =
       baseline === null || baseline.gone.length === 0

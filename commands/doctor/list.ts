@@ -10,6 +10,6 @@ export default class DoctorList extends BaseCommand<typeof DoctorList> {
   static override examples = ['<%= config.bin %> doctor list', '<%= config.bin %> doctor list -o wide']
 
   async run(): Promise<Result<Check>> {
-    return shown({rows: checks, source: null, warnings: []}, checkView(await this.catalogue()))
+    return shown({rows: checks, source: null, warnings: []}, checkView(this.words.catalogue))
   }
 }

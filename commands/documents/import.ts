@@ -19,7 +19,6 @@ import {type Result, shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {boolean, string as text} from '../../src/cli/parameters/flags.js'
 import {documentView, importView} from '../../src/cli/views/documents-view.js'
-import {translatorFor} from '../../src/cli/words/language.js'
 import {sentence} from '../../src/entity/sentence.js'
 import {shellWord} from '../../src/entity/shell-word.js'
 import {CodedError} from '../../src/errors/coded-error.js'
@@ -79,7 +78,7 @@ A row that cannot be written does not stop the others: it is reported, and kept 
     if (files.includes('-')) this.#checkInput()
     // Rows are garbage as soon as they are sent. By default, the heap grows to several times their size before it is cleared.
     setFlagsFromString('--heap-growing-percent=30')
-    const progress = new DocumentsProgress(this.env.clock, await translatorFor(this.words.language))
+    const progress = new DocumentsProgress(this.env.clock, this.words.translate)
     try {
       return await this.#importAll(files, into, progress)
     } finally {

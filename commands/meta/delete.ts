@@ -4,7 +4,6 @@ import {type Result, shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {boolean, integer} from '../../src/cli/parameters/flags.js'
 import {changedView} from '../../src/cli/views/audit-view.js'
-import {translatorFor} from '../../src/cli/words/language.js'
 
 export default class MetaDelete extends BaseCommand<typeof MetaDelete> {
   static override summary = 'Delete the metadata record at a key, or all records under a prefix.'
@@ -31,7 +30,7 @@ export default class MetaDelete extends BaseCommand<typeof MetaDelete> {
     const {prepareDelete, applyChange} = await import('../../src/admin/topics/meta/record-change.js')
     const {'expect-count': count} = this.flags
     const prepared = await prepareDelete(await this.session.reading(), {key: this.args.key, count: count ?? null})
-    const translated = await translatorFor(this.words.language)
+    const translated = this.words.translate
     for (const need of prepared.needs) notify(translated(need))
     return this.carryOut(prepared.plan, async (writer) => shown(await applyChange(writer, prepared), changedView))
   }

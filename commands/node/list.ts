@@ -48,7 +48,7 @@ export default class NodeList extends BaseCommand<typeof NodeList> {
       return shown(await listAskedNodes(this.session, {role, zone, state: this.#state(askedStates)}), askedNodeView)
     }
     const filter = {role, zone, state: this.#state(nodeStates)}
-    const nodes = nodeListing(await listedSnapshot(this.session, () => this.catalogue()), filter)
+    const nodes = nodeListing(await listedSnapshot(this.session, this.words.catalogue), filter)
     const isAnyDown = nodes.rows.some(({downSince}) => downSince !== null)
     return shown(nodes, isAnyDown ? withColumns(nodeView, ['down-since']) : nodeView)
   }

@@ -14,7 +14,7 @@ export default class NodeShow extends BaseCommand<typeof NodeShow> {
   async run(): Promise<Result<NodeCard>> {
     const snapshot = await collectSnapshot(this.session, {canUseRemembered: true})
     const card = nodeCard(snapshot, nodeId(this.args.id))
-    const text = nodeCardText(card, await this.catalogue())
+    const text = nodeCardText(card, this.words.catalogue)
     return {rows: [card], source: snapshot.metadata.place, warnings: [], view: nodeCardView, text}
   }
 }

@@ -18,7 +18,6 @@ import {string as stringArg} from '../../src/cli/parameters/args.js'
 import {boolean, custom, integer, string} from '../../src/cli/parameters/flags.js'
 import {integerIn} from '../../src/cli/parameters/integer-text.js'
 import {findingLine, startedView, stepLine, waitLines} from '../../src/cli/views/node-view.js'
-import {translatorFor} from '../../src/cli/words/language.js'
 import {everyRole, type RoleName} from '../../src/config/key.js'
 import type {ConfigFinding} from '../../src/config/loaded.js'
 import {type StartPlace, serverData, serversMax, startData} from '../../src/config/own-servers.js'
@@ -158,7 +157,7 @@ A partition server keeps the node id of its data directory; a new server gets th
       },
       environment: this.#place(),
     }
-    const translated = await translatorFor(this.words.language)
+    const translated = this.words.translate
     const hooks = {
       onFinding: (found: ConfigFinding) => this.#tell(findingLine(found, translated)),
       onStep: (step: NodeStep) => showProgress(stepLine({...step, role: `${step.role}${number ? number + 1 : ''}`})),

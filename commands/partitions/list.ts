@@ -64,9 +64,9 @@ export default class PartitionsList extends BaseCommand<typeof PartitionsList> {
         import('../../src/admin/topics/partitions/list-live.js'),
         import('../../src/cli/views/partition-view.js'),
       ])
-      return shown(await listLive(this.session, filter), livePartitionView(await this.catalogue()))
+      return shown(await listLive(this.session, filter), livePartitionView(this.words.catalogue))
     }
-    const listing = partitionListing(await listedSnapshot(this.session, () => this.catalogue()), filter)
+    const listing = partitionListing(await listedSnapshot(this.session, this.words.catalogue), filter)
     if (listing.rows.length === 0 && filter.nodeId !== undefined)
       await requireNode(await this.session.reading(), filter.nodeId)
     return shown(listing, partitionView)

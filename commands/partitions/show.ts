@@ -16,6 +16,6 @@ export default class PartitionsShow extends BaseCommand<typeof PartitionsShow> {
 
   async run(): Promise<Result<ReplicaLine>> {
     const snapshot = await collectSnapshot(this.session, {canUseRemembered: true})
-    return shown(partitionCard(snapshot, partitionId(this.args.id), await this.catalogue()), replicaView)
+    return shown(partitionCard(snapshot, partitionId(this.args.id), this.words.catalogue), replicaView)
   }
 }

@@ -16,7 +16,7 @@ export default class PlanRehearse extends BaseCommand<typeof PlanRehearse> {
   async run(): Promise<Result<Rehearsal>> {
     const {plan} = await findPlan(this.session, this.args.plan)
     const rehearsal = rehearse(await collectSnapshot(this.session), plan)
-    const text = rehearsalText(rehearsal, await this.catalogue())
+    const text = rehearsalText(rehearsal, this.words.catalogue)
     return {rows: [rehearsal], source: null, warnings: [], view: rehearsalView, text}
   }
 }

@@ -17,7 +17,7 @@ export default class PlanShow extends BaseCommand<typeof PlanShow> {
 
   async run(): Promise<Result<PlanHistory>> {
     const history = await findPlan(this.session, this.args.plan)
-    const text = planText(history, await this.catalogue())
+    const text = planText(history, this.words.catalogue)
     return {rows: [history], source: null, warnings: [], view: planHistoryView, text}
   }
 }

@@ -36,6 +36,6 @@ export default class SpaceCreate extends RequestCommand<typeof SpaceCreate> {
 
   async #check(name: SpaceName, body: string): Promise<Result<CreationRow>> {
     const {checkSpace} = await import('../../src/admin/topics/entities/check-space.js')
-    return shown(await checkSpace(this.session, name, body), creationView(await this.catalogue()))
+    return shown(await checkSpace(this.session, name, body), creationView(this.words.catalogue))
   }
 }

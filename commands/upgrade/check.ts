@@ -35,7 +35,7 @@ READY: exit code 0. POSSIBLE, with warnings such as a pause in writing: 10. BLOC
       warnings: [],
       view: upgradeView,
       exit: upgradeExit[check.word],
-      text: upgradeText(check, await this.catalogue()),
+      text: upgradeText(check, this.words.catalogue),
     }
   }
 }

@@ -18,7 +18,7 @@ export default class WhyKey extends BaseCommand<typeof WhyKey> {
     const snapshot = await collectSnapshot(this.session, {isPatient: true})
     return causeResult(
       whyKey(snapshot, wholeKey(snapshot.metadata.keys, this.args.key)),
-      await this.catalogue(),
+      this.words.catalogue,
       snapshot.metadata.place,
     )
   }

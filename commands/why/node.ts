@@ -14,6 +14,6 @@ export default class WhyNode extends BaseCommand<typeof WhyNode> {
 
   async run(): Promise<Result<Cause>> {
     const snapshot = await collectSnapshot(this.session, {canUseRemembered: true, isPatient: true})
-    return causeResult(whyNode(snapshot, nodeId(this.args.id)), await this.catalogue(), snapshot.metadata.place)
+    return causeResult(whyNode(snapshot, nodeId(this.args.id)), this.words.catalogue, snapshot.metadata.place)
   }
 }

@@ -13,6 +13,7 @@ import {causeResult} from '../../src/cli/views/cause-view.js'
 import {type PartitionId, partitionId} from '../../src/entity/ids.js'
 
 export default class WhyPartition extends BaseCommand<typeof WhyPartition> {
+  static override hiddenAliases = ['partitions:explain']
   static override summary = 'Explain the state of a partition, cause by cause.'
   static override examples = ['<%= config.bin %> why partition 3', '<%= config.bin %> why partition 3 --placement']
   static override args = {id: integer({description: 'partition id', required: true, min: 1})}
@@ -23,7 +24,8 @@ export default class WhyPartition extends BaseCommand<typeof WhyPartition> {
   async run(): Promise<Result<Cause>> {
     const snapshot = await collectSnapshot(this.session, {canUseRemembered: true, isPatient: true})
     const id = partitionId(this.args.id)
-    if (this.flags.placement) return this.#shown(explainPlacement(snapshot, id), snapshot)
+    if (this.flags.placement || this.id === 'partitions:explain')
+      return this.#shown(explainPlacement(snapshot, id), snapshot)
     const observed = snapshot.partitions.get(id)
     const copies = observed === undefined || !lacksDocuments(observed) ? null : await this.#copiesOf(id)
     return this.#shown(whyPartition(snapshot, id, copies), snapshot)
@@ -36,6 +38,6 @@ export default class WhyPartition extends BaseCommand<typeof WhyPartition> {
   }
 
   async #shown(found: Cause, snapshot: ClusterSnapshot): Promise<Result<Cause>> {
-    return causeResult(found, await this.catalogue(), snapshot.metadata.place)
+    return causeResult(found, this.words.catalogue, snapshot.metadata.place)
   }
 }

@@ -15,6 +15,9 @@ export interface KnownCommands {
   readonly suggestions: readonly string[]
 }
 
+/** `help flags` shows the flags that every command has. */
+export const globalFlagsPage = 'flags'
+
 export function understand(argv: readonly string[], known: KnownCommands): Meaning {
   const [typed = '', ...rest] = hoistGlobals(argv.map(withDefaultValue))
   const first = topicNamed(typed, known.suggestions)
@@ -22,6 +25,7 @@ export function understand(argv: readonly string[], known: KnownCommands): Meani
   const asked = leadingWords(words)
   const wantsHelp = isHelpWanted(words)
   if (asked.length === 0) return {type: 'help', id: null}
+  if (first === 'help' && asked[1] === globalFlagsPage) return {type: 'help', id: globalFlagsPage}
   if (first === 'help' && !known.commands.has(asked.slice(0, 2).join(':'))) {
     return understand([...rest, '--help'], known)
   }

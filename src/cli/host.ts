@@ -14,7 +14,7 @@ import {reportFailure} from './output/failure.js'
 import {isOnScreen} from './output/output.js'
 import {type PresentOptions, present} from './output/present.js'
 import type {Result} from './output/view.js'
-import type {Words} from './words/words.js'
+import type {Words} from './words.js'
 
 export interface Host {
   readonly environment: Readonly<Record<string, string | undefined>>

@@ -31,6 +31,8 @@ export interface ManifestCommand {
   readonly examples?: readonly string[]
   /** Alternative ids of the command. */
   readonly aliases?: readonly string[]
+  /** Ids of earlier commands that this one has taken over. */
+  readonly hiddenAliases?: readonly string[]
   readonly hidden?: boolean
   /** Whether the command refuses more words than it has arguments. */
   readonly strict?: boolean

@@ -16,8 +16,8 @@ import {CommandSet, type LoadedCommands} from './command-set.js'
 import {habitHint} from './help/habits.js'
 import {failureOf, reportFailure} from './output/failure.js'
 import {isInteractive, tolerateClosedPipes} from './output/output.js'
-import {wordsFor} from './words/language.js'
-import type {Words} from './words/words.js'
+import type {Words} from './words.js'
+import {wordsFor} from './words.js'
 
 /** Longer than any pause during a stop. */
 const lastWaitMs = 10_000
@@ -30,7 +30,7 @@ const leftoverMs = 500
 /** Sets the exit code of the process. `loaded` has commands that need no file of their own. */
 export async function runCommandLine(argv: readonly string[], root: string, loaded?: LoadedCommands): Promise<void> {
   tolerateClosedPipes()
-  const words = wordsFor(argv, process.env)
+  const words = await wordsFor(argv, process.env)
   const finished = breakConnection(argv, words)
   try {
     const commands = await CommandSet.read(root, loaded)

@@ -5,7 +5,7 @@
  *     sentence`node ${id} is not registered`
  *
  * has the template `node {} is not registered`. A translation is an entry for the template, such as `节点 {0} 未注册`, in
- * `cli/words/chinese/`.
+ * `src/chinese`.
  */
 export class Sentence {
   /** `parts` are the texts before, between and behind the values. A value that is a sentence is translated too. */

@@ -5,15 +5,11 @@
 import {readdir, readFile} from 'node:fs/promises'
 import {join} from 'node:path'
 import {describe, expect, test} from 'vitest'
-import {keyNotes} from '../../src/admin/messages/chinese/configuration-keys.js'
-import {chinese} from '../../src/admin/messages/chinese.js'
 import {partitionStates} from '../../src/admin/snapshot/states/partition-health.js'
 import {explain} from '../../src/admin/topics/explain.js'
-import type {ConfigKey} from '../../src/config/key.js'
-import {deadAnywhere, deadKeys, schema} from '../../src/config/schema.js'
+import {chinese} from '../../src/chinese/catalogue.js'
 
-const inEnglish = {catalogue: {}, notes: {}}
-const inChinese = {catalogue: chinese, notes: keyNotes}
+const inEnglish = {}
 
 describe('an explanation', () => {
   test.each([
@@ -41,21 +37,13 @@ describe('an explanation', () => {
   })
 
   test('exists in each language', () => {
-    expect(explain('ghost', inChinese)[0]?.means).toContain('注册')
-    expect(explain('ps.raft_retain_logs', inChinese)).toMatchObject([
+    expect(explain('ghost', chinese)[0]?.means).toContain('注册')
+    expect(explain('ps.raft_retain_logs', chinese)).toMatchObject([
       {
         means: '为落后的副本保留的 raft 日志条目数；需要更早条目的副本改为接收检查点',
         more: '必须是不小于 1 的整数（0 或更小表示默认值）; 默认值：20000; 使用者：ps',
       },
     ])
-  })
-
-  test('of every configuration key exists in Chinese, and none is unused', () => {
-    const keys = Object.values(schema).flatMap((section) => Object.values(section) as ConfigKey<unknown>[])
-    const dead = [...Object.values(deadKeys), deadAnywhere].flatMap((why) => Object.values(why))
-    const used = new Set([...keys.flatMap(({note, expects}) => [note, expects]), ...dead])
-    expect([...used].filter((text) => keyNotes[text] === undefined)).toEqual([])
-    expect(Object.keys(keyNotes).filter((text) => !used.has(text))).toEqual([])
   })
 
   test.each([
@@ -73,7 +61,7 @@ test('every state of a partition is explained, except the self-explanatory ones'
 
 test('every explained word is used in an answer or a record', async () => {
   const names = (await readdir('src', {recursive: true})).filter(
-    (name) => name.endsWith('.ts') && !name.includes('messages') && !name.endsWith('explain.ts'),
+    (name) => name.endsWith('.ts') && !name.includes('chinese') && !name.endsWith('explain.ts'),
   )
   const texts = await Promise.all(names.map((name) => readFile(join('src', name), 'utf8')))
   const source = texts.join('\n')

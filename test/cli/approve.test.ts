@@ -2,7 +2,7 @@
 import {beforeAll, expect, test, vi} from 'vitest'
 import {overrule, type Proposal, proposal, proposalListing} from '../../src/admin/session/changes/proposal.js'
 import {type Approval, approve} from '../../src/cli/input/approve.js'
-import {englishWords} from '../../src/cli/words/en.js'
+import {englishWords} from '../../src/cli/words.js'
 
 // The messages to the operator would mix with the output of the test run.
 beforeAll(() => void vi.spyOn(process.stderr, 'write').mockReturnValue(true))

@@ -1,98 +1,78 @@
 /** Every text of the command line must have a Chinese translation. */
-import {readFile} from 'node:fs/promises'
+import {readdir, readFile} from 'node:fs/promises'
+import {resolve} from 'node:path'
 import {describe, expect, test} from 'vitest'
+import {messageTemplates} from '../../src/admin/messages/message.js'
+import {fieldMeanings} from '../../src/admin/topics/field-meanings.js'
+import {chinese, chineseParts} from '../../src/chinese/catalogue.js'
+import {CommandSet} from '../../src/cli/command-set.js'
 import {cheatSheet} from '../../src/cli/help/cheat-sheet.js'
-import {backupSentences} from '../../src/cli/words/chinese/backup-sentences.js'
-import {cheats} from '../../src/cli/words/chinese/cheat.js'
-import {commandSentences} from '../../src/cli/words/chinese/command-sentences.js'
-import {configurationSentences} from '../../src/cli/words/chinese/configuration-sentences.js'
-import {descriptions} from '../../src/cli/words/chinese/descriptions.js'
-import {documentSentences} from '../../src/cli/words/chinese/document-sentences.js'
-import {parameters} from '../../src/cli/words/chinese/parameters.js'
-import {partitionSentences} from '../../src/cli/words/chinese/partition-sentences.js'
-import {serverSentences} from '../../src/cli/words/chinese/server-sentences.js'
-import {summaries, topics} from '../../src/cli/words/chinese/summaries.js'
-import {translatorFor} from '../../src/cli/words/language.js'
+import type {ConfigKey} from '../../src/config/key.js'
 import {lintConfig} from '../../src/config/lint.js'
 import {loadConfig} from '../../src/config/load.js'
+import {deadAnywhere, deadKeys, schema} from '../../src/config/schema.js'
 import {sentence} from '../../src/entity/sentence.js'
+import {chineseWords} from '../harness/chinese-words.js'
 import {runCli, runJson} from '../harness/run-cli.js'
 import {sentenceTemplates} from '../source-texts.js'
 
-const inChinese = await translatorFor('zh')
+const inChinese = chineseWords.translate
+const {about, topics, manifest} = await (await CommandSet.read(resolve('.'))).documented()
+const commands = Object.values(manifest.commands).filter(({hidden}) => hidden !== true)
+const ofCommands = commands.flatMap(({summary = '', description}) => [summary, description ?? []].flat())
+const sentences = [...(await sentenceTemplates())]
+const messages = await messageTexts()
 
-interface Described {
-  readonly description?: string
-  readonly hidden?: boolean
+async function messageTexts(): Promise<string[]> {
+  const files = (await readdir('src', {recursive: true})).filter((name) => name.endsWith('.ts'))
+  for (const path of files.map((name) => resolve('src', name))) {
+    if (/= texts\(/.test(await readFile(path, 'utf8'))) await import(path)
+  }
+  // The process also runs other test files, which may have defined messages of their own.
+  return [...messageTemplates()].flatMap(([id, text]) => (id.startsWith('test.') ? [] : [text]))
 }
-interface Command extends Described {
-  readonly summary?: string
-  readonly flags: Readonly<Record<string, Described>>
-  readonly args: Readonly<Record<string, Described>>
-}
 
-const read = async (file: string): Promise<unknown> =>
-  JSON.parse(await readFile(new URL(`../../${file}`, import.meta.url), 'utf8'))
-const {flags: commonFlags, commands} = (await read('dist/manifest.json')) as Pick<Command, 'flags'> & {
-  readonly commands: Readonly<Record<string, Command>>
-}
-const {oclif} = (await read('package.json')) as {oclif: {topics: object}}
+describe('the catalogue', () => {
+  test('has every English text once, and no other', () => {
+    const parameters = [manifest.flags, ...commands.flatMap(({flags, args}) => [flags, args])].flatMap(Object.values)
+    const keys = Object.values(schema).flatMap((section) => Object.values(section) as ConfigKey<unknown>[])
+    const english = new Set([
+      ...[about, ...topics.values(), ...ofCommands, ...sentences, ...messages, ...Object.values(fieldMeanings)],
+      ...parameters.flatMap(({description, hidden}) => (hidden === true ? [] : (description ?? []))),
+      ...cheatSheet.map(({does}) => does),
+      ...keys.flatMap(({note, expects}) => [note, expects]),
+      ...[...Object.values(deadKeys), deadAnywhere].flatMap((why) => Object.values(why)),
+    ])
+    expect(Math.min(sentences.length, messages.length)).toBeGreaterThan(300)
+    expect(chineseParts.flatMap(Object.keys).toSorted()).toEqual([...english].toSorted())
+  })
 
-const visible = Object.entries(commands).filter(([, {hidden}]) => hidden !== true)
-const parametersOf = ({flags, args}: Pick<Command, 'flags' | 'args'>) =>
-  [...Object.values(flags), ...Object.values(args)].filter(({hidden}) => hidden !== true)
-const allParameters = [{flags: commonFlags, args: {}}, ...Object.values(commands)].flatMap(parametersOf)
+  test('uses only the values that a sentence has', () => {
+    const isWrong = (template: string) =>
+      [...(chinese[template] ?? '').matchAll(/\{(\d*)\}/g)].some(
+        ([, at]) => at === '' || Number(at) >= template.split('{}').length - 1,
+      )
+    expect(sentences.filter(isWrong)).toEqual([])
+  })
 
-test('the Chinese cheat sheet has every line', () => {
-  expect(Object.keys(cheats)).toEqual(cheatSheet.map(({type}) => type))
+  test.each([
+    ['the parameters of each message', messages, /\{\w+\}/g],
+    ['the flags, states and numbers of each command’s help', ofCommands, /--[a-z-]+|\b[A-Z]{2,}\b|\b\d+\b/g],
+  ])('keeps %s', (_, texts, pattern) => {
+    const names = (text = '') => [...new Set(text.match(pattern))].toSorted()
+    for (const text of texts) expect(names(chinese[text]), text).toEqual(names(text))
+  })
 })
 
 describe('help in Chinese', () => {
-  test('has every command, flag and argument', () => {
-    const untranslated = (texts: Readonly<Record<string, string>>, all: readonly string[]) =>
-      all.filter((text) => texts[text] === undefined)
-    const described = visible.filter(([, {description}]) => description !== undefined)
-    expect([
-      ...untranslated(
-        summaries,
-        visible.map(([id]) => id),
-      ),
-      ...untranslated(
-        descriptions,
-        described.map(([id]) => id),
-      ),
-      ...untranslated(
-        parameters,
-        allParameters.flatMap(({description}) => description ?? []),
-      ),
-      ...untranslated(topics, Object.keys(oclif.topics)),
-    ]).toEqual([])
-  })
-
-  test('has the same flags, states and numbers as the English text', () => {
-    const names = (text = '') => [...new Set(text.match(/--[a-z-]+|\b[A-Z]{2,}\b|\b\d+\b/g))].toSorted()
-    for (const [id, {summary, description}] of visible) {
-      expect(names(summaries[id]), id).toEqual(names(summary))
-      expect(names(descriptions[id]), id).toEqual(names(description))
-    }
-  })
-
-  test('has no entry for a command, flag or topic that no longer exists', () => {
-    const ids = [...Object.keys(summaries), ...Object.keys(descriptions)]
-    expect(ids.filter((id) => commands[id] === undefined)).toEqual([])
-    const used = new Set(allParameters.map(({description}) => description))
-    expect(Object.keys(parameters).filter((text) => !used.has(text))).toEqual([])
-    expect(Object.keys(topics).filter((name) => !Object.hasOwn(oclif.topics, name))).toEqual([])
-  })
-
   test('has translated headings and unchanged names', async () => {
     const {stdout} = await runCli(['partitions', 'list', '--help', '--lang', 'zh'])
     expect(stdout).toMatch(
-      /^列出分区及其副本和状态。\n\n用法\n {2}\$ vearchctl partitions list\n\n选项\n {2}--db=NAME +仅/,
+      /^列出分区及其副本和状态。\n\n用法\n {2}\$ vearchctl partitions list\n\n示例\n.*\n选项\n {2}--db=NAME +仅/s,
     )
-    expect(stdout).toContain('目标选项')
+    expect((await runCli(['help', 'flags', '--lang', 'zh'])).stdout).toContain('目标选项')
     const root = await runCli(['--help'], {environment: {LANG: 'zh_CN.UTF-8'}})
-    expect(root.stdout).toMatch(/^与 Vearch 兼容.*主题.*命令.*health +显示集群的总体/s)
+    expect(root.stdout).toMatch(/^与 Vearch 兼容.*入门命令.*health +显示集群的总体/s)
     expect((await runCli(['partitions', 'list', '--help'])).stdout).toMatch(/^List partitions/)
   })
 })
@@ -115,26 +95,6 @@ describe('errors in Chinese', () => {
     const place = 'etcd e:1, revision 8'
     expect(inChinese(sentence`key ${'/a/b'} does not exist (${place})`)).toBe('键 /a/b 不存在 (etcd e:1, revision 8)')
   })
-})
-
-test('every sentence of the sources has a Chinese translation, and every translation a sentence', async () => {
-  const templates = [...(await sentenceTemplates())]
-  const parts = [
-    configurationSentences,
-    serverSentences,
-    commandSentences,
-    partitionSentences,
-    documentSentences,
-    backupSentences,
-  ]
-  const translations = parts.flatMap((part) => Object.entries(part))
-  expect(templates.length).toBeGreaterThan(300)
-  expect(translations.map(([template]) => template).toSorted()).toEqual(templates.toSorted())
-  const valuesIn = (template: string) => template.split('{}').length - 1
-  const wrong = translations.filter(([template, chinese]) =>
-    [...chinese.matchAll(/\{(\d*)\}/g)].some(([, at]) => at === '' || Number(at) >= valuesIn(template)),
-  )
-  expect(wrong).toEqual([])
 })
 
 test.each([

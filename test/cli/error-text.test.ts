@@ -1,12 +1,9 @@
 /** Errors as people read them. */
 import {expect, test} from 'vitest'
 import {errorText} from '../../src/cli/output/error-text.js'
-import {englishWords} from '../../src/cli/words/en.js'
-import {translatorFor} from '../../src/cli/words/language.js'
-import {chineseWords} from '../../src/cli/words/zh.js'
+import {englishWords} from '../../src/cli/words.js'
 import {sentence, type Text} from '../../src/entity/sentence.js'
-
-const inChinese = await translatorFor('zh')
+import {chineseWords} from '../harness/chinese-words.js'
 
 test.each<[string, Text, string, string]>([
   ['SPACE_NOT_EXIST', 'shop/items', 'no such space: shop/items', '空间不存在: shop/items'],
@@ -28,6 +25,6 @@ test.each<[string, Text, string, string]>([
   ['CANCELED', sentence`interrupted`, 'interrupted', '已中断'],
   ['INTERNAL_ERROR', 'x', 'x', '内部错误: x'],
 ])('%s %s', (code, message, english, chinese) => {
-  expect(errorText({code, message}, englishWords, String)).toBe(english)
-  expect(errorText({code, message}, chineseWords, inChinese)).toBe(chinese)
+  expect(errorText({code, message}, englishWords)).toBe(english)
+  expect(errorText({code, message}, chineseWords)).toBe(chinese)
 })

@@ -5,7 +5,7 @@ import {CommandSet} from '../../src/cli/command-set.js'
 import {helpPage} from '../../src/cli/help/help.js'
 import {pageText, type Section} from '../../src/cli/help/layout.js'
 import {textWidths} from '../../src/cli/output/text-width.js'
-import {helpWordsOf} from '../../src/cli/words/language.js'
+import {wordsFor} from '../../src/cli/words.js'
 
 const plain = {width: 80, colors: false}
 
@@ -70,11 +70,11 @@ test.each(['en', 'zh'] as const)(
   'no help page in %s is wider than its terminal, except for lines to copy',
   async (language) => {
     const documented = await (await CommandSet.read(join(import.meta.dirname, '..', '..'))).documented()
-    const words = await helpWordsOf(language)
+    const words = await wordsFor([`--lang=${language}`], {})
     const ids = Object.keys(documented.manifest.commands)
     const topics = [...documented.topics.keys()].map((name) => name.replaceAll(' ', ':'))
     const tooWide: string[] = []
-    for (const id of [null, ...ids, ...topics]) {
+    for (const id of [null, 'flags', ...ids, ...topics]) {
       const sections = helpPage(id, documented, words).filter(({body}) => !('lines' in body))
       for (const width of [40, 80, 132]) {
         const lines = (await pageText(sections, {width, colors: false})).split('\n')

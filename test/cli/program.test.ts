@@ -239,9 +239,27 @@ describe('help', () => {
     async (line) => {
       const {code, stdout} = await runCli(line.split(' '))
       expect(code).toBe(0)
-      expect(stdout).toMatch(/majority would be lost|only partitions with a replica on this node|TOPICS/)
+      expect(stdout).toMatch(/majority would be lost|only partitions with a replica on this node|START WITH/)
     },
   )
+
+  test('lists every command or topic under a task, and no earlier name of a command', async () => {
+    const {stdout} = await runCli(['--help'])
+    const namesBelow = (header: string) =>
+      [...(stdout.split(`${header}\n`)[1]?.split('\n\n')[0] ?? '').matchAll(/^ {2}(\S+(?: \S+)?) {2}/gm)].map(
+        ([, name]) => name,
+      )
+    expect(namesBelow('START WITH')).toEqual(['node start', 'documents import', 'documents search', 'health', 'doctor'])
+    expect(namesBelow('THIS TOOL').toSorted()).toEqual(['cheat', 'completion', 'context', 'help', 'repl', 'run'])
+    expect(stdout).not.toMatch(/^ {2}status /m)
+  })
+
+  test('of a command has its examples first, and one line for the flags of every command', async () => {
+    const {stdout} = await runCli(['node', 'recover', '--help'])
+    expect(stdout).toMatch(/\$ vearchctl node replace OLD \[NEW\]\n\nEXAMPLES\n.*FLAGS.*vearchctl help flags\n$/s)
+    expect(stdout).not.toContain('--etcd')
+    expect((await runCli(['help', 'flags'])).stdout).toContain('--etcd')
+  })
 })
 
 describe('input has to be UTF-8 or UTF-16:', () => {

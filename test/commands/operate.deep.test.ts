@@ -345,7 +345,7 @@ describe('a server that is', {timeout: 90_000}, () => {
     expect(doctor.code).toBe(10)
     expect(doctor.body.data?.map(({code}) => code)).toContain('VC103')
     const why = await run('why', 'node', String(node))
-    expect(why.stdout).toContain(`→ vearchctl node recover ${node}`)
+    expect(why.stdout).toContain(`→ vearchctl node replace ${node}`)
     const held = replicas.includes(node) ? 1 : 2
     expect((await run('why', 'partition', String(held))).stdout).toContain(`node ${node}`)
     expect((await run('node', 'forget', String(node), '-y')).code).toBe(6)

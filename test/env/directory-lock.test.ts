@@ -19,7 +19,7 @@ let compiled: Compiled
 let directory: string
 
 beforeAll(async () => {
-  compiled = await compile('env/directory-lock.ts')
+  compiled = await compile('env/process/directory-lock.ts')
 })
 afterAll(() => compiled.remove())
 

@@ -146,7 +146,7 @@ describe('all data', {timeout: 120_000}, () => {
     await process.exited()
     process.start()
     await cluster.whenReady()
-    const replace = /vearchctl (node replace \d+ \d+ --by id)$/m
+    const replace = /vearchctl (node replace \d+ --to \d+)$/m
     const [, command = ''] = replace.exec((await operator.says(['doctor'], replace)).stdout) ?? []
     await operator.does(...command.split(' '))
     await operator.isHealthyAfter('vearchctl node drain, stop, start, replace')
@@ -227,7 +227,7 @@ describe('all data', {timeout: 120_000}, () => {
     await operator.says(['partitions', 'restore', String(id), '--yes'], /first start a server on it[\s\S]*--force=down/)
     await operator.does('partitions', 'restore', String(id), '--force', 'down')
     expect(await countOf('lost', document_ids)).toBe(60)
-    const replace = /vearchctl (node replace \d+ \d+ --by id)$/m
+    const replace = /vearchctl (node replace \d+ --to \d+)$/m
     const [, command = ''] = replace.exec((await operator.says(['doctor'], replace)).stdout) ?? []
     await operator.does(...command.split(' '))
     await operator.isHealthyAfter('vearchctl partitions restore')
@@ -254,7 +254,7 @@ describe('all data', {timeout: 120_000}, () => {
     const next = new NodeProcess('ps2', ['ps', '--conf', conf, '--data-dir', directory])
     next.start()
     try {
-      const replace = /vearchctl (node replace \d+ \d+ --by id)$/m
+      const replace = /vearchctl (node replace \d+ --to \d+)$/m
       const [, command = ''] = replace.exec((await operator.says(['doctor'], replace)).stdout) ?? []
       await operator.does(...command.split(' '))
       await operator.isHealthyAfter('vearchctl node start --data-dir, replace')

@@ -30,7 +30,9 @@ async function currentInterface(): Promise<Interface> {
   const events = texts.flatMap((text) => [...text.matchAll(/\.(?:debug|info|warn|error)\('([a-z\d.-]+)'/g)])
   return {
     commands: Object.fromEntries(
-      Object.values(commands).map(({id, flags, args}) => [id, {flags: namesIn(flags), args: namesIn(args)}]),
+      Object.values(commands).flatMap(({id, hiddenAliases = [], flags, args}) =>
+        [id, ...hiddenAliases].map((name) => [name, {flags: namesIn(flags), args: namesIn(args)}]),
+      ),
     ),
     exports: names.toSorted(),
     logEvents: [...new Set(events.map(([, name = '']) => name))].toSorted(),
@@ -43,7 +45,8 @@ test('everything that a released version offered to programs is still there', as
   const {commands, exports, logEvents} = JSON.parse(await readFile(released, 'utf8')) as Interface
   for (const [id, {flags, args}] of Object.entries(commands)) {
     expect(current.commands[id]?.flags, `flags of ${id}`).toEqual(expect.arrayContaining([...flags]))
-    expect(current.commands[id]?.args, `arguments of ${id}`).toEqual(expect.arrayContaining([...args]))
+    // A program gives arguments by their place, not by their name.
+    expect(current.commands[id]?.args.length, `arguments of ${id}`).toBeGreaterThanOrEqual(args.length)
   }
   expect(current.exports).toEqual(expect.arrayContaining([...exports]))
   expect(current.logEvents).toEqual(expect.arrayContaining([...logEvents]))

@@ -24,7 +24,7 @@ interface Parts {
   readonly presenting: typeof import('../../src/cli/output/present.js')
   readonly failing: typeof import('../../src/cli/output/failure.js')
   readonly connections: typeof import('../../src/admin/session/connections.js')
-  readonly language: typeof import('../../src/cli/words/language.js')
+  readonly language: typeof import('../../src/cli/words.js')
 }
 
 export interface TimedRun extends CliRun {
@@ -51,10 +51,10 @@ export class CommandRunner {
       compiled<typeof import('../../src/cli/command-set.js')>('cli/command-set'),
       compiled<Parts['run']>('cli/run'),
       compiled<Parts['hosts']>('cli/host'),
-      compiled<Parts['presenting']>('cli/present'),
-      compiled<Parts['failing']>('cli/failure'),
+      compiled<Parts['presenting']>('cli/output/present'),
+      compiled<Parts['failing']>('cli/output/failure'),
       compiled<Parts['connections']>('admin/session/connections'),
-      compiled<Parts['language']>('cli/words/language'),
+      compiled<Parts['language']>('cli/words'),
     ])
     return new CommandRunner({
       commands: await CommandSet.read(root),
@@ -77,7 +77,7 @@ export class CommandRunner {
   async run(args: readonly string[], environment: NodeJS.ProcessEnv): Promise<TimedRun> {
     const {commands, run, hosts, presenting, failing, connections, language} = this.parts
     const output: Output = {stdout: '', stderr: ''}
-    const words = language.wordsFor(args, environment)
+    const words = await language.wordsFor(args, environment)
     let code: number | null = null
     // a context may have a language of its own
     const fail: import('../../src/cli/host.js').Host['fail'] = async (failure, argv, chosen) => {

@@ -33,7 +33,7 @@ const warning = async (change: {rpc_port?: number; directory?: string; ip?: stri
 test('at the address and in the directory of a server with replicas, it says what to do', async () => {
   const text = await warning()
   expect(text).toMatch(/^node 5 has no data in \/data, where node 3 had its replicas: if the disk is not m/)
-  expect(text).toMatch(/vearchctl node replace 3 5 --by id$/)
+  expect(text).toMatch(/vearchctl node replace 3 --to 5$/)
 })
 
 test.each<[string, Parameters<typeof warning>[0]]>([

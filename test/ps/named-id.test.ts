@@ -62,20 +62,20 @@ describe('a chosen id is refused', () => {
       'when its server has failed',
       (keys) => put(keys.failServer(nodeId(4)), {id: 4}),
       /: the server with this id has failed and has not been recovered$/,
-      /node replace 4 NEW/,
+      /node replace 4 --to NEW/,
     ],
     [
       'when a partition names it',
       (keys) => put(`${keys.partitionPrefix}9`, partition(9, [1, 4])),
       /: partitions 9 still have replicas on it$/,
-      /node replace 4 NEW/,
+      /node replace 4 --to NEW/,
     ],
     [
       'when a space names it',
       (keys) =>
         put(`${keys.spacePrefix}1/1`, {id: 1, db_id: 1, name: 's', partitions: [partition(9, [2]), partition(8, [4])]}),
       /: partitions 8 still have replicas on it$/,
-      /node replace 4 NEW/,
+      /node replace 4 --to NEW/,
     ],
   ])('%s', async (_, prepare, detail, hint) => {
     await prepare(repository.keys)

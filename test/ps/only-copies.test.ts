@@ -1,8 +1,8 @@
 import {expect, it} from 'vitest'
-import {translatorFor} from '../../src/cli/words/language.js'
 import {nodeId, type PartitionId, partitionId} from '../../src/entity/ids.js'
 import type {Space} from '../../src/entity/space.js'
 import {keepData, type StrandedData} from '../../src/ps/recovery/only-copies.js'
+import {chineseWords} from '../harness/chinese-words.js'
 import {testSpace} from './fixtures.js'
 
 const node = nodeId(1)
@@ -35,7 +35,7 @@ it.each<[string, StrandedData, string[]]>([
     stranded([1, 2, 3]),
     [
       keep('partition 1'),
-      'Most replicas of partition 1 are on other servers. Rebuild the missing ones there: vearchctl node recover 1',
+      'Most replicas of partition 1 are on other servers. Rebuild the missing ones there: vearchctl node replace 1',
     ],
   ],
   [
@@ -43,12 +43,12 @@ it.each<[string, StrandedData, string[]]>([
     stranded([1, 2, 3], [2, 1], [1], [2, 3]),
     [
       keep('partitions 1, 2, 3, 4'),
-      'Most replicas of partition 1 are on other servers. Rebuild the missing ones there: vearchctl node recover 1',
+      'Most replicas of partition 1 are on other servers. Rebuild the missing ones there: vearchctl node replace 1',
       'The other replica of partition 2 can still be read, but accepts no writes without this one.',
       'This is the only copy of partition 3.',
       'The metadata lists no replica of partition 4 on this server. To see where replicas are: vearchctl partitions list',
       writeAgain,
-      'You can also start the server from an earlier disk snapshot of all its directories, but only after node recover has moved partition 1; later writes are not in it.',
+      'You can also start the server from an earlier disk snapshot of all its directories, but only after node replace has moved partition 1; later writes are not in it.',
     ],
   ],
   [
@@ -67,7 +67,7 @@ it.each<[string, StrandedData, string[]]>([
 ])('the advice on data that must not be lost, %s', async (_, data, lines) => {
   const advice = keepData(data)
   expect(String(advice).split('\n')).toEqual(lines)
-  const inChinese = await translatorFor('zh')
+  const inChinese = chineseWords.translate
   for (const line of inChinese(advice).split('\n')) expect(lines).not.toContain(line)
 })
 

@@ -28,7 +28,7 @@ export default class DebugBundleAnalyze extends BaseCommand<typeof DebugBundleAn
       rows: examination.findings,
       source: `${snapshot.metadata.place}, revision ${snapshot.metadata.revision}`,
       warnings: gapLines(examination),
-      view: findingView(await this.catalogue()),
+      view: findingView(this.words.catalogue),
       exit: exitNameOf(examinationExit(examination)),
     }
   }

@@ -16,6 +16,6 @@ export default class DebugCaptureShow extends BaseCommand<typeof DebugCaptureSho
 
   async run(): Promise<Result<CapturedSnapshot>> {
     const rows = await capturedSnapshots(this.session, this.args.file)
-    return shown({rows, source: this.args.file, warnings: []}, capturedSnapshotView(await this.catalogue()))
+    return shown({rows, source: this.args.file, warnings: []}, capturedSnapshotView(this.words.catalogue))
   }
 }

@@ -68,7 +68,7 @@ Commands that only read can use the bundle: --snapshot FILE shows the cluster at
     const ending = new AbortController()
     void signals.first.then(() => ending.abort())
     try {
-      const catalogue = await this.catalogue()
+      const {catalogue} = this.words
       return await this.session.whileAsking(() =>
         runCapture(this.session, {
           path: this.args.file ?? null,

@@ -5,7 +5,7 @@
  *     const say = texts({'state.lag': 'node {node} is {lag} log {lag|entry|entries} behind'})
  *     … say('state.lag', {node: 3, lag: 12})
  *
- * Other languages are records from ids to texts, as in `chinese/`. How a text is written (the compiler checks that a message has
+ * Translations are in `src/chinese`. How a text is written (the compiler checks that a message has
  * exactly the parameters that its text names):
  *
  * - `node {node} is down` names a parameter. A list is shown with commas, a missing value as a dash.
@@ -26,7 +26,7 @@ export interface Message {
   readonly parameters: Readonly<Record<string, Plain>>
 }
 
-/** Texts of one language by message id. A message without an entry is shown in English. */
+/** The texts of one language, by their English text. A text without an entry is shown in English. */
 export type Catalogue = Readonly<Record<string, string>>
 
 /** The English texts of all loaded modules. They are kept here because a stored message has only its id. */
@@ -43,14 +43,14 @@ export function texts<const Texts extends Catalogue>(own: Texts): MessageMaker<T
   return (id, ...[parameters]) => ({id, parameters: parameters ?? {}})
 }
 
-/** The ids of all messages whose modules are loaded. */
-export function messageIds(): readonly string[] {
-  return [...english.keys()]
+/** The English texts of all messages whose modules are loaded, by id. */
+export function messageTemplates(): ReadonlyMap<string, string> {
+  return english
 }
 
 export function messageText({id, parameters}: Message, catalogue: Catalogue = {}): string {
-  const textOf = (wanted: string) => catalogue[wanted] ?? english.get(wanted)
-  const text = textOf(`${id}.${parameters.state}`) ?? textOf(id) ?? id
+  const own = english.get(`${id}.${parameters.state}`) ?? english.get(id) ?? id
+  const text = catalogue[own] ?? own
   const parameter = (name: string) => parameters[name] ?? null
   const complete = text.replaceAll(optional, (_, part: string) =>
     [...part.matchAll(place)].some(([, name = '']) => isNothing(parameter(name))) ? '' : part,

@@ -111,7 +111,7 @@ export function planForget(snapshot: ClusterSnapshot, node: NodeId, options: Opt
   if (left.length > 0 && !isAlive(snapshot, node)) {
     throw refused(
       sentence`partitions ${left.map(({id}) => id).join(', ')} still have replicas on node ${node}`,
-      sentence`first move them: vearchctl node recover ${node}`,
+      sentence`first move them: vearchctl node replace ${node}`,
     )
   }
   // With its failure record, a master deletes the others too.

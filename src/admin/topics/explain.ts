@@ -34,15 +34,9 @@ export interface Explanation {
   readonly next: string | null
 }
 
-export interface ExplainWords {
-  readonly catalogue: Catalogue
-  /** Translations of the notes in the configuration schema. A note without a translation is shown as it is. */
-  readonly notes: Readonly<Record<string, string>>
-}
-
 /** Returns the explanations of a word, or of every word if `word` is null. Errors: NOT_FOUND. */
-export function explain(word: string | null, {catalogue, notes}: ExplainWords): Explanation[] {
-  const note = (text: string) => notes[text] ?? text
+export function explain(word: string | null, catalogue: Catalogue): Explanation[] {
+  const note = (text: string) => catalogue[text] ?? text
   const all = [
     ...keysOfFile(catalogue, note),
     ...deadKeysOfFile(catalogue, note),
@@ -102,7 +96,7 @@ function deadKeysOfFile(catalogue: Catalogue, note: Note): Explanation[] {
 
 function fieldsOfAnswers(catalogue: Catalogue): Explanation[] {
   return Object.entries(fieldMeanings).map(([word, english]) => {
-    const means = catalogue[`field.${word}`] ?? english
+    const means = catalogue[english] ?? english
     return {word, of: 'answer', means, more: null, next: null}
   })
 }

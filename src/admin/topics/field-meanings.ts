@@ -37,7 +37,7 @@ export const fieldMeanings: Readonly<Record<string, string>> = {
   impostor: 'another server answers at the address: another node, or one of another cluster',
   frozen: 'the lease expired, but the process accepts connections: it is frozen or very busy',
   failed:
-    'the lease expired while the server held partitions, or nothing listens at the address; start it again, rebuild its replicas with node recover, or remove it with node forget',
+    'the lease expired while the server held partitions, or nothing listens at the address; start it again, rebuild its replicas with node replace, or remove it with node forget',
   ghost: 'partitions list this node id, but no server is registered with it',
   degraded: 'the partition works, but a replica is down, not responding or far behind',
   leaderless: 'the partition has no leader and cannot be written; its replicas may still exist',

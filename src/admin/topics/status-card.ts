@@ -1,13 +1,15 @@
-/** `status`: a summary of the cluster. A field is null if its source could not be asked. */
+/** `health --summary`: a summary of the cluster. A field is null if its source could not be asked. */
 
 import type {ServedBy} from '../../entity/request-record.js'
 import {mutesIn} from '../diagnosis/doctor/mutes.js'
 import {type Health, healthOf} from '../diagnosis/health/health.js'
+import type {Session} from '../session/session.js'
 import type {ClusterSnapshot} from '../snapshot/cluster-snapshot.js'
+import {collectSnapshot} from '../snapshot/collect-snapshot.js'
 import {docsOf} from '../snapshot/observed-partition.js'
 import {routerFaults} from '../snapshot/states/conditions.js'
 import {absenceOf} from '../snapshot/states/node-state.js'
-import {type RateFigures, type RouterFigures, rateFigures} from './requests/rate-figures.js'
+import {knownRouterFigures, type RateFigures, type RouterFigures, rateFigures} from './requests/rate-figures.js'
 
 export interface StatusCard {
   readonly cluster: string
@@ -36,6 +38,12 @@ export interface StatusCard {
   readonly unreadableRecords: number
   /** The last minute of each router and partition server that told about it. */
   readonly requests: readonly (ServedBy & RateFigures)[]
+}
+
+export async function readStatusCard(session: Session): Promise<StatusCard> {
+  return statusCard(
+    ...(await Promise.all([collectSnapshot(session, {canUseRemembered: true}), knownRouterFigures(session)])),
+  )
 }
 
 /** The routers are not part of a snapshot. */

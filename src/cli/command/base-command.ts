@@ -13,7 +13,7 @@
  * `output/failure.ts`, `words/` (languages).
  */
 import type {ArgInput, FlagInput, InferredArgs, InferredFlags} from '@oclif/core/interfaces'
-import {type Catalogue, messageText} from '../../admin/messages/message.js'
+import {messageText} from '../../admin/messages/message.js'
 import type {GuardedWriter} from '../../admin/session/changes/guarded-writer.js'
 import {stateDirectory} from '../../admin/session/changes/journal.js'
 import {overrule, type Proposal, type ProposedStep, proposalListing} from '../../admin/session/changes/proposal.js'
@@ -36,8 +36,7 @@ import {type Result, shown, type View} from '../output/view.js'
 import type {Parameters} from '../parameters/parameters.js'
 import {parse} from '../parameters/parse.js'
 import {planView} from '../views/plan-view.js'
-import {catalogueOf, wordsFor} from '../words/language.js'
-import type {Words} from '../words/words.js'
+import {englishWords, type Words, wordsFor} from '../words.js'
 import {commandEnv} from './command-env.js'
 
 type FlagsOf<C> = C extends {flags: infer F} ? InferredFlags<F> : unknown
@@ -50,6 +49,8 @@ export abstract class BaseCommand<C extends Parameters> {
   static examples: string[] = []
   /** Alternative ids of the command. */
   static aliases: string[] = []
+  /** Ids of earlier commands that this one has taken over. Help and completion do not list them. */
+  static hiddenAliases: string[] = []
   static hidden = false
   static args: ArgInput = {}
   static flags: FlagInput = {}
@@ -65,7 +66,7 @@ export abstract class BaseCommand<C extends Parameters> {
   /** All words that are not flags, for commands that take any number of them. */
   protected argvWords: readonly string[] = []
   protected env!: Env
-  protected words: Words = wordsFor([], {})
+  protected words: Words = englishWords
   readonly #host: Host = currentHost.getStore() ?? new ShellHost()
   #connections: Connections | null = null
   /** Why `#connections` is null. */
@@ -80,8 +81,8 @@ export abstract class BaseCommand<C extends Parameters> {
     protected readonly argv: readonly string[],
     /** All commands of the program. */
     protected readonly commands: CommandSet,
-    /** Id of this command. */
-    private readonly id: string,
+    /** The id or the alias by which this command was called. */
+    protected readonly id: string,
   ) {}
 
   static async run(
@@ -120,11 +121,6 @@ export abstract class BaseCommand<C extends Parameters> {
   /** For changes outside the cluster, which need no plan. */
   protected announceDryRun(): void {
     if (this.globals['dry-run']) notify(this.words.dryRun)
-  }
-
-  /** Texts of the messages from `admin`, in the language of the command. */
-  protected catalogue(): Promise<Catalogue> {
-    return catalogueOf(this.words.language)
   }
 
   /** The cluster settings given as flags on the command line. */
@@ -219,7 +215,7 @@ export abstract class BaseCommand<C extends Parameters> {
   }
 
   async #prepare(): Promise<void> {
-    this.words = wordsFor(this.argv, this.#host.environment)
+    this.words = await wordsFor(this.argv, this.#host.environment)
     const {flags, args, words, typed} = await parse(this.argv, this.#parameters, this.id)
     this.flags = flags as typeof this.flags
     this.globals = flags as typeof this.globals
@@ -229,7 +225,7 @@ export abstract class BaseCommand<C extends Parameters> {
     this.#typed = typed
     try {
       const target = await targetOf(this.globals, this.#typed, this.contexts)
-      if (target.language !== null) this.words = wordsFor(this.argv, this.#host.environment, target.language)
+      if (target.language !== null) this.words = await wordsFor(this.argv, this.#host.environment, target.language)
       const askPassword = passwordPrompt(this.words)
       this.#connections = this.#host.connect(target, {...this.env, secrets: this.#host.environment, askPassword})
     } catch (thrown) {
@@ -297,7 +293,7 @@ export abstract class BaseCommand<C extends Parameters> {
     const advice = await storeAdvice(this.#session, error)
     return {
       error,
-      hint: advice === null ? null : messageText(advice, wantsJson(this.argv) ? {} : await this.catalogue()),
+      hint: advice === null ? null : messageText(advice, wantsJson(this.argv) ? {} : this.words.catalogue),
     }
   }
 

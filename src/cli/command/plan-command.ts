@@ -81,7 +81,7 @@ export abstract class PlanCommand<C extends Parameters> extends BaseCommand<C> {
     snapshot: ClusterSnapshot,
     {proposal: rest, act}: Sequel<Row>,
   ): Promise<Result<Row> | Result<ProposedStep>> {
-    const catalogue = await this.catalogue()
+    const {catalogue} = this.words
     const plan = make(snapshot)
     if (plan.blocked.length > 0) throw blockedPlan(plan, catalogue)
     if (plan.steps.length === 0) return this.carryOut(rest, act)
@@ -106,7 +106,7 @@ export abstract class PlanCommand<C extends Parameters> extends BaseCommand<C> {
       ...run
     }: CarryOutOptions = {},
   ): Promise<Result<AppliedStep | ProposedStep | PlanHistory>> {
-    const catalogue = await this.catalogue()
+    const {catalogue} = this.words
     const blocked = plan.blocked.map((reason) => messageText(reason, catalogue))
     if (plan.steps.length === 0 && blocked.length > 0) throw blockedPlan(plan, catalogue)
     if (plan.steps.length > 0) await this.#keep(plan, snapshot)

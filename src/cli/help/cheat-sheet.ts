@@ -3,8 +3,8 @@
  * commands and stages.
  */
 
-import type {Language} from '../flags/global-flags.js'
 import {fieldColumns, type View} from '../output/view.js'
+import type {Words} from '../words.js'
 
 export interface CheatLine {
   readonly about: 'look' | 'pipe' | 'variable' | 'script' | 'safety' | 'key'
@@ -48,12 +48,11 @@ export const cheatSheet: readonly CheatLine[] = [
 ]
 
 /** Only the table is translated: programs get the rows in English. */
-export async function cheatView(language: Language): Promise<View<CheatLine>> {
-  const translated = language === 'zh' ? (await import('../words/chinese/cheat.js')).cheats : {}
+export function cheatView({fixed}: Words): View<CheatLine> {
   return {
     columns: {
       ...fieldColumns('about', 'type'),
-      does: {get: ({type, does}) => translated[type] ?? does},
+      does: {get: ({does}) => fixed(does)},
     },
     name: ({type}) => type,
   }

@@ -1,4 +1,4 @@
-import type {Text} from '../../entity/sentence.js'
+import {joined, sentence, type Text} from '../../entity/sentence.js'
 
 /** What people type from other shells and databases, and the command that answers it here. Pure. */
 
@@ -55,11 +55,28 @@ export function habitHint(words: readonly string[]): Text | null {
     case 'pwd':
     case 'whoami':
       return lines(['context show'])
+    case 'start':
+    case 'serve':
+    case 'server':
+    case 'up':
+      return lines(['node start all'])
+    case 'ui':
+    case 'web':
+    case 'dashboard':
+      return joined([sentence`each router serves the web page at /ui`, lines(['router list'])], '\n')
     case 'man':
       return lines([['help', ...words.slice(1)].join(' ')])
     default:
-      return null
+      return isListing(more[0]) ? linesOrNull(listOf(first)) : null
   }
+}
+
+function isListing(verb = 'list'): boolean {
+  return verb === 'list' || verb === 'ls'
+}
+
+function linesOrNull(command: string | null): string | null {
+  return command === null ? null : lines([command])
 }
 
 /** The space that somebody typed, or the place for it. */

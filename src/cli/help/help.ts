@@ -2,18 +2,19 @@
  * Help pages for the program, a topic or a command. Their texts come from the manifest, so neither a command nor the command line
  * library is loaded.
  *
- * Reading order: `show-help.ts` (entry point), this file (content of a page), `words.ts` (languages), `layout.ts` (text layout).
+ * Reading order: `show-help.ts` (entry point), this file (content of a page), `layout.ts` (text layout).
  */
+
+import {globalFlagsPage} from '../command-line.js'
 import {
   argumentNames,
   type Manifest,
   type ManifestCommand,
   type ManifestFlag,
   type ManifestParameter,
-  wholeCommand,
 } from '../manifest.js'
+import type {Words} from '../words.js'
 import type {HelpEntry, Section} from './layout.js'
-import type {HelpWords} from './words.js'
 
 export interface Documented {
   /** Description of the program. */
@@ -24,61 +25,87 @@ export interface Documented {
   readonly manifest: Manifest
 }
 
-/** The page of a command or topic such as `meta:show`; null: of the program. */
-export function helpPage(id: string | null, of: Documented, words: HelpWords): Section[] {
-  if (id === null) return rootPage(of, words)
-  const command = Object.values(of.manifest.commands).find((each) => each.id === id || each.aliases?.includes(id))
-  return command === undefined
-    ? topicPage(id, of, words)
-    : commandPage(id, wholeCommand(command, of.manifest), of, words)
-}
+const firstCommands = ['node:start', 'documents:import', 'documents:search', 'health', 'doctor']
 
-function rootPage(of: Documented, words: HelpWords): Section[] {
-  const {version, usage} = words.headers
+/** The topics and commands of the first page, by task. Those that are not named here come last. */
+function tasks({say}: Words): readonly (readonly [header: string, names: string])[] {
   return [
-    {body: {prose: words.about(of.about)}},
-    {header: version, body: {prose: of.version}},
-    {header: usage, body: {lines: ['$ vearchctl [COMMAND]']}},
-    ...below('', of, words),
+    [say`STORE AND SEARCH`, 'db space alias documents backup'],
+    [say`OBSERVE AND DIAGNOSE`, 'health doctor why top events requests explain wait debug'],
+    [say`OPERATE`, 'node partitions master router plan repair upgrade config user role'],
+    [say`METADATA`, 'meta ids locks audit'],
   ]
 }
 
-function topicPage(id: string, of: Documented, words: HelpWords): Section[] {
+/** The page of a command or topic such as `meta:show`; null: of the program. */
+export function helpPage(id: string | null, of: Documented, words: Words): Section[] {
+  if (id === null) return rootPage(of, words)
+  if (id === globalFlagsPage) return flagSections(Object.values(of.manifest.flags), words)
+  const commands = Object.values(of.manifest.commands)
+  const named = commands.find((each) => each.id === id || each.aliases?.includes(id))
+  if (named !== undefined) return commandPage(id, named, of, words)
+  const isTopic = commands.some((each) => each.id.startsWith(`${id}:`))
+  const successor = isTopic ? undefined : commands.find(({hiddenAliases}) => hiddenAliases?.includes(id))
+  return successor === undefined ? topicPage(id, of, words) : commandPage(successor.id, successor, of, words)
+}
+
+function rootPage(of: Documented, words: Words): Section[] {
+  const {say, fixed} = words
+  const {topics, commands} = below('', of, words)
+  // A command that has subcommands is described as a command.
+  const left = new Map([...topics, ...commands].map((entry) => [entry.name, entry]))
+  const take = (name: string) => {
+    const entry = left.get(name)
+    left.delete(name)
+    return entry ?? []
+  }
+  const first = firstCommands.map((id) => ({name: typed(id), meaning: fixed(of.manifest.commands[id]?.summary ?? '')}))
+  return [
+    {body: {prose: fixed(of.about)}},
+    {header: say`USAGE`, body: {lines: ['$ vearchctl [COMMAND]']}},
+    ...list(say`START WITH`, first),
+    ...tasks(words).flatMap(([header, names]) => list(header, names.split(' ').flatMap(take))),
+    ...list(say`THIS TOOL`, [...left.values()]),
+    {header: say`VERSION`, body: {prose: of.version}},
+  ]
+}
+
+function topicPage(id: string, of: Documented, words: Words): Section[] {
+  const {say} = words
   return [
     {body: {prose: topicMeaning(id, of, words)}},
-    {header: words.headers.usage, body: {lines: [`$ vearchctl ${typed(id)} COMMAND`]}},
-    ...below(`${id}:`, of, words),
+    {header: say`USAGE`, body: {lines: [`$ vearchctl ${typed(id)} COMMAND`]}},
+    ...subcommands(id, of, words),
   ]
 }
 
-function commandPage(id: string, command: ManifestCommand, of: Documented, words: HelpWords): Section[] {
-  const {headers} = words
-  const {aliases = [], examples = []} = command
+function commandPage(id: string, command: ManifestCommand, of: Documented, words: Words): Section[] {
+  const {say, fixed} = words
+  const {summary = '', description, aliases = [], examples = []} = command
   const names = argumentNames(command)
-  const summary = words.summary(command)
-  const description = words.description(command)
-  const usage = ['$ vearchctl', typed(id), ...names].join(' ')
   const args = Object.values(command.args).map((each, at) => argumentEntry(names[at] ?? '', each, words))
+  const typedLines = (lines: readonly string[]) => lines.map((line) => `$ ${line}`)
   return [
-    {body: {prose: summary}},
-    {header: headers.usage, body: {prose: usage}},
-    ...list(headers.arguments, args),
+    {body: {prose: fixed(summary)}},
+    {header: say`USAGE`, body: {prose: ['$ vearchctl', typed(id), ...names].join(' ')}},
+    ...copied(say`EXAMPLES`, typedLines(examples)),
+    ...list(say`ARGUMENTS`, args),
     ...flagSections(Object.values(command.flags), words),
-    ...(description === '' ? [] : [{header: headers.description, body: {prose: `${summary}\n\n${description}`}}]),
-    ...copied(
-      headers.aliases,
-      aliases.map((alias) => `$ vearchctl ${typed(alias)}`),
-    ),
-    ...copied(
-      headers.examples,
-      examples.flatMap((example, at) => [...(at === 0 ? [] : ['']), `$ ${example}`]),
-    ),
-    ...below(`${id}:`, of, words),
+    ...(description === undefined ? [] : [{header: say`DESCRIPTION`, body: {prose: fixed(description)}}]),
+    ...copied(say`ALIASES`, typedLines(aliases.map((alias) => `vearchctl ${typed(alias)}`))),
+    ...subcommands(id, of, words),
+    {body: {prose: say`Flags for the target, the output and changes: ${`vearchctl help ${globalFlagsPage}`}`}},
   ]
+}
+
+function subcommands(id: string, of: Documented, words: Words): Section[] {
+  const {say} = words
+  const {topics, commands} = below(`${id}:`, of, words)
+  return [...list(say`TOPICS`, topics), ...list(say`COMMANDS`, commands)]
 }
 
 /** Topics and commands that are one word longer than `prefix`. A command is listed under each of its names. */
-function below(prefix: string, of: Documented, words: HelpWords): Section[] {
+function below(prefix: string, of: Documented, words: Words): Record<'topics' | 'commands', HelpEntry[]> {
   const commands = Object.values(of.manifest.commands)
     .filter(({hidden}) => hidden !== true)
     .flatMap((command) => [command.id, ...(command.aliases ?? [])].map((id) => ({id, command})))
@@ -92,25 +119,29 @@ function below(prefix: string, of: Documented, words: HelpWords): Section[] {
   const topics = [...new Set(deeper)].map((id) => ({name: typed(id), meaning: topicMeaning(id, of, words)}))
   const here = commands
     .filter(({id}) => !id.slice(prefix.length).includes(':'))
-    .map(({id, command}) => ({name: typed(id), meaning: words.summary(command)}))
-  return [...list(words.headers.topics, topics), ...list(words.headers.commands, here)]
+    .map(({id, command}) => ({name: typed(id), meaning: words.fixed(command.summary ?? '')}))
+  return {topics, commands: here}
 }
 
 /** A topic can be a command as well. */
-function topicMeaning(id: string, {topics, manifest}: Documented, words: HelpWords): string {
-  const command = manifest.commands[id]
-  const meaning = topics.get(typed(id))
-  return meaning === undefined && command !== undefined ? words.summary(command) : words.topic(typed(id), meaning ?? '')
+function topicMeaning(id: string, {topics, manifest}: Documented, words: Words): string {
+  return words.fixed(topics.get(typed(id)) ?? manifest.commands[id]?.summary ?? '')
 }
 
-function argumentEntry(name: string, arg: ManifestParameter, words: HelpWords): HelpEntry {
+function argumentEntry(name: string, arg: ManifestParameter, words: Words): HelpEntry {
   const options = arg.options === undefined ? '' : `(${arg.options.join('|')}) `
-  const meaning = words.parameter(arg.description ?? '')
+  const meaning = words.fixed(arg.description ?? '')
   return {name, meaning: `${facts([initially(arg, words)])}${options}${meaning}`}
 }
 
 /** Flags of the command itself first, then the other groups. Within a group, flags with a short form come first. */
-function flagSections(flags: readonly ManifestFlag[], words: HelpWords): Section[] {
+function flagSections(flags: readonly ManifestFlag[], words: Words): Section[] {
+  const {say} = words
+  const headers: Readonly<Record<string, string>> = {
+    TARGET: say`TARGET FLAGS`,
+    OUTPUT: say`OUTPUT FLAGS`,
+    CHANGES: say`CHANGES FLAGS`,
+  }
   const order = ({char, name}: ManifestFlag) => `${char ?? '~'} ${name}`
   const visible = flags.filter(({hidden}) => hidden !== true).sort((a, b) => (order(a) < order(b) ? -1 : 1))
   const groups = new Set([undefined, ...visible.map(({helpGroup}) => helpGroup)])
@@ -118,28 +149,29 @@ function flagSections(flags: readonly ManifestFlag[], words: HelpWords): Section
     const members = visible.filter(({helpGroup}) => helpGroup === group)
     const hasChars = members.some(({char}) => char !== undefined)
     return list(
-      words.headers.flags(group ?? null),
+      headers[group ?? ''] ?? say`FLAGS`,
       members.map((flag) => flagEntry(flag, hasChars, words)),
     )
   })
 }
 
-function flagEntry(flag: ManifestFlag, hasChars: boolean, words: HelpWords): HelpEntry {
+function flagEntry(flag: ManifestFlag, hasChars: boolean, words: Words): HelpEntry {
   const {name, char, type, description = '', helpValue, options, env, multiple, required, allowNo} = flag
+  const {say} = words
   const short = char === undefined ? (hasChars ? '    ' : '') : `-${char}, `
   const value = helpValue ?? (options === undefined ? '<value>' : '<option>')
   const known = facts([initially(flag, words), env === undefined ? null : `env: ${env}`])
-  const must = required === true ? words.required : ''
-  const among = options !== undefined && helpValue === undefined ? `\n${words.oneOf(options.join('|'))}` : ''
+  const must = required === true ? say`(required) ` : ''
+  const among = options !== undefined && helpValue === undefined ? `\n${say`<options: ${options.join('|')}>`}` : ''
   return {
     name: `${short}--${allowNo === true ? '[no-]' : ''}${name}`,
     ...(type === 'boolean' ? {} : {value: `${value}${multiple === true ? '...' : ''}`}),
-    meaning: `${must}${known}${words.parameter(description)}${among}`,
+    meaning: `${must}${known}${words.fixed(description)}${among}`,
   }
 }
 
-function initially({default: value}: ManifestParameter, words: HelpWords): string | null {
-  return value === undefined || value === '' || typeof value === 'boolean' ? null : words.initially(String(value))
+function initially({default: value}: ManifestParameter, {say}: Words): string | null {
+  return value === undefined || value === '' || typeof value === 'boolean' ? null : say`default: ${String(value)}`
 }
 
 function facts(all: readonly (string | null)[]): string {

@@ -28,9 +28,10 @@ export function referencePage({commands, flags}: Manifest): string {
 }
 
 function commandSection(command: ManifestCommand): string {
-  const {id, summary, description, aliases = [], examples = [], flags} = command
+  const {id, summary, description, aliases: shown = [], hiddenAliases = [], examples = [], flags} = command
   const name = id.replaceAll(':', ' ')
   const args = Object.values(command.args)
+  const aliases = [...shown, ...hiddenAliases]
   const parts = [
     `## ${name}`,
     summary,

@@ -4,7 +4,7 @@ import {isObject} from '../../entity/json.js'
 import {CodedError} from '../../errors/coded-error.js'
 import {jsonText} from '../output/json-text.js'
 import {isInteractive, notify} from '../output/output.js'
-import type {Words} from '../words/words.js'
+import type {Words} from '../words.js'
 
 export interface Approval {
   /** Value of `--yes`. */

@@ -2,7 +2,7 @@ import {readPassword} from '../../admin/session/text-file.js'
 import {sentence} from '../../entity/sentence.js'
 import type {Disk} from '../../env/disk.js'
 import {CodedError} from '../../errors/coded-error.js'
-import type {Words} from '../words/words.js'
+import type {Words} from '../words.js'
 import {passwordPrompt} from './approve.js'
 
 /** Reads the password of a new user from a file or asks for it. Errors: UNCONFIRMED without a terminal to ask. */

@@ -3,21 +3,19 @@
  * `no such space: shop/items`. Programs get the message unchanged, in JSON.
  */
 import type {ErrorName} from '../../errors/codes.js'
-import type {Translate} from '../words/translation.js'
-import type {Words} from '../words/words.js'
+import type {Words} from '../words.js'
 import type {Failure} from './envelope.js'
 
 export function errorText(
   {code, message}: Pick<Failure, 'code' | 'message'>,
-  {titles}: Pick<Words, 'titles'>,
-  translated: Translate,
+  {language, titles, kinds, translate}: Words,
 ): string {
-  const said = translated(message)
+  const said = translate(message)
   const english = String(message)
   if (said !== english) return said
   const detail = english.startsWith(`${code.toLowerCase()}:`) ? english.slice(code.length + 1).trim() : english
   const own = detail.replace(/\b(\w+):\[([^\]]*)\]/g, '$1 $2')
-  const title = titles[code as ErrorName]
+  const title = titles[code as ErrorName] ?? (language === 'en' ? undefined : kinds[code as ErrorName])
   if (title === undefined) return own
   const name = nameIn(detail, code)
   if (name === '' || name === title) return title

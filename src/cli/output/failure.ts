@@ -4,8 +4,7 @@
 import type {MadeChange} from '../../admin/session/changes/guarded-writer.js'
 import {CodedError} from '../../errors/coded-error.js'
 import {exitCode} from '../../errors/codes.js'
-import {translatorFor} from '../words/language.js'
-import type {Words} from '../words/words.js'
+import type {Words} from '../words.js'
 import {type Failure, failureEnvelope} from './envelope.js'
 import {errorText} from './error-text.js'
 import {jsonText} from './json-text.js'
@@ -29,9 +28,8 @@ export function failureOf(thrown: unknown, words: Words): Failure {
 /** Reads the output format from the words of the command line, because an error may come before the flags are parsed. */
 export async function reportFailure(failure: Failure, argv: readonly string[], words: Words): Promise<void> {
   if (wantsJson(argv)) return write(`${jsonText(failureEnvelope(failure), 2)}\n`)
-  const translated = await translatorFor(words.language)
-  notify(`${words.error}: ${errorText(failure, words, translated)}`)
-  if (failure.hint !== null) notify(`${words.hint}: ${translated(failure.hint)}`)
+  notify(`${words.error}: ${errorText(failure, words)}`)
+  if (failure.hint !== null) notify(`${words.hint}: ${words.translate(failure.hint)}`)
   reportChanges(failure.changes ?? [], words)
 }
 

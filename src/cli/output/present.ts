@@ -2,8 +2,7 @@
 
 import type {Text} from '../../entity/sentence.js'
 import type {OutputFormat} from '../flags/global-flags.js'
-import {translatorFor} from '../words/language.js'
-import type {Words} from '../words/words.js'
+import type {Words} from '../words.js'
 import {successEnvelope} from './envelope.js'
 import {jsonText} from './json-text.js'
 import {hasColors, notify, terminalWidth, write} from './output.js'
@@ -85,7 +84,7 @@ function renderOptions(options: PresentOptions): Omit<RenderOptions, 'format'> {
 /** JSON and YAML have the warnings in themselves. */
 async function warn(warnings: readonly Text[], {format, words}: PresentOptions): Promise<void> {
   if (warnings.length === 0 || format === 'json' || format === 'yaml') return
-  const translated = await translatorFor(words.language)
+  const translated = words.translate
   for (const warning of warnings) notify(`${words.warning}: ${translated(warning)}`)
 }
 
@@ -98,6 +97,6 @@ async function comment<Row>(
   // An incomplete answer without rows does not mean that there are none.
   if (rows === 0 && exit !== 'partial' && exit !== 'unreachable') notify(words.none)
   if (hidden > 0) notify(words.moreRows(hidden))
-  if (footnote !== undefined) notify((await translatorFor(words.language))(footnote))
+  if (footnote !== undefined) notify(words.translate(footnote))
   if (hasSource && source !== null) notify(`${words.source}: ${source}`)
 }

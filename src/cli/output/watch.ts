@@ -3,7 +3,6 @@
  * removed. After the first success, an error does not end the repetition: it is reported, and the command is tried again.
  */
 import type {Env} from '../../env/env.js'
-import {translatorFor} from '../words/language.js'
 import {errorText} from './error-text.js'
 import {failureOf} from './failure.js'
 import {jsonText} from './json-text.js'
@@ -42,7 +41,7 @@ export async function watchRows(run: () => Promise<Result<unknown>>, options: Re
       if (signal.aborted) return
       if (!hasAnswered) throw thrown
       const {words} = presentation
-      notify(`${words.error}: ${errorText(failureOf(thrown, words), words, await translatorFor(words.language))}`)
+      notify(`${words.error}: ${errorText(failureOf(thrown, words), words)}`)
     }
     await env.clock.sleep(everyMs, signal).catch(() => {})
   }

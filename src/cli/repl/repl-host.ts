@@ -12,7 +12,7 @@ import {reportFailure} from '../output/failure.js'
 import {isOnScreen} from '../output/output.js'
 import {type PresentOptions, present} from '../output/present.js'
 import type {Result} from '../output/view.js'
-import type {Words} from '../words/words.js'
+import type {Words} from '../words.js'
 import type {KeptConnections} from './kept-connections.js'
 
 /** The result of a command, and the options from its flags for showing it. */

@@ -16,9 +16,7 @@ import {errorText} from '../output/error-text.js'
 import {failureOf} from '../output/failure.js'
 import {filterRows, sortRows} from '../output/row-fields.js'
 import type {View} from '../output/view.js'
-import {translatorFor} from '../words/language.js'
-import type {Translate} from '../words/translation.js'
-import type {Words} from '../words/words.js'
+import type {Words} from '../words.js'
 import {rowDetail} from './row-detail.js'
 import {Screen, type ScreenOptions} from './screen.js'
 import {type TopSummary, topLines} from './top-lines.js'
@@ -56,8 +54,7 @@ export async function runTop(options: TopOptions): Promise<void> {
   const {default: widthOf} = await import('string-width')
   // checked before the screen opens, which would hide the error
   if (options.sort !== null) sortRows([], paneView(options.pane), options.sort)
-  const translated = await translatorFor(options.words.language)
-  await new Top(options, widthOf, translated).run()
+  await new Top(options, widthOf).run()
 }
 
 interface Seen extends TopReading {
@@ -82,7 +79,6 @@ class Top {
   constructor(
     private readonly options: TopOptions,
     private readonly widthOf: (text: string) => number,
-    private readonly translated: Translate,
   ) {
     this.#state = firstState(options.pane, orderOf(options.sort))
     this.#screen = new Screen({
@@ -152,7 +148,7 @@ class Top {
       this.#seen = {snapshot, routers, summary, atMs}
       this.#fault = null
     } catch (thrown) {
-      this.#fault = errorText(failureOf(thrown, words), words, this.translated)
+      this.#fault = errorText(failureOf(thrown, words), words)
     }
     this.#paint()
   }
@@ -178,7 +174,7 @@ class Top {
         view: this.#view,
         details: this.#detailsNow(),
         size: this.#screen.size,
-        words: topWords[words.language],
+        words: topWords(words),
         colors,
         widthOf: this.widthOf,
       })

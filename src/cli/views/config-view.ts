@@ -4,7 +4,7 @@ import type {ConfigRow} from '../../admin/session/config/show-config.js'
 import type {Listing} from '../../admin/session/listing.js'
 import {type ConfigFinding, type EnglishFinding, englishFinding} from '../../config/loaded.js'
 import {fieldColumns, type Result, shown, type View} from '../output/view.js'
-import type {Translate} from '../words/translation.js'
+import type {Translate} from '../words.js'
 
 export const configView: View<ConfigRow> = {
   name: ({key}) => key,

@@ -1,6 +1,6 @@
 import {exitCode} from '../../errors/codes.js'
 import {fieldColumns, type View} from '../output/view.js'
-import type {Words} from '../words/words.js'
+import type {Words} from '../words.js'
 
 export interface ExitRow {
   readonly exit: number

@@ -8,8 +8,7 @@ import type {ReadyNode} from '../../admin/topics/nodes/start-node.js'
 import {type ConfigFinding, describeFinding} from '../../config/loaded.js'
 import type {NodeStep, NodeWait} from '../../node/cluster-node.js'
 import {fieldColumns, type Tone, type View} from '../output/view.js'
-import type {Translate} from '../words/translation.js'
-import type {Words} from '../words/words.js'
+import type {Translate, Words} from '../words.js'
 
 export const nodeTones: Readonly<Record<AskedState, Tone | null>> = {
   up: 'good',

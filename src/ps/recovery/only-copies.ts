@@ -96,7 +96,7 @@ function advice({node}: StrandedData, {elsewhere, halved, onlyHere, unlisted}: C
   const lines: Text[] = []
   if (elsewhere.length > 0) {
     lines.push(
-      sentence`Most replicas of ${named(elsewhere)} are on other servers. Rebuild the missing ones there: vearchctl node recover ${node}`,
+      sentence`Most replicas of ${named(elsewhere)} are on other servers. Rebuild the missing ones there: vearchctl node replace ${node}`,
     )
   }
   if (halved.length > 0) {
@@ -118,7 +118,7 @@ function advice({node}: StrandedData, {elsewhere, halved, onlyHere, unlisted}: C
   lines.push(
     elsewhere.length === 0
       ? sentence`You can also start the server from an earlier disk snapshot of all its directories; later writes are not in it.`
-      : sentence`You can also start the server from an earlier disk snapshot of all its directories, but only after node recover has moved ${named(elsewhere)}; later writes are not in it.`,
+      : sentence`You can also start the server from an earlier disk snapshot of all its directories, but only after node replace has moved ${named(elsewhere)}; later writes are not in it.`,
   )
   return lines
 }

@@ -36,7 +36,7 @@ export async function formerServerWarning(
     const {items} = await repository.list<Partition>(keys.partitionPrefix, call)
     const last = former.findLast((id) => items.some(({value}) => (value.replicas ?? []).includes(id)))
     if (last === undefined) return null
-    return sentence`node ${name} has no data in ${directory}, where node ${last} had its replicas: if the disk is not mounted or the directory was moved, stop this server, put the directory back and start again; if the data is lost, run vearchctl node replace ${last} ${name} --by id`
+    return sentence`node ${name} has no data in ${directory}, where node ${last} had its replicas: if the disk is not mounted or the directory was moved, stop this server, put the directory back and start again; if the data is lost, run vearchctl node replace ${last} --to ${name}`
   } catch {
     return null
   }

@@ -85,7 +85,7 @@ async function holderOf(repository: MetaRepository, id: NodeId, signal: AbortSig
     ...(named.length > 0 ? [`partitions ${named.join(', ')} still have replicas on it`] : []),
   ]
   if (reasons.length === 0) return null
-  const hint = `start this server without --node-id, then run: vearchctl node replace ${id} NEW`
+  const hint = `start this server without --node-id, then run: vearchctl node replace ${id} --to NEW`
   return {reason: reasons.join('; '), hint}
 }
 

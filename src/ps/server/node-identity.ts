@@ -82,7 +82,7 @@ async function assertLog(disk: Disk, directory: string, {Id, LogId}: IdentityFil
   throw new CodedError('DATA_CORRUPT', `the raft log of node ${Id} ${found}: ${raftDirectory(directory)}`, {
     hint: joined(
       [
-        sentence`Without this log, its earlier votes are unknown, so it must not run as node ${Id}. Move the original raft directory back. If it is lost, start a server on a new, empty directory (--data-dir), and then run: vearchctl node replace ${Id} NEW`,
+        sentence`Without this log, its earlier votes are unknown, so it must not run as node ${Id}. Move the original raft directory back. If it is lost, start a server on a new, empty directory (--data-dir), and then run: vearchctl node replace ${Id} --to NEW`,
         keepData({directories: [directory], node: nodeId(Id), partitions, registration: null}),
       ],
       '\n',

@@ -1,6 +1,6 @@
 import {expect, test} from 'vitest'
-import {chinese} from '../../../src/admin/messages/chinese.js'
 import {clusterOverview} from '../../../src/admin/topics/console/cluster-overview.js'
+import {chinese} from '../../../src/chinese/catalogue.js'
 import {partitionId} from '../../../src/entity/ids.js'
 import {type ClusterFixture, fixture, keys} from '../cluster-fixture.js'
 

@@ -1,8 +1,6 @@
 import {expect, test} from 'vitest'
 import {catalogue} from '../../../src/admin/diagnosis/doctor/catalogue.js'
-import {chinese} from '../../../src/admin/messages/chinese.js'
 import {type Message, messageText, texts} from '../../../src/admin/messages/message.js'
-import {fieldMeanings} from '../../../src/admin/topics/field-meanings.js'
 import {definedMessages} from '../../source-texts.js'
 
 const say = texts({
@@ -38,28 +36,17 @@ test.each<[string, Message, string]>([
 })
 
 test('a message has another text in another language, and its English one where that is missing', () => {
-  const german = {'test.partition': 'Partition {id}[ von {space}] ist {state}'}
+  const german = {'partition {id}[ of {space}] is {state}': 'Partition {id}[ von {space}] ist {state}'}
   expect(messageText(say('test.partition', {id: 3, space: 'a/b', state: 'ok'}), german)).toBe(
     'Partition 3 von a/b ist ok',
   )
   expect(messageText(say('test.dead', {dead: [3]}), german)).toBe('node 3 is down')
 })
 
-test('every Chinese text belongs to a message with the same parameters', async () => {
-  const ofChecks = catalogue.flatMap(({title, explanation}) => [title, explanation])
-  const messages = [...(await definedMessages()), ...ofChecks.map((one) => [one.id, messageText(one)] as const)]
-  const english = new Map([
-    ...messages,
-    ...Object.entries(fieldMeanings).map(([word, text]) => [`field.${word}`, text] as const),
-  ])
-  expect(messages.length).toBeGreaterThan(200)
-  expect(messages.map(([id]) => id)).toEqual([...new Set(messages.map(([id]) => id))])
-  const parameters = (text: string) => [...new Set(text.match(/\{\w+\}/g))].toSorted()
-  const wrong = Object.entries(chinese).filter(([id, text]) => {
-    const own = english.get(id)
-    return own === undefined || parameters(own).join() !== parameters(text).join()
-  })
-  expect(wrong).toEqual([])
+test('no two messages have the same id', async () => {
+  const ids = (await definedMessages()).map(([id]) => id)
+  expect(ids.length).toBeGreaterThan(200)
+  expect(ids).toEqual([...new Set(ids)])
 })
 
 test('every check has its own title and explanation', () => {

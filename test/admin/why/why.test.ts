@@ -184,7 +184,7 @@ test('a server whose log was deleted is replaced by one on a new directory, beca
     cluster.fail(3)
     cluster.records.set(keys.startedServer(nodeId(3)), start)
   })
-  expect(commands(whyNode(crashed, nodeId(3)))).toEqual([again, 'vearchctl node recover 3'])
+  expect(commands(whyNode(crashed, nodeId(3)))).toEqual([again, 'vearchctl node replace 3'])
   const stopped = fixture((cluster) => {
     cluster.records.set(keys.startedServer(nodeId(9)), {...start, ip: '10.0.0.9', stoppedMs: nowMs, deleted_file})
     cluster.records.set(keys.cordon(nodeId(9)), {reason: 'node drain 9', sinceMs: nowMs})
@@ -211,17 +211,17 @@ test('a server that is down is brought back before its replicas are rebuilt, by 
     cluster.fail(3)
     cluster.noAnswer(3, 'unreachable', 'connect ECONNREFUSED')
   }
-  expect(commandsFor(ended)).toEqual(['vearchctl node start ps --conf FILE  # on 10.0.0.3', 'vearchctl node recover 3'])
+  expect(commandsFor(ended)).toEqual(['vearchctl node start ps --conf FILE  # on 10.0.0.3', 'vearchctl node replace 3'])
   expect(commandsFor(frozen)).toEqual(commandsFor(ended))
   expect(commandsFor(stuck)).toEqual([
     "ps -o args= -p 77 | grep -q 'node start' && kill -9 77; vearchctl node start ps --conf /etc/ps3.toml  # on 10.0.0.3",
-    'vearchctl node recover 3',
+    'vearchctl node replace 3',
   ])
   const once: Change = (cluster) => {
     stuck(cluster)
     cluster.stick(3, {wasAskedAgain: false})
   }
-  expect(commandsFor(once)).toEqual(['vearchctl node ping 3', 'vearchctl node recover 3'])
+  expect(commandsFor(once)).toEqual(['vearchctl node ping 3', 'vearchctl node replace 3'])
   const displaced: Change = (cluster) => {
     stuck(cluster)
     cluster.stick(3, {reason: 'unreachable', isTaken: true})
@@ -229,7 +229,7 @@ test('a server that is down is brought back before its replicas are rebuilt, by 
   expect(commandsFor(displaced)).toEqual([
     "ss -ltnp 'sport = :8081'  # on 10.0.0.3",
     'vearchctl node start ps --conf /etc/ps3.toml  # on 10.0.0.3',
-    'vearchctl node recover 3',
+    'vearchctl node replace 3',
   ])
   expect(findingsOf(checkOf('VC134'), fixture(displaced))).toMatchObject([
     {severity: 'critical', next: "ss -ltnp 'sport = :8081'  # on 10.0.0.3"},
@@ -535,7 +535,7 @@ test('a server that returned with an empty disk has a new id, which gets the rep
   for (const recorded of [true, false]) {
     const cause = whyNode(replaced(recorded), nodeId(3))
     expect(tree(cause)).toMatch('its address 10.0.0.3 now belongs to node 5, which started there without its data')
-    expect(commands(cause)).toEqual(['vearchctl node replace 3 5 --by id'])
+    expect(commands(cause)).toEqual(['vearchctl node replace 3 --to 5'])
   }
   const empty = fixture((cluster) => {
     cluster.records.set(keys.startedServer(nodeId(4)), {...started, ip: '10.0.0.4'})

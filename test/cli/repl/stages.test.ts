@@ -7,7 +7,7 @@ import {shown, type View} from '../../../src/cli/output/view.js'
 import type {ShownResult} from '../../../src/cli/repl/repl-host.js'
 import {runStage} from '../../../src/cli/repl/stages.js'
 import {Variables} from '../../../src/cli/repl/variables.js'
-import {englishWords} from '../../../src/cli/words/en.js'
+import {englishWords} from '../../../src/cli/words.js'
 
 // The messages to the operator would mix with the output of the test run.
 beforeAll(() => void vi.spyOn(process.stderr, 'write').mockReturnValue(true))

@@ -20,7 +20,7 @@ export const vc103 = doctorCheck({
   severity: 'warning',
   title: 'fewer replicas up than required',
   explanation:
-    'Fewer replicas are up than the space requires. Losing another one may make the partition unavailable or lose data. Start the servers again, or rebuild their replicas on other servers with `vearchctl node recover`.',
+    'Fewer replicas are up than the space requires. Losing another one may make the partition unavailable or lose data. Start the servers again, or rebuild their replicas on other servers with `vearchctl node replace`.',
   needs: ['metadata'],
   *check(snapshot) {
     const candidates = new Candidates(snapshot)

@@ -39,7 +39,7 @@ export const vc113 = doctorCheck({
       const [successor, record] = successorAtAddress(metadata, node) ?? []
       if (successor === undefined || record === undefined) continue
       const canRebuild = hasReplicaToRebuild(snapshot, node)
-      const next = canRebuild ? `vearchctl node replace ${node} ${successor} --by id` : `vearchctl why node ${node}`
+      const next = canRebuild ? `vearchctl node replace ${node} --to ${successor}` : `vearchctl why node ${node}`
       const message = say('VC113.successor', {ip: before, successor})
       const evidence = [recordEvidence(failed, {ip: before}), recordEvidence(record, {ip: before})]
       yield {subject, message, evidence, next}

@@ -16,8 +16,8 @@ export function nextForFailed(id: NodeId, snapshot: Pick<ClusterSnapshot, 'metad
   const start = startCommand(id, snapshot)
   if (start !== null) return start
   const [successor = null] = successorAtAddress(snapshot.metadata, id) ?? []
-  if (successor !== null) return `vearchctl node replace ${id} ${successor} --by id`
-  return snapshot.metadata.failServers.has(id) ? `vearchctl node recover ${id}` : `vearchctl why node ${id}`
+  if (successor !== null) return `vearchctl node replace ${id} --to ${successor}`
+  return snapshot.metadata.failServers.has(id) ? `vearchctl node replace ${id}` : `vearchctl why node ${id}`
 }
 
 /**

@@ -31,7 +31,7 @@ const say = texts({
   'why.node.damaged':
     'node {node} runs, but {file} was deleted: what the node holds is lost when it stops, so it gets no new replicas',
   'why.node.restart':
-    'when it has no only copy of a partition any more, stop it and start a server on a new, empty directory: that gets a new id, and `vearchctl node replace {node} NEW` gives it the replicas',
+    'when it has no only copy of a partition any more, stop it and start a server on a new, empty directory: that gets a new id, and `vearchctl node replace {node} --to NEW` gives it the replicas',
   'why.node.leased': 'node {node} has a valid lease; it was not asked',
   'why.node.failed': 'node {node} is down: its lease expired, noticed at {at}',
   'why.node.ghost':
@@ -61,9 +61,9 @@ const say = texts({
   'why.node.emptyDirectory':
     'its data directory {directory} was empty when node {successor} started there: if the disk is not mounted or the directory was moved, stop node {successor}, put the directory back and start the server again',
   'why.node.newDisk':
-    'if its disk was replaced, it returns empty and under a new id, and `vearchctl node replace {node} NEW` makes its replicas there',
+    'if its disk was replaced, it returns empty and under a new id, and `vearchctl node replace {node} --to NEW` makes its replicas there',
   'why.node.emptied':
-    'its log was deleted while it was running, so it cannot return: start a server on a new, empty directory (--data-dir, or global.data in its configuration file); that gets a new id[, and `vearchctl node replace {node} NEW` gives it the replicas]',
+    'its log was deleted while it was running, so it cannot return: start a server on a new, empty directory (--data-dir, or global.data in its configuration file); that gets a new id[, and `vearchctl node replace {node} --to NEW` gives it the replicas]',
   'why.node.rebuild': 'if it cannot come back, its replicas can be rebuilt on other servers',
   'why.node.moved':
     'its address changed from {before} to {now}; it cannot register from the new address until the old lease expires',
@@ -225,7 +225,7 @@ function nextOf(state: LiveNodeState, node: NodeId, snapshot: ClusterSnapshot, c
         : null
     case 'ghost':
       if (successorAtAddress(snapshot.metadata, node) !== null) return null
-      return startCommand(node, snapshot) === null ? `vearchctl node recover ${node}` : returnCommand(node, snapshot)
+      return startCommand(node, snapshot) === null ? `vearchctl node replace ${node}` : returnCommand(node, snapshot)
     case 'damaged':
       return nextForDamaged(node, snapshot)
     case 'silent':
@@ -256,7 +256,7 @@ function absenceCauses(snapshot: ClusterSnapshot, node: NodeId, canRebuild: bool
     cause(isEmptied ? say('why.node.emptied', {node}) : (empty ?? say('why.node.return')), {
       next: before === null ? returnCommand(node, snapshot) : start,
     }),
-    ...(canRebuild ? [cause(say('why.node.rebuild'), {next: `vearchctl node recover ${node}`})] : []),
+    ...(canRebuild ? [cause(say('why.node.rebuild'), {next: `vearchctl node replace ${node}`})] : []),
   ]
 }
 
@@ -295,7 +295,7 @@ function addressCauses({metadata}: Pick<ClusterSnapshot, 'metadata'>, node: Node
     ...(empty === null ? [] : [cause(empty, {next: `vearchctl node stop ${id}`})]),
     cause(say('why.node.successor', {successor: id, ip: record.value.ip}), {
       evidence: [recordEvidence(record, {ip: record.value.ip, rpc_port: record.value.rpc_port})],
-      next: canRebuild ? `vearchctl node replace ${node} ${id} --by id` : null,
+      next: canRebuild ? `vearchctl node replace ${node} --to ${id}` : null,
     }),
   ]
 }

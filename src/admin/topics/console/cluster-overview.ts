@@ -1,5 +1,5 @@
 /**
- * The observed cluster as the web page draws it: what `status`, `node list`, `partitions list` and `doctor` say, in one
+ * The observed cluster as the web page draws it: what `health`, `node list`, `partitions list` and `doctor` say, in one
  * small piece of JSON. The page judges nothing itself. Pure.
  */
 import type {NodeId, PartitionId} from '../../../entity/ids.js'

@@ -39,7 +39,7 @@ export async function prepareSalvage(session: Session, partition: PartitionId): 
   if (change !== null && isUnderWay(readableRecord(change) as unknown as ReplicaChange)) {
     // A new member may have a part in what was acknowledged, and the metadata does not name it yet.
     throw new CodedError('GUARD_FAILED', sentence`the replicas of partition ${partition} are being changed`, {
-      hint: `vearchctl partitions explain ${partition}`,
+      hint: `vearchctl why partition ${partition} --placement`,
     })
   }
   const {servers} = await registeredServers(meta, [])

@@ -1,5 +1,5 @@
-/** Errors, hints and warnings of commands, by their English template. */
-export const commandSentences: Readonly<Record<string, string>> = {
+/** Errors, hints and warnings of commands. */
+export const commandsChinese = {
   'without {}, no request reaches the documents in partitions {}': '没有 {0}，任何请求都无法访问分区 {1} 中的文档',
   'without {}, a partition of space {} refuses writes': '没有 {0}，空间 {1} 的一个分区会拒绝写入',
   'without {}, no request reaches its spaces: {}': '没有 {0}，任何请求都无法访问其空间：{1}',
@@ -142,7 +142,7 @@ export const commandSentences: Readonly<Record<string, string>> = {
   'to move replicas off a node that is up: vearchctl node drain {}': '移走在线节点上的副本：vearchctl node drain {0}',
   'node {} has no failure record': '节点 {0} 没有故障记录',
   'partitions {} still have replicas on node {}': '分区 {0} 在节点 {1} 上仍有副本',
-  'first move them: vearchctl node recover {}': '请先移走它们：vearchctl node recover {0}',
+  'first move them: vearchctl node replace {}': '请先移走它们：vearchctl node replace {0}',
   'partition {}: no other replica is up that could become leader': '分区 {0}：没有其他在线的副本可以成为主副本',
   '{} does not contain findings': '{0} 中没有检查结果',
   'plan {} does not exist in {}': '{1} 中没有计划 {0}',
@@ -320,4 +320,6 @@ export const commandSentences: Readonly<Record<string, string>> = {
   'nothing was checked in {}: it has no files of a partition server':
     '未检查 {0} 中的任何内容：其中没有分区服务器的文件',
   'no server is registered, so none was asked': '没有已注册的服务器，因此未询问任何服务器',
+  'NEW and --to name different servers': 'NEW 与 --to 指定了不同的服务器',
+  'each router serves the web page at /ui': '每个 router 都在 /ui 提供网页',
 }

@@ -1,5 +1,5 @@
-/** Meaning of flags and arguments, by their English text. Changing the English text means changing its key here. */
-export const parameters: Readonly<Record<string, string>> = {
+/** Meaning of flags and arguments. */
+export const parametersChinese = {
   // backup
   'directory, or s3://BUCKET/PREFIX': '目录，或 s3://BUCKET/PREFIX',
   'address of the S3 storage; default: AWS_ENDPOINT_URL, or Amazon': 'S3 存储的地址；默认：AWS_ENDPOINT_URL，或 Amazon',
@@ -132,7 +132,6 @@ export const parameters: Readonly<Record<string, string>> = {
   'data directories of the server; default: those of the configuration': '服务器的数据目录；默认取自配置',
   'move all replicas to this server; default: chosen by the placement rules':
     '把全部副本移到此服务器；默认由放置规则决定',
-  'what identifies the servers (always the node id)': '以什么标识服务器（始终为节点编号）',
   'restart one server after the other (always the case)': '逐台重启（始终如此）',
   'the [[masters]] entry; default: the one with an address of this machine':
     '[[masters]] 条目；默认为地址属于本机的条目',
@@ -301,9 +300,7 @@ export const parameters: Readonly<Record<string, string>> = {
   'node ids of the servers': '服务器的节点编号',
   'node id of the failed server': '故障服务器的节点编号',
   'node ids of the servers; default: all registered servers': '服务器的节点编号；默认为全部已注册的服务器',
-  'node id of the server that is down': '已下线服务器的节点编号',
   'node id of the server to replace': '被替换服务器的节点编号',
-  'node id of the new server': '新服务器的节点编号',
   'configuration files of the servers, or their node ids': '各服务器的配置文件或节点 ID',
   'roles to start; default: all': '要启动的角色；默认全部',
   'partition id': '分区编号',
@@ -377,4 +374,11 @@ export const parameters: Readonly<Record<string, string>> = {
   'continue an export that was interrupted': '继续中断的导出',
   'use the replica or the copy on this server, or begin there': '使用该服务器上的副本或隔离区中的副本，或在其上开始',
   'accept the loss, and begin without documents': '接受丢失，从没有文档的状态开始',
+  'same as --to': '等同于 --to',
+  'also show masters, etcd, servers, spaces, partitions by state, and the requests of the last minute':
+    '同时显示 master、etcd、服务器、空间、按状态统计的分区，以及最近一分钟的请求',
+  'show the health that the masters report; exit code 0: green, 10: yellow, 11: red':
+    '显示 master 报告的健康状况；退出码 0：绿，10：黄，11：红',
+  'show one row for the whole of etcd; CONTENT is the size of the data without its history':
+    '用一行显示整个 etcd；CONTENT 是不含历史的数据大小',
 }

@@ -1,5 +1,5 @@
-/** What the commands for documents say, by their English template. */
-export const documentSentences: Readonly<Record<string, string>> = {
+/** What the commands for documents say. */
+export const documentsChinese = {
   '--encoding {} is not a known encoding': '--encoding {0} 不是已知的编码',
   '--{} does not choose what this command changes': '--{0} 不能选择此命令更改的内容',
   '--into is missing: the space that gets the documents': '缺少 --into：接收文档的空间',

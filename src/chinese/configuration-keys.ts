@@ -1,5 +1,5 @@
-/** Meaning and allowed values of the keys of the configuration file, by the English text beside the key in `config/schema.ts`. */
-export const keyNotes: Readonly<Record<string, string>> = {
+/** Meaning and allowed values of the keys of the configuration file. */
+export const keysChinese = {
   'the cluster’s name, which is also the prefix of its metadata keys; a node with another name cannot join':
     '集群名称，也是其元数据键的前缀；名称不同的节点无法加入',
   'resource pool of this partition server; it only gets spaces with the same resource_name':

@@ -1,5 +1,5 @@
-/** Findings about configuration and other files that people write, by their English template. */
-export const configurationSentences: Readonly<Record<string, string>> = {
+/** Findings about configuration and other files that people write. */
+export const configurationChinese = {
   'to correct the file: vearchctl context edit': '修正：vearchctl context edit',
   'write [{}] on a line of its own, and its keys below': '请把 [{0}] 单独写成一行，它的键写在下面',
   'to correct it: vearchctl context edit': '修正：vearchctl context edit',

@@ -1,11 +1,11 @@
-/** Errors and hints of servers and of etcd, by their English template. */
-export const serverSentences: Readonly<Record<string, string>> = {
+/** Errors and hints of servers and of etcd. */
+export const serversChinese = {
   '{} is an old copy of the data of node {}: it lacks what the node acknowledged since':
     '{0} 是节点 {1} 数据的旧副本：缺少该节点此后确认的内容',
-  'put the current directory back; if that is lost, start the server with an empty one and run vearchctl node replace {} NEW. To go on with the copy all the same, for partitions that are nowhere else: vearchctl meta delete {}':
-    '请放回当前的目录；如果它已丢失，请用空目录启动服务器，并运行 vearchctl node replace {0} NEW。如果仍要使用该副本（用于别处没有的分区）：vearchctl meta delete {1}',
-  'node {} has no data in {}, where node {} had its replicas: if the disk is not mounted or the directory was moved, stop this server, put the directory back and start again; if the data is lost, run vearchctl node replace {} {} --by id':
-    '节点 {0} 在 {1} 中没有数据，而节点 {2} 的副本曾在那里：如果磁盘未挂载或目录被移走，请停止此服务器，放回该目录后再启动；如果数据已丢失，请运行 vearchctl node replace {3} {4} --by id',
+  'put the current directory back; if that is lost, start the server with an empty one and run vearchctl node replace {} --to NEW. To go on with the copy all the same, for partitions that are nowhere else: vearchctl meta delete {}':
+    '请放回当前的目录；如果它已丢失，请用空目录启动服务器，并运行 vearchctl node replace {0} --to NEW。如果仍要使用该副本（用于别处没有的分区）：vearchctl meta delete {1}',
+  'node {} has no data in {}, where node {} had its replicas: if the disk is not mounted or the directory was moved, stop this server, put the directory back and start again; if the data is lost, run vearchctl node replace {} --to {}':
+    '节点 {0} 在 {1} 中没有数据，而节点 {2} 的副本曾在那里：如果磁盘未挂载或目录被移走，请停止此服务器，放回该目录后再启动；如果数据已丢失，请运行 vearchctl node replace {3} --to {4}',
   '{}:{}: node {} of cluster {} answers instead': '{0}:{1}：应答的却是集群 {3} 的节点 {2}',
   'a server that has moved is found again when it has started; see which ones are up: vearchctl node list':
     '更换了地址的服务器启动后会被重新找到；查看哪些服务器在运行：vearchctl node list',
@@ -66,16 +66,16 @@ export const serverSentences: Readonly<Record<string, string>> = {
   '{} belongs to cluster {}, but the configuration is for cluster {}': '{0} 属于集群 {1}，但配置的集群是 {2}',
   'Correct global.name, or set global.data to another directory.':
     '请更正 global.name，或把 global.data 设为其他目录。',
-  'Without this log, its earlier votes are unknown, so it must not run as node {}. Move the original raft directory back. If it is lost, start a server on a new, empty directory (--data-dir), and then run: vearchctl node replace {} NEW':
-    '没有此日志就无法得知它先前的投票，因此不能作为节点 {0} 运行。请把原来的 raft 目录移回原处。如果它已丢失，请在新的空目录上启动一个服务器（--data-dir），然后运行：vearchctl node replace {1} NEW',
+  'Without this log, its earlier votes are unknown, so it must not run as node {}. Move the original raft directory back. If it is lost, start a server on a new, empty directory (--data-dir), and then run: vearchctl node replace {} --to NEW':
+    '没有此日志就无法得知它先前的投票，因此不能作为节点 {0} 运行。请把原来的 raft 目录移回原处。如果它已丢失，请在新的空目录上启动一个服务器（--data-dir），然后运行：vearchctl node replace {1} --to NEW',
   '{} contains no partitions. Keep it anyway, and start with another, empty directory (--data-dir).':
     '{0} 中没有分区。仍请保留它，并用另一个空目录启动（--data-dir）。',
   'Do not delete, empty or reuse {}, which contains {}. Keep it as it is, and make a backup copy.':
     '不要删除、清空或另作他用：{0}（其中有{1}）。请保持原样，并备份一份副本。',
   'To see which of them have replicas on other servers: vearchctl partitions list --node {}':
     '查看其中哪些在其他服务器上有副本：vearchctl partitions list --node {0}',
-  'Most replicas of {} are on other servers. Rebuild the missing ones there: vearchctl node recover {}':
-    '{0}的多数副本在其他服务器上。在那里重建缺失的副本：vearchctl node recover {1}',
+  'Most replicas of {} are on other servers. Rebuild the missing ones there: vearchctl node replace {}':
+    '{0}的多数副本在其他服务器上。在那里重建缺失的副本：vearchctl node replace {1}',
   'The other replica of {} can still be read, but accepts no writes without this one.':
     '{0}的另一个副本可读，但没有本副本则不可写。',
   'This is the only copy of {}.': '这是{0}的唯一副本。',
@@ -85,8 +85,8 @@ export const serverSentences: Readonly<Record<string, string>> = {
     '要恢复写入，请用另一个空目录（--data-dir）启动服务器，并把文档载入新的空间。',
   'You can also start the server from an earlier disk snapshot of all its directories; later writes are not in it.':
     '也可以用此服务器全部数据的较早磁盘快照代替它启动；其后写入的内容不在其中。',
-  'You can also start the server from an earlier disk snapshot of all its directories, but only after node recover has moved {}; later writes are not in it.':
-    '也可以用此服务器全部数据的较早磁盘快照代替它启动，但必须在 node recover 移走{0}之后；其后写入的内容不在其中。',
+  'You can also start the server from an earlier disk snapshot of all its directories, but only after node replace has moved {}; later writes are not in it.':
+    '也可以用此服务器全部数据的较早磁盘快照代替它启动，但必须在 node replace 移走{0}之后；其后写入的内容不在其中。',
   'partition {}': '分区 {0} ',
   'partitions {} and {} more': '分区 {0} 及另外 {1} 个',
   'partitions {}': '分区 {0} ',

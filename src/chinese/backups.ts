@@ -1,5 +1,5 @@
-/** What backups and restores of documents say, by the English template. */
-export const backupSentences: Readonly<Record<string, string>> = {
+/** What backups and restores of documents say. */
+export const backupsChinese = {
   '{} is not a storage': '{0} 不是存储位置',
   'examples: /mnt/backups, s3://BUCKET/PREFIX': '例如：/mnt/backups, s3://BUCKET/PREFIX',
   '--endpoint {} is not an address': '--endpoint {0} 不是地址',

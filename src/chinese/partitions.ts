@@ -1,5 +1,5 @@
 /** What the commands that change the partitions of a space say. */
-export const partitionSentences: Readonly<Record<string, string>> = {
+export const partitionsChinese = {
   'the disk of node {} is {} full: delete other files on it, run vearchctl partitions quarantine clear, or move replicas with vearchctl partitions move ID --from {} and then clear their quarantine':
     '节点 {0} 的磁盘已用 {1}：请删除其上的其他文件，运行 vearchctl partitions quarantine clear，或用 vearchctl partitions move ID --from {2} 移走副本后再清除其隔离数据',
   '{} has {} partitions already': '{0} 已有 {1} 个分区',

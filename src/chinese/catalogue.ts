@@ -1,0 +1,43 @@
+/**
+ * Everything that commands say, in Chinese. The key of a translation is its English text, so a text that changes is shown in English
+ * until it is translated again; `test/cli/chinese.test.ts` names missing and unused entries.
+ *
+ * The key of a `sentence` has `{}` for each value, and its translation `{0}`, `{1}` and so on. A message (`admin/messages/message.ts`)
+ * has the same named parameters in both languages.
+ */
+import {backupsChinese} from './backups.js'
+import {commandsChinese} from './commands.js'
+import {configurationChinese} from './configuration.js'
+import {keysChinese} from './configuration-keys.js'
+import {descriptionsChinese} from './descriptions.js'
+import {documentsChinese} from './documents.js'
+import {explanationsChinese} from './explanations.js'
+import {findingsChinese} from './findings.js'
+import {interfaceChinese} from './interface.js'
+import {parametersChinese} from './parameters.js'
+import {partitionsChinese} from './partitions.js'
+import {plansChinese} from './plans.js'
+import {serversChinese} from './servers.js'
+import {statesChinese} from './states.js'
+import {summariesChinese} from './summaries.js'
+
+/** No English text is in two of them. */
+export const chineseParts: readonly Readonly<Record<string, string>>[] = [
+  backupsChinese,
+  commandsChinese,
+  configurationChinese,
+  keysChinese,
+  descriptionsChinese,
+  documentsChinese,
+  explanationsChinese,
+  findingsChinese,
+  interfaceChinese,
+  parametersChinese,
+  partitionsChinese,
+  plansChinese,
+  serversChinese,
+  statesChinese,
+  summariesChinese,
+]
+
+export const chinese: Readonly<Record<string, string>> = Object.assign({}, ...chineseParts)

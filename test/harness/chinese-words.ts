@@ -1,0 +1,3 @@
+import {wordsFor} from '../../src/cli/words.js'
+
+export const chineseWords = await wordsFor(['--lang=zh'], {})
