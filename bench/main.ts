@@ -13,6 +13,7 @@ import {dimensionsBench} from './dimensions.js'
 import {engineSections} from './engine/engine-sections.js'
 import {engineFlags, settingsOf} from './engine/settings.js'
 import {groupCommit} from './group-commit.js'
+import {librariesBench} from './libraries.js'
 import {metadataBench} from './metadata.js'
 import {peerFlags, peersBench} from './peers.js'
 import {processesBench} from './processes.js'
@@ -42,6 +43,7 @@ const parts: typeof benches = {
   'group-commit': groupCommit,
   'at-rest': atRest,
   'cold-start': coldStart,
+  libraries: librariesBench,
   tracing: tracingBench,
   processes: processesBench,
   peers: () => peersBench(settingsOf(flags), flags),

@@ -1,5 +1,7 @@
 import {type ClusterEvent, type EventKind, eventKinds} from '../src/admin/snapshot/cluster-event.js'
+import type {EventsSince} from '../src/admin/topics/events/events.js'
 import {BaseCommand} from '../src/cli/command/base-command.js'
+import {parseDurationMs} from '../src/cli/flags/duration.js'
 import type {Result} from '../src/cli/output/view.js'
 import {custom} from '../src/cli/parameters/flags.js'
 import {clusterEventView} from '../src/cli/views/event-view.js'
@@ -11,11 +13,11 @@ export default class Events extends BaseCommand<typeof Events> {
   static override description =
     `Events come from the metadata, from the logs of vearchctl servers (raft role changes, logged at level info) and from plans applied on this machine. Each event is one line, or one JSON object with --json or if the output is not a terminal. Runs until interrupted or for --timeout.
 
-After a lost connection no event is missing. If etcd has already compacted that part of the history, an event of kind history says so. Events from before the command started have no time, because etcd does not store it. For a bundle of vearchctl debug capture, lists the events in the bundle.`
+After a lost connection no event is missing. If etcd has already compacted that part of the history, an event of kind history says so. Events from before the command started have no time, because etcd does not store it; so a period begins at the last change that is known to be older. For a bundle of vearchctl debug capture, lists the events in the bundle.`
   static override examples = [
     '<%= config.bin %> events',
     '<%= config.bin %> events --kind leader --kind lease',
-    '<%= config.bin %> events --since 88000 --timeout 2s',
+    '<%= config.bin %> events --since 5m',
     '<%= config.bin %> events --since all --timeout 2s --json',
     '<%= config.bin %> events --snapshot night.jsonl',
   ]
@@ -26,14 +28,19 @@ After a lost connection no event is missing. If etcd has already compacted that 
       multiple: true,
       helpValue: 'KIND',
     })({multiple: true}),
-    since: custom<number | 'all'>({
-      description: 'start with the events of this revision; all: with the oldest that etcd still has',
-      helpValue: 'REVISION',
+    since: custom<EventsSince>({
+      description:
+        'start with the events of this revision, or of this last period; all: with the oldest that etcd still has',
+      helpValue: 'REVISION|5m',
       parse: async (written) => {
         if (written === 'all') return written
         const revision = Number(written)
         if (Number.isSafeInteger(revision) && revision >= 2) return revision
-        throw new CodedError('USAGE', `--since ${written} is not a revision`, {hint: sentence`examples: 88000, all`})
+        const agoMs = Number.isNaN(revision) ? parseDurationMs(written) : null
+        if (agoMs !== null) return {agoMs}
+        throw new CodedError('USAGE', sentence`--since ${written} is neither a revision nor a period`, {
+          hint: sentence`examples: 88000, 5m, all`,
+        })
       },
     })(),
   }

@@ -1,19 +1,32 @@
 import {collectSnapshot} from '../../src/admin/snapshot/collect-snapshot.js'
 import {type NodeCard, nodeCard} from '../../src/admin/topics/nodes/node-card.js'
+import {type ProcessCard, processCard} from '../../src/admin/topics/nodes/process-card.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
+import {idOrName} from '../../src/cli/flags/node-flag.js'
 import type {Result} from '../../src/cli/output/view.js'
-import {integer} from '../../src/cli/parameters/args.js'
-import {nodeCardText, nodeCardView} from '../../src/cli/views/node-card-view.js'
+import {string} from '../../src/cli/parameters/args.js'
+import {nodeCardText, nodeCardView, processCardText, processCardView} from '../../src/cli/views/node-card-view.js'
 import {nodeId} from '../../src/entity/ids.js'
 
 export default class NodeShow extends BaseCommand<typeof NodeShow> {
-  static override summary = 'Show the status, replicas and doctor findings of a partition server.'
-  static override examples = ['<%= config.bin %> node show 3']
-  static override args = {id: integer({description: 'node id of the server', required: true, min: 1})}
+  static override summary = 'Show the status, replicas and doctor findings of a partition server, master or router.'
+  static override examples = ['<%= config.bin %> node show 3', '<%= config.bin %> node show m1']
+  static override args = {
+    id: string({
+      description: 'node id of a partition server, name of a master, or address of a router',
+      required: true,
+    }),
+  }
 
-  async run(): Promise<Result<NodeCard>> {
+  async run(): Promise<Result<NodeCard> | Result<ProcessCard>> {
+    const id = idOrName(this.args.id, 'ID')
     const snapshot = await collectSnapshot(this.session, {canUseRemembered: true})
-    const card = nodeCard(snapshot, nodeId(this.args.id))
+    if (typeof id === 'string') {
+      const card = processCard(snapshot, id)
+      const text = processCardText(card, this.words.catalogue)
+      return {rows: [card], source: snapshot.metadata.place, warnings: [], view: processCardView, text}
+    }
+    const card = nodeCard(snapshot, nodeId(id))
     const text = nodeCardText(card, this.words.catalogue)
     return {rows: [card], source: snapshot.metadata.place, warnings: [], view: nodeCardView, text}
   }

@@ -1,13 +1,14 @@
 import {percent} from '../../src/admin/messages/message.js'
 import {collectSnapshot} from '../../src/admin/snapshot/collect-snapshot.js'
 import {fullResources} from '../../src/admin/snapshot/states/conditions.js'
+import {nodeNamed} from '../../src/admin/topics/nodes/registered.js'
 import type {DiskUsageLine} from '../../src/admin/topics/partitions/disk-usage.js'
 import type {VerifiedFile} from '../../src/admin/topics/partitions/verify-disk.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
+import {nodeFlag} from '../../src/cli/flags/node-flag.js'
 import {type Result, shown} from '../../src/cli/output/view.js'
-import {boolean, integer, string} from '../../src/cli/parameters/flags.js'
+import {boolean, string} from '../../src/cli/parameters/flags.js'
 import {diskView, verifiedFileView} from '../../src/cli/views/replica-view.js'
-import {nodeId} from '../../src/entity/ids.js'
 import {sentence} from '../../src/entity/sentence.js'
 
 export default class PartitionsDisk extends BaseCommand<typeof PartitionsDisk> {
@@ -22,7 +23,7 @@ export default class PartitionsDisk extends BaseCommand<typeof PartitionsDisk> {
     '<%= config.bin %> partitions disk --verify --data-dir /export/vearch/datas',
   ]
   static override flags = {
-    node: integer({description: 'only this server', min: 1, helpValue: 'ID'}),
+    node: nodeFlag({description: 'only this server'}),
     'data-dir': string({description: 'data directory of a server on this machine', multiple: true, helpValue: 'DIR'}),
     verify: boolean({description: 'check the files of a stopped server against their checksums', exclusive: ['node']}),
   }
@@ -42,7 +43,7 @@ export default class PartitionsDisk extends BaseCommand<typeof PartitionsDisk> {
     const {diskUsageLines, directoriesByServer} = await import('../../src/admin/topics/partitions/disk-usage.js')
     const directories = await directoriesByServer(this.env.disk, given)
     const snapshot = await collectSnapshot(this.session, {dataDirectories: directories})
-    const only = node === undefined ? undefined : nodeId(node)
+    const only = (await nodeNamed(this.session, node)) ?? undefined
     const rows = await diskUsageLines(this.session, snapshot, {only, directories})
     const warnings = snapshot.disks.flatMap((disk) => (disk.answered ? [] : [disk.noAnswer.detail]))
     const result = shown({rows, source: snapshot.metadata.place, warnings}, diskView)

@@ -1,15 +1,15 @@
 import {listedSnapshot} from '../../src/admin/diagnosis/listed-snapshot.js'
 import {partitionStates} from '../../src/admin/snapshot/states/partition-health.js'
-import {requireNode} from '../../src/admin/topics/nodes/registered.js'
+import {nodeNamed, requireNode} from '../../src/admin/topics/nodes/registered.js'
 import {partitionListing} from '../../src/admin/topics/partitions/list-partitions.js'
 import type {PartitionLine} from '../../src/admin/topics/partitions/partition-line.js'
 import type {PartitionRow} from '../../src/admin/topics/partitions/partition-row.js'
 import type {ReplicaLine} from '../../src/admin/topics/partitions/replica-line.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
+import {nodeFlag} from '../../src/cli/flags/node-flag.js'
 import {type Result, shown} from '../../src/cli/output/view.js'
-import {boolean, integer, string} from '../../src/cli/parameters/flags.js'
+import {boolean, string} from '../../src/cli/parameters/flags.js'
 import {partitionView} from '../../src/cli/views/partition-view.js'
-import {nodeId} from '../../src/entity/ids.js'
 
 export default class PartitionsList extends BaseCommand<typeof PartitionsList> {
   static override summary = 'List partitions, their replicas and their state.'
@@ -28,7 +28,7 @@ export default class PartitionsList extends BaseCommand<typeof PartitionsList> {
     '<%= config.bin %> partitions list --etcd 10.0.0.1:2370 --cluster vearch --json',
   ]
   static override flags = {
-    node: integer({description: 'only partitions with a replica on this node', min: 1, helpValue: 'ID'}),
+    node: nodeFlag({description: 'only partitions with a replica on this node'}),
     db: string({description: 'only partitions of this db', helpValue: 'NAME'}),
     space: string({description: 'only partitions of this space', helpValue: '[DB/]SPACE'}),
     state: string({description: 'only partitions in this state', options: [...partitionStates]}),
@@ -45,7 +45,7 @@ export default class PartitionsList extends BaseCommand<typeof PartitionsList> {
   async run(): Promise<Result<PartitionRow> | Result<PartitionLine> | Result<ReplicaLine>> {
     const {node, db, space, state, role, unhealthy, live, sources} = this.flags
     const filter = {
-      nodeId: node === undefined ? undefined : nodeId(node),
+      nodeId: (await nodeNamed(this.session, node)) ?? undefined,
       db,
       space,
       state: partitionStates.find((name) => name === state),

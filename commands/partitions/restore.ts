@@ -1,10 +1,12 @@
+import {nodeNamed} from '../../src/admin/topics/nodes/registered.js'
 import {preparePartitionRestore, restoreMs} from '../../src/admin/topics/partitions/restore-partition.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
+import {nodeFlag} from '../../src/cli/flags/node-flag.js'
 import {type Result, shown} from '../../src/cli/output/view.js'
 import {integer} from '../../src/cli/parameters/args.js'
-import {boolean, integer as integerFlag} from '../../src/cli/parameters/flags.js'
+import {boolean} from '../../src/cli/parameters/flags.js'
 import {restoredView} from '../../src/cli/views/quarantine-view.js'
-import {nodeId, partitionId} from '../../src/entity/ids.js'
+import {partitionId} from '../../src/entity/ids.js'
 
 export default class PartitionsRestore extends BaseCommand<typeof PartitionsRestore> {
   static override summary = 'Bring back a partition that has lost the majority of its replicas for good.'
@@ -17,11 +19,7 @@ export default class PartitionsRestore extends BaseCommand<typeof PartitionsRest
   ]
   static override args = {id: integer({description: 'partition id', required: true, min: 1})}
   static override flags = {
-    node: integerFlag({
-      description: 'use the replica or the copy on this server, or begin there',
-      min: 1,
-      helpValue: 'ID',
-    }),
+    node: nodeFlag({description: 'use the replica or the copy on this server, or begin there'}),
     empty: boolean({description: 'accept the loss, and begin without documents'}),
   }
   protected override readonly timeoutMs = 2 * restoreMs
@@ -30,7 +28,7 @@ export default class PartitionsRestore extends BaseCommand<typeof PartitionsRest
     const {node, empty} = this.flags
     const choice = {
       partition: partitionId(this.args.id),
-      node: node === undefined ? null : nodeId(node),
+      node: await nodeNamed(this.session, node),
       isEmpty: empty === true,
     }
     const {plan, apply} = await preparePartitionRestore(this.session, choice)

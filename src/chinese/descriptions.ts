@@ -56,8 +56,6 @@ export const descriptionsChinese = {
     'REPAIR yes：vearchctl repair 可以修复该检查发现的问题。',
   'Applies to everyone who checks this cluster, for at most 30 days. The doctor still reports how many findings are muted.':
     '对检查此集群的所有人有效，最长 30 天。doctor 仍会报告屏蔽了多少问题。',
-  'Events come from the metadata, from the logs of vearchctl servers (raft role changes, logged at level info) and from plans applied on this machine. Each event is one line, or one JSON object with --json or if the output is not a terminal. Runs until interrupted or for --timeout.\n\nAfter a lost connection no event is missing. If etcd has already compacted that part of the history, an event of kind history says so. Events from before the command started have no time, because etcd does not store it. For a bundle of vearchctl debug capture, lists the events in the bundle.':
-    '事件来自元数据、vearchctl 服务器的日志（raft 角色变化，以 info 级别记录）以及在本机执行的计划。每个事件一行；使用 --json 或输出不是终端时，每个事件一个 JSON 对象。运行到被中断或达到 --timeout 为止。\n\n连接中断后不会遗漏事件。如果 etcd 已压缩这段历史，会以 history 类事件说明。命令启动之前的事件没有时间，因为 etcd 不保存时间。对于 vearchctl debug capture 的诊断包，则列出其中的事件。',
   'Without a word, lists all known words. Does not connect to the cluster.':
     '不指定词则列出所有已知的词。不会连接集群。',
   'Prints OK, DEGRADED, CRITICAL or UNKNOWN, and how many partitions can be written and read. Exit code 0, 10, 11 or 4. UNKNOWN: the servers needed to tell did not respond.\n\nAll servers are asked at the same time, each for at most --node-timeout, so a server that is down does not delay the result further.':
@@ -243,4 +241,6 @@ export const descriptionsChinese = {
     '当 --filter、--db 和 --space 所选的每个对象都满足条件，且至少有一个对象时成功；使用 --gone 时，没有对象即成功。最长等待 --timeout（默认 60 秒），集群无响应时也继续等待。',
   'With --to, the server may be up or down. Without it, the server must be down, and the placement rules choose where its replicas are rebuilt. Partitions without a majority of their replicas up are listed and left. At the end the failure record of the server is deleted.':
     '使用 --to 时，该服务器可以在线，也可以已下线。不使用时，该服务器必须已下线，由放置规则决定在何处重建其副本。多数副本不在线的分区会列出，保持不变。最后删除该服务器的故障记录。',
+  'Events come from the metadata, from the logs of vearchctl servers (raft role changes, logged at level info) and from plans applied on this machine. Each event is one line, or one JSON object with --json or if the output is not a terminal. Runs until interrupted or for --timeout.\n\nAfter a lost connection no event is missing. If etcd has already compacted that part of the history, an event of kind history says so. Events from before the command started have no time, because etcd does not store it; so a period begins at the last change that is known to be older. For a bundle of vearchctl debug capture, lists the events in the bundle.':
+    '事件来自元数据、vearchctl 服务器的日志（raft 角色变化，以 info 级别记录）以及在本机执行的计划。每个事件一行；使用 --json 或输出不是终端时，每个事件一个 JSON 对象。运行到被中断或达到 --timeout 为止。\n\n连接中断后不会遗漏事件。如果 etcd 已压缩这段历史，会以 history 类事件说明。命令启动之前的事件没有时间，因为 etcd 不保存时间。对于 vearchctl debug capture 的诊断包，则列出其中的事件。指定时间段时，从已知早于该时间段的最后一次更改开始。',
 }

@@ -67,8 +67,6 @@ export const parametersChinese = {
   'refuse all changes': '拒绝任何更改',
   // conditions and selections
   'only events of this kind': '仅此类事件',
-  'start with the events of this revision; all: with the oldest that etcd still has':
-    '从此修订版本的事件开始；all：从 etcd 尚存的最早事件开始',
   'wait until the cluster is in this state; exit code 124 on timeout': '等待集群达到此状态；超时则退出码为 124',
   'show the reasons': '显示原因',
   'print one line for Nagios, with its exit codes 0 to 3': '输出一行供 Nagios 使用，退出码为 0 至 3',
@@ -381,4 +379,8 @@ export const parametersChinese = {
     '显示 master 报告的健康状况；退出码 0：绿，10：黄，11：红',
   'show one row for the whole of etcd; CONTENT is the size of the data without its history':
     '用一行显示整个 etcd；CONTENT 是不含历史的数据大小',
+  'start with the events of this revision, or of this last period; all: with the oldest that etcd still has':
+    '从此修订版本或最近这段时间的事件开始；all：从 etcd 仍保留的最早事件开始',
+  'node id of a partition server, name of a master, or address of a router':
+    '分区服务器的节点编号、master 的名称，或 router 的地址',
 }

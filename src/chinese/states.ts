@@ -259,4 +259,7 @@ export const statesChinese = {
     '该键存在：创建于修订版本 {created}，最近修改于修订版本 {changed}',
   'the key does not exist at revision {revision}': '在修订版本 {revision}，该键不存在',
   'the value cannot be read: {reason}': '值无法读取：{reason}',
+  '{role} {name}[ at {address}] is {state}': '{role} {name}[（{address}）]的状态为 {state}',
+  '{role} {name}[ at {address}] is up': '{role} {name}[（{address}）]在线',
+  '{role} {name}[ at {address}] does not respond': '{role} {name}[（{address}）]无响应',
 }

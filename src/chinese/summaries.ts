@@ -119,8 +119,6 @@ export const summariesChinese = {
   'Profile the CPU time or memory of a running partition server.': '对运行中的分区服务器的 CPU 时间或内存进行采样。',
   'Register the partition server of this machine without starting it.': '注册本机的分区服务器，但不启动它。',
   'Restart partition servers of this machine, one after the other.': '逐台重启本机的分区服务器。',
-  'Show the status, replicas and doctor findings of a partition server.':
-    '显示分区服务器的状态、副本和 doctor 发现的问题。',
   'Start cluster roles and keep them running until stopped.': '启动集群角色并保持运行，直到被停止。',
   'Show memory, disk, CPU, partitions and requests of the partition servers, or the requests of the routers.':
     '显示分区服务器的内存、磁盘、CPU、分区和请求，或 router 的请求。',
@@ -192,8 +190,6 @@ export const summariesChinese = {
     '等待元数据中的对象达到某个状态；超时则退出码为 124。',
   'Explain a metadata key: its purpose, who writes it and whether it is valid.':
     '解释元数据的键：用途、由谁写入以及是否有效。',
-  'Explain why a partition server is up or down, and what depends on it.':
-    '解释分区服务器为何在线或下线，以及有什么依赖它。',
   'Explain the state of a partition, cause by cause.': '逐层解释分区为何处于当前状态。',
   'Explain the state of a space, worst partitions first.': '解释空间为何处于当前状态，最差的分区在前。',
   'Aliases of spaces.': '空间的别名。',
@@ -252,4 +248,8 @@ export const summariesChinese = {
   'Move or rebuild all replicas of a server on other servers.':
     '把一台服务器的所有副本移到其他服务器，或在其他服务器上重建。',
   'State and maintenance of etcd.': 'etcd 的状态与维护。',
+  'Show the status, replicas and doctor findings of a partition server, master or router.':
+    '显示分区服务器、master 或 router 的状态、副本和 doctor 发现的问题。',
+  'Explain why a partition server, master or router is up or down, and what depends on it.':
+    '解释分区服务器、master 或 router 为何在线或下线，以及有什么依赖它。',
 }

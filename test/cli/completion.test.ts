@@ -5,7 +5,7 @@ import {liveValues} from '../../src/cli/completion/live-values.js'
 import type {ManifestCommand} from '../../src/cli/manifest.js'
 import {completeLine} from '../../src/cli/repl/complete-line.js'
 import {resultOf} from '../../src/cli/repl/rows-view.js'
-import {tabAction} from '../../src/cli/repl/tab.js'
+import {TabCycle, tabAction} from '../../src/cli/repl/tab.js'
 import {Variables} from '../../src/cli/repl/variables.js'
 import {silentLog} from '../../src/env/log.js'
 import {Keys} from '../../src/meta/keys.js'
@@ -131,6 +131,15 @@ describe('completion in the REPL', () => {
     ],
   ])('Tab after %j', (typed, candidates, action) => {
     expect(tabAction({candidates, typed}, 20)).toEqual(action)
+  })
+
+  test('further presses of Tab go through the listed candidates, and begin again', () => {
+    const cycle = new TabCycle({typed: 's', candidates: ['show', 'start'].map((value) => ({value, description: ''}))})
+    expect([cycle.next(), cycle.next(), cycle.next()]).toEqual([
+      {type: 'edit', erase: 0, insert: 'how'},
+      {type: 'edit', erase: 4, insert: 'start'},
+      {type: 'edit', erase: 5, insert: 'show'},
+    ])
   })
 })
 

@@ -48,7 +48,7 @@ describe('an expression becomes a filter of the REST interface', () => {
 
   test.each([
     ['price', 'it has a value without a comparison'],
-    ['price < cost', 'compares one field with a value'],
+    ['price < cost', 'a text needs quotes: price < "cost"'],
     ['prise < 50', 'shop/items has no field prise'],
     ['_id == "a"', 'shop/items has no field _id'],
     ['note == "a"', 'a filter on note needs an index on it'],

@@ -25,6 +25,7 @@ test.each<[string, boolean]>([
   ['id >= 7 && id < 8', true],
   ['id > 7 or state == "ok"', true],
   ['not (id == 7)', false],
+  ['id = 7 AND NOT (id IN [1, 2] OR state CONTAINS "x")', true],
   ['!leader', true],
   ['leader == null', true],
   ['absent == null', true],

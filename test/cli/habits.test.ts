@@ -19,6 +19,10 @@ const hints = [
   ['cd', /^vearchctl context list$/],
   ['use prod', /^vearchctl context use prod$/],
   ['pwd', /^vearchctl context show$/],
+  ['start', /^vearchctl node start all$/],
+  ['serve', /^vearchctl node start all$/],
+  ['ui', /web page at \/ui\nvearchctl router list$/],
+  ['collection list', /^vearchctl space list$/],
   ['man node drain', /^vearchctl help node drain$/],
 ] as const
 

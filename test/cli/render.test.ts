@@ -171,6 +171,12 @@ test('a filter with an unknown name is refused', () => {
   expect(filterRows([], view, 'nams == 1')).toEqual([])
 })
 
+test('a filter with a bare text gets the hint to quote it', () => {
+  expect(() => filterRows(rows, view, 'id > 0 AND name = ok')).toThrow(
+    expect.objectContaining({errorName: 'USAGE', hint: 'a text needs quotes: name == "ok"'}),
+  )
+})
+
 describe('a large table', () => {
   const word = fc.oneof(fc.string({maxLength: 8}), fc.constantFrom('数据', 'é', '👍', ''))
 

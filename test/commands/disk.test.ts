@@ -31,6 +31,12 @@ test('a running server tells what is in quarantine, also of partitions that it h
   expect(rows[1]?.quarantinedBytes).toBeGreaterThan(30_000)
 })
 
+test('a server can be named by its address', async () => {
+  expect(await disk('--node', '127.0.0.1')).toMatchObject([{node: 1}, quarantined])
+  const {code, body} = await runJson(['partitions', 'disk', '--node', '127.0.0.1:1', '--conf', cluster.conf])
+  expect([code, body.error?.message]).toEqual([3, 'no partition server has the address 127.0.0.1:1'])
+})
+
 test('the plan to clear it is in words', async () => {
   const {stderr, code} = await runCli(['partitions', 'quarantine', 'clear', '--conf', cluster.conf])
   expect([code, stderr]).toEqual([

@@ -1,5 +1,7 @@
 /** `events` on a real etcd: the reported changes, the start revision, and a compacted history. */
 import {afterAll, beforeAll, expect} from 'vitest'
+import {nodeId} from '../../src/entity/ids.js'
+import {Keys} from '../../src/meta/keys.js'
 import {startEtcd, type TestEtcd} from '../harness/etcd.js'
 import {runCli, runJson, runWhileChanging} from '../harness/run-cli.js'
 import {describe, test} from '../harness/with-etcd.js'
@@ -41,6 +43,27 @@ describe('events', {timeout: 60_000}, () => {
       ['leader partition 3 1 → 2', 'lease node 3 down: 10.0.0.1:8081', 'lease node 3 up: 10.0.0.1:8081'],
     ])
     expect(rows.map(({at}) => at)).toEqual([null, null, null])
+  })
+
+  test('begins a period after the last change that is known to be older, or else with the oldest one', async () => {
+    expect((await lines('--since', '5m', '--limit', '1')).answered).toEqual(['lease node 3 up: 10.0.0.1:8081'])
+    const other = await startEtcd()
+    try {
+      const cordon = (node: number, agoMs: number) =>
+        other.ctl(
+          'put',
+          new Keys('vearch').cordon(nodeId(node)),
+          JSON.stringify({reason: '', sinceMs: Date.now() - agoMs}),
+        )
+      await cordon(1, 7_200_000)
+      await cordon(2, 3_600_000)
+      await other.ctl('put', '/vearch/server/4', JSON.stringify({...server, name: 4}))
+      await cordon(3, 0)
+      const asked = ['events', '--since', '5m', '--limit', '1', '--etcd', other.endpoint, '--cluster', 'vearch']
+      expect(JSON.parse((await runCli(asked)).stdout)).toMatchObject({subject: 'node 4', kind: 'lease'})
+    } finally {
+      await other.stop()
+    }
   })
 
   test('reports only the selected kind', async () => {

@@ -4,7 +4,7 @@
 const [, , sources, root, space, firstStep] = process.argv
 const {inlineRuntime} = await import(`${sources}/engine/runtime/inline-runtime.js`)
 const {segmentEngines} = await import(`${sources}/engine/segment-engine.js`)
-const {Pool} = await import(`${sources}/env/pool.js`)
+const {Pool} = await import(`${sources}/env/tasks/pool.js`)
 const {silentLog} = await import(`${sources}/env/log.js`)
 const {systemEnv} = await import(`${sources}/env/system-env.js`)
 const {Partitions} = await import(`${sources}/ps/partitions.js`)

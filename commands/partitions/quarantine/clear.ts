@@ -1,4 +1,5 @@
 import {collectSnapshot} from '../../../src/admin/snapshot/collect-snapshot.js'
+import {nodeNamed} from '../../../src/admin/topics/nodes/registered.js'
 import {
   clearingObjections,
   clearingPlan,
@@ -6,6 +7,7 @@ import {
   listQuarantine,
 } from '../../../src/admin/topics/partitions/quarantine.js'
 import {BaseCommand} from '../../../src/cli/command/base-command.js'
+import {nodeFlag} from '../../../src/cli/flags/node-flag.js'
 import {type Result, shown} from '../../../src/cli/output/view.js'
 import {integer} from '../../../src/cli/parameters/flags.js'
 import {quarantineView} from '../../../src/cli/views/quarantine-view.js'
@@ -20,7 +22,7 @@ export default class PartitionsQuarantineClear extends BaseCommand<typeof Partit
     '<%= config.bin %> partitions quarantine clear --partition 7',
   ]
   static override flags = {
-    node: integer({description: 'only this server', min: 1, helpValue: 'ID'}),
+    node: nodeFlag({description: 'only this server'}),
     partition: integer({description: 'only this partition', min: 1, helpValue: 'ID'}),
   }
 
@@ -34,7 +36,8 @@ export default class PartitionsQuarantineClear extends BaseCommand<typeof Partit
       listQuarantine(this.session, {node: null, partition: chosen}),
       collectSnapshot(this.session),
     ])
-    const rows = all.rows.filter((line) => node === undefined || line.node === node)
+    const only = await nodeNamed(this.session, node)
+    const rows = all.rows.filter((line) => only === null || line.node === only)
     if (rows.length === 0) return shown({...all, rows}, quarantineView)
     const objections = clearingObjections(rows, all.rows, snapshot)
     return this.carryOut(clearingPlan(rows, this.env.clock.wallMs(), objections), async (writer) =>

@@ -1,10 +1,12 @@
 import type {QuarantineLine} from '../../../src/admin/snapshot/quarantined-copies.js'
+import {nodeNamed} from '../../../src/admin/topics/nodes/registered.js'
 import {listQuarantine} from '../../../src/admin/topics/partitions/quarantine.js'
 import {BaseCommand} from '../../../src/cli/command/base-command.js'
+import {nodeFlag} from '../../../src/cli/flags/node-flag.js'
 import {type Result, shown} from '../../../src/cli/output/view.js'
 import {integer} from '../../../src/cli/parameters/flags.js'
 import {quarantineView} from '../../../src/cli/views/quarantine-view.js'
-import {nodeId, partitionId} from '../../../src/entity/ids.js'
+import {partitionId} from '../../../src/entity/ids.js'
 
 export default class PartitionsQuarantine extends BaseCommand<typeof PartitionsQuarantine> {
   static override summary = 'List the data that servers keep in quarantine, with its size and the reason.'
@@ -13,14 +15,14 @@ export default class PartitionsQuarantine extends BaseCommand<typeof PartitionsQ
   static override aliases = ['partitions:quarantine:list']
   static override examples = ['<%= config.bin %> partitions quarantine --node 3']
   static override flags = {
-    node: integer({description: 'only this server', min: 1, helpValue: 'ID'}),
+    node: nodeFlag({description: 'only this server'}),
     partition: integer({description: 'only this partition', min: 1, helpValue: 'ID'}),
   }
 
   async run(): Promise<Result<QuarantineLine>> {
     const {node, partition} = this.flags
     const choice = {
-      node: node === undefined ? null : nodeId(node),
+      node: await nodeNamed(this.session, node),
       partition: partition === undefined ? null : partitionId(partition),
     }
     return shown(await listQuarantine(this.session, choice), quarantineView)

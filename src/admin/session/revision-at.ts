@@ -40,6 +40,33 @@ export async function revisionAt({timeMs, readingAt, journal}: RevisionSearch): 
   })
 }
 
+/**
+ * The last revision that is known to be older than the time; null if there is none. Unlike that of `revisionAt`, it has no change
+ * without a date that may be later.
+ */
+export async function revisionBefore(search: RevisionSearch): Promise<number | null> {
+  const {timeMs, readingAt, journal} = search
+  const upper = await revisionAt(search).catch((thrown: unknown) => {
+    if (isWithoutHistory(thrown)) return null
+    throw thrown
+  })
+  if (upper === null) return null
+  const [least] = journalBounds(journal, timeMs, upper)
+  const dateMs = await latestDate(await readingAt(upper))
+  const isDated = async (revision: number) => (await latestAt(revision, readingAt)) === dateMs
+  // The revision that brought the latest of the dates.
+  const dated =
+    dateMs === null || (await isDated(least))
+      ? least
+      : 1 + (await lastThatIsNotLater(least, upper, async (at) => ((await isDated(at)) ? 'later' : 'fits')))
+  return dated > 1 ? dated : null
+}
+
+/** A backup contains only its own revision. */
+function isWithoutHistory(thrown: unknown): boolean {
+  return thrown instanceof CodedError && ['META_COMPACTED', 'NOT_FOUND'].includes(thrown.errorName)
+}
+
 /** Whether a revision contains a date later than the given time, or has been compacted. */
 type RevisionFit = 'fits' | 'later' | 'compacted'
 
@@ -80,8 +107,7 @@ async function latestAt(
   try {
     return await latestDate(await readingAt(revision))
   } catch (thrown) {
-    // A backup contains only its own revision.
-    if (thrown instanceof CodedError && ['META_COMPACTED', 'NOT_FOUND'].includes(thrown.errorName)) return 'compacted'
+    if (isWithoutHistory(thrown)) return 'compacted'
     throw thrown
   }
 }

@@ -9,7 +9,7 @@ import {FieldType} from '../../entity/field.js'
 import {sentence, type Text} from '../../entity/sentence.js'
 import {shellWord} from '../../entity/shell-word.js'
 import {CodedError} from '../../errors/coded-error.js'
-import {type Expression, parseExpression} from './expression.js'
+import {type Expression, parseExpression, quotedComparison} from './expression.js'
 
 export interface DocumentFilter {
   readonly operator: 'AND' | 'OR'
@@ -60,7 +60,12 @@ class FilterReader {
     const isTurned = expression.right.type === 'path'
     const [path, other] = isTurned ? [expression.right, expression.left] : [expression.left, expression.right]
     if (path.type !== 'path' || path.steps.length !== 1 || other.type === 'path') {
-      throw this.#wrong(sentence`a condition compares one field with a value`)
+      const quoted = quotedComparison(expression, String(path.type === 'path' ? path.steps[0] : ''))
+      throw this.#wrong(
+        quoted === null
+          ? sentence`a condition compares one field with a value`
+          : sentence`a text needs quotes: ${quoted}`,
+      )
     }
     const field = this.#field(String(path.steps[0]))
     if (other.type === 'literal' && other.value === null && /^[!=]=$/.test(expression.operator)) {

@@ -8,6 +8,8 @@
  *     value    = number | "text" | 'text' | true | false | null | "[" values "]" | path | "(" or ")"
  *     path     = name {"." name | "[" number "]" | '["' name '"]'}        `length` is the length of a list or text
  *
+ * The words among the operators may be written in capitals, as in SQL.
+ *
  * An expression cannot run code: names are looked up only among the own fields of an object. A text that contains a number
  * compares as a number, because ids and 64-bit integers are often stored as texts. A missing value is null, which equals only
  * null.
@@ -58,6 +60,16 @@ export function rootNames(expression: Expression): Set<string> {
     default:
       return new Set([...rootNames(expression.left), ...rootNames(expression.right)])
   }
+}
+
+/** The comparison whose right side is this bare name, with the name in quotes: `state = "ok"`. Null if there is none. */
+export function quotedComparison(expression: Expression, name: string): string | null {
+  if (expression.type === 'not') return quotedComparison(expression.of, name)
+  if (!('left' in expression)) return null
+  const {left, right} = expression
+  if (expression.type !== 'compare') return quotedComparison(left, name) ?? quotedComparison(right, name)
+  if (left.type !== 'path' || right.type !== 'path' || right.steps[0] !== name) return null
+  return `${left.steps.join('.')} ${expression.operator} ${JSON.stringify(right.steps.join('.'))}`
 }
 
 /** `lookUp` returns undefined or null for a missing name. */
@@ -204,7 +216,8 @@ class Parser {
     if (this.#take('!', 'not')) return {type: 'not', of: this.#not(depth + 1)}
     const left = this.#value(depth)
     const {type, text} = this.#token
-    const operator = type === 'text' ? undefined : operators.find((each) => each === (text === '=' ? '==' : text))
+    const operator =
+      type === 'text' ? undefined : operators.find((each) => each === (text === '=' ? '==' : text.toLowerCase()))
     if (operator === undefined) return left
     this.#advance()
     return {type: 'compare', operator, left, right: this.#value(depth)}
@@ -261,7 +274,7 @@ class Parser {
   }
 
   #take(...texts: string[]): boolean {
-    if (this.#token.type === 'text' || !texts.includes(this.#token.text)) return false
+    if (this.#token.type === 'text' || !texts.includes(this.#token.text.toLowerCase())) return false
     this.#advance()
     return true
   }

@@ -6,7 +6,16 @@
 import {nearestName} from '../../config/nearest.js'
 import {sentence} from '../../entity/sentence.js'
 import {CodedError} from '../../errors/coded-error.js'
-import {evaluate, isNumeric, isTrue, ownValue, parseExpression, rootNames} from '../flags/expression.js'
+import {
+  type Expression,
+  evaluate,
+  isNumeric,
+  isTrue,
+  ownValue,
+  parseExpression,
+  quotedComparison,
+  rootNames,
+} from '../flags/expression.js'
 import type {Column, View} from './view.js'
 
 export type NamedColumn<Row> = readonly [name: string, column: Column<Row>]
@@ -18,14 +27,14 @@ export function columnNamed<Row>(name: string, rows: readonly Row[], {columns}: 
   const path = parseExpression(name)
   const [root] = rootNames(path)
   if (path.type !== 'path' || root === undefined) throw noColumn(name, Object.keys(columns))
-  requireNames([root], rows, {columns})
+  requireNames(path, rows, {columns})
   return [name, {get: (row) => evaluate(path, (field) => ownValue(row, field))}]
 }
 
 /** The rows for which the expression `text` is true. Errors: USAGE. */
 export function filterRows<Row>(rows: readonly Row[], view: View<Row>, text: string): Row[] {
   const expression = parseExpression(text)
-  requireNames(rootNames(expression), rows, view)
+  requireNames(expression, rows, view)
   return rows.filter((row) => isTrue(evaluate(expression, (name) => fieldOf(row, name, view))))
 }
 
@@ -63,11 +72,16 @@ function fieldOf<Row>(row: Row, name: string, {columns}: View<Row>): unknown {
   return own === undefined ? ownValue(columns, name.toLowerCase())?.get(row) : own
 }
 
-function requireNames<Row>(names: Iterable<string>, rows: readonly Row[], {columns}: Pick<View<Row>, 'columns'>): void {
+function requireNames<Row>(expression: Expression, rows: readonly Row[], {columns}: Pick<View<Row>, 'columns'>): void {
   if (rows.length === 0) return
-  for (const name of names) {
+  for (const name of rootNames(expression)) {
     if (Object.hasOwn(columns, name.toLowerCase())) continue
     if (rows.some((row) => ownValue(row, name) !== undefined)) continue
+    const quoted = quotedComparison(expression, name)
+    if (quoted !== null)
+      throw new CodedError('USAGE', sentence`column ${name} does not exist`, {
+        hint: sentence`a text needs quotes: ${quoted}`,
+      })
     throw noColumn(name, [...new Set([...Object.keys(columns), ...Object.keys(Object(rows[0]))])])
   }
 }

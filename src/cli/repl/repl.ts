@@ -34,7 +34,7 @@ import {isIncomplete} from './line.js'
 import {Pastes, pastedLines} from './pastes.js'
 import {promptText} from './prompt.js'
 import type {SessionFlags} from './session-flags.js'
-import {tabAction} from './tab.js'
+import {TabCycle, tabAction} from './tab.js'
 import {takeKeyboard} from './terminal-gate.js'
 
 export interface ReplOptions {
@@ -59,6 +59,8 @@ type Done = (error: Error | null, result: undefined) => void
 
 export class Repl {
   #server: REPLServer | null = null
+  /** What the last Tab has listed, and the cursor and the line that it left. */
+  #tab: {readonly cycle: TabCycle; readonly place: string} | null = null
   #history: History
   #context: string | null = null
   #interrupt: AbortController | null = null
@@ -94,9 +96,13 @@ export class Repl {
       prompt: this.#lastPrompt,
       completer: (line: string, done: (error: null, completions: [string[], string]) => void) => {
         done(null, [[], line])
-        void this.#complete(line)
+        // readline is paused until this returns
+        void Promise.resolve().then(() => this.#complete(line))
       },
-      eval: (text, _context, _file, done) => this.#evaluate(text, done as Done),
+      eval: (text, _context, _file, done) => {
+        this.#tab = null
+        this.#evaluate(text, done as Done)
+      },
       ignoreUndefined: true,
       terminal: true,
       preview: false,
@@ -243,11 +249,17 @@ export class Repl {
   async #complete(line: string): Promise<void> {
     const server = this.#server
     if (server === null) return
-    const {line: typed} = server
-    const completion = await this.#completionOf(line)
-    // the user has typed on in the meantime
-    if (server.line !== typed) return
-    const action = tabAction(completion, process.stdout.columns || 80)
+    const placeNow = () => `${server.cursor} ${server.line}`
+    const place = placeNow()
+    let cycle = this.#tab?.place === place ? this.#tab.cycle : null
+    let action = cycle?.next()
+    if (action === undefined) {
+      const completion = await this.#completionOf(line)
+      // the user has typed on in the meantime
+      if (placeNow() !== place) return
+      action = tabAction(completion, process.stdout.columns || 80)
+      if (action.type === 'list') cycle = new TabCycle(completion)
+    }
     if (action.type === 'edit') {
       for (let left = action.erase; left > 0; left--) server.write(null, {name: 'backspace'})
       server.write(action.insert)
@@ -255,6 +267,7 @@ export class Repl {
       process.stdout.write(`\n${action.lines.join('\n')}\n`)
       server.prompt(true)
     }
+    this.#tab = cycle === null ? null : {cycle, place: placeNow()}
   }
 
   /** Reads the disk only if the current position takes a file or a plan. */

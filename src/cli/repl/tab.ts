@@ -1,6 +1,6 @@
 /**
  * What a press of Tab does: it inserts what all candidates have in common. If there is nothing more in common, it lists the
- * candidates with their descriptions.
+ * candidates with their descriptions. Further presses then insert one after the other.
  */
 import type {LineCompletion} from './complete-line.js'
 
@@ -20,6 +20,20 @@ export function tabAction({candidates, typed}: LineCompletion, width: number): T
   const shared = more.reduce(sharedBeginning, first)
   if (shared.length > typed.length && shared.startsWith(typed)) return edit(typed, shared)
   return {type: 'list', lines: listed(candidates, width)}
+}
+
+/** The candidates that were listed, and which of them is in the line. */
+export class TabCycle {
+  #at = -1
+
+  constructor(private readonly completion: LineCompletion) {}
+
+  next(): TabAction {
+    const {candidates, typed} = this.completion
+    const present = candidates[this.#at]?.value ?? typed
+    this.#at = (this.#at + 1) % candidates.length
+    return edit(present, candidates[this.#at]?.value ?? present)
+  }
 }
 
 function edit(typed: string, wanted: string): TabAction {

@@ -5,6 +5,7 @@ import type {NodeCard} from '../../admin/topics/nodes/node-card.js'
 import type {ProcessRow, ProfileRow} from '../../admin/topics/nodes/operate-node.js'
 import type {PingLine} from '../../admin/topics/nodes/ping.js'
 import type {PreflightLine} from '../../admin/topics/nodes/preflight.js'
+import type {ProcessCard} from '../../admin/topics/nodes/process-card.js'
 import type {RestartedNode} from '../../admin/topics/nodes/restart-nodes.js'
 import type {StoppedNode} from '../../admin/topics/nodes/stop-node.js'
 import {type Column, fieldColumns, type View} from '../output/view.js'
@@ -23,7 +24,7 @@ export const nodeCardView: View<NodeCard> = {
 
 export function nodeCardText({node, silence, cordon, replicas, findings}: NodeCard, catalogue: Catalogue): string {
   const percent = (value: number | null) => (value === null ? '–' : `${Math.round(value)}%`)
-  const lines: readonly (readonly [string, string | number])[] = [
+  const lines: readonly CardLine[] = [
     ['node', `${node.id} at ${node.address ?? '–'}`],
     ['state', silence === null ? node.state : `${node.state}: ${silence}`],
     ...(cordon === null ? [] : [['cordoned', `since ${cordon.since} ${cordon.reason}`.trimEnd()] as const]),
@@ -39,11 +40,37 @@ export function nodeCardText({node, silence, cordon, replicas, findings}: NodeCa
       ({partition, raft, docs, lag, verdict}) =>
         ['', `${partition} ${raft ?? '–'}, ${docs ?? '–'} docs, lag ${lag ?? '–'}, ${verdict}`] as const,
     ),
-    ...findings.map(
-      ({code, subject, message}) => [code, `${subjectText(subject)}: ${messageText(message, catalogue)}`] as const,
-    ),
   ]
-  return lines.map(([name, value]) => `${name.padEnd(12)}${value}\n`).join('')
+  return cardText(lines, findings, catalogue)
+}
+
+export const processCardView: View<ProcessCard> = {
+  name: ({node}) => node.name,
+  columns: {
+    name: {get: ({node}) => node.name},
+    role: {get: ({node}) => node.role},
+    address: {get: ({node}) => node.address},
+    state: {get: ({node}) => node.state},
+  },
+}
+
+export function processCardText({node, silence, findings}: ProcessCard, catalogue: Catalogue): string {
+  const lines: readonly CardLine[] = [
+    [node.role, `${node.name} at ${node.address ?? '–'}`],
+    ['state', silence === null ? node.state : `${node.state}: ${silence}`],
+    ...(node.leaseTtl === null ? [] : [['lease', `${node.leaseTtl} s left`] as const]),
+    ['version', node.version ?? '–'],
+  ]
+  return cardText(lines, findings, catalogue)
+}
+
+type CardLine = readonly [name: string, value: string | number]
+
+function cardText(lines: readonly CardLine[], findings: NodeCard['findings'], catalogue: Catalogue): string {
+  const found = findings.map(
+    ({code, subject, message}): CardLine => [code, `${subjectText(subject)}: ${messageText(message, catalogue)}`],
+  )
+  return [...lines, ...found].map(([name, value]) => `${name.padEnd(12)}${value}\n`).join('')
 }
 
 export const cordonView: View<CordonRow> = {

@@ -11,6 +11,7 @@ import {Keys} from '../../../meta/keys.js'
 import type {MetaReading} from '../../../meta/reading.js'
 import type {Catalogue} from '../../messages/message.js'
 import {planJournal} from '../../plan/apply-plan.js'
+import {revisionBefore} from '../../session/revision-at.js'
 import type {Session} from '../../session/session.js'
 import type {ClusterEvent, EventKind} from '../../snapshot/cluster-event.js'
 import {namesServers} from '../../snapshot/collect-snapshot.js'
@@ -21,11 +22,14 @@ import {oldestReading} from './oldest-reading.js'
 import {planEvents} from './plan-events.js'
 import {roleEvents} from './role-events.js'
 
+/** The first revision to report, a period up to now, or everything that the store still has. */
+export type EventsSince = number | {readonly agoMs: number} | 'all'
+
 export interface EventOptions {
   /** Empty for all kinds. */
   readonly kinds: readonly EventKind[]
-  /** The first revision to report; `all` for everything that the store still has; null for new events only. */
-  readonly since: number | 'all' | null
+  /** Null for new events only. */
+  readonly since: EventsSince | null
   readonly catalogue: Catalogue
   readonly signal: AbortSignal
 }
@@ -61,10 +65,14 @@ async function capturedEvents(
   const {captureIn} = await import('../debug/capture/captured-timeline.js')
   const {captured} = await captureIn(session, path)
   const events = captured.samples.flatMap((sample) => sample.events)
-  return typeof since === 'number' ? events.filter(({revision}) => revision === null || revision >= since) : events
+  if (since === null || since === 'all') return events
+  if (typeof since === 'number') return events.filter(({revision}) => revision === null || revision >= since)
+  const fromMs = session.env.clock.wallMs() - since.agoMs
+  return events.filter(({at}) => at === null || Date.parse(at) >= fromMs)
 }
 
-async function* metadataEvents(session: Session, {since, signal}: EventOptions): AsyncGenerator<ClusterEvent> {
+async function* metadataEvents(session: Session, {since: wanted, signal}: EventOptions): AsyncGenerator<ClusterEvent> {
+  const since = wanted !== null && typeof wanted === 'object' ? await firstRevision(session, wanted.agoMs) : wanted
   const [store, cluster] = await Promise.all([session.watched(), session.cluster()])
   const keys = new Keys(cluster)
   const wallMs = () => session.env.clock.wallMs()
@@ -81,6 +89,17 @@ async function* metadataEvents(session: Session, {since, signal}: EventOptions):
     }
     reported = revision
   }
+}
+
+async function firstRevision(session: Session, agoMs: number): Promise<number | 'all'> {
+  const {clock, disk} = session.env
+  const journal = await (await session.journal()).changes(disk)
+  const before = await revisionBefore({
+    timeMs: clock.wallMs() - agoMs,
+    readingAt: (at) => session.readingAt(at),
+    journal,
+  })
+  return before === null ? 'all' : before + 1
 }
 
 /** Reports a range of revisions whose events are missing. */

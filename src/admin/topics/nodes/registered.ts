@@ -1,6 +1,6 @@
 /** The live partition servers in the metadata, with the ports at which they can be asked. */
 
-import type {NodeId} from '../../../entity/ids.js'
+import {type NodeId, nodeId} from '../../../entity/ids.js'
 import {sentence, type Text} from '../../../entity/sentence.js'
 import type {Server} from '../../../entity/server.js'
 import {CodedError} from '../../../errors/coded-error.js'
@@ -9,6 +9,8 @@ import {startCommand} from '../../diagnosis/remedies/server-commands.js'
 import type {NodeAddress} from '../../session/node-calls.js'
 import type {Metadata} from '../../session/records/metadata.js'
 import {brokenWarnings, readableRecord, recordsUnder} from '../../session/records/records.js'
+import type {Session} from '../../session/session.js'
+import {hostPort} from './node-line.js'
 
 export interface Registered {
   readonly servers: readonly Server[]
@@ -42,6 +44,31 @@ export async function registeredServer(meta: MetaReading, id: NodeId): Promise<S
   if (kv !== null) return {...(readableRecord(kv) as unknown as Server), name: id}
   const {keys} = meta
   return absent(id, await recordsUnder(meta, [keys.failServer(id), keys.cordon(id), keys.startedServer(id)]))
+}
+
+/**
+ * The id of a server that is named by its id, by `HOST` or by `HOST:PORT`; null without a name. At one address, a server that is
+ * registered comes before those that have failed. Errors: NOT_FOUND; USAGE if several servers have the address.
+ */
+export async function nodeNamed(session: Session, name: number | string | undefined): Promise<NodeId | null> {
+  if (typeof name !== 'string') return name === undefined ? null : nodeId(name)
+  const meta = await session.reading()
+  const {servers, failServers} = await recordsUnder(meta, [meta.keys.serverPrefix, meta.keys.failServerPrefix])
+  const known = [
+    ...[...failServers].map(([id, {value}]) => [id, value.server] as const),
+    ...[...servers].map(([id, {value}]) => [id, value] as const),
+  ]
+  const byAddress = new Map(known.map(([id, {ip, rpc_port}]) => [hostPort(ip, rpc_port), {id, ip}]))
+  const found = [...byAddress].filter(([address, {ip}]) => name === address || name === ip)
+  const [first, second] = found
+  if (first === undefined)
+    throw new CodedError('NOT_FOUND', sentence`no partition server has the address ${name}`, {
+      hint: 'vearchctl node list',
+    })
+  if (second === undefined) return first[1].id
+  throw new CodedError('USAGE', sentence`several partition servers have the address ${name}`, {
+    hint: sentence`available: ${found.map(([address]) => address).join(', ')}`,
+  })
 }
 
 /** Errors: NOT_FOUND if neither a live nor a failed server has this id. */
