@@ -21,6 +21,7 @@ import {replicationBench} from './replication.js'
 import {searchCostBench} from './search-cost.js'
 import {startBench} from './start.js'
 import {print, type Row} from './table.js'
+import {textBench} from './text/text.js'
 import {tracingBench} from './tracing.js'
 import {upsertBench} from './upsert.js'
 
@@ -46,6 +47,7 @@ const parts: typeof benches = {
   libraries: librariesBench,
   tracing: tracingBench,
   processes: processesBench,
+  text: () => textBench(settingsOf(flags)),
   peers: () => peersBench(settingsOf(flags), flags),
 }
 

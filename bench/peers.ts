@@ -3,13 +3,14 @@
  * addresses are given by `--redis redis://…`, `--pgvector postgres://…`, and `--chroma`, `--weaviate` and `--vearch http://…`.
  * `--contenders` chooses among the servers that the benchmark starts itself.
  */
+import {availableParallelism} from 'node:os'
 import {binary} from '../test/harness/cluster.js'
 import {comparedBuilds} from './builds.js'
 import {type DataSet, dataSets} from './engine/data-set.js'
 import {progress, type Settings} from './engine/settings.js'
 import {chroma} from './peers/chroma.js'
 import {compare, recallWanted, type SearchFigures, type Share, shares, write} from './peers/comparison.js'
-import {apart, least, together} from './peers/own.js'
+import {apart, least, onOneCore, together} from './peers/own.js'
 import type {Peer} from './peers/peer.js'
 import {pgvector} from './peers/pgvector.js'
 import {redis} from './peers/redis.js'
@@ -31,6 +32,7 @@ const started: Readonly<Record<string, (() => Promise<Peer>) | null>> = {
   own: () => together('vearchctl', binary),
   baseline: baseline === undefined ? null : () => together('baseline', baseline),
   least: () => least('least server'),
+  'one-core': () => onOneCore('one core', binary),
   apart: () => apart('router apart', binary),
   partitions: () => together('8 partitions', binary, 8),
 }
@@ -100,10 +102,22 @@ async function searchRows(peers: ReadonlyMap<string, Peer>, set: DataSet, share:
     ...ratioRow('searches / baseline', of('own')?.perSecond, of('baseline')?.perSecond, 2.5),
     ...ratioRow('searches / best other', of('own')?.perSecond, best('perSecond', Math.max), 1),
     ...ratioRow('best other p99 / own', best('p99Ms', Math.min), of('own')?.p99Ms, 1),
+    ...ratioRow('all cores / one core', withoutLoad(of('own')), fullRate(of('one-core')), 1.6),
     ...costRow('own', {must: 2, aim: 1.3}),
     ...costRow('apart', {must: 3, aim: 2}),
   ]
   return rows.map((row) => ({...row, what: `${share} %: ${row.what}`}))
+}
+
+/** The rate if the server had the share of the cores too that the load takes. */
+function withoutLoad(figures: SearchFigures | undefined): number | undefined {
+  const cores = availableParallelism()
+  return figures && (figures.perSecond * cores) / (cores - (figures.perSecond * figures.loadMs) / 1_000)
+}
+
+/** The rate of a server on one core if it never waited for a request. */
+function fullRate(figures: SearchFigures | undefined): number | undefined {
+  return figures && Math.max(figures.perSecond, 1_000 / figures.cpuMs)
 }
 
 function figuresText({effort, recall, perSecond, p99Ms, cpuMs}: SearchFigures): string {

@@ -5,7 +5,8 @@
     apt-cache dumpavail | sed -n 's/^Description\\(-en\\)\\?: //p' | python bench/engine/embeddings.py FOLDER sentences
 
 `tokens` writes tokens-768: 40,000 rows of the table of token embeddings of a BERT, which needs no computation.
-`sentences` writes sentences-384: the embeddings of at most 60,000 different lines of the standard input.
+`sentences` writes sentences-384: the embeddings of at most 60,000 different lines of the standard input, and those lines
+as sentences.txt, the queries first.
 Both have 1,000 further vectors as queries. data-set.ts describes the files.
 """
 
@@ -20,7 +21,7 @@ QUERIES = 1_000
 BATCH_TEXTS = 64
 
 
-def tokens():
+def tokens(folder):
     from safetensors import safe_open
 
     path = hf_hub_download("google-bert/bert-base-multilingual-cased", "model.safetensors")
@@ -29,7 +30,7 @@ def tokens():
     return table[np.random.default_rng(1).permutation(len(table))[: 40_000 + QUERIES]]
 
 
-def sentences():
+def sentences(folder):
     import onnxruntime
     from tokenizers import Tokenizer
 
@@ -43,6 +44,7 @@ def sentences():
     # Lines that differ only in case or spacing have equal tokens, and would have equal vectors.
     different = sorted({tuple(tokenizer.encode(line).ids) for line in sys.stdin if line.strip()})
     texts = [different[at] for at in np.random.default_rng(1).permutation(len(different))[: 60_000 + QUERIES]]
+    (folder / "sentences.txt").write_text("\n".join(tokenizer.decode_batch([list(text) for text in texts])))
     vectors = np.empty((len(texts), 384), np.float32)
     # The texts of a batch have one length, so that no time goes into padding.
     for length in sorted({len(text) for text in texts}):
@@ -60,7 +62,6 @@ def write(folder, kind, vectors):
     vectors = (vectors / np.linalg.norm(vectors, axis=1, keepdims=True)).astype("<f4")
     queries, base = vectors[:QUERIES], vectors[QUERIES:]
     prefix = folder / f"{kind}-{base.shape[1]}"
-    folder.mkdir(parents=True, exist_ok=True)
     base.tofile(f"{prefix}.base.f32")
     queries.tofile(f"{prefix}.query.f32")
     Path(f"{prefix}.json").write_text(json.dumps({"n": len(base), "dim": base.shape[1], "metric": "cosine"}))
@@ -70,4 +71,6 @@ if __name__ == "__main__":
     kinds = {"tokens": tokens, "sentences": sentences}
     if len(sys.argv) != 3 or sys.argv[2] not in kinds:
         sys.exit(__doc__)
-    write(Path(sys.argv[1]), sys.argv[2], kinds[sys.argv[2]]())
+    folder = Path(sys.argv[1])
+    folder.mkdir(parents=True, exist_ok=True)
+    write(folder, sys.argv[2], kinds[sys.argv[2]](folder))

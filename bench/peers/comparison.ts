@@ -32,6 +32,8 @@ export interface SearchFigures {
   readonly p99Ms: number
   /** Processor time of the server; NaN if it is on another machine. */
   readonly cpuMs: number
+  /** Processor time of the clients. */
+  readonly loadMs: number
 }
 
 type Searches = readonly Prepared<readonly number[]>[]
@@ -69,20 +71,30 @@ export async function compare(peers: readonly Peer[], set: DataSet, share: Share
     const effort = Math.min(await leastEffort(recallWanted, recallAt), effortMax)
     const [recall, searches] = [await recallAt(effort), await prepared(effort, set.queries.length)]
     await saturate(searches, share === shares[0] ? warmUp : {ms: roundMs / 2})
-    runs.push({peer, effort, recall, searches, rates: [] as number[], costs: [] as number[]})
+    runs.push({peer, effort, recall, searches, rates: [] as number[], costs: [] as number[], loads: [] as number[]})
   }
   for (let round = 0; round < rounds; round++) {
-    for (const {peer, searches, rates, costs} of runs) {
+    for (const {peer, searches, rates, costs, loads} of runs) {
       const before = await cpuSeconds(peer)
+      const loadBefore = process.cpuUsage()
       const {count, perSecond} = await saturate(searches, {ms: roundMs})
+      const {user, system} = process.cpuUsage(loadBefore)
+      loads.push((user + system) / 1_000 / count)
       rates.push(perSecond)
       costs.push((((await cpuSeconds(peer)) - before) * 1_000) / count)
     }
   }
   const figures = new Map<Peer, SearchFigures>()
-  for (const {peer, effort, recall, searches, rates, costs} of runs) {
+  for (const {peer, effort, recall, searches, rates, costs, loads} of runs) {
     const perSecond = median(rates)
-    figures.set(peer, {effort, recall, perSecond, cpuMs: median(costs), p99Ms: await p99At(searches, perSecond / 2)})
+    figures.set(peer, {
+      effort,
+      recall,
+      perSecond,
+      cpuMs: median(costs),
+      loadMs: median(loads),
+      p99Ms: await p99At(searches, perSecond / 2),
+    })
   }
   return figures
 }

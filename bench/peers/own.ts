@@ -1,5 +1,5 @@
 /** The servers that the benchmark starts itself. All of them check passwords. */
-import {fork} from 'node:child_process'
+import {execFileSync, fork} from 'node:child_process'
 import {once} from 'node:events'
 import {mkdtemp, readFile, rm} from 'node:fs/promises'
 import {tmpdir} from 'node:os'
@@ -18,6 +18,15 @@ export async function together(name: string, program: string, partitions = 1): P
     await rm(directory, {recursive: true, force: true, maxRetries: 5})
   }
   return vearch(cluster.url, {name, partitions, stop})
+}
+
+/** As `together`, on the first core alone. */
+export async function onOneCore(name: string, program: string): Promise<Peer> {
+  // A child inherits the cores of the thread that starts it.
+  const taskset = (...words: string[]) => String(execFileSync('taskset', ['-cp', ...words, String(process.pid)]))
+  const cores = taskset().trim().split(' ').at(-1) ?? ''
+  taskset(/^\d+/.exec(cores)?.[0] ?? '0')
+  return together(name, program).finally(() => taskset(cores))
 }
 
 /** A process for each role, and a partition server for each replica. */

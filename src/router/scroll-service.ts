@@ -15,6 +15,7 @@ import {limits} from '../entity/limits.js'
 import type {RequestContext} from '../entity/request.js'
 import type {Space} from '../entity/space.js'
 import type {Clock} from '../env/clock.js'
+import {threadShare} from '../env/tasks/thread-share.js'
 import {paramError} from '../errors/coded-error.js'
 import {AnswerSize, documentBytes} from '../rpc/answer-size.js'
 import type {WireProjection} from '../rpc/ps-messages.js'
@@ -53,6 +54,8 @@ interface Scroll {
 const {max: limitMax} = limits.page
 /** Bounds the time of a page, as a share of the request's. */
 const timeShare = 0.5
+/** While small requests come, a call brings at most this many documents, because they are encoded and decoded in one step. */
+const callDocumentsMax = 500
 
 export class ScrollService {
   constructor(
@@ -94,7 +97,11 @@ export class ScrollService {
     const size = new AnswerSize(limits.pageBytes.max)
     let position = positionAt(partitions, start)
     while (position !== null) {
-      const answer = await this.#ask(scroll, position, limit - documents.length, size.bytesLeft)
+      const asked = Math.min(
+        limit - documents.length,
+        threadShare(this.parts.clock).hasSmallRequests ? callDocumentsMax : limit,
+      )
+      const answer = await this.#ask(scroll, position, asked, size.bytesLeft)
       const {documents: found, to, shown} = answer
       // A partition sends its first document whatever its size, and servers of earlier versions send more.
       const unfit = found.findIndex((document) => !size.admit(documentBytes(document)))
@@ -106,7 +113,8 @@ export class ScrollService {
           ? after(partitions, partition)
           : {partition, from: next, to, shown: Math.max(shown, position.shown)}
       // A partition stops before the limit if its documents are large.
-      if (documents.length >= limit || next !== null || context.remainingMs() < enoughMs) break
+      const isFull = unfit >= 0 || (next !== null && found.length < asked)
+      if (documents.length >= limit || isFull || context.remainingMs() < enoughMs) break
     }
     return {documents, position}
   }

@@ -6,6 +6,7 @@ import {Buffer} from 'node:buffer'
 import {stringifyJson} from '../entity/json.js'
 import {limits} from '../entity/limits.js'
 import {someAtOnce} from '../env/tasks/some-at-once.js'
+import type {ThreadShare} from '../env/tasks/thread-share.js'
 import {paramError} from '../errors/coded-error.js'
 import {answerTooLarge} from '../rpc/answer-size.js'
 import type {DocumentJson} from './document-view.js'
@@ -14,8 +15,8 @@ import type {QueryVectors} from './query-vectors.js'
 
 /** The most hits of a piece; they take some 10 ms of this thread. */
 const hitsMax = 2_000
-/** The most hits of a piece before the size of the documents is known. */
-const firstHitsMax = 200
+/** The most hits of a piece before the size of the documents is known, and while small requests come. */
+const fewHitsMax = 200
 /** About the most bytes of a piece. Other answers of a server wait until it is sent. */
 const pieceBytesMax = 8 * 1024 * 1024
 /** The servers work on one piece while this process reads the answer to another. */
@@ -51,6 +52,7 @@ interface Found extends PartialFailure {
 export async function* searchPieces(
   whole: QueryVectors,
   depth: number,
+  thread: Pick<ThreadShare, 'hasSmallRequests'>,
   search: (query: QueryVectors) => Promise<Found>,
   /** Further keys of the reply. */
   more: () => object,
@@ -58,7 +60,10 @@ export async function* searchPieces(
   let bytes = 0
   /** The most bytes that the vectors of a piece have found on average. */
   let bytesEach = 0
-  const sizeOf = () => (bytesEach === 0 ? firstHitsMax / depth : Math.min(hitsMax / depth, pieceBytesMax / bytesEach))
+  const sizeOf = () => {
+    const hits = bytesEach === 0 || thread.hasSmallRequests ? fewHitsMax : hitsMax
+    return Math.min(hits / depth, pieceBytesMax / bytesEach)
+  }
   const found = await someAtOnce(piecesOf(whole, sizeOf), atOnce, async (query) => {
     const {documents, ...failure} = await search(query)
     const hasSelected = documents.length > 0

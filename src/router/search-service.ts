@@ -13,6 +13,7 @@ import {limits} from '../entity/limits.js'
 import type {RequestContext} from '../entity/request.js'
 import type {Space} from '../entity/space.js'
 import type {Clock} from '../env/clock.js'
+import {threadShare} from '../env/tasks/thread-share.js'
 import {CodedError} from '../errors/coded-error.js'
 import {AnswerSize, isAnswerTooLarge} from '../rpc/answer-size.js'
 import type {WireProjection, WireSearch} from '../rpc/ps-messages.js'
@@ -62,7 +63,7 @@ export class SearchService {
     private readonly parts: {
       readonly spaces: SpaceLookup
       readonly scatter: Scatter
-      readonly clock: Pick<Clock, 'nowMs'>
+      readonly clock: Clock
     },
   ) {}
 
@@ -77,7 +78,14 @@ export class SearchService {
       }
       const explain = () => (explanation === null ? {} : {explain: explanation.read()})
       const {to} = windowOf(request.page)
-      if (search.isLarge) return searchPieces(query, to, (query) => this.#answer({...search, query}), explain)
+      if (search.isLarge)
+        return searchPieces(
+          query,
+          to,
+          threadShare(this.parts.clock),
+          (query) => this.#answer({...search, query}),
+          explain,
+        )
       const answer = this.#answer(search)
       return explanation === null ? answer : answer.then((reply) => ({...reply, ...explain()}))
     })

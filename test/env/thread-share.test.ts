@@ -30,11 +30,11 @@ test('large requests take turns, one step in each turn of the event loop, withou
   expect(events).toEqual(['a', 'b', 'a', 'b'])
 })
 
-test('while small requests come, a short step is followed by a pause of its length, and a long one by a longer pause', async () => {
+test('while small requests come, a short step is followed by four times its length, and a long one by more', async () => {
   const {share, events, work} = thread()
   share.noteSmallRequest()
-  await work('a', 2, 4, 20, 300, 20, 20)
-  expect(events).toEqual(['a', 'pause 2', 'a', 'pause 8', 'a', 'pause 160', 'a', 'a', 'a'])
+  await work('a', 2, 10, 20, 300, 20, 20)
+  expect(events).toEqual(['a', 'pause 8', 'a', 'pause 50', 'a', 'pause 160', 'a', 'a', 'a'])
 })
 
 test('work that could not wait for its turn delays the next step, up to a limit', async () => {
@@ -46,7 +46,7 @@ test('work that could not wait for its turn delays the next step, up to a limit'
   await work('a', 0)
   for (let batch = 0; batch < 100; batch++) share.charge(10)
   await work('b', 0)
-  expect(events).toEqual(['alone', 'pause 3', 'a', 'pause 250', 'b'])
+  expect(events).toEqual(['alone', 'pause 12', 'a', 'pause 250', 'b'])
 })
 
 test('work that costs other threads more than itself is charged with a factor of its own', async () => {

@@ -1,26 +1,25 @@
 /**
- * Decides whether a search runs on the calling thread. The way to another thread and back costs about as much as a short search,
- * but a search on the calling thread holds up every other call, and uses one core only.
+ * Decides whether a search runs on the calling thread. That is the fastest way for one that comes alone. But it holds up every other
+ * call, so while searches overlap, they go to other threads, and this one reads and answers requests meanwhile.
  *
- * Each turn of the event loop has an allowance. A search that comes alone fits into it; when many come at once, the others go to
- * other threads. Estimates can be wrong, as when vectors must be read from a slow disk: time beyond the allowance is taken from a
- * credit, which grows back slowly.
+ * Estimates can be wrong, as when vectors must be read from a slow disk: time beyond them is taken from a credit, which grows back
+ * slowly.
  */
 import type {Clock} from '../../env/clock.js'
 
 /** Such a search costs the calling thread less than handing it over. */
-const trivialMs = 0.15
-/** The allowance of a turn. */
-const turnMs = 0.6
-/** Two cores have none to spare for a lone search: the server and its clients need the other one. */
-const loneMs = 3
+const trivialMs = 0.04
+/** The longest search that runs here. Two cores have none to spare: the server and its clients need the other one. */
+const [shortMs, shortMsOnTwoCores] = [0.6, 3]
+/** After two searches have overlapped, more are expected for this long. */
+const crowdedMs = 5
 /** Enough for a few short searches that the scheduler has interrupted. */
 const creditMsMax = 20
 /** The share of the thread's time that wrong estimates may take. */
 const refillShare = 0.03
 
 export class InlineBudget {
-  #spentMs = 0
+  #overlappedAtMs = Number.NEGATIVE_INFINITY
   #isTurnOpen = false
   #creditMs = creditMsMax
   #refilledAtMs: number
@@ -32,28 +31,28 @@ export class InlineBudget {
     this.#refilledAtMs = clock.nowMs()
   }
 
-  /** Whether the search would be allowed in a turn of its own, beside others. */
   isShort(expectedMs: number): boolean {
-    return expectedMs <= turnMs
+    return expectedMs <= shortMs
   }
 
   /** `isAlone`: no search runs on another thread. */
   allows(expectedMs: number, isAlone: boolean): boolean {
     if (this.#creditMs <= 0 && this.#refill() <= 0) return false
     if (expectedMs <= trivialMs) return true
-    const isLone = isAlone && !this.#isTurnOpen && this.cores <= 2
-    return this.#spentMs + expectedMs <= (isLone ? loneMs : turnMs)
+    const {cores} = this
+    if (cores === 1 && this.isShort(expectedMs)) return true
+    const nowMs = this.clock.nowMs()
+    if (!isAlone || this.#isTurnOpen) this.#overlappedAtMs = nowMs
+    return nowMs - this.#overlappedAtMs > crowdedMs && expectedMs <= (cores <= 2 ? shortMsOnTwoCores : shortMs)
   }
 
   spend(expectedMs: number, tookMs: number): void {
-    const excessMs = tookMs - Math.max(turnMs, 2 * expectedMs)
+    const excessMs = tookMs - Math.max(shortMs, 2 * expectedMs)
     if (excessMs > 0) this.#creditMs = Math.max(-creditMsMax, this.#refill() - excessMs)
-    this.#spentMs += tookMs
     if (this.#isTurnOpen) return
     this.#isTurnOpen = true
     this.clock.soon(() => {
       this.#isTurnOpen = false
-      this.#spentMs = 0
     })
   }
 

@@ -1,4 +1,4 @@
-/** The workers for one kind of work. They start when there is work for them, and a task goes to the one that has the least. */
+/** The workers for one kind of work. They start when there is work for them, and a task goes to the one that can begin it first. */
 import type {Env} from '../../env/env.js'
 import {kernelModule} from '../../env/process/kernel-module.js'
 import type {ThreadProgram} from '../../env/process/threads.js'
@@ -10,6 +10,10 @@ import type {WorkerOrder, WorkerStart} from './worker-messages.js'
 
 /** A worker that is not ready yet counts as having this much work. */
 const startMicros = 30_000
+/** To wake a worker costs both threads time, so one that is awake gets a task unless it has this much work. */
+const wakeMicros = 200
+/** With a search worker on every core, the thread that answers requests waits for one. So the last gets work only after this much. */
+const lastSearcherMicros = 1_000
 
 export interface WorkerPoolParts {
   readonly env: Pick<Env, 'clock' | 'log'>
@@ -66,13 +70,26 @@ export class WorkerPool {
 
   /** Returns null if all workers are about to end. */
   #choose(): TaskWorker | null {
-    const usable = [...this.#workers.values()].filter(({state}) => state === 'ready' || state === 'starting')
-    if (this.#workers.size < this.parts.size && usable.every(({tasks}) => tasks > 0)) usable.push(this.#start())
-    const waitOf = ({state, loadMicros}: TaskWorker) => loadMicros + (state === 'ready' ? 0 : startMicros)
-    return usable.reduce(
-      (best, next) => (best === null || waitOf(next) < waitOf(best) ? next : best),
-      usable[0] ?? null,
-    )
+    const {size, work, firstNumber} = this.parts
+    const reserveOf = (place: number) =>
+      work === 'searches' && place > 0 && place === size - 1 ? lastSearcherMicros : 0
+    let [best, leastMicros] = [null as TaskWorker | null, Infinity]
+    let [isAnyIdle, leastLoad] = [false, Infinity]
+    for (const [number, worker] of this.#workers) {
+      const {state, tasks, loadMicros} = worker
+      if (state !== 'ready' && state !== 'starting') continue
+      const micros =
+        loadMicros +
+        (state === 'starting' ? startMicros : tasks === 0 ? wakeMicros : 0) +
+        reserveOf(number - firstNumber)
+      if (micros < leastMicros) [best, leastMicros] = [worker, micros]
+      isAnyIdle ||= tasks === 0
+      leastLoad = Math.min(leastLoad, loadMicros)
+    }
+    const running = this.#workers.size
+    if (running === size || isAnyIdle || leastLoad < wakeMicros + reserveOf(running)) return best
+    const started = this.#start()
+    return startMicros < leastMicros ? started : best
   }
 
   #start(): TaskWorker {

@@ -6,6 +6,7 @@ import type {RowSet} from '../bitmap.js'
 import type {FilterQuery, Hit, Page, PageQuery, Projection, TextFindings, TextSearch, VectorSearch} from '../engine.js'
 import {compareScores} from '../metric.js'
 import type {EngineRuntime, TaskPause} from '../runtime/runtime.js'
+import {sortedOrder} from '../runtime/sorted-order.js'
 import {findTexts} from '../text/find-texts.js'
 import {nearestRows} from '../vectors/nearest.js'
 import {DocidWalk} from './docid-walk.js'
@@ -15,6 +16,7 @@ import type {EngineSchema} from './schema.js'
 
 const documentsBetweenPauses = 64
 const skippedBetweenPauses = 8_192
+const sortedAtOnceMax = 2_000
 
 export class EngineSnapshot {
   constructor(
@@ -52,10 +54,11 @@ export class EngineSnapshot {
     }))
     const hits: Hit[][] = []
     for (const found of await nearestRows(this.runtime, field, parts, search)) {
-      const best = found
-        .map(({part, row, score}) => ({part: this.#part(part), row, score, id: null}))
-        .sort((a, b) => compareScores(field.metric, a.score, b.score) || (idOf(a) < idOf(b) ? -1 : 1))
-        .slice(0, search.topK)
+      const placed = found.map(({part, row, score}) => ({part: this.#part(part), row, score, id: null}))
+      const order = (a: ScoredRow, b: ScoredRow) =>
+        compareScores(field.metric, a.score, b.score) || (idOf(a) < idOf(b) ? -1 : 1)
+      const sorted = placed.length <= sortedAtOnceMax ? placed.sort(order) : await sortedInSteps(placed, order, pause)
+      const best = sorted.slice(0, search.topK)
       const documents = await this.#documents(best, search.projection, pause)
       hits.push(documents.map((document, at) => ({document, score: best[at]?.score ?? 0})))
       if (search.queries.length > 1) await pause()
@@ -111,8 +114,18 @@ export class EngineSnapshot {
   }
 }
 
+interface ScoredRow extends PlacedRow {
+  readonly score: number
+  id: string | null
+}
+
+async function sortedInSteps<T>(items: readonly T[], order: (a: T, b: T) => number, pause: TaskPause): Promise<T[]> {
+  const itemAt = (at: number) => items[at] as T
+  return Array.from(await sortedOrder(items.length, (a, b) => order(itemAt(a), itemAt(b)) < 0, pause), itemAt)
+}
+
 /** Only hits with equal scores are compared by their ids. */
-function idOf(hit: PlacedRow & {id: string | null}): string {
+function idOf(hit: ScoredRow): string {
   hit.id ??= hit.part.id(hit.row)
   return hit.id
 }

@@ -75,7 +75,7 @@ export function segmentRowsMax(field: VectorField): number {
 
 /** Below this number of rows, a scan of the codes is as fast as a graph or lists. */
 export function fullIndexRowsMin(field: VectorField): number {
-  return field.structure.kind === 'FLAT' ? Number.POSITIVE_INFINITY : 8_192
+  return {FLAT: Number.POSITIVE_INFINITY, GRAPH: 4_096, LISTS: 8_192}[field.structure.kind]
 }
 
 function shapeOf(field: VectorField, rows: number, isFull: boolean): IndexShape {

@@ -105,7 +105,16 @@ function foundRows({metric}: VectorField, output: SearchOutput, {notes}: Nearest
   if (output.isScanned) notes?.scanned()
   if (output.candidates > 0) notes?.indexed(output.candidates)
   const isNegated = metric === 'InnerProduct'
-  return output.hits.map((hits) =>
-    hits.map(({part, row, distance}) => ({part, row, score: isNegated ? 0 - distance : distance})),
-  )
+  return output.hits.map((numbers) => {
+    const found: FoundRow[] = []
+    for (let at = 0; at < numbers.length; at += 3) {
+      const distance = numbers[at + 2] ?? 0
+      found.push({
+        part: (numbers[at] ?? 0) | 0,
+        row: (numbers[at + 1] ?? 0) | 0,
+        score: isNegated ? 0 - distance : distance,
+      })
+    }
+    return found
+  })
 }

@@ -18,8 +18,8 @@ export interface SearchInput {
 }
 
 export interface SearchOutput {
-  /** For each query. */
-  readonly hits: (readonly RowDistance[])[]
+  /** For each query: part, row and distance of each hit. Numbers reach another thread many times as fast as objects. */
+  readonly hits: Float64Array[]
   /** Whether all accepted rows of some part were compared. */
   isScanned: boolean
   /** The most candidates among which a graph or lists chose; 0 if none was used. */
@@ -46,7 +46,7 @@ function* searchAll({terms, plans, queries}: SearchInput, thread: TaskThread): S
       const exact = {...terms, effort: null}
       hits = yield* searchParts(new QuerySearch(thread, exact, query), planSearch(exact), output)
     }
-    output.hits.push(hits)
+    output.hits.push(packed(hits))
   }
   return output
 }
@@ -79,6 +79,17 @@ function* searchPart(search: QuerySearch, plan: PartPlan): Steps<number | null> 
   if (plan.by === 'bits') yield* scanBits(search, part, {index, accepted})
   else yield* scanCodes(search, part, {index, accepted}, efOf(search.terms))
   return null
+}
+
+function packed(hits: readonly RowDistance[]): Float64Array {
+  const numbers = new Float64Array(3 * hits.length)
+  let at = 0
+  for (const {part, row, distance} of hits) {
+    numbers[at++] = part
+    numbers[at++] = row
+    numbers[at++] = distance
+  }
+  return numbers
 }
 
 function mayLackHits({parts, topK, far}: SearchTerms, hits: number): boolean {

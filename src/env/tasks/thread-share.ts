@@ -2,16 +2,17 @@
  * Shares the thread that answers requests between small and large ones.
  *
  * Large work is done in steps, and the event loop turns between any two of them, so a small request waits for one step at
- * most, however many large ones there are. While small requests keep coming, steps are also followed by pauses. A long step
- * is what delays them, so the pause grows faster than the step: none below a millisecond, the step's own length up to two,
- * and then a multiple of it. Without small requests, large work runs at full speed.
+ * most, however many large ones there are. While small requests keep coming, steps are also followed by pauses. Large work
+ * then takes a fifth of the thread at most, because its garbage collections and other threads delay small requests too. A long step
+ * delays them most, so its pause is longer in proportion. Without small requests, large work runs at full speed.
  */
 import type {Clock} from '../clock.js'
 
 /** Small requests count as coming for this long after the last one. */
 const recentMs = 250
-/** The pause after a step is its length times a factor, which is its length in units of this: 8 ms after a step of 4 ms. */
+/** The pause after a step is its length times a factor, which is its length in units of this: 50 ms after a step of 10 ms. */
 const shortStepMs = 2
+const pauseFactorMin = 4
 export const pauseFactorMax = 8
 /** Limits a pause, so that large work goes on even after a very long step, as on a machine that was frozen. */
 const pauseMsMax = 250
@@ -39,7 +40,7 @@ export class ThreadShare {
   }
 
   /** Counts large work that cannot wait for its turn. The next step waits as if that work had been one, and at least `factorMin` times its length. */
-  charge(tookMs: number, factorMin = 1): void {
+  charge(tookMs: number, factorMin = pauseFactorMin): void {
     if (!this.hasSmallRequests) return
     const nowMs = this.clock.nowMs()
     const pauseMs = tookMs * Math.min(pauseFactorMax, Math.max(factorMin, tookMs / shortStepMs))

@@ -5,18 +5,19 @@ interface Load {
   readonly cores?: number
   readonly perTurn?: number
   readonly expectedMs: number
+  isAlone?(search: number): boolean
   tookMs?(search: number): number
 }
 
 /** The share of the searches that run inline, and the share of the time for which they hold the thread. */
-function inlineShares({cores = 8, perTurn = 1, expectedMs, tookMs = () => expectedMs}: Load) {
+function inlineShares({cores = 8, perTurn = 1, expectedMs, isAlone = () => true, tookMs = () => expectedMs}: Load) {
   const atEndOfTurn: (() => void)[] = []
   const searches = 10_000
   let [nowMs, inline, heldMs] = [0, 0, 0]
   const budget = new InlineBudget({nowMs: () => nowMs, soon: (callback) => atEndOfTurn.push(callback)}, cores)
   for (let search = 1; search <= searches; search++) {
     nowMs += tookMs(search)
-    if (budget.allows(expectedMs, true)) {
+    if (budget.allows(expectedMs, isAlone(search))) {
       budget.spend(expectedMs, tookMs(search))
       inline++
       heldMs += tookMs(search)
@@ -29,7 +30,9 @@ function inlineShares({cores = 8, perTurn = 1, expectedMs, tookMs = () => expect
 test.each<[string, Load, number]>([
   ['short ones that come alone', {expectedMs: 0.3}, 1],
   ['short ones, a few of which are interrupted', {expectedMs: 0.3, tookMs: (at) => (at % 1_000 === 0 ? 8 : 0.3)}, 1],
-  ['short ones that come ten at once', {expectedMs: 0.25, perTurn: 10}, 0.2],
+  ['short ones that come ten at once', {expectedMs: 0.25, perTurn: 10}, 0.0001],
+  ['short ones that come ten at once to one core', {expectedMs: 0.25, perTurn: 10, cores: 1}, 1],
+  ['short ones of which two overlap once', {expectedMs: 0.25, isAlone: (at) => at !== 100}, 0.9979],
   ['trivial ones that come a hundred at once', {expectedMs: 0.02, perTurn: 100}, 1],
   ['longer ones', {expectedMs: 2}, 0],
   ['longer ones that come alone to two cores', {expectedMs: 2, cores: 2}, 1],

@@ -1,4 +1,4 @@
-import type {TaskPause} from '../runtime/runtime.js'
+import type {TaskPause} from './runtime.js'
 
 const stepsBetweenPauses = 8192
 

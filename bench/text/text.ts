@@ -1,0 +1,139 @@
+/**
+ * Searches for text among the sentences of `engine/embeddings.py`: the engine beside tantivy, both without a server, and then
+ * whole requests for text, for a vector and for both.
+ */
+import {execFileSync} from 'node:child_process'
+import {mkdtemp, readFile, rm} from 'node:fs/promises'
+import {tmpdir} from 'node:os'
+import {join} from 'node:path'
+import {inlineRuntime} from '../../src/engine/runtime/inline-runtime.js'
+import {segmentEngines} from '../../src/engine/segment-engine.js'
+import {base64OfFloats} from '../../src/entity/base64-vector.js'
+import {systemClock} from '../../src/env/clock.js'
+import {systemDisk} from '../../src/env/disk.js'
+import {packageRoot} from '../../src/env/process/package-root.js'
+import {spaceOf} from '../../test/engine/spaces.js'
+import {basic} from '../../test/harness/cluster.js'
+import {WholeCluster} from '../../test/harness/whole-cluster.js'
+import {type DataSet, readDataSet} from '../engine/data-set.js'
+import {topK} from '../engine/recall.js'
+import type {Settings} from '../engine/settings.js'
+import {Client, throughput} from '../http.js'
+import {microsDuring} from '../process-figures.js'
+import {at, indexAll} from '../space.js'
+import {median, type Row} from '../table.js'
+
+const rounds = 5
+const batch = 500
+const clients = 4
+const textField = {name: 'text', type: 'string', index: {name: 'text', type: 'FTS'}} as const
+
+export async function textBench({folder, python}: Settings): Promise<Row[]> {
+  const set = await readDataSet(join(folder, 'sentences-384'), null)
+  const lines = (await readFile(join(folder, 'sentences.txt'), 'utf8')).split('\n')
+  const texts = lines.slice(set.queries.length)
+  // The two cut these words alike, and none is an operator of tantivy's queries.
+  const words = lines.slice(0, set.queries.length).map((line) => line.match(/[a-z]+/g) ?? ['none'])
+  const kinds = {
+    'two words': words.map((all) => all.slice(0, 2).join(' ')),
+    sentence: words.map((all) => all.join(' ')),
+  }
+  const directory = await mkdtemp(join(tmpdir(), 'bench-text-'))
+  try {
+    const queries = Object.values(kinds)
+    const own = await engineMicros(join(directory, 'engine'), texts, queries)
+    const script = join(packageRoot, 'bench', 'text', 'tantivy-searches.py')
+    const other: number[] = JSON.parse(
+      String(execFileSync(python, [script], {input: JSON.stringify({texts, queries, topK})})),
+    )
+    const compared = Object.keys(kinds).map((kind, index) => {
+      const [ownMicros = NaN, otherMicros = NaN] = [own[index], other[index]]
+      const figure = `${Math.round(ownMicros)} µs; ${Math.round(otherMicros)} µs; ${(ownMicros / otherMicros).toFixed(2)}`
+      return {what: `${kind}: this engine; tantivy; their ratio`, figure}
+    })
+    return [...compared, ...(await requestRows(directory, set, texts, kinds.sentence))]
+  } finally {
+    await rm(directory, {recursive: true, force: true, maxRetries: 5})
+  }
+}
+
+async function engineMicros(
+  directory: string,
+  texts: readonly string[],
+  kinds: readonly string[][],
+): Promise<number[]> {
+  const engine = await segmentEngines(inlineRuntime({clock: systemClock, disk: systemDisk}))(
+    directory,
+    spaceOf([textField]),
+  )
+  for (const [docid, text] of texts.entries()) {
+    await engine.prepareWrite()
+    engine.upsert([{id: String(docid), docid, fields: {text}, vectors: {}}])
+  }
+  await engine.buildIndex()
+  const figures: number[] = []
+  for (const queries of kinds) {
+    const micros: number[] = []
+    for (let round = 0; round < rounds; round++) {
+      const before = process.cpuUsage()
+      for (const text of queries)
+        await engine.searchText({field: 'text', text, topK, filter: null, projection: {fields: [], vectors: []}})
+      const {user, system} = process.cpuUsage(before)
+      micros.push((user + system) / queries.length)
+    }
+    figures.push(median(micros))
+  }
+  await engine.close()
+  return figures
+}
+
+async function requestRows(
+  directory: string,
+  set: DataSet,
+  texts: readonly string[],
+  queries: readonly string[],
+): Promise<Row[]> {
+  const cluster = await WholeCluster.start({directory})
+  const client = new Client(cluster.url, clients, {authorization: basic('root', 'secret')})
+  try {
+    const index = {name: 'v', type: 'HNSW', params: {metric_type: 'InnerProduct', nlinks: 16}}
+    const fields = [textField, {name: 'v', type: 'vector', dimension: set.dimension, index}]
+    await cluster.ask('POST', `/dbs/${at.db_name}`)
+    await cluster.ask('POST', `/dbs/${at.db_name}/spaces`, {
+      name: at.space_name,
+      partition_num: 1,
+      replica_num: 1,
+      fields,
+    })
+    for (let from = 0; from < texts.length; from += batch) {
+      const documents = texts
+        .slice(from, from + batch)
+        .map((text, row) => ({_id: String(from + row), text, v: base64OfFloats(set.vector(from + row))}))
+      await client.post('/document/upsert?timeout=60000', JSON.stringify({...at, documents}))
+    }
+    await indexAll(cluster, at.space_name, texts.length)
+    const byText = (query: number) => ({texts: [{field: 'text', text: queries[query]}]})
+    const byVector = (query: number) => ({
+      vectors: [{field: 'v', feature: base64OfFloats(set.queries[query] as Float32Array)}],
+    })
+    const kinds = {
+      vector: byVector,
+      sentence: byText,
+      hybrid: (query: number) => ({...byText(query), ...byVector(query)}),
+    }
+    const rows: Row[] = []
+    for (const [kind, search] of Object.entries(kinds)) {
+      const bodies = queries.map((_, query) =>
+        Buffer.from(JSON.stringify({...at, limit: topK, fields: ['_id'], ...search(query)})),
+      )
+      const searchAll = () => throughput(clients, bodies, (body) => client.post('/document/search', body))
+      const micros: number[] = []
+      for (let round = 0; round < rounds; round++) micros.push(await microsDuring(cluster.process.pid, searchAll))
+      rows.push({what: `a request, ${kind}`, figure: `${Math.round(median(micros) / bodies.length)} µs`})
+    }
+    return rows
+  } finally {
+    await client.close()
+    await cluster.process.end('SIGKILL')
+  }
+}
