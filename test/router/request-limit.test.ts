@@ -14,7 +14,7 @@ test('each user has a limit of its own, and one who is over it takes nothing fro
         return true
       } catch (thrown) {
         expect(thrown).toMatchObject({
-          status: 429,
+          kind: 'overRate',
           message: expect.stringMatching(/^document read request .*limit \d+$/),
         })
         return false

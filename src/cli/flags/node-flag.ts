@@ -1,10 +1,10 @@
 import {custom} from '../parameters/flags.js'
 import {integerIn} from '../parameters/integer-text.js'
 
-/** A flag that takes a partition server: its id, or its address as `HOST` or `HOST:PORT`. See `nodeNamed`. */
+/** A flag that takes a partition server: its id, or its address as `HOST:PORT` or as a `HOST` with a dot. See `nodeNamed`. */
 export const nodeFlag = custom<number | string>({
   helpValue: 'ID|ADDRESS',
-  parse: async (text, _context, {name}) => idOrName(text, `--${name}`),
+  parse: async (text, _context, {name}) => (/^[^-].*[.:]/.test(text) ? text : integerIn(text, `--${name}`, {min: 1})),
 })
 
 /** A number is a node id. Errors: USAGE. */

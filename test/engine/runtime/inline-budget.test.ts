@@ -30,7 +30,7 @@ function inlineShares({cores = 8, perTurn = 1, expectedMs, isAlone = () => true,
 test.each<[string, Load, number]>([
   ['short ones that come alone', {expectedMs: 0.3}, 1],
   ['short ones, a few of which are interrupted', {expectedMs: 0.3, tookMs: (at) => (at % 1_000 === 0 ? 8 : 0.3)}, 1],
-  ['short ones that come ten at once', {expectedMs: 0.25, perTurn: 10}, 0.0001],
+  ['short ones that come ten at once', {expectedMs: 0.25, perTurn: 10, isAlone: (at) => at % 10 === 1}, 0.0001],
   ['short ones that come ten at once to one core', {expectedMs: 0.25, perTurn: 10, cores: 1}, 1],
   ['short ones of which two overlap once', {expectedMs: 0.25, isAlone: (at) => at !== 100}, 0.9979],
   ['trivial ones that come a hundred at once', {expectedMs: 0.02, perTurn: 100}, 1],
