@@ -129,10 +129,6 @@ export const findingsChinese = {
   'wait until node {node} has applied its log: entry {applied} of {commit}':
     '请等待节点 {node} 应用完日志：第 {applied}/{commit} 条',
   'replicas have different content': '副本内容不同',
-  'Replicas that have applied the same log entry must have the same content. If they differ, one of them has lost or gained data (corrupt disk, copied directory). Verify with --deep, keep the replica of the leader and rebuild the other one.':
-    '应用到同一条日志的副本内容必须相同。不同说明其中一个丢失或多出了数据（磁盘损坏、目录被复制）。请用 --deep 校验，保留主副本，重建另一个。',
-  'replicas differ after log entry {applied}: documents {docs}, highest docid {maxDocids}':
-    '应用到第 {applied} 条日志后副本内容不同：文档数 {docs}，最大 docid {maxDocids}',
   'replicas share a host, rack or zone': '副本位于同一主机、机架或可用区',
   'The configured strategy keeps replicas on different hosts, racks or zones. Here a single failure stops several replicas. Move one of them.':
     '配置的策略要求副本位于不同的主机、机架或可用区。这里一次故障会使几个副本同时下线。请移走其中一个。',
@@ -355,4 +351,17 @@ export const findingsChinese = {
     '路由节点在 /ui 提供供运维人员使用的网页；设为 false 可关闭',
   'traces are sent to {host}. The running version ignores this section':
     '追踪数据会发送到 {host}。正在运行的版本忽略此配置段',
+  'replicas differ after log entry {applied}: documents {docs}, highest docid {maxDocids}[; {wrong|node|nodes} {wrong} {wrong|differs|differ} from the majority]':
+    '应用到第 {applied} 条日志后副本内容不同：文档数 {docs}，最大 docid {maxDocids}[；节点 {wrong} 与多数副本不同]',
+  'Replicas that have applied the same log entry must have the same content. If they differ, one of them has lost or gained data (corrupt disk, copied directory). If a majority agrees, the repair puts the other replica into quarantine and copies it again from the leader. Otherwise compare them with `vearchctl partitions verify ID --deep`.':
+    '应用到同一条日志的副本内容必须相同。不同说明其中一个丢失或多出了数据（磁盘损坏、目录被复制）。如果多数副本一致，修复会把另一个副本移入隔离区，并从主副本重新复制。否则请用 `vearchctl partitions verify ID --deep` 比较。',
+  'no partition server is registered, so no document can be stored': '没有已注册的分区服务器，因此无法存储文档',
+  'no partition server': '没有分区服务器',
+  'A cluster stores documents on its partition servers alone. Without one, no space can be created.':
+    '集群只在分区服务器上存储文档。没有分区服务器就无法创建空间。',
+  'the majority of masters is lost': 'master 失去多数派',
+  'Each master runs a member of etcd, which works only while a majority of its members does. Routers and partition servers that run keep serving documents. Start the masters again, with their data.':
+    '每个 master 运行一个 etcd 成员，只有多数成员在工作时 etcd 才能工作。正在运行的 router 和分区服务器会继续提供文档。请带着原有数据重新启动这些 master。',
+  '{count} of {all} masters do not respond, so etcd has lost its majority: until they return, no space or account can be changed, no failed server is replaced, and no server or router can start':
+    '{all} 个 master 中有 {count} 个无响应，etcd 已失去多数派：在它们恢复之前，无法更改空间或账户，故障的服务器不会被替换，服务器和 router 也无法启动',
 }

@@ -25,4 +25,5 @@ export const partitionsChinese = {
   'the documents in {} belong to another space: {}, with the id {}': '{0} 中的文档属于另一个空间：{1}，其编号为 {2}',
   'the partitions of space {} are being changed': '空间 {0} 的分区正在变更',
   '{} has no usable state of partition {}': '{0} 中没有分区 {1} 的可用状态',
+  'partition {}: no majority of its replicas agrees': '分区 {0}：没有多数副本一致',
 }

@@ -15,8 +15,6 @@ export const serversChinese = {
     '{0} 中的数据属于 {1}，该用户无法打开 root 写入的文件',
   'start the service, or run this command as its user: sudo -u {} vearchctl node start …':
     '请启动该服务，或以其用户身份运行此命令：sudo -u {0} vearchctl node start …',
-  '{} cannot be opened by {}': '{1} 无法打开 {0}',
-  '{} cannot be opened by {}: it belongs to {}': '{1} 无法打开 {0}：它属于 {2}',
   'give all files of the node to one user: chown -R {} DIRECTORY': '请将节点的所有文件归于同一用户：chown -R {0} 目录',
   'node {} is not running, and holds nothing; it was at {}': '节点 {0} 没有运行，也没有副本；它曾位于 {1}',
   'start it again there, then run vearchctl node uncordon {}':
@@ -120,4 +118,8 @@ export const serversChinese = {
   'node {} would not return under its id, because its files were deleted while it was running':
     '节点 {0} 不会以原编号恢复，因为它的文件在运行时被删除',
   'node {} is stopped and has no replicas, so there is nothing to move': '节点 {0} 已停止且没有副本，无需移动任何内容',
+  '{} cannot be opened by {}: it belongs to {}': '{1} 无法打开 {0}：它属于 {2}',
+  '{} is on a read-only file system': '{0} 位于只读文件系统上',
+  'mount it for writing, or change global.data': '请以可写方式挂载，或修改 global.data',
+  'check its mode and its attributes: {}': '请检查其权限和属性：{0}',
 }

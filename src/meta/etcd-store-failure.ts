@@ -57,10 +57,20 @@ export function etcdFailure(thrown: unknown): EtcdFailure {
   return {kind: 'refused', error: etcdRefusal(message, thrown)}
 }
 
-/** Leaves out the status code, and the parts of grpc-js's text for a lost connection that say nothing. */
+/** Replaces the texts of grpc-js, which speak of its inner workings. */
 function withoutGrpcTerms(message: string): string {
-  return message
-    .replace(/^\d+ [A-Z_]+: /, '')
-    .replace(/ Resolution note: $/, '')
-    .replace(/\. Last error: null\.$/, '')
+  const text = message.replace(/^\d+ [A-Z_]+: /, '').replace(/ Resolution note: .*$/, '')
+  const [, seconds, steps = ''] = /^Deadline exceeded after ([\d.]+)s(.*)$/.exec(text) ?? []
+  if (seconds !== undefined) {
+    const within = `within ${Number(Number(seconds).toFixed(1))} s`
+    const [, address] = /remote_addr=([^,]+)/.exec(steps) ?? []
+    if (address !== undefined) return `no answer from ${address} ${within}`
+    return /waiting for name resolution/i.test(steps)
+      ? `its name was not resolved ${within}`
+      : `no connection ${within}`
+  }
+  const [isUnconnected, cause = 'null'] =
+    /^No connection established\.?(?: Last error: (?:Error: )?(.*?)\.?)?$/.exec(text) ?? []
+  if (isUnconnected !== undefined) return cause === 'null' ? 'no connection' : `no connection: ${cause}`
+  return text === 'context deadline exceeded' ? 'no answer in time' : text
 }

@@ -389,11 +389,15 @@ const levels: Readonly<Record<string, Level>> = {
   fatal: 'error',
 }
 
+/** A warning about etcd's default for its own accounts, which asks nothing of an operator. */
+const atEveryStart = /^simple token is not cryptographically signed/
+
 /** etcd logs one JSON object per line, but a panic is plain text. */
 function parseLine(line: string): {level: Level; message: string; fields: Readonly<Record<string, unknown>>} {
   try {
     const {level, msg, ts: _, caller: __, ...fields}: Record<string, unknown> = JSON.parse(line)
-    return {level: levels[String(level)] ?? 'info', message: String(msg), fields}
+    const message = String(msg)
+    return {level: atEveryStart.test(message) ? 'debug' : (levels[String(level)] ?? 'info'), message, fields}
   } catch {
     return {level: 'error', message: line, fields: {}}
   }

@@ -2,6 +2,7 @@
 import {beforeAll, expect, test, vi} from 'vitest'
 import {overrule, type Proposal, proposal, proposalListing} from '../../src/admin/session/changes/proposal.js'
 import {type Approval, approve} from '../../src/cli/input/approve.js'
+import {planView} from '../../src/cli/views/plan-view.js'
 import {englishWords} from '../../src/cli/words.js'
 
 // The messages to the operator would mix with the output of the test run.
@@ -56,6 +57,15 @@ test('the plan names the fields that change in a record, however long it is', as
   expect(write.mock.calls.map(([text]) => text).join('')).toBe(
     '- change /c/space/1/1\n    refresh_interval: 1000 → 2000\n- delete db shop: {"name":"shop"} → –\n',
   )
+})
+
+test('a record of a stored plan is shown by the fields that differ, in a question and in a dry run', async () => {
+  const changed = {step: 'write /c/partition/1', subject: '', before: '{"id":1,"term":2}', after: '{"id":1,"term":3}'}
+  const write = vi.mocked(process.stderr.write)
+  write.mockClear()
+  await approve(proposal('repair', [changed]), {...nothingConfirmed, yes: true})
+  expect(write.mock.calls.map(([text]) => text).join('')).toBe('- write /c/partition/1\n    term: 2 → 3\n')
+  expect([planView.columns.before?.get(changed), planView.columns.after?.get(changed)]).toEqual([{term: 2}, {term: 3}])
 })
 
 const objected = proposal('partitions remove-replica', [step], {

@@ -3,6 +3,7 @@ import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {afterEach, beforeEach, expect, test} from 'vitest'
 import {assertOwnData, foreignFile} from '../../src/env/process/data-owner.js'
+import {CodedError} from '../../src/errors/coded-error.js'
 
 let directory: string
 beforeEach(async () => {
@@ -35,4 +36,16 @@ test('a file that may not be opened is reported with its owner', async () => {
   const denied = Object.assign(new Error(`EACCES: permission denied, open '${path}'`), {code: 'EACCES', path})
   expect((await foreignFile(denied))?.message).toMatch(/file cannot be opened by .*: it belongs to /)
   expect(await foreignFile(new Error('another'))).toBeNull()
+})
+
+test.each([
+  ['EPERM', 'cannot be opened by', 'lsattr -d'],
+  ['EROFS', 'is on a read-only file system', 'mount it for writing'],
+])('a directory that refuses its lock with %s is reported with the remedy', async (code, said, remedy) => {
+  const cause = Object.assign(new Error(code), {code, path: join(directory, 'new', 'claim')})
+  const fault = await foreignFile(new CodedError('DATA_DIR_UNWRITABLE', code, {cause}))
+  expect([fault?.detail, fault?.hint]).toEqual([
+    expect.stringContaining(`${directory} ${said}`),
+    expect.stringContaining(remedy),
+  ])
 })

@@ -16,6 +16,7 @@ import {refused} from '../diagnosis/placement/guards.js'
 import {counted} from '../messages/message.js'
 import type {StoredRecord} from '../session/records/record.js'
 import {type ClusterSnapshot, isAlive, spaceName} from '../snapshot/cluster-snapshot.js'
+import {outvotedReplicas} from '../snapshot/divergence.js'
 import {idsInUse} from '../snapshot/ids-in-use.js'
 import {docsOf, intendedReplicas, type ObservedPartition} from '../snapshot/observed-partition.js'
 import {damagedReplicas, hasReport, lastOpenReplica, rescueCommand, soundReplicas} from '../snapshot/replica-facts.js'
@@ -120,6 +121,7 @@ const recipes: Readonly<Partial<Record<string, Recipe>>> = {
   VC115: dropLock,
   VC103: addReplicas,
   VC137: rebuildReplica,
+  VC120: rebuildOutvoted,
 }
 
 function observedOf({snapshot}: PlanDraft, {subject}: Finding): ObservedPartition {
@@ -180,6 +182,21 @@ function rebuildReplica(draft: PlanDraft, finding: Finding): void {
     if (!draft.observed(observed.id).placement.replicas.includes(node)) continue
     draft.remove(observed.id, node)
     draft.add(observed.id, node)
+  }
+}
+
+function rebuildOutvoted(draft: PlanDraft, finding: Finding): void {
+  const observed = observedOf(draft, finding)
+  const {id} = observed
+  const outvoted = outvotedReplicas(observed)
+  if (outvoted.length === 0)
+    throw refused(
+      sentence`partition ${id}: no majority of its replicas agrees`,
+      `vearchctl partitions verify ${id} --deep`,
+    )
+  for (const node of outvoted) {
+    draft.remove(id, node)
+    draft.add(id, node)
   }
 }
 

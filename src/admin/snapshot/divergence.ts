@@ -5,7 +5,7 @@
 import type {NodeId} from '../../entity/ids.js'
 import type {PartitionInfo} from '../../entity/report.js'
 import {type ClusterSnapshot, clusterSnapshot} from './cluster-snapshot.js'
-import type {ObservedPartition, ObservedReplica} from './observed-partition.js'
+import {intendedReplicas, type ObservedPartition, type ObservedReplica} from './observed-partition.js'
 import type {Source} from './source.js'
 
 export interface Divergence {
@@ -26,6 +26,17 @@ export function divergence({replicas}: ObservedPartition): Divergence[] {
       contents.some(({docs, maxDocid}) => docs !== contents[0]?.docs || maxDocid !== contents[0]?.maxDocid),
     )
     .map(([applied, contents]) => ({applied, replicas: contents}))
+}
+
+/** The replicas that differ from a majority of the partition's replicas; none if no majority agrees. */
+export function outvotedReplicas(observed: ObservedPartition): NodeId[] {
+  const majority = Math.floor(intendedReplicas(observed).length / 2) + 1
+  return divergence(observed).flatMap(({replicas}) => {
+    const alike = (one: ReplicaContent) =>
+      replicas.filter(({docs, maxDocid}) => docs === one.docs && maxDocid === one.maxDocid)
+    const outvoted = replicas.filter((one) => alike(one).length < majority)
+    return outvoted.length === replicas.length ? [] : outvoted.map(({node}) => node)
+  })
 }
 
 /** Groups the replicas that can be compared with each other. */

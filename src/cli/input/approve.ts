@@ -1,6 +1,5 @@
 /** Questions on the terminal, written to stderr. Without a terminal, a change that needs a confirmation is refused at once. */
 import type {Proposal} from '../../admin/session/changes/proposal.js'
-import {isObject} from '../../entity/json.js'
 import {CodedError} from '../../errors/coded-error.js'
 import {jsonText} from '../output/json-text.js'
 import {isInteractive, notify} from '../output/output.js'
@@ -59,9 +58,10 @@ async function ask(type: 'confirm' | 'input' | 'password', message: string, {dec
 async function change(before: unknown, after: unknown): Promise<string> {
   if (before === null && after === null) return ''
   if (after === null) return `: ${brief(valueText(before))} → –`
-  if (!isObject(before) || !isObject(after)) return `: ${valueText(before)} → ${valueText(after)}`
-  const {fieldChanges} = await import('../../admin/session/changes/field-change.js')
-  return fieldChanges(before, after)
+  const {objectChanges} = await import('../../admin/session/changes/field-change.js')
+  const changes = objectChanges(before, after)
+  if (changes === null) return `: ${valueText(before)} → ${valueText(after)}`
+  return changes
     .map(({field, before: was, after: is}) => `\n    ${field}: ${valueText(was)} → ${valueText(is)}`)
     .join('')
 }

@@ -2,6 +2,7 @@ import {type Finding, subjectText} from '../../admin/diagnosis/doctor/finding.js
 import {type Catalogue, messageText} from '../../admin/messages/message.js'
 import type {PoolBalance} from '../../admin/plan/rebalance.js'
 import type {Rehearsal} from '../../admin/plan/rehearsal.js'
+import {objectChanges} from '../../admin/session/changes/field-change.js'
 import type {ProposedStep} from '../../admin/session/changes/proposal.js'
 import type {View} from '../output/view.js'
 
@@ -10,9 +11,16 @@ export const planView: View<ProposedStep> = {
   columns: {
     step: {get: ({step}) => step},
     subject: {get: ({subject}) => subject, wide: true},
-    before: {get: ({before, isInWords}) => (isInWords ? null : before)},
-    after: {get: ({after, isInWords}) => (isInWords ? null : after)},
+    before: {get: (step) => differing(step, 'before')},
+    after: {get: (step) => differing(step, 'after')},
   },
+}
+
+/** Of a record that is changed, only the fields that differ. */
+function differing(step: ProposedStep, side: 'before' | 'after'): unknown {
+  if (step.isInWords) return null
+  const changes = objectChanges(step.before, step.after)
+  return changes === null ? step[side] : Object.fromEntries(changes.map((change) => [change.field, change[side]]))
 }
 
 /** For example `pool default: imbalance 0.50 → 0.00 (node 1: 3 → 2, node 2: 1 → 2)`. */

@@ -3,8 +3,9 @@
  * root, the service can no longer open what that run has written.
  */
 import {readdir, readFile, stat} from 'node:fs/promises'
-import {join} from 'node:path'
-import {sentence} from '../../entity/sentence.js'
+import {dirname, join, resolve} from 'node:path'
+import {sentence, type Text} from '../../entity/sentence.js'
+import {shellCommand} from '../../entity/shell-word.js'
 import {CodedError} from '../../errors/coded-error.js'
 
 const root = 0
@@ -24,18 +25,25 @@ export async function assertOwnData(directories: readonly string[]): Promise<voi
   }
 }
 
-/** The fault of a start that another user's file has ended, or null if it ended for another reason. */
+/**
+ * The fault of a start that was denied a file, with its owner and the remedy; null if it ended for another reason. For a file that
+ * could not be created, it names the directory.
+ */
 export async function foreignFile(thrown: unknown): Promise<CodedError | null> {
-  const {code, path} = thrown as NodeJS.ErrnoException
-  if ((code !== 'EACCES' && code !== 'EPERM') || path === undefined) return null
-  const owner = await stat(path).catch(() => null)
-  const user = await nameOf(process.getuid?.() ?? root)
-  return new CodedError(
-    'DATA_DIR_UNWRITABLE',
-    owner === null
-      ? sentence`${path} cannot be opened by ${user}`
-      : sentence`${path} cannot be opened by ${user}: it belongs to ${await nameOf(owner.uid)}`,
-    {hint: sentence`give all files of the node to one user: chown -R ${user} DIRECTORY`, cause: thrown},
+  const denial = thrown instanceof CodedError && thrown.errorName === 'DATA_DIR_UNWRITABLE' ? thrown.cause : thrown
+  const {code = '', path: wanted} = (denial ?? {}) as NodeJS.ErrnoException
+  if (!['EACCES', 'EPERM', 'EROFS'].includes(code) || wanted === undefined) return null
+  let path = resolve(wanted)
+  while ((await uidOf(path)) === null && dirname(path) !== path) path = dirname(path)
+  const fault = (detail: Text, hint: Text) => new CodedError('DATA_DIR_UNWRITABLE', detail, {hint, cause: denial})
+  if (code === 'EROFS')
+    return fault(sentence`${path} is on a read-only file system`, sentence`mount it for writing, or change global.data`)
+  const [user, owner] = [await nameOf(process.getuid?.() ?? root), await nameOf((await uidOf(path)) ?? root)]
+  return fault(
+    sentence`${path} cannot be opened by ${user}: it belongs to ${owner}`,
+    user === owner
+      ? sentence`check its mode and its attributes: ${shellCommand`ls -ld ${path}; lsattr -d ${path}`}`
+      : sentence`give all files of the node to one user: chown -R ${user} DIRECTORY`,
   )
 }
 

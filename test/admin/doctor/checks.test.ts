@@ -886,8 +886,37 @@ const rows: readonly Row[] = [
     ['cluster'],
     nothing,
   ],
+  [
+    'no partition server',
+    'VC150',
+    (cluster) => {
+      for (const key of cluster.records.keys())
+        if (/\/(server|partition|space)\//.test(key)) cluster.records.delete(key)
+      cluster.infos.clear()
+    },
+    ['cluster'],
+    ['a server that has failed', (cluster) => cluster.fail(4)],
+  ],
+  [
+    'two of three masters that are down',
+    'VC151',
+    mastersDown(2),
+    ['cluster'],
+    ['one of three masters that is down', mastersDown(1)],
+  ],
   ['the clock of a server', 'VC127', (cluster) => cluster.clocks.set(3, -3_600_000), ['node 3'], nothing],
 ]
+
+/** Of three masters, while etcd does not answer. */
+function mastersDown(count: number) {
+  return (cluster: ClusterFixture) => {
+    cluster.store = unanswered('late', 'no response', {from: 'store', question: 'status'})
+    for (const at of [2, 3])
+      cluster.records.set(keys.member(String(at)), {name: `m${at}`, address: `m${at}`, api_port: 8817})
+    const source = (at: number) => ({from: 'master', master: `http://m${at}:8817`, question: 'GET /'}) as const
+    cluster.masters.push(...[2, 3].slice(0, count).map((at) => unanswered('unreachable', 'refused', source(at))))
+  }
+}
 
 /** Sets the log index that node 2 has reached, as the leader of partition 1 reports it. */
 function lagging(cluster: ClusterFixture, match: number): void {
@@ -923,6 +952,17 @@ test.each(rows)('health and doctor agree about %s (%s)', (_, __, broken) => {
   const {word} = healthOf(snapshot)
   const isCritical = examine(snapshot).findings.some(({severity}) => severity === 'critical')
   expect(isCritical ? word !== 'OK' : word !== 'CRITICAL').toBe(true)
+})
+
+test('a replica that differs from the majority is named, with the command that rebuilds it', () => {
+  const [found] = findingsOf(
+    checkOf('VC120'),
+    fixture((cluster) => cluster.changeInfo(3, 1, {doc_num: 49})),
+  )
+  expect([found && messageText(found.message), found?.next]).toEqual([
+    expect.stringContaining('node 3 differs from the majority'),
+    'vearchctl repair VC120 1',
+  ])
 })
 
 test('every doctor check has a test in this file', () => {

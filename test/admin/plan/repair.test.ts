@@ -22,6 +22,7 @@ const rows: readonly (readonly [string, string, Change, keysWritten: readonly st
     [partitionKey],
   ],
   ['a replica down', 'VC103', (cluster) => cluster.fail(3), []],
+  ['a replica that differs from the others', 'VC120', (cluster) => cluster.changeInfo(3, 1, {doc_num: 49}), []],
   [
     'a missing replica',
     'VC103',
@@ -147,10 +148,19 @@ test('a repaired record keeps its unknown fields and its exact integers', () => 
 test.each<[string, Change, string, string | null, RegExp]>([
   [
     'a check without an automatic repair',
-    (cluster) => cluster.changeInfo(3, 1, {doc_num: 49}),
-    'VC120',
+    (cluster) => cluster.clocks.set(3, -3_600_000),
+    'VC127',
     null,
     /cannot be repaired automatically/,
+  ],
+  [
+    'three replicas that all differ',
+    (cluster) => {
+      for (const node of [2, 3]) cluster.changeInfo(node, 1, {doc_num: node})
+    },
+    'VC120',
+    null,
+    /no majority of its replicas agrees/,
   ],
   ['nothing to repair', () => {}, 'VC102', null, /has no finding/],
   ['another subject', (cluster) => cluster.editPartition(1, {leader_name: 3}), 'VC102', '2', /has no finding for 2/],

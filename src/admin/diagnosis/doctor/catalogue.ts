@@ -1,4 +1,4 @@
-/** Every check, by code. A new check is a file in `checks`, with its texts, and a line here. */
+/** Every check, by code. A new check is a file in `faults`, with its texts, and a line here. */
 
 import {vc101} from '../faults/vc101-leaderless.js'
 import {vc102} from '../faults/vc102-recorded-leader.js'
@@ -49,6 +49,8 @@ import {vc146} from '../faults/vc146-lost-metadata.js'
 import {vc147} from '../faults/vc147-unconfirmed-writes.js'
 import {vc148} from '../faults/vc148-raft-contact.js'
 import {vc149} from '../faults/vc149-router-contact.js'
+import {vc150} from '../faults/vc150-no-servers.js'
+import {vc151} from '../faults/vc151-master-majority.js'
 import type {Check} from './check.js'
 
 export const catalogue: readonly Check[] = [
@@ -101,4 +103,6 @@ export const catalogue: readonly Check[] = [
   vc147,
   vc148,
   vc149,
+  vc150,
+  vc151,
 ]

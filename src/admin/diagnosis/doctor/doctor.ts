@@ -7,7 +7,7 @@
  * - Findings are sorted by severity, then by code. While etcd or every master is away, these come first, because servers and
  *   routers that start wait for them.
  *
- * Reading order: finding, check, checks/, catalogue, examination, this file, mutes, and the outputs.
+ * Reading order: finding, check, ../faults/, catalogue, examination, this file, mutes, and the outputs.
  */
 import {sentence} from '../../../entity/sentence.js'
 import {CodedError} from '../../../errors/coded-error.js'

@@ -1,10 +1,11 @@
 import {texts} from '../../messages/message.js'
-import {divergence} from '../../snapshot/divergence.js'
+import {divergence, outvotedReplicas} from '../../snapshot/divergence.js'
 import {doctorCheck} from '../doctor/check.js'
 import {evidence, ofPartition} from '../doctor/finding.js'
 
 const say = texts({
-  VC120: 'replicas differ after log entry {applied}: documents {docs}, highest docid {maxDocids}',
+  VC120:
+    'replicas differ after log entry {applied}: documents {docs}, highest docid {maxDocids}[; {wrong|node|nodes} {wrong} {wrong|differs|differ} from the majority]',
 })
 
 export const vc120 = doctorCheck({
@@ -13,7 +14,7 @@ export const vc120 = doctorCheck({
   severity: 'critical',
   title: 'replicas have different content',
   explanation:
-    'Replicas that have applied the same log entry must have the same content. If they differ, one of them has lost or gained data (corrupt disk, copied directory). Verify with --deep, keep the replica of the leader and rebuild the other one.',
+    'Replicas that have applied the same log entry must have the same content. If they differ, one of them has lost or gained data (corrupt disk, copied directory). If a majority agrees, the repair puts the other replica into quarantine and copies it again from the leader. Otherwise compare them with `vearchctl partitions verify ID --deep`.',
   needs: ['nodes'],
   restsOnAnswers: true,
   check({partitions}) {
@@ -22,13 +23,17 @@ export const vc120 = doctorCheck({
         subject: ofPartition(observed.id),
         message: say('VC120', {
           applied,
+          wrong: outvotedReplicas(observed),
           docs: replicas.map(({node, docs}) => `${node}:${docs}`),
           maxDocids: replicas.map(({node, maxDocid}) => `${node}:${maxDocid}`),
         }),
         evidence: replicas.map(({source, docs, maxDocid}) =>
           evidence(source, {Applied: applied, doc_num: docs, max_docid: maxDocid}),
         ),
-        next: `vearchctl partitions verify ${observed.id} --deep`,
+        next:
+          outvotedReplicas(observed).length > 0
+            ? `vearchctl repair VC120 ${observed.id}`
+            : `vearchctl partitions verify ${observed.id} --deep`,
       })),
     )
   },

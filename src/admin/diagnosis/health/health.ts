@@ -52,6 +52,7 @@ import {
 } from '../../snapshot/states/partition-health.js'
 import {registeredMaster} from '../../snapshot/states/registered-master.js'
 import {examineBy} from '../doctor/examination.js'
+import {vc150} from '../faults/vc150-no-servers.js'
 import {observedStoreFault} from '../store-fault.js'
 import {cutOffRouters} from './cut-off-routers.js'
 import {unjudgedChecks} from './unjudged-checks.js'
@@ -175,6 +176,7 @@ export function healthOf(snapshot: ClusterSnapshot): Health {
   const isOutOfReach = hasNoRouter || cutOff.some(({isCritical}) => isCritical)
   const others = [
     ...cutOff.map(({address, nodes, detail}) => say('health.routerCutOff', {address, nodes, detail})),
+    ...[...vc150.check(snapshot)].map(({message}) => message),
     ...checkReasons(snapshot),
     ...sourceReasons(snapshot),
     ...storeReasons(snapshot),

@@ -21,7 +21,7 @@ export interface ProcessPlace {
  * The command that starts a master or router without a record of its last start. The configuration file that this command was given
  * serves for both; `FILE` stands for it if there is none.
  */
-export function usualStart(role: 'master' | 'router', {config}: Pick<ClusterSnapshot, 'config'>): string {
+export function usualStart(role: 'master' | 'router' | 'ps', {config}: Pick<ClusterSnapshot, 'config'>): string {
   return `node start ${role} --conf ${config.answered ? shellWord(config.value.path) : 'FILE'}`
 }
 

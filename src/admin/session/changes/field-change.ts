@@ -22,6 +22,12 @@ export function recordChanges(before: Uint8Array | null, after: Uint8Array | nul
   return fieldChanges(decoded(before), decoded(after))
 }
 
+/** As `fieldChanges`, for two records that may be JSON texts; null unless both are objects. */
+export function objectChanges(before: unknown, after: unknown): FieldChange[] | null {
+  const [was, is] = [before, after].map((value) => (typeof value === 'string' ? decoded(Buffer.from(value)) : value))
+  return isObject(was) && isObject(is) ? fieldChanges(was, is) : null
+}
+
 export function fieldChanges(before: unknown, after: unknown, field = ''): FieldChange[] {
   if (isObject(before) && isObject(after)) {
     const names = new Set([...Object.keys(before), ...Object.keys(after)])

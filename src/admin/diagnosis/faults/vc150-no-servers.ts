@@ -1,0 +1,24 @@
+import {texts} from '../../messages/message.js'
+import {namedNodes} from '../../snapshot/replica-facts.js'
+import {doctorCheck} from '../doctor/check.js'
+import {evidence, ofCluster} from '../doctor/finding.js'
+import {usualStart} from '../remedies/start-commands.js'
+
+const say = texts({VC150: 'no partition server is registered, so no document can be stored'})
+
+export const vc150 = doctorCheck({
+  code: 'VC150',
+  group: 'nodes',
+  severity: 'warning',
+  title: 'no partition server',
+  explanation: 'A cluster stores documents on its partition servers alone. Without one, no space can be created.',
+  needs: ['metadata'],
+  check(snapshot) {
+    if (namedNodes(snapshot).size > 0) return []
+    const {keys, revision} = snapshot.metadata
+    const records = evidence({from: 'metadata', key: keys.serverPrefix, revision}, {records: 0})
+    return [
+      {subject: ofCluster, message: say('VC150'), evidence: [records], next: `vearchctl ${usualStart('ps', snapshot)}`},
+    ]
+  },
+})
