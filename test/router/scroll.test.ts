@@ -65,6 +65,14 @@ describe('a scroll', () => {
     expect(pages).toBeGreaterThanOrEqual(pagesMin)
   })
 
+  test('has whole pages beside small reads, although it asks the partitions for less at a time', async () => {
+    await createSpace('large', 1)
+    await ask('upsert', 'large', {documents: Array.from({length: 2_400}, (_, id) => documentOf(id))})
+    await ask('query', 'large', {document_ids: ['d0']})
+    const {ids, pages} = await wholeScroll('large', {limit: 1_300})
+    expect([ids.length, new Set(ids).size, pages]).toEqual([2_400, 2_400, 2])
+  })
+
   test('of an empty space ends at once', async () => {
     expect((await ask('scroll', 'empty', {})).data).toEqual({documents: [], cursor: null})
   })

@@ -10,7 +10,7 @@
  * - Clients, prompts and table libraries are imported where they are used, so that other commands start quickly.
  *
  * Reading order: `output/view.ts` (what a command returns), this file, `output/present.ts` (how it is shown), `host.ts` (shell or REPL),
- * `output/failure.ts`, `words/` (languages).
+ * `output/failure.ts`, `words.ts` (languages).
  */
 import type {ArgInput, FlagInput, InferredArgs, InferredFlags} from '@oclif/core/interfaces'
 import {messageText} from '../../admin/messages/message.js'

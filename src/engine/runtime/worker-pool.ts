@@ -70,26 +70,26 @@ export class WorkerPool {
 
   /** Returns null if all workers are about to end. */
   #choose(): TaskWorker | null {
-    const {size, work, firstNumber} = this.parts
-    const reserveOf = (place: number) =>
-      work === 'searches' && place > 0 && place === size - 1 ? lastSearcherMicros : 0
-    let [best, leastMicros] = [null as TaskWorker | null, Infinity]
-    let [isAnyIdle, leastLoad] = [false, Infinity]
+    let best: TaskWorker | null = null
+    let leastMicros = Infinity
+    const started = this.#workers.size
+    let isAnotherNeeded = started < this.parts.size
     for (const [number, worker] of this.#workers) {
       const {state, tasks, loadMicros} = worker
       if (state !== 'ready' && state !== 'starting') continue
-      const micros =
-        loadMicros +
-        (state === 'starting' ? startMicros : tasks === 0 ? wakeMicros : 0) +
-        reserveOf(number - firstNumber)
+      const delayMicros = state === 'starting' ? startMicros : tasks === 0 ? wakeMicros : 0
+      const micros = loadMicros + delayMicros + this.#reserveMicros(number - this.parts.firstNumber)
       if (micros < leastMicros) [best, leastMicros] = [worker, micros]
-      isAnyIdle ||= tasks === 0
-      leastLoad = Math.min(leastLoad, loadMicros)
+      if (loadMicros < wakeMicros + this.#reserveMicros(started)) isAnotherNeeded = false
     }
-    const running = this.#workers.size
-    if (running === size || isAnyIdle || leastLoad < wakeMicros + reserveOf(running)) return best
-    const started = this.#start()
-    return startMicros < leastMicros ? started : best
+    if (!isAnotherNeeded) return best
+    const another = this.#start()
+    return startMicros < leastMicros ? another : best
+  }
+
+  #reserveMicros(place: number): number {
+    const {work, size} = this.parts
+    return work === 'searches' && place > 0 && place === size - 1 ? lastSearcherMicros : 0
   }
 
   #start(): TaskWorker {

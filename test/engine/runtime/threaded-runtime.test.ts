@@ -37,6 +37,13 @@ test('long searches use all cores, and a short one does not wait for them', asyn
   expect(new Set(await Promise.all(searches)).size).toBe(2)
 })
 
+test('short searches that overlap share one worker, so that two cores have one left for requests', async () => {
+  const {runtime} = trialRuntime()
+  const {threadId: first} = await runtime.search(whereAmI, null, long)
+  const places = await Promise.all([1, 2, 3, 4].map(() => runtime.search(whereAmI, null, {expectedMicros: 100})))
+  expect(places.slice(1).map((place) => place.threadId)).toEqual([first, first, first])
+})
+
 test('urgent and short builds do not wait for long ones, which have a lower priority', async () => {
   const {runtime} = trialRuntime({cores: 1})
   const {cells, open} = newGate()
