@@ -15,5 +15,8 @@ test('every file that starts processes uses it, except the one that reports to s
   const paths = (await readdir(source, {recursive: true})).filter((path) => path.endsWith('.ts')).sort()
   const texts = await Promise.all(paths.map((path) => readFile(join(source, path), 'utf8')))
   const inherits = (text = '') => text.includes("'node:child_process'") && !text.includes('childEnvironment()')
-  expect(paths.filter((_, at) => inherits(texts[at]))).toEqual(['env/process/directory-claim.ts', 'env/process/systemd.ts'])
+  expect(paths.filter((_, at) => inherits(texts[at]))).toEqual([
+    'env/process/directory-claim.ts',
+    'env/process/systemd.ts',
+  ])
 })
