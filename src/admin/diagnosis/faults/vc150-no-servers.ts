@@ -14,8 +14,8 @@ export const vc150 = doctorCheck({
   explanation: 'A cluster stores documents on its partition servers alone. Without one, no space can be created.',
   needs: ['metadata'],
   check(snapshot) {
-    if (namedNodes(snapshot).size > 0) return []
-    const {keys, revision} = snapshot.metadata
+    const {keys, revision, servers} = snapshot.metadata
+    if (servers.size > 0 || namedNodes(snapshot).size > 0) return []
     const records = evidence({from: 'metadata', key: keys.serverPrefix, revision}, {records: 0})
     return [
       {subject: ofCluster, message: say('VC150'), evidence: [records], next: `vearchctl ${usualStart('ps', snapshot)}`},
