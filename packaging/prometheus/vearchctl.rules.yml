@@ -68,6 +68,13 @@ groups:
           summary: "The disks of node {{ $labels.node }} have {{ $value | humanizePercentage }} left; by default writes stop at 10 %"
           next: vearchctl partitions disk
           explain: vearchctl doctor explain VC123
+      - alert: VearchCertificateExpires
+        expr: vearch_tls_certificate_expiry_timestamp_seconds - time() < 30 * 86400
+        labels: {severity: warning, check: VC152}
+        annotations:
+          summary: "The certificate of {{ $labels.instance }} expires within 30 days, or has expired"
+          next: vearchctl doctor VC152
+          explain: vearchctl doctor explain VC152
       - alert: VearchEtcdMemberDown
         expr: max by (cluster, member) (vearch_etcd_up) == 0
         for: 1m

@@ -359,6 +359,16 @@ export const findingsChinese = {
   'no partition server': '没有分区服务器',
   'A cluster stores documents on its partition servers alone. Without one, no space can be created.':
     '集群只在分区服务器上存储文档。没有分区服务器就无法创建空间。',
+  'a certificate expires or has expired': '证书即将过期或已过期',
+  'A certificate that a process presents, or that of its authority, expires within 30 days or has expired. Replace the files that [tls] names on that machine: the process uses them within seconds, without a restart. Masters and routers present a certificate only with tls.http; their metric has its expiry in any case.':
+    '某个进程出示的证书或其签发机构的证书将在 30 天内过期，或已经过期。请在该机器上替换 [tls] 指定的文件：进程会在几秒内启用新文件，无需重启。master 和 router 仅在设置 tls.http 时出示证书；其指标始终包含证书的过期时间。',
+  'the certificate {name} expires at {at}, in {days} {days|day|days}: replace its file':
+    '证书 {name} 将于 {at} 过期，还剩 {days} 天：请替换其文件',
+  'the certificate {name} expired at {at}: open connections work, but no new one can be made until its file is replaced':
+    '证书 {name} 已于 {at} 过期：已建立的连接仍可使用，但在替换其文件之前无法建立新连接',
+  'the certificate of node {node} has expired': '节点 {node} 的证书已过期',
+  'its process runs, but its certificate has expired, so no new connection to it can be made':
+    '其进程在运行，但证书已过期，因此无法与它建立新连接',
   'the majority of masters is lost': 'master 失去多数派',
   'Each master runs a member of etcd, which works only while a majority of its members does. Routers and partition servers that run keep serving documents. Start the masters again, with their data.':
     '每个 master 运行一个 etcd 成员，只有多数成员在工作时 etcd 才能工作。正在运行的 router 和分区服务器会继续提供文档。请带着原有数据重新启动这些 master。',

@@ -167,6 +167,10 @@ export const families = {
     labels: ['member'],
   },
   vearch_etcd_alarms: {type: 'gauge', help: 'Alarms and faults that an etcd member reports.', labels: ['member']},
+  vearch_tls_certificate_expiry_timestamp_seconds: {
+    type: 'gauge',
+    help: 'When the certificate of a process with `[tls]` expires, in seconds since the epoch.',
+  },
 } as const satisfies Readonly<Record<string, MetricFamily>>
 
 export type FamilyName = keyof typeof families

@@ -36,7 +36,7 @@ import {httpPorts} from './node-ports.js'
 import {nodeTls} from './node-tls.js'
 import type {NodeTracing} from './node-tracing.js'
 import {ownMaster} from './own-master.js'
-import {engineMetrics} from './role-metrics.js'
+import {engineMetrics, tlsMetrics} from './role-metrics.js'
 import {type NodeParts, type SharedPort, startMaster, startPartitionServer, startRouter, version} from './roles.js'
 import {type NodeStep, StartStack} from './start-stack.js'
 import {type NodeWait, StartWaits} from './start-waits.js'
@@ -106,6 +106,7 @@ export async function startNode(given: NodeOptions): Promise<RunningNode> {
     }
     await assertPortsFree(env.network, listenHost(config), httpPorts(config, roles, master))
     const monitoring = new Monitoring(env, config)
+    if (tls !== undefined) monitoring.metrics.addSource(tlsMetrics(tls))
     await monitoring.start(roles, master)
     stack.push('monitoring', () => monitoring.stop())
     const store = await openMetadata(stack, {...options, master, fail})

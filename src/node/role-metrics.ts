@@ -3,6 +3,7 @@
 import type {ThreadedRuntime} from '../engine/runtime/threaded-runtime.js'
 import type {DbId, NodeId} from '../entity/ids.js'
 import type {Clock} from '../env/clock.js'
+import type {Tls} from '../env/net/tls.js'
 import type {Master} from '../master/master.js'
 import type {MetaRepository} from '../meta/repository.js'
 import type {MetricSample, MetricSource} from '../metrics/metrics.js'
@@ -57,6 +58,10 @@ export function engineMetrics(runtime: ThreadedRuntime): MetricSource {
     sample('vearch_engine_crashes_total', runtime.crashes, {})
     sample('vearch_engine_resident_memory_bytes', runtime.allocatedBytes, {})
   }
+}
+
+export function tlsMetrics(tls: Tls): MetricSource {
+  return (sample) => sample('vearch_tls_certificate_expiry_timestamp_seconds', tls.expiresAtMs() / 1_000, {})
 }
 
 function replicaMetrics(replica: PartitionReplica, db: string, nodeId: NodeId, sample: MetricSample): void {

@@ -42,6 +42,8 @@ export class ClusterFixture {
   readonly routers = new Map<string, Answer<RouterReport>>()
   /** How far the clocks of nodes are ahead, in milliseconds. */
   readonly clocks = new Map<number, number>()
+  /** By node: in how many days its certificate expires. */
+  readonly certificates = new Map<number, number>()
   readonly leases = new Map<string, number | null>()
   /** By node: the replicas that it has on its disk and did not open. */
   readonly unopened = new Map<number, UnopenedReplica[]>()
@@ -318,6 +320,11 @@ export class ClusterFixture {
           .map(([node, answer]) => [nodeId(node), answer]),
       ),
       routers: new Map([...metadata.routers.keys()].map((ip) => [ip, this.routers.get(ip) ?? routerAnswer(ip)])),
+      certificates: [...this.certificates].map(([node, days]) => ({
+        name: `CN=node${node}`,
+        expiresAtMs: nowMs + days * 86_400_000,
+        source: {from: 'node', node: nodeId(node), question: 'TLS handshake'},
+      })),
       disks: this.disks,
       config: this.config,
       lastBackup: this.lastBackup,

@@ -1,21 +1,33 @@
 /** Certificates for tests, created with openssl: an authority, and certificates that it has signed. */
 import {execFile} from 'node:child_process'
-import {mkdtemp, readFile, rm} from 'node:fs/promises'
+import {mkdtemp, readFile, rename, rm} from 'node:fs/promises'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {promisify} from 'node:util'
 import type {Certificates} from '../../src/env/net/tls.js'
 
 const openssl = (...args: readonly string[]) => promisify(execFile)('openssl', args)
-const ecKey = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:prime256v1', '-nodes', '-days', '1']
+const ecKey = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:prime256v1', '-nodes']
 
 export class Authority {
   private constructor(readonly directory: string) {}
 
-  static async make(): Promise<Authority> {
+  static async make(days = 365): Promise<Authority> {
     const authority = new Authority(await mkdtemp(join(tmpdir(), 'certificates-')))
     const {ca_file, keyOf} = authority
-    await openssl('req', '-x509', ...ecKey, '-subj', '/CN=authority', '-keyout', keyOf('ca'), '-out', ca_file)
+    await openssl(
+      'req',
+      '-x509',
+      ...ecKey,
+      '-days',
+      `${days}`,
+      '-subj',
+      '/CN=authority',
+      '-keyout',
+      keyOf('ca'),
+      '-out',
+      ca_file,
+    )
     return authority
   }
 
@@ -28,8 +40,30 @@ export class Authority {
     const [cert_file, key_file] = [join(this.directory, `${name}.pem`), this.keyOf(name)]
     const signer = ['-CA', this.ca_file, '-CAkey', this.keyOf('ca')]
     const subject = ['-subj', `/CN=${name}`, '-addext', `subjectAltName=IP:${address}`]
-    await openssl('req', '-x509', ...ecKey, ...subject, ...signer, '-keyout', key_file, '-out', cert_file)
+    await openssl(
+      'req',
+      '-x509',
+      ...ecKey,
+      '-days',
+      '365',
+      ...subject,
+      ...signer,
+      '-keyout',
+      key_file,
+      '-out',
+      cert_file,
+    )
     return {cert_file, key_file}
+  }
+
+  /** Signs the certificate `name` for 127.0.0.1 again, with the same key. With negative `days`, it has expired. */
+  async renew(name: string, days: number): Promise<void> {
+    const path = (extension: string) => join(this.directory, `${name}.${extension}`)
+    const subject = ['-subj', `/CN=${name}`, '-addext', 'subjectAltName=IP:127.0.0.1']
+    await openssl('req', '-new', '-key', this.keyOf(name), ...subject, '-out', path('csr'))
+    const signer = ['-CA', this.ca_file, '-CAkey', this.keyOf('ca'), '-copy_extensions', 'copy']
+    await openssl('x509', '-req', '-in', path('csr'), ...signer, '-days', `${days}`, '-out', path('next'))
+    await rename(path('next'), path('pem'))
   }
 
   async certificates(name: string, address?: string): Promise<Certificates> {

@@ -4,6 +4,7 @@
  * no signkey to ask the servers with. A debug bundle contains a finished snapshot.
  */
 
+import type {TlsConfig} from '../../config/config.js'
 import type {LoadedConfig} from '../../config/loaded.js'
 import type {NodeId} from '../../entity/ids.js'
 import {sentence} from '../../entity/sentence.js'
@@ -20,6 +21,7 @@ import type {Session} from '../session/session.js'
 import {type Answer, answered, failed} from './answer.js'
 import {lastBackup} from './backup-log.js'
 import {bundledSnapshot} from './bundle/bundle.js'
+import type {CertificateReader} from './certificates.js'
 import {type ClusterSnapshot, hasNodeReports} from './cluster-snapshot.js'
 import {collect} from './collect.js'
 import {readDataDirectories} from './disk-reading.js'
@@ -107,6 +109,7 @@ async function observe(
     isLive ? lastBackup(session) : null,
   ])
   const disks = dataDirectories.map((directories) => () => readDataDirectories(env.disk, directories))
+  const tls = isLive && config?.answered ? (config.value.config?.tls ?? null) : null
   const sources = {
     ...{metadata, store, masters, nodes, disks, isAsked, clock: env.clock},
     router: isLive && namesMasters(session) ? await routerAsker(session) : null,
@@ -114,6 +117,7 @@ async function observe(
     ...(isPatient ? {patienceMs: () => patienceMs(session)} : {}),
     storeEndpoints: isLive ? await connections.etcdEndpoints() : [],
     quotaBytes: (endpoint: string, until: AbortSignal) => askQuota(session, endpoint, until),
+    ...(tls === null ? {} : {certificates: await certificateReader(env, tls)}),
     ...(config === null ? {} : {config}),
     ...(backup === null ? {} : {lastBackup: backup}),
   }
@@ -218,6 +222,15 @@ async function routerAsker({connections}: Session): Promise<RouterAsker> {
     const calls = new MasterCalls({masters, user, password, tls, signal, kind: 'router', onAsk: () => {}})
     return routerReportIn((await calls.get('/?ping=true')).data)
   }
+}
+
+async function certificateReader({disk}: Pick<Env, 'disk'>, config: TlsConfig): Promise<CertificateReader> {
+  const [{presentedExpiry}, {callerTls}] = await Promise.all([
+    import('../../env/net/certificate.js'),
+    import('../../node/node-tls.js'),
+  ])
+  const tls = await callerTls(disk, config)
+  return {hasHttps: config.http, read: (address, signal) => presentedExpiry(addressIn(address), tls, signal)}
 }
 
 /** Versions before 3.6 report the quota only among their metrics. */

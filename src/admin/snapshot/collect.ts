@@ -24,6 +24,7 @@ import {MetadataReader} from '../session/records/metadata-reader.js'
 import type {StoredRecord} from '../session/records/record.js'
 import {type Answer, answered, isNotResponding, isThere, type NoAnswer, otherSignkey, unanswered} from './answer.js'
 import {type AskOptions, answer, each, within} from './asking.js'
+import type {CertificateReader, PresentedCertificate} from './certificates.js'
 import {type ClusterSnapshot, clusterSnapshot, hasNodeReports} from './cluster-snapshot.js'
 import {knownRouters} from './known-routers.js'
 import {type MasterSource, masterReport, serversOfMaster} from './master-answers.js'
@@ -59,6 +60,8 @@ export interface SnapshotSources {
    * must not make a healthy process look frozen.
    */
   readonly patienceMs?: () => number
+  /** Absent if the cluster uses no TLS. */
+  readonly certificates?: CertificateReader
   /** Where etcd answers clients. */
   readonly storeEndpoints?: readonly string[]
   /** Asks etcd for its quota if its status lacks it; null if it does not tell. */
@@ -84,19 +87,21 @@ export async function collect(sources: SnapshotSources, {signal, nodeTimeoutMs}:
   const {clock} = sources
   const takenAtMs = clock.wallMs()
   const metadata = await readMetadata(sources, options.signal)
-  const [store, leases, masters, {nodes, isSignkeyRefused}, failedNodes, routers, disks] = await Promise.all([
-    askStore(sources, options),
-    askLeases(sources, metadata, options),
-    each(sources.masters, (master) => {
-      const ask = (limits: AskOptions) => masterReport(master, clock, (get) => within(get, sources, limits))
-      return askProcess(ask, master.url, isHttpTaken, sources, options)
-    }),
-    askNodes(sources, metadata, options),
-    // The answer tells whether a server without a lease has ended, does not respond, or runs without reaching etcd.
-    askEachNode(sources, metadata.keys.cluster, [...lastAddresses(metadata)], options),
-    askRouters(sources, metadata, options),
-    Promise.all((sources.disks ?? []).map((read) => read())),
-  ])
+  const [store, leases, masters, {nodes, isSignkeyRefused}, failedNodes, routers, certificates, disks] =
+    await Promise.all([
+      askStore(sources, options),
+      askLeases(sources, metadata, options),
+      each(sources.masters, (master) => {
+        const ask = (limits: AskOptions) => masterReport(master, clock, (get) => within(get, sources, limits))
+        return askProcess(ask, master.url, isHttpTaken, sources, options)
+      }),
+      askNodes(sources, metadata, options),
+      // The answer tells whether a server without a lease has ended, does not respond, or runs without reaching etcd.
+      askEachNode(sources, metadata.keys.cluster, [...lastAddresses(metadata)], options),
+      askRouters(sources, metadata, options),
+      askCertificates(sources, metadata, options),
+      Promise.all((sources.disks ?? []).map((read) => read())),
+    ])
   options.signal.throwIfAborted()
   const config = sources.config ?? unanswered('notAsked', 'needs --conf', noConfig)
   const facts: SnapshotFacts = {
@@ -109,6 +114,7 @@ export async function collect(sources: SnapshotSources, {signal, nodeTimeoutMs}:
     ...(isSignkeyRefused ? {isSignkeyRefused} : {}),
     failedNodes,
     routers,
+    ...(certificates === null ? {} : {certificates}),
     disks,
     config,
     lastBackup:
@@ -299,6 +305,32 @@ async function askRouters(
     return [name, isOther ? unanswered('impostor', `router of cluster ${given.value.cluster}`, source) : given] as const
   })
   return new Map(asked)
+}
+
+async function askCertificates(
+  sources: SnapshotSources,
+  metadata: Metadata,
+  options: AskOptions,
+): Promise<PresentedCertificate[] | null> {
+  const {certificates: reader, masters, isAsked = () => true} = sources
+  if (reader === undefined) return null
+  const question = 'TLS handshake'
+  const servers = [
+    ...[...metadata.servers].map(([node, {value}]) => [node, value] as const),
+    ...lastAddresses(metadata),
+  ]
+  const listeners: [string, PresentedCertificate['source']][] = servers
+    .filter(([node]) => isAsked(node))
+    .map(([node, {ip, rpc_port}]) => [authorityOf(ip, rpc_port), {from: 'node', node, question}])
+  if (reader.hasHttps) {
+    for (const {url} of masters) listeners.push([url, {from: 'master', master: url, question}])
+    for (const router of knownRouters(metadata).values()) listeners.push([router, {from: 'router', router, question}])
+  }
+  const asked = await each(listeners, async ([address, source]) => {
+    const given = await answer(source, (signal) => reader.read(address, signal), sources, options)
+    return given.answered && given.value !== null ? [{...given.value, source}] : []
+  })
+  return asked.flat()
 }
 
 function isIdentityMismatch(given: Answer<NodeReport> | undefined): boolean {

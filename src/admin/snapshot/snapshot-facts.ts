@@ -6,6 +6,7 @@ import type {LeaseId, MetaStatus} from '../../meta/store.js'
 import type {Deletion} from '../session/changes/deletions.js'
 import type {Metadata} from '../session/records/metadata.js'
 import type {Answer} from './answer.js'
+import type {PresentedCertificate} from './certificates.js'
 import type {DiskReport, MasterReport, NodeReport, RouterReport} from './reports.js'
 
 export interface SnapshotFacts {
@@ -25,6 +26,8 @@ export interface SnapshotFacts {
   readonly failedNodes: ReadonlyMap<NodeId, Answer<NodeReport>>
   /** Every router that has a record, by its name as in `knownRouters`. */
   readonly routers: ReadonlyMap<string, Answer<RouterReport>>
+  /** Absent if the configuration has no `[tls]`. */
+  readonly certificates?: readonly PresentedCertificate[]
   readonly disks: readonly Answer<DiskReport>[]
   readonly config: Answer<LoadedConfig>
   /** The time of the last metadata backup in wall-clock milliseconds; null if there was none. */

@@ -1,5 +1,6 @@
 /** The TLS settings of both ends of a connection. */
 import {createSecureContext, type SecureContextOptions} from 'node:tls'
+import {expiryOf} from './certificate.js'
 import type {TlsDialOptions, TlsListenOptions} from './network.js'
 
 export interface Tls {
@@ -8,6 +9,8 @@ export interface Tls {
   readonly listen: TlsListenOptions
   /** For HTTP, where clients with a password need no certificate and may be older. */
   readonly listenHttp: TlsListenOptions
+  /** When the certificate in use expires, in wall-clock milliseconds. */
+  expiresAtMs(): number
   /** Uses other certificates for new connections. Throws, and changes nothing, if they are invalid. */
   renew(certificates: Certificates): void
 }
@@ -38,6 +41,7 @@ export function tlsOf(certificates: Certificates, {mutual, httpMutual = false, v
   const dialWith = ({ca, ...own}: Certificates) => tlsToDial({ca, own: isOwnNeeded ? own : null, verifyHost})
   const context = checkedContext(certificates)
   const dial = dialWith(certificates)
+  let {expiresAtMs} = expiryOf(certificates.cert)
   const listeners = new Set<(context: SecureContextOptions) => void>()
   const onRenewed = (use: (context: SecureContextOptions) => void) => void listeners.add(use)
   const listenWith = (asksClients: boolean): TlsListenOptions => ({
@@ -51,8 +55,10 @@ export function tlsOf(certificates: Certificates, {mutual, httpMutual = false, v
     dial,
     listen: {...listenWith(mutual), minVersion: 'TLSv1.3'},
     listenHttp: {...listenWith(httpMutual), minVersion: 'TLSv1.2'},
+    expiresAtMs: () => expiresAtMs,
     renew(renewed) {
       const next = checkedContext(renewed)
+      expiresAtMs = expiryOf(renewed.cert).expiresAtMs
       Object.assign(dial, dialWith(renewed))
       for (const use of listeners) use(next)
     },

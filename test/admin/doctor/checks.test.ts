@@ -904,6 +904,14 @@ const rows: readonly Row[] = [
     ['cluster'],
     ['one of three masters that is down', mastersDown(1)],
   ],
+  [
+    'a certificate that expires in 29 days',
+    'VC152',
+    (cluster) => cluster.certificates.set(2, 29),
+    ['node 2'],
+    ['one that expires in 31 days', (cluster) => cluster.certificates.set(2, 31)],
+  ],
+  ['a certificate that has expired', 'VC152', (cluster) => cluster.certificates.set(2, -1), ['node 2'], nothing],
   ['the clock of a server', 'VC127', (cluster) => cluster.clocks.set(3, -3_600_000), ['node 3'], nothing],
 ]
 
@@ -963,6 +971,18 @@ test('a replica that differs from the majority is named, with the command that r
     expect.stringContaining('node 3 differs from the majority'),
     'vearchctl repair VC120 1',
   ])
+})
+
+test('a server whose certificate has expired is not called down or frozen', () => {
+  const snapshot = fixture((cluster) => {
+    cluster.certificates.set(2, -1)
+    const source = {from: 'node', node: nodeId(2), question: 'partitionInfo'} as const
+    cluster.failures.set(2, unanswered('unreachable', 'certificate has expired', source))
+  })
+  expect(healthOf(snapshot).reasons.map((reason) => messageText(reason))).toContain(
+    'the certificate of node 2 has expired',
+  )
+  expect(examine(snapshot, {codes: ['VC134', 'VC152']}).findings).toMatchObject([{code: 'VC152', severity: 'critical'}])
 })
 
 test('every doctor check has a test in this file', () => {

@@ -1,8 +1,11 @@
 /**
  * Connections between nodes over TLS: which certificates are accepted, and what happens with invalid certificate files.
  */
+import {readFile} from 'node:fs/promises'
+import {join} from 'node:path'
 import {afterAll, afterEach, beforeAll, describe, expect, it} from 'vitest'
 import {silentLog} from '../../../src/env/log.js'
+import {presentedExpiry} from '../../../src/env/net/certificate.js'
 import {dial} from '../../../src/env/net/dial.js'
 import {Listener} from '../../../src/env/net/listener.js'
 import {type Certificates, type TlsPolicy, tlsOf} from '../../../src/env/net/tls.js'
@@ -97,6 +100,41 @@ describe('two nodes', () => {
   ]
   it.each(cases)('%s', async (_, ends, expected) => {
     expect(await connects(...ends())).toBe(expected)
+  })
+})
+
+describe('the expiry of a certificate', () => {
+  const policy = {mutual: true, verifyHost: true}
+  const daysUntil = (ms = 0) => Math.round((ms - Date.now()) / 86_400_000)
+
+  async function presented(certificates: Certificates, {isTls = true} = {}) {
+    const {listen, dial} = tlsOf(certificates, policy)
+    const options = {address: {host, port: 0}, authKey, tls: isTls ? listen : undefined, protocol: 'test'}
+    const listener = new Listener(env, options, () => silent)
+    listeners.push(listener)
+    return presentedExpiry({host, port: await listener.start()}, dial, new AbortController().signal)
+  }
+
+  it('is read from a listener and follows a renewal, also when it has passed', async () => {
+    const valid = await ours.certificates('old')
+    await ours.renew('old', -1)
+    const expired = {...valid, cert: await readFile(join(ours.directory, 'old.pem'))}
+    const expiry = await presented(expired)
+    expect([expiry?.name, daysUntil(expiry?.expiresAtMs)]).toEqual(['CN=old', -1])
+    const tls = tlsOf(expired, policy)
+    expect(daysUntil(tls.expiresAtMs())).toBe(-1)
+    tls.renew(valid)
+    expect(daysUntil(tls.expiresAtMs())).toBe(365)
+  })
+
+  it('is that of the authority if that comes first', async () => {
+    const short = await Authority.make(3)
+    const expiry = await presented(await short.certificates('node')).finally(() => short.remove())
+    expect([expiry?.name, daysUntil(expiry?.expiresAtMs)]).toEqual(['CN=authority', 3])
+  })
+
+  it('is unknown for a listener without TLS', async () => {
+    expect(await presented(node, {isTls: false})).toBeNull()
   })
 })
 

@@ -51,6 +51,7 @@ import {vc148} from '../faults/vc148-raft-contact.js'
 import {vc149} from '../faults/vc149-router-contact.js'
 import {vc150} from '../faults/vc150-no-servers.js'
 import {vc151} from '../faults/vc151-master-majority.js'
+import {vc152} from '../faults/vc152-certificate.js'
 import type {Check} from './check.js'
 
 export const catalogue: readonly Check[] = [
@@ -105,4 +106,5 @@ export const catalogue: readonly Check[] = [
   vc149,
   vc150,
   vc151,
+  vc152,
 ]

@@ -30,6 +30,8 @@ export const vc134 = doctorCheck({
     )
     for (const [node, answer] of [...nodes, ...withoutLease]) {
       if (answer.answered || !['late', 'unreachable', 'refused'].includes(answer.noAnswer.reason)) continue
+      // That is VC152.
+      if (absenceOf(node, snapshot) === 'expired') continue
       const record = metadata.servers.get(node)
       const place =
         record?.value ?? metadata.failServers.get(node)?.value.server ?? metadata.startedServers.get(node)?.value

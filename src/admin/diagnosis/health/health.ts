@@ -99,6 +99,7 @@ const say = texts({
   'health.node.starting': 'node {node} is starting: it opens its partitions',
   'health.node.waiting': 'node {node} is down: its process is not running, or waits for etcd or a master',
   'health.node.displaced': 'node {node} is down, and another program listens at its address',
+  'health.node.expired': 'the certificate of node {node} has expired',
   'health.node.stuck': 'node {node} accepts connections but does not respond: it is busy or frozen',
   'health.node.unresponsive': 'node {node} does not respond: down, cut off or frozen',
   'health.node.withoutLease': 'node {node} runs, but does not reach etcd',

@@ -110,6 +110,8 @@ export function returnCommand(node: NodeId, snapshot: ClusterSnapshot): string {
       return 'vearchctl health --wait ok --timeout 10m'
     case 'displaced':
       return portHolderCommand(node, snapshot) ?? start
+    case 'expired':
+      return 'vearchctl doctor VC152'
     case 'stuck':
       // A healthy server on a busy machine can be late once.
       return wasAskedAgain(node, snapshot)
@@ -126,7 +128,7 @@ export function returnCommand(node: NodeId, snapshot: ClusterSnapshot): string {
 
 /** For a server that has a lease and does not answer. */
 export function nextForSilent(node: NodeId, snapshot: ClusterSnapshot): string {
-  const isKnown = ['ended', 'starting', 'displaced', 'stuck'].includes(absenceOf(node, snapshot) ?? '')
+  const isKnown = ['ended', 'starting', 'displaced', 'expired', 'stuck'].includes(absenceOf(node, snapshot) ?? '')
   return isKnown ? returnCommand(node, snapshot) : `vearchctl node ping ${node}`
 }
 

@@ -13,8 +13,10 @@ import {
 } from '../../snapshot/states/node-state.js'
 import {presentLeader} from '../../snapshot/states/partition-health.js'
 import {successorAtAddress, successorInDirectory} from '../../snapshot/successor-at-address.js'
+import type {Check} from '../doctor/check.js'
 import {type Evidence, evidence, ofNode, recordEvidence, type Subject, subjectText} from '../doctor/finding.js'
 import {vc123} from '../faults/vc123-resources.js'
+import {vc152} from '../faults/vc152-certificate.js'
 import {hasReplicaToRebuild} from '../remedies/replica-commands.js'
 import {
   nextForDamaged,
@@ -52,6 +54,7 @@ const say = texts({
   'why.node.ended': 'nothing listens at its address: the process is not running',
   'why.node.displaced':
     'another program listens at its address, and its own process is not running: end that program or change ps.rpc_port, then start the server',
+  'why.node.expired': 'its process runs, but its certificate has expired, so no new connection to it can be made',
   'why.node.stuck':
     'its address accepts connections, so its process is there: it is busy or frozen; if this lasts, end it and start it again',
   'why.node.unresponsive': 'no response from its address: the machine is down or cut off, or the process is frozen',
@@ -84,7 +87,7 @@ export function whyNode(snapshot: ClusterSnapshot, node: NodeId): Cause {
   const because = [
     ...root.because,
     ...(count > 0 && keepsData(snapshot, node) ? [cause(say('why.node.newDisk', {node}))] : []),
-    ...fullCauses(snapshot, ofNode(node)),
+    ...[vc123, vc152].flatMap((check) => causesFoundBy(check, snapshot, ofNode(node))),
     cause(say('why.node.holds', {count, leaders})),
     ...faultyReplicas(snapshot, node),
     ...onlyHere(snapshot, node),
@@ -126,9 +129,9 @@ function stoppedCause({metadata}: ClusterSnapshot, node: NodeId): Cause {
   })
 }
 
-/** A full disk or memory, in the words and with the next command of the doctor. */
-export function fullCauses(snapshot: ClusterSnapshot, wanted: Subject): Cause[] {
-  return [...vc123.check(snapshot)]
+/** What a check finds about a subject, in the words and with the next command of the doctor. */
+export function causesFoundBy({check}: Check, snapshot: ClusterSnapshot, wanted: Subject): Cause[] {
+  return [...check(snapshot)]
     .filter(({subject}) => subjectText(subject) === subjectText(wanted))
     .map(({message, evidence, next}) => cause(message, {evidence, next}))
 }

@@ -27,11 +27,12 @@ import {contactWith, nodeState} from '../../snapshot/states/node-state.js'
 import {partitionHealth} from '../../snapshot/states/partition-health.js'
 import {successorAtAddress} from '../../snapshot/successor-at-address.js'
 import {type Evidence, evidence, ofPartition, raftEvidence, recordEvidence} from '../doctor/finding.js'
+import {vc123} from '../faults/vc123-resources.js'
 import {keepRunning, vc137} from '../faults/vc137-damaged-replica.js'
 import {awaitsRestart, blockedReplicaCommand, membersRepair, replicaRemedy} from '../remedies/replica-commands.js'
 import {observedStoreFault} from '../store-fault.js'
 import {type Cause, cause, withPossibleCommands} from './cause.js'
-import {fullCauses, nodeCause} from './why-node.js'
+import {causesFoundBy, nodeCause} from './why-node.js'
 
 const say = texts({
   'why.partition': 'partition {id}[ of {space}] is {state}',
@@ -143,7 +144,7 @@ function explained(snapshot: ClusterSnapshot, id: PartitionId): Cause {
     return cause(message, {evidence: evidences})
   }
   const open = lastOpenReplica(observed)
-  const full = reason?.id === 'state.exhausted' ? fullCauses(snapshot, ofPartition(id)) : []
+  const full = reason?.id === 'state.exhausted' ? causesFoundBy(vc123, snapshot, ofPartition(id)) : []
   // A replica that was still joining may have documents when all members are down.
   const lacksQuorum = state === 'leaderless' || (state === 'lost' && !lacksDocuments(observed))
   const because = [

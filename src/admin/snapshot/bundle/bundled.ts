@@ -9,7 +9,7 @@ import {type StoredAnswer, storedAnswer} from './stored-answer.js'
 export type BundledLogs = readonly (readonly [NodeId, StoredAnswer<readonly LogLine[]>])[]
 
 /** The fields that a bundle's first line has in addition to those of a backup. Maps are stored as their entries. */
-export interface Bundled extends Pick<SnapshotFacts, 'takenAtMs' | 'settings'> {
+export interface Bundled extends Pick<SnapshotFacts, 'takenAtMs' | 'settings' | 'certificates'> {
   readonly store: StoredAnswer<MetaStatus>
   readonly masters: readonly StoredAnswer<MasterReport>[]
   readonly nodes: readonly (readonly [NodeId, StoredAnswer<NodeReport>])[]
@@ -23,7 +23,7 @@ export interface Bundled extends Pick<SnapshotFacts, 'takenAtMs' | 'settings'> {
 
 /** Extracts what comes from other sources than the metadata. */
 export function bundled(snapshot: ClusterSnapshot): Bundled {
-  const {takenAtMs, store, masters, settings, nodes, failedNodes, routers, leases} = snapshot
+  const {takenAtMs, store, masters, settings, nodes, failedNodes, routers, leases, certificates} = snapshot
   return {
     takenAtMs,
     store: storedAnswer(store),
@@ -33,5 +33,6 @@ export function bundled(snapshot: ClusterSnapshot): Bundled {
     nodes: [...nodes].map(([node, answer]) => [node, storedAnswer(answer)]),
     failedNodes: [...failedNodes].map(([node, answer]) => [node, storedAnswer(answer)]),
     routers: [...routers].map(([ip, answer]) => [ip, storedAnswer(answer)]),
+    ...(certificates === undefined ? {} : {certificates}),
   }
 }

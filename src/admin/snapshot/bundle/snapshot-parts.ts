@@ -53,7 +53,7 @@ export function bundledIn({sample, parts}: SampledState): Bundled {
     ])
   }
   const others = Object.fromEntries(parts) as unknown as Bundled
-  const {store, masters, settings, leases, failedNodes = [], routers = []} = others
+  const {store, masters, settings, leases, failedNodes = [], routers = [], certificates = []} = others
   nodes.sort(([a], [b]) => a - b)
-  return {takenAtMs: Date.parse(sample.at), store, masters, settings, leases, failedNodes, routers, nodes}
+  return {takenAtMs: Date.parse(sample.at), store, masters, settings, leases, failedNodes, routers, nodes, certificates}
 }

@@ -6,6 +6,7 @@
 import type {NodeId} from '../../../entity/ids.js'
 import type {Metadata} from '../../session/records/metadata.js'
 import {isThere} from '../answer.js'
+import {expiredCertificate} from '../certificates.js'
 import type {ClusterSnapshot} from '../cluster-snapshot.js'
 import {isQuotaReached} from './conditions.js'
 
@@ -92,18 +93,28 @@ function isReturning(id: NodeId, snapshot: ClusterSnapshot): boolean {
  * - `ended`: nothing listens at its address, so its process is not running.
  * - `starting`: it is opening its partitions.
  * - `displaced`: its process is not running, and another program listens at its address.
+ * - `expired`: it runs, but accepts no new connection, because its certificate has expired.
  * - `stuck`: it accepts connections and does not answer. The process is there, and busy or frozen.
  * - `unresponsive`: no answer. The machine may be down or cut off, or the process frozen.
  * - `withoutLease`: it answers, but its lease expired, because it does not reach etcd.
  * - `storeFull`: it answers, but cannot register, because etcd is full.
  */
-export type Absence = 'ended' | 'starting' | 'displaced' | 'stuck' | 'unresponsive' | 'withoutLease' | 'storeFull'
+export type Absence =
+  | 'ended'
+  | 'starting'
+  | 'displaced'
+  | 'expired'
+  | 'stuck'
+  | 'unresponsive'
+  | 'withoutLease'
+  | 'storeFull'
 
 export function absenceOf(id: NodeId, snapshot: ClusterSnapshot): Absence | null {
   const {metadata, nodes, failedNodes} = snapshot
   const answer = nodes.get(id) ?? failedNodes.get(id)
   if (answer === undefined) return null
   if (answer.answered) return metadata.servers.has(id) ? null : isQuotaReached(snapshot) ? 'storeFull' : 'withoutLease'
+  if (expiredCertificate(id, snapshot) !== undefined) return 'expired'
   const {reason, detail, isTaken = false, isStarting = false} = answer.noAnswer
   if (isStarting && !hasLostRaftPort(id, metadata)) return 'starting'
   if (isTaken) return 'displaced'

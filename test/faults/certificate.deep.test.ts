@@ -1,0 +1,40 @@
+import {expect} from 'vitest'
+import {Authority} from '../harness/certificates.js'
+import {test} from '../harness/with-etcd.js'
+import {ClusterUnderFault} from './cluster-under-fault.js'
+
+test('a certificate is named before and after it expires, and renewing it needs no restart', {
+  timeout: 240_000,
+}, async () => {
+  const authority = await Authority.make()
+  const files = Object.entries({...(await authority.sign('node')), ca_file: authority.ca_file})
+  const global = `[tls]\n${files.map(([key, path]) => `${key} = "${path}"`).join('\n')}`
+  const under = await ClusterUnderFault.start({ps: 1, global})
+  const {operator} = under
+  try {
+    expect((await operator.run('doctor', 'VC152')).code).toBe(0)
+
+    await authority.renew('node', 10)
+    await operator.says(['doctor', 'VC152'], /VC152 +warning +node 1 .*CN=node expires at .* in 10 days/)
+    await operator.says(['health'], /^OK /m)
+
+    await authority.renew('node', -1)
+    const {code} = await operator.names(
+      'a certificate expires',
+      ['doctor'],
+      /VC152 +critical +node 1 .*CN=node expired at/,
+    )
+    expect(code).toBe(11)
+    const {stdout} = await operator.run('health', '--explain')
+    expect(stdout).toMatch(/a certificate expires or has expired/)
+    expect(stdout).not.toMatch(/^OK |cut off or frozen/m)
+    expect((await operator.run('why', 'node', '1')).stdout).toMatch(/certificate/)
+
+    await authority.renew('node', 365)
+    await operator.isHealthyAfter('a new certificate')
+    expect((await operator.run('doctor', 'VC152')).code).toBe(0)
+  } finally {
+    await under.stop()
+    await authority.remove()
+  }
+})
