@@ -1,6 +1,6 @@
 /** The cluster as it is now: its health, its servers with their replicas, what the doctor found, and what is changing. */
 import {useEffect, useState} from 'preact/hooks'
-import type {ClusterOverview, ShownChange, ShownFinding} from '../../src/admin/console/cluster-overview.js'
+import type {ClusterOverview, ShownChange, ShownFinding} from '../../src/admin/topics/console/cluster-overview.js'
 import {ask, Refusal} from '../api.js'
 import {Command, Failure, messageOf} from '../parts.js'
 import {currentLanguage, number, t, type Word} from '../words.js'

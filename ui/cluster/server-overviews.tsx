@@ -3,7 +3,12 @@
  * partition, shows all replicas of that partition.
  */
 import {useMemo, useState} from 'preact/hooks'
-import type {ClusterOverview, ReplicaMark, ShownNode, ShownPartition} from '../../src/admin/console/cluster-overview.js'
+import type {
+  ClusterOverview,
+  ReplicaMark,
+  ShownNode,
+  ShownPartition,
+} from '../../src/admin/topics/console/cluster-overview.js'
 import {number, t} from '../words.js'
 import {ReplicaCanvas} from './replica-canvas.js'
 
