@@ -369,6 +369,11 @@ export const findingsChinese = {
   'the certificate of node {node} has expired': '节点 {node} 的证书已过期',
   'its process runs, but its certificate has expired, so no new connection to it can be made':
     '其进程在运行，但证书已过期，因此无法与它建立新连接',
+  'the metadata is older than the servers': '元数据比服务器上的数据旧',
+  'Servers have documents in partitions that were created after the state that etcd has now. Stop the partition servers, restore newer records, and start them again. A machine on which commands ran before keeps a copy of the records, which the finding then names; otherwise use a newer backup. Try it with --simulate first, because spaces that the file lacks lose their records. Do not run clean_task before: it deletes these partitions.':
+    '服务器上有些含文档的分区是在 etcd 当前状态之后创建的。请停止分区服务器，恢复较新的记录，再启动它们。之前运行过命令的机器会保留一份记录副本，此时检查结果会给出该文件；否则请使用较新的备份。请先用 --simulate 试运行，因为文件中没有的空间会失去其记录。在此之前不要运行 clean_task：它会删除这些分区。',
+  'the metadata is older than the servers, as after a restore of etcd: no request reaches the documents of {count} newer {count|partition|partitions}: {examples}[ and {more} more]':
+    '元数据比服务器上的数据旧，例如 etcd 被恢复之后：请求无法访问 {count} 个较新分区的文档：{examples}[ 以及另外 {more} 个]',
   'the majority of masters is lost': 'master 失去多数派',
   'Each master runs a member of etcd, which works only while a majority of its members does. Routers and partition servers that run keep serving documents. Start the masters again, with their data.':
     '每个 master 运行一个 etcd 成员，只有多数成员在工作时 etcd 才能工作。正在运行的 router 和分区服务器会继续提供文档。请带着原有数据重新启动这些 master。',

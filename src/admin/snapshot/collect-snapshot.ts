@@ -18,7 +18,7 @@ import {readConfig} from '../session/config/read-config.js'
 import {httpCall} from '../session/http-call.js'
 import {MasterCalls} from '../session/master-calls.js'
 import type {Session} from '../session/session.js'
-import {type Answer, answered, failed} from './answer.js'
+import {type Answer, answered, failed, isNotResponding} from './answer.js'
 import {lastBackup} from './backup-log.js'
 import {bundledSnapshot} from './bundle/bundle.js'
 import type {CertificateReader} from './certificates.js'
@@ -27,6 +27,7 @@ import {collect} from './collect.js'
 import {readDataDirectories} from './disk-reading.js'
 import {mayDiverge, withApplying} from './divergence.js'
 import type {MasterSource} from './master-answers.js'
+import {isForgotten} from './older-metadata.js'
 import {RememberingReading, rememberedMetadata} from './remembered-metadata.js'
 import {lostSpaces, metadataLoss, spacesWithoutDb, strandedPartitions, unrecordedPartitions} from './replica-facts.js'
 import {type RouterReport, routerReportIn} from './reports.js'
@@ -127,13 +128,9 @@ async function observe(
   const timeout = canUseRemembered ? {metadataTimeoutMs} : {}
   try {
     const collected = await collect({...sources, metadata: reading, ...timeout}, limits)
-    const {spaces, partitions} = collected.metadata
-    const hasNone = spaces.size + partitions.size === 0
-    const snapshot = {
-      ...collected,
-      ...(hasNone ? {former: await former(session, metadata)} : {}),
-      ...(hasNone || unrecordedPartitions(collected).length > 0 ? {deletions: await deletions(session)} : {}),
-    }
+    const snapshot = mayLackRecords(collected)
+      ? {...collected, former: await former(session, metadata), deletions: await deletions(session)}
+      : collected
     if (snapshot.metadata.bytes === 0 && canUseRemembered && metadataLoss(snapshot) === null) {
       const {absentCluster} = await import('../session/absent-cluster.js')
       throw await absentCluster(metadata)
@@ -171,8 +168,21 @@ function patienceMs({options, leftMs}: Session): number {
   return Math.min(options.nodeTimeoutMs, (leftMs ?? Number.POSITIVE_INFINITY) - reserveMs)
 }
 
-/** Whether every record can be read and none of a database or space is missing. */
+function mayLackRecords(snapshot: ClusterSnapshot): boolean {
+  const {spaces, partitions} = snapshot.metadata
+  if (spaces.size + partitions.size === 0 || isServerAway(snapshot)) return true
+  return unrecordedPartitions(snapshot).length > 0 || [...snapshot.partitions.values()].some(isForgotten)
+}
+
+function isServerAway({nodes, failedNodes}: ClusterSnapshot): boolean {
+  return failedNodes.size > 0 || [...nodes.values()].some((one) => !one.answered && isNotResponding(one.noAnswer))
+}
+
+/** Whether every record can be read, and none is missing of a database, of a space, or of a partition that a server may hold. */
 function isWhole(snapshot: ClusterSnapshot): boolean {
+  const isAway = isServerAway(snapshot)
+  const former = (snapshot.former?.partitions ?? []).map((id) => snapshot.partitions.get(id))
+  if (former.some((observed) => (observed === undefined ? isAway : isForgotten(observed)))) return false
   const isMissingNone = strandedPartitions(snapshot).length === 0 && metadataLoss(snapshot) === null
   return snapshot.metadata.broken.size === 0 && isMissingNone && spacesWithoutDb(snapshot).length === 0
 }

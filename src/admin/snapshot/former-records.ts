@@ -13,10 +13,10 @@ export async function formerRecords(session: Session, current: MetaReading): Pro
   const kvs = []
   for await (const kv of copy.scan(copy.keys.partitionPrefix)) kvs.push(kv)
   const partitions = [...metadataOf(copy, kvs).partitions.keys()]
-  const {rememberedAtMs: seenAtMs} = copy
-  if (partitions.length === 0 || (backup !== null && backup.atMs >= seenAtMs))
-    return {partitions, seenAtMs, restore: ofBackup}
+  const {rememberedAtMs: seenAtMs, path} = copy
+  const seen = {partitions, seenAtMs, path}
+  if (partitions.length === 0 || (backup !== null && backup.atMs >= seenAtMs)) return {...seen, restore: ofBackup}
   // The copy has no accounts.
   const accounts = ofBackup === null ? '' : `; ${ofBackup} --only users,roles`
-  return {partitions, seenAtMs, restore: shellCommand`vearchctl meta restore ${copy.path}` + accounts}
+  return {...seen, restore: shellCommand`vearchctl meta restore ${path}` + accounts}
 }

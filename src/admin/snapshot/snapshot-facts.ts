@@ -43,7 +43,7 @@ export interface SnapshotFacts {
    * have.
    */
   readonly deletions?: ReadonlyMap<string, Deletion>
-  /** Read only if there is no record of any space or partition. */
+  /** Read only if there is no record of any space or partition, or if servers have or may have partitions without one. */
   readonly former?: FormerRecords
 }
 
@@ -53,6 +53,8 @@ export interface FormerRecords {
   readonly partitions: readonly PartitionId[]
   /** When that was, in wall-clock milliseconds. */
   readonly seenAtMs: number
+  /** The file that has those records; absent if there is none. */
+  readonly path?: string
   /** The command that restores the newest backup; null if this machine knows none. */
   readonly restore: string | null
 }

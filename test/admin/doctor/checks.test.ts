@@ -190,7 +190,7 @@ const rows: readonly Row[] = [
   [
     'a server with a partition that has no record',
     'VC109',
-    (cluster) => cluster.putInfo(4, infoOf(77, 4, {leader: 4, members: [4]})),
+    unrecorded,
     ['node 4'],
     [
       'a partition that is being created',
@@ -912,8 +912,21 @@ const rows: readonly Row[] = [
     ['one that expires in 31 days', (cluster) => cluster.certificates.set(2, 31)],
   ],
   ['a certificate that has expired', 'VC152', (cluster) => cluster.certificates.set(2, -1), ['node 2'], nothing],
+  [
+    'a partition with documents and an id that the sequence has not reached',
+    'VC153',
+    (cluster) => cluster.putInfo(4, infoOf(77, 4, {leader: 4, members: [4]})),
+    ['cluster'],
+    ['one whose id was assigned', unrecorded],
+  ],
   ['the clock of a server', 'VC127', (cluster) => cluster.clocks.set(3, -3_600_000), ['node 3'], nothing],
 ]
+
+/** A partition on a server whose record was deleted. */
+function unrecorded(cluster: ClusterFixture): void {
+  cluster.records.set(keys.sequence('partition'), '77')
+  cluster.putInfo(4, infoOf(77, 4, {leader: 4, members: [4]}))
+}
 
 /** Of three masters, while etcd does not answer. */
 function mastersDown(count: number) {
@@ -1092,7 +1105,6 @@ test('records that a change from this machine deleted are brought back by undoin
     return [snapshot, {...snapshot, deletions}].map((each) => findingsOf(checkOf(code), each)[0]?.next)
   }
   const undo = 'vearchctl meta undo be1b2b0f6157'
-  const unrecorded = (cluster: ClusterFixture) => cluster.putInfo(4, infoOf(77, 4, {leader: 4, members: [4]}))
   expect(next('VC109', unrecorded)).toEqual(['vearchctl partitions disk --node 4', undo])
   const lost = (cluster: ClusterFixture) => {
     for (const key of cluster.records.keys()) if (/space|partition/.test(key)) cluster.records.delete(key)

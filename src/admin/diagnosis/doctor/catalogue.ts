@@ -52,6 +52,7 @@ import {vc149} from '../faults/vc149-router-contact.js'
 import {vc150} from '../faults/vc150-no-servers.js'
 import {vc151} from '../faults/vc151-master-majority.js'
 import {vc152} from '../faults/vc152-certificate.js'
+import {vc153} from '../faults/vc153-older-metadata.js'
 import type {Check} from './check.js'
 
 export const catalogue: readonly Check[] = [
@@ -107,4 +108,5 @@ export const catalogue: readonly Check[] = [
   vc150,
   vc151,
   vc152,
+  vc153,
 ]

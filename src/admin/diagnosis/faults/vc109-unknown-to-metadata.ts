@@ -1,6 +1,7 @@
 import type {NodeId, PartitionId} from '../../../entity/ids.js'
 import {shellCommand} from '../../../entity/shell-word.js'
 import {firstExamples, texts} from '../../messages/message.js'
+import {olderMetadata} from '../../snapshot/older-metadata.js'
 import {isOnServer, lostSpaces, unrecordedPartitions} from '../../snapshot/replica-facts.js'
 import {doctorCheck} from '../doctor/check.js'
 import {evidence, ofNode} from '../doctor/finding.js'
@@ -29,7 +30,10 @@ export const vc109 = doctorCheck({
       restoreFirst(snapshot) ?? (damaged === undefined ? null : shellCommand`vearchctl meta recover ${damaged.key}`)
     const isListed = (id: PartitionId) => partitions.get(id)?.listing != null
     const unknown = new Map<NodeId, PartitionId[]>()
+    const newer = new Set(olderMetadata(snapshot)?.partitions)
     for (const {id, replicas} of unrecordedPartitions(snapshot)) {
+      // That is VC153.
+      if (newer.has(id)) continue
       for (const {node} of [...replicas.values()].filter(isOnServer)) {
         const ids = unknown.get(node)
         if (ids === undefined) unknown.set(node, [id])

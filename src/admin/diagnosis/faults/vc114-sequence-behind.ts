@@ -1,5 +1,6 @@
 import {texts} from '../../messages/message.js'
 import {idsInUse} from '../../snapshot/ids-in-use.js'
+import {olderMetadata} from '../../snapshot/older-metadata.js'
 import {doctorCheck} from '../doctor/check.js'
 import {evidence, recordEvidence} from '../doctor/finding.js'
 import {restoreFirst} from './vc146-lost-metadata.js'
@@ -21,6 +22,8 @@ export const vc114 = doctorCheck({
     const first = restoreFirst(snapshot)
     for (const {sequence, key, record, last, highest} of idsInUse(snapshot)) {
       if (last !== null && last >= highest) continue
+      // That is VC153.
+      if (last !== null && sequence === 'partition' && olderMetadata(snapshot) !== null) continue
       const subject = {kind: 'sequence', name: sequence} as const
       const next = first ?? `vearchctl ids bump ${sequence} --to ${highest}`
       const says =

@@ -1,6 +1,6 @@
 import {elapsedText, firstExamples, texts} from '../../messages/message.js'
 import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
-import {type MetadataLoss, metadataLoss} from '../../snapshot/replica-facts.js'
+import {metadataLoss} from '../../snapshot/replica-facts.js'
 import {doctorCheck} from '../doctor/check.js'
 import {evidence, ofCluster} from '../doctor/finding.js'
 
@@ -39,7 +39,7 @@ export const vc146 = doctorCheck({
   },
 })
 
-function whileStopped({restore}: MetadataLoss): string {
+export function whileStopped({restore}: {readonly restore: string}): string {
   return `${restore}  # with the partition servers stopped`
 }
 

@@ -53,6 +53,7 @@ import {
 import {registeredMaster} from '../../snapshot/states/registered-master.js'
 import {examineBy} from '../doctor/examination.js'
 import {vc150} from '../faults/vc150-no-servers.js'
+import {vc153} from '../faults/vc153-older-metadata.js'
 import {observedStoreFault} from '../store-fault.js'
 import {cutOffRouters} from './cut-off-routers.js'
 import {unjudgedChecks} from './unjudged-checks.js'
@@ -169,6 +170,7 @@ export function healthOf(snapshot: ClusterSnapshot): Health {
   const root = missingRoot(snapshot)
   const stranded = strandedPartitions(snapshot)
   const loss = metadataLoss(snapshot)
+  const older = [...vc153.check(snapshot)].map(({message}) => message)
   const lost = lostSpaces(snapshot)
   const [damaged, missing] = [lost.filter(({isDamaged}) => isDamaged), lost.filter(({isDamaged}) => !isDamaged)]
   const withoutDb = spacesWithoutDb(snapshot).map(({value}) => spaceName(snapshot, value))
@@ -192,7 +194,10 @@ export function healthOf(snapshot: ClusterSnapshot): Health {
       : []
   return {
     word:
-      isOutOfReach || root !== null || loss !== null || stranded.length + lost.length + withoutDb.length > 0
+      isOutOfReach ||
+      root !== null ||
+      loss !== null ||
+      older.length + stranded.length + lost.length + withoutDb.length > 0
         ? 'CRITICAL'
         : wordOf(count, hasNoReports || areRoutersLate(snapshot), silence.length + others.length > 0),
     writable: count.writable,
@@ -206,6 +211,7 @@ export function healthOf(snapshot: ClusterSnapshot): Health {
       ...(hasNoRouter ? [say('health.noRouter')] : []),
       ...(root === null ? [] : [say('health.root', {key: shellWord(root)})]),
       ...(loss === null ? [] : [lossReason(loss, snapshot)]),
+      ...older,
       ...lostReasons('health.missingSpaces', missing),
       ...(withoutDb.length === 0 ? [] : [say('health.missingDbs', shown(withoutDb))]),
       ...lostReasons('health.damagedSpaces', damaged),
