@@ -1,7 +1,5 @@
 /** The certificates that the processes of a cluster present. They are read from a handshake, so an expired one is seen too. */
-import type {NodeId} from '../../entity/ids.js'
 import type {Expiry} from '../../env/net/certificate.js'
-import type {SnapshotFacts} from './snapshot-facts.js'
 import type {Source} from './source.js'
 
 export interface PresentedCertificate extends Expiry {
@@ -13,14 +11,4 @@ export interface CertificateReader {
   readonly hasHttps: boolean
   /** Null if there is no handshake at the `host:port` or URL. */
   read(address: string, signal: AbortSignal): Promise<Expiry | null>
-}
-
-/** The certificate of a partition server, if it has expired. */
-export function expiredCertificate(
-  node: NodeId,
-  {certificates = [], takenAtMs}: Pick<SnapshotFacts, 'certificates' | 'takenAtMs'>,
-): PresentedCertificate | undefined {
-  return certificates.find(
-    ({source, expiresAtMs}) => source.from === 'node' && source.node === node && expiresAtMs <= takenAtMs,
-  )
 }

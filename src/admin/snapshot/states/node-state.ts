@@ -6,7 +6,6 @@
 import type {NodeId} from '../../../entity/ids.js'
 import type {Metadata} from '../../session/records/metadata.js'
 import {isThere} from '../answer.js'
-import {expiredCertificate} from '../certificates.js'
 import type {ClusterSnapshot} from '../cluster-snapshot.js'
 import {isQuotaReached} from './conditions.js'
 
@@ -114,13 +113,19 @@ export function absenceOf(id: NodeId, snapshot: ClusterSnapshot): Absence | null
   const answer = nodes.get(id) ?? failedNodes.get(id)
   if (answer === undefined) return null
   if (answer.answered) return metadata.servers.has(id) ? null : isQuotaReached(snapshot) ? 'storeFull' : 'withoutLease'
-  if (expiredCertificate(id, snapshot) !== undefined) return 'expired'
+  if (hasExpiredCertificate(id, snapshot)) return 'expired'
   const {reason, detail, isTaken = false, isStarting = false} = answer.noAnswer
   if (isStarting && !hasLostRaftPort(id, metadata)) return 'starting'
   if (isTaken) return 'displaced'
   if (reason === 'late') return isThere(answer.noAnswer) ? 'stuck' : 'unresponsive'
   if (reason !== 'unreachable') return null
   return /ECONNREFUSED/.test(detail) ? 'ended' : 'unresponsive'
+}
+
+function hasExpiredCertificate(id: NodeId, {certificates = [], takenAtMs}: ClusterSnapshot): boolean {
+  return certificates.some(
+    ({source, expiresAtMs}) => source.from === 'node' && source.node === id && expiresAtMs <= takenAtMs,
+  )
 }
 
 /** Whether another server is registered with the port for raft that this one had. */
