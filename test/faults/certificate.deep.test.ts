@@ -1,5 +1,7 @@
+import {readFile} from 'node:fs/promises'
 import {expect} from 'vitest'
 import {Authority} from '../harness/certificates.js'
+import {until} from '../harness/until.js'
 import {test} from '../harness/with-etcd.js'
 import {ClusterUnderFault} from './cluster-under-fault.js'
 
@@ -17,6 +19,7 @@ test('a certificate is named before and after it expires, and renewing it needs 
     await authority.renew('node', 10)
     await operator.says(['doctor', 'VC152'], /VC152 +warning +node 1 .*CN=node expires at .* in 10 days/)
     await operator.says(['health'], /^OK /m)
+    await until('the metric shows the new certificate', async () => (await daysLeftByMetric(under)) === 10)
 
     await authority.renew('node', -1)
     const {code} = await operator.names(
@@ -38,3 +41,10 @@ test('a certificate is named before and after it expires, and renewing it needs 
     await authority.remove()
   }
 })
+
+async function daysLeftByMetric({cluster}: ClusterUnderFault): Promise<number> {
+  const [, port] = /monitor_port = (\d+)/.exec(await readFile(cluster.servers[0]?.conf ?? '', 'utf8')) ?? []
+  const text = await (await fetch(`http://127.0.0.1:${port}/metrics`)).text()
+  const [, seconds] = /^vearch_tls_certificate_expiry_timestamp_seconds\S* (\S+)$/m.exec(text) ?? []
+  return Math.round((Number(seconds) - Date.now() / 1_000) / 86_400)
+}

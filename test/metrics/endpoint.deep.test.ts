@@ -6,8 +6,9 @@ import {hasEtcd} from '../harness/has-etcd.js'
 import {MonitoredCluster} from './monitored-cluster.js'
 import {hasPrometheus} from './prometheus.js'
 
-/** What a single server does not have, or one without etcd. */
-const isAbsent = (name: string) => name === 'vearch_raft_member_lag_entries' || (!hasEtcd && name.includes('_etcd_'))
+/** What a single server without TLS does not have, or one without etcd. */
+const isAbsent = (name: string) =>
+  name === 'vearch_raft_member_lag_entries' || name.includes('_tls_') || (!hasEtcd && name.includes('_etcd_'))
 
 let cluster: MonitoredCluster | undefined
 afterEach(() => cluster?.stop())
