@@ -2,7 +2,7 @@
  * Shows the progress of a test run: one line that moves on a terminal, a new line every 15 seconds elsewhere. Of the tests themselves,
  * only those that fail are printed.
  */
-import {MinimalReporter, type TestCase, type TestModule, type TestSpecification} from 'vitest/node'
+import {MinimalReporter, type TestCase, type TestModule, type TestSpecification, type TestSuite} from 'vitest/node'
 import {hasEtcd} from './has-etcd.js'
 
 /** What each layer runs, by LAYER. */
@@ -46,6 +46,13 @@ export default class ProgressReporter extends MinimalReporter {
     this.#tests[state] += 1
     // The whole report follows at the end of the run, which may be half an hour away, or never come.
     if (state === 'failed') this.log(`failed: ${test.fullName}: ${errors[0]?.message.split('\n', 5).join('\n  ')}`)
+  }
+
+  /** The JSON report has no place for the error of a suite's hook: `.ci/run` repeats this line at its end. */
+  override onTestSuiteResult(suite: TestSuite): void {
+    super.onTestSuiteResult(suite)
+    for (const {message} of suite.errors())
+      this.log(`failed in a hook: ${suite.fullName}: ${message.replaceAll(/\s+/g, ' ').slice(0, 2_000)}`)
   }
 
   onTestModuleStart({relativeModuleId}: TestModule): void {

@@ -21,7 +21,6 @@ interface PackageJson {
   readonly version: string
   readonly engines: {readonly node: string}
   readonly dependencies: Readonly<Record<string, string>>
-  readonly devDependencies: Readonly<Record<string, string>>
 }
 
 interface LockedPackage {
@@ -31,7 +30,7 @@ interface LockedPackage {
 }
 
 const json = async <T>(...path: string[]) => JSON.parse(await readFile(join(root, ...path), 'utf8')) as T
-const {version, engines, dependencies, devDependencies} = await json<PackageJson>('package.json')
+const {version, engines, dependencies} = await json<PackageJson>('package.json')
 const {packages} = await json<{packages: Readonly<Record<string, LockedPackage>>}>('npm-shrinkwrap.json')
 
 it('the package and all its dependencies support the oldest Node.js version in `engines`', async () => {
@@ -78,12 +77,15 @@ describe('the installed package', {timeout: 120_000}, () => {
     await git('init', '--quiet')
     await git('add', '--all')
     await git('commit', '--quiet', '--message=the working tree')
-    const compilers = ['typescript', '@types/node'].map((name) => `${name}@${devDependencies[name]}`)
+    const compilers = ['typescript', '@types/node'].map(
+      (name) => `${name}@${packages[`node_modules/${name}`]?.version}`,
+    )
     await install(project, `git+file://${repository}`, ...compilers)
   }
 
   async function installTarball(): Promise<void> {
-    tarball = join(directory, await run('npm', ['pack', '--silent', root], directory))
+    await run('npm', ['pack', '--loglevel=error', root], directory)
+    tarball = join(directory, `vearchctl-${version}.tgz`)
     await install(directory, '--global', `--prefix=${prefix}`, tarball)
   }
 

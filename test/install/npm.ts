@@ -10,6 +10,9 @@ const environment = {
   ...Object.fromEntries(
     Object.entries(process.env).filter(([name]) => !/^npm_/i.test(name) || inheritedSettings.test(name)),
   ),
+  // With npm's defaults, one stalled download waits five minutes, and a registry that is busy for 70 seconds fails the installation.
+  npm_config_fetch_timeout: '60000',
+  npm_config_fetch_retries: '6',
   NODE_ENV: undefined,
   PATH: (process.env.PATH ?? '')
     .split(':')
