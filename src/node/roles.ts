@@ -88,17 +88,21 @@ export async function startMaster(parts: NodeParts, self: MasterConfig): Promise
   return `master ${httpTls === undefined ? 'http' : 'https'}://${self.address}:${self.api_port}`
 }
 
-export interface ServerStart {
+export interface Engines {
+  readonly openEngine: OpenReplicaEngine
+  readonly threadsLost: () => number
+}
+
+export interface ServerStart extends Engines {
   readonly nodeId?: NodeId
   /** The name of the server in its start steps, because a node may run several. */
   readonly role: string
-  readonly openEngine: OpenReplicaEngine
   readonly onStep: (step: NodeStep) => void
 }
 
 export async function startPartitionServer(
   parts: NodeParts,
-  {nodeId: namedId, role, openEngine, onStep}: ServerStart,
+  {nodeId: namedId, role, openEngine, threadsLost, onStep}: ServerStart,
 ): Promise<string> {
   const {config, env, process, environment, store, keys, direct, tls, stack, monitoring, tracing, request, fail} = parts
   const repository = new MetaRepository(store, keys)
@@ -113,6 +117,7 @@ export async function startPartitionServer(
     tls,
     process,
     openEngine,
+    threadsLost,
     oldEngine: zvecReader(env.clock),
     namedId,
     onFatal: (error) => fail(toCodedError(error)),
