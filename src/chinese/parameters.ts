@@ -319,6 +319,7 @@ export const parametersChinese = {
   'date at which the range ends; it is not part of it': '范围结束的日期，不含该日',
   'number of replicas of each partition': '每个分区的副本数',
   'show the partitions first': '先显示分区',
+  'show the masters first': '先显示 master',
   'show the routers first': '先显示 router',
   'kind of node': '节点的类型',
   'name of the user': '用户名',

@@ -67,7 +67,7 @@ export async function startMaster(parts: NodeParts, self: MasterConfig): Promise
   const startedWith = parts.process?.startedWith ?? null
   const asked = askRouter(request)
   const master = new Master({...env, store, keys, ps: rpc, config, self, startedWith, version, askRouter: asked})
-  const app = masterApp(master, {tls: httpTls?.listenHttp, sites: allowedSites(config)})
+  const app = masterApp(master, {tls: httpTls?.listenHttp, sites: allowedSites(config), process: parts.process})
   monitoring.watch(app, 'master')
   monitoring.metrics.addSource(masterMetrics(master, env.clock))
   const host = listenHost(config)
@@ -157,7 +157,12 @@ export async function startRouter(parts: NodeParts, {console, shared}: RouterSta
     startedWith: parts.process?.startedWith ?? null,
     tracing: tracing?.router,
   })
-  const app = routerApp(router, {console, tls: httpTls?.listenHttp, sites: allowedSites(config)})
+  const app = routerApp(router, {
+    console,
+    tls: httpTls?.listenHttp,
+    sites: allowedSites(config),
+    process: parts.process,
+  })
   monitoring.watch(app, 'router')
   monitoring.metrics.addSource(routerMetrics(router))
   const host = listenHost(config)

@@ -3,6 +3,7 @@
 import type {ClusterSnapshot} from '../../admin/snapshot/cluster-snapshot.js'
 import {requestsOf} from '../../admin/snapshot/states/symptoms.js'
 import {type NodeLine, nodeLines} from '../../admin/topics/nodes/node-line.js'
+import {type ProcessLine, processLines} from '../../admin/topics/nodes/process-line.js'
 import {type PartitionLine, partitionLines} from '../../admin/topics/partitions/partition-line.js'
 import {type RateFigures, type RouterFigures, rateFigures} from '../../admin/topics/requests/rate-figures.js'
 import {fieldColumns, type Result, type View} from '../output/view.js'
@@ -47,19 +48,30 @@ const partitionView: View<PartitionLine & RateFigures> = {
   },
 }
 
+const masterView: View<ProcessLine> = {
+  name: ({name}) => name,
+  columns: {
+    ...fieldColumns('name'),
+    state: {get: ({state}) => state, tone: ({state}) => (state === 'announced' ? 'uncertain' : nodeTones[state])},
+    ...fieldColumns('address', 'version'),
+  },
+}
+
 /** All rows of a pane, unsorted. */
 export type PaneRows = Pick<Result<unknown>, 'rows' | 'view'>
 
 /** The routers are not part of a snapshot. */
 export function paneRows(pane: TopPane, snapshot: ClusterSnapshot, routers: readonly RouterFigures[] = []): PaneRows {
   return {
-    rows: {nodes: busyNodes, partitions: busyPartitions, routers: () => routers}[pane](snapshot),
+    rows: {nodes: busyNodes, partitions: busyPartitions, routers: () => routers, masters: masterLines}[pane](snapshot),
     view: paneView(pane),
   }
 }
 
 export function paneView(pane: TopPane): View<unknown> {
-  return {nodes: nodeView, partitions: partitionView, routers: routerFiguresView}[pane] as View<unknown>
+  return {nodes: nodeView, partitions: partitionView, routers: routerFiguresView, masters: masterView}[
+    pane
+  ] as View<unknown>
 }
 
 function busyNodes(snapshot: ClusterSnapshot): (NodeLine & RateFigures)[] {
@@ -74,4 +86,8 @@ function busyPartitions(snapshot: ClusterSnapshot): (PartitionLine & RateFigures
     const observed = snapshot.partitions.get(line.id)
     return {...line, ...rateFigures((observed && requestsOf(observed)) ?? undefined)}
   })
+}
+
+function masterLines(snapshot: ClusterSnapshot): ProcessLine[] {
+  return processLines(snapshot).filter(({role}) => role === 'master')
 }

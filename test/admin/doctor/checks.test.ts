@@ -416,6 +416,13 @@ const rows: readonly Row[] = [
   ['a partition with all the load', 'VC158', called(900, 20), ['partition 1'], ['an even load', called(900, 400)]],
   ['a partition with the only load', 'VC158', called(0, 900), ['partition 2'], ['a few calls', called(0, 90)]],
   [
+    'a closed replica without any record',
+    'VC109',
+    (cluster) => cluster.leaveClosed(3, 77),
+    ['node 3'],
+    ['a closed replica that its space lists', (cluster) => cluster.leaveClosed(3, 1)],
+  ],
+  [
     'a router that does not reach a server',
     'VC149',
     (cluster) => cluster.cutOffRouter(3),
