@@ -105,7 +105,7 @@ export const interfaceChinese = {
   'and {} more': '另有 {0} 项',
   '{}-{} of {}': '第 {0}-{1} 行，共 {2} 行',
   '? keys': '? 按键',
-  'nodes, partitions, routers, masters, next': '节点、分区、router、master、下一个',
+  'nodes, partitions, routers, masters': '节点、分区、router、master',
   'sort by another column': '换一列排序',
   'reverse the order': '反向排序',
   'scroll by one row': '滚动一行',

@@ -295,7 +295,6 @@ export const parametersChinese = {
     'vearchctl audit list 中的更改编号；默认为最后一次更改',
   'only records of this kind': '仅此类记录',
   'node id of the server': '服务器的节点编号',
-  'node ids of the servers': '服务器的节点编号',
   'node id of the failed server': '故障服务器的节点编号',
   'node ids of the servers; default: all registered servers': '服务器的节点编号；默认为全部已注册的服务器',
   'node id of the server to replace': '被替换服务器的节点编号',

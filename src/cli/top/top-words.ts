@@ -21,7 +21,7 @@ export function topWords({say}: Words) {
     opened: (pane: TopPane, name: string) =>
       pane === 'partitions' ? say`partition ${name}; Esc goes back` : say`node ${name}; Esc goes back`,
     keys: [
-      ['n p o m Tab', say`nodes, partitions, routers, masters, next`],
+      ['n p o m Tab', say`nodes, partitions, routers, masters`],
       ['← →', say`sort by another column`],
       ['r', say`reverse the order`],
       ['↑ ↓ k j', say`scroll by one row`],

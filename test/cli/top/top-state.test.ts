@@ -61,6 +61,7 @@ describe('the sort order', () => {
       nodes: {...descending('docs'), isDescending: false},
       partitions: null,
       routers: null,
+      masters: null,
     })
   })
 

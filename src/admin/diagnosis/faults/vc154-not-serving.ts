@@ -3,7 +3,7 @@ import {leaderOf} from '../../snapshot/observed-partition.js'
 import {running, unconfirmedBy} from '../../snapshot/replica-facts.js'
 import {fullResources} from '../../snapshot/states/conditions.js'
 import {partitionHealth} from '../../snapshot/states/partition-health.js'
-import {failingCallsAt} from '../../snapshot/states/symptoms.js'
+import {failingCallsAt, partitionsWith} from '../../snapshot/states/symptoms.js'
 import {doctorCheck} from '../doctor/check.js'
 import {evidence, type Found, ofPartition} from '../doctor/finding.js'
 
@@ -22,7 +22,7 @@ export const vc154 = doctorCheck({
   needs: ['nodes'],
   restsOnAnswers: true,
   *check(snapshot): Iterable<Found> {
-    for (const observed of snapshot.partitions.values()) {
+    for (const observed of partitionsWith(snapshot, (info) => info.stalled ?? info.failing_calls)) {
       // VC123 and VC147 say why these writes fail.
       const refuses = observed.record?.value.resourceExhausted === true || unconfirmedBy(observed).length > 0
       for (const {node, info, source} of running(observed)) {

@@ -1,6 +1,6 @@
 import {texts} from '../../messages/message.js'
 import {isolatedMembers} from '../../snapshot/replica-facts.js'
-import {notFollowing} from '../../snapshot/states/symptoms.js'
+import {notFollowing, partitionsWith} from '../../snapshot/states/symptoms.js'
 import {doctorCheck} from '../doctor/check.js'
 import {evidence, ofPartition} from '../doctor/finding.js'
 import {blockedReplicaCommand} from '../remedies/replica-commands.js'
@@ -20,7 +20,7 @@ export const vc155 = doctorCheck({
   needs: ['nodes'],
   restsOnAnswers: true,
   *check(snapshot) {
-    for (const observed of snapshot.partitions.values()) {
+    for (const observed of partitionsWith(snapshot, (info) => info.not_following)) {
       const {id, raft} = observed
       for (const node of notFollowing(observed)) {
         const progress = raft?.status.Replicas[node]

@@ -1,7 +1,7 @@
 import {percent, texts} from '../../messages/message.js'
 import {spaceName} from '../../snapshot/cluster-snapshot.js'
-import {running, servingPartitions} from '../../snapshot/replica-facts.js'
-import {requestsOf} from '../../snapshot/states/symptoms.js'
+import {isServing, running} from '../../snapshot/replica-facts.js'
+import {partitionsWith, requestsOf} from '../../snapshot/states/symptoms.js'
 import {doctorCheck} from '../doctor/check.js'
 import {evidence, ofPartition} from '../doctor/finding.js'
 
@@ -23,7 +23,7 @@ export const vc158 = doctorCheck({
     'Documents are spread by the hash of their id, and searches go to every partition. So one partition is this much busier than its neighbours only if clients read or write the same few ids, or name the partition. More partitions do not help then; more replicas spread the reads. `vearchctl top` shows the rate of each partition.',
   needs: ['metadata', 'nodes'],
   *check(snapshot) {
-    for (const observed of servingPartitions(snapshot)) {
+    for (const observed of partitionsWith(snapshot, (info) => info.requests).filter(isServing)) {
       const {requests = 0} = requestsOf(observed) ?? {}
       if (requests < requestsMin) continue
       const {space, partition} = observed.listing

@@ -1,5 +1,6 @@
 /** What the servers have seen go wrong, put together for the cluster. It is true whether or not a check knows the cause. */
 import type {NodeId} from '../../../entity/ids.js'
+import type {PartitionInfo} from '../../../entity/report.js'
 import type {RequestRates} from '../../../entity/request-record.js'
 import type {BrokenLink, FailingCalls, ServerSymptoms} from '../../../entity/symptoms.js'
 import type {ClusterSnapshot} from '../cluster-snapshot.js'
@@ -10,6 +11,17 @@ export function serverSymptoms({nodes, failedNodes}: ClusterSnapshot): [NodeId, 
   return [...nodes, ...failedNodes].flatMap(([node, answer]): [NodeId, ServerSymptoms][] =>
     answer.answered && answer.value.symptoms !== undefined ? [[node, answer.value.symptoms]] : [],
   )
+}
+
+/** The partitions of which a replica reports a symptom, sorted by id. */
+export function partitionsWith(
+  {nodes, partitions}: ClusterSnapshot,
+  hasSymptom: (info: PartitionInfo) => unknown,
+): ObservedPartition[] {
+  const infos = [...nodes.values()].flatMap((answer) =>
+    answer.answered ? answer.value.partitions.filter(hasSymptom) : [],
+  )
+  return [...new Set(infos.map(({pid}) => pid))].sort((a, b) => a - b).flatMap((id) => partitions.get(id) ?? [])
 }
 
 /** A raft port of a server that answers commands, and that other servers do not reach. */

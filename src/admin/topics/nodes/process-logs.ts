@@ -21,7 +21,7 @@ export async function processLogs(session: Session, names: readonly string[], fi
   return names.map((given) => {
     const {name, role, address} = processNamed(snapshot, given).line
     const calls = new MasterCalls({
-      ...{masters: [`${scheme}://${address}`], kind: role, user: 'root', password: global.signkey, tls},
+      ...{masters: [`${scheme}//${address}`], kind: role, user: 'root', password: global.signkey, tls},
       ...{signal, onAsk: () => {}},
     })
     const read = async (position: LogPosition | null) => {
