@@ -34,8 +34,8 @@ const everyMs = 5_000
 const nodeTimeoutMs = 2_000
 /** A failed server is known after its lease has ended, and failed calls are reported for a while. */
 const cleanMs = 60_000
-/** They stay after a fault, and are true: the history of faults, and where replicas and leaders have ended up. */
-const lasting = ['VC122', 'VC157']
+/** They stay after a fault, and are true: the history of faults, where replicas and leaders have ended up, and clocks that jumped. */
+const lasting = ['VC122', 'VC127', 'VC157']
 
 export class Operator {
   readonly #parts: OperatorParts
