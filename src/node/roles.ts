@@ -67,7 +67,7 @@ export async function startMaster(parts: NodeParts, self: MasterConfig): Promise
   const startedWith = parts.process?.startedWith ?? null
   const asked = askRouter(request)
   const master = new Master({...env, store, keys, ps: rpc, config, self, startedWith, version, askRouter: asked})
-  const app = masterApp(master, {tls: httpTls?.listenHttp, sites: allowedSites(config), process: parts.process})
+  const app = masterApp(master, {tls: httpTls?.listenHttp, sites: allowedSites(config)})
   monitoring.watch(app, 'master')
   monitoring.metrics.addSource(masterMetrics(master, env.clock))
   const host = listenHost(config)
@@ -88,21 +88,17 @@ export async function startMaster(parts: NodeParts, self: MasterConfig): Promise
   return `master ${httpTls === undefined ? 'http' : 'https'}://${self.address}:${self.api_port}`
 }
 
-export interface Engines {
-  readonly openEngine: OpenReplicaEngine
-  readonly threadsLost: () => number
-}
-
-export interface ServerStart extends Engines {
+export interface ServerStart {
   readonly nodeId?: NodeId
   /** The name of the server in its start steps, because a node may run several. */
   readonly role: string
+  readonly openEngine: OpenReplicaEngine
   readonly onStep: (step: NodeStep) => void
 }
 
 export async function startPartitionServer(
   parts: NodeParts,
-  {nodeId: namedId, role, openEngine, threadsLost, onStep}: ServerStart,
+  {nodeId: namedId, role, openEngine, onStep}: ServerStart,
 ): Promise<string> {
   const {config, env, process, environment, store, keys, direct, tls, stack, monitoring, tracing, request, fail} = parts
   const repository = new MetaRepository(store, keys)
@@ -117,7 +113,6 @@ export async function startPartitionServer(
     tls,
     process,
     openEngine,
-    threadsLost,
     oldEngine: zvecReader(env.clock),
     namedId,
     onFatal: (error) => fail(toCodedError(error)),
@@ -157,12 +152,7 @@ export async function startRouter(parts: NodeParts, {console, shared}: RouterSta
     startedWith: parts.process?.startedWith ?? null,
     tracing: tracing?.router,
   })
-  const app = routerApp(router, {
-    console,
-    tls: httpTls?.listenHttp,
-    sites: allowedSites(config),
-    process: parts.process,
-  })
+  const app = routerApp(router, {console, tls: httpTls?.listenHttp, sites: allowedSites(config)})
   monitoring.watch(app, 'router')
   monitoring.metrics.addSource(routerMetrics(router))
   const host = listenHost(config)

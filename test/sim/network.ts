@@ -61,11 +61,6 @@ export class SimNetwork {
     for (const stream of this.#streams) stream.applyCurrentDelays()
   }
 
-  /** What is sent to a listening port passes this link too. It has no delay. */
-  entrance(ip: string, port: number): NetworkLink {
-    return this.links.between('anywhere', `${ip}:${port}`)
-  }
-
   isUp(ip: string): boolean {
     return this.#hosts.get(ip)?.isUp ?? false
   }
@@ -74,14 +69,14 @@ export class SimNetwork {
     this.#streams.delete(stream)
   }
 
-  #open(process: Process, from: string, to: string, entrance: NetworkLink | null = null): SimStream {
-    const stream = new SimStream(this, process, from, to, this.#nextPort++, entrance)
+  #open(process: Process, from: string, to: string): SimStream {
+    const stream = new SimStream(this, process, from, to, this.#nextPort++)
     this.#streams.add(stream)
     return stream
   }
 
   #dial(process: Process, from: string, {host: to, port}: Address): SimStream {
-    const dialed = this.#open(process, from, to, this.entrance(to, port))
+    const dialed = this.#open(process, from, to)
     dialed.send(0, () => {
       const listening = this.#ports.get(`${to}:${port}`)
       if (listening === undefined || !listening.process.isAlive) {
@@ -149,7 +144,6 @@ export class SimStream implements Stream {
     readonly from: string,
     readonly to: string,
     port: number,
-    private readonly entrance: NetworkLink | null,
   ) {
     this.remotePort = port
     this.#out = network.links.between(from, to)
@@ -257,9 +251,8 @@ export class SimStream implements Stream {
     while (this.#inFlight.length > 0) {
       const [first] = this.#inFlight
       if (first === undefined || first.atUs > world.nowUs) return
-      const link = this.entrance?.isOpen === false ? this.entrance : this.#out
-      if (!link.isOpen) {
-        this.#waitFor(link)
+      if (!this.#out.isOpen) {
+        this.#waitForLink()
         return
       }
       this.#inFlight.shift()
@@ -269,10 +262,10 @@ export class SimStream implements Stream {
     }
   }
 
-  #waitFor(link: NetworkLink): void {
+  #waitForLink(): void {
     if (this.#isWaiting) return
     this.#isWaiting = true
-    link.whenOpen(() => {
+    this.#out.whenOpen(() => {
       this.#isWaiting = false
       this.network.world.after(this.#out.reopenDelayUs(), null, 'net', () => this.#deliver())
     })

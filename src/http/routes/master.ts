@@ -18,16 +18,10 @@ import {Authenticator} from '../auth.js'
 import {bindFault, type ErrorStatus, statusByCode} from '../envelope.js'
 import {type Handler, type RouteRequest, type RouteSpec, route, StreamedData} from '../route.js'
 import {backupRoutes} from './backup.js'
-import {logRoute, type OwnLog} from './logs.js'
 import * as read from './master-bodies.js'
 import {requestId} from './request-id.js'
 
-export interface RoleAppOptions extends Pick<AppOptions, 'tls' | 'sites'> {
-  /** Absent if the role runs within another program. */
-  readonly process?: OwnLog | undefined
-}
-
-export function masterApp(master: Master, {tls, sites, process}: RoleAppOptions = {}): App {
+export function masterApp(master: Master, {tls, sites}: Pick<AppOptions, 'tls' | 'sites'> = {}): App {
   const {log, clock, random, config} = master.options
   const authenticator = config.global.skip_auth
     ? null
@@ -35,7 +29,6 @@ export function masterApp(master: Master, {tls, sites, process}: RoleAppOptions 
   const onChange = (change: AuditedRequest) => log.info('master.audit', {...change})
   const app = createApp({log, clock, random, authenticator, bodyBytesMax: limits.masterBody.max, tls, sites, onChange})
   for (const spec of masterRoutes(master)) route(app, spec)
-  if (process !== undefined) route(app, logRoute(process))
   return app
 }
 

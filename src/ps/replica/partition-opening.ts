@@ -43,9 +43,7 @@ export interface PartitionHost {
   readonly config: Config
   readonly nodeId: NodeId
   readonly sharedLog: SharedLog
-  /** How many threads of the engine have crashed or hung; absent if it has none. */
-  readonly threadsLost?: (() => number) | undefined
-  readonly raft: Pick<RaftHost, 'add' | 'remove' | 'send' | 'tickSchedule' | 'replicatesOneWay'>
+  readonly raft: Pick<RaftHost, 'add' | 'remove' | 'send' | 'tickSchedule'>
   readonly peers: Peers
   readonly rpc: PsCaller
   /** Returns the members of a partition according to the metadata; none if the partition does not exist there. */

@@ -21,13 +21,13 @@ import type {Session} from '../../session/session.js'
 import {registeredServers, rpcAddress} from './registered.js'
 
 export interface LoggedLine extends LogLine {
-  /** The id of a partition server, or the name of a master or router; null for a log on this machine. */
-  readonly node: NodeId | string | null
+  /** Null for a log on this machine. */
+  readonly node: NodeId | null
 }
 
-export interface LogSource<Node = LoggedLine['node']> {
+export interface LogSource {
   readonly name: string
-  readonly node: Node
+  readonly node: NodeId | null
   read(position: LogPosition | null): Promise<LogPart>
 }
 
@@ -49,11 +49,7 @@ export function localLogs(disk: Disk, directories: readonly string[], filter: Lo
 }
 
 /** Errors: PARTITION_SERVER_NOT_EXIST. */
-export async function nodeLogs(
-  session: Session,
-  ids: readonly number[],
-  filter: LogFilter,
-): Promise<LogSource<NodeId>[]> {
+export async function nodeLogs(session: Session, ids: readonly number[], filter: LogFilter): Promise<LogSource[]> {
   const [{servers}, nodes] = await Promise.all([registeredServers(await session.readAnew(), ids), session.nodes()])
   return servers.map((server) => ({
     name: `node ${server.name}`,
