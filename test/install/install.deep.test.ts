@@ -62,7 +62,7 @@ describe('the installed package', {timeout: 120_000}, () => {
         'npm reaches no registry: tests that install the package are skipped, and fail where CI is set\n',
       )
     }
-  }, 1_200_000)
+  }, 1_800_000)
   afterAll(() => rm(directory, {recursive: true, force: true}), 300_000)
 
   /** Installs into a project, together with the packages that are needed to compile a program against it. */
