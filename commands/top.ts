@@ -14,7 +14,7 @@ const everyMsDefault = 2_000
 export default class Top extends BaseCommand<typeof Top> {
   static override summary = 'Show the load of all partition servers on a live screen.'
   static override description =
-    `Shows the state of the cluster and below it the servers, partitions or routers, refreshed every 2 s or as set by --watch. If the cluster cannot be reached, the last data stays on the screen with its age. Keys: n, p and o (or Tab) switch between servers, partitions and routers, left and right choose the sort column, r reverses the order, arrows and page keys scroll, Enter shows the details of the marked row, space pauses, ? shows all keys, q quits.
+    `Shows the state of the cluster and below it the servers, partitions, routers or masters, refreshed every 2 s or as set by --watch. If the cluster cannot be reached, the last data stays on the screen with its age. Keys: n, p, o and m (or Tab) switch between them, left and right choose the sort column, r reverses the order, arrows and page keys scroll, Enter shows the details of the marked row, space pauses, ? shows all keys, q quits.
 
 If the output is not a terminal, or with --output, --columns, --limit, --snapshot or --at, prints the data once, by default as JSON lines. With --watch it repeats and prints a line for each change.
 
@@ -27,11 +27,11 @@ STATE silent: the server has a lease but does not respond. ghost: partitions lis
   static override flags = {
     partitions: boolean({description: 'show the partitions first'}),
     routers: boolean({description: 'show the routers first', exclusive: ['partitions']}),
+    masters: boolean({description: 'show the masters first', exclusive: ['partitions', 'routers']}),
   }
 
   async run(): Promise<Result<unknown>> {
-    const {partitions, routers: showsRouters} = this.flags
-    const pane = partitions ? 'partitions' : showsRouters ? 'routers' : 'nodes'
+    const pane = (['partitions', 'routers', 'masters'] as const).find((name) => this.flags[name]) ?? 'nodes'
     if (!this.#isLive) {
       const {snapshot, routers} = await this.#read()
       return {...paneRows(pane, snapshot, routers), source: snapshot.metadata.place, warnings: []}

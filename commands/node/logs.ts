@@ -1,11 +1,19 @@
 import {bundledLogs} from '../../src/admin/topics/debug/bundle-logs.js'
-import {followLogs, type LoggedLine, localLogs, nodeLogs, readLogs} from '../../src/admin/topics/nodes/read-logs.js'
+import {
+  followLogs,
+  type LoggedLine,
+  type LogSource,
+  localLogs,
+  nodeLogs,
+  readLogs,
+} from '../../src/admin/topics/nodes/read-logs.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {duration} from '../../src/cli/flags/duration.js'
 import {wordIds} from '../../src/cli/flags/id-words.js'
+import {idOrName} from '../../src/cli/flags/node-flag.js'
 import {notify} from '../../src/cli/output/output.js'
 import {type Result, shown} from '../../src/cli/output/view.js'
-import {integer as number} from '../../src/cli/parameters/args.js'
+import {string as word} from '../../src/cli/parameters/args.js'
 import {boolean, integer, string} from '../../src/cli/parameters/flags.js'
 import {logView} from '../../src/cli/views/node-view.js'
 import {logLevels} from '../../src/env/log.js'
@@ -17,14 +25,16 @@ export default class NodeLogs extends BaseCommand<typeof NodeLogs> {
   static override strict = false
   static override summary = 'Show the logs of nodes, merged by time.'
   static override description =
-    'With node ids, fetches the logs of these partition servers from any machine. Requires vearchctl servers; original Vearch servers do not support it. Without ids, reads the logs on this machine, from the log directory of --conf or from --log-dir. With --snapshot, reads the logs in a debug bundle. Only the end of a large log is read.'
+    'Fetches the logs of the named partition servers, masters and routers from any machine, with the signkey. Requires vearchctl nodes; original Vearch does not support it. Without names, reads the logs on this machine, from the log directory of --conf or from --log-dir. With --snapshot, reads the logs in a debug bundle. Only the end of a large log is read.'
   static override examples = [
-    '<%= config.bin %> node logs 3 4 --level warn',
+    '<%= config.bin %> node logs 3 4 m1 --level warn',
     '<%= config.bin %> node logs 3 --follow --grep leader',
     '<%= config.bin %> node logs --log-dir /var/log/vearch --since 10m --partition 3',
     '<%= config.bin %> node logs 3 --snapshot prod.jsonl',
   ]
-  static override args = {id: number({description: 'node ids of the servers', min: 1})}
+  static override args = {
+    id: word({description: 'node id of a partition server, name of a master, or address of a router'}),
+  }
   static override flags = {
     'log-dir': string({description: 'log directories to read', multiple: true, helpValue: 'DIR'}),
     level: string({description: 'only messages of this level or worse', options: [...logLevels], default: 'info'}),
@@ -57,10 +67,18 @@ export default class NodeLogs extends BaseCommand<typeof NodeLogs> {
       sinceMs: since === undefined ? null : this.env.clock.wallMs() - since,
       partition,
     } as const
-    const ids = wordIds(this.argvWords)
-    const {snapshot} = this.session.target
-    if (snapshot !== null) return bundledLogs(this.session, snapshot, ids, filter)
-    if (ids.length > 0) return nodeLogs(this.session, ids, filter)
+    const {session, argvWords} = this
+    const {snapshot} = session.target
+    if (snapshot !== null) return bundledLogs(session, snapshot, wordIds(argvWords), filter)
+    const nodes = argvWords.map((text) => idOrName(text, 'ID'))
+    const ids = nodes.filter((node) => typeof node === 'number')
+    const names = nodes.filter((node) => typeof node === 'string')
+    const sources: LogSource[] = ids.length === 0 ? [] : await nodeLogs(session, ids, filter)
+    if (names.length > 0) {
+      const {processLogs} = await import('../../src/admin/topics/nodes/process-logs.js')
+      sources.push(...(await processLogs(session, names, filter)))
+    }
+    if (sources.length > 0) return sources
     const directories = this.flags['log-dir'] ?? [(await this.session.config()).global.log]
     return localLogs(this.env.disk, directories, filter)
   }

@@ -163,6 +163,7 @@ export const commandsChinese = {
   'a snapshot or an old revision has no requests': '快照或旧的修订版本中没有请求',
   'remove --snapshot and --at': '请去掉 --snapshot 和 --at',
   'the masters do not know what the nodes are doing': 'master 不知道各节点正在做什么',
+  'its answer is not a log': '它的响应不是日志',
   'they run an older version or original Vearch: vearchctl context test':
     '它们运行的是旧版本或原版 Vearch：vearchctl context test',
   '{} does not respond: the records are {} old, from {}': '{0} 无响应：所用记录已有 {1}，截至 {2}',

@@ -309,8 +309,8 @@ export const findingsChinese = {
   'the records of {count} {count|partition|partitions}, which were there {age} ago, are gone: {partitions}[ and {more} more]':
     '{age} 前还有 {count} 个分区的记录，现在都不见了：{partitions}[，另有 {more} 个]',
   'writes that are not confirmed': '写入未得到确认',
-  'A write is confirmed when a majority of the replicas has stored it. Here the leader is up, but too few of the others store anything, so it refuses writes. Usually their disks are full: free some space there, for example with `vearchctl partitions quarantine clear`, or move the replicas to other servers. Writes then go on by themselves.':
-    '多数副本保存了写入，写入才算确认。这里主副本在线，但保存新数据的副本不足，因此拒绝写入。通常是磁盘已满：请在那些服务器上腾出空间，例如使用 `vearchctl partitions quarantine clear`，写入随后会自动恢复。在此之前无法移动副本，因为变更也要由多数副本保存。',
+  'A write is confirmed when a majority of the replicas has stored it. Here the leader is up, but too few of the others store anything, so it refuses writes. A blocked raft port shows as VC156 within 20 seconds. Otherwise their disks are usually full: free some space there, for example with `vearchctl partitions quarantine clear`, or move the replicas to other servers. Writes then go on by themselves.':
+    '多数副本保存了写入，写入才算确认。这里主副本在线，但保存新数据的副本不足，因此拒绝写入。如果是 raft 端口被阻断，20 秒内会报告 VC156。否则通常是磁盘已满：请在那些服务器上腾出空间，例如使用 `vearchctl partitions quarantine clear`，或把副本移到其他服务器。写入随后会自动恢复。',
   'it refuses writes: the {nodes|replica|replicas} on {nodes|node|nodes} {nodes} {nodes|stores|store} nothing new':
     '它拒绝写入：节点 {nodes} 上的副本没有保存任何新数据',
   'router without contact to servers': '路由节点与服务器失去联系',
@@ -379,4 +379,39 @@ export const findingsChinese = {
     '每个 master 运行一个 etcd 成员，只有多数成员在工作时 etcd 才能工作。正在运行的 router 和分区服务器会继续提供文档。请带着原有数据重新启动这些 master。',
   '{count} of {all} masters do not respond, so etcd has lost its majority: until they return, no space or account can be changed, no failed server is replaced, and no server or router can start':
     '{all} 个 master 中有 {count} 个无响应，etcd 已失去多数派：在它们恢复之前，无法更改空间或账户，故障的服务器不会被替换，服务器和 router 也无法启动',
+  'node {node} has failed every {call} for {time}, {count} in all: {error}':
+    '节点 {node} 的所有 {call} 已持续失败 {time}，共 {count} 次：{error}',
+  'node {node} applies no new entries: its engine or its disk hangs, or the disk is full':
+    '节点 {node} 不再应用新的日志条目：引擎或磁盘卡住，或磁盘已满',
+  'replica that does not serve': '副本无法提供服务',
+  'The server answers commands, but this replica has failed all reads or all writes for 10 seconds, or applies no entries. Its disk may hang, a thread of its engine may be stuck, or the machine may be overloaded. Read its log, and look at `vearchctl requests list`. If the replica leads and there are others, `vearchctl partitions transfer-leader` brings writes back. A restart of the server loses no acknowledged write.':
+    '服务器能响应命令，但这个副本的所有读取或所有写入已持续失败 10 秒，或者它不再应用日志条目。可能是磁盘卡住、引擎的某个线程卡住，或机器过载。请查看它的日志和 `vearchctl requests list`。如果它是主副本且还有其他副本，`vearchctl partitions transfer-leader` 可以恢复写入。重启服务器不会丢失已确认的写入。',
+  'node {node} has stopped following: it has stored the log up to entry {match} of {commit}':
+    '节点 {node} 已停止跟随：日志只保存到第 {match} 条，共 {commit} 条',
+  'node {node} is too far behind for the log, and gets a checkpoint from the leader':
+    '节点 {node} 落后太多，无法通过日志追上，正在从主副本获取检查点',
+  'replica that has stopped following': '副本已停止跟随',
+  'The replica has stored no new entry for 10 seconds although its leader has some. It cannot take over, and reads from it may return old data. Its disk may be full or may hang, or the port for entries, ps.raft_replicate_port, may be blocked. A replica that gets a checkpoint follows again by itself.':
+    '主副本有新的日志条目，但这个副本已有 10 秒没有保存任何新条目。它无法接任主副本，从它读到的可能是旧数据。可能是磁盘已满或卡住，或传输日志条目的端口 ps.raft_replicate_port 被阻断。正在获取检查点的副本会自行恢复跟随。',
+  'connections from {from|node|nodes} {from} to port {port} of node {node} have failed for {time}: {error}':
+    '从节点 {from} 到节点 {node} 端口 {port} 的连接已持续失败 {time}：{error}',
+  'raft port that other servers do not reach': '其他服务器连不上的 raft 端口',
+  'Servers send heartbeats to ps.raft_heartbeat_port of each other, and entries to ps.raft_replicate_port. This server answers commands, but the named servers cannot connect to one of these ports. If several fail to reach it, look for a firewall rule on its machine; if one fails to reach several, on that one. A leader that is cut off in this way steps down if the others can lead without it.':
+    '服务器之间通过 ps.raft_heartbeat_port 发送心跳，通过 ps.raft_replicate_port 发送日志条目。这台服务器能响应命令，但列出的服务器连不上其中一个端口。如果多台服务器都连不上它，请检查它所在机器的防火墙规则；如果一台服务器连不上多台，请检查那一台。以这种方式被隔断的主副本会主动让位，前提是其他副本没有它也能选出主副本。',
+  'node {node} has lost contact with it {count} times, first {first} ago and last {last} ago: its network flaps, or its process restarts or pauses':
+    '节点 {node} 与它失去联系 {count} 次，最早在 {first} 前，最近在 {last} 前：它的网络不稳定，或进程反复重启、暂停',
+  'its replica on node {node} has failed {count} times, first {first} ago and last {last} ago, and was opened again: {error}':
+    '它在节点 {node} 上的副本已出错并重新打开 {count} 次，最早在 {first} 前，最近在 {last} 前：{error}',
+  'a thread of its engine has crashed or hung {count} times, first {first} ago and last {last} ago':
+    '它的引擎线程已崩溃或卡住 {count} 次，最早在 {first} 前，最近在 {last} 前',
+  'fault that keeps coming back': '反复出现的故障',
+  'Each server remembers for 15 minutes when it lost contact with another one, when a replica failed and when a thread of the engine ended. These heal by themselves, so the cluster looks healthy in between; from the third time on they are reported. The log of the server has the cause of each. A restart clears what a server remembers.':
+    '每台服务器会把以下事件记住 15 分钟：与其他服务器失去联系、副本出错、引擎线程终止。这些故障会自行恢复，所以集群在间隙中看起来是健康的；从第三次起会被报告。每次的原因都在服务器的日志里。重启会清除服务器记住的事件。',
+  'it takes {share} of the calls to the {count} partitions of {space}: {requests} in the last minute':
+    '在 {space} 的 {count} 个分区中，它承担了 {share} 的调用：最近一分钟 {requests} 次',
+  'partition that takes most of the load': '承担大部分负载的分区',
+  'Documents are spread by the hash of their id, and searches go to every partition. So one partition is this much busier than its neighbours only if clients read or write the same few ids, or name the partition. More partitions do not help then; more replicas spread the reads. `vearchctl top` shows the rate of each partition.':
+    '文档按 id 的哈希分布，搜索会发往每个分区。因此只有当客户端反复读写少数几个 id，或指定了分区时，一个分区才会比其他分区忙这么多。这时增加分区没有帮助；增加副本可以分担读取。`vearchctl top` 显示每个分区的请求速率。',
+  'it keeps the data of {count} {count|partition|partitions} that no record names, closed: {examples}[ and {more} more]; if the metadata went back in time, restore a newer backup of it':
+    '它保留着 {count} 个没有任何记录的分区的数据，未打开：{examples}[，另有 {more} 个]；如果元数据回退到了较早的时间，请恢复较新的元数据备份',
 }

@@ -31,6 +31,8 @@ export const statesChinese = {
     '它拒绝写入，因为保存新数据的副本不足：节点 {nodes} 没有保存任何新数据',
   'it refuses writes: its leader, node {leader}, is out of disk space or memory, or has reached its resource_limit_rate':
     '它拒绝写入：主副本所在的节点 {leader} 磁盘空间或内存不足，或已达到其 resource_limit_rate',
+  '{nodes|node|nodes} {nodes} {nodes|has|have} stopped following the leader': '节点 {nodes} 已停止跟随主副本',
+  'calls of clients fail at node {node}: {error}': '客户端的调用在节点 {node} 上失败：{error}',
   '{nodes|node|nodes} {nodes} {nodes|gets|get} no new documents: no contact with the leader':
     '节点 {nodes} 得不到新文档：与主副本失去联系',
   'node {node} is {lag} log {lag|entry|entries} behind': '节点 {node} 落后 {lag} 条日志',

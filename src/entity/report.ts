@@ -6,6 +6,7 @@ import type {FieldSpec, IndexSpec} from './field.js'
 import type {NodeId, PartitionId} from './ids.js'
 import type {RequestRates} from './request-record.js'
 import type {PartitionRule} from './space.js'
+import type {FailingCalls} from './symptoms.js'
 
 /** 0 unknown, 1 invalid, 2 closed, 3 readonly (follower), 4 readwrite (leader). */
 export const PartitionStatus = {unknown: 0, invalid: 1, closed: 2, readonly: 3, readwrite: 4} as const
@@ -47,6 +48,12 @@ export interface PartitionInfo {
    * meanwhile.
    */
   readonly unconfirmed_by?: readonly NodeId[]
+  /** From the leader: the voters that have stored none of its committed entries for a while. */
+  readonly not_following?: readonly NodeId[]
+  /** This and `requests` are only in answers that were asked for with symptoms. */
+  readonly failing_calls?: readonly FailingCalls[]
+  /** Absent if there was none in the last minute. */
+  readonly requests?: RequestRates
   /** For how long the replica has known no leader; absent while it knows one, and in reports of Vearch. */
   readonly leaderless_ms?: number
   /** By the name of an index: which structure serves it, if its type does not say that, or why its build failed. */

@@ -15,7 +15,6 @@ import {collectorUrl} from '../config/collector-url.js'
 import type {Config} from '../config/config.js'
 import type {RoleName} from '../config/key.js'
 import {serverConfig} from '../config/own-servers.js'
-import type {OpenReplicaEngine} from '../engine/engine.js'
 import type {NodeId} from '../entity/ids.js'
 import type {Env} from '../env/env.js'
 import {nodeRequest} from '../env/net/node-request.js'
@@ -37,7 +36,15 @@ import {nodeTls} from './node-tls.js'
 import type {NodeTracing} from './node-tracing.js'
 import {ownMaster} from './own-master.js'
 import {engineMetrics, tlsMetrics} from './role-metrics.js'
-import {type NodeParts, type SharedPort, startMaster, startPartitionServer, startRouter, version} from './roles.js'
+import {
+  type Engines,
+  type NodeParts,
+  type SharedPort,
+  startMaster,
+  startPartitionServer,
+  startRouter,
+  version,
+} from './roles.js'
 import {type NodeStep, StartStack} from './start-stack.js'
 import {type NodeWait, StartWaits} from './start-waits.js'
 import {TlsRenewal} from './tls-renewal.js'
@@ -125,10 +132,10 @@ export async function startNode(given: NodeOptions): Promise<RunningNode> {
     const addresses: string[] = []
     if (master !== null) addresses.push(await startMaster(parts, master))
     if (roles.includes('ps')) {
-      const openEngine = await startEngines(parts)
+      const engines = await startEngines(parts)
       for (let at = 0; at < servers; at++) {
         const own = {...parts, config: serverConfig(config, at), env: servers === 1 ? env : withServer(env, at)}
-        addresses.push(await startPartitionServer(own, {...options, openEngine, role: at === 0 ? 'ps' : `ps${at + 1}`}))
+        addresses.push(await startPartitionServer(own, {...options, ...engines, role: at === 0 ? 'ps' : `ps${at + 1}`}))
       }
     }
     if (roles.includes('router'))
@@ -159,7 +166,7 @@ export async function startNode(given: NodeOptions): Promise<RunningNode> {
 }
 
 /** All partition servers of a process share one runtime. A process without them does not load the engine. */
-async function startEngines({env, stack, monitoring}: NodeParts): Promise<OpenReplicaEngine> {
+async function startEngines({env, stack, monitoring}: NodeParts): Promise<Engines> {
   const [{ThreadedRuntime}, {segmentEngines}] = await Promise.all([
     import('../engine/runtime/threaded-runtime.js'),
     import('../engine/segment-engine.js'),
@@ -167,7 +174,7 @@ async function startEngines({env, stack, monitoring}: NodeParts): Promise<OpenRe
   const runtime = new ThreadedRuntime(env)
   stack.push('engines', () => runtime.stop())
   monitoring.metrics.addSource(engineMetrics(runtime))
-  return segmentEngines(runtime)
+  return {openEngine: segmentEngines(runtime), threadsLost: () => runtime.crashes}
 }
 
 /** A process that traces nothing does not load the tracer. */

@@ -67,7 +67,7 @@ export async function startMaster(parts: NodeParts, self: MasterConfig): Promise
   const startedWith = parts.process?.startedWith ?? null
   const asked = askRouter(request)
   const master = new Master({...env, store, keys, ps: rpc, config, self, startedWith, version, askRouter: asked})
-  const app = masterApp(master, {tls: httpTls?.listenHttp, sites: allowedSites(config)})
+  const app = masterApp(master, {tls: httpTls?.listenHttp, sites: allowedSites(config), process: parts.process})
   monitoring.watch(app, 'master')
   monitoring.metrics.addSource(masterMetrics(master, env.clock))
   const host = listenHost(config)
@@ -88,17 +88,21 @@ export async function startMaster(parts: NodeParts, self: MasterConfig): Promise
   return `master ${httpTls === undefined ? 'http' : 'https'}://${self.address}:${self.api_port}`
 }
 
-export interface ServerStart {
+export interface Engines {
+  readonly openEngine: OpenReplicaEngine
+  readonly threadsLost: () => number
+}
+
+export interface ServerStart extends Engines {
   readonly nodeId?: NodeId
   /** The name of the server in its start steps, because a node may run several. */
   readonly role: string
-  readonly openEngine: OpenReplicaEngine
   readonly onStep: (step: NodeStep) => void
 }
 
 export async function startPartitionServer(
   parts: NodeParts,
-  {nodeId: namedId, role, openEngine, onStep}: ServerStart,
+  {nodeId: namedId, role, openEngine, threadsLost, onStep}: ServerStart,
 ): Promise<string> {
   const {config, env, process, environment, store, keys, direct, tls, stack, monitoring, tracing, request, fail} = parts
   const repository = new MetaRepository(store, keys)
@@ -113,6 +117,7 @@ export async function startPartitionServer(
     tls,
     process,
     openEngine,
+    threadsLost,
     oldEngine: zvecReader(env.clock),
     namedId,
     onFatal: (error) => fail(toCodedError(error)),
@@ -152,7 +157,12 @@ export async function startRouter(parts: NodeParts, {console, shared}: RouterSta
     startedWith: parts.process?.startedWith ?? null,
     tracing: tracing?.router,
   })
-  const app = routerApp(router, {console, tls: httpTls?.listenHttp, sites: allowedSites(config)})
+  const app = routerApp(router, {
+    console,
+    tls: httpTls?.listenHttp,
+    sites: allowedSites(config),
+    process: parts.process,
+  })
   monitoring.watch(app, 'router')
   monitoring.metrics.addSource(routerMetrics(router))
   const host = listenHost(config)

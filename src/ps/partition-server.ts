@@ -73,6 +73,8 @@ export interface PartitionServerParts {
   /** For operators on other machines; absent if the server runs within another program. */
   readonly process?: OwnProcess | undefined
   readonly openEngine: OpenReplicaEngine
+  /** How many threads of the engine have crashed or hung; absent if it has none. */
+  readonly threadsLost?: () => number
   /** Reads the data of version 0.3 and earlier; absent in tests that have none. */
   readonly oldEngine?: OldEngine
   /** The node id for a new server; it gets the next free one if absent. */
@@ -186,7 +188,7 @@ export class PartitionServer {
       const raft = await this.#step('raft', () => this.#openRaft(nodeId))
       const partitions = await this.#step('recover', () => this.#recover(nodeId, registration, raft))
       await this.#step('leaders', () => this.#announceLeaders(partitions))
-      await this.#step('rpc', () => this.#openRpc(nodeId, registration, partitions))
+      await this.#step('rpc', () => this.#openRpc(nodeId, registration, partitions, raft))
       await this.#step('heartbeat', () => this.#announce(nodeId, registration, partitions))
     } catch (thrown) {
       const canceled = this.#stopping.signal.aborted
@@ -393,6 +395,7 @@ export class PartitionServer {
       transfers: new Pool('checkpoints', {running: config.ps.raft_snap_concurrency, waiting: waitingMax}),
       catchingUp: new Pool('reads of the log', {running: config.ps.raft_replica_concurrency, waiting: waitingMax}),
       openEngine,
+      threadsLost: this.parts.threadsLost,
       conversions: oldEngine && new ConversionTurns(oldEngine, env.clock),
       damage,
       replayWaitMs: () =>
@@ -440,10 +443,10 @@ export class PartitionServer {
     return {value: undefined, detail: `${this.#announcer.waiting.length} new leaders to report to the masters`}
   }
 
-  async #openRpc(nodeId: NodeId, {ip}: Registration, partitions: Partitions) {
+  async #openRpc(nodeId: NodeId, {ip}: Registration, partitions: Partitions, raft: RaftHost) {
     const {env, config, listenHost, tls, process, onCall, tracing} = this.parts
     const machine = new MachineStats(env, config.global.data)
-    this.#services = new Services({nodeId, config, env, partitions, machine, process, ip, onCall, tracing})
+    this.#services = new Services({nodeId, config, env, partitions, raft, machine, process, ip, onCall, tracing})
     this.#rpc = new RpcServer(env, {
       host: listenHost,
       port: config.ps.rpc_port,

@@ -39,6 +39,7 @@ import {ownedByAnother} from './replica/replica-owner.js'
 import {removeReplica} from './replica/replica-removal.js'
 import {diskUsage} from './server/disk-usage.js'
 import {HeldIds} from './server/held-ids.js'
+import {Incidents} from './server/incidents.js'
 import {LogReserve} from './server/log-reserve.js'
 import {OwnFiles} from './server/own-files.js'
 import {isOutOfResources} from './server/resources.js'
@@ -64,6 +65,7 @@ export type PartitionListener = (partition: PartitionReplica) => void
 type Task<T> = (lifecycle: ReplicaLifecycle) => Promise<T>
 
 export class Partitions {
+  readonly incidents: Incidents
   readonly #lifecycles = new Map<PartitionId, ReplicaLifecycle>()
   readonly #leadershipListeners = new Set<PartitionListener>()
   readonly #changeListeners = new Set<() => void>()
@@ -81,6 +83,7 @@ export class Partitions {
   #expiredAt = -Infinity
 
   constructor(private readonly host: PartitionHost) {
+    this.incidents = new Incidents(host.env.clock)
     this.#heldIds = new HeldIds(host.nodeId)
     this.#scrubber = new Scrubber(host.env, () => this.opened())
     this.#ownFiles = new OwnFiles(host, () => this.#changed())
@@ -351,6 +354,8 @@ export class Partitions {
       void this.#scrubber.tick(this.#stop.signal)
       const pinning = new Set(this.host.sharedLog.pinned().map(({group}) => group))
       for (const [id, lifecycle] of [...this.#lifecycles]) this.#tick(id, lifecycle, {now, isPinning: pinning.has(id)})
+      this.incidents.noteSilent(new Set(this.opened().flatMap(({silentMembers}) => silentMembers)))
+      this.incidents.noteThreadsLost(this.host.threadsLost?.() ?? 0)
       await this.#untilNextTick()
     }
   }
@@ -405,6 +410,7 @@ export class Partitions {
     {now, isPinning}: {readonly now: number; readonly isPinning: boolean},
   ): void {
     const {partition} = lifecycle
+    if (partition?.ownFailure != null) this.incidents.noteFailure(id, partition.ownFailure)
     if (lifecycle.isDue(now)) void this.#reopen(id)
     else if (partition !== null) {
       partition.tick()

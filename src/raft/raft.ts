@@ -40,6 +40,7 @@ import {
 } from './proposal.js'
 import {type ReadDecision, requestRead} from './read-only.js'
 import type {Ready} from './ready.js'
+import {stepDown} from './role.js'
 import {type Core, copyCore, newCore, type RaftStart, type RaftState} from './state.js'
 import {type RaftReport, report} from './status.js'
 import {stepMessage} from './step.js'
@@ -111,6 +112,11 @@ export class Raft {
   /** Proposals are refused until the transfer completes, or is given up after an election timeout. */
   transferLeadership(to: NodeId): TransferDecision {
     return beginTransfer(this.#core, to)
+  }
+
+  /** Gives up leadership at once, and lets the others campaign first. */
+  stepDown(): void {
+    stepDown(this.#core)
   }
 
   /**

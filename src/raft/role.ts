@@ -13,6 +13,16 @@ export function becomeFollower(core: Core, term: number, leader: NodeId | null):
   core.leader = leader
 }
 
+/** For how many further election timeouts a leader that has stepped down lets the others campaign first. */
+const yieldedTimeouts = 4
+
+/** Unlike a transfer, this needs no reply of another member. */
+export function stepDown(core: Core): void {
+  if (core.role !== 'leader') return
+  becomeFollower(core, core.term, null)
+  core.electionTimeout += yieldedTimeouts * core.config.electionTicks
+}
+
 /** Changes neither term nor vote, because a node that cannot win must not disturb the others (thesis §9.6). */
 export function becomePreCandidate(core: Core): void {
   assert(core.role !== 'leader', 'a leader never campaigns')

@@ -5,6 +5,7 @@
  * cost of an idle group low.
  */
 import type {NodeId, PartitionId} from '../entity/ids.js'
+import type {BrokenLink} from '../entity/symptoms.js'
 import type {Timer} from '../env/clock.js'
 import type {Env} from '../env/env.js'
 import {assert} from '../errors/assert.js'
@@ -70,6 +71,14 @@ export class RaftHost {
 
   send(group: PartitionId, message: RaftMessage): void {
     this.#transport.send({group, message})
+  }
+
+  brokenLinks(): BrokenLink[] {
+    return this.#transport.brokenLinks()
+  }
+
+  replicatesOneWay(node: NodeId): boolean {
+    return this.#transport.replicatesOneWay(node)
   }
 
   /** Idempotent. */

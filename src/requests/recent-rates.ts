@@ -20,10 +20,16 @@ export class RecentRates {
   readonly #errors = new Uint32Array(slots)
   /** The number of the slot of time that each part of the ring has. */
   readonly #times = new Float64Array(slots).fill(-1)
-  readonly #startedAtMs: number
 
-  constructor(private readonly clock: Pick<Clock, 'nowMs'>) {
-    this.#startedAtMs = clock.nowMs()
+  constructor(
+    private readonly clock: Pick<Clock, 'nowMs'>,
+    readonly startedAtMs = clock.nowMs(),
+  ) {}
+
+  /** Whether there was no request in the last minute. */
+  isIdle(nowMs: number): boolean {
+    const oldest = Math.floor(nowMs / slotMs) - slots
+    return this.#times.every((time) => time < 0 || time <= oldest)
   }
 
   add(ms: number, isError: boolean, nowMs: number): void {
@@ -53,7 +59,7 @@ export class RecentRates {
         requests += count
       }
     }
-    const coveredMs = Math.min(nowMs - this.#startedAtMs, nowMs - (time - slots + 1) * slotMs)
+    const coveredMs = Math.min(nowMs - this.startedAtMs, nowMs - (time - slots + 1) * slotMs)
     const seconds = Math.max(1, Math.round(coveredMs / 1_000))
     return {
       seconds,

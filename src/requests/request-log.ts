@@ -7,13 +7,14 @@
  *
  * Invariants
  * - Memory is bounded: an entry for each request under way, which holds far more itself, `slowMax` records of slow ones,
- *   and a histogram of fixed size.
+ *   and a histogram of fixed size for the process and for each partition that is in use.
  * - A record has no documents and no vectors, and its texts are cut.
  *
  * Reading order: `entity/request-record.ts` (what is told), this file, `running-request.ts`, `recent-rates.ts`.
  */
 import {Buffer} from 'node:buffer'
-import type {RequestRecord} from '../entity/request-record.js'
+import type {PartitionId} from '../entity/ids.js'
+import type {RequestRates, RequestRecord} from '../entity/request-record.js'
 import type {Env} from '../env/env.js'
 import {CodedError} from '../errors/coded-error.js'
 import {RecentRates} from './recent-rates.js'
@@ -51,6 +52,7 @@ export interface RequestLogOptions {
 
 export class RequestLog implements RequestKeeper {
   readonly rates: RecentRates
+  readonly #partitionRates = new Map<PartitionId, RecentRates>()
   readonly #running = new Set<RunningRequest>()
   /** A ring: `#slowCount` says where the next one goes. */
   readonly #slow: RequestRecord[] = []
@@ -80,10 +82,27 @@ export class RequestLog implements RequestKeeper {
     const nowMs = this.clock.nowMs()
     const ms = nowMs - request.startedAtMs
     this.rates.add(ms, isFailed, nowMs)
+    const {partitionId} = request.start
+    if (partitionId !== undefined) this.#ratesFor(partitionId, nowMs).add(ms, isFailed, nowMs)
     this.options.onEnd?.({route: request.start.route, ms, isFailed})
     if (request.trace !== null) this.#endTrace(request, request.trace, nowMs, isFailed)
     if (ms < this.slowMsOf(request)) return
     this.#slow[this.#slowCount++ % slowMax] = this.#recordOf(request, nowMs)
+  }
+
+  /** Null if the partition had no request in the last minute. */
+  ratesOf(partition: PartitionId): RequestRates | null {
+    const rates = this.#partitionRates.get(partition)
+    return rates === undefined || rates.isIdle(this.clock.nowMs()) ? null : rates.read()
+  }
+
+  #ratesFor(partition: PartitionId, nowMs: number): RecentRates {
+    const known = this.#partitionRates.get(partition)
+    if (known !== undefined) return known
+    for (const [id, rates] of this.#partitionRates) if (rates.isIdle(nowMs)) this.#partitionRates.delete(id)
+    const rates = new RecentRates(this.clock, this.rates.startedAtMs)
+    this.#partitionRates.set(partition, rates)
+    return rates
   }
 
   #endTrace(request: RunningRequest, trace: RunningTrace, endedAtMs: number, isFailed: boolean): void {

@@ -30,6 +30,7 @@ import type {RequestRates, RequestRecord} from '../entity/request-record.js'
 import type {Space, SpaceConfig, SpaceIdentity} from '../entity/space.js'
 import type {StopSignal} from '../entity/stop-signal.js'
 import type {StoredFormats} from '../entity/stored-formats.js'
+import type {ServerSymptoms} from '../entity/symptoms.js'
 import type {LogLevel} from '../env/log.js'
 import type {NodePlace} from '../env/net/introduction.js'
 import type {LogFilter, LogPart, LogPosition} from '../env/process/log-lines.js'
@@ -158,11 +159,11 @@ export interface PsApi {
   }
   /**
    * All partitions of the node if `partitionIds` is empty; then `unopened` names the replicas on disk that are not open.
-   * It is absent in answers of earlier versions.
+   * It and `symptoms` are absent in answers of earlier versions.
    */
   partitionInfo: {
-    request: {partitionIds: readonly PartitionId[]; detail: boolean}
-    response: {partitions: readonly PartitionInfo[]; unopened?: readonly UnopenedReplica[]}
+    request: {partitionIds: readonly PartitionId[]; detail: boolean; withSymptoms?: true}
+    response: {partitions: readonly PartitionInfo[]; unopened?: readonly UnopenedReplica[]; symptoms?: ServerSymptoms}
   }
   stats: {request: Record<string, never>; response: ServerStats}
   getEngineConfig: {request: {partitionId: PartitionId}; response: SpaceConfig}

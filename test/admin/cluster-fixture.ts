@@ -22,6 +22,7 @@ import type {LoadedConfig} from '../../src/config/loaded.js'
 import {dbId, nodeId, partitionId, spaceId} from '../../src/entity/ids.js'
 import {stringifyJson} from '../../src/entity/json.js'
 import type {PartitionInfo, RaftStatus, ServerStats, UnopenedReplica} from '../../src/entity/report.js'
+import type {ServerSymptoms} from '../../src/entity/symptoms.js'
 import {Keys} from '../../src/meta/keys.js'
 import {type KeyValue, leaseId, type MetaStatus} from '../../src/meta/store.js'
 
@@ -46,6 +47,7 @@ export class ClusterFixture {
   readonly certificates = new Map<number, number>()
   readonly leases = new Map<string, number | null>()
   /** By node: the replicas that it has on its disk and did not open. */
+  readonly symptoms = new Map<number, Partial<ServerSymptoms>>()
   readonly unopened = new Map<number, UnopenedReplica[]>()
   masters: Answer<MasterReport>[] = [fromMaster('http://m1:8817', {})]
   store: Answer<MetaStatus> = answered(
@@ -303,7 +305,8 @@ export class ClusterFixture {
       const identity = this.hasOriginalServers ? null : {node, cluster: keys.cluster}
       const stats = this.stats.get(node) ?? null
       const unopened = this.unopened.get(node) ?? []
-      const report = {identity, partitions, stats, aheadMs: this.clocks.get(node) ?? 0, unopened}
+      const symptoms = {broken_links: [], repeated: [], ...this.symptoms.get(node)}
+      const report = {identity, partitions, stats, aheadMs: this.clocks.get(node) ?? 0, unopened, symptoms}
       return [node, answered(report, source)] as const
     })
     const leases = new Map([...this.leases].map(([id, ttl]) => [leaseId(id), ttl]))

@@ -14,6 +14,8 @@ export interface Impairment {
   readonly from: string
   readonly to: string
   readonly permille: number
+  /** Only the packets to this port; all if it is absent. */
+  readonly port?: number
 }
 
 const subnet = '10.77.0'
@@ -66,7 +68,7 @@ export class HostNetwork {
   async #apply(): Promise<void> {
     const addressOf = (name: string) => this.#addresses.get(name) ?? ''
     const all = [...this.#impairments].flat()
-    const table = tableOf(all.map(({from, to, permille}) => ({from: addressOf(from), to: addressOf(to), permille})))
+    const table = tableOf(all.map((one) => ({...one, from: addressOf(one.from), to: addressOf(one.to)})))
     this.#applied = this.#applied.then(() => replaceTable(table))
     await this.#applied
   }
@@ -74,9 +76,9 @@ export class HostNetwork {
 
 /** The table in the syntax of `nft`. The impairments have addresses instead of names. */
 export function tableOf(impairments: readonly Impairment[]): string {
-  const rules = impairments.map(({from, to, permille}) => {
+  const rules = impairments.map(({from, to, permille, port}) => {
     const chance = permille < 1_000 ? `numgen random mod 1000 < ${permille} ` : ''
-    return `    ip saddr ${from} ip daddr ${to} ${chance}drop\n`
+    return `    ip saddr ${from} ip daddr ${to} ${port === undefined ? '' : `tcp dport ${port} `}${chance}drop\n`
   })
   return `add table bridge chaos
 delete table bridge chaos

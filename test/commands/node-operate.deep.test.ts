@@ -39,6 +39,24 @@ describe('node logs', {timeout: 120_000}, () => {
     expect((await run('node', 'logs', '9')).code).toBe(3)
   })
 
+  test('reads the logs of masters and routers too', async () => {
+    const router = new URL(cluster.routers[0]?.url ?? '').host
+    const {code, body} = await json('node', 'logs', 'm1', router, '1', '--grep', 'start')
+    expect([code, new Set(body.data?.map(({file}) => String(file).split('.')[0]))]).toEqual([
+      0,
+      new Set(['MASTER', 'ROUTER', 'PS']),
+    ])
+    expect(body.data?.map(({node}) => node)).toContain('m1')
+    expect((await json('node', 'logs', 'm1', '--level', 'fatal', '--since', '1h')).body.data).toEqual([])
+    expect((await run('node', 'logs', 'm9')).code).toBe(3)
+    const following = run('node', 'logs', 'm1', '-f', '--grep', 'path=/dbs/followed', '--limit', '2')
+    await cluster.ask('POST', '/dbs/followed')
+    await cluster.ask('DELETE', '/dbs/followed')
+    expect((await following).stdout).toMatch(/POST[^\n]*\n[^\n]*DELETE/)
+    for (const query of ['level=loud', 'sinceMs=x', 'position=%7B', 'position=%7B%22a%22%3A-1%7D'])
+      expect((await fetch(`http://${router}/logs?${query}`)).status, query).toBe(400)
+  })
+
   test('follows the log, and node log-level changes the level at once', async () => {
     const before = await json('node', 'log-level', '1')
     expect(before.body.data).toMatchObject([{node: 1, logLevel: 'info', roles: ['ps']}])

@@ -6,7 +6,9 @@ import {test} from '../harness/with-etcd.js'
 
 const program = join(import.meta.dirname, '..', '..', 'dist', 'test', 'faults', 'own-machines.js')
 
-test('a server is cut off, or its disk is full', {timeout: 400_000}, async (context) => {
+test('a server is cut off, its port is blocked, its link flaps, or its disk is full', {
+  timeout: 600_000,
+}, async (context) => {
   const child = spawn(process.execPath, [program], {stdio: ['ignore', 'pipe', 'inherit']})
   // After a timeout, the namespaces end with this process.
   context.onTestFinished(() => void child.kill())

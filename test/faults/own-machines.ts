@@ -1,5 +1,6 @@
 /**
- * Faults of a server that has a network and a disk of its own, in namespaces of their own: cut off, and a full disk.
+ * Faults of a server that has a network and a disk of its own, in namespaces of their own: cut off, a blocked port, a link that
+ * flaps, and a full disk.
  * Prints why it fails, and ends with exit code 0 if every fault was named and repaired.
  */
 import assert from 'node:assert/strict'
@@ -11,8 +12,10 @@ import {fileURLToPath} from 'node:url'
 import {promisify} from 'node:util'
 import {ChaosCluster, type ChaosNode} from '../chaos/cluster.js'
 import {writeUntilFull} from '../chaos/disk-faults.js'
+import {isolation} from '../chaos/impairments.js'
 import {privateMachines} from '../chaos/private-machines.js'
 import {namespaces, runInside} from '../chaos/sandbox.js'
+import {until} from '../harness/until.js'
 import {Operator} from './operator.js'
 
 const run = promisify(execFile)
@@ -39,6 +42,8 @@ async function main(): Promise<number> {
     await operator.says(['health'], /^OK /m)
     await killRouter(cluster, operator)
     await cutOff(cluster, operator)
+    await blockPort(cluster, operator)
+    await flapLink(cluster, operator)
     await fillDisk(cluster, operator)
     return 0
   } catch (thrown) {
@@ -119,6 +124,54 @@ async function cutOff(cluster: ChaosCluster, operator: Operator): Promise<void> 
   )
   assert(await areAllReadable(cluster))
   await inHost(...link, 'up')
+  await operator.isHealthyAfter('the network')
+}
+
+/** The server leads at first, and is a follower with the same fault afterwards. */
+async function blockPort(cluster: ChaosCluster, operator: Operator): Promise<void> {
+  const {server, id} = await leaderOf(cluster)
+  const {name: to, ports} = server.host
+  const drops = cluster.servers.map(({host}) => ({from: host.name, to, port: ports.replicate, permille: 1_000}))
+  const restore = await cluster.machines.impair(drops)
+  const isWritten = async () => {
+    const {body} = await cluster.ask('router/1', 'POST', '/document/upsert?timeout=1000', {...items, documents}, 3_000)
+    return Object(body.data).total === documents.length
+  }
+  await until('another server leads, and takes writes', isWritten, 90_000)
+  assert.notEqual((await leaderOf(cluster)).id, id)
+  const blocked = `connections from nodes? [\\d, ]+ to port ${ports.replicate} of node ${id} have failed`
+  await operator.names(
+    'the port for entries of a leader is blocked',
+    ['doctor'],
+    new RegExp(
+      `VC155 +warning +partition 1 +node ${id} has stopped following[\\s\\S]*VC156 +warning +node ${id} +${blocked}`,
+    ),
+  )
+  await operator.says(['health', '--explain'], new RegExp(`^DEGRADED\\n[\\s\\S]*- ${blocked}`))
+  await operator.says(['why', 'partition', '1'], new RegExp(blocked))
+  await restore?.()
+  await operator.isHealthyAfter('opening the port')
+}
+
+async function flapLink(cluster: ChaosCluster, operator: Operator): Promise<void> {
+  const {id: leader} = await leaderOf(cluster)
+  const {data} = JSON.parse((await operator.run('partitions', 'list', '--json')).stdout)
+  const id = data[0].replicas.find((node: number) => node !== leader)
+  const names = cluster.servers.map(({host}) => host.name)
+  const own = (await cluster.serverOf(id))?.host.name ?? ''
+  for (let flap = 0; flap < 3; flap++) {
+    const restore = await cluster.machines.impair(isolation(own, names))
+    await operator.says(['doctor', 'VC148'], new RegExp(`VC148 +warning +node ${id} `))
+    // Servers look once a second.
+    await delay(1_500)
+    await restore?.()
+    await operator.says(['health'], /^OK /m)
+    await delay(1_500)
+  }
+  const trace = new RegExp(
+    `VC157 +note +node ${id} +node \\d has lost contact with it \\d times, first .* ago and last .* ago`,
+  )
+  await operator.names('a link flaps', ['doctor'], trace)
   await operator.isHealthyAfter('the network')
 }
 

@@ -19,6 +19,11 @@ test('every verdict begins with a wrong signkey of the operator', {timeout: 120_
       )
     }
     expect((await stranger.run('health')).stdout).toMatch(/^UNKNOWN /m)
+    for (const node of ['m1', new URL(under.cluster.routers[0]?.url ?? '').host]) {
+      expect((await under.run('node', 'logs', node)).stdout, node).toMatch(/\binfo\b/)
+      const {stdout, stderr} = await stranger.run('node', 'logs', node)
+      expect([stdout, stderr], node).toEqual(['', expect.stringMatching(/password|authenticat/i)])
+    }
   } finally {
     await stranger.leave()
     await under.stop()

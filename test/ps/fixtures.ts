@@ -110,6 +110,7 @@ export const alone: Pick<
     add: () => {},
     remove: () => {},
     send: () => {},
+    replicatesOneWay: () => false,
     tickSchedule: {electionTicks: 10, heartbeatTicks: 5, phase: () => 0},
   },
   peers: {rpc: () => null},

@@ -31,8 +31,9 @@ import {IdAllocators} from './id-allocators.js'
 import {MetaClient} from './meta-client.js'
 import {MetaHistory} from './meta-history.js'
 import {SimNetwork} from './network.js'
-import {NetworkLinks} from './network-links.js'
+import {type NetworkLink, NetworkLinks} from './network-links.js'
 import type {AdminCall, Observation} from './observation.js'
+import type {OperatorParts} from './operator.js'
 import type {PlaceName} from './plan.js'
 import {observeProcess} from './probe.js'
 import {Process} from './process.js'
@@ -46,6 +47,7 @@ import type {World} from './world.js'
 export const clusterName = 'sim'
 const dbName = 'db'
 const clientsIp = '10.0.9.1'
+const operatorIp = '10.0.9.2'
 const idAllocatorCount = 2
 const startWallMs = Date.UTC(2026, 0, 1)
 const roles = {master: masterRole, router: routerRole, ps: serverRole} as const
@@ -94,6 +96,7 @@ export class Cluster {
     this.etcd = new EtcdHost(world, this.transport, etcd, new Process(world, 1, 'etcd'))
     this.network.add({ip: this.etcd.ip, isUp: true})
     this.network.add({ip: clientsIp, isUp: true})
+    this.network.add({ip: operatorIp, isUp: true})
     this.#clients = {process: new Process(world, 2, 'clients'), ip: clientsIp}
     this.clientClock = new HostClock(world, 1, startWallMs).of(this.#clients.process)
     const stores = Array.from({length: idAllocatorCount}, () => this.#metaClient(this.#clients, this.clientClock))
@@ -154,9 +157,9 @@ export class Cluster {
     return supervisor
   }
 
-  /** The addresses of all hosts, including those of etcd and of the clients. */
+  /** The addresses of all hosts, including those of etcd, the clients and the operator. */
   get ips(): readonly string[] {
-    return [this.etcd.ip, clientsIp, ...this.#byIp.keys()]
+    return [this.etcd.ip, clientsIp, operatorIp, ...this.#byIp.keys()]
   }
 
   /**
@@ -171,6 +174,20 @@ export class Cluster {
       const place = this.#placeOf.get(node)
       return place === undefined ? [] : [{place, node}]
     })
+  }
+
+  /** The way to the port of a channel of raft. */
+  raftPort(ip: string, channel: string): NetworkLink {
+    const {raft_heartbeat_port, raft_replicate_port} = this.#config().ps
+    return this.network.entrance(ip, channel === 'heartbeat' ? raft_heartbeat_port : raft_replicate_port)
+  }
+
+  /** The connections of an operator, whose host is beside that of the clients. */
+  operatorParts(): OperatorParts {
+    const [self, clock] = [{process: this.#clients.process, ip: operatorIp}, this.clientClock]
+    const http = new HttpClient(this.transport, self, clock, (ip) => this.#listenerAt(ip))
+    const network = this.network.of(self.process, self.ip)
+    return {clock, network, http, config: this.#config(), store: new MetaClient(this.etcd, self, clock)}
   }
 
   /** The id of the partition server that runs there, or null if none does. */

@@ -2,7 +2,7 @@
  * Disables real clocks, timers, randomness, threads and disks for every module that is imported after this one. A run
  * that used them could not be repeated, so code that does not use `Env` instead gets an error with a stack.
  *
- * The number of cores is fixed. `scrypt`, which needs threads, is replaced by a
+ * The cores and the heap that a process reports are fixed. `scrypt`, which needs threads, is replaced by a
  * cheaper synchronous function.
  */
 import crypto from 'node:crypto'
@@ -66,6 +66,7 @@ Object.assign(crypto, {
     queueMicrotask(() => done(null, key))
   },
 })
-Object.assign(os, {availableParallelism: () => 4})
+Object.assign(os, {availableParallelism: () => 4, cpus: () => []})
+Object.assign(process, {memoryUsage: () => ({heapUsed: 0, heapTotal: 0})})
 
 syncBuiltinESMExports()

@@ -113,6 +113,8 @@ export class Injector {
       case 'one-way':
       case 'clog':
         return this.#close(this.#linksTo(target))
+      case 'port-cut':
+        return this.#each(target, ({host}) => this.#close([cluster.raftPort(host.ip, String(fault.args.port))]))
       case 'majority-ring':
         return this.#majorityRing()
       case 'swizzle-clog':

@@ -61,6 +61,11 @@ export class SimNetwork {
     for (const stream of this.#streams) stream.applyCurrentDelays()
   }
 
+  /** What is sent to a listening port passes this link too. It has no delay. */
+  entrance(ip: string, port: number): NetworkLink {
+    return this.links.between('anywhere', `${ip}:${port}`)
+  }
+
   isUp(ip: string): boolean {
     return this.#hosts.get(ip)?.isUp ?? false
   }
@@ -69,14 +74,14 @@ export class SimNetwork {
     this.#streams.delete(stream)
   }
 
-  #open(process: Process, from: string, to: string): SimStream {
-    const stream = new SimStream(this, process, from, to, this.#nextPort++)
+  #open(process: Process, from: string, to: string, entrance: NetworkLink | null = null): SimStream {
+    const stream = new SimStream(this, process, from, to, this.#nextPort++, entrance)
     this.#streams.add(stream)
     return stream
   }
 
   #dial(process: Process, from: string, {host: to, port}: Address): SimStream {
-    const dialed = this.#open(process, from, to)
+    const dialed = this.#open(process, from, to, this.entrance(to, port))
     dialed.send(0, () => {
       const listening = this.#ports.get(`${to}:${port}`)
       if (listening === undefined || !listening.process.isAlive) {
@@ -144,6 +149,7 @@ export class SimStream implements Stream {
     readonly from: string,
     readonly to: string,
     port: number,
+    private readonly entrance: NetworkLink | null,
   ) {
     this.remotePort = port
     this.#out = network.links.between(from, to)
@@ -251,8 +257,9 @@ export class SimStream implements Stream {
     while (this.#inFlight.length > 0) {
       const [first] = this.#inFlight
       if (first === undefined || first.atUs > world.nowUs) return
-      if (!this.#out.isOpen) {
-        this.#waitForLink()
+      const link = this.entrance?.isOpen === false ? this.entrance : this.#out
+      if (!link.isOpen) {
+        this.#waitFor(link)
         return
       }
       this.#inFlight.shift()
@@ -262,10 +269,10 @@ export class SimStream implements Stream {
     }
   }
 
-  #waitForLink(): void {
+  #waitFor(link: NetworkLink): void {
     if (this.#isWaiting) return
     this.#isWaiting = true
-    this.#out.whenOpen(() => {
+    link.whenOpen(() => {
       this.#isWaiting = false
       this.network.world.after(this.#out.reopenDelayUs(), null, 'net', () => this.#deliver())
     })

@@ -9,6 +9,7 @@
  * - Nothing is reported of a process that has ended.
  * - `digest` and `hash` represent contents: equal contents have equal texts.
  */
+import type {HealthWord} from '../../src/admin/diagnosis/health/health.js'
 import type {NodeId, PartitionId} from '../../src/entity/ids.js'
 import type {ReadScope} from '../../src/raftstore/group/read-barriers.js'
 import type {DocumentKey, History} from '../check/history.js'
@@ -204,6 +205,22 @@ export interface CallEnded {
   readonly group: PartitionId | null
 }
 
+/** What `health` and `doctor` have just said, and the true state of the replicas. */
+export interface Diagnosed {
+  readonly atMs: number
+  readonly kind: 'diagnosis'
+  /** Null if the commands failed, because the metadata could not be read. */
+  readonly word: HealthWord | null
+  /** The code and subject of each warning and critical finding. */
+  readonly findings: readonly string[]
+  /** The reasons of `health` and the messages of the findings. */
+  readonly text: readonly string[]
+  /** `applied` is null if the replica is not open. */
+  readonly replicas: readonly {readonly group: PartitionId; readonly node: NodeId; readonly applied: number | null}[]
+  /** Whether all faults have ended long ago and left nothing to repair. */
+  readonly isHealed: boolean
+}
+
 /** A client received a document that contradicts its own value; see `document.ts`. */
 export interface InconsistentDocumentServed {
   readonly atMs: number
@@ -248,6 +265,7 @@ export type Observation =
   | CheckpointFetched
   | FaultChanged
   | CallEnded
+  | Diagnosed
   | InconsistentDocumentServed
   | LivenessStep
 

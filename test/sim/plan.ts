@@ -116,6 +116,8 @@ export const faultKinds = {
   'disk-low': {targets: member, longestMs: 60 * second, args: {}},
   /** The metadata goes back in time, as after the restore of a backup, but not to before the first fault could start. */
   'etcd-rewind': {targets: ['etcd'], longestMs: null, args: {byMs: {from: 1, to: 600 * second}}},
+  /** Nothing reaches one of the server's raft ports, `heartbeat` or `replicate`. All other connections work. */
+  'port-cut': {targets: member, longestMs: 60 * second, args: {port: 'text'}},
 } as const satisfies Readonly<Record<string, Kind>>
 
 export type FaultKind = keyof typeof faultKinds

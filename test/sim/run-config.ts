@@ -83,7 +83,11 @@ const firstFaultMs = 500
 export function runConfigOf(seed: number, lengthMs: number = defaultLengthMs): RunConfig {
   const random = new Prng(seed).fork('swarm')
   const cluster = clusterOf(random.fork('cluster'))
-  const faultRates = {...randomFaultRates(random.fork('armed')), ...targetedFaultRates(random.fork('aimed'))}
+  const faultRates = {
+    ...randomFaultRates(random.fork('armed')),
+    ...targetedFaultRates(random.fork('aimed')),
+    ...(random.fork('firewall').chance(portCutShare) ? {'port-cut': perMinuteMax['port-cut']} : {}),
+  }
   return {
     seed,
     cluster,
@@ -199,6 +203,7 @@ const perMinuteMax: Readonly<Record<FaultKind, number>> = {
   'take-ids': 6,
   'disk-low': 6,
   'etcd-rewind': 4,
+  'port-cut': 2,
 }
 
 /** Kinds that cause situations on purpose which the others cause only rarely and by chance. */
@@ -219,7 +224,9 @@ const targetedShare = 0.25
  */
 function randomFaultRates(random: Prng): RunConfig['faultRates'] {
   const kinds = Object.keys(faultKinds) as FaultKind[]
-  const randomKinds = kinds.filter((kind) => !targetedKinds.includes(kind) && kind !== 'etcd-rewind')
+  const randomKinds = kinds.filter(
+    (kind) => !targetedKinds.includes(kind) && !['etcd-rewind', 'port-cut'].includes(kind),
+  )
   const faultRates = randomKinds.flatMap((kind): [FaultKind, number][] => {
     const most = perMinuteMax[kind]
     const isDrawn = random.chance(['leader-transfer', 'checkpoint', 'crash', 'cut-off'].includes(kind) ? 0.5 : 0.3)
@@ -236,6 +243,7 @@ function targetedFaultRates(random: Prng): RunConfig['faultRates'] {
   return Object.fromEntries(kinds.map((kind) => [kind, perMinuteMax[kind] * (0.4 + 0.6 * random.next())]))
 }
 
+const portCutShare = 0.15
 const rewindShare = 0.05
 /**
  * If all that know an id are down or have forgotten it, it may be given out again, and the checkers would take two groups
@@ -256,7 +264,7 @@ function faultsOf(kind: FaultKind, perMinute: number, {cluster, lengthMs}: RunCo
   for (let atMs = firstFaultMs + random.exponential(meanMs); atMs < lengthMs; atMs += random.exponential(meanMs)) {
     const target = drawTarget(random.pick<TargetShape>(targets), cluster, random)
     if (target === null) continue
-    const forMs = longestMs === null ? null : drawDuration(longestMs, random)
+    const forMs = longestMs === null ? null : drawDuration(kind, longestMs, random)
     found.push({atMs: Math.floor(atMs), kind, target, args: drawArgs(kind, cluster, random), forMs})
   }
   return found
@@ -264,9 +272,10 @@ function faultsOf(kind: FaultKind, perMinute: number, {cluster, lengthMs}: RunCo
 
 /**
  * Most faults last about as long as an election, so that they end while something changes. A few last long enough for
- * leases to expire.
+ * leases to expire. A blocked port is noticed only when its connections have timed out.
  */
-function drawDuration(longestMs: number, random: Prng): number {
+function drawDuration(kind: FaultKind, longestMs: number, random: Prng): number {
+  if (kind === 'port-cut') return random.between(5_000, longestMs)
   const meanMs = random.pick([200, 1_500, 1_500, 5_000, 15_000])
   return Math.min(longestMs, Math.ceil(random.exponential(meanMs)))
 }
@@ -325,6 +334,8 @@ function drawArgs(kind: FaultKind, cluster: ClusterShape, random: Prng): Readonl
       return {site: random.pick(everySite)}
     case 'etcd-rewind':
       return {byMs: random.pick([2_000, 20_000, 90_000])}
+    case 'port-cut':
+      return {port: random.pick(['replicate', 'replicate', 'heartbeat'])}
     case 'take-ids':
       return {count: random.pick([1, 5, 20])}
     case 'leader-transfer':

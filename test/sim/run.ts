@@ -19,6 +19,7 @@ import {FullRecovery} from './full-recovery.js'
 import {Injector} from './injector.js'
 import {checkMajorityRecovery} from './majority-recovery.js'
 import type {Observation} from './observation.js'
+import {Operator} from './operator.js'
 import {faultKinds, type Plan} from './plan.js'
 import {Prng} from './prng.js'
 import {SimRecoveryCluster} from './recovery-cluster.js'
@@ -120,6 +121,8 @@ export class Run {
     this.#cluster.restoreConditions()
     const workload = this.#clients()
     const clients = workload.run()
+    const operator = new Operator(this.#cluster, this.#world.random.fork('operator'), (one) => this.#observe(one))
+    operator.watch().catch((thrown: unknown) => this.#world.fail(thrown))
     this.#injector.schedule(this.plan)
     await this.#world.runUntil(this.#world.nowUs + this.runConfig.lengthMs * 1_000, () => this.#isOver)
     this.#cluster.makeReliable()
@@ -127,6 +130,7 @@ export class Run {
     this.#injector.endAll()
     await this.#until(phaseMsMax, this.#fullRecovery.checkWrites(), 'the recovery did not end')
     workload.stop()
+    operator.stop()
     await this.#until(phaseMsMax, clients, 'a call of a client did not end')
     await this.#until(
       phaseMsMax,
@@ -141,6 +145,7 @@ export class Run {
       this.#waitForIdleMetadata(),
       'the masters did not complete their changes of the metadata',
     )
+    if (!this.#needsRepair) await this.#until(phaseMsMax, operator.awaitClean(), 'the operator got no answer')
     if (this.#isOver) return
     const history = this.#recorder.history()
     const {searches} = workload
@@ -155,6 +160,11 @@ export class Run {
     const movesNothing = this.plan.every(({kind}) => kind !== 'move-replica')
     // Another name for this fork would change every run.
     return movesNothing && this.#world.random.fork('second act').chance(majorityPhaseShare)
+  }
+
+  /** Lost data and metadata that went back in time are rightly reported until an operator repairs them. */
+  get #needsRepair(): boolean {
+    return this.#injector.damaged.size > 0 || this.plan.some(({kind}) => kind === 'etcd-rewind')
   }
 
   /** Only a majority returns at first. */
@@ -250,6 +260,8 @@ function lineOf(
     case 'fault':
       if (observation.phase === 'ended' && faultKinds[observation.fault].longestMs === null) return null
       return {place: 'fault', event: `${observation.fault} ${observation.phase}`, fields: {target: observation.target}}
+    case 'diagnosis':
+      return {place: 'operator', event: `health ${observation.word}`, fields: {findings: observation.findings}}
     case 'liveness':
       return {place: 'cluster', event: observation.step, fields: {group: observation.group, detail: observation.detail}}
     case 'started':

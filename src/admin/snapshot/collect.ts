@@ -354,13 +354,13 @@ async function askNode(
       {node, host, port},
       {timeoutMs, signal},
     ]
-    const [identity, {partitions, unopened = []}, stats] = await Promise.all([
+    const [identity, {partitions, unopened = [], symptoms}, stats] = await Promise.all([
       nodes.call(place, 'ping', {}, call).then((pong) => ({...pong, aheadMs: aheadOf(pong, sources.clock)})),
-      nodes.call(place, 'partitionInfo', {partitionIds: [], detail: true}, call),
+      nodes.call(place, 'partitionInfo', {partitionIds: [], detail: true, withSymptoms: true}, call),
       nodes.call(place, 'stats', {}, call).catch(() => null),
     ])
     const {nodeId, cluster: name, aheadMs} = identity
-    return {identity: {node: nodeId, cluster: name}, partitions, stats, aheadMs, unopened}
+    return {identity: {node: nodeId, cluster: name}, partitions, stats, aheadMs, unopened, ...(symptoms && {symptoms})}
   }
   const asked = await askProcess(
     (limits) => answer(source, (signal) => ask(signal, limits.nodeTimeoutMs), sources, limits),

@@ -1,6 +1,7 @@
 import type {NodeId} from '../../entity/ids.js'
 import {isObject} from '../../entity/json.js'
 import type {PartitionInfo, ServerStats, UnopenedReplica, UnreachedServer} from '../../entity/report.js'
+import type {ServerSymptoms} from '../../entity/symptoms.js'
 
 /** The report of a partition server, received directly or through a master. */
 export interface NodeReport {
@@ -15,6 +16,7 @@ export interface NodeReport {
   readonly aheadMs?: number | null
   /** Replicas that are on the server's disk but not open. Absent if the server does not tell. */
   readonly unopened?: readonly UnopenedReplica[]
+  readonly symptoms?: ServerSymptoms
 }
 
 /** The answer of a router about itself. */

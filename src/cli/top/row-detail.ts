@@ -2,11 +2,12 @@
 import type {Catalogue} from '../../admin/messages/message.js'
 import type {ClusterSnapshot} from '../../admin/snapshot/cluster-snapshot.js'
 import {nodeCard} from '../../admin/topics/nodes/node-card.js'
+import {processCard} from '../../admin/topics/nodes/process-card.js'
 import {partitionCard} from '../../admin/topics/partitions/partition-card.js'
 import {nodeId, partitionId} from '../../entity/ids.js'
 import {CodedError} from '../../errors/coded-error.js'
 import {render} from '../output/render.js'
-import {nodeCardText} from '../views/node-card-view.js'
+import {nodeCardText, processCardText} from '../views/node-card-view.js'
 import {replicaView} from '../views/replica-view.js'
 import type {OpenedRow} from './top-state.js'
 
@@ -20,7 +21,7 @@ export interface DetailSource {
 /** If the row has disappeared since it was opened, says so. */
 export async function rowDetail(row: OpenedRow, source: DetailSource): Promise<readonly string[]> {
   try {
-    const text = row.pane === 'nodes' ? nodeText(row, source) : await partitionText(row, source)
+    const text = row.pane === 'partitions' ? await partitionText(row, source) : nodeText(row, source)
     return text.trimEnd().split('\n')
   } catch (thrown) {
     if (thrown instanceof CodedError) return [thrown.detail]
@@ -28,7 +29,8 @@ export async function rowDetail(row: OpenedRow, source: DetailSource): Promise<r
   }
 }
 
-function nodeText({name}: OpenedRow, {snapshot, catalogue}: DetailSource): string {
+function nodeText({pane, name}: OpenedRow, {snapshot, catalogue}: DetailSource): string {
+  if (pane !== 'nodes') return processCardText(processCard(snapshot, name), catalogue)
   return nodeCardText(nodeCard(snapshot, nodeId(Number(name))), catalogue)
 }
 

@@ -120,9 +120,12 @@ function ageLine({summary, state, ageSeconds, fault, words}: TopScene): Span[] {
   return [...paused, ...age, ...about].flatMap((span, at) => (at === 0 ? [span] : [[gap] as const, span]))
 }
 
-function paneLine({state, rows, words}: TopScene, {first, page}: Range): Span[] {
+/** A narrower screen names only the pane that it shows. */
+const allTabsColumnsMin = 60
+
+function paneLine({state, rows, words, size}: TopScene, {first, page}: Range): Span[] {
   const order = state.orders[state.pane]
-  const tabs = topPanes.map((pane): Span => {
+  const tabs = (size.columns < allTabsColumnsMin ? [state.pane] : topPanes).map((pane): Span => {
     return pane === state.pane ? [`[${words.panes[pane]}]`, 'reverse'] : [` ${words.panes[pane]} `]
   })
   const range = words.rows(Math.min(first + 1, rows.length), Math.min(first + page, rows.length), rows.length)

@@ -1,6 +1,6 @@
 /** What the user has selected on the screen, and how each key changes it. Pure. */
 
-export const topPanes = ['nodes', 'partitions', 'routers'] as const
+export const topPanes = ['nodes', 'partitions', 'routers', 'masters'] as const
 export type TopPane = (typeof topPanes)[number]
 
 /** Null: sorted by id. */
@@ -45,7 +45,7 @@ export interface PressedKey {
 }
 
 export function firstState(pane: TopPane, order: RowOrder): TopState {
-  const orders = {nodes: null, partitions: null, routers: null, [pane]: order}
+  const orders = {nodes: null, partitions: null, routers: null, masters: null, [pane]: order}
   return {pane, orders, first: 0, selected: 0, opened: null, isPaused: false, showsKeys: false, hasLeft: false}
 }
 
@@ -66,6 +66,8 @@ export function pressed(state: TopState, {name, isCtrl}: PressedKey, extent: Top
       return onPane(state, 'partitions')
     case 'o':
       return onPane(state, 'routers')
+    case 'm':
+      return onPane(state, 'masters')
     case 'tab':
       return onPane(state, topPanes[(topPanes.indexOf(state.pane) + 1) % topPanes.length] ?? 'nodes')
     case 'escape':

@@ -1,7 +1,9 @@
 /** Columns of each pane. The most important ones come first, because a narrow screen shows only as many as fit. */
 
 import type {ClusterSnapshot} from '../../admin/snapshot/cluster-snapshot.js'
+import {requestsOf} from '../../admin/snapshot/states/symptoms.js'
 import {type NodeLine, nodeLines} from '../../admin/topics/nodes/node-line.js'
+import {type ProcessLine, processLines} from '../../admin/topics/nodes/process-line.js'
 import {type PartitionLine, partitionLines} from '../../admin/topics/partitions/partition-line.js'
 import {type RateFigures, type RouterFigures, rateFigures} from '../../admin/topics/requests/rate-figures.js'
 import {fieldColumns, type Result, type View} from '../output/view.js'
@@ -30,17 +32,28 @@ const nodeView: View<NodeLine & RateFigures> = {
   },
 }
 
-const partitionView: View<PartitionLine> = {
+const partitionView: View<PartitionLine & RateFigures> = {
   name: ({id}) => String(id),
   columns: {
     id: {get: ({id}) => id},
     state: {get: ({state}) => state, tone: ({state}) => partitionTones[state]},
-    ...fieldColumns('leader', 'docs', 'lag', 'bytes', 'index', 'db', 'space', 'replicas'),
+    ...fieldColumns('leader', 'docs', 'lag', 'bytes', 'index', 'db', 'space'),
+    ...rateColumns,
+    ...fieldColumns('replicas'),
     unreachable: {get: ({unreachable}) => unreachable, wide: true},
     term: {get: ({term}) => term, wide: true},
     commit: {get: ({commit}) => commit, wide: true},
     applied: {get: ({applied}) => applied, wide: true},
     path: {get: ({path}) => path, wide: true},
+  },
+}
+
+const masterView: View<ProcessLine> = {
+  name: ({name}) => name,
+  columns: {
+    ...fieldColumns('name'),
+    state: {get: ({state}) => state, tone: ({state}) => (state === 'announced' ? 'uncertain' : nodeTones[state])},
+    ...fieldColumns('address', 'version'),
   },
 }
 
@@ -50,13 +63,15 @@ export type PaneRows = Pick<Result<unknown>, 'rows' | 'view'>
 /** The routers are not part of a snapshot. */
 export function paneRows(pane: TopPane, snapshot: ClusterSnapshot, routers: readonly RouterFigures[] = []): PaneRows {
   return {
-    rows: {nodes: busyNodes, partitions: partitionLines, routers: () => routers}[pane](snapshot),
+    rows: {nodes: busyNodes, partitions: busyPartitions, routers: () => routers, masters: masterLines}[pane](snapshot),
     view: paneView(pane),
   }
 }
 
 export function paneView(pane: TopPane): View<unknown> {
-  return {nodes: nodeView, partitions: partitionView, routers: routerFiguresView}[pane] as View<unknown>
+  return {nodes: nodeView, partitions: partitionView, routers: routerFiguresView, masters: masterView}[
+    pane
+  ] as View<unknown>
 }
 
 function busyNodes(snapshot: ClusterSnapshot): (NodeLine & RateFigures)[] {
@@ -64,4 +79,15 @@ function busyNodes(snapshot: ClusterSnapshot): (NodeLine & RateFigures)[] {
     const answer = snapshot.nodes.get(line.id)
     return {...line, ...rateFigures(answer?.answered === true ? answer.value.stats?.requests : undefined)}
   })
+}
+
+function busyPartitions(snapshot: ClusterSnapshot): (PartitionLine & RateFigures)[] {
+  return partitionLines(snapshot).map((line) => {
+    const observed = snapshot.partitions.get(line.id)
+    return {...line, ...rateFigures((observed && requestsOf(observed)) ?? undefined)}
+  })
+}
+
+function masterLines(snapshot: ClusterSnapshot): ProcessLine[] {
+  return processLines(snapshot).filter(({role}) => role === 'master')
 }

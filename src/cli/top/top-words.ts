@@ -6,7 +6,7 @@ export type TopWords = Readonly<ReturnType<typeof topWords>>
 
 export function topWords({say}: Words) {
   return {
-    panes: {nodes: say`nodes`, partitions: say`partitions`, routers: say`routers`},
+    panes: {nodes: say`nodes`, partitions: say`partitions`, routers: say`routers`, masters: say`masters`},
     asking: say`connecting`,
     notHeard: (detail: string) => say`unreachable: ${detail}`,
     age: (seconds: number) => say`${seconds} s old`,
@@ -19,9 +19,9 @@ export function topWords({say}: Words) {
     keysHint: say`? keys`,
     /** Above the details of a row. */
     opened: (pane: TopPane, name: string) =>
-      pane === 'nodes' ? say`node ${name}; Esc goes back` : say`partition ${name}; Esc goes back`,
+      pane === 'partitions' ? say`partition ${name}; Esc goes back` : say`node ${name}; Esc goes back`,
     keys: [
-      ['n p o Tab', say`show nodes, partitions or routers, switch`],
+      ['n p o m Tab', say`nodes, partitions, routers, masters`],
       ['← →', say`sort by another column`],
       ['r', say`reverse the order`],
       ['↑ ↓ k j', say`scroll by one row`],

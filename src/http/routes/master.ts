@@ -18,10 +18,16 @@ import {Authenticator} from '../auth.js'
 import {bindFault, type ErrorStatus, statusByCode} from '../envelope.js'
 import {type Handler, type RouteRequest, type RouteSpec, route, StreamedData} from '../route.js'
 import {backupRoutes} from './backup.js'
+import {logRoute, type OwnLog} from './logs.js'
 import * as read from './master-bodies.js'
 import {requestId} from './request-id.js'
 
-export function masterApp(master: Master, {tls, sites}: Pick<AppOptions, 'tls' | 'sites'> = {}): App {
+export interface RoleAppOptions extends Pick<AppOptions, 'tls' | 'sites'> {
+  /** Absent if the role runs within another program. */
+  readonly process?: OwnLog | undefined
+}
+
+export function masterApp(master: Master, {tls, sites, process}: RoleAppOptions = {}): App {
   const {log, clock, random, config} = master.options
   const authenticator = config.global.skip_auth
     ? null
@@ -29,6 +35,7 @@ export function masterApp(master: Master, {tls, sites}: Pick<AppOptions, 'tls' |
   const onChange = (change: AuditedRequest) => log.info('master.audit', {...change})
   const app = createApp({log, clock, random, authenticator, bodyBytesMax: limits.masterBody.max, tls, sites, onChange})
   for (const spec of masterRoutes(master)) route(app, spec)
+  if (process !== undefined) route(app, logRoute(process))
   return app
 }
 

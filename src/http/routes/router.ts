@@ -11,24 +11,25 @@ import {PasswordHasher} from '../../master/accounts/password.js'
 import type {Master} from '../../master/master.js'
 import type {RequestKind} from '../../router/request-limit.js'
 import type {Router} from '../../router/router.js'
-import {type App, type AppOptions, createApp} from '../app.js'
+import {type App, createApp} from '../app.js'
 import {Authenticator} from '../auth.js'
 import {faultOf, HttpFault} from '../envelope.js'
 import {idleServices, openApi} from '../openapi.js'
 import {readBody} from '../read-body.js'
 import {bodyBounds, type Handler, RawReply, type RouteSpec, route, StreamedData} from '../route.js'
 import {type Console, consoleRoutes} from './console.js'
-import {masterRoutes} from './master.js'
+import {logRoute} from './logs.js'
+import {masterRoutes, type RoleAppOptions} from './master.js'
 import {pageReply} from './page-reply.js'
 import {requestId} from './request-id.js'
 import * as read from './router-bodies.js'
 
-export interface RouterAppOptions extends Pick<AppOptions, 'tls' | 'sites'> {
+export interface RouterAppOptions extends RoleAppOptions {
   /** Null without the web page. */
   readonly console?: Console | null
 }
 
-export function routerApp(router: Router, {console = null, tls, sites}: RouterAppOptions = {}): App {
+export function routerApp(router: Router, {console = null, tls, sites, process}: RouterAppOptions = {}): App {
   const {config, env} = router.options
   const {clock, random, log} = env
   const hasher = new PasswordHasher(random)
@@ -37,6 +38,7 @@ export function routerApp(router: Router, {console = null, tls, sites}: RouterAp
   const {rpc_timeout: timeoutMs} = config.router
   const app = createApp({log, clock, random, authenticator, sites, timeoutMs, requests, tls})
   for (const spec of routerRoutes(router)) route(app, spec)
+  if (process !== undefined) route(app, logRoute(process))
   for (const path of proxiedPaths) {
     for (const method of ['GET', 'POST', 'PUT', 'DELETE'] as const) proxy(app, router, {method, path, auth: 'user'})
   }

@@ -3,6 +3,7 @@
  * caller gets an answer at the deadline at the latest, and operators can see and cancel those of clients.
  */
 import type {DbId, NodeId, PartitionId} from '../../entity/ids.js'
+import type {PartitionInfo} from '../../entity/report.js'
 import type {StopSignal} from '../../entity/stop-signal.js'
 import type {Clock} from '../../env/clock.js'
 import type {Env} from '../../env/env.js'
@@ -13,6 +14,7 @@ import type {RequestTracing} from '../../requests/role-tracing.js'
 import type {RunningRequest} from '../../requests/running-request.js'
 import type {PsCallContext, PsMethod, PsRequest, PsResponse} from '../../rpc/ps-api.js'
 import type {Partitions} from '../partitions.js'
+import {CallFailures} from './failing-calls.js'
 
 const drainPollMs = 10
 
@@ -40,10 +42,12 @@ export interface CallParts {
 export class ServedCalls {
   /** The calls for documents that run, and the slow ones. */
   readonly requests: RequestLog
+  readonly #failures: CallFailures
   #running = 0
   #draining = false
 
   constructor(private readonly parts: CallParts) {
+    this.#failures = new CallFailures(parts.env.clock)
     this.requests = new RequestLog({
       env: parts.env,
       phases: ['queue', 'ready', 'work'],
@@ -81,11 +85,21 @@ export class ServedCalls {
         },
       })
       const {signal} = context
+      const partition = request.partitionId
+      const call = kind === 'write' ? kind : method
+      let work: Promise<PsResponse<M>> | null = null
+      const begin = () => {
+        work = task(request, signal, running)
+        return work
+      }
       try {
-        const answer = await this.#run(method, signal, () => task(request, signal, running))
+        const answer = await this.#run(method, signal, begin)
         running.end(false)
+        this.#failures.succeeded(partition, call)
         return answer
       } catch (thrown) {
+        if (work !== null && cancelled === null)
+          this.#failures.failed({partition, call, work, startedAtMs: running.startedAtMs, error: toCodedError(thrown)})
         // If the caller has gone, that says more than the timeout that followed from it.
         running.failure = toCodedError(signal.aborted ? signal.reason : thrown).message
         running.end(true)
@@ -99,6 +113,16 @@ export class ServedCalls {
     task: (request: PsRequest<M>, signal: AbortSignal) => Promise<PsResponse<M>>,
   ): (request: PsRequest<M>, context: PsCallContext) => Promise<PsResponse<M>> {
     return async (request, {signal}) => this.#run(method, signal, () => task(request, platformSignalOf(signal)))
+  }
+
+  /** Adds how many calls the replica gets, and which of them fail. */
+  withCalls(info: PartitionInfo): PartitionInfo {
+    const [requests, failing] = [this.requests.ratesOf(info.pid), this.#failures.of(info.pid)]
+    return {
+      ...info,
+      ...(requests === null ? {} : {requests}),
+      ...(failing.length === 0 ? {} : {failing_calls: failing}),
+    }
   }
 
   #placeOf(id: PartitionId | undefined): {readonly db_id?: DbId; readonly space_name?: string} {

@@ -17,6 +17,7 @@ import type {OwnProcess} from '../../env/process/own-process.js'
 import {Pool} from '../../env/tasks/pool.js'
 import {threadShare} from '../../env/tasks/thread-share.js'
 import {CodedError} from '../../errors/coded-error.js'
+import type {RaftHost} from '../../raftstore/raft-host.js'
 import type {RunningRequest} from '../../requests/running-request.js'
 import {isLargeRead, isLargeWrite, type ReadSize} from '../../rpc/call-cost.js'
 import {batchLengthOf} from '../../rpc/document-codec.js'
@@ -41,6 +42,7 @@ const slowFrom = 500
 export interface ServiceParts extends CallParts {
   readonly config: Config
   readonly machine: MachineStats
+  readonly raft: Pick<RaftHost, 'brokenLinks'>
   /** Undefined if the server runs within another program. */
   readonly process: OwnProcess | undefined
   /** The address under which the masters know this node. */
@@ -80,7 +82,7 @@ export class Services {
   }
 
   #admin() {
-    const {partitions, nodeId, config, machine, ip} = this.parts
+    const {partitions, nodeId, config, machine, raft, ip} = this.parts
     return {
       ping: this.#calls.serve('ping', async ({withIds}) => ({
         nodeId,
@@ -97,10 +99,14 @@ export class Services {
         done(partitions.create(partitionId, space)),
       ),
       deletePartition: this.#calls.serve('deletePartition', (request) => done(partitions.remove(request))),
-      partitionInfo: this.#calls.serve('partitionInfo', async ({partitionIds, detail}) => {
+      partitionInfo: this.#calls.serve('partitionInfo', async ({partitionIds, detail, withSymptoms}) => {
         if (partitionIds.length === 0 && detail) await partitions.checkFiles()
         if (partitionIds.length > 0) return {partitions: partitions.info(partitionIds, detail)}
-        return {partitions: partitions.info([], detail), unopened: await partitions.unopened()}
+        const infos = partitions.info([], detail)
+        const unopened = await partitions.unopened()
+        if (withSymptoms !== true) return {partitions: infos, unopened}
+        const symptoms = {broken_links: raft.brokenLinks(), repeated: partitions.incidents.repeated()}
+        return {partitions: infos.map((info) => this.#calls.withCalls(info)), unopened, symptoms}
       }),
       stats: this.#calls.serve('stats', async () => {
         return {

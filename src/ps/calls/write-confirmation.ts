@@ -28,7 +28,7 @@ export class WriteConfirmation {
   /** Errors: PARTITION_RESOURCE_EXHAUSTED. */
   assertPossible(name: string): void {
     if (this.#missing.length === 0) return
-    const detail = `${name}: too few replicas store new writes; those on nodes ${this.#missing.join(', ')} do not, their disks may be full`
+    const detail = `${name}: too few replicas store new writes; those on nodes ${this.#missing.join(', ')} do not: their disks may be full, or a raft port is blocked`
     throw new CodedError('PARTITION_RESOURCE_EXHAUSTED', detail, {retryable: true})
   }
 }

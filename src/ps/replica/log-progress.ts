@@ -1,14 +1,35 @@
-/** A large write takes seconds to store and to apply, so a shorter pause means nothing. */
-const stalledMs = 5_000
+import type {NodeId} from '../../entity/ids.js'
+import type {RaftReport} from '../../raft/status.js'
 
 /** Notices that an index of a replica stands still although there are entries for it, for example because a disk is full. */
 export class LogProgress {
   #behind: {readonly index: number; readonly sinceMs: number} | null = null
 
+  /** A large write takes seconds to store and to apply, so a shorter pause means nothing. */
+  constructor(private readonly stalledMs = 5_000) {}
+
   /** `lag` is the number of entries after `index`. To be called at least once a second. */
   isStalled({index, lag}: {readonly index: number; readonly lag: number}, nowMs: number): boolean {
     if (lag === 0) this.#behind = null
     else if (this.#behind?.index !== index) this.#behind = {index, sinceMs: nowMs}
-    return this.#behind !== null && nowMs - this.#behind.sinceMs >= stalledMs
+    return this.#behind !== null && nowMs - this.#behind.sinceMs >= this.stalledMs
+  }
+}
+
+const followerStalledMs = 10_000
+
+/** Notices, on a leader, the voters that store no more of the committed entries. */
+export class FollowerProgress {
+  readonly #progress = new Map<NodeId, LogProgress>()
+
+  /** To be called at least once a second. */
+  stalled({commit, members, membership: {voters}}: RaftReport, nowMs: number): NodeId[] {
+    const behind = members.filter(({node, match}) => match < commit && voters.includes(node))
+    for (const node of this.#progress.keys()) if (!behind.some((one) => one.node === node)) this.#progress.delete(node)
+    return behind.flatMap(({node, match}) => {
+      const progress = this.#progress.get(node) ?? new LogProgress(followerStalledMs)
+      this.#progress.set(node, progress)
+      return progress.isStalled({index: match, lag: commit - match}, nowMs) ? [node] : []
+    })
   }
 }

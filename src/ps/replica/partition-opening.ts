@@ -43,7 +43,9 @@ export interface PartitionHost {
   readonly config: Config
   readonly nodeId: NodeId
   readonly sharedLog: SharedLog
-  readonly raft: Pick<RaftHost, 'add' | 'remove' | 'send' | 'tickSchedule'>
+  /** How many threads of the engine have crashed or hung; absent if it has none. */
+  readonly threadsLost?: (() => number) | undefined
+  readonly raft: Pick<RaftHost, 'add' | 'remove' | 'send' | 'tickSchedule' | 'replicatesOneWay'>
   readonly peers: Peers
   readonly rpc: PsCaller
   /** Returns the members of a partition according to the metadata; none if the partition does not exist there. */

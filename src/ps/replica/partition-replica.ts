@@ -9,6 +9,7 @@ import type {Address} from '../../env/net/network.js'
 import {assert} from '../../errors/assert.js'
 import {CodedError} from '../../errors/coded-error.js'
 import {type MemberChange, type Membership, membershipsEqual} from '../../raft/membership.js'
+import type {RaftReport} from '../../raft/status.js'
 import type {GroupLog} from '../../raftstore/log.js'
 import type {Leadership} from '../../raftstore/state-machine.js'
 import type {PsRequest, PsResponse} from '../../rpc/ps-api.js'
@@ -21,6 +22,7 @@ import {beginLog, emptyState} from '../checkpoint/partition-backup.js'
 import {SharedCheckpoints} from '../checkpoint/shared-checkpoints.js'
 import {withFilesLeft} from '../server/files-left.js'
 import {assertDiskRoom} from '../server/resources.js'
+import {FollowerProgress} from './log-progress.js'
 import type {PartitionFiles} from './partition-files.js'
 import {partitionInfo} from './partition-info.js'
 import {noteDamage, type OpenPartition, openPartition, type PartitionHost} from './partition-opening.js'
@@ -53,6 +55,8 @@ export class PartitionReplica {
   #replayNotedAt = -Infinity
   #resignedAt = -Infinity
   readonly #freshness: ReadFreshness
+  readonly #followers = new FollowerProgress()
+  #silentMembers: readonly NodeId[] = []
   /** The files that an open partition always has. */
   #neededFiles: readonly string[] = []
   /** One of them that somebody has deleted. */
@@ -182,7 +186,17 @@ export class PartitionReplica {
 
   /** The reason why the state can no longer be trusted; null while it can. */
   get failure(): Error | null {
-    return this.#open?.state.failure ?? this.#open?.replica.failure ?? this.#superseded
+    return this.ownFailure ?? this.#superseded
+  }
+
+  /** As `failure`, unless a newer state is the only reason. */
+  get ownFailure(): Error | null {
+    return this.#open?.state.failure ?? this.#open?.replica.failure ?? null
+  }
+
+  /** The members that did not answer this leader at the last tick. */
+  get silentMembers(): readonly NodeId[] {
+    return this.#silentMembers
   }
 
   /** Whether this object has stopped serving. */
@@ -348,8 +362,26 @@ export class PartitionReplica {
     if (this.#open === null || this.stopped) return
     this.#noteReplay(this.#open)
     this.#freshness.isStalled(this.#open)
-    this.#open.confirmation.note(this.#open.replica.report(), this.host.env.clock.nowMs())
+    const [report, nowMs] = [this.#open.replica.report(), this.host.env.clock.nowMs()]
+    this.#open.confirmation.note(report, nowMs)
+    this.#followers.stalled(report, nowMs)
+    this.#silentMembers = report.members.filter(({isSilent}) => isSilent).map(({node}) => node)
+    this.#stepDownIfCutOff(this.#open, report)
     this.checkpoints.endLoans()
+  }
+
+  /**
+   * Heartbeats have a port of their own, so they keep a leader in office whose port for entries is blocked. A transfer would wait for
+   * a reply on that port.
+   */
+  #stepDownIfCutOff({replica, confirmation}: OpenPartition, {members, membership: {voters}}: RaftReport): void {
+    const cut = members
+      .filter(({node, isSilent}) => !isSilent && confirmation.missing.includes(node))
+      .map(({node}) => node)
+      .filter((node) => this.host.raft.replicatesOneWay(node))
+    if (cut.length * 2 <= voters.length) return
+    this.#events.warn('partition.leader.resigned', {reason: `entries travel only one way to nodes ${cut.join(', ')}`})
+    replica.stepDown()
   }
 
   /** As `PartitionCheckpointing.tick`. */
@@ -420,8 +452,10 @@ export class PartitionReplica {
     const opened = partitionInfo(this.id, this.#opened(), {diffMax, detailPath: detail ? this.files.root : null})
     const {backedUpBytes} = this.checkpoints
     const isStalled = this.#freshness.isStalled(this.#opened())
+    const stalled = this.#followers.stalled(this.#opened().replica.report(), this.host.env.clock.nowMs())
     const info = {
       ...opened,
+      ...(stalled.length === 0 ? {} : {not_following: stalled}),
       ...(backedUpBytes === null ? {} : {backup_bytes: backedUpBytes}),
       ...(isStalled ? {stalled: true as const} : {}),
     }

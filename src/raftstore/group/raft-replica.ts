@@ -372,6 +372,14 @@ export class RaftReplica<Result> {
     this.#enter((core) => this.transfer.resign(core))
   }
 
+  /** As `Raft.stepDown`. */
+  stepDown(): void {
+    this.#enter((core) => {
+      core.stepDown()
+      this.#drive.soon()
+    })
+  }
+
   async #install({snapshot}: Ready): Promise<void> {
     assert(snapshot !== null, 'the ready batch has a snapshot')
     await this.#applier.idle()

@@ -4,6 +4,8 @@
  * Nothing is repeated here, because raft repeats the messages that matter. Messages that do not fit into the queue, or
  * whose connection could not be opened, are dropped and reported to the owner. A peer that is slow, suspended or down
  * therefore costs a bounded amount of memory.
+ *
+ * A broken line is dialled again even without a message, for as long as the peer is in use, so that `failure` is current.
  */
 import type {NodeId} from '../../entity/ids.js'
 import type {Timer} from '../../env/clock.js'
@@ -30,6 +32,12 @@ export interface LineOptions extends DialOptions {
   address(): Address | null
   /** Some messages were dropped or may not have arrived. Called at most once in a turn of the event loop. */
   lost(): void
+  isPeerInUse(): boolean
+}
+
+export interface LineFailure {
+  readonly sinceMs: number
+  readonly reason: string
 }
 
 export class PeerLine {
@@ -40,6 +48,8 @@ export class PeerLine {
   #dialing = false
   #failures = 0
   #lastReason: string | null = null
+  #failure: LineFailure | null = null
+  #openedAtMs = -Infinity
   #pause: Timer | null = null
   #isFlushScheduled = false
   #isLossScheduled = false
@@ -50,6 +60,16 @@ export class PeerLine {
     private readonly peer: NodeId,
     private readonly options: LineOptions,
   ) {}
+
+  /** Null unless the connection broke or could not be opened, and attempts to open it go on. */
+  get failure(): LineFailure | null {
+    return this.#failure
+  }
+
+  /** When the last connection was opened. */
+  get openedAtMs(): number {
+    return this.#openedAtMs
+  }
 
   /**
    * Sends the message at the end of this turn of the event loop, together with all others to this peer, or drops it.
@@ -119,6 +139,8 @@ export class PeerLine {
       this.#unproven = isIdentified ? null : address
       this.#failures = 0
       this.#lastReason = null
+      this.#failure = null
+      this.#openedAtMs = this.env.clock.nowMs()
       this.#flush()
     } catch (thrown) {
       this.#drop((thrown as Error).message)
@@ -129,7 +151,9 @@ export class PeerLine {
 
   #disconnected(cause: Error | null): void {
     this.#connection = null
-    if (!this.#closed) this.#drop(cause?.message ?? 'the other node closed the connection')
+    if (this.#closed) return
+    this.#reportLoss()
+    this.#drop(cause?.message ?? 'the other node closed the connection')
   }
 
   /**
@@ -137,8 +161,9 @@ export class PeerLine {
    * failure.
    */
   #drop(reason: string): void {
+    if (this.#queue.length > 0) this.#reportLoss()
     this.#queue = []
-    this.#reportLoss()
+    if (this.#connection === null) this.#failure = {sinceMs: this.#failure?.sinceMs ?? this.env.clock.nowMs(), reason}
     if (reason !== this.#lastReason) this.env.log.warn('raft.peer.lost', {peer: this.peer, reason})
     this.#lastReason = reason
     const pauseMs = Math.min(backOffMs.max, backOffMs.first * 2 ** this.#failures)
@@ -146,6 +171,9 @@ export class PeerLine {
     this.#pause?.cancel()
     this.#pause = this.env.clock.after(pauseMs / 2 + this.env.random.below(Math.ceil(pauseMs / 2)), () => {
       this.#pause = null
+      if (this.#closed || this.#connection !== null || this.#dialing) return
+      if (this.options.isPeerInUse()) void this.#dial()
+      else this.#failure = null
     })
   }
 

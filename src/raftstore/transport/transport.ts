@@ -12,6 +12,7 @@
  * Reading order: `wire-message.ts`, `line.ts`, this file.
  */
 import type {NodeId} from '../../entity/ids.js'
+import type {BrokenLink} from '../../entity/symptoms.js'
 import type {Log} from '../../env/log.js'
 import type {Connection, ConnectionEvents} from '../../env/net/connection.js'
 import type {DialEnv} from '../../env/net/dial.js'
@@ -48,11 +49,20 @@ export interface TransportEvents {
 }
 
 const connectTimeoutMs = 1_000
+/** A peer is in use for this long after the last message to it. */
+const inUseMs = 10_000
+/** A line that has failed for this long has had more than one attempt after its longest pause. */
+const brokenMs = 3_000
+
+interface Peer extends Readonly<Record<RaftChannel, PeerLine>> {
+  sentAtMs: number
+}
 
 export class RaftTransport {
   readonly #listeners: Readonly<Record<RaftChannel, Listener>>
-  readonly #lines = new Map<string, PeerLine>()
-  readonly #incoming = new Set<Connection>()
+  readonly #peers = new Map<NodeId, Peer>()
+  /** With the node that sends entries and their replies on it, if one does. */
+  readonly #incoming = new Map<Connection, NodeId | null>()
 
   constructor(
     private readonly env: DialEnv & {readonly log: Log},
@@ -63,7 +73,7 @@ export class RaftTransport {
     const shared = {introduction: {cluster, node}, authKey, secondAuthKey, tls: tls?.listen}
     const listener = (channel: RaftChannel) => {
       const settings = {address: listen[channel], protocol: `raft.${channel}`, ...shared}
-      return new Listener(env, settings, (connection, peer) => this.#accept(connection, peer))
+      return new Listener(env, settings, (connection, peer) => this.#accept(connection, peer, channel))
     }
     this.#listeners = {heartbeat: listener('heartbeat'), replicate: listener('replicate')}
   }
@@ -75,44 +85,68 @@ export class RaftTransport {
   }
 
   send(message: GroupMessage): void {
-    this.#line(message.message.to, channelOf(message.message)).send(message)
+    const peer = this.#peer(message.message.to)
+    peer.sentAtMs = this.env.clock.nowMs()
+    peer[channelOf(message.message)].send(message)
+  }
+
+  /** The connections to other nodes that cannot be opened. */
+  brokenLinks(): BrokenLink[] {
+    const nowMs = this.env.clock.nowMs()
+    return [...this.#peers].flatMap(([node_id, {heartbeat, replicate}]) =>
+      channels.flatMap((channel) => {
+        const [{failure}, other] = channel === 'heartbeat' ? [heartbeat, replicate] : [replicate, heartbeat]
+        // If the other line has just opened, the peer has just come back.
+        if (failure === null || nowMs - Math.max(failure.sinceMs, other.openedAtMs) < brokenMs) return []
+        return [{node_id, channel, for_ms: Math.round(nowMs - failure.sinceMs), error: failure.reason}]
+      }),
+    )
+  }
+
+  /** Whether entries and their replies can travel in only one direction between this node and that one. */
+  replicatesOneWay(node: NodeId): boolean {
+    const reaches = this.#peers.get(node)?.replicate.failure == null
+    return reaches !== [...this.#incoming.values()].includes(node)
   }
 
   /** Idempotent. */
   stop(): void {
     for (const channel of channels) this.#listeners[channel].close()
-    for (const line of this.#lines.values()) line.close()
-    for (const connection of this.#incoming) connection.destroy()
+    for (const peer of this.#peers.values()) for (const channel of channels) peer[channel].close()
+    for (const connection of this.#incoming.keys()) connection.destroy()
   }
 
-  #line(peer: NodeId, channel: RaftChannel): PeerLine {
-    const key = `${peer}/${channel}`
-    const known = this.#lines.get(key)
+  #peer(id: NodeId): Peer {
+    const known = this.#peers.get(id)
     if (known !== undefined) return known
     const {cluster, node, authKey, tls, resolve} = this.options
-    const line = new PeerLine(this.env, peer, {
-      authKey,
-      cluster,
-      connectTimeoutMs,
-      introduction: {cluster, node},
-      ...(tls === undefined ? {} : {tls: tls.dial}),
-      address: () => resolve(peer)?.[channel] ?? null,
-      lost: () => this.events.unreachable(peer),
-    })
-    this.#lines.set(key, line)
-    return line
+    const line = (channel: RaftChannel) =>
+      new PeerLine(this.env, id, {
+        authKey,
+        cluster,
+        connectTimeoutMs,
+        introduction: {cluster, node},
+        ...(tls === undefined ? {} : {tls: tls.dial}),
+        address: () => resolve(id)?.[channel] ?? null,
+        lost: () => this.events.unreachable(id),
+        isPeerInUse: () => this.env.clock.nowMs() - peer.sentAtMs < inUseMs,
+      })
+    const peer: Peer = {heartbeat: line('heartbeat'), replicate: line('replicate'), sentAtMs: 0}
+    this.#peers.set(id, peer)
+    return peer
   }
 
-  #accept(connection: Connection, peer: string): ConnectionEvents {
+  #accept(connection: Connection, peer: string, channel: RaftChannel): ConnectionEvents {
     const {cluster, node} = this.options
     let from: NodeId | null = null
-    this.#incoming.add(connection)
+    this.#incoming.set(connection, null)
     return {
       frame: ({kind, payload}) => {
         try {
           if (kind === FrameKind.ping) return
           if (from === null) {
             from = senderOf(payload, cluster)
+            if (channel === 'replicate') this.#incoming.set(connection, from)
             return
           }
           if (kind !== FrameKind.packet) throw new CodedError('RPC_PARAM_ERROR', `unknown frame type ${kind}`)

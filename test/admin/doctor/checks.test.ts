@@ -51,6 +51,21 @@ const withTls = 'signkey = "own"\n[tls]\ncert_file = "/c.pem"\nkey_file = "/k.pe
 
 const silentMember = {memberErrors: [{id: '77', errors: ['refused'], endpoint: '10.0.0.9:2370', isSilent: true}]}
 
+const failing = (call: string) => ({failing_calls: [{call, count: 9, for_ms: 12_000, error: 'timeout'}]})
+const brokenLink = {node_id: nodeId(3), channel: 'replicate', for_ms: 9_000, error: 'no connection'} as const
+const repeated = (kind: 'contact' | 'replica' | 'thread', id: number): Change => {
+  const incident = {kind, id, count: 3, first_ms_ago: 90_000, last_ms_ago: 5_000, error: 'EIO'}
+  return (cluster) => cluster.symptoms.set(1, {repeated: [incident]})
+}
+const called = (...counts: number[]): Change => {
+  return (cluster) => {
+    for (const [at, requests] of counts.entries()) {
+      const rates = {seconds: 60, requests, errors: 0, per_second: requests / 60, p50_ms: 1, p99_ms: 2}
+      cluster.changeInfo(1, at + 1, {requests: rates})
+    }
+  }
+}
+
 const rows: readonly Row[] = [
   [
     'two of three replicas down',
@@ -331,6 +346,81 @@ const rows: readonly Row[] = [
     (cluster) => cluster.changeInfo(1, 1, {unconfirmed_by: [nodeId(2)]}),
     ['partition 1'],
     nothing,
+  ],
+  [
+    'a leader that fails every write',
+    'VC154',
+    (cluster) => cluster.changeInfo(1, 1, failing('write')),
+    ['partition 1'],
+    ['a former leader whose writes failed', (cluster) => cluster.changeInfo(2, 1, failing('write'))],
+  ],
+  [
+    'replicas that fail every search',
+    'VC154',
+    (cluster) => {
+      for (const node of [1, 2, 3]) cluster.changeInfo(node, 1, failing('search'))
+    },
+    ['partition 1', 'partition 1', 'partition 1'],
+    nothing,
+  ],
+  [
+    'a leader that applies nothing',
+    'VC154',
+    (cluster) => cluster.changeInfo(1, 1, {stalled: true}),
+    ['partition 1'],
+    nothing,
+  ],
+  [
+    'a follower that answers heartbeats and stores nothing',
+    'VC155',
+    (cluster) => cluster.changeInfo(1, 1, {not_following: [nodeId(3)]}),
+    ['partition 1'],
+    [
+      'a follower that is down',
+      (cluster) => {
+        cluster.changeInfo(1, 1, {not_following: [nodeId(3)]})
+        cluster.fail(3)
+      },
+    ],
+  ],
+  [
+    'a port that two servers do not reach',
+    'VC156',
+    (cluster) => {
+      for (const node of [1, 2]) cluster.symptoms.set(node, {broken_links: [brokenLink]})
+    },
+    ['node 3'],
+    [
+      'the port of a server that is down',
+      (cluster) => {
+        cluster.symptoms.set(1, {broken_links: [brokenLink]})
+        cluster.fail(3)
+      },
+    ],
+  ],
+  [
+    'a link that flaps',
+    'VC157',
+    repeated('contact', 3),
+    ['node 3'],
+    ['a node that was removed', repeated('contact', 9)],
+  ],
+  [
+    'a replica that keeps failing',
+    'VC157',
+    repeated('replica', 2),
+    ['partition 2'],
+    ['a deleted one', repeated('replica', 9)],
+  ],
+  ['threads that keep crashing', 'VC157', repeated('thread', 0), ['node 1'], nothing],
+  ['a partition with all the load', 'VC158', called(900, 20), ['partition 1'], ['an even load', called(900, 400)]],
+  ['a partition with the only load', 'VC158', called(0, 900), ['partition 2'], ['a few calls', called(0, 90)]],
+  [
+    'a closed replica without any record',
+    'VC109',
+    (cluster) => cluster.leaveClosed(3, 77),
+    ['node 3'],
+    ['a closed replica that its space lists', (cluster) => cluster.leaveClosed(3, 1)],
   ],
   [
     'a router that does not reach a server',

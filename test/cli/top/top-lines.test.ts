@@ -44,7 +44,7 @@ test('the nodes pane shows the health of the cluster and its servers', () => {
     "
     vearch OK  writable 2/2  readable 2/2  ps 4/4
     1 s old  etcd e1:2379, revision 90
-    [nodes] partitions  routers   1-4 of 4  ? keys
+    [nodes] partitions  routers  masters   1-4 of 4  ? keys
     ID  STATE  PARTS  LEADERS  DOCS  MEM%  DISK%  LAG  RATE  P50  P99  ERRORS  ADDRESS        LEASE-TTL  ZONE
      1  up         2        1   100    40     40    0     –    –    –       –  10.0.0.1:8081          5  –
      2  up         2        1   100    40     40    0     –    –    –       –  10.0.0.2:8081          5  机房二\\u001b[2J
@@ -60,10 +60,10 @@ test('the partitions pane shows the partitions and marks the sorted column', () 
     "
     vearch OK  writable 2/2  readable 2/2  ps 4/4
     1 s old  etcd e1:2379, revision 90
-     nodes [partitions] routers   1-2 of 2  docs↓  ? keys
-    ID  STATE  LEADER  DOCS↓  LAG  BYTES  INDEX  DB   SPACE  REPLICAS  UNREACHABLE  TERM  COMMIT  APPLIED  PATH
-     1  ok          1     50    0   4096  READY  web  img    1,2,3     –               3     100      100  /data/1
-     2  ok          2     50    0   4096  READY  web  img    1,2,3     –               3     100      100  /data/2
+     nodes [partitions] routers  masters   1-2 of 2  docs↓  ? keys
+    ID  STATE  LEADER  DOCS↓  LAG  BYTES  INDEX  DB   SPACE  RATE  P50  P99  ERRORS  REPLICAS  UNREACHABLE  TERM  COMMIT
+     1  ok          1     50    0   4096  READY  web  img       –    –    –       –  1,2,3     –               3     100
+     2  ok          2     50    0   4096  READY  web  img       –    –    –       –  1,2,3     –               3     100
     "
   `)
 })
@@ -73,7 +73,7 @@ test('a screen of 40 columns shows only the most important columns, without shor
     "
     vearch OK  writable 2/2  readable 2/2  …
     1 s old  etcd e1:2379, revision 90
-    [nodes] partitions  routers   1-4 of 4 …
+    [nodes]  1-4 of 4  ? keys
     ID  STATE  PARTS  LEADERS  DOCS  MEM%
      1  up         2        1   100    40
      2  up         2        1   100    40
@@ -89,13 +89,13 @@ test('the screen is available in Chinese, with its keys', () => {
     "
     vearch OK  可写 2/2  可读 2/2  ps 4/4
     已暂停  1 秒前  etcd e1:2379, revision 90
-    [节点] 分区  router   第 1-4 行，共 4 行  ? 按键
+    [节点] 分区  router  master   第 1-4 行，共 4 行  ? 按键
     ID  STATE  PARTS  LEADERS  DOCS  MEM%  DISK%  LAG  RATE  P50  P99  ERRORS  ADDRESS        LEASE-TTL  ZONE
      1  up         2        1   100    40     40    0     –    –    –       –  10.0.0.1:8081          5  –
      2  up         2        1   100    40     40    0     –    –    –       –  10.0.0.2:8081          5  机房二\\u001b[2J
      3  up         2        0   100    40     40    0     –    –    –       –  10.0.0.3:8081          5  –
      4  up         0        0     0    40     40    –     –    –    –       –  10.0.0.4:8081          5  –
-    n p o Tab 显示节点、分区或 router，切换  ← → 换一列排序  r 反向排序  ↑ ↓ k j 滚动一行  Enter 显示所标行的详情
+    n p o m Tab 节点、分区、router、master  ← → 换一列排序  r 反向排序  ↑ ↓ k j 滚动一行  Enter 显示所标行的详情
     PgUp PgDn 滚动一页  Home End 转到第一行或最后一行  Space 暂停或继续  ? 显示或隐藏此帮助  q Ctrl-C 退出
     "
   `)
@@ -105,7 +105,7 @@ test('the help about the keys leaves the table on the screen', () => {
   const state = {...firstState('nodes', null), showsKeys: true}
   for (const rows of [24, 12]) {
     const text = shown('nodes', {state, size: {rows, columns: 80}}).join('\n')
-    expect(text).toMatch(/^ID {2}STATE.*^ 1 {2}up.*^ 3 {2}up.*Tab show nodes/ms)
+    expect(text).toMatch(/^ID {2}STATE.*^ 1 {2}up.*^ 3 {2}up.*Tab nodes/ms)
   }
 })
 
@@ -143,7 +143,7 @@ describe('if the cluster does not answer,', () => {
     expect(shown('nodes', {fault, summary: null, rows: []})).toEqual([
       'connecting',
       `unreachable: ${fault}`,
-      '[nodes] partitions  routers   0-0 of 0  ? keys',
+      '[nodes] partitions  routers  masters   0-0 of 0  ? keys',
       expect.stringMatching(/^ID {2}STATE/),
     ])
   })

@@ -61,6 +61,7 @@ describe('the sort order', () => {
       nodes: {...descending('docs'), isDescending: false},
       partitions: null,
       routers: null,
+      masters: null,
     })
   })
 
@@ -98,7 +99,9 @@ test.each<[keys: string, Partial<TopState>]>([
   ['p', {pane: 'partitions'}],
   ['tab', {pane: 'partitions'}],
   ['tab tab', {pane: 'routers'}],
-  ['tab tab tab', {pane: 'nodes'}],
+  ['tab tab tab', {pane: 'masters'}],
+  ['tab tab tab tab', {pane: 'nodes'}],
+  ['m', {pane: 'masters'}],
   ['o', {pane: 'routers'}],
   ['down n', {pane: 'nodes', first: 1}],
   ['down p', {pane: 'partitions', first: 0}],

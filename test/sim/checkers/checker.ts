@@ -11,7 +11,7 @@
  */
 import type {Observation, RunRecord} from '../observation.js'
 
-export type PromiseName = 'P1' | 'P2' | 'P3' | 'P4' | 'P5' | 'P6' | 'P7' | 'P8' | 'P9' | 'P10' | 'P11' | 'P12'
+export type PromiseName = `P${1 | 2 | 3 | 4 | 5 | 6 | 7 | 8 | 9 | 10 | 11 | 12 | 15}`
 
 export interface Finding {
   readonly promise: PromiseName

@@ -2,6 +2,7 @@ import type {Observation, RunRecord} from '../observation.js'
 import type {Checker, Finding} from './checker.js'
 import {CommitChecker} from './commit.js'
 import {CorruptionChecker} from './corruption.js'
+import {DiagnosisChecker} from './diagnosis.js'
 import {DiskRoomChecker} from './disk-room.js'
 import {DurabilityChecker} from './durability.js'
 import {IdsChecker} from './ids.js'
@@ -36,6 +37,7 @@ export class Checkers {
       new CorruptionChecker(),
       new LivenessChecker(),
       new DiskRoomChecker(),
+      new DiagnosisChecker(),
     ]
     this.#observing = this.#checkers.filter(isObserving)
   }

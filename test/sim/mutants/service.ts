@@ -1,4 +1,4 @@
-/** Bugs outside the raft groups: ids, metadata, routers. */
+/** Bugs outside the raft groups: ids, metadata, routers, the diagnosis. */
 import {type Mutant, mutant} from './mutant.js'
 
 export const service: readonly Mutant[] = [
@@ -98,5 +98,13 @@ export const service: readonly Mutant[] = [
     'Math.max(stored, view.highestIds[sequence], held[sequence])',
     'stored',
     {plan: 'metadata-goes-back-in-time.json'},
+  ),
+  mutant(
+    'report nothing about a follower that answers heartbeats and gets no entries',
+    'P15',
+    'ps/calls/services.js',
+    'if (withSymptoms !== true)',
+    'for (const info of infos) delete info.not_following;\n if (true)',
+    {plan: 'follower-port-is-blocked.json'},
   ),
 ]

@@ -53,6 +53,11 @@ import {vc150} from '../faults/vc150-no-servers.js'
 import {vc151} from '../faults/vc151-master-majority.js'
 import {vc152} from '../faults/vc152-certificate.js'
 import {vc153} from '../faults/vc153-older-metadata.js'
+import {vc154} from '../faults/vc154-not-serving.js'
+import {vc155} from '../faults/vc155-not-following.js'
+import {vc156} from '../faults/vc156-blocked-port.js'
+import {vc157} from '../faults/vc157-repeated-fault.js'
+import {vc158} from '../faults/vc158-hot-partition.js'
 import type {Check} from './check.js'
 
 export const catalogue: readonly Check[] = [
@@ -109,4 +114,9 @@ export const catalogue: readonly Check[] = [
   vc151,
   vc152,
   vc153,
+  vc154,
+  vc155,
+  vc156,
+  vc157,
+  vc158,
 ]

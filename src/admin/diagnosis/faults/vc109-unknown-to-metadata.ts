@@ -1,15 +1,18 @@
 import type {NodeId, PartitionId} from '../../../entity/ids.js'
 import {shellCommand} from '../../../entity/shell-word.js'
 import {firstExamples, texts} from '../../messages/message.js'
-import {olderMetadata} from '../../snapshot/older-metadata.js'
-import {isOnServer, lostSpaces, unrecordedPartitions} from '../../snapshot/replica-facts.js'
+import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
+import {isForgotten, olderMetadata} from '../../snapshot/older-metadata.js'
+import {isOnServer, lostSpaces, metadataLoss, unrecordedPartitions} from '../../snapshot/replica-facts.js'
 import {doctorCheck} from '../doctor/check.js'
-import {evidence, ofNode} from '../doctor/finding.js'
+import {evidence, type Found, ofNode} from '../doctor/finding.js'
 import {restoreFirst} from './vc146-lost-metadata.js'
 
 const say = texts({
   VC109:
     '{count} {count|partition has|partitions have} no metadata record; clean_task would delete the data: {partitions}[ and {more} more][; `{action}` deleted the records at {at}]',
+  'VC109.closed':
+    'it keeps the data of {count} {count|partition|partitions} that no record names, closed: {examples}[ and {more} more]; if the metadata went back in time, restore a newer backup of it',
 })
 
 /** The number of ids that the message names for each node; it also states their total. */
@@ -40,7 +43,7 @@ export const vc109 = doctorCheck({
         else ids.push(id)
       }
     }
-    return [...unknown].map(([node, ids]) => {
+    const open = [...unknown].map(([node, ids]) => {
       const {examples: partitions, more} = firstExamples(ids, idsShownMax)
       const [deletion = null] = ids.flatMap((id) => deletions?.get(metadata.keys.partition(id)) ?? [])
       const {action = null, at = null} = deletion ?? {}
@@ -59,5 +62,27 @@ export const vc109 = doctorCheck({
             : (first ?? (ids.every(isListed) ? 'vearchctl repair VC105' : `vearchctl partitions disk --node ${node}`)),
       }
     })
+    return [...open, ...(first === null && metadataLoss(snapshot) === null ? closedReplicas(snapshot, newer) : [])]
   },
 })
+
+/** A server that starts does not open what has no record. `explained` are the partitions of VC153. */
+function closedReplicas({nodes, partitions}: ClusterSnapshot, explained: ReadonlySet<PartitionId>): Found[] {
+  return [...nodes].flatMap(([node, answer]): Found[] => {
+    const closed = answer.answered ? (answer.value.unopened ?? []).filter(({needs_restart}) => needs_restart) : []
+    const ids = closed
+      .map(({partition_id: id}) => id)
+      .filter((id) => !explained.has(id) && isForgotten(partitions.get(id)))
+    if (ids.length === 0) return []
+    const shown = firstExamples(ids, idsShownMax)
+    return [
+      {
+        severity: 'note',
+        subject: ofNode(node),
+        message: say('VC109.closed', {count: ids.length, ...shown}),
+        evidence: [evidence(answer.source, {unopened: shown.examples})],
+        next: `vearchctl partitions disk --node ${node}`,
+      },
+    ]
+  })
+}

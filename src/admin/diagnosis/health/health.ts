@@ -54,6 +54,7 @@ import {registeredMaster} from '../../snapshot/states/registered-master.js'
 import {examineBy} from '../doctor/examination.js'
 import {vc150} from '../faults/vc150-no-servers.js'
 import {vc153} from '../faults/vc153-older-metadata.js'
+import {vc156} from '../faults/vc156-blocked-port.js'
 import {observedStoreFault} from '../store-fault.js'
 import {cutOffRouters} from './cut-off-routers.js'
 import {unjudgedChecks} from './unjudged-checks.js'
@@ -179,7 +180,7 @@ export function healthOf(snapshot: ClusterSnapshot): Health {
   const isOutOfReach = hasNoRouter || cutOff.some(({isCritical}) => isCritical)
   const others = [
     ...cutOff.map(({address, nodes, detail}) => say('health.routerCutOff', {address, nodes, detail})),
-    ...[...vc150.check(snapshot)].map(({message}) => message),
+    ...[...vc150.check(snapshot), ...vc156.check(snapshot)].map(({message}) => message),
     ...checkReasons(snapshot),
     ...sourceReasons(snapshot),
     ...storeReasons(snapshot),

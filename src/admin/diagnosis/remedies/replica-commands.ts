@@ -14,6 +14,7 @@ import {
 import {isolatedMembers, isServing, running, unconfirmedBy} from '../../snapshot/replica-facts.js'
 import {fullResources} from '../../snapshot/states/conditions.js'
 import {contactWith} from '../../snapshot/states/node-state.js'
+import {type BlockedPort, blockedPortsOf} from '../../snapshot/states/symptoms.js'
 import {raisedFileLimit, restartCommand, startCommand} from './server-commands.js'
 import {stopObjections} from './stop-objections.js'
 
@@ -68,11 +69,19 @@ export function leadAloneCommand(observed: ObservedPartition, snapshot: ClusterS
   return isLost ? `vearchctl partitions restore ${observed.id} --force=down` : null
 }
 
+/** The port has to be tried from a machine that does not reach it. */
+export function blockedPortCommand({node, from: [source]}: BlockedPort, {metadata}: ClusterSnapshot): string {
+  const ip = metadata.servers.get(source)?.value.ip
+  return `vearchctl node ping ${node}${ip === undefined ? '' : `  # on ${ip}`}`
+}
+
 /** The command that shows why replicas store nothing new, or get nothing from their leader; null if all do. */
 export function blockedReplicaCommand(observed: ObservedPartition, snapshot: ClusterSnapshot): string | null {
   const idle = unconfirmedBy(observed)
   const full = fullResources(snapshot).find(({node, isOver}) => isOver && idle.includes(node))
   if (full !== undefined) return `vearchctl partitions disk --node ${full.node}`
+  const [blocked] = blockedPortsOf(observed, snapshot)
+  if (blocked !== undefined) return blockedPortCommand(blocked, snapshot)
   const isolated = isolatedMembers(observed).filter((node) => contactWith(node, snapshot) === 'up')
   const nodes = [...new Set([...idle, ...isolated])]
   return nodes.length === 0 ? null : `vearchctl node ping ${nodes.join(' ')}`

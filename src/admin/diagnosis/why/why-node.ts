@@ -17,6 +17,8 @@ import type {Check} from '../doctor/check.js'
 import {type Evidence, evidence, ofNode, recordEvidence, type Subject, subjectText} from '../doctor/finding.js'
 import {vc123} from '../faults/vc123-resources.js'
 import {vc152} from '../faults/vc152-certificate.js'
+import {vc156} from '../faults/vc156-blocked-port.js'
+import {vc157} from '../faults/vc157-repeated-fault.js'
 import {hasReplicaToRebuild} from '../remedies/replica-commands.js'
 import {
   nextForDamaged,
@@ -87,7 +89,7 @@ export function whyNode(snapshot: ClusterSnapshot, node: NodeId): Cause {
   const because = [
     ...root.because,
     ...(count > 0 && keepsData(snapshot, node) ? [cause(say('why.node.newDisk', {node}))] : []),
-    ...[vc123, vc152].flatMap((check) => causesFoundBy(check, snapshot, ofNode(node))),
+    ...[vc123, vc152, vc156, vc157].flatMap((check) => causesFoundBy(check, snapshot, ofNode(node))),
     cause(say('why.node.holds', {count, leaders})),
     ...faultyReplicas(snapshot, node),
     ...onlyHere(snapshot, node),

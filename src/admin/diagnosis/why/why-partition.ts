@@ -25,10 +25,14 @@ import {
 import {fullResources} from '../../snapshot/states/conditions.js'
 import {contactWith, nodeState} from '../../snapshot/states/node-state.js'
 import {partitionHealth} from '../../snapshot/states/partition-health.js'
+import {blockedPortsOf} from '../../snapshot/states/symptoms.js'
 import {successorAtAddress} from '../../snapshot/successor-at-address.js'
-import {type Evidence, evidence, ofPartition, raftEvidence, recordEvidence} from '../doctor/finding.js'
+import {type Evidence, evidence, ofNode, ofPartition, raftEvidence, recordEvidence} from '../doctor/finding.js'
 import {vc123} from '../faults/vc123-resources.js'
 import {keepRunning, vc137} from '../faults/vc137-damaged-replica.js'
+import {vc156} from '../faults/vc156-blocked-port.js'
+import {vc157} from '../faults/vc157-repeated-fault.js'
+import {vc158} from '../faults/vc158-hot-partition.js'
 import {awaitsRestart, blockedReplicaCommand, membersRepair, replicaRemedy} from '../remedies/replica-commands.js'
 import {observedStoreFault} from '../store-fault.js'
 import {type Cause, cause, withPossibleCommands} from './cause.js'
@@ -76,10 +80,18 @@ export function whyPartition(
   const found = explained(snapshot, id)
   const observed = snapshot.partitions.get(id)
   const more = observed === undefined ? [] : lossCauses(observed, snapshot, copies)
-  const because = [...found.because, ...more]
+  const because = [...found.because, ...(observed === undefined ? [] : symptomCauses(observed, snapshot)), ...more]
   // The partition's own command leads nowhere when all of its documents are gone.
   const next = more.some(namesCommand) && !found.because.some(namesCommand) ? null : found.next
   return withPossibleCommands({...found, because, next}, snapshot)
+}
+
+function symptomCauses(observed: ObservedPartition, snapshot: ClusterSnapshot): Cause[] {
+  const blocked = new Set(blockedPortsOf(observed, snapshot).map(({node}) => node))
+  return [
+    ...[...blocked].flatMap((node) => causesFoundBy(vc156, snapshot, ofNode(node))),
+    ...[vc157, vc158].flatMap((check) => causesFoundBy(check, snapshot, ofPartition(observed.id))),
+  ]
 }
 
 /** Whether no replica serves documents of the partition, so that copies in quarantine matter. */

@@ -22,6 +22,7 @@ import {
   unconfirmedBy,
 } from '../replica-facts.js'
 import {absenceOf, type Contact, contactWith} from './node-state.js'
+import {failingCallsAt, notFollowing} from './symptoms.js'
 
 const say = texts({
   'state.unreadable': 'its metadata record cannot be read',
@@ -52,6 +53,8 @@ const say = texts({
   'state.exhausted':
     'it refuses writes: its leader, node {leader}, is out of disk space or memory, or has reached its resource_limit_rate',
   'state.isolated': '{nodes|node|nodes} {nodes} {nodes|gets|get} no new documents: no contact with the leader',
+  'state.notFollowing': '{nodes|node|nodes} {nodes} {nodes|has|have} stopped following the leader',
+  'state.failing': 'calls of clients fail at node {node}: {error}',
   'state.lag': 'node {node} is {lag} log {lag|entry|entries} behind',
 })
 
@@ -194,7 +197,14 @@ function degradation(
   const behind = Object.entries(record?.status ?? {}).filter(([, state]) => state === ReplicaState.notReady)
   if (behind.length > 0) return ['degraded', say('state.behind', {nodes: behind.map(([node]) => node)})]
   const worst = lags(observed.raft).sort((a, b) => b.lag - a.lag)[0]
-  return worst === undefined || worst.lag <= lagMax ? null : ['degraded', say('state.lag', worst)]
+  if (worst !== undefined && worst.lag > lagMax) return ['degraded', say('state.lag', worst)]
+  const idle = notFollowing(observed)
+  if (idle.length > 0) return ['degraded', say('state.notFollowing', {nodes: idle})]
+  for (const node of replicas) {
+    const [failing] = failingCallsAt(node, observed)
+    if (failing !== undefined) return ['degraded', say('state.failing', {node, error: failing.error})]
+  }
+  return null
 }
 
 /** How far a replica has come that applies its log after a start; null if it does not. */
@@ -234,6 +244,7 @@ function isWritable(observed: ObservedPartition, contact: ContactWith): boolean 
   if (info === null || info.error || unconfirmedBy(observed).length > 0) return false
   // New writes wait until the leader has applied its log, so they may time out.
   if (replayOf(info) !== null) return null
+  if (info.stalled || failingCallsAt(leader, observed).some(({call}) => call === 'write')) return false
   // Routers that run keep the last record that they could read; those that start have none.
   return up * 2 > contacts.length && broken === null ? true : null
 }
@@ -247,7 +258,8 @@ function isReadable(observed: ObservedPartition, contact: ContactWith): boolean 
   const replicas = intendedReplicas(observed)
   const serves = (node: NodeId) => {
     const report = reportOf(node, observed)
-    return report !== null && !report.error && report.catching_up !== true
+    const failsReads = failingCallsAt(node, observed).some(({call}) => call !== 'write')
+    return report !== null && !report.error && report.catching_up !== true && !failsReads
   }
   if (replicas.some((node) => contact(node) === 'up' && serves(node))) return true
   return replicas.some((node) => uncertain.has(contact(node))) ? null : false

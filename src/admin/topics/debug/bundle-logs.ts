@@ -29,7 +29,7 @@ export async function collectLogs(
   {sinceMs, isAsked}: {readonly sinceMs: number; readonly isAsked: (node: NodeId) => boolean},
 ): Promise<BundledLogs> {
   const sources = await nodeLogs(session, [], {level: 'info', sinceMs, partition: null})
-  const asked = sources.flatMap(({node, read}) => (node !== null && isAsked(node) ? [{node, read}] : []))
+  const asked = sources.filter(({node}) => isAsked(node))
   return Promise.all(
     asked.map(async ({node, read}) => {
       const source = {from: 'node', node, question: 'logPart'} as const

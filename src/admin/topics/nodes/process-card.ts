@@ -46,7 +46,8 @@ export function whyProcess(snapshot: ClusterSnapshot, name: string): Cause {
   })
 }
 
-function processNamed(snapshot: ClusterSnapshot, name: string): ObservedProcess {
+/** Errors: those of `processCard`. */
+export function processNamed(snapshot: ClusterSnapshot, name: string): ObservedProcess {
   const [found, other] = observedProcesses(snapshot).filter(({line}) => line.name === name || line.address === name)
   const hint = 'vearchctl node list --live'
   if (found === undefined) throw new CodedError('NOT_FOUND', sentence`no master or router is called ${name}`, {hint})

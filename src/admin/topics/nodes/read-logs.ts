@@ -21,13 +21,13 @@ import type {Session} from '../../session/session.js'
 import {registeredServers, rpcAddress} from './registered.js'
 
 export interface LoggedLine extends LogLine {
-  /** Null for a log on this machine. */
-  readonly node: NodeId | null
+  /** The id of a partition server, or the name of a master or router; null for a log on this machine. */
+  readonly node: NodeId | string | null
 }
 
-export interface LogSource {
+export interface LogSource<Node = LoggedLine['node']> {
   readonly name: string
-  readonly node: NodeId | null
+  readonly node: Node
   read(position: LogPosition | null): Promise<LogPart>
 }
 
@@ -49,7 +49,11 @@ export function localLogs(disk: Disk, directories: readonly string[], filter: Lo
 }
 
 /** Errors: PARTITION_SERVER_NOT_EXIST. */
-export async function nodeLogs(session: Session, ids: readonly number[], filter: LogFilter): Promise<LogSource[]> {
+export async function nodeLogs(
+  session: Session,
+  ids: readonly number[],
+  filter: LogFilter,
+): Promise<LogSource<NodeId>[]> {
   const [{servers}, nodes] = await Promise.all([registeredServers(await session.readAnew(), ids), session.nodes()])
   return servers.map((server) => ({
     name: `node ${server.name}`,

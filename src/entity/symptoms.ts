@@ -1,0 +1,43 @@
+/** What a partition server has seen go wrong, whatever the cause. Vearch and earlier versions report none of it. */
+import type {NodeId} from './ids.js'
+
+export interface ServerSymptoms {
+  readonly broken_links: readonly BrokenLink[]
+  readonly repeated: readonly RepeatedIncident[]
+}
+
+/** A connection for raft that cannot be opened to another server. */
+export interface BrokenLink {
+  readonly node_id: NodeId
+  readonly channel: 'heartbeat' | 'replicate'
+  readonly for_ms: number
+  readonly error: string
+}
+
+/**
+ * - `contact`: a node has stopped answering a leader on this server.
+ * - `replica`: the replica of a partition has failed, and was opened again.
+ * - `thread`: a thread of the engine has crashed or hung.
+ */
+export type IncidentKind = 'contact' | 'replica' | 'thread'
+
+/** An incident that has happened several times lately. */
+export interface RepeatedIncident {
+  readonly kind: IncidentKind
+  /** The node or the partition; 0 for a thread. */
+  readonly id: number
+  readonly count: number
+  readonly first_ms_ago: number
+  readonly last_ms_ago: number
+  /** Of the last time; empty if the kind says it all. */
+  readonly error: string
+}
+
+/** Calls of clients to one replica, all of which have failed for a while. */
+export interface FailingCalls {
+  /** `write` for every write, or else the method of the read. */
+  readonly call: string
+  readonly count: number
+  readonly for_ms: number
+  readonly error: string
+}

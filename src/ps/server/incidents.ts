@@ -1,0 +1,67 @@
+/** A short history of faults that heal by themselves, so that one which keeps coming back leaves a trace. */
+import type {NodeId} from '../../entity/ids.js'
+import type {IncidentKind, RepeatedIncident} from '../../entity/symptoms.js'
+import type {Clock} from '../../env/clock.js'
+
+const keptMs = 15 * 60_000
+const repeatedFrom = 3
+
+interface History {
+  readonly kind: IncidentKind
+  readonly id: number
+  /** Incidents are noted once a second, so there are 900 at most. */
+  readonly atMs: readonly number[]
+  readonly error: Error | null
+}
+
+export class Incidents {
+  readonly #histories = new Map<string, History>()
+  #silent: ReadonlySet<NodeId> = new Set()
+  #threadsLost = 0
+
+  constructor(private readonly clock: Pick<Clock, 'nowMs'>) {}
+
+  /** The nodes that do not answer now. Each counts once, until it has answered again. */
+  noteSilent(nodes: ReadonlySet<NodeId>): void {
+    for (const node of nodes) if (!this.#silent.has(node)) this.#note('contact', node)
+    this.#silent = nodes
+  }
+
+  /** The same error counts once. */
+  noteFailure(partition: number, error: Error): void {
+    if (this.#histories.get(`replica ${partition}`)?.error !== error) this.#note('replica', partition, error)
+  }
+
+  /** `total` is the number since the start. */
+  noteThreadsLost(total: number): void {
+    if (total > this.#threadsLost) this.#note('thread', 0)
+    this.#threadsLost = total
+  }
+
+  repeated(): RepeatedIncident[] {
+    const nowMs = this.#forgetOld()
+    return [...this.#histories.values()]
+      .filter(({atMs}) => atMs.length >= repeatedFrom)
+      .map(({kind, id, atMs, error}) => ({
+        ...{kind, id, count: atMs.length, error: error?.message ?? ''},
+        first_ms_ago: Math.round(nowMs - Math.min(...atMs)),
+        last_ms_ago: Math.round(nowMs - Math.max(...atMs)),
+      }))
+  }
+
+  #note(kind: IncidentKind, id: number, error: Error | null = null): void {
+    const [key, nowMs] = [`${kind} ${id}`, this.#forgetOld()]
+    this.#histories.set(key, {kind, id, error, atMs: [...(this.#histories.get(key)?.atMs ?? []), nowMs]})
+  }
+
+  /** Returns the time. */
+  #forgetOld(): number {
+    const nowMs = this.clock.nowMs()
+    for (const [key, history] of this.#histories) {
+      const atMs = history.atMs.filter((ms) => nowMs - ms < keptMs)
+      if (atMs.length === 0) this.#histories.delete(key)
+      else this.#histories.set(key, {...history, atMs})
+    }
+    return nowMs
+  }
+}
