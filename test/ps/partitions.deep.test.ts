@@ -6,6 +6,7 @@ import type {OpenReplicaEngine} from '../../src/engine/engine.js'
 import {type NodeId, nodeId, type PartitionId, partitionId, spaceId} from '../../src/entity/ids.js'
 import type {Space} from '../../src/entity/space.js'
 import {systemDisk} from '../../src/env/disk.js'
+import {type Failpoints, noFailpoints} from '../../src/env/failpoints.js'
 import {CodedError} from '../../src/errors/coded-error.js'
 import {Partitions} from '../../src/ps/partitions.js'
 import {PartitionFiles} from '../../src/ps/replica/partition-files.js'
@@ -22,6 +23,7 @@ interface NodeShape extends Pick<WriteAheadLogOptions, 'segmentBytes' | 'segment
   readonly openEngine?: OpenReplicaEngine
   readonly ps?: Partial<PartitionHost['config']['ps']>
   readonly membersOf?: PartitionHost['membersOf']
+  readonly failpoints?: Failpoints
 }
 
 /** The disk of one node, and the partitions that run on it. */
@@ -37,7 +39,13 @@ class Node {
   static async start(
     root: string,
     p_ids: readonly PartitionId[] = [],
-    {openEngine = inlineEngine, membersOf = alone.membersOf, ps, ...segments}: NodeShape = {},
+    {
+      openEngine = inlineEngine,
+      membersOf = alone.membersOf,
+      failpoints = noFailpoints,
+      ps,
+      ...segments
+    }: NodeShape = {},
   ): Promise<Node> {
     const log = new WriteAheadLog(testEnv, {directory: join(root, 'raft'), ...segments})
     await log.start()
@@ -45,7 +53,7 @@ class Node {
     const partitions = new Partitions({
       ...alone,
       membersOf,
-      env: testEnv,
+      env: {...testEnv, failpoints},
       config: {...config, ps: {...config.ps, ...ps}},
       nodeId: here,
       sharedLog: log,
@@ -434,6 +442,26 @@ describe('a replica that has left its group', () => {
     expect(node.log.group(one).hardState).toMatchObject({term, vote})
     expect(await node.ids().catch(() => [])).toEqual([])
     expect(node.partitions.get(one).report().membership).toMatchObject({voters: [2, 3], learners: [here]})
+  })
+
+  it.each(['fails', 'is killed'])('keeps its term and vote if it %s while it joins again', async (end) => {
+    let killed: string | null = null
+    const hit = async (site: string) => {
+      if (site !== 'partition.create.after' || !hasLeft) return
+      killed = await node.killed()
+      throw new Error('the disk is full')
+    }
+    let hasLeft = false
+    const node: Node = await Node.start(await newRoot(), [], {failpoints: {hit}})
+    await node.partitions.create(one, testSpace())
+    await node.write(0, 3)
+    const {term, vote} = node.log.group(one).hardState
+    await leave(node)
+    hasLeft = true
+    await expect(join1(node, 2)).rejects.toThrow('the disk is full')
+    const after = end === 'fails' ? node : await Node.start(killed ?? '')
+    expect([await after.files('meta'), vote]).toEqual([[], here])
+    expect(after.log.group(one).hardState).toEqual({term, vote, commit: 0})
   })
 
   it('goes into quarantine when a newer change creates the replica again, and that change cannot remove the new one', async () => {

@@ -125,7 +125,7 @@ async function copyLog({env, sharedLog}: QuarantineParts, id: PartitionId, direc
  * Removes the group from the log except for its vote: a member that returns with an empty log must not vote twice in a
  * term. Both changes are part of one write.
  */
-async function forgetLog(log: GroupLog, sharedLog: SharedLog): Promise<void> {
+export async function forgetLog(log: GroupLog, sharedLog: SharedLog): Promise<void> {
   const {term, vote} = log.hardState
   const dropped = sharedLog.dropGroup(log.group)
   await Promise.all([dropped, term > 0 ? log.saveHardState({term, vote, commit: 0}) : null])

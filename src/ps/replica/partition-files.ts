@@ -40,6 +40,8 @@ export interface CleanStop {
   readonly appliedIndex: number
 }
 
+const joiningMark = {isJoining: true}
+
 export class PartitionFiles {
   readonly meta: string
   readonly data: string
@@ -123,10 +125,15 @@ export class PartitionFiles {
 
   isDiscarded = () => this.disk.exists(join(this.meta, 'discard'))
 
-  /** Marks the partition's files for removal, by this process or by the next start. */
-  async markDiscarded(): Promise<void> {
+  /** Marks the partition's files for removal, by this process or by the next start. `isJoining`: its group lives on. */
+  async markDiscarded({isJoining = false} = {}): Promise<void> {
     await this.#makeDurable(this.meta)
-    await writeJson(this.disk, join(this.meta, 'discard'), {})
+    await writeJson(this.disk, join(this.meta, 'discard'), isJoining ? joiningMark : {})
+  }
+
+  async wasJoining(): Promise<boolean> {
+    const mark = await this.disk.readFile(join(this.meta, 'discard'))
+    return mark !== null && Buffer.from(mark).equals(encodeJson(joiningMark))
   }
 
   /** Removes that mark, which makes the partition valid. */

@@ -23,7 +23,7 @@ import {Checkpoints} from '../checkpoint/checkpoints.js'
 import type {FirstState} from '../checkpoint/partition-backup.js'
 import {type ConvertedReplica, ReplicaConversion} from '../conversion/replica-conversion.js'
 import {acceptLoss, type DamagedReplicaParts, lossFor, repairLogLoss} from '../recovery/log-loss.js'
-import {listQuarantined, quarantine} from '../recovery/quarantine.js'
+import {forgetLog, listQuarantined, quarantine} from '../recovery/quarantine.js'
 import {firstStateIn} from '../recovery/quarantined-state.js'
 import {restoreFromPeer} from '../recovery/restore-from-peer.js'
 import {isOutOfResources} from '../server/resources.js'
@@ -270,11 +270,14 @@ export class ReplicaLifecycle {
     return loss
   }
 
-  async removeFiles(): Promise<void> {
-    const {failpoints} = this.host.env
+  /** A replica that failed to join its group leaves the vote that this node cast in an earlier membership. */
+  async removeFiles({isJoining = false} = {}): Promise<void> {
+    const {env, sharedLog} = this.host
+    const {failpoints} = env
     await this.#conversion?.cancel()
     await failpoints.hit('partition.remove.before')
-    await this.host.sharedLog.dropGroup(this.id)
+    if (isJoining || (await this.files.wasJoining())) await forgetLog(sharedLog.group(this.id), sharedLog)
+    else await sharedLog.dropGroup(this.id)
     await this.host.damage?.healed(this.id)
     await failpoints.hit('partition.remove.after')
     await this.files.removeAll()
@@ -296,7 +299,8 @@ export class ReplicaLifecycle {
         `node ${host.nodeId} has too little free memory or disk space for partition ${id}`,
       )
     }
-    await files.markDiscarded()
+    const isJoining = joining !== null
+    await files.markDiscarded({isJoining})
     // What an earlier replica has lost does not matter to a new one.
     await host.damage?.healed(id)
     const partition = new PartitionReplica(id, host, files)
@@ -311,7 +315,7 @@ export class ReplicaLifecycle {
     } catch (thrown) {
       await partition.stop({isDiscarded: true})
       await partition.closed
-      await this.removeFiles()
+      await this.removeFiles({isJoining})
       throw thrown
     }
     this.#install(partition)

@@ -29,6 +29,14 @@ export const elections: readonly Mutant[] = [
     'vote: null } : { term: lastTermOf(termIndex), vote: hardState.vote };',
   ),
   mutant(
+    'drop the vote with a replica that failed to return to its group',
+    'P8',
+    'ps/replica/replica-lifecycle.js',
+    'if (isJoining || (await this.files.wasJoining()))',
+    'if (false)',
+    {plan: 'returning-replica-crashes.json'},
+  ),
+  mutant(
     'return to a group without a join point',
     'P1',
     'ps/replica/partition-opening.js',
