@@ -395,6 +395,11 @@ export const findingsChinese = {
     '主副本有新的日志条目，但这个副本已有 10 秒没有保存任何新条目。它无法接任主副本，从它读到的可能是旧数据。可能是磁盘已满或卡住，或传输日志条目的端口 ps.raft_replicate_port 被阻断。正在获取检查点的副本会自行恢复跟随。',
   'connections from {from|node|nodes} {from} to port {port} of node {node} have failed for {time}: {error}':
     '从节点 {from} 到节点 {node} 端口 {port} 的连接已持续失败 {time}：{error}',
+  'it runs, but its lease has expired: it does not reach etcd, or was too busy to renew the lease':
+    '它在运行，但租约已过期：它连不上 etcd，或因繁忙而未能续约',
+  'server that has just lost its lease': '刚失去租约的服务器',
+  'Routers send no requests to a server without a lease. It registers again by itself as soon as it reaches etcd. After 30 seconds it counts as down, and its partitions are reported. Its log says why the lease was lost.':
+    '路由节点不会向没有租约的服务器发送请求。它一连上 etcd 就会自行重新注册。30 秒后它被视为宕机，其分区会被报告。它的日志说明了失去租约的原因。',
   'raft port that other servers do not reach': '其他服务器连不上的 raft 端口',
   'Servers send heartbeats to ps.raft_heartbeat_port of each other, and entries to ps.raft_replicate_port. This server answers commands, but the named servers cannot connect to one of these ports. If several fail to reach it, look for a firewall rule on its machine; if one fails to reach several, on that one. A leader that is cut off in this way steps down if the others can lead without it.':
     '服务器之间通过 ps.raft_heartbeat_port 发送心跳，通过 ps.raft_replicate_port 发送日志条目。这台服务器能响应命令，但列出的服务器连不上其中一个端口。如果多台服务器都连不上它，请检查它所在机器的防火墙规则；如果一台服务器连不上多台，请检查那一台。以这种方式被隔断的主副本会主动让位，前提是其他副本没有它也能选出主副本。',

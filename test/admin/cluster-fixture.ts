@@ -244,14 +244,21 @@ export class ClusterFixture {
   }
 
   /** Simulates a node whose lease has ended. If `recorded`, a master noticed it five minutes ago. */
-  fail(node: number, {recorded = true} = {}): void {
+  fail(node: number, {recorded = true, secondsAgo = 300} = {}): void {
     const key = keys.server(nodeId(node))
     const server = this.records.get(key)
     this.records.delete(key)
     this.infos.delete(node)
     if (!recorded) return
-    const record = {nodeID: node, time_stamp: nowMs / 1000 - 300, server}
+    const record = {nodeID: node, time_stamp: nowMs / 1000 - secondsAgo, server}
     this.records.set(keys.failServer(nodeId(node)), record)
+  }
+
+  /** The server still answers. */
+  loseLease(node: number, secondsAgo: number): void {
+    const answer = this.snapshot().nodes.get(nodeId(node))
+    this.fail(node, {secondsAgo})
+    if (answer !== undefined) this.failures.set(node, answer)
   }
 
   noAnswer(node: number, reason: 'late' | 'unreachable' | 'impostor' | 'notAsked', detail: string = reason): void {

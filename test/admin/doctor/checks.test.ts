@@ -413,6 +413,13 @@ const rows: readonly Row[] = [
     ['a deleted one', repeated('replica', 9)],
   ],
   ['threads that keep crashing', 'VC157', repeated('thread', 0), ['node 1'], nothing],
+  [
+    'a server that has just lost its lease',
+    'VC159',
+    (cluster) => cluster.loseLease(3, 5),
+    ['node 3'],
+    ['one that counts as down by now', (cluster) => cluster.loseLease(3, 40)],
+  ],
   ['a partition with all the load', 'VC158', called(900, 20), ['partition 1'], ['an even load', called(900, 400)]],
   ['a partition with the only load', 'VC158', called(0, 900), ['partition 2'], ['a few calls', called(0, 90)]],
   [

@@ -10,12 +10,13 @@ const reported = {word: 'DEGRADED', findings: ['VC148 node 2'], text: ['VC148 no
 /** A minute with a write in each second and a diagnosis in every fifth. */
 function rulesBroken(
   verdict: Pick<Diagnosed, 'word' | 'findings' | 'text'>,
-  {writes = () => true, follower = (second) => second, isHealed = false}: Truth,
+  {writes = () => true, follower = (second) => second, isHealed = false, electsEvery = Infinity}: Truth,
 ): string[] {
   const stream = Array.from({length: 60}, (_, second): Observation[] => {
     const [atMs, outcome] = [second * 1_000, writes(second) ? 'ok' : 'unknown'] as const
     const replicas = [second, follower(second)].map((applied, at) => ({group, node: nodeId(at + 1), applied}))
     const call = {atMs, kind: 'call', client: 'a', verb: 'upsert', outcome, code: 0, group} as const
+    if (second % electsEvery === 1) return [call, {atMs, kind: 'led', group, node: nodeId(1), term: second, commit: 0}]
     return second % 5 === 0 ? [call, {atMs, kind: 'diagnosis', ...verdict, replicas, isHealed}] : [call]
   })
   const checker = new DiagnosisChecker()
@@ -26,6 +27,7 @@ interface Truth {
   readonly writes?: (second: number) => boolean
   readonly follower?: (second: number) => number | null
   readonly isHealed?: boolean
+  readonly electsEvery?: number
 }
 
 const [outage, stopped] = [{writes: () => false}, {follower: () => 3}]
@@ -40,6 +42,8 @@ test.each([
   ['a follower that is slow', clean, {follower: (second: number) => Math.floor(second / 2)}, []],
   ['a stopped follower that is named', reported, stopped, []],
   ['a stopped follower', clean, stopped, ['a stopped replica is reported']],
+  ['a stopped follower whose leaders are all new', clean, {...stopped, electsEvery: 10}, []],
+  ['a stopped follower after an election', clean, {...stopped, electsEvery: 20}, ['a stopped replica is reported']],
   ['a closed follower', clean, {follower: () => null}, ['a stopped replica is reported']],
   [
     'a stopped follower, and another node blamed',

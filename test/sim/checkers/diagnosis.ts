@@ -3,6 +3,8 @@ import type {Checker, Finding} from './checker.js'
 
 /** The time that a fault may take to show: a connection's timeout, and the time for which servers watch their symptoms. */
 const noticeMs = 25_000
+/** A new leader watches its followers for 10 s before it reports one. */
+const newLeaderMs = 12_000
 /** Fewer failed calls may be bad luck on a lossy network. */
 const failuresMin = 8
 
@@ -21,8 +23,10 @@ export class DiagnosisChecker implements Checker {
   readonly #outages = new Map<string, Outage>()
   /** The replicas that are closed or behind, with what they have applied, and since when. */
   #behind = new Map<string, {readonly applied: number | null; readonly sinceMs: number}>()
+  readonly #electedAtMs = new Map<number, number>()
 
   observe(observation: Observation): Finding[] {
+    if (observation.kind === 'led') this.#electedAtMs.set(observation.group, observation.atMs)
     if (observation.kind === 'call') this.#called(observation)
     if (observation.kind !== 'diagnosis') return []
     const {isHealed, word, findings} = observation
@@ -64,7 +68,8 @@ export class DiagnosisChecker implements Checker {
       const known = before.get(what)
       const sinceMs = known?.applied === applied ? known.sinceMs : atMs
       this.#behind.set(what, {applied, sinceMs})
-      if (atMs - sinceMs < noticeMs || word === null) return []
+      const isLeaderNew = applied !== null && atMs - (this.#electedAtMs.get(group) ?? 0) < newLeaderMs
+      if (atMs - sinceMs < noticeMs || isLeaderNew || word === null) return []
       const truth = `${what} has been ${applied === null ? 'closed' : `at entry ${applied}`} since ${sinceMs} ms`
       if (isClean(diagnosis)) return [finding('a stopped replica is reported', truth, diagnosis)]
       const name = new RegExp(`\\b(?:nodes? (?:\\d+, )*${node}|partition ${group})\\b`)

@@ -58,6 +58,7 @@ import {vc155} from '../faults/vc155-not-following.js'
 import {vc156} from '../faults/vc156-blocked-port.js'
 import {vc157} from '../faults/vc157-repeated-fault.js'
 import {vc158} from '../faults/vc158-hot-partition.js'
+import {vc159} from '../faults/vc159-lost-lease.js'
 import type {Check} from './check.js'
 
 export const catalogue: readonly Check[] = [
@@ -119,4 +120,5 @@ export const catalogue: readonly Check[] = [
   vc156,
   vc157,
   vc158,
+  vc159,
 ]
