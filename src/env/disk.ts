@@ -11,7 +11,7 @@ import {syncPath} from './files/sync-path.js'
 import {type DirectoryLock, lockDirectory} from './process/directory-lock.js'
 
 export interface DiskFile {
-  /** Names the open file for `Disk.readNow`, on any thread. */
+  /** The file descriptor for `Disk.readNow`, on any thread. */
   readonly descriptor: number
   /**
    * Reads from `position` into `target` and returns the number of bytes, which is lower than the length of `target`
@@ -38,7 +38,7 @@ export interface OpenFiles {
 
 export interface FileFacts {
   readonly bytes: number
-  /** The same for all names of one file. */
+  /** The same for all hard links of one file. */
   readonly inode: string
 }
 
@@ -59,10 +59,7 @@ export interface Disk {
   /** Creates the directory and its parents durably; existing ones are kept. */
   makeDirectory(path: string): Promise<void>
   rename(from: string, to: string): Promise<void>
-  /**
-   * Gives a file that never changes a further name, which must not exist: a hard link, or a copy where the file system has
-   * none. Not durable.
-   */
+  /** Hard-links an immutable file to a new path, or copies it if the file system has no hard links. Not durable. */
   link(from: string, to: string): Promise<void>
   /** Removes a file or a whole directory; does nothing if it does not exist. */
   remove(path: string): Promise<void>
@@ -81,7 +78,7 @@ export interface Disk {
   lock(directory: string): Promise<DirectoryLock>
 }
 
-/** What file systems answer if they cannot link the two paths. */
+/** The error codes of file systems that cannot hard-link the two paths. */
 const withoutLinks = ['EPERM', 'ENOTSUP', 'ENOSYS', 'EXDEV', 'EMLINK']
 
 export const systemDisk: Disk = {
@@ -191,8 +188,8 @@ export async function writeFileAtomic(disk: Disk, path: string, content: Uint8Ar
 }
 
 /**
- * Returns the size of all files in and below the directory. A file with several names counts once, and not at all if its
- * inode is in `counted`, to which the others are added. A file that is removed meanwhile counts as empty.
+ * Returns the size of all files in and below the directory. A file with several hard links counts once, and not at all if
+ * its inode is in `counted`, to which the others are added. A file that is removed meanwhile counts as empty.
  */
 export async function bytesBelow(disk: Disk, directory: string, counted = new Set<string>()): Promise<number> {
   let bytes = 0

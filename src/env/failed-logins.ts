@@ -19,16 +19,16 @@ export interface FailedLogin {
   readonly guess: string
 }
 
-/** The pause before the answer to the first, second … failure in a row. The last one holds from there on. */
+/** The delay of the answer to the first, second … consecutive failure. The last one holds from there on. */
 const pausesMs = [0, 50, 100, 200, 400, 500]
-/** Below the default time limit of a request, so that the client still learns what was wrong. */
+/** Below the default timeout of a request, so that the client still learns what was wrong. */
 const delayMsMax = 8_000
-/** Failures are in a row if they are at most this far apart. */
+/** Failures are consecutive if they are at most this far apart. */
 const forgetMs = 60_000
 const seriesMax = 4_096
 const linesPerMinuteMax = 60
 
-/** The failures in a row of one client for one user. */
+/** The consecutive failures of one client for one user. */
 interface Series {
   readonly failures: number
   readonly guessDigest: string

@@ -3,8 +3,7 @@
  * for the simulator, which arms some of them by seed, and for real processes (`process/armed-failpoints.ts`).
  *
  * A site is declared here and nowhere else, with what is true at that moment; a name that is not declared does not compile.
- * Sites stand between two effects that a crash must not part: what is on disk after the one and before the other must be
- * something that the next start understands.
+ * A site lies between two effects that are not atomic together: recovery must handle the state on disk between them.
  */
 export const failpointSites = {
   'wal.begin.before': 'the next segment is about to be created',

@@ -1,11 +1,9 @@
-/**
- * How the master changes records that it has read: it decides, and writes on condition that nothing has changed since.
- */
+/** Optimistic concurrency for the master's records: read, decide, and write with a compare-and-swap. */
 import {CodedError} from '../errors/coded-error.js'
 import {type Stored, unchanged} from '../meta/repository.js'
 import type {CallOptions, MetaStore, Transaction} from '../meta/store.js'
 
-/** After this many lost attempts, the cause is something other than concurrent writers. */
+/** After this many conflicts, the cause is something other than concurrent writers. */
 const attemptsMax = 64
 
 /** A conditional write, and the result of the amendment. */
@@ -16,8 +14,8 @@ export interface Amendment<T> {
 }
 
 /**
- * Decides and writes, and starts again whenever another writer changed a record in between. Errors that `decide` throws
- * reach the caller. Other errors: those of the store; META_REFUSED (rejected) if every attempt was lost.
+ * Decides and writes, and retries on a conflict. Errors that `decide` throws reach the caller. Other errors: those of the
+ * store; META_REFUSED (rejected) if every attempt had a conflict.
  */
 export async function amend<T>(
   store: MetaStore,

@@ -14,7 +14,7 @@ import type {MetaRepository, Stored} from '../meta/repository.js'
 import type {CallOptions} from '../meta/store.js'
 import type {PsCaller} from '../rpc/ps-api.js'
 
-/** What every service of the master uses. */
+/** The dependencies that all services of the master share. */
 export interface Dependencies {
   readonly repository: MetaRepository
   /**
@@ -28,7 +28,7 @@ export interface Dependencies {
   readonly log: Log
 }
 
-/** The time that a call has left, and the signal that ends it early. */
+/** The remaining timeout of a call, and its abort signal. */
 export type Call = Pick<RequestContext, 'signal' | 'remainingMs'>
 
 /**

@@ -8,10 +8,11 @@
  *   moment (`spaces/space-creation.ts`, `spaces/space-removal.ts`, `servers/reconcile.ts`).
  * - Data is deleted only because a space was removed, never because the metadata does not know it.
  * - The raft group of a partition decides on its members; the metadata follows (`replicas/replica-change-plan.ts`).
- * - Partition servers are asked in parallel, with a time limit. A server that could not be asked is reported as such.
+ * - Partition servers are asked in parallel, with a timeout. A server that could not be asked is reported as such.
  *
  * Reading order: `dependencies.ts` and `amend.ts` (used by everything here), `spaces/placement.ts`, `spaces/space-creation.ts`,
- * `spaces/space-removal.ts`, `servers/reconcile.ts`, `servers/registration.ts`, `replicas/replica-change-plan.ts` and `replicas/replica-change-runner.ts`, `repartition/partition-changes.ts`, then
+ * `spaces/space-removal.ts`, `servers/reconcile.ts`, `servers/registration.ts`, `replicas/replica-change-plan.ts` and
+ * `replicas/replica-change-runner.ts`, `repartition/partition-changes.ts`, then
  * one file per noun. The REST routes are in `http/routes/master.ts`.
  */
 import type {GlobalConfig, MasterConfig, PsConfig} from '../config/config.js'
@@ -93,7 +94,7 @@ export interface MasterOptions {
 
 /** The time between two attempts to complete the start while etcd is full. */
 const fullRetryMs = 2_000
-/** After this time without a sign of a master, others take its backups and restores for failed. */
+/** The TTL of the lease for backups and restores. When it expires, other masters treat them as failed. */
 const taskTtlSeconds = 60
 const ownRootPassword = 'the password of root is not the signkey: root keeps it when the signkey changes'
 /** How long `stop` waits while failed creations are undone. Another master completes the rest. */
@@ -245,7 +246,7 @@ export class Master {
     while (this.#refusal !== null) {
       await clock.sleep(fullRetryMs, signal).catch(() => {})
       if (signal.aborted) return
-      // Any other failure is repeated as well.
+      // Any other failure is retried as well.
       await this.#enterUnlessFull().catch(() => {})
     }
     log.info('master.store.writable')

@@ -111,7 +111,7 @@ const stopMs = 10_000
 const drainMs = 3_000
 /** The part of `stopMs` in which other servers can take over leadership; transfers that take longer are given up. */
 const leadershipTransferMs = 2_000
-/** Time limit for reading the transfer rate of a checkpoint. */
+/** Timeout for reading the transfer rate of a checkpoint. */
 const rateTimeoutMs = 5_000
 /** How long a start waits for logs to be applied: for all partitions together, and at least for each one. */
 const replayWaitMs = {all: 3_000, each: 500}
@@ -171,7 +171,7 @@ export class PartitionServer {
     return this.#heartbeat?.ageMs ?? null
   }
 
-  /** Changes written to the shared log since its start, and the disk syncs that they took; null before it is open. */
+  /** Changes written to the shared log since its start, and the fsyncs that they took; null before it is open. */
   get logStatistics(): {readonly changes: number; readonly syncs: number} | null {
     return this.#log?.statistics ?? null
   }

@@ -427,7 +427,7 @@ export class Partitions {
     const work = this.#running[kind] < runningMax[kind] ? beginDue() : null
     if (work === null) return
     this.#running[kind]++
-    // A partition that has had a turn moves to the end of the order, so that a busy one does not delay the others.
+    // Round robin: a partition that was served moves to the end, so that a busy one does not delay the others.
     this.#lifecycles.delete(lifecycle.id)
     this.#lifecycles.set(lifecycle.id, lifecycle)
     void work.finally(() => this.#running[kind]--)

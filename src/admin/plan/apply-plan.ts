@@ -60,8 +60,8 @@ export interface AppliedStep {
 export interface ApplyOptions extends Pick<RunParts, 'stepsMax' | 'stopsOnError' | 'harmless'> {
   readonly catalogue: Catalogue
   /**
-   * The time limit of the whole run, independent of the session's own; null for the session's. Steps that are not done
-   * by then are listed, and the plan can be resumed.
+   * The timeout of the whole run, independent of the session's own; null for the session's. Steps that are not done by then
+   * are listed, and the plan can be resumed.
    */
   readonly deadlineMs?: number | null
   /** Called with what the current step waits for. */
@@ -135,10 +135,7 @@ async function runAndReport(
   return isLate ? {...listing, exit: 'partial'} : listing
 }
 
-/**
- * Describes the steps that were not done when the time was up, and the progress of the first if a master still works on
- * it.
- */
+/** Describes the steps that were not done at the timeout, and the progress of the first if a master still works on it. */
 async function openSteps(session: Session, steps: readonly Step[], catalogue: Catalogue): Promise<Message[]> {
   const [first] = steps
   const change = first === undefined ? null : await changeUnderWay(session, first).catch(() => null)

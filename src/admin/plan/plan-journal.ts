@@ -1,6 +1,6 @@
 /**
  * Stores plans and their progress. Each plan has a file, `<directory>/<id>.jsonl`. Its first line is the plan, and
- * every further line is an event, which is synced before the run continues.
+ * every further line is an event, which is fsynced before the run continues.
  *
  * If a crash leaves an incomplete line, that line and all after it are dropped. This is safe, because the step either
  * had not begun or is checked again when the plan is resumed.
@@ -31,7 +31,7 @@ export type PlanEvent =
   /** Paused before the step `step`. `reason` is null if the requested number of steps was done. */
   | {readonly at: string; readonly event: 'paused'; readonly step: number; readonly reason: string | null}
 
-/** `interrupted`: the process that applied it has ended without a word. */
+/** `interrupted`: the process that applied it has died. */
 export type PlanState = 'new' | 'running' | 'interrupted' | 'paused' | 'failed' | 'cancelled' | 'applied'
 
 export interface PlanHistory {

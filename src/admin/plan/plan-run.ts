@@ -4,8 +4,8 @@
  *
  * - An interrupted plan (by a crash, a cancel or a failure) resumes with the first step that is not done. If that step
  *   may have happened, the run checks this before it executes the step again.
- * - A cancel ends the run between two steps, or ends the wait for the current step, which the master completes. The end
- *   of the run's time limit has the same effect.
+ * - A cancel ends the run between two steps, or ends the wait for the current step, which the master completes. The run's timeout has
+ *   the same effect.
  * - A failed step always ends the run, because the later steps were planned on its result. A run also ends early when
  *   the requested number of steps is done or the cluster's health has become worse; the next run continues.
  * - Nothing is undone automatically. The plan's `inverse` names the step that would undo each one.
@@ -54,7 +54,7 @@ export interface RunParts {
    * run.
    */
   readonly stopsOnError?: boolean
-  /** Aborted when the run's time is up; the run is then paused. */
+  /** Aborted at the run's timeout; the run is then paused. */
   readonly late?: AbortSignal | undefined
   /**
    * Waits for the change if a master is already carrying out this step, and returns its final state; null if no such

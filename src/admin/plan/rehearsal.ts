@@ -20,7 +20,7 @@ export interface Rehearsal {
   readonly caused: readonly Finding[]
   /** The partitions that the plan changes. */
   readonly partitions: readonly PartitionId[]
-  /** Steps after which a partition loses its majority if one more replica fails. */
+  /** Steps after which a partition loses its quorum if one more replica fails. */
   readonly thin: readonly {
     readonly step: number
     readonly partition: PartitionId

@@ -41,7 +41,7 @@ export interface ConnectionsEnv extends Env {
 
 const registeredTimeoutMs = 1_000
 
-/** The second question to a server that is silent still waits for the connection of the first. */
+/** The retry of a request to a silent server still waits for the connection of the first attempt. */
 const connectTimeoutMs = 10_000
 
 export class Connections {

@@ -1,4 +1,4 @@
-/** The time limit of a command. It is suspended while the user is asked a question. */
+/** The timeout of a command. It is suspended while the user is asked a question. */
 import {sentence} from '../../entity/sentence.js'
 import type {Clock, Timer} from '../../env/clock.js'
 import {CodedError} from '../../errors/coded-error.js'

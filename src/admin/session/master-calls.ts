@@ -32,8 +32,8 @@ export interface MasterCallsOptions {
   /** The kind of server at these URLs. Routers use the same envelope as masters. */
   readonly kind?: 'master' | 'router'
   /**
-   * The time that the command has left, which the master may use. By default, or if this is null, the master gives up
-   * after its own time limit, which is 10 s.
+   * The time that the command has left, which the master may use. By default, or if this is null, the master gives up after
+   * its own timeout, which is 10 s.
    */
   readonly leftMs?: () => number | null
   onAsk(question: string): void

@@ -1,7 +1,7 @@
 /**
  * One command's use of a cluster: what it may ask, for how long, and whether it may change anything.
  *
- * The chapter: a `Target` says which cluster is meant. `Connections` to it are opened as they are needed and may
+ * A `Target` says which cluster is meant. `Connections` to it are opened as they are needed and may
  * outlive the session. `reading()` gives the metadata at one revision, and `writer()` is the only way to change it.
  * `product()` says whether it is Vearch, and `require()` refuses what is unsafe there.
  * `masters()` and `nodes()` ask the servers for what the metadata does not hold. Functions of `admin` take the
@@ -29,7 +29,7 @@ import type {NodeCalls} from './node-calls.js'
 import type {Capability} from './product/capabilities.js'
 import type {Product} from './product/product.js'
 
-/** The requests that tell the health of the metadata store. */
+/** The requests for the health of the metadata store. */
 export type ObservedStore = Pick<MetaStore, 'status' | 'leaseTimeToLive'>
 
 export interface SessionOptions {
@@ -46,7 +46,7 @@ export interface SessionOptions {
 }
 
 export class Session {
-  /** Aborted by an interrupt, and when the command's time is up. */
+  /** Aborted by an interrupt or by the command's timeout. */
   readonly signal: AbortSignal
   readonly #deadline: CommandDeadline
   /** The server whose answer is awaited, named in the timeout error. */
@@ -166,7 +166,7 @@ export class Session {
     return new StoreReading(await this.connections.reader(), {keys, place, signal: this.signal, revision})
   }
 
-  /** What makes everything uncertain that this session found out. The command says it, whatever its result is. */
+  /** Warnings that qualify every result of this session. The command always prints them. */
   get warnings(): readonly Text[] {
     return [...this.#warnings.values()]
   }
@@ -323,12 +323,12 @@ export class Session {
     return this.connections.maintenance()
   }
 
-  /** Suspends the command's time limit while the user is asked a question. */
+  /** Suspends the command's timeout during a prompt. */
   whileAsking<T>(question: () => Promise<T>): Promise<T> {
     return this.#deadline.suspendedFor(question)
   }
 
-  /** Suspends the command's time limit for a wait that has its own limit, which may be longer. */
+  /** Suspends the command's timeout for a wait that has its own, which may be longer. */
   onItsOwnTime<T>(wait: () => Promise<T>): Promise<T> {
     return this.#deadline.suspendedFor(wait)
   }

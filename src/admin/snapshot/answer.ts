@@ -22,13 +22,13 @@ export interface NoAnswer {
    */
   readonly reason: 'notAsked' | 'late' | 'unreachable' | 'refused' | 'impostor'
   readonly detail: string
-  /** What each address that was asked does with a connection, by `host:port`. Absent if that was not tried. */
+  /** The state of each port that was probed, by `host:port`. Absent if that was not tried. */
   readonly ports?: Readonly<Record<string, PortState>>
   /** Set if another program listens at the address. What should be there has ended, and cannot start until the port is free. */
   readonly isTaken?: boolean
   /** Set if a partition server listens at its ports for raft, and not yet at this one. */
   readonly isStarting?: boolean
-  /** Set if it did not answer a second time either, when it had more time. Only then may somebody be told to kill it. */
+  /** Set if it did not answer a second time either, when it had more time. Only then may the advice be to kill it. */
   readonly wasAskedAgain?: boolean
 }
 
@@ -45,7 +45,7 @@ export function hasEnded({ports = {}, isTaken = false}: NoAnswer): boolean {
 /** The detail of a missing answer if no server accepts the signkey of this client, which therefore cannot ask any. */
 export const otherSignkey = 'your signkey is not the cluster’s'
 
-/** A process that refuses the question, for example because of the password, is at work. */
+/** A process that refuses the request, for example because of the password, is responding. */
 export function isNotResponding({reason}: NoAnswer): boolean {
   return reason === 'late' || reason === 'unreachable'
 }

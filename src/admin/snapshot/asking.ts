@@ -32,7 +32,7 @@ export async function answer<T>(
   }
 }
 
-/** Rejects with TIMEOUT when the time is up, even if `ask` ignores its abort signal. */
+/** Rejects with TIMEOUT at the deadline, even if `ask` ignores its abort signal. */
 export async function within<T>(
   ask: (signal: AbortSignal) => Promise<T>,
   {clock}: {readonly clock: AskClock},

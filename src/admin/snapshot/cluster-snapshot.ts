@@ -64,7 +64,7 @@ export function unreachableWarnings({nodes}: Pick<SnapshotFacts, 'nodes'>): Text
 /** Until then it is assumed that partitions are where the records have them if their servers do not answer. */
 const trustedMs = 3_600_000
 
-/** Whether remembered records are so old that what nobody answers for may have been deleted or moved since. */
+/** Whether remembered records are so stale that partitions which no server reports may have been deleted or moved. */
 export function areRecordsOld({metadata, takenAtMs}: Pick<SnapshotFacts, 'metadata' | 'takenAtMs'>): boolean {
   return metadata.rememberedAtMs !== undefined && takenAtMs - metadata.rememberedAtMs > trustedMs
 }

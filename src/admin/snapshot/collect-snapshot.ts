@@ -45,7 +45,7 @@ export interface CollectOptions {
    * state and change nothing.
    */
   readonly canUseRemembered?: boolean
-  /** Asks what is silent a second time. For commands that say what to do about a process that does not answer. */
+  /** Retries the requests that timed out once. For commands that say what to do about a process that does not answer. */
   readonly isPatient?: boolean
 }
 
@@ -74,15 +74,15 @@ const repeatsMax = 2
 /** Longer than a server needs to apply a log entry. */
 const applyingMs = 300
 
-/** If somebody was late, there is no time to ask again. */
+/** After a timeout, there is no time for a retry. */
 function hasTimeToRepeat({isLive}: Session, {masters, nodes, failedNodes, routers}: ClusterSnapshot): boolean {
   const answers = [...masters, ...nodes.values(), ...failedNodes.values(), ...routers.values()]
   return isLive && !answers.some((one) => !one.answered && one.noAnswer.reason === 'late')
 }
 
 /**
- * Whether a partition may look faulty only because the cluster changed between the questions to etcd and to the servers,
- * as when a space is created or deleted.
+ * Whether a partition may look faulty only because the cluster changed between the requests to etcd and to the servers, as
+ * when a space is created or deleted.
  */
 async function isTorn(session: Session, snapshot: ClusterSnapshot): Promise<boolean> {
   const {metadata, store, partitions} = snapshot
@@ -161,7 +161,7 @@ async function former(session: Session, metadata: MetaReading): Promise<FormerRe
 /** The operating system answers, however busy the process is. */
 const portTimeoutMs = 500
 
-/** The time that is left to the command after the second question. */
+/** The time that is left to the command after the retry. */
 const reserveMs = 1_500
 
 function patienceMs({options, leftMs}: Session): number {

@@ -53,10 +53,10 @@ export interface SnapshotSources {
   readonly nodes: PsCaller | null
   /** Asks the router at `host:port`; null if routers cannot be asked. */
   readonly router?: ((address: string, signal: AbortSignal) => Promise<RouterReport>) | null
-  /** Tries whether a process listens at a `host:port` or URL from which no answer came; absent if that cannot be tried. */
+  /** Probes whether a process listens at a `host:port` or URL from which no answer came; absent if that cannot be tried. */
   readonly portState?: (address: string) => Promise<PortState>
   /**
-   * The time for a second question to a process that accepts connections and has not answered in time; 0 for none. A busy machine
+   * The timeout of the retry at a process that accepts connections and has not answered in time; 0 for none. A busy machine
    * must not make a healthy process look frozen.
    */
   readonly patienceMs?: () => number
@@ -73,7 +73,7 @@ export interface SnapshotSources {
   readonly config?: Answer<LoadedConfig>
   readonly lastBackup?: Answer<number | null>
   readonly clock: Pick<Clock, 'wallMs' | 'after'>
-  /** The time limit for the first record of the metadata; absent for none but the store's own. */
+  /** The timeout for the first record of the metadata; absent for none but the store's own. */
   readonly metadataTimeoutMs?: number
 }
 
@@ -124,7 +124,7 @@ export async function collect(sources: SnapshotSources, {signal, nodeTimeoutMs}:
   return clusterSnapshot(metadata.rememberedAtMs === undefined ? facts : withAnswers(facts))
 }
 
-/** Asks a master, router or server, and once more if its process is there and silent. */
+/** Asks a master, router or server, and retries once if its port is open but it does not answer. */
 async function askProcess<T>(
   ask: (options: AskOptions) => Promise<Answer<T>>,
   address: string,

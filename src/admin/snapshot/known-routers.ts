@@ -17,7 +17,7 @@ export function knownRouters({
   return known
 }
 
-/** Without the port. An address of version 6 stays whole, because that of a Vearch router has no port. */
+/** Without the port. An IPv6 address stays whole, because that of a Vearch router has no port. */
 export function machineOfRouter(address: string): string {
   return /^([^:]+):\d+$/.exec(address)?.[1] ?? address
 }

@@ -33,7 +33,7 @@ export async function masterReport(
 ): Promise<Answer<MasterReport>> {
   const source: Source = {from: 'master', master: master.url, question: 'GET /'}
   try {
-    // A master that answers is well, even if etcd, which it asks for its members, does not answer it in time.
+    // A master that answers is healthy, even if etcd, which it asks for its members, does not answer it in time.
     const unlessRefused = (thrown: unknown) => {
       if (toCodedError(thrown).errorName === 'AUTHENTICATION_FAILED') throw thrown
       return {data: []}

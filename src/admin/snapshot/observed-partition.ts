@@ -173,7 +173,7 @@ export function listedReplicas(observed: ObservedPartition): readonly ObservedRe
   return intendedReplicas(observed).flatMap((node) => observed.replicas.get(node) ?? [])
 }
 
-/** The nodes whose majority elects a leader. During a move, the new replica votes before any record lists it. */
+/** The voters of the group. During a move, the new replica votes before any record lists it. */
 export function votingReplicas(observed: ObservedPartition): readonly NodeId[] {
   const listed = intendedReplicas(observed)
   const added = observed.change?.add

@@ -84,7 +84,7 @@ class RememberedMetadata extends ContentReading {
     super(store.keys, `${store.place} does not respond; metadata as of ${at}`, content)
   }
 
-  /** What everybody has to know who reads a result that rests on these records. */
+  /** The warning for every result that is based on these stale records. */
   warning(nowMs: number): Text {
     const at = new Date(this.rememberedAtMs).toISOString()
     return sentence`${this.store.place} does not respond: the records are ${elapsedText(nowMs - this.rememberedAtMs)} old, from ${at}`
@@ -115,7 +115,7 @@ async function copyOf(
     const {readMetaBackup} = await import('../../meta/offline/meta-backup.js')
     return new RememberedMetadata(current, readMetaBackup(bytes), await takenAtMs(env.disk, path), path)
   } catch {
-    // A copy that was being written when the machine went down is worth nothing.
+    // A copy that a crash has torn is ignored.
     return null
   }
 }

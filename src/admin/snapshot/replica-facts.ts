@@ -1,4 +1,4 @@
-/** Questions about a partition that several commands share. */
+/** Predicates and queries about a partition that several commands share. */
 import type {NodeId, PartitionId} from '../../entity/ids.js'
 import type {Partition} from '../../entity/partition.js'
 import {isBeingMade, partitionChangeUnderWay} from '../../entity/partition-change.js'
@@ -263,7 +263,7 @@ function docsIn(observed: ObservedPartition | undefined): number | null {
   return isServed && !reports.some(({info}) => info.catching_up === true) ? docsOf(observed) : null
 }
 
-/** A member also looks for a leader for a moment when a busy one is late with its heartbeats. */
+/** A member also campaigns briefly when a busy leader is late with its heartbeats. */
 const searchMinMs = 2_000
 
 /**
@@ -274,7 +274,7 @@ export function isolatedMembers(observed: ObservedPartition): readonly NodeId[] 
   const leader = leaderOf(observed)
   if (leader === null) return []
   const unreachable = observed.replicas.get(leader)?.info?.unreachable ?? []
-  // It looks for a leader because it hears none, although the leader may hear it.
+  // It campaigns because it gets no heartbeats, although the leader may hear it.
   const isSearching = (node: NodeId) => {
     const {raft_status: status, leaderless_ms: ms = searchMinMs} = observed.replicas.get(node)?.info ?? {}
     return /Candidate/.test(status?.State ?? '') && ms >= searchMinMs

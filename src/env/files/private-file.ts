@@ -23,7 +23,7 @@ export async function appendPrivately(path: string, text: string): Promise<void>
 let swaps = 0
 
 /**
- * Replaces the whole file at once: a reader, or another process that does the same, never sees a part of it. Not durable on
+ * Replaces the file atomically: a reader, or another process that does the same, never sees a part of it. Not durable on
  * return, but after a crash the file is either the old or the new one, or cannot be read.
  */
 export async function swapPrivately(path: string, content: string | Uint8Array): Promise<void> {

@@ -37,7 +37,7 @@ export function fileFormatOf(start: Uint8Array): number {
   return Number(found)
 }
 
-/** After a crash the file is either the old or the new one, never a part of it; durable on return. */
+/** Replaces the file atomically; it is durable on return. */
 export function writeSealed(disk: Disk, path: string, value: object, format = firstFileFormat): Promise<void> {
   const body = stringifyJson(value)
   const text = `{"format":${format},"crc32":${checksumOf(format, body)},"body":${body}}`

@@ -1,6 +1,6 @@
 import {open} from 'node:fs/promises'
 
-/** Makes the content of a file, or the names in a directory, durable. */
+/** Calls fsync on a file or a directory. */
 export async function syncPath(path: string): Promise<void> {
   const handle = await open(path, 'r')
   try {

@@ -17,7 +17,7 @@ export function expiryOf(pem: Uint8Array): Expiry {
 }
 
 /**
- * The certificate that expires first in the chain of the listener at `address`, its authority included. Null if there is no
+ * The certificate that expires first in the chain of the listener at `address`, the CA included. Null if there is no
  * handshake in time. The chain is not verified, because an expired one would end the handshake; nothing is sent after it.
  */
 export function presentedExpiry(address: Address, tls: TlsDialOptions, signal: AbortSignal): Promise<Expiry | null> {
@@ -37,7 +37,7 @@ export function presentedExpiry(address: Address, tls: TlsDialOptions, signal: A
 
 function firstExpiry(leaf: DetailedPeerCertificate): Expiry | null {
   const chain = new Set<DetailedPeerCertificate>()
-  // An authority is its own issuer.
+  // A root CA is self-signed.
   for (let link = leaf; link?.raw !== undefined && !chain.has(link); link = link.issuerCertificate) chain.add(link)
   const [first = null] = [...chain].map(({raw}) => expiryOf(raw)).sort((a, b) => a.expiresAtMs - b.expiresAtMs)
   return first

@@ -15,7 +15,7 @@ import type {Stream} from './network.js'
 export const pingIntervalMs = 5_000
 /** The time beyond the ping interval after which a silent connection is closed. */
 export const silenceMarginMs = 3_000
-/** If more bytes than this are written and not sent yet, new work is refused. */
+/** Backpressure: with more unsent bytes than this, new work is refused. */
 export const outgoingBytesMax = 64 * 1024 * 1024
 /**
  * If more bytes than this are waiting, a peer that does not read is disconnected. The difference leaves room for

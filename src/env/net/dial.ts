@@ -15,7 +15,7 @@ export interface DialOptions {
   readonly authKey: string
   /** The cluster of the nodes that are dialled. Without it, any node that has the key is accepted. */
   readonly cluster?: string | undefined
-  /** Time limit for the connection and the handshake together. */
+  /** Timeout for the connection and the handshake together. */
   readonly connectTimeoutMs: number
   readonly tls?: TlsDialOptions | undefined
 }

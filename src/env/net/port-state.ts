@@ -2,7 +2,7 @@ import {connect} from 'node:net'
 import type {Address} from './network.js'
 
 /**
- * What an address does with a connection, which the operating system decides, however busy or frozen the process is.
+ * The state of a TCP port, for which the kernel answers, however busy or frozen the process is.
  *
  * - `open`: a process listens there.
  * - `closed`: none does.

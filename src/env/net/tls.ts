@@ -32,7 +32,7 @@ export interface TlsPolicy {
   readonly verifyHost: boolean
 }
 
-/** Time limit for the TLS handshake of a peer that is not authenticated yet. */
+/** Timeout for the TLS handshake of a peer that is not authenticated yet. */
 const handshakeTimeoutMs = 5_000
 
 /** Throws for an invalid certificate or key, and for a key that does not belong to the certificate. */

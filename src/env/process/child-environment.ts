@@ -1,4 +1,4 @@
-/** What systemd says to the one process that it started: where to report, how often, and which sockets it has passed. */
+/** systemd's variables for its main process: the notify socket, the watchdog interval, and socket activation. */
 const ofSystemd = /^(?:NOTIFY_SOCKET$|WATCHDOG_|LISTEN_)/
 
 /**

@@ -16,7 +16,7 @@ export type ReadText = (path: string) => string
 /** Version 1 writes "no limit" as a number near 2^63. */
 const limitBytesMax = 2 ** 62
 
-/** The limit of each group that has one, and what is left of it if the page cache is given up. */
+/** The limit of each group that has one, and what is left of it if the page cache is reclaimed. */
 export function groupRooms(read: ReadText): readonly Room[] {
   const groups = read('/proc/self/cgroup')
   // Where both versions are mounted, the memory controller belongs to the first if that lists it.
@@ -51,7 +51,7 @@ const first: Version = {
 
 const second: Version = {
   mount: /^cgroup2 /,
-  // Above `high`, the kernel slows the process down until it is of no use.
+  // Above `high`, the kernel throttles the process severely.
   limits: (file) => [Number(file('max')), Number(file('high'))],
   // The figure `file` is not used, because it includes tmpfs and shared memory, which cannot be reclaimed.
   usedBytes: (file) =>

@@ -25,7 +25,7 @@ export class GarbageSweep {
   /** Since the last collection. */
   #attempts = 0
   #delays = 0
-  /** Each request leaves an object behind, whose end shows that a collection has followed. */
+  /** Each request registers an object, whose finalizer shows that a collection has followed. */
   readonly #witnesses = new FinalizationRegistry<number>((request) => {
     this.#served = Math.max(this.#served, request)
     this.#attempts = this.#delays = 0

@@ -1,8 +1,8 @@
 /**
  * The memory that this process may use, and how much of it is free. Everything that judges or shows memory asks here.
  *
- * Memory counts as used only if the system cannot reclaim it. The page cache grows until it fills any limit, and is given up
- * on demand. `process.availableMemory()` counts it as used in a control group, and on macOS, where the libuv of Node.js 20
+ * Memory counts as used only if the system cannot reclaim it. The page cache grows until it fills any limit, and is reclaimed on
+ * demand. `process.availableMemory()` counts it as used in a control group, and on macOS, where the libuv of Node.js 20
  * reports only the pages that hold nothing at all.
  */
 import {execFile} from 'node:child_process'

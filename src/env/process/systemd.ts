@@ -1,6 +1,6 @@
 /**
- * Tells systemd what a node does, if systemd started it: ready, stopping, and regularly that it is not stuck. Node.js cannot open
- * systemd's kind of socket, so `systemd-notify` sends the messages, which needs `NotifyAccess=all` in the unit.
+ * The sd_notify protocol, if systemd started the node: ready, stopping, and watchdog pings. Node.js cannot open a Unix
+ * datagram socket, so `systemd-notify` sends the messages, which needs `NotifyAccess=all` in the unit.
  */
 import {execFile} from 'node:child_process'
 import {readFile, readlink} from 'node:fs/promises'
@@ -17,7 +17,7 @@ export class SystemdUnit {
     private readonly environment: Readonly<Record<string, string | undefined>>,
   ) {}
 
-  /** From here on, systemd restarts the process if its event loop stands still for `WatchdogSec`. */
+  /** From here on, systemd restarts the process if its event loop stalls for `WatchdogSec`. */
   ready(): void {
     this.#tell('READY=1')
     const limitMs = Number(this.environment.WATCHDOG_USEC) / 1_000
@@ -61,7 +61,7 @@ export async function supervisionOf({
   return {...(unit === null ? {} : {unit}), ...(space === hostProcesses ? {pid} : {})}
 }
 
-/** The namespace of process ids that the kernel begins with has this number on every machine. */
+/** The initial PID namespace has this inode number on every machine. */
 const hostProcesses = 'pid:[4026531836]'
 
 /**

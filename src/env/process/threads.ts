@@ -1,5 +1,5 @@
 /**
- * Further threads of this process. Their program is one CommonJS file, which is read once: threads come and go while a server
+ * Worker threads of this process. Their program is one CommonJS file, which is read once: threads come and go while a server
  * runs, and must match it even after an upgrade has replaced the files.
  */
 import {readFileSync} from 'node:fs'
@@ -55,7 +55,7 @@ export function startThread<Sent, Received>(
   }
 }
 
-/** In a thread of `startThread`: its end of the connection, and the value that it was started with. */
+/** In a thread of `startThread`: its end of the message channel, and the value that it was started with. */
 export function joinStarter<Start, Sent, Received>(receive: (message: Received) => void) {
   const port = parentPort
   assert(port !== null, 'the program runs on a thread of its own')

@@ -6,9 +6,7 @@ export interface BackOffBounds {
   readonly mostMs: number
 }
 
-/**
- * Waits longer after each failure. A quarter of the time is random, so that many nodes do not retry at the same time.
- */
+/** Exponential back-off. A quarter of the delay is jitter, so that many nodes do not retry at the same time. */
 export class BackOff {
   #failures = 0
 

@@ -1,4 +1,4 @@
-/** Limits the number of concurrent tasks and of waiting ones; waiting tasks start in the order of the calls. */
+/** A semaphore with a bounded FIFO queue: it limits the running tasks and the waiting ones. */
 import type {StopSignal} from '../../entity/stop-signal.js'
 import {CodedError} from '../../errors/coded-error.js'
 
@@ -31,7 +31,7 @@ export class Pool {
     }
   }
 
-  /** Waits for the place of a task that ends. The place is handed over, so `#running` does not change. */
+  /** Waits for the slot of a task that ends. The slot is handed over, so `#running` does not change. */
   #turn(signal: StopSignal | undefined): Promise<void> {
     if (this.#waiting.length >= this.limits.waiting) {
       const detail = `too many ${this.name}: ${this.#running} are running and ${this.#waiting.length} are waiting`

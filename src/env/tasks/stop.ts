@@ -1,6 +1,6 @@
 /**
- * Says when work is to stop, as an AbortSignal does, at a tenth of its price. Every request and every call needs that,
- * and nearly all of them end without anybody having stopped them.
+ * A cancellation signal like AbortSignal, at a tenth of its cost. Every request and every call needs one, and nearly none is
+ * cancelled.
  */
 import {setMaxListeners} from 'node:events'
 import type {StopSignal} from '../../entity/stop-signal.js'
@@ -43,7 +43,7 @@ export class Stop implements StopSignal {
     this.#listeners?.delete(listener)
   }
 
-  /** For functions of the platform, which take nothing else. */
+  /** A real AbortSignal, for Node's own functions. */
   get platformSignal(): AbortSignal {
     if (this.#platform === null) {
       this.#platform = new AbortController()
@@ -59,7 +59,7 @@ export function platformSignalOf(signal: StopSignal): AbortSignal {
   return signal instanceof Stop ? signal.platformSignal : (signal as AbortSignal)
 }
 
-/** Stops work when its time is up, unless that is finished before. */
+/** Cancels work at a timeout, unless it has finished before. */
 export class TimedStop extends Stop {
   readonly #endsAtMs: number
   readonly #timer: Timer | null

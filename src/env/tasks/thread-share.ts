@@ -1,5 +1,5 @@
 /**
- * Shares the thread that answers requests between small and large ones.
+ * Cooperative scheduling of small and large requests on the main thread.
  *
  * Large work is done in steps, and the event loop turns between any two of them, so a small request waits for one step at
  * most, however many large ones there are. While small requests keep coming, steps are also followed by pauses. Large work

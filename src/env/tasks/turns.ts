@@ -1,7 +1,4 @@
-/**
- * Runs tasks one after the other, in the order of the calls, for tasks that would interfere or conflict with each
- * other.
- */
+/** An async mutex: runs tasks one at a time, in the order of the calls. */
 export class Turns {
   #last: Promise<unknown> = Promise.resolve()
 

@@ -1,5 +1,5 @@
 /**
- * Passwords at rest: `scrypt$N$r$p$salt$hash`, salt and hash in base64.
+ * Stored passwords: `scrypt$N$r$p$salt$hash`, salt and hash in base64.
  *
  * A value without that prefix is plain text that Vearch stored; it is still accepted. One hash takes about 50 ms and 16
  * MiB of memory on a thread that disk calls share. So only a few are computed at once, and requests beyond a limited
@@ -113,7 +113,7 @@ function parseHash(stored: string): ParsedHash | null {
   return {cost: parsed, salt: Buffer.from(salt, 'base64'), hash: Buffer.from(hash, 'base64')}
 }
 
-/** Compares in a time that reveals neither where two secrets differ nor their lengths. */
+/** A constant-time comparison, which reveals neither where two secrets differ nor their lengths. */
 export function equalInConstantTime(left: string, right: string): boolean {
   const digest = (text: string) => createHash('sha256').update(text).digest()
   return timingSafeEqual(digest(left), digest(right))

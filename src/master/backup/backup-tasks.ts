@@ -1,6 +1,6 @@
 /**
- * The records of backups and restores: one task of each kind at a time for a space, and how far it is. A backup and
- * the deletion of a backup exclude each other, because the one counts on blocks that the other finds unused.
+ * The records of backups and restores: one task of each kind at a time for a space, and its progress. A backup and
+ * the deletion of a backup exclude each other, because a backup reuses blocks that a deletion would find unreferenced.
  *
  * A record is never the basis of the work. It has no credentials, so no other master can continue a task whose master has
  * died. The task then counts as failed, and the client sends the request again: what is stored already is not stored
@@ -30,7 +30,7 @@ export interface BackupProgress {
   readonly stored_bytes?: number
   /** Why it failed. */
   readonly error?: string
-  /** Why a part has to be repeated. */
+  /** Why a part is being retried. */
   readonly waits_for?: string
   /** The master that did the work has stopped, so the same request can succeed. */
   readonly interrupted?: true
@@ -42,9 +42,9 @@ export type TaskSubject = Pick<BackupTask, 'db_name' | 'space_name' | 'version_i
 }
 
 const completedMax = 100
-/** The time limit of a whole backup or restore. */
+/** The timeout of a whole backup or restore. */
 const taskTimeoutMs = 7 * 24 * 3_600_000
-/** The end of a task is written down even if the task was aborted. */
+/** The end of a task is recorded even if the task was aborted. */
 const writing = {timeoutMs: 10_000}
 const interrupted =
   'the master that did the work has stopped; send the request again, and what is stored already is not stored twice'
@@ -205,7 +205,7 @@ export class BackupTasks {
     return `${this.dependencies.repository.keys.lock('backup-deletion')}/${db}/${space}`
   }
 
-  /** Deletes the lock if it still has this value. While it stays, no backup can begin, so a failure is not the end. */
+  /** Deletes the lock if it still has this value. While it stays, no backup can begin, so a failure is retried. */
   async #unlock(key: string, value: string): Promise<void> {
     const {store} = this.dependencies.repository
     const unlock = async () => {
@@ -234,7 +234,7 @@ type TaskState = Pick<BackupTask, 'total_tasks' | 'completed_tasks' | 'total_byt
 /** A task that this master does. */
 export class RunningTask {
   #progress: TaskState = {total_tasks: 0, completed_tasks: 0}
-  /** The writes of the progress, one after the other. */
+  /** Serialises the writes of the progress. */
   #written: Promise<void> = Promise.resolve()
 
   constructor(
@@ -262,7 +262,7 @@ export class RunningTask {
 
   readonly waits = (reason: string): void => this.#show({...this.#progress, waits_for: reason})
 
-  /** Throws if other masters have taken this one for dead, and so may have deleted what the task has stored. */
+  /** Fencing: throws if this master's lease has expired, because others may then have deleted what the task has stored. */
   async assertClaimed(call: Call): Promise<void> {
     const read = () => this.dependencies.repository.store.get(this.claim, writing)
     const claim = await persistently(this.dependencies, {what: 'the metadata', waits: this.waits}, call, read)

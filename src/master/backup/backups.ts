@@ -26,9 +26,9 @@ export interface BackupRequest {
   readonly storage: BackupStorage
   readonly backupId?: number
   readonly version?: string
-  /** Writes everything again instead of only what is new. */
+  /** A full backup instead of an incremental one. */
   readonly isFull: boolean
-  /** The most that each partition server sends to the storage. */
+  /** The rate limit of each partition server's upload. */
   readonly bytesPerSecond?: number
 }
 

@@ -21,7 +21,7 @@ const paceMs = 500
 /** The time between two rounds otherwise. Each round checks if the task is free. */
 const idleMs = 5_000
 const stepTimeoutMs = 60_000
-/** The time before a step is repeated that is not complete. */
+/** The delay before an incomplete step is retried. */
 const againMs = 20
 const stuckMsMax = 300_000
 
@@ -72,7 +72,7 @@ export class PartitionChangeRunner {
     return [...this.dependencies.view.spaces.values()].filter((space) => partitionChangeUnderWay(space) !== null)
   }
 
-  /** Goes on with every change that waits. */
+  /** Resumes every pending change. */
   async #round(call: Call): Promise<void> {
     if (!(await this.task.isHeldHere(call))) return
     for (const {db_id, id, name} of this.#underWay()) {

@@ -21,7 +21,7 @@
  * - No write is applied twice or undone by a late copy: the new partitions take no copies once they serve.
  * - No read sees two versions of the space: the old partitions refuse reads before the new ones take writes. Routers then
  *   wait for the new record and ask all partitions again.
- * - Until `switching`, any failure leaves the old partitions complete. A seal that lasts too long is taken back.
+ * - Until `switching`, any failure leaves the old partitions complete. A seal that lasts too long is rolled back.
  */
 import type {PartitionId, SpaceId} from '../../entity/ids.js'
 import type {Partition} from '../../entity/partition.js'
@@ -57,13 +57,13 @@ const buildBeginsMs = 30_000
 const indexPollMs = 1_000
 /** Writes are not stopped for longer than this. */
 const sealedMsMax = 5_000
-/** New partitions that have no leader after this time are given up. */
+/** The timeout for the first election of new partitions. */
 const electionSecondsMax = 300
 /** A replaced partition that cannot be told so in this time has no leader, which means that it answers no reads. */
 const untoldMsMax = 10_000
 /** How often the progress of copying is logged. */
 const progressMs = 10_000
-/** How long the replaced partitions stay, for requests that began before. */
+/** The grace period of the replaced partitions, for requests in flight. */
 const graceSeconds = 3
 
 /** The record for the next step; null if the change has ended, or has to wait for something. */
@@ -83,10 +83,7 @@ export class PartitionChangeSteps {
     private readonly removal: SpaceRemoval,
   ) {}
 
-  /**
-   * Takes the next step. Errors: those of the servers. One that is not retryable and has the outcome `rejected` will
-   * stay.
-   */
+  /** Takes the next step. Errors: those of the servers. One that is not retryable and has the outcome `rejected` is permanent. */
   async take(stored: Stored<Space>, change: PartitionChange, call: Call): Promise<StepOutcome> {
     switch (change.state) {
       case 'creating':
@@ -334,7 +331,7 @@ function assertRole(partition: PartitionId, role: PartitionRole, expected: Parti
   )
 }
 
-/** Throws the failure that says most: one that will stay, or else the first. */
+/** Throws a permanent failure if there is one, or else the first. */
 function valuesOf<T>(outcomes: readonly CallOutcome<T>[]): readonly T[] {
   const errors = outcomes.flatMap((outcome) => (outcome.ok ? [] : [outcome.error]))
   const error = errors.find(staysFailed) ?? errors[0]
@@ -342,7 +339,7 @@ function valuesOf<T>(outcomes: readonly CallOutcome<T>[]): readonly T[] {
   return outcomes.flatMap((outcome) => (outcome.ok ? [outcome.value] : []))
 }
 
-/** The errors that a repetition would give again, unless they say that they are retryable. */
+/** Permanent errors, unless they are marked as retryable. */
 const lasting: readonly ErrorName[] = [
   'GUARD_FAILED',
   'METHOD_NOT_IMPLEMENT',

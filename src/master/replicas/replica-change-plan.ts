@@ -2,13 +2,13 @@
  * Decides on the next step of a change of a partition's members, given its group and the metadata. Pure.
  *
  * No state is kept between two steps. Each step is decided on the membership that is in force in the raft group. So a
- * master that finds a half-done change continues it, and a step that is carried out twice has the effect of one.
+ * master that finds a half-done change continues it, and every step is idempotent.
  *
  * - A new member is a learner with an empty replica until it has nearly all of the log. Before that, no majority depends
  *   on it.
  * - If one member replaces another, one joint change does both, so that a larger majority is never needed.
  * - The member that leaves is not the leader: leadership is transferred first.
- * - A step that would leave the group without a majority that answers is not taken; the change waits. Leases do not
+ * - A step that would cost the group its quorum is not taken; the change waits. Leases do not
  *   decide this, because they only show which servers were alive a moment ago.
  */
 
@@ -117,7 +117,7 @@ function addMember(add: NodeId, remove: NodeId | undefined, leader: ReplicaRepor
   return waitForMajority([...after, add], observed, 'promote') ?? propose('promote', leader, promoted, ...removals)
 }
 
-/** Transfers leadership to the answering voter that has most of the log. */
+/** Transfers leadership to the reachable voter with the longest log. */
 function transferLeadership(
   departing: NodeId,
   {node: leader, membership, members}: ReplicaReport,
@@ -132,7 +132,7 @@ function transferLeadership(
     : {step: 'transfer', leader, to: target.node}
 }
 
-/** Null if a majority of the voters answers; otherwise a step that waits for it. */
+/** Null if a quorum of the voters answers; otherwise a step that waits for one. */
 function waitForMajority(
   voters: readonly NodeId[],
   {holdings}: ObservedGroup,

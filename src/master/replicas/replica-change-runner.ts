@@ -29,7 +29,7 @@ const paceMs = 250
  * long.
  */
 const idleMs = 5_000
-/** The most changes that take a step at the same time; the others take turns. */
+/** Limit on the changes that take a step concurrently. */
 const advancingMax = 64
 /** Covers the opening of a new engine and, before it, the quarantine of an old replica. */
 const joinTimeoutMs = 30_000
@@ -187,10 +187,7 @@ export class ReplicaChangeRunner {
     }
   }
 
-  /**
-   * If the new member refuses the partition for good, the change fails. Once it is a learner, only the group can remove
-   * it.
-   */
+  /** If the new member refuses the partition permanently, the change fails. Once it is a learner, only the group can remove it. */
   async #learn(
     {node, leader, from, isLearner, joinPoint}: Extract<NextStep, {step: 'learn'}>,
     change: ReplicaChange,

@@ -121,7 +121,7 @@ export class ReplicaChanges {
     )
   }
 
-  /** Transfers leadership of the partitions to the node or, if that is null, to the voter that has most of the log. */
+  /** Transfers leadership of the partitions to the node or, if that is null, to the voter with the longest log. */
   async transferLeaders(ids: readonly PartitionId[], to: NodeId | null, call: Call): Promise<readonly MovedLeader[]> {
     return valuesOf(
       await onEach(ids, async (id) => {

@@ -34,9 +34,9 @@ export interface ServerName {
 }
 
 const afterSecondsDefault = 1_800
-/** The most automatic recoveries under way at once. */
+/** Limit on concurrent automatic recoveries. */
 const automaticMax = 8
-/** How long a partition waits after a recovery before the next one. */
+/** The cooldown between two recoveries of a partition. */
 const pauseSeconds = 60
 
 export class ServerRecovery {

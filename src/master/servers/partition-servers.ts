@@ -10,7 +10,7 @@ import {CodedError, toCodedError} from '../../errors/coded-error.js'
 import type {PsMethod, PsRequest, PsResponse} from '../../rpc/ps-api.js'
 import {addressOf, type Call, type Dependencies, liveServer} from '../dependencies.js'
 
-/** The most calls that one request has under way at once. */
+/** Limit on the calls that one request has in flight. */
 const concurrentMax = 64
 /** How long a report waits for one server. A dead server delays the report by no more than this. */
 export const reportTimeoutMs = 3_000

@@ -78,7 +78,7 @@ function leftovers({removals, servers}: ObservedState): Action[] {
     .map(({space_id: space}): Action => ({type: 'workOff', space}))
 }
 
-/** Stands for a server that failed before any running master saw it alive. */
+/** A placeholder for a server that failed before any running master saw it alive. */
 function unseen(node: NodeId): Server {
   return {
     name: node,

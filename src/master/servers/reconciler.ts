@@ -81,7 +81,7 @@ export class Reconciler {
     )
   }
 
-  /** Writes down when the servers went that were not stopped in order. */
+  /** Records the time at which servers were lost without a graceful shutdown. */
   async #noteGone(call: Call): Promise<void> {
     const {repository, view, clock, log} = this.dependencies
     const {keys, store} = repository

@@ -1,4 +1,4 @@
-/** During a rolling upgrade, masters refuse at the outset what some partition servers could not do. */
+/** During a rolling upgrade, masters refuse features that some partition servers do not support. */
 
 import {FieldType} from '../../entity/field.js'
 import type {NodeId} from '../../entity/ids.js'
@@ -7,10 +7,10 @@ import {CodedError} from '../../errors/coded-error.js'
 import {type Call, type Dependencies, liveServer} from '../dependencies.js'
 import {callServer, onEach, reportTimeoutMs} from './partition-servers.js'
 
-/** What the servers must say that they can do. */
+/** A capability that servers must advertise. */
 export type Ability = 'replacesPartitions' | 'dividesRanges' | 'hasSegments'
 
-/** The most that servers without segments take. */
+/** The limit of servers that still run the former engine. */
 const earlierVectorFieldsMax = 5
 
 /** Throws GUARD_FAILED if one of the nodes answers, and lacks the ability. `action` completes "which can not …". */

@@ -2,7 +2,7 @@
  * How a space, or some of its partitions, is removed completely, even if a process dies meanwhile.
  *
  * One transaction deletes the space's record and its configuration, and writes a removal record, which lists the nodes
- * of each partition. From then on the space does not exist. Then the removal is worked off: the keys of the partitions
+ * of each partition. From then on the space does not exist. Then the removal is carried out: the keys of the partitions
  * are deleted, and their replicas are deleted on every live node. Replicas on other nodes stay in the removal record,
  * and the reconciler of any master continues when a node is back. Only replicas in a removal record are ever deleted:
  * data is not wiped because its partition is unknown. Records and replicas of another space with the same partition ids stay.
@@ -32,7 +32,7 @@ interface RemovalOptions {
 /** Well below etcd's limit of operations in a transaction. */
 const partitionsPerTransaction = 50
 const deleteTimeoutMs = 10_000
-/** The time limit for undoing a creation, which can go on after its request was answered. */
+/** The timeout for rolling back a creation, which can continue after its request was answered. */
 const undoTimeoutMs = 60_000
 const undoAttemptsMax = 5
 const undoPauseMs = 500
@@ -108,7 +108,7 @@ export class SpaceRemoval {
     return {compare: asRead(key, earlier), then: [putRecord(key, removal)]}
   }
 
-  /** Does what can be done now of a removal. Has no effect if there is none. */
+  /** Carries out a removal as far as the live nodes allow. Has no effect if there is none. */
   async workOff(id: SpaceId, call: Call): Promise<void> {
     const {repository, log} = this.dependencies
     const {keys, store} = repository

@@ -3,10 +3,7 @@ import type {Log} from '../../env/log.js'
 import {toCodedError} from '../../errors/coded-error.js'
 import {type Call, ownCall} from '../dependencies.js'
 
-/**
- * Runs work that goes on after its request was answered. Each piece of work has its own time limit, and `stop` waits for
- * it.
- */
+/** Runs work that goes on after its request was answered. Each task has its own timeout, and `stop` waits for it. */
 export class Background {
   readonly #running = new Set<Promise<void>>()
   readonly #stopping = new AbortController()

@@ -6,13 +6,10 @@ import type {Call, Dependencies} from '../dependencies.js'
 /** Within this time a server that was restarted is back, or another one leads. */
 const patienceMs = 600_000
 const pauses = {firstMs: 500, mostMs: 10_000}
-/** These cannot be repeated as they are, but a server that stops or starts causes them too. */
+/** These are not marked as retryable, but a server that stops or starts causes them too. */
 const passing: ReadonlySet<ErrorName> = new Set(['CANCELED', 'PARTITION_NOT_LEADER', 'PARTITION_NOT_EXIST'])
 
-/**
- * Repeats work on a partition while a repetition can succeed, for a limited time. `waits` is told why it has to be
- * repeated.
- */
+/** Retries work on a partition while its errors are transient, until a timeout. `waits` gets the reason for each retry. */
 export async function persistently<T>(
   {clock, random, log}: Pick<Dependencies, 'clock' | 'random' | 'log'>,
   {what, waits}: {readonly what: string; readonly waits: (reason: string) => void},

@@ -3,7 +3,7 @@ import {toCodedError} from '../../errors/coded-error.js'
 import type {ViewChange} from '../../meta/live-view.js'
 import {type Call, type Dependencies, ownCall} from '../dependencies.js'
 
-/** How long a round may take. */
+/** The timeout of a round. */
 const roundTimeoutMs = 60_000
 
 export interface Pause {
@@ -21,7 +21,7 @@ export interface RoundsOptions<Result> {
   readonly onFailure: (error: string) => void
   /** The pause after a round with this result; null if it failed. */
   readonly pause: (result: Result | null) => Pause
-  /** Changes come in bursts; a round begins so much later, and handles them all. */
+  /** The debounce delay: changes come in bursts, and one round handles them all. */
   readonly settleMs?: number
 }
 

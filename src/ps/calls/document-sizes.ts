@@ -9,7 +9,7 @@ import {FieldType} from '../../entity/field.js'
 import type {Space} from '../../entity/space.js'
 import {documentBytes, vectorNumberBytes} from '../../rpc/answer-size.js'
 
-/** About the most bytes of one call to the engine. */
+/** The approximate limit on the bytes of one call to the engine. */
 const readBytesMax = 8 * 1024 * 1024
 const smallBytes = 64
 const guessedBytes = new Map<FieldType, number>([

@@ -27,7 +27,7 @@ export interface FailedCall {
   readonly call: string
   readonly startedAtMs: number
   readonly error: CodedError
-  /** It may go on after its caller has got a timeout. */
+  /** It may continue after its caller has timed out. */
   readonly work: Promise<unknown>
 }
 
@@ -79,7 +79,7 @@ function goesOn({unended, lastAtMs}: Streak, atMs: number): boolean {
   return unended > 0 || atMs - lastAtMs <= windowMs
 }
 
-/** What a client did wrong is not retryable. */
+/** Client errors are not retryable. */
 function isOfServer({errorName, retryable}: CodedError, tookMs: number): boolean {
   if (errorName === 'TIMEOUT') return tookMs >= patienceMsMin
   return errorName === 'INTERNAL_ERROR' || (retryable && !ofStates.has(errorName))

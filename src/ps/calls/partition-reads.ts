@@ -73,7 +73,7 @@ export class PartitionReads {
     this.#sizes = every === null ? new DocumentSizes(() => state.space) : every.#sizes
   }
 
-  /** The same reads, which end when the caller has gone. */
+  /** The same reads, which are cancelled when the caller disconnects. */
   of(caller: Caller): PartitionReads {
     return new PartitionReads(this.state, this.clock, caller, this)
   }

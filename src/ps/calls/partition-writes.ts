@@ -1,4 +1,4 @@
-/** What changes a partition: each change is proposed to its raft group, and has the same effect on every replica. */
+/** The writes of a partition: each is proposed to its raft group, and has the same effect on every replica. */
 import type {Filter} from '../../entity/document.js'
 import type {IndexSpec} from '../../entity/field.js'
 import type {PartitionId} from '../../entity/ids.js'
@@ -16,7 +16,7 @@ import type {ReplicaSettings} from '../replica/replica-settings.js'
 import {type Command, encodeCommand} from '../state/command.js'
 import type {CommandResult} from '../state/partition-state-machine.js'
 
-/** What the parts of a replica need of it. */
+/** The interface of a replica for its components. */
 export interface ReplicaAccess {
   readonly id: PartitionId
   readonly env: Env
@@ -158,7 +158,7 @@ export class PartitionWrites {
   }
 }
 
-/** Routers know it by `replaced`, and ask again when they know the new partitions. */
+/** Routers recognise it by `replaced`, and retry once they know the new partitions. */
 export function replacedError(id: PartitionId): CodedError {
   return new CodedError('PARTITION_IS_CLOSED', `partition ${id} is being replaced by others`, {
     retryable: true,

@@ -5,7 +5,7 @@ import type {OpenPartition, PartitionHost} from '../replica/partition-opening.js
 
 type ReadReplica = Pick<OpenPartition, 'replica' | 'state'>
 
-/** Decides whether a replica may answer reads that tolerate slightly old data. */
+/** Decides whether a replica may answer stale reads, whose staleness is bounded. */
 export class ReadFreshness {
   readonly #progress = new LogProgress()
 
@@ -17,7 +17,7 @@ export class ReadFreshness {
   /**
    * Resolves when the replica may answer, and its state includes the log up to `atLeast`. Errors: PARTITION_NO_LEADER until
    * the replica has applied everything that was acknowledged before its start, and with `raft_consistent` also while it
-   * knows no leader; PARTITION_IS_INVALID while it is more than `raft_diff_count` entries behind or stands still.
+   * knows no leader; PARTITION_IS_INVALID while it is more than `raft_diff_count` entries behind or is stalled.
    */
   async require(open: ReadReplica, atLeast: number): Promise<void> {
     const {replica, state} = open

@@ -100,7 +100,7 @@ export class ServedCalls {
       } catch (thrown) {
         if (work !== null && cancelled === null)
           this.#failures.failed({partition, call, work, startedAtMs: running.startedAtMs, error: toCodedError(thrown)})
-        // If the caller has gone, that says more than the timeout that followed from it.
+        // A caller's disconnect is the cause, and the timeout only its effect.
         running.failure = toCodedError(signal.aborted ? signal.reason : thrown).message
         running.end(true)
         throw cancelled ?? thrown
@@ -158,8 +158,7 @@ function beforeAbort<T>(
         outcome: 'unknown',
         retryable: true,
       })
-      // The timeout is reported one turn later: a task that was still waiting for a place then reports first that it
-      // never began.
+      // The timeout is reported one turn later: a task that was still queued then reports first that it never began.
       clock.soon(() => reject(error))
     }
     signal.addEventListener('abort', giveUp, {once: true})

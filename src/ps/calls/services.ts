@@ -1,8 +1,8 @@
 /**
- * The server's side of `PsApi`: it finds the partition, waits for a place in a pool, and answers before the deadline.
+ * The server's side of `PsApi`: it finds the partition, waits for a slot in a pool, and answers before the deadline.
  *
  * Reads and writes have separate pools, so that neither blocks the other; searches for many hits use a third, small
- * pool. If the caller of a write stops waiting, the write continues and keeps its place, and the caller gets a TIMEOUT
+ * pool. If the caller of a write stops waiting, the write continues and keeps its slot, and the caller gets a TIMEOUT
  * with outcome `unknown`.
  */
 
@@ -31,7 +31,7 @@ import type {PartitionReads} from './partition-reads.js'
 import {withReport} from './search-report.js'
 import {type CallParts, ServedCalls} from './served-calls.js'
 
-/** The number of requests that may wait for each place of a pool. */
+/** The queue length for each slot of a pool. */
 const waitingPerRunning = 16
 /** The most partitions that are backed up or restored at once; each has a few blocks of its files in memory. */
 const backupsMax = 2

@@ -4,8 +4,8 @@ import type {RaftReport} from '../../raft/status.js'
 import {LogProgress} from '../replica/log-progress.js'
 
 /**
- * Notices that a leader's log grows while too few replicas store it, because their disks are full or do not respond.
- * Further writes would wait until their clients give up, and what they add would have to be stored before anything else.
+ * Detects that a leader's log grows without a quorum storing it, because their disks are full or do not respond. Further
+ * writes would wait until their clients give up, and what they add would have to be stored before anything else.
  */
 export class WriteConfirmation {
   readonly #progress = new LogProgress()

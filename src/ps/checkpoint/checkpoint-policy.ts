@@ -1,5 +1,5 @@
 /**
- * Decides from figures alone when a partition takes a checkpoint, and when one keeps too much on disk.
+ * A pure policy for when a partition takes a checkpoint, and when one keeps too much on disk.
  *
  * A checkpoint writes only what the engine has in memory, whatever the size of the partition. So its time is set by the
  * replay that it saves, which should take seconds.

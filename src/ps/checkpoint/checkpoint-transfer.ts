@@ -57,7 +57,7 @@ export interface Fetch {
 
 export interface Fetched {
   readonly files: readonly FileSummary[]
-  /** The size of the files that did not have to be fetched. */
+  /** The size of the files that were linked instead of fetched. */
   readonly linkedBytes: number
 }
 

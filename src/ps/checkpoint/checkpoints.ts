@@ -67,7 +67,7 @@ export function engineDirectoryOf({directory}: Located): string {
 export class Checkpoints {
   /** The number of readers of each checkpoint, by its name. */
   readonly #readers = new Map<string, number>()
-  /** Checkpoints get and lose their names, and get readers, one at a time. */
+  /** Serialises the renames of checkpoints and the start of their readers. */
   readonly #naming = new Turns()
 
   private readonly disk: Disk
@@ -183,7 +183,7 @@ export class Checkpoints {
     await this.failpoints.hit('snapshot.adopt.after')
   }
 
-  /** Prevents the removal of a checkpoint until the returned function is called. Errors: PARTITION_NOT_EXIST. */
+  /** Pins a checkpoint until the returned function is called. Errors: PARTITION_NOT_EXIST. */
   keep(appliedIndex: number): Promise<() => void> {
     const name = String(appliedIndex)
     return this.#naming.run(async () => {
@@ -199,7 +199,7 @@ export class Checkpoints {
     })
   }
 
-  /** Runs `read` on a checkpoint and prevents its removal meanwhile. Errors: PARTITION_NOT_EXIST. */
+  /** Runs `read` on a checkpoint, which is pinned meanwhile. Errors: PARTITION_NOT_EXIST. */
   async whileKept<T>(appliedIndex: number, read: (checkpoint: Checkpoint) => Promise<T>): Promise<T> {
     const release = await this.keep(appliedIndex)
     try {

@@ -1,4 +1,4 @@
-/** Decides from figures alone which part of a partition's log its server may remove. */
+/** A pure policy for which part of a partition's log its server may remove. */
 
 export interface LogFigures {
   readonly firstIndex: number

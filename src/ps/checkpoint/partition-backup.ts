@@ -23,7 +23,7 @@ type BackupEnv = Pick<Env, 'disk' | 'clock' | 'random'>
 /** The position in the log of a state that came from a backup. */
 const restoredEntry = {index: 1, term: 1} as const
 
-/** How a backup goes on. */
+/** The rate limit and the progress of a backup. */
 export interface BackupPace {
   /** Limits what is sent to the storage; null for no limit. */
   readonly rate: TokenBucket | null

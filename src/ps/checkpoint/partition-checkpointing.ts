@@ -2,9 +2,9 @@
  * Takes the checkpoints of an open partition, one at a time, and frees the disk space and the log that they make needless.
  *
  * - Applying pauses only for the instant in which the engine is told to take its image. Builds go on meanwhile.
- * - While documents are written, each checkpoint displaces an older one. At rest nothing would, so a checkpoint that keeps
+ * - While documents are written, each checkpoint displaces an older one. On an idle partition nothing would, so a checkpoint that keeps
  *   segments which the engine has merged away is replaced or removed after `restMs`.
- * - If the engine's files cannot be synced, the kernel has dropped their pages, and a second sync would succeed without
+ * - If an fsync of the engine's files fails, the kernel has dropped their dirty pages, and a second fsync would succeed without
  *   writing them. The replica then fails, and is opened again from the previous checkpoint.
  */
 import type {Env} from '../../env/env.js'
@@ -22,7 +22,7 @@ import {checkpointReason, isWorthFreeing, replayBytesMax} from './checkpoint-pol
 import {type Checkpoint, type Checkpoints, engineDirectoryOf} from './checkpoints.js'
 
 const checkpointsKept = 2
-/** A partition is at rest when neither its documents nor its files have changed for this long. */
+/** A partition is idle when neither its documents nor its files have changed for this long. */
 const restMs = 10_000
 
 export interface CheckpointingParts {
@@ -169,7 +169,7 @@ export class PartitionCheckpointing {
     this.parts.events.info('partition.log.unpinned', {checkpointedIndex: this.#last.index})
   }
 
-  /** Frees what the checkpoints of a partition at rest keep on disk for nothing. */
+  /** Frees the disk space that the checkpoints of an idle partition hold needlessly. */
   async #tidy(): Promise<void> {
     const {env, intervalMs} = this.parts
     const rest = this.#rest
@@ -177,7 +177,7 @@ export class PartitionCheckpointing {
     const isLongRest = env.clock.nowMs() - rest.sinceMs >= intervalMs
     const count = (await this.#isOlderNeedless(isLongRest)) ? 1 : checkpointsKept
     await this.#keepOnly(count)
-    // A checkpoint that somebody reads stays for now.
+    // A pinned checkpoint stays for now.
     const isDone = (await this.#list()).length <= count && !(await this.#isNewestObsolete())
     if (!isDone) rest.tidyAtMs = env.clock.nowMs() + restMs
     else rest.tidyAtMs = isLongRest ? Number.POSITIVE_INFINITY : rest.sinceMs + intervalMs
@@ -195,7 +195,10 @@ export class PartitionCheckpointing {
     )
   }
 
-  /** The older checkpoint goes for its files or, after a long rest, for its log; but only if the files that replace it are intact. */
+  /**
+   * The older checkpoint is removed to free its files or, after a long idle time, its log; but only if the files that
+   * replace it are intact.
+   */
   async #isOlderNeedless(isLongRest: boolean): Promise<boolean> {
     const {env, checkpoints, isReleasable} = this.parts
     const [newest, older] = await this.#list()

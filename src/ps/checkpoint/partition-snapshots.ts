@@ -47,7 +47,7 @@ export interface PartitionSnapshotsParts {
   assertReadable?(member: NodeId, signal: AbortSignal): Promise<void>
 }
 
-/** Time limit of a transfer. The next attempt continues where this one stopped. */
+/** The timeout of a transfer. The next attempt resumes it. */
 const transferTimeoutMs = 600_000
 
 export class PartitionSnapshots implements Snapshots {

@@ -1,5 +1,5 @@
 /**
- * Reads the files of all partitions slowly, again and again, and compares them with their checksums.
+ * Scrubs the files of all partitions: reads them periodically, at a limited rate, and compares them with their checksums.
  *
  * The engine verifies only the blocks that it reads, and all checkpoints share its files. Without this, damage in a block
  * that nobody reads would be found only when it is needed, perhaps after the other replicas have been lost.

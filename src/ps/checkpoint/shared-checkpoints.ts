@@ -114,7 +114,7 @@ export class SharedCheckpoints {
     )
   }
 
-  /** Lets go of the checkpoints that no server has read for a while. */
+  /** Unpins the checkpoints that no server has read for a while. */
   endLoans(): void {
     const nowMs = this.parts.env.clock.nowMs()
     for (const {release, untilMs} of this.#loans) if (untilMs <= nowMs) release()

@@ -1,8 +1,8 @@
 import type {Clock} from '../../env/clock.js'
 
 /**
- * Limits a transfer to a rate. Unused capacity of up to one second is saved. A request may exceed the saved capacity;
- * it then waits until the deficit is made up.
+ * Limits a transfer to a rate. The bucket holds the tokens of one second. A request may take more than it holds; it then
+ * waits until the deficit is made up.
  */
 export class TokenBucket {
   #saved = 0

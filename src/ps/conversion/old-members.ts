@@ -1,7 +1,7 @@
 /**
- * During a rolling upgrade, a member that still runs version 0.3 or earlier may fall so far behind that it needs a checkpoint. It
- * cannot read one of this version. The leader therefore hands over to a member that can send it one. If there is none, the others
- * are all upgraded and stay up, and the member catches up after its own upgrade.
+ * During a rolling upgrade, a member that still runs version 0.3 or earlier may fall so far behind that it needs a
+ * checkpoint. It cannot read one of this version. The leader therefore transfers leadership to a member that can send it
+ * one. If there is none, the others are all upgraded and stay up, and the member catches up after its own upgrade.
  */
 import type {NodeId} from '../../entity/ids.js'
 import {hasOldEngine} from '../../entity/stored-formats.js'

@@ -1,5 +1,5 @@
 /**
- * Converts the old data of one replica in the background, and tells how far it is. The replica stays closed meanwhile, and
+ * Converts the old data of one replica in the background, and reports its progress. The replica stays closed meanwhile, and
  * nothing waits for it: neither the start of the server, nor other partitions, nor a call that removes the replica.
  *
  * Reading order: `old-states.ts`, `convert-partition.ts`, `conversion-turns.ts`, this file; `old-members.ts` is about groups

@@ -3,8 +3,8 @@
  *
  * Documents that have changed since they were copied come first, then those that were never copied, in docid order. A
  * part consists of a few reads. Each has the state of one entry of the log, because no entry is applied meanwhile, and
- * the part goes with the indexes of the first and the last of these entries (`transfer-account.ts`). What the new partitions have acknowledged is noted in the log at the end of the call. After a
- * failure, some documents are copied again, which changes nothing.
+ * the part goes with the indexes of the first and the last of these entries (`transfer-account.ts`). What the new partitions have
+ * acknowledged is noted in the log at the end of the call. After a failure, some documents are copied again, which is idempotent.
  */
 
 import type {Document, FieldValue} from '../../entity/document.js'
@@ -72,7 +72,7 @@ export class DocumentCopying {
       let sending = Promise.resolve()
       try {
         while (clock.nowMs() < endsAtMs && !signal.aborted) {
-          // The next part is read while the last one is on its way. There is never more than one on its way.
+          // The next part is read while the last one is in flight. At most one is in flight.
           const part = await this.#nextPart(read)
           await sending
           if (part === null) break

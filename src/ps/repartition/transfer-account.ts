@@ -1,5 +1,5 @@
 /**
- * The account that a partition keeps while others take its place, or while it takes the place of others. It is a part of
+ * The change tracking of a partition that is the source or a target of a repartitioning. It is a part of
  * the replicated state, so every leader can go on with the copying.
  *
  * - A partition that is copied notes the ids of all documents that change, each with a number that only grows. A
@@ -13,10 +13,10 @@ import type {PartitionId} from '../../entity/ids.js'
 import {type PartitionRole, partitionChangeUnderWay, partitionRole} from '../../entity/partition-change.js'
 import type {Space} from '../../entity/space.js'
 
-/** With more changes than this waiting, the copying is given up, because the account is kept in memory. */
+/** With a larger backlog, the copying is aborted, because the account is kept in memory. */
 const changedMax = 2_000_000
 
-/** From this many waiting changes on, writes are slowed down, so that copying keeps up. */
+/** From this backlog on, writes are throttled, so that copying keeps up. */
 const waitingFreely = 10_000
 const slowdownMsMax = 5_000
 

@@ -1,7 +1,7 @@
 import type {NodeId} from '../../entity/ids.js'
 import type {RaftReport} from '../../raft/status.js'
 
-/** Notices that an index of a replica stands still although there are entries for it, for example because a disk is full. */
+/** Detects that a log index of a replica has stalled although there are entries for it, for example because a disk is full. */
 export class LogProgress {
   #behind: {readonly index: number; readonly sinceMs: number} | null = null
 

@@ -24,7 +24,7 @@ export class PartitionIndexing {
   readonly #turns = new Turns()
   readonly #policy = new IndexPolicy()
   readonly #upkeep: Upkeep
-  /** Builds that run or wait for their turn. */
+  /** Builds that are running or queued. */
   #builds = 0
   #isClosed = false
 

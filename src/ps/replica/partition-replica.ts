@@ -34,8 +34,8 @@ const closeWaitMs = 5_000
 /** The time between two log events about a replay. */
 const replayNoteMs = 5_000
 /**
- * A leader that cannot take writes tries this often to hand over, because the other replicas may have been too busy. If all servers
- * are full, leadership moves on at this pace.
+ * A leader that cannot take writes tries this often to transfer leadership, because the other replicas may have been too
+ * busy. If all servers are full, leadership rotates at this interval.
  */
 const resignEveryMs = 15_000
 
@@ -405,7 +405,7 @@ export class PartitionReplica {
     return this.stopped || this.#deletedFile !== null ? null : this.#open
   }
 
-  /** Tells operators how far a long replay of the log is. */
+  /** Logs the progress of a long replay. */
   #noteReplay({replica, state}: OpenPartition): void {
     const nowMs = this.host.env.clock.nowMs()
     if (replica.hasCaughtUp || nowMs - this.#replayNotedAt < replayNoteMs) return

@@ -62,7 +62,7 @@ export class ReplicaLifecycle {
   #partition: PartitionReplica | null = null
   #failure: OpenFailure | null = null
   #isReopening = false
-  /** The number of tasks that wait for their turn. */
+  /** The number of queued tasks. */
   #waiting = 0
   /** Ends a restore from a peer or from a backup. */
   #peerRestore: AbortController | null = null
@@ -283,7 +283,7 @@ export class ReplicaLifecycle {
     await this.files.removeAll()
   }
 
-  /** Creates the partition completely or not at all; its files must not exist yet. */
+  /** Creates the partition atomically; its files must not exist yet. */
   async #begin(
     space: Space,
     membership: Membership,
@@ -441,7 +441,7 @@ export class ReplicaLifecycle {
     if (lostThrough === 0) await host.damage?.healed(id)
     await this.#assertConverted(lostThrough)
     await partition.start({lostThrough, isAlone})
-    // The partition is whole. If that cannot be written down, the next start finds it out again.
+    // The partition is whole. If that cannot be persisted, the next start finds it out again.
     await host.damage?.healed(id).catch((thrown: unknown) => {
       host.env.log.warn('partition.heal.unsaved', {partitionId: id, error: String(thrown)})
     })

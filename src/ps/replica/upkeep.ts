@@ -2,7 +2,7 @@ import type {Clock} from '../../env/clock.js'
 import type {Log} from '../../env/log.js'
 import {CodedError} from '../../errors/coded-error.js'
 
-/** Pause after a failed task, which would most likely fail again at once. */
+/** The back-off after a failed task, which would most likely fail again at once. */
 const retryMs = 60_000
 
 /** One kind of background work of a partition: one task at a time, and a pause after a failure. */

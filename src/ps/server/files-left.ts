@@ -1,4 +1,4 @@
-/** Keeps partitions from using up the files that the process may open, which its log and its connections need as well. */
+/** Keeps partitions from exhausting the file descriptors of the process, which its log and its connections need as well. */
 import type {OpenFiles} from '../../env/disk.js'
 import {CodedError} from '../../errors/coded-error.js'
 
@@ -10,7 +10,7 @@ const othersShare = 0.1
 /** Partitions that are being opened, whose files are not open yet. */
 let opening = 0
 
-/** Runs `open` if `files` says that there are files left for one more partition. Errors: PARTITION_RESOURCE_EXHAUSTED. */
+/** Runs `open` if `files` says that there are enough descriptors for one more partition. Errors: PARTITION_RESOURCE_EXHAUSTED. */
 export async function withFilesLeft<T>(files: OpenFiles | null, open: () => Promise<T>): Promise<T> {
   if (files === null) return await open()
   if (files.open + (opening + 1) * filesEach > files.limit * (1 - othersShare)) {

@@ -23,7 +23,7 @@ export interface HeartbeatOptions {
   countRun(): Promise<number>
 }
 
-/** Time limit for the record of the start. */
+/** Timeout for writing the record of the start. */
 const recordTimeoutMs = 2_000
 
 export class ServerHeartbeat {
@@ -70,7 +70,7 @@ export class ServerHeartbeat {
     await this.#noteStart()
   }
 
-  /** Removes the record that others go by. The one of the start stays, and says that this was no crash. */
+  /** Removes the registration. The one of the start stays, and records the graceful shutdown. */
   async stop(): Promise<void> {
     this.#unsubscribe()
     const stoppedMs = this.env.clock.wallMs()

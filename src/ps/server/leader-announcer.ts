@@ -1,6 +1,6 @@
 /**
- * Reports to the masters who leads each partition, which members it has and which of them keep up. Each report is
- * repeated until a master has accepted it; otherwise a lost report would leave the partition without a leader in the
+ * Reports to the masters who leads each partition, which members it has and which of them keep up. Each report is retried until a
+ * master has accepted it; otherwise a lost report would leave the partition without a leader in the
  * metadata for ever.
  *
  * The queue holds partitions, not messages: a record is read when it is sent, so only the newest of several changes is
@@ -85,7 +85,7 @@ export class LeaderAnnouncer {
     }
   }
 
-  /** Returns false if some of the reports must be repeated. */
+  /** Returns false if some of the reports must be retried. */
   async #sendSome(): Promise<boolean> {
     const batch = [...this.#waiting.values()].slice(0, inFlightMax)
     for (const {id} of batch) this.#waiting.delete(id)
@@ -95,7 +95,7 @@ export class LeaderAnnouncer {
     return failed.length === 0
   }
 
-  /** Returns false if the report must be repeated. */
+  /** Returns false if the report must be retried. */
   async #register(partition: PartitionReplica): Promise<boolean> {
     const fields = {partitionId: partition.id}
     try {
@@ -128,10 +128,7 @@ export class LeaderAnnouncer {
     }
   }
 
-  /**
-   * A function of its own, as are the next ones: while a function waits, its variables keep partitions in memory that
-   * were deleted.
-   */
+  /** A separate function, as are the next ones: the locals of a suspended async function would retain deleted partitions. */
   #announceChanges(): void {
     for (const partition of this.partitions.opened()) {
       const record = ownRecord(partition)

@@ -1,7 +1,8 @@
 /**
- * Room in the log for the way off a full disk. A replica can leave its server only after the log has taken the change of
- * the members, which a completely full disk would prevent for ever. So the server keeps a file that it can delete then. A change
- * needs a leader, and a leader may need this server's vote, so there is a second file for votes.
+ * Reserved disk space for the log, so that replicas can be moved off a full disk. A replica can leave its server only after
+ * the log has taken the change of the members, which a completely full disk would prevent for ever. So the server keeps a
+ * file that it can delete then. A change needs a leader, and a leader may need this server's vote, so there is a second file
+ * for votes.
  */
 import {join} from 'node:path'
 import type {Env} from '../../env/env.js'
@@ -48,7 +49,7 @@ export class LogReserve {
   }
 }
 
-/** Some file systems store zeros without taking room for them. */
+/** Some file systems compress zeros or store them as holes. */
 function incompressible(count: number): Uint8Array {
   const bytes = new Uint8Array(count)
   let state = 1

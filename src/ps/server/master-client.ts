@@ -1,6 +1,6 @@
 /**
- * A partition server's calls to the masters. They are tried in the order of the configuration. If a master does not
- * answer in time, the next one is called too, and the first answer counts; a request may therefore be sent twice.
+ * A partition server's calls to the masters. They are tried in the order of the configuration. Calls are hedged: if a master
+ * does not answer in time, the next one is called too, and the first answer counts; a request may therefore be sent twice.
  */
 
 import type {MasterConfig} from '../../config/config.js'

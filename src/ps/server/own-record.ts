@@ -17,7 +17,7 @@ import type {KeyValue} from '../../meta/store.js'
 type Address = Pick<Server, 'ip' | 'rpc_port'>
 
 const pollMs = 200
-/** Time allowed beyond the lease's time to live, because etcd expires leases about every half second. */
+/** The grace period beyond the lease's TTL, because etcd expires leases about every half second. */
 const leaseGraceMs = 2_000
 
 /**

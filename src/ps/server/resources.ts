@@ -61,7 +61,7 @@ export interface WriteRoomParts {
 
 /** A measurement of the disk is valid for this long; a full disk is measured again at this interval. */
 const pollMs = 100
-/** A flush that has met a full disk is repeated less often, because it writes before it fails. */
+/** A flush that has met a full disk is retried less often, because it writes before it fails. */
 const flushRetryMs = 1_000
 
 /**
@@ -75,13 +75,13 @@ export class WriteRoom {
 
   constructor(private readonly parts: WriteRoomParts) {}
 
-  /** Something waits for room: whoever would add to it should be refused. */
+  /** Backpressure: a write waits for disk space, so new ones should be refused. */
   get isHolding(): boolean {
     return this.#isHolding
   }
 
   /**
-   * Resolves when there is room, and `prepare` has succeeded, which is repeated as long as it meets a full disk. Errors:
+   * Resolves when there is disk space and `prepare` has succeeded; it is retried while the disk is full. Errors:
    * PARTITION_IS_CLOSED; all others of `prepare`.
    */
   async wait(prepare: () => Promise<void>): Promise<void> {

@@ -359,7 +359,7 @@ export class PartitionStateMachine implements StateMachine<CommandResult> {
     this.engine.changeIndexes(change.space)
     const {version, partitions, partition_change} = this.space
     if (change.space.version >= version) return this.#install(change.space)
-    // A change that failed is taken back with an older record, and only its indexes and fields count.
+    // A change that failed is rolled back with an older record, and only its indexes and fields count.
     const {partition_change: _, ...taken} = change.space
     return this.#install({...taken, version, partitions, ...(partition_change === undefined ? {} : {partition_change})})
   }

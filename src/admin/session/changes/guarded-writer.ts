@@ -1,8 +1,8 @@
 /**
  * The only way to change a cluster. A dry run and a read-only context have no writer and can therefore only read.
  *
- * - A change of the metadata carries each key as it was read. It is applied only if every key is still the same: all of
- *   it or nothing. Otherwise it fails with GUARD_FAILED, which names the changed keys.
+ * - A change of the metadata carries each key as it was read. It is one compare-and-swap transaction over all of them. Otherwise it
+ *   fails with GUARD_FAILED, which names the changed keys.
  * - The values that a change replaces are in the journal before the change is made, and its outcome afterwards.
  * - Requests that make masters or partition servers change something go through this writer too, so that they are
  *   journalled.
@@ -106,8 +106,8 @@ export class GuardedWriter {
   }
 
   /**
-   * Applies changes that are right only if `work` succeeds after them, and takes them back if it is rejected. They stay if it may have
-   * had an effect, or if a key was changed again. Errors: those of `apply` and of `work`.
+   * Applies changes that are right only if `work` succeeds after them, and rolls them back if it is rejected. They stay if
+   * it may have had an effect, or if a key was changed again. Errors: those of `apply` and of `work`.
    */
   async applyFor<T>(action: string, changes: readonly Change[], work: () => Promise<T>): Promise<T> {
     const {made} = this.options
@@ -117,7 +117,7 @@ export class GuardedWriter {
       return await work()
     } catch (thrown) {
       if (made.length > count) throw thrown
-      // The error of the work is the one to report. Changes that cannot be taken back remain in `made`.
+      // The error of the work is the one to report. Changes that cannot be rolled back remain in `made`.
       await this.apply(
         `${undoPrefix}${txn}`,
         changes.map((change) => inverseOf(change, modRevision)),

@@ -52,8 +52,8 @@ export interface Metadata {
   readonly place: string
   readonly revision: number
   /**
-   * Set while etcd does not answer: when the records were read, in wall-clock milliseconds. They may have been overtaken
-   * since, so they prove no fault alone.
+   * Set while etcd does not answer: when the records were read, in wall-clock milliseconds. They may be stale, so they prove
+   * no fault alone.
    */
   readonly rememberedAtMs?: number
   /**

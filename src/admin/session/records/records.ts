@@ -1,7 +1,7 @@
 /**
- * The chapter: the entities of a cluster that users name, which are dbs, spaces, aliases, users and roles. They are
- * listed from the metadata, so listing also works on a snapshot file, at an old revision and on a real Vearch. They are
- * created and deleted by the masters, because only these know all records that belong to one (`topics/entities/master-request.ts`).
+ * The entities of a cluster that users name, which are dbs, spaces, aliases, users and roles. They are listed from the
+ * metadata, so listing also works on a snapshot file, at an old revision and on a real Vearch. They are created and deleted
+ * by the masters, because only these know all records that belong to one (`topics/entities/master-request.ts`).
  */
 
 import {isObject} from '../../../entity/json.js'

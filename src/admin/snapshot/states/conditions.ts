@@ -21,7 +21,7 @@ export interface RouterFault {
   readonly source: Source
 }
 
-/** Why a master or router does not serve. One that refuses the question, for example because of the password, is at work. */
+/** Why a master or router does not serve. One that refuses the request, for example because of the password, is responding. */
 export function processFault(answer: Answer<unknown>): NoAnswer | null {
   return answer.answered || ['notAsked', 'refused'].includes(answer.noAnswer.reason) ? null : answer.noAnswer
 }

@@ -95,13 +95,13 @@ function stateOf(observed: ObservedPartition, contact: ContactWith, lagMax: numb
   const [placed, replicas] = [intendedReplicas(observed), membersIn(observed)]
   const isDown = (node: NodeId) => contact(node) === 'down'
   const dead = replicas.filter(isDown)
-  // Without a word from the group, nobody knows which of two lists is right.
+  // Without raft's status, it is unknown which of two lists is right.
   const others = raft === null ? placed.filter((node) => !replicas.includes(node)) : []
   const joined = votingReplicas(observed).filter((node) => !placed.includes(node))
   if (dead.length === replicas.length && [...others, ...joined].every(isDown)) {
     return ['lost', replicas.length === 0 ? say('state.noReplicas') : say('state.lost', {dead})]
   }
-  // A leader that has lost its majority may still be recorded, and may not have noticed yet.
+  // A leader that has lost its quorum may still be recorded, and may not have noticed yet.
   if (others.length === 0 && dead.length * 2 >= replicas.length) return ['leaderless', say('state.noMajority', {dead})]
   const leader = leaderIn(observed)
   if (leader === null && raft === null && record === null) return ['mismatch', say('state.unregistered')]
@@ -117,10 +117,7 @@ function stateOf(observed: ObservedPartition, contact: ContactWith, lagMax: numb
   return disagreement(observed, contact, leader) ?? degradation(observed, contact, dead, lagMax) ?? ['ok', null]
 }
 
-/**
- * The nodes whose majority elects a leader: the members that the leader reports, else those that the last leader
- * registered, else the placement.
- */
+/** The voters of the group: the members that the leader reports, else those that the last leader registered, else the placement. */
 function membersIn(observed: ObservedPartition): readonly NodeId[] {
   const {record, raft} = observed
   if (raft !== null && raft.members.length > 0) return raft.members
@@ -207,7 +204,7 @@ function degradation(
   return null
 }
 
-/** How far a replica has come that applies its log after a start; null if it does not. */
+/** The progress of a replica's log replay; null if there is none. */
 export function replayOf(info: PartitionInfo | null): {readonly applied: number; readonly commit: number} | null {
   if (info?.catching_up !== true || info.raft_status === undefined) return null
   const [applied, commit] = [Number(info.raft_status.Applied), Number(info.raft_status.Commit)]
