@@ -2,6 +2,7 @@
  * Changes of members that are requested from a master, with substitutes for partition servers whose groups agree at
  * once.
  */
+import {once} from 'node:events'
 import {afterAll, beforeAll, beforeEach, expect} from 'vitest'
 import {nodeId, partitionId} from '../../src/entity/ids.js'
 import type {ReplicaChange} from '../../src/entity/replica-change.js'
@@ -205,6 +206,24 @@ describe('with three replicas on four servers', () => {
     const [, to] = await replicas()
     const moved = await harness.call('POST', '/partitions/transfer_leader', {partition_ids: [1], node_id: to})
     expect(moved.data).toEqual({leaders: [{partition_id: 1, leader: to}]})
+  })
+
+  it.each([
+    [1, {code: 0}],
+    [3, {msg: expect.stringMatching(/node \d has not become leader in 3 attempts/)}],
+  ])('a transfer that raft abandons %i times does not wait for the end of the request', async (abandoned, answer) => {
+    const [, to = 0] = await replicas()
+    let attempts = 0
+    for (const {behaviour} of harness.servers) {
+      behaviour.transferLeadership = async (_, {signal}) => {
+        if (++attempts > abandoned) return {leader: nodeId(to)}
+        await once(platformSignalOf(signal), 'abort')
+        throw new CodedError('TIMEOUT')
+      }
+    }
+    const request = {partition_ids: [1], node_id: to}
+    expect(await harness.call('POST', '/partitions/transfer_leader?timeout=600000', request)).toMatchObject(answer)
+    expect(attempts).toBe(Math.min(abandoned + 1, 3))
   })
 })
 

@@ -3,11 +3,11 @@
  * The master that holds the leader-elected task carries them out (`replica-change-runner.ts`), whether or not a client
  * waits.
  */
-import type {NodeId, PartitionId} from '../../entity/ids.js'
+import {type NodeId, nodeId, type PartitionId} from '../../entity/ids.js'
 import type {Partition} from '../../entity/partition.js'
 import {type ChangeReason, isUnderWay, type ReplicaChange} from '../../entity/replica-change.js'
 import {identityOf, isBeingCreated, type Space} from '../../entity/space.js'
-import {CodedError, paramError} from '../../errors/coded-error.js'
+import {CodedError, paramError, toCodedError} from '../../errors/coded-error.js'
 import {errorCodes, errorNameOf} from '../../errors/codes.js'
 import {putRecord, type Stored, unchanged} from '../../meta/repository.js'
 import {waitForView} from '../../meta/view-wait.js'
@@ -22,6 +22,9 @@ import {changeFault, type WantedChange} from './replica-guards.js'
 const partitionsMax = 1_024
 /** How long before the end of the request's time the answer is sent. */
 const answerMs = 250
+const transferTimeoutMs = 5_000
+/** Few, because a leader takes no writes during a transfer. */
+const transferAttemptsMax = 3
 
 /** The leader-elected task of carrying out replica changes. */
 export const replicaChangesTask = 'replica_changes'
@@ -123,13 +126,32 @@ export class ReplicaChanges {
 
   /** Transfers leadership of the partitions to the node or, if that is null, to the voter with the longest log. */
   async transferLeaders(ids: readonly PartitionId[], to: NodeId | null, call: Call): Promise<readonly MovedLeader[]> {
-    return valuesOf(
-      await onEach(ids, async (id) => {
-        const {space, partition} = await this.#find(id, call)
-        const request = {partitionId: id, owner: identityOf(space.value), to}
-        const {leader} = await callLeader(this.dependencies, partition, 'transferLeadership', request, call)
-        return {partition_id: id, leader}
-      }),
+    return valuesOf(await onEach(ids, async (id) => ({partition_id: id, leader: await this.#transfer(id, to, call)})))
+  }
+
+  /** Raft abandons a transfer after one election timeout without telling the caller, so it is retried. */
+  async #transfer(id: PartitionId, to: NodeId | null, call: Call): Promise<NodeId> {
+    const {dependencies} = this
+    const {space, partition} = await this.#find(id, call)
+    const request = {partitionId: id, owner: identityOf(space.value), to}
+    const recordedLeader = () => dependencies.view.partitions.get(id)?.leader_name
+    const before = recordedLeader()
+    const attempt = {...call, remainingMs: () => Math.min(call.remainingMs(), transferTimeoutMs)}
+    for (let attempts = 0; attempts < transferAttemptsMax; attempts++) {
+      try {
+        return (await callLeader(dependencies, partition, 'transferLeadership', request, attempt)).leader
+      } catch (thrown) {
+        if (toCodedError(thrown).errorName !== 'TIMEOUT' || call.signal.aborted || call.remainingMs() <= 0) throw thrown
+      }
+      // Without a target, a retry would move the leadership on from a successor that came late.
+      const leader = recordedLeader()
+      if (to === null && leader && leader !== before) return nodeId(leader)
+    }
+    const target = to === null ? 'no other replica has' : `node ${to} has not`
+    throw new CodedError(
+      'TIMEOUT',
+      `partition ${id}: ${target} become leader in ${transferAttemptsMax} attempts; see vearchctl why partition ${id}`,
+      {outcome: 'unknown', retryable: true},
     )
   }
 
