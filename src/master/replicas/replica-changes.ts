@@ -143,7 +143,7 @@ export class ReplicaChanges {
       } catch (thrown) {
         if (toCodedError(thrown).errorName !== 'TIMEOUT' || call.signal.aborted || call.remainingMs() <= 0) throw thrown
       }
-      // Without a target, a retry would move the leadership on from a successor that came late.
+      // The transfer may have succeeded after the timeout. Without a target, a retry would start a second one.
       const leader = recordedLeader()
       if (to === null && leader && leader !== before) return nodeId(leader)
     }

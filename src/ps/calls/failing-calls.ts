@@ -1,6 +1,6 @@
 /**
- * Notices that all calls of a kind to a replica fail, or do not end, without knowing why. A call that succeeds ends that, and so does
- * a time without calls.
+ * Detects streaks of failed or hung calls, by replica and kind of call, whatever their cause. A streak ends with a call that
+ * succeeds, or after `windowMs` without a failure.
  */
 import type {PartitionId} from '../../entity/ids.js'
 import type {FailingCalls} from '../../entity/symptoms.js'
@@ -14,7 +14,7 @@ const countMin = 3
 /** A client that waits for less than this says nothing about the server. */
 const patienceMsMin = 200
 
-/** The replica's report shows these states, and knows when they have ended. */
+/** These errors do not count, because the replica reports the state behind them itself. */
 const ofStates: ReadonlySet<ErrorName> = new Set([
   'PARTITION_NOT_LEADER',
   'PARTITION_NO_LEADER',

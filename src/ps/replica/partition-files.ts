@@ -125,7 +125,10 @@ export class PartitionFiles {
 
   isDiscarded = () => this.disk.exists(join(this.meta, 'discard'))
 
-  /** Marks the partition's files for removal, by this process or by the next start. `isJoining`: its group lives on. */
+  /**
+   * Marks the partition's files for removal, by this process or by the next start. `isJoining`: the replica is being added
+   * to an existing group, so its term and vote must outlast the removal.
+   */
   async markDiscarded({isJoining = false} = {}): Promise<void> {
     await this.#makeDurable(this.meta)
     await writeJson(this.disk, join(this.meta, 'discard'), isJoining ? joiningMark : {})

@@ -452,10 +452,10 @@ export class PartitionReplica {
     const opened = partitionInfo(this.id, this.#opened(), {diffMax, detailPath: detail ? this.files.root : null})
     const {backedUpBytes} = this.checkpoints
     const isStalled = this.#freshness.isStalled(this.#opened())
-    const stalled = this.#followers.stalled(this.#opened().replica.report(), this.host.env.clock.nowMs())
+    const notFollowing = this.#followers.stalled(this.#opened().replica.report(), this.host.env.clock.nowMs())
     const info = {
       ...opened,
-      ...(stalled.length === 0 ? {} : {not_following: stalled}),
+      ...(notFollowing.length === 0 ? {} : {not_following: notFollowing}),
       ...(backedUpBytes === null ? {} : {backup_bytes: backedUpBytes}),
       ...(isStalled ? {stalled: true as const} : {}),
     }

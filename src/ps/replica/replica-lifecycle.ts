@@ -270,7 +270,7 @@ export class ReplicaLifecycle {
     return loss
   }
 
-  /** A replica that failed to join its group leaves the vote that this node cast in an earlier membership. */
+  /** After a failed join the term and vote stay in the log, because this node may have voted in the group before. */
   async removeFiles({isJoining = false} = {}): Promise<void> {
     const {env, sharedLog} = this.host
     const {failpoints} = env

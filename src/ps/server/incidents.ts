@@ -39,7 +39,8 @@ export class Incidents {
   }
 
   repeated(): RepeatedIncident[] {
-    const nowMs = this.#forgetOld()
+    const nowMs = this.clock.nowMs()
+    this.#forgetOld(nowMs)
     return [...this.#histories.values()]
       .filter(({atMs}) => atMs.length >= repeatedFrom)
       .map(({kind, id, atMs, error}) => ({
@@ -50,18 +51,17 @@ export class Incidents {
   }
 
   #note(kind: IncidentKind, id: number, error: Error | null = null): void {
-    const [key, nowMs] = [`${kind} ${id}`, this.#forgetOld()]
+    const nowMs = this.clock.nowMs()
+    this.#forgetOld(nowMs)
+    const key = `${kind} ${id}`
     this.#histories.set(key, {kind, id, error, atMs: [...(this.#histories.get(key)?.atMs ?? []), nowMs]})
   }
 
-  /** Returns the time. */
-  #forgetOld(): number {
-    const nowMs = this.clock.nowMs()
+  #forgetOld(nowMs: number): void {
     for (const [key, history] of this.#histories) {
       const atMs = history.atMs.filter((ms) => nowMs - ms < keptMs)
       if (atMs.length === 0) this.#histories.delete(key)
       else this.#histories.set(key, {...history, atMs})
     }
-    return nowMs
   }
 }

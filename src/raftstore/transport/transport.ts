@@ -51,7 +51,7 @@ export interface TransportEvents {
 const connectTimeoutMs = 1_000
 /** A peer is in use for this long after the last message to it. */
 const inUseMs = 10_000
-/** A line that has failed for this long has had more than one attempt after its longest pause. */
+/** A connection counts as broken after this time, which covers several attempts at the longest back-off. */
 const brokenMs = 3_000
 
 interface Peer extends Readonly<Record<RaftChannel, PeerLine>> {
@@ -61,7 +61,7 @@ interface Peer extends Readonly<Record<RaftChannel, PeerLine>> {
 export class RaftTransport {
   readonly #listeners: Readonly<Record<RaftChannel, Listener>>
   readonly #peers = new Map<NodeId, Peer>()
-  /** With the node that sends entries and their replies on it, if one does. */
+  /** The sending node of each connection to the replicate port; null for heartbeats, and until the peer has identified itself. */
   readonly #incoming = new Map<Connection, NodeId | null>()
 
   constructor(

@@ -13,7 +13,7 @@ import type {LogSource} from './read-logs.js'
 /** Works without etcd if this machine has seen the cluster before. Errors: those of `processNamed`. */
 export async function processLogs(session: Session, names: readonly string[], filter: LogFilter): Promise<LogSource[]> {
   const {connections, env, options} = session
-  // A log may be followed beyond the time limit of the command.
+  // A log may be followed beyond the timeout of the command.
   const signal = options.interrupt
   const limits = {signal, nodeTimeoutMs: options.nodeTimeoutMs}
   const snapshot = await collectSnapshot(session, {canUseRemembered: true, isAsked: () => false})
