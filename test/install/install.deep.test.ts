@@ -4,16 +4,18 @@
  * and searches it.
  *
  * The tests take a minute or two. Most of that time is npm's: for a git URL it installs the build dependencies and
- * compiles the package.
+ * compiles the package. Only the soak layer asks the real registry.
  */
 import {existsSync} from 'node:fs'
 import {mkdir, mkdtemp, readdir, readFile, rm, writeFile} from 'node:fs/promises'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
-import {minVersion, satisfies} from 'semver'
+import {minVersion, satisfies, valid} from 'semver'
 import {afterAll, beforeAll, describe, expect, it, type TestContext} from 'vitest'
+import {isRepeatable} from '../harness/repeatable.js'
 import {WholeCluster} from '../harness/whole-cluster.js'
-import {install, RegistryUnreachable, run} from './npm.js'
+import {type LockedPackage, type LockedPackages, type LockedRegistry, startLockedRegistry} from './locked-registry.js'
+import {commandTimeoutMs, install, RegistryUnreachable, run} from './npm.js'
 
 const root = join(import.meta.dirname, '..', '..')
 
@@ -23,15 +25,9 @@ interface PackageJson {
   readonly dependencies: Readonly<Record<string, string>>
 }
 
-interface LockedPackage {
-  readonly version: string
-  readonly inBundle?: boolean
-  readonly engines?: {readonly node?: string}
-}
-
 const json = async <T>(...path: string[]) => JSON.parse(await readFile(join(root, ...path), 'utf8')) as T
 const {version, engines, dependencies} = await json<PackageJson>('package.json')
-const {packages} = await json<{packages: Readonly<Record<string, LockedPackage>>}>('npm-shrinkwrap.json')
+const {packages} = await json<{packages: LockedPackages}>('npm-shrinkwrap.json')
 
 it('the package and all its dependencies support the oldest Node.js version in `engines`', async () => {
   const oldest = minVersion(engines.node) ?? ''
@@ -39,11 +35,17 @@ it('the package and all its dependencies support the oldest Node.js version in `
   expect(tooNew.map(([path, {version, engines}]) => `${path} ${version} wants ${engines?.node}`)).toEqual([])
 })
 
+it('every dependency has an exact version', () => {
+  expect(Object.entries(dependencies).filter(([, range]) => valid(range) === null)).toEqual([])
+})
+
 describe('the installed package', {timeout: 120_000}, () => {
   let directory: string
   let project: string
   let prefix: string
   let tarball: string
+  let locked: LockedRegistry | undefined
+  let registry: string
   let unreachable: RegistryUnreachable | null = null
 
   beforeAll(async () => {
@@ -52,6 +54,9 @@ describe('the installed package', {timeout: 120_000}, () => {
     prefix = join(directory, 'prefix')
     await mkdir(project)
     await writeFile(join(project, 'package.json'), '{"private": true, "type": "module"}')
+    registry = await run('npm', ['config', 'get', 'registry'], directory)
+    if (isRepeatable) locked = await startLockedRegistry(packages, registry)
+    registry = locked?.url ?? registry
     try {
       await installFromGit()
       await installTarball()
@@ -62,8 +67,11 @@ describe('the installed package', {timeout: 120_000}, () => {
         'npm reaches no registry: tests that install the package are skipped, and fail where CI is set\n',
       )
     }
-  }, 1_800_000)
-  afterAll(() => rm(directory, {recursive: true, force: true}), 300_000)
+  }, 3 * commandTimeoutMs)
+  afterAll(async () => {
+    locked?.close()
+    await rm(directory, {recursive: true, force: true})
+  }, 300_000)
 
   /** Installs into a project, together with the packages that are needed to compile a program against it. */
   async function installFromGit(): Promise<void> {
@@ -80,13 +88,13 @@ describe('the installed package', {timeout: 120_000}, () => {
     const compilers = ['typescript', '@types/node'].map(
       (name) => `${name}@${packages[`node_modules/${name}`]?.version}`,
     )
-    await install(project, `git+file://${repository}`, ...compilers)
+    await install(registry, project, `git+file://${repository}`, ...compilers)
   }
 
   async function installTarball(): Promise<void> {
     await run('npm', ['pack', '--loglevel=error', root], directory)
     tarball = join(directory, `vearchctl-${version}.tgz`)
-    await install(directory, '--global', `--prefix=${prefix}`, tarball)
+    await install(registry, directory, '--global', `--prefix=${prefix}`, tarball)
   }
 
   /** Skips the test if the registry is unreachable. In CI the test fails instead. */
@@ -113,11 +121,10 @@ describe('the installed package', {timeout: 120_000}, () => {
       const tested = Object.entries(packages).filter(
         ([path, {inBundle}]) => inBundle === true || path.replace('node_modules/', '') in dependencies,
       )
-      const installed = tested.map(async ([path]) => {
+      const installed = tested.map(async ([path, {inBundle}]) => {
         // In a project, npm puts what is not bundled beside the package.
-        const files = [join('vearchctl', path), join('..', path)].map((folder) =>
-          join(modules(), folder, 'package.json'),
-        )
+        const folders = [join('vearchctl', path), ...(inBundle === true ? [] : [join('..', path)])]
+        const files = folders.map((folder) => join(modules(), folder, 'package.json'))
         const file = files.find((each) => existsSync(each))
         return [path, file && (JSON.parse(await readFile(file, 'utf8')) as LockedPackage).version]
       })
