@@ -197,7 +197,7 @@ describe('node start all --ps 3', {timeout: 120_000}, () => {
   let api: number
   let router: string
   beforeAll(async () => {
-    const base = await freeBase(Array.from({length: 30}, (_, offset) => offset))
+    const base = await freeBase(30)
     const [rpc, heartbeat, replicate, unused, client, peer, routerPort, monitor] = [0, 1, 2, 3, 4, 5, 6, 7].map(
       (offset) => base + offset,
     ) as [number, number, number, number, number, number, number, number]

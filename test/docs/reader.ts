@@ -61,7 +61,7 @@ export class Reader {
   /** Resolves when it serves or has ended. */
   async #startNode(command: string): Promise<Running> {
     for (let starts = 1; ; starts++) {
-      this.#basePort = await freeBase(Array.from({length: portsOfThree}, (_, offset) => offset))
+      this.#basePort = await freeBase(portsOfThree)
       await writeFile(join(this.directory, configuration), this.#withFreePorts(embeddedToml('./vearch-data')))
       // it takes the shell's place, so that a signal to the one reaches the other
       const running = this.#start(`exec ${command}`)

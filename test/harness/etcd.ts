@@ -131,20 +131,25 @@ const partSize = (drawnBelow - drawnFrom) / parts
 const part = process.env.LANE === 'computing' ? 0 : Number(process.env.VITEST_POOL_ID ?? 0) % parts
 const partFrom = drawnFrom + part * partSize
 
-/** A port for which all of `offsets` were free a moment ago. */
-export async function freeBase(offsets: readonly number[]): Promise<number> {
+/**
+ * Ports are handed out in turn. Nothing may listen on an earlier one yet, or its server is down for a moment, so it is
+ * repeated only after the whole part.
+ */
+let nextPort = partFrom + randomInt(partSize)
+
+/** The first of `count` consecutive ports that were free a moment ago. */
+export async function freeBase(count: number): Promise<number> {
   for (;;) {
-    const base = randomInt(partFrom, partFrom + partSize)
-    const isFree = (await Promise.all(offsets.map((offset) => canListen(base + offset)))).every(Boolean)
-    if (isFree) return base
+    const base = nextPort + count <= partFrom + partSize ? nextPort : partFrom
+    nextPort = base + count
+    const areFree = await Promise.all(Array.from({length: count}, (_, offset) => canListen(base + offset)))
+    if (areFree.every(Boolean)) return base
   }
 }
 
 /** Ports that were free a moment ago. */
-export async function freePorts(count: number): Promise<number[]> {
-  const ports = new Set<number>()
-  while (ports.size < count) ports.add(await freeBase([0]))
-  return [...ports]
+export function freePorts(count: number): Promise<number[]> {
+  return Promise.all(Array.from({length: count}, () => freeBase(1)))
 }
 
 function canListen(port: number): Promise<boolean> {

@@ -48,7 +48,7 @@ export class WholeCluster {
     for (let starts = 1; ; starts++) {
       // The router of each process has a port of its own, above that which they share.
       const count = (servers + Number(isApart)) * portsOfOne
-      const base = await freeBase(Array.from({length: count}, (_, offset) => offset))
+      const base = await freeBase(count)
       await writeFile(conf, configuration(directory, base) + tables)
       const args = ['all', isApart ? '--processes' : '--ps', `${servers}`, '--conf', conf]
       const node = new NodeProcess('cluster', args, {VEARCH_ETCD_BIN: '/nonexistent'}, program)
