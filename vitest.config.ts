@@ -36,8 +36,6 @@ const isInLane = (path: string) => LANE === undefined || LANE === (liveTests.inc
 /** `test/harness/etcd.ts` has ports for four workers. */
 const cores = Math.min(availableParallelism(), 4)
 
-const deepEffort = {PROPERTY_RUNS: 3_500, EXPLORER_STATES: 300_000, FUZZ_SEQUENCES: 200, FUZZ_OPERATIONS: 12_000}
-
 /** In processes that live for seconds, such as tests and their servers, V8's optimiser costs more than it gains. */
 const NODE_FLAGS = '--no-turbo-inlining --interrupt-budget=300000'
 
@@ -56,13 +54,23 @@ const layers = {
     include: [...deepTests, ...testsWith(acceptsEffort)].filter(isInLane),
     exclude: [],
     workers: LANE === 'computing' ? 1 : cores,
-    settings: {...deepEffort, CLI_PROCESSES: 1, SWEEP_STRIDE: 6, NODE_FLAGS, REPEATABLE: 1},
+    // With fixed seeds, more effort repeats the same values in every run. The gate must end within 45 minutes on two slow cores.
+    settings: {
+      ...{PROPERTY_RUNS: 1_000, EXPLORER_STATES: 60_000, FUZZ_SEQUENCES: 40, FUZZ_OPERATIONS: 2_500},
+      ...{HISTORIES: 300, SWEEP_STRIDE: 17, CLI_PROCESSES: 1, NODE_FLAGS, REPEATABLE: 1},
+    },
   },
   soak: {
     include: ['test/soak/*.soak.ts', ...testsWith(explores)],
     exclude: [],
     workers: cores,
-    settings: {...deepEffort, CLI_PROCESSES: 1},
+    settings: {
+      PROPERTY_RUNS: 3_500,
+      EXPLORER_STATES: 300_000,
+      FUZZ_SEQUENCES: 200,
+      FUZZ_OPERATIONS: 12_000,
+      CLI_PROCESSES: 1,
+    },
   },
 }
 

@@ -2,7 +2,7 @@
  * Tests a claim with many random values, edge cases first. A counterexample is reduced to the smallest one that still
  * fails, and shown with the command that repeats it.
  *
- * PROPERTY_RUNS sets the number of values: few in `npm test`, thousands in the deep layer.
+ * PROPERTY_RUNS sets the number of values: few in `npm test`, a thousand in the deep layer, more in the soak layer.
  */
 import fc from 'fast-check'
 import {expect, test} from 'vitest'

@@ -3,17 +3,17 @@ import {describe, expect, it} from 'vitest'
 import {silentLog} from '../../src/env/log.js'
 import {systemEnv} from '../../src/env/system-env.js'
 import {WriteAheadLog} from '../../src/raftstore/wal/write-ahead-log.js'
-import {SeededRandom} from '../harness/random.js'
+import {SeededRandom, testSeed} from '../harness/random.js'
 import {type Fault, SimDisk} from '../harness/sim-disk.js'
 import {immediateClock} from './immediate-clock.js'
 import {contentTextOf} from './log-model.js'
 import {WalWorkload} from './wal-workload.js'
 
 const directory = '/data/raft'
-const seeds = process.env.SEED === undefined ? [1, 2, 3] : [Number(process.env.SEED)]
+const seed = testSeed()
 const operations = Number(process.env.WAL_SWEEP_OPERATIONS ?? 120)
 
-async function openOn(disk: SimDisk, seed: number): Promise<WriteAheadLog> {
+async function openOn(disk: SimDisk): Promise<WriteAheadLog> {
   const salts = new SeededRandom(seed + disk.calls)
   const random = {
     below: () => 0,
@@ -29,12 +29,12 @@ async function openOn(disk: SimDisk, seed: number): Promise<WriteAheadLog> {
  * Runs the workload with one fault, restarts, and runs it again. If the fault is an error, the first run either
  * continues after it or loses power as soon as the callers have been told. Returns what went wrong, or null.
  */
-async function failureWith(seed: number, fault: Fault, continues: boolean): Promise<string | null> {
+async function failureWith(fault: Fault, continues: boolean): Promise<string | null> {
   const random = new SeededRandom(seed)
   const workload = new WalWorkload(random, 3)
   let disk = new SimDisk(new SeededRandom(seed + fault.at), fault)
   let isOver = false
-  const firstLife = openOn(disk, seed).then(
+  const firstLife = openOn(disk).then(
     (log) => workload.run(log, operations, () => isOver || (!continues && disk.calls >= fault.at)),
     expectInjected,
   )
@@ -44,7 +44,7 @@ async function failureWith(seed: number, fault: Fault, continues: boolean): Prom
     const where = `${fault.kind} at call ${fault.at} (${disk.trace[fault.at - 1]}), restart ${restart}`
     disk = disk.afterCrash()
     try {
-      const log = await openOn(disk, seed)
+      const log = await openOn(disk)
       const steps = workload.possibleContents().get(await contentTextOf(log))
       if (steps === undefined) return `${where}: no allowed history leads to this content`
       workload.settle(steps)
@@ -66,24 +66,24 @@ interface Swept {
   readonly failures: string[]
 }
 
-async function sweep(seed: number, kinds: readonly Fault['kind'][], continues: boolean): Promise<Swept> {
+async function sweep(kinds: readonly Fault['kind'][], continues: boolean): Promise<Swept> {
   const rehearsal = new SimDisk(new SeededRandom(seed))
-  await new WalWorkload(new SeededRandom(seed), 3).run(await openOn(rehearsal, seed), operations)
+  await new WalWorkload(new SeededRandom(seed), 3).run(await openOn(rehearsal), operations)
   const failures: string[] = []
   let runs = 0
   for (let at = 1; at <= rehearsal.calls; at++) {
     for (const kind of kinds) {
       runs += 1
-      const failure = await failureWith(seed, {at, kind}, continues)
+      const failure = await failureWith({at, kind}, continues)
       if (failure !== null) failures.push(`SEED=${seed} ${failure}`)
     }
   }
   return {runs, failures}
 }
 
-describe.each(seeds)('the write-ahead log (SEED=%i)', (seed) => {
+describe(`the write-ahead log (SEED=${seed})`, () => {
   it('keeps every acknowledged record, and only submitted ones, wherever the power fails', async () => {
-    const {runs, failures} = await sweep(seed, ['crash before', 'crash after', 'crash torn'], true)
+    const {runs, failures} = await sweep(['crash before', 'crash after', 'crash torn'], true)
     expect(failures).toEqual([])
     expect(runs).toBeGreaterThan(300)
   })
@@ -94,7 +94,7 @@ describe.each(seeds)('the write-ahead log (SEED=%i)', (seed) => {
   ])(
     'keeps every acknowledged record and no refused one when the disk fails or is full, and the process then $then',
     async ({continues}) => {
-      const {runs, failures} = await sweep(seed, ['EIO', 'ENOSPC'], continues)
+      const {runs, failures} = await sweep(['EIO', 'ENOSPC'], continues)
       expect(failures).toEqual([])
       expect(runs).toBeGreaterThan(200)
     },

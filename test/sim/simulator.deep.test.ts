@@ -9,7 +9,7 @@ import {WorkerPool} from './worker-pool.js'
 const compiled = join(import.meta.dirname, '..', '..', 'dist', 'test', 'sim')
 const worker = join(compiled, 'worker.js')
 const minutes = 60_000
-const seeds = 32
+const seeds = 8
 const run = promisify(execFile)
 
 test('a seed always gives the same run, in one process and in another', {timeout: 10 * minutes}, async () => {
