@@ -156,10 +156,10 @@ describe('the installed package', {timeout: 120_000}, () => {
     return run(process.execPath, ['list.js', conf], project)
   }
 
-  it('becomes a Debian package', {timeout: 400_000}, async (context) => {
+  it('becomes a Debian package', {timeout: 2 * commandTimeoutMs}, async (context) => {
     needsRegistry(context)
     if (!existsSync('/usr/bin/dpkg-deb')) context.skip('dpkg-deb is not installed')
-    await run('sh', [join(root, 'packaging', 'deb', 'build.sh'), tarball], directory)
+    await run('sh', [join(root, 'packaging', 'deb', 'build.sh'), tarball], directory, {npm_config_registry: registry})
     const [built = ''] = (await readdir(directory)).filter((name) => name.endsWith('.deb'))
     const unpacked = join(directory, 'deb')
     await run('dpkg-deb', ['--extract', built, unpacked], directory)

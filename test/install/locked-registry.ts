@@ -1,7 +1,6 @@
 /**
  * An npm registry on loopback with the packages of the lock file, so that the state of the real registry decides no test.
- * npm finds their tarballs in its cache by checksum, since the checkout's own installation. It is redirected to the real
- * registry only for those that have been removed from there.
+ * A request for a tarball is redirected to the real registry's URL, which npm has in its cache since it installed the checkout.
  */
 import {once} from 'node:events'
 import {createServer} from 'node:http'
