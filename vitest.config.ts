@@ -54,7 +54,7 @@ const layers = {
     include: [...deepTests, ...testsWith(acceptsEffort)].filter(isInLane),
     exclude: [],
     workers: LANE === 'computing' ? 1 : cores,
-    // With fixed seeds, more effort repeats the same values in every run. The gate must end within 45 minutes on two slow cores.
+    // Sized so that `.ci/run` takes about 45 minutes on two slow cores. The soak layer tries more values, with new seeds.
     settings: {
       ...{PROPERTY_RUNS: 1_000, EXPLORER_STATES: 60_000, FUZZ_SEQUENCES: 40, FUZZ_OPERATIONS: 2_500},
       ...{HISTORIES: 300, SWEEP_STRIDE: 17, CLI_PROCESSES: 1, NODE_FLAGS, REPEATABLE: 1},

@@ -132,8 +132,8 @@ const part = process.env.LANE === 'computing' ? 0 : Number(process.env.VITEST_PO
 const partFrom = drawnFrom + part * partSize
 
 /**
- * Ports are handed out in turn. Nothing may listen on an earlier one yet, or its server is down for a moment, so it is
- * repeated only after the whole part.
+ * A port that was handed out looks free while its server has not started or is restarting. So ports are handed out in
+ * ascending order, and reused only when this process's range wraps around.
  */
 let nextPort = partFrom + randomInt(partSize)
 

@@ -4,7 +4,7 @@
  * and searches it.
  *
  * The tests take a minute or two. Most of that time is npm's: for a git URL it installs the build dependencies and
- * compiles the package. Only the soak layer asks the real registry.
+ * compiles the package. Packages come from `locked-registry.ts`, and in the soak layer from the real registry.
  */
 import {existsSync} from 'node:fs'
 import {mkdir, mkdtemp, readdir, readFile, rm, writeFile} from 'node:fs/promises'
