@@ -121,8 +121,9 @@ export default defineConfig({
     projects: (sharing.length > 0 ? [units, rest] : [rest]).map((test) => ({extends: true, test})),
     sequence: {sequencer: LongestFirst},
     // These end a test that hangs. They say nothing about speed, so they leave room for a slow machine.
-    testTimeout: 180_000,
-    hookTimeout: 180_000,
+    testTimeout: 300_000,
+    hookTimeout: 300_000,
+    expect: {poll: {timeout: 120_000}},
     reporters: ['./test/harness/progress-reporter.ts', './test/harness/figures-reporter.ts'],
     pool: 'forks',
     execArgv: NODE_FLAGS.split(' '),

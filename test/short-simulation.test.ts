@@ -7,7 +7,7 @@ import {expect, test} from 'vitest'
 const program = join(import.meta.dirname, '..', 'dist', 'test', 'sim', 'main.js')
 const seeds = '1..2'
 
-test('no simulated cluster breaks a promise', {timeout: 300_000}, async () => {
+test('no simulated cluster breaks a promise', async () => {
   const {stdout} = await promisify(execFile)(process.execPath, [program, '--seeds', seeds, '--seconds', '40']).catch(
     (thrown: {stdout: string}) => thrown,
   )

@@ -25,7 +25,7 @@ beforeAll(async () => {
   await cluster.createSpace({name: 'items', partition_num: 1, replica_num: 1, dimension: 2})
   const documents = Array.from({length: 50}, (_, n) => ({_id: `d${n}`, v: [n, 0]}))
   await cluster.ask('POST', '/document/upsert', {db_name: 'db', space_name: 'items', documents})
-}, 120_000)
+})
 afterAll(async () => {
   await cluster?.stop()
   rmSync(home, {recursive: true})
@@ -65,7 +65,7 @@ describe.skipIf(!existsSync(ownDirectory))('a directory that the servers do not 
     await cp(shared, join(ofMaster, 'backups'), {recursive: true})
     await beginRestore(cluster, 'copy', storage, {source_space_name: 'items'})
     expect(await restoreEnd(cluster, 'copy')).toMatchObject({status: 'failed', error: reason})
-  }, 120_000)
+  })
 })
 
 test('a backup is not faster than its limit', async () => {

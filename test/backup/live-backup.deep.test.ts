@@ -29,7 +29,7 @@ beforeAll(async () => {
   s3 = await S3Mock.start()
   cluster = await TestCluster.start({ps: 2, masters: 1})
   await createItems(cluster)
-}, 180_000)
+})
 afterAll(async () => {
   await cluster?.stop()
   await s3?.stop()
@@ -70,7 +70,7 @@ describe('a backup', () => {
       const missing = own.findIndex((id) => !found.has(id))
       expect(missing < 0 ? [] : own.slice(missing).filter((id) => found.has(id))).toEqual([])
     }
-  }, 120_000)
+  })
 
   test('of a db has all spaces, and is removed with what only it needs', async () => {
     const storage = {...directory, path: join(directory.path, 'whole')}
@@ -97,7 +97,7 @@ describe('a backup', () => {
     expect(await restoreEnd(cluster, 'later')).toMatchObject({...completed, version_id: second.version_id})
     await remove(second)
     expect(await blocks()).toEqual([])
-  }, 120_000)
+  })
 })
 
 /** Holds up the requests that match until `release` is called. */
@@ -132,6 +132,7 @@ describe('a process is killed in the middle', () => {
     await victim?.process.end('SIGKILL')
     held.release()
     victim?.process.start()
+    await cluster.whenReady()
     expect(await backupEnd(cluster, 'items', begun)).toMatchObject({...completed, completed_tasks: partitions})
     await beginRestore(cluster, 'whole', s3.storage, {source_space_name: 'items'})
     expect(await restoreEnd(cluster, 'whole')).toMatchObject(completed)
@@ -144,7 +145,7 @@ describe('a process is killed in the middle', () => {
     const grown = await digests(cluster, 'grown')
     expect(grown.map((replicas) => replicas.length)).toEqual([2, 2, 2])
     expect(grown).toEqual(await digests(cluster, 'items'))
-  }, 180_000)
+  })
 
   test('a server during a restore, which goes on when it is back', async () => {
     const held = gate(/^GET .*\/blocks\//)
@@ -158,9 +159,10 @@ describe('a process is killed in the middle', () => {
     await victim?.process.end('SIGKILL')
     held.release()
     victim?.process.start()
+    await cluster.whenReady()
     expect(await restoreEnd(cluster, 'second')).toMatchObject(completed)
     expect(await digests(cluster, 'second')).toEqual(await digests(cluster, 'items'))
-  }, 180_000)
+  })
 
   test('the master during a backup and a restore: both have failed, leave nothing, and can be repeated', async () => {
     const held = gate(/^(PUT|GET) .*\/blocks\//)
@@ -184,5 +186,5 @@ describe('a process is killed in the middle', () => {
     await beginRestore(cluster, 'third', s3.storage, {source_space_name: 'items'})
     expect(await restoreEnd(cluster, 'third')).toMatchObject({...completed, version_id: begun.version_id})
     expect(await digests(cluster, 'third')).toEqual(await digests(cluster, 'items'))
-  }, 180_000)
+  })
 })

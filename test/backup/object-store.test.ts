@@ -41,7 +41,7 @@ describe.each(Object.entries(storages))('in %s', (_, start) => {
     const started = await start()
     stop = started.stop
     store = openObjectStore(started.storage, env)
-  }, 90_000)
+  })
   afterAll(() => stop())
 
   test('an object is there after it was written, and replaced by the next write', async () => {

@@ -14,7 +14,7 @@ beforeAll(async () => {
   server = minioProgram === undefined ? await S3Mock.start() : await Minio.start()
   source = await TestCluster.start({name: 'prod', ps: 2, embedded: true})
   target = await TestCluster.start({name: 'staging', embedded: true, withAuth: true})
-}, 180_000)
+})
 afterAll(() => Promise.all([source?.stop(), target?.stop(), server?.stop()]))
 
 test('a space is restored into another cluster, which has fewer servers and no such db', async () => {
@@ -47,4 +47,4 @@ test('a space is restored into another cluster, which has fewer servers and no s
   }
   expect(await target.ask('POST', '/document/search', search)).toMatchObject({documents: [[{_id: 'd77'}]]})
   expect(await run(source, 'backup verify --from')).toMatchObject({code: 0, body: {data: [{verdict: 'whole'}]}})
-}, 240_000)
+})

@@ -27,7 +27,7 @@ beforeAll(async () => {
   cluster = await TestCluster.start({ps: 2, embedded: true, withAuth: true, global})
   await createItems(cluster)
   await cluster.ask('POST', '/document/delete', {...at, document_ids: ['d7', 'd8']})
-}, 120_000)
+})
 afterAll(async () => {
   await cluster?.stop()
   await s3?.stop()
@@ -55,7 +55,7 @@ describe('a backup', () => {
     expect(await cluster.ask('POST', '/document/search', {...search, load_balance: 'leader'})).toMatchObject({
       documents: [[{_id: 'd7', title: 'title 7'}]],
     })
-  }, 120_000)
+  })
 
   test('stores nothing again that has not changed, unless it is a full one', async () => {
     const blocks = async (more = {}) => {
@@ -67,7 +67,7 @@ describe('a backup', () => {
     // The states of the partitions have the time in them. Indexes may still be built after the first backup.
     await until('only the states are new', async () => (await blocks()) === partitions, 180_000)
     expect(await blocks({backup_type: 'full'})).toBeGreaterThan(2 * partitions)
-  }, 240_000)
+  })
 })
 
 describe('a storage that misbehaves', () => {
@@ -94,7 +94,7 @@ describe('a storage that misbehaves', () => {
     s3.instead = (asked) => (/^HEAD .*\/blocks\//.test(asked) ? {status: 404} : undefined)
     expect(await backUp('lost')).toMatchObject({status: 'failed', error: expect.stringContaining('is missing')})
     expect([...s3.objects.keys()].filter((key) => /\/(unstored|lost)\/backup.json/.test(key))).toEqual([])
-  }, 120_000)
+  })
 
   test('loses no block to a deletion, and a deleted backup is not completed any more', async () => {
     for (const version of ['kept', 'doomed']) expect(await backUp(version)).toMatchObject(completed)
@@ -113,7 +113,7 @@ describe('a storage that misbehaves', () => {
     expect((await remove('doomed')).msg).toContain('has no backup doomed')
     const direct = await cluster.ask('DELETE', `${versionPath('doomed')}/direct`, storageParameters(s3.storage))
     expect(direct).toMatchObject({deleted_count: 0})
-  }, 120_000)
+  })
 
   test('is never used by a backup and a deletion of one space at the same time', async () => {
     const storing = hold(/^PUT .*\/blocks\//)
@@ -131,7 +131,7 @@ describe('a storage that misbehaves', () => {
     deleting.release()
     expect((await deletion).code).toBe(0)
     expect(await backUp('second')).toMatchObject(completed)
-  }, 120_000)
+  })
 })
 
 describe('who may use which storage', () => {
@@ -180,7 +180,7 @@ describe('who may use which storage', () => {
       status: 'completed',
     })
     expect((await as('reader', space, {command: 'backup', directory: '/tmp/x'})).status).toBe(401)
-  }, 120_000)
+  })
 
   test('not even root uses a storage that the configuration does not list, on any route', async () => {
     const other = await S3Mock.start()
@@ -320,7 +320,7 @@ describe('vearchctl backup', () => {
       new Set(['backup create', 'backup restore', 'backup delete']),
     )
     expect(JSON.stringify(audited)).not.toMatch(/mock-secret-key|AKIDMOCK/)
-  }, 180_000)
+  })
 
   test('says what is wrong with a storage', async () => {
     const error = async (words: string) => (await runJson([...words.split(' '), '--conf', cluster.conf])).body.error

@@ -1,5 +1,5 @@
 /** The cluster that the faults of a run act on, the processes that each fault has reserved, and the faults so far. */
-import {until} from '../harness/until.js'
+import {holdsWithin} from '../harness/until.js'
 import {type Fault, targetOf} from '../sim/plan.js'
 import type {ChaosCluster, ChaosNode} from './cluster.js'
 import type {Daemon} from './daemon.js'
@@ -40,7 +40,7 @@ export class Arena {
       found = await this.#memberOf(aim.group, aim.shape === 'leader')
       return found !== null
     }
-    await until('the group has such a member', isFound, waitMs).catch(() => {})
+    await holdsWithin(isFound, waitMs).catch(() => {})
     return found === null ? [] : [found]
   }
 
@@ -60,11 +60,7 @@ export class Arena {
       for (const daemon of daemons) this.#reserved.add(daemon)
       return true
     }
-    const isReserved = await until('another fault ends', reserve, waitMs).then(
-      () => true,
-      () => false,
-    )
-    if (!isReserved) return null
+    if (!(await holdsWithin(reserve, waitMs))) return null
     return () => {
       for (const daemon of daemons) this.#reserved.delete(daemon)
     }

@@ -1,4 +1,4 @@
-import {until} from '../harness/until.js'
+import {holdsWithin} from '../harness/until.js'
 import type {ChaosCluster} from './cluster.js'
 import {at, documentOf} from './space.js'
 
@@ -15,8 +15,5 @@ export async function takesWrites(cluster: ChaosCluster, timeoutMs: number): Pro
     const {body} = await cluster.ask(router, 'POST', '/document/upsert?timeout=1000', {...at, documents}, 2_000)
     return Object(body.data).total === documents.length
   }
-  return until('every partition takes writes', isWritten, timeoutMs).then(
-    () => true,
-    () => false,
-  )
+  return holdsWithin(isWritten, timeoutMs).catch(() => false)
 }

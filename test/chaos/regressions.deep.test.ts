@@ -26,7 +26,7 @@ describe('known faults of other systems:', () => {
       fields: [{name: 'round', type: 'integer'}],
     })
     await writeRound()
-  }, 120_000)
+  })
   afterAll(() => cluster?.stop())
 
   /** Writes all documents with a new round number, and returns how many were acknowledged. */
@@ -96,7 +96,6 @@ describe('known faults of other systems:', () => {
       expect(await search()).toEqual(new Array(documents).fill(round))
       await writeRound()
     },
-    120_000,
   )
 
   it('searches are complete after a restart of the server that led the partitions (Vearch)', async () => {
@@ -119,7 +118,7 @@ describe('known faults of other systems:', () => {
         60_000,
       )
     }
-  }, 200_000)
+  })
 
   it('a leader that was frozen does not return old documents (etcd)', async () => {
     for (let freeze = 0; freeze < 3; freeze++) {
@@ -138,7 +137,7 @@ describe('known faults of other systems:', () => {
       }
       await until('the router finds all documents', async () => (await search(1)) !== null, 30_000)
     }
-  }, 200_000)
+  })
 
   const itWithTracing = canTrace ? it : it.skip
   itWithTracing(
@@ -180,5 +179,5 @@ describe('known faults of other systems:', () => {
     expect(await write()).toBe(0)
     other?.process.start()
     await writeRound()
-  }, 120_000)
+  })
 })

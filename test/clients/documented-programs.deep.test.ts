@@ -24,11 +24,11 @@ function programUnder(heading: string, language: string): string {
 
 const has = (modules: string) => spawnSync(python, ['-c', `import ${modules}`], {cwd: '/tmp'}).status === 0
 
-describe('the programs of docs/clients.md', {timeout: 120_000}, () => {
+describe('the programs of docs/clients.md', () => {
   let cluster: TestCluster
   beforeAll(async () => {
     cluster = await TestCluster.start({embedded: true})
-  }, 120_000)
+  })
   afterAll(() => cluster?.stop())
 
   it.for([

@@ -91,7 +91,7 @@ beforeAll(async () => {
   }
   const {stdout} = await room.run(['doctor', '--json', '--conf', cluster.conf], environment())
   await writeFile('doctor.json', stdout)
-}, 120_000)
+})
 afterAll(async () => {
   process.chdir(before)
   room?.close()
@@ -324,7 +324,7 @@ describe('a wrong password', {timeout: 400_000}, () => {
   })
 })
 
-describe('with a hundred thousand partitions', {timeout: 180_000}, () => {
+describe('with a hundred thousand partitions', () => {
   const spaces = 100
   const perSpace = 1_000
 
@@ -347,7 +347,7 @@ describe('with a hundred thousand partitions', {timeout: 180_000}, () => {
       }
     }
     await cluster.reset({1: 'dead', 2: 'dead', 3: 'dead', 4: 'dead'})
-  }, 120_000)
+  })
 
   /**
    * The output goes to a pipe whose reader closes it after one line. The memory limit is enough for the rows, but not

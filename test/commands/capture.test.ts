@@ -49,7 +49,7 @@ async function sampled(what: string): Promise<void> {
   await until(what, async () => (await successes()) > before + 1, 60_000)
 }
 
-describe('a capture', {timeout: 120_000}, () => {
+describe('a capture', () => {
   const file = join(home, 'night.jsonl')
   const leaderIn = async (...at: string[]) => {
     const {body} = await runJson(['meta', 'get', 'partition/3', '--raw', '--snapshot', file, ...at])

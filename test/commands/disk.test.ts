@@ -18,7 +18,7 @@ beforeAll(async () => {
   const note = {partition_id: 9, directory: 'aside/9-1', reason: 'it was moved', time_stamp: 1_000}
   await writeSealed(systemDisk, join(aside, 'aside.json'), note)
   await writeFile(join(aside, 'data', '9', 'vectors'), new Uint8Array(30_000))
-}, 120_000)
+})
 afterAll(() => cluster?.stop())
 
 const disk = async (...flags: string[]) =>

@@ -64,7 +64,7 @@ beforeAll(async () => {
   const body = stringifyJson({db_name: 'db', space_name: 'from', documents})
   await cluster.ask('POST', '/document/upsert?timeout=60000', body)
   stored = await contentOf('from')
-}, 180_000)
+})
 afterAll(async () => {
   await cluster?.stop()
   await rm(directory, {recursive: true, force: true})

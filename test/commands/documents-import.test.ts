@@ -14,7 +14,7 @@ let directory: string
 beforeAll(async () => {
   directory = await mkdtemp(join(tmpdir(), 'import-'))
   cluster = await TestCluster.start({embedded: true, withAuth: true})
-}, 120_000)
+})
 afterAll(async () => {
   await cluster?.stop()
   await rm(directory, {recursive: true, force: true})

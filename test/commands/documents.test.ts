@@ -13,7 +13,7 @@ beforeAll(async () => {
   await cluster.createSpace({name: 'items', partition_num: 2, replica_num: 1, dimension: 2, fields})
   const documents = Array.from({length: 300}, (_, n) => ({_id: `d${n}`, n, t: `text ${n}`, v: [n, 0]}))
   await cluster.ask('POST', '/document/upsert', {db_name: 'db', space_name: 'items', documents})
-}, 120_000)
+})
 afterAll(() => cluster?.stop())
 
 const command = (verb: string, ...rest: string[]) =>

@@ -8,7 +8,7 @@ import {home, runCli, runJson} from '../harness/run-cli.js'
 let cluster: TestCluster
 beforeAll(async () => {
   cluster = await TestCluster.start({ps: 2, embedded: true, withAuth: true})
-}, 120_000)
+})
 afterAll(() => cluster?.stop())
 
 /** A backup from the time after the database and before the space was created. */

@@ -29,7 +29,7 @@ afterAll(async () => {
   await rm(directory, {recursive: true, force: true})
 })
 
-describe('master etcd and master members', {timeout: 90_000}, () => {
+describe('master etcd and master members', () => {
   test('show the status of each endpoint', async () => {
     const {code, body} = await on('master etcd status', `${etcd.endpoint},127.0.0.1:1`)
     expect([code, body.data]).toMatchObject([

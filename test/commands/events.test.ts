@@ -35,7 +35,7 @@ beforeAll(async () => {
 })
 afterAll(() => etcd?.stop())
 
-describe('events', {timeout: 60_000}, () => {
+describe('events', () => {
   test('reports earlier changes in order and without a time', async () => {
     const {code, answered, rows} = await lines('--since', String(first), '--limit', '3')
     expect([code, answered]).toEqual([

@@ -7,7 +7,7 @@ import {runCli, runJson} from '../harness/run-cli.js'
 import {until} from '../harness/until.js'
 import {describe, test} from '../harness/with-etcd.js'
 
-describe('when etcd is full', {timeout: 120_000}, () => {
+describe('when etcd is full', () => {
   let cluster: TestCluster
   const master = () => {
     const [first] = cluster.masters
@@ -19,7 +19,7 @@ describe('when etcd is full', {timeout: 120_000}, () => {
 
   beforeAll(async () => {
     cluster = await TestCluster.start({ps: 1, routers: 1})
-  }, 120_000)
+  })
   afterAll(() => cluster?.stop())
 
   test('a master reports the alarm and the quota', async () => {
@@ -38,10 +38,7 @@ describe('when etcd is full', {timeout: 120_000}, () => {
     const [router] = cluster.routers
     await Promise.all([master().process.end('SIGTERM'), router?.process.end('SIGTERM')])
     master().process.start()
-    await until('the master is ready', () => {
-      if (!master().process.isRunning) throw new Error(master().process.output)
-      return /^in \d+ ms /m.test(master().process.output)
-    })
+    await master().process.whenReady()
     expect(master().process.output).toMatch(
       /cannot change anything yet: etcd is full: run vearchctl master etcd compact/,
     )
@@ -85,5 +82,5 @@ describe('an etcd that is really full', () => {
     } finally {
       await etcd.stop()
     }
-  }, 60_000)
+  })
 })

@@ -18,7 +18,7 @@ beforeAll(async () => {
     {name: 'v', type: 'vector', dimension: 2, index: {type: 'FLAT'}},
   ]
   await cluster.ask('POST', '/dbs/shop/spaces', {name: 'items', partition_num: 2, replica_num: 1, fields})
-}, 120_000)
+})
 afterAll(async () => {
   await cluster?.stop()
   await rm(directory, {recursive: true, force: true})

@@ -40,14 +40,7 @@ function start(...args: string[]): NodeProcess {
   return node
 }
 
-async function whenReady(node: NodeProcess): Promise<void> {
-  await until('the node is ready', () => {
-    if (!node.isRunning) throw new Error(node.output)
-    return /^in \d+ ms /m.test(node.output)
-  })
-}
-
-describe('when the host of etcd has disappeared', {timeout: 120_000}, () => {
+describe('when the host of etcd has disappeared', () => {
   test('every role ends in time after SIGTERM', async () => {
     const host = await startLostHost(etcd.endpoint)
     try {
@@ -55,7 +48,7 @@ describe('when the host of etcd has disappeared', {timeout: 120_000}, () => {
       const started: NodeProcess[] = []
       for (const role of roles) {
         const node = start(role, '--conf', await configs.write(role, host))
-        await whenReady(node)
+        await node.whenReady()
         started.push(node)
       }
       await host.disappear()
@@ -93,7 +86,7 @@ describe('when the host of etcd has disappeared', {timeout: 120_000}, () => {
   })
 })
 
-describe('node start says on the terminal what it waits for', {timeout: 120_000}, () => {
+describe('node start says on the terminal what it waits for', () => {
   const linesOf = (node: NodeProcess, pattern: RegExp) => node.output.split('\n').filter((line) => pattern.test(line))
   const repeats = (node: NodeProcess, pattern: RegExp) =>
     until('it repeats the reason', () => linesOf(node, pattern).length >= 2, 40_000).catch((thrown: Error) => {

@@ -19,10 +19,10 @@ const json = (...args: string[]) => runJson([...args, '--conf', cluster.conf, ..
 beforeAll(async () => {
   cluster = await TestCluster.start({ps: 2, embedded: true})
   await cluster.createSpace({name: 'seen', partition_num: 2, replica_num: 1, dimension: 4})
-}, 120_000)
+})
 afterAll(() => cluster?.stop())
 
-describe('node logs', {timeout: 120_000}, () => {
+describe('node logs', () => {
   test('shows the lines that match its filters', async () => {
     const {code, body} = await json('node', 'logs', '1', '2', '--grep', 'step=heartbeat')
     expect([code, body.data?.map(({node, event}) => [node, event]).sort()]).toEqual([
@@ -88,7 +88,7 @@ describe('node logs', {timeout: 120_000}, () => {
   })
 })
 
-describe('node profile', {timeout: 120_000}, () => {
+describe('node profile', () => {
   test.each([
     ['cpu', 'nodes'],
     ['heap', 'head'],
@@ -107,7 +107,7 @@ describe('node profile', {timeout: 120_000}, () => {
   })
 })
 
-describe('node ping', {timeout: 120_000}, () => {
+describe('node ping', () => {
   test('can be repeated, and shows the response times', async () => {
     const {code, body} = await json('node', 'ping', '2', '--count', '3')
     expect([code, body.data]).toEqual([0, [expect.objectContaining({node: 2, answered: 3, asked: 3})]])
@@ -115,7 +115,7 @@ describe('node ping', {timeout: 120_000}, () => {
   })
 })
 
-describe('node list', {timeout: 120_000}, () => {
+describe('node list', () => {
   test('--wide is the same as -o wide, and has no effect on other formats', async () => {
     const heads = async (...flags: string[]) => (await run('node', 'list', ...flags)).stdout.split('\n')[0]
     expect(await heads('--wide')).toBe(await heads('-o', 'wide'))
@@ -148,7 +148,7 @@ describe('node list', {timeout: 120_000}, () => {
   })
 })
 
-describe('node start --detach', {timeout: 120_000}, () => {
+describe('node start --detach', () => {
   let conf: string
   let pidFile: string
   let logFile: string
@@ -268,7 +268,7 @@ describe('node start --detach', {timeout: 120_000}, () => {
   })
 })
 
-describe('node drain with a deadline', {timeout: 120_000}, () => {
+describe('node drain with a deadline', () => {
   test('lists the steps that were not done, and leaves a plan that can be resumed', async () => {
     const {code, body} = await json('node', 'drain', '1', '--deadline', '1ms', '-y')
     expect([code, body.data, body.warnings]).toEqual([
@@ -284,7 +284,7 @@ describe('node drain with a deadline', {timeout: 120_000}, () => {
   })
 })
 
-describe('node drain --detach', {timeout: 120_000}, () => {
+describe('node drain --detach', () => {
   test('continues after the command has ended, and can be followed by its plan', async () => {
     const {code, body} = await json('node', 'drain', '1', '--detach', '-y')
     const plan = (body.data?.[0]?.plan as {id: string} | undefined)?.id ?? ''
@@ -302,7 +302,7 @@ describe('node drain --detach', {timeout: 120_000}, () => {
   })
 })
 
-describe('the metadata of a cluster of vearchctl', {timeout: 120_000}, () => {
+describe('the metadata of a cluster of vearchctl', () => {
   test('has no unknown fields, and only few that Vearch does not know', async () => {
     expect((await run('node', 'cordon', '1', '--reason', 'disk')).code).toBe(0)
     const notes = async (...flags: string[]) =>
@@ -332,7 +332,7 @@ describe('the metadata of a cluster of vearchctl', {timeout: 120_000}, () => {
   })
 })
 
-describe('node stop --drain', {timeout: 120_000}, () => {
+describe('node stop --drain', () => {
   const running = () => cluster.servers.filter(({process}) => process.isRunning).length
 
   test('moves all replicas away and stops the server, with a single confirmation', async () => {

@@ -22,7 +22,7 @@ beforeAll(async () => {
   await cluster.ask('POST', '/dbs/db/spaces', {name: 'items', partition_num: 2, replica_num: 1, fields})
   const documents = Array.from({length: count}, (_, id) => ({_id: `d${id}`, v: [id, 1]}))
   await cluster.ask('POST', '/document/upsert', {...at, documents})
-}, 120_000)
+})
 afterAll(async () => {
   await cluster?.process.end('SIGKILL')
   await rm(directory, {recursive: true, force: true, maxRetries: 5})

@@ -61,14 +61,7 @@ const start = (...args: string[]) => new NodeProcess('node', [...args, '--conf',
 
 async function whenReady(node: NodeProcess): Promise<void> {
   node.start()
-  await until(
-    'the node is ready',
-    async () => {
-      if (!node.isRunning) throw new Error(node.output)
-      return /^in \d+ ms /m.test(node.output)
-    },
-    60_000,
-  )
+  await node.whenReady()
 }
 
 describe('node start all', () => {
@@ -191,7 +184,7 @@ describe('node start all', () => {
   })
 })
 
-describe('node start all --ps 3', {timeout: 120_000}, () => {
+describe('node start all --ps 3', () => {
   let several: string
   let node: NodeProcess
   let api: number
@@ -207,7 +200,7 @@ describe('node start all --ps 3', {timeout: 120_000}, () => {
     const args = ['all', '--ps', '3', '--name', 'm1', '--api-port', `${api}`, '--foreground', '--conf', several]
     node = new NodeProcess('several', args, environment)
     await whenReady(node)
-  }, 60_000)
+  })
   afterAll(() => node?.end('SIGKILL'))
 
   const ask = async (method: string, path: string, body?: unknown) => {

@@ -19,13 +19,13 @@ beforeAll(async () => {
   directory = await mkdtemp(join(tmpdir(), 'node-stop-'))
   cluster = await WholeCluster.start({directory})
   data = join(directory, 'data')
-}, 120_000)
+})
 afterAll(async () => {
   await cluster?.process.end('SIGKILL')
   await rm(directory, {recursive: true, force: true, maxRetries: 5})
 })
 
-describe('node stop', {timeout: 120_000}, () => {
+describe('node stop', () => {
   test('is refused if other roles run in the same process, however the server is named', async () => {
     const pidFile = join(directory, 'pid')
     await writeFile(pidFile, `${cluster.process.pid}\n`)

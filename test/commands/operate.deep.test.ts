@@ -18,7 +18,7 @@ beforeAll(async () => {
   await cluster.createSpace({name: 'seen', partition_num: 2, replica_num: 3, dimension: 4})
   const documents = Array.from({length: 60}, (_, n) => ({_id: `d${n}`, v: [n, 1, 2, 3]}))
   await cluster.ask('POST', '/document/upsert?timeout=10000', {db_name: 'db', space_name: 'seen', documents})
-}, 120_000)
+})
 /** The configuration of a restarted server, which is no longer a child process of this test. */
 let restarted: string | null = null
 afterAll(async () => {
@@ -39,7 +39,7 @@ async function partition(id: number): Promise<Row> {
 
 const outside = ({replicas}: Row) => [1, 2, 3, 4].find((node) => !replicas.includes(node)) ?? 0
 
-describe('on a healthy cluster', {timeout: 60_000}, () => {
+describe('on a healthy cluster', () => {
   test('health, status, doctor and node ping report no problem', async () => {
     expect((await run('health', '--wait', 'ok', '--timeout', '30s')).code).toBe(0)
     expect(await run('health', '--explain')).toMatchObject({code: 0, stdout: 'OK\nWRITABLE 2/2   READABLE 2/2\n'})
@@ -100,7 +100,7 @@ describe('on a healthy cluster', {timeout: 60_000}, () => {
   })
 })
 
-describe('the commands for parts of a cluster', {timeout: 60_000}, () => {
+describe('the commands for parts of a cluster', () => {
   test('list masters, routers and servers', async () => {
     expect((await json('master', 'members')).body.data).toEqual([expect.objectContaining({name: 'm1', state: 'up'})])
     expect((await json('master', 'leader')).body.data?.[0]).toMatchObject({duty: expect.any(String), master: 'm1'})
@@ -192,7 +192,7 @@ describe('the commands for parts of a cluster', {timeout: 60_000}, () => {
   })
 })
 
-describe('a change of replicas', {timeout: 60_000}, () => {
+describe('a change of replicas', () => {
   test('is only shown with --dry-run, needs a confirmation, and can be applied later as a plan', async () => {
     const before = await partition(1)
     const [from = 0] = before.replicas
@@ -299,7 +299,7 @@ describe('a change of replicas', {timeout: 60_000}, () => {
   })
 })
 
-describe('doctor mute', {timeout: 60_000}, () => {
+describe('doctor mute', () => {
   test('needs a limited duration, and can be removed', async () => {
     const muted = await run('doctor', 'mute', 'VC104', '--ttl', '1h', '--reason', 'known')
     expect(muted.code).toBe(0)
@@ -310,7 +310,7 @@ describe('doctor mute', {timeout: 60_000}, () => {
   })
 })
 
-describe('a server that is', {timeout: 90_000}, () => {
+describe('a server that is', () => {
   test('frozen is reported within the timeout of one request', async () => {
     const [first] = cluster.servers
     first?.process.signal('SIGSTOP')
@@ -356,7 +356,7 @@ describe('a server that is', {timeout: 90_000}, () => {
   })
 })
 
-describe('a local server', {timeout: 120_000}, () => {
+describe('a local server', () => {
   test('can be restarted, and the cluster is healthy afterwards', async () => {
     const conf = cluster.servers[2]?.conf ?? ''
     const {code, body} = await runJson(['node', 'restart', conf, '--conf', conf, '-y', '--timeout', '100s'])

@@ -43,7 +43,7 @@ beforeAll(async () => {
   await cluster.createSpace({name: 'moved', partition_num: partitionCount, replica_num: 3, dimension: 4})
   const documents = Array.from({length: 60}, (_, n) => ({_id: `d${n}`, v: [n, 1, 2, 3]}))
   await cluster.ask('POST', '/document/upsert?timeout=10000', {db_name: 'db', space_name: 'moved', documents})
-}, 120_000)
+})
 afterAll(async () => {
   room?.close()
   await store?.close()
@@ -92,7 +92,7 @@ async function becomesHealthy(): Promise<void> {
   })
 }
 
-describe('a repair fixes', {timeout: 120_000}, () => {
+describe('a repair fixes', () => {
   const orphan = {id: 77, name: '', space_id: 9, db_id: 1, partition_slot: 0, replicas: [1], leader_name: 1}
   test.each<[code: string, what: string, damage: () => Promise<unknown>]>([
     ['VC114', 'a sequence that is lower than an existing id', () => put('id/partition', 2)],
@@ -141,9 +141,9 @@ test('the masters remove the failure record of a server without replicas', async
   await put('fail/server/9', {nodeID: 9, time_stamp: 1_700_000_000, server})
   await until('the record is gone', async () => (await recordAt('fail/server/9')) === null, settledMs)
   expect((await run('repair VC111 -y')).code).toBe(3)
-}, 120_000)
+})
 
-describe('a server', {timeout: 180_000}, () => {
+describe('a server', () => {
   /** Kills the command with SIGKILL when it has begun its second step. Returns the id of its plan. */
   async function killedInTheMiddle(words: string): Promise<string> {
     const {code, stderr} = await runCli([...words.split(' '), '--conf', cluster.conf], {

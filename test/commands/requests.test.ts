@@ -9,7 +9,7 @@ let cluster: TestCluster
 beforeAll(async () => {
   cluster = await TestCluster.start({ps: 2, embedded: true, withAuth: true})
   await cluster.createSpace({name: 'items', partition_num: 2, replica_num: 1, dimension: 2})
-}, 120_000)
+})
 afterAll(() => cluster?.stop())
 
 const command = (words: string, ...rest: string[]) =>

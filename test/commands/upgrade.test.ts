@@ -8,7 +8,7 @@ describe('upgrade check', () => {
   beforeAll(async () => {
     cluster = await TestCluster.start({embedded: true})
     await cluster.createSpace({name: 'items', partition_num: 1, replica_num: 1, dimension: 2})
-  }, 60_000)
+  })
   afterAll(() => cluster?.stop())
 
   it('names the pause, the formats and the steps', async () => {

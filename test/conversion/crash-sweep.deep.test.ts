@@ -55,7 +55,7 @@ const endings: readonly {what: string; kind: Fault['kind']; next(disk: SimDisk):
   {what: 'an error at', kind: 'EIO', next: (disk) => disk.fork()},
 ]
 
-describe.each(cases)('the conversion of $what', {timeout: 120_000}, ({format, index, prepare}) => {
+describe.each(cases)('the conversion of $what', ({format, index, prepare}) => {
   it.each(endings)('survives $what each disk call', async ({kind, next}) => {
     const first = await diskWithOldData(format)
     const expected = await documentsIn(first, join(data, 'checkpoints', String(index), 'engine'))

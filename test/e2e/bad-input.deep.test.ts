@@ -125,7 +125,7 @@ describe(`a running cluster with bad input (SEED=${seed})`, () => {
       return {path: `/document/${random.pick(['upsert', 'search', 'query', 'delete'])}`, body: body || undefined}
     })
     await everythingIsAlive()
-  }, 120_000)
+  })
 
   it('refuses values of the wrong type in any field, together with the whole batch', async () => {
     const before = await count()
@@ -138,7 +138,7 @@ describe(`a running cluster with bad input (SEED=${seed})`, () => {
     })
     expect(await count()).toBe(before)
     await everythingIsAlive()
-  }, 120_000)
+  })
 
   it('refuses searches, queries and deletes with invalid parts', async () => {
     await sendAll(requestsPerKind, () => {
@@ -167,7 +167,7 @@ describe(`a running cluster with bad input (SEED=${seed})`, () => {
       return {path: `/document/${verb}`, body}
     })
     await everythingIsAlive()
-  }, 120_000)
+  })
 
   it('refuses invalid spaces, databases and administrative requests', async () => {
     const dbsBefore = await cluster.ask<unknown[]>('GET', '/dbs')
@@ -199,7 +199,7 @@ describe(`a running cluster with bad input (SEED=${seed})`, () => {
     })
     expect(await cluster.ask<unknown[]>('GET', '/dbs')).toEqual(dbsBefore)
     await everythingIsAlive()
-  }, 120_000)
+  })
 
   it('refuses vectors with values that JSON does not have', async () => {
     const over = await request(

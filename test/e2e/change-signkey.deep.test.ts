@@ -14,7 +14,7 @@ let cluster: TestCluster
 beforeAll(async () => {
   cluster = await TestCluster.start({embedded: true, withAuth: true, ps: 3, routers: 2})
   await cluster.createSpace({name: 'space', partition_num: 1, replica_num: 3, dimension: 2})
-}, 90_000)
+})
 afterAll(() => cluster?.stop())
 
 async function restart(nodes: TestCluster['all'], signkeys: string): Promise<void> {
@@ -27,7 +27,7 @@ async function restart(nodes: TestCluster['all'], signkeys: string): Promise<voi
   }
 }
 
-test('the signkey changes while every request is answered', {timeout: 300_000}, async () => {
+test('the signkey changes while every request is answered', async () => {
   const failures: string[] = []
   let written = 0
   let isOver = false

@@ -30,7 +30,7 @@ describe('the snapshot of a cluster of three servers', () => {
     await cluster.createSpace({name: 'seen', partition_num: 2, replica_num: 3, dimension: 4})
     const documents = Array.from({length: 200}, (_, n) => ({_id: `d${n}`, v: [n, 1, 2, 3]}))
     await cluster.ask('POST', '/document/upsert?timeout=10000', {db_name: 'db', space_name: 'seen', documents})
-  }, 120_000)
+  })
   afterAll(async () => {
     await observer?.stop()
     await cluster?.stop()
@@ -75,7 +75,7 @@ describe('the snapshot of a cluster of three servers', () => {
       expect(planTransfer(snapshot, partition.id, null).steps).toHaveLength(1)
     }
     expect(snapshot.disks.map((disk) => disk.answered && disk.value.partitions.length)).toEqual([2, 2, 2])
-  }, 60_000)
+  })
 
   it('shows a frozen server as late', async () => {
     const [first] = cluster.servers
@@ -88,7 +88,7 @@ describe('the snapshot of a cluster of three servers', () => {
     } finally {
       first?.process.signal('SIGCONT')
     }
-  }, 60_000)
+  })
 
   it('shows a killed server as degraded partitions', async () => {
     const [, second] = cluster.servers
@@ -108,5 +108,5 @@ describe('the snapshot of a cluster of three servers', () => {
       'VC103 partition 2',
     ])
     expect(found(snapshot).filter((finding) => finding.startsWith('VC101'))).toEqual([])
-  }, 60_000)
+  })
 })

@@ -10,14 +10,14 @@ import {until} from '../harness/until.js'
 const at = {db_name: 'db', space_name: 'space'}
 const count = 40
 
-describe('a server whose log has one damaged record', {timeout: 120_000}, () => {
+describe('a server whose log has one damaged record', () => {
   let cluster: TestCluster
   /** The partition whose write is damaged. */
   let hit = 0
   beforeAll(async () => {
     cluster = await TestCluster.start({masters: 1, ps: 1, routers: 1, embedded: true})
     await cluster.createSpace({name: 'space', partition_num: 2, replica_num: 1, dimension: 2})
-  }, 120_000)
+  })
   afterAll(() => cluster?.stop())
 
   const server = () => {

@@ -46,7 +46,7 @@ beforeAll(async () => {
     async () => (await partitions()).filter(({index_num: indexed}) => indexed > 0).length === 1,
     30_000,
   )
-}, 120_000)
+})
 afterAll(() => cluster?.stop())
 
 it.each([

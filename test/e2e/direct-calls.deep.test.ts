@@ -64,7 +64,7 @@ beforeAll(async () => {
   const isReady = async () =>
     (await request(apartUrl, 'POST', '/document/query', {...at, document_ids: ['d1']}, root)).status
   await until('the other router answers', async () => (await isReady().catch(() => 0)) === 200, 60_000, 100)
-}, 120_000)
+})
 
 afterAll(async () => {
   await Promise.all([cluster?.process.end('SIGKILL'), apart?.end('SIGKILL')])
@@ -117,4 +117,4 @@ test('random requests get the same answers from a router beside the partitions a
   }
   expect(seen).toContain(200)
   expect(seen).toContain(400)
-}, 120_000)
+})

@@ -41,4 +41,4 @@ test('a date range is divided under writes: every document is once in the range 
   await cluster.ask('POST', '/document/upsert', {...space, documents: [{_id: 'd0', t: '2024-02-15', v: [0, 1]}]})
   const twice = await cluster.ask('POST', '/document/query', {...space, document_ids: ['d0']})
   expect(twice).toMatchObject({documents: [{t: '2024-01-15T00:00:00Z'}, {t: '2024-02-15T00:00:00Z'}]})
-}, 180_000)
+})

@@ -38,7 +38,7 @@ describe('a partition server with a failpoint', () => {
     {site: 'wal.append.written', hit: 5},
     {site: 'checkpoint.rename.after', hit: 1},
     {site: 'restore.open.after', hit: 1},
-  ])('has all acknowledged documents after a crash at $site', {timeout: 120_000}, async ({site, hit}) => {
+  ])('has all acknowledged documents after a crash at $site', async ({site, hit}) => {
     await server().process.end('SIGKILL')
     const dying = armed(`${site}=crash:${hit}`)
     dying.start()

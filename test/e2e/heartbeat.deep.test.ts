@@ -172,7 +172,7 @@ describe.each([
     expect(slowest).toBeLessThan(allowedMs(10_000))
     expect(await keys('/test/fail/server/')).toEqual([])
     expect(cluster.servers[0]?.process.output).not.toContain('lost')
-  }, 120_000)
+  })
 
   async function ok(url: string): Promise<boolean> {
     return request(url, 'GET', '/').then(

@@ -10,9 +10,7 @@ import {runCli, runJson, untilHealthy} from '../harness/run-cli.js'
 import {until} from '../harness/until.js'
 import {WholeCluster} from '../harness/whole-cluster.js'
 
-it('masters and routers serve HTTPS to clients with a certificate, also with a renewed one', {
-  timeout: 180_000,
-}, async () => {
+it('masters and routers serve HTTPS to clients with a certificate, also with a renewed one', async () => {
   const authority = await Authority.make()
   const [{cert_file, key_file}, client, renewed] = [
     await authority.sign('node'),

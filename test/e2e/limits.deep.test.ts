@@ -24,7 +24,7 @@ beforeAll(async () => {
   await cluster.ask('POST', '/document/upsert?timeout=60000', {...at, documents: [...documents, large]})
   witness = new PoliteClient({...at, url: cluster.routers[0]?.url ?? '', dimension: 2}, 'd0')
   asking = witness.askWhile(() => !isOver)
-}, 120_000)
+})
 afterAll(() => cluster?.stop())
 
 test.each(Object.keys(limitCases) as LimitName[])(

@@ -44,4 +44,4 @@ test('a server that applies a long log serves its other partitions meanwhile, an
   })
   await restart('')
   await operator.says(['documents', 'count', 'db/long'], /10000/)
-}, 240_000)
+})

@@ -22,7 +22,7 @@ describe('three masters with managed etcds', () => {
   let cluster: TestCluster
   beforeAll(async () => {
     cluster = await TestCluster.start({masters: 3, ps: 2, routers: 2})
-  }, 120_000)
+  })
   afterAll(() => cluster?.stop())
 
   const master = (index: number) => {
@@ -48,38 +48,34 @@ describe('three masters with managed etcds', () => {
     expect(members.map(({name}) => name).sort()).toEqual(['m1', 'm2', 'm3'])
   })
 
-  it.each([0, 1, 2])(
-    'work without master %i, which was killed together with its etcd',
-    async (index) => {
-      await master(index).process.end('SIGKILL')
-      await until('the etcd of the master has ended, too', () => refuses(master(index).etcd))
-      // Requests that were running at the time may fail, but later ones must work again.
-      await until(
-        'a space can be created',
-        async () => {
-          const {body} = await cluster.request('POST', '/dbs/db/spaces?timeout=20000', space(`without${index}`), {
-            quiet: true,
-          })
-          return body.code === 0 || body.code === 220
-        },
-        40_000,
-      )
-      const changed = [{_id: `d${index}`, v: documents[index]?.v}]
-      await cluster.ask('POST', '/document/upsert', {...at, documents: changed})
-      for (const router of [0, 1]) await everyDocumentIsFound(router)
+  it.each([0, 1, 2])('work without master %i, which was killed together with its etcd', async (index) => {
+    await master(index).process.end('SIGKILL')
+    await until('the etcd of the master has ended, too', () => refuses(master(index).etcd))
+    // Requests that were running at the time may fail, but later ones must work again.
+    await until(
+      'a space can be created',
+      async () => {
+        const {body} = await cluster.request('POST', '/dbs/db/spaces?timeout=20000', space(`without${index}`), {
+          quiet: true,
+        })
+        return body.code === 0 || body.code === 220
+      },
+      40_000,
+    )
+    const changed = [{_id: `d${index}`, v: documents[index]?.v}]
+    await cluster.ask('POST', '/document/upsert', {...at, documents: changed})
+    for (const router of [0, 1]) await everyDocumentIsFound(router)
 
-      master(index).process.start()
-      await until(
-        'the restarted master answers',
-        async () => {
-          const answer = await request(master(index).url, 'GET', '/dbs/db/spaces').catch(() => null)
-          return (answer?.body.data as unknown[] | undefined)?.length === index + 2
-        },
-        30_000,
-      )
-    },
-    90_000,
-  )
+    master(index).process.start()
+    await until(
+      'the restarted master answers',
+      async () => {
+        const answer = await request(master(index).url, 'GET', '/dbs/db/spaces').catch(() => null)
+        return (answer?.body.data as unknown[] | undefined)?.length === index + 2
+      },
+      30_000,
+    )
+  })
 
   it('register a partition server through another master if the first one is down', async () => {
     await master(0).process.end('SIGKILL')
@@ -99,7 +95,7 @@ describe('three masters with managed etcds', () => {
         () => false,
       ),
     )
-  }, 90_000)
+  })
 
   it('work again after a stop of all processes', async () => {
     for (const group of [cluster.routers, cluster.servers, cluster.masters]) {
@@ -120,7 +116,7 @@ describe('three masters with managed etcds', () => {
     const spaces = await cluster.ask<{name?: string; space_name?: string}[]>('GET', '/dbs/db/spaces')
     expect(spaces).toHaveLength(4)
     await cluster.ask('POST', '/dbs/db/spaces?timeout=20000', space('afterwards'))
-  }, 90_000)
+  })
 
   function portOf(index: number): string {
     return new URL(master(index).url).host

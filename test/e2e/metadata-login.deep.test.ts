@@ -8,7 +8,7 @@ let cluster: TestCluster
 beforeAll(async () => {
   cluster = await TestCluster.start({embedded: true, withAuth: true})
   await cluster.createSpace({name: 'space', partition_num: 1, replica_num: 1, dimension: 2})
-}, 90_000)
+})
 afterAll(async () => cluster?.stop())
 
 test('commands read the metadata with the configuration file of the cluster', async () => {

@@ -25,7 +25,7 @@ beforeAll(async () => {
     const documents = Array.from({length: 200}, (_, n) => ({_id: `${batch}-${n}`, v: Array(64).fill(n)}))
     await cluster.ask('POST', '/document/upsert?timeout=10000', {...at, documents})
   }
-}, 120_000)
+})
 afterAll(() => cluster?.stop())
 
 interface Fetched {
@@ -61,7 +61,7 @@ it('a replica move with --rate takes at least the time that its bytes need at th
   expect([moved.code, moved.body.error]).toEqual([0, undefined])
   const one = (await fetched()).find((each) => each.bytesPerSecond === bytesPerSecond)
   expect(one?.ms).toBeGreaterThan(((one?.bytes ?? 0) / bytesPerSecond - 1) * 1_000)
-}, 120_000)
+})
 
 /**
  * Starts a move that would take a minute. It reports what it waits for. It is interrupted, then resumed until a

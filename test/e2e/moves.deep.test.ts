@@ -178,7 +178,7 @@ describe('four servers with two partitions of three replicas', () => {
       {ps: 4, psLines: 'raft_retain_logs = 20\nraft_truncate_count = 1'},
       {partition_num: 2, replica_num: 3},
     )
-  }, 120_000)
+  })
   afterAll(() => cluster?.stop())
 
   const all = [1, 2, 3, 4]
@@ -215,7 +215,7 @@ describe('four servers with two partitions of three replicas', () => {
       })
     }
     await traffic.stopAndCheck()
-  }, 150_000)
+  })
 
   it.each(['target', 'source', 'leader'] as const)(
     'complete a move although its %s is killed meanwhile',
@@ -236,7 +236,6 @@ describe('four servers with two partitions of three replicas', () => {
       expect((await partitions(cluster))[1]?.replicas).toEqual(all.filter((node) => node !== from))
       await traffic.stopAndCheck()
     },
-    150_000,
   )
 
   it('can cancel a move whose target does not answer', async () => {
@@ -254,14 +253,14 @@ describe('four servers with two partitions of three replicas', () => {
     target.process.signal('SIGCONT')
     await whenAllAnswer(cluster)
     expect((await partitions(cluster))[0]?.replicas).toEqual(before)
-  }, 90_000)
+  })
 
   it('transfer the leadership to a given replica', async () => {
     const {followers} = await free(1)
     const [to = 0] = followers
     await cluster.ask('POST', '/partitions/transfer_leader', {partition_ids: [1], node_id: to})
     await until('the metadata has the new leader', async () => (await partitions(cluster))[0]?.leader_name === to)
-  }, 30_000)
+  })
 
   it('rebuild the replicas of a failed server elsewhere, and quarantine its old replicas when it returns', async () => {
     const traffic = new Traffic(cluster)
@@ -285,7 +284,7 @@ describe('four servers with two partitions of three replicas', () => {
     expect(aside.length).toBeGreaterThan(0)
     for (const {directory} of aside) expect(await readdir(directory)).toEqual(['aside.json', 'data', 'meta', 'raft'])
     await traffic.stopAndCheck()
-  }, 150_000)
+  })
 
   it('refuse a change that would lose the majority, and remove a dead replica if the others are a majority', async () => {
     const {leader, followers} = await free(1)
@@ -305,7 +304,7 @@ describe('four servers with two partitions of three replicas', () => {
     const added = {partition_ids: [1], node_id: dead, method: 0}
     await cluster.ask('POST', '/partitions/change_member?timeout=30000', added)
     expect((await partitions(cluster))[0]?.replicas).toEqual([leader, other, dead].sort((a, b) => a - b))
-  }, 120_000)
+  })
 
   it('add a replica to every partition of a space, and remove one again', async () => {
     const space = async () => (await cluster.ask<{replica_num: number}>('GET', '/dbs/db/spaces/s')).replica_num
@@ -320,7 +319,7 @@ describe('four servers with two partitions of three replicas', () => {
     expect((await change(0)).body.msg).toContain('no server can take one more replica')
     expect((await change(1)).body).toMatchObject({code: 0})
     expect(await space()).toBe(3)
-  }, 120_000)
+  })
 })
 
 describe('a server that does not return', () => {
@@ -328,7 +327,7 @@ describe('a server that does not return', () => {
   beforeAll(async () => {
     const shape = {ps: 4, global: 'auto_recover_ps = true', psLines: 'replica_auto_recover_time = 4'}
     cluster = await clusterWith(shape, {partition_num: 1, replica_num: 3})
-  }, 120_000)
+  })
   afterAll(() => cluster?.stop())
 
   it('is replaced automatically, and gets a new node id if its disk was lost', async () => {
@@ -349,7 +348,7 @@ describe('a server that does not return', () => {
     await whenAllAnswer(cluster)
     expect([...(await held(cluster)).keys()].sort()).toEqual([1, 2, 3, 4, 5].filter((node) => node !== victim))
     await traffic.stopAndCheck()
-  }, 120_000)
+  })
 
   it('is not replaced if it returns in time', async () => {
     const change = await changeOf(cluster, 1)
@@ -369,14 +368,14 @@ describe('a server that does not return', () => {
     )
     expect((await partitions(cluster))[0]?.replicas).toEqual(before)
     expect(await changeOf(cluster, 1)).toEqual(change)
-  }, 120_000)
+  })
 })
 
 describe('three masters', () => {
   let cluster: TestCluster
   beforeAll(async () => {
     cluster = await clusterWith({masters: 3, ps: 2}, {partition_num: 1, replica_num: 1})
-  }, 180_000)
+  })
   afterAll(() => cluster?.stop())
 
   it('complete a move whose master was killed, even if the partition has only one replica', async () => {
@@ -393,7 +392,7 @@ describe('three masters', () => {
     expect(await ended(cluster, 1, 90_000)).toMatchObject({state: 'done'})
     expect((await partitions(cluster))[0]?.replicas).toEqual([to])
     await traffic.stopAndCheck()
-  }, 180_000)
+  })
 
   it('a partition that was made from others moves with all their documents', async () => {
     const space = {db_name: 'db', space_name: 'split'}
@@ -416,5 +415,5 @@ describe('three masters', () => {
       document_ids: ids,
     })
     expect(documents.filter(({code = 0}) => code === 0)).toHaveLength(400)
-  }, 180_000)
+  })
 })

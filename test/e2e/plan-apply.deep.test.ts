@@ -33,7 +33,7 @@ describe('a plan on a cluster of four servers', () => {
     cluster = await TestCluster.start({ps: 4, embedded: true})
     observer = new ClusterObserver(cluster, nodeTimeoutMs)
     await cluster.createSpace({name: 'moved', partition_num: 3, replica_num: 3, dimension: 4})
-  }, 120_000)
+  })
   afterAll(async () => {
     await observer?.stop()
     await cluster?.stop()
@@ -75,12 +75,12 @@ describe('a plan on a cluster of four servers', () => {
     const undo = planOf({...plan, preconditions: [], steps, verify: []}, env.clock.wallMs())
     expect(await runPlan(undo, run)).toMatchObject({state: 'applied', error: null})
     expect(held(await look()).map(({id}) => id)).toEqual(before)
-  }, 120_000)
+  })
 
   it('transfers a leadership, and the cluster is healthy afterwards', async () => {
     const plan = planTransfer(await look(), partitionId(1), null)
     expect(await runPlan(plan, parts())).toMatchObject({state: 'applied', unmet: []})
     await until('the cluster is healthy again', async () => healthOf(await look()).word === 'OK')
     expect(examine(await look(), {severity: 'warning'}).findings).toEqual([])
-  }, 60_000)
+  })
 })

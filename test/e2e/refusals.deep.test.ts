@@ -157,7 +157,7 @@ describe('a start is refused', () => {
     const running = new NodeProcess('embedded', ['master', '--conf', first.conf], noEtcd)
     running.start()
     try {
-      await expect.poll(() => running.output, {timeout: 20_000}).toContain('master http')
+      await expect.poll(() => running.output).toContain('master http')
       const [otherApi = 0, otherPeer = 0, otherClient = 0] = await freePorts(3)
       const otherPorts = {api_port: otherApi, etcd_peer_port: otherPeer, etcd_client_port: otherClient}
       const second = await configure('embedded-again', {...otherPorts, data: `["${first.data}"]`})

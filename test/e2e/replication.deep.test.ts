@@ -36,7 +36,7 @@ describe('a space with three replicas', () => {
       index: 'HNSW',
       fields: [{name: 'n', type: 'integer', index: {name: 'n', type: 'INVERTED'}}],
     })
-  }, 120_000)
+  })
   afterAll(() => cluster?.stop())
 
   /** Writes documents and returns the number of those that were acknowledged. */
@@ -132,7 +132,7 @@ describe('a space with three replicas', () => {
       },
       30_000,
     )
-  }, 180_000)
+  })
 
   it('sends a checkpoint to a replica that has missed too many log entries', async () => {
     const {node} = await leaderOf(0)
@@ -159,7 +159,7 @@ describe('a space with three replicas', () => {
     expect(lines.join('')).toContain('partition.snapshot.arrived')
     expect(await missing('leader')).toEqual([])
     expect(await missing('random')).toEqual([])
-  }, 120_000)
+  })
 
   it('transfers the leadership when a server is stopped with SIGTERM', async () => {
     const {node, term} = await leaderOf(1)
@@ -172,7 +172,7 @@ describe('a space with three replicas', () => {
     expect((await leaderOf(1)).term).toBeGreaterThan(term)
     victim?.process.start()
     await cluster.whenReady()
-  }, 60_000)
+  })
 
   it('acknowledges no write without a majority, and accepts writes again with one', async () => {
     const [first, second] = cluster.servers
@@ -184,7 +184,7 @@ describe('a space with three replicas', () => {
     await cluster.whenReady()
     await until('writes go on', async () => (await write('after', 10, 3_000)) === 10, 30_000)
     expect(await missing('leader')).toEqual([])
-  }, 90_000)
+  })
 
   /** Returns the position of a node in the list of the cluster's servers. */
   async function indexOf(node: number): Promise<number> {

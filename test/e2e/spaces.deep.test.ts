@@ -28,7 +28,7 @@ describe('spaces with concurrent requests', () => {
   beforeAll(async () => {
     cluster = await TestCluster.start({masters: 3, ps: 2})
     await cluster.ask('POST', '/dbs/db')
-  }, 120_000)
+  })
   afterAll(() => cluster?.stop())
 
   const viaMaster = (index: number, method: string, path: string, body?: unknown): Promise<Answer> =>
@@ -94,7 +94,7 @@ describe('spaces with concurrent requests', () => {
       expect((await viaMaster(round % 2, 'DELETE', `/dbs/db/spaces/${name}`)).body.code).toBe(0)
     }
     await isAsBefore({keys: [], directories: []})
-  }, 60_000)
+  })
 
   it('exist or do not exist after a concurrent creation and deletion', async () => {
     const before = await keysAndDirectories()
@@ -110,7 +110,7 @@ describe('spaces with concurrent requests', () => {
       expect(await names()).toEqual([])
     }
     await isAsBefore(before)
-  }, 60_000)
+  })
 
   it('answer every request with a code while they are created and deleted', async () => {
     const before = await keysAndDirectories()
@@ -142,7 +142,7 @@ describe('spaces with concurrent requests', () => {
     expect([...codes]).toContain(6)
     for (const {process} of cluster.all) expect(process.isRunning, process.output).toBe(true)
     await isAsBefore(before)
-  }, 60_000)
+  })
 
   it('are not created partially if the request times out', async () => {
     const before = await keysAndDirectories()
@@ -165,7 +165,7 @@ describe('spaces with concurrent requests', () => {
       await cluster.ask('DELETE', '/dbs/db/spaces/hurried')
     }
     await isAsBefore(before)
-  }, 60_000)
+  })
 
   it('are removed if a server is killed or frozen during their creation', async () => {
     const before = await keysAndDirectories()
@@ -189,7 +189,7 @@ describe('spaces with concurrent requests', () => {
     expect(answer.body.code, JSON.stringify(answer.body)).toBe(0)
     await cluster.ask('DELETE', '/dbs/db/spaces/afterwards')
     await isAsBefore(before)
-  }, 90_000)
+  })
 
   it('are completed or removed if their master is killed during their creation', async () => {
     const before = await keysAndDirectories()
@@ -212,5 +212,5 @@ describe('spaces with concurrent requests', () => {
     first?.process.start()
     await until('the restarted master answers', async () => (await viaMaster(0, 'GET', '/')).body.code === 0, 30_000)
     await isAsBefore(before)
-  }, 90_000)
+  })
 })

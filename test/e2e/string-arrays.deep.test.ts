@@ -30,7 +30,7 @@ async function expectAsWritten({url}: WholeCluster, name: string): Promise<void>
   }
 }
 
-test('through partial updates, a crash and a backup', {timeout: 120_000}, async () => {
+test('through partial updates, a crash and a backup', async () => {
   const directory = await mkdtemp(join(tmpdir(), 'string-arrays-'))
   let cluster = await WholeCluster.start({directory})
   try {

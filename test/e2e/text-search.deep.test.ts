@@ -19,7 +19,7 @@ beforeAll(async () => {
     index: 'HNSW',
     fields: [{name: 'title', type: 'string', index: {name: 'words', type: 'FTS'}}],
   })
-}, 120_000)
+})
 afterAll(() => cluster?.stop())
 
 async function write(count: number): Promise<void> {

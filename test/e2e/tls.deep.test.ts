@@ -15,9 +15,7 @@ async function swapAddresses(servers: TestCluster['servers']): Promise<void> {
   }
 }
 
-it('a cluster with mutual TLS replicates documents, answers requests, and works after two servers have swapped their addresses and one is lost', {
-  timeout: 120_000,
-}, async () => {
+it('a cluster with mutual TLS replicates documents, answers requests, and works after two servers have swapped their addresses and one is lost', async () => {
   const authority = await Authority.make()
   const {cert_file, key_file} = await authority.sign('node')
   const files = Object.entries({cert_file, key_file, ca_file: authority.ca_file})

@@ -28,4 +28,4 @@ test('a space that is created after the metadata was read, and before the server
     return call(...args)
   })
   expect(healthOf(await collectSnapshot(session)).partitions).toMatchObject({ok: 1, orphan: 0})
-}, 180_000)
+})

@@ -59,7 +59,7 @@ describe('traces', () => {
     const psLines = `[tracer]\nhost = "127.0.0.1:${port}"\nsample_type = "const"\nsample_param = 0\n`
     cluster = await TestCluster.start({ps: 2, embedded: true, psLines})
     await cluster.createSpace({name: 'items', partition_num: 2, replica_num: 1, dimension: 2})
-  }, 60_000)
+  })
   afterAll(async () => {
     collector.close()
     await cluster?.stop()

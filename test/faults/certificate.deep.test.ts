@@ -5,9 +5,7 @@ import {until} from '../harness/until.js'
 import {test} from '../harness/with-etcd.js'
 import {ClusterUnderFault} from './cluster-under-fault.js'
 
-test('a certificate is named before and after it expires, and renewing it needs no restart', {
-  timeout: 240_000,
-}, async () => {
+test('a certificate is named before and after it expires, and renewing it needs no restart', async () => {
   const authority = await Authority.make()
   const files = Object.entries({...(await authority.sign('node')), ca_file: authority.ca_file})
   const global = `[tls]\n${files.map(([key, path]) => `${key} = "${path}"`).join('\n')}`

@@ -1,7 +1,6 @@
 import {afterAll, beforeAll, expect} from 'vitest'
 import {fakeTime} from '../chaos/private-machines.js'
 import {NodeProcess} from '../harness/cluster.js'
-import {until} from '../harness/until.js'
 import {describe, test} from '../harness/with-etcd.js'
 import {ClusterUnderFault} from './cluster-under-fault.js'
 
@@ -12,7 +11,7 @@ describeWithClock('a clock is an hour slow', {timeout: 120_000}, () => {
   let wrong: NodeProcess | undefined
   beforeAll(async () => {
     under = await ClusterUnderFault.start({ps: 1})
-  }, 120_000)
+  })
   afterAll(async () => {
     await wrong?.end('SIGKILL')
     await under?.stop()
@@ -24,7 +23,7 @@ describeWithClock('a clock is an hour slow', {timeout: 120_000}, () => {
     const environment = {LD_PRELOAD: fakeTime ?? '', FAKETIME: '-3600s', FAKETIME_DONT_FAKE_MONOTONIC: '1'}
     wrong = new NodeProcess('slow', args, environment)
     wrong.start()
-    await until('it serves', () => /^in \d+ ms /m.test(wrong?.output ?? ''), 60_000)
+    await wrong.whenReady()
     return async () => {
       await wrong?.end()
       right?.start()

@@ -12,7 +12,7 @@ const quotaBytes = 8_000_000
 const key = '/other/history'
 const chunk = 'x'.repeat(100_000)
 
-describe('etcd', {timeout: 120_000}, () => {
+describe('etcd', () => {
   let etcd: TestEtcd
   let client: Etcd3
   let under: ClusterUnderFault
@@ -22,7 +22,7 @@ describe('etcd', {timeout: 120_000}, () => {
     const port = etcd.endpoint.split(':')[1]
     const global = `self_manage_etcd = true\n[etcd]\naddress = ["127.0.0.1"]\netcd_client_port = ${port}`
     under = await ClusterUnderFault.start({ps: 1, global})
-  }, 120_000)
+  })
   afterAll(async () => {
     client?.close()
     await under?.stop()

@@ -4,7 +4,7 @@ import {until} from '../harness/until.js'
 import {test} from '../harness/with-etcd.js'
 import {Operator} from './operator.js'
 
-test('a server is lost for good while its only replica moves, and both replicas vote', {timeout: 240_000}, async () => {
+test('a server is lost for good while its only replica moves, and both replicas vote', async () => {
   vi.stubEnv('VEARCHCTL_FAILPOINTS', 'leadership.transfer.before=crash')
   const cluster = await TestCluster.start({ps: 2}).finally(() => vi.unstubAllEnvs())
   onTestFinished(() => cluster.stop())

@@ -3,13 +3,13 @@ import {TestCluster} from '../harness/cluster.js'
 import {describe, test} from '../harness/with-etcd.js'
 import {Operator} from './operator.js'
 
-describe('three masters', {timeout: 120_000}, () => {
+describe('three masters', () => {
   let cluster: TestCluster
   let operator: Operator
   beforeAll(async () => {
     cluster = await TestCluster.start({masters: 3, ps: 0})
     operator = await Operator.with(cluster.conf)
-  }, 120_000)
+  })
   afterAll(async () => {
     await cluster?.stop()
     await operator?.leave()

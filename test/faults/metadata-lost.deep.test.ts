@@ -7,9 +7,7 @@ import {ClusterUnderFault} from './cluster-under-fault.js'
 let under: ClusterUnderFault
 afterEach(() => under.stop())
 
-test('all metadata is lost: the master says how to bring back a backup, and that works', {
-  timeout: 180_000,
-}, async () => {
+test('all metadata is lost: the master says how to bring back a backup, and that works', async () => {
   under = await ClusterUnderFault.start({ps: 1})
   const {cluster, operator} = under
   const [[master], [server]] = [cluster.masters, cluster.servers]

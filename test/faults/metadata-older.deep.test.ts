@@ -7,9 +7,7 @@ import {ClusterUnderFault} from './cluster-under-fault.js'
 let under: ClusterUnderFault
 afterEach(() => under.stop())
 
-test('etcd is restored to an earlier time: one finding says so, and its command brings the newer space back', {
-  timeout: 240_000,
-}, async () => {
+test('etcd is restored to an earlier time: one finding says so, and its command brings the newer space back', async () => {
   under = await ClusterUnderFault.start({ps: 1})
   const {cluster, operator} = under
   const [[master], [server]] = [cluster.masters, cluster.servers]

@@ -8,11 +8,11 @@ import {until} from '../harness/until.js'
 import {describe, test} from '../harness/with-etcd.js'
 import {ClusterUnderFault} from './cluster-under-fault.js'
 
-describe('the data of a replica', {timeout: 120_000}, () => {
+describe('the data of a replica', () => {
   let under: ClusterUnderFault
   beforeAll(async () => {
     under = await ClusterUnderFault.start({ps: 2})
-  }, 120_000)
+  })
   afterAll(() => under?.stop())
 
   const first = () => {
@@ -103,11 +103,11 @@ describe('the data of a replica', {timeout: 120_000}, () => {
   })
 })
 
-describe('all data', {timeout: 120_000}, () => {
+describe('all data', () => {
   let under: ClusterUnderFault
   beforeAll(async () => {
     under = await ClusterUnderFault.start()
-  }, 120_000)
+  })
   afterAll(() => under?.stop())
   const missing = (): never => {
     throw new Error('there are three servers')

@@ -8,9 +8,7 @@ import {ClusterUnderFault} from './cluster-under-fault.js'
 let under: ClusterUnderFault
 afterEach(() => under?.stop())
 
-test('a busy machine is no fault; the only router is killed, and returns with a wrong key', {
-  timeout: 180_000,
-}, async () => {
+test('a busy machine is no fault; the only router is killed, and returns with a wrong key', async () => {
   under = await ClusterUnderFault.start({ps: 1})
   const {cluster, operator} = under
   const [router] = cluster.routers
@@ -44,7 +42,7 @@ test('a busy machine is no fault; the only router is killed, and returns with a 
   await operator.isHealthyAfter('correcting its signkey')
 })
 
-test('one of two routers is killed, and its lease ends', {timeout: 180_000}, async () => {
+test('one of two routers is killed, and its lease ends', async () => {
   under = await ClusterUnderFault.start({ps: 1, routers: 2})
   const {cluster, operator} = under
   const addresses = cluster.routers.map(({url}) => url.replace('http://', ''))

@@ -4,11 +4,11 @@ import {until} from '../harness/until.js'
 import {describe, test} from '../harness/with-etcd.js'
 import {ClusterUnderFault} from './cluster-under-fault.js'
 
-describe('partition servers', {timeout: 120_000}, () => {
+describe('partition servers', () => {
   let under: ClusterUnderFault
   beforeAll(async () => {
     under = await ClusterUnderFault.start({ps: 4})
-  }, 120_000)
+  })
   afterAll(() => under?.stop())
 
   test('one crashed: it is to be started again before its replicas are rebuilt', async () => {

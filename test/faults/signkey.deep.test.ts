@@ -5,7 +5,7 @@ import {test} from '../harness/with-etcd.js'
 import {ClusterUnderFault} from './cluster-under-fault.js'
 import {Operator} from './operator.js'
 
-test('every verdict begins with a wrong signkey of the operator', {timeout: 120_000}, async () => {
+test('every verdict begins with a wrong signkey of the operator', async () => {
   const under = await ClusterUnderFault.start({ps: 1, withAuth: true})
   const conf = join(under.cluster.directory, 'operator.toml')
   const text = await readFile(under.cluster.conf, 'utf8')

@@ -5,7 +5,6 @@ import {test} from '../harness/with-etcd.js'
 import {ClusterUnderFault} from './cluster-under-fault.js'
 
 const items = {db_name: 'db', space_name: 'items'}
-const timeout = 240_000
 
 let under: ClusterUnderFault
 afterEach(() => under?.stop())
@@ -23,7 +22,7 @@ function write(): Promise<unknown> {
   return under.cluster.request('POST', '/document/upsert?timeout=1000', {...items, documents: [{_id: 'd0', v: [1, 2]}]})
 }
 
-test('the engine of the only replica hangs', {timeout}, async () => {
+test('the engine of the only replica hangs', async () => {
   under = await ClusterUnderFault.start({ps: 1})
   await restartWith('apply.write.before=delay:600000')
   await write()
@@ -39,7 +38,7 @@ test('the engine of the only replica hangs', {timeout}, async () => {
   expect(await under.documents()).toHaveLength(100)
 })
 
-test('an engine that fails again and again leaves a trace, and is not called damaged', {timeout}, async () => {
+test('an engine that fails again and again leaves a trace, and is not called damaged', async () => {
   under = await ClusterUnderFault.start({ps: 1})
   await restartWith('apply.write.before=error:2,apply.write.after=error:6,apply.after=error:20')
   const isReported = async () => {
@@ -58,7 +57,7 @@ test('an engine that fails again and again leaves a trace, and is not called dam
   expect(await under.documents()).toHaveLength(100)
 })
 
-test('a partition takes all the load', {timeout}, async () => {
+test('a partition takes all the load', async () => {
   under = await ClusterUnderFault.start({ps: 1})
   for (let read = 0; read < 400; read++) await under.documents(['d0'])
   const {stdout, code} = await under.operator.names(

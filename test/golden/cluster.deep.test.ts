@@ -57,7 +57,7 @@ if (isWriting) {
   })
 }
 
-describe.each(formats.filter(opensHere))('%s', {timeout: 120_000}, (name) => {
+describe.each(formats.filter(opensHere))('%s', (name) => {
   let directory: string
   let cluster: WholeCluster
   let expected: WrittenCluster
@@ -66,7 +66,7 @@ describe.each(formats.filter(opensHere))('%s', {timeout: 120_000}, (name) => {
     expected = parseJson(await readFile(join(here, name, 'acknowledged.json'), 'utf8')) as WrittenCluster
     await unpack('data')
     cluster = await WholeCluster.start({directory, servers: serversOfCluster})
-  }, 120_000)
+  })
   afterAll(async () => {
     await cluster?.process.end('SIGKILL')
     await rm(directory, {recursive: true, force: true})

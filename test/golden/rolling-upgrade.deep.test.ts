@@ -124,7 +124,7 @@ describe.skipIf(!hasReleases).each(releases)('a rolling upgrade from %s', {timeo
     })
     await cluster.ask('POST', '/document/upsert', {...space, documents: escaped})
     load = new Load(cluster)
-  }, 300_000)
+  })
 
   afterAll(async () => {
     await load?.stop().catch(() => {})

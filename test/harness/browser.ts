@@ -8,6 +8,7 @@ import {createRequire} from 'node:module'
 import {delimiter, join} from 'node:path'
 import {type Browser, type BrowserContextOptions, chromium, type Page} from 'playwright-core'
 import {expect} from 'vitest'
+import {allowedMs} from './repeatable.js'
 
 const path = (process.env.PATH ?? '').split(delimiter).map((directory) => join(directory, 'chromium'))
 const executablePath = path.find((file) => existsSync(file))
@@ -42,7 +43,7 @@ export async function visit(browser: Browser, url: string, options: BrowserConte
     // An answer that is an error is logged by the browser, and shown by the page.
     if (message.type() === 'error' && !/Failed to load resource/.test(message.text())) faults.push(message.text())
   })
-  page.setDefaultTimeout(30_000)
+  page.setDefaultTimeout(allowedMs(30_000))
   await page.goto(url)
   return {page, faults}
 }

@@ -8,12 +8,15 @@ import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {packageRoot} from '../../src/env/process/package-root.js'
 import {freePorts} from './etcd.js'
-import {until} from './until.js'
+import {allowedMs} from './repeatable.js'
+import {holdsWithin, until} from './until.js'
 
 export const binary = join(packageRoot, 'bin', 'run.cjs')
 
 /** Flags for Node.js itself, which `vitest.config.ts` sets. Benchmarks have none. */
 export const nodeFlags = process.env.NODE_FLAGS?.split(' ').filter(Boolean) ?? []
+
+const readyMs = 90_000
 
 export interface Envelope {
   readonly code: number
@@ -59,6 +62,13 @@ export class NodeProcess {
 
   get isRunning(): boolean {
     return this.#child !== null && this.#child.exitCode === null && this.#child.signalCode === null
+  }
+
+  /** Waits until the process reports that its roles are ready. The error has what it has printed. */
+  async whenReady(): Promise<void> {
+    const isReady = () => /^in \d+ ms /m.test(this.output)
+    await holdsWithin(() => isReady() || !this.isRunning, allowedMs(readyMs))
+    if (!isReady()) throw new Error(`${this.label} ${this.isRunning ? 'is not ready' : 'has ended'}:\n${this.output}`)
   }
 
   signal(name: NodeJS.Signals): void {
@@ -141,7 +151,7 @@ export class TestCluster {
   async whenReady(): Promise<void> {
     try {
       // Requests without a pause would take the processor from the nodes that start.
-      await until('every node is ready', () => this.#isReady(), 90_000, 200)
+      await until('every node is ready', () => this.#isReady(), readyMs, 200)
     } catch (thrown) {
       const printed = this.all.map(({process: {label, output}}) => `--- ${label}\n${output.slice(-3_000)}`).join('\n')
       throw new Error(`${(thrown as Error).message}\n${printed}`)

@@ -18,7 +18,7 @@ describe.skipIf(program === undefined)('the routes of a router', () => {
   beforeAll(async () => {
     cluster = await TestCluster.start({embedded: true, withAuth: true})
     await cluster.createSpace({name: 'space', partition_num: 1, replica_num: 1, dimension: 2})
-  }, 120_000)
+  })
   afterAll(() => cluster?.stop())
 
   test('answer generated requests as /openapi.json says', async () => {
@@ -42,7 +42,7 @@ describe.skipIf(program === undefined)('the routes of a router', () => {
     expect(code, output).toBe(0)
     // The router still serves after all of them.
     expect((await cluster.request('GET', '/dbs/db/spaces/space')).body.code).toBe(0)
-  }, 240_000)
+  })
 })
 
 function run(command: string, args: readonly string[], cwd: string): Promise<{code: number | null; output: string}> {

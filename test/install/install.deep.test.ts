@@ -39,7 +39,7 @@ it('every dependency has an exact version', () => {
   expect(Object.entries(dependencies).filter(([, range]) => valid(range) === null)).toEqual([])
 })
 
-describe('the installed package', {timeout: 120_000}, () => {
+describe('the installed package', () => {
   let directory: string
   let project: string
   let prefix: string
@@ -71,7 +71,7 @@ describe('the installed package', {timeout: 120_000}, () => {
   afterAll(async () => {
     locked?.close()
     await rm(directory, {recursive: true, force: true})
-  }, 300_000)
+  })
 
   /** Installs into a project, together with the packages that are needed to compile a program against it. */
   async function installFromGit(): Promise<void> {

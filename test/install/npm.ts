@@ -53,7 +53,7 @@ export async function run(
   const [code] = await once(child, 'close').catch((thrown: Error) => [thrown.cause ?? thrown])
   if (code === 0) return stdout.trim()
   const output = `${command} ${args.join(' ')} ended with ${code}:\n${stdout}${stderr.slice(-1_500)}`
-  if (command === 'npm' && unreachable.test(output)) throw new RegistryUnreachable(`npm reaches no registry: ${output}`)
+  if (command === 'npm' && unreachable.test(stderr)) throw new RegistryUnreachable(`npm reaches no registry: ${output}`)
   throw new Error(output)
 }
 

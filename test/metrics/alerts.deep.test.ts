@@ -58,34 +58,30 @@ test('every alert has the next command, and the check that it names exists', asy
   }
 })
 
-test.skipIf(!hasPrometheus)(
-  'the alerts are silent without a fault, and name a dead server',
-  {timeout: 180_000},
-  async () => {
-    execFileSync('promtool', ['check', 'rules', path])
-    expect(rules.length).toBeGreaterThan(5)
-    cluster = await MonitoredCluster.start(2)
-    await cluster.fill(2)
-    const scraping = await TestPrometheus.start(cluster.monitors)
-    prometheus = scraping
-    await until(
-      'the partition is scraped',
-      async () => (await scraping.query('vearch_partition_has_leader')).length === 2,
-    )
-    let empty: string[] = []
-    const hasFigures = async () => {
-      empty = await emptyPanels(scraping)
-      return empty.length === 0
-    }
-    await until('every panel shows something', hasFigures).catch(() => expect(empty).toEqual([]))
-    // The disk of the machine that runs the test may be full.
-    expect((await alertsIn(scraping)).filter((name) => name !== 'VearchDiskNearlyFull')).toEqual([])
+test.skipIf(!hasPrometheus)('the alerts are silent without a fault, and name a dead server', async () => {
+  execFileSync('promtool', ['check', 'rules', path])
+  expect(rules.length).toBeGreaterThan(5)
+  cluster = await MonitoredCluster.start(2)
+  await cluster.fill(2)
+  const scraping = await TestPrometheus.start(cluster.monitors)
+  prometheus = scraping
+  await until(
+    'the partition is scraped',
+    async () => (await scraping.query('vearch_partition_has_leader')).length === 2,
+  )
+  let empty: string[] = []
+  const hasFigures = async () => {
+    empty = await emptyPanels(scraping)
+    return empty.length === 0
+  }
+  await until('every panel shows something', hasFigures).catch(() => expect(empty).toEqual([]))
+  // The disk of the machine that runs the test may be full.
+  expect((await alertsIn(scraping)).filter((name) => name !== 'VearchDiskNearlyFull')).toEqual([])
 
-    await cluster.nodes[1]?.end('SIGKILL')
-    const expected = ['VearchPartitionWithoutLeader', 'VearchServerDown']
-    await until('both alerts fire', async () => {
-      const fired = await alertsIn(scraping)
-      return expected.every((name) => fired.includes(name))
-    })
-  },
-)
+  await cluster.nodes[1]?.end('SIGKILL')
+  const expected = ['VearchPartitionWithoutLeader', 'VearchServerDown']
+  await until('both alerts fire', async () => {
+    const fired = await alertsIn(scraping)
+    return expected.every((name) => fired.includes(name))
+  })
+})

@@ -13,7 +13,7 @@ const isAbsent = (name: string) =>
 let cluster: MonitoredCluster | undefined
 afterEach(() => cluster?.stop())
 
-test('a process has its metrics and probes on the monitoring port of each role', {timeout: 120_000}, async () => {
+test('a process has its metrics and probes on the monitoring port of each role', async () => {
   cluster = await MonitoredCluster.start()
   await cluster.fill(1)
   await cluster.search()

@@ -42,7 +42,7 @@ async function configWithRecords(records: number) {
 
 const dataOf = ({config}: Awaited<ReturnType<typeof configWithRecords>>) => readdir(config.global.data[0] ?? '')
 
-describe('migrateToEtcd', {timeout: 60_000}, () => {
+describe('migrateToEtcd', () => {
   test('copies everything except records with a lease', async () => {
     const request = await configWithRecords(300)
     const {records, before} = await migrateToEtcd(env, request)

@@ -33,7 +33,7 @@ async function confWith(name: string, masters: readonly string[]): Promise<strin
   return conf
 }
 
-test('one master with embedded metadata becomes three with etcd', {timeout: 180_000}, async () => {
+test('one master with embedded metadata becomes three with etcd', async () => {
   cluster = await TestCluster.start({embedded: true, withAuth: true})
   await cluster.createSpace({name: 'items', partition_num: 1, replica_num: 1, dimension: 2})
   const names = {db_name: 'db', space_name: 'items'}

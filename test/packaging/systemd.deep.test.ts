@@ -31,7 +31,7 @@ test.skipIf(!isInstalled('systemd-analyze'))('systemd accepts the unit', async (
   expect(execFileSync('systemd-analyze', ['verify', path], {encoding: 'utf8', stdio: 'pipe'})).toBe('')
 })
 
-test('a node tells systemd that it is ready, that it lives, and that it stops', {timeout: 90_000}, async () => {
+test('a node tells systemd that it is ready, that it lives, and that it stops', async () => {
   const [told, program] = [join(directory, 'told'), join(directory, 'systemd-notify')]
   await writeFile(program, `#!/bin/sh\necho "$1" >> ${told}\n`)
   await chmod(program, 0o755)
@@ -58,7 +58,7 @@ messagebus:x:100:100::/:/usr/sbin/nologin
 vearch:x:990:990::/var/lib/vearch:/usr/sbin/nologin
 `
 
-test.skipIf(!hasContainers)('systemd runs every role by the unit', {timeout: 240_000}, async () => {
+test.skipIf(!hasContainers)('systemd runs every role by the unit', async () => {
   const unit = await readFile('packaging/systemd/vearch@.service', 'utf8')
   const container = await SystemdContainer.start(directory, {
     'etc/passwd': users,

@@ -228,7 +228,7 @@ const mounted = mountOf('96m')
 afterAll(() => mounted?.unmount())
 
 describe.skipIf(mounted === null)('a real disk that is full, under a real engine', () => {
-  it('is noticed before the engine meets it', {timeout: 180_000}, async () => {
+  it('is noticed before the engine meets it', async () => {
     const root = mounted?.root ?? ''
     const server = await serverOn(join(root, 'data'), systemDisk, {rate: 0.7})
     try {

@@ -89,4 +89,4 @@ it('every acknowledged document is still there after kill -9 during indexing and
   } catch (thrown) {
     throw new Error(`replay with SEED=${seed}`, {cause: thrown})
   }
-}, 180_000)
+})

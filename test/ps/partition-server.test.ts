@@ -324,7 +324,7 @@ it('a server does not take a node id that is live at another address', async () 
   await expect(server({data: root}).start()).rejects.toMatchObject({errorName: 'NODE_ID_LIVE_ELSEWHERE'})
   expect((await store.get(key))?.lease).toBe(id)
   await store.revokeLease(id)
-}, 20_000)
+})
 
 describe('a running partition server', () => {
   async function serving(): Promise<PartitionServer> {

@@ -72,7 +72,7 @@ describe('the directory of a stopped server', () => {
         expect(await statesIn(flipped), `byte ${at} of ${name}`).toContainEqual(expect.stringContaining('damaged'))
       }
     }
-  }, 60_000)
+  })
 
   it('reports a partition that has nothing left to be restored from', async () => {
     const disk = await diskOf('kill')

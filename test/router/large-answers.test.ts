@@ -36,13 +36,13 @@ beforeAll(async () => {
   const many = Array.from({length: 20}, () => 'x'.repeat(50_000))
   const documents = ids.map((_id, n) => ({_id, n, s: 'word', many, v: [n, 0]}))
   expect((await post('upsert', {documents})).data.total).toBe(ids.length)
-}, 60_000)
+})
 afterAll(async () => {
   await cluster?.stop()
   await etcd?.stop()
 })
 
-describe('an answer', {timeout: 60_000}, () => {
+describe('an answer', () => {
   test.each([
     ['query', {filters, limit: 100}],
     ['query', {document_ids: ids}],

@@ -12,16 +12,12 @@ describe('the regression plans', () => {
   const pool = new WorkerPool(compiled)
   afterAll(() => pool.stop())
 
-  test.each(plans)(
-    '$name: $why',
-    async (regressionPlan) => {
-      const {result} = await pool.run(runRequestOf(regressionPlan))
-      expect(result.findings.map(({promise, rule, detail}) => `${promise} ${rule}\n${detail}`)).toEqual([])
-      expect(result.error).toBeNull()
-      expect(result.faults).toBe(regressionPlan.plan.length)
-    },
-    300_000,
-  )
+  test.each(plans)('$name: $why', async (regressionPlan) => {
+    const {result} = await pool.run(runRequestOf(regressionPlan))
+    expect(result.findings.map(({promise, rule, detail}) => `${promise} ${rule}\n${detail}`)).toEqual([])
+    expect(result.error).toBeNull()
+    expect(result.faults).toBe(regressionPlan.plan.length)
+  })
 })
 
 test.each(plans)('$name can be stored and read', (regressionPlan) => {

@@ -55,7 +55,7 @@ describe.skipIf(!hasBrowser)('a cluster of 10,000 partitions with a dead server'
     )
     url = `http://127.0.0.1:${await listen(app, {host: '127.0.0.1', port: 0})}/ui`
     browser = await startBrowser()
-  }, 120_000)
+  })
   afterAll(async () => {
     await browser?.close()
     if (app !== undefined) await closeApp(app)

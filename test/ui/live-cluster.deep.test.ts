@@ -24,7 +24,7 @@ describe.skipIf(!hasBrowser)('the page of a router', () => {
     await cluster.ask('POST', '/document/upsert', {db_name: 'db', space_name: 'things', documents})
     url = `${cluster.routers[0]?.url}/ui`
     browser = await startBrowser()
-  }, 120_000)
+  })
   afterAll(async () => {
     await browser?.close()
     await cluster?.stop()
@@ -118,5 +118,5 @@ describe.skipIf(!hasBrowser)('the page of a router', () => {
     await page.getByText('vearchctl node start ps').first().waitFor()
     await expectAccessible(page)
     expect(faults).toEqual([])
-  }, 120_000)
+  })
 })

@@ -134,7 +134,7 @@ function clusterOf(partitionCount: number): ClusterSnapshot {
   })
 }
 
-test('100,000 partitions can be checked, assessed and listed', {timeout: 300_000}, () => {
+test('100,000 partitions can be checked, assessed and listed', () => {
   const partitionCount = 100_000
   const snapshot = clusterOf(partitionCount)
   const broken = partitionCount / perSpace

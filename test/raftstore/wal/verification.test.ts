@@ -67,7 +67,7 @@ describe('a closed log', () => {
         if (!mayBeTorn) expect(unsound[0]?.state, `byte ${at}`).toBe('damaged')
       }
     }
-  }, 60_000)
+  })
 
   it('is damaged if a segment that is needed is missing', async () => {
     const disk = await closedLog()

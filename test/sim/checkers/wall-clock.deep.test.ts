@@ -10,7 +10,7 @@ import {GroupActivity, withoutWallJumps} from './wall-clock.js'
 const worker = join(import.meta.dirname, '..', '..', '..', 'dist', 'test', 'sim', 'worker.js')
 const lengthMs = 20_000
 
-test('jumps of wall clocks do not change what the groups do', {timeout: 180_000}, async () => {
+test('jumps of wall clocks do not change what the groups do', async () => {
   const pool = new WorkerPool(worker)
   for (const seed of [2, 4]) {
     const runConfig = runConfigOf(seed, lengthMs)
