@@ -14,7 +14,7 @@ import {type Codes, paddedDimension, type ResidentIndex, useCodesOf} from './ind
 import {scratchOf, type VectorScratch} from './scratch.js'
 import {codeMicros, readMicros, scoreMicros} from './search-costs.js'
 import {type DistanceRange, Shortlist} from './shortlist.js'
-import type {Smallest} from './smallest.js'
+import {Smallest} from './smallest.js'
 import {readVectors, type StoredVectors, storedVectorBytes, type VectorShape} from './stored-vectors.js'
 
 /** A `VectorPart` as plain data. */
@@ -45,10 +45,10 @@ export class QuerySearch {
   readonly shortlist: Shortlist
   /** Whether a hit may have been missed. */
   isApproximate = false
+  /** The distance beyond which a walk need not look, given the walks of other parts. */
+  horizon = Infinity
   /** The distances of the nearest rows that walks have found. */
-  walked: Smallest | null = null
-  /** Where a walk with a margin has stopped. Those of other parts need not look farther. */
-  reach = Infinity
+  #walked: Smallest | null = null
   /** By part and row: what lists the other rows with the very same vector. */
   readonly #copies: Map<number, () => readonly number[]>[] = []
   #micros = 0
@@ -62,6 +62,13 @@ export class QuerySearch {
     readonly query: Float32Array,
   ) {
     this.shortlist = new Shortlist(terms.topK, terms)
+  }
+
+  /** Lowers the horizon to the last of the `kept` nearest rows of all walks, or to `reach`, where this walk has ended early. */
+  noteWalk(distances: readonly number[], kept: number, reach: number): void {
+    this.#walked ??= new Smallest(kept)
+    for (const distance of distances) this.#walked.add(distance)
+    this.horizon = Math.min(this.horizon, this.#walked.last, reach)
   }
 
   /** Counts work, and returns whether the caller must yield now. */

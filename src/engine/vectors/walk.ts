@@ -6,11 +6,10 @@
 import type {Steps} from '../runtime/steps.js'
 import {EqualRows} from './equal-rows.js'
 import {entryCount, type ResidentIndex, slotCount} from './index-layout.js'
-import type {IndexedPart, QuerySearch, SearchTerms} from './query-search.js'
+import type {IndexedPart, QuerySearch} from './query-search.js'
 import {poolRowsMax, type VectorScratch} from './scratch.js'
 import {isWalkedBySigns, screenMicros, walkMicros} from './search-costs.js'
 import {tiesMax} from './shortlist.js'
-import {Smallest} from './smallest.js'
 
 /** A walk judges by codes, and its graph may have fewer links than HNSW's. A larger pool makes `ef` buy as much recall. */
 const rowsPerEf = 1.75
@@ -43,22 +42,20 @@ function isWalkCheaper({dimension}: ResidentIndex, poolRows: number, scannedRows
 export function* walkGraph(search: QuerySearch, part: number, searched: IndexedPart, ef: number): Steps<boolean> {
   const {index, accepted} = searched
   const {topK, near, far} = search.terms
-  search.walked ??= new Smallest(Math.ceil(rowsPerEf * ef))
-  const horizon = Math.min(search.walked.last, search.reach)
+  const {horizon} = search
   const equals = new Uint32Array(search.withCodes(index).buffer, index.at.equals, index.rows)
   const groups = new EqualRows(equals, accepted?.bitmap ?? null)
   let poolRows = firstPoolRows(searched, ef)
   while (poolRows !== null) {
-    const hasMargin =
-      horizon === Infinity && isWalkedBySigns(index.dimension) && allowsMargin(search.terms, ef, poolRows)
+    const hasMargin = usesMargin(search, index, ef, poolRows)
     const hitShare = (hasMargin ? Math.max(topK, marginHitsMin) : topK) / (rowsPerEf * ef)
     const pool = walkOnce(search.withCodes(index), index, {poolRows, hitShare, hasMargin}, horizon)
     const {rows, distances} = acceptedIn(pool, groups, near, ef)
     if (search.spend(walkMicros(index.dimension, poolRows))) yield
     const sufficient = sufficientShare * ef * (hasMargin ? pool.nodes.length / poolRows : 1)
     if (distances.length >= Math.max(topK, sufficient) || pool.reach > Math.min(horizon, far)) {
-      if (hasMargin && pool.nodes.length < poolRows) search.reach = pool.reach
-      for (const distance of distances) search.walked.add(distance)
+      const endedEarly = hasMargin && pool.nodes.length < poolRows
+      search.noteWalk(distances, Math.ceil(rowsPerEf * ef), endedEarly ? pool.reach : Infinity)
       for (const row of rows) {
         if (groups.hasCopies(row)) search.noteCopies(part, row, () => groups.copiesOf(row, Math.max(topK, tiesMax)))
       }
@@ -73,9 +70,13 @@ export function* walkGraph(search: QuerySearch, part: number, searched: IndexedP
   return false
 }
 
-/** A margin counts from the nearest rows, so nearly all rows must be possible hits. It gains nothing in a pool of little more than these. */
-function allowsMargin({topK, near}: SearchTerms, ef: number, poolRows: number): boolean {
-  return near === -Infinity && poolRows <= 2 * ef && ef >= 3 * Math.max(topK, marginHitsMin)
+/** Whether the walk may end early, once it has seen all rows within a margin of its last hit. */
+function usesMargin({terms, horizon}: QuerySearch, index: ResidentIndex, ef: number, poolRows: number): boolean {
+  const isFirstWalk = horizon === Infinity
+  // The margin is measured from the nearest rows, so nearly all of them must pass the filter and the range of scores.
+  const nearestAreHits = terms.near === -Infinity && poolRows <= 2 * ef
+  const hasRowsToSave = ef >= 3 * Math.max(terms.topK, marginHitsMin)
+  return isFirstWalk && isWalkedBySigns(index.dimension) && nearestAreHits && hasRowsToSave
 }
 
 /** The arrays are in the scratch area. */
