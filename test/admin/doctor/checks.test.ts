@@ -7,8 +7,13 @@ import {describe, expect, test} from 'vitest'
 import {catalogue} from '../../../src/admin/diagnosis/doctor/catalogue.js'
 import {checkOf, examine} from '../../../src/admin/diagnosis/doctor/doctor.js'
 import {findingsOf} from '../../../src/admin/diagnosis/doctor/examination.js'
-import {subjectText} from '../../../src/admin/diagnosis/doctor/finding.js'
+import {type Subject, subjectText} from '../../../src/admin/diagnosis/doctor/finding.js'
 import {healthOf} from '../../../src/admin/diagnosis/health/health.js'
+import type {Cause} from '../../../src/admin/diagnosis/why/cause.js'
+import {whyNode} from '../../../src/admin/diagnosis/why/why-node.js'
+import {whyPartition} from '../../../src/admin/diagnosis/why/why-partition.js'
+import {spaceToExplain, whySpace} from '../../../src/admin/diagnosis/why/why-space.js'
+import type {ClusterSnapshot} from '../../../src/admin/snapshot/cluster-snapshot.js'
 import {messageText} from '../../../src/admin/messages/message.js'
 import {planRepair} from '../../../src/admin/plan/repair.js'
 import {answered, unanswered} from '../../../src/admin/snapshot/answer.js'
@@ -1070,6 +1075,40 @@ test.each(rows)('health and doctor agree about %s (%s)', (_, __, broken) => {
   const {word} = healthOf(snapshot)
   const isCritical = examine(snapshot).findings.some(({severity}) => severity === 'critical')
   expect(isCritical ? word !== 'OK' : word !== 'CRITICAL').toBe(true)
+})
+
+function sentencesOf({message, because}: Cause): string[] {
+  return [messageText(message), ...because.flatMap(sentencesOf)]
+}
+
+function explanationOf({kind, name}: Subject, snapshot: ClusterSnapshot): Cause | null {
+  if (kind === 'partition') return whyPartition(snapshot, partitionId(Number(name)))
+  if (kind === 'node') return whyNode(snapshot, nodeId(Number(name)))
+  return kind === 'space' ? whySpace(snapshot, spaceToExplain(snapshot, name)) : null
+}
+
+test.each(rows)('why and doctor agree about %s (%s)', (_, code, broken) => {
+  const snapshot = fixture(broken)
+  const check = checkOf(code)
+  const found = findingsOf(check, snapshot)
+  const untold = found.filter(({subject, message}) => {
+    const explanation = explanationOf(subject, snapshot)
+    if (explanation === null) return false
+    const sentences = sentencesOf(explanation)
+    if (!check.restatedBy?.includes('why')) return !sentences.includes(messageText(message))
+    const healthy = explanationOf(subject, fixture())
+    return healthy !== null && sentences.join() === sentencesOf(healthy).join()
+  })
+  expect([found.length > 0, untold.map(({message}) => messageText(message))]).toEqual([true, []])
+})
+
+test('why space does not count a partition as ok whose replicas differ', () => {
+  const snapshot = fixture((cluster) => cluster.changeInfo(3, 1, {doc_num: 49}))
+  expect(sentencesOf(whySpace(snapshot, spaceToExplain(snapshot, 'web/img')))).toEqual([
+    'space web/img: 1 of 2 partitions ok',
+    expect.stringMatching(/^partition 1 of web\/img/),
+    expect.stringContaining('node 3 differs from the majority'),
+  ])
 })
 
 test('a replica that differs from the majority is named, with the command that rebuilds it', () => {

@@ -21,6 +21,9 @@ export type SourceKind =
 export const groups = ['partitions', 'metadata', 'nodes', 'resources', 'configuration'] as const
 export type CheckGroup = (typeof groups)[number]
 
+/** The commands that describe the states of partitions, servers, routers and etcd. */
+export type StateView = 'health' | 'why'
+
 export interface Check {
   readonly code: `VC${number}`
   readonly group: CheckGroup
@@ -34,6 +37,8 @@ export interface Check {
    * not answer, because the records may have been overtaken.
    */
   readonly restsOnAnswers?: true
+  /** The commands that tell this fault through a state, and would only repeat it with the findings. */
+  readonly restatedBy?: readonly StateView[]
   /** Whether the findings are about etcd and the masters, for which servers and routers that start wait. */
   readonly isOfMasters?: true
   check(snapshot: ClusterSnapshot): Iterable<Found>

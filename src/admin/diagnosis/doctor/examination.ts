@@ -1,6 +1,4 @@
-/**
- * Examines a cluster snapshot with given checks. `doctor.ts` knows all of them, and takes longer to load.
- */
+/** Examines a cluster snapshot with given checks. */
 import {exitCode} from '../../../errors/codes.js'
 import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
 import {isOvertaken, possibleNow, recordsAsOf} from '../../snapshot/overtaken-records.js'

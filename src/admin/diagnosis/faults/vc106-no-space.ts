@@ -19,6 +19,7 @@ export const vc106 = doctorCheck({
   explanation:
     'No request reaches this partition, and Vearch’s clean_task deletes such a record. If the space was deleted on purpose, that is fine. If the record of the space was lost, restore it from a backup first.',
   needs: ['metadata'],
+  restatedBy: ['health', 'why'],
   check(snapshot) {
     return strandedPartitions(snapshot).map(({id, record, missing}) => {
       const {db_id: db, space_id: space, replicas = []} = record.value

@@ -15,6 +15,7 @@ export const vc133 = doctorCheck({
   explanation:
     'The value does not match its key: it is not JSON, or its fields have the wrong types. Programs that read the record fail or skip it. Check the history of the key and restore the last valid value.',
   needs: ['metadata'],
+  restatedBy: ['health'],
   check({metadata, spaceNames}) {
     return [...metadata.broken.values()].map((record) => ({
       subject: {kind: 'key', name: record.key},

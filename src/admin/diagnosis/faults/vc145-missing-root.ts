@@ -16,6 +16,7 @@ export const vc145 = doctorCheck({
   explanation:
     'With authentication, clients and commands log in as this account. Write its record back. If the history of etcd no longer has it, restart a master: it creates the account again, with the signkey as the password.',
   needs: ['metadata', 'config'],
+  restatedBy: ['health'],
   *check(snapshot) {
     const key = missingRoot(snapshot)
     if (key === null) return

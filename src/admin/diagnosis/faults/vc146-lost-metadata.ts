@@ -21,6 +21,7 @@ export const vc146 = doctorCheck({
   explanation:
     'Servers have data, but there is no record of any space, for example because the directory of the master was lost. Stop the partition servers, restore a backup of the metadata, and start them again. Create no space before: a new partition could get the id of an old one. If the spaces were deleted on purpose, mute this finding.',
   needs: ['metadata', 'nodes'],
+  restatedBy: ['health'],
   *check(snapshot) {
     const loss = metadataLoss(snapshot)
     if (loss === null) return

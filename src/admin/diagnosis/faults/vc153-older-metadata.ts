@@ -17,6 +17,7 @@ export const vc153 = doctorCheck({
   explanation:
     'Servers have documents in partitions that were created after the state that etcd has now. Stop the partition servers, restore newer records, and start them again. A machine on which commands ran before keeps a copy of the records, which the finding then names; otherwise use a newer backup. Try it with --simulate first, because spaces that the file lacks lose their records. Do not run clean_task before: it deletes these partitions.',
   needs: ['metadata', 'nodes'],
+  restatedBy: ['health'],
   *check(snapshot) {
     const older = olderMetadata(snapshot)
     if (older === null) return

@@ -51,13 +51,12 @@ import {
   unknownHealth,
 } from '../../snapshot/states/partition-health.js'
 import {registeredMaster} from '../../snapshot/states/registered-master.js'
-import {examineBy} from '../doctor/examination.js'
+import {criticalChecks} from '../diagnose.js'
 import {vc150} from '../faults/vc150-no-servers.js'
 import {vc153} from '../faults/vc153-older-metadata.js'
 import {vc156} from '../faults/vc156-blocked-port.js'
 import {observedStoreFault} from '../store-fault.js'
 import {cutOffRouters} from './cut-off-routers.js'
-import {unjudgedChecks} from './unjudged-checks.js'
 
 const say = texts({
   'health.unheard': 'no partition server could be asked, so their state is unknown',
@@ -353,8 +352,7 @@ function countNodes(snapshot: ClusterSnapshot): {byState: Record<LiveNodeState, 
 
 /** The critical findings of the doctor that nothing else here judges. */
 function checkReasons(snapshot: ClusterSnapshot): readonly Message[] {
-  const {results} = examineBy(unjudgedChecks, snapshot, {severity: 'critical'})
-  const found = results.flatMap(({check, verdict}) => (verdict === 'found' ? [check] : []))
+  const found = criticalChecks(snapshot)
   if (found.length === 0) return []
   const codes = found.map(({code}) => code).join(' ')
   return [...found.map(({title}) => title), say('health.doctor', {count: found.length, codes})]

@@ -5,7 +5,8 @@ import {canRun} from '../../session/product/capabilities.js'
 import {productOf} from '../../session/product/product.js'
 import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
 import {possibleNow} from '../../snapshot/overtaken-records.js'
-import type {Evidence} from '../doctor/finding.js'
+import {findingsAbout} from '../diagnose.js'
+import {type Evidence, type Subject, subjectText} from '../doctor/finding.js'
 
 export interface Cause {
   readonly message: Message
@@ -38,4 +39,12 @@ export function withPossibleCommands(given: Cause, snapshot: Pick<ClusterSnapsho
 
 export function cause(message: Message, parts: Partial<Omit<Cause, 'message'>> = {}): Cause {
   return {message, evidence: [], because: [], next: null, ...parts}
+}
+
+/** The findings about a subject, in the words and with the commands of `doctor`. */
+export function findingCauses(subject: Subject, snapshot: ClusterSnapshot): Cause[] {
+  const thisCommand = `vearchctl why ${subjectText(subject)}`
+  return findingsAbout(subject, snapshot).map(({message, evidence, next}) =>
+    cause(message, {evidence, next: next === thisCommand ? null : next}),
+  )
 }

@@ -13,12 +13,7 @@ import {
 } from '../../snapshot/states/node-state.js'
 import {presentLeader} from '../../snapshot/states/partition-health.js'
 import {successorAtAddress, successorInDirectory} from '../../snapshot/successor-at-address.js'
-import type {Check} from '../doctor/check.js'
-import {type Evidence, evidence, ofNode, recordEvidence, type Subject, subjectText} from '../doctor/finding.js'
-import {vc123} from '../faults/vc123-resources.js'
-import {vc152} from '../faults/vc152-certificate.js'
-import {vc156} from '../faults/vc156-blocked-port.js'
-import {vc157} from '../faults/vc157-repeated-fault.js'
+import {type Evidence, evidence, ofNode, recordEvidence} from '../doctor/finding.js'
 import {hasReplicaToRebuild} from '../remedies/replica-commands.js'
 import {
   nextForDamaged,
@@ -28,7 +23,7 @@ import {
   returnCommand,
   startCommand,
 } from '../remedies/server-commands.js'
-import {type Cause, cause, withPossibleCommands} from './cause.js'
+import {type Cause, cause, findingCauses, withPossibleCommands} from './cause.js'
 
 const say = texts({
   'why.node.up': 'node {node} is up',
@@ -89,7 +84,7 @@ export function whyNode(snapshot: ClusterSnapshot, node: NodeId): Cause {
   const because = [
     ...root.because,
     ...(count > 0 && keepsData(snapshot, node) ? [cause(say('why.node.newDisk', {node}))] : []),
-    ...[vc123, vc152, vc156, vc157].flatMap((check) => causesFoundBy(check, snapshot, ofNode(node))),
+    ...findingCauses(ofNode(node), snapshot),
     cause(say('why.node.holds', {count, leaders})),
     ...faultyReplicas(snapshot, node),
     ...onlyHere(snapshot, node),
@@ -129,13 +124,6 @@ function stoppedCause({metadata}: ClusterSnapshot, node: NodeId): Cause {
       cause(say('why.node.forget'), {next: `vearchctl node forget ${node}`}),
     ],
   })
-}
-
-/** What a check finds about a subject, in the words and with the next command of the doctor. */
-export function causesFoundBy({check}: Check, snapshot: ClusterSnapshot, wanted: Subject): Cause[] {
-  return [...check(snapshot)]
-    .filter(({subject}) => subjectText(subject) === subjectText(wanted))
-    .map(({message, evidence, next}) => cause(message, {evidence, next}))
 }
 
 /** A server whose log is damaged has a cause of its own, which covers all of its replicas. */

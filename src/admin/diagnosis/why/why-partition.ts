@@ -27,16 +27,13 @@ import {contactWith, nodeState} from '../../snapshot/states/node-state.js'
 import {partitionHealth} from '../../snapshot/states/partition-health.js'
 import {blockedPortsOf} from '../../snapshot/states/symptoms.js'
 import {successorAtAddress} from '../../snapshot/successor-at-address.js'
+import {findingsAbout} from '../diagnose.js'
 import {type Evidence, evidence, ofNode, ofPartition, raftEvidence, recordEvidence} from '../doctor/finding.js'
-import {vc123} from '../faults/vc123-resources.js'
 import {keepRunning, vc137} from '../faults/vc137-damaged-replica.js'
-import {vc156} from '../faults/vc156-blocked-port.js'
-import {vc157} from '../faults/vc157-repeated-fault.js'
-import {vc158} from '../faults/vc158-hot-partition.js'
 import {awaitsRestart, blockedReplicaCommand, membersRepair, replicaRemedy} from '../remedies/replica-commands.js'
 import {observedStoreFault} from '../store-fault.js'
-import {type Cause, cause, withPossibleCommands} from './cause.js'
-import {causesFoundBy, nodeCause} from './why-node.js'
+import {type Cause, cause, findingCauses, withPossibleCommands} from './cause.js'
+import {nodeCause} from './why-node.js'
 
 const say = texts({
   'why.partition': 'partition {id}[ of {space}] is {state}',
@@ -86,11 +83,13 @@ export function whyPartition(
   return withPossibleCommands({...found, because, next}, snapshot)
 }
 
+/** The findings about the partition, and those about the raft ports of its servers. */
 function symptomCauses(observed: ObservedPartition, snapshot: ClusterSnapshot): Cause[] {
   const blocked = new Set(blockedPortsOf(observed, snapshot).map(({node}) => node))
+  const ports = [...blocked].flatMap((node) => findingsAbout(ofNode(node), snapshot)).filter(({code}) => code === 'VC156')
   return [
-    ...[...blocked].flatMap((node) => causesFoundBy(vc156, snapshot, ofNode(node))),
-    ...[vc157, vc158].flatMap((check) => causesFoundBy(check, snapshot, ofPartition(observed.id))),
+    ...ports.map(({message, evidence, next}) => cause(message, {evidence, next})),
+    ...findingCauses(ofPartition(observed.id), snapshot),
   ]
 }
 
@@ -156,13 +155,13 @@ function explained(snapshot: ClusterSnapshot, id: PartitionId): Cause {
     return cause(message, {evidence: evidences})
   }
   const open = lastOpenReplica(observed)
-  const full = reason?.id === 'state.exhausted' ? causesFoundBy(vc123, snapshot, ofPartition(id)) : []
+  // VC123 says which resource it is.
+  const isExhausted = reason?.id === 'state.exhausted'
   // A replica that was still joining may have documents when all members are down.
   const lacksQuorum = state === 'leaderless' || (state === 'lost' && !lacksDocuments(observed))
   const because = [
-    ...full,
     ...(open === null ? [] : [cause(keepRunning(observed, open.node), {next: rescueCommand(observed)})]),
-    ...(reason === null || full.length > 0 || (open !== null && state === 'degraded')
+    ...(reason === null || isExhausted || (open !== null && state === 'degraded')
       ? []
       : [
           cause(reason, {
@@ -180,7 +179,7 @@ function explained(snapshot: ClusterSnapshot, id: PartitionId): Cause {
         .find(Boolean) ??
       repairOfDamage(observed, snapshot) ??
       blockedReplicaCommand(observed, snapshot) ??
-      nextOf(observed, state, snapshot, because.some(namesCommand)),
+      nextOf(observed, state, snapshot, isExhausted || because.some(namesCommand)),
   })
 }
 

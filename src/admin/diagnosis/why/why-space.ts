@@ -1,3 +1,4 @@
+import type {PartitionId} from '../../../entity/ids.js'
 import {everyPartition, partitionChangeUnderWay} from '../../../entity/partition-change.js'
 import {sentence} from '../../../entity/sentence.js'
 import {shellCommand} from '../../../entity/shell-word.js'
@@ -9,8 +10,9 @@ import {type ClusterSnapshot, dbNameOf, spaceName} from '../../snapshot/cluster-
 import {docsOf} from '../../snapshot/observed-partition.js'
 import {type LostSpace, lostSpaces} from '../../snapshot/replica-facts.js'
 import {partitionHealth, partitionStates} from '../../snapshot/states/partition-health.js'
-import {evidence, recordEvidence} from '../doctor/finding.js'
-import {type Cause, cause} from './cause.js'
+import {findingsAbout} from '../diagnose.js'
+import {evidence, ofPartition, ofSpace, recordEvidence} from '../doctor/finding.js'
+import {type Cause, cause, findingCauses} from './cause.js'
 import {whyPartition} from './why-partition.js'
 
 const say = texts({
@@ -19,29 +21,27 @@ const say = texts({
   'why.space.changing':
     '{made|partition|partitions} {made} {made|is|are} being made for it[, to take the place of {replaces}]',
   'why.space.disabled': 'it was disabled by an administrator',
-  'why.space.noDb': 'its database record is missing, so requests to it are refused',
   'why.space.missing': 'there is no valid record of space {space}',
   'why.space.stranded':
     'the record {key} of a space is missing: no request reaches {partitions|partition|partitions} {partitions} with {docs} {docs|document|documents}',
   'why.space.damaged':
     'the record {key} of a space is damaged: routers that start now do not find {partitions|partition|partitions} {partitions} with {docs} {docs|document|documents}',
-  'why.space.count': 'it has {has} {has|partition|partitions} instead of {wanted}',
 })
 
 /** Only the worst unhealthy partitions are explained. */
 const partitionsMax = 10
 
 export function whySpace(snapshot: ClusterSnapshot, space: StoredRecord<Space>): Cause {
-  const {partitions, version, enabled, db_id, partition_num, partition_rule} = space.value
+  const {partitions, version, enabled, partition_num} = space.value
   const name = spaceName(snapshot, space.value)
-  const wanted = partition_num * (partition_rule?.ranges.length ?? 1)
   const change = partitionChangeUnderWay(space.value)
+  const hasFault = (id: PartitionId) => findingsAbout(ofPartition(id), snapshot).some(({severity}) => severity !== 'note')
   const unhealthy = everyPartition(space.value)
     .flatMap(({id}) => {
       const observed = snapshot.partitions.get(id)
       return observed === undefined ? [] : [{id, state: partitionHealth(observed, snapshot).state}]
     })
-    .filter(({state}) => state !== 'ok')
+    .filter(({id, state}) => state !== 'ok' || hasFault(id))
     .sort((a, b) => partitionStates.indexOf(a.state) - partitionStates.indexOf(b.state))
   const because = [
     ...(version <= 1 && enabled !== true ? [cause(say('why.space.creating'), {next: 'vearchctl locks list'})] : []),
@@ -53,10 +53,7 @@ export function whySpace(snapshot: ClusterSnapshot, space: StoredRecord<Space>):
           ),
         ]),
     ...(version > 1 && enabled === false ? [cause(say('why.space.disabled'))] : []),
-    ...(snapshot.metadata.dbs.has(db_id)
-      ? []
-      : [cause(say('why.space.noDb'), {next: shellCommand`vearchctl repair VC107 ${name}`})]),
-    ...(partitions.length === wanted ? [] : [cause(say('why.space.count', {has: partitions.length, wanted}))]),
+    ...findingCauses(ofSpace(name), snapshot),
     ...unhealthy.slice(0, partitionsMax).map(({id}) => whyPartition(snapshot, id)),
   ]
   const ok = partitions.filter(({id}) => !unhealthy.some((one) => one.id === id)).length
