@@ -62,9 +62,12 @@ function withoutGrpcTerms(message: string): string {
   const text = message.replace(/^\d+ [A-Z_]+: /, '').replace(/ Resolution note: .*$/, '')
   const [, seconds, steps = ''] = /^Deadline exceeded after ([\d.]+)s(.*)$/.exec(text) ?? []
   if (seconds !== undefined) {
-    const within = `within ${Number(Number(seconds).toFixed(1))} s`
+    const waited = Number(Number(seconds).toFixed(1))
+    const within = `within ${waited} s`
     const [, address] = /remote_addr=([^,]+)/.exec(steps) ?? []
     if (address !== undefined) return `no answer from ${address} ${within}`
+    // The step at which such a call stopped is not to blame.
+    if (waited === 0) return 'the timeout expired before a call could be made'
     return /waiting for name resolution/i.test(steps)
       ? `its name was not resolved ${within}`
       : `no connection ${within}`

@@ -25,6 +25,10 @@ test.each([
     },
   ],
   [
+    '4 DEADLINE_EXCEEDED: Deadline exceeded after 0.000s,waiting for name resolution',
+    {kind: 'unreachable', executed: false, reason: 'the timeout expired before a call could be made'},
+  ],
+  [
     '4 DEADLINE_EXCEEDED: Deadline exceeded after 0.501s,name resolution: 0.002s,LB pick: 0.001s,remote_addr=10.0.0.1:2370',
     {
       ...{kind: 'unreachable', executed: true},
