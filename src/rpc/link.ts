@@ -78,7 +78,7 @@ export class Link implements ConnectionEvents {
           reject(error)
         },
       })
-      connection.send(id, FrameKind.request, payload)
+      connection.sendSoon(id, FrameKind.request, payload)
     })
   }
 

@@ -3,9 +3,10 @@ import {connect, createServer, type Server} from 'node:net'
 import {afterEach, describe, expect, it} from 'vitest'
 import {nodeId, partitionId} from '../../src/entity/ids.js'
 import type {StopSignal} from '../../src/entity/stop-signal.js'
-import {systemClock} from '../../src/env/clock.js'
+import {nextTurn, systemClock} from '../../src/env/clock.js'
 import {silentLog} from '../../src/env/log.js'
-import type {Address} from '../../src/env/net/network.js'
+import {frameHeaderBytes} from '../../src/env/net/frame.js'
+import type {Address, Network} from '../../src/env/net/network.js'
 import {systemEnv} from '../../src/env/system-env.js'
 import {CodedError} from '../../src/errors/coded-error.js'
 import {RpcClient, type RpcClientOptions} from '../../src/rpc/client.js'
@@ -122,6 +123,27 @@ describe('a call', () => {
     const server = await serve({flush: async () => ({})})
     const call = clientOf().call(server, method as 'flush', flush, {timeoutMs: 5_000})
     await expect(call).rejects.toMatchObject({errorName: 'METHOD_NOT_IMPLEMENT'})
+  })
+
+  it('shares a write to the socket with the calls that other events of the same turn make', async () => {
+    const server = await serve({flush: async () => ({})})
+    let writes = 0
+    const dial: Network['dial'] = (address) => {
+      const stream = env.network.dial(address)
+      const write = stream.write.bind(stream)
+      stream.write = (bytes) => {
+        if (bytes.length > frameHeaderBytes) writes++
+        return write(bytes)
+      }
+      return stream
+    }
+    const client = new RpcClient({...env, network: {...env.network, dial}}, {authKey})
+    cleanups.push(() => client.stop())
+    const call = () => client.call(server, 'flush', flush, {timeoutMs: 5_000})
+    await call()
+    writes = 0
+    await Promise.all(Array.from({length: 20}, () => nextTurn(systemClock).then(call)))
+    expect(writes).toBe(1)
   })
 
   it('shares one connection with ten thousand concurrent calls', async () => {

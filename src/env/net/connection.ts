@@ -1,7 +1,7 @@
 /**
  * A stream of frames between two nodes. The dialling and the listening side use the same class.
  *
- * All frames that are sent in one turn of the event loop leave in one write. Each side sends pings at an interval,
+ * Frames that are queued together leave in one write. Each side sends pings at an interval,
  * whether or not there is other traffic, and closes the connection if nothing at all has arrived for longer than that.
  * A ping is not answered, because the answer could be stuck behind bulk data in the same direction.
  */
@@ -66,8 +66,14 @@ export class Connection {
     return this.#stream.writableLength
   }
 
+  /** Sends the frame before the next event is handled, unless it joins one of `sendSoon`. */
   send(id: number, kind: FrameKind, payload: Uint8Array): void {
     if (this.#queue.push({id, kind, payload}) === 1) queueMicrotask(() => this.#flush())
+  }
+
+  /** Sends the frame at the end of this turn of the event loop, in one write with those that other events of the turn cause. */
+  sendSoon(id: number, kind: FrameKind, payload: Uint8Array): void {
+    if (this.#queue.push({id, kind, payload}) === 1) this.#clock.soon(() => this.#flush())
   }
 
   /** Sends what is queued, then closes. */
