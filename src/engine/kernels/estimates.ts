@@ -8,12 +8,12 @@ import {
   codes,
   FRACTION_UNIT,
   HEAD_CODE_ERROR,
-  HEAD_SIGN_FACTOR,
   HEAD_SIGNS,
   headBytes,
   headOf,
   heads,
   isInnerProduct,
+  LENGTH_UNIT,
   lengthIn,
   paddedDimension,
 } from './codes'
@@ -70,41 +70,55 @@ export function signError(head: usize): f64 {
  * of 3 makes all but one in a thousand lower bounds.
  */
 export function estimateBySigns(rows: usize, count: usize, slack: f64, distances: usize): void {
-  sumOpposedLevels(rows, count, distances)
   signMargin = (slack * SIGN_DEVIATION) / sqrt(f64(paddedDimension))
   signFactor = levelFactor * FRACTION_UNIT
-  for (let at: usize = 0; at < count; at++) {
-    const head = headOf(u32At(rows, at))
-    const product = levelSum - 2 * i32(u32At(distances, at << 1))
-    const cosine = f64(product * i32(load<u16>(head, HEAD_SIGN_FACTOR))) * signFactor + signMargin
-    setF64(distances, at, distanceTo(head, queryLength, queryAlong, cosine))
+  for (let at: usize = 0; at < count; at += 2) {
+    const next = min(at + 1, count - 1)
+    const first = headOf(u32At(rows, at))
+    const second = headOf(u32At(rows, next))
+    const pair = distancesBySigns(v128.load(first), v128.load(second), sumOpposedLevels(first, second))
+    setF64(distances, at, f64x2.extract_lane(pair, 0))
+    setF64(distances, next, f64x2.extract_lane(pair, 1))
   }
 }
 
 /**
- * Writes for each row, as a u32 in 8 bytes, the sum of the query's absolute levels in the dimensions where the row has the
- * other sign. Two rows share each load of the planes.
+ * For each of two heads, in 32 bits, the sum of the query's absolute levels in the dimensions where the row has the other
+ * sign. The two share each load of the planes.
  */
-function sumOpposedLevels(rows: usize, count: usize, sums: usize): void {
+@inline
+function sumOpposedLevels(first: usize, second: usize): u64 {
   const end = planes + (paddedDimension >> 6) * PLANES_BYTES
-  for (let at: usize = 0; at < count; at += 2) {
-    const next = min(at + 1, count - 1)
-    let first = headOf(u32At(rows, at))
-    let second = headOf(u32At(rows, next))
-    let plane = planes
-    let both: u64 = 0
-    do {
-      const signs = load<u64>(plane)
-      const low = load<u64>(plane, 8)
-      const high = load<u64>(plane, 16)
-      both += opposedLevels(first, signs, low, high) + (opposedLevels(second, signs, low, high) << 32)
-      first += 8
-      second += 8
-      plane += PLANES_BYTES
-    } while (plane < end)
-    setU32(sums, at << 1, u32(both))
-    setU32(sums, next << 1, u32(both >> 32))
-  }
+  let plane = planes
+  let both: u64 = 0
+  do {
+    const signs = load<u64>(plane)
+    const low = load<u64>(plane, 8)
+    const high = load<u64>(plane, 16)
+    both += opposedLevels(first, signs, low, high) + (opposedLevels(second, signs, low, high) << 32)
+    first += 8
+    second += 8
+    plane += PLANES_BYTES
+  } while (plane < end)
+  return both
+}
+
+/** `distanceTo` the query for two rows at once, from the four words before the signs in their heads. */
+@inline
+function distancesBySigns(first: v128, second: v128, opposed: u64): v128 {
+  const signFactors = v128.and(v128.shuffle<i32>(first, second, 3, 7, 3, 7), i32x4.splat(0xffff))
+  const products = i32x4.sub(i32x4.splat(levelSum), i32x4.shl(i64x2.splat(opposed), 1))
+  const scaled = f64x2.convert_low_i32x4_s(i32x4.mul(products, signFactors))
+  const cosines = f64x2.add(f64x2.mul(scaled, f64x2.splat(signFactor)), f64x2.splat(signMargin))
+  const unit = f64x2.splat(LENGTH_UNIT)
+  const lengths = f64x2.mul(f64x2.promote_low_f32x4(v128.shuffle<f32>(first, second, 0, 4, 0, 4)), unit)
+  const alongs = f64x2.mul(f64x2.promote_low_f32x4(v128.shuffle<f32>(first, second, 1, 5, 1, 5)), unit)
+  const length = f64x2.splat(queryLength)
+  const along = f64x2.splat(queryAlong)
+  if (isInnerProduct) return f64x2.neg(f64x2.add(f64x2.mul(along, alongs), f64x2.mul(f64x2.mul(length, lengths), cosines)))
+  const gaps = f64x2.sub(along, alongs)
+  const byRow = f64x2.mul(lengths, f64x2.sub(lengths, f64x2.mul(f64x2.add(length, length), cosines)))
+  return f64x2.add(f64x2.add(f64x2.mul(gaps, gaps), f64x2.mul(length, length)), byRow)
 }
 
 @inline

@@ -17,7 +17,7 @@ import {
   lengthIn,
   paddedDimension,
 } from './codes'
-import {distanceTo, estimateByCodes, estimateBySigns} from './estimates'
+import {distanceTo, estimateByCodes, estimateBySigns, touch} from './estimates'
 import {degree, linksOf} from './graph'
 import {addProducts, f64At, setF64, setU32, sumOfIntegers, u32At} from './lanes'
 import {batchDistances, batchRows} from './workspace'
@@ -26,23 +26,40 @@ import {batchDistances, batchRows} from './workspace'
 const LOCK_ATTEMPTS_MAX = 100_000
 const NO_SLOT: usize = usize.MAX_VALUE
 
-/** For each slot, the upper half of the f64 distance that its link spans. */
-let spans: usize = 0
-/** u32 for each row: the number of links to it, and its lock. */
-let incoming: usize = 0
-let locks: usize = 0
+/**
+ * Each row has a note of u32: its lock, the number of links to it, and for each slot the upper half of the f64 distance that
+ * its link spans. In arrays of their own, the locks and counts of many rows would share cache lines that all threads write.
+ */
+let notes: usize = 0
+const NOTE_INCOMING: usize = 4
+const NOTE_SPANS: usize = 8
 let hasTellingSigns = false
+let linksMin: usize = 0
+/** The α of Vamana (Subramanya et al., 2019), for squared distances. */
+let detour: f64 = 1
 
-export function useLinking(spansAt: usize, incomingAt: usize, locksAt: usize, bySigns: bool): void {
-  spans = spansAt
-  incoming = incomingAt
-  locks = locksAt
+export function useLinking(notesAt: usize, bySigns: bool, leastLinks: usize, detourFactor: f64): void {
+  notes = notesAt
   hasTellingSigns = bySigns
+  linksMin = leastLinks
+  detour = detourFactor
+}
+
+@inline
+function noteBytes(): usize {
+  return NOTE_SPANS + (degree << 2)
+}
+
+@inline
+function noteOf(row: u32): usize {
+  return notes + usize(row) * noteBytes()
 }
 
 /** Links a row, which is the query, with some of the `count` rows that a walk has found for it, in both directions. */
 export function linkRow(row: u32, rows: usize, distances: usize, count: usize): void {
   const chosen = chooseNeighbours(row, rows, distances, count)
+  touch(linksOf(0), degree << 2, rows, chosen)
+  touch(notes, noteBytes(), rows, chosen)
   for (let at: usize = 0; at < chosen; at++) {
     addLink(row, u32At(rows, at), f64At(distances, at), false)
     addLink(u32At(rows, at), row, f64At(distances, at), true)
@@ -57,7 +74,7 @@ export function adoptLinks(row: u32, rows: usize, count: usize): void {
 
 /**
  * Moves the candidates that lead in different directions to the front, and returns their number. The nearest of the
- * rest fill half of the slots: with many dimensions, or a zero vector among them, one candidate is near to most others.
+ * rest fill up to `linksMin`: with many dimensions, or a zero vector among them, one candidate is near to most others.
  */
 function chooseNeighbours(row: u32, rows: usize, distances: usize, count: usize): usize {
   let chosen: usize = 0
@@ -66,7 +83,7 @@ function chooseNeighbours(row: u32, rows: usize, distances: usize, count: usize)
     if (candidate == row || isRedundant(candidate, f64At(distances, at), rows, chosen)) continue
     moveForward(rows, distances, at, chosen++)
   }
-  for (let at = chosen; at < count && chosen < degree / 2; at++) {
+  for (let at = chosen; at < count && chosen < linksMin; at++) {
     if (u32At(rows, at) != row) moveForward(rows, distances, at, chosen++)
   }
   return chosen
@@ -84,14 +101,14 @@ function moveForward(rows: usize, distances: usize, from: usize, to: usize): voi
   setF64(distances, to, distance)
 }
 
-/** Whether one of the neighbours is nearer to the candidate than the row is. */
+/** Whether one of the neighbours is nearer to the candidate than the row is, by the factor `detour`. */
 function isRedundant(candidate: u32, distance: f64, neighbours: usize, count: usize): bool {
   const head = headOf(candidate)
   for (let at: usize = 0; at < count; at++) {
     const neighbour = u32At(neighbours, at)
     const other = headOf(neighbour)
     const cosine = f64(productOfCodes(codeOf(candidate), codeOf(neighbour))) * codeFactorIn(head) * codeFactorIn(other)
-    if (distanceTo(other, lengthIn(head), alongIn(head), cosine) < distance) return true
+    if (detour * distanceTo(other, lengthIn(head), alongIn(head), cosine) < distance) return true
   }
   return false
 }
@@ -113,7 +130,7 @@ function productOfCodes(a: usize, b: usize): i32 {
 }
 
 function addLink(from: u32, to: u32, distance: f64, isToQuery: bool): void {
-  const lock = locks + (usize(from) << 2)
+  const lock = noteOf(from)
   for (let attempt = 0; atomic.cmpxchg<u32>(lock, 0, 1) != 0; attempt++) if (attempt == LOCK_ATTEMPTS_MAX) return
   const slot = slotFor(from, to, distance, isToQuery)
   if (slot != NO_SLOT) setLink(from, slot, to, distance)
@@ -142,6 +159,7 @@ function slotNearQuery(from: u32, distance: f64): usize {
     setU32(slots, count, u32(slot))
     count += usize(spanOf(from, slot) > distance)
   }
+  touch(heads, headBytes, batchRows, count)
   if (hasTellingSigns) estimateBySigns(batchRows, count, 0, batchDistances)
   else estimateByCodes(batchRows, count, batchDistances)
   let best = NO_SLOT
@@ -169,20 +187,20 @@ function longestSlot(from: u32, longerThan: f64): usize {
 /** Without a least number of incoming links, the hubs of a graph crowd out all links to its outliers. */
 @inline
 function canSpareLink(row: u32): bool {
-  return usize(u32At(incoming, row)) > degree / 8
+  return usize(load<u32>(noteOf(row), NOTE_INCOMING)) > degree / 8
 }
 
 @inline
 function spanOf(from: u32, slot: usize): f64 {
-  return reinterpret<f64>(u64(u32At(spans, usize(from) * degree + slot)) << 32)
+  return reinterpret<f64>(u64(u32At(noteOf(from) + NOTE_SPANS, slot)) << 32)
 }
 
 function setLink(from: u32, slot: usize, to: u32, distance: f64): void {
   const former = u32At(linksOf(from), slot)
-  if (former != from) atomic.sub<u32>(incoming + (usize(former) << 2), 1)
-  atomic.add<u32>(incoming + (usize(to) << 2), 1)
+  if (former != from) atomic.sub<u32>(noteOf(former) + NOTE_INCOMING, 1)
+  atomic.add<u32>(noteOf(to) + NOTE_INCOMING, 1)
   setU32(linksOf(from), slot, to)
-  setU32(spans, usize(from) * degree + slot, u32(reinterpret<u64>(max(distance, 0)) >> 32))
+  setU32(noteOf(from) + NOTE_SPANS, slot, u32(reinterpret<u64>(max(distance, 0)) >> 32))
 }
 
 /**

@@ -111,7 +111,10 @@ function explore(rows: usize, startCount: usize, isBySigns: bool): void {
     for (let at: usize = 0; at < ahead; at++) setU32(rows, followed + at, rowIn(keyAt(frontier, at)))
     touch(linksOf(0), degree << 2, rows, followed + ahead)
     count = 0
-    for (let at: usize = 0; at < followed; at++) count = gatherUnvisited(linksOf(u32At(rows, at)), degree, count)
+    for (let at: usize = 0; at < followed; at++) {
+      const row = u32At(rows, at)
+      count = gatherUnvisited(linksOf(row), linkCount(row), count)
+    }
   } while (count > 0 || hasFrontier())
   reach = poolLimit()
   horizon = enough
@@ -123,6 +126,15 @@ function rankPoolByCodes(rows: usize, distances: usize): void {
   for (let at: usize = 0; at < poolSize; at++) setU32(rows, at, rowIn(~keyAt(pool, at)))
   estimateByCodes(rows, poolSize, distances)
   for (let at: usize = 0; at < poolSize; at++) pushKey(pool, at, ~keyOf(f64At(distances, at), u32At(rows, at)))
+}
+
+/** The slots of a row without most of the free ones, which come last and hold the row itself. */
+@inline
+function linkCount(row: u32): usize {
+  const links = linksOf(row)
+  let count = degree
+  while (count >= 8 && u32At(links, count - 8) == row) count -= 8
+  return count
 }
 
 function clearVisited(): void {

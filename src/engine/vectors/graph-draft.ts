@@ -11,11 +11,9 @@ export const startsPerRow = 4
 export function draftArrayBytes({rows, dimension, isInnerProduct, degree}: IndexShape, baseRows: number) {
   const words = (count: number) => count * Uint32Array.BYTES_PER_ELEMENT
   return {
-    /** `kernels/link.ts` explains these four. */
+    /** `kernels/link.ts` explains these two. */
     invertedHeads: isInnerProduct ? rows * headBytes(dimension) : 0,
-    spans: words(rows * degree),
-    incoming: words(rows),
-    locks: words(rows),
+    notes: words(rows * (2 + degree)),
     fingerprints: words(rows),
     /** One of `rowStates` for each row. A follower is not the first of its group of equal rows, and gets no links. */
     states: rows,
@@ -54,14 +52,28 @@ export function startsIn(buffer: SharedArrayBuffer, {at, index}: GraphDraft): Ui
   return new Uint32Array(buffer, at.starts, index.rows * startsPerRow)
 }
 
-/** Above this degree, a build uses a pool smaller than `efConstruction`, because each step meets more rows. */
-const usualDegree = {bySigns: 30, byCodes: 40}
+interface LinkingStyle {
+  /** Above this degree, a build uses a pool smaller than `efConstruction`, because each step meets more rows. */
+  readonly usualDegree: number
+  /** The share of its slots that a new row fills at least. */
+  readonly filledShare: number
+  /** See `kernels/link.ts`. */
+  readonly detour: number
+}
+
+const strictLinking: LinkingStyle = {usualDegree: 40, filledShare: 1 / 2, detour: 1}
+/** It keeps more of a smaller pool. With few slots or dimensions, the near links that it adds would crowd out the long ones. */
+const relaxedLinking: LinkingStyle = {usualDegree: 24, filledShare: 1 / 3, detour: 1.1}
+
+function linkingStyleOf({dimension, degree}: IndexShape): LinkingStyle {
+  return isWalkedBySigns(dimension) && degree > 32 ? relaxedLinking : strictLinking
+}
+
 /** Above this size the pool grows again, because neighbours are harder to find. */
 const usualRows = 100_000
 
 export function linkingPoolRows({index, efConstruction}: GraphDraft): number {
-  const degree = isWalkedBySigns(index.dimension) ? usualDegree.bySigns : usualDegree.byCodes
-  const share = (degree / index.degree) * Math.max(1, index.rows / usualRows) ** 0.25
+  const share = (linkingStyleOf(index).usualDegree / index.degree) * Math.max(1, index.rows / usualRows) ** 0.25
   return Math.ceil(efConstruction * Math.min(1, share))
 }
 
@@ -76,6 +88,7 @@ export function useDraft({kernels}: VectorScratch, draft: GraphDraft): void {
   const heads = index.isInnerProduct ? at.invertedHeads : index.at.heads
   kernels.useCodes(index.dimension, false, index.at.centre, heads, index.at.codes)
   kernels.useGraph(index.rows, index.degree, index.at.links)
-  kernels.useLinking(at.spans, at.incoming, at.locks, isBySigns)
+  const {filledShare, detour} = linkingStyleOf(index)
+  kernels.useLinking(at.notes, isBySigns, Math.round(filledShare * index.degree), detour)
   kernels.useEffort(Math.ceil(nearestShare * poolRows), poolRows, poolRows, Infinity, isBySigns)
 }

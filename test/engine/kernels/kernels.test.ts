@@ -240,7 +240,11 @@ describe(`the kernels agree with their twins (SEED=${seed})`, () => {
     expect(poolWith(null)).toHaveLength(200)
   })
 
-  test.each([2, 30])('the choice of links at %i dimensions', (dimension) => {
+  test.each([
+    [2, 8, 1],
+    [30, 8, 1],
+    [30, 5, 1.1],
+  ])('the choice of links at %i dimensions: at least %i, detour %f', (dimension, linksMin, detour) => {
     const random = new SeededRandom(seed)
     const degree = 16
     encoded(
@@ -259,11 +263,11 @@ describe(`the kernels agree with their twins (SEED=${seed})`, () => {
       times(30 * degree, (slot) => Math.floor(slot / degree)),
     )
     kernels.useGraph(30, degree, links.byteOffset)
-    kernels.useLinking(zeros(links.byteLength), zeros(4 * 30), zeros(4 * 30), false)
+    kernels.useLinking(zeros(links.byteLength + 8 * 30), false, linksMin, detour)
     rows.set(candidates)
     distances.set(candidates.map((row) => distance(0, row)))
     kernels.linkRow(0, rows.byteOffset, distances.byteOffset, 29)
-    const expected = neighboursOf(0, candidates, degree, distance)
+    const expected = neighboursOf(0, candidates, {degree, linksMin, detour}, distance)
     expect([...links.subarray(0, degree)].filter((row) => row !== 0)).toEqual(expected)
     expect(candidates.filter((row) => links[row * degree] === 0).sort()).toEqual(expected.toSorted())
   })

@@ -96,14 +96,14 @@ export function walked(
 export function neighboursOf(
   row: number,
   candidates: Vector,
-  degree: number,
+  {degree, linksMin, detour}: {readonly degree: number; readonly linksMin: number; readonly detour: number},
   distance: (a: number, b: number) => number,
 ): number[] {
   const chosen: number[] = []
   for (const candidate of candidates) {
-    const isRedundant = chosen.some((other) => distance(other, candidate) < distance(row, candidate))
+    const isRedundant = chosen.some((other) => detour * distance(other, candidate) < distance(row, candidate))
     if (!isRedundant && chosen.length < degree) chosen.push(candidate)
   }
   const others = candidates.filter((candidate) => !chosen.includes(candidate))
-  return [...chosen, ...others.slice(0, Math.max(0, degree / 2 - chosen.length))]
+  return [...chosen, ...others.slice(0, Math.max(0, linksMin - chosen.length))]
 }
