@@ -218,6 +218,7 @@ export const statesChinese = {
   '{made|partition|partitions} {made} {made|is|are} being made for it[, to take the place of {replaces}]':
     '正在为它创建分区 {made}[，用以取代分区 {replaces}]',
   'it was disabled by an administrator': '它已被管理员停用',
+  'its database record is missing, so requests to it are refused': '缺少它的数据库记录，因此对它的请求被拒绝',
   'there is no valid record of space {space}': '没有空间 {space} 的有效记录',
   'the record {key} of a space is missing: no request reaches {partitions|partition|partitions} {partitions} with {docs} {docs|document|documents}':
     '空间记录 {key} 丢失：任何请求都无法访问分区 {partitions}，其中有 {docs} 个文档',

@@ -135,6 +135,10 @@ export class ClusterFixture {
 
   putInfo(node: number, info: PartitionInfo): void {
     this.infos.get(node)?.set(info.pid, info)
+    this.#listReplicas(node)
+  }
+
+  #listReplicas(node: number): void {
     const key = keys.server(nodeId(node))
     const server = this.records.get(key) as Fields | undefined
     if (server !== undefined) this.records.set(key, {...server, p_ids: [...(this.infos.get(node)?.keys() ?? [])]})
@@ -160,8 +164,14 @@ export class ClusterFixture {
     this.editSpace({replica_num: 1})
     this.editListed(partition, {replicas: [node]})
     this.editPartition(partition, {replicas: [node], leader_name: node, status: {[node]: 1}})
-    for (const other of replicas) this.infos.get(other)?.delete(partition)
+    for (const other of replicas) this.dropReplica(other, partition)
     this.putInfo(node, infoOf(partition, node, {leader: node, members: [node]}))
+  }
+
+  /** Takes a replica out of the report and the record of its server. */
+  dropReplica(node: number, partition: number): void {
+    this.infos.get(node)?.delete(partition)
+    this.#listReplicas(node)
   }
 
   /** Simulates that a new master began with empty metadata, where the servers have registered again. */

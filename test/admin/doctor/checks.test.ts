@@ -13,10 +13,10 @@ import type {Cause} from '../../../src/admin/diagnosis/why/cause.js'
 import {whyNode} from '../../../src/admin/diagnosis/why/why-node.js'
 import {whyPartition} from '../../../src/admin/diagnosis/why/why-partition.js'
 import {spaceToExplain, whySpace} from '../../../src/admin/diagnosis/why/why-space.js'
-import type {ClusterSnapshot} from '../../../src/admin/snapshot/cluster-snapshot.js'
 import {messageText} from '../../../src/admin/messages/message.js'
 import {planRepair} from '../../../src/admin/plan/repair.js'
 import {answered, unanswered} from '../../../src/admin/snapshot/answer.js'
+import type {ClusterSnapshot} from '../../../src/admin/snapshot/cluster-snapshot.js'
 import {dbId, nodeId, partitionId, spaceId} from '../../../src/entity/ids.js'
 import {
   type ClusterFixture,

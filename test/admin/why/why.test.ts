@@ -54,7 +54,7 @@ test('a partition whose leader lost its majority for good is not offered a repla
     cluster.editSpace({replica_num: 2})
     cluster.editListed(1, {replicas: [2, 3]})
     cluster.editPartition(1, {replicas: [2, 3], leader_name: 2})
-    cluster.infos.get(1)?.delete(1)
+    cluster.dropReplica(1, 1)
     cluster.fail(3)
     cluster.raft(2, 1, {Leader: 0, Term: 9, State: 'StateCandidate', Replicas: {}})
   }
@@ -313,7 +313,7 @@ test.each<[string, Change, string]>([
       cluster.fail(3)
       cluster.addServer(3, {ip: '10.0.1.9'})
     },
-    'node 3 is up\n  its lease expires in 5 s\n  its address changed from 10.0.0.3 to 10.0.1.9; it cannot register from the new address until the old lease expires\n  it has 2 replicas and leads 0',
+    'node 3 is up\n  its lease expires in 5 s\n  its address changed from 10.0.0.3 to 10.0.1.9; it cannot register from the new address until the old lease expires\n  recorded as failed since 2026-08-01T11:55:00.000Z, but it is up\n  it has 2 replicas and leads 0',
   ],
   [
     'missing in the records',

@@ -17,7 +17,7 @@ export const vc107 = doctorCheck({
   explanation:
     'Requests to the space are refused, and Vearch’s clean_task deletes a space whose database record is missing. Restore the database record: its id and name are in the two index keys or in a backup.',
   needs: ['metadata'],
-  restatedBy: ['health'],
+  restatedBy: ['health', 'why'],
   check(snapshot) {
     const {keys, dbNames} = snapshot.metadata
     return spacesWithoutDb(snapshot).map((space) => {

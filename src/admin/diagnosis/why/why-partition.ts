@@ -77,7 +77,7 @@ export function whyPartition(
   const found = explained(snapshot, id)
   const observed = snapshot.partitions.get(id)
   const more = observed === undefined ? [] : lossCauses(observed, snapshot, copies)
-  const because = [...found.because, ...(observed === undefined ? [] : symptomCauses(observed, snapshot)), ...more]
+  const because = [...found.because, ...more]
   // The partition's own command leads nowhere when all of its documents are gone.
   const next = more.some(namesCommand) && !found.because.some(namesCommand) ? null : found.next
   return withPossibleCommands({...found, because, next}, snapshot)
@@ -86,7 +86,9 @@ export function whyPartition(
 /** The findings about the partition, and those about the raft ports of its servers. */
 function symptomCauses(observed: ObservedPartition, snapshot: ClusterSnapshot): Cause[] {
   const blocked = new Set(blockedPortsOf(observed, snapshot).map(({node}) => node))
-  const ports = [...blocked].flatMap((node) => findingsAbout(ofNode(node), snapshot)).filter(({code}) => code === 'VC156')
+  const ports = [...blocked]
+    .flatMap((node) => findingsAbout(ofNode(node), snapshot))
+    .filter(({code}) => code === 'VC156')
   return [
     ...ports.map(({message, evidence, next}) => cause(message, {evidence, next})),
     ...findingCauses(ofPartition(observed.id), snapshot),
@@ -152,7 +154,7 @@ function explained(snapshot: ClusterSnapshot, id: PartitionId): Cause {
   if (state === 'ok') {
     const term = raft?.term ?? record?.value.term ?? null
     const message = say('why.partition.ok', {id, space, leader: leaderOf(observed), term, replicas})
-    return cause(message, {evidence: evidences})
+    return cause(message, {evidence: evidences, because: symptomCauses(observed, snapshot)})
   }
   const open = lastOpenReplica(observed)
   // VC123 says which resource it is.
@@ -168,6 +170,7 @@ function explained(snapshot: ClusterSnapshot, id: PartitionId): Cause {
             because: lacksQuorum ? quorum(observed, snapshot) : unhealthyNodes(observed, snapshot),
           }),
         ]),
+    ...symptomCauses(observed, snapshot),
     ...dataLocations(observed),
   ]
   return cause(say('why.partition', {id, space, state}), {
@@ -179,7 +182,7 @@ function explained(snapshot: ClusterSnapshot, id: PartitionId): Cause {
         .find(Boolean) ??
       repairOfDamage(observed, snapshot) ??
       blockedReplicaCommand(observed, snapshot) ??
-      nextOf(observed, state, snapshot, isExhausted || because.some(namesCommand)),
+      nextOf(observed, state, snapshot, because.some(namesCommand)),
   })
 }
 

@@ -21,6 +21,7 @@ const say = texts({
   'why.space.changing':
     '{made|partition|partitions} {made} {made|is|are} being made for it[, to take the place of {replaces}]',
   'why.space.disabled': 'it was disabled by an administrator',
+  'why.space.noDb': 'its database record is missing, so requests to it are refused',
   'why.space.missing': 'there is no valid record of space {space}',
   'why.space.stranded':
     'the record {key} of a space is missing: no request reaches {partitions|partition|partitions} {partitions} with {docs} {docs|document|documents}',
@@ -32,10 +33,11 @@ const say = texts({
 const partitionsMax = 10
 
 export function whySpace(snapshot: ClusterSnapshot, space: StoredRecord<Space>): Cause {
-  const {partitions, version, enabled, partition_num} = space.value
+  const {partitions, version, enabled, db_id, partition_num} = space.value
   const name = spaceName(snapshot, space.value)
   const change = partitionChangeUnderWay(space.value)
-  const hasFault = (id: PartitionId) => findingsAbout(ofPartition(id), snapshot).some(({severity}) => severity !== 'note')
+  const hasFault = (id: PartitionId) =>
+    findingsAbout(ofPartition(id), snapshot).some(({severity}) => severity !== 'note')
   const unhealthy = everyPartition(space.value)
     .flatMap(({id}) => {
       const observed = snapshot.partitions.get(id)
@@ -53,6 +55,9 @@ export function whySpace(snapshot: ClusterSnapshot, space: StoredRecord<Space>):
           ),
         ]),
     ...(version > 1 && enabled === false ? [cause(say('why.space.disabled'))] : []),
+    ...(snapshot.metadata.dbs.has(db_id)
+      ? []
+      : [cause(say('why.space.noDb'), {next: shellCommand`vearchctl repair VC107 ${name}`})]),
     ...findingCauses(ofSpace(name), snapshot),
     ...unhealthy.slice(0, partitionsMax).map(({id}) => whyPartition(snapshot, id)),
   ]
