@@ -14,8 +14,7 @@ function checksFor(view: StateView): readonly Check[] {
 
 /** The checks with a critical finding that is not muted. */
 export function criticalChecks(snapshot: ClusterSnapshot): readonly Check[] {
-  // The configuration file of the command says nothing about the health of the cluster.
-  const checks = checksFor('health').filter(({needs, severity}) => severity !== 'note' && !needs.includes('config'))
+  const checks = checksFor('health').filter(({severity, mayBeCritical}) => severity === 'critical' || mayBeCritical)
   const {results} = examineBy(checks, snapshot, {severity: 'critical'})
   return results.flatMap(({check, verdict}) => (verdict === 'found' ? [check] : []))
 }

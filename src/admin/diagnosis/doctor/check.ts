@@ -28,6 +28,8 @@ export interface Check {
   readonly code: `VC${number}`
   readonly group: CheckGroup
   readonly severity: Severity
+  /** Makes `health` run a check whose usual severity is lower, for those findings that are critical. */
+  readonly mayBeCritical?: true
   readonly title: Message
   readonly explanation: Message
   /** The metadata is always available and need not be listed. */

@@ -37,7 +37,6 @@ export const vc123 = doctorCheck({
   explanation:
     'Above resource_limit_rate, partitions refuse writes until space is freed. Delete data, move partitions away or add disks before that limit is reached. A server takes the limit from its own configuration file; one that is far below 0.9 can be raised there.',
   needs: ['metadata', 'nodes'],
-  restatedBy: ['health'],
   restsOnAnswers: true,
   *check(snapshot) {
     const refusing = refusingServers(snapshot)

@@ -30,7 +30,6 @@ export const vc125 = doctorCheck({
   explanation:
     'etcd keeps history until it is compacted, and does not free disk space until it is defragmented. At its quota etcd raises an alarm and refuses every write: no failover, no new spaces.',
   needs: ['store', 'masters'],
-  restatedBy: ['health'],
   restsOnAnswers: true,
   *check(snapshot) {
     const isFull = isQuotaReached(snapshot)

@@ -24,7 +24,6 @@ export const vc138 = doctorCheck({
   explanation:
     'Clients reach documents only through a router. Routers have no data: start the router again on its machine, or start one on another machine and point the clients to it. `vearchctl router forget` removes one that will not come back.',
   needs: ['metadata', 'routers'],
-  restatedBy: ['health'],
   restsOnAnswers: true,
   check(snapshot) {
     const {metadata, routers, config} = snapshot

@@ -15,7 +15,6 @@ export const vc149 = doctorCheck({
   explanation:
     'The servers answer commands, but not this router, so its clients get errors or partial answers. Either the router has another global.signkey or [tls] than the servers, or something blocks their rpc_port for its machine. `vearchctl node ping` on that machine, with the configuration file of the router, shows which.',
   needs: ['metadata', 'routers', 'nodes'],
-  restatedBy: ['health'],
   restsOnAnswers: true,
   check: (snapshot) =>
     cutOffRouters(snapshot).map(({address, nodes, detail, isCritical, source, next}) => ({
