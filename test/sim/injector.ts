@@ -255,7 +255,9 @@ export class Injector {
   /** Permits permanent data loss on one server only, and only if each of its groups has at least three replicas. */
   #mayDamage(place: PlaceName): boolean {
     const {supervisors, groups} = this.cluster
-    const isHere = (group: PartitionId) => this.cluster.replicas(group).some((one) => one.place === place)
+    // The target of a move votes before the record of the space lists it.
+    const isHere = (group: PartitionId) =>
+      [...this.cluster.replicas(group), ...this.cluster.members(group)].some((one) => one.place === place)
     const isSafe = groups.filter(isHere).every((group) => this.cluster.replicas(group).length >= 3)
     const isFirst = this.damaged.size === 0 || this.damaged.has(place)
     if (!isSafe || !isFirst || !supervisors.has(place)) return false

@@ -2,7 +2,7 @@
 import {join} from 'node:path'
 import {afterAll, describe, expect, test} from 'vitest'
 import {readRegressionPlans, regressionPlanFrom, regressionPlanText, runRequestOf} from './regression-plans.js'
-import {runConfigOf} from './run-config.js'
+import {planOf, runConfigOf} from './run-config.js'
 import {WorkerPool} from './worker-pool.js'
 
 const compiled = join(import.meta.dirname, '..', '..', 'dist', 'test', 'sim', 'worker.js')
@@ -17,6 +17,13 @@ describe('the regression plans', () => {
     expect(result.findings.map(({promise, rule, detail}) => `${promise} ${rule}\n${detail}`)).toEqual([])
     expect(result.error).toBeNull()
     expect(result.faults).toBe(regressionPlan.plan.length)
+  })
+
+  // This is no stored plan, because its wipe must have no effect: it would destroy one of two voters.
+  test('the target of a move of an only replica is not wiped', async () => {
+    const runConfig = runConfigOf(744_777_214, 90_000)
+    const {result} = await pool.run({runConfig, plan: planOf(runConfig)})
+    expect([result.findings, result.error]).toEqual([[], null])
   })
 })
 
