@@ -1095,7 +1095,7 @@ test.each(rows)('why and doctor agree about %s (%s)', (_, code, broken) => {
     const explanation = explanationOf(subject, snapshot)
     if (explanation === null) return false
     const sentences = sentencesOf(explanation)
-    if (!check.restatedBy?.includes('why')) return !sentences.includes(messageText(message))
+    if (check.isInWhy !== false) return !sentences.includes(messageText(message))
     const healthy = explanationOf(subject, fixture())
     return healthy !== null && sentences.join() === sentencesOf(healthy).join()
   })

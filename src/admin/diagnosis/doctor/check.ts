@@ -21,15 +21,10 @@ export type SourceKind =
 export const groups = ['partitions', 'metadata', 'nodes', 'resources', 'configuration'] as const
 export type CheckGroup = (typeof groups)[number]
 
-/** The commands that describe the states of partitions, servers, routers and etcd. */
-export type StateView = 'health' | 'why'
-
 export interface Check {
   readonly code: `VC${number}`
   readonly group: CheckGroup
   readonly severity: Severity
-  /** Makes `health` run a check whose usual severity is lower, for those findings that are critical. */
-  readonly mayBeCritical?: true
   readonly title: Message
   readonly explanation: Message
   /** The metadata is always available and need not be listed. */
@@ -39,8 +34,13 @@ export interface Check {
    * not answer, because the records may have been overtaken.
    */
   readonly restsOnAnswers?: true
-  /** The commands that tell this fault through a state, and would only repeat it with the findings. */
-  readonly restatedBy?: readonly StateView[]
+  /**
+   * Whether `health` runs the check; by default it does if the severity is critical. False for a fault that the state of a partition or
+   * a server already tells.
+   */
+  readonly isInHealth?: boolean
+  /** False for a fault that `why` tells as part of a state, and would only repeat with the finding. */
+  readonly isInWhy?: false
   /** Whether the findings are about etcd and the masters, for which servers and routers that start wait. */
   readonly isOfMasters?: true
   check(snapshot: ClusterSnapshot): Iterable<Found>

@@ -3,7 +3,7 @@ import {exitCode} from '../../../errors/codes.js'
 import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
 import {isOvertaken, possibleNow, recordsAsOf} from '../../snapshot/overtaken-records.js'
 import {type Check, type Gap, gapsOf, type SourceKind} from './check.js'
-import {bySeverity, type Finding, findingText, type Severity} from './finding.js'
+import {bySeverity, type Finding, type Found, findingText, type HealthEffect, type Severity} from './finding.js'
 import {isMuted, mutesIn} from './mutes.js'
 
 export interface Examination {
@@ -19,6 +19,7 @@ export interface CheckResult {
   readonly verdict: 'ok' | 'found' | 'partlyChecked' | 'notChecked'
   /** The number of findings without muted ones. */
   readonly findings: number
+  readonly effects: readonly HealthEffect[]
   readonly gaps: readonly Gap[]
 }
 
@@ -43,13 +44,14 @@ export function examineBy(
   const results = checks.map((check): CheckResult => {
     if (asOf !== null && check.restsOnAnswers !== true) {
       const why = `etcd does not respond; records as of ${asOf}`
-      return {check, verdict: 'notChecked', findings: 0, gaps: [{source: 'metadata', subject: null, why}]}
+      return {check, verdict: 'notChecked', findings: 0, effects: [], gaps: [{source: 'metadata', subject: null, why}]}
     }
-    const found = findingsOf(check, snapshot).filter(
-      (finding) => bySeverity(finding, {severity}) <= 0 && !known.has(findingText(finding)),
-    )
+    const effects: HealthEffect[] = []
     let shown = 0
-    for (const finding of found) {
+    for (const found of check.check(snapshot)) {
+      const finding = findingOf(found, check, snapshot)
+      if (found.health !== undefined) effects.push(found.health)
+      if (bySeverity(finding, {severity}) > 0 || known.has(findingText(finding))) continue
       if (isMuted(finding, mutes)) muted.push(finding)
       else {
         findings.push(finding)
@@ -61,7 +63,7 @@ export function examineBy(
       gaps.set(kind, ofKind)
       return ofKind
     })
-    return {check, verdict: verdictOf(shown, missing), findings: shown, gaps: missing}
+    return {check, verdict: verdictOf(shown, missing), findings: shown, effects, gaps: missing}
   })
   const first = hasNoMaster(given) ? checks.filter(({isOfMasters}) => isOfMasters === true) : []
   const isFirst = ({code}: Finding) => first.some((check) => check.code === code)
@@ -69,8 +71,12 @@ export function examineBy(
   return {results, findings: sorted(findings, isFirst), muted: sorted(muted, isFirst), unchecked}
 }
 
-export function findingsOf({code, severity, check}: Check, snapshot: ClusterSnapshot): Finding[] {
-  return Array.from(check(snapshot), (found) => ({severity, ...found, next: possibleNow(found.next, snapshot), code}))
+export function findingsOf(check: Check, snapshot: ClusterSnapshot): Finding[] {
+  return Array.from(check.check(snapshot), (found) => findingOf(found, check, snapshot))
+}
+
+function findingOf({health: _, ...found}: Found, {code, severity}: Check, snapshot: ClusterSnapshot): Finding {
+  return {severity, ...found, next: possibleNow(found.next, snapshot), code}
 }
 
 /** While etcd does not answer, nothing can be changed, and partitions that may have moved or gone are not judged. */

@@ -1,5 +1,5 @@
 import type {PartitionId} from '../../../entity/ids.js'
-import type {Message, Plain} from '../../messages/message.js'
+import {firstExamples, type Message, type Plain} from '../../messages/message.js'
 import type {StoredRecord} from '../../session/records/record.js'
 import type {ObservedRaft} from '../../snapshot/observed-partition.js'
 import type {Source} from '../../snapshot/source.js'
@@ -52,7 +52,25 @@ export interface Finding {
 }
 
 /** The result of a check. The catalogue adds the code and the usual severity. */
-export type Found = Omit<Finding, 'code' | 'severity'> & {readonly severity?: Severity}
+export interface Found extends Omit<Finding, 'code' | 'severity'> {
+  readonly severity?: Severity
+  /** Without one, a critical finding makes the health DEGRADED, with the title of its check as the reason. */
+  readonly health?: HealthEffect
+}
+
+/** What a finding means for `health`, muted or not. Findings that share a message object give one reason. */
+export interface HealthEffect {
+  readonly word: 'CRITICAL' | 'DEGRADED'
+  readonly reasons: readonly Message[]
+}
+
+export const outage = (...reasons: Message[]): HealthEffect => ({word: 'CRITICAL', reasons})
+export const degradation = (...reasons: Message[]): HealthEffect => ({word: 'DEGRADED', reasons})
+
+/** The parameters of a reason that ends with `{examples}[ and {more} more]`. */
+export function countAndExamples<Item>(items: readonly Item[]) {
+  return {count: items.length, ...firstExamples(items, 5)}
+}
 
 export function subjectText({kind, name}: Subject): string {
   return kind === 'cluster' ? 'cluster' : `${kind} ${name}`

@@ -19,7 +19,8 @@ export const vc101 = doctorCheck({
   explanation:
     'Without a leader the partition cannot be written, and reads may return old data. Electing a leader needs a majority of the replicas up and able to reach each other. Start the missing servers first: that loses no data. `vearchctl why partition ID` shows which servers are missing and why.',
   needs: ['metadata', 'nodes'],
-  restatedBy: ['health', 'why'],
+  isInHealth: false,
+  isInWhy: false,
   restsOnAnswers: true,
   *check(snapshot) {
     for (const observed of servingPartitions(snapshot)) {

@@ -22,7 +22,7 @@ export const vc103 = doctorCheck({
   explanation:
     'Fewer replicas are up than the space requires. Losing another one may make the partition unavailable or lose data. Start the servers again, or rebuild their replicas on other servers with `vearchctl node replace`.',
   needs: ['metadata'],
-  restatedBy: ['why'],
+  isInWhy: false,
   *check(snapshot) {
     const candidates = new Candidates(snapshot)
     for (const observed of servingPartitions(snapshot)) {

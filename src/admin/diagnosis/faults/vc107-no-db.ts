@@ -3,10 +3,12 @@ import {texts} from '../../messages/message.js'
 import {spaceName} from '../../snapshot/cluster-snapshot.js'
 import {spacesWithoutDb} from '../../snapshot/replica-facts.js'
 import {doctorCheck} from '../doctor/check.js'
-import {ofSpace, recordEvidence} from '../doctor/finding.js'
+import {countAndExamples, ofSpace, outage, recordEvidence} from '../doctor/finding.js'
 
 const say = texts({
   VC107: 'the database record {key} is missing; clean_task would delete the space with partitions {partitions}',
+  'health.missingDbs':
+    'the database record of {count} {count|space|spaces} is missing, so no request reaches the documents: {examples}[ and {more} more]; to put it back: vearchctl repair VC107',
 })
 
 export const vc107 = doctorCheck({
@@ -17,15 +19,20 @@ export const vc107 = doctorCheck({
   explanation:
     'Requests to the space are refused, and Vearch’s clean_task deletes a space whose database record is missing. Restore the database record: its id and name are in the two index keys or in a backup.',
   needs: ['metadata'],
-  restatedBy: ['health', 'why'],
+  isInWhy: false,
   check(snapshot) {
     const {keys, dbNames} = snapshot.metadata
-    return spacesWithoutDb(snapshot).map((space) => {
+    const spaces = spacesWithoutDb(snapshot)
+    const health = outage(
+      say('health.missingDbs', countAndExamples(spaces.map(({value}) => spaceName(snapshot, value)))),
+    )
+    return spaces.map((space) => {
       const {db_id: db, partitions} = space.value
       return {
         subject: ofSpace(spaceName(snapshot, space.value)),
         message: say('VC107', {key: keys.db(db), partitions: partitions.map(({id}) => id)}),
         evidence: [recordEvidence(space, {db_id: db, name: dbNames.get(db)?.value ?? null})],
+        health,
         next: shellCommand`vearchctl repair VC107 ${spaceName(snapshot, space.value)}`,
       }
     })

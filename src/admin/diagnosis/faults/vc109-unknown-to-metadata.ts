@@ -26,7 +26,7 @@ export const vc109 = doctorCheck({
   explanation:
     'Vearch’s clean_task deletes the data of partitions without a record, immediately and on every server. If you need the data, restore the record (see VC105) before anyone runs clean_task. If they were lost when an older backup was restored, `vearchctl meta undo` undoes that on the machine where it was done.',
   needs: ['metadata', 'nodes'],
-  restatedBy: ['health'],
+  isInHealth: false,
   check(snapshot) {
     const {partitions, metadata, deletions} = snapshot
     const [damaged] = lostSpaces(snapshot).filter(({isDamaged}) => isDamaged)

@@ -23,7 +23,7 @@ export const vc113 = doctorCheck({
   explanation:
     'Vearch identifies servers by address when they register and when it recovers them. A server that returns at a new address may be refused while its old lease is valid, and a new server at an old address may be mistaken for the failed one. Use node ids instead of addresses in commands.',
   needs: ['metadata'],
-  restatedBy: ['why'],
+  isInWhy: false,
   *check(snapshot) {
     const {metadata} = snapshot
     const {failServers, servers} = metadata

@@ -7,7 +7,7 @@ import {unconfirmedBy} from '../../snapshot/replica-facts.js'
 import {clusterSettingsDefault} from '../../snapshot/snapshot-facts.js'
 import {fullResources, isLimitLow, refusingServers} from '../../snapshot/states/conditions.js'
 import {doctorCheck} from '../doctor/check.js'
-import {evidence, ofNode, ofPartition, recordEvidence} from '../doctor/finding.js'
+import {degradation, evidence, ofNode, ofPartition, recordEvidence} from '../doctor/finding.js'
 import {restartCommand} from '../remedies/server-commands.js'
 import {stopObjections} from '../remedies/stop-objections.js'
 
@@ -27,6 +27,12 @@ const say = texts({
     'it refuses writes: the disk of its leader, node {leader}, is {used} full, above the limit of {limit} (resource_limit_rate)',
   'VC123.memoryClosed':
     'it refuses writes: the memory of its leader, node {leader}, is {used} full, above the limit of {limit} (resource_limit_rate)',
+  'health.disk': 'the disk of node {node} is {used} full[, above the limit of {limit} (resource_limit_rate)]',
+  'health.diskRefusing':
+    'the disk of node {node} is {used} full[, above the limit of {limit} (resource_limit_rate)]: partitions on it refuse writes',
+  'health.memory': 'the memory of node {node} is {used} full[, above the limit of {limit} (resource_limit_rate)]',
+  'health.memoryRefusing':
+    'the memory of node {node} is {used} full[, above the limit of {limit} (resource_limit_rate)]: partitions on it refuse writes',
 })
 
 export const vc123 = doctorCheck({
@@ -37,6 +43,7 @@ export const vc123 = doctorCheck({
   explanation:
     'Above resource_limit_rate, partitions refuse writes until space is freed. Delete data, move partitions away or add disks before that limit is reached. A server takes the limit from its own configuration file; one that is far below 0.9 can be raised there.',
   needs: ['metadata', 'nodes'],
+  isInHealth: true,
   restsOnAnswers: true,
   *check(snapshot) {
     const refusing = refusingServers(snapshot)
@@ -46,7 +53,12 @@ export const vc123 = doctorCheck({
       const isRefusing = isOver && refusing.has(node)
       const id = `VC123.${resource}${isRefusing ? 'Refusing' : isOver ? 'Over' : ''}` as const
       const says = {total_in_bytes: totalBytes, used_in_bytes: usedBytes}
+      const reason = say(isRefusing ? `health.${resource}Refusing` : `health.${resource}`, {
+        ...{node, used: percent(share)},
+        limit: isLimitLow(use) ? percent(limit) : null,
+      })
       yield {
+        ...(isOver ? {health: degradation(reason)} : {}),
         severity: isRefusing ? 'critical' : 'warning',
         subject: ofNode(node),
         message: say(id, {used: percent(share), limit: percent(limit), stuck: stuckOn(node, snapshot)}),

@@ -1,7 +1,7 @@
 import {percent, texts} from '../../messages/message.js'
 import {isQuotaReached, storeErrors, storeUse} from '../../snapshot/states/conditions.js'
 import {doctorCheck} from '../doctor/check.js'
-import {evidence, ofCluster, ofMaster} from '../doctor/finding.js'
+import {degradation, evidence, ofCluster, ofMaster} from '../doctor/finding.js'
 import {hasExternalStore} from '../store-fault.js'
 
 const say = texts({
@@ -12,6 +12,10 @@ const say = texts({
   'VC125.full':
     'etcd has reached its quota and refuses every change ({errors}): compact it, defragment it, then clear the alarm',
   'VC125.loose': 'fragmented: the file has {bytes} bytes for {live} bytes of records',
+  'health.storeSilent': 'the etcd member[ of master {master}] does not respond: {errors}',
+  'health.storeFull': 'etcd has reached its quota: metadata cannot be changed until it is compacted and defragmented',
+  'health.storeErrors': 'etcd reports: {errors}',
+  'health.storeNearlyFull': 'etcd uses {used} of its quota; when it is full, metadata cannot be changed',
 })
 
 const warnFrom = 0.5
@@ -30,11 +34,15 @@ export const vc125 = doctorCheck({
   explanation:
     'etcd keeps history until it is compacted, and does not free disk space until it is defragmented. At its quota etcd raises an alarm and refuses every write: no failover, no new spaces.',
   needs: ['store', 'masters'],
+  isInHealth: true,
   restsOnAnswers: true,
   *check(snapshot) {
     const isFull = isQuotaReached(snapshot)
+    const full = isFull ? say('health.storeFull') : null
     for (const {member, master, errors, isSilent, source} of storeErrors(snapshot)) {
+      const reason = isSilent ? say('health.storeSilent', {master, errors}) : say('health.storeErrors', {errors})
       yield {
+        health: degradation(full ?? reason),
         // The other members go on without one that does not answer.
         severity: isSilent ? 'warning' : 'critical',
         subject: hasExternalStore(snapshot) ? ofCluster : ofMaster(master ?? member),
@@ -49,9 +57,15 @@ export const vc125 = doctorCheck({
     const {bytes: live} = snapshot.metadata
     const says = [evidence(snapshot.store.source, {dbSize: bytes, live, quota: quotaBytes})]
     if (share >= warnFrom) {
-      const severity = share >= criticalFrom ? 'critical' : 'warning'
-      const message = say('VC125', {used: percent(share), bytes})
-      yield {severity, subject: ofCluster, message, evidence: says, next: 'vearchctl master etcd compact --reclaim'}
+      const used = percent(share)
+      const health = degradation(full ?? say('health.storeNearlyFull', {used}))
+      yield {
+        ...(share >= criticalFrom ? {severity: 'critical', health} : {}),
+        subject: ofCluster,
+        message: say('VC125', {used, bytes}),
+        evidence: says,
+        next: 'vearchctl master etcd compact --reclaim',
+      }
     } else if (bytes > fragmentedBytesMin && bytes > live * fragmentedFactor) {
       const message = say('VC125.loose', {bytes, live})
       yield {severity: 'note', subject: ofCluster, message, evidence: says, next: 'vearchctl master etcd defrag'}

@@ -2,8 +2,10 @@ import {shellCommand} from '../../../entity/shell-word.js'
 import {texts} from '../../messages/message.js'
 import type {StoredRecord} from '../../session/records/record.js'
 import {clockSkews, skewMaxMs} from '../../snapshot/states/conditions.js'
+import {masterNamed} from '../../snapshot/states/registered-master.js'
 import {doctorCheck} from '../doctor/check.js'
 import {
+  degradation,
   type Evidence,
   evidence,
   type Found,
@@ -16,6 +18,7 @@ import {
 const say = texts({
   VC127: 'its clock differs from this machine by {seconds} s',
   'VC127.future': 'its record is dated {seconds} s in the future: the clock of a master is fast, or this one is slow',
+  'health.clock': 'the clock of {kind} {name} differs from this machine by {seconds} s',
 })
 
 const nanosPerMilli = 1_000_000n
@@ -28,11 +31,14 @@ export const vc127 = doctorCheck({
   explanation:
     'Vearch orders registrations and recoveries by system time. If clocks differ, an older change can win. Run NTP on all machines, including this one.',
   needs: ['metadata', 'masters', 'nodes'],
+  isInHealth: true,
   *check(snapshot) {
     const {metadata, takenAtMs} = snapshot
     for (const {subject, aheadMs, source} of clockSkews(snapshot)) {
+      const name = subject.kind === 'master' ? masterNamed(subject.name, metadata).master : subject.name
       yield {
         subject,
+        health: degradation(say('health.clock', {kind: subject.kind, name, seconds: seconds(Math.abs(aheadMs))})),
         message: say('VC127', {seconds: seconds(aheadMs)}),
         evidence: [evidence(source, {aheadMs})],
         next: subject.kind === 'master' ? 'vearchctl master members list' : `vearchctl node show ${subject.name}`,

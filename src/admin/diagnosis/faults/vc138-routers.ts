@@ -3,7 +3,7 @@ import {isThere} from '../../snapshot/answer.js'
 import {machineOfRouter} from '../../snapshot/known-routers.js'
 import {lacksRouters, routerFaults} from '../../snapshot/states/conditions.js'
 import {doctorCheck} from '../doctor/check.js'
-import {evidence, ofCluster, ofRouter} from '../doctor/finding.js'
+import {degradation, evidence, ofCluster, ofRouter, outage} from '../doctor/finding.js'
 import {nextForSilentProcess, usualStart} from '../remedies/start-commands.js'
 
 const say = texts({
@@ -14,6 +14,8 @@ const say = texts({
     'it is not running, and another program listens at its address ({detail}): end that or change router.port, then start the router',
   'VC138.none':
     'no router is running, so clients cannot reach the documents[; {placeholder} stands for the configuration file of the cluster]',
+  'health.noRouter': 'no router serves, so clients cannot reach the documents',
+  'health.router': 'router {router} is not responding: {detail}',
 })
 
 export const vc138 = doctorCheck({
@@ -24,24 +26,28 @@ export const vc138 = doctorCheck({
   explanation:
     'Clients reach documents only through a router. Routers have no data: start the router again on its machine, or start one on another machine and point the clients to it. `vearchctl router forget` removes one that will not come back.',
   needs: ['metadata', 'routers'],
+  isInHealth: true,
   restsOnAnswers: true,
   check(snapshot) {
     const {metadata, routers, config} = snapshot
     const startRouter = usualStart('router', snapshot)
     const isCritical = lacksRouters(snapshot)
+    const none = say('health.noRouter')
     if (routers.size === 0 && isCritical) {
       const records = evidence(
         {from: 'metadata', key: metadata.keys.routerPrefix, revision: metadata.revision},
         {records: 0},
       )
       const message = say('VC138.none', {placeholder: config.answered ? null : 'FILE'})
-      return [
-        {severity: 'critical', subject: ofCluster, message, evidence: [records], next: `vearchctl ${startRouter}`},
-      ]
+      const next = `vearchctl ${startRouter}`
+      return [{severity: 'critical', subject: ofCluster, message, evidence: [records], next, health: outage(none)}]
     }
     return routerFaults(snapshot).map(({address, detail, noAnswer, source}) => ({
       severity: isCritical ? 'critical' : 'warning',
       subject: ofRouter(address),
+      health: isCritical
+        ? outage(none, say('health.router', {router: address, detail}))
+        : degradation(say('health.router', {router: address, detail})),
       message:
         noAnswer.isTaken === true
           ? say('VC138.taken', {detail})

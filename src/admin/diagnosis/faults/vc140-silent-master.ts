@@ -3,9 +3,9 @@ import {authorityOf} from '../../../node/etcd-spec.js'
 import {texts} from '../../messages/message.js'
 import {isNotResponding, isThere, masterUrlOf} from '../../snapshot/answer.js'
 import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
-import {registeredMaster} from '../../snapshot/states/registered-master.js'
+import {masterNamed, registeredMaster} from '../../snapshot/states/registered-master.js'
 import {doctorCheck} from '../doctor/check.js'
-import {evidence, ofCluster, ofMaster} from '../doctor/finding.js'
+import {degradation, evidence, ofCluster, ofMaster} from '../doctor/finding.js'
 import {nextForSilentProcess, usualStart} from '../remedies/start-commands.js'
 import {observedStoreFault} from '../store-fault.js'
 
@@ -17,6 +17,7 @@ const say = texts({
     'accepts connections but does not respond: the process is busy or frozen; if this lasts, end it and start it again',
   'VC140.taken':
     'it is not running, and another program listens at its address ({detail}): end that or change api_port, then start the master',
+  'health.master': 'master {master}[ at {address}] is not responding: {detail}',
 })
 
 export const vc140 = doctorCheck({
@@ -27,6 +28,7 @@ export const vc140 = doctorCheck({
   explanation:
     'Without etcd, documents can be written and read, but nothing in the metadata can be changed and no failed server is replaced. A master that manages an etcd member starts it again, with its data.',
   needs: ['metadata'],
+  isInHealth: true,
   restsOnAnswers: true,
   isOfMasters: true,
   *check(snapshot) {
@@ -44,6 +46,7 @@ export const vc140 = doctorCheck({
       const isUnregistered = started === null && masters.some(({answered}) => answered)
       yield {
         subject: ofMaster(name),
+        health: degradation(say('health.master', {...masterNamed(name, metadata), detail: noAnswer.detail})),
         message:
           noAnswer.isTaken === true
             ? say('VC140.taken', {detail: noAnswer.detail})

@@ -15,7 +15,8 @@ export const vc143 = doctorCheck({
   explanation:
     'Somebody deleted the log of a server while it was running. The server still has the files open and answers reads, but what it holds is lost when it stops, so it refuses writes and new replicas. Move away every partition of which it has the only copy, then stop it and start a server on a new, empty directory. That gets a new id, which takes over the other replicas with `vearchctl node replace`.',
   needs: ['metadata'],
-  restatedBy: ['health', 'why'],
+  isInHealth: false,
+  isInWhy: false,
   *check(snapshot) {
     for (const [node, record] of snapshot.metadata.servers) {
       const {deleted_file: file} = record.value

@@ -1,11 +1,13 @@
-import {shellCommand} from '../../../entity/shell-word.js'
+import {shellCommand, shellWord} from '../../../entity/shell-word.js'
 import {texts} from '../../messages/message.js'
 import {missingRoot} from '../../snapshot/states/conditions.js'
 import {doctorCheck} from '../doctor/check.js'
-import {evidence} from '../doctor/finding.js'
+import {evidence, outage} from '../doctor/finding.js'
 
 const say = texts({
   VC145: 'its record is missing, so its requests are refused',
+  'health.root':
+    'the account root is missing, so its requests are refused; to bring it back: vearchctl meta recover {key}',
 })
 
 export const vc145 = doctorCheck({
@@ -16,7 +18,6 @@ export const vc145 = doctorCheck({
   explanation:
     'With authentication, clients and commands log in as this account. Write its record back. If the history of etcd no longer has it, restart a master: it creates the account again, with the signkey as the password.',
   needs: ['metadata', 'config'],
-  restatedBy: ['health'],
   *check(snapshot) {
     const key = missingRoot(snapshot)
     if (key === null) return
@@ -25,6 +26,7 @@ export const vc145 = doctorCheck({
       subject: {kind: 'key', name: key},
       message: say('VC145'),
       evidence: [evidence(source, {value: null})],
+      health: outage(say('health.root', {key: shellWord(key)})),
       next: shellCommand`vearchctl meta recover ${key}`,
     }
   },

@@ -2,13 +2,17 @@ import {elapsedText, firstExamples, texts} from '../../messages/message.js'
 import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
 import {metadataLoss} from '../../snapshot/replica-facts.js'
 import {doctorCheck} from '../doctor/check.js'
-import {evidence, ofCluster} from '../doctor/finding.js'
+import {evidence, ofCluster, outage} from '../doctor/finding.js'
 
 const say = texts({
   VC146:
     'servers have data of {count} {count|partition|partitions}, but there is no record of any space: {partitions}[ and {more} more]',
   'VC146.gone':
     'the records of {count} {count|partition|partitions}, which were there {age} ago, are gone: {partitions}[ and {more} more]',
+  'health.unrecorded':
+    'the metadata is lost: servers have data of {count} {count|partition|partitions}, but there is no record of any space; stop the partition servers, then restore a backup: {restore}',
+  'health.recordsGone':
+    'the metadata is lost: the records of {count} {count|partition|partitions}, which were there {age} ago, are gone; while the partition servers are stopped, restore a backup: {restore}',
 })
 
 const idsShownMax = 20
@@ -21,19 +25,21 @@ export const vc146 = doctorCheck({
   explanation:
     'Servers have data, but there is no record of any space, for example because the directory of the master was lost. Stop the partition servers, restore a backup of the metadata, and start them again. Create no space before: a new partition could get the id of an old one. If the spaces were deleted on purpose, mute this finding.',
   needs: ['metadata', 'nodes'],
-  restatedBy: ['health'],
   *check(snapshot) {
     const loss = metadataLoss(snapshot)
     if (loss === null) return
-    const {partitions: ids, seenAtMs} = loss
+    const {partitions: ids, seenAtMs, restore} = loss
     const {keys, revision} = snapshot.metadata
     const {examples: partitions, more} = firstExamples(ids, idsShownMax)
+    const count = ids.length
+    const age = seenAtMs === null ? null : elapsedText(snapshot.takenAtMs - seenAtMs)
     yield {
       subject: ofCluster,
       message:
-        seenAtMs === null
-          ? say('VC146', {count: ids.length, partitions, more})
-          : say('VC146.gone', {count: ids.length, partitions, more, age: elapsedText(snapshot.takenAtMs - seenAtMs)}),
+        age === null ? say('VC146', {count, partitions, more}) : say('VC146.gone', {count, partitions, more, age}),
+      health: outage(
+        age === null ? say('health.unrecorded', {count, restore}) : say('health.recordsGone', {count, restore, age}),
+      ),
       evidence: [evidence({from: 'metadata', key: keys.spacePrefix, revision}, {records: 0})],
       next: whileStopped(loss),
     }

@@ -1,9 +1,9 @@
 import type {NodeId, PartitionId} from '../../../entity/ids.js'
-import {firstExamples, texts} from '../../messages/message.js'
+import {texts} from '../../messages/message.js'
 import {isolatedMembers} from '../../snapshot/replica-facts.js'
 import {contactWith} from '../../snapshot/states/node-state.js'
 import {doctorCheck} from '../doctor/check.js'
-import {evidence, ofNode} from '../doctor/finding.js'
+import {countAndExamples, evidence, ofNode} from '../doctor/finding.js'
 
 const say = texts({
   VC148:
@@ -30,7 +30,7 @@ export const vc148 = doctorCheck({
     }
     return [...isolated].map(([node, partitions]) => ({
       subject: ofNode(node),
-      message: say('VC148', {count: partitions.length, ...firstExamples(partitions, 5)}),
+      message: say('VC148', countAndExamples(partitions)),
       evidence: [evidence({from: 'node', node, question: 'raft_status'}, {partitions})],
       next: `vearchctl node ping ${node}`,
     }))

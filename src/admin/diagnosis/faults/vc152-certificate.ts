@@ -16,11 +16,11 @@ export const vc152 = doctorCheck({
   code: 'VC152',
   group: 'configuration',
   severity: 'warning',
-  mayBeCritical: true,
   title: 'a certificate expires or has expired',
   explanation:
     'A certificate that a process presents, or that of its authority, expires within 30 days or has expired. Replace the files that [tls] names on that machine: the process uses them within seconds, without a restart. Masters and routers present a certificate only with tls.http; their metric has its expiry in any case.',
   needs: ['nodes'],
+  isInHealth: true,
   restsOnAnswers: true,
   *check({certificates = [], takenAtMs}): Iterable<Found> {
     for (const {name, expiresAtMs, source} of certificates) {

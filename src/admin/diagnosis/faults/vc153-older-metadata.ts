@@ -1,7 +1,7 @@
-import {firstExamples, texts} from '../../messages/message.js'
+import {texts} from '../../messages/message.js'
 import {olderMetadata} from '../../snapshot/older-metadata.js'
 import {doctorCheck} from '../doctor/check.js'
-import {evidence, ofCluster} from '../doctor/finding.js'
+import {countAndExamples, evidence, ofCluster, outage} from '../doctor/finding.js'
 import {whileStopped} from './vc146-lost-metadata.js'
 
 const say = texts({
@@ -17,15 +17,16 @@ export const vc153 = doctorCheck({
   explanation:
     'Servers have documents in partitions that were created after the state that etcd has now. Stop the partition servers, restore newer records, and start them again. A machine on which commands ran before keeps a copy of the records, which the finding then names; otherwise use a newer backup. Try it with --simulate first, because spaces that the file lacks lose their records. Do not run clean_task before: it deletes these partitions.',
   needs: ['metadata', 'nodes'],
-  restatedBy: ['health'],
   *check(snapshot) {
     const older = olderMetadata(snapshot)
     if (older === null) return
     const {keys, revision, sequences} = snapshot.metadata
     const source = {from: 'metadata', key: keys.sequence('partition'), revision} as const
+    const message = say('VC153', countAndExamples(older.partitions))
     yield {
       subject: ofCluster,
-      message: say('VC153', {count: older.partitions.length, ...firstExamples(older.partitions, 5)}),
+      message,
+      health: outage(message),
       evidence: [evidence(source, {value: sequences.get('partition')?.value ?? null})],
       next: whileStopped(older),
     }

@@ -1,5 +1,6 @@
 /**
- * The health of a cluster: one word, the share of partitions that can be written and read, and the reasons.
+ * The health of a cluster: the diagnosis reduced to one word, with the share of partitions that can be written and read, and the reasons.
+ * These are what did not answer, the effects of the findings, and the states of partitions and servers.
  *
  * `CRITICAL` needs proof, namely a partition that certainly cannot be written or read, or whose last copy is lost when its
  * server stops. `UNKNOWN` means that no router, or no server that knows, has answered. It takes precedence over
@@ -7,41 +8,14 @@
  */
 
 import type {NodeId, PartitionId} from '../../../entity/ids.js'
-import {shellWord} from '../../../entity/shell-word.js'
 import {exitCode} from '../../../errors/codes.js'
-import {elapsedText, firstExamples, type Message, percent, texts} from '../../messages/message.js'
+import {elapsedText, type Message, texts} from '../../messages/message.js'
 import {otherSignkey} from '../../snapshot/answer.js'
-import {areRecordsOld, type ClusterSnapshot, hasNodeReports, spaceName} from '../../snapshot/cluster-snapshot.js'
+import {areRecordsOld, type ClusterSnapshot, hasNodeReports} from '../../snapshot/cluster-snapshot.js'
 import type {ObservedPartition} from '../../snapshot/observed-partition.js'
 import {hasVanished, recordsAsOf} from '../../snapshot/overtaken-records.js'
-import {
-  asServed,
-  damagedSpaceOf,
-  emptiedPartitions,
-  isServing,
-  type LostSpace,
-  lastOpenReplica,
-  lostSpaces,
-  type MetadataLoss,
-  metadataLoss,
-  namedNodes,
-  spacesWithoutDb,
-  strandedPartitions,
-} from '../../snapshot/replica-facts.js'
-import {
-  areRoutersLate,
-  clockSkews,
-  fullResources,
-  isLimitLow,
-  isQuotaReached,
-  lacksRouters,
-  missingRoot,
-  processFault,
-  refusingServers,
-  routerFaults,
-  storeErrors,
-  storeUse,
-} from '../../snapshot/states/conditions.js'
+import {asServed, damagedSpaceOf, isServing, lastOpenReplica, namedNodes} from '../../snapshot/replica-facts.js'
+import {areRoutersLate} from '../../snapshot/states/conditions.js'
 import {absenceOf, contactWith, type LiveNodeState, nodeState} from '../../snapshot/states/node-state.js'
 import {
   type PartitionHealth,
@@ -50,13 +24,10 @@ import {
   partitionStates,
   unknownHealth,
 } from '../../snapshot/states/partition-health.js'
-import {registeredMaster} from '../../snapshot/states/registered-master.js'
-import {criticalChecks} from '../diagnose.js'
-import {vc150} from '../faults/vc150-no-servers.js'
-import {vc153} from '../faults/vc153-older-metadata.js'
-import {vc156} from '../faults/vc156-blocked-port.js'
+import {catalogue} from '../doctor/catalogue.js'
+import {examineBy} from '../doctor/examination.js'
+import {countAndExamples, degradation, type HealthEffect} from '../doctor/finding.js'
 import {observedStoreFault} from '../store-fault.js'
-import {cutOffRouters} from './cut-off-routers.js'
 
 const say = texts({
   'health.unheard': 'no partition server could be asked, so their state is unknown',
@@ -77,23 +48,10 @@ const say = texts({
   'health.creating': '{count} {count|partition is|partitions are} being created: {examples}[ and {more} more]',
   'health.unwritable': '{count} {count|partition|partitions} cannot be written: {examples}[ and {more} more]',
   'health.unreadable': '{count} {count|partition|partitions} cannot be read: {examples}[ and {more} more]',
-  'health.missingSpaces':
-    '{count} space {count|record is|records are} missing, so no request reaches the documents: {examples}[ and {more} more]; to put {count|it|one} back: vearchctl meta recover {key}',
-  'health.damagedSpaces':
-    '{count} space {count|record is|records are} damaged, so routers that start now do not find the documents: {examples}[ and {more} more]; to put {count|it|one} back: vearchctl meta recover {key}',
   'health.missingPartitions':
     'the {count|record|records} of {count} {count|partition is|partitions are} missing, so writes are refused: {examples}[ and {more} more]; to put {count|it|them} back: vearchctl repair VC105',
-  'health.missingDbs':
-    'the database record of {count} {count|space|spaces} is missing, so no request reaches the documents: {examples}[ and {more} more]; to put it back: vearchctl repair VC107',
-  'health.unrecorded':
-    'the metadata is lost: servers have data of {count} {count|partition|partitions}, but there is no record of any space; stop the partition servers, then restore a backup: {restore}',
-  'health.recordsGone':
-    'the metadata is lost: the records of {count} {count|partition|partitions}, which were there {age} ago, are gone; while the partition servers are stopped, restore a backup: {restore}',
-  'health.root':
-    'the account root is missing, so its requests are refused; to bring it back: vearchctl meta recover {key}',
   'health.lastOpen':
     'do not stop or restart {nodes|node|nodes} {nodes}: the files of {count} {count|partition|partitions} were deleted, and the last copy can be read only until the server stops: {examples}[ and {more} more]',
-  'health.emptied': '{count} {count|partition has|partitions have} lost all documents: {examples}[ and {more} more]',
   'health.node': 'node {node} is {state}',
   'health.node.failed': 'node {node} is down',
   'health.node.ended': 'node {node} is down: its process is not running',
@@ -109,25 +67,9 @@ const say = texts({
   'health.node.impostor': 'another server answers at the address of node {node}',
   'health.node.damaged': 'files of node {node} were deleted while it was running: what it holds is lost when it stops',
   'health.node.ghost': 'node {node} has replicas but is not registered',
-  'health.master': 'master {master}[ at {address}] is not responding: {detail}',
   'health.store': 'cannot read the status of etcd: {detail}',
   'health.remembered': 'cannot read the status of etcd: {detail}; its records are {age} old, from {at}',
-  'health.storeSilent': 'the etcd member[ of master {master}] does not respond: {errors}',
-  'health.storeFull': 'etcd has reached its quota: metadata cannot be changed until it is compacted and defragmented',
-  'health.storeErrors': 'etcd reports: {errors}',
-  'health.storeNearlyFull': 'etcd uses {used} of its quota; when it is full, metadata cannot be changed',
-  'health.noRouter': 'no router serves, so clients cannot reach the documents',
-  'health.router': 'router {router} is not responding: {detail}',
-  'health.routerCutOff': 'router {address} does not reach {nodes|node|nodes} {nodes}: {detail}',
-  'health.disk': 'the disk of node {node} is {used} full[, above the limit of {limit} (resource_limit_rate)]',
-  'health.diskRefusing':
-    'the disk of node {node} is {used} full[, above the limit of {limit} (resource_limit_rate)]: partitions on it refuse writes',
-  'health.memory': 'the memory of node {node} is {used} full[, above the limit of {limit} (resource_limit_rate)]',
-  'health.memoryRefusing':
-    'the memory of node {node} is {used} full[, above the limit of {limit} (resource_limit_rate)]: partitions on it refuse writes',
-  'health.clock': 'the clock of {kind} {name} differs from this machine by {seconds} s',
   'health.doctor': 'for what to do about {count|this|these}: vearchctl doctor {codes}',
-  'health.records': '{count} metadata {count|record|records} cannot be read: {examples}[ and {more} more]',
 })
 
 export const healthWords = ['OK', 'DEGRADED', 'CRITICAL', 'UNKNOWN'] as const
@@ -153,8 +95,6 @@ export function certainlyNot({count, of, unknown}: HealthShare): number {
   return of - unknown - count
 }
 
-const examplesMax = 5
-
 export const healthExit: Readonly<Record<HealthWord, number>> = {
   OK: exitCode.ok,
   DEGRADED: exitCode.degraded,
@@ -162,44 +102,23 @@ export const healthExit: Readonly<Record<HealthWord, number>> = {
   UNKNOWN: exitCode.unreachable,
 }
 
+const checks = catalogue.filter(({isInHealth, severity}) => isInHealth ?? severity === 'critical')
+
 export function healthOf(snapshot: ClusterSnapshot): Health {
   const count = countPartitions(snapshot)
   const nodes = countNodes(snapshot)
-  const hasNoReports = snapshot.metadata.servers.size > 0 && !hasNodeReports(snapshot)
-  const hasNoRouter = lacksRouters(snapshot)
-  const root = missingRoot(snapshot)
-  const stranded = strandedPartitions(snapshot)
-  const loss = metadataLoss(snapshot)
-  const older = [...vc153.check(snapshot)].map(({message}) => message)
-  const lost = lostSpaces(snapshot)
-  const [damaged, missing] = [lost.filter(({isDamaged}) => isDamaged), lost.filter(({isDamaged}) => !isDamaged)]
-  const withoutDb = spacesWithoutDb(snapshot).map(({value}) => spaceName(snapshot, value))
+  const effects = effectsOfFindings(snapshot)
+  const reasonsFor = (word: HealthWord) => new Set(effects.flatMap((one) => (one.word === word ? one.reasons : [])))
   const silence = silenceReasons(snapshot)
-  const cutOff = cutOffRouters(snapshot)
-  const isOutOfReach = hasNoRouter || cutOff.some(({isCritical}) => isCritical)
-  const others = [
-    ...cutOff.map(({address, nodes, detail}) => say('health.routerCutOff', {address, nodes, detail})),
-    ...[...vc150.check(snapshot), ...vc156.check(snapshot)].map(({message}) => message),
-    ...checkReasons(snapshot),
-    ...sourceReasons(snapshot),
-    ...storeReasons(snapshot),
-    ...nodes.reasons,
-    ...machineReasons(snapshot),
-  ]
+  const hasNoReports = snapshot.metadata.servers.size > 0 && !hasNodeReports(snapshot)
   const hasOtherKey = [...snapshot.nodes.values()].some((one) => !one.answered && one.noAnswer.detail === otherSignkey)
   const areAllDown = [...snapshot.nodes.keys()].every((node) => contactWith(node, snapshot) === 'down')
-  const noReports =
-    hasNoReports && !(areAllDown && count.byState.lost > 0)
-      ? [say(hasOtherKey ? 'health.signkey' : 'health.unheard')]
-      : []
+  const isUnheard = hasNoReports && !(areAllDown && count.byState.lost > 0)
+  const isDegraded = silence.length + effects.length + nodes.reasons.length > 0
   return {
-    word:
-      isOutOfReach ||
-      root !== null ||
-      loss !== null ||
-      older.length + stranded.length + lost.length + withoutDb.length > 0
-        ? 'CRITICAL'
-        : wordOf(count, hasNoReports || areRoutersLate(snapshot), silence.length + others.length > 0),
+    word: effects.some(({word}) => word === 'CRITICAL')
+      ? 'CRITICAL'
+      : wordOf(count, hasNoReports || areRoutersLate(snapshot), isDegraded),
     writable: count.writable,
     readable: count.readable,
     partitions: count.byState,
@@ -207,40 +126,33 @@ export function healthOf(snapshot: ClusterSnapshot): Health {
     // What the tool could not ask comes first, because it limits what all the others mean.
     reasons: [
       ...silence,
-      ...noReports,
-      ...(hasNoRouter ? [say('health.noRouter')] : []),
-      ...(root === null ? [] : [say('health.root', {key: shellWord(root)})]),
-      ...(loss === null ? [] : [lossReason(loss, snapshot)]),
-      ...older,
-      ...lostReasons('health.missingSpaces', missing),
-      ...(withoutDb.length === 0 ? [] : [say('health.missingDbs', shown(withoutDb))]),
-      ...lostReasons('health.damagedSpaces', damaged),
+      ...(isUnheard ? [say(hasOtherKey ? 'health.signkey' : 'health.unheard')] : []),
+      ...reasonsFor('CRITICAL'),
       ...count.reasons,
-      ...others,
+      ...reasonsFor('DEGRADED'),
+      ...nodes.reasons,
     ],
   }
 }
 
-function lossReason({partitions, seenAtMs, restore}: MetadataLoss, {takenAtMs}: ClusterSnapshot): Message {
-  const count = partitions.length
-  if (seenAtMs === null) return say('health.unrecorded', {count, restore})
-  return say('health.recordsGone', {count, restore, age: elapsedText(takenAtMs - seenAtMs)})
-}
-
-function lostReasons(id: 'health.missingSpaces' | 'health.damagedSpaces', lost: readonly LostSpace[]): Message[] {
-  const [first] = lost
-  return first === undefined ? [] : [say(id, {...shown(lost.map(({name}) => name)), key: shellWord(first.key)})]
+function effectsOfFindings(snapshot: ClusterSnapshot): HealthEffect[] {
+  const {results} = examineBy(checks, snapshot, {severity: 'critical'})
+  const stated = results.flatMap(({effects}) => effects)
+  const others = results.filter(({findings, effects}) => findings > 0 && effects.length === 0).map(({check}) => check)
+  if (others.length === 0) return stated
+  const advice = say('health.doctor', {count: others.length, codes: others.map(({code}) => code).join(' ')})
+  return [degradation(...others.map(({title}) => title), advice), ...stated]
 }
 
 function wordOf(
   {writable, readable, byState, isLosing}: PartitionCount,
   lacksAnswers: boolean,
-  hasReasons: boolean,
+  isDegraded: boolean,
 ): HealthWord {
   if (isLosing || certainlyNot(writable) > 0 || certainlyNot(readable) > 0) return 'CRITICAL'
   if (lacksAnswers || writable.unknown > 0 || readable.unknown > 0) return 'UNKNOWN'
   const isWhole = partitionStates.every((state) => state === 'ok' || byState[state] === 0)
-  return isWhole && !hasReasons ? 'OK' : 'DEGRADED'
+  return isWhole && !isDegraded ? 'OK' : 'DEGRADED'
 }
 
 interface PartitionCount {
@@ -293,15 +205,15 @@ function countPartitions(snapshot: ClusterSnapshot): PartitionCount {
   const reasons = [
     ...(lastOpen.size === 0
       ? []
-      : [say('health.lastOpen', {nodes: [...new Set(lastOpen.values())], ...shown([...lastOpen.keys()])})]),
-    ...(writable.failed.length === 0 ? [] : [say('health.unwritable', shown(writable.failed))]),
-    ...(readable.failed.length === 0 ? [] : [say('health.unreadable', shown(readable.failed))]),
-    ...(unrecorded.length === 0 ? [] : [say('health.missingPartitions', shown(unrecorded))]),
-    ...(creating.length === 0 ? [] : [say('health.creating', shown(creating))]),
-    ...(vanished.length === 0 ? [] : [say('health.vanished', shown(vanished))]),
+      : [say('health.lastOpen', {nodes: [...new Set(lastOpen.values())], ...countAndExamples([...lastOpen.keys()])})]),
+    ...(writable.failed.length === 0 ? [] : [say('health.unwritable', countAndExamples(writable.failed))]),
+    ...(readable.failed.length === 0 ? [] : [say('health.unreadable', countAndExamples(readable.failed))]),
+    ...(unrecorded.length === 0 ? [] : [say('health.missingPartitions', countAndExamples(unrecorded))]),
+    ...(creating.length === 0 ? [] : [say('health.creating', countAndExamples(creating))]),
+    ...(vanished.length === 0 ? [] : [say('health.vanished', countAndExamples(vanished))]),
     ...partitionStates
       .filter((state) => state !== 'ok' && ids.has(state))
-      .map((state) => say('health.partitions', {state, ...shown(ids.get(state) ?? [])})),
+      .map((state) => say('health.partitions', {state, ...countAndExamples(ids.get(state) ?? [])})),
   ]
   return {writable: writable.share(), readable: readable.share(), byState, isLosing: lastOpen.size > 0, reasons}
 }
@@ -320,10 +232,6 @@ class Tally {
   share(): HealthShare {
     return {count: this.#count, of: this.#count + this.#unknown + this.failed.length, unknown: this.#unknown}
   }
-}
-
-function shown<Item>(items: readonly Item[]) {
-  return {count: items.length, ...firstExamples(items, examplesMax)}
 }
 
 function countNodes(snapshot: ClusterSnapshot): {byState: Record<LiveNodeState, number>; reasons: readonly Message[]} {
@@ -350,34 +258,7 @@ function countNodes(snapshot: ClusterSnapshot): {byState: Record<LiveNodeState, 
   return {byState, reasons}
 }
 
-/** The critical findings of the doctor that nothing else here judges. */
-function checkReasons(snapshot: ClusterSnapshot): readonly Message[] {
-  const found = criticalChecks(snapshot)
-  if (found.length === 0) return []
-  const codes = found.map(({code}) => code).join(' ')
-  return [...found.map(({title}) => title), say('health.doctor', {count: found.length, codes})]
-}
-
-function sourceReasons(snapshot: ClusterSnapshot): readonly Message[] {
-  const {masters, metadata} = snapshot
-  const unreachableMasters = masters.flatMap((answer) => {
-    const fault = processFault(answer)
-    if (fault === null || answer.source.from !== 'master') return []
-    return [say('health.master', {...masterNamed(answer.source.master, metadata), detail: fault.detail})]
-  })
-  // Those of spaces have a reason of their own.
-  const unreadable = [...metadata.broken.keys()].filter((key) => metadata.keys.parse(key).kind !== 'space')
-  return [...unreachableMasters, ...(unreadable.length === 0 ? [] : [say('health.records', shown(unreadable))])]
-}
-
-/** The name that a master has in its record, with its address; only the address if it has none. */
-function masterNamed(url: string, metadata: ClusterSnapshot['metadata']) {
-  const known = registeredMaster(url, 'api_port', metadata)
-  const address = url.replace(/^https?:\/\//, '')
-  return known === null ? {master: address, address: null} : {master: known.name, address}
-}
-
-/** Of etcd, whose records are then those of an earlier time. */
+/** Why etcd does not answer, and how old the records are that stand in for it. */
 function silenceReasons(snapshot: ClusterSnapshot): readonly Message[] {
   const {store, takenAtMs, metadata} = snapshot
   if (store.answered || store.noAnswer.reason === 'notAsked') return []
@@ -389,42 +270,5 @@ function silenceReasons(snapshot: ClusterSnapshot): readonly Message[] {
   return [
     at === null ? say('health.store', {detail}) : say('health.remembered', {detail, at, age}),
     ...(fault === null ? [] : [fault.advice]),
-  ]
-}
-
-/** Above this share of its quota, etcd may soon refuse changes. */
-const storeShareMax = 0.8
-
-function storeReasons(snapshot: ClusterSnapshot): readonly Message[] {
-  if (isQuotaReached(snapshot)) return [say('health.storeFull')]
-  const errors = storeErrors(snapshot).map(({isSilent, master, errors}) =>
-    isSilent ? say('health.storeSilent', {master, errors}) : say('health.storeErrors', {errors}),
-  )
-  const use = storeUse(snapshot)
-  if (use === null || use.share < storeShareMax) return errors
-  return [...errors, say('health.storeNearlyFull', {used: percent(use.share)})]
-}
-
-function machineReasons(snapshot: ClusterSnapshot): readonly Message[] {
-  const refusing = refusingServers(snapshot)
-  const emptied = [...emptiedPartitions(snapshot).keys()]
-  return [
-    ...(emptied.length === 0 ? [] : [say('health.emptied', shown(emptied))]),
-    ...routerFaults(snapshot).map(({address, detail}) => say('health.router', {router: address, detail})),
-    ...fullResources(snapshot)
-      .filter(({isOver}) => isOver)
-      .map(({node, resource, share, limit}) =>
-        say(refusing.has(node) ? `health.${resource}Refusing` : `health.${resource}`, {
-          ...{node, used: percent(share)},
-          limit: isLimitLow({share}) ? percent(limit) : null,
-        }),
-      ),
-    ...clockSkews(snapshot).map(({subject: {kind, name}, aheadMs}) =>
-      say('health.clock', {
-        kind,
-        name: kind === 'master' ? masterNamed(name, snapshot.metadata).master : name,
-        seconds: Math.round(Math.abs(aheadMs) / 1000),
-      }),
-    ),
   ]
 }

@@ -5,8 +5,9 @@ import {canRun} from '../../session/product/capabilities.js'
 import {productOf} from '../../session/product/product.js'
 import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
 import {possibleNow} from '../../snapshot/overtaken-records.js'
-import {findingsAbout} from '../diagnose.js'
-import {type Evidence, type Subject, subjectText} from '../doctor/finding.js'
+import {catalogue} from '../doctor/catalogue.js'
+import {examineBy} from '../doctor/examination.js'
+import {type Evidence, type Finding, type Subject, subjectText} from '../doctor/finding.js'
 
 export interface Cause {
   readonly message: Message
@@ -41,10 +42,33 @@ export function cause(message: Message, parts: Partial<Omit<Cause, 'message'>> =
   return {message, evidence: [], because: [], next: null, ...parts}
 }
 
-/** The findings about a subject, in the words and with the commands of `doctor`. */
-export function findingCauses(subject: Subject, snapshot: ClusterSnapshot): Cause[] {
+/** The findings about a subject, in the words and with the commands of `doctor`; with `code`, only those of that check. */
+export function findingCauses(subject: Subject, snapshot: ClusterSnapshot, code?: string): Cause[] {
   const thisCommand = `vearchctl why ${subjectText(subject)}`
-  return findingsAbout(subject, snapshot).map(({message, evidence, next}) =>
-    cause(message, {evidence, next: next === thisCommand ? null : next}),
+  return findingsAbout(subject, snapshot)
+    .filter((finding) => code === undefined || finding.code === code)
+    .map(({message, evidence, next}) => cause(message, {evidence, next: next === thisCommand ? null : next}))
+}
+
+/** `why space` asks about every partition of the space. */
+const bySubject = new WeakMap<ClusterSnapshot, ReadonlyMap<string, readonly Finding[]>>()
+
+/** The findings about a subject, the worst first, and after them the muted ones. */
+export function findingsAbout(subject: Subject, snapshot: ClusterSnapshot): readonly Finding[] {
+  const known = bySubject.get(snapshot) ?? groupedFindings(snapshot)
+  bySubject.set(snapshot, known)
+  return known.get(subjectText(subject)) ?? []
+}
+
+function groupedFindings(snapshot: ClusterSnapshot): ReadonlyMap<string, readonly Finding[]> {
+  const {findings, muted} = examineBy(
+    catalogue.filter(({isInWhy}) => isInWhy !== false),
+    snapshot,
   )
+  const groups = new Map<string, Finding[]>()
+  for (const finding of [...findings, ...muted]) {
+    const subject = subjectText(finding.subject)
+    groups.set(subject, [...(groups.get(subject) ?? []), finding])
+  }
+  return groups
 }

@@ -27,7 +27,6 @@ import {contactWith, nodeState} from '../../snapshot/states/node-state.js'
 import {partitionHealth} from '../../snapshot/states/partition-health.js'
 import {blockedPortsOf} from '../../snapshot/states/symptoms.js'
 import {successorAtAddress} from '../../snapshot/successor-at-address.js'
-import {findingsAbout} from '../diagnose.js'
 import {type Evidence, evidence, ofNode, ofPartition, raftEvidence, recordEvidence} from '../doctor/finding.js'
 import {keepRunning, vc137} from '../faults/vc137-damaged-replica.js'
 import {awaitsRestart, blockedReplicaCommand, membersRepair, replicaRemedy} from '../remedies/replica-commands.js'
@@ -86,13 +85,8 @@ export function whyPartition(
 /** The findings about the partition, and those about the raft ports of its servers. */
 function symptomCauses(observed: ObservedPartition, snapshot: ClusterSnapshot): Cause[] {
   const blocked = new Set(blockedPortsOf(observed, snapshot).map(({node}) => node))
-  const ports = [...blocked]
-    .flatMap((node) => findingsAbout(ofNode(node), snapshot))
-    .filter(({code}) => code === 'VC156')
-  return [
-    ...ports.map(({message, evidence, next}) => cause(message, {evidence, next})),
-    ...findingCauses(ofPartition(observed.id), snapshot),
-  ]
+  const ports = [...blocked].flatMap((node) => findingCauses(ofNode(node), snapshot, 'VC156'))
+  return [...ports, ...findingCauses(ofPartition(observed.id), snapshot)]
 }
 
 /** Whether no replica serves documents of the partition, so that copies in quarantine matter. */

@@ -14,3 +14,10 @@ export function registeredMaster(
   })
   return found?.value ?? null
 }
+
+/** The name that a master has in its record, with its address; only the address if it has no record. */
+export function masterNamed(url: string, metadata: Pick<Metadata, 'members'>) {
+  const known = registeredMaster(url, 'api_port', metadata)
+  const address = url.replace(/^https?:\/\//, '')
+  return known === null ? {master: address, address: null} : {master: known.name, address}
+}
