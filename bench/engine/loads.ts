@@ -66,9 +66,10 @@ export async function loadCost(server: BenchServer, batches?: Batches): Promise<
 /** Lets the server rest first. */
 export async function loadRows(title: string, server: BenchServer, cost: Cost): Promise<Row[]> {
   await server.rest()
-  const timesRaw = (what: string, bytes: number, goal: Goal) => {
+  const timesRaw = (what: string, bytes: number, goal: Goal | null): Row => {
     const times = bytes / server.rawBytes()
-    return goalRow(`${title}: ${what}`, `${megabytes(bytes)}: ${times.toFixed(2)} times the data`, times, goal)
+    const figure = `${megabytes(bytes)}: ${times.toFixed(2)} times the data`
+    return goal === null ? {what: `${title}: ${what}`, figure} : goalRow(`${title}: ${what}`, figure, times, goal)
   }
   return [
     {
@@ -76,7 +77,8 @@ export async function loadRows(title: string, server: BenchServer, cost: Cost): 
       figure: `${cost.seconds.toFixed(1)} s; ${cost.cpuSeconds.toFixed(1)} s of processor`,
     },
     timesRaw('written, with the log', cost.bytesStored, goals.bytesWritten),
-    timesRaw('on disk, without the log', await server.bytesOnDisk(), goals.disk),
+    // The goal is for 384 dimensions. Beside shorter vectors, the links of the graph weigh more.
+    timesRaw('on disk, without the log', await server.bytesOnDisk(), server.set.dimension < 384 ? null : goals.disk),
   ]
 }
 

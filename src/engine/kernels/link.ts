@@ -27,39 +27,39 @@ const LOCK_ATTEMPTS_MAX = 100_000
 const NO_SLOT: usize = usize.MAX_VALUE
 
 /**
- * Each row has a note of u32: its lock, the number of links to it, and for each slot the upper half of the f64 distance that
+ * Each row has a record of u32: its lock, the number of links to it, and for each slot the upper half of the f64 distance that
  * its link spans. In arrays of their own, the locks and counts of many rows would share cache lines that all threads write.
  */
-let notes: usize = 0
-const NOTE_INCOMING: usize = 4
-const NOTE_SPANS: usize = 8
+let records: usize = 0
+const RECORD_INCOMING: usize = 4
+const RECORD_SPANS: usize = 8
 let hasTellingSigns = false
 let linksMin: usize = 0
 /** The α of Vamana (Subramanya et al., 2019), for squared distances. */
-let detour: f64 = 1
+let alpha: f64 = 1
 
-export function useLinking(notesAt: usize, bySigns: bool, leastLinks: usize, detourFactor: f64): void {
-  notes = notesAt
+export function useLinking(recordsAt: usize, bySigns: bool, leastLinks: usize, pruningFactor: f64): void {
+  records = recordsAt
   hasTellingSigns = bySigns
   linksMin = leastLinks
-  detour = detourFactor
+  alpha = pruningFactor
 }
 
 @inline
-function noteBytes(): usize {
-  return NOTE_SPANS + (degree << 2)
+function recordBytes(): usize {
+  return RECORD_SPANS + (degree << 2)
 }
 
 @inline
-function noteOf(row: u32): usize {
-  return notes + usize(row) * noteBytes()
+function recordOf(row: u32): usize {
+  return records + usize(row) * recordBytes()
 }
 
 /** Links a row, which is the query, with some of the `count` rows that a walk has found for it, in both directions. */
 export function linkRow(row: u32, rows: usize, distances: usize, count: usize): void {
   const chosen = chooseNeighbours(row, rows, distances, count)
   touch(linksOf(0), degree << 2, rows, chosen)
-  touch(notes, noteBytes(), rows, chosen)
+  touch(records, recordBytes(), rows, chosen)
   for (let at: usize = 0; at < chosen; at++) {
     addLink(row, u32At(rows, at), f64At(distances, at), false)
     addLink(u32At(rows, at), row, f64At(distances, at), true)
@@ -101,14 +101,14 @@ function moveForward(rows: usize, distances: usize, from: usize, to: usize): voi
   setF64(distances, to, distance)
 }
 
-/** Whether one of the neighbours is nearer to the candidate than the row is, by the factor `detour`. */
+/** Whether one of the neighbours is nearer to the candidate than the row is, by the factor `alpha`. */
 function isRedundant(candidate: u32, distance: f64, neighbours: usize, count: usize): bool {
   const head = headOf(candidate)
   for (let at: usize = 0; at < count; at++) {
     const neighbour = u32At(neighbours, at)
     const other = headOf(neighbour)
     const cosine = f64(productOfCodes(codeOf(candidate), codeOf(neighbour))) * codeFactorIn(head) * codeFactorIn(other)
-    if (detour * distanceTo(other, lengthIn(head), alongIn(head), cosine) < distance) return true
+    if (alpha * distanceTo(other, lengthIn(head), alongIn(head), cosine) < distance) return true
   }
   return false
 }
@@ -130,7 +130,7 @@ function productOfCodes(a: usize, b: usize): i32 {
 }
 
 function addLink(from: u32, to: u32, distance: f64, isToQuery: bool): void {
-  const lock = noteOf(from)
+  const lock = recordOf(from)
   for (let attempt = 0; atomic.cmpxchg<u32>(lock, 0, 1) != 0; attempt++) if (attempt == LOCK_ATTEMPTS_MAX) return
   const slot = slotFor(from, to, distance, isToQuery)
   if (slot != NO_SLOT) setLink(from, slot, to, distance)
@@ -187,20 +187,20 @@ function longestSlot(from: u32, longerThan: f64): usize {
 /** Without a least number of incoming links, the hubs of a graph crowd out all links to its outliers. */
 @inline
 function canSpareLink(row: u32): bool {
-  return usize(load<u32>(noteOf(row), NOTE_INCOMING)) > degree / 8
+  return usize(load<u32>(recordOf(row), RECORD_INCOMING)) > degree / 8
 }
 
 @inline
 function spanOf(from: u32, slot: usize): f64 {
-  return reinterpret<f64>(u64(u32At(noteOf(from) + NOTE_SPANS, slot)) << 32)
+  return reinterpret<f64>(u64(u32At(recordOf(from) + RECORD_SPANS, slot)) << 32)
 }
 
 function setLink(from: u32, slot: usize, to: u32, distance: f64): void {
   const former = u32At(linksOf(from), slot)
-  if (former != from) atomic.sub<u32>(noteOf(former) + NOTE_INCOMING, 1)
-  atomic.add<u32>(noteOf(to) + NOTE_INCOMING, 1)
+  if (former != from) atomic.sub<u32>(recordOf(former) + RECORD_INCOMING, 1)
+  atomic.add<u32>(recordOf(to) + RECORD_INCOMING, 1)
   setU32(linksOf(from), slot, to)
-  setU32(noteOf(from) + NOTE_SPANS, slot, u32(reinterpret<u64>(max(distance, 0)) >> 32))
+  setU32(recordOf(from) + RECORD_SPANS, slot, u32(reinterpret<u64>(max(distance, 0)) >> 32))
 }
 
 /**

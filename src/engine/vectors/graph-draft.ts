@@ -13,7 +13,7 @@ export function draftArrayBytes({rows, dimension, isInnerProduct, degree}: Index
   return {
     /** `kernels/link.ts` explains these two. */
     invertedHeads: isInnerProduct ? rows * headBytes(dimension) : 0,
-    notes: words(rows * (2 + degree)),
+    records: words(rows * (2 + degree)),
     fingerprints: words(rows),
     /** One of `rowStates` for each row. A follower is not the first of its group of equal rows, and gets no links. */
     states: rows,
@@ -57,13 +57,16 @@ interface LinkingStyle {
   readonly usualDegree: number
   /** The share of its slots that a new row fills at least. */
   readonly filledShare: number
-  /** See `kernels/link.ts`. */
-  readonly detour: number
+  /** The pruning factor of `kernels/link.ts`: above 1, fewer candidates count as redundant. */
+  readonly alpha: number
 }
 
-const strictLinking: LinkingStyle = {usualDegree: 40, filledShare: 1 / 2, detour: 1}
-/** It keeps more of a smaller pool. With few slots or dimensions, the near links that it adds would crowd out the long ones. */
-const relaxedLinking: LinkingStyle = {usualDegree: 24, filledShare: 1 / 3, detour: 1.1}
+const strictLinking: LinkingStyle = {usualDegree: 40, filledShare: 1 / 2, alpha: 1}
+/**
+ * Builds faster: it searches a smaller pool of candidates, and prunes fewer of them. That adds short links, which in a graph with few
+ * slots or dimensions would displace the long ones.
+ */
+const relaxedLinking: LinkingStyle = {usualDegree: 24, filledShare: 1 / 3, alpha: 1.1}
 
 function linkingStyleOf({dimension, degree}: IndexShape): LinkingStyle {
   return isWalkedBySigns(dimension) && degree > 32 ? relaxedLinking : strictLinking
@@ -88,7 +91,7 @@ export function useDraft({kernels}: VectorScratch, draft: GraphDraft): void {
   const heads = index.isInnerProduct ? at.invertedHeads : index.at.heads
   kernels.useCodes(index.dimension, false, index.at.centre, heads, index.at.codes)
   kernels.useGraph(index.rows, index.degree, index.at.links)
-  const {filledShare, detour} = linkingStyleOf(index)
-  kernels.useLinking(at.notes, isBySigns, Math.round(filledShare * index.degree), detour)
+  const {filledShare, alpha} = linkingStyleOf(index)
+  kernels.useLinking(at.records, isBySigns, Math.round(filledShare * index.degree), alpha)
   kernels.useEffort(Math.ceil(nearestShare * poolRows), poolRows, poolRows, Infinity, isBySigns)
 }

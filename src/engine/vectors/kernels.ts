@@ -31,7 +31,7 @@ export interface VectorKernels {
   nearestEntries(entries: number, entryCount: number, rows: number, distances: number): number
   walk(entries: number, entryCount: number, rows: number, distances: number): number
   walkReach(): number
-  useLinking(notes: number, isBySigns: boolean, linksMin: number, detour: number): void
+  useLinking(records: number, isBySigns: boolean, linksMin: number, alpha: number): void
   linkRow(row: number, rows: number, distances: number, count: number): void
   adoptLinks(row: number, rows: number, count: number): void
   invertHeads(firstRow: number, count: number, target: number): void
