@@ -7,5 +7,5 @@ const seed = testSeed()
 const rounds = 8
 
 describe(`a cluster of real processes under random faults (SEED=${seed})`, () => {
-  it('keeps its promises', () => keepsItsPromises(seed, rounds, 'rounds'), 900_000)
+  it('keeps its promises', () => keepsItsPromises(seed, rounds, 'rounds'), 1_500_000)
 })

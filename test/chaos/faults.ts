@@ -56,14 +56,19 @@ export async function execute(plan: Plan, arena: Arena, onFault: (text: string) 
   await Promise.all(
     plan.map(async (fault) => {
       await delay(Math.max(0, startedAt + fault.atMs - performance.now()))
-      const started = (await startFunctions[fault.kind]?.(arena, fault)) ?? null
-      if (started === 'void') arena.count('void')
+      const started = await startFault(fault, arena)
       onFault(`${faultText(fault)}${started === 'void' ? ', void' : ''}`)
       if (typeof started !== 'function') return
       await delay(fault.forMs ?? 0)
       await started()
     }),
   )
+}
+
+export async function startFault(fault: Fault, arena: Arena): Promise<StartedFault> {
+  const started = (await startFunctions[fault.kind]?.(arena, fault)) ?? null
+  if (started === 'void') arena.count('void')
+  return started
 }
 
 async function impair(

@@ -17,3 +17,30 @@ export async function takesWrites(cluster: ChaosCluster, timeoutMs: number): Pro
   }
   return holdsWithin(isWritten, timeoutMs).catch(() => false)
 }
+
+/** Writes through every router again and again, and tracks the documents that one of them has never acknowledged. */
+export class WriteProbe {
+  readonly #unwritten: Map<string, typeof documents>
+
+  constructor(private readonly cluster: ChaosCluster) {
+    this.#unwritten = new Map(cluster.routers.map(({place}) => [place, documents]))
+  }
+
+  /** The routers that have such documents. */
+  get failingRouters(): string[] {
+    return [...this.#unwritten].flatMap(([router, left]) => (left.length > 0 ? [router] : []))
+  }
+
+  async write(): Promise<void> {
+    const through = async ([router, left]: [string, typeof documents]) => {
+      const {body} = await this.cluster.ask(router, 'POST', '/document/upsert?timeout=2000', {...at, documents}, 3_000)
+      const {document_ids: items = []} = Object(body.data) as {document_ids?: readonly {_id: string; code?: number}[]}
+      const written = new Set(items.flatMap(({_id, code}) => (code === undefined ? [_id] : [])))
+      this.#unwritten.set(
+        router,
+        left.filter(({_id}) => !written.has(_id)),
+      )
+    }
+    await Promise.all([...this.#unwritten].map(through))
+  }
+}

@@ -4,15 +4,16 @@
  *
  * A round ends when everything is repaired: every process is ready, and every partition takes writes within ten
  * election timeouts (P10). After the last round, every document that was ever written is read from leaders and
- * followers.
+ * followers, and `diagnosis` checks what `health` and `doctor` say.
  */
 import {setTimeout as delay} from 'node:timers/promises'
 import type {History} from '../check/history.js'
 import {allowedMs} from '../harness/repeatable.js'
-import {type Plan, planText} from '../sim/plan.js'
+import {type Fault, type Plan, planText} from '../sim/plan.js'
 import {Prng} from '../sim/prng.js'
 import {Arena} from './arena.js'
 import {ChaosCluster, type ClusterShape, electionMs} from './cluster.js'
+import {judgeDiagnosis} from './diagnosis.js'
 import {execute} from './faults.js'
 import type {Machines} from './machines.js'
 import {takesWrites} from './probe.js'
@@ -70,10 +71,12 @@ export async function run({seed, minutes, roundsMax, plan, machines, say}: RunOp
     const arena = new Arena(cluster)
     const traffic = new Traffic(cluster, random.fork('traffic'))
     traffic.start()
+    const drawn: Fault[] = []
     let rounds = 0
     let slowestRecoveryMs = 0
     do {
       const faults = plan ?? roundOf(random.fork(`round/${rounds}`), shape)
+      drawn.push(...faults)
       await execute(faults, arena, (text) => say(`  ${text}`))
       const recovery = await recover(cluster)
       slowestRecoveryMs = Math.max(slowestRecoveryMs, recovery.ms)
@@ -89,6 +92,7 @@ export async function run({seed, minutes, roundsMax, plan, machines, say}: RunOp
     const judged = judgeHistory(history)
     violations.push(...arena.broken, ...traffic.wrongAnswers, ...judged.violations)
     if (violations.length === 0) violations.push(...(await judgeEnd(traffic, history)))
+    if (violations.length === 0) violations.push(...(await judgeDiagnosis(drawn, arena, say)), ...arena.broken)
     return {done: arena.done, history, undecided: judged.undecided, violations, slowestRecoveryMs}
   } finally {
     await cluster.kill()

@@ -8,5 +8,5 @@ const seed = testSeed()
 const minutes = Number(process.env.CHAOS_MINUTES ?? 120)
 
 describe(`a cluster of real processes under random faults for a long time (SEED=${seed})`, () => {
-  it('keeps its promises', () => keepsItsPromises(seed, minutes, 'minutes'), 2 * minutes * 60_000)
+  it('keeps its promises', () => keepsItsPromises(seed, minutes, 'minutes'), (2 * minutes + 15) * 60_000)
 })
