@@ -23,7 +23,7 @@ export function understand(argv: readonly string[], known: KnownCommands): Meani
   const first = topicNamed(typed, known.suggestions)
   const words = [first, ...rest]
   const asked = leadingWords(words)
-  const wantsHelp = isHelpWanted(words)
+  const wantsHelp = beforeDashes(words).some((word) => word === '--help' || word === '-h')
   if (asked.length === 0) return {type: 'help', id: null}
   if (first === 'help' && asked[1] === globalFlagsPage) return {type: 'help', id: globalFlagsPage}
   if (first === 'help' && !known.commands.has(asked.slice(0, 2).join(':'))) {
@@ -34,28 +34,20 @@ export function understand(argv: readonly string[], known: KnownCommands): Meani
     if (!known.commands.has(id)) continue
     return wantsHelp ? {type: 'help', id} : {type: 'command', id, argv: words.slice(length)}
   }
-  if (isTopic(asked.join(':'), known)) return {type: 'help', id: asked.join(':')}
+  const topic = asked.join(':')
+  if (known.suggestions.some((id) => id.startsWith(`${topic}:`))) return {type: 'help', id: topic}
   return {type: 'unknown', words: asked.join(' '), nearest: nearestCommand(asked, known.suggestions)}
 }
 
 /** Moves global flags from before the command to behind it: `--json partitions list` becomes `partitions list --json`. */
 export function hoistGlobals(argv: readonly string[]): string[] {
-  const flags: string[] = []
   let at = 0
-  for (; at < argv.length && argv[at]?.startsWith('-'); at++) {
-    const word = argv[at] ?? ''
-    if (word === '--') break
-    flags.push(word)
+  for (let word = argv[0]; word?.startsWith('-') && word !== '--'; word = argv[at]) {
     const takesValue = !word.includes('=') && !globalSwitches.has(longName(word))
-    const value = argv[at + 1]
-    if (takesValue && value !== undefined) {
-      flags.push(value)
-      at++
-    }
+    at += takesValue ? 2 : 1
   }
   const rest = argv.slice(at)
-  const end = rest.indexOf('--')
-  return end < 0 ? [...rest, ...flags] : [...rest.slice(0, end), ...flags, ...rest.slice(end)]
+  return rest.toSpliced(beforeDashes(rest).length, 0, ...argv.slice(0, at))
 }
 
 /** Adds the default value of `--watch`: the command line library does not support flags with an optional value. */
@@ -74,13 +66,9 @@ function leadingWords(argv: readonly string[]): string[] {
   return argv.slice(0, end < 0 ? argv.length : end).filter((word) => word !== '')
 }
 
-function isHelpWanted(argv: readonly string[]): boolean {
-  const end = argv.indexOf('--')
-  return argv.slice(0, end < 0 ? argv.length : end).some((word) => word === '--help' || word === '-h')
-}
-
-function isTopic(id: string, {suggestions}: KnownCommands): boolean {
-  return suggestions.some((command) => command.startsWith(`${id}:`))
+/** The words before `--`, which ends the flags. */
+function beforeDashes(argv: readonly string[]): readonly string[] {
+  return argv.includes('--') ? argv.slice(0, argv.indexOf('--')) : argv
 }
 
 /** Compares only as many words as the command has, so that a wrong argument does not matter. */

@@ -52,12 +52,9 @@ export class CommandSet implements KnownCommands {
   /** `id` is one of `commands`. */
   async run(id: string, argv: readonly string[]): Promise<void> {
     const known = this.names.aliases[id] ?? id
-    const file = await (this.loaded[known]?.() ?? this.load(this.names.commands[known] ?? ''))
+    const path = join(this.root, 'dist', 'commands', this.names.commands[known] ?? '')
+    const file: CommandFile = await (this.loaded[known]?.() ?? import(pathToFileURL(path).href))
     await file.default.run(argv, this, id)
-  }
-
-  private load(path: string): Promise<CommandFile> {
-    return import(pathToFileURL(join(this.root, 'dist', 'commands', path)).href)
   }
 
   /** The version of the package, for example `0.1.0`. */

@@ -7,7 +7,7 @@ import {globalFlags} from './global-flags.js'
 /** The typed flags by name, each as words of a command line. */
 export type CarriedFlags = ReadonlyMap<string, readonly string[]>
 
-const naming = ['context', 'conf', 'etcd', 'master', 'snapshot']
+const clusterSelectors = ['context', 'conf', 'etcd', 'master', 'snapshot']
 const formats = ['output', 'json', 'quiet']
 
 /** Target flags to which a command gives another meaning, by command id. */
@@ -39,7 +39,7 @@ export function withCarried(words: readonly string[], carried: CarriedFlags, com
   const isReplaced = (name: string) =>
     own.has(name) ||
     name === redefined ||
-    (isOfTarget(name) && hasAny(naming)) ||
+    (isOfTarget(name) && hasAny(clusterSelectors)) ||
     (formats.includes(name) && hasAny(formats))
   return [...[...carried].flatMap(([name, flag]) => (isReplaced(name) ? [] : flag)), ...words]
 }

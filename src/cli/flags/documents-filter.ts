@@ -57,15 +57,12 @@ class FilterReader {
   }
 
   #comparison(expression: Expression & {readonly type: 'compare'}, isNegated: boolean): DocumentFilter {
-    const isTurned = expression.right.type === 'path'
-    const [path, other] = isTurned ? [expression.right, expression.left] : [expression.left, expression.right]
+    const isSwapped = expression.right.type === 'path'
+    const [path, other] = isSwapped ? [expression.right, expression.left] : [expression.left, expression.right]
     if (path.type !== 'path' || path.steps.length !== 1 || other.type === 'path') {
       const quoted = quotedComparison(expression, String(path.type === 'path' ? path.steps[0] : ''))
-      throw this.#wrong(
-        quoted === null
-          ? sentence`a condition compares one field with a value`
-          : sentence`a text needs quotes: ${quoted}`,
-      )
+      if (quoted !== null) throw this.#wrong(sentence`a text needs quotes: ${quoted}`)
+      throw this.#wrong(sentence`a condition compares one field with a value`)
     }
     const field = this.#field(String(path.steps[0]))
     if (other.type === 'literal' && other.value === null && /^[!=]=$/.test(expression.operator)) {
@@ -75,8 +72,7 @@ class FilterReader {
     }
     const values = this.#values(other)
     const isText = field.type === FieldType.string || field.type === FieldType.stringArray
-    const sign = this.#sign(expression.operator, {field, isTurned, isList: other.type === 'list'})
-    const isIn = sign === 'IN'
+    const sign = this.#restOperator(expression.operator, field, {isSwapped, isList: other.type === 'list'})
     const one = (operator: string, value: unknown): FieldCondition => {
       return {field: field.name, operator: isNegated ? (opposite[operator] ?? operator) : operator, value}
     }
@@ -85,25 +81,19 @@ class FilterReader {
         throw this.#wrong(sentence`${field.name} is a text: compare it with == or in`)
       return {operator: 'AND', conditions: [one(sign === '!=' ? 'NOT IN' : 'IN', values.map(String))]}
     }
-    if (!isIn) return {operator: 'AND', conditions: [one(sign, values[0])]}
+    if (sign !== 'IN') return {operator: 'AND', conditions: [one(sign, values[0])]}
     return {operator: isNegated ? 'AND' : 'OR', conditions: values.map((value) => one('=', value))}
   }
 
   /** The operator of the REST interface, with the field on its left side. */
-  #sign(
-    operator: string,
-    {field, isTurned, isList}: {field: DocumentField; isTurned: boolean; isList: boolean},
-  ): string {
-    const isMember = (operator === 'in' && !isTurned && isList) || (operator === 'contains' && isTurned && isList)
-    const hasElement =
-      field.type === FieldType.stringArray &&
-      ((operator === 'contains' && !isTurned) || (operator === 'in' && isTurned)) &&
-      !isList
-    if (isMember || hasElement) return 'IN'
+  #restOperator(operator: string, field: DocumentField, {isSwapped, isList}: Record<'isSwapped' | 'isList', boolean>) {
+    const fieldIsIn = operator === (isSwapped ? 'contains' : 'in')
+    const fieldContains = operator === (isSwapped ? 'in' : 'contains')
+    if (isList ? fieldIsIn : fieldContains && field.type === FieldType.stringArray) return 'IN'
     if (operator === '==') return isList ? 'IN' : '='
     if (operator === '!=' && !isList) return '!='
-    const sign = isTurned ? mirrored[operator] : mirrored[operator] === undefined ? undefined : operator
-    if (sign !== undefined && !isList) return sign
+    const mirror = mirrored[operator]
+    if (mirror !== undefined && !isList) return isSwapped ? mirror : operator
     throw this.#wrong(sentence`${operator} is not possible in a filter on ${field.name}`)
   }
 

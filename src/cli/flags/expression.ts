@@ -25,8 +25,22 @@ export type Expression =
   | {readonly type: 'and' | 'or'; readonly left: Expression; readonly right: Expression}
   | {readonly type: 'compare'; readonly operator: Operator; readonly left: Expression; readonly right: Expression}
 
-const operators = ['==', '!=', '<', '<=', '>', '>=', '=~', '!~', 'in', 'contains'] as const
-type Operator = (typeof operators)[number]
+type Comparison = (left: unknown, right: unknown) => boolean
+
+const comparisons = {
+  '==': equal,
+  '!=': (left, right) => !equal(left, right),
+  '<': ordering((a, b) => a < b),
+  '<=': ordering((a, b) => a <= b),
+  '>': ordering((a, b) => a > b),
+  '>=': ordering((a, b) => a >= b),
+  '=~': matches,
+  '!~': (left, right) => !matches(left, right),
+  in: (left, right) => contains(right, left),
+  contains,
+} satisfies Record<string, Comparison>
+type Operator = keyof typeof comparisons
+const operators = Object.keys(comparisons) as Operator[]
 
 interface Token {
   readonly type: 'number' | 'text' | 'name' | 'sign' | 'end'
@@ -40,10 +54,7 @@ const tokenPattern =
 
 /** Errors: USAGE, with the position of the mistake. */
 export function parseExpression(text: string): Expression {
-  const parser = new Parser(text)
-  const expression = parser.or(0)
-  parser.end()
-  return expression
+  return new Parser(text).parse()
 }
 
 /** Names of the row fields that the expression reads. */
@@ -90,7 +101,7 @@ export function evaluate(expression: Expression, lookUp: (name: string) => unkno
     case 'or':
       return isTrue(evaluate(expression.left, lookUp)) || isTrue(evaluate(expression.right, lookUp))
     case 'compare':
-      return holds(expression.operator, evaluate(expression.left, lookUp), evaluate(expression.right, lookUp))
+      return comparisons[expression.operator](evaluate(expression.left, lookUp), evaluate(expression.right, lookUp))
   }
 }
 
@@ -112,25 +123,6 @@ export function ownValue(of: unknown, name: string): unknown {
   return typeof of === 'object' && of !== null && Object.hasOwn(of, name) ? Reflect.get(of, name) : undefined
 }
 
-function holds(operator: Operator, left: unknown, right: unknown): boolean {
-  switch (operator) {
-    case '==':
-      return equal(left, right)
-    case '!=':
-      return !equal(left, right)
-    case 'in':
-      return contains(right, left)
-    case 'contains':
-      return contains(left, right)
-    case '=~':
-      return matches(left, right)
-    case '!~':
-      return !matches(left, right)
-    default:
-      return inOrder(operator, left, right)
-  }
-}
-
 function equal(left: unknown, right: unknown): boolean {
   if (left === null || right === null || left === undefined || right === undefined)
     return (left ?? null) === (right ?? null)
@@ -142,13 +134,13 @@ function equal(left: unknown, right: unknown): boolean {
   return left === right
 }
 
-function inOrder(operator: '<' | '<=' | '>' | '>=', left: unknown, right: unknown): boolean {
-  const [a, b] = bothNumbers(left, right) ?? [left, right]
-  const comparable = (typeof a === 'string' && typeof b === 'string') || (isNumeric(a) && isNumeric(b))
-  if (!comparable) return false
-  if (operator === '<') return a < b
-  if (operator === '<=') return a <= b
-  return operator === '>' ? a > b : a >= b
+/** Only two texts or two numbers have an order; for other values, the comparison is false. */
+function ordering(holds: (a: string | number | bigint, b: string | number | bigint) => boolean): Comparison {
+  return (left, right) => {
+    const [a, b] = bothNumbers(left, right) ?? [left, right]
+    const isComparable = (typeof a === 'string' && typeof b === 'string') || (isNumeric(a) && isNumeric(b))
+    return isComparable && holds(a, b)
+  }
 }
 
 /** Both values as numbers, if one is a number and the other can be read as one. */
@@ -195,14 +187,16 @@ class Parser {
     this.#token = this.#read()
   }
 
-  or(depth: number): Expression {
+  parse(): Expression {
+    const expression = this.#or(0)
+    if (this.#token.type !== 'end') throw this.#unexpected('an operator')
+    return expression
+  }
+
+  #or(depth: number): Expression {
     let left = this.#and(depth)
     while (this.#take('||', 'or')) left = {type: 'or', left, right: this.#and(depth)}
     return left
-  }
-
-  end(): void {
-    if (this.#token.type !== 'end') throw this.#unexpected('an operator')
   }
 
   #and(depth: number): Expression {
@@ -229,7 +223,7 @@ class Parser {
     if (type === 'text') return this.#literal(unquoted(text))
     if (type === 'name') return this.#named(text)
     if (this.#take('(')) {
-      const inner = this.or(depth + 1)
+      const inner = this.#or(depth + 1)
       this.#expect(')')
       return inner
     }

@@ -32,6 +32,8 @@ const pointInTime = custom<string>({
 const target = {helpGroup: 'TARGET'}
 const output = {helpGroup: 'OUTPUT'}
 const change = {helpGroup: 'CHANGES'}
+const targetName = custom<string>({...target, helpValue: 'NAME'})
+const targetFile = custom<string>({...target, helpValue: 'FILE'})
 
 export interface Output<Report extends string> {
   readonly format: OutputFormat
@@ -57,54 +59,29 @@ export function outputFlag<Report extends string>(reports: readonly Report[]) {
 }
 
 export const globalFlags = {
-  context: string({...target, env: 'VEARCHCTL_CONTEXT', helpValue: 'NAME', description: 'context from contexts.toml'}),
-  conf: string({
-    ...target,
-    env: 'VEARCH_CONF',
-    helpValue: 'FILE',
-    description: 'configuration file of the cluster',
-  }),
-  cluster: string({
-    ...target,
-    env: 'VEARCH_CLUSTER',
-    helpValue: 'NAME',
-    description: 'cluster name; overrides the configuration file',
-  }),
+  context: targetName({env: 'VEARCHCTL_CONTEXT', description: 'context from contexts.toml'}),
+  conf: targetFile({env: 'VEARCH_CONF', description: 'configuration file of the cluster'}),
+  cluster: targetName({env: 'VEARCH_CLUSTER', description: 'cluster name; overrides the configuration file'}),
   etcd: list({...target, env: 'VEARCH_ETCD', description: 'etcd endpoints, host:port'}),
-  'etcd-user': string({...target, env: 'VEARCH_ETCD_USER', helpValue: 'NAME', description: 'etcd user'}),
-  'etcd-password-file': string({
-    ...target,
+  'etcd-user': targetName({env: 'VEARCH_ETCD_USER', description: 'etcd user'}),
+  'etcd-password-file': targetFile({
     env: 'VEARCH_ETCD_PASSWORD_FILE',
-    helpValue: 'FILE',
     description: 'file with the password of the etcd user',
   }),
   master: list({...target, env: 'VEARCH_MASTER', description: 'master endpoints, host:port or URL'}),
   router: list({...target, env: 'VEARCH_ROUTER', description: 'router endpoints, host:port or URL'}),
-  user: string({
-    ...target,
-    env: 'VEARCH_USER',
-    helpValue: 'NAME',
-    description: 'user for masters and routers, default root',
-  }),
-  'password-file': string({
-    ...target,
+  user: targetName({env: 'VEARCH_USER', description: 'user for masters and routers, default root'}),
+  'password-file': targetFile({
     env: 'VEARCH_PASSWORD_FILE',
-    helpValue: 'FILE',
     description: 'file with the password for masters and routers',
   }),
-  cacert: string({...target, helpValue: 'FILE', description: 'file with the CA certificate to trust, PEM'}),
-  cert: string({...target, helpValue: 'FILE', description: 'file with the client certificate, PEM'}),
-  key: string({...target, helpValue: 'FILE', description: 'file with the private key of the client certificate, PEM'}),
+  cacert: targetFile({description: 'file with the CA certificate to trust, PEM'}),
+  cert: targetFile({description: 'file with the client certificate, PEM'}),
+  key: targetFile({description: 'file with the private key of the client certificate, PEM'}),
   'insecure-skip-verify': boolean({...target, description: 'do not verify certificates (insecure)'}),
-  snapshot: string({
-    ...target,
-    helpValue: 'FILE',
-    description: 'read an etcd snapshot, a backup or a debug bundle instead of the cluster',
-  }),
-  'passphrase-file': string({
-    ...target,
+  snapshot: targetFile({description: 'read an etcd snapshot, a backup or a debug bundle instead of the cluster'}),
+  'passphrase-file': targetFile({
     env: 'VEARCHCTL_PASSPHRASE_FILE',
-    helpValue: 'FILE',
     description: 'file with the passphrase of an encrypted backup',
   }),
   at: pointInTime({
@@ -115,11 +92,7 @@ export const globalFlags = {
     ...target,
     description: 'time limit for the whole command; default 10s, more for commands that take longer',
   }),
-  'node-timeout': duration({
-    ...target,
-    helpValue: '2s',
-    description: 'time limit for each server, default 2s',
-  }),
+  'node-timeout': duration({...target, helpValue: '2s', description: 'time limit for each server, default 2s'}),
 
   output: outputFlag<never>([]),
   json: boolean({...output, description: 'same as --output json'}),

@@ -20,24 +20,16 @@ export function searchedField({fields, db, space}: DocumentSchema, name: string 
 }
 
 /** Reads `[0.1, 0.2]`, with or without brackets and commas. Errors: USAGE. */
-export function vectorIn(text: string, {name, dimension}: DocumentField): readonly number[] {
-  const parts = text
-    .replaceAll(/[[\](){}]/g, ' ')
-    .trim()
-    .split(/[\s,;]+/)
-  return checkedVector(parts.map(Number), {name, dimension})
+export function vectorIn(text: string, field: DocumentField): readonly number[] {
+  const numbers = text.replaceAll(/[[\](){}]/g, ' ').trim()
+  return checkedVector(numbers.split(/[\s,;]+/).map(Number), field)
 }
 
 /** Errors: USAGE. */
-export function checkedVector(
-  vector: readonly number[],
-  {name, dimension}: Pick<DocumentField, 'name' | 'dimension'>,
-): readonly number[] {
+export function checkedVector(vector: readonly number[], {name, dimension}: DocumentField): readonly number[] {
   if (vector.length !== dimension) {
-    throw new CodedError(
-      'USAGE',
-      sentence`the vector has ${vector.length} numbers, and ${name} has ${dimension} dimensions`,
-    )
+    const reason = sentence`the vector has ${vector.length} numbers, and ${name} has ${dimension} dimensions`
+    throw new CodedError('USAGE', reason)
   }
   const wrong = vector.findIndex((element) => !Number.isFinite(element))
   if (wrong < 0) return vector

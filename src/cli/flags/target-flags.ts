@@ -16,9 +16,8 @@ type Globals = InferredFlags<typeof globalFlags>
  * CONFIG_ERROR.
  */
 export async function targetOf(globals: Globals, typed: ReadonlySet<string>, contexts: Contexts): Promise<Target> {
-  const only = (names: 'typed' | 'environment') =>
-    fieldsOf(pick(globals, (name) => typed.has(name) === (names === 'typed')))
-  const [flags, environment] = [only('typed'), only('environment')]
+  const flags = fieldsOf(globals, (name) => typed.has(name))
+  const environment = fieldsOf(globals, (name) => !typed.has(name))
   const sources = {named: typed.has('context') ? (globals.context ?? null) : null, flags, environment}
   // most targets need neither of the two files
   if (sources.named === null && (flags.etcd ?? flags.conf ?? flags.snapshot) !== undefined) {
@@ -28,11 +27,8 @@ export async function targetOf(globals: Globals, typed: ReadonlySet<string>, con
   return chooseTarget({...sources, inUse, contexts: known})
 }
 
-function pick(globals: Globals, isWanted: (name: string) => boolean): Partial<Globals> {
-  return Object.fromEntries(Object.entries(globals).filter(([name]) => isWanted(name)))
-}
-
-function fieldsOf(flags: Partial<Globals>): TargetFields {
+function fieldsOf(globals: Globals, isWanted: (name: string) => boolean): TargetFields {
+  const flags: Partial<Globals> = Object.fromEntries(Object.entries(globals).filter(([name]) => isWanted(name)))
   const {snapshot, 'passphrase-file': passphraseFile, at} = flags
   return {...targetFields(flags), snapshot, passphraseFile, ...pointInTimeOf(at)}
 }

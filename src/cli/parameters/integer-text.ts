@@ -1,4 +1,4 @@
-import {sentence} from '../../entity/sentence.js'
+import {sentence, type Text} from '../../entity/sentence.js'
 import {CodedError} from '../../errors/coded-error.js'
 
 export interface Bounds {
@@ -8,20 +8,17 @@ export interface Bounds {
 
 /** Errors: USAGE, which names the parameter as `parameter`. */
 export function integerIn(text: string, parameter: string, {min, max}: Bounds): number {
-  if (!/^-?\d+$/.test(text))
-    throw new CodedError('USAGE', sentence`${parameter}: expected an integer but received: ${text}`)
+  if (!/^-?\d+$/.test(text)) refuse(sentence`${parameter}: expected an integer but received: ${text}`)
   const value = Number(text)
   if (min !== undefined && value < min) {
-    throw new CodedError(
-      'USAGE',
-      sentence`${parameter}: expected an integer greater than or equal to ${min} but received: ${text}`,
-    )
+    refuse(sentence`${parameter}: expected an integer greater than or equal to ${min} but received: ${text}`)
   }
   if (max !== undefined && value > max) {
-    throw new CodedError(
-      'USAGE',
-      sentence`${parameter}: expected an integer less than or equal to ${max} but received: ${text}`,
-    )
+    refuse(sentence`${parameter}: expected an integer less than or equal to ${max} but received: ${text}`)
   }
   return value
+}
+
+function refuse(reason: Text): never {
+  throw new CodedError('USAGE', reason)
 }

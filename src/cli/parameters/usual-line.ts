@@ -35,8 +35,6 @@ const unknownTraits = [
 ]
 const truths = ['1', 'true', 'y', 'yes']
 
-class Unusual extends Error {}
-
 /** Returns null if the line does not have the usual form. */
 export async function usualLine(
   argv: readonly string[],
@@ -62,7 +60,7 @@ export function lineOf(argv: readonly string[], flags: Parameters['flags']): Lin
   }
 }
 
-/** Errors: Unusual. */
+/** Throws if the line does not have the usual form. */
 function split(argv: readonly string[], flags: Parameters['flags']): Line {
   const given = new Map<string, string[]>()
   const words: string[] = []
@@ -175,5 +173,5 @@ function readValue(text: string, declared: Declared): Promise<unknown> {
 }
 
 function usual(isUsual: boolean): asserts isUsual {
-  if (!isUsual) throw new Unusual()
+  if (!isUsual) throw new Error('unusual line')
 }
