@@ -16,8 +16,7 @@ import {CommandSet, type LoadedCommands} from './command-set.js'
 import {habitHint} from './help/habits.js'
 import {failureOf, reportFailure} from './output/failure.js'
 import {isInteractive, tolerateClosedPipes} from './output/output.js'
-import type {Words} from './words.js'
-import {wordsFor} from './words.js'
+import {type Words, wordsFor} from './words.js'
 
 /** Longer than any pause during a stop. */
 const lastWaitMs = 10_000
@@ -31,14 +30,17 @@ const leftoverMs = 500
 export async function runCommandLine(argv: readonly string[], root: string, loaded?: LoadedCommands): Promise<void> {
   tolerateClosedPipes()
   const words = await wordsFor(argv, process.env)
-  const finished = breakConnection(argv, words)
+  const fail = (thrown: unknown) => {
+    const failure = failureOf(thrown, words)
+    process.exitCode = failure.exit
+    return reportFailure(failure, argv, words)
+  }
+  const finished = watchForStall(fail)
   try {
     const commands = await CommandSet.read(root, loaded)
     await runWords(commands, isBare(argv) ? ['repl'] : argv, words)
   } catch (thrown) {
-    const failure = failureOf(thrown, words)
-    process.exitCode = failure.exit
-    await reportFailure(failure, argv, words)
+    await fail(thrown)
     if (argv.includes('--debug') && thrown instanceof Error) process.stderr.write(`${thrown.stack}\n`)
   } finally {
     finished()
@@ -50,7 +52,7 @@ export async function runCommandLine(argv: readonly string[], root: string, load
  * Timers of deadlines do not keep the process alive, so a command that waits only for a deadline would end silently. This keeps
  * the process alive until all deadlines have passed. A command that is not done then never will be, which is reported as a bug.
  */
-function breakConnection(argv: readonly string[], words: Words): () => void {
+function watchForStall(fail: (error: Error) => Promise<void>): () => void {
   let held = false
   const onIdle = () => {
     if (!held) {
@@ -59,9 +61,7 @@ function breakConnection(argv: readonly string[], words: Words): () => void {
       return
     }
     finished()
-    const failure = failureOf(new Error('the command waits for an event that will never happen'), words)
-    process.exitCode = failure.exit
-    void reportFailure(failure, argv, words)
+    void fail(new Error('the command waits for an event that will never happen'))
   }
   const finished = () => void process.removeListener('beforeExit', onIdle)
   process.on('beforeExit', onIdle)
@@ -80,7 +80,7 @@ export async function runWords(commands: CommandSet, argv: readonly string[], wo
     case 'command':
       return commands.run(meaning.id, meaning.argv)
     case 'help':
-      return (await import('./help/show-help.js')).showHelp(meaning.id, await commands.documented(), words)
+      return (await import('./help/help.js')).showHelp(meaning.id, await commands.documented(), words)
     case 'unknown':
       throw new CodedError('USAGE', sentence`unknown command: ${meaning.words}`, {
         hint:

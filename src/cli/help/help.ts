@@ -2,7 +2,7 @@
  * Help pages for the program, a topic or a command. Their texts come from the manifest, so neither a command nor the command line
  * library is loaded.
  *
- * Reading order: `show-help.ts` (entry point), this file (content of a page), `layout.ts` (text layout).
+ * This file has the content of a page, `layout.ts` its layout.
  */
 
 import {globalFlagsPage} from '../command-line.js'
@@ -13,8 +13,9 @@ import {
   type ManifestFlag,
   type ManifestParameter,
 } from '../manifest.js'
+import {hasColors, terminalWidth, write} from '../output/output.js'
 import type {Words} from '../words.js'
-import type {HelpEntry, Section} from './layout.js'
+import {type HelpEntry, pageText, type Section} from './layout.js'
 
 export interface Documented {
   /** Description of the program. */
@@ -24,6 +25,10 @@ export interface Documented {
   readonly topics: ReadonlyMap<string, string>
   readonly manifest: Manifest
 }
+
+/** Page width if the output is not a terminal. */
+const widthDefault = 80
+const widthMin = 40
 
 const firstCommands = ['node:start', 'documents:import', 'documents:search', 'health', 'doctor']
 
@@ -35,6 +40,11 @@ function tasks({say}: Words): readonly (readonly [header: string, names: string]
     [say`OPERATE`, 'node partitions master router plan repair upgrade config user role'],
     [say`METADATA`, 'meta ids locks audit'],
   ]
+}
+
+export async function showHelp(id: string | null, of: Documented, words: Words): Promise<void> {
+  const width = Math.max(widthMin, terminalWidth() ?? widthDefault)
+  await write(await pageText(helpPage(id, of, words), {width, colors: hasColors(process.stdout, 'auto')}))
 }
 
 /** The page of a command or topic such as `meta:show`; null: of the program. */
@@ -84,15 +94,15 @@ function commandPage(id: string, command: ManifestCommand, of: Documented, words
   const {summary = '', description, aliases = [], examples = []} = command
   const names = argumentNames(command)
   const args = Object.values(command.args).map((each, at) => argumentEntry(names[at] ?? '', each, words))
-  const typedLines = (lines: readonly string[]) => lines.map((line) => `$ ${line}`)
+  const aliasLines = aliases.map((alias) => `vearchctl ${typed(alias)}`)
   return [
     {body: {prose: fixed(summary)}},
     {header: say`USAGE`, body: {prose: ['$ vearchctl', typed(id), ...names].join(' ')}},
-    ...copied(say`EXAMPLES`, typedLines(examples)),
+    ...shellLines(say`EXAMPLES`, examples),
     ...list(say`ARGUMENTS`, args),
     ...flagSections(Object.values(command.flags), words),
     ...(description === undefined ? [] : [{header: say`DESCRIPTION`, body: {prose: fixed(description)}}]),
-    ...copied(say`ALIASES`, typedLines(aliases.map((alias) => `vearchctl ${typed(alias)}`))),
+    ...shellLines(say`ALIASES`, aliasLines),
     ...subcommands(id, of, words),
     {body: {prose: say`Flags for the target, the output and changes: ${`vearchctl help ${globalFlagsPage}`}`}},
   ]
@@ -131,7 +141,7 @@ function topicMeaning(id: string, {topics, manifest}: Documented, words: Words):
 function argumentEntry(name: string, arg: ManifestParameter, words: Words): HelpEntry {
   const options = arg.options === undefined ? '' : `(${arg.options.join('|')}) `
   const meaning = words.fixed(arg.description ?? '')
-  return {name, meaning: `${facts([initially(arg, words)])}${options}${meaning}`}
+  return {name, meaning: `${facts([defaultText(arg, words)])}${options}${meaning}`}
 }
 
 /** Flags of the command itself first, then the other groups. Within a group, flags with a short form come first. */
@@ -148,10 +158,8 @@ function flagSections(flags: readonly ManifestFlag[], words: Words): Section[] {
   return [...groups].flatMap((group) => {
     const members = visible.filter(({helpGroup}) => helpGroup === group)
     const hasChars = members.some(({char}) => char !== undefined)
-    return list(
-      headers[group ?? ''] ?? say`FLAGS`,
-      members.map((flag) => flagEntry(flag, hasChars, words)),
-    )
+    const entries = members.map((flag) => flagEntry(flag, hasChars, words))
+    return list(headers[group ?? ''] ?? say`FLAGS`, entries)
   })
 }
 
@@ -160,7 +168,7 @@ function flagEntry(flag: ManifestFlag, hasChars: boolean, words: Words): HelpEnt
   const {say} = words
   const short = char === undefined ? (hasChars ? '    ' : '') : `-${char}, `
   const value = helpValue ?? (options === undefined ? '<value>' : '<option>')
-  const known = facts([initially(flag, words), env === undefined ? null : `env: ${env}`])
+  const known = facts([defaultText(flag, words), env === undefined ? null : `env: ${env}`])
   const must = required === true ? say`(required) ` : ''
   const among = options !== undefined && helpValue === undefined ? `\n${say`<options: ${options.join('|')}>`}` : ''
   return {
@@ -170,7 +178,7 @@ function flagEntry(flag: ManifestFlag, hasChars: boolean, words: Words): HelpEnt
   }
 }
 
-function initially({default: value}: ManifestParameter, {say}: Words): string | null {
+function defaultText({default: value}: ManifestParameter, {say}: Words): string | null {
   return value === undefined || value === '' || typeof value === 'boolean' ? null : say`default: ${String(value)}`
 }
 
@@ -183,8 +191,8 @@ function list(header: string, entries: readonly HelpEntry[]): Section[] {
   return entries.length === 0 ? [] : [{header, body: {entries}}]
 }
 
-function copied(header: string, lines: readonly string[]): Section[] {
-  return lines.length === 0 ? [] : [{header, body: {lines}}]
+function shellLines(header: string, lines: readonly string[]): Section[] {
+  return lines.length === 0 ? [] : [{header, body: {lines: lines.map((line) => `$ ${line}`)}}]
 }
 
 function typed(id: string): string {

@@ -11,21 +11,11 @@ export interface HelpEntry {
 
 export interface Section {
   readonly header?: string
-  readonly body: Prose | Lines | Entries
-}
-
-/** Text that is wrapped. */
-interface Prose {
-  readonly prose: string
-}
-
-/** Lines that the user may copy; they are never wrapped. */
-interface Lines {
-  readonly lines: readonly string[]
-}
-
-interface Entries {
-  readonly entries: readonly HelpEntry[]
+  /** Prose is wrapped. Lines are never wrapped, because the user may copy them. */
+  readonly body:
+    | {readonly prose: string}
+    | {readonly lines: readonly string[]}
+    | {readonly entries: readonly HelpEntry[]}
 }
 
 export interface PageFormat {

@@ -56,17 +56,8 @@ function flagLines(flags: readonly ManifestFlag[]): string {
     .join('\n')
 }
 
-function flagLine({
-  name,
-  char,
-  type,
-  description = '',
-  helpValue,
-  options,
-  env,
-  allowNo,
-  default: initial,
-}: ManifestFlag): string {
+function flagLine(flag: ManifestFlag): string {
+  const {name, char, type, description = '', helpValue, options, env, allowNo, default: initial} = flag
   const value = type === 'boolean' ? '' : ` ${helpValue ?? 'VALUE'}`
   const short = char === undefined ? '' : `-${char}, `
   const facts = [
