@@ -3,8 +3,8 @@ import {BaseCommand} from '../src/cli/command/base-command.js'
 import {carriedFlags} from '../src/cli/flags/carried-flags.js'
 import type {Result} from '../src/cli/output/view.js'
 import {string} from '../src/cli/parameters/flags.js'
+import {startRepl} from '../src/cli/repl/repl.js'
 import {linesOf} from '../src/cli/repl/script.js'
-import {startRepl} from '../src/cli/repl/start-repl.js'
 
 export default class Repl extends BaseCommand<typeof Repl> {
   static override summary = 'Start the interactive prompt, with history, completion, pipes and variables.'

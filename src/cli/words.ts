@@ -1,5 +1,5 @@
 /**
- * The language of a command line, and its fixed texts. Texts are written in English and translated only for people: codes, JSON and
+ * The language of a command line, and its shared texts. Texts are written in English and translated only for people: codes, JSON and
  * the names of commands and flags are the same in all languages.
  */
 import type {Catalogue} from '../admin/messages/message.js'
@@ -57,37 +57,12 @@ function wordsIn(language: Language, catalogue: Catalogue) {
     source: say`source`,
     none: say`none`,
     moreRows: (count: number) => say`${count} more rows hidden by --limit`,
-    /** For a change that is not shown as a list of steps. */
-    dryRun: say`Dry run, nothing changed.`,
     /** Before the list of steps. */
     planned: say`Dry run, nothing changed. Planned:`,
     toApply: (command: string) => say`To apply this plan: ${command}`,
-    toContinue: (command: string) => say`To continue this plan: ${command}`,
     waiting: (seconds: number, reason: string) => say`waiting for ${seconds} s: ${reason}`,
-    toFollow: (command: string) => say`Running in the background. To follow it: ${command}`,
-    confirmChange: say`Continue?`,
-    typeCluster: (cluster: string) => say`To continue, type the cluster name ${cluster}:`,
-    declined: say`cancelled, nothing was changed`,
-    noTerminal: say`this change needs a confirmation, and there is no terminal to ask for it`,
-    addYes: say`to skip the confirmation, add --yes`,
-    protectedContext: (context: string) =>
-      say`context ${context} is protected: a destructive change needs the cluster name`,
-    addConfirm: (cluster: string) => say`to confirm it, add --confirm ${cluster}`,
     editAgain: say`Someone else changed the record. The editor opens again with both changes.`,
-    password: (of: string) => say`Password for ${of}:`,
     ownFault: say`this is a bug in vearchctl; run the command again with --debug for details`,
-    welcome: say`Tab completes, cheat shows common commands, Ctrl-D exits`,
-    /** Below the help, at the prompt. */
-    promptHelp: say`At this prompt: .help lists settings, history shows earlier lines, | where and | grep filter rows.`,
-    interruptAgain: say`still stopping; press Ctrl-C again to stop waiting for it`,
-    recordHelp: say`Record the following lines to a file for vearchctl run; off stops recording`,
-    timingHelp: say`Show how long each line took; off stops it`,
-    useHelp: say`Switch this session to another context; without a name, to the current one`,
-    setHelp: say`Set a flag for every line, for example .set output json; without a value, unset it`,
-    readOnlyHelp: say`Refuse all changes in this session; off allows them again`,
-    undoHelp: say`Undo the last change made from this machine`,
-    recordsTo: (path: string) => say`recording to ${path}; to stop: .record off`,
-    recordedNothing: say`recording is off`,
     exits: {
       ok: say`success: done, healthy or no difference`,
       unexpected: say`unexpected error: a bug in vearchctl or in the cluster`,

@@ -19,10 +19,11 @@ import {stateDirectory} from '../../admin/session/changes/journal.js'
 import {overrule, type Proposal, type ProposedStep, proposalListing} from '../../admin/session/changes/proposal.js'
 import type {Connections} from '../../admin/session/connections.js'
 import {Contexts} from '../../admin/session/contexts/contexts.js'
-import type {Target} from '../../admin/session/contexts/target.js'
 import {Session} from '../../admin/session/session.js'
 import type {Context} from '../../config/context.js'
 import type {Env} from '../../env/env.js'
+import {type Log, type LogFields, silentLog} from '../../env/log.js'
+import {systemEnv} from '../../env/system-env.js'
 import {CodedError, toCodedError} from '../../errors/coded-error.js'
 import type {CommandSet} from '../command-set.js'
 import {globalFlags, nodeTimeoutMsDefault, type OutputFormat, timeoutMsDefault} from '../flags/global-flags.js'
@@ -30,6 +31,7 @@ import {contextOf, targetOf} from '../flags/target-flags.js'
 import {currentHost, type Host, ShellHost} from '../host.js'
 import {approve, passwordPrompt} from '../input/approve.js'
 import {failureOf, wantsJson, withChanges} from '../output/failure.js'
+import {jsonText} from '../output/json-text.js'
 import {notify} from '../output/output.js'
 import type {PresentOptions} from '../output/present.js'
 import {type Result, shown, type View} from '../output/view.js'
@@ -37,10 +39,10 @@ import type {Parameters} from '../parameters/parameters.js'
 import {parse} from '../parameters/parse.js'
 import {planView} from '../views/plan-view.js'
 import {englishWords, type Words, wordsFor} from '../words.js'
-import {commandEnv} from './command-env.js'
 
 type FlagsOf<C> = C extends {flags: infer F} ? InferredFlags<F> : unknown
 type ArgsOf<C> = C extends {args: infer A} ? InferredArgs<A> : unknown
+type Invocation = [argv: readonly string[], commands: CommandSet, id: string]
 
 export abstract class BaseCommand<C extends Parameters> {
   // help, completion and the command line library's manifest are built from these static fields
@@ -65,15 +67,16 @@ export abstract class BaseCommand<C extends Parameters> {
   protected args!: ArgsOf<C>
   /** All words that are not flags, for commands that take any number of them. */
   protected argvWords: readonly string[] = []
+  /** Names of the flags given on the command line. */
+  protected typedFlags: ReadonlySet<string> = new Set()
   protected env!: Env
   protected words: Words = englishWords
   readonly #host: Host = currentHost.getStore() ?? new ShellHost()
   #connections: Connections | null = null
   /** Why `#connections` is null. */
-  #targetFault: unknown = new Error('no cluster is asked before the flags are parsed')
+  #targetError: unknown = new Error('no cluster is asked before the flags are parsed')
   #session: Session | null = null
   #contexts: Contexts | null = null
-  #typed: ReadonlySet<string> = new Set()
   /** Deadline of the whole command without `--timeout`. */
   protected timeoutMs: number = timeoutMsDefault
 
@@ -85,17 +88,8 @@ export abstract class BaseCommand<C extends Parameters> {
     protected readonly id: string,
   ) {}
 
-  static async run(
-    this: new (
-      argv: readonly string[],
-      commands: CommandSet,
-      id: string,
-    ) => BaseCommand<Parameters>,
-    argv: readonly string[],
-    commands: CommandSet,
-    id: string,
-  ): Promise<void> {
-    await new this(argv, commands, id).#execute()
+  static async run(this: new (...call: Invocation) => BaseCommand<Parameters>, ...call: Invocation): Promise<void> {
+    await new this(...call).#execute()
   }
 
   abstract run(): Promise<Result<unknown>>
@@ -120,22 +114,13 @@ export abstract class BaseCommand<C extends Parameters> {
 
   /** For changes outside the cluster, which need no plan. */
   protected announceDryRun(): void {
-    if (this.globals['dry-run']) notify(this.words.dryRun)
+    const {say} = this.words
+    if (this.globals['dry-run']) notify(say`Dry run, nothing changed.`)
   }
 
   /** The cluster settings given as flags on the command line. */
   protected typedContext(): Context {
-    return contextOf(this.globals, this.#typed)
-  }
-
-  /** The cluster that the command will use. Errors: NOT_FOUND, CONFIG_ERROR. */
-  protected target(): Promise<Target> {
-    return targetOf(this.globals, this.#typed, this.contexts)
-  }
-
-  /** Names of the flags given on the command line. */
-  protected get typedFlags(): ReadonlySet<string> {
-    return this.#typed
+    return contextOf(this.globals, this.typedFlags)
   }
 
   /** Whether the command handles `--watch` itself. */
@@ -209,28 +194,25 @@ export abstract class BaseCommand<C extends Parameters> {
     return {rows: [], source: null, warnings: [], view, isShown: true}
   }
 
-  get #parameters(): Parameters {
-    const {args, flags, strict} = this.constructor as unknown as Parameters
-    return {args, flags: {...globalFlags, ...flags}, strict}
-  }
-
   async #prepare(): Promise<void> {
     this.words = await wordsFor(this.argv, this.#host.environment)
-    const {flags, args, words, typed} = await parse(this.argv, this.#parameters, this.id)
+    const {args: ownArgs, flags: ownFlags, strict} = this.constructor as unknown as Parameters
+    const parameters = {args: ownArgs, flags: {...globalFlags, ...ownFlags}, strict}
+    const {flags, args, words, typed} = await parse(this.argv, parameters, this.id)
     this.flags = flags as typeof this.flags
     this.globals = flags as typeof this.globals
     this.args = args as typeof this.args
     this.argvWords = words.map(String)
-    this.env = commandEnv({debug: this.globals.debug})
-    this.#typed = typed
+    this.env = systemEnv(this.globals.debug ? stderrLog({}) : silentLog)
+    this.typedFlags = typed
     try {
-      const target = await targetOf(this.globals, this.#typed, this.contexts)
+      const target = await targetOf(this.globals, this.typedFlags, this.contexts)
       if (target.language !== null) this.words = await wordsFor(this.argv, this.#host.environment, target.language)
       const askPassword = passwordPrompt(this.words)
       this.#connections = this.#host.connect(target, {...this.env, secrets: this.#host.environment, askPassword})
     } catch (thrown) {
       // a command that needs no cluster still works: it may be the one that repairs the contexts
-      this.#targetFault = thrown
+      this.#targetError = thrown
     }
   }
 
@@ -263,7 +245,7 @@ export abstract class BaseCommand<C extends Parameters> {
 
   /** Runs the command, and tells a cluster that does not exist from one that lacks something. */
   async #result(): Promise<Result<unknown>> {
-    // what the command says counts if etcd does not answer this question
+    // if etcd cannot tell whether the cluster exists, the command's own result or error stands
     const absence = async (thrown?: unknown) => (await this.#session?.absence(thrown).catch(() => null)) ?? null
     const result = await this.run().catch(async (thrown: unknown) => {
       throw (await absence(thrown)) ?? thrown
@@ -277,8 +259,8 @@ export abstract class BaseCommand<C extends Parameters> {
   }
 
   async #fail(thrown: unknown): Promise<void> {
-    const cut = this.#session?.signal
-    const cause = cut?.aborted === true && !knowsBetter(thrown, cut.reason) ? cut.reason : thrown
+    const signal = this.#session?.signal
+    const cause = signal?.aborted === true && !isMoreSpecific(thrown, signal.reason) ? signal.reason : thrown
     const {error, hint} = await this.#examined(cause).catch(() => ({error: cause, hint: null}))
     const failure = withChanges(failureOf(error, this.words), this.#session?.changes ?? [])
     await this.#host.fail(hint === null ? failure : {...failure, hint}, this.argv, this.words)
@@ -291,14 +273,12 @@ export abstract class BaseCommand<C extends Parameters> {
     const {checkedTimeout, storeAdvice} = await import('../../admin/topics/masters/store-advice.js')
     const error = await checkedTimeout(this.#session, cause)
     const advice = await storeAdvice(this.#session, error)
-    return {
-      error,
-      hint: advice === null ? null : messageText(advice, wantsJson(this.argv) ? {} : this.words.catalogue),
-    }
+    const catalogue = wantsJson(this.argv) ? {} : this.words.catalogue
+    return {error, hint: advice === null ? null : messageText(advice, catalogue)}
   }
 
   #begin(interrupt: AbortSignal): Session {
-    if (this.#connections === null) throw this.#targetFault
+    if (this.#connections === null) throw this.#targetError
     const {timeout = this.timeoutMs, 'node-timeout': nodeTimeout = nodeTimeoutMsDefault, verbose} = this.globals
     return new Session(this.#connections, {
       timeoutMs: timeout,
@@ -335,8 +315,15 @@ export abstract class BaseCommand<C extends Parameters> {
  * Whether the error of an interrupted call is more useful than the reason of the interruption. That is the case for an error that
  * waited for the deadline itself, and for a plan that says how to continue.
  */
-function knowsBetter(thrown: unknown, reason: unknown): boolean {
+function isMoreSpecific(thrown: unknown, reason: unknown): boolean {
   if (!(thrown instanceof CodedError)) return false
   const isForReason = thrown.errorName === toCodedError(reason).errorName && thrown.hint !== undefined
   return thrown.errorName === 'NOT_YET' || isForReason
+}
+
+/** The log of `--debug`. */
+function stderrLog(always: LogFields): Log {
+  const line = (event: string, fields: LogFields = {}) => notify(`${event} ${jsonText({...always, ...fields})}`)
+  const child = (fields: LogFields) => stderrLog({...always, ...fields})
+  return {trace: line, debug: line, info: line, warn: line, error: line, child}
 }

@@ -23,9 +23,9 @@ export const fieldFlags = {
   vectors: boolean({description: 'show vectors, too'}),
 }
 
-/**
- * Refuses flags that every command has for its output, where they look as if they chose the documents to change. Errors: USAGE.
- */
+type SelectionFlags = {filter?: string | undefined; fields?: readonly string[] | undefined; vectors?: boolean}
+
+/** Refuses global output flags where they look as if they chose the documents to change. Errors: USAGE. */
 export function refuseFlags(typed: ReadonlySet<string>, names: readonly ('filter' | 'limit')[]): void {
   const name = names.find((one) => typed.has(one))
   if (name !== undefined) throw new CodedError('USAGE', sentence`--${name} does not choose what this command changes`)
@@ -42,14 +42,8 @@ export abstract class DocumentsCommand<C extends Parameters> extends BaseCommand
     return openSpace(this.session, spaceNamed(space))
   }
 
-  protected async selection(
-    schema: DocumentSchema,
-    {
-      filter,
-      fields,
-      vectors = false,
-    }: {filter?: string | undefined; fields?: readonly string[] | undefined; vectors?: boolean},
-  ): Promise<Selection> {
+  protected async selection(schema: DocumentSchema, flags: SelectionFlags): Promise<Selection> {
+    const {filter, fields, vectors = false} = flags
     const filters =
       filter === undefined ? null : (await import('../flags/documents-filter.js')).documentFilter(filter, schema)
     return {filters, fields: fields ?? null, hasVectors: vectors}

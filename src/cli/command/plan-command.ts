@@ -7,7 +7,7 @@
 import type {InferredFlags} from '@oclif/core/interfaces'
 import {findingText} from '../../admin/diagnosis/doctor/finding.js'
 import {type ForcibleGuard, forcibleGuards} from '../../admin/diagnosis/placement/guards.js'
-import {type Catalogue, messageText, texts} from '../../admin/messages/message.js'
+import {type Message, messageText, texts} from '../../admin/messages/message.js'
 import {type AppliedStep, type ApplyOptions, applyPlan, planJournal, proposalOf} from '../../admin/plan/apply-plan.js'
 import {changesUnder} from '../../admin/plan/changes-under.js'
 import {type Plan, planStepMessage} from '../../admin/plan/plan.js'
@@ -31,7 +31,7 @@ import {planView} from '../views/plan-view.js'
 import {appliedView, planHistoryView} from '../views/step-view.js'
 import {BaseCommand} from './base-command.js'
 
-const say = texts({
+const planText = texts({
   'change.otherPlan': 'the cluster changed; a new plan would be: {steps}',
 })
 
@@ -65,9 +65,9 @@ export abstract class PlanCommand<C extends Parameters> extends BaseCommand<C> {
   }
 
   protected async propose(
-    make: (snapshot: ClusterSnapshot) => Plan,
+    make: Planner,
     options: Pick<CarryOutOptions, 'isDetached' | 'deadlineMs'> = {},
-  ): Promise<Result<AppliedStep | ProposedStep | PlanHistory>> {
+  ): Promise<Result<PlanRow>> {
     const snapshot = await collectSnapshot(this.session)
     return this.carryOutPlan(make(snapshot), {snapshot, make, ...options})
   }
@@ -77,38 +77,28 @@ export abstract class PlanCommand<C extends Parameters> extends BaseCommand<C> {
    * part of the plan is blocked; then nothing is changed.
    */
   protected async proposeBefore<Row>(
-    make: (snapshot: ClusterSnapshot) => Plan,
+    make: Planner,
     snapshot: ClusterSnapshot,
     {proposal: rest, act}: Sequel<Row>,
   ): Promise<Result<Row> | Result<ProposedStep>> {
-    const {catalogue} = this.words
     const plan = make(snapshot)
-    if (plan.blocked.length > 0) throw blockedPlan(plan, catalogue)
+    if (plan.blocked.length > 0) throw this.#blockedError(plan)
     if (plan.steps.length === 0) return this.carryOut(rest, act)
     await this.#keep(plan, snapshot)
-    const first = proposalOf(plan, catalogue)
+    const first = proposalOf(plan, this.words.catalogue)
     const proposal = {...rest, steps: [...first.steps, ...rest.steps]}
     return this.carryOut(proposal, async (writer) => {
-      const harmless = await this.#settleChanges({plan, proposal, catalogue, make, since: plan.revision})
-      await this.#apply(writer, plan, catalogue, {harmless})
+      const harmless = await this.#settleChanges(plan, proposal, plan.revision, make)
+      await this.#apply(writer, plan, {harmless})
       return act(writer)
     })
   }
 
-  protected async carryOutPlan(
-    plan: Plan,
-    {
-      done = 0,
-      isOnlyPlanned = this.globals['dry-run'],
-      isDetached = false,
-      snapshot,
-      make,
-      ...run
-    }: CarryOutOptions = {},
-  ): Promise<Result<AppliedStep | ProposedStep | PlanHistory>> {
-    const {catalogue} = this.words
-    const blocked = plan.blocked.map((reason) => messageText(reason, catalogue))
-    if (plan.steps.length === 0 && blocked.length > 0) throw blockedPlan(plan, catalogue)
+  protected async carryOutPlan(plan: Plan, options: CarryOutOptions = {}): Promise<Result<PlanRow>> {
+    const {done = 0, isOnlyPlanned = this.globals['dry-run'], isDetached = false, snapshot, make, ...run} = options
+    const {catalogue, say} = this.words
+    const blocked = plan.blocked.map((reason) => this.#text(reason))
+    if (plan.steps.length === 0 && blocked.length > 0) throw this.#blockedError(plan)
     if (plan.steps.length > 0) await this.#keep(plan, snapshot)
     const proposal = proposalOf(plan, catalogue, {done, ...run})
     if (isOnlyPlanned) {
@@ -118,32 +108,26 @@ export abstract class PlanCommand<C extends Parameters> extends BaseCommand<C> {
       return shown({rows: proposal.steps, source: null, warnings: blocked, exit}, planView)
     }
     if (plan.steps.length === 0) return shown({rows: [], source: null, warnings: []}, appliedView(catalogue))
-    for (const reason of blocked) notify(`${this.words.warning}: ${reason}`)
-    const question = {plan, proposal, catalogue, make, since: plan.revision}
+    for (const reason of plan.blocked) this.#warn(reason)
     // a plan made earlier is first compared with the current cluster
-    const {revision: since} = snapshot === undefined ? await this.#showChanges(question) : plan
-    const settle = () => this.#settleChanges({...question, since})
-    if (isDetached) {
-      return this.carryOut(proposal, async () => {
-        await settle()
-        return this.#runInBackground(plan, run)
-      }) as Promise<Result<PlanHistory>>
-    }
-    return this.carryOut(proposal, async (writer): Promise<Result<AppliedStep>> => {
-      const harmless = await settle()
-      const applied = await this.#apply(writer, plan, catalogue, {...run, harmless})
-      if (applied.rows.length < plan.steps.length) notify(this.words.toContinue(`vearchctl plan resume ${plan.id}`))
+    const {revision} = snapshot === undefined ? await this.#showChanges(plan, plan.revision) : plan
+    return this.carryOut(proposal, async (writer): Promise<Result<PlanRow>> => {
+      const harmless = await this.#settleChanges(plan, proposal, revision, make)
+      if (isDetached) return this.#runInBackground(plan, run)
+      const applied = await this.#apply(writer, plan, {...run, harmless})
+      const resume = `vearchctl plan resume ${plan.id}`
+      if (applied.rows.length < plan.steps.length) notify(say`To continue this plan: ${resume}`)
       return shown(applied, appliedView(catalogue))
-    }) as Promise<Result<AppliedStep | ProposedStep>>
+    })
   }
 
-  #apply(writer: GuardedWriter, plan: Plan, catalogue: Catalogue, run: RunOptions = {}) {
+  #apply(writer: GuardedWriter, plan: Plan, run: RunOptions) {
     return applyPlan(this.session, writer, plan, {
-      catalogue,
+      catalogue: this.words.catalogue,
       ...run,
-      onWait: (waits) => notify(`  ${messageText(waits, catalogue)}`),
+      onWait: (waits) => notify(`  ${this.#text(waits)}`),
       onStep: ({step, at, of, state}) => {
-        if (state === 'begun') notify(`${at + 1}/${of} ${messageText(planStepMessage(step), catalogue)}`)
+        if (state === 'begun') notify(`${at + 1}/${of} ${this.#text(planStepMessage(step))}`)
       },
     })
   }
@@ -158,21 +142,20 @@ export abstract class PlanCommand<C extends Parameters> extends BaseCommand<C> {
   }
 
   /**
-   * The cluster may change while the user thinks about the question. Shows such changes and asks again. Errors: GUARD_FAILED if
-   * the plan can no longer be applied; UNCONFIRMED.
+   * The cluster may change while the user thinks about the question. Shows the changes after `shownRevision` and asks again.
+   * Errors: GUARD_FAILED if the plan can no longer be applied; UNCONFIRMED.
    */
-  async #settleChanges(question: Question): Promise<ReadonlyMap<string, number>> {
-    const {plan, proposal, catalogue, make} = question
+  async #settleChanges(plan: Plan, proposal: Proposal, shownRevision: number, make: Planner | undefined) {
     const isAsked = !this.globals.yes && this.globals.confirm === undefined
-    let {since} = question
+    let since = shownRevision
     let {steps} = plan
     for (;;) {
-      const changes = await this.#showChanges({...question, since})
+      const changes = await this.#showChanges(plan, since)
       const currentSteps = isAsked && make !== undefined ? make(await collectSnapshot(this.session)).steps : steps
       const isDifferent = stringifyJson(currentSteps) !== stringifyJson(steps)
       if (isDifferent) {
-        const texts = currentSteps.map((step) => messageText(planStepMessage(step), catalogue))
-        notify(`${this.words.warning}: ${messageText(say('change.otherPlan', {steps: texts}), catalogue)}`)
+        const texts = currentSteps.map((step) => this.#text(planStepMessage(step)))
+        this.#warn(planText('change.otherPlan', {steps: texts}))
       }
       if (!isAsked || (changes.count === 0 && !isDifferent)) return changes.harmless
       await this.agree(proposal)
@@ -182,7 +165,7 @@ export abstract class PlanCommand<C extends Parameters> extends BaseCommand<C> {
   }
 
   /** Shows what has changed since a revision. Errors: GUARD_FAILED if the plan can no longer be applied. */
-  async #showChanges({plan, since, catalogue}: Question) {
+  async #showChanges(plan: Plan, since: number) {
     const {session} = this
     refuseOtherCluster(plan, await session.cluster())
     const history = await (await planJournal(session)).keep(plan)
@@ -191,25 +174,42 @@ export abstract class PlanCommand<C extends Parameters> extends BaseCommand<C> {
     const {broken, notes, harmless} = await changesUnder(plan, {fromStep: firstCondition(history), then, now, journal})
     const reasons = broken.map((each) => messageText(each))
     if (reasons.length > 0) throw stalePlan(history, reasons)
-    for (const each of notes) notify(`${this.words.warning}: ${messageText(each, catalogue)}`)
+    for (const each of notes) this.#warn(each)
     return {count: notes.length, revision: Math.max(since, now.revision), harmless}
   }
 
   /** Runs the plan in a background process. The plan is in the journal, so the user can follow, cancel and resume it. */
   async #runInBackground({id}: Plan, {deadlineMs = null}: RunOptions): Promise<Result<PlanHistory>> {
-    const carried = [...carriedFlags(this.globals, this.typedFlags)].filter(([name]) => goesAlong(name))
+    const {say} = this.words
+    // the user has confirmed here, so the flags that answer the confirmation are passed on too
+    const isPassedOn = (name: string) => isOfTarget(name) || name === 'confirm' || name === 'force'
+    const carried = [...carriedFlags(this.globals, this.typedFlags)].filter(([name]) => isPassedOn(name))
     const deadline = deadlineMs === null ? [] : ['--deadline', `${deadlineMs}ms`]
     startDetached(['plan', 'apply', id, '--yes', ...deadline, ...carried.flatMap(([, words]) => words)]).leave()
-    notify(this.words.toFollow(`vearchctl plan show ${id}`))
-    return shown(
-      {rows: [await (await planJournal(this.session)).read(id)], source: null, warnings: []},
-      planHistoryView,
-    )
+    notify(say`Running in the background. To follow it: ${`vearchctl plan show ${id}`}`)
+    const journal = await planJournal(this.session)
+    return shown({rows: [await journal.read(id)], source: null, warnings: []}, planHistoryView)
+  }
+
+  #blockedError({blocked}: Plan): CodedError {
+    const reasons = blocked.map((reason) => this.#text(reason))
+    return new CodedError('GUARD_FAILED', reasons.join('; '), {hint: sentence`nothing was changed`})
+  }
+
+  #warn(warning: Message): void {
+    notify(`${this.words.warning}: ${this.#text(warning)}`)
+  }
+
+  #text(of: Message): string {
+    return messageText(of, this.words.catalogue)
   }
 }
 
+type Planner = (snapshot: ClusterSnapshot) => Plan
+type PlanRow = AppliedStep | ProposedStep | PlanHistory
+
 /** An action that follows a plan once the plan has succeeded. */
-export interface Sequel<Row> {
+interface Sequel<Row> {
   readonly proposal: Proposal
   act(writer: GuardedWriter): Promise<Result<Row>>
 }
@@ -223,25 +223,5 @@ interface CarryOutOptions extends RunOptions {
   readonly isDetached?: boolean
   /** The snapshot from which the plan was just made, and the function that made it. */
   readonly snapshot?: ClusterSnapshot
-  readonly make?: ((snapshot: ClusterSnapshot) => Plan) | undefined
-}
-
-function blockedPlan({blocked}: Plan, catalogue: Catalogue): CodedError {
-  const reasons = blocked.map((reason) => messageText(reason, catalogue))
-  return new CodedError('GUARD_FAILED', reasons.join('; '), {hint: sentence`nothing was changed`})
-}
-
-/** Includes the flags that answer the confirmation, because the user has already confirmed here. */
-function goesAlong(name: string): boolean {
-  return isOfTarget(name) || name === 'confirm' || name === 'force'
-}
-
-/** What the user is asked to confirm. */
-interface Question {
-  readonly plan: Plan
-  readonly proposal: Proposal
-  readonly catalogue: Catalogue
-  readonly make: CarryOutOptions['make']
-  /** Changes up to this revision have already been shown. */
-  readonly since: number
+  readonly make?: Planner
 }

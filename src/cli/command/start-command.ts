@@ -17,11 +17,7 @@ const paths = new Set(['data-dir', 'pid-file'])
  */
 export function startCommandOf(
   words: readonly string[],
-  {
-    roles,
-    conf,
-    isDetached,
-  }: {readonly roles: readonly string[]; readonly conf: string | null; readonly isDetached: boolean},
+  {roles, conf, isDetached}: Readonly<{roles: readonly string[]; conf: string | null; isDetached: boolean}>,
 ): StartedWith {
   const kept = ['node', 'start', ...roles]
   const file = conf === null ? null : resolve(conf)

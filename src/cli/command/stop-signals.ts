@@ -8,32 +8,31 @@ const names = ['SIGINT', 'SIGTERM', 'SIGQUIT'] as const
  * ends the process at once. That is safe, because everything acknowledged is on disk.
  */
 export class StopSignals {
-  /** Resolves with the name of the first signal. */
-  readonly first: Promise<string>
-  #seen = true
+  #exitsAtOnce = true
   #resolveFirst: (name: string) => void = () => {}
+  /** Resolves with the name of the first signal. */
+  readonly first = new Promise<string>((resolve) => {
+    this.#resolveFirst = resolve
+  })
 
   constructor() {
-    this.first = new Promise((resolve) => {
-      this.#resolveFirst = resolve
-    })
-    for (const name of names) process.on(name, this.#take)
+    for (const name of names) process.on(name, this.#onSignal)
   }
 
   whenStarted(): void {
-    this.#seen = false
+    this.#exitsAtOnce = false
   }
 
   release(): void {
-    for (const name of names) process.removeListener(name, this.#take)
+    for (const name of names) process.removeListener(name, this.#onSignal)
   }
 
-  readonly #take = (name: string) => {
-    if (this.#seen) {
+  readonly #onSignal = (name: string) => {
+    if (this.#exitsAtOnce) {
       notify(`${name}: stopped immediately`)
       process.exit(exitCode.interrupted)
     }
-    this.#seen = true
+    this.#exitsAtOnce = true
     this.#resolveFirst(name)
   }
 }

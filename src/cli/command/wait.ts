@@ -40,13 +40,13 @@ export async function waitFor<Row>(read: () => Promise<Result<Row>>, waiting: Wa
         if (missing === null) return {...result, rows: selected(result, waiting), warnings: [], exit: 'ok'}
         status = missing
       } catch (thrown) {
-        if (!isPassing(thrown)) throw thrown
+        if (!isTransient(thrown)) throw thrown
         status = thrown.said.detail
       }
       await clock.sleep(everyMs, signal)
     }
   }
-  const late = new Promise<never>((_, reject) => {
+  const timeout = new Promise<never>((_, reject) => {
     const timer = clock.after(timeoutMs, () => {
       over.abort()
       reject(
@@ -59,7 +59,7 @@ export async function waitFor<Row>(read: () => Promise<Result<Row>>, waiting: Wa
     signal.addEventListener('abort', () => timer.cancel(), {once: true})
   })
   try {
-    return await Promise.race([poll(), late])
+    return await Promise.race([poll(), timeout])
   } finally {
     over.abort()
   }
@@ -75,11 +75,10 @@ function missingIn<Row>(result: Result<Row>, waiting: Waiting): Text | null {
   const rows = selected(result, waiting)
   const {until} = waiting
   const {view} = result
-  const names = (some: readonly Row[]) =>
-    `${some
-      .slice(0, namedMax)
-      .map((row) => view.name(row))
-      .join(', ')}${some.length > namedMax ? ', …' : ''}`
+  const names = (some: readonly Row[]) => {
+    const first = some.slice(0, namedMax).map((row) => view.name(row))
+    return `${first.join(', ')}${some.length > namedMax ? ', …' : ''}`
+  }
   if (until === null) return rows.length === 0 ? null : sentence`still there: ${names(rows)}`
   if (rows.length === 0) return sentence`no matching object exists`
   const fulfilled = new Set(filterRows(rows, view, until))
@@ -87,6 +86,6 @@ function missingIn<Row>(result: Result<Row>, waiting: Waiting): Text | null {
   return others.length === 0 ? null : sentence`not yet: ${names(others)} (${others.length} of ${rows.length})`
 }
 
-function isPassing(thrown: unknown): thrown is CodedError {
+function isTransient(thrown: unknown): thrown is CodedError {
   return thrown instanceof CodedError && ['META_UNREACHABLE', 'TIMEOUT'].includes(thrown.errorName)
 }

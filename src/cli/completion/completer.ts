@@ -13,6 +13,9 @@ export interface Candidate {
   readonly description: string
 }
 
+/** More candidates do not help on a screen, and describing them all would take longer than a keypress may. */
+export const candidatesMax = 500
+
 /** Values of a kind that match the typed text. `among` are the words before it on the line. */
 export type ValuesOf = (kind: ValueKind, typed: string, among: readonly string[]) => Iterable<Candidate>
 
@@ -49,17 +52,17 @@ function hoisted(words: readonly string[], flags: readonly ManifestFlag[]): stri
   while (words[at]?.startsWith('-')) at += flagAwaiting(words[at], flags) === undefined ? 1 : 2
   const rest = words.slice(at)
   const end = rest.findIndex((word) => word.startsWith('-'))
-  return [...rest.slice(0, end < 0 ? rest.length : end), ...words.slice(0, at), ...(end < 0 ? [] : rest.slice(end))]
+  return rest.toSpliced(end < 0 ? rest.length : end, 0, ...words.slice(0, at))
 }
 
 /** Candidates that start with the typed text; if there are none, those that contain its letters in this order. */
 export function matching(candidates: readonly Candidate[], typed: string): Candidate[] {
   const beginning = candidates.filter(({value}) => value.startsWith(typed))
   if (beginning.length > 0 || typed.length < 2 || typed.startsWith('-')) return beginning
-  return candidates.filter(({value}) => holdsLetters(value.toLowerCase(), typed.toLowerCase()))
+  return candidates.filter(({value}) => hasSubsequence(value.toLowerCase(), typed.toLowerCase()))
 }
 
-export function holdsLetters(value: string, letters: string): boolean {
+export function hasSubsequence(value: string, letters: string): boolean {
   let at = 0
   for (const letter of letters) {
     at = value.indexOf(letter, at) + 1
@@ -114,16 +117,16 @@ function parameterCandidates(
   }
   const flag = flagAwaiting(given.at(-1), flags)
   if (flag !== undefined) return valuesOf(flag, true, typed)
-  if (typed.startsWith('-')) return flagCandidates(command, given)
+  if (typed.startsWith('-')) return flagCandidates(flags, given)
   const args = Object.values(command.args)
   const argument = args[words.length] ?? (args.at(-1)?.multiple ? args.at(-1) : undefined)
   return argument === undefined ? [] : valuesOf(argument, false, typed)
 }
 
-function flagCandidates(command: ManifestCommand, given: readonly string[]): Candidate[] {
-  const flags = Object.values(command.flags)
+function flagCandidates(flags: readonly ManifestFlag[], given: readonly string[]): Candidate[] {
+  const isGiven = (flag: ManifestFlag) => given.some((word) => isName(flag, word) || word.startsWith(`--${flag.name}=`))
   return flags
-    .filter((flag) => flag.hidden !== true && (flag.multiple === true || !given.some((word) => names(flag, word))))
+    .filter((flag) => flag.hidden !== true && (flag.multiple === true || !isGiven(flag)))
     .map(({name, description = ''}) => ({value: `--${name}`, description}))
     .sort((a, b) => (a.value < b.value ? -1 : 1))
 }
@@ -139,8 +142,4 @@ function positionals(words: readonly string[], flags: readonly ManifestFlag[]): 
 
 function isName({name, char}: ManifestFlag, word: string): boolean {
   return word === `--${name}` || (char !== undefined && word === `-${char}`)
-}
-
-function names(flag: ManifestFlag, word: string): boolean {
-  return isName(flag, word) || word.startsWith(`--${flag.name}=`)
 }

@@ -4,14 +4,14 @@ import {stateDirectory} from '../../admin/session/changes/journal.js'
 import {Connections} from '../../admin/session/connections.js'
 import {Contexts} from '../../admin/session/contexts/contexts.js'
 import {Session} from '../../admin/session/session.js'
-import type {Log} from '../../env/log.js'
+import {silentLog} from '../../env/log.js'
+import {systemEnv} from '../../env/system-env.js'
 import {LiveView} from '../../meta/live-view.js'
 import type {MetaReading} from '../../meta/reading.js'
 import type {KeyValue} from '../../meta/store.js'
-import {commandEnv} from '../command/command-env.js'
 import {targetOf} from '../flags/target-flags.js'
-import type {ManifestCommand, ManifestFlag} from '../manifest.js'
-import type {ValuesOf} from './completer.js'
+import type {ManifestFlag} from '../manifest.js'
+import {candidatesMax, type ValuesOf} from './completer.js'
 import {type KnownCluster, liveValues} from './live-values.js'
 import type {ValueKind} from './value-kinds.js'
 
@@ -19,22 +19,17 @@ import type {ValueKind} from './value-kinds.js'
 const timeoutMs = 1_000
 /** A larger cluster gets no suggestions, because reading all its keys would take too long. */
 const keysMax = 20_000
-const plansMax = 500
 
-interface Line {
-  readonly commands: readonly ManifestCommand[]
-  readonly words: readonly string[]
-}
-
-export async function fetchValues(kind: ValueKind, line: Line): Promise<ValuesOf> {
-  const env = commandEnv({debug: false})
+/** `flags` are those of any command, since all have the target flags. */
+export async function fetchValues(kind: ValueKind, words: readonly string[], flags: ManifestFlag[]): Promise<ValuesOf> {
+  const env = systemEnv(silentLog)
   const contexts = new Contexts(env.disk, process.env)
   try {
     if (kind === 'context') {
       const names = [...(await contexts.all()).keys()]
       return () => names.map((value) => ({value, description: ''}))
     }
-    const {values, typed} = flagsIn(line)
+    const {values, typed} = targetFlagsIn(words, flags)
     const target = await targetOf(values as Parameters<typeof targetOf>[0], typed, contexts)
     const connections = new Connections(target, {...env, secrets: process.env, askPassword: null})
     const session = new Session(connections, {
@@ -46,7 +41,7 @@ export async function fetchValues(kind: ValueKind, line: Line): Promise<ValuesOf
     })
     try {
       if (kind === 'plan') return await planValues(session)
-      return liveValues(await viewOf(await session.reading(), env.log), false)
+      return liveValues(await viewOf(await session.reading()), false)
     } finally {
       session.end()
       await connections.close()
@@ -59,7 +54,7 @@ export async function fetchValues(kind: ValueKind, line: Line): Promise<ValuesOf
 /** The newest plans come first. */
 async function planValues(session: Session): Promise<ValuesOf> {
   const {planJournal} = await import('../../admin/plan/apply-plan.js')
-  const plans = (await (await planJournal(session)).list()).toReversed().slice(0, plansMax)
+  const plans = (await (await planJournal(session)).list()).toReversed().slice(0, candidatesMax)
   const values = plans.map(({plan, state, done}) => ({
     value: plan.id,
     description: `${plan.action}: ${state}, ${done} of ${plan.steps.length} steps`,
@@ -67,7 +62,7 @@ async function planValues(session: Session): Promise<ValuesOf> {
   return () => values
 }
 
-async function viewOf(reading: MetaReading, log: Log): Promise<KnownCluster> {
+async function viewOf(reading: MetaReading): Promise<KnownCluster> {
   const kvs: KeyValue[] = []
   for await (const kv of reading.scan(reading.keys.all)) {
     kvs.push(kv)
@@ -76,17 +71,16 @@ async function viewOf(reading: MetaReading, log: Log): Promise<KnownCluster> {
   const once = async function* () {
     yield {type: 'snapshot' as const, kvs, revision: Math.max(1, reading.revision)}
   }
-  const view = new LiveView({watch: once}, reading.keys, log)
+  const view = new LiveView({watch: once}, reading.keys, silentLog)
   await view.start()
   return view
 }
 
 /** The target flags from the line and from the environment. */
-function flagsIn({commands, words}: Line): {values: Record<string, unknown>; typed: Set<string>} {
-  const flags = Object.values(commands[0]?.flags ?? {}).filter(({helpGroup}) => helpGroup === 'TARGET')
+function targetFlagsIn(words: readonly string[], flags: readonly ManifestFlag[]) {
   const values: Record<string, unknown> = {}
   const typed = new Set<string>()
-  for (const flag of flags) {
+  for (const flag of flags.filter(({helpGroup}) => helpGroup === 'TARGET')) {
     const onLine = valueOnLine(flag, words)
     const text = onLine ?? (flag.env === undefined ? undefined : process.env[flag.env])
     if (onLine !== undefined) typed.add(flag.name)

@@ -2,11 +2,8 @@
 import {counted} from '../../admin/messages/message.js'
 import {type NodeId, partitionId} from '../../entity/ids.js'
 import type {LiveView} from '../../meta/live-view.js'
-import {type Candidate, holdsLetters, type ValuesOf} from './completer.js'
+import {type Candidate, candidatesMax, hasSubsequence, type ValuesOf} from './completer.js'
 import type {ValueKind} from './value-kinds.js'
-
-/** More candidates do not help on a screen, and describing them all would take longer than a keypress may. */
-const candidatesMax = 500
 
 /** The parts of a live view that contain names. */
 export type KnownCluster = Pick<
@@ -37,7 +34,7 @@ export function liveValues(view: KnownCluster, isStale: boolean): ValuesOf {
     const beginning = collect(kind, among, (value) => value.startsWith(typed))
     if (beginning.length > 0 || typed.length < 2) return beginning
     const letters = typed.toLowerCase()
-    return collect(kind, among, (value) => holdsLetters(value.toLowerCase(), letters))
+    return collect(kind, among, (value) => hasSubsequence(value.toLowerCase(), letters))
   }
 }
 
@@ -108,17 +105,8 @@ function replicasByNode({partitions}: KnownCluster): Map<NodeId, number> {
 }
 
 /** Keys relative to the cluster, as `meta get` accepts them. */
-function* ownKeys({
-  keys,
-  servers,
-  partitions,
-  dbs,
-  spaces,
-  users,
-  roles,
-  aliases,
-  records,
-}: KnownCluster): Generator<string> {
+function* ownKeys(view: KnownCluster): Generator<string> {
+  const {keys, servers, partitions, dbs, spaces, users, roles, aliases, records} = view
   const own = (key: string) => key.slice(keys.all.length)
   for (const id of servers.keys()) yield own(keys.server(id))
   for (const id of dbs.keys()) yield own(keys.db(id))

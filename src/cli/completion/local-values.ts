@@ -2,29 +2,17 @@
 import {PlanJournal, planDirectory} from '../../admin/plan/plan-journal.js'
 import type {Disk} from '../../env/disk.js'
 import {directoryNames} from '../../env/files/directory-names.js'
-import type {Candidate} from './completer.js'
-import type {ValueKind} from './value-kinds.js'
+import {type Candidate, candidatesMax} from './completer.js'
 
-/** More candidates do not help on a screen. */
-const candidatesMax = 500
-
-export type LocalKind = Extract<ValueKind, 'file' | 'plan'>
-
-export function isLocal(kind: ValueKind): kind is LocalKind {
-  return kind === 'file' || kind === 'plan'
-}
-
-export interface PlansOf {
+interface PlansOf {
   readonly disk: Disk
   readonly stateDirectory: string
   /** Null while the cluster is unknown; then no plans are suggested. */
   readonly cluster: string | null
 }
 
-/**
- * Candidates that start with the typed text. If no plan matches, files are suggested, because a plan may also be given as a file.
- */
-export async function localValues(kind: LocalKind, typed: string, plans: PlansOf): Promise<Candidate[]> {
+/** Candidates that start with the typed text. If no plan matches, files are suggested: a plan may also be given as a file. */
+export async function localValues(kind: 'file' | 'plan', typed: string, plans: PlansOf): Promise<Candidate[]> {
   const found = kind === 'plan' ? await planCandidates(typed, plans) : []
   return found.length > 0 ? found : fileCandidates(typed)
 }

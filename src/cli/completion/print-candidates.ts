@@ -22,7 +22,7 @@ export async function printCandidates(argv: readonly string[], root: string): Pr
   // Values are fetched only if the current position needs them.
   if (needed !== null && needed !== 'file') {
     const {fetchValues} = await import('./fetch-values.js')
-    candidates = complete(await fetchValues(needed, {commands: completable.commands, words}))
+    candidates = complete(await fetchValues(needed, words, Object.values(completable.commands[0]?.flags ?? {})))
   }
   await write(candidates.map(({value, description}) => `${value}\t${description.replace(/\s+/g, ' ')}\n`).join(''))
 }

@@ -19,29 +19,33 @@ export interface Approval {
 /** Shows the plan and asks for a confirmation. Errors: UNCONFIRMED. */
 export async function approve(plan: Proposal, approval: Approval): Promise<void> {
   const {yes, confirm, protectedContext, cluster, words} = approval
+  const {say} = words
   for (const {step, before, after, isInWords} of plan.steps) {
     notify(`- ${step}${isInWords ? '' : await change(before, after)}`)
   }
   const needsName = plan.isDestructive && protectedContext !== null
   if (needsName ? confirm === cluster : yes) return
   if (!isInteractive()) {
-    throw needsName
-      ? new CodedError('UNCONFIRMED', words.protectedContext(protectedContext), {hint: words.addConfirm(cluster)})
-      : new CodedError('UNCONFIRMED', words.noTerminal, {hint: words.addYes})
+    const reason = needsName
+      ? say`context ${protectedContext} is protected: a destructive change needs the cluster name`
+      : say`this change needs a confirmation, and there is no terminal to ask for it`
+    const hint = needsName ? say`to confirm it, add --confirm ${cluster}` : say`to skip the confirmation, add --yes`
+    throw new CodedError('UNCONFIRMED', reason, {hint})
   }
   const agreed = needsName
-    ? (await ask('input', words.typeCluster(cluster), words)) === cluster
-    : await ask('confirm', words.confirmChange, words)
-  if (agreed !== true) throw new CodedError('UNCONFIRMED', words.declined)
+    ? (await ask('input', say`To continue, type the cluster name ${cluster}:`, words)) === cluster
+    : await ask('confirm', say`Continue?`, words)
+  if (agreed !== true) throw new CodedError('UNCONFIRMED', say`cancelled, nothing was changed`)
 }
 
 /** Null without a terminal to ask. */
 export function passwordPrompt(words: Words): ((of: string) => Promise<string>) | null {
   if (!isInteractive()) return null
-  return async (of) => String(await ask('password', words.password(of), words))
+  const {say} = words
+  return async (of) => String(await ask('password', say`Password for ${of}:`, words))
 }
 
-async function ask(type: 'confirm' | 'input' | 'password', message: string, {declined}: Words): Promise<unknown> {
+async function ask(type: 'confirm' | 'input' | 'password', message: string, {say}: Words): Promise<unknown> {
   const {default: inquirer} = await import('inquirer')
   const prompt = inquirer.createPromptModule({output: process.stderr})
   const question = {type, name: 'answer', message, ...(type === 'confirm' ? {default: false} : {})}
@@ -50,11 +54,11 @@ async function ask(type: 'confirm' | 'input' | 'password', message: string, {dec
   } catch (thrown) {
     // Ctrl-C was pressed, or the terminal was closed
     if (!(thrown instanceof Error) || thrown.name !== 'ExitPromptError') throw thrown
-    throw new CodedError('CANCELED', declined, {cause: thrown})
+    throw new CodedError('CANCELED', say`cancelled, nothing was changed`, {cause: thrown})
   }
 }
 
-/** A new value is whole, because the operator decides by it. */
+/** Only a deleted value is shortened: the operator decides by the new one. */
 async function change(before: unknown, after: unknown): Promise<string> {
   if (before === null && after === null) return ''
   if (after === null) return `: ${brief(valueText(before))} → –`

@@ -23,14 +23,8 @@ export async function contentOf(argument: string, disk: Disk): Promise<Uint8Arra
   return withoutNewline(isText(bytes) ? Buffer.from(textFromBytes(bytes, origin)) : bytes)
 }
 
-interface Given {
-  readonly bytes: Buffer
-  /** Names them in an error. */
-  readonly origin: string
-}
-
-/** Returns null for an argument that stands for itself. */
-async function givenBy(argument: string, disk: Disk): Promise<Given | null> {
+/** `origin` names the bytes in an error. Returns null for an argument that stands for itself. */
+async function givenBy(argument: string, disk: Disk): Promise<{bytes: Buffer; origin: string} | null> {
   if (argument === '-') return {bytes: await allOfStdin(), origin: 'the piped input'}
   if (!argument.startsWith('@')) return null
   const path = argument.slice(1)

@@ -20,9 +20,8 @@ import {failureOf, reportFailure} from '../output/failure.js'
 import {plainOptions, present} from '../output/present.js'
 import {runWords} from '../run.js'
 import type {Words} from '../words.js'
-import {KeptConnections} from './kept-connections.js'
 import {parseLine, type ReplLine, splitWords} from './line.js'
-import {ReplHost, type ShownResult} from './repl-host.js'
+import {KeptConnections, ReplHost, type ShownResult} from './repl-host.js'
 import {resultOf} from './rows-view.js'
 import {runStage} from './stages.js'
 import {Variables} from './variables.js'
@@ -76,8 +75,7 @@ export class Interpreter {
       }
     } catch (thrown) {
       const failure = failureOf(thrown, this.options.words)
-      if (this.#abandoned.has(interrupt)) return failure.exit
-      await reportFailure(failure, [], this.options.words)
+      if (!this.#abandoned.has(interrupt)) await reportFailure(failure, [], this.options.words)
       return failure.exit
     } finally {
       this.#running -= 1
@@ -111,31 +109,26 @@ export class Interpreter {
   }
 
   #items(text: string): ShownResult[] {
+    const {result, options} = this.variables.value(text, plainOptions(this.options.words))
+    // the rows of a variable keep their view
+    const isVariable = /^\$\w+$/.test(text)
+    return result.rows.map((row) => ({result: isVariable ? {...result, rows: [row]} : resultOf([row]), options}))
+  }
+
+  async #pipeline(line: Pipeline, interrupt: AbortSignal): Promise<number> {
+    const {name, source, isValue, stages} = line
     const options = plainOptions(this.options.words)
-    if (/^\$\w+$/.test(text)) {
-      const {result, options} = this.variables.get(text.slice(1))
-      return result.rows.map((row) => ({result: {...result, rows: [row]}, options}))
-    }
-    const values = this.variables.evaluate(text)
-    return (Array.isArray(values) ? values : [values]).map((value) => ({result: resultOf([value]), options}))
-  }
-
-  async #pipeline({name, source, isValue, stages}: Pipeline, interrupt: AbortSignal): Promise<number> {
-    const isCaptured = name !== null || stages.length > 0
-    if (this.typedLines !== null && /^history$/.test(source)) {
+    if (isValue) return this.#pass(this.variables.value(source, options), line)
+    if (this.typedLines !== null && source === 'history') {
       const lines = this.typedLines().map((command) => ({command}))
-      const options = plainOptions(this.options.words)
-      return this.#pass({result: resultOf(lines, {fields: ['command']}), options}, {name, stages})
+      return this.#pass({result: resultOf(lines, {fields: ['command']}), options}, line)
     }
-    if (!isValue) {
-      const {shown, exit} = await this.#command(source, isCaptured, interrupt)
-      if (shown === null || !isCaptured || this.#abandoned.has(interrupt)) return exit
-      return this.#pass(shown, {name, stages})
-    }
-    return this.#pass(this.variables.value(source, plainOptions(this.options.words)), {name, stages})
+    const isCaptured = name !== null || stages.length > 0
+    const {shown, exit} = await this.#command(source, isCaptured, interrupt)
+    return shown === null || !isCaptured || this.#abandoned.has(interrupt) ? exit : this.#pass(shown, line)
   }
 
-  async #pass(from: ShownResult, {name, stages}: Pick<Pipeline, 'name' | 'stages'>): Promise<number> {
+  async #pass(from: ShownResult, {name, stages}: Pipeline): Promise<number> {
     let shown: ShownResult | null = from
     for (const stage of stages) {
       if (shown === null)
@@ -151,18 +144,14 @@ export class Interpreter {
     return exitOf(shown.result)
   }
 
-  async #command(
-    text: string,
-    isCaptured: boolean,
-    interrupt: AbortSignal,
-  ): Promise<{shown: ShownResult | null; exit: number}> {
+  async #command(text: string, isCaptured: boolean, interrupt: AbortSignal): Promise<ReplHost> {
     const {commands, environment, carried, words, clock} = this.options
     const typed = splitWords(text, this.variables.expand)
     const line = typed[0] === 'vearchctl' ? typed.slice(1) : typed
     const meaning = understand(line, commands)
     const argv = withCarried(line, carried(), meaning.type === 'command' ? meaning.id : '')
     const isAwaited = () => !this.#abandoned.has(interrupt)
-    const host = new ReplHost({environment, interrupt, connections: this.#connections, isCaptured, isAwaited})
+    const host = new ReplHost(environment, interrupt, {connections: this.#connections, isCaptured, isAwaited})
     const over = new AbortController()
     // neither deadlines nor an unread keyboard keep the process alive, so this timer does
     void clock.sleep(holdMs, AbortSignal.any([over.signal, this.#closing.signal])).catch(() => {})

@@ -179,11 +179,6 @@ function referenceAt(text: string, at: number): string | null {
 function onlyValue(named: string, expand: Expand): string {
   const [value, ...more] = expand(named)
   if (value !== undefined && more.length === 0) return value
-  throw new CodedError(
-    'USAGE',
-    `${named} has ${value === undefined ? 'no' : 'several'} values, but exactly one is needed inside a word`,
-    {
-      hint: `use a loop: for v in ${named} : …`,
-    },
-  )
+  const reason = `${named} has ${value === undefined ? 'no' : 'several'} values, but exactly one is needed inside a word`
+  throw new CodedError('USAGE', reason, {hint: `use a loop: for v in ${named} : …`})
 }

@@ -3,29 +3,24 @@
  * if it has several lines, and a tab in it does not trigger completion. `lineMark` separates its lines, which run one after the
  * other.
  */
+import type {Key} from 'node:readline'
 import type {ReadStream} from 'node:tty'
 import {isIncomplete} from './line.js'
 
 /** Separates pasted lines while they are edited as one line. */
-export const lineMark = '⏎'
+const lineMark = '⏎'
 
 /** Terminal codes that turn the marking of pasted text on and off. */
 const markingOn = '\u001B[?2004h'
 const markingOff = '\u001B[?2004l'
 
-interface Key {
-  readonly name?: string
-}
 type Listener = (text: string | undefined, key: Key) => void
 
 export class Pastes {
   #pasting: string | null = null
 
   /** `insert` puts a text into the line. */
-  constructor(
-    private readonly screen: {write(text: string): unknown},
-    private readonly insert: (text: string) => void,
-  ) {}
+  constructor(private readonly insert: (text: string) => void) {}
 
   /** From now on, the other keypress listeners do not get the keys of pasted text. */
   listen(keyboard: ReadStream): void {
@@ -38,13 +33,13 @@ export class Pastes {
   }
 
   begin(): void {
-    this.screen.write(markingOn)
+    process.stdout.write(markingOn)
   }
 
   /** Turns the marking off, because the next reader of the keyboard may not support it. */
   end(): void {
     this.#pasting = null
-    this.screen.write(markingOff)
+    process.stdout.write(markingOff)
   }
 
   #take(text: string | undefined, {name}: Key): boolean {

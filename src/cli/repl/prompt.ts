@@ -8,33 +8,22 @@ import type {Target} from '../../admin/session/contexts/target.js'
 import type {LiveCluster} from '../../admin/session/live-cluster.js'
 import type {Tone} from '../output/view.js'
 
-type Seen = Pick<Target, 'snapshot' | 'at' | 'readOnlyBecause'>
-type Known = Pick<LiveCluster, 'state' | 'cluster' | 'servers'>
-
 export function promptText(
   context: string | null,
-  known: Known | null,
-  target: Seen | null,
+  known: Pick<LiveCluster, 'state' | 'cluster' | 'servers'> | null,
+  target: Pick<Target, 'snapshot' | 'at' | 'readOnlyBecause'> | null,
   paint: (text: string, tone: Tone) => string,
 ): string {
-  const name = context ?? known?.cluster ?? 'vearchctl'
-  const state = known === null ? null : stateText(known)
-  const parts = [name, ...(target === null ? [] : marks(target)), ...(state === null ? [] : [paint(...state)])]
+  const {snapshot = null, at = null, readOnlyBecause = null} = target ?? {}
+  const parts = [context ?? known?.cluster ?? 'vearchctl']
+  if (snapshot !== null) parts.push(`snap:${basename(snapshot)}`)
+  if (at !== null) parts.push(`@${at}`)
+  if (readOnlyBecause !== null) parts.push('ro')
+  const {state = 'unknown', servers = null} = known ?? {}
+  if (state === 'down') parts.push(paint('✗ etcd', 'bad'))
+  else if (state !== 'unknown' && servers !== null) {
+    const {alive, all} = servers
+    parts.push(paint(`${alive}/${all} ps`, alive === all ? 'good' : 'uncertain'))
+  }
   return `${parts.join(' ')}> `
-}
-
-/** Marks for an unusual target: a snapshot file, an old revision, read-only. */
-function marks({snapshot, at, readOnlyBecause}: Seen): string[] {
-  return [
-    ...(snapshot === null ? [] : [`snap:${basename(snapshot)}`]),
-    ...(at === null ? [] : [`@${at}`]),
-    ...(readOnlyBecause === null ? [] : ['ro']),
-  ]
-}
-
-function stateText({state, servers}: Known): [text: string, tone: Tone] | null {
-  if (state === 'down') return ['✗ etcd', 'bad']
-  if (state === 'unknown' || servers === null) return null
-  const {alive, all} = servers
-  return [`${alive}/${all} ps`, alive === all ? 'good' : 'uncertain']
 }

@@ -3,7 +3,7 @@
  * then the next command opens new ones, because the connections may be the reason.
  */
 
-import type {Connections, ConnectionsEnv} from '../../admin/session/connections.js'
+import {Connections, type ConnectionsEnv} from '../../admin/session/connections.js'
 import type {Target} from '../../admin/session/contexts/target.js'
 import {exitCode} from '../../errors/codes.js'
 import {exitOf, type Host} from '../host.js'
@@ -13,7 +13,6 @@ import {isOnScreen} from '../output/output.js'
 import {type PresentOptions, present} from '../output/present.js'
 import type {Result} from '../output/view.js'
 import type {Words} from '../words.js'
-import type {KeptConnections} from './kept-connections.js'
 
 /** The result of a command, and the options from its flags for showing it. */
 export interface ShownResult {
@@ -21,9 +20,7 @@ export interface ShownResult {
   readonly options: PresentOptions
 }
 
-export interface ReplHostOptions {
-  readonly environment: Host['environment']
-  readonly interrupt: AbortSignal
+interface ReplHostOptions {
   readonly connections: KeptConnections
   /** The result goes into a pipe or a variable instead of to the screen. */
   readonly isCaptured: boolean
@@ -37,15 +34,11 @@ export class ReplHost implements Host {
   exit: number = exitCode.ok
   #hasFailed = false
 
-  constructor(private readonly options: ReplHostOptions) {}
-
-  get environment(): Host['environment'] {
-    return this.options.environment
-  }
-
-  get interrupt(): AbortSignal {
-    return this.options.interrupt
-  }
+  constructor(
+    readonly environment: Host['environment'],
+    readonly interrupt: AbortSignal,
+    private readonly options: ReplHostOptions,
+  ) {}
 
   get hasScreen(): boolean {
     return !this.options.isCaptured && isOnScreen()
@@ -73,5 +66,34 @@ export class ReplHost implements Host {
 
   async release(connections: Connections): Promise<void> {
     if (this.#hasFailed) await this.options.connections.drop(connections)
+  }
+}
+
+/** Above this number, the oldest connections are closed: the user is switching between many clusters. */
+const connectionsMax = 8
+
+/** Connections of a session, by target. They are opened once and shared by successive commands. */
+export class KeptConnections {
+  readonly #kept = new Map<string, Connections>()
+
+  to(target: Target, env: ConnectionsEnv): Connections {
+    const key = JSON.stringify(target)
+    const kept = this.#kept.get(key) ?? new Connections(target, env)
+    this.#kept.set(key, kept)
+    const [[oldest, first] = [key, kept]] = this.#kept
+    if (this.#kept.size > connectionsMax) {
+      this.#kept.delete(oldest)
+      void first.close()
+    }
+    return kept
+  }
+
+  async drop(connections: Connections): Promise<void> {
+    for (const [key, kept] of this.#kept) if (kept === connections) this.#kept.delete(key)
+    await connections.close()
+  }
+
+  async close(): Promise<void> {
+    await Promise.all([...this.#kept.values()].map((kept) => this.drop(kept)))
   }
 }

@@ -9,7 +9,6 @@
  */
 
 import {type REPLServer, Recoverable, start} from 'node:repl'
-import type {Secrets} from '../../admin/session/connections.js'
 import type {Contexts} from '../../admin/session/contexts/contexts.js'
 import type {Target} from '../../admin/session/contexts/target.js'
 import {sentence} from '../../entity/sentence.js'
@@ -18,34 +17,34 @@ import type {Env} from '../../env/env.js'
 import {appendPrivately} from '../../env/files/private-file.js'
 import {CodedError} from '../../errors/coded-error.js'
 import {exitCode} from '../../errors/codes.js'
-import type {CommandSet} from '../command-set.js'
 import type {Completable, ValuesOf} from '../completion/completer.js'
-import {isLocal, type LocalKind, localValues} from '../completion/local-values.js'
+import {localValues} from '../completion/local-values.js'
+import {currentHost} from '../host.js'
 import {failureOf, reportFailure} from '../output/failure.js'
-import {hasColors, notify} from '../output/output.js'
+import {hasColors, isInteractive, notify} from '../output/output.js'
 import {painted} from '../output/table.js'
-import type {Tone} from '../output/view.js'
-import type {Words} from '../words.js'
+import type {Result, Tone} from '../output/view.js'
 import {completeLine, type LineCompletion} from './complete-line.js'
 import {FollowedCluster} from './followed-cluster.js'
 import {History, isKept} from './history.js'
-import type {Interpreter} from './interpreter.js'
+import {Interpreter} from './interpreter.js'
 import {isIncomplete} from './line.js'
 import {Pastes, pastedLines} from './pastes.js'
 import {promptText} from './prompt.js'
-import type {SessionFlags} from './session-flags.js'
+import {ReplHost} from './repl-host.js'
+import {resultOf} from './rows-view.js'
+import {type Lines, runScript, type ScriptOptions, stdinLines} from './script.js'
+import {SessionFlags} from './session-flags.js'
 import {TabCycle, tabAction} from './tab.js'
 import {takeKeyboard} from './terminal-gate.js'
 
-export interface ReplOptions {
-  readonly interpreter: Interpreter
-  readonly flags: SessionFlags
+interface ReplOptions extends Omit<ScriptOptions, 'interrupt' | 'stopsAtErrors'> {
   readonly contexts: Contexts
   readonly stateDirectory: string
-  readonly commands: CommandSet
-  readonly environment: Secrets
   readonly env: Env
-  readonly words: Words
+  /** Lines to run; null: read them from the prompt. */
+  readonly lines: Lines | null
+  readonly interrupt: () => AbortSignal
 }
 
 /** Puts the cursor in the first line, and erases the screen and what was scrolled out of it. */
@@ -53,11 +52,24 @@ const emptyScreen = '\u001B[H\u001B[2J\u001B[3J'
 /** Limits repainting when dozens of servers change at once. */
 const repaintEveryMs = 500
 /** After an interrupt, the command gets this time to stop before a message is shown. A closed terminal waits as long. */
-const patienceMs = 1_000
+const graceMs = 1_000
 
 type Done = (error: Error | null, result: undefined) => void
 
-export class Repl {
+/** Starts the prompt on a terminal; other input runs as a script. Errors: USAGE within the REPL. */
+export async function startRepl(options: ReplOptions): Promise<Result<unknown>> {
+  if (currentHost.getStore() instanceof ReplHost)
+    throw new CodedError('USAGE', 'the interactive prompt is already running')
+  if (options.lines !== null || !isInteractive()) {
+    return runScript(options.lines ?? stdinLines(), {...options, interrupt: options.interrupt(), stopsAtErrors: true})
+  }
+  await new Repl(options).run()
+  return {...resultOf([]), isShown: true}
+}
+
+class Repl {
+  readonly #flags: SessionFlags
+  readonly #interpreter: Interpreter
   #server: REPLServer | null = null
   /** What the last Tab has listed, and the cursor and the line that it left. */
   #tab: {readonly cycle: TabCycle; readonly place: string} | null = null
@@ -73,22 +85,25 @@ export class Repl {
   #hasLeft = false
   #line: Promise<void> = Promise.resolve()
   readonly #cluster: FollowedCluster
-  readonly #pastes = new Pastes(process.stdout, (text) => this.#server?.write(text))
+  readonly #pastes = new Pastes((text) => this.#server?.write(text))
   #contextNames: readonly string[] = []
   #known: Omit<Completable, 'values'> = {commands: [], topics: new Map()}
   #lastPrompt = ''
   #repainting: Timer | null = null
 
   constructor(private readonly options: ReplOptions) {
-    this.#history = this.#historyOf(null)
-    const {env, environment: secrets} = options
+    const {carried, contexts, stateDirectory, env, environment: secrets} = options
+    this.#flags = new SessionFlags(carried, contexts)
+    this.#interpreter = new Interpreter({...options, carried: () => this.#flags.all})
+    this.#history = new History(stateDirectory, null, env)
     this.#cluster = new FollowedCluster({...env, secrets}, () => this.#repaintSoon())
   }
 
   /** Resolves when the user leaves. */
   async run(): Promise<void> {
-    notify(this.options.words.welcome)
-    await this.#settle()
+    const {say} = this.options.words
+    notify(say`Tab completes, cheat shows common commands, Ctrl-D exits`)
+    await this.#refresh()
     this.#known = await this.options.commands.completable()
     const lines = await this.#history.read()
     this.#lastPrompt = this.#prompt
@@ -109,7 +124,7 @@ export class Repl {
     })
     this.#server = server
     Reflect.set(server, 'history', lines)
-    this.options.interpreter.typedLines = () => (Reflect.get(server, 'history') as readonly string[]).toReversed()
+    this.#interpreter.typedLines = () => (Reflect.get(server, 'history') as readonly string[]).toReversed()
     for (const name of ['clear', 'editor', 'load', 'save']) Reflect.deleteProperty(server.commands, name)
     this.#defineCommands(server)
     server.removeAllListeners('SIGINT')
@@ -124,9 +139,9 @@ export class Repl {
     process.removeListener('SIGINT', this.#onInterrupt)
     for (const name of ['SIGTERM', 'SIGHUP'] as const) process.removeListener(name, this.#onEnd)
     this.#repainting?.cancel()
-    await Promise.all([this.#history.flush(), this.#cluster.stop(), this.options.interpreter.close()])
+    await Promise.all([this.#history.flush(), this.#cluster.stop(), this.#interpreter.close()])
     // an abandoned command would keep the process running for as long as it likes
-    if (this.options.interpreter.isBusy) process.exit(exitCode.interrupted)
+    if (this.#interpreter.isBusy) process.exit(exitCode.interrupted)
   }
 
   #evaluate(text: string, done: Done): void {
@@ -159,29 +174,32 @@ export class Repl {
   }
 
   async #execute(line: string): Promise<void> {
-    const {interpreter, env} = this.options
-    const startedAt = env.clock.nowMs()
+    const {clock} = this.options.env
+    const {say} = this.options.words
+    const startedAt = clock.nowMs()
     const interrupt = new AbortController()
     this.#interrupt = interrupt
     const abandoned = new Promise<number>((resolve) => {
       this.#stopWaiting = () => {
-        interpreter.abandon(interrupt.signal)
+        this.#interpreter.abandon(interrupt.signal)
         resolve(exitCode.interrupted)
       }
     })
     const rc = await Promise.race([this.#runLines(pastedLines(line), interrupt.signal), abandoned])
-    const ms = Math.round(env.clock.nowMs() - startedAt)
+    const ms = Math.round(clock.nowMs() - startedAt)
     this.#interrupt = null
     this.#keep(line, rc, ms)
     if (this.#isTimed) notify(`${ms} ms`)
-    if (/^\s*help\s*$/.test(line)) notify(this.options.words.promptHelp)
-    await this.#settle()
+    if (/^\s*help\s*$/.test(line)) {
+      notify(say`At this prompt: .help lists settings, history shows earlier lines, | where and | grep filter rows.`)
+    }
+    await this.#refresh()
   }
 
   /** Pasted lines stop at the first one that fails. */
   async #runLines(lines: readonly string[], interrupt: AbortSignal): Promise<number> {
     for (const line of lines) {
-      const rc = await this.options.interpreter.run(line, interrupt)
+      const rc = await this.#interpreter.run(line, interrupt)
       if (rc !== exitCode.ok || interrupt.aborted) return rc
     }
     return exitCode.ok
@@ -199,12 +217,9 @@ export class Repl {
   }
 
   /** Updates prompt and history, because a line may have changed the context. */
-  async #settle(): Promise<void> {
-    const {words, contexts} = this.options
-    const target = await this.options.flags.target().catch(async (thrown: unknown) => {
-      await reportFailure(failureOf(thrown, words), [], words)
-      return null
-    })
+  async #refresh(): Promise<void> {
+    const {contexts, stateDirectory, env} = this.options
+    const target = await this.#flags.target().catch(this.#report)
     const context = target?.context ?? null
     this.#target = target
     this.#cluster.follow(target)
@@ -214,7 +229,7 @@ export class Repl {
     )
     if (context !== this.#context) {
       await this.#history.flush()
-      this.#history = this.#historyOf(context)
+      this.#history = new History(stateDirectory, context, env)
       this.#context = context
       if (this.#server !== null) Reflect.set(this.#server, 'history', await this.#history.read())
     }
@@ -272,12 +287,13 @@ export class Repl {
 
   /** Reads the disk only if the current position takes a file or a plan. */
   async #completionOf(line: string): Promise<LineCompletion> {
-    const {interpreter, stateDirectory, env} = this.options
-    const complete = (values: ValuesOf) => completeLine(line, {...this.#known, values}, interpreter.variables)
-    const requests: {kind: LocalKind; typed: string}[] = []
+    const {stateDirectory, env} = this.options
+    const complete = (values: ValuesOf) => completeLine(line, {...this.#known, values}, this.#interpreter.variables)
+    const requests: {kind: 'file' | 'plan'; typed: string}[] = []
     const completion = complete((kind, typed, among) => {
-      if (isLocal(kind)) requests.push({kind, typed})
-      return this.#values(kind, typed, among)
+      if (kind === 'file' || kind === 'plan') requests.push({kind, typed})
+      if (kind === 'context') return this.#contextNames.map((value) => ({value, description: ''}))
+      return this.#cluster.values(kind, typed, among)
     })
     const [local] = requests
     if (local === undefined) return completion
@@ -286,46 +302,46 @@ export class Repl {
     return complete(() => found)
   }
 
-  readonly #values: ValuesOf = (kind, ...rest) => {
-    if (kind === 'context') return this.#contextNames.map((value) => ({value, description: ''}))
-    return this.#cluster.values(kind, ...rest)
-  }
-
-  #historyOf(context: string | null): History {
-    return new History(this.options.stateDirectory, context, this.options.env)
+  readonly #report = async (thrown: unknown): Promise<null> => {
+    await reportFailure(failureOf(thrown, this.options.words), [], this.options.words)
+    return null
   }
 
   /** Commands that start with a dot. They change the session, not a cluster. */
   #defineCommands(server: REPLServer): void {
-    const {words, flags} = this.options
+    const {say} = this.options.words
+    const flags = this.#flags
     const define = (name: string, help: string, act: (text: string) => unknown) => {
       const action = async (text: string) => {
-        await Promise.resolve(act(text.trim())).catch((thrown) => reportFailure(failureOf(thrown, words), [], words))
-        await this.#settle()
+        await Promise.resolve(act(text.trim())).catch(this.#report)
+        await this.#refresh()
         server.displayPrompt()
       }
       server.defineCommand(name, {help, action: (text) => void action(text)})
     }
-    define('record', words.recordHelp, (path) => this.#record(path))
-    define('timing', words.timingHelp, (text) => {
+    define('record', say`Record the following lines to a file for vearchctl run; off stops recording`, (path) => {
+      this.#transcript = path === '' || path === 'off' ? null : path
+      notify(this.#transcript === null ? say`recording is off` : say`recording to ${path}; to stop: .record off`)
+    })
+    define('timing', say`Show how long each line took; off stops it`, (text) => {
       this.#isTimed = text !== 'off'
     })
-    define('use', words.useHelp, (context) => flags.use(context))
-    define('read-only', words.readOnlyHelp, (text) => flags.set('read-only', text === 'off' ? '' : 'on'))
-    define('set', words.setHelp, async (text) => {
+    define('use', say`Switch this session to another context; without a name, to the current one`, (name) =>
+      flags.use(name),
+    )
+    define('read-only', say`Refuse all changes in this session; off allows them again`, (text) =>
+      flags.set('read-only', text === 'off' ? '' : 'on'),
+    )
+    const setFlag = async (text: string) => {
       const [name = '', ...value] = text.split(/\s+/)
       if (name !== '') await flags.set(name, value.join(' '))
       for (const word of [...flags.all.values()].flat()) notify(word)
-    })
+    }
+    define('set', say`Set a flag for every line, for example .set output json; without a value, unset it`, setFlag)
     server.defineCommand('undo', {
-      help: words.undoHelp,
+      help: say`Undo the last change made from this machine`,
       action: (text) => this.#evaluate(`meta undo ${text}`, () => server.displayPrompt()),
     })
-  }
-
-  #record(path: string): void {
-    this.#transcript = path === '' || path === 'off' ? null : path
-    notify(this.#transcript === null ? this.options.words.recordedNothing : this.options.words.recordsTo(path))
   }
 
   #clearLine(server: REPLServer): void {
@@ -344,13 +360,14 @@ export class Repl {
       return
     }
     interrupt.abort(new CodedError('CANCELED', sentence`interrupted`, {outcome: 'unknown'}))
-    this.options.env.clock.after(patienceMs, () => {
-      if (this.#interrupt === interrupt) notify(this.options.words.interruptAgain)
+    const {say} = this.options.words
+    this.options.env.clock.after(graceMs, () => {
+      if (this.#interrupt === interrupt) notify(say`still stopping; press Ctrl-C again to stop waiting for it`)
     })
   }
 
   readonly #onEnd = () => {
     this.#interrupt?.abort(new CodedError('CANCELED', 'the terminal was closed', {outcome: 'unknown'}))
-    void Promise.race([this.#line, this.options.env.clock.sleep(patienceMs)]).then(() => this.#server?.close())
+    void Promise.race([this.#line, this.options.env.clock.sleep(graceMs)]).then(() => this.#server?.close())
   }
 }

@@ -16,11 +16,6 @@ export class SessionFlags {
     return this.current
   }
 
-  /** The target of a line without flags. Errors: NOT_FOUND, CONFIG_ERROR. */
-  target(): Promise<Target> {
-    return this.#targetWith(this.current)
-  }
-
   /**
    * Switches this session to another context; '' is the current context of all sessions. Errors: NOT_FOUND, CONFIG_ERROR; then
    * nothing changes.
@@ -40,11 +35,12 @@ export class SessionFlags {
   }
 
   async #change(changed: CarriedFlags): Promise<void> {
-    await this.#targetWith(changed)
+    await this.target(changed)
     this.current = changed
   }
 
-  async #targetWith(flags: CarriedFlags): Promise<Target> {
+  /** The target of a line without flags of its own. Errors: NOT_FOUND, CONFIG_ERROR. */
+  async target(flags = this.current): Promise<Target> {
     const words = [...flags.values()].flat()
     const {flags: globals, typed} = await parse(words, {flags: globalFlags, args: {}, strict: true})
     return targetOf(globals as Parameters<typeof targetOf>[0], typed, this.contexts)

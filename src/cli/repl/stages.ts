@@ -37,20 +37,18 @@ export const stages: Readonly<Record<string, Stage>> = {
   grep: {
     usage: 'grep TEXT',
     does: 'keep the rows that contain a text; -i ignores capitals, -v keeps the others, -E takes a regular expression',
-    run: (shown, text) => searched(shown, text),
+    run: grep,
   },
   select: {
     usage: 'select A,B',
     does: 'keep only these columns or fields',
     run: (shown, text) => {
       const {rows, view} = shown.result
-      const columns = namesIn(text).map((name) => columnNamed(name, rows, view))
+      const names = text.split(/[\s,]+/).filter((name) => name !== '')
+      const columns = names.map((name) => columnNamed(name, rows, view))
       const pick = (row: unknown) => Object.fromEntries(columns.map(([name, {get}]) => [name, get(row) ?? null]))
-      return made(
-        shown,
-        columns.map(([name]) => name),
-        rows.map(pick),
-      )
+      const fields = columns.map(([name]) => name)
+      return withNewColumns(shown, fields, rows.map(pick))
     },
   },
   sort: {
@@ -70,7 +68,7 @@ export const stages: Readonly<Record<string, Stage>> = {
   count: {
     usage: 'count',
     does: 'count the rows',
-    run: (shown) => made(shown, ['count'], [{count: shown.result.rows.length}]),
+    run: (shown) => withNewColumns(shown, ['count'], [{count: shown.result.rows.length}]),
   },
   group: {
     usage: 'group by COLUMN',
@@ -84,11 +82,8 @@ export const stages: Readonly<Record<string, Stage>> = {
         const key = jsonText(value)
         counts.set(key, {value, count: (counts.get(key)?.count ?? 0) + 1})
       }
-      return made(
-        shown,
-        [name, 'count'],
-        [...counts.values()].map(({value, count}) => ({[name]: value, count})),
-      )
+      const groups = [...counts.values()].map(({value, count}) => ({[name]: value, count}))
+      return withNewColumns(shown, [name, 'count'], groups)
     },
   },
   diff: {
@@ -96,7 +91,7 @@ export const stages: Readonly<Record<string, Stage>> = {
     does: 'show the differences from an earlier result',
     run: (shown, text, variables) => {
       const rows = differences(variables.value(text, shown.options).result, shown.result)
-      const {result, options} = made(shown, ['name', 'change', 'before', 'after'], rows)
+      const {result, options} = withNewColumns(shown, ['name', 'change', 'before', 'after'], rows)
       return {options, result: {...result, exit: rows.length === 0 ? 'ok' : 'different'}}
     },
   },
@@ -144,7 +139,7 @@ export async function runStage(text: string, shown: ShownResult, variables: Vari
 }
 
 /** Searches the lines of a result that is a text, such as a template, and otherwise the values of all columns. */
-function searched(shown: ShownResult, written: string): ShownResult {
+function grep(shown: ShownResult, written: string): ShownResult {
   const [, switches = '', pattern = ''] = /^((?:-\w+\s+)*)(.*)$/s.exec(written) ?? []
   const [, unknown] = /-\w*?([^ivEFn\s-])/.exec(switches) ?? []
   if (unknown !== undefined) {
@@ -157,11 +152,8 @@ function searched(shown: ShownResult, written: string): ShownResult {
   const {rows, view, text} = shown.result
   if (text !== undefined && /^(?:table|wide)$/.test(shown.options.format)) {
     const lines = text.split('\n').filter((line) => line !== '' && isFound(line))
-    const kept = made(
-      shown,
-      ['line'],
-      lines.map((line) => ({line})),
-    )
+    const lineRows = lines.map((line) => ({line}))
+    const kept = withNewColumns(shown, ['line'], lineRows)
     return {...kept, result: {...kept.result, text: lines.map((line) => `${line}\n`).join('')}}
   }
   const {format, columns: chosen} = shown.options
@@ -170,10 +162,8 @@ function searched(shown: ShownResult, written: string): ShownResult {
   const cellsOf = (row: unknown) => columns.map(({get}) => cellText(get(row), ''))
   // A pattern may describe one value, or a part of the line with the spaces around it.
   const textOf = (cells: readonly string[]) => `${cells.join('\n')}\n ${cells.join('   ')} `
-  return withRows(
-    shown,
-    rows.filter((row) => isFound(textOf(cellsOf(row)))),
-  )
+  const found = rows.filter((row) => isFound(textOf(cellsOf(row))))
+  return withRows(shown, found)
 }
 
 /** Errors: USAGE for an invalid regular expression. */
@@ -193,7 +183,7 @@ function withRows(shown: ShownResult, rows: readonly unknown[]): ShownResult {
 }
 
 /** `fields` are the fields of the rows, needed if there are no rows. */
-function made(shown: ShownResult, fields: readonly string[], rows: readonly unknown[]): ShownResult {
+function withNewColumns(shown: ShownResult, fields: readonly string[], rows: readonly unknown[]): ShownResult {
   const {source, warnings} = shown.result
   return {...shown, result: resultOf(rows, {source, warnings, fields})}
 }
@@ -209,20 +199,10 @@ function differences(before: Result<unknown>, after: Result<unknown>): unknown[]
     const [old, now] = [rowsBefore.get(name), rowsAfter.get(name)]
     if (old === undefined) return [{name, change: 'came', before: null, after: now}]
     if (now === undefined) return [{name, change: 'went', before: old, after: null}]
-    const fields = Object.keys({...Object(old), ...Object(now)})
-    return fields
-      .filter((field) => jsonText(Reflect.get(Object(old), field)) !== jsonText(Reflect.get(Object(now), field)))
-      .map((field) => ({
-        name,
-        change: field,
-        before: Reflect.get(Object(old), field),
-        after: Reflect.get(Object(now), field),
-      }))
+    return Object.keys({...Object(old), ...Object(now)})
+      .map((field) => ({name, change: field, before: Object(old)[field], after: Object(now)[field]}))
+      .filter((row) => jsonText(row.before) !== jsonText(row.after))
   })
-}
-
-function namesIn(text: string): string[] {
-  return text.split(/[\s,]+/).filter((name) => name !== '')
 }
 
 /** Removes the quotes around a whole text: `> "my file"`. Quotes within an expression stay. */
