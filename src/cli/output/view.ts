@@ -47,9 +47,37 @@ export function shown<Row>(listing: Listing<Row>, view: View<Row>): Result<Row> 
   return {...listing, view}
 }
 
+/** `name` is the field that names a row, or a function of the row. */
+export function viewOf<Row>(
+  name: NoInfer<(keyof Row & string) | ((row: Row) => string)>,
+  columns: View<Row>['columns'],
+): View<Row> {
+  return {name: typeof name === 'function' ? name : (row) => String(row[name]), columns}
+}
+
 /** Columns that show the fields of the same names as they are. */
 export function fieldColumns<Row>(...names: NoInfer<keyof Row & string>[]): View<Row>['columns'] {
   return Object.fromEntries(names.map((name) => [name, {get: (row: Row) => row[name]}]))
+}
+
+/** Like `fieldColumns`, but hidden in the plain table. */
+export function wideColumns<Row>(...names: NoInfer<keyof Row & string>[]): View<Row>['columns'] {
+  return Object.fromEntries(names.map((name) => [name, {get: (row: Row) => row[name], wide: true}]))
+}
+
+type Tones<Value> = Readonly<Record<Value & string, Tone | null>>
+
+/** Shows a field in the color that `tones` has for its value. `tones` must list all values, unless `otherwise` is given. */
+export function tonedColumn<Row, Field extends keyof Row>(field: Field, tones: NoInfer<Tones<Row[Field]>>): Column<Row>
+export function tonedColumn<Row, Field extends keyof Row>(
+  field: Field,
+  tones: NoInfer<Partial<Tones<Row[Field]>>>,
+  otherwise: Tone | null,
+): Column<Row>
+export function tonedColumn<Row>(field: keyof Row, tones: object, otherwise: Tone | null = null): Column<Row> {
+  const byValue = new Map<unknown, Tone | null>(Object.entries(tones))
+  const toneOf = (value: unknown) => (byValue.has(value) ? (byValue.get(value) ?? null) : otherwise)
+  return {get: (row) => row[field], tone: (row) => toneOf(row[field])}
 }
 
 /** The same view, with these columns also in the plain table. */

@@ -1,17 +1,14 @@
 import {evidenceText} from '../../admin/diagnosis/doctor/output/sarif.js'
 import type {Cause} from '../../admin/diagnosis/why/cause.js'
 import {type Catalogue, messageText} from '../../admin/messages/message.js'
-import type {Result, View} from '../output/view.js'
+import {fieldColumns, type Result, type View, viewOf} from '../output/view.js'
 
 function causeView(catalogue: Catalogue): View<Cause> {
-  return {
-    name: ({message}) => message.id,
-    columns: {
-      cause: {get: ({message}) => messageText(message, catalogue)},
-      evidence: {get: ({evidence}) => evidence.map(evidenceText)},
-      next: {get: ({next}) => next},
-    },
-  }
+  return viewOf(({message}) => message.id, {
+    cause: {get: ({message}) => messageText(message, catalogue)},
+    evidence: {get: ({evidence}) => evidence.map(evidenceText)},
+    ...fieldColumns('next'),
+  })
 }
 
 /** Shows the causes as an indented tree; JSON output has the full structure. The exit code tells if there is no such object. */

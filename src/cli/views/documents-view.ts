@@ -4,7 +4,7 @@ import type {ImportRow} from '../../admin/topics/documents/import-totals.js'
 import type {ExplainedSearch} from '../../admin/topics/documents/read-documents.js'
 import {isObject} from '../../entity/json.js'
 import type {OutputFormat} from '../flags/global-flags.js'
-import {type Column, fieldColumns, type View} from '../output/view.js'
+import {type Column, fieldColumns, type View, viewOf} from '../output/view.js'
 
 /** Numbers of a vector that a table shows. */
 const elementsShown = 3
@@ -29,50 +29,38 @@ function brief(value: unknown): unknown {
   return `[${value.slice(0, elementsShown).join(', ')}, … ${value.length}]`
 }
 
-export const explainedSearchView: View<ExplainedSearch> = {
-  name: ({partition}) => String(partition),
-  columns: {
-    ...fieldColumns('partition', 'node', 'field', 'by', 'candidates', 'documents', 'indexed'),
-    engine_ms: {get: ({engineMs}) => engineMs},
-    ms: {get: ({ms}) => ms},
+export const explainedSearchView = viewOf<ExplainedSearch>('partition', {
+  ...fieldColumns('partition', 'node', 'field', 'by', 'candidates', 'documents', 'indexed'),
+  engine_ms: {get: ({engineMs}) => engineMs},
+  ...fieldColumns('ms'),
+})
+
+export const importView = viewOf<ImportRow>('file', {
+  ...fieldColumns('file', 'rows', 'written'),
+  refused: {get: ({refused}) => refused, tone: ({refused}) => (refused > 0 ? 'uncertain' : null)},
+  replaced: {get: ({replaced}) => replaced, tone: ({replaced}) => (replaced > 0 ? 'uncertain' : null)},
+  ...fieldColumns('seconds'),
+  per_second: {get: ({perSecond}) => perSecond},
+  refused_file: {get: ({refusedFile}) => refusedFile, wide: true},
+})
+
+export const documentCountView = viewOf<{readonly space: string; readonly documents: number}>(
+  'documents',
+  fieldColumns('space', 'documents'),
+)
+
+export const deletedView = viewOf<{readonly space: string; readonly deleted: number}>(
+  'deleted',
+  fieldColumns('space', 'deleted'),
+)
+
+export const writtenView = viewOf<WrittenDocument>('id', {
+  ...fieldColumns('id'),
+  error: {get: ({error}) => error, tone: ({error}) => (error === null ? null : 'bad')},
+  replaced: {
+    get: ({replaced}) => (replaced ? 'by a later one' : null),
+    tone: ({replaced}) => (replaced ? 'uncertain' : null),
   },
-}
+})
 
-export const importView: View<ImportRow> = {
-  name: ({file}) => file,
-  columns: {
-    ...fieldColumns('file', 'rows', 'written'),
-    refused: {get: ({refused}) => refused, tone: ({refused}) => (refused > 0 ? 'uncertain' : null)},
-    replaced: {get: ({replaced}) => replaced, tone: ({replaced}) => (replaced > 0 ? 'uncertain' : null)},
-    seconds: {get: ({seconds}) => seconds},
-    per_second: {get: ({perSecond}) => perSecond},
-    refused_file: {get: ({refusedFile}) => refusedFile, wide: true},
-  },
-}
-
-export const documentCountView: View<{readonly space: string; readonly documents: number}> = {
-  name: ({documents}) => String(documents),
-  columns: fieldColumns('space', 'documents'),
-}
-
-export const deletedView: View<{readonly space: string; readonly deleted: number}> = {
-  name: ({deleted}) => String(deleted),
-  columns: fieldColumns('space', 'deleted'),
-}
-
-export const writtenView: View<WrittenDocument> = {
-  name: ({id}) => id,
-  columns: {
-    id: {get: ({id}) => id},
-    error: {get: ({error}) => error, tone: ({error}) => (error === null ? null : 'bad')},
-    replaced: {
-      get: ({replaced}) => (replaced ? 'by a later one' : null),
-      tone: ({replaced}) => (replaced ? 'uncertain' : null),
-    },
-  },
-}
-
-export const exportView: View<ExportRow> = {
-  name: ({file}) => file,
-  columns: fieldColumns('file', 'documents', 'bytes', 'seconds'),
-}
+export const exportView = viewOf<ExportRow>('file', fieldColumns('file', 'documents', 'bytes', 'seconds'))

@@ -1,5 +1,5 @@
 import {exitCode} from '../../errors/codes.js'
-import {fieldColumns, type View} from '../output/view.js'
+import {fieldColumns, viewOf} from '../output/view.js'
 import type {Words} from '../words.js'
 
 export interface ExitRow {
@@ -11,7 +11,4 @@ export function exitRows({exits}: Words): ExitRow[] {
   return Object.entries(exitCode).map(([name, exit]) => ({exit, meaning: exits[name as keyof typeof exitCode]}))
 }
 
-export const exitView: View<ExitRow> = {
-  name: ({exit}) => String(exit),
-  columns: fieldColumns('exit', 'meaning'),
-}
+export const exitView = viewOf<ExitRow>('exit', fieldColumns('exit', 'meaning'))

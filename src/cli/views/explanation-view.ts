@@ -1,23 +1,18 @@
 import type {Explanation} from '../../admin/topics/explain.js'
-import {fieldColumns, type View} from '../output/view.js'
+import {fieldColumns, viewOf} from '../output/view.js'
 
-export const explanationView: View<Explanation> = {
-  name: ({word}) => word,
-  columns: {
-    ...fieldColumns('word', 'of'),
-    means: {get: ({means}) => means, narrow: 'below'},
-    more: {get: ({more}) => more, wide: true, narrow: 'below'},
-    next: {get: ({next}) => next, wide: true, narrow: 'below'},
-  },
-}
+export const explanationView = viewOf<Explanation>('word', {
+  ...fieldColumns('word', 'of'),
+  means: {get: ({means}) => means, narrow: 'below'},
+  more: {get: ({more}) => more, wide: true, narrow: 'below'},
+  next: {get: ({next}) => next, wide: true, narrow: 'below'},
+})
 
 /** One paragraph for each explanation. */
 export function explanationText(explanations: readonly Explanation[]): string {
-  return explanations
-    .map(({word, of, means, more, next}) =>
-      [`${word} (${of})`, ...[means, more, next].flatMap((line) => (line === null ? [] : [`  ${line}`])), ''].join(
-        '\n',
-      ),
-    )
-    .join('\n')
+  const paragraph = ({word, of, means, more, next}: Explanation) => {
+    const lines = [means, more, next].flatMap((line) => (line === null ? [] : `  ${line}\n`))
+    return `${word} (${of})\n${lines.join('')}`
+  }
+  return explanations.map(paragraph).join('\n')
 }

@@ -6,7 +6,7 @@ import {evidenceText} from '../../admin/diagnosis/doctor/output/sarif.js'
 import {type Catalogue, messageText, texts} from '../../admin/messages/message.js'
 import {isRepairable} from '../../admin/plan/repair.js'
 import {sentence, type Text} from '../../entity/sentence.js'
-import {fieldColumns, type Tone, type View} from '../output/view.js'
+import {fieldColumns, type Tone, tonedColumn, type View, viewOf, wideColumns} from '../output/view.js'
 
 const say = texts({
   'doctor.sources': 'Checked sources: {sources}',
@@ -16,31 +16,25 @@ const say = texts({
 const tones: Readonly<Record<Severity, Tone | null>> = {critical: 'bad', warning: 'uncertain', note: null}
 
 export function findingView(catalogue: Catalogue): View<Finding> {
-  return {
-    name: findingText,
-    columns: {
-      code: {get: ({code}) => code},
-      severity: {get: ({severity}) => severity, tone: ({severity}) => tones[severity]},
-      subject: {get: ({subject}) => subjectText(subject)},
-      finding: {get: ({message}) => messageText(message, catalogue), narrow: 'below'},
-      next: {get: ({next}) => next, narrow: 'below'},
-      evidence: {get: ({evidence}) => evidence.map(evidenceText), wide: true},
-    },
-  }
+  return viewOf<Finding>(findingText, {
+    ...fieldColumns('code'),
+    severity: tonedColumn('severity', tones),
+    subject: {get: ({subject}) => subjectText(subject)},
+    finding: {get: ({message}) => messageText(message, catalogue), narrow: 'below'},
+    next: {get: ({next}) => next, narrow: 'below'},
+    evidence: {get: ({evidence}) => evidence.map(evidenceText), wide: true},
+  })
 }
 
 export function checkView(catalogue: Catalogue): View<Check> {
-  return {
-    name: ({code}) => code,
-    columns: {
-      code: {get: ({code}) => code},
-      severity: {get: ({severity}) => severity, tone: ({severity}) => tones[severity]},
-      group: {get: ({group}) => group, narrow: 'hide'},
-      check: {get: ({title}) => messageText(title, catalogue)},
-      needs: {get: ({needs}) => needs, wide: true},
-      repair: {get: ({code}) => (isRepairable(code) ? 'yes' : 'no')},
-    },
-  }
+  return viewOf('code', {
+    ...fieldColumns('code'),
+    severity: tonedColumn('severity', tones),
+    group: {get: ({group}) => group, narrow: 'hide'},
+    check: {get: ({title}) => messageText(title, catalogue)},
+    ...wideColumns('needs'),
+    repair: {get: ({code}) => (isRepairable(code) ? 'yes' : 'no')},
+  })
 }
 
 const namedChecksMax = 3
@@ -59,9 +53,9 @@ export function gapLines({results, muted}: Examination, {isComplete = true} = {}
       // The check was not skipped: that a whole source is missing may be its finding.
       if (verdict === 'found' && gap.subject === null && gap.flag === undefined) continue
       const text = String(gapText(gap, ''))
-      const known = byText.get(text)
-      if (known === undefined) byText.set(text, {gap, codes: [check.code]})
-      else known.codes.push(check.code)
+      const group = byText.get(text) ?? {gap, codes: []}
+      group.codes.push(check.code)
+      byText.set(text, group)
     }
   }
   const lines = [...byText.values()].map(({gap, codes}) => gapText(gap, isComplete ? codes.join(', ') : firstOf(codes)))
@@ -89,7 +83,4 @@ export function explainedCheck({code, title, explanation, needs}: Check, catalog
   return `${code}  ${messageText(title, catalogue)}\n\n${messageText(explanation, catalogue)}\n\n${lines}`
 }
 
-export const muteView: View<MuteRow> = {
-  name: ({code}) => code,
-  columns: fieldColumns('code', 'subject', 'until'),
-}
+export const muteView = viewOf<MuteRow>('code', fieldColumns('code', 'subject', 'until'))

@@ -1,7 +1,7 @@
 import type {Health, HealthShare, HealthWord} from '../../admin/diagnosis/health/health.js'
 import {type Catalogue, messageText} from '../../admin/messages/message.js'
 import type {StatusCard} from '../../admin/topics/status-card.js'
-import {fieldColumns, type Tone, type View} from '../output/view.js'
+import {fieldColumns, type Tone, tonedColumn, viewOf} from '../output/view.js'
 
 export const healthTones: Readonly<Record<HealthWord, Tone>> = {
   OK: 'good',
@@ -10,16 +10,13 @@ export const healthTones: Readonly<Record<HealthWord, Tone>> = {
   CRITICAL: 'bad',
 }
 
-export const healthView: View<Health> = {
-  name: ({word}) => word,
-  columns: {
-    health: {get: ({word}) => word, tone: ({word}) => healthTones[word]},
-    writable: {get: ({writable}) => shareText(writable)},
-    readable: {get: ({readable}) => shareText(readable)},
-    nodes: {get: ({nodes}) => counted(nodes)},
-    partitions: {get: ({partitions}) => counted(partitions)},
-  },
-}
+export const healthView = viewOf<Health>('word', {
+  health: tonedColumn('word', healthTones),
+  writable: {get: ({writable}) => shareText(writable)},
+  readable: {get: ({readable}) => shareText(readable)},
+  nodes: {get: ({nodes}) => counted(nodes)},
+  partitions: {get: ({partitions}) => counted(partitions)},
+})
 
 /** The health word on its own line, then the reasons. */
 export function explainedHealth({word, writable, readable, reasons}: Health, catalogue: Catalogue): string {
@@ -27,17 +24,14 @@ export function explainedHealth({word, writable, readable, reasons}: Health, cat
   return `${word}\nWRITABLE ${shareText(writable)}   READABLE ${shareText(readable)}\n${why}`
 }
 
-export const statusView: View<StatusCard> = {
-  name: ({health}) => health.word,
-  columns: {
-    cluster: {get: ({cluster}) => cluster},
-    health: {get: ({health}) => health.word, tone: ({health}) => healthTones[health.word]},
-    servers: {get: ({servers}) => servers.alive},
-    ...fieldColumns('spaces', 'partitions', 'docs'),
-  },
-}
+export const statusView = viewOf<StatusCard>(({health}) => health.word, {
+  ...fieldColumns('cluster'),
+  health: {get: ({health}) => health.word, tone: ({health}) => healthTones[health.word]},
+  servers: {get: ({servers}) => servers.alive},
+  ...fieldColumns('spaces', 'partitions', 'docs'),
+})
 
-/** Beyond these, a summary is no longer one. */
+/** The status lists the request rates of at most this many nodes. */
 const ratesMax = 10
 
 /** For example `ps 1: 118 per second, p50 0.9 ms, p99 7.2 ms, 0 errors in the last minute`. */
@@ -49,6 +43,9 @@ function rateText({role, node, requestsPerSecond, p50Ms, p99Ms, errors}: StatusC
 /** One fact on each line. */
 export function statusText(card: StatusCard, catalogue: Catalogue): string {
   const {health, masters, store, servers} = card
+  const stuck = servers.stuck === 0 ? '' : `, ${servers.stuck} busy or frozen`
+  const rates = card.requests.slice(0, ratesMax).map(rateText)
+  if (card.requests.length > ratesMax) rates.push(`and ${card.requests.length - ratesMax} more: vearchctl node stats`)
   const lines: readonly (readonly [string, string | number])[] = [
     ['cluster', `${card.cluster} (${card.place}, revision ${card.revision})`],
     ['health', health.word],
@@ -57,10 +54,7 @@ export function statusText(card: StatusCard, catalogue: Catalogue): string {
     ['readable', shareText(health.readable)],
     ['masters', `${masters.answering} of ${masters.asked} responding, ${masters.announced} registered`],
     ['metadata', store === null ? '–' : `${store.backend} ${store.version}, ${store.dbBytes} bytes`],
-    [
-      'ps',
-      `${servers.alive} up, ${servers.failed - servers.stuck} failed${servers.stuck === 0 ? '' : `, ${servers.stuck} busy or frozen`}`,
-    ],
+    ['ps', `${servers.alive} up, ${servers.failed - servers.stuck} failed${stuck}`],
     ['routers', card.routers],
     ['dbs', card.dbs],
     ['spaces', card.spaces],
@@ -68,12 +62,7 @@ export function statusText(card: StatusCard, catalogue: Catalogue): string {
     ['docs', card.docs ?? '–'],
     ['locks', card.locks],
     ['mutes', card.mutes],
-    ...card.requests
-      .slice(0, ratesMax)
-      .map((rates, at): [string, string] => [at === 0 ? 'requests' : '', rateText(rates)]),
-    ...(card.requests.length > ratesMax
-      ? [['', `and ${card.requests.length - ratesMax} more: vearchctl node stats`] as const]
-      : []),
+    ...rates.map((text, at): [string, string] => [at === 0 ? 'requests' : '', text]),
     ...(card.unreadableRecords === 0 ? [] : [['unreadable', card.unreadableRecords] as const]),
   ]
   return lines.map(([name, value]) => `${name.padEnd(12)}${value}\n`).join('')

@@ -8,19 +8,16 @@ import type {PreflightLine} from '../../admin/topics/nodes/preflight.js'
 import type {ProcessCard} from '../../admin/topics/nodes/process-card.js'
 import type {RestartedNode} from '../../admin/topics/nodes/restart-nodes.js'
 import type {StoppedNode} from '../../admin/topics/nodes/stop-node.js'
-import {type Column, fieldColumns, type View} from '../output/view.js'
+import {type Column, fieldColumns, tonedColumn, viewOf, wideColumns} from '../output/view.js'
 
-export const nodeCardView: View<NodeCard> = {
-  name: ({node}) => String(node.id),
-  columns: {
-    id: {get: ({node}) => node.id},
-    address: {get: ({node}) => node.address},
-    state: {get: ({node}) => node.state},
-    parts: {get: ({node}) => node.partitions},
-    leaders: {get: ({node}) => node.leaders},
-    docs: {get: ({node}) => node.docs},
-  },
-}
+export const nodeCardView = viewOf<NodeCard>(({node}) => String(node.id), {
+  id: {get: ({node}) => node.id},
+  address: {get: ({node}) => node.address},
+  state: {get: ({node}) => node.state},
+  parts: {get: ({node}) => node.partitions},
+  leaders: {get: ({node}) => node.leaders},
+  docs: {get: ({node}) => node.docs},
+})
 
 export function nodeCardText({node, silence, cordon, replicas, findings}: NodeCard, catalogue: Catalogue): string {
   const percent = (value: number | null) => (value === null ? '–' : `${Math.round(value)}%`)
@@ -44,15 +41,12 @@ export function nodeCardText({node, silence, cordon, replicas, findings}: NodeCa
   return cardText(lines, findings, catalogue)
 }
 
-export const processCardView: View<ProcessCard> = {
-  name: ({node}) => node.name,
-  columns: {
-    name: {get: ({node}) => node.name},
-    role: {get: ({node}) => node.role},
-    address: {get: ({node}) => node.address},
-    state: {get: ({node}) => node.state},
-  },
-}
+export const processCardView = viewOf<ProcessCard>(({node}) => node.name, {
+  name: {get: ({node}) => node.name},
+  role: {get: ({node}) => node.role},
+  address: {get: ({node}) => node.address},
+  state: {get: ({node}) => node.state},
+})
 
 export function processCardText({node, silence, findings}: ProcessCard, catalogue: Catalogue): string {
   const lines: readonly CardLine[] = [
@@ -73,31 +67,25 @@ function cardText(lines: readonly CardLine[], findings: NodeCard['findings'], ca
   return [...lines, ...found].map(([name, value]) => `${name.padEnd(12)}${value}\n`).join('')
 }
 
-export const cordonView: View<CordonRow> = {
-  name: ({node}) => String(node),
-  columns: {
-    node: {get: ({node}) => node},
-    cordoned: {get: ({cordoned}) => (cordoned ? 'yes' : 'no')},
-    reason: {get: ({reason}) => reason, narrow: 'below'},
-  },
-}
+export const cordonView = viewOf<CordonRow>('node', {
+  ...fieldColumns('node'),
+  cordoned: {get: ({cordoned}) => (cordoned ? 'yes' : 'no')},
+  reason: {get: ({reason}) => reason, narrow: 'below'},
+})
 
-export const pingView: View<PingLine> = {
-  name: ({node}) => String(node),
-  columns: {
-    id: {get: ({node}) => node},
-    address: {get: ({host}) => host},
-    rpc: portColumn('rpc'),
-    'raft-hb': portColumn('heartbeat'),
-    'raft-repl': portColumn('replicate'),
-    rtt: {get: rttText},
-    answered: {get: ({answered, asked}) => `${answered}/${asked}`, wide: true},
-    detail: {
-      get: ({rpc, heartbeat, replicate}) => [rpc, heartbeat, replicate].flatMap(({detail}) => detail ?? [])[0],
-      narrow: 'below',
-    },
+export const pingView = viewOf<PingLine>('node', {
+  id: {get: ({node}) => node},
+  address: {get: ({host}) => host},
+  rpc: portColumn('rpc'),
+  'raft-hb': portColumn('heartbeat'),
+  'raft-repl': portColumn('replicate'),
+  rtt: {get: rttText},
+  answered: {get: ({answered, asked}) => `${answered}/${asked}`, wide: true},
+  detail: {
+    get: ({rpc, heartbeat, replicate}) => [rpc, heartbeat, replicate].flatMap(({detail}) => detail ?? [])[0],
+    narrow: 'below',
   },
-}
+})
 
 function portColumn(port: 'rpc' | 'heartbeat' | 'replicate'): Column<PingLine> {
   return {get: (line) => line[port].word, tone: (line) => (line[port].word === 'ok' ? 'good' : 'bad')}
@@ -108,43 +96,25 @@ function rttText({rtt, asked}: PingLine): string | null {
   return asked === 1 ? `${rtt.mean} ms` : `${rtt.least}/${rtt.mean}/${rtt.most} ms`
 }
 
-export const stoppedView: View<StoppedNode> = {
-  name: ({pid}) => String(pid),
-  columns: fieldColumns('node', 'pid', 'place'),
-}
+export const stoppedView = viewOf<StoppedNode>('pid', fieldColumns('node', 'pid', 'place'))
 
-export const preflightView: View<PreflightLine> = {
-  name: ({check}) => check,
-  columns: {
-    check: {get: ({check}) => check},
-    verdict: {
-      get: ({verdict}) => verdict,
-      tone: ({verdict}) => (verdict === 'ok' ? 'good' : verdict === 'note' ? null : 'bad'),
-    },
-    detail: {get: ({detail}) => detail, narrow: 'below'},
-  },
-}
+export const preflightView = viewOf<PreflightLine>('check', {
+  ...fieldColumns('check'),
+  verdict: tonedColumn('verdict', {ok: 'good', note: null}, 'bad'),
+  detail: {get: ({detail}) => detail, narrow: 'below'},
+})
 
-export const restartedView: View<RestartedNode> = {
-  name: ({node}) => String(node),
-  columns: {
-    ...fieldColumns('node', 'conf'),
-    ready: {get: ({ms}) => `in ${ms} ms`},
-  },
-}
+export const restartedView = viewOf<RestartedNode>('node', {
+  ...fieldColumns('node', 'conf'),
+  ready: {get: ({ms}) => `in ${ms} ms`},
+})
 
-export const nodeProcessView: View<ProcessRow> = {
-  name: ({node}) => String(node),
-  columns: {
-    node: {get: ({node}) => node},
-    level: {get: ({logLevel}) => logLevel},
-    log: {get: ({logFile}) => logFile},
-    pid: {get: ({pid}) => pid},
-    roles: {get: ({roles}) => roles, wide: true},
-  },
-}
+export const nodeProcessView = viewOf<ProcessRow>('node', {
+  ...fieldColumns('node'),
+  level: {get: ({logLevel}) => logLevel},
+  log: {get: ({logFile}) => logFile},
+  ...fieldColumns('pid'),
+  ...wideColumns('roles'),
+})
 
-export const profileView: View<ProfileRow> = {
-  name: ({file}) => file,
-  columns: fieldColumns('node', 'kind', 'host', 'file', 'bytes'),
-}
+export const profileView = viewOf<ProfileRow>('file', fieldColumns('node', 'kind', 'host', 'file', 'bytes'))

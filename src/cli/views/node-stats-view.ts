@@ -1,6 +1,6 @@
 import type {NodeStats} from '../../admin/topics/nodes/node-stats.js'
 import type {RateFigures, RouterFigures} from '../../admin/topics/requests/rate-figures.js'
-import {fieldColumns, type View} from '../output/view.js'
+import {fieldColumns, type View, viewOf} from '../output/view.js'
 
 /** The last minute. The percentiles are in milliseconds. */
 export const rateColumns: View<RateFigures>['columns'] = {
@@ -10,23 +10,17 @@ export const rateColumns: View<RateFigures>['columns'] = {
   errors: {get: ({errors}) => errors, tone: ({errors}) => (errors === null || errors === 0 ? null : 'uncertain')},
 }
 
-export const routerFiguresView: View<RouterFigures> = {
-  name: ({address}) => address,
-  columns: {address: {get: ({address}) => address}, ...rateColumns},
-}
+export const routerFiguresView = viewOf<RouterFigures>('address', {...fieldColumns('address'), ...rateColumns})
 
-export const nodeStatsView: View<NodeStats> = {
-  name: ({id}) => String(id),
-  columns: {
-    id: {get: ({id}) => id},
-    address: {get: ({address}) => address, narrow: 'hide'},
-    'mem%': {get: ({memoryPercent}) => memoryPercent.toFixed(1)},
-    'disk%': {get: ({diskPercent}) => diskPercent.toFixed(1)},
-    'cpu%': {get: ({cpuPercent}) => cpuPercent.toFixed(1)},
-    parts: {get: ({partitions}) => partitions},
-    ...fieldColumns('leaders', 'docs', 'lag'),
-    ...rateColumns,
-    memory: {get: ({memoryBytes}) => memoryBytes, wide: true},
-    'disk-free': {get: ({diskFreeBytes}) => diskFreeBytes, wide: true},
-  },
-}
+export const nodeStatsView = viewOf<NodeStats>('id', {
+  ...fieldColumns('id'),
+  address: {get: ({address}) => address, narrow: 'hide'},
+  'mem%': {get: ({memoryPercent}) => memoryPercent.toFixed(1)},
+  'disk%': {get: ({diskPercent}) => diskPercent.toFixed(1)},
+  'cpu%': {get: ({cpuPercent}) => cpuPercent.toFixed(1)},
+  parts: {get: ({partitions}) => partitions},
+  ...fieldColumns('leaders', 'docs', 'lag'),
+  ...rateColumns,
+  memory: {get: ({memoryBytes}) => memoryBytes, wide: true},
+  'disk-free': {get: ({diskFreeBytes}) => diskFreeBytes, wide: true},
+})

@@ -7,7 +7,7 @@ import type {CachedSpace} from '../../admin/topics/nodes/router-cache.js'
 import type {ReadyNode} from '../../admin/topics/nodes/start-node.js'
 import {type ConfigFinding, describeFinding} from '../../config/loaded.js'
 import type {NodeStep, NodeWait} from '../../node/cluster-node.js'
-import {fieldColumns, type Tone, type View} from '../output/view.js'
+import {fieldColumns, type Tone, tonedColumn, viewOf, wideColumns} from '../output/view.js'
 import type {Translate, Words} from '../words.js'
 
 export const nodeTones: Readonly<Record<AskedState, Tone | null>> = {
@@ -25,44 +25,35 @@ export const nodeTones: Readonly<Record<AskedState, Tone | null>> = {
 
 const tones: Readonly<Record<NodeState, Tone | null>> = {...nodeTones, silent: 'uncertain', known: null}
 
-export const nodeView: View<NodeRow> = {
-  name: ({id}) => id,
-  columns: {
-    ...fieldColumns('id', 'role', 'address'),
-    state: {get: ({state}) => state, tone: ({state}) => tones[state]},
-    zone: {get: ({zone}) => zone, narrow: 'hide'},
-    version: {get: ({version}) => version, narrow: 'hide'},
-    parts: {get: ({partitions}) => partitions},
-    leaders: {get: ({leaders}) => leaders},
-    cordoned: {get: ({cordoned}) => (cordoned ? 'yes' : null), tone: ({cordoned}) => (cordoned ? 'uncertain' : null)},
-    private: {get: ({private: isPrivate}) => (isPrivate ? 'yes' : 'no'), wide: true},
-    'failed-at': {get: ({failedAt}) => failedAt, wide: true},
-    'down-since': {get: ({downSince}) => downSince, wide: true},
-    lease: {get: ({lease}) => lease, wide: true},
-    revision: {get: ({modRevision}) => modRevision, wide: true},
-  },
-}
+export const nodeView = viewOf<NodeRow>('id', {
+  ...fieldColumns('id', 'role', 'address'),
+  state: tonedColumn('state', tones),
+  zone: {get: ({zone}) => zone, narrow: 'hide'},
+  version: {get: ({version}) => version, narrow: 'hide'},
+  parts: {get: ({partitions}) => partitions},
+  ...fieldColumns('leaders'),
+  cordoned: {get: ({cordoned}) => (cordoned ? 'yes' : null), tone: ({cordoned}) => (cordoned ? 'uncertain' : null)},
+  private: {get: ({private: isPrivate}) => (isPrivate ? 'yes' : 'no'), wide: true},
+  'failed-at': {get: ({failedAt}) => failedAt, wide: true},
+  'down-since': {get: ({downSince}) => downSince, wide: true},
+  ...wideColumns('lease'),
+  revision: {get: ({modRevision}) => modRevision, wide: true},
+})
 
-export const registeredView: View<RegisteredNode> = {
-  name: ({node, ip}) => (node === null ? ip : String(node)),
-  columns: {
-    ...fieldColumns('node', 'role'),
-    address: {get: ({ip, port}) => `${ip}:${port}`},
-    ...fieldColumns('lease', 'ttl', 'partitions'),
-    new: {get: ({isNew}) => (isNew ? 'yes' : 'no')},
-    master: {get: ({master}) => master},
-  },
-}
+export const registeredView = viewOf<RegisteredNode>(({node, ip}) => (node === null ? ip : String(node)), {
+  ...fieldColumns('node', 'role'),
+  address: {get: ({ip, port}) => `${ip}:${port}`},
+  ...fieldColumns('lease', 'ttl', 'partitions'),
+  new: {get: ({isNew}) => (isNew ? 'yes' : 'no')},
+  ...fieldColumns('master'),
+})
 
-export const startedView: View<ReadyNode> = {
-  name: ({addresses}) => addresses.join('\n'),
-  columns: {
-    ready: {get: ({startMs}) => `in ${startMs} ms`},
-    addresses: {get: ({addresses}) => addresses.join('  ')},
-    pid: {get: ({pid}) => pid},
-    log: {get: ({logFile}) => logFile},
-  },
-}
+export const startedView = viewOf<ReadyNode>(({addresses}) => addresses.join('\n'), {
+  ready: {get: ({startMs}) => `in ${startMs} ms`},
+  addresses: {get: ({addresses}) => addresses.join('  ')},
+  ...fieldColumns('pid'),
+  log: {get: ({logFile}) => logFile},
+})
 
 /** One progress line in aligned columns: `   12 ms  ps      recover partitions    3 of 3`. */
 export function stepLine({role, step, ms, detail}: NodeStep): string {
@@ -82,45 +73,32 @@ export function findingLine(finding: ConfigFinding, translated: Translate = Stri
 
 const percent = (value: number | null) => (value === null ? null : Math.round(value))
 
-export const askedNodeView: View<AskedNode> = {
-  name: ({id}) => id,
-  columns: {
-    ...fieldColumns('id', 'role', 'address'),
-    state: {get: ({state}) => state, tone: ({state}) => nodeTones[state]},
-    'lease-ttl': {get: ({leaseTtl}) => leaseTtl, narrow: 'hide'},
-    version: {get: ({version}) => version, narrow: 'hide'},
-    zone: {get: ({zone}) => zone, narrow: 'hide'},
-    parts: {get: ({partitions}) => partitions},
-    leaders: {get: ({leaders}) => leaders},
-    docs: {get: ({docs}) => docs, narrow: 'hide'},
-    'mem%': {get: ({memoryPercent}) => percent(memoryPercent), narrow: 'hide'},
-    'disk%': {get: ({diskPercent}) => percent(diskPercent)},
-    lag: {get: ({lag}) => lag, narrow: 'hide'},
-    rack: {get: ({rack}) => rack, wide: true},
-    pool: {get: ({pool}) => pool, wide: true},
-    'failed-at': {get: ({failedAt}) => failedAt, wide: true},
-  },
-}
+export const askedNodeView = viewOf<AskedNode>('id', {
+  ...fieldColumns('id', 'role', 'address'),
+  state: tonedColumn('state', nodeTones),
+  'lease-ttl': {get: ({leaseTtl}) => leaseTtl, narrow: 'hide'},
+  version: {get: ({version}) => version, narrow: 'hide'},
+  zone: {get: ({zone}) => zone, narrow: 'hide'},
+  parts: {get: ({partitions}) => partitions},
+  ...fieldColumns('leaders'),
+  docs: {get: ({docs}) => docs, narrow: 'hide'},
+  'mem%': {get: ({memoryPercent}) => percent(memoryPercent), narrow: 'hide'},
+  'disk%': {get: ({diskPercent}) => percent(diskPercent)},
+  lag: {get: ({lag}) => lag, narrow: 'hide'},
+  ...wideColumns('rack', 'pool'),
+  'failed-at': {get: ({failedAt}) => failedAt, wide: true},
+})
 
-export const logView: View<LoggedLine> = {
-  name: ({time, event}) => `${time} ${event}`,
-  columns: {
-    ...fieldColumns('node', 'time'),
-    level: {
-      get: ({level}) => level,
-      tone: ({level}) => (level === 'warn' ? 'uncertain' : level === 'error' ? 'bad' : null),
-    },
-    event: {get: ({event}) => event},
-    fields: {get: fieldsText},
-    file: {get: ({file}) => file, wide: true},
-  },
-}
+export const logView = viewOf<LoggedLine>(({time, event}) => `${time} ${event}`, {
+  ...fieldColumns('node', 'time'),
+  level: tonedColumn('level', {warn: 'uncertain', error: 'bad'}, null),
+  ...fieldColumns('event'),
+  fields: {get: fieldsText},
+  ...wideColumns('file'),
+})
 
-export const routerCacheView: View<CachedSpace> = {
-  name: ({router}) => router,
-  columns: {
-    router: {get: ({router}) => router},
-    same: {get: ({same}) => (same ? 'yes' : 'no'), tone: ({same}) => (same ? 'good' : 'bad')},
-    space: {get: ({value}) => value},
-  },
-}
+export const routerCacheView = viewOf<CachedSpace>('router', {
+  ...fieldColumns('router'),
+  same: {get: ({same}) => (same ? 'yes' : 'no'), tone: ({same}) => (same ? 'good' : 'bad')},
+  space: {get: ({value}) => value},
+})

@@ -4,17 +4,14 @@ import type {PoolBalance} from '../../admin/plan/rebalance.js'
 import type {Rehearsal} from '../../admin/plan/rehearsal.js'
 import {objectChanges} from '../../admin/session/changes/field-change.js'
 import type {ProposedStep} from '../../admin/session/changes/proposal.js'
-import type {View} from '../output/view.js'
+import {fieldColumns, viewOf, wideColumns} from '../output/view.js'
 
-export const planView: View<ProposedStep> = {
-  name: ({subject}) => subject,
-  columns: {
-    step: {get: ({step}) => step},
-    subject: {get: ({subject}) => subject, wide: true},
-    before: {get: (step) => differing(step, 'before')},
-    after: {get: (step) => differing(step, 'after')},
-  },
-}
+export const planView = viewOf<ProposedStep>('subject', {
+  ...fieldColumns('step'),
+  ...wideColumns('subject'),
+  before: {get: (step) => differing(step, 'before')},
+  after: {get: (step) => differing(step, 'after')},
+})
 
 /** Of a record that is changed, only the fields that differ. */
 function differing(step: ProposedStep, side: 'before' | 'after'): unknown {
@@ -29,16 +26,13 @@ export function poolLine({pool, before, after, loads}: PoolBalance): string {
   return `pool ${pool}: imbalance ${before.toFixed(2)} → ${after.toFixed(2)} (${nodes})`
 }
 
-export const rehearsalView: View<Rehearsal> = {
-  name: ({after}) => after.word,
-  columns: {
-    before: {get: ({before}) => before.word},
-    after: {get: ({after}) => after.word},
-    cured: {get: ({cured}) => cured.length},
-    caused: {get: ({caused}) => caused.length},
-    bytes: {get: ({bytes}) => bytes},
-  },
-}
+export const rehearsalView = viewOf<Rehearsal>(({after}) => after.word, {
+  before: {get: ({before}) => before.word},
+  after: {get: ({after}) => after.word},
+  cured: {get: ({cured}) => cured.length},
+  caused: {get: ({caused}) => caused.length},
+  ...fieldColumns('bytes'),
+})
 
 export function rehearsalText(rehearsal: Rehearsal, catalogue: Catalogue): string {
   const {before, after, cured, caused, thin, bytes, nodes} = rehearsal

@@ -1,5 +1,5 @@
 import type {ListedRequest} from '../../admin/topics/requests/list-requests.js'
-import {fieldColumns, type View} from '../output/view.js'
+import {fieldColumns, type View, viewOf, wideColumns} from '../output/view.js'
 
 /** For example `queue 0.1, work 812`. */
 function phasesText({phases}: ListedRequest): string {
@@ -9,8 +9,7 @@ function phasesText({phases}: ListedRequest): string {
 }
 
 const later: View<ListedRequest>['columns'] = {
-  partition: {get: ({partition}) => partition, wide: true},
-  user: {get: ({user}) => user, wide: true},
+  ...wideColumns('partition', 'user'),
   'part-of': {get: ({partOf}) => partOf, wide: true},
   'request-id': {get: ({requestId}) => requestId, wide: true},
 }
@@ -20,17 +19,11 @@ const first: View<ListedRequest>['columns'] = {
   node: {get: ({role, node}) => `${role} ${node}`},
 }
 
-export const runningView: View<ListedRequest> = {
-  name: ({id}) => id,
-  columns: {...first, phases: {get: phasesText, wide: true}, ...later},
-}
+export const runningView = viewOf<ListedRequest>('id', {...first, phases: {get: phasesText, wide: true}, ...later})
 
-export const slowView: View<ListedRequest> = {
-  name: ({id}) => id,
-  columns: {
-    ...first,
-    phases: {get: phasesText},
-    error: {get: ({error}) => error, narrow: 'below', tone: () => 'bad'},
-    ...later,
-  },
-}
+export const slowView = viewOf<ListedRequest>('id', {
+  ...first,
+  phases: {get: phasesText},
+  error: {get: ({error}) => error, narrow: 'below', tone: () => 'bad'},
+  ...later,
+})

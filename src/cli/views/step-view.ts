@@ -2,47 +2,38 @@ import {type Catalogue, messageText} from '../../admin/messages/message.js'
 import type {AppliedStep} from '../../admin/plan/apply-plan.js'
 import {planStepMessage} from '../../admin/plan/plan.js'
 import type {PlanEvent, PlanHistory} from '../../admin/plan/plan-journal.js'
-import {fieldColumns, type View} from '../output/view.js'
+import {fieldColumns, tonedColumn, type View, viewOf} from '../output/view.js'
 
 export function appliedView(catalogue: Catalogue): View<AppliedStep> {
-  return {
-    name: ({plan}) => plan,
-    columns: {
-      ...fieldColumns('plan', 'step'),
-      does: {get: ({does}) => messageText(planStepMessage(does), catalogue)},
-      state: {get: ({state}) => state, tone: () => 'good'},
-    },
-  }
+  return viewOf('plan', {
+    ...fieldColumns('plan', 'step'),
+    does: {get: ({does}) => messageText(planStepMessage(does), catalogue)},
+    state: {get: ({state}) => state, tone: () => 'good'},
+  })
 }
 
-export const planHistoryView: View<PlanHistory> = {
-  name: ({plan}) => plan.id,
-  columns: {
-    plan: {get: ({plan}) => plan.id},
-    made: {get: ({plan}) => plan.madeAt},
-    state: {
-      get: ({state}) => state,
-      tone: ({state}) => (state === 'applied' ? 'good' : state === 'failed' ? 'bad' : null),
-    },
-    done: {get: ({done, plan}) => `${done}/${plan.steps.length}`},
-    action: {get: ({plan}) => plan.action},
-    blocked: {get: ({plan}) => plan.blocked.length, wide: true},
-  },
-}
+export const planHistoryView = viewOf<PlanHistory>(({plan}) => plan.id, {
+  plan: {get: ({plan}) => plan.id},
+  made: {get: ({plan}) => plan.madeAt},
+  state: tonedColumn('state', {applied: 'good', failed: 'bad'}, null),
+  done: {get: ({done, plan}) => `${done}/${plan.steps.length}`},
+  action: {get: ({plan}) => plan.action},
+  blocked: {get: ({plan}) => plan.blocked.length, wide: true},
+})
 
-export function planText(history: PlanHistory, catalogue: Catalogue): string {
-  const {plan, events, state, done} = history
+export function planText({plan, events, state, done}: PlanHistory, catalogue: Catalogue): string {
   const steps = plan.steps.map(
     (step, at) =>
       `${at < done ? 'x' : '-'} ${String(at + 1).padStart(2)} ${messageText(planStepMessage(step), catalogue)}`,
   )
+  const next = `next: vearchctl plan ${state === 'new' ? 'apply' : 'resume'} ${plan.id}`
   return [
     `${plan.id}  ${plan.action}`,
     `cluster ${plan.cluster}, revision ${plan.revision}, made ${plan.madeAt}, ${state}, ${done} of ${plan.steps.length} steps done`,
     ...steps,
     ...plan.blocked.map((reason) => `blocked: ${messageText(reason, catalogue)}`),
     ...events.flatMap(endLine),
-    ...nextLines(history),
+    ...(state === 'running' || state === 'applied' ? [] : [next]),
     '',
   ].join('\n')
 }
@@ -52,9 +43,4 @@ function endLine(event: PlanEvent): string[] {
   if (event.event === 'failed') return [`! step ${event.step + 1}: ${event.reason}`]
   if (event.event !== 'paused') return []
   return [`! before step ${event.step + 1}: ${event.reason ?? '--step'}`]
-}
-
-function nextLines({plan: {id}, state}: PlanHistory): string[] {
-  if (state === 'running' || state === 'applied') return []
-  return [`next: vearchctl plan ${state === 'new' ? 'apply' : 'resume'} ${id}`]
 }

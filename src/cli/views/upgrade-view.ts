@@ -1,25 +1,15 @@
 import {subjectText} from '../../admin/diagnosis/doctor/finding.js'
 import {type Catalogue, messageText} from '../../admin/messages/message.js'
-import type {RunningVersion, UpgradeCheck, UpgradeWord} from '../../admin/topics/upgrade/upgrade-check.js'
-import type {Tone, View} from '../output/view.js'
+import type {RunningVersion, UpgradeCheck} from '../../admin/topics/upgrade/upgrade-check.js'
+import {fieldColumns, tonedColumn, viewOf} from '../output/view.js'
 
-const tones: Readonly<Record<UpgradeWord, Tone>> = {
-  READY: 'good',
-  POSSIBLE: 'uncertain',
-  UNKNOWN: 'uncertain',
-  BLOCKED: 'bad',
-}
-
-export const upgradeView: View<UpgradeCheck> = {
-  name: ({word}) => word,
-  columns: {
-    upgrade: {get: ({word}) => word, tone: ({word}) => tones[word]},
-    version: {get: ({version}) => version},
-    running: {get: ({running}) => running.map(versionText)},
-    return: {get: returnText},
-    findings: {get: ({findings}) => findings.length},
-  },
-}
+export const upgradeView = viewOf<UpgradeCheck>('word', {
+  upgrade: tonedColumn('word', {READY: 'good', POSSIBLE: 'uncertain', UNKNOWN: 'uncertain', BLOCKED: 'bad'}),
+  ...fieldColumns('version'),
+  running: {get: ({running}) => running.map(versionText)},
+  return: {get: returnText},
+  findings: {get: ({findings}) => findings.length},
+})
 
 function versionText({version, isEarlierBuild}: RunningVersion): string {
   return `${version || '?'}${isEarlierBuild ? ' (earlier build)' : ''}`
