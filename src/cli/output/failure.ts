@@ -10,6 +10,9 @@ import {errorText} from './error-text.js'
 import {jsonText} from './json-text.js'
 import {notify, write} from './output.js'
 
+/** Longer descriptions of a change are cut; the journal has all keys of the transaction. */
+const whatMax = 200
+
 export function failureOf(thrown: unknown, words: Words): Failure {
   if (!(thrown instanceof CodedError)) {
     const message = thrown instanceof Error ? thrown.message : String(thrown)
@@ -30,22 +33,15 @@ export async function reportFailure(failure: Failure, argv: readonly string[], w
   if (wantsJson(argv)) return write(`${jsonText(failureEnvelope(failure), 2)}\n`)
   notify(`${words.error}: ${errorText(failure, words)}`)
   if (failure.hint !== null) notify(`${words.hint}: ${words.translate(failure.hint)}`)
-  reportChanges(failure.changes ?? [], words)
+  for (const {txn, what, outcome} of failure.changes ?? []) {
+    const brief = what.length > whatMax ? `${what.slice(0, whatMax)}…` : what
+    notify(`${outcome === 'done' ? words.changed : words.perhapsChanged}: ${brief} (vearchctl audit show ${txn})`)
+  }
 }
 
 /** A failure after changes is no rejection, whatever its last error says. */
 export function withChanges(failure: Failure, changes: readonly MadeChange[]): Failure {
   return changes.length === 0 ? failure : {...failure, outcome: 'unknown', changes}
-}
-
-/** Of a transaction with many keys, the journal has the rest. */
-const whatMax = 200
-
-function reportChanges(changes: readonly MadeChange[], words: Words): void {
-  for (const {txn, what, outcome} of changes) {
-    const brief = what.length > whatMax ? `${what.slice(0, whatMax)}…` : what
-    notify(`${outcome === 'done' ? words.changed : words.perhapsChanged}: ${brief} (vearchctl audit show ${txn})`)
-  }
 }
 
 export function wantsJson(argv: readonly string[]): boolean {

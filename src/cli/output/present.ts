@@ -6,7 +6,7 @@ import type {Words} from '../words.js'
 import {successEnvelope} from './envelope.js'
 import {jsonText} from './json-text.js'
 import {hasColors, notify, terminalWidth, write} from './output.js'
-import {type RenderOptions, render} from './render.js'
+import {render} from './render.js'
 import {filterRows, sortRows} from './row-fields.js'
 import type {Result} from './view.js'
 
@@ -47,10 +47,10 @@ export function plainOptions(words: Words): PresentOptions {
 export async function present<Row>(result: Result<Row>, options: PresentOptions): Promise<void> {
   const {rows, hidden} = chosenRows(result, options)
   const {warnings, leadingWarnings = 0} = result
-  await warn(warnings.slice(0, leadingWarnings), options)
+  warn(warnings.slice(0, leadingWarnings), options)
   await write(await resultText({...result, rows}, options))
-  await warn(warnings.slice(leadingWarnings), options)
-  await comment(result, {rows: rows.length, hidden}, options)
+  warn(warnings.slice(leadingWarnings), options)
+  comment(result, {rows: rows.length, hidden}, options)
 }
 
 /** Everything that is written to stdout. */
@@ -61,7 +61,9 @@ export async function resultText<Row>(result: Result<Row>, options: PresentOptio
   if (format === 'yaml') return (await import('./yaml-text.js')).yamlText(successEnvelope(result))
   const isPlain = (format === 'table' || format === 'wide') && options.columns === null
   if (result.text !== undefined && isPlain) return result.text
-  return render(rows, view, {...renderOptions(options), format, isTerminal: process.stdout.isTTY === true})
+  const colors = hasColors(process.stdout, options.color)
+  const width = options.truncate ? terminalWidth() : null
+  return render(rows, view, {...options, format, colors, width, isTerminal: process.stdout.isTTY === true})
 }
 
 /** Applies `--filter`, `--sort` and `--limit`. */
@@ -75,24 +77,17 @@ export function chosenRows<Row>(
   return {rows: limited, hidden: sorted.length - limited.length}
 }
 
-function renderOptions(options: PresentOptions): Omit<RenderOptions, 'format'> {
-  const {path, columns, headers, truncate, color, guardsFormulas = true} = options
-  const width = truncate ? terminalWidth() : null
-  return {path, columns, headers, guardsFormulas, colors: hasColors(process.stdout, color), width}
+/** JSON and YAML output already contains the warnings. */
+function warn(warnings: readonly Text[], {format, words}: PresentOptions): void {
+  if (format === 'json' || format === 'yaml') return
+  for (const warning of warnings) notify(`${words.warning}: ${words.translate(warning)}`)
 }
 
-/** JSON and YAML have the warnings in themselves. */
-async function warn(warnings: readonly Text[], {format, words}: PresentOptions): Promise<void> {
-  if (warnings.length === 0 || format === 'json' || format === 'yaml') return
-  const translated = words.translate
-  for (const warning of warnings) notify(`${words.warning}: ${translated(warning)}`)
-}
-
-async function comment<Row>(
+function comment<Row>(
   {source, footnote, exit = 'ok'}: Result<Row>,
   {rows, hidden}: {rows: number; hidden: number},
   {format, hasSource, words}: PresentOptions,
-): Promise<void> {
+): void {
   if (format !== 'table' && format !== 'wide') return
   // An incomplete answer without rows does not mean that there are none.
   if (rows === 0 && exit !== 'partial' && exit !== 'unreachable') notify(words.none)

@@ -1,5 +1,5 @@
 /**
- * Renders rows in the requested format. `row-fields` finds columns by name; `aligned-text`, `yaml-text` and `json-path` format
+ * Renders rows in the requested format. `row-fields` finds columns by name; `table`, `yaml-text` and `json-path` format
  * the text. Pure, except that it loads libraries when they are needed.
  */
 
@@ -7,7 +7,7 @@ import {guarded} from '../../formats/formula-guard.js'
 import type {OutputFormat} from '../flags/global-flags.js'
 import {jsonText} from './json-text.js'
 import {columnNamed, type NamedColumn} from './row-fields.js'
-import type {Cell, TableOptions} from './table.js'
+import type {TableOptions} from './table.js'
 import type {View} from './view.js'
 
 export interface RenderOptions extends TableOptions {
@@ -39,18 +39,13 @@ export async function render<Row>(rows: readonly Row[], view: View<Row>, options
     case 'tsv':
       return delimited(rows, view, options, tsvLine)
     default: {
-      const {tableText, nothing} = await import('./table.js')
+      const {tableLines, nothing} = await import('./table.js')
       const columns = chosenColumns(rows, view, options)
       const cells = rows.map((row) =>
-        columns.map(([, column]): Cell => {
-          return {text: cellText(column.get(row), nothing), tone: column.tone?.(row) ?? null}
-        }),
+        columns.map(([, column]) => ({text: cellText(column.get(row), nothing), tone: column.tone?.(row) ?? null})),
       )
-      return tableText(
-        columns.map(([name, {narrow}]) => ({name: name.toUpperCase(), narrow})),
-        cells,
-        options,
-      )
+      const heads = columns.map(([name, {narrow}]) => ({name: name.toUpperCase(), narrow}))
+      return lines(await tableLines(heads, cells, options))
     }
   }
 }
@@ -86,12 +81,12 @@ export function cellText(value: unknown, nothing: string): string {
   return inert(typeof value === 'object' ? jsonText(value) : String(value))
 }
 
-/** Printable characters. The equivalent `\p{Cc}` is slower to compile than rendering a thousand rows. */
-const uncontrolled = /[^ -~\u00A0-\uFFFF]/g
+/** Everything but printable characters. The equivalent `\p{Cc}` is slower to compile than rendering a thousand rows. */
+const controlCharacters = /[^ -~\u00A0-\uFFFF]/g
 
 /** Escapes control characters: a value from the cluster must not move the cursor or change the screen. */
 export function inert(text: string): string {
-  return text.replace(uncontrolled, (character) => jsonText(character).slice(1, -1))
+  return text.replace(controlCharacters, (character) => jsonText(character).slice(1, -1))
 }
 
 /** Keeps the line breaks of a text with several lines. */

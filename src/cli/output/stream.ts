@@ -24,16 +24,12 @@ export async function streamRows<Row>(
   view: View<Row>,
   {presentation, clock, source, interrupt, forMs}: StreamOptions,
 ): Promise<void> {
-  const over = new AbortController()
-  const end = () => over.abort()
-  let isLate = false
-  const expire = () => {
-    isLate = true
-    end()
-  }
-  const timer = forMs === null ? null : clock.after(forMs, expire)
-  process.stdout.once('error', end)
-  const signal = AbortSignal.any([interrupt, over.signal])
+  const closed = new AbortController()
+  const timeout = new AbortController()
+  const onClosed = () => closed.abort()
+  const timer = forMs === null ? null : clock.after(forMs, () => timeout.abort())
+  process.stdout.once('error', onClosed)
+  const signal = AbortSignal.any([interrupt, closed.signal, timeout.signal])
   const {format, limit} = presentation
   const isForJson = format === 'json' || format === 'yaml' || (format === 'table' && process.stdout.isTTY !== true)
   let count = 0
@@ -50,11 +46,11 @@ export async function streamRows<Row>(
     }
   } catch (thrown) {
     // a stream that has started ends normally at the timeout; an error means that there was no first response
-    if (isLate && !interrupt.aborted)
+    if (timeout.signal.aborted && !interrupt.aborted)
       throw new CodedError('TIMEOUT', sentence`no response from ${source} within ${forMs} ms`, {cause: thrown})
     throw thrown
   } finally {
     timer?.cancel()
-    process.stdout.removeListener('error', end)
+    process.stdout.removeListener('error', onClosed)
   }
 }

@@ -21,6 +21,7 @@ export interface TableOptions {
 /** Above this number of rows, cli-table3 takes longer than the command itself, because its time grows faster than the rows. */
 const tableRowsMax = 200
 const gap = '   '
+const indent = '    '
 /** Padding limit for a long table: a single cell of a hundred thousand characters must not make every line that long. */
 const padMax = 240
 /** A column is not made narrower than this, nor narrower than its header. */
@@ -36,11 +37,12 @@ export interface TableColumn {
 /** The text of a cell without a value. */
 export const nothing = '–'
 
-export async function tableText(
+/** The lines of the table, without line breaks. */
+export async function tableLines(
   columns: readonly TableColumn[],
   rows: readonly (readonly Cell[])[],
   options: TableOptions,
-): Promise<string> {
+): Promise<readonly string[]> {
   const widthOf = await textWidths(textsOf(columns, rows))
   const natural = columnWidths(options.headers ? columns.map(({name}) => name) : columns.map(() => ''), rows, widthOf)
   const {rooms, hidden} = placed(columns, rows, natural, options, widthOf)
@@ -48,24 +50,22 @@ export async function tableText(
   const isBelow = ({text}: Cell, at: number) => text !== nothing && widthOf(text) > (rooms[at] ?? 0) && !hidden.has(at)
   const inRow = (cells: readonly Cell[]) => cells.map((cell, at) => (isBelow(cell, at) ? {...cell, text: '…'} : cell))
   const table = {columns: pick(columns), rows: rows.map((cells) => pick(inRow(cells))), natural: pick(rooms)}
-  const lines = await tableLines(table, options, widthOf)
-  if (lines === null) return recordsText(columns, rows, options, widthOf)
+  const lines = await alignedLines(table, options, widthOf)
+  if (lines === null) return recordLines(columns, rows, options, widthOf)
   const headLines = lines.length - rows.length
   const lineBelow = ({text, tone}: Cell, at: number) => {
     const {name = '', narrow} = columns[at] ?? {}
     const label = narrow === 'below' ? '' : `${options.colors ? dim(name) : name}  `
     return `${indent}${label}${options.colors ? painted(text, tone) : text}`
   }
-  return joined([
+  return [
     ...lines.slice(0, headLines),
     ...rows.flatMap((cells, row) => [
       lines[headLines + row] ?? '',
       ...cells.flatMap((cell, at) => (isBelow(cell, at) ? [lineBelow(cell, at)] : [])),
     ]),
-  ])
+  ]
 }
-
-const indent = '    '
 
 /**
  * Returns the width that each column gets, which is 0 if it is not in the table. Values that are longer stand below their row, except
@@ -118,21 +118,20 @@ interface TableContent {
 }
 
 /** Returns one line for the header and for each row, or null if shortened columns would not fit either. */
-async function tableLines(
+async function alignedLines(
   {columns, rows, natural}: TableContent,
   {headers, colors, width}: TableOptions,
   widthOf: WidthOf,
 ): Promise<readonly string[] | null> {
   const widths = width === null ? natural : narrowed(natural, columns, width)
   if (widths === null) return null
-  const paint = (text: string, tone: Tone | null) => (colors ? painted(text, tone) : text)
   const isCut = widths.some((each, at) => each < (natural[at] ?? 0))
   const cut = (text: string, at: number) => (isCut ? fitted(text, widths[at] ?? 0, widthOf) : text)
   const head = headers ? [columns.map(({name}) => ({text: colors ? dim(name) : name, width: widthOf(name)}))] : []
   const body = rows.map((cells) =>
     cells.map(({text, tone}, at) => {
       const shown = cut(text, at)
-      return {text: paint(shown, tone), width: widthOf(shown)}
+      return {text: colors ? painted(shown, tone) : shown, width: widthOf(shown)}
     }),
   )
   const all = [...head, ...body]
@@ -163,7 +162,7 @@ function narrowed(natural: readonly number[], columns: readonly TableColumn[], t
   const least = columns.map(({name, narrow}, at) =>
     narrow === 'cut' ? Math.max(columnWidthMin, name.length) : (natural[at] ?? 0),
   )
-  let over = widths.reduce((sum, width) => sum + width, gap.length * (widths.length - 1)) - total
+  let over = sumOf(widths) + gap.length * (widths.length - 1) - total
   for (; over > 0; over--) {
     const slack = widths.map((width, at) => (width > (least[at] ?? 0) ? width : 0))
     const widest = Math.max(...slack)
@@ -178,7 +177,7 @@ export function painted(text: string, tone: Tone | null): string {
   return tone === null ? text : `\u001B[${escapes[tone]}m${text}\u001B[39m`
 }
 
-function dim(text: string): string {
+export function dim(text: string): string {
   return `\u001B[2m${text}\u001B[22m`
 }
 
@@ -208,12 +207,12 @@ function largeTable(
 }
 
 /** One list of `NAME  value` for each row, with an empty line between rows. */
-function recordsText(
+function recordLines(
   columns: readonly TableColumn[],
   rows: readonly (readonly Cell[])[],
   {width, colors}: TableOptions,
   widthOf: WidthOf,
-): string {
+): string[] {
   const nameWidth = Math.max(0, ...columns.map(({name}) => widthOf(name)))
   const room = Math.max(1, (width ?? 0) - nameWidth - 2)
   const record = (cells: readonly Cell[]) =>
@@ -223,9 +222,5 @@ function recordsText(
       const label = `${name}${' '.repeat(nameWidth - widthOf(name))}  `
       return `${colors ? dim(label) : label}${colors ? painted(value, tone) : value}`.trimEnd()
     })
-  return joined(rows.flatMap((cells, at) => (at === 0 ? record(cells) : ['', ...record(cells)])))
-}
-
-function joined(all: readonly string[]): string {
-  return all.length === 0 ? '' : `${all.join('\n')}\n`
+  return rows.flatMap((cells, at) => (at === 0 ? record(cells) : ['', ...record(cells)]))
 }

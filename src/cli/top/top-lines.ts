@@ -1,17 +1,12 @@
 /** Content of the screen: lines that never exceed its width and height. Pure. */
 import type {Health} from '../../admin/diagnosis/health/health.js'
 import {cellText, inert} from '../output/render.js'
-import {type Cell, painted} from '../output/table.js'
+import {type Cell, dim, nothing, painted} from '../output/table.js'
 import {fitted, type WidthOf} from '../output/text-width.js'
 import type {Tone, View} from '../output/view.js'
 import {healthTones, shareText} from '../views/health-view.js'
 import {type RowOrder, selectedRow, type TopState, topPanes} from './top-state.js'
 import type {TopWords} from './top-words.js'
-
-export interface TopSize {
-  readonly rows: number
-  readonly columns: number
-}
 
 /** The last known state of the cluster. */
 export interface TopSummary {
@@ -35,16 +30,10 @@ export interface TopScene {
   readonly view: View<unknown>
   /** About the opened row; empty until they are there. */
   readonly details: readonly string[]
-  readonly size: TopSize
+  readonly size: {readonly rows: number; readonly columns: number}
   readonly words: TopWords
   readonly colors: boolean
   readonly widthOf: WidthOf
-}
-
-export interface TopLines {
-  readonly lines: readonly string[]
-  /** Number of rows that fit. */
-  readonly page: number
 }
 
 type Paint = Tone | 'dim' | 'reverse'
@@ -59,7 +48,8 @@ interface Range {
   readonly page: number
 }
 
-export function topLines(scene: TopScene): TopLines {
+/** `page` is the number of rows that fit. */
+export function topLines(scene: TopScene): {readonly lines: readonly string[]; readonly page: number} {
   const {state, summary, size, rows} = scene
   const wanted = summary === null || summary.reason === null ? 3 : 4
   // the column names and at least one row have precedence
@@ -125,9 +115,9 @@ const allTabsColumnsMin = 60
 
 function paneLine({state, rows, words, size}: TopScene, {first, page}: Range): Span[] {
   const order = state.orders[state.pane]
-  const tabs = (size.columns < allTabsColumnsMin ? [state.pane] : topPanes).map((pane): Span => {
-    return pane === state.pane ? [`[${words.panes[pane]}]`, 'reverse'] : [` ${words.panes[pane]} `]
-  })
+  const tabs = (size.columns < allTabsColumnsMin ? [state.pane] : topPanes).map(
+    (pane): Span => (pane === state.pane ? [`[${words.panes[pane]}]`, 'reverse'] : [` ${words.panes[pane]} `]),
+  )
   const range = words.rows(Math.min(first + 1, rows.length), Math.min(first + page, rows.length), rows.length)
   return [
     ...tabs,
@@ -169,7 +159,9 @@ function rowLines({state, rows, view, size, widthOf}: TopScene, {first, page}: R
   let used = -gap.length
   for (const [title, column] of Object.entries(view.columns)) {
     const values = shown.map((row) => column.get(row))
-    const cells = shown.map((row, at): Cell => ({text: cellText(values[at], '–'), tone: column.tone?.(row) ?? null}))
+    const cells = shown.map(
+      (row, at): Cell => ({text: cellText(values[at], nothing), tone: column.tone?.(row) ?? null}),
+    )
     const name = `${title.toUpperCase()}${order?.column === title ? arrow(order) : ''}`
     const width = Math.max(widthOf(name), ...cells.map(({text}) => widthOf(text)))
     used += gap.length + width
@@ -206,6 +198,6 @@ function lineText(spans: readonly Span[], {size, colors, widthOf}: TopScene): st
 
 function inPaint(text: string, paint: Paint | null): string {
   if (text === '' || paint === null) return text
-  if (paint === 'dim') return `\u001B[2m${text}\u001B[22m`
+  if (paint === 'dim') return dim(text)
   return paint === 'reverse' ? reversed(text) : painted(text, paint)
 }

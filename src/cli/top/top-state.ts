@@ -49,9 +49,13 @@ export function firstState(pane: TopPane, order: RowOrder): TopState {
   return {pane, orders, first: 0, selected: 0, opened: null, isPaused: false, showsKeys: false, hasLeft: false}
 }
 
+const paneKeys: Readonly<Record<string, TopPane>> = {n: 'nodes', p: 'partitions', o: 'routers', m: 'masters'}
+
 /** Returns the same state for a key without a function. */
 export function pressed(state: TopState, {name, isCtrl}: PressedKey, extent: TopExtent): TopState {
   if (isCtrl) return name === 'c' ? {...state, hasLeft: true} : state
+  const pane = paneKeys[name]
+  if (pane !== undefined) return onPane(state, pane)
   switch (name) {
     case 'q':
       return {...state, hasLeft: true}
@@ -60,14 +64,6 @@ export function pressed(state: TopState, {name, isCtrl}: PressedKey, extent: Top
       return {...state, showsKeys: !state.showsKeys}
     case 'space':
       return {...state, isPaused: !state.isPaused}
-    case 'n':
-      return onPane(state, 'nodes')
-    case 'p':
-      return onPane(state, 'partitions')
-    case 'o':
-      return onPane(state, 'routers')
-    case 'm':
-      return onPane(state, 'masters')
     case 'tab':
       return onPane(state, topPanes[(topPanes.indexOf(state.pane) + 1) % topPanes.length] ?? 'nodes')
     case 'escape':
@@ -84,29 +80,11 @@ export function pressed(state: TopState, {name, isCtrl}: PressedKey, extent: Top
 }
 
 function movedBy(state: TopState, name: string, extent: TopExtent): TopState {
-  switch (name) {
-    case 'right':
-    case 'left':
-      return ordered(state, neighbour(state, extent.columns, name === 'right' ? 1 : -1))
-    case 'r':
-      return ordered(state, reversed(state, extent.columns))
-    case 'up':
-    case 'k':
-      return scrolled(state, -1, extent)
-    case 'down':
-    case 'j':
-      return scrolled(state, 1, extent)
-    case 'pageup':
-      return scrolled(state, -extent.page, extent)
-    case 'pagedown':
-      return scrolled(state, extent.page, extent)
-    case 'home':
-      return scrolled(state, -extent.rows, extent)
-    case 'end':
-      return scrolled(state, extent.rows, extent)
-    default:
-      return state
-  }
+  const {rows, page, columns} = extent
+  if (name === 'right' || name === 'left') return ordered(state, neighbour(state, columns, name === 'right' ? 1 : -1))
+  if (name === 'r') return ordered(state, reversed(state, columns))
+  const distance = {up: -1, k: -1, down: 1, j: 1, pageup: -page, pagedown: page, home: -rows, end: rows}[name]
+  return distance === undefined ? state : scrolled(state, distance, extent)
 }
 
 /**
@@ -115,8 +93,8 @@ function movedBy(state: TopState, name: string, extent: TopExtent): TopState {
  */
 function scrolled(state: TopState, by: number, {rows, page}: TopExtent): TopState {
   const last = Math.max(0, rows - page)
-  const first = within(Math.min(state.first, last) + by, 0, last)
-  const selected = within(Math.min(state.selected, rows - 1) + by, first, Math.min(rows, first + page) - 1)
+  const first = clamp(Math.min(state.first, last) + by, 0, last)
+  const selected = clamp(Math.min(state.selected, rows - 1) + by, first, Math.min(rows, first + page) - 1)
   return {...state, first, selected: Math.max(0, selected)}
 }
 
@@ -126,7 +104,7 @@ export function selectedRow(
   {rows, page}: Pick<TopExtent, 'rows' | 'page'>,
 ): number {
   const top = Math.max(0, Math.min(first, rows - page))
-  return within(selected, top, Math.max(top, Math.min(rows, top + page) - 1))
+  return clamp(selected, top, Math.max(top, Math.min(rows, top + page) - 1))
 }
 
 function opened(state: TopState, extent: TopExtent): TopState {
@@ -134,7 +112,7 @@ function opened(state: TopState, extent: TopExtent): TopState {
   return {...state, opened: name === null ? null : {pane: state.pane, name}}
 }
 
-function within(value: number, least: number, most: number): number {
+function clamp(value: number, least: number, most: number): number {
   return Math.max(least, Math.min(most, value))
 }
 

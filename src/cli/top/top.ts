@@ -47,7 +47,6 @@ export interface TopOptions {
 
 /** The age is repainted this often. */
 const ageEveryMs = 1_000
-const noDetails = {of: null, row: null, lines: []}
 
 /** Resolves when the user leaves. Errors: USAGE for an unknown column. */
 export async function runTop(options: TopOptions): Promise<void> {
@@ -70,7 +69,7 @@ class Top {
   /** Rows are sorted once for each snapshot and order. */
   #arranged: {readonly of: readonly unknown[]; readonly rows: readonly unknown[]} = {of: [null], rows: []}
   /** Collected once for each snapshot and row. */
-  #details: {readonly of: Seen | null; readonly row: OpenedRow | null; readonly lines: readonly string[]} = noDetails
+  #details: {readonly of: Seen; readonly row: OpenedRow; readonly lines: readonly string[]} | null = null
   #failure: unknown = null
   readonly #left = new AbortController()
   #wake = new AbortController()
@@ -106,7 +105,7 @@ class Top {
     this.#screen.open()
     try {
       this.#paint()
-      const running = Promise.all([this.#refresh(signal), this.#growOlder(signal)])
+      const running = Promise.all([this.#refresh(signal), this.#repaintAge(signal)])
       if (!signal.aborted) await once(signal, 'abort')
       this.#screen.close()
       // a refresh that is still running would reopen the connections that the command closes
@@ -140,11 +139,9 @@ class Top {
       await nextTurn(clock)
       const health = healthOf(snapshot)
       await nextTurn(clock)
-      const [reason] = health.reasons
-      const summary = {
-        ...{cluster: snapshot.metadata.keys.cluster, place: originOf(snapshot), health},
-        reason: reason === undefined ? null : messageText(reason, catalogue),
-      }
+      const [first] = health.reasons
+      const reason = first === undefined ? null : messageText(first, catalogue)
+      const summary = {cluster: snapshot.metadata.keys.cluster, place: originOf(snapshot), health, reason}
       this.#seen = {snapshot, routers, summary, atMs}
       this.#fault = null
     } catch (thrown) {
@@ -153,7 +150,7 @@ class Top {
     this.#paint()
   }
 
-  async #growOlder(signal: AbortSignal): Promise<void> {
+  async #repaintAge(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
       await this.options.clock.sleep(ageEveryMs, signal).catch(() => {})
       this.#paint()
@@ -195,12 +192,12 @@ class Top {
     const {opened: row} = this.#state
     const seen = this.#seen
     if (row === null || seen === null) return []
-    const {of, row: known, lines} = this.#details
-    const isSame = known?.pane === row.pane && known.name === row.name
-    if (isSame && of === seen) return lines
-    this.#details = {of: seen, row, lines: isSame ? lines : []}
+    const known = this.#details
+    const isSame = known?.row.pane === row.pane && known.row.name === row.name
+    if (isSame && known.of === seen) return known.lines
+    const fresh = {of: seen, row, lines: isSame ? known.lines : []}
+    this.#details = fresh
     const source = {snapshot: seen.snapshot, catalogue: this.options.catalogue, width: this.#screen.size.columns}
-    const fresh = this.#details
     void rowDetail(row, source).then(
       (found) => {
         // the user may have opened another row in the meantime
@@ -210,7 +207,7 @@ class Top {
       },
       (thrown: unknown) => this.#fail(thrown),
     )
-    return this.#details.lines
+    return fresh.lines
   }
 
   #fail(thrown: unknown): void {
