@@ -1,4 +1,4 @@
-import {cancelPlan} from '../../src/admin/plan/cancel-plan.js'
+import {cancelPlan} from '../../src/admin/plan/apply-plan.js'
 import {findPlan} from '../../src/admin/plan/find-plan.js'
 import {proposal} from '../../src/admin/session/changes/proposal.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'

@@ -1,6 +1,6 @@
 /**
- * Applies plans to a session's cluster. The masters carry out the steps and finish a step even if this process ends;
- * records are written by the guarded writer.
+ * Applies and cancels plans on a session's cluster. The masters carry out the steps and finish a step even if this
+ * process ends; records are written by the guarded writer.
  */
 
 import {stringifyJson} from '../../entity/json.js'
@@ -14,10 +14,10 @@ import type {Listing} from '../session/listing.js'
 import type {Session} from '../session/session.js'
 import {collectSnapshot} from '../snapshot/collect-snapshot.js'
 import {type MasterCaller, MasterStepExecutor, type RecordWriter} from './master-step-executor.js'
-import {type Plan, planStepMessage, type Step} from './plan.js'
-import {PlanJournal, planDirectory} from './plan-journal.js'
+import {changedPartition, type Plan, planStepMessage, type Step} from './plan.js'
+import {hasBegunNext, type PlanHistory, PlanJournal, planDirectory} from './plan-journal.js'
 import {type RunParts, type RunResult, runPlan, type StepProgress} from './plan-run.js'
-import {changeUnderWay, StepWaits, whenChangeEnds} from './step-waits.js'
+import {changeUnderWay, reportWaits, whenChangeEnds} from './step-waits.js'
 
 const say = texts({
   'plan.open': '{step}: not started before the deadline',
@@ -87,11 +87,8 @@ export async function applyPlan(
     try {
       // The masters get a longer timeout than the run. If a master gave up first, the run would fail instead of being
       // paused.
-      return await runAndReport(session, writer, plan, {
-        ...options,
-        timeoutMs: Math.ceil(deadlineMs + timeoutMs),
-        late: deadline.signal,
-      })
+      const longerMs = Math.ceil(deadlineMs + timeoutMs)
+      return await runAndReport(session, writer, plan, {...options, timeoutMs: longerMs, late: deadline.signal})
     } finally {
       timer.cancel()
     }
@@ -109,7 +106,7 @@ async function runAndReport(
   {catalogue, timeoutMs, onWait, onStep, ...options}: RunOptions,
 ): Promise<Listing<AppliedStep>> {
   const {env, signal} = session
-  const waits = new StepWaits(session, onWait)
+  let stepEnded = new AbortController()
   const result = await runPlan(plan, {
     journal: await planJournal(session),
     executor: await executorOf(session, writer, plan, timeoutMs),
@@ -119,11 +116,15 @@ async function runAndReport(
     ...options,
     whenEnded: (step, until) => whenChangeEnds(session, step, until),
     onStep: (progress) => {
-      const isUnderWay = progress.state === 'begun' || progress.state === 'awaited'
-      waits.follow(isUnderWay ? progress.step : null)
+      stepEnded.abort()
+      if (progress.state === 'begun' || progress.state === 'awaited') {
+        stepEnded = new AbortController()
+        // A failure to read the progress must not end the run.
+        reportWaits(session, progress.step, onWait, AbortSignal.any([session.signal, stepEnded.signal])).catch(() => {})
+      }
       onStep(progress)
     },
-  }).finally(() => waits.stop())
+  }).finally(() => stepEnded.abort())
   if (result.error !== null) throw stopped(plan, result, result.error)
   const rows = plan.steps
     .slice(0, result.done)
@@ -176,4 +177,37 @@ async function executorOf(
     apply: (of, changes) => writer.apply(of, changes),
   }
   return new MasterStepExecutor(caller, records, new Keys(await session.cluster()), action)
+}
+
+/**
+ * Cancels a plan. A process that applies it stops before the next step. If masters have begun the current step, they
+ * are asked to cancel it, which may be too late.
+ */
+export async function cancelPlan(session: Session, writer: GuardedWriter, history: PlanHistory): Promise<PlanHistory> {
+  const {plan, done, state} = history
+  if (state === 'applied')
+    throw new CodedError('GUARD_FAILED', sentence`plan ${plan.id} is already applied`, {
+      hint: 'there is nothing to cancel',
+    })
+  const current = plan.steps[done]
+  const partition = current !== undefined && hasBegunNext(history) ? changedPartition(current) : null
+  if (partition !== null) {
+    const path = `/schedule/replica_changes/${partition}`
+    const masters = await session.masters()
+    await writer.request({action: `plan cancel ${plan.id}`, request: `DELETE ${path}`}, () =>
+      masters.call('DELETE', path).catch(ignoreEnded),
+    )
+  }
+  const journal = await planJournal(session)
+  await journal.keep(plan)
+  const at = new Date(session.env.clock.wallMs()).toISOString()
+  await journal.record(plan.id, {at, event: 'cancelled', step: done})
+  return journal.read(plan.id)
+}
+
+/** Ignores a refusal, which means that no change is in flight or that it can no longer be cancelled. */
+function ignoreEnded(thrown: unknown): void {
+  const isRefusal =
+    thrown instanceof CodedError && thrown.outcome === 'rejected' && thrown.errorName !== 'SERVICE_UNAVAILABLE'
+  if (!isRefusal || thrown.errorName === 'AUTHENTICATION_FAILED') throw thrown
 }

@@ -12,29 +12,22 @@ import {docsOf, type ObservedPartition, sizeOf} from '../snapshot/observed-parti
 import {holdersOf} from '../snapshot/replica-facts.js'
 
 export type AutomaticAction =
-  | {
-      readonly job: 'server start'
-      readonly does: 'wipe'
-      readonly partition: PartitionId
-      readonly node: NodeId
-      readonly loses: Loss
-    }
-  | {readonly job: 'clean_task'; readonly does: 'delete record'; readonly partition: PartitionId; readonly loses: Loss}
+  | (OnPartition & {readonly job: 'server start'; readonly does: 'wipe'; readonly node: NodeId})
+  | (OnPartition & {readonly job: 'clean_task'; readonly does: 'delete data'; readonly node: NodeId})
+  | (OnPartition & {readonly job: 'clean_task'; readonly does: 'delete record'})
   | {
       readonly job: 'clean_task'
       readonly does: 'delete space'
       readonly space: SpaceId
       readonly partitions: readonly PartitionId[]
     }
-  | {
-      readonly job: 'clean_task'
-      readonly does: 'delete data'
-      readonly partition: PartitionId
-      readonly node: NodeId
-      readonly loses: Loss
-    }
 
-export interface Loss {
+interface OnPartition {
+  readonly partition: PartitionId
+  readonly loses: Loss
+}
+
+interface Loss {
   /** Null if unknown. */
   readonly docs: number | null
   readonly bytes: number | null
@@ -44,18 +37,13 @@ export interface Loss {
 
 export function nextAutomaticActions(snapshot: ClusterSnapshot): AutomaticAction[] {
   const {dbs, spaces} = snapshot.metadata
-  const spacesToWipe = [...spaces.values()].filter(({value}) => !dbs.has(value.db_id))
-  return [
-    ...[...snapshot.partitions.values()].flatMap((observed) => actionsOn(observed, snapshot)),
-    ...spacesToWipe.map(
-      ({value}): AutomaticAction => ({
-        job: 'clean_task',
-        does: 'delete space',
-        space: value.id,
-        partitions: value.partitions.map(({id}) => id),
-      }),
-    ),
-  ]
+  const actions = [...snapshot.partitions.values()].flatMap((observed) => actionsOn(observed, snapshot))
+  for (const {value} of spaces.values()) {
+    if (dbs.has(value.db_id)) continue
+    const partitions = value.partitions.map(({id}) => id)
+    actions.push({job: 'clean_task', does: 'delete space', space: value.id, partitions})
+  }
+  return actions
 }
 
 function actionsOn(observed: ObservedPartition, {metadata}: ClusterSnapshot): AutomaticAction[] {

@@ -41,23 +41,22 @@ export async function changesUnder(plan: Plan, options: UnderOptions): Promise<C
   const {fromStep, now} = options
   // The first read determines the revision of all later ones.
   await now.get(now.keys.sequence('node'))
+  const remaining = plan.steps.slice(fromStep)
+  const transferred = new Set(
+    remaining.flatMap((step) => (step.do === 'transferLeader' ? now.keys.partition(step.partition) : [])),
+  )
   const conditions = plan.preconditions.filter(({step}) => step >= fromStep)
   const harmless = new Map<string, number>()
   const broken = await each(conditions, async (condition) => {
-    const isTransferred = plan.steps
-      .slice(fromStep)
-      .some((step) => step.do === 'transferLeader' && now.keys.partition(step.partition) === condition.key)
-    const ignored =
-      plan.steps[condition.step]?.do === 'writeRecord'
-        ? null
-        : new Set(isTransferred ? reportedFields : [...reportedFields, 'leader_name'])
-    const found = await breach(condition, ignored, options)
+    const isWritten = plan.steps[condition.step]?.do === 'writeRecord'
+    const ignored = new Set(transferred.has(condition.key) ? reportedFields : [...reportedFields, 'leader_name'])
+    const found = await breach(condition, isWritten ? null : ignored, options)
     if (typeof found !== 'number') return found
     harmless.set(condition.key, found)
     return null
   })
   const conditional = new Set(plan.preconditions.map(({key}) => key))
-  const nodes = [...new Set(plan.steps.slice(fromStep).flatMap(nodesOf))]
+  const nodes = [...new Set(remaining.flatMap(nodesOf))]
   const {keys} = now
   const related = nodes.flatMap((node) => [keys.server(node), keys.failServer(node), keys.cordon(node)])
   const unconditional = related.filter((key) => !conditional.has(key))
@@ -76,14 +75,13 @@ async function breach(
 ): Promise<Message | number | null> {
   const is = await now.get(key)
   if ((is?.modRevision ?? 0) === modRevision) return null
-  const was = modRevision === 0 ? null : await asItWas(key, then)
-  if (ignored !== null && was && is && decided(was, ignored) === decided(is, ignored)) return is.modRevision
+  const was = modRevision === 0 ? null : await readOld(key, then)
+  if (ignored !== null && was && is && textWithout(was, ignored) === textWithout(is, ignored)) return is.modRevision
   const read = {key, modRevision: modRevision === 0 ? null : modRevision, value: was?.value ?? null}
   return changedRecordMessage(read, is, journal)
 }
 
-/** The record without the ignored fields. */
-function decided({value}: KeyValue, ignored: ReadonlySet<string>): string {
+function textWithout({value}: KeyValue, ignored: ReadonlySet<string>): string {
   const record = parseJson(new TextDecoder().decode(value))
   if (!isObject(record)) return stringifyJson(record)
   return stringifyJson(Object.fromEntries(Object.entries(record).filter(([field]) => !ignored.has(field))))
@@ -91,7 +89,7 @@ function decided({value}: KeyValue, ignored: ReadonlySet<string>): string {
 
 /** Of a cordon the value is compared, of the other records of a server only their existence. */
 async function note(key: string, {then, now, journal}: UnderOptions): Promise<Message | null> {
-  const [before, after] = await Promise.all([asItWas(key, then), now.get(key)])
+  const [before, after] = await Promise.all([readOld(key, then), now.get(key)])
   if (before === undefined) return null
   const isCordon = key.startsWith(now.keys.cordonPrefix)
   const isSame = isCordon ? before?.modRevision === after?.modRevision : (before === null) === (after === null)
@@ -99,12 +97,12 @@ async function note(key: string, {then, now, journal}: UnderOptions): Promise<Me
 }
 
 /** Returns undefined if the old revision cannot be read any more. */
-async function asItWas(key: string, then: MetaReading): Promise<KeyValue | null | undefined> {
+async function readOld(key: string, then: MetaReading): Promise<KeyValue | null | undefined> {
   try {
     return await then.get(key)
   } catch (thrown) {
-    const isForgotten = thrown instanceof CodedError && /^META_(?:COMPACTED|REFUSED)$/.test(thrown.errorName)
-    if (!isForgotten) throw thrown
+    const isCompacted = thrown instanceof CodedError && /^META_(?:COMPACTED|REFUSED)$/.test(thrown.errorName)
+    if (!isCompacted) throw thrown
     return undefined
   }
 }

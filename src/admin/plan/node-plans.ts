@@ -24,23 +24,18 @@ type EmptyOptions = Options & {readonly to?: NodeId | null}
 export function planDrain(snapshot: ClusterSnapshot, node: NodeId, options: DrainOptions = {}): Plan {
   const {leadersOnly = false, cordonedAtMs = null, ...rest} = options
   requireKnown(snapshot, node)
-  const {cordons, keys} = snapshot.metadata
-  const draft = new PlanDraft(snapshot, {
-    action: `node drain ${node}${leadersOnly ? ' --leaders-only' : ''}`,
-    ...rest,
-  })
-  if (leadersOnly) transferLeaders(draft, node)
-  else {
-    if (cordonedAtMs !== null && !cordons.has(node)) {
-      // A drain that can move nothing is refused, and changes nothing.
-      const moves = planDrain(snapshot, node, rest)
-      if (moves.steps.length === 0 && moves.blocked.length > 0) return moves
-      const server = snapshot.metadata.servers.get(node)?.value ?? {}
-      const cordon = cordonRecord(`node drain ${node}`, cordonedAtMs, server)
-      draft.write(keys.cordon(node), null, stringifyJson(cordon))
-    }
-    moveAll(draft, node, null)
+  const {cordons, keys, servers} = snapshot.metadata
+  const action = `node drain ${node}${leadersOnly ? ' --leaders-only' : ''}`
+  const draft = new PlanDraft(snapshot, {action, ...rest})
+  if (!leadersOnly && cordonedAtMs !== null && !cordons.has(node)) {
+    // A drain that can move nothing is refused, and changes nothing.
+    const moves = planDrain(snapshot, node, rest)
+    if (moves.steps.length === 0 && moves.blocked.length > 0) return moves
+    const cordon = cordonRecord(action, cordonedAtMs, servers.get(node)?.value ?? {})
+    draft.write(keys.cordon(node), null, stringifyJson(cordon))
   }
+  if (leadersOnly) transferLeaders(draft, node)
+  else moveAll(draft, node, null)
   return draft.build()
 }
 
@@ -95,7 +90,9 @@ export function planRecover(snapshot: ClusterSnapshot, node: NodeId, options: Em
 function emptied(snapshot: ClusterSnapshot, node: NodeId, {to = null, ...rest}: EmptyOptions & DraftOptions): Plan {
   const draft = new PlanDraft(snapshot, rest)
   moveAll(draft, node, to)
-  forgetIfFailed(draft, node)
+  // The failure record stays as long as partitions name the node, because it may have the only copy of one that could
+  // not be moved.
+  if (snapshot.metadata.failServers.has(node) && held(draft, node).length === 0) draft.forget(node)
   return draft.build()
 }
 
@@ -161,14 +158,6 @@ function held(draft: PlanDraft, node: NodeId): ObservedPartition[] {
   return [...draft.snapshot.partitions.values()].filter(
     ({id, listing}) => listing !== null && draft.placements.of(id)?.replicas.includes(node) === true,
   )
-}
-
-/**
- * The failure record stays as long as partitions name the node, because it may have the only copy of one that could not
- * be moved.
- */
-function forgetIfFailed(draft: PlanDraft, node: NodeId): void {
-  if (draft.snapshot.metadata.failServers.has(node) && held(draft, node).length === 0) draft.forget(node)
 }
 
 function requireKnown({metadata, partitions}: ClusterSnapshot, node: NodeId): void {

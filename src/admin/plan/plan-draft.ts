@@ -107,15 +107,11 @@ export class PlanDraft {
   /** Null means that the key does not exist. Several writes of one key are merged into one step with the last value. */
   write(key: string, before: string | null, after: string | null, {isFinal = false} = {}): void {
     const written = this.#written.get(key)
-    const step: RecordStep = {do: 'writeRecord', key, before, after, ...(isFinal ? {isFinal} : {})}
-    if (written === undefined) {
-      this.#written.set(key, {at: this.#steps.length, step})
-      this.#add(step)
-    } else {
-      const merged = {...step, before: written.step.before}
-      this.#written.set(key, {at: written.at, step: merged})
-      this.#steps[written.at] = merged
-    }
+    const at = written?.at ?? this.#steps.length
+    const original = written === undefined ? before : written.step.before
+    const step: RecordStep = {do: 'writeRecord', key, before: original, after, ...(isFinal ? {isFinal} : {})}
+    this.#written.set(key, {at, step})
+    this.#steps[at] = step
   }
 
   /** The record, including what the plan has written to it so far. */
@@ -159,10 +155,10 @@ export class PlanDraft {
     leading: ReadonlyMap<NodeId, number> = new Map(),
   ): NodeId | null {
     const {placement} = this.observed(partition)
-    const burden = (node: NodeId) => (this.candidates.isFull(node) ? Number.MAX_SAFE_INTEGER : (leading.get(node) ?? 0))
+    const load = (node: NodeId) => (this.candidates.isFull(node) ? Number.MAX_SAFE_INTEGER : (leading.get(node) ?? 0))
     const [target] = placement.replicas
       .filter((node) => node !== leaving && isAlive(this.snapshot, node))
-      .sort((a, b) => burden(a) - burden(b) || a - b)
+      .sort((a, b) => load(a) - load(b) || a - b)
     return target ?? null
   }
 
@@ -182,11 +178,8 @@ export class PlanDraft {
 
   #guard(partition: PartitionId, change: ReplicaSetChange): void {
     const {observed, placement} = this.observed(partition)
-    guardReplicaSet(observed, placement, change, {
-      snapshot: this.snapshot,
-      candidates: this.candidates,
-      force: this.#force,
-    })
+    const {snapshot, candidates} = this
+    guardReplicaSet(observed, placement, change, {snapshot, candidates, force: this.#force})
   }
 
   #forced(): {force?: boolean} {

@@ -16,20 +16,16 @@ import {CodedError} from '../../errors/coded-error.js'
 import {jsonOrNull, objectOrNull, wholeLines} from '../session/loose-json.js'
 import type {Plan} from './plan.js'
 
-export type PlanEvent =
+export type UndatedPlanEvent =
   /** `by` is the process that applies the plan; journals of earlier versions do not have it. */
-  | {readonly at: string; readonly event: 'begun' | 'done'; readonly step: number; readonly by?: string}
+  | {readonly event: 'begun' | 'done'; readonly step: number; readonly by?: string}
   /** `outcome` tells whether the step may have happened nevertheless. */
-  | {
-      readonly at: string
-      readonly event: 'failed'
-      readonly step: number
-      readonly outcome: 'rejected' | 'unknown'
-      readonly reason: string
-    }
-  | {readonly at: string; readonly event: 'cancelled' | 'verified'; readonly step: number}
+  | {readonly event: 'failed'; readonly step: number; readonly outcome: 'rejected' | 'unknown'; readonly reason: string}
+  | {readonly event: 'cancelled' | 'verified'; readonly step: number}
   /** Paused before the step `step`. `reason` is null if the requested number of steps was done. */
-  | {readonly at: string; readonly event: 'paused'; readonly step: number; readonly reason: string | null}
+  | {readonly event: 'paused'; readonly step: number; readonly reason: string | null}
+
+export type PlanEvent = UndatedPlanEvent & {readonly at: string}
 
 /** `interrupted`: the process that applied it has died. */
 export type PlanState = 'new' | 'running' | 'interrupted' | 'paused' | 'failed' | 'cancelled' | 'applied'

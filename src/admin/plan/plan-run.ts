@@ -23,7 +23,7 @@ import {productOf} from '../session/product/product.js'
 import type {ClusterSnapshot} from '../snapshot/cluster-snapshot.js'
 import {Placements} from './placements.js'
 import {changedPartition, type Plan, type Step} from './plan.js'
-import {hasBegunNext, type PlanEvent, type PlanHistory, type PlanJournal} from './plan-journal.js'
+import {hasBegunNext, type PlanHistory, type PlanJournal, type UndatedPlanEvent} from './plan-journal.js'
 import {isDone, type StaleKey, staleKeys, unmet} from './progress.js'
 
 /**
@@ -169,9 +169,8 @@ class PlanRun {
     const {steps} = this.#plan
     const {signal, stepsMax = steps.length, stopsOnError = false, late: deadline} = this.parts
     const {done: first} = this.history
-    for (let at = first; at < steps.length; at++) {
-      const step = steps[at]
-      if (step === undefined) break
+    for (const [at, step] of steps.entries()) {
+      if (at < first) continue
       if (signal.aborted) return this.#cancelled(at)
       if (deadline?.aborted) return this.#paused(at, deadlineReason)
       if (at - first >= stepsMax) return this.#paused(at, null)
@@ -188,21 +187,21 @@ class PlanRun {
   }
 
   async #execute(step: Step, at: number): Promise<CodedError | null> {
-    const of = this.#plan.steps.length
+    const report = (state: StepProgress['state']) => this.parts.onStep?.({step, at, of: this.#plan.steps.length, state})
     const mayHaveHappened = at === this.history.done && hasBegunNext(this.history)
     const {executor, signal, late: deadline} = this.parts
     const stopSignal = deadline === undefined ? signal : AbortSignal.any([signal, deadline])
     try {
       if (mayHaveHappened && (await this.#isDone(step, at, stopSignal))) {
         await this.#record({event: 'done', step: at})
-        this.parts.onStep?.({step, at, of, state: 'found done'})
+        report('found done')
         return null
       }
     } catch (thrown) {
       return toCodedError(thrown)
     }
     await this.#record({event: 'begun', step: at})
-    this.parts.onStep?.({step, at, of, state: 'begun'})
+    report('begun')
     try {
       await executor.execute(step, this.#revisionFor(step, at), stopSignal)
     } catch (thrown) {
@@ -213,7 +212,7 @@ class PlanRun {
       return error
     }
     await this.#record({event: 'done', step: at})
-    this.parts.onStep?.({step, at, of, state: 'done'})
+    report('done')
     return null
   }
 
@@ -266,17 +265,16 @@ class PlanRun {
       goesOn && changedPartition(begun) !== null
         ? sentence`to stop that step as well: vearchctl plan cancel ${id}; to continue: vearchctl plan resume ${id}`
         : sentence`to continue: vearchctl plan resume ${id}`
-    const error = new CodedError(errorName, detail, {outcome, hint})
-    return this.#ended('cancelled', at, error)
+    return this.#ended('cancelled', at, new CodedError(errorName, detail, {outcome, hint}))
   }
 
   #ended(state: RunResult['state'], done: number, error: CodedError | null): RunResult {
     return {state, done, of: this.#plan.steps.length, error, unmet: []}
   }
 
-  #record(event: UndatedEvent): Promise<void> {
+  #record(event: UndatedPlanEvent): Promise<void> {
     const at = new Date(this.parts.clock.wallMs()).toISOString()
-    return this.parts.journal.record(this.#plan.id, {at, ...event} as PlanEvent)
+    return this.parts.journal.record(this.#plan.id, {at, ...event})
   }
 }
 
@@ -284,5 +282,3 @@ function criticalIn(snapshot: ClusterSnapshot): string[] {
   const {findings, muted} = examine(snapshot, {severity: 'critical'})
   return [...findings, ...muted].map(findingText)
 }
-
-type UndatedEvent = PlanEvent extends infer Event ? (Event extends PlanEvent ? Omit<Event, 'at'> : never) : never

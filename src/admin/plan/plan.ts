@@ -97,21 +97,18 @@ export interface Plan {
   readonly blocked: readonly Message[]
 }
 
-/** Equal content has an equal id, so making a plan twice gives the same plan. */
-function planId(content: Omit<Plan, 'id' | 'madeAt'>): string {
-  return `p${createHash('sha256').update(stringifyJson(content)).digest('hex').slice(0, 10)}`
-}
-
 type PlanContent = Pick<Plan, 'action' | 'cluster' | 'revision' | 'preconditions' | 'steps' | 'verify' | 'blocked'>
 
-/** The order of the fields counts for the id. */
+/** The id is a hash of the content, so making a plan twice gives the same plan. The order of the fields counts for it. */
 export function planOf(
   {action, cluster, revision, preconditions, steps, verify, blocked}: PlanContent,
   nowMs: number,
 ): Plan {
   const head = {apiVersion: 'vearchctl/v1', kind: 'Plan'} as const
   const body = {action, cluster, revision, preconditions, steps, inverse: steps.map(inverseOf), verify, blocked}
-  return {...head, id: planId({...head, ...body}), madeAt: new Date(nowMs).toISOString(), ...body}
+  const content = stringifyJson({...head, ...body})
+  const hash = createHash('sha256').update(content).digest('hex')
+  return {...head, id: `p${hash.slice(0, 10)}`, madeAt: new Date(nowMs).toISOString(), ...body}
 }
 
 /** The partition whose replicas the masters change in this step. Such a step can be cancelled after it has begun; null for others. */

@@ -29,7 +29,7 @@ export interface StaleKey extends Precondition {
 }
 
 /** Checks only keys that the plan first touches at `fromStep` or later. */
-export function staleKeys({preconditions}: Plan, metadata: Metadata, fromStep = 0): StaleKey[] {
+export function staleKeys({preconditions}: Plan, metadata: Metadata, fromStep: number): StaleKey[] {
   return preconditions
     .filter(({step}) => step >= fromStep)
     .map((condition) => ({...condition, now: recordAt(metadata, condition.key)?.modRevision ?? 0}))
@@ -63,35 +63,29 @@ export function unmet({verify}: Plan, snapshot: ClusterSnapshot): Message[] {
     found.set(code, subjects)
     return subjects
   }
-  return verify.flatMap((expected) => failureOf(expected, snapshot, placements, subjectsOf) ?? [])
-}
-
-function failureOf(
-  expected: Verify,
-  snapshot: ClusterSnapshot,
-  placements: Placements,
-  subjectsOf: (code: string) => ReadonlySet<string>,
-): Message | null {
-  switch (expected.expect) {
-    case 'replicas': {
-      const {partition, replicas} = expected
-      const has = placements.of(partition)?.replicas ?? []
-      return sameNodes(has, replicas) ? null : say('verify.replicas', {partition, replicas, has})
+  const failureOf = (expected: Verify): Message | null => {
+    switch (expected.expect) {
+      case 'replicas': {
+        const {partition, replicas} = expected
+        const has = placements.of(partition)?.replicas ?? []
+        return sameNodes(has, replicas) ? null : say('verify.replicas', {partition, replicas, has})
+      }
+      case 'leader': {
+        const {partition, leader} = expected
+        const has = placements.of(partition)?.leader ?? null
+        return has === leader ? null : say('verify.leader', {partition, leader, has})
+      }
+      case 'cured': {
+        const {code, subject} = expected
+        return subjectsOf(code).has(subject) ? say('verify.cured', {code, subject}) : null
+      }
+      case 'record': {
+        const {key, value} = expected
+        return textAt(snapshot.metadata, key) === value ? null : say('verify.record', {key})
+      }
     }
-    case 'leader': {
-      const {partition, leader} = expected
-      const has = placements.of(partition)?.leader ?? null
-      return has === leader ? null : say('verify.leader', {partition, leader, has})
-    }
-    case 'cured': {
-      const {code, subject} = expected
-      return subjectsOf(code).has(subject) ? say('verify.cured', {code, subject}) : null
-    }
-    case 'record':
-      return textAt(snapshot.metadata, expected.key) === expected.value
-        ? null
-        : say('verify.record', {key: expected.key})
   }
+  return verify.flatMap((expected) => failureOf(expected) ?? [])
 }
 
 /** The record in a plan may be encoded differently, so it is decoded before the comparison. */

@@ -1,8 +1,7 @@
 /** The plan that balances the load of the servers in each pool (`diagnosis/placement/balance.ts`). */
 import type {NodeId} from '../../entity/ids.js'
 import {paramError} from '../../errors/coded-error.js'
-import type {Moves} from '../diagnosis/placement/balance.js'
-import {Balance, poolsOf, type RebalanceMeasure} from '../diagnosis/placement/balance.js'
+import {Balance, type Moves, poolsOf, type RebalanceMeasure} from '../diagnosis/placement/balance.js'
 import type {ClusterSnapshot} from '../snapshot/cluster-snapshot.js'
 import type {Plan} from './plan.js'
 import {type DraftOptions, PlanDraft} from './plan-draft.js'

@@ -34,13 +34,12 @@ export interface Rehearsal {
 
 export function rehearse(snapshot: ClusterSnapshot, plan: Plan): Rehearsal {
   const after = simulatePlan(snapshot, plan.steps)
-  const [was, is] = [examine(snapshot), examine(after)]
-  const [known, left] = [identities(was.findings), identities(is.findings)]
+  const [was, is] = [examine(snapshot).findings, examine(after).findings]
   return {
     before: healthOf(snapshot),
     after: healthOf(after),
-    cured: was.findings.filter((finding) => !left.has(identity(finding))),
-    caused: is.findings.filter((finding) => !known.has(identity(finding))),
+    cured: without(was, is),
+    caused: without(is, was),
     partitions: [...new Set(plan.steps.flatMap((step) => ('partition' in step ? [step.partition] : [])))],
     thin: thinSteps(snapshot, plan),
     bytes: bytesToCopy(snapshot, plan),
@@ -48,12 +47,11 @@ export function rehearse(snapshot: ClusterSnapshot, plan: Plan): Rehearsal {
   }
 }
 
-function identity({code, subject}: Finding): string {
-  return `${code} ${subjectText(subject)}`
-}
-
-function identities(findings: readonly Finding[]): ReadonlySet<string> {
-  return new Set(findings.map(identity))
+/** Findings are the same if they have the same code and subject. */
+function without(findings: readonly Finding[], others: readonly Finding[]): Finding[] {
+  const identity = ({code, subject}: Finding) => `${code} ${subjectText(subject)}`
+  const excluded = new Set(others.map(identity))
+  return findings.filter((finding) => !excluded.has(identity(finding)))
 }
 
 /** A move adds a replica before it removes one, so its result is also its lowest redundancy. */

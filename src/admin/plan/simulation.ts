@@ -4,7 +4,6 @@
  */
 import {type NodeId, nodeId, type PartitionId} from '../../entity/ids.js'
 import type {PartitionInfo, RaftStatus} from '../../entity/report.js'
-import type {Server} from '../../entity/server.js'
 import type {Space} from '../../entity/space.js'
 import type {PartitionPlacement} from '../diagnosis/placement/candidates.js'
 import type {Metadata} from '../session/records/metadata.js'
@@ -41,10 +40,16 @@ function metadataAfter(
         value: {...record.value, replicas: placement.replicas, leader_name: placement.leader ?? nodeId(0)},
       })
     }
-    const space = observed?.listing == null ? undefined : spaces.get(observed.listing.space.value.id)
+    if (observed === undefined) continue
+    const space = observed.listing === null ? undefined : spaces.get(observed.listing.space.value.id)
     if (space !== undefined) spaces.set(space.value.id, withPlacement(space, id, placement))
-    if (observed !== undefined)
-      for (const node of observed.replicas.keys()) removeFromServer(servers, node, id, placement)
+    // A node that has left the group no longer lists the partition.
+    for (const node of observed.replicas.keys()) {
+      const server = servers.get(node)
+      if (server === undefined || placement.replicas.includes(node)) continue
+      const p_ids = (server.value.p_ids ?? []).filter((held) => held !== id)
+      servers.set(node, {...server, value: {...server.value, p_ids}})
+    }
   }
   for (const step of steps) if (step.do === 'forgetNode') failServers.delete(step.node)
   return rewritten({...metadata, spaces, partitions: records, servers, failServers}, steps)
@@ -55,19 +60,6 @@ function withPlacement(space: StoredRecord<Space>, id: number, {replicas}: Parti
     partition.id === id ? {...partition, replicas} : partition,
   )
   return {...space, value: {...space.value, partitions}}
-}
-
-/** A node that has left the group no longer lists the partition. */
-function removeFromServer(
-  servers: Map<NodeId, StoredRecord<Server>>,
-  node: NodeId,
-  id: number,
-  {replicas}: PartitionPlacement,
-): void {
-  const server = servers.get(node)
-  if (server === undefined || replicas.includes(node)) return
-  const p_ids = (server.value.p_ids ?? []).filter((held) => held !== id)
-  servers.set(node, {...server, value: {...server.value, p_ids}})
 }
 
 function rewritten(metadata: Metadata, steps: readonly Step[]): Metadata {
@@ -90,29 +82,28 @@ function nodesAfter(
 ): ClusterSnapshot['nodes'] {
   const isNew = (id: PartitionId, node: NodeId) =>
     steps.some((step) => step.do === 'addReplica' && step.partition === id && step.node === node)
-  const nodes = new Map(snapshot.nodes)
-  const kept = new Map<NodeId, PartitionInfo[]>()
-  const infosOf = (node: NodeId): PartitionInfo[] | null => {
-    const known = kept.get(node)
-    if (known !== undefined) return known
-    const answer = nodes.get(node)
-    if (answer?.answered !== true) return null
-    const infos = answer.value.partitions.filter(({pid}) => !placements.changed.has(pid))
-    kept.set(node, infos)
+  // For each node that has or gets a changed partition, its new reports of these partitions.
+  const reports = new Map<NodeId, PartitionInfo[]>()
+  const reportsOf = (node: NodeId): PartitionInfo[] => {
+    const infos = reports.get(node) ?? []
+    reports.set(node, infos)
     return infos
   }
   for (const [id, placement] of placements.changed) {
     const observed = snapshot.partitions.get(id)
     if (observed === undefined) continue
-    for (const node of observed.replicas.keys()) infosOf(node)
+    for (const node of observed.replicas.keys()) reportsOf(node)
     for (const node of placement.replicas) {
       const info = infoAt(observed, node, placement, isNew(id, node))
-      if (info !== null) infosOf(node)?.push(info)
+      if (info !== null) reportsOf(node).push(info)
     }
   }
-  for (const [node, partitions] of kept) {
+  const nodes = new Map(snapshot.nodes)
+  for (const [node, infos] of reports) {
     const answer = nodes.get(node)
-    if (answer?.answered === true) nodes.set(node, {...answer, value: {...answer.value, partitions}})
+    if (answer?.answered !== true) continue
+    const kept = answer.value.partitions.filter(({pid}) => !placements.changed.has(pid))
+    nodes.set(node, {...answer, value: {...answer.value, partitions: [...kept, ...infos]}})
   }
   return nodes
 }

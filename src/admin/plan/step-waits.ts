@@ -12,16 +12,14 @@ const say = texts({
 
 const everyMs = 1_000
 
-type Asking = Pick<Session, 'env' | 'signal' | 'readAnew'>
-
 /** Returns null if the change has ended, or if the step does not change members. */
-export async function changeUnderWay(session: Pick<Session, 'readAnew'>, step: Step): Promise<ReplicaChange | null> {
+export async function changeUnderWay(session: Session, step: Step): Promise<ReplicaChange | null> {
   if (!('partition' in step)) return null
   const change = await changeOf(session, step.partition)
   return change !== null && isUnderWay(change) && isOf(step, change) ? change : null
 }
 
-async function changeOf(session: Pick<Session, 'readAnew'>, partition: PartitionId): Promise<ReplicaChange | null> {
+async function changeOf(session: Session, partition: PartitionId): Promise<ReplicaChange | null> {
   const meta = await session.readAnew()
   const kv = await meta.get(meta.keys.replicaChange(partition))
   return kv === null ? null : decodeRecord<ReplicaChange>(kv.value)
@@ -29,7 +27,7 @@ async function changeOf(session: Pick<Session, 'readAnew'>, partition: Partition
 
 /** Waits until the change ends and returns its final state; null if none is in flight. */
 export async function whenChangeEnds(
-  session: Pick<Session, 'env' | 'readAnew'>,
+  session: Session,
   step: Step,
   signal: AbortSignal,
 ): Promise<ReplicaChange['state'] | null> {
@@ -58,38 +56,21 @@ function isOf(step: Step, {add, remove}: ReplicaChange): boolean {
   }
 }
 
-/** Follows one step at a time, and reports whenever it waits for something else. */
-export class StepWaits {
-  #ending = new AbortController()
-
-  constructor(
-    private readonly session: Asking,
-    private readonly onWait: (message: Message) => void,
-  ) {}
-
-  /** Null stops following. */
-  follow(step: Step | null): void {
-    this.stop()
-    if (step === null) return
-    this.#ending = new AbortController()
-    // A failure to read the progress must not end the run.
-    this.#report(step, AbortSignal.any([this.session.signal, this.#ending.signal])).catch(() => {})
-  }
-
-  stop(): void {
-    this.#ending.abort()
-  }
-
-  async #report(step: Step, signal: AbortSignal): Promise<void> {
-    let reported = ''
-    for (;;) {
-      await this.session.env.clock.sleep(everyMs, signal)
-      const change = await changeUnderWay(this.session, step)
-      if (change === null || change.waits_for === '' || signal.aborted) continue
-      const {partition_id: partition, step: at, waits_for: waitsFor} = change
-      const current = `${at} ${waitsFor}`
-      if (current !== reported) this.onWait(say('plan.waits', {partition, at, waitsFor}))
-      reported = current
-    }
+/** Reports whenever the step waits for something else. Rejects when the signal aborts, or if the progress cannot be read. */
+export async function reportWaits(
+  session: Session,
+  step: Step,
+  onWait: (message: Message) => void,
+  signal: AbortSignal,
+): Promise<never> {
+  let reported = ''
+  for (;;) {
+    await session.env.clock.sleep(everyMs, signal)
+    const change = await changeUnderWay(session, step)
+    if (change === null || change.waits_for === '' || signal.aborted) continue
+    const {partition_id: partition, step: at, waits_for: waitsFor} = change
+    const current = `${at} ${waitsFor}`
+    if (current !== reported) onWait(say('plan.waits', {partition, at, waitsFor}))
+    reported = current
   }
 }
