@@ -2,8 +2,8 @@ import {setFlagsFromString} from 'node:v8'
 import type {MasterCalls} from '../../src/admin/session/master-calls.js'
 import {creationFor} from '../../src/admin/topics/documents/create-for-file.js'
 import {type DocumentSchema, documentSchema} from '../../src/admin/topics/documents/document-schema.js'
-import {type ImportOptions, previewFile} from '../../src/admin/topics/documents/file-documents.js'
-import {importFile} from '../../src/admin/topics/documents/import-file.js'
+import {importFile, previewFile} from '../../src/admin/topics/documents/import-file.js'
+import type {ImportOptions} from '../../src/admin/topics/documents/import-options.js'
 import {type ImportedFile, importTotals} from '../../src/admin/topics/documents/import-totals.js'
 import {type OpenedFile, openFile} from '../../src/admin/topics/documents/opened-file.js'
 import {routerCalls, routerUrls} from '../../src/admin/topics/documents/router-calls.js'
@@ -115,12 +115,12 @@ A row that cannot be written does not stop the others: it is reported, and kept 
         // refuses a read-only context, and is null on a dry run
         if ((await this.session.writer()) === null) return await this.#preview(file, schema, options)
         const work = () => importFile(this.session, {file, schema, options, watcher, routers, isFirst: index === 0})
-        imported.push(await this.#unhurried(work))
+        imported.push(await this.#withoutDefaultTimeout(work))
       } finally {
         await file.close()
       }
     }
-    const totals = await this.#unhurried(() => importTotals(this.env.disk, imported))
+    const totals = await this.#withoutDefaultTimeout(() => importTotals(this.env.disk, imported))
     const replaced = totals.rows.reduce((sum, row) => sum + row.replaced, 0)
     if (replaced === 0) return shown(totals, importView)
     const footnote = sentence`rows replaced by a later one with the same id: ${replaced}; if each row is a document of its own, name another column with --map id=COLUMN`
@@ -128,7 +128,7 @@ A row that cannot be written does not stop the others: it is reported, and kept 
   }
 
   /** Work that grows with the file has a time limit only if one was typed. */
-  #unhurried<T>(work: () => Promise<T>): Promise<T> {
+  #withoutDefaultTimeout<T>(work: () => Promise<T>): Promise<T> {
     return this.typedFlags.has('timeout') ? work() : this.session.onItsOwnTime(work)
   }
 

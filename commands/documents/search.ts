@@ -1,7 +1,7 @@
 import type {MasterCalls} from '../../src/admin/session/master-calls.js'
 import type {DocumentField, DocumentSchema} from '../../src/admin/topics/documents/document-schema.js'
 import {getDocuments, searchDocuments} from '../../src/admin/topics/documents/read-documents.js'
-import {VectorFeed} from '../../src/admin/topics/documents/vector-feed.js'
+import {firstVectors} from '../../src/admin/topics/documents/vector-feed.js'
 import {DocumentsCommand, fieldFlags, filterFlag, spaceArg} from '../../src/cli/command/documents-command.js'
 import {list} from '../../src/cli/flags/global-flags.js'
 import {checkedVector, searchedField, searchedTexts, vectorIn} from '../../src/cli/flags/search-query.js'
@@ -86,7 +86,10 @@ export default class DocumentsSearch extends DocumentsCommand<typeof DocumentsSe
   async #vector(calls: MasterCalls, schema: DocumentSchema, field: DocumentField): Promise<readonly number[]> {
     const {vector, like = '', 'vector-file': file} = this.flags
     if (vector !== undefined) return vectorIn(vector, field)
-    if (file !== undefined) return checkedVector(await this.#firstVector(file), field)
+    if (file !== undefined) {
+      const [first = []] = await firstVectors(this.env, file, 1)
+      return checkedVector(Array.from(first, Number), field)
+    }
     const [document] = await getDocuments(calls, schema, [like], {
       filters: null,
       fields: [field.name],
@@ -98,14 +101,5 @@ export default class DocumentsSearch extends DocumentsCommand<typeof DocumentsSe
       })
     }
     return checkedVector((document[field.name] as readonly unknown[]).map(Number), field)
-  }
-
-  async #firstVector(file: string): Promise<readonly number[]> {
-    const feed = await VectorFeed.open(this.env, file)
-    try {
-      return Array.from((await feed.next()) ?? [], Number)
-    } finally {
-      await feed.close()
-    }
   }
 }

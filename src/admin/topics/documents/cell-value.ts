@@ -86,7 +86,7 @@ function bounded(text: string, bytesMax: number): string {
 const postgresItem = String.raw`(?:"(?:[^"\\]|\\.)*"|[^\s",{}\\]+)`
 const postgresList = new RegExp(`^\\{(?:${postgresItem}(?:,${postgresItem})*)?\\}$`, 's')
 
-/** A list as JSON, as Python or PostgreSQL print it, or as words with a sign between them. */
+/** A list as JSON, as Python or PostgreSQL print it, or as words with a separator. */
 function textsOf(cell: unknown): string[] {
   if (Array.isArray(cell)) return cell.map(textOfCell)
   const text = textOfCell(cell)
@@ -100,8 +100,8 @@ function textsOf(cell: unknown): string[] {
     if (items.includes('NULL')) throw new CellFault(sentence`it is ${'null'}, not a text`)
     return items.map((item) => (item[0] === '"' ? item.slice(1, -1).replaceAll(/\\(.)/gs, '$1') : item))
   }
-  const sign = ['\u0001', '|', ';', ','].find((each) => text.includes(each))
-  return sign === undefined ? [text] : text.split(sign).map((part) => part.trim())
+  const separator = ['\u0001', '|', ';', ','].find((each) => text.includes(each))
+  return separator === undefined ? [text] : text.split(separator).map((part) => part.trim())
 }
 
 function parsedList(text: string): unknown[] | null {

@@ -5,8 +5,7 @@ import {CodedError} from '../../../errors/coded-error.js'
 import type {Listing} from '../../session/listing.js'
 import {objectsAmong} from '../../session/loose-json.js'
 import type {MasterCalls} from '../../session/master-calls.js'
-import {documentKey} from './document-key.js'
-import type {DocumentSchema} from './document-schema.js'
+import {type DocumentSchema, documentKey} from './document-schema.js'
 
 export interface WrittenDocument {
   readonly id: string

@@ -3,7 +3,7 @@
  * store other values without an error. Pure.
  */
 import {FieldType} from '../../../entity/field.js'
-import {sentence} from '../../../entity/sentence.js'
+import {sentence, type Text} from '../../../entity/sentence.js'
 import {CodedError} from '../../../errors/coded-error.js'
 import {type DateOrder, orderIn} from './written-date.js'
 import {type DecimalSign, decimalSignIn} from './written-number.js'
@@ -44,10 +44,7 @@ function decimalSign(cells: readonly WrittenCell[], usesSemicolons: boolean): De
   if (proofs.some(({proof}) => proof === ',')) return ','
   const open = proofs.find(({proof}) => proof === 'either' || (usesSemicolons && proof === 'likely .'))
   if (open === undefined) return '.'
-  const {place, field, text} = open.cell
-  throw new CodedError('USAGE', sentence`line ${place}: ${field} ${text} can be read in two ways`, {
-    hint: sentence`name the decimal sign: --decimal . or --decimal ,`,
-  })
+  throw ambiguous(open.cell, sentence`name the decimal sign: --decimal . or --decimal ,`)
 }
 
 function dateOrder(cells: readonly WrittenCell[]): DateOrder | null {
@@ -56,8 +53,9 @@ function dateOrder(cells: readonly WrittenCell[]): DateOrder | null {
   if (proved === 'dmy' || proved === 'mdy') return proved
   const open = proofs.find(({proof}) => proof === 'either')
   if (open === undefined) return null
-  const {place, field, text} = open.cell
-  throw new CodedError('USAGE', sentence`line ${place}: ${field} ${text} can be read in two ways`, {
-    hint: sentence`name the order of day and month: --dates dmy or --dates mdy`,
-  })
+  throw ambiguous(open.cell, sentence`name the order of day and month: --dates dmy or --dates mdy`)
+}
+
+function ambiguous({place, field, text}: WrittenCell, hint: Text): CodedError {
+  return new CodedError('USAGE', sentence`line ${place}: ${field} ${text} can be read in two ways`, {hint})
 }

@@ -6,13 +6,14 @@ import type {Session} from '../../session/session.js'
 import {dbPath, type MasterRequest} from '../entities/master-request.js'
 import {createDb, createSpace} from '../entities/requests.js'
 import type {SpaceName} from '../entities/space-row.js'
+import {builderFor} from './document-builder.js'
 import {documentFields} from './document-schema.js'
-import {builderFor, type ImportOptions} from './file-documents.js'
+import type {ImportOptions} from './import-options.js'
 import type {OpenedFile} from './opened-file.js'
-import {type ProposedSpace, proposeSpace} from './space-proposal.js'
-import {VectorFeed} from './vector-feed.js'
+import {type ProposalInput, type ProposedSpace, proposeSpace} from './space-proposal.js'
+import {firstVectors} from './vector-feed.js'
 
-const vectorsSeen = 100
+const sampledVectors = 100
 
 /** The requests that create a space for the file, and its db if it does not exist. Errors: USAGE. */
 export async function creationFor(
@@ -23,38 +24,25 @@ export async function creationFor(
   const {map, skip, decimal} = options
   const space = proposeSpace({
     ...{space: into.space, path: file.path, columns: file.source.columns, rows: file.head, map, skip, decimal},
-    vectors: await firstVectors(session, options),
+    vectors: await vectorSample(session, options),
     servers: await serverCount(calls),
   })
-  // A file that leaves something open is refused before there is a space for it.
-  builderFor(file, {...into, fields: documentFields(space.fields, []), documents: 0}, options, () => '')
-  const isThere = await calls.get(dbPath(into.db)).then(
+  // An ambiguous file is refused before there is a space for it.
+  builderFor(file, {...into, fields: documentFields(space.fields, []), documents: 0}, options)
+  const hasDb = await calls.get(dbPath(into.db)).then(
     () => true,
     (thrown: unknown) => {
       if (thrown instanceof CodedError && thrown.errorName === 'DB_NOT_EXIST') return false
       throw thrown
     },
   )
-  const requests = [...(isThere ? [] : [createDb(into.db)]), createSpace(into, stringifyJson(space))]
+  const requests = [...(hasDb ? [] : [createDb(into.db)]), createSpace(into, stringifyJson(space))]
   return {space, requests}
 }
 
-async function firstVectors(
-  {env}: Session,
-  {vectors}: ImportOptions,
-): Promise<{field: string; sample: readonly ArrayLike<unknown>[]} | null> {
+async function vectorSample({env}: Session, {vectors}: ImportOptions): Promise<ProposalInput['vectors']> {
   if (vectors === null) return null
-  const feed = await VectorFeed.open(env, vectors.path)
-  const sample: ArrayLike<unknown>[] = []
-  try {
-    while (sample.length < vectorsSeen) {
-      const vector = await feed.next()
-      if (vector === null) break
-      sample.push(vector)
-    }
-  } finally {
-    await feed.close()
-  }
+  const sample = await firstVectors(env, vectors.path, sampledVectors)
   if (sample.length === 0) throw new CodedError('USAGE', sentence`${vectors.path} has no rows`)
   return {field: vectors.field ?? 'vector', sample}
 }

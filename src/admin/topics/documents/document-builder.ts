@@ -1,15 +1,17 @@
 /** Builds the JSON of documents from the rows of a file. */
+import {FieldType} from '../../../entity/field.js'
 import {parseJson} from '../../../entity/json.js'
-import type {Text} from '../../../entity/sentence.js'
-import {sentence} from '../../../entity/sentence.js'
+import {sentence, type Text} from '../../../entity/sentence.js'
+import {CodedError} from '../../../errors/coded-error.js'
 import type {Row} from '../../../formats/row-source.js'
 import {CellFault} from './cell-fault.js'
 import {type CellReader, cellReader, idOfCell, isNumberCell} from './cell-value.js'
-import type {ColumnMatch} from './column-match.js'
-import type {Conventions} from './conventions.js'
-import {documentKey} from './document-key.js'
-import type {DocumentField, DocumentSchema} from './document-schema.js'
-import type {VectorWriter} from './vector-writer.js'
+import {type ColumnMatch, matchColumns} from './column-match.js'
+import {type Conventions, conventionsOf, type WrittenCell} from './conventions.js'
+import {type DocumentField, type DocumentSchema, documentKey} from './document-schema.js'
+import type {ImportOptions} from './import-options.js'
+import type {OpenedFile} from './opened-file.js'
+import {type VectorWriter, vectorArray} from './vector-writer.js'
 
 export interface RowFault {
   readonly place: number
@@ -29,41 +31,51 @@ export interface BuiltDocument {
   readonly json: string
 }
 
-export interface BuilderOptions {
-  readonly schema: DocumentSchema
-  readonly columns: readonly string[]
-  readonly match: ColumnMatch
-  readonly conventions: Conventions
-  /** Makes the id of a document whose file has none, from the number of its row. */
-  readonly newId: (row: number) => string
-  /** The field whose vectors come from a file of their own. */
-  readonly vectorField: DocumentField | null
-  readonly writeVector: VectorWriter
-}
+/** The document, or why the row cannot be one. `defaultId` is for a row without an id, and `vector` comes from a file of its own. */
+export type DocumentBuilder = (
+  row: Row,
+  defaultId: string,
+  vector: ArrayLike<unknown> | null,
+) => BuiltDocument | RowFault
 
 type Placement =
   | {readonly type: 'id' | 'skip' | 'unknown'}
   | {readonly type: 'value'; readonly key: string; readonly read: CellReader; readonly choosesRange: boolean}
-  | {readonly type: 'element'; readonly elements: ElementCells; readonly index: number}
+  | {readonly type: 'element'; readonly elements: (number | null)[]; readonly index: number}
 
-/** A vector whose elements are in columns of their own. */
-interface ElementCells {
-  readonly field: DocumentField
-  readonly values: (number | null)[]
-}
+/** Errors: USAGE if the columns and the fields do not fit together, or if the file can be read in two ways. */
+export function builderFor(
+  file: OpenedFile,
+  schema: DocumentSchema,
+  options: ImportOptions,
+  writeVector: VectorWriter = vectorArray,
+): DocumentBuilder {
+  const {columns, usesSemicolons = false} = file.source
+  const vectorField = fieldOfVectors(schema, options, columns)
+  const match = matchColumns(schema, columns, options, vectorField)
+  const conventions = conventionsOf(writtenCells(file, match), options, usesSemicolons)
+  /** By column. Filled on first use, because JSON gets further columns while it is read. */
+  const placements: Placement[] = []
+  /** The vectors whose elements are in columns of their own. */
+  const elementsByField = new Map<DocumentField, (number | null)[]>()
 
-export class DocumentBuilder {
-  readonly #placements: Placement[] = []
-  readonly #elements = new Map<string, ElementCells>()
+  const placementOf = (column: string): Placement => {
+    const use = match(column)
+    if (use === null) return {type: 'unknown'}
+    if (use.type === 'id' || use.type === 'skip') return use
+    const {field} = use
+    if (use.type === 'field') {
+      const read = cellReader(field, conventions, writeVector)
+      return {type: 'value', key: JSON.stringify(field.name), read, choosesRange: field.name === schema.ranges?.field}
+    }
+    const elements = elementsByField.get(field) ?? new Array<number | null>(field.dimension).fill(null)
+    elementsByField.set(field, elements)
+    return {type: 'element', elements, index: use.index}
+  }
 
-  constructor(private readonly options: BuilderOptions) {}
-
-  /** The document, or why the row cannot be one. `number` counts rows from 0, and `vector` comes from a file of its own. */
-  build(row: Row, number: number, vector: ArrayLike<unknown> | null = null): BuiltDocument | RowFault {
-    const {schema, columns, vectorField, newId, writeVector} = this.options
-    const {place, cells} = row
-    if (row.fault !== undefined) return {place, field: null, value: cells.join(','), reason: row.fault}
-    let id: string | null = null
+  return ({place, cells, fault}, defaultId, vector) => {
+    if (fault !== undefined) return {place, field: null, value: cells.join(','), reason: fault}
+    let id = defaultId
     let date: unknown = null
     let text = ''
     let fields = ''
@@ -71,7 +83,8 @@ export class DocumentBuilder {
     try {
       for (; at < cells.length; at++) {
         const cell = cells[at]
-        const placement = this.#placement(at)
+        const placement = placements[at] ?? placementOf(columns[at] ?? '')
+        placements[at] = placement
         if (placement.type === 'value') {
           const json = placement.read(cell)
           if (json === null) continue
@@ -79,15 +92,15 @@ export class DocumentBuilder {
           fields += placement.key
           if (placement.choosesRange) date = parseJson(json)
         } else if (placement.type === 'element') {
-          placement.elements.values[placement.index] = elementIn(cell, this.options.conventions)
+          placement.elements[placement.index] = elementIn(cell, conventions)
         } else if (placement.type === 'id') {
           id = idOfCell(cell)
         } else if (placement.type === 'unknown' && cell !== undefined) {
           throw new CellFault(sentence`the space has no such field`)
         }
       }
-      for (const {field, values} of this.#elements.values()) {
-        text += `,${JSON.stringify(field.name)}:${writeVector(values, field.dimension)}`
+      for (const [field, elements] of elementsByField) {
+        text += `,${JSON.stringify(field.name)}:${writeVector(elements, field.dimension)}`
       }
       if (vectorField !== null && vector !== null) {
         text += `,${JSON.stringify(vectorField.name)}:${writeVector(vector, vectorField.dimension)}`
@@ -96,37 +109,38 @@ export class DocumentBuilder {
       if (!(thrown instanceof CellFault)) throw thrown
       return {place, field: columns[at] ?? vectorField?.name ?? null, value: cells[at] ?? null, reason: thrown.reason}
     }
-    id ??= newId(number)
     return {place, id, key: documentKey(schema, id, date), fields, json: `{"_id":${JSON.stringify(id)}${text}}`}
   }
+}
 
-  #placement(at: number): Placement {
-    this.#placements[at] ??= this.#newPlacement(this.options.columns[at] ?? '')
-    return this.#placements[at]
-  }
+/** The field that `--vectors` fills: the one it names, or the only one that no column fills. Errors: USAGE. */
+function fieldOfVectors(
+  {db, space, fields}: DocumentSchema,
+  {vectors, map}: ImportOptions,
+  columns: readonly string[],
+): DocumentField | null {
+  if (vectors === null) return null
+  const all = fields.filter(({type}) => type === FieldType.vector)
+  const free = all.filter(({name}) => !columns.includes(name) && !map.has(name))
+  const field =
+    vectors.field === null ? (free.length === 1 ? free[0] : undefined) : all.find(({name}) => name === vectors.field)
+  if (field !== undefined) return field
+  throw new CodedError('USAGE', sentence`--vectors does not say which field of ${`${db}/${space}`} it fills`, {
+    hint: sentence`write --vectors FIELD=${vectors.path}; its vector fields are ${all.map(({name}) => name).join(', ')}`,
+  })
+}
 
-  #newPlacement(column: string): Placement {
-    const use = this.options.match.useOf(column)
-    if (use === null) return {type: 'unknown'}
-    if (use.type === 'field') {
-      const {field} = use
-      const read = cellReader(field, this.options.conventions, this.options.writeVector)
-      return {
-        type: 'value',
-        key: JSON.stringify(field.name),
-        read,
-        choosesRange: field.name === this.options.schema.ranges?.field,
-      }
-    }
-    if (use.type !== 'element') return use
-    const {field, index} = use
-    const elements = this.#elements.get(field.name) ?? {
-      field,
-      values: new Array<number | null>(field.dimension).fill(null),
-    }
-    this.#elements.set(field.name, elements)
-    return {type: 'element', elements, index}
-  }
+/** The cells of the first rows that are texts and belong to a field. */
+function writtenCells({head, source}: OpenedFile, match: ColumnMatch): WrittenCell[] {
+  const uses = source.columns.map(match)
+  const rows = head.filter(({fault}) => fault === undefined)
+  return rows.flatMap(({cells, place}) =>
+    cells.flatMap((text, at) => {
+      const use = uses[at]
+      if (use?.type !== 'field' || typeof text !== 'string') return []
+      return {text, place, field: use.field.name, type: use.field.type}
+    }),
+  )
 }
 
 function elementIn(cell: unknown, {decimal}: Conventions): number | null {

@@ -1,5 +1,6 @@
 import {parseTimestamp} from '../../../entity/date.js'
 import {type FieldSpec, FieldType, fieldTypeOf} from '../../../entity/field.js'
+import {readDate} from '../../../entity/field-number.js'
 import {isObject} from '../../../entity/json.js'
 import {sentence} from '../../../entity/sentence.js'
 import {shellWord} from '../../../entity/shell-word.js'
@@ -42,13 +43,8 @@ export async function documentSchema(calls: MasterCalls, {db, space}: SpaceName)
       hint: sentence`to see all: vearchctl space list; to make one from a file: vearchctl documents import FILE --into ${shellWord(db)}/${shellWord(space)} --create`,
     })
   })
-  const {
-    schema,
-    doc_num: documents = 0,
-    partition_num: expected = 0,
-    partitions,
-    partition_rule: rule,
-  } = isObject(data) ? data : {}
+  const answer = isObject(data) ? data : {}
+  const {schema, doc_num: documents = 0, partition_num: expected = 0, partitions, partition_rule: rule} = answer
   const {fields = [], indexes = []} = isObject(schema) ? schema : {}
   const isCounted =
     objectsAmong(partitions).filter(({error, catching_up}) => !error && !catching_up).length >= Number(expected)
@@ -79,4 +75,19 @@ export function documentFields(fields: unknown, indexes: unknown): DocumentField
       isNullable: field.nullable === true,
     }
   })
+}
+
+/**
+ * Is the same for two writes if they change the same document. In a space with date ranges, each range has ids of its own, and
+ * `date` is the value of the field that chooses the range.
+ */
+export function documentKey({ranges}: DocumentSchema, id: string, date: unknown): string {
+  if (ranges === undefined) return id
+  try {
+    const nanos = readDate(date)
+    return `${ranges.upperBounds.findIndex((bound) => nanos < bound)} ${id}`
+  } catch {
+    // The router refuses such a document.
+    return id
+  }
 }

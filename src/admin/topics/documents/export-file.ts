@@ -6,7 +6,7 @@
  */
 import {Buffer} from 'node:buffer'
 import {createHash} from 'node:crypto'
-import {join, resolve} from 'node:path'
+import {dirname, resolve} from 'node:path'
 import {FieldType} from '../../../entity/field.js'
 import {stringifyJson} from '../../../entity/json.js'
 import {sentence} from '../../../entity/sentence.js'
@@ -68,32 +68,31 @@ export async function exportFile(
   if (options.resume) await undoHalfCompletion(env.disk, statePath, options)
   for (const each of [path, vectorsPath]) if (each !== null) await requireNewFile(env.disk, each)
   const fields = exportedFields(schema, options.fields)
-  const vectorField = vectorsPath === null ? null : ownVectors(fields)
-  const columns = [{name: '_id', type: 'text' as const}, ...fields.filter((each) => each !== vectorField).map(columnOf)]
+  const separate = vectorsPath === null ? null : {path: vectorsPath, field: onlyVectorField(fields)}
+  const columns = [
+    {name: '_id', type: 'text' as const},
+    ...fields.filter((each) => each !== separate?.field).map(columnOf),
+  ]
   const selection: Selection = {filters, fields: ['_id', ...fields.map(({name}) => name)], hasVectors: true}
   const digest = createHash('sha256')
     .update(stringifyJson([schema.db, schema.space, selection, vectorsPath, options.format]))
     .update(hasFormulaGuard(options) ? 'guarded' : '')
     .digest('hex')
   const start = await startingState(env.disk, statePath, digest, options)
-  const encoder = await fileEncoder(
-    options,
-    columns,
-    start.encoder === null ? null : Buffer.from(start.encoder, 'base64'),
-  )
-  const vectors =
-    vectorField === null || vectorsPath === null ? null : new VectorEncoder(vectorsPath, vectorField.dimension)
+  const encoderState = start.encoder === null ? null : Buffer.from(start.encoder, 'base64')
+  const encoder = await fileEncoder(options, columns, encoderState)
+  const matrix = separate && {...separate, encoder: new VectorEncoder(separate.path, separate.field.dimension)}
 
   const file = await OutputFile.open(env.disk, path, start.bytes)
-  const vectorFile = vectorsPath === null ? null : await OutputFile.open(env.disk, vectorsPath, start.vectorBytes)
+  const vectors = matrix && {...matrix, file: await OutputFile.open(env.disk, matrix.path, start.vectorBytes)}
   const pageAt = (cursor: string | null) => documentPage(calls, schema, selection, {cursor, limit: pageDocuments})
   const save = (state: ExportState) => saveTransferState(env.disk, statePath, state)
   try {
     await save(start)
-    const run = {file, vectorFile, encoder, vectors, vectorField, pageAt, save, clock: env.clock}
+    const run = {file, encoder, vectors, pageAt, save, clock: env.clock}
     const documents = await writePages(run, start, options.onProgress)
     await file.complete()
-    await vectorFile?.complete()
+    await vectors?.file.complete()
     await env.disk.remove(statePath)
     const seconds = Math.round((env.clock.nowMs() - startedAtMs) / 100) / 10
     return {file: path, documents, bytes: file.bytes, seconds}
@@ -101,7 +100,7 @@ export async function exportFile(
     const error = toCodedError(thrown)
     // The same command would be refused again, so there is nothing to resume.
     if (error.errorName === 'USAGE')
-      await Promise.all([file.discard(), vectorFile?.discard(), env.disk.remove(statePath)])
+      await Promise.all([file.discard(), vectors?.file.discard(), env.disk.remove(statePath)])
     if (!['CANCELED', 'SERVICE_UNAVAILABLE', 'TIMEOUT', 'INTERNAL_ERROR'].includes(error.errorName)) throw thrown
     throw new CodedError(error.errorName, error.said.detail, {
       cause: thrown,
@@ -109,16 +108,15 @@ export async function exportFile(
     })
   } finally {
     await file.close()
-    await vectorFile?.close()
+    await vectors?.file.close()
   }
 }
 
 interface ExportRun {
   readonly file: OutputFile
-  readonly vectorFile: OutputFile | null
   readonly encoder: FileEncoder
-  readonly vectors: VectorEncoder | null
-  readonly vectorField: DocumentField | null
+  /** The vectors that have a file of their own. */
+  readonly vectors: {readonly field: DocumentField; readonly encoder: VectorEncoder; readonly file: OutputFile} | null
   readonly clock: Clock
   pageAt(cursor: string | null): Promise<DocumentPage>
   save(state: ExportState): Promise<void>
@@ -126,11 +124,11 @@ interface ExportRun {
 
 /** Returns the number of documents in the file. */
 async function writePages(run: ExportRun, start: ExportState, onProgress: (count: number) => void): Promise<number> {
-  const {file, vectorFile, encoder, vectors, clock, pageAt, save} = run
+  const {file, encoder, vectors, clock, pageAt, save} = run
   let {documents} = start
   if (start.bytes === 0) {
     await file.append(await encoder.begin())
-    if (vectors !== null) await vectorFile?.append(vectors.header(0))
+    await vectors?.file.append(vectors.encoder.header(0))
   }
   let savedAtMs = clock.nowMs()
   let next: Promise<DocumentPage> | null = pageAt(start.cursor)
@@ -145,25 +143,24 @@ async function writePages(run: ExportRun, start: ExportState, onProgress: (count
     if (next === null || clock.nowMs() - savedAtMs < saveEveryMs) continue
     savedAtMs = clock.nowMs()
     await file.sync()
-    await vectorFile?.sync()
-    const [bytes, vectorBytes] = [file.bytes, vectorFile?.bytes ?? 0]
+    await vectors?.file.sync()
+    const [bytes, vectorBytes] = [file.bytes, vectors?.file.bytes ?? 0]
     const state = encoder.state?.toString('base64') ?? null
     await save({...start, cursor: page.cursor, documents, bytes, vectorBytes, encoder: state})
   }
   await file.append(await encoder.end())
-  if (vectors !== null) await vectorFile?.replaceStart(vectors.header(documents))
+  await vectors?.file.replaceStart(vectors.encoder.header(documents))
   return documents
 }
 
-async function writePage(run: ExportRun, documents: readonly DocumentRecord[]): Promise<void> {
-  const {file, vectorFile, encoder, vectors, vectorField} = run
-  if (vectors === null || vectorField === null) return file.append(await encoder.add(documents))
-  const {name} = vectorField
+async function writePage({file, encoder, vectors}: ExportRun, documents: readonly DocumentRecord[]): Promise<void> {
+  if (vectors === null) return file.append(await encoder.add(documents))
+  const {name} = vectors.field
   await file.append(await encoder.add(documents.map(({[name]: _, ...rest}) => rest)))
-  await vectorFile?.append(vectors.add(documents.map((document) => document[name] as readonly number[])))
+  await vectors.file.append(vectors.encoder.add(documents.map((document) => document[name] as readonly number[])))
 }
 
-/** A file that has its name only when it is complete. */
+/** A file that is written as `NAME.part`, and renamed when it is complete. */
 class OutputFile {
   #isOpen = true
 
@@ -180,13 +177,8 @@ class OutputFile {
     })
     if ((await file.size()) < bytes) {
       await file.close()
-      throw new CodedError(
-        'GUARD_FAILED',
-        sentence`${`${path}.part`} is shorter than when the export was interrupted`,
-        {
-          hint: sentence`begin again with --force=unfinished`,
-        },
-      )
+      const detail = sentence`${`${path}.part`} is shorter than when the export was interrupted`
+      throw new CodedError('GUARD_FAILED', detail, {hint: sentence`begin again with --force=unfinished`})
     }
     await file.truncate(bytes)
     return new OutputFile(disk, path, file, bytes)
@@ -209,7 +201,7 @@ class OutputFile {
     await this.file.sync()
     await this.close()
     await this.disk.rename(`${this.path}.part`, this.path)
-    await this.disk.syncDirectory(join(resolve(this.path), '..'))
+    await this.disk.syncDirectory(dirname(resolve(this.path)))
   }
 
   async discard(): Promise<void> {
@@ -241,16 +233,12 @@ function exportedFields(
 }
 
 /** Errors: USAGE unless there is exactly one vector field. */
-function ownVectors(fields: readonly DocumentField[]): DocumentField {
-  const [field, ...more] = fields.filter(({type}) => type === FieldType.vector)
-  if (field !== undefined && more.length === 0) return field
-  throw new CodedError(
-    'USAGE',
-    sentence`--vectors takes one vector field, and ${more.length + (field === undefined ? 0 : 1)} are exported`,
-    {
-      hint: sentence`choose the fields with --fields`,
-    },
-  )
+function onlyVectorField(fields: readonly DocumentField[]): DocumentField {
+  const vectors = fields.filter(({type}) => type === FieldType.vector)
+  if (vectors.length === 1 && vectors[0] !== undefined) return vectors[0]
+  throw new CodedError('USAGE', sentence`--vectors takes one vector field, and ${vectors.length} are exported`, {
+    hint: sentence`choose the fields with --fields`,
+  })
 }
 
 const columnTypes: Readonly<Record<number, EncodedColumn['type']>> = {
@@ -267,7 +255,7 @@ function columnOf({name, type}: DocumentField): EncodedColumn {
   return {name, type: columnTypes[type] ?? 'text'}
 }
 
-/** An export may have been killed when only the first of its two files had its name. */
+/** An export may have been killed between the renames of its two files. */
 async function undoHalfCompletion(disk: Disk, statePath: string, {path, vectorsPath}: ExportOptions): Promise<void> {
   if (vectorsPath === null || (await disk.exists(`${path}.part`))) return
   const found = await Promise.all([statePath, path, `${vectorsPath}.part`].map((each) => disk.exists(each)))
@@ -290,20 +278,15 @@ async function startingState(
     })
   }
   if (startsAgain || earlier === null || earlier.documents === 0) return fresh
-  if (resume && earlier.selection === selection) return earlier
-  throw resume
-    ? new CodedError(
-        'GUARD_FAILED',
-        sentence`the export to ${path} that was interrupted had other documents or fields`,
-        {
-          hint: sentence`repeat its flags, or begin again with --force=unfinished`,
-        },
-      )
-    : new CodedError(
-        'GUARD_FAILED',
-        sentence`an export to ${path} was interrupted after ${earlier.documents} documents`,
-        {
-          hint: sentence`continue it with --resume, or begin again with --force=unfinished`,
-        },
-      )
+  if (!resume) {
+    const detail = sentence`an export to ${path} was interrupted after ${earlier.documents} documents`
+    throw new CodedError('GUARD_FAILED', detail, {
+      hint: sentence`continue it with --resume, or begin again with --force=unfinished`,
+    })
+  }
+  if (earlier.selection === selection) return earlier
+  const detail = sentence`the export to ${path} that was interrupted had other documents or fields`
+  throw new CodedError('GUARD_FAILED', detail, {
+    hint: sentence`repeat its flags, or begin again with --force=unfinished`,
+  })
 }

@@ -3,11 +3,20 @@
  * the keys of the others to theirs (`written-keys.ts`), and remembers the last row before which everything is done, so that an
  * interrupted import can go on there, even after `kill -9`.
  */
+
 import {Buffer} from 'node:buffer'
+import {createHash} from 'node:crypto'
+import {tmpdir} from 'node:os'
+import {join} from 'node:path'
 import {isObject, stringifyJson} from '../../../entity/json.js'
-import type {Clock} from '../../../env/clock.js'
+import {sentence} from '../../../entity/sentence.js'
 import type {Disk, DiskFile} from '../../../env/disk.js'
+import type {Env} from '../../../env/env.js'
+import {CodedError} from '../../../errors/coded-error.js'
+import {openBytes} from '../../../formats/file-bytes.js'
 import type {RowFault} from './document-builder.js'
+import type {ImportOptions} from './import-options.js'
+import type {OpenedFile} from './opened-file.js'
 import {readTransferState, saveTransferState} from './transfer-state.js'
 import {fingerprints} from './written-keys.js'
 
@@ -29,7 +38,7 @@ export interface RefusedRow extends RowFault {
   readonly document: unknown
 }
 
-export interface FinishedBatch {
+interface FinishedBatch {
   /** Of the rows that the cluster took. */
   readonly keys: readonly string[]
   readonly refused: readonly RefusedRow[]
@@ -37,18 +46,9 @@ export interface FinishedBatch {
 
 const saveEveryMs = 1_000
 
-export interface LedgerOptions {
-  readonly disk: Disk
-  readonly clock: Clock
-  /** Null for standard input, which cannot be resumed. */
-  readonly statePath: string | null
+export class ImportLedger {
   readonly keysPath: string
   readonly refusedPath: string
-  readonly hasLines: boolean
-  readonly start: ImportState
-}
-
-export class ImportLedger {
   #state: ImportState
   #nextBatch = 0
   #savedAtMs: number
@@ -57,9 +57,17 @@ export class ImportLedger {
   readonly #finished = new Map<number, FinishedBatch>()
   #work: Promise<void> = Promise.resolve()
 
-  constructor(private readonly options: LedgerOptions) {
-    this.#state = options.start
-    this.#savedAtMs = options.clock.nowMs()
+  /** `statePath` is null for stdin, which cannot be resumed. */
+  constructor(
+    private readonly env: Env,
+    private readonly file: OpenedFile,
+    private readonly statePath: string | null,
+    start: ImportState,
+  ) {
+    this.keysPath = statePath === null ? join(tmpdir(), `vearchctl-${start.idPrefix}keys.tmp`) : keysPathOf(statePath)
+    this.refusedPath = `${file.path}.rejected.jsonl`
+    this.#state = start
+    this.#savedAtMs = env.clock.nowMs()
   }
 
   get state(): ImportState {
@@ -74,17 +82,15 @@ export class ImportLedger {
   }
 
   async save(): Promise<void> {
-    const {disk, statePath} = this.options
-    if (statePath === null) return
+    if (this.statePath === null) return
     for (const file of this.#files.values()) await file.sync()
-    await saveTransferState(disk, statePath, this.#state)
+    await saveTransferState(this.env.disk, this.statePath, this.#state)
   }
 
   /** After this, the import cannot be resumed. */
   async forget(): Promise<void> {
-    const {disk, statePath, keysPath} = this.options
-    if (statePath !== null) await disk.remove(statePath)
-    await disk.remove(keysPath)
+    if (this.statePath !== null) await this.env.disk.remove(this.statePath)
+    await this.env.disk.remove(this.keysPath)
   }
 
   async close(): Promise<void> {
@@ -94,7 +100,7 @@ export class ImportLedger {
   }
 
   async #advance(): Promise<void> {
-    const {clock, refusedPath, keysPath} = this.options
+    const {clock} = this.env
     for (;;) {
       const done = this.#finished.get(this.#nextBatch)
       if (done === undefined) break
@@ -104,8 +110,8 @@ export class ImportLedger {
         ...before,
         rows: before.rows + done.keys.length + done.refused.length,
         refused: before.refused + done.refused.length,
-        refusedBytes: await this.#append(refusedPath, before.refusedBytes, this.#linesOf(done.refused)),
-        keyBytes: await this.#append(keysPath, before.keyBytes, fingerprints(done.keys)),
+        refusedBytes: await this.#append(this.refusedPath, before.refusedBytes, this.#linesOf(done.refused)),
+        keyBytes: await this.#append(this.keysPath, before.keyBytes, fingerprints(done.keys)),
       }
     }
     if (clock.nowMs() - this.#savedAtMs < saveEveryMs) return
@@ -116,7 +122,7 @@ export class ImportLedger {
   #linesOf(rows: readonly RefusedRow[]): Buffer {
     const lines = rows
       .toSorted((a, b) => a.place - b.place)
-      .map(({place, ...rest}) => `${stringifyJson({[this.options.hasLines ? 'line' : 'row']: place, ...rest})}\n`)
+      .map(({place, ...rest}) => `${stringifyJson({[this.file.source.hasLines ? 'line' : 'row']: place, ...rest})}\n`)
     return Buffer.from(lines.join(''))
   }
 
@@ -125,7 +131,7 @@ export class ImportLedger {
     if (bytes.length === 0) return length
     let file = this.#files.get(path)
     if (file === undefined) {
-      file = await this.options.disk.open(path, {create: true})
+      file = await this.env.disk.open(path, {create: true})
       this.#files.set(path, file)
       // An interrupted import may have written more than it remembers.
       await file.truncate(length)
@@ -135,12 +141,50 @@ export class ImportLedger {
   }
 }
 
-export function keysPathOf(statePath: string): string {
+/**
+ * Where an import begins: at the first row, or where an earlier one was interrupted. `mayBegin` says whether it may begin at the first
+ * row if there is no earlier one. Errors: GUARD_FAILED, NOT_FOUND.
+ */
+export async function startingState(
+  {disk, random}: Env,
+  {path, statePath, mayBegin}: {path: string; statePath: string | null; mayBegin: boolean},
+  {resume, startsAgain}: ImportOptions,
+): Promise<ImportState> {
+  const earlier = statePath === null ? null : await readImportState(disk, statePath)
+  if (earlier !== null) {
+    if ((resume || earlier.rows === 0) && earlier.content === (await contentOf(disk, path))) return earlier
+    if (resume) {
+      throw new CodedError('GUARD_FAILED', sentence`${path} has changed since its import was interrupted`, {
+        hint: sentence`import it from the beginning with --force=unfinished`,
+      })
+    }
+    if (!startsAgain) {
+      throw new CodedError('GUARD_FAILED', sentence`an import of ${path} was interrupted after ${earlier.rows} rows`, {
+        hint: sentence`continue it with --resume, or begin again with --force=unfinished`,
+      })
+    }
+  } else if (!mayBegin) {
+    throw new CodedError('NOT_FOUND', sentence`no import of ${path} into this space was interrupted`, {
+      hint: sentence`leave out --resume`,
+    })
+  }
+  const idPrefix = `${Buffer.from(random.bytes(5)).toString('hex')}-`
+  const content = statePath === null ? '' : await contentOf(disk, path)
+  return {rows: 0, refused: 0, refusedBytes: 0, keyBytes: 0, idPrefix, content}
+}
+
+async function contentOf(disk: Disk, path: string): Promise<string> {
+  const {head, bytes, close} = await openBytes(disk, path)
+  await close()
+  return `${bytes.total}-${createHash('sha256').update(head).digest('hex').slice(0, 16)}`
+}
+
+function keysPathOf(statePath: string): string {
   return `${statePath}.keys`
 }
 
 /** Null if there is none. The keys of the rows so far may be missing: earlier versions kept none. */
-export async function readImportState(disk: Disk, path: string): Promise<ImportState | null> {
+async function readImportState(disk: Disk, path: string): Promise<ImportState | null> {
   const value = await readTransferState(disk, path)
   if (!isObject(value) || typeof value.rows !== 'number') return null
   const keys = await disk.open(keysPathOf(path), {readOnly: true}).catch(() => null)

@@ -26,10 +26,8 @@ export interface ImportedFile extends Omit<ImportRow, 'written' | 'replaced'> {
 
 /** Ends the import of all files of a command. */
 export async function importTotals(disk: Disk, files: readonly ImportedFile[]): Promise<Listing<ImportRow>> {
-  const counts = await countReplaced(
-    disk,
-    files.map(({keys}) => keys),
-  )
+  const keyFiles = files.map(({keys}) => keys)
+  const counts = await countReplaced(disk, keyFiles)
   const warnings: Text[] = []
   const totals = files.map(({file, rows, refused, seconds, perSecond, refusedFile, keys}, at): ImportRow => {
     const replaced = counts[at] ?? 0

@@ -16,9 +16,9 @@ export interface OpenedFile {
   close(): Promise<void>
 }
 
-/** `input` is standard input, which is read if `path` is `-`. Errors: NOT_FOUND; USAGE, also if there are no rows. */
+/** `input` is stdin, which is read if `path` is `-`. Errors: NOT_FOUND; USAGE, also if there are no rows. */
 export async function openFile(
-  env: Pick<Env, 'disk' | 'random'>,
+  env: Env,
   path: string,
   reading: ReadingOptions,
   input: AsyncIterable<Uint8Array> | null,

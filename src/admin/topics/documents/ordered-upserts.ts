@@ -1,5 +1,5 @@
 /**
- * Writes rows with the same id in the order of the file, while other batches are under way at the same time.
+ * Writes rows with the same id in the order of the file, while other batches are in flight at the same time.
  *
  * A batch waits for the earlier ones that have one of its ids. No request has an id twice, because a router gives all documents
  * with one id the result of the last.
@@ -8,7 +8,7 @@ import type {BuiltDocument} from './document-builder.js'
 import type {RefusedDocument, UpsertCalls} from './upsert-calls.js'
 
 export class OrderedUpserts {
-  /** The last batch under way that has an id. */
+  /** The last batch in flight that has an id. */
   readonly #lastById = new Map<string, Promise<unknown>>()
 
   constructor(private readonly calls: Pick<UpsertCalls, 'upsert'>) {}

@@ -19,7 +19,7 @@ export interface Selection {
 
 /** One request takes fewer than 500 ids. */
 export const idsAtOnce = 400
-const pageSize = 5_000
+const idsPerPage = 5_000
 
 function bodyOf({db, space}: SpaceName, {filters, fields, hasVectors}: Selection): Record<string, unknown> {
   return {
@@ -130,7 +130,7 @@ export async function documentPage(
   calls: MasterCalls,
   space: SpaceName,
   selection: Selection,
-  {cursor, limit = pageSize}: {readonly cursor: string | null; readonly limit?: number},
+  {cursor, limit}: {readonly cursor: string | null; readonly limit: number},
 ): Promise<DocumentPage> {
   // the leader has every write that was acknowledged before
   const body = {...bodyOf(space, selection), load_balance: 'leader', limit, ...(cursor === null ? {} : {cursor})}
@@ -145,28 +145,24 @@ export async function documentPage(
   return {documents: objectsAmong(documents), cursor: typeof next === 'string' ? next : null}
 }
 
-async function* documentPages(
-  calls: MasterCalls,
-  space: SpaceName,
-  selection: Selection,
-): AsyncGenerator<readonly DocumentRecord[]> {
+/** The ids of all documents that match. */
+async function* idPages(calls: MasterCalls, space: SpaceName, filters: unknown): AsyncGenerator<readonly string[]> {
+  const onlyIds = {filters, fields: ['_id'], hasVectors: false}
   let cursor: string | null = null
   do {
-    const page: DocumentPage = await documentPage(calls, space, selection, {cursor})
-    yield page.documents
+    const page: DocumentPage = await documentPage(calls, space, onlyIds, {cursor, limit: idsPerPage})
+    yield page.documents.map(({_id: id}) => String(id))
     cursor = page.cursor
   } while (cursor !== null)
 }
 
 export async function countDocuments(calls: MasterCalls, space: SpaceName, filters: unknown): Promise<number> {
   let documents = 0
-  for await (const page of documentPages(calls, space, {filters, fields: ['_id'], hasVectors: false})) {
-    documents += page.length
-  }
+  for await (const page of idPages(calls, space, filters)) documents += page.length
   return documents
 }
 
-/** Documents that are chosen at random, each with the same probability. */
+/** Chooses documents by reservoir sampling, so each has the same probability. */
 export async function sampleDocuments(
   calls: MasterCalls,
   space: SpaceName,
@@ -174,10 +170,10 @@ export async function sampleDocuments(
 ): Promise<readonly DocumentRecord[]> {
   const ids: string[] = []
   let seen = 0
-  for await (const page of documentPages(calls, space, {...selection, fields: ['_id'], hasVectors: false})) {
-    for (const {_id: id} of page) {
+  for await (const page of idPages(calls, space, selection.filters)) {
+    for (const id of page) {
       const place = seen++ < count ? ids.length : random.below(seen)
-      if (place < count) ids[place] = String(id)
+      if (place < count) ids[place] = id
     }
   }
   return getDocuments(calls, space, ids, {...selection, filters: null})

@@ -2,6 +2,7 @@
  * Proposes a space for the rows of a file: a type for each column, an index where a filter may want one, and the dimension and metric of
  * the vectors. Pure, except that the number of servers is passed in.
  */
+
 import {isObject} from '../../../entity/json.js'
 import {sentence} from '../../../entity/sentence.js'
 import {CodedError} from '../../../errors/coded-error.js'
@@ -9,6 +10,7 @@ import {Decimal} from '../../../formats/decimal.js'
 import type {Row} from '../../../formats/row-source.js'
 import {isNumberCell, standsForNothing, vectorReader} from './cell-value.js'
 import {numbered} from './column-match.js'
+import type {ImportOptions} from './import-options.js'
 import {vectorArray} from './vector-writer.js'
 import {writtenDate} from './written-date.js'
 import {type DecimalSign, decimalSignIn, writtenNumber} from './written-number.js'
@@ -28,16 +30,11 @@ export interface ProposedSpace {
   readonly fields: readonly ProposedField[]
 }
 
-export interface ProposalInput {
+export interface ProposalInput extends Pick<ImportOptions, 'map' | 'skip' | 'decimal'> {
   readonly space: string
   readonly path: string
   readonly columns: readonly string[]
   readonly rows: readonly Row[]
-  /** Column names by field names. */
-  readonly map: ReadonlyMap<string, string>
-  readonly skip: readonly string[]
-  /** The decimal sign that the operator named. */
-  readonly decimal: DecimalSign | null
   /** The first vectors of a file of their own, and the field that they are for. */
   readonly vectors: {readonly field: string; readonly sample: readonly ArrayLike<unknown>[]} | null
   readonly servers: number
@@ -57,9 +54,10 @@ const lengthTolerance = 0.01
 export function proposeSpace(input: ProposalInput): ProposedSpace {
   const {space, path, columns, rows, map, skip, vectors, servers} = input
   const nameByColumn = new Map([...map].map(([field, column]) => [column, field]))
-  const vectorStems = stemsOf(input)
+  const numberedVectors = vectorColumns(input)
+  const elements = new Set(numberedVectors.flatMap(({parts}) => parts))
   const fields: ProposedField[] = []
-  for (const {column, parts} of vectorStems.whole) {
+  for (const {column, parts} of numberedVectors) {
     const sample = rows.map(({cells}) => parts.map((part) => Number(cells[columns.indexOf(part)])))
     fields.push(vectorField(nameByColumn.get(column) ?? nameByColumn.get(`${column}*`) ?? (column || 'vector'), sample))
   }
@@ -68,7 +66,7 @@ export function proposeSpace(input: ProposalInput): ProposedSpace {
   const scalars = columns.flatMap((column, at) => {
     const name = nameByColumn.get(column) ?? column
     const isId = name === '_id' || name === 'id' || name === idName
-    if (column === '' || isId || skip.includes(column) || vectorStems.parts.has(column)) return []
+    if (column === '' || isId || skip.includes(column) || elements.has(column)) return []
     const all = rows.filter(({fault}) => fault === undefined).map((row) => row.cells[at])
     return [{name: validName(name), all, cells: all.filter((cell) => !isAbsent(cell))}]
   })
@@ -80,30 +78,22 @@ export function proposeSpace(input: ProposalInput): ProposedSpace {
       hint: sentence`if they are in a file of their own, add --vectors FILE`,
     })
   }
-  return {
-    name: space,
-    partition_num: Math.max(1, servers),
-    replica_num: Math.min(replicasMax, Math.max(1, servers)),
-    fields,
-  }
+  const partitions = Math.max(1, servers)
+  return {name: space, partition_num: partitions, replica_num: Math.min(replicasMax, partitions), fields}
 }
 
 /** Columns that are numbered from 0 or 1 are one vector. */
-function stemsOf({columns, rows, map, vectors}: ProposalInput): {
-  whole: {column: string; parts: readonly string[]}[]
-  parts: ReadonlySet<string>
-} {
+function vectorColumns({columns, rows, map, vectors}: ProposalInput): {column: string; parts: readonly string[]}[] {
   const stems = new Set(columns.flatMap((column) => /^(.*?)[._\-[ ]*\d+\]?$/.exec(column)?.[1] ?? []))
   const first = rows.find(({fault}) => fault === undefined)?.cells ?? []
   const hasVector = vectors !== null || first.some((cell) => (numbersIn(cell)?.length ?? 0) > 1)
   const mapped = new Set([...map.values()].map((column) => column.replace(/\*$/, '')))
-  const whole = [...stems].flatMap((column) => {
+  return [...stems].flatMap((column) => {
     const parts = numbered(columns, column)
     // two or three columns such as address1 and address2 are no vector
     const partsMin = hasVector && !mapped.has(column) ? secondVectorColumnsMin : 4
     return parts === null || parts.length < partsMin ? [] : [{column, parts}]
   })
-  return {whole, parts: new Set(whole.flatMap(({parts}) => parts))}
 }
 
 /** The decimal sign that any column of numbers proves. */
@@ -239,7 +229,7 @@ function isAbsent(cell: unknown): boolean {
   return cell === undefined || cell === null || (typeof cell === 'string' && cell.trim() === '')
 }
 
-/** Field names have fewer signs than headers. The import finds the column again, because it ignores signs and spaces. */
+/** Field names allow fewer characters than headers. The import finds the column again, because it ignores punctuation and spaces. */
 function validName(name: string): string {
   const plain = name
     .trim()

@@ -11,9 +11,9 @@ import type {Clock} from '../../../env/clock.js'
 import {CodedError} from '../../../errors/coded-error.js'
 import {errorNameOf} from '../../../errors/codes.js'
 import {passingErrors} from '../../../errors/passing-errors.js'
-import {type HttpReply, type HttpTls, httpCall} from '../../session/http-call.js'
+import {type HttpReply, httpCall} from '../../session/http-call.js'
 import {objectsAmong} from '../../session/loose-json.js'
-import {envelopeIn, refusedAccount} from '../../session/master-calls.js'
+import {envelopeIn, type MasterCallsOptions, refusedAccount} from '../../session/master-calls.js'
 import type {SpaceName} from '../entities/space-row.js'
 import type {BuiltDocument} from './document-builder.js'
 import type {UpsertWindow} from './upsert-window.js'
@@ -23,13 +23,11 @@ export interface RefusedDocument {
   readonly reason: Text
 }
 
-export interface UpsertCallsOptions extends SpaceName {
+export interface UpsertCallsOptions
+  extends SpaceName,
+    Pick<MasterCallsOptions, 'user' | 'password' | 'tls' | 'signal'> {
   /** URLs without a path. */
   readonly routers: readonly string[]
-  readonly user: string
-  readonly password: string
-  readonly tls: HttpTls | null
-  readonly signal: AbortSignal
   readonly clock: Clock
   readonly window: UpsertWindow
   /** Called when the cluster takes nothing for a moment, with its reason. */
@@ -37,17 +35,16 @@ export interface UpsertCallsOptions extends SpaceName {
 }
 
 /** How long the cluster may take no document before the import ends. */
-const patienceMs = 60_000
-const pauseMs = {first: 250, max: 5_000}
-const answerMs = 60_000
+const stallMsMax = 60_000
+const backoffMs = {first: 250, max: 5_000}
+const answerTimeoutMs = 60_000
 
 type Item = Readonly<Record<string, unknown>>
 
 type Answer =
   | {readonly type: 'taken'; readonly itemById: ReadonlyMap<unknown, Item>}
-  | {readonly type: 'delayed'; readonly reason: string; readonly waitMs: number | null}
-  | {readonly type: 'refused'; readonly reason: string}
-  | {readonly type: 'too large'}
+  | {readonly type: 'delayed'; readonly reason: string}
+  | {readonly type: 'refused'; readonly reason: Text}
 
 export class UpsertCalls {
   readonly #headers: Readonly<Record<string, string>>
@@ -57,8 +54,7 @@ export class UpsertCalls {
 
   constructor(private readonly options: UpsertCallsOptions) {
     const {user, password, db, space, clock} = options
-    const authorization = basicAuth(user, password)
-    this.#headers = {authorization, 'content-type': 'application/json'}
+    this.#headers = {authorization: basicAuth(user, password), 'content-type': 'application/json'}
     this.#head = `{"db_name":${JSON.stringify(db)},"space_name":${JSON.stringify(space)},"documents":[`
     this.#takenAtMs = clock.nowMs()
   }
@@ -67,34 +63,26 @@ export class UpsertCalls {
   async upsert(documents: readonly BuiltDocument[]): Promise<RefusedDocument[]> {
     let left = documents
     const refused: RefusedDocument[] = []
-    for (let pause = pauseMs.first; left.length > 0; pause = Math.min(pause * 2, pauseMs.max)) {
+    for (let pause = backoffMs.first; left.length > 0; pause = Math.min(pause * 2, backoffMs.max)) {
       const answer = await this.#send(left)
-      if (answer.type === 'refused' || answer.type === 'too large') {
-        const [document] = left
-        if (left.length > 1 || document === undefined) return [...refused, ...(await this.#halves(left))]
-        const reason = answer.type === 'refused' ? answer.reason : sentence`it is larger than a request may be`
-        return [...refused, {document, reason}]
+      if (answer.type === 'refused') return [...refused, ...(await this.#bisect(left, answer.reason))]
+      if (answer.type === 'delayed') {
+        await this.#wait(pause, answer.reason)
+        continue
       }
-      if (answer.type === 'taken') {
-        const delayed: BuiltDocument[] = []
-        let reason = ''
-        for (const document of left) {
-          const fault = itemFault(answer.itemById.get(document.id))
-          if (fault === null) continue
-          if (fault.isPassing) {
-            delayed.push(document)
-            reason = fault.reason
-          } else refused.push({document, reason: fault.reason})
-        }
-        if (delayed.length < left.length) this.#takenAtMs = this.options.clock.nowMs()
-        left = delayed
-        if (left.length > 0) await this.#wait(pause, reason)
-      } else await this.#wait(answer.waitMs ?? pause, answer.reason)
+      const faults = left.flatMap((document) => itemFault(document, answer.itemById.get(document.id)) ?? [])
+      const delayed = faults.filter(({isTransient}) => isTransient)
+      refused.push(...faults.filter(({isTransient}) => !isTransient))
+      if (delayed.length < left.length) this.#takenAtMs = this.options.clock.nowMs()
+      left = delayed.map(({document}) => document)
+      const last = delayed.at(-1)
+      if (last !== undefined) await this.#wait(pause, last.reason)
     }
     return refused
   }
 
-  async #halves(documents: readonly BuiltDocument[]): Promise<RefusedDocument[]> {
+  async #bisect(documents: readonly BuiltDocument[], reason: Text): Promise<RefusedDocument[]> {
+    if (documents.length === 1) return documents.map((document) => ({document, reason}))
     const middle = Math.ceil(documents.length / 2)
     return [...(await this.upsert(documents.slice(0, middle))), ...(await this.upsert(documents.slice(middle)))]
   }
@@ -102,10 +90,10 @@ export class UpsertCalls {
   async #wait(ms: number, reason: string): Promise<void> {
     const {clock, signal, window, onWait} = this.options
     window.slowDown()
-    if (clock.nowMs() - this.#takenAtMs > patienceMs) {
+    if (clock.nowMs() - this.#takenAtMs > stallMsMax) {
       throw new CodedError(
         'SERVICE_UNAVAILABLE',
-        sentence`the cluster has taken no documents for ${patienceMs / 1_000} s: ${reason}`,
+        sentence`the cluster has taken no documents for ${stallMsMax / 1_000} s: ${reason}`,
       )
     }
     onWait(reason)
@@ -118,23 +106,23 @@ export class UpsertCalls {
     const body = `${this.#head}${documents.map(({json}) => json).join(',')}]}`
     const startedAtMs = clock.nowMs()
     try {
-      const url = `${router}/document/upsert?timeout=${answerMs}`
+      const url = `${router}/document/upsert?timeout=${answerTimeoutMs}`
       const reply = await httpCall(url, {method: 'POST', headers: this.#headers, body, tls, signal})
       window.noteAnswer((clock.nowMs() - startedAtMs) / documents.length)
       return answerIn(reply)
     } catch (thrown) {
       if (thrown instanceof CodedError) throw thrown
       signal.throwIfAborted()
-      return {type: 'delayed', reason: `${router}: ${(thrown as Error).message}`, waitMs: null}
+      return {type: 'delayed', reason: `${router}: ${(thrown as Error).message}`}
     }
   }
 }
 
 function answerIn(reply: HttpReply): Answer {
   const {status, body} = reply
-  if (status === 413) return {type: 'too large'}
+  if (status === 413) return {type: 'refused', reason: sentence`it is larger than a request may be`}
   const envelope = envelopeIn(reply)
-  if (envelope === null) return {type: 'delayed', reason: `status ${status}: ${body.slice(0, 200)}`, waitMs: null}
+  if (envelope === null) return {type: 'delayed', reason: `status ${status}: ${body.slice(0, 200)}`}
   const {code, data, detail: reason} = envelope
   if (code === 0) {
     const items = objectsAmong(isObject(data) ? data.document_ids : [])
@@ -145,17 +133,20 @@ function answerIn(reply: HttpReply): Answer {
   if (status === 403) throw new CodedError('CONFIG_ERROR', reason)
   if (/err:\[(?:db|space)_not_exist\]/.test(reason)) throw new CodedError('NOT_FOUND', reason)
   // Code 1 with status 500 is a limit on requests or memory.
-  const isPassing =
+  const isTransient =
     status === 429 || status === 503 || status === 504 || passingErrors.has(name) || (code === 1 && status >= 500)
-  return isPassing ? {type: 'delayed', reason, waitMs: null} : {type: 'refused', reason: plain(reason)}
+  return isTransient ? {type: 'delayed', reason} : {type: 'refused', reason: plain(reason)}
 }
 
-function itemFault(item: Item | undefined): {reason: string; isPassing: boolean} | null {
-  if (item === undefined) return {reason: 'the answer of the router does not name the document', isPassing: true}
+/** Null if the document was written. */
+function itemFault(document: BuiltDocument, item: Item | undefined) {
+  if (item === undefined) {
+    return {document, reason: 'the answer of the router does not name the document', isTransient: true}
+  }
   if (item.code === undefined || item.code === 0) return null
   const reason = String(item.msg ?? `code ${item.code}`)
   const name = reason.slice(0, Math.max(0, reason.indexOf(':'))).toUpperCase()
-  return {reason: plain(reason), isPassing: item.outcome === 'unknown' || passingErrors.has(name)}
+  return {document, reason: plain(reason), isTransient: item.outcome === 'unknown' || passingErrors.has(name)}
 }
 
 /** Without the name of the error, and in words where Vearch has a number. */

@@ -1,5 +1,5 @@
 /**
- * How many batches are under way at the same time. The number grows while the cluster answers as quickly as it can, and shrinks when
+ * Limits the batches in flight. The limit grows while the cluster answers as quickly as it can, and shrinks when
  * answers slow down or the cluster asks for a pause.
  */
 
@@ -9,24 +9,35 @@ const slowFactor = {hold: 3, shrink: 8}
 
 export class UpsertWindow {
   #size = 4
-  #running = 0
+  readonly #running = new Set<Promise<void>>()
+  #failure: {readonly thrown: unknown} | null = null
   /** Milliseconds for each document of a batch. Forgets slowly, because a space gets slower as it grows. */
   #shortestMs = Number.POSITIVE_INFINITY
   readonly #waiting: (() => void)[] = []
 
-  get size(): number {
-    return this.#size
+  /** Waits for a free place, and starts `send` without waiting for its end. Errors: the first of an earlier `send`. */
+  async start(send: () => Promise<void>): Promise<void> {
+    while (this.#running.size >= Math.floor(this.#size))
+      await new Promise<void>((resolve) => this.#waiting.push(resolve))
+    this.throwIfFailed()
+    const work = send()
+      .catch((thrown: unknown) => {
+        this.#failure ??= {thrown}
+      })
+      .finally(() => {
+        this.#running.delete(work)
+        this.#wake()
+      })
+    this.#running.add(work)
   }
 
-  /** Resolves when one more batch may be sent. Each needs a `leave`. */
-  async enter(): Promise<void> {
-    while (this.#running >= Math.floor(this.#size)) await new Promise<void>((resolve) => this.#waiting.push(resolve))
-    this.#running++
+  /** Resolves when no batch is in flight. */
+  async settled(): Promise<void> {
+    await Promise.all(this.#running)
   }
 
-  leave(): void {
-    this.#running--
-    this.#wake()
+  throwIfFailed(): void {
+    if (this.#failure !== null) throw this.#failure.thrown
   }
 
   noteAnswer(msForEach: number): void {

@@ -24,7 +24,7 @@ const named = [
   ),
   withTime('(?:\\p{L}{3,9}\\.?,? )?(?<name>\\p{L}{3,9})\\.? (?<day>\\d{1,2})(?:st|nd|rd|th)?,? (?<year>\\d{4})'),
 ]
-/** In German and many other languages, points always stand behind the day first. */
+/** With dots, as in German and many other languages, the day always comes first. */
 const dayFirst = withTime('(?<day>\\d{1,2})\\.(?<month>\\d{1,2})\\.(?<year>\\d{4})')
 const eitherFirst = withTime('(?<first>\\d{1,2})(?<sign>[/-])(?<second_>\\d{1,2})\\k<sign>(?<year>\\d{4})')
 
@@ -58,15 +58,9 @@ export function writtenDate(written: string, order: DateOrder | null): string | 
 /** Seconds, or what only milliseconds, microseconds or nanoseconds can be: 1e11 seconds are in the year 5138. */
 function sinceEpoch(digits: string): string {
   const length = digits.replace('-', '').length
-  const [, nanos = 1n] =
-    (
-      [
-        [11, 1_000_000_000n],
-        [14, 1_000_000n],
-        [17, 1_000n],
-      ] as const
-    ).find(([max]) => length <= max) ?? []
-  return renderDate(BigInt(digits) * nanos)
+  if (length <= 11) return renderDate(BigInt(digits) * 1_000_000_000n)
+  if (length <= 14) return renderDate(BigInt(digits) * 1_000_000n)
+  return renderDate(BigInt(digits) * (length <= 17 ? 1_000n : 1n))
 }
 
 function monthNamed(name = ''): string | undefined {
