@@ -1,5 +1,5 @@
 import {keysOf} from '../../src/admin/topics/entities/master-request.js'
-import {deleteAlias} from '../../src/admin/topics/entities/requests.js'
+import {deleteNamed} from '../../src/admin/topics/entities/requests.js'
 import {RequestCommand} from '../../src/cli/command/request-command.js'
 import type {Result} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
@@ -10,6 +10,6 @@ export default class AliasDelete extends RequestCommand<typeof AliasDelete> {
   static override args = {name: string({description: 'alias', required: true})}
 
   async run(): Promise<Result<unknown>> {
-    return this.ask(deleteAlias(this.args.name, await keysOf(this.session)))
+    return this.ask(deleteNamed('alias', this.args.name, await keysOf(this.session)))
   }
 }

@@ -1,12 +1,8 @@
-import {
-  type BackupTaskRow,
-  carryOutTask,
-  createDbRequest,
-  restoreRequest,
-} from '../../src/admin/topics/backup/backup-requests.js'
+import {type BackupTaskRow, carryOutTask, restoreRequest} from '../../src/admin/topics/backup/backup-requests.js'
 import {backedUpSpaces} from '../../src/admin/topics/backup/list-backups.js'
 import {namedStorage} from '../../src/admin/topics/backup/storage.js'
 import {listDbs} from '../../src/admin/topics/entities/db-row.js'
+import {createDb} from '../../src/admin/topics/entities/requests.js'
 import {listSpaces, type SpaceName, spaceNamed} from '../../src/admin/topics/entities/space-row.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {storageFlags} from '../../src/cli/flags/storage-flags.js'
@@ -47,7 +43,7 @@ For a backup of another cluster, name that cluster with --of-cluster.`
     const {requestPlan, sendRequests} = await import('../../src/admin/topics/entities/master-request.js')
     const {db, wanted, present} = this.args.name.includes('/') ? this.#oneSpace() : await this.#wholeDb(store)
     const {rows: dbs} = await listDbs(await this.session.reading())
-    const first = dbs.some(({name}) => name === db) ? [] : [createDbRequest(db)]
+    const first = dbs.some(({name}) => name === db) ? [] : [{...createDb(db), action: 'backup restore'}]
     const tasks = wanted.map(({source, space}) => ({
       space,
       request: restoreRequest(space, storage, {cluster, source, version, replicas}),

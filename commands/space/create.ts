@@ -35,7 +35,7 @@ export default class SpaceCreate extends RequestCommand<typeof SpaceCreate> {
   }
 
   async #check(name: SpaceName, body: string): Promise<Result<CreationRow>> {
-    const {checkSpace} = await import('../../src/admin/topics/entities/check-space.js')
+    const {checkSpace} = await import('../../src/admin/topics/entities/creation-check.js')
     return shown(await checkSpace(this.session, name, body), creationView(this.words.catalogue))
   }
 }

@@ -1,5 +1,5 @@
 import {keysOf} from '../../src/admin/topics/entities/master-request.js'
-import {deleteUser} from '../../src/admin/topics/entities/requests.js'
+import {deleteNamed} from '../../src/admin/topics/entities/requests.js'
 import {RequestCommand} from '../../src/cli/command/request-command.js'
 import type {Result} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
@@ -10,6 +10,6 @@ export default class UserDelete extends RequestCommand<typeof UserDelete> {
   static override args = {name: string({description: 'name of the user', required: true})}
 
   async run(): Promise<Result<unknown>> {
-    return this.ask(deleteUser(this.args.name, await keysOf(this.session)))
+    return this.ask(deleteNamed('user', this.args.name, await keysOf(this.session)))
   }
 }

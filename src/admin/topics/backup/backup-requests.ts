@@ -7,7 +7,7 @@ import {sentence} from '../../../entity/sentence.js'
 import {CodedError} from '../../../errors/coded-error.js'
 import type {GuardedWriter} from '../../session/changes/guarded-writer.js'
 import type {Session} from '../../session/session.js'
-import {dbPath, type MasterRequest, requestLine, spacePath} from '../entities/master-request.js'
+import {type MasterRequest, requestLine, spacePath} from '../entities/master-request.js'
 import type {SpaceName} from '../entities/space-row.js'
 import type {NamedStorage} from './storage.js'
 
@@ -23,23 +23,20 @@ export interface BackupTaskRow {
   readonly ofBytes: number | null
 }
 
-/** How often a request is repeated after a master has died. */
-const repeatsMax = 5
+/** How often a request is retried after a master has died. */
+const retriesMax = 5
 const pollMs = 500
 const undoneWithinMs = 60_000
 
-export interface BackupWords {
+interface BackupChoices {
   readonly isFull: boolean
   readonly bytesPerSecond: number | undefined
   /** The master chooses one by default. */
   readonly version?: string | undefined
 }
 
-export function backupRequest(
-  {db, space}: SpaceName,
-  storage: NamedStorage,
-  {isFull, bytesPerSecond, version}: BackupWords,
-): MasterRequest {
+export function backupRequest({db, space}: SpaceName, storage: NamedStorage, choices: BackupChoices): MasterRequest {
+  const {isFull, bytesPerSecond, version} = choices
   const rate = bytesPerSecond === undefined ? {} : {bytes_per_second: bytesPerSecond}
   const named = version === undefined ? {} : {version_id: version}
   return {
@@ -48,18 +45,18 @@ export function backupRequest(
     method: 'POST',
     path: `/backup${spacePath(db, space)}`,
     body: {command: 'backup', backup_type: isFull ? 'full' : 'incremental', ...rate, ...named, ...storage.body},
-    destination: storage.address,
+    ...usingStorage(storage, bytesPerSecond !== undefined),
   }
 }
 
-export interface RestoreWords {
+interface RestoreChoices {
   readonly cluster: string | null
   readonly source: SpaceName
   readonly version: string | null
   readonly replicas: number | null
 }
 
-export function restoreRequest(target: SpaceName, storage: NamedStorage, from: RestoreWords): MasterRequest {
+export function restoreRequest(target: SpaceName, storage: NamedStorage, from: RestoreChoices): MasterRequest {
   const {cluster, source, version, replicas} = from
   return {
     action: 'backup restore',
@@ -72,7 +69,7 @@ export function restoreRequest(target: SpaceName, storage: NamedStorage, from: R
       ...(version === null ? {} : {version_id: version}),
       ...(replicas === null ? {} : {replica_num: replicas}),
     },
-    destination: storage.address,
+    ...usingStorage(storage, replicas !== null || source.db !== target.db || source.space !== target.space),
   }
 }
 
@@ -83,14 +80,15 @@ export function deleteBackupRequest({db, space}: SpaceName, version: string, sto
     method: 'DELETE',
     path: `/backup${spacePath(db, space)}/versions/${encodeURIComponent(version)}`,
     body: storage.body,
-    destination: storage.address,
+    ...usingStorage(storage, false),
     isDestructive: true,
   }
 }
 
-export const createDbRequest = (db: string): MasterRequest => ({
-  ...{action: 'backup restore', step: `create db ${db}`, method: 'POST', path: dbPath(db)},
-})
+/** `hasOwnOptions` says whether the request has other keys that only the masters of this program read. */
+function usingStorage(storage: NamedStorage, hasOwnOptions: boolean): Pick<MasterRequest, 'destination' | 'needs'> {
+  return {destination: storage.address, needs: hasOwnOptions || !storage.isPlainBucket ? ['backupOptions'] : []}
+}
 
 /** Called when a part is done, or has to be repeated for this reason. */
 export type OnTaskProgress = (row: BackupTaskRow, waitsFor: string) => void
@@ -105,10 +103,10 @@ export async function carryOutTask(
   const masters = await session.masters()
   const task = request.action === 'backup create' ? 'backup' : 'restore'
   let body = request.body as Readonly<Record<string, unknown>>
-  for (let repeats = 0; ; repeats++) {
+  for (let retries = 0; ; retries++) {
     const {action, method, path} = request
     const {value} = await writer.request({action, request: requestLine(request)}, () =>
-      repeats === 0 ? masters.call(method, path, body) : whenUndone(session, () => masters.call(method, path, body)),
+      retries === 0 ? masters.call(method, path, body) : whenUndone(session, () => masters.call(method, path, body)),
     )
     const version = isObject(value.data) ? String(value.data.version_id) : ''
     const progressPath =
@@ -116,9 +114,9 @@ export async function carryOutTask(
         ? `/backup${spacePath(db, space)}/versions/${encodeURIComponent(version)}/progress`
         : `/restore${spacePath(db, space)}/progress`
     const read = async () => rowOf(task, `${db}/${space}`, (await masters.get(progressPath)).data)
-    const {row, error, isInterrupted} = await ended(session, read, onProgress)
+    const {row, error, isInterrupted} = await session.onItsOwnTime(() => ended(session, read, onProgress))
     if (row.status === 'completed') return row
-    if (!isInterrupted || repeats === repeatsMax) {
+    if (!isInterrupted || retries === retriesMax) {
       const lacksServers = task === 'restore' && error.startsWith('master_ps_not_enough_select')
       throw new CodedError('INTERNAL_ERROR', sentence`the ${task} of ${db}/${space} has failed: ${error}`, {
         ...(lacksServers ? {hint: sentence`start more servers, or restore fewer replicas: --replicas 1`} : {}),
@@ -128,7 +126,7 @@ export async function carryOutTask(
   }
 }
 
-/** The half space of an interrupted restore is removed by another master, which takes a moment. */
+/** Retries while another master removes the incomplete space of an interrupted restore. */
 async function whenUndone<T>(session: Session, call: () => Promise<T>): Promise<T> {
   const {clock} = session.env
   const startedAt = clock.nowMs()
@@ -152,25 +150,22 @@ interface SeenTask {
 
 /** Masters that do not answer for a while do not end the wait: the work may go on without them. */
 async function ended(session: Session, read: () => Promise<SeenTask>, onProgress: OnTaskProgress): Promise<SeenTask> {
-  const {clock} = session.env
-  return session.onItsOwnTime(async () => {
-    for (let shown = ''; ; ) {
-      session.signal.throwIfAborted()
-      const seen = await read().catch((thrown: unknown) => {
-        if (thrown instanceof CodedError && thrown.errorName === 'SERVICE_UNAVAILABLE') return null
-        throw thrown
-      })
-      if (seen !== null) {
-        const {row, waitsFor} = seen
-        const tenths = Math.floor(((row.bytes ?? 0) / (row.ofBytes || 1)) * 10)
-        const news = `${row.done} ${tenths} ${waitsFor}`
-        if (news !== shown && row.of > 0) onProgress(row, waitsFor)
-        shown = news
-        if (row.status !== 'running') return seen
-      }
-      await clock.sleep(pollMs, session.signal)
+  for (let shown = ''; ; ) {
+    session.signal.throwIfAborted()
+    const seen = await read().catch((thrown: unknown) => {
+      if (thrown instanceof CodedError && thrown.errorName === 'SERVICE_UNAVAILABLE') return null
+      throw thrown
+    })
+    if (seen !== null) {
+      const {row, waitsFor} = seen
+      const tenths = Math.floor(((row.bytes ?? 0) / (row.ofBytes || 1)) * 10)
+      const news = `${row.done} ${tenths} ${waitsFor}`
+      if (news !== shown && row.of > 0) onProgress(row, waitsFor)
+      shown = news
+      if (row.status !== 'running') return seen
     }
-  })
+    await session.env.clock.sleep(pollMs, session.signal)
+  }
 }
 
 function rowOf(task: BackupTaskRow['task'], space: string, data: unknown): SeenTask {

@@ -141,9 +141,7 @@ async function namesOf(store: ObjectStore, wanted: WantedBackups): Promise<Backu
 function noBackups(store: ObjectStore, {cluster, db, space, version}: WantedBackups): CodedError {
   const what = [cluster, db, space, version].filter((part) => part !== null).join('/')
   const text = what === '' ? sentence`no backup in ${store.place}` : sentence`no backup of ${what} in ${store.place}`
-  return new CodedError('NOT_FOUND', text, {
-    hint: sentence`to see what is there: vearchctl backup list --from …`,
-  })
+  return new CodedError('NOT_FOUND', text, {hint: sentence`to see what is there: vearchctl backup list --from …`})
 }
 
 function timeOf(ms: number): string {

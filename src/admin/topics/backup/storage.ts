@@ -13,7 +13,7 @@ import {CodedError} from '../../../errors/coded-error.js'
 import {readText} from '../../session/text-file.js'
 
 /** The flags beside the one that names the storage. */
-export interface StorageWords {
+interface StorageFlags {
   readonly endpoint?: string | undefined
   readonly region?: string | undefined
   /** A file in the format of `~/.aws/credentials`, of which the first profile is read. */
@@ -33,6 +33,8 @@ export interface NamedStorage {
   readonly body: object
   /** For the journal; it has no credentials. */
   readonly address: string
+  /** Whether it is a bucket without a prefix, the only storage that Vearch knows. */
+  readonly isPlainBucket: boolean
   /** For reading it from here. */
   readonly store: ObjectStore
 }
@@ -40,17 +42,23 @@ export interface NamedStorage {
 /** Errors: USAGE, NOT_FOUND. */
 export async function namedStorage(
   place: string,
-  words: StorageWords,
+  flags: StorageFlags,
   env: Env,
   variables: StorageVariables,
 ): Promise<NamedStorage> {
-  const storage = await storageAt(place, words, env, variables)
-  return {body: storageBody(storage), address: storageAddress(storage), store: openObjectStore(storage, env)}
+  const storage = await storageAt(place, flags, env, variables)
+  const isPlainBucket = storage.kind === 's3' && storage.prefix === ''
+  return {
+    body: storageBody(storage),
+    address: storageAddress(storage),
+    isPlainBucket,
+    store: openObjectStore(storage, env),
+  }
 }
 
 async function storageAt(
   place: string,
-  {endpoint, region, credentials}: StorageWords,
+  {endpoint, region, credentials}: StorageFlags,
   {disk}: Env,
   variables: StorageVariables,
 ): Promise<BackupStorage> {
@@ -74,12 +82,8 @@ async function storageAt(
       hint: sentence`set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or name a file with --credentials`,
     })
   }
-  const where = {
-    endpoint: server.host,
-    isSecure: server.scheme === 'https',
-    region: region ?? (variables.AWS_REGION || 'us-east-1'),
-  }
-  return {kind: 's3', ...where, bucket, prefix, accessKey, secretKey}
+  const where = {endpoint: server.host, isSecure: server.scheme === 'https', bucket, prefix}
+  return {kind: 's3', ...where, region: region ?? (variables.AWS_REGION || 'us-east-1'), accessKey, secretKey}
 }
 
 function credentialsIn(text: string): {accessKey: string; secretKey: string} {

@@ -12,14 +12,9 @@ export interface AliasRow {
 
 export async function listAliases(meta: MetaReading, name: string | null = null): Promise<Listing<AliasRow>> {
   const metadata = await recordsUnder(meta, [meta.keys.aliasPrefix])
-  const rows = [...metadata.aliases.values()].map(
-    ({value: {name: alias, db_name: db, space_name: space}, modRevision}): AliasRow => ({
-      name: alias,
-      db,
-      space,
-      modRevision,
-    }),
-  )
+  const rows = [...metadata.aliases.values()].map(({value, modRevision}): AliasRow => {
+    return {name: value.name, db: value.db_name, space: value.space_name, modRevision}
+  })
   return oneOf({rows, source: sourceOf(meta), warnings: brokenWarnings(metadata)}, name, 'alias', meta)
 }
 
@@ -33,14 +28,11 @@ export interface UserRow {
 
 export async function listUsers(meta: MetaReading, name: string | null = null): Promise<Listing<UserRow>> {
   const metadata = await recordsUnder(meta, [meta.keys.userPrefix])
-  const rows = [...metadata.users.values()].map(
-    ({value: {name: user, role_name: role = null, password = ''}, modRevision}): UserRow => ({
-      name: user,
-      role,
-      password: password === '' ? 'none' : password.startsWith('scrypt') ? 'hashed' : 'plain',
-      modRevision,
-    }),
-  )
+  const rows = [...metadata.users.values()].map(({value, modRevision}): UserRow => {
+    const {role_name: role = null, password = ''} = value
+    const stored = password.startsWith('scrypt') ? 'hashed' : 'plain'
+    return {name: value.name, role, password: password === '' ? 'none' : stored, modRevision}
+  })
   return oneOf({rows, source: sourceOf(meta), warnings: brokenWarnings(metadata)}, name, 'user', meta)
 }
 
@@ -57,13 +49,9 @@ export async function listRoles(meta: MetaReading, name: string | null = null): 
   const metadata = await recordsUnder(meta, [meta.keys.rolePrefix, meta.keys.userPrefix])
   const holders = (role: string) =>
     [...metadata.users.values()].filter(({value}) => value.role_name === role).map(({value}) => value.name)
-  const row = ({name: role, privileges}: Role, origin: RoleRow['origin'], modRevision: number | null): RoleRow => ({
-    name: role,
-    origin,
-    privileges,
-    users: holders(role),
-    modRevision,
-  })
+  const row = (role: Role, origin: RoleRow['origin'], modRevision: number | null): RoleRow => {
+    return {name: role.name, origin, privileges: role.privileges, users: holders(role.name), modRevision}
+  }
   const rows = [
     ...[...builtInRoles.values()].map((role) => row(role, 'built-in', null)),
     ...[...metadata.roles.values()].map(({value, modRevision}) => row(value, 'custom', modRevision)),

@@ -1,17 +1,24 @@
 /**
  * Predicts whether the masters would create a space, without asking them to. It finds every reason for which they would
- * refuse or wait, by the rules of Vearch, which the masters of this program share. Pure.
+ * refuse or wait, by the rules of Vearch, which the masters of this program share. Only `checkSpace` does I/O.
  */
+
 import type {NodeId} from '../../../entity/ids.js'
 import type {Server} from '../../../entity/server.js'
 import {isBeingCreated} from '../../../entity/space.js'
 import {planSpace, type SpacePlan, type SpaceRequest, spaceFault} from '../../../entity/space-request.js'
+import {HttpFault} from '../../../http/envelope.js'
+import {spaceRequest} from '../../../http/routes/master-bodies.js'
 import {eligibleServers, place} from '../../../master/spaces/placement.js'
 import {type Message, texts} from '../../messages/message.js'
-import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
+import type {Listing} from '../../session/listing.js'
+import type {Session} from '../../session/session.js'
+import {type ClusterSnapshot, originOf} from '../../snapshot/cluster-snapshot.js'
+import {collectSnapshot} from '../../snapshot/collect-snapshot.js'
 import {idsInUse} from '../../snapshot/ids-in-use.js'
 import {replicasByNode} from '../../snapshot/node-load.js'
 import {storeErrors} from '../../snapshot/states/conditions.js'
+import {createSpace} from './requests.js'
 import type {SpaceName} from './space-row.js'
 
 const say = texts({
@@ -55,12 +62,36 @@ export interface CreationRow {
 
 type Judged = Pick<CreationRow, 'verdict' | 'detail'>
 
-export function refusedSchema(fault: string): Judged {
+function refusedSchema(fault: string): Judged {
   return {verdict: 'refused', detail: say('creation.schema', {fault})}
 }
 
 const ok: Judged = {verdict: 'ok', detail: say('creation.ok')}
 const limitedReplicas = 3
+
+/**
+ * Checks whether a space could be created, without changing anything. The exit status is `guardFailed` if the request
+ * would be refused or delayed. Errors: USAGE, as in `createSpace`.
+ */
+export async function checkSpace(session: Session, name: SpaceName, text: string): Promise<Listing<CreationRow>> {
+  const {body} = createSpace(name, text)
+  const snapshot = await collectSnapshot(session)
+  const {request, fault} = parseRequest(body, name)
+  const rows = checkCreation(snapshot, name, request).map(
+    (row): CreationRow => (row.check === 'schema' && fault !== null ? {...row, ...refusedSchema(fault)} : row),
+  )
+  return {rows, source: originOf(snapshot), warnings: [], exit: isCreatable(rows) ? 'ok' : 'guardFailed'}
+}
+
+/** Parses the body as a master does: a field of the wrong type is refused before any other check. */
+function parseRequest(body: unknown, {space}: SpaceName): {request: SpaceRequest; fault: string | null} {
+  try {
+    return {request: spaceRequest(body), fault: null}
+  } catch (thrown) {
+    if (!(thrown instanceof HttpFault)) throw thrown
+    return {request: {name: space, fields: null}, fault: thrown.message}
+  }
+}
 
 export function checkCreation(snapshot: ClusterSnapshot, name: SpaceName, request: SpaceRequest): CreationRow[] {
   const isLimited = snapshot.config.answered
@@ -70,7 +101,7 @@ export function checkCreation(snapshot: ClusterSnapshot, name: SpaceName, reques
   const plan = fault === null ? planSpace(request) : null
   const rows: CreationRow[] = [
     {check: 'schema', subject: request.name, ...schema(fault, plan, isLimited)},
-    {check: 'db', subject: name.db, ...(dbIn(snapshot, name) === undefined ? noDb(name) : ok)},
+    {check: 'db', subject: name.db, ...existingDb(snapshot, name)},
     {check: 'name', subject: `${name.db}/${name.space}`, ...freeName(snapshot, name)},
     ...locks(snapshot, name),
     {check: 'masters', subject: 'masters', ...masters(snapshot)},
@@ -95,8 +126,8 @@ function dbIn({metadata}: ClusterSnapshot, {db}: SpaceName) {
   return [...metadata.dbs.values()].find(({value}) => value.name === db)?.value
 }
 
-function noDb({db}: SpaceName): Judged {
-  return {verdict: 'refused', detail: say('creation.noDb', {db})}
+function existingDb(snapshot: ClusterSnapshot, name: SpaceName): Judged {
+  return dbIn(snapshot, name) === undefined ? {verdict: 'refused', detail: say('creation.noDb', {db: name.db})} : ok
 }
 
 function freeName(snapshot: ClusterSnapshot, name: SpaceName): Judged {
@@ -123,9 +154,7 @@ function locks({metadata, leases}: ClusterSnapshot, {db}: SpaceName): CreationRo
 
 function masters({masters: asked}: ClusterSnapshot): Judged {
   if (asked.length === 0) return {verdict: 'doubtful', detail: say('creation.mastersNotAsked')}
-  return asked.some(({answered: hasAnswered}) => hasAnswered)
-    ? ok
-    : {verdict: 'waits', detail: say('creation.noMaster')}
+  return asked.some(({answered}) => answered) ? ok : {verdict: 'waits', detail: say('creation.noMaster')}
 }
 
 function store(snapshot: ClusterSnapshot): Judged {
@@ -154,36 +183,25 @@ function servers(snapshot: ClusterSnapshot, name: SpaceName, plan: SpacePlan): C
   const ids = idsInUse(snapshot).find(({sequence}) => sequence === 'partition')
   const all = [...metadata.servers].map(([id, {value}]): Server => ({...value, name: id}))
   const eligible = new Set(eligibleServers(all, wanted).map((server) => server.name))
-  const judged = all.map((server) => ({
-    server,
-    row: {
-      check: 'server',
-      subject: `node ${server.name}`,
-      ...(eligible.has(server.name)
-        ? serverVerdict(snapshot, server.name, load.get(server.name) ?? 0)
-        : {verdict: 'out', detail: exclusionReason(snapshot, server, wanted)}),
-    } satisfies CreationRow,
-  }))
-  const live = judged.flatMap(({server, row}) => (row.verdict === 'out' ? [] : [server]))
-  const partitions = plan.partitionNames.length
+  const rows = all.map((server): CreationRow => {
+    const judged: Judged = eligible.has(server.name)
+      ? serverVerdict(snapshot, server.name, load.get(server.name) ?? 0)
+      : {verdict: 'out', detail: exclusionReason(snapshot, server, wanted)}
+    return {check: 'server', subject: `node ${server.name}`, ...judged}
+  })
+  const live = all.filter((_, at) => rows[at]?.verdict !== 'out')
+  const size = {partitions: plan.partitionNames.length, replicas: plan.replica_num}
   const placement = place(live, load, {
     ...wanted,
-    partitions,
-    replicas: plan.replica_num,
+    ...size,
     antiAffinity: settings.antiAffinity,
     rotation: Math.max(ids?.last ?? 0, ids?.highest ?? 0),
   })
+  const nodes = placement.placed ? [...new Set(placement.assignment.flat())].sort((a, b) => a - b) : []
   const summary: Judged = placement.placed
-    ? {
-        verdict: 'ok',
-        detail: say('creation.placed', {
-          partitions,
-          replicas: plan.replica_num,
-          nodes: [...new Set(placement.assignment.flat())].sort((a, b) => a - b),
-        }),
-      }
+    ? {verdict: 'ok', detail: say('creation.placed', {...size, nodes})}
     : {verdict: 'refused', detail: say('creation.notPlaced', {reason: placement.reason})}
-  return [{check: 'servers', subject: plan.resource_name, ...summary}, ...judged.map(({row}) => row)]
+  return [{check: 'servers', subject: plan.resource_name, ...summary}, ...rows]
 }
 
 function serverVerdict({nodes, settings}: ClusterSnapshot, node: NodeId, replicas: number): Judged {

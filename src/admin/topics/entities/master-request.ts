@@ -11,7 +11,7 @@ import type {KeyValue} from '../../../meta/store.js'
 import {messageText} from '../../messages/message.js'
 import {changedRecordMessage, recordRead} from '../../session/changes/changed-record.js'
 import type {GuardedWriter} from '../../session/changes/guarded-writer.js'
-import {type Proposal, type ProposedStep, proposal} from '../../session/changes/proposal.js'
+import {type Proposal, proposal} from '../../session/changes/proposal.js'
 import type {HttpCall} from '../../session/http-call.js'
 import type {Listing} from '../../session/listing.js'
 import type {Capability} from '../../session/product/capabilities.js'
@@ -56,35 +56,12 @@ export function requestLine({method, path, destination}: MasterRequest): string 
 }
 
 export function requestPlan(requests: readonly MasterRequest[]): Proposal {
-  const [first] = requests
-  const steps = requests.map(
-    ({step, method, path, before = null, after = null}): ProposedStep => ({
-      step,
-      subject: `${method} ${path}`,
-      before,
-      after,
-    }),
-  )
+  const steps = requests.map(({step, method, path, before = null, after = null}) => {
+    return {step, subject: `${method} ${path}`, before, after}
+  })
   const isDestructive = requests.some((request) => request.isDestructive === true)
-  return proposal(first?.action ?? '', steps, {isDestructive, needs: [...new Set(requests.flatMap(needsOf))]})
-}
-
-function needsOf({needs = [], path, body}: MasterRequest): readonly Capability[] {
-  return path.startsWith('/backup/') && hasOwnBackupOptions(path, body) ? [...needs, 'backupOptions'] : needs
-}
-
-/** Whether a request for a backup has keys that only the masters of this program read. */
-function hasOwnBackupOptions(path: string, body: unknown): boolean {
-  if (!isObject(body)) return false
-  const {
-    s3_param: s3,
-    bytes_per_second: rate,
-    replica_num: replicas,
-    source_db_name: db,
-    source_space_name: space,
-  } = body
-  const isRenamed = space !== undefined && path !== `/backup${spacePath(String(db), String(space))}`
-  return !isObject(s3) || Boolean(s3.prefix) || rate !== undefined || replicas !== undefined || isRenamed
+  const needs = [...new Set(requests.flatMap((request) => request.needs ?? []))]
+  return proposal(requests[0]?.action ?? '', steps, {isDestructive, needs})
 }
 
 /**

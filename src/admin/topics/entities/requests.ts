@@ -22,7 +22,7 @@ export function deleteDb(name: string): MasterRequest {
  * space.
  */
 export function createSpace({db, space}: SpaceName, text: string): MasterRequest {
-  const body = jsonOf(text)
+  const body = schemaIn(text)
   if (body.name !== undefined && body.name !== space) {
     throw new CodedError('USAGE', `the schema names space ${String(body.name)}, not ${space}`)
   }
@@ -53,10 +53,7 @@ export function setReplicas({db, name, replicas, key}: SpaceRow, wanted: number)
   const by = Math.sign(wanted - replicas)
   return Array.from({length: Math.abs(wanted - replicas)}, (_, at) => ({
     action: 'space replicas set',
-    step:
-      by > 0
-        ? `add a replica to each partition of ${db}/${name}`
-        : `remove a replica from each partition of ${db}/${name}`,
+    step: `${by > 0 ? 'add a replica to' : 'remove a replica from'} each partition of ${db}/${name}`,
     method: 'POST',
     path: '/schedule/change_replicas',
     body: {db_name: db, space_name: name, method: by > 0 ? 0 : 1},
@@ -84,9 +81,11 @@ export function createAlias(name: string, {db, space}: SpaceName): MasterRequest
   return {action: 'alias create', step: `create alias ${name} for ${db}/${space}`, method: 'POST', path}
 }
 
-export function deleteAlias(name: string, keys: Keys): MasterRequest {
-  const path = `/alias/${encodeURIComponent(name)}`
-  return {action: 'alias delete', step: `delete alias ${name}`, method: 'DELETE', path, loses: [keys.alias(name)]}
+const routes = {alias: '/alias', user: '/users', role: '/roles'}
+
+export function deleteNamed(kind: keyof typeof routes, name: string, keys: Keys): MasterRequest {
+  const path = `${routes[kind]}/${encodeURIComponent(name)}`
+  return {action: `${kind} delete`, step: `delete ${kind} ${name}`, method: 'DELETE', path, loses: [keys[kind](name)]}
 }
 
 export function createUser(name: string, role: string, password: string): MasterRequest {
@@ -103,11 +102,6 @@ export function changePassword(name: string, password: string, old: string | nul
 export function changeRole(name: string, role: string): MasterRequest {
   const body = {name, role_name: role}
   return {action: 'user set-role', step: `give user ${name} the role ${role}`, method: 'PUT', path: '/users', body}
-}
-
-export function deleteUser(name: string, keys: Keys): MasterRequest {
-  const path = `/users/${encodeURIComponent(name)}`
-  return {action: 'user delete', step: `delete user ${name}`, method: 'DELETE', path, loses: [keys.user(name)]}
 }
 
 export function createRole(name: string, privileges: Readonly<Record<string, string>>): MasterRequest {
@@ -131,11 +125,6 @@ export function changePrivileges(
   }
 }
 
-export function deleteRole(name: string, keys: Keys): MasterRequest {
-  const path = `/roles/${encodeURIComponent(name)}`
-  return {action: 'role delete', step: `delete role ${name}`, method: 'DELETE', path, loses: [keys.role(name)]}
-}
-
 /** Parses `KEY=VALUE` words. A value that is valid JSON is parsed as such. Errors: USAGE. */
 export function assignments(words: readonly string[]): Record<string, unknown> {
   return Object.fromEntries(
@@ -157,26 +146,19 @@ function valueIn(text: string): unknown {
 
 const schemaExample = sentence`example: {"fields": [{"name": "vector", "type": "vector", "dimension": 128}], "partition_num": 1, "replica_num": 1}`
 
-function jsonOf(text: string): Readonly<Record<string, unknown>> {
-  const body = parsed(text)
-  if (isObject(body)) return body
-  throw new CodedError('USAGE', sentence`the schema is not a JSON object`, {hint: schemaExample})
-}
-
-function isFileName(text: string): boolean {
-  return /^[\w./~-]+$/.test(text)
-}
-
-/** Returns null for an empty text. */
-function parsed(text: string): unknown {
+function schemaIn(text: string): Readonly<Record<string, unknown>> {
   try {
-    return parseJson(text)
+    const body = parseJson(text)
+    if (isObject(body)) return body
   } catch (cause) {
     const fault = text.trim() === '' ? null : jsonFault(text)
-    if (fault === null) return null
-    throw new CodedError('USAGE', sentence`the schema is not JSON: line ${fault.line}: ${fault.text}`, {
-      cause,
-      hint: isFileName(text) ? sentence`to read it from a file: @${text}` : (fault.hint ?? schemaExample),
-    })
+    if (fault !== null) {
+      const isFileName = /^[\w./~-]+$/.test(text)
+      throw new CodedError('USAGE', sentence`the schema is not JSON: line ${fault.line}: ${fault.text}`, {
+        cause,
+        hint: isFileName ? sentence`to read it from a file: @${text}` : (fault.hint ?? schemaExample),
+      })
+    }
   }
+  throw new CodedError('USAGE', sentence`the schema is not a JSON object`, {hint: schemaExample})
 }

@@ -28,13 +28,8 @@ export async function spaceHealth(session: Session, text: string): Promise<Listi
   const spaces = objectsAmong(ofDb.spaces)
   const found = spaces.find(({name, space_name: longName}) => name === space || longName === space)
   if (found === undefined) {
-    throw new CodedError(
-      spaces.length === 0 && ofDb.space_num === undefined ? 'DB_NOT_EXIST' : 'SPACE_NOT_EXIST',
-      text,
-      {
-        hint: 'vearchctl space list',
-      },
-    )
+    const isDbMissing = spaces.length === 0 && ofDb.space_num === undefined
+    throw new CodedError(isDbMissing ? 'DB_NOT_EXIST' : 'SPACE_NOT_EXIST', text, {hint: 'vearchctl space list'})
   }
   const status = String(found.status ?? 'unknown')
   const row = {

@@ -1,9 +1,8 @@
 /** The limits that apply to a space: those of the cluster, and the space's partitions that accept no more documents. */
 import {defaultMemoryLimit, defaultRequestLimit, defaultSlowSearchIsolation} from '../../../entity/cluster-config.js'
-import {isObject} from '../../../entity/json.js'
 import {type MetaReading, sourceOf} from '../../../meta/reading.js'
 import type {Listing} from '../../session/listing.js'
-import {jsonOrNull} from '../../session/loose-json.js'
+import {objectOrNull} from '../../session/loose-json.js'
 import {readableRecord} from '../../session/records/records.js'
 import {showSpace} from './space-row.js'
 
@@ -32,14 +31,9 @@ export async function spaceLimits(meta: MetaReading, text: string): Promise<List
   const full: number[] = []
   for (const {id} of spaces.flatMap(({record}) => record.partitions)) {
     const kv = await meta.get(keys.partition(id))
-    if (kv !== null && isExhausted(kv.value)) full.push(id)
+    // A record that cannot be read counts as not exhausted.
+    if (objectOrNull(kv?.value ?? null)?.resourceExhausted === true) full.push(id)
   }
   rows.push({limit: 'partitions_resource_exhausted', value: full, origin: 'metadata'})
   return {rows, source: sourceOf(meta), warnings}
-}
-
-/** A record that cannot be read counts as not exhausted. */
-function isExhausted(value: Uint8Array): boolean {
-  const record = jsonOrNull(value)
-  return isObject(record) && record.resourceExhausted === true
 }

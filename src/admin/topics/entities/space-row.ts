@@ -5,7 +5,8 @@ import type {Space} from '../../../entity/space.js'
 import {CodedError} from '../../../errors/coded-error.js'
 import {type MetaReading, sourceOf} from '../../../meta/reading.js'
 import type {Listing} from '../../session/listing.js'
-import {brokenWarnings, named, recordsUnder} from '../../session/records/records.js'
+import {objectsAmong} from '../../session/loose-json.js'
+import {brokenWarnings, named, readableRecord, recordsUnder} from '../../session/records/records.js'
 
 export interface SpaceRow {
   readonly id: SpaceId
@@ -83,7 +84,7 @@ export async function showSchema(meta: MetaReading, text: string): Promise<Listi
   const rows = spaces.flatMap(({record: {fields, indexes = []}}) =>
     (fields as readonly unknown[]).filter(isObject).map((field): FieldRow => {
       const name = String(field.name)
-      const separateIndex = (indexes as readonly unknown[]).filter(isObject).find((index) => index.field_name === name)
+      const separateIndex = objectsAmong(indexes).find((index) => index.field_name === name)
       const index = isObject(field.index) ? field.index : (separateIndex ?? null)
       return {
         field: name,
@@ -95,4 +96,17 @@ export async function showSchema(meta: MetaReading, text: string): Promise<Listi
     }),
   )
   return {...rest, rows}
+}
+
+/** Errors: NOT_FOUND, USAGE, DATA_CORRUPT. */
+export async function getSpaceConfig(
+  meta: MetaReading,
+  text: string,
+): Promise<Listing<{readonly key: string; readonly value: unknown}>> {
+  const {rows: spaces, warnings} = await showSpace(meta, text)
+  const records = await Promise.all(spaces.map(({dbId, id}) => meta.get(meta.keys.spaceConfig(dbId, id))))
+  const rows = records.flatMap((kv) =>
+    kv === null ? [] : Object.entries(readableRecord(kv)).map(([key, value]) => ({key, value})),
+  )
+  return {rows, source: sourceOf(meta), warnings}
 }
