@@ -1,4 +1,4 @@
-import {type CaptureRow, Captures} from '../../../src/admin/topics/debug/capture/captures.js'
+import {type CaptureRow, listCaptures} from '../../../src/admin/topics/debug/capture/captures.js'
 import {BaseCommand} from '../../../src/cli/command/base-command.js'
 import {type Result, shown} from '../../../src/cli/output/view.js'
 import {captureView} from '../../../src/cli/views/capture-view.js'
@@ -10,7 +10,7 @@ export default class DebugCaptureStatus extends BaseCommand<typeof DebugCaptureS
   static override examples = ['<%= config.bin %> debug capture status']
 
   async run(): Promise<Result<CaptureRow>> {
-    const rows = await (await Captures.of(this.session)).list()
+    const rows = await listCaptures(this.session)
     return shown({rows, source: null, warnings: []}, captureView)
   }
 }

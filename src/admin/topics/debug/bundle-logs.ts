@@ -59,19 +59,12 @@ export async function bundledLogs(
   return (ids.length === 0 ? [...byNode.keys()] : ids).map((id) => {
     const answer = byNode.get(id)
     if (answer === undefined) throw new CodedError('NOT_FOUND', `${path} contains no logs of node ${id}`)
-    return sourceOf(id as NodeId, answer, filter)
-  })
-}
-
-function sourceOf(node: NodeId, answer: StoredAnswer<readonly LogLine[]>, filter: LogFilter): LogSource {
-  return {
-    name: `node ${node}`,
-    node,
-    read: async (position) => {
+    const read: LogSource['read'] = async (position) => {
       if (!answer.told)
         throw new CodedError('SERVICE_UNAVAILABLE', `its logs could not be fetched: ${answer.silence.detail}`)
       const wanted = answer.value.filter((line) => matchesLogFilter(line, filter))
       return {lines: position === null ? wanted : [], position: {}, strange: 0, cut: []}
-    },
-  }
+    }
+    return {name: `node ${id}`, node: id as NodeId, read}
+  })
 }

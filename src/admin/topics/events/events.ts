@@ -57,11 +57,7 @@ export async function* clusterEvents(session: Session, options: EventOptions): A
 }
 
 /** Returns the events in a bundle that a capture made. Errors: NOT_FOUND for any other file. */
-async function capturedEvents(
-  session: Session,
-  path: string,
-  since: EventOptions['since'],
-): Promise<readonly ClusterEvent[]> {
+async function capturedEvents(session: Session, path: string, since: EventsSince | null): Promise<ClusterEvent[]> {
   const {captureIn} = await import('../debug/capture/captured-timeline.js')
   const {captured} = await captureIn(session, path)
   const events = captured.samples.flatMap((sample) => sample.events)
@@ -94,11 +90,8 @@ async function* metadataEvents(session: Session, {since: wanted, signal}: EventO
 async function firstRevision(session: Session, agoMs: number): Promise<number | 'all'> {
   const {clock, disk} = session.env
   const journal = await (await session.journal()).changes(disk)
-  const before = await revisionBefore({
-    timeMs: clock.wallMs() - agoMs,
-    readingAt: (at) => session.readingAt(at),
-    journal,
-  })
+  const timeMs = clock.wallMs() - agoMs
+  const before = await revisionBefore({timeMs, readingAt: (at) => session.readingAt(at), journal})
   return before === null ? 'all' : before + 1
 }
 

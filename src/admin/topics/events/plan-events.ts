@@ -4,8 +4,8 @@ import {planStepMessage} from '../../plan/plan.js'
 import type {PlanEvent, PlanHistory, PlanJournal} from '../../plan/plan-journal.js'
 import type {ClusterEvent} from '../../snapshot/cluster-event.js'
 
-/** Other processes write the plans as files on this machine, so the files are read again at this interval. */
-const everyMs = 1_000
+/** Other processes write the plans as files on this machine, so the files are polled. */
+const pollMs = 1_000
 
 export interface PlanEventOptions {
   readonly catalogue: Catalogue
@@ -21,7 +21,7 @@ export async function* planEvents(
   const reported = new Map<string, number>()
   for (const {plan, events} of await journal.list()) reported.set(plan.id, events.length)
   while (!signal.aborted) {
-    await clock.sleep(everyMs, signal).catch(() => {})
+    await clock.sleep(pollMs, signal).catch(() => {})
     if (signal.aborted) return
     for (const history of await journal.list()) {
       const {plan, events} = history

@@ -9,7 +9,7 @@ import type {Session} from '../../session/session.js'
 import type {ClusterEvent} from '../../snapshot/cluster-event.js'
 import {registeredServers, rpcAddress} from '../nodes/registered.js'
 
-const everyMs = 1_000
+const pollMs = 1_000
 /** The number of rounds for which a server is skipped after it did not answer. */
 const roundsSkipped = 10
 
@@ -25,7 +25,7 @@ export async function* roleEvents(session: Session, signal: AbortSignal): AsyncG
   const nodes = await session.nodes()
   const readers = new Map<NodeId, Reader>()
   let servers: readonly NodeAddress[] = []
-  const newLines = async (address: NodeAddress): Promise<readonly LogLine[]> => {
+  const newEvents = async (address: NodeAddress): Promise<ClusterEvent[]> => {
     const reader = readers.get(address.id) ?? {position: null, roundsToSkip: 0}
     readers.set(address.id, reader)
     if (reader.roundsToSkip > 0) {
@@ -40,17 +40,14 @@ export async function* roleEvents(session: Session, signal: AbortSignal): AsyncG
       return []
     }
     reader.position = answer.value.position
-    return position === null ? [] : answer.value.lines
+    const lines = position === null ? [] : answer.value.lines
+    return lines.filter(({event}) => event === 'raft.role').map((line) => roleEvent(address.id, line))
   }
   while (!signal.aborted) {
     servers = await registered(session).catch(() => servers)
-    const parts = await Promise.all(
-      servers.map(async (address) => ({node: address.id, lines: await newLines(address).catch(() => [])})),
-    )
-    for (const {node, lines} of parts) {
-      for (const line of lines) if (line.event === 'raft.role') yield roleEvent(node, line)
-    }
-    await clock.sleep(everyMs, signal).catch(() => {})
+    const events = await Promise.all(servers.map((address) => newEvents(address).catch(() => [])))
+    yield* events.flat()
+    await clock.sleep(pollMs, signal).catch(() => {})
   }
 }
 

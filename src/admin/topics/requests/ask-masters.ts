@@ -1,8 +1,8 @@
 import {isObject} from '../../../entity/json.js'
-import type {ServedBy} from '../../../entity/request-record.js'
 import {sentence, type Text} from '../../../entity/sentence.js'
 import {CodedError} from '../../../errors/coded-error.js'
 import type {HttpCall} from '../../session/http-call.js'
+import {objectsAmong} from '../../session/loose-json.js'
 import type {MasterReply} from '../../session/master-calls.js'
 import type {Session} from '../../session/session.js'
 
@@ -20,36 +20,24 @@ export async function askMasters(
   try {
     return await masters.call(method, path, undefined, until)
   } catch (thrown) {
-    throw isUnknownRoute(thrown) ? unsupported(thrown) : thrown
+    // A master without the route answers 404 in plain text, which is not an answer of its API.
+    if (!(thrown instanceof CodedError) || !/status 404, not a master/.test(thrown.detail)) throw thrown
+    throw new CodedError('METHOD_NOT_IMPLEMENT', sentence`the masters do not know what the nodes are doing`, {
+      cause: thrown,
+      hint: sentence`they run an older version or original Vearch: vearchctl context test`,
+    })
   }
 }
 
-/** A master without the route answers 404 in plain text, which is not an answer of its API. */
-function isUnknownRoute(thrown: unknown): boolean {
-  return thrown instanceof CodedError && /status 404, not a master/.test(thrown.detail)
-}
-
-function unsupported(cause: unknown): CodedError {
-  return new CodedError('METHOD_NOT_IMPLEMENT', sentence`the masters do not know what the nodes are doing`, {
-    cause,
-    hint: sentence`they run an older version or original Vearch: vearchctl context test`,
-  })
-}
-
-/** Names the processes that did not answer. */
-export function unheardIn(data: unknown): (ServedBy & {readonly error: string})[] {
-  const errors = isObject(data) && Array.isArray(data.errors) ? (data.errors as readonly unknown[]) : []
-  return errors.filter(isObject).map(({role, node, error}) => ({
-    role: role === 'router' ? 'router' : 'ps',
-    node: String(node),
-    error: String(error),
-  }))
+/** The routers and servers that did not answer: their `role`, `node` and `error`. */
+export function unheardIn(data: unknown): Readonly<Record<string, unknown>>[] {
+  return objectsAmong(isObject(data) ? data.errors : [])
 }
 
 export function unheardWarnings(data: unknown): Text[] {
   return unheardIn(data).map(({role, node, error}) =>
-    role === 'ps'
-      ? sentence`no response from node ${node}: ${error}`
-      : sentence`no response from router ${node}: ${error}`,
+    role === 'router'
+      ? sentence`no response from router ${String(node)}: ${String(error)}`
+      : sentence`no response from node ${String(node)}: ${String(error)}`,
   )
 }

@@ -29,23 +29,18 @@ export interface ListedRequest {
 
 /** The longest first. Errors: those of `askMasters`. */
 export async function listRunning(session: Session): Promise<Listing<ListedRequest>> {
-  const {rows, ...listing} = await listed(session, '/requests')
-  return {...listing, rows: rows.toSorted((a, b) => b.ms - a.ms)}
+  return listed(session, '/requests', ({ms}) => ms)
 }
 
-/** The newest first. Errors: those of `askMasters`. */
+/** The one that ended last comes first. Errors: those of `askMasters`. */
 export async function listSlow(session: Session): Promise<Listing<ListedRequest>> {
-  const {rows, ...listing} = await listed(session, '/requests/slow')
-  return {...listing, rows: rows.toSorted((a, b) => endOf(b) - endOf(a))}
+  return listed(session, '/requests/slow', ({since, ms}) => Date.parse(since) + ms)
 }
 
-function endOf({since, ms}: ListedRequest): number {
-  return Date.parse(since) + ms
-}
-
-async function listed(session: Session, path: string): Promise<Listing<ListedRequest>> {
+async function listed(session: Session, path: string, rank: (row: ListedRequest) => number) {
   const {data, master} = await askMasters(session, path)
-  return {rows: requestsIn(data), source: `master ${master}`, warnings: unheardWarnings(data)}
+  const rows = requestsIn(data).sort((a, b) => rank(b) - rank(a))
+  return {rows, source: `master ${master}`, warnings: unheardWarnings(data)}
 }
 
 export function requestsIn(data: unknown): ListedRequest[] {

@@ -32,15 +32,12 @@ export function rateFigures(rates: Partial<RequestRates> | undefined): RateFigur
 /** Every router that is registered. Errors: those of `askMasters`. */
 export async function routerFigures(session: Session): Promise<Listing<RouterFigures>> {
   const {env, signal, options} = session
-  const {data, master} = await within(
-    (until) => askMasters(session, '/requests/rates?role=router', {until}),
-    {clock: env.clock},
-    {signal, nodeTimeoutMs: options.nodeTimeoutMs},
-  )
+  const ask = (until: AbortSignal) => askMasters(session, '/requests/rates?role=router', {until})
+  const {data, master} = await within(ask, env, {signal, nodeTimeoutMs: options.nodeTimeoutMs})
   const rates = isObject(data) && Array.isArray(data.rates) ? (data.rates as readonly (RequestRates & ServedBy)[]) : []
   const rows = [
     ...rates.map((each) => ({address: each.node, ...rateFigures(each)})),
-    ...unheardIn(data).map(({node}) => ({address: node, ...rateFigures(undefined)})),
+    ...unheardIn(data).map(({node}) => ({address: String(node), ...rateFigures(undefined)})),
   ]
   return {rows, source: `master ${master}`, warnings: unheardWarnings(data)}
 }

@@ -64,15 +64,12 @@ export function formatFindings(
       const message = isEntries ? say('upgrade.newerEntries') : say('upgrade.newerFormat', {what, from, to})
       return found('critical', message, 'vearchctl node list --columns id,role,version')
     }),
-    ...directories.flatMap(({directory, found: {log, files}}) => [
-      ...diskFindings(directory, 'log', log, own),
-      ...diskFindings(directory, 'files', files, own),
-    ]),
+    ...directories.flatMap((each) => [...diskFindings(each, 'log', own), ...diskFindings(each, 'files', own)]),
   ]
 }
 
-function diskFindings(directory: string, kind: 'log' | 'files', range: FoundFormats['log'], own: StoredFormats) {
-  const [what, to] = [names[kind], own[kind]]
+function diskFindings({directory, found: formats}: DirectoryFormats, kind: 'log' | 'files', own: StoredFormats) {
+  const [what, range, to] = [names[kind], formats[kind], own[kind]]
   if (range === null) return []
   if (range.to > to)
     return found('critical', say('upgrade.diskNewer', {what, directory, found: range.to, to}), 'vearchctl --version')

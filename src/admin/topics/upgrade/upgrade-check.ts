@@ -1,6 +1,6 @@
 /**
  * What a running cluster will go through when this version takes the place of the running one. Pure: the health, the
- * majorities, the configuration and the versions are judged by the same functions as in `health`, `node stop`, and
+ * quorums, the configuration and the versions are judged by the same functions as in `health`, `node stop`, and
  * `doctor`.
  *
  * Reading order: this file, format-changes, conversion-needs, upgrade-steps, check-upgrade (which asks the servers).
@@ -153,22 +153,21 @@ function byVersion(nodes: readonly RunningNode[]): RunningVersion[] {
 }
 
 function versionFindings(snapshot: ClusterSnapshot, nodes: readonly RunningNode[], own: string): Finding[] {
-  const newer = nodes.filter(({version}) => isNewer(version, own))
   const foreign = [...snapshot.nodes].filter(([, answer]) => answer.answered && answer.value.identity === null)
+  // A cluster of Vearch has versions of its own.
+  const newer = foreign.length > 0 ? [] : nodes.filter(({version}) => isNewer(version, own))
   return [
-    // A cluster of Vearch has versions of its own.
-    ...(foreign.length > 0 ? [] : newer).map(({version, subject}) => {
-      const message = say('upgrade.newer', {version, own})
-      return finding('newer', subject, message, 'vearchctl node list --columns id,role,version')
-    }),
+    ...newer.map(({version, subject}) =>
+      critical('newer', subject, say('upgrade.newer', {version, own}), 'vearchctl node list --columns id,role,version'),
+    ),
     ...foreign.map(([node]) =>
-      finding('foreign', ofNode(node), say('upgrade.foreign'), 'vearchctl documents import --help'),
+      critical('foreign', ofNode(node), say('upgrade.foreign'), 'vearchctl documents import --help'),
     ),
     ...findingsOf(vc128, snapshot),
   ]
 }
 
-function finding(code: string, subject: Subject, message: Finding['message'], next: string): Finding {
+function critical(code: string, subject: Subject, message: Message, next: string): Finding {
   return {code, severity: 'critical', subject, message, evidence: [], next}
 }
 
@@ -179,14 +178,12 @@ function isNewer(version: string, than: string): boolean {
   return ours?.length === theirs?.length && at >= 0 && (theirs?.[at] ?? 0) > (ours?.[at] ?? 0)
 }
 
-/** A restart is one more fault, which a cluster that is not well may not survive. */
+/** A restart is one more fault, which an unhealthy cluster may not survive. */
 function healthFindings({word, reasons}: Health): Finding[] {
   if (word === 'OK') return []
   const severity = word === 'CRITICAL' ? 'critical' : 'warning'
-  return reasons.map((message) => ({
-    ...{code: 'health', severity, subject: ofCluster, message},
-    ...{evidence: [], next: 'vearchctl doctor'},
-  }))
+  const next = 'vearchctl doctor'
+  return reasons.map((message) => ({code: 'health', severity, subject: ofCluster, message, evidence: [], next}))
 }
 
 const examplesMax = 5
@@ -203,12 +200,8 @@ function quorumFindings(snapshot: ClusterSnapshot, {nodes}: ServerProcess): Find
       ? shellCommand`vearchctl space replicas set ${spaceName(snapshot, few.space.value)} ${replicasWanted}`
       : `vearchctl why partition ${first.id}`
   const ids = lost.map(({id}) => id)
-  return [
-    {
-      ...{code: 'quorum', severity: 'warning', subject: ofNode(nodes[0] ?? 0), evidence: [], next},
-      message: say('upgrade.quorum', {count: lost.length, nodes: [...nodes], ...firstExamples(ids, examplesMax)}),
-    },
-  ]
+  const message = say('upgrade.quorum', {count: lost.length, nodes: [...nodes], ...firstExamples(ids, examplesMax)})
+  return [{code: 'quorum', severity: 'warning', subject: ofNode(nodes[0] ?? 0), evidence: [], next, message}]
 }
 
 /** Settings that the running version accepted without effect, and that have one from the restart on. */
@@ -219,9 +212,7 @@ export function changedKeys({config}: ClusterSnapshot, processes: readonly Serve
   return [
     ...(ps.monitor_port > 0 ? [note('ps.monitor_port', say('upgrade.key.monitor', {port: ps.monitor_port}))] : []),
     ...(router.ui ? [note('router.ui', say('upgrade.key.ui'))] : []),
-    ...(tracer === null || tracer.host === ''
-      ? []
-      : [note('tracer.host', say('upgrade.key.tracer', {host: tracer.host}))]),
+    ...(tracer?.host ? [note('tracer.host', say('upgrade.key.tracer', {host: tracer.host}))] : []),
   ]
 }
 

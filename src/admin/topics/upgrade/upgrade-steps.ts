@@ -20,9 +20,9 @@ export interface UpgradeStep {
 
 type Command = Omit<UpgradeStep, 'step'>
 
-const wellAgainWithin = (minutes: number) => `vearchctl health --wait ok --timeout ${minutes}m`
+const waitForHealth = (minutes: number) => `vearchctl health --wait ok --timeout ${minutes}m`
 const restartMinutes = 5
-const wellAgain = wellAgainWithin(restartMinutes)
+const healthCheck = waitForHealth(restartMinutes)
 /** A conversion may take this many times as long as was estimated. */
 const conversionMargin = 3
 
@@ -48,7 +48,7 @@ export function upgradeSteps(
       .filter((host) => !mastersElsewhere.has(host))
       .flatMap((machine): Command[] => [
         {command: 'systemctl restart vearch@master', machine},
-        {command: wellAgain, machine: null},
+        {command: healthCheck, machine: null},
       ]),
     ...processes
       .toSorted((a, b) => leads(a) - leads(b))
@@ -56,9 +56,10 @@ export function upgradeSteps(
     ...routers
       .filter((host) => !routersElsewhere.has(host))
       .map((machine): Command => ({command: 'systemctl restart vearch@router', machine})),
-    {command: wellAgain, machine: null},
+    {command: healthCheck, machine: null},
   ]
-  const isRepeated = ({command}: Command, at: number) => command === wellAgain && commands[at - 1]?.command === command
+  const isRepeated = ({command}: Command, at: number) =>
+    command === healthCheck && commands[at - 1]?.command === command
   return commands.filter((command, at) => !isRepeated(command, at)).map((command, at) => ({step: at + 1, ...command}))
 }
 
@@ -67,17 +68,14 @@ function serverCommands(
   {nodes, host, roles}: ServerProcess,
   conversions: readonly ServerConversion[],
 ): Command[] {
-  const convertingMs = conversions.reduce(
-    (sum, {node, estimatedMs}) => sum + (nodes.includes(node) ? estimatedMs : 0),
-    0,
-  )
-  const converted = wellAgainWithin(restartMinutes + Math.floor((conversionMargin * convertingMs) / 60_000))
+  const own = conversions.filter(({node}) => nodes.includes(node))
+  const convertingMs = own.reduce((sum, {estimatedMs}) => sum + estimatedMs, 0)
+  const converted = waitForHealth(restartMinutes + Math.floor((conversionMargin * convertingMs) / 60_000))
   const [node] = nodes
-  const isAlone = nodes.length === 1 && roles.every((role) => role === 'ps')
-  if (!isAlone || node === undefined) {
-    const unit = roles.every((role) => role === 'ps') ? 'vearch@ps' : 'vearch@all'
+  const isOnlyPs = roles.every((role) => role === 'ps')
+  if (!isOnlyPs || nodes.length > 1 || node === undefined) {
     return [
-      {command: `systemctl restart ${unit}`, machine: host},
+      {command: `systemctl restart ${isOnlyPs ? 'vearch@ps' : 'vearch@all'}`, machine: host},
       {command: converted, machine: null},
     ]
   }

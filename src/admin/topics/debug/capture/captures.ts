@@ -7,15 +7,15 @@
  * SIGKILL they remain, and `stop` makes the bundle from them, without an incomplete last line.
  *
  * Reading order: `meta/offline/samples.ts` (the changes between samples), snapshot-parts, captured (the bundle's
- * fields), this file, run-capture (the loop), capture-bundle, stop-capture, captured-timeline.
+ * fields), this file, run-capture (the loop), stop-capture (the bundle), captured-timeline.
  */
 
 import {Buffer} from 'node:buffer'
 import {join} from 'node:path'
 import {stringifyJson} from '../../../../entity/json.js'
-import type {Env} from '../../../../env/env.js'
+import type {Disk} from '../../../../env/disk.js'
 import {appendPrivately, writePrivately} from '../../../../env/files/private-file.js'
-import {type DirectoryLock, holderOf} from '../../../../env/process/directory-lock.js'
+import {holderOf} from '../../../../env/process/directory-lock.js'
 import {objectOrNull, wholeLines} from '../../../session/loose-json.js'
 import type {Session} from '../../../session/session.js'
 import type {CapturedSample, CaptureEnd} from '../../../snapshot/bundle/captured.js'
@@ -30,6 +30,7 @@ export interface CaptureRequest {
   readonly startedAt: string
   readonly everyMs: number
   readonly forMs: number
+  /** The size limit of the bundle in bytes. */
   readonly sizeMax: number
 }
 
@@ -58,79 +59,56 @@ export interface Capture {
 /** The number of ended captures that are remembered. */
 const endedMax = 20
 
-export class Captures {
-  constructor(
-    private readonly env: Pick<Env, 'disk' | 'random'>,
-    private readonly directory: string,
-  ) {}
-
-  static async of({env, options, connections}: Session): Promise<Captures> {
-    return new Captures(
-      env,
-      join(options.stateDirectory, `captures-${encodeURIComponent(await connections.cluster())}`),
-    )
-  }
-
-  /** This process owns the capture until the lock is released. */
-  async begin(asked: Omit<CaptureRequest, 'id'>): Promise<{readonly capture: Capture; readonly lock: DirectoryLock}> {
-    await this.#removeOldest()
-    const {disk, random} = this.env
-    const request = {id: `c${Buffer.from(random.bytes(4)).toString('hex')}`, ...asked}
-    const directory = join(this.directory, request.id)
-    const lock = await disk.lock(directory)
-    await writePrivately(join(directory, requestFile), stringifyJson(request))
-    return {capture: {request, directory}, lock}
-  }
-
-  /** Oldest first. */
-  async list(): Promise<CaptureRow[]> {
-    const captures = await this.#all()
-    return Promise.all(captures.map((capture) => captureRow(this.env.disk, capture)))
-  }
-
-  async find(id: string): Promise<Capture | null> {
-    return (await this.#all()).find(({request}) => request.id === id) ?? null
-  }
-
-  async #all(): Promise<Capture[]> {
-    const captures: Capture[] = []
-    for (const name of await this.env.disk.list(this.directory)) {
-      const directory = join(this.directory, name)
-      const request = objectOrNull(await this.env.disk.readFile(join(directory, requestFile)))
-      if (request !== null) captures.push({directory, request: request as unknown as CaptureRequest})
-    }
-    return captures.sort((a, b) => (a.request.startedAt < b.request.startedAt ? -1 : 1))
-  }
-
-  async #removeOldest(): Promise<void> {
-    const ended = (await this.list()).filter(({state}) => state === 'ended')
-    for (const {id} of ended.slice(0, Math.max(0, ended.length - endedMax + 1))) {
-      await this.env.disk.remove(join(this.directory, id))
-    }
-  }
-}
-
 const requestFile = 'capture.json'
 const samplesFile = 'samples.jsonl'
 const endedFile = 'ended.json'
+
+async function capturesDirectory(session: Session): Promise<string> {
+  return join(session.options.stateDirectory, `captures-${encodeURIComponent(await session.cluster())}`)
+}
+
+/** Forgets the oldest captures that have ended. This process owns the new capture until the lock is released. */
+export async function beginCapture(session: Session, asked: Omit<CaptureRequest, 'id'>) {
+  const {disk, random} = session.env
+  const parent = await capturesDirectory(session)
+  const ended = (await listCaptures(session)).filter(({state}) => state === 'ended')
+  for (const {id} of ended.slice(0, Math.max(0, ended.length - endedMax + 1))) await disk.remove(join(parent, id))
+  const request = {id: `c${Buffer.from(random.bytes(4)).toString('hex')}`, ...asked}
+  const directory = join(parent, request.id)
+  const lock = await disk.lock(directory)
+  await writePrivately(join(directory, requestFile), stringifyJson(request))
+  return {capture: {request, directory}, lock}
+}
+
+/** Oldest first. */
+export async function storedCaptures(session: Session): Promise<Capture[]> {
+  const {disk} = session.env
+  const parent = await capturesDirectory(session)
+  const captures: Capture[] = []
+  for (const name of await disk.list(parent)) {
+    const directory = join(parent, name)
+    const request = objectOrNull(await disk.readFile(join(directory, requestFile)))
+    if (request !== null) captures.push({directory, request: request as unknown as CaptureRequest})
+  }
+  return captures.sort((a, b) => (a.request.startedAt < b.request.startedAt ? -1 : 1))
+}
+
+export async function listCaptures(session: Session): Promise<CaptureRow[]> {
+  return Promise.all((await storedCaptures(session)).map((capture) => captureRow(session.env.disk, capture)))
+}
 
 export function appendSample({directory}: Capture, line: string): Promise<void> {
   return appendPrivately(join(directory, samplesFile), line)
 }
 
 /** Reads the samples up to an incomplete line. */
-export async function samplesOf(disk: Env['disk'], {directory}: Capture): Promise<readonly CapturedSample[]> {
+export async function samplesOf(disk: Disk, {directory}: Capture): Promise<readonly CapturedSample[]> {
   const bytes = (await disk.readFile(join(directory, samplesFile))) ?? new Uint8Array()
   return wholeLines(bytes, objectOrNull).lines as unknown as CapturedSample[]
 }
 
-/** Removes a capture that has no samples. */
-export async function removeIfEmpty(disk: Env['disk'], capture: Capture): Promise<void> {
-  if ((await samplesOf(disk, capture)).length === 0) await disk.remove(capture.directory)
-}
-
 /** Called when the bundle is complete: it contains the samples, so their file is removed. */
-export async function recordEnd(disk: Env['disk'], {directory}: Capture, outcome: CaptureOutcome): Promise<void> {
+export async function recordEnd(disk: Disk, {directory}: Capture, outcome: CaptureOutcome): Promise<void> {
   await writePrivately(join(directory, endedFile), stringifyJson(outcome))
   await disk.remove(join(directory, samplesFile))
 }
@@ -143,7 +121,7 @@ export function countsOf(samples: readonly CapturedSample[]): Pick<CaptureRow, '
   }
 }
 
-export async function captureRow(disk: Env['disk'], capture: Capture): Promise<CaptureRow> {
+export async function captureRow(disk: Disk, capture: Capture): Promise<CaptureRow> {
   const {place, ...request} = capture.request
   // The lock is read before the outcome. In the other order, a capture that ends in between would look killed.
   const pid = await holderOf(capture.directory)

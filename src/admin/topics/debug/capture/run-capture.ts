@@ -17,17 +17,13 @@ import {type CapturedSample, type CaptureEnd, nothingChanged} from '../../../sna
 import type {Redaction} from '../../../snapshot/bundle/redaction.js'
 import {partsOf} from '../../../snapshot/bundle/snapshot-parts.js'
 import {collectSnapshot} from '../../../snapshot/collect-snapshot.js'
-import {finishCapture} from './capture-bundle.js'
-import {appendSample, type Capture, type CaptureRow, Captures, captureRow} from './captures.js'
+import {appendSample, beginCapture, type Capture, type CaptureRow, captureRow, listCaptures} from './captures.js'
 import {EventTap} from './event-tap.js'
+import {finishCapture} from './stop-capture.js'
 
-export interface CaptureOptions {
+export interface CaptureOptions extends Pick<CaptureRow, 'everyMs' | 'forMs' | 'sizeMax'> {
   /** Null: a file in the working directory, with the time in its name. */
   readonly path: string | null
-  readonly everyMs: number
-  readonly forMs: number
-  /** The size limit of the bundle in bytes. */
-  readonly sizeMax: number
   readonly redaction: Redaction
   readonly catalogue: Catalogue
   /** Ends the capture; its bundle is then written. */
@@ -46,15 +42,14 @@ export async function runCapture(session: Session, options: CaptureOptions): Pro
   const startedAt = new Date(env.clock.wallMs()).toISOString()
   const cluster = await session.cluster()
   const file = resolve(path ?? `vearch-${cluster}-${startedAt.replaceAll(/[:.]/g, '-')}.capture.jsonl`)
-  const captures = await Captures.of(session)
-  const isTaken = (await captures.list()).some((other) => other.file === file && other.state !== 'ended')
+  const isTaken = (await listCaptures(session)).some((other) => other.file === file && other.state !== 'ended')
   if (isTaken || (await env.disk.exists(file))) {
     throw new CodedError('GUARD_FAILED', sentence`file ${file} already exists, or another capture is writing it`, {
       hint: sentence`choose another name; existing files are never overwritten`,
     })
   }
   const place = redaction.said(await session.connections.place())
-  const {capture, lock} = await captures.begin({cluster, place, file, startedAt, everyMs, forMs, sizeMax})
+  const {capture, lock} = await beginCapture(session, {cluster, place, file, startedAt, everyMs, forMs, sizeMax})
   return finishCapture(env.disk, capture, lock, takeSamples(session, capture, options))
 }
 
@@ -63,20 +58,22 @@ async function takeSamples(session: Session, capture: Capture, options: CaptureO
   const {everyMs, forMs, sizeMax, catalogue, redaction, onReady} = options
   const over = new AbortController()
   const signal = AbortSignal.any([options.signal, over.signal])
-  const events = new EventTap(new Session(session.connections, {...session.options, interrupt: signal}), catalogue)
+  const newSession = () => new Session(session.connections, {...session.options, interrupt: signal})
+  const events = new EventTap(newSession(), catalogue)
   let following: Promise<void> | null = null
   const differences = new Differences()
   const endsAtMs = clock.nowMs() + forMs
   let written = 0
   try {
     for (;;) {
-      const sample = await takeSample(session, {signal, differences, events, redaction, isFirst: written === 0})
+      const sample = await takeSample(newSession(), differences, {redaction, interrupt: signal, isFirst: written === 0})
       if (sample === null) return 'stopped'
-      const line = `${stringifyJson(sample)}\n`
+      const line = `${stringifyJson({...sample, events: events.take().map((event) => redaction.event(event))})}\n`
       const bundleBytes = written + Buffer.byteLength(line) + differences.bytes + frameBytes
       if (bundleBytes > sizeMax) {
-        if (written === 0) throw tooSmall(sizeMax, bundleBytes)
-        return 'size'
+        if (written > 0) return 'size'
+        const detail = `a bundle with one sample has ${bundleBytes} bytes, more than the limit of ${sizeMax}`
+        throw new CodedError('GUARD_FAILED', detail, {hint: 'nothing was written; raise the limit with --size-limit'})
       }
       await appendSample(capture, line)
       // Events are followed from the revision of the first sample, so that none is missed in between.
@@ -97,50 +94,25 @@ async function takeSamples(session: Session, capture: Capture, options: CaptureO
 /** The size of the other parts of a bundle, such as names and counts. */
 const frameBytes = 1_000
 
-function tooSmall(sizeMax: number, bytes: number): CodedError {
-  return new CodedError(
-    'GUARD_FAILED',
-    `a bundle with one sample has ${bytes} bytes, more than the limit of ${sizeMax}`,
-    {
-      hint: 'nothing was written; raise the limit with --size-limit',
-    },
-  )
-}
-
-interface SampleParts {
-  readonly signal: AbortSignal
-  readonly differences: Differences
-  readonly events: EventTap
-  readonly redaction: Redaction
-  readonly isFirst: boolean
-}
-
-/** Returns null if it was interrupted. Only a failure of the first sample is thrown. */
+/** Returns null if it was interrupted. A failure is recorded in the sample, unless this is the first one. */
 async function takeSample(
-  {connections, options, env}: Session,
-  {signal, differences, events, redaction, isFirst}: SampleParts,
-): Promise<CapturedSample | null> {
-  const session = new Session(connections, {...options, interrupt: signal})
+  session: Session,
+  differences: Differences,
+  {redaction, interrupt, isFirst}: {redaction: Redaction; interrupt: AbortSignal; isFirst: boolean},
+): Promise<Omit<CapturedSample, 'events'> | null> {
   const isoTime = (ms: number) => new Date(ms).toISOString()
   try {
     const snapshot = await collectSnapshot(session)
     const {keys, revision} = snapshot.metadata
     const kvs: KeyValue[] = []
     for await (const kv of (await session.readingAt(revision)).scan(keys.all)) kvs.push(kv)
-    const at = isoTime(snapshot.takenAtMs)
-    return {
-      at,
-      revision,
-      ...differences.next(partsOf(snapshot, kvs, redaction)),
-      failed: null,
-      events: events.take().map((event) => redaction.event(event)),
-    }
+    const changes = differences.next(partsOf(snapshot, kvs, redaction))
+    return {at: isoTime(snapshot.takenAtMs), revision, ...changes, failed: null}
   } catch (thrown) {
-    if (signal.aborted) return null
+    if (interrupt.aborted) return null
     if (isFirst) throw thrown
     const failed = redaction.said(toCodedError(session.signal.aborted ? session.signal.reason : thrown).detail)
-    const at = isoTime(env.clock.wallMs())
-    return {at, revision: null, ...nothingChanged, failed, events: events.take().map((event) => redaction.event(event))}
+    return {at: isoTime(session.env.clock.wallMs()), revision: null, ...nothingChanged, failed}
   } finally {
     session.end()
   }

@@ -1,19 +1,49 @@
-import {sentence} from '../../../../entity/sentence.js'
-import {askToStop, holderOf} from '../../../../env/process/directory-lock.js'
-import {CodedError} from '../../../../errors/coded-error.js'
-import type {Session} from '../../../session/session.js'
-import {finishCapture} from './capture-bundle.js'
-import {type Capture, type CaptureRow, Captures, captureRow} from './captures.js'
+/** The end of a capture, and the debug bundle that it produces: the last snapshot in the form of any bundle, and all samples beside it. */
 
-const everyMs = 100
+import {Buffer} from 'node:buffer'
+import {sentence} from '../../../../entity/sentence.js'
+import type {Disk} from '../../../../env/disk.js'
+import {writePrivately} from '../../../../env/files/private-file.js'
+import {askToStop, type DirectoryLock, holderOf} from '../../../../env/process/directory-lock.js'
+import {CodedError} from '../../../../errors/coded-error.js'
+import {Keys} from '../../../../meta/keys.js'
+import {backupLines, keyValuesIn} from '../../../../meta/offline/meta-backup.js'
+import {lastSampledState} from '../../../../meta/offline/samples.js'
+import {ContentReading} from '../../../../meta/reading.js'
+import type {Session} from '../../../session/session.js'
+import type {Captured, CaptureEnd} from '../../../snapshot/bundle/captured.js'
+import {bundledIn} from '../../../snapshot/bundle/snapshot-parts.js'
+import {
+  type Capture,
+  type CaptureRow,
+  captureRow,
+  countsOf,
+  listCaptures,
+  recordEnd,
+  samplesOf,
+  storedCaptures,
+} from './captures.js'
+
+const pollMs = 100
 
 /** Returns the named capture, or the only one that has not ended. Errors: NOT_FOUND; USAGE if there are several. */
 export async function captureToStop(session: Session, named: string | null): Promise<Capture> {
-  const captures = await Captures.of(session)
-  const id = named ?? (await onlyOne(captures))
-  const capture = await captures.find(id)
-  if (capture !== null) return capture
+  const id = named ?? (await onlyOpenId(session))
+  const capture = (await storedCaptures(session)).find(({request}) => request.id === id)
+  if (capture !== undefined) return capture
   throw new CodedError('NOT_FOUND', sentence`capture ${id} does not exist`, {hint: 'vearchctl debug capture status'})
+}
+
+async function onlyOpenId(session: Session): Promise<string> {
+  const open = (await listCaptures(session)).filter(({state}) => state !== 'ended')
+  const [first] = open
+  if (first === undefined) {
+    throw new CodedError('NOT_FOUND', sentence`no capture is running`, {hint: 'vearchctl debug capture status'})
+  }
+  if (open.length === 1) return first.id
+  throw new CodedError('USAGE', sentence`${open.length} captures are running`, {
+    hint: sentence`choose one of ${open.map(({id}) => id).join(', ')}`,
+  })
 }
 
 /**
@@ -25,21 +55,48 @@ export async function stopCapture(session: Session, capture: Capture): Promise<C
   const pid = await holderOf(capture.directory)
   if (pid !== null) {
     askToStop(pid)
-    while ((await holderOf(capture.directory)) === pid) await env.clock.sleep(everyMs, signal)
+    while ((await holderOf(capture.directory)) === pid) await env.clock.sleep(pollMs, signal)
   }
   const row = await captureRow(env.disk, capture)
   if (row.state === 'ended') return row
   return finishCapture(env.disk, capture, await env.disk.lock(capture.directory), 'cut off')
 }
 
-async function onlyOne(captures: Captures): Promise<string> {
-  const open = (await captures.list()).filter(({state}) => state !== 'ended')
-  const [first] = open
-  if (first === undefined) {
-    throw new CodedError('NOT_FOUND', sentence`no capture is running`, {hint: 'vearchctl debug capture status'})
+/**
+ * Writes the bundle when the capture has ended, and releases its lock. After an error, a capture without samples is
+ * removed. Errors: those of `ending`; NOT_FOUND if the capture ended before its first sample.
+ */
+export async function finishCapture(
+  disk: Disk,
+  capture: Capture,
+  lock: DirectoryLock,
+  ending: CaptureEnd | Promise<CaptureEnd>,
+): Promise<CaptureRow> {
+  try {
+    await bundleCapture(disk, capture, await ending)
+    return await captureRow(disk, capture)
+  } catch (thrown) {
+    if ((await samplesOf(disk, capture)).length === 0) await disk.remove(capture.directory)
+    throw thrown
+  } finally {
+    await lock.release()
   }
-  if (open.length === 1) return first.id
-  throw new CodedError('USAGE', sentence`${open.length} captures are running`, {
-    hint: sentence`choose one of ${open.map(({id}) => id).join(', ')}`,
-  })
+}
+
+async function bundleCapture(disk: Disk, capture: Capture, ended: CaptureEnd): Promise<void> {
+  const {id, cluster, place, file, startedAt, everyMs} = capture.request
+  const samples = await samplesOf(disk, capture)
+  const last = lastSampledState(samples)
+  if (last === null) throw new CodedError('NOT_FOUND', sentence`capture ${id} ended before its first successful sample`)
+  const {sample, parts, revision} = last
+  const reading = new ContentReading(new Keys(cluster), place, {revision, kvs: keyValuesIn(parts)})
+  const captured: Captured = {startedAt, everyMs, ended, samples}
+  const lines: string[] = []
+  for await (const line of backupLines(reading, sample.at, {bundle: bundledIn(last), capture: captured}))
+    lines.push(line)
+  const text = lines.join('')
+  const unfinished = `${file}.partial`
+  await writePrivately(unfinished, text)
+  await disk.rename(unfinished, file)
+  await recordEnd(disk, capture, {ended, ...countsOf(samples), bytes: Buffer.byteLength(text)})
 }
