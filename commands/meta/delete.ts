@@ -29,7 +29,7 @@ export default class MetaDelete extends BaseCommand<typeof MetaDelete> {
   async run(): Promise<Result<unknown>> {
     const {prepareDelete, applyChange} = await import('../../src/admin/topics/meta/record-change.js')
     const {'expect-count': count} = this.flags
-    const prepared = await prepareDelete(await this.session.reading(), {key: this.args.key, count: count ?? null})
+    const prepared = await prepareDelete(await this.session.reading(), this.args.key, count ?? null)
     const translated = this.words.translate
     for (const need of prepared.needs) notify(translated(need))
     return this.carryOut(prepared.plan, async (writer) => shown(await applyChange(writer, prepared), changedView))

@@ -34,7 +34,7 @@ export default class MetaGet extends BaseCommand<typeof MetaGet> {
     const {raw, hex, decode} = this.flags
     const known = decodings.find((name) => name === decode) ?? 'auto'
     const as = hex ? 'hex' : raw ? 'text' : known
-    const found = shown(await getMeta(await this.session.reading(), this.args.key, {as}), keyView)
+    const found = shown(await getMeta(await this.session.reading(), this.args.key, as), keyView)
     const [text] = found.rows.map(({value}) => value)
     return raw && typeof text === 'string' ? {...found, text: storedText(text)} : found
   }

@@ -32,8 +32,8 @@ Servers, routers, members and locks are not changed, and id sequences are never 
   }
 
   async run(): Promise<Result<unknown>> {
-    const {restoreFrom, simulateRestore} = await import('../../src/admin/topics/meta/restore-file.js')
-    const {restoreRecords} = await import('../../src/admin/topics/meta/restoration.js')
+    const {simulateRestore} = await import('../../src/admin/topics/meta/consequences.js')
+    const {restoreFrom, restoreRecords} = await import('../../src/admin/topics/meta/restoration.js')
     const only = metaKinds.filter((kind) => this.flags.only?.includes(kind))
     const prepared = await restoreFrom(this.session, this.args.file, {
       only: only.length === 0 ? null : only,

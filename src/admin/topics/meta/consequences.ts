@@ -1,11 +1,17 @@
-/** Predicts the next actions of Vearch's automatic jobs for given metadata: which data they would delete, and where. */
+/** Predicts the next actions of Vearch's automatic jobs after a restoration: which data they would delete, and where. */
+
+import {Buffer} from 'node:buffer'
 import type {NodeId, PartitionId} from '../../../entity/ids.js'
-import type {MetaReading} from '../../../meta/reading.js'
+import {ContentReading, sourceOf} from '../../../meta/reading.js'
+import type {KeyValue} from '../../../meta/store.js'
 import {type AutomaticAction, nextAutomaticActions} from '../../plan/blast-radius.js'
+import type {Listing} from '../../session/listing.js'
 import {metadataOf} from '../../session/records/metadata-reader.js'
+import {asWritten} from '../../session/records/value-fault.js'
 import type {Session} from '../../session/session.js'
 import {clusterSnapshot} from '../../snapshot/cluster-snapshot.js'
 import {collectSnapshot} from '../../snapshot/collect-snapshot.js'
+import type {PreparedChange} from './record-change.js'
 
 export interface Consequence {
   readonly job: AutomaticAction['job']
@@ -21,14 +27,23 @@ export interface Consequence {
   readonly isNew: boolean
 }
 
-/** The next actions for the metadata `after`, combined with what the servers of the live cluster hold. */
-export async function consequencesOf(session: Session, after: MetaReading): Promise<Consequence[]> {
+/**
+ * Combines the restored metadata with what the servers of the live cluster hold. The exit status is `critical` if the restoration
+ * would cause the loss of a last copy, and `degraded` if it would cause any other action that is not already due.
+ */
+export async function simulateRestore(session: Session, {changes}: PreparedChange): Promise<Listing<Consequence>> {
+  const live = await session.reading()
+  const kvs = new Map<string, KeyValue>()
+  for await (const kv of live.scan(live.keys.all)) kvs.set(kv.key, kv)
+  for (const {key, before, after} of changes) {
+    if (after === null) kvs.delete(key)
+    else kvs.set(key, before === null ? asWritten(key, Buffer.from(after)) : {...before, value: Buffer.from(after)})
+  }
+  const restored = new ContentReading(live.keys, `${live.place}, restored`, {revision: live.revision, kvs})
   const now = await collectSnapshot(session)
-  const kvs = []
-  for await (const kv of after.scan(after.keys.all)) kvs.push(kv)
-  const then = clusterSnapshot({...now, metadata: metadataOf(after, kvs)})
+  const then = clusterSnapshot({...now, metadata: metadataOf(restored, kvs.values())})
   const isAlready = new Set(nextAutomaticActions(now).map(nameOf))
-  return nextAutomaticActions(then).map((action) => {
+  const rows = nextAutomaticActions(then).map((action): Consequence => {
     const loss = 'loses' in action ? action.loses : null
     return {
       job: action.job,
@@ -41,6 +56,9 @@ export async function consequencesOf(session: Session, after: MetaReading): Prom
       isNew: !isAlready.has(nameOf(action)),
     }
   })
+  const fresh = rows.filter(({isNew}) => isNew)
+  const exit = fresh.some(({isLastCopy}) => isLastCopy) ? 'critical' : fresh.length > 0 ? 'degraded' : 'ok'
+  return {rows, source: sourceOf(live), warnings: [], exit}
 }
 
 function nameOf(action: AutomaticAction): string {

@@ -12,7 +12,7 @@ import type {KeyValue} from '../../../meta/store.js'
 import {type FieldChange, recordChanges} from '../../session/changes/field-change.js'
 import type {Listing} from '../../session/listing.js'
 import {kindOf, metaKinds, prefixOf} from '../../session/records/record-kinds.js'
-import {wholeKey} from './show-meta.js'
+import {existingKey, wholeKey} from './show-meta.js'
 
 export interface HistoryRow extends FieldChange {
   readonly revision: number
@@ -31,17 +31,19 @@ export interface HistoryOptions {
 /** Newest first. Errors: NOT_FOUND if the key does not exist at the revision of the reading. */
 export async function recordHistory(meta: MetaReading, options: HistoryOptions): Promise<Listing<HistoryRow>> {
   const {key, limit, readingAt} = options
-  let current = await meta.get(key)
-  if (current === null) {
-    throw new CodedError('NOT_FOUND', sentence`key ${key} does not exist (${sourceOf(meta)})`, {
-      hint: 'if it was deleted, use --at with a revision at which it existed',
-    })
-  }
+  const hint = 'if it was deleted, use --at with a revision at which it existed'
+  let current: KeyValue | null = await existingKey(meta, key, hint)
   const rows: HistoryRow[] = []
   const warnings: string[] = []
   for (let changes = 0; changes < limit && current !== null; changes++) {
     const {modRevision: revision, version}: KeyValue = current
-    const before: KeyValue | null = version === 1 ? null : await asOf(revision - 1, key, readingAt, warnings)
+    let before: KeyValue | null = null
+    try {
+      if (version !== 1) before = await (await readingAt(revision - 1)).get(key)
+    } catch (thrown) {
+      if (!(thrown instanceof CodedError) || thrown.errorName !== 'META_COMPACTED') throw thrown
+      warnings.push(`etcd has compacted the history before revision ${revision}; an older snapshot may contain it`)
+    }
     if (version > 1 && before === null) break
     const change = version === 1 ? 'created' : 'changed'
     const fields = recordChanges(before?.value ?? null, current.value)
@@ -50,21 +52,6 @@ export async function recordHistory(meta: MetaReading, options: HistoryOptions):
     current = before
   }
   return {rows, source: sourceOf(meta), warnings, exit: 'ok'}
-}
-
-async function asOf(
-  revision: number,
-  key: string,
-  readingAt: HistoryOptions['readingAt'],
-  warnings: string[],
-): Promise<KeyValue | null> {
-  try {
-    return await (await readingAt(revision)).get(key)
-  } catch (thrown) {
-    if (!(thrown instanceof CodedError) || thrown.errorName !== 'META_COMPACTED') throw thrown
-    warnings.push(`etcd has compacted the history before revision ${revision + 1}; an older snapshot may contain it`)
-    return null
-  }
 }
 
 /** Returns the key of a record that is named by its kind and id, or by its key. Errors: NOT_FOUND. */

@@ -16,78 +16,58 @@ export interface MetaBranch {
 }
 
 interface Node {
-  readonly path: string
   readonly children: Map<string, Node>
   keys: number
   bytes: number
 }
 
 export interface TreeOptions {
-  readonly prefix?: string
+  readonly prefix: string
   readonly depth: number
   /** Sorts by size, largest first, instead of by key. */
-  readonly isBySize?: boolean
+  readonly isBySize: boolean
   /** Shows only this number of the largest branches at each level, and the sum of the others. */
-  readonly top?: number | null
+  readonly top: number | null
 }
 
 /** Errors: NOT_FOUND if there is no key below `prefix`. */
-export async function metaTree(
-  meta: MetaReading,
-  {prefix = '', depth, top = null, isBySize = top !== null}: TreeOptions,
-): Promise<Listing<MetaBranch>> {
-  const start = wholeKey(meta.keys, prefix)
-  const root: Node = {path: start, children: new Map(), keys: 0, bytes: 0}
+export async function metaTree(meta: MetaReading, options: TreeOptions): Promise<Listing<MetaBranch>> {
+  const start = wholeKey(meta.keys, options.prefix)
+  const root = emptyNode()
   for await (const {key, value} of meta.scan(start)) {
-    const parts = key
-      .slice(start.length)
-      .split('/')
-      .filter((part) => part !== '')
-    let node = root
-    grow(node, key.length + value.length)
-    for (const part of parts.slice(0, depth)) {
-      node = childOf(node, part)
-      grow(node, key.length + value.length)
-    }
+    const parts = key.slice(start.length).match(/[^/]+/g) ?? []
+    add(root, parts.slice(0, options.depth), key.length + value.length)
   }
+  const source = sourceOf(meta)
   if (root.keys === 0) {
-    throw new CodedError('NOT_FOUND', sentence`no keys under ${start} (${sourceOf(meta)})`, {
-      hint: 'vearchctl meta tree',
-    })
+    throw new CodedError('NOT_FOUND', sentence`no keys under ${start} (${source})`, {hint: 'vearchctl meta tree'})
   }
-  return {rows: [...branches(root, start, 0, {isBySize, top})], source: sourceOf(meta), warnings: []}
+  return {rows: [...branches(root, {branch: start, path: start, depth: 0}, options)], source, warnings: []}
 }
 
-function grow(node: Node, bytes: number): void {
+const emptyNode = (): Node => ({children: new Map(), keys: 0, bytes: 0})
+
+/** Counts a key in every node along its path. */
+function add(node: Node, [part, ...rest]: readonly string[], bytes: number): void {
   node.keys += 1
   node.bytes += bytes
+  if (part === undefined) return
+  const child = node.children.get(part) ?? emptyNode()
+  node.children.set(part, child)
+  add(child, rest, bytes)
 }
 
-function childOf(node: Node, part: string): Node {
-  const known = node.children.get(part)
-  if (known !== undefined) return known
-  const made: Node = {path: `${node.path.replace(/\/$/, '')}/${part}`, children: new Map(), keys: 0, bytes: 0}
-  node.children.set(part, made)
-  return made
-}
-
-function* branches(
-  {path, children, keys, bytes}: Node,
-  name: string,
-  depth: number,
-  order: Required<Pick<TreeOptions, 'isBySize' | 'top'>>,
-): Generator<MetaBranch> {
-  yield {branch: indented(name, depth), path, depth, keys, bytes}
-  const {isBySize, top} = order
-  const below = isBySize ? [...children].sort(([, a], [, b]) => b.bytes - a.bytes) : [...children]
-  for (const [part, child] of below.slice(0, top ?? below.length)) yield* branches(child, part, depth + 1, order)
-  const others = top === null ? [] : below.slice(top)
+function* branches(node: Node, at: Omit<MetaBranch, 'keys' | 'bytes'>, options: TreeOptions): Generator<MetaBranch> {
+  yield {...at, keys: node.keys, bytes: node.bytes}
+  const depth = at.depth + 1
+  const indent = '  '.repeat(depth)
+  const children = [...node.children]
+  if (options.isBySize) children.sort(([, a], [, b]) => b.bytes - a.bytes)
+  const others = children.splice(options.top ?? children.length)
+  for (const [part, child] of children) {
+    yield* branches(child, {branch: `${indent}${part}`, path: `${at.path.replace(/\/$/, '')}/${part}`, depth}, options)
+  }
   if (others.length === 0) return
-  const sum = (of: (node: Node) => number) => others.reduce((total, [, node]) => total + of(node), 0)
-  const rest = {keys: sum((node) => node.keys), bytes: sum((node) => node.bytes)}
-  yield {branch: indented(`(${others.length} others)`, depth + 1), path, depth: depth + 1, ...rest}
-}
-
-function indented(name: string, depth: number): string {
-  return `${'  '.repeat(depth)}${name}`
+  const sum = (field: 'keys' | 'bytes') => others.reduce((total, [, other]) => total + other[field], 0)
+  yield {branch: `${indent}(${others.length} others)`, path: at.path, depth, keys: sum('keys'), bytes: sum('bytes')}
 }

@@ -10,10 +10,10 @@ import type {KeyValue} from '../../../meta/store.js'
 import {type Plan, planOf, type Step} from '../../plan/plan.js'
 import {decodedText, recordText} from '../../plan/record-text.js'
 import type {Change} from '../../session/changes/guarded-writer.js'
-import {kindOf, metaKinds} from '../../session/records/record-kinds.js'
+import {metaKinds} from '../../session/records/record-kinds.js'
 import {metaDifference} from './difference.js'
 import {prepareRestore} from './restoration.js'
-import {exactText} from './stored-value.js'
+import {exactText} from './show-meta.js'
 
 export interface PatchOptions {
   /** The name of the command, which is shown with the plan. */
@@ -26,20 +26,13 @@ export interface PatchOptions {
   readonly nowMs: number
 }
 
-export interface MetaPatch {
-  readonly plan: Plan
-  readonly warnings: readonly string[]
-}
-
-type RecordStep = Step & {readonly do: 'writeRecord'}
-
 const patchedKinds = metaKinds.filter((kind) => kind !== 'users')
 
 export async function metaPatch(
   before: MetaReading,
   after: MetaReading,
   {action, isOfCluster, nowMs}: PatchOptions,
-): Promise<MetaPatch> {
+): Promise<{readonly plan: Plan; readonly warnings: readonly string[]}> {
   const {keys} = before
   const kvs = new Map<string, KeyValue>()
   for await (const kv of after.scan(after.keys.all)) kvs.set(kv.key, kv)
@@ -47,7 +40,7 @@ export async function metaPatch(
   const {changes} = await prepareRestore(before, saved, {only: patchedKinds, aliveServers: 0})
   const written = changes.filter(isText)
   const steps = written.map(
-    ({key, before: was, after: becomes}): RecordStep => ({
+    ({key, before: was, after: becomes}): Step => ({
       do: 'writeRecord',
       key,
       before: was === null ? null : decodedText(keys, was),
@@ -65,11 +58,8 @@ export async function metaPatch(
 async function leftOut(before: MetaReading, after: MetaReading, written: ReadonlySet<string>): Promise<string[]> {
   const {rows} = await metaDifference(before, after)
   const counts = new Map<string, Set<string>>()
-  for (const {key} of rows) {
-    const whole = `${before.keys.all}${key}`
-    if (written.has(whole)) continue
-    const kind = kindOf(before.keys.parse(whole))
-    counts.set(kind, (counts.get(kind) ?? new Set()).add(key))
+  for (const {kind, key} of rows) {
+    if (!written.has(`${before.keys.all}${key}`)) counts.set(kind, (counts.get(kind) ?? new Set()).add(key))
   }
   if (counts.size === 0) return []
   const kinds = [...counts].map(([kind, found]) => `${found.size} of ${kind}`)

@@ -11,7 +11,7 @@ import {ContentReading, type MetaReading} from '../../../meta/reading.js'
 import {Connections} from '../../session/connections.js'
 import {contentBytes} from '../../session/content-bytes.js'
 import type {Contexts} from '../../session/contexts/contexts.js'
-import {chooseTarget, type TargetFields} from '../../session/contexts/target.js'
+import {chooseTarget} from '../../session/contexts/target.js'
 import {Session} from '../../session/session.js'
 
 export interface PointInTime {
@@ -27,35 +27,29 @@ export interface PointInTime {
 
 /** Errors: NOT_FOUND if the name is neither a context nor a file; those of reading the file. */
 export async function pointInTimeNamed(session: Session, contexts: Contexts, name: string): Promise<PointInTime> {
-  const isOfCluster = session.target.snapshot === null
-  if (name === 'live') return withoutClose(await session.readingAt(null), isOfCluster)
-  const [, revision] = /^@(\d+)$/.exec(name) ?? []
-  if (revision !== undefined) return withoutClose(await session.readingAt(Number(revision)), isOfCluster)
-  const [, time] = /^@(.+)$/.exec(name) ?? []
-  if (time !== undefined) return withoutClose(await session.readingAsOf(time), isOfCluster)
+  const close = async () => {}
+  const own = await ownReading(session, name)
+  if (own !== null) return {reading: own, isOfCluster: session.target.snapshot === null, close}
   const known = await contexts.targets()
-  return known.has(name) ? pointInTimeOf(session, name, known) : withoutClose(await pointInTimeIn(session, name), false)
-}
-
-function withoutClose(reading: MetaReading, isOfCluster: boolean): PointInTime {
-  return {reading, isOfCluster, close: async () => {}}
-}
-
-async function pointInTimeOf(
-  session: Session,
-  context: string,
-  contexts: ReadonlyMap<string, TargetFields>,
-): Promise<PointInTime> {
-  const target = chooseTarget({named: context, flags: {}, environment: {}, inUse: null, contexts})
+  if (!known.has(name)) return {reading: await fileReading(session, name), isOfCluster: false, close}
+  const target = chooseTarget({named: name, flags: {}, environment: {}, inUse: null, contexts: known})
   const other = new Session(new Connections(target, session.connections.env), session.options)
-  const close = async () => {
+  const closeOther = async () => {
     other.end()
     await other.connections.close()
   }
-  return {reading: await other.reading(), isOfCluster: false, close}
+  return {reading: await other.reading(), isOfCluster: false, close: closeOther}
 }
 
-async function pointInTimeIn(session: Session, name: string): Promise<MetaReading> {
+/** Null unless the name is `live`, a revision or a time. */
+async function ownReading(session: Session, name: string): Promise<MetaReading | null> {
+  if (name === 'live') return session.readingAt(null)
+  const [, when] = /^@(.+)$/.exec(name) ?? []
+  if (when === undefined) return null
+  return /^\d+$/.test(when) ? session.readingAt(Number(when)) : session.readingAsOf(when)
+}
+
+async function fileReading(session: Session, name: string): Promise<MetaReading> {
   const [, path = name, revision] = /^(.+)@(\d+)$/.exec(name) ?? []
   const {disk} = session.env
   if (!(await disk.exists(path))) {

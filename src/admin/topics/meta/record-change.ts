@@ -36,11 +36,6 @@ export interface PreparedChange {
   readonly changes: readonly Change[]
 }
 
-export interface PreparedDeletion extends PreparedChange {
-  /** What stops working without the records. */
-  readonly needs: readonly Text[]
-}
-
 export interface ChangedKey {
   readonly key: string
   readonly change: 'put' | 'deleted'
@@ -52,6 +47,13 @@ export interface ChangedKey {
 /** etcd's limit for one transaction. */
 export const keysMax = 128
 
+/** The whole key for a change. Errors: USAGE for a key of another cluster. */
+export function ownKey(keys: Keys, asked: string): string {
+  const key = wholeKey(keys, asked)
+  requireOwnKey(keys, key)
+  return key
+}
+
 export interface RecordPut {
   readonly key: string
   readonly value: Uint8Array
@@ -62,48 +64,37 @@ export interface RecordPut {
 
 /** Errors: GUARD_FAILED if the expectation is wrong; USAGE for a key of another cluster. */
 export async function preparePut(meta: MetaReading, request: RecordPut): Promise<PreparedChange> {
-  const {keys} = meta
-  const key = wholeKey(keys, request.key)
-  requireOwnKey(keys, key)
+  const key = ownKey(meta.keys, request.key)
   const before = await meta.get(key)
-  if (request.expectation !== null) requireExpected(key, before, request.expectation)
-  const objections: Objection[] = []
+  const objections = schemaObjections(meta.keys, key, request.value)
   if (request.expectation === null) {
-    objections.push({
-      guard: 'blind',
-      reason: 'the expected current value is missing (--if-rev, --if-absent or --if-value)',
-    })
-  }
-  objections.push(...schemaObjections(keys, key, request.value))
+    const reason = 'the expected current value is missing (--if-rev, --if-absent or --if-value)'
+    objections.unshift({guard: 'blind', reason})
+  } else requireExpected(key, before, request.expectation)
   const lease = request.lease ?? before?.lease ?? undefined
   const change = {key, before, after: request.value, ...(lease === undefined ? {} : {lease})}
   return preparedChange('meta put', meta, [change], {objections})
 }
 
-export interface RecordDeletion {
-  readonly key: string
-  /** If set, deletes all keys that begin with `key`, of which there must be exactly this number. */
-  readonly count: number | null
-}
-
-/** Errors: NOT_FOUND; GUARD_FAILED if the number of keys is not the expected one or exceeds a transaction; USAGE. */
-export async function prepareDelete(meta: MetaReading, request: RecordDeletion): Promise<PreparedDeletion> {
-  const {keys} = meta
-  const key = wholeKey(keys, request.key)
-  requireOwnKey(keys, key)
+/**
+ * With a `count`, deletes all keys that begin with `asked`, of which there must be exactly this number. `needs` says what stops
+ * working without the records. Errors: NOT_FOUND; GUARD_FAILED if the number of keys is not the expected one or exceeds a
+ * transaction; USAGE.
+ */
+export async function prepareDelete(
+  meta: MetaReading,
+  asked: string,
+  count: number | null,
+): Promise<PreparedChange & {readonly needs: readonly Text[]}> {
+  const key = ownKey(meta.keys, asked)
   const found: KeyValue[] = []
-  if (request.count === null) {
+  if (count === null) {
     const kv = await meta.get(key)
     if (kv !== null) found.push(kv)
   } else for await (const kv of meta.scan(key)) found.push(kv)
-  if (request.count !== null && found.length !== request.count) {
-    throw new CodedError(
-      'GUARD_FAILED',
-      `${counted(found.length, 'key starts', 'keys start')} with ${key}, not ${request.count}`,
-      {
-        hint: `to list them: vearchctl meta tree ${shellWord(key)}`,
-      },
-    )
+  if (count !== null && found.length !== count) {
+    const detail = `${counted(found.length, 'key starts', 'keys start')} with ${key}, not ${count}`
+    throw new CodedError('GUARD_FAILED', detail, {hint: `to list them: vearchctl meta tree ${shellWord(key)}`})
   }
   if (found.length === 0)
     throw new CodedError('NOT_FOUND', sentence`key ${key} does not exist`, {hint: 'vearchctl meta tree'})
@@ -155,7 +146,7 @@ export function preparedChange(
 }
 
 /** What the cluster must be able to do, so that these changes by hand cost no data. */
-export function needsOf(keys: Keys, changes: readonly Change[]): Capability[] {
+function needsOf(keys: Keys, changes: readonly Change[]): Capability[] {
   const unlists = ({key, before, after}: Change) => {
     if (before === null || !['space', 'partition'].includes(keys.parse(key).kind)) return false
     const kept = new Set(after === null ? [] : replicasIn(Buffer.from(after)))

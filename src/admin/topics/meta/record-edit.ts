@@ -11,11 +11,9 @@ import {type MetaReading, sourceOf} from '../../../meta/reading.js'
 import {decodeRecord, encodeRecord} from '../../../meta/repository.js'
 import type {KeyValue} from '../../../meta/store.js'
 import {isJsonKind, kindOf} from '../../session/records/record-kinds.js'
-import {requireOwnKey} from '../../session/records/value-fault.js'
 import type {Session} from '../../session/session.js'
-import {type PreparedChange, preparedChange, schemaObjections} from './record-change.js'
-import {wholeKey} from './show-meta.js'
-import {exactText} from './stored-value.js'
+import {ownKey, type PreparedChange, preparedChange, schemaObjections} from './record-change.js'
+import {exactText, existingKey} from './show-meta.js'
 import {hasMarks, mergedText} from './three-way.js'
 
 export interface EditableRecord {
@@ -31,14 +29,11 @@ export interface EditableRecord {
 /** Errors: NOT_FOUND; USAGE if the value is not text. */
 export async function editable(meta: MetaReading, asked: string): Promise<EditableRecord> {
   const {keys} = meta
-  const key = wholeKey(keys, asked)
-  requireOwnKey(keys, key)
-  const before = await meta.get(key)
+  const key = ownKey(keys, asked)
+  const before = await existingKey(meta, key, 'vearchctl meta put')
   const source = sourceOf(meta)
-  if (before === null)
-    throw new CodedError('NOT_FOUND', sentence`key ${key} does not exist (${source})`, {hint: 'vearchctl meta put'})
-  const laidOut = isJsonKind(kindOf(keys.parse(key))) ? layOut(before.value) : null
-  if (laidOut !== null) return {keys, before, text: laidOut, isJson: true, source}
+  const json = isJsonKind(kindOf(keys.parse(key))) ? formatted(before.value) : null
+  if (json !== null) return {keys, before, text: json, isJson: true, source}
   const text = exactText(before.value)
   if (text === null) {
     throw new CodedError('USAGE', `the value of ${key} is binary`, {hint: 'vearchctl meta put KEY @FILE'})
@@ -48,8 +43,8 @@ export async function editable(meta: MetaReading, asked: string): Promise<Editab
 
 /** The file that holds the text during an edit. Every edit has its own. */
 export function draftPath({env, options}: Session, {before}: EditableRecord): string {
-  const once = Buffer.from(env.random.bytes(4)).toString('hex')
-  return join(options.stateDirectory, 'drafts', `${encodeURIComponent(before.key)}-${once}.json`)
+  const suffix = Buffer.from(env.random.bytes(4)).toString('hex')
+  return join(options.stateDirectory, 'drafts', `${encodeURIComponent(before.key)}-${suffix}.json`)
 }
 
 /** Merges the edited text with the record's current value, so that it can be edited again. */
@@ -77,24 +72,17 @@ export async function keepingText<T>(
   {disk, path}: {readonly disk: Pick<Disk, 'remove'>; readonly path: string},
   write: () => Promise<T>,
 ): Promise<T> {
-  let result: T
-  try {
-    result = await write()
-  } catch (thrown) {
+  const result = await write().catch((thrown: unknown) => {
     if (!(thrown instanceof CodedError)) throw thrown
     const {errorName, detail, outcome, retryable} = thrown
-    throw new CodedError(errorName, detail, {
-      outcome,
-      retryable,
-      cause: thrown,
-      hint: sentence`your text is saved in ${path}`,
-    })
-  }
+    const hint = sentence`your text is saved in ${path}`
+    throw new CodedError(errorName, detail, {outcome, retryable, cause: thrown, hint})
+  })
   await disk.remove(path)
   return result
 }
 
-function layOut(value: Uint8Array): string | null {
+function formatted(value: Uint8Array): string | null {
   try {
     return `${stringify(decodeRecord(value), null, 2) ?? ''}\n`
   } catch {

@@ -9,39 +9,35 @@ import {CodedError} from '../../../errors/coded-error.js'
 import type {MetaReading} from '../../../meta/reading.js'
 import type {KeyValue} from '../../../meta/store.js'
 import {proposal} from '../../session/changes/proposal.js'
-import {requireOwnKey, valueFault} from '../../session/records/value-fault.js'
+import {valueFault} from '../../session/records/value-fault.js'
 import type {Session} from '../../session/session.js'
 import {wholeMetadata} from '../../snapshot/remembered-metadata.js'
 import {oldestReading} from '../events/oldest-reading.js'
-import {type PreparedChange, stepOf} from './record-change.js'
-import {wholeKey} from './show-meta.js'
+import {ownKey, type PreparedChange, stepOf} from './record-change.js'
 
 /** Errors: NOT_FOUND if no valid value is known; GUARD_FAILED if the record is valid; USAGE for a foreign key. */
 export async function prepareRecovery(session: Session, word: string): Promise<PreparedChange> {
   const meta = await session.reading()
-  const key = wholeKey(meta.keys, word)
-  requireOwnKey(meta.keys, key)
+  const key = ownKey(meta.keys, word)
   const now = await meta.get(key)
   if (now !== null && valueFault(meta.keys, now) === null) {
     throw new CodedError('GUARD_FAILED', `${key} is valid, so there is nothing to recover`, {
       hint: `to undo a change: vearchctl meta history ${shellWord(key)}`,
     })
   }
-  const last = (await lastInHistory(session, meta, key, now)) ?? (await remembered(session, meta, key))
+  const fromHistory = await lastInHistory(session, meta, key, now)
+  const last = fromHistory ?? (await remembered(session, meta, key))
   if (last === null) {
     throw new CodedError('NOT_FOUND', `no valid value of ${key} is known`, {
       hint: 'search a backup: vearchctl meta get KEY --snapshot FILE; write it back with vearchctl meta put',
     })
   }
-  const change = {key, before: now, after: last.kv.value}
+  const change = {key, before: now, after: last.value}
   const {step, ...shown} = stepOf(meta, change)
-  const from = `${step} with its value at revision ${last.kv.modRevision}, from ${last.source}`
+  const source =
+    fromHistory === null ? 'the copy that the last command on this machine kept' : `the history of ${meta.place}`
+  const from = `${step} with its value at revision ${last.modRevision}, from ${source}`
   return {plan: proposal('meta recover', [{step: from, ...shown}]), changes: [change]}
-}
-
-interface FoundValue {
-  readonly kv: KeyValue
-  readonly source: string
 }
 
 /** Returns null if the key was never valid in the history that etcd still has. */
@@ -50,16 +46,15 @@ async function lastInHistory(
   meta: MetaReading,
   key: string,
   now: KeyValue | null,
-): Promise<FoundValue | null> {
+): Promise<KeyValue | null> {
   const readingAt = (revision: number) => session.readingAt(revision)
   const isValid = (kv: KeyValue) => kv.lease === null && valueFault(meta.keys, kv) === null
-  const source = `the history of ${meta.place}`
   try {
     let kv = now ?? (await lastBeforeDeletion(readingAt, meta, key))
     while (kv !== null && !isValid(kv)) {
       kv = kv.version === 1 ? null : await (await readingAt(kv.modRevision - 1)).get(key)
     }
-    return kv === null ? null : {kv, source}
+    return kv
   } catch (thrown) {
     if (thrown instanceof CodedError && thrown.errorName === 'META_COMPACTED') return null
     throw thrown
@@ -78,27 +73,22 @@ async function lastBeforeDeletion(
   const oldest = (await oldestReading(readingAt, {from: 1, to: meta.revision})).revision
   const at = async (revision: number) => (await readingAt(revision)).get(key)
   let missing = meta.revision
-  for (let back = 1; ; back *= 2) {
-    const revision = Math.max(oldest, meta.revision - back)
-    const kv = await at(revision)
-    if (kv === null) {
-      if (revision === oldest) return null
-      missing = revision
-      continue
-    }
-    let present = revision
-    while (missing - present > 1) {
-      const middle = present + Math.floor((missing - present) / 2)
-      if ((await at(middle)) === null) missing = middle
-      else present = middle
-    }
-    return at(present)
+  let present = Math.max(oldest, meta.revision - 1)
+  for (let back = 2; (await at(present)) === null; back *= 2) {
+    if (present === oldest) return null
+    missing = present
+    present = Math.max(oldest, meta.revision - back)
   }
+  while (missing - present > 1) {
+    const middle = present + Math.floor((missing - present) / 2)
+    if ((await at(middle)) === null) missing = middle
+    else present = middle
+  }
+  return at(present)
 }
 
-async function remembered(session: Session, meta: MetaReading, key: string): Promise<FoundValue | null> {
+async function remembered(session: Session, meta: MetaReading, key: string): Promise<KeyValue | null> {
   const copy = await wholeMetadata(session, meta)
   const kv = (await copy?.get(key)) ?? null
-  if (kv === null || valueFault(meta.keys, kv) !== null) return null
-  return {kv, source: 'the copy that the last command on this machine kept'}
+  return kv !== null && valueFault(meta.keys, kv) === null ? kv : null
 }

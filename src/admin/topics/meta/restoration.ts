@@ -7,17 +7,20 @@
  * - Accounts are left alone if the file has none, as the copy that commands keep. Every cluster has one.
  * - Records are written first and deleted last, in transactions of at most 128 keys. Each transaction is guarded by
  *   what was read. If one is refused, the earlier ones remain, and the same command continues from there.
- * - Before the restoration, `nextAutomaticActions` predicts what Vearch's automatic jobs would do with the result.
+ * - Before the restoration, `consequences.ts` predicts what Vearch's automatic jobs would do with the result.
  */
 import {Buffer} from 'node:buffer'
+import {CodedError} from '../../../errors/coded-error.js'
 import {Keys} from '../../../meta/keys.js'
-import {ContentReading, type MetaContent, type MetaReading} from '../../../meta/reading.js'
+import type {MetaContent, MetaReading} from '../../../meta/reading.js'
 import {lastIdIn} from '../../../meta/sequence.js'
 import type {KeyValue} from '../../../meta/store.js'
 import type {Change, GuardedWriter} from '../../session/changes/guarded-writer.js'
+import {contentBytes} from '../../session/content-bytes.js'
 import type {Listing} from '../../session/listing.js'
 import {kindOf, livesByLease, type MetaKind} from '../../session/records/record-kinds.js'
 import {asWritten} from '../../session/records/value-fault.js'
+import type {Session} from '../../session/session.js'
 import {applyChange, type ChangedKey, keysMax, type PreparedChange, preparedChange} from './record-change.js'
 
 export interface RestoreOptions {
@@ -30,15 +33,42 @@ export interface RestoreOptions {
   readonly aliveServers: number
 }
 
+/**
+ * `isRenamed` uses the only cluster in the file, whatever its name. Errors: NOT_FOUND if the file does not contain the cluster; those
+ * of reading the file.
+ */
+export async function restoreFrom(
+  session: Session,
+  path: string,
+  {only, isRenamed}: Pick<RestoreOptions, 'only'> & {readonly isRenamed: boolean},
+): Promise<PreparedChange> {
+  const {clustersIn, onlyCluster, readContent} = await import('../../../meta/offline/content-file.js')
+  const content = readContent(await contentBytes(session.env.disk, path, session.target), {path, revision: null})
+  const live = await session.reading()
+  const {cluster} = live.keys
+  const from = isRenamed ? onlyCluster(content, path) : cluster
+  if (!clustersIn(content).includes(from)) {
+    const detail = `${path} does not contain cluster ${cluster}, only ${clustersIn(content).join(', ')}`
+    throw new CodedError('NOT_FOUND', detail, {hint: 'to restore it under the name of this cluster: --rename-cluster'})
+  }
+  let aliveServers = 0
+  for await (const _ of live.scan(live.keys.serverPrefix, {keysOnly: true})) aliveServers += 1
+  return prepareRestore(live, {content, from}, {only, aliveServers})
+}
+
 /** Computes the changes that make `live` equal to the saved content of the cluster `from`. */
 export async function prepareRestore(
   live: MetaReading,
-  saved: {readonly content: MetaContent; readonly from: string},
+  {content, from}: {readonly content: MetaContent; readonly from: string},
   {only, aliveServers}: RestoreOptions,
 ): Promise<PreparedChange> {
-  const wanted = restoredValues(saved, live.keys, only)
-  const {userPrefix} = new Keys(saved.from)
-  const hasAccounts = [...saved.content.kvs.keys()].some((key) => key.startsWith(userPrefix))
+  const saved = new Keys(from)
+  const wanted = new Map<string, Uint8Array>()
+  for (const kv of content.kvs.values()) {
+    const key = `${live.keys.all}${kv.key.slice(saved.all.length)}`
+    if (kv.key.startsWith(saved.all) && isRestored(live.keys, key, only)) wanted.set(key, kv.value)
+  }
+  const hasAccounts = [...content.kvs.keys()].some((key) => key.startsWith(saved.userPrefix))
   const puts: Change[] = []
   const deletes: Change[] = []
   for await (const before of live.scan(live.keys.all)) {
@@ -58,20 +88,6 @@ export async function prepareRestore(
   return preparedChange('meta restore', live, [...puts, ...deletes], {isDestructive: true, objections})
 }
 
-/** The metadata as it would be after the changes. */
-export async function afterwards(live: MetaReading, {changes}: PreparedChange): Promise<MetaReading> {
-  const kvs = new Map<string, KeyValue>()
-  for await (const kv of live.scan(live.keys.all)) kvs.set(kv.key, kv)
-  for (const {key, before, after} of changes) {
-    if (after === null) kvs.delete(key)
-    else {
-      const value = Buffer.from(after)
-      kvs.set(key, before === null ? asWritten(key, value) : {...before, value})
-    }
-  }
-  return new ContentReading(live.keys, `${live.place}, restored`, {revision: live.revision, kvs})
-}
-
 /** Errors: GUARD_FAILED if a key has changed meanwhile; the transactions before it remain. */
 export async function restoreRecords(
   writer: GuardedWriter,
@@ -83,21 +99,6 @@ export async function restoreRecords(
     rows.push(...part.rows)
   }
   return {rows, source: null, warnings: []}
-}
-
-function restoredValues(
-  {content, from}: {readonly content: MetaContent; readonly from: string},
-  keys: Keys,
-  only: RestoreOptions['only'],
-): Map<string, Uint8Array> {
-  const {all} = new Keys(from)
-  const values = new Map<string, Uint8Array>()
-  for (const kv of content.kvs.values()) {
-    if (!kv.key.startsWith(all)) continue
-    const key = `${keys.all}${kv.key.slice(all.length)}`
-    if (isRestored(keys, key, only)) values.set(key, kv.value)
-  }
-  return values
 }
 
 function isRestored(keys: Keys, key: string, only: RestoreOptions['only']): boolean {

@@ -24,12 +24,7 @@ export interface SequenceRow {
 }
 
 /** Vearch stores partition ids in 32 bits. The others have 64 signed bits, of which JSON numbers represent 53. */
-const idMax: Readonly<Record<SequenceName, number>> = {
-  node: Number.MAX_SAFE_INTEGER,
-  space: Number.MAX_SAFE_INTEGER,
-  db: Number.MAX_SAFE_INTEGER,
-  partition: 4_294_967_295,
-}
+const idMax = (sequence: SequenceName) => (sequence === 'partition' ? 4_294_967_295 : Number.MAX_SAFE_INTEGER)
 
 /** Reads the sequences without allocating ids. */
 export async function peekSequences(meta: MetaReading, names: readonly SequenceName[]): Promise<Listing<SequenceRow>> {
@@ -47,7 +42,7 @@ export async function peekSequences(meta: MetaReading, names: readonly SequenceN
       rows.push({...found, last: null, next: null, status: 'broken', headroom: null})
     } else {
       const status = last < maxInUse ? 'behind' : 'ok'
-      rows.push({...found, last, next: last + 1, status, headroom: idMax[sequence] - last})
+      rows.push({...found, last, next: last + 1, status, headroom: idMax(sequence) - last})
     }
   }
   return {rows, source: sourceOf(meta), warnings}
@@ -60,10 +55,7 @@ export interface AllocatedId {
 
 export function allocationPlan(keys: Keys, sequence: SequenceName, count: number): Proposal {
   const ids = count === 1 ? 'an id' : `${count} ids`
-  const step = {
-    step: `reserve ${ids} of sequence ${sequence}`,
-    subject: keys.sequence(sequence),
-  }
+  const step = {step: `reserve ${ids} of sequence ${sequence}`, subject: keys.sequence(sequence)}
   return proposal('ids next', [step], {needsApproval: false})
 }
 
@@ -88,17 +80,12 @@ export async function checkSequences(meta: MetaReading): Promise<Listing<Sequenc
 /** Raises a sequence. It is never lowered, because an id must not be allocated twice. Errors: GUARD_FAILED, USAGE. */
 export async function prepareBump(meta: MetaReading, sequence: SequenceName, to: number): Promise<PreparedChange> {
   const key = meta.keys.sequence(sequence)
-  if (to > idMax[sequence]) throw new CodedError('USAGE', `${to} is too large for sequence ${sequence}`)
+  if (to > idMax(sequence)) throw new CodedError('USAGE', `${to} is too large for sequence ${sequence}`)
   const before = await meta.get(key)
   const floor = Math.max(lastIdIn(before) ?? 0, (await highestInUse(meta))[sequence])
   if (to < floor) {
-    throw new CodedError(
-      'GUARD_FAILED',
-      `sequence ${sequence} is already at ${floor}; lowering it to ${to} would assign ids twice`,
-      {
-        hint: `vearchctl ids bump ${sequence} --to ${floor}`,
-      },
-    )
+    const detail = `sequence ${sequence} is already at ${floor}; lowering it to ${to} would assign ids twice`
+    throw new CodedError('GUARD_FAILED', detail, {hint: `vearchctl ids bump ${sequence} --to ${floor}`})
   }
   return preparedChange('ids bump', meta, [{key, before, after: String(to)}])
 }

@@ -7,7 +7,7 @@
 
 import {Buffer} from 'node:buffer'
 import {isObject} from '../../../entity/json.js'
-import {sentence} from '../../../entity/sentence.js'
+import {sentence, type Text} from '../../../entity/sentence.js'
 import {shellCommand} from '../../../entity/shell-word.js'
 import {CodedError} from '../../../errors/coded-error.js'
 import type {Keys} from '../../../meta/keys.js'
@@ -17,7 +17,6 @@ import type {KeyValue} from '../../../meta/store.js'
 import {noMetadata} from '../../session/absent-cluster.js'
 import type {Listing} from '../../session/listing.js'
 import {isJsonKind, kindOf, type MetaKind, prefixOf} from '../../session/records/record-kinds.js'
-import {exactText, textOrBase64} from './stored-value.js'
 
 export interface KindSummary {
   readonly kind: string
@@ -91,10 +90,11 @@ export async function listMeta(
       hint: `vearchctl meta show ${kind}`,
     })
   }
-  const warnings = rows.flatMap(({key, broken}) =>
-    broken === null ? [] : [sentence`${key} cannot be read: ${broken}`],
-  )
-  return {rows, source, warnings}
+  return {rows, source, warnings: warningsAbout(rows)}
+}
+
+function warningsAbout(records: readonly MetaRecord[]): Text[] {
+  return records.flatMap(({key, broken}) => (broken === null ? [] : [sentence`${key} cannot be read: ${broken}`]))
 }
 
 /** A key without a leading slash is relative to the cluster's prefix. */
@@ -102,22 +102,22 @@ export function wholeKey(keys: Keys, asked: string): string {
   return asked.startsWith('/') ? asked : `${keys.all}${asked}`
 }
 
+/** Errors: NOT_FOUND, with this hint. */
+export async function existingKey(meta: MetaReading, key: string, hint: string): Promise<KeyValue> {
+  const kv = await meta.get(key)
+  if (kv !== null) return kv
+  throw new CodedError('NOT_FOUND', sentence`key ${key} does not exist (${sourceOf(meta)})`, {hint})
+}
+
 /** The ways to decode a value. `auto` chooses by the key. */
 export const decodings = ['auto', 'json', 'u64le'] as const
 export type Decoding = (typeof decodings)[number] | 'text' | 'hex'
 
 /** Returns the record at a key. Errors: NOT_FOUND; DATA_CORRUPT if the value cannot be decoded in the requested way. */
-export async function getMeta(
-  meta: MetaReading,
-  asked: string,
-  {as = 'auto'}: {readonly as?: Decoding} = {},
-): Promise<Listing<MetaRecord>> {
+export async function getMeta(meta: MetaReading, asked: string, as: Decoding): Promise<Listing<MetaRecord>> {
   const key = wholeKey(meta.keys, asked)
-  const kv = await meta.get(key)
+  const kv = await existingKey(meta, key, 'vearchctl meta tree')
   const source = sourceOf(meta)
-  if (kv === null) {
-    throw new CodedError('NOT_FOUND', sentence`key ${key} does not exist (${source})`, {hint: 'vearchctl meta tree'})
-  }
   const kind = kindOf(meta.keys.parse(key))
   // A user's record is always decoded, because its raw value may contain a password.
   if (as !== 'auto' && kind !== 'users') {
@@ -127,12 +127,8 @@ export async function getMeta(
       : []
     return {rows: [{...metaRecord(kv, 'unknown'), value: decodedAs(as, kv)}], source, warnings, exit: 'ok'}
   }
-  const record = metaRecord(kv, kind)
-  return {
-    rows: [record],
-    source,
-    warnings: record.broken === null ? [] : [sentence`${key} cannot be read: ${record.broken}`],
-  }
+  const rows = [metaRecord(kv, kind)]
+  return {rows, source, warnings: warningsAbout(rows)}
 }
 
 function decodedAs(as: Exclude<Decoding, 'auto'>, {key, value}: KeyValue): unknown {
@@ -189,10 +185,19 @@ function reasonBroken({value}: KeyValue): string | null {
 
 function withoutPasswords(value: unknown): unknown {
   if (typeof value !== 'object' || value === null) return value
-  const hidden = Object.entries(value).filter(([name]) => !/password/i.test(name))
-  return Object.fromEntries(hidden)
+  return Object.fromEntries(Object.entries(value).filter(([name]) => !/password/i.test(name)))
 }
 
 function nameIn(value: unknown): unknown {
   return typeof value === 'object' && value !== null && 'name' in value ? value.name : undefined
+}
+
+/** Null if the bytes are not text. */
+export function exactText(bytes: Uint8Array): string | null {
+  const text = new TextDecoder().decode(bytes)
+  return Buffer.from(text).equals(bytes) ? text : null
+}
+
+function textOrBase64(bytes: Uint8Array): string {
+  return exactText(bytes) ?? `base64:${Buffer.from(bytes).toString('base64')}`
 }

@@ -16,10 +16,9 @@ import {subjectText} from '../../diagnosis/doctor/finding.js'
 import {messageText} from '../../messages/message.js'
 import type {Change} from '../../session/changes/guarded-writer.js'
 import {type JournalledChange, type JournalValue, journalledBytes, undoPrefix} from '../../session/changes/journal.js'
-import {proposal} from '../../session/changes/proposal.js'
 import {metadataOf} from '../../session/records/metadata-reader.js'
 import {asWritten} from '../../session/records/value-fault.js'
-import {needsOf, type PreparedChange, stepOf} from './record-change.js'
+import {type PreparedChange, preparedChange} from './record-change.js'
 import {recordFindings} from './validation.js'
 
 export interface PreparedUndo extends PreparedChange {
@@ -36,7 +35,7 @@ export async function prepareUndo(
   journal: readonly JournalledChange[],
   txn: string | null,
 ): Promise<PreparedUndo> {
-  const change = changeToUndo(journal, txn)
+  const change = txn === null ? lastChange(journal) : namedChange(journal, txn)
   const {begun} = change
   const revisions = change.end?.phase === 'done' ? revisionsOf([change, ...journal.filter(isUndoing)]) : null
   const changes: Change[] = []
@@ -51,8 +50,6 @@ export async function prepareUndo(
     const back = before === null ? null : journalledBytes(before)
     changes.push({key, before: now, after: back, ...(lease === undefined || back === null ? {} : {lease})})
   }
-  const steps = changes.map((back) => stepOf(meta, back))
-  const undone = `undoes ${begun.action} of ${begun.at}`
   const objections = (await builtOn(meta, changes, change)).map((fault) => ({
     guard: 'later',
     reason: sentence`later changes need what change ${begun.txn} wrote: ${fault}`,
@@ -61,22 +58,11 @@ export async function prepareUndo(
     const reason = sentence`change ${begun.txn} was made at ${begun.place}, which may hold another cluster of this name`
     objections.push({guard: 'place', reason})
   }
-  const rest =
-    txn === null ? openChanges(journal).filter((other) => other !== change && firstOf(other) === firstOf(change)) : []
-  return {
-    plan: proposal(
-      `${undoPrefix}${begun.txn}`,
-      steps.map((each) => ({...each, step: `${each.step} (${undone})`})),
-      {objections, needs: needsOf(meta.keys, changes)},
-    ),
-    changes,
-    warnings:
-      rest.length === 0
-        ? []
-        : [
-            sentence`${begun.action} made ${rest.length} more changes before this one; to go on, run vearchctl meta undo again`,
-          ],
-  }
+  const {plan} = preparedChange(`${undoPrefix}${begun.txn}`, meta, changes, {objections})
+  const steps = plan.steps.map((each) => ({...each, step: `${each.step} (undoes ${begun.action} of ${begun.at})`}))
+  const rest = openChanges(journal).filter((other) => other !== change && firstOf(other) === firstOf(change))
+  const more = sentence`${begun.action} made ${rest.length} more changes before this one; to go on, run vearchctl meta undo again`
+  return {plan: {...plan, steps}, changes, warnings: txn === null && rest.length > 0 ? [more] : []}
 }
 
 /** Identifies the command that made a change. */
@@ -155,35 +141,29 @@ function openChanges(journal: readonly JournalledChange[]): JournalledChange[] {
   return made.filter(({begun}) => !undone.has(begun.txn) && (begun.request !== undefined || begun.changes.length > 0))
 }
 
-function changeToUndo(journal: readonly JournalledChange[], txn: string | null): JournalledChange {
-  if (txn === null) {
-    const last = openChanges(journal).at(-1)
-    if (last !== undefined && isOfKeys(last)) return last
-    if (last !== undefined) {
-      const {action, txn: id} = last.begun
-      throw new CodedError('GUARD_FAILED', sentence`the last change, ${action} (${id}), cannot be undone`, {
-        hint: sentence`nothing was changed; to undo an earlier change, name its id from vearchctl audit list`,
-      })
-    }
-    throw new CodedError('NOT_FOUND', sentence`there is no change to undo in the journal of this machine`, {
-      hint: 'vearchctl audit list',
-    })
+function lastChange(journal: readonly JournalledChange[]): JournalledChange {
+  const last = openChanges(journal).at(-1)
+  if (last === undefined) {
+    const detail = sentence`there is no change to undo in the journal of this machine`
+    throw new CodedError('NOT_FOUND', detail, {hint: 'vearchctl audit list'})
   }
+  if (isOfKeys(last)) return last
+  const {action, txn} = last.begun
+  throw new CodedError('GUARD_FAILED', sentence`the last change, ${action} (${txn}), cannot be undone`, {
+    hint: sentence`nothing was changed; to undo an earlier change, name its id from vearchctl audit list`,
+  })
+}
+
+function namedChange(journal: readonly JournalledChange[], txn: string): JournalledChange {
   const named = journal.find(({begun}) => begun.txn === txn)
   if (named === undefined) {
-    throw new CodedError('NOT_FOUND', sentence`change ${txn} does not exist in the journal of this machine`, {
-      hint: 'vearchctl audit list',
-    })
+    const detail = sentence`change ${txn} does not exist in the journal of this machine`
+    throw new CodedError('NOT_FOUND', detail, {hint: 'vearchctl audit list'})
   }
   if (!mayHaveHappened(named)) throw new CodedError('GUARD_FAILED', `change ${txn} was never applied`)
   if (isOfKeys(named)) return named
-  throw new CodedError(
-    'GUARD_FAILED',
-    `change ${txn} was made by a master (${named.begun.request}) and cannot be undone here`,
-    {
-      hint: `to see what it changed: vearchctl audit show ${txn}`,
-    },
-  )
+  const detail = `change ${txn} was made by a master (${named.begun.request}) and cannot be undone here`
+  throw new CodedError('GUARD_FAILED', detail, {hint: `to see what it changed: vearchctl audit show ${txn}`})
 }
 
 /**

@@ -13,7 +13,7 @@ import {noMetadata} from '../../session/absent-cluster.js'
 import type {Listing} from '../../session/listing.js'
 import {jsonOrNull} from '../../session/loose-json.js'
 import type {Metadata} from '../../session/records/metadata.js'
-import {MetadataReader} from '../../session/records/metadata-reader.js'
+import {metadataOf} from '../../session/records/metadata-reader.js'
 import {recordsAlone} from '../../snapshot/cluster-snapshot.js'
 import {isForeign, type Schema, unknownFields} from './known-fields.js'
 
@@ -31,20 +31,12 @@ const codes = ['VC105', 'VC106', 'VC107', 'VC108', 'VC114', 'VC116', 'VC118', 'V
 
 /** Errors: NOT_FOUND if there is no metadata of the cluster. */
 export async function validateMeta(meta: MetaReading, schema: Schema): Promise<Listing<RecordFault>> {
-  const reader = new MetadataReader({keys: meta.keys, place: meta.place, revision: 0})
-  const unknownFieldFaults: RecordFault[] = []
-  let count = 0
-  for await (const kv of meta.scan(meta.keys.all)) {
-    reader.add(kv)
-    unknownFieldFaults.push(...unknownFieldsIn(meta.keys, kv, schema))
-    count += 1
-  }
-  if (count === 0) throw noMetadata(meta)
-  reader.revision = meta.revision
-  const {metadata} = reader
-  const findings = recordFindings(metadata)
+  const kvs: KeyValue[] = []
+  for await (const kv of meta.scan(meta.keys.all)) kvs.push(kv)
+  if (kvs.length === 0) throw noMetadata(meta)
+  const metadata = metadataOf({keys: meta.keys, place: meta.place, revision: meta.revision}, kvs)
   const rows: RecordFault[] = [
-    ...findings.map(({code, severity, subject, message, next}) => ({
+    ...recordFindings(metadata).map(({code, severity, subject, message, next}) => ({
       code,
       severity,
       subject: subjectText(subject),
@@ -52,14 +44,11 @@ export async function validateMeta(meta: MetaReading, schema: Schema): Promise<L
       next,
     })),
     ...metadata.strays.map(({key}) => noteOn(key, 'no known release writes this key')),
-    ...unknownFieldFaults,
+    ...kvs.flatMap((kv) => unknownFieldsIn(meta.keys, kv, schema)),
   ]
-  const worst = rows.some(({severity}) => severity === 'critical')
-    ? 'critical'
-    : rows.some(({severity}) => severity === 'warning')
-      ? 'degraded'
-      : 'ok'
-  return {rows, source: sourceOf(meta), warnings: [], exit: worst}
+  const has = (severity: Severity) => rows.some((row) => row.severity === severity)
+  const exit = has('critical') ? 'critical' : has('warning') ? 'degraded' : 'ok'
+  return {rows, source: sourceOf(meta), warnings: [], exit}
 }
 
 /** What the doctor finds in the records alone: mostly references to records that do not exist. */
