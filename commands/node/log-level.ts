@@ -1,4 +1,4 @@
-import {levelPlan, processOf, setLogLevel} from '../../src/admin/topics/nodes/operate-node.js'
+import {prepareLogLevel, processOf} from '../../src/admin/topics/nodes/operate-node.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {type Result, shown} from '../../src/cli/output/view.js'
 import {integer, string} from '../../src/cli/parameters/args.js'
@@ -19,10 +19,9 @@ export default class NodeLogLevel extends BaseCommand<typeof NodeLogLevel> {
   async run(): Promise<Result<unknown>> {
     const id = nodeId(this.args.id)
     const level = logLevels.find((name) => name === this.args.level)
-    const listing = (row: unknown) => ({rows: [row], source: null, warnings: []})
-    if (level === undefined) return shown(listing(await processOf(this.session, id)), nodeProcessView)
-    return this.carryOut(levelPlan(id, level), async (writer) =>
-      shown(listing(await setLogLevel(this.session, writer, {id, level})), nodeProcessView),
-    )
+    if (level === undefined)
+      return shown({rows: [await processOf(this.session, id)], source: null, warnings: []}, nodeProcessView)
+    const {plan, apply} = prepareLogLevel(this.session, id, level)
+    return this.carryOut(plan, async (writer) => shown(await apply(writer), nodeProcessView))
   }
 }

@@ -1,4 +1,4 @@
-import {profileNode, profilePlan} from '../../src/admin/topics/nodes/operate-node.js'
+import {prepareProfile} from '../../src/admin/topics/nodes/operate-node.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {duration} from '../../src/cli/flags/duration.js'
 import {shown} from '../../src/cli/output/view.js'
@@ -34,10 +34,7 @@ export default class NodeProfile extends BaseCommand<typeof NodeProfile> {
         hint: sentence`examples: --cpu 10s, --heap 10s`,
       })
     }
-    const request = {id: nodeId(this.args.id), kind: cpu === undefined ? 'heap' : 'cpu', ms} as const
-    return this.carryOut(profilePlan(request), async (writer) => {
-      const row = await profileNode(this.session, writer, request)
-      return shown({rows: [row], source: null, warnings: []}, profileView)
-    })
+    const {plan, apply} = prepareProfile(this.session, nodeId(this.args.id), cpu === undefined ? 'heap' : 'cpu', ms)
+    return this.carryOut(plan, async (writer) => shown(await apply(writer), profileView))
   }
 }

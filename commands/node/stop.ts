@@ -99,7 +99,7 @@ The server first transfers its leaders and finishes running requests. A supervis
   }
 
   async #stop(writer: Parameters<typeof stopNode>[1], running: NodeProcess) {
-    const rows = await stopNode(this.session, writer, running, {graceMs: this.flags.graceful ?? null})
+    const rows = await stopNode(this.session, writer, running, this.flags.graceful ?? null)
     return shown({rows, source: null, warnings: []}, stoppedView)
   }
 }

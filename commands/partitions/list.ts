@@ -61,7 +61,7 @@ export default class PartitionsList extends BaseCommand<typeof PartitionsList> {
     }
     if (live) {
       const [{listLive}, {livePartitionView}] = await Promise.all([
-        import('../../src/admin/topics/partitions/list-live.js'),
+        import('../../src/admin/topics/partitions/partition-line.js'),
         import('../../src/cli/views/partition-view.js'),
       ])
       return shown(await listLive(this.session, filter), livePartitionView(this.words.catalogue))

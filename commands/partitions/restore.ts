@@ -32,8 +32,6 @@ export default class PartitionsRestore extends BaseCommand<typeof PartitionsRest
       isEmpty: empty === true,
     }
     const {plan, apply} = await preparePartitionRestore(this.session, choice)
-    return this.carryOut(plan, async (writer) =>
-      shown({rows: [await apply(writer)], source: null, warnings: []}, restoredView),
-    )
+    return this.carryOut(plan, async (writer) => shown(await apply(writer), restoredView))
   }
 }

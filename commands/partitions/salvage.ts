@@ -1,4 +1,4 @@
-import {prepareSalvage, salvage, salvageMs} from '../../src/admin/topics/partitions/salvage.js'
+import {prepareSalvage, salvageMs} from '../../src/admin/topics/partitions/salvage.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {type Result, shown} from '../../src/cli/output/view.js'
 import {integer} from '../../src/cli/parameters/args.js'
@@ -20,9 +20,7 @@ export default class PartitionsSalvage extends BaseCommand<typeof PartitionsSalv
     const id = partitionId(this.args.id)
     await this.session.reading()
     await this.session.require('restorePartition')
-    const {address, plan} = await prepareSalvage(this.session, id)
-    return this.carryOut(plan, async (writer) =>
-      shown({rows: [await salvage(this.session, writer, id, address)], source: null, warnings: []}, salvageView),
-    )
+    const {plan, apply} = await prepareSalvage(this.session, id)
+    return this.carryOut(plan, async (writer) => shown(await apply(writer), salvageView))
   }
 }

@@ -1,4 +1,4 @@
-import {disarm, disarmPlan} from '../../../src/admin/topics/masters/etcd-space.js'
+import {prepareDisarm} from '../../../src/admin/topics/masters/etcd-space.js'
 import {BaseCommand} from '../../../src/cli/command/base-command.js'
 import {boolean} from '../../../src/cli/parameters/flags.js'
 import {alarmView} from '../../../src/cli/views/etcd-view.js'
@@ -18,8 +18,9 @@ export default class MasterEtcdAlarm extends BaseCommand<typeof MasterEtcdAlarm>
     const exit = alarms.length > 0 ? 'degraded' : 'ok'
     if (!this.flags.disarm || alarms.length === 0)
       return {rows: alarms, source, warnings: [], view: alarmView, exit} as const
-    return this.carryOut(disarmPlan(alarms), async (writer) => {
-      await disarm(etcd, writer, alarms, options)
+    const {plan, apply} = prepareDisarm(etcd, alarms, options)
+    return this.carryOut(plan, async (writer) => {
+      await apply(writer)
       return {rows: alarms, source, warnings: [], view: alarmView}
     })
   }

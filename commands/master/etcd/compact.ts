@@ -1,11 +1,4 @@
-import {
-  compact,
-  compactPlan,
-  defragment,
-  defragTimeoutMs,
-  disarm,
-  reclaimPlan,
-} from '../../../src/admin/topics/masters/etcd-space.js'
+import {defragTimeoutMs, prepareCompact, prepareReclaim} from '../../../src/admin/topics/masters/etcd-space.js'
 import {BaseCommand} from '../../../src/cli/command/base-command.js'
 import {shown} from '../../../src/cli/output/view.js'
 import {integer} from '../../../src/cli/parameters/args.js'
@@ -29,17 +22,11 @@ export default class MasterEtcdCompact extends BaseCommand<typeof MasterEtcdComp
     const etcd = await this.session.maintenance()
     const {signal} = this.session
     const revision = this.args.revision ?? (await (await this.session.observed()).status({signal})).revision
-    const options = {signal, timeoutMs: defragTimeoutMs}
-    if (!this.flags.reclaim)
-      return this.carryOut(compactPlan(revision), async (writer) =>
-        shown(await compact(etcd, writer, revision, options), compactedView),
-      )
-    const alarms = (await etcd.alarms({signal})).filter(({alarm}) => alarm === 'NOSPACE')
-    return this.carryOut(reclaimPlan(revision, etcd.endpoints, alarms), async (writer) => {
-      await compact(etcd, writer, revision, options)
-      const sizes = await defragment(etcd, writer, etcd.endpoints, options)
-      await disarm(etcd, writer, alarms, options)
-      return shown(sizes, defragmentedView)
-    })
+    if (!this.flags.reclaim) {
+      const {plan, apply} = prepareCompact(etcd, revision, signal)
+      return this.carryOut(plan, async (writer) => shown(await apply(writer), compactedView))
+    }
+    const {plan, apply} = await prepareReclaim(etcd, revision, signal)
+    return this.carryOut(plan, async (writer) => shown(await apply(writer), defragmentedView))
   }
 }

@@ -1,4 +1,4 @@
-import {defragment, defragPlan, defragTimeoutMs} from '../../../src/admin/topics/masters/etcd-space.js'
+import {defragTimeoutMs, prepareDefrag} from '../../../src/admin/topics/masters/etcd-space.js'
 import {BaseCommand} from '../../../src/cli/command/base-command.js'
 import {shown} from '../../../src/cli/output/view.js'
 import {string} from '../../../src/cli/parameters/args.js'
@@ -19,9 +19,7 @@ export default class MasterEtcdDefrag extends BaseCommand<typeof MasterEtcdDefra
   async run() {
     const etcd = await this.session.maintenance()
     const endpoints = this.argvWords.length > 0 ? this.argvWords : etcd.endpoints
-    const options = {signal: this.session.signal, timeoutMs: defragTimeoutMs}
-    return this.carryOut(defragPlan(endpoints), async (writer) =>
-      shown(await defragment(etcd, writer, endpoints, options), defragmentedView),
-    )
+    const {plan, apply} = prepareDefrag(etcd, endpoints, this.session.signal)
+    return this.carryOut(plan, async (writer) => shown(await apply(writer), defragmentedView))
   }
 }

@@ -1,4 +1,4 @@
-import {migrateMetadata, migrationPlan} from '../../../src/admin/topics/masters/migrate-metadata.js'
+import {prepareMigration} from '../../../src/admin/topics/masters/migrate-metadata.js'
 import {BaseCommand} from '../../../src/cli/command/base-command.js'
 import {shown} from '../../../src/cli/output/view.js'
 import {string} from '../../../src/cli/parameters/args.js'
@@ -22,8 +22,7 @@ If the move fails or is interrupted, the master starts as before. Afterwards the
     const {signal} = this.session
     const config = await this.session.config()
     const migration = {config, name: this.args.name, environment: this.environment, signal}
-    return this.carryOut(migrationPlan(migration), async () =>
-      shown(await migrateMetadata(this.env, migration), migratedView),
-    )
+    const {plan, apply} = prepareMigration(this.env, migration)
+    return this.carryOut(plan, async (writer) => shown(await apply(writer), migratedView))
   }
 }

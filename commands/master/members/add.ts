@@ -1,4 +1,4 @@
-import {additionPlan, addMember, changeTimeoutMs} from '../../../src/admin/topics/masters/etcd-members.js'
+import {changeTimeoutMs, prepareAddition} from '../../../src/admin/topics/masters/etcd-members.js'
 import {BaseCommand} from '../../../src/cli/command/base-command.js'
 import {shown} from '../../../src/cli/output/view.js'
 import {string} from '../../../src/cli/parameters/args.js'
@@ -15,10 +15,7 @@ export default class MasterMembersAdd extends BaseCommand<typeof MasterMembersAd
   async run() {
     const etcd = await this.session.maintenance()
     const {signal, options} = this.session
-    const asking = {signal, timeoutMs: options.nodeTimeoutMs}
-    const {peer} = this.args
-    return this.carryOut(await additionPlan(etcd, peer, asking), async (writer) =>
-      shown(await addMember(etcd, writer, peer, {signal, timeoutMs: changeTimeoutMs}), memberView),
-    )
+    const {plan, apply} = await prepareAddition(etcd, this.args.peer, {signal, timeoutMs: options.nodeTimeoutMs})
+    return this.carryOut(plan, async (writer) => shown(await apply(writer), memberView))
   }
 }

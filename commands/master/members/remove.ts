@@ -1,4 +1,4 @@
-import {changeTimeoutMs, prepareRemoval, removeMember} from '../../../src/admin/topics/masters/etcd-members.js'
+import {changeTimeoutMs, prepareRemoval} from '../../../src/admin/topics/masters/etcd-members.js'
 import {BaseCommand} from '../../../src/cli/command/base-command.js'
 import {shown} from '../../../src/cli/output/view.js'
 import {string} from '../../../src/cli/parameters/args.js'
@@ -15,9 +15,7 @@ export default class MasterMembersRemove extends BaseCommand<typeof MasterMember
   async run() {
     const [etcd, meta] = await Promise.all([this.session.maintenance(), this.session.reading()])
     const {signal, options} = this.session
-    const removal = await prepareRemoval(etcd, meta, this.args.member, {signal, timeoutMs: options.nodeTimeoutMs})
-    return this.carryOut(removal.plan, async (writer) =>
-      shown(await removeMember(etcd, writer, removal, {signal, timeoutMs: changeTimeoutMs}), memberView),
-    )
+    const {plan, apply} = await prepareRemoval(etcd, meta, this.args.member, {signal, timeoutMs: options.nodeTimeoutMs})
+    return this.carryOut(plan, async (writer) => shown(await apply(writer), memberView))
   }
 }

@@ -9,10 +9,9 @@ import {CodedError, paramError} from '../../../errors/coded-error.js'
 import type {EtcdMaintenance, EtcdMember} from '../../../meta/etcd-store-maintenance.js'
 import type {MetaReading} from '../../../meta/reading.js'
 import type {CallOptions, KeyValue} from '../../../meta/store.js'
-import type {GuardedWriter} from '../../session/changes/guarded-writer.js'
-import {type Objection, type Proposal, proposal} from '../../session/changes/proposal.js'
-import type {Listing} from '../../session/listing.js'
+import {type Objection, proposal} from '../../session/changes/proposal.js'
 import {objectOrNull} from '../../session/loose-json.js'
+import type {PreparedAction} from '../nodes/prepared-action.js'
 
 /** Etcd refuses a membership change until its members have been connected for five seconds. */
 export const changeTimeoutMs = 20_000
@@ -22,37 +21,30 @@ export interface MemberRow extends EtcdMember {
   readonly initialCluster: string
 }
 
-export interface MemberRemoval {
-  readonly member: EtcdMember
-  /** The records of the member's master. There is more than one if it was a master of Vearch before. */
-  readonly records: readonly KeyValue[]
-  readonly plan: Proposal
-}
-
-/** Errors: PARAM_ERROR. */
-export async function additionPlan(etcd: EtcdMaintenance, peerUrl: string, options: CallOptions): Promise<Proposal> {
+/** The timeout in `options` is for questions to the members, not for the change. Errors: PARAM_ERROR. */
+export async function prepareAddition(
+  etcd: EtcdMaintenance,
+  peerUrl: string,
+  options: CallOptions,
+): Promise<PreparedAction<MemberRow>> {
   if (!/^https?:\/\/[^/]+:\d+$/.test(peerUrl)) {
     throw paramError(`${peerUrl} is not a peer URL`, {hint: sentence`example: http://10.0.0.4:2390`})
   }
   const voters = (await etcd.members(options)).filter(({isLearner}) => !isLearner)
-  const objections = await quorumOf(etcd, voters, voters.length + 1, options)
-  const steps = [{step: 'add a member to etcd', subject: peerUrl, after: peerUrl}]
-  return proposal('master members add', steps, {objections})
-}
-
-export async function addMember(
-  etcd: EtcdMaintenance,
-  writer: GuardedWriter,
-  peerUrl: string,
-  options: CallOptions,
-): Promise<Listing<MemberRow>> {
-  const request = {action: 'master members add', request: `MemberAdd ${peerUrl}`}
-  const {value: member} = await writer.request(request, () => etcd.addMember(peerUrl, options))
-  const members = await etcd.members(options)
-  const initialCluster = members
-    .flatMap(({id, name, peerUrls}) => peerUrls.map((url) => `${id === member.id ? 'NAME' : name}=${url}`))
-    .join(',')
-  return {rows: [{...member, initialCluster}], source: null, warnings: []}
+  const objections = await quorumObjections(etcd, voters, voters.length + 1, options)
+  const action = 'master members add'
+  return {
+    plan: proposal(action, [{step: 'add a member to etcd', subject: peerUrl, after: peerUrl}], {objections}),
+    apply: async (writer) => {
+      const changing = {...options, timeoutMs: changeTimeoutMs}
+      const request = `MemberAdd ${peerUrl}`
+      const {value: member} = await writer.request({action, request}, () => etcd.addMember(peerUrl, changing))
+      const initialCluster = (await etcd.members(changing))
+        .flatMap(({id, name, peerUrls}) => peerUrls.map((url) => `${id === member.id ? 'NAME' : name}=${url}`))
+        .join(',')
+      return {rows: [{...member, initialCluster}], source: null, warnings: []}
+    },
+  }
 }
 
 /** Errors: NOT_FOUND; GUARD_FAILED for the last member. */
@@ -61,7 +53,7 @@ export async function prepareRemoval(
   meta: MetaReading,
   named: string,
   options: CallOptions,
-): Promise<MemberRemoval> {
+): Promise<PreparedAction<EtcdMember>> {
   const members = await etcd.members(options)
   const member = members.find(({id, name}) => id === named || name === named)
   if (member === undefined) {
@@ -76,39 +68,30 @@ export async function prepareRemoval(
   if (members.length === 1)
     throw new CodedError('GUARD_FAILED', `${named} is the only etcd member and holds all metadata`)
   const others = members.filter(({id, isLearner}) => id !== member.id && !isLearner)
-  const objections = await quorumOf(etcd, others, others.length, options)
+  const objections = await quorumObjections(etcd, others, others.length, options)
   const records = await recordsOf(meta, member)
+  const action = 'master members remove'
   const steps = [
-    {
-      step: `remove member ${member.name} from etcd`,
-      subject: `member ${member.id}`,
-      before: member.peerUrls,
-      after: null,
-    },
-    ...records.map(({key}) => ({
-      step: 'delete the record of its master',
-      subject: key,
-    })),
+    {step: `remove member ${member.name} from etcd`, subject: `member ${member.id}`, before: member.peerUrls},
+    ...records.map(({key}) => ({step: 'delete the record of its master', subject: key})),
   ]
-  return {member, records, plan: proposal('master members remove', steps, {objections, isDestructive: true})}
-}
-
-export async function removeMember(
-  etcd: EtcdMaintenance,
-  writer: GuardedWriter,
-  {member, records}: MemberRemoval,
-  options: CallOptions,
-): Promise<Listing<EtcdMember>> {
-  const request = {action: 'master members remove', request: `MemberRemove ${member.id} ${member.name}`}
-  await writer.request(request, () => etcd.removeMember(member.id, options))
-  const deletions = records.map((record) => ({key: record.key, before: record, after: null}))
-  if (deletions.length > 0) await writer.apply('master members remove', deletions)
-  return {rows: [member], source: null, warnings: []}
+  return {
+    plan: proposal(action, steps, {objections, isDestructive: true}),
+    apply: async (writer) => {
+      const changing = {...options, timeoutMs: changeTimeoutMs}
+      const request = `MemberRemove ${member.id} ${member.name}`
+      await writer.request({action, request}, () => etcd.removeMember(member.id, changing))
+      const deletions = records.map((record) => ({key: record.key, before: record, after: null}))
+      if (deletions.length > 0) await writer.apply(action, deletions)
+      return {rows: [member], source: null, warnings: []}
+    },
+  }
 }
 
 /**
  * Finds the records of a member's master. Vearch puts the id of the etcd member into the key. The masters of this
- * program put an id there that is made from their name, which is also the name of their etcd member.
+ * program put an id there that is made from their name, which is also the name of their etcd member. So a master
+ * that was one of Vearch before has more than one record.
  */
 async function recordsOf(meta: MetaReading, {id, name}: Pick<EtcdMember, 'id' | 'name'>): Promise<KeyValue[]> {
   const found: KeyValue[] = []
@@ -119,13 +102,13 @@ async function recordsOf(meta: MetaReading, {id, name}: Pick<EtcdMember, 'id' | 
 }
 
 /** Returns no objection if a majority of the new membership answers at its announced addresses. */
-async function quorumOf(
+async function quorumObjections(
   etcd: EtcdMaintenance,
   voters: readonly EtcdMember[],
   votersThen: number,
   options: CallOptions,
 ): Promise<readonly Objection[]> {
-  const answers = await Promise.all(voters.map((member) => answersFor(etcd, member, options)))
+  const answers = await Promise.all(voters.map((member) => isReachable(etcd, member, options)))
   const alive = answers.filter((answered) => answered).length
   const needed = Math.floor(votersThen / 2) + 1
   if (alive >= needed) return []
@@ -133,7 +116,11 @@ async function quorumOf(
   return [{guard: 'quorum', reason}]
 }
 
-async function answersFor(etcd: EtcdMaintenance, {id, clientUrls}: EtcdMember, options: CallOptions): Promise<boolean> {
+async function isReachable(
+  etcd: EtcdMaintenance,
+  {id, clientUrls}: EtcdMember,
+  options: CallOptions,
+): Promise<boolean> {
   for (const url of clientUrls) {
     const status = await etcd.statusOf(url, options).catch(() => null)
     if (status?.member === id) return true

@@ -6,7 +6,7 @@ import {toCodedError} from '../../../errors/coded-error.js'
 import type {EtcdAlarm, EtcdMaintenance} from '../../../meta/etcd-store-maintenance.js'
 import type {CallOptions} from '../../../meta/store.js'
 import type {GuardedWriter} from '../../session/changes/guarded-writer.js'
-import {type Proposal, proposal} from '../../session/changes/proposal.js'
+import {proposal} from '../../session/changes/proposal.js'
 import type {Listing} from '../../session/listing.js'
 
 /** Defragmenting a full etcd of 8 GB takes minutes. */
@@ -19,78 +19,66 @@ export interface Defragmented {
 }
 
 /** The endpoints are defragmented one after the other, because each stops answering meanwhile. */
-export function defragPlan(endpoints: readonly string[]): Proposal {
-  const steps = endpoints.map((subject) => ({
-    step: 'free unused disk space; the endpoint does not respond meanwhile',
-    subject,
-  }))
-  return proposal('master etcd defrag', steps)
-}
-
-export async function defragment(
-  etcd: EtcdMaintenance,
-  writer: GuardedWriter,
-  endpoints: readonly string[],
-  options: CallOptions,
-): Promise<Listing<Defragmented>> {
-  const rows: Defragmented[] = []
-  for (const endpoint of endpoints) {
-    const {dbBytes: beforeBytes} = await etcd.statusOf(endpoint, options)
-    const request = {action: 'master etcd defrag', request: `Defragment ${endpoint}`}
-    await writer.request(request, () => etcd.defragment(endpoint, options))
-    const {dbBytes: afterBytes} = await etcd.statusOf(endpoint, options)
-    rows.push({endpoint, beforeBytes, afterBytes})
+export function prepareDefrag(etcd: EtcdMaintenance, endpoints: readonly string[], signal: AbortSignal) {
+  const action = 'master etcd defrag'
+  const step = 'free unused disk space; the endpoint does not respond meanwhile'
+  const steps = endpoints.map((subject) => ({step, subject}))
+  const options = {signal, timeoutMs: defragTimeoutMs}
+  const apply = async (writer: GuardedWriter): Promise<Listing<Defragmented>> => {
+    const rows: Defragmented[] = []
+    for (const endpoint of endpoints) {
+      const {dbBytes: beforeBytes} = await etcd.statusOf(endpoint, options)
+      await writer.request({action, request: `Defragment ${endpoint}`}, () => etcd.defragment(endpoint, options))
+      const {dbBytes: afterBytes} = await etcd.statusOf(endpoint, options)
+      rows.push({endpoint, beforeBytes, afterBytes})
+    }
+    return {rows, source: null, warnings: []}
   }
-  return {rows, source: null, warnings: []}
+  return {plan: proposal(action, steps), apply}
 }
 
-export function compactPlan(revision: number): Proposal {
+export function prepareCompact(etcd: EtcdMaintenance, revision: number, signal: AbortSignal) {
+  const action = 'master etcd compact'
   const step = `delete the history before revision ${revision}; --at, meta history and events cannot read it any more`
-  return proposal('master etcd compact', [{step, subject: `revision ${revision}`}], {
-    isDestructive: true,
-  })
+  const apply = async (writer: GuardedWriter): Promise<Listing<{readonly revision: number}>> => {
+    await writer.request({action, request: `Compact ${revision}`}, () =>
+      etcd.compact(revision, {signal, timeoutMs: defragTimeoutMs}).catch((thrown: unknown) => {
+        // The history before this revision is gone already.
+        if (toCodedError(thrown).errorName !== 'META_COMPACTED') throw thrown
+      }),
+    )
+    return {rows: [{revision}], source: null, warnings: []}
+  }
+  return {plan: proposal(action, [{step, subject: `revision ${revision}`}], {isDestructive: true}), apply}
 }
 
-export async function compact(
-  etcd: EtcdMaintenance,
-  writer: GuardedWriter,
-  revision: number,
-  options: CallOptions,
-): Promise<Listing<{readonly revision: number}>> {
-  const request = {action: 'master etcd compact', request: `Compact ${revision}`}
-  await writer.request(request, () =>
-    etcd.compact(revision, options).catch((thrown: unknown) => {
-      // The history before this revision is gone already.
-      if (toCodedError(thrown).errorName !== 'META_COMPACTED') throw thrown
-    }),
-  )
-  return {rows: [{revision}], source: null, warnings: []}
-}
-
-export function disarmPlan(alarms: readonly EtcdAlarm[]): Proposal {
+export function prepareDisarm(etcd: EtcdMaintenance, alarms: readonly EtcdAlarm[], options: CallOptions) {
+  const action = 'master etcd alarm'
   const steps = alarms.map(({member, alarm}) => ({
     step: `clear alarm ${alarm}`,
     subject: `member ${member}`,
     before: alarm,
-    after: null,
   }))
-  return proposal('master etcd alarm', steps)
-}
-
-export async function disarm(
-  etcd: EtcdMaintenance,
-  writer: GuardedWriter,
-  alarms: readonly EtcdAlarm[],
-  options: CallOptions,
-): Promise<void> {
-  for (const alarm of alarms) {
-    const request = {action: 'master etcd alarm', request: `Disarm ${alarm.alarm} of ${alarm.member}`}
-    await writer.request(request, () => etcd.disarm(alarm, options))
+  const apply = async (writer: GuardedWriter): Promise<void> => {
+    for (const alarm of alarms) {
+      const request = `Disarm ${alarm.alarm} of ${alarm.member}`
+      await writer.request({action, request}, () => etcd.disarm(alarm, options))
+    }
   }
+  return {plan: proposal(action, steps), apply}
 }
 
 /** All three steps. */
-export function reclaimPlan(revision: number, endpoints: readonly string[], alarms: readonly EtcdAlarm[]): Proposal {
-  const first = compactPlan(revision)
-  return {...first, steps: [first, defragPlan(endpoints), disarmPlan(alarms)].flatMap(({steps}) => steps)}
+export async function prepareReclaim(etcd: EtcdMaintenance, revision: number, signal: AbortSignal) {
+  const alarms = (await etcd.alarms({signal})).filter(({alarm}) => alarm === 'NOSPACE')
+  const compact = prepareCompact(etcd, revision, signal)
+  const defrag = prepareDefrag(etcd, etcd.endpoints, signal)
+  const disarm = prepareDisarm(etcd, alarms, {signal, timeoutMs: defragTimeoutMs})
+  const apply = async (writer: GuardedWriter): Promise<Listing<Defragmented>> => {
+    await compact.apply(writer)
+    const sizes = await defrag.apply(writer)
+    await disarm.apply(writer)
+    return sizes
+  }
+  return {plan: {...compact.plan, steps: [compact, defrag, disarm].flatMap(({plan}) => plan.steps)}, apply}
 }

@@ -21,19 +21,16 @@ export interface EtcdLine {
 
 /** Asks every endpoint for its own status. Errors: META_UNREACHABLE if none answers. */
 export async function etcdStatus(etcd: EtcdMaintenance, options: CallOptions): Promise<Listing<EtcdLine>> {
-  const asked = await Promise.all(
-    etcd.endpoints.map((endpoint) =>
-      etcd.statusOf(endpoint, options).then(
-        (status) => ({endpoint, status, error: null}),
-        (thrown: unknown) => ({endpoint, status: null, error: toCodedError(thrown)}),
-      ),
-    ),
-  )
-  const first = asked.find(({error}) => error !== null)?.error
-  if (first != null && asked.every(({error}) => error !== null)) throw first
+  const ask = async (endpoint: string) => ({
+    endpoint,
+    answer: await etcd.statusOf(endpoint, options).catch(toCodedError),
+  })
+  const asked = await Promise.all(etcd.endpoints.map(ask))
+  const errors = asked.map(({answer}) => answer).filter((answer) => answer instanceof Error)
+  if (errors.length > 0 && errors.length === asked.length) throw errors[0]
   const [members, alarms] = await Promise.all([etcd.members(options), etcd.alarms(options)])
-  const rows = asked.map(({endpoint, status, error}) => lineOf(endpoint, status ?? error, members, alarms))
-  const exit = first != null ? 'partial' : alarms.length > 0 ? 'degraded' : 'ok'
+  const rows = asked.map(({endpoint, answer}) => lineOf(endpoint, answer, members, alarms))
+  const exit = errors.length > 0 ? 'partial' : alarms.length > 0 ? 'degraded' : 'ok'
   return {rows, source: `etcd ${etcd.endpoints.join(',')}`, warnings: [], exit}
 }
 

@@ -5,8 +5,8 @@ import type {Environment} from '../../../node/etcd-binary.js'
 import {type MigratedMetadata, migrateToEtcd} from '../../../node/etcd-migration.js'
 import {isLocalAddress} from '../../../node/local-address.js'
 import {ownMaster} from '../../../node/own-master.js'
-import {type Proposal, proposal} from '../../session/changes/proposal.js'
-import type {Listing} from '../../session/listing.js'
+import {proposal} from '../../session/changes/proposal.js'
+import type {PreparedAction} from '../nodes/prepared-action.js'
 
 export interface MetadataMigration {
   readonly config: Config
@@ -16,22 +16,13 @@ export interface MetadataMigration {
   readonly signal: AbortSignal
 }
 
-export function migrationPlan({config, name}: MetadataMigration): Proposal {
-  const master = ownMaster(config, name, isLocalAddress)
-  const step = {
-    step: `move the embedded metadata of master ${master.name} to etcd`,
-    subject: config.global.data[0] ?? '',
-    before: 'embedded',
-    after: 'etcd',
-  }
-  return proposal('master etcd migrate', [step])
-}
-
 /** Errors: see `migrateToEtcd`. */
-export async function migrateMetadata(
-  env: Env,
-  {config, name, ...request}: MetadataMigration,
-): Promise<Listing<MigratedMetadata>> {
-  const master = ownMaster(config, name, isLocalAddress)
-  return {rows: [await migrateToEtcd(env, {config, master, ...request})], source: null, warnings: []}
+export function prepareMigration(env: Env, {name, ...request}: MetadataMigration): PreparedAction<MigratedMetadata> {
+  const master = ownMaster(request.config, name, isLocalAddress)
+  const step = `move the embedded metadata of master ${master.name} to etcd`
+  const subject = request.config.global.data[0] ?? ''
+  return {
+    plan: proposal('master etcd migrate', [{step, subject, before: 'embedded', after: 'etcd'}]),
+    apply: async () => ({rows: [await migrateToEtcd(env, {...request, master})], source: null, warnings: []}),
+  }
 }

@@ -32,19 +32,12 @@ export async function checkedTimeout(session: Session, error: CodedError): Promi
   }
   if (!(await within(read, env, {signal: options.interrupt, nodeTimeoutMs: probeTimeoutMs}).catch(() => false)))
     return error
-  return new CodedError(
-    'TIMEOUT',
-    sentence`the command did not end within ${options.timeoutMs} ms, although etcd responds`,
-    {
-      outcome: error.outcome,
-      hint: sentence`to see what does not respond: vearchctl health --explain`,
-    },
-  )
+  const detail = sentence`the command did not end within ${options.timeoutMs} ms, although etcd responds`
+  const hint = sentence`to see what does not respond: vearchctl health --explain`
+  return new CodedError('TIMEOUT', detail, {outcome: error.outcome, hint})
 }
 
-/**
- * What to do about an error that etcd caused, also if a master reported it. Null if etcd has no part in it.
- */
+/** What to do about an error that etcd caused, also if a master reported it. Null if etcd has no part in it. */
 export async function storeAdvice(
   session: Session,
   {errorName, exitCode, detail, outcome}: CodedError,

@@ -11,7 +11,7 @@ import {cordonRecord} from '../../plan/node-plans.js'
 import {unknownNode} from '../../session/node-calls.js'
 import type {CordonRecord} from '../../session/records/metadata.js'
 import {recordsUnder} from '../../session/records/records.js'
-import {type RecordChange, recordChange} from './record-change.js'
+import {type PreparedAction, recordChange} from './prepared-action.js'
 
 export interface CordonRow {
   readonly node: NodeId
@@ -19,7 +19,7 @@ export interface CordonRow {
   readonly reason: string | null
 }
 
-type CordonChange = RecordChange<CordonRow>
+type CordonChange = PreparedAction<CordonRow>
 
 /** Errors: PARTITION_SERVER_NOT_EXIST. */
 export async function cordon(meta: MetaReading, node: NodeId, reason: string, nowMs: number): Promise<CordonChange> {

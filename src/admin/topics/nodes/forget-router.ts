@@ -5,15 +5,15 @@
 import {sentence} from '../../../entity/sentence.js'
 import {CodedError} from '../../../errors/coded-error.js'
 import type {MetaReading} from '../../../meta/reading.js'
-import {type RecordChange, recordChange} from './record-change.js'
-import {registrationOf} from './router-registration.js'
+import {type PreparedAction, recordChange} from './prepared-action.js'
+import {registrationOf} from './registered.js'
 
 export interface ForgottenRouter {
   readonly address: string
 }
 
 /** Errors: NOT_FOUND, GUARD_FAILED. */
-export async function forgetRouter(meta: MetaReading, address: string): Promise<RecordChange<ForgottenRouter>> {
+export async function forgetRouter(meta: MetaReading, address: string): Promise<PreparedAction<ForgottenRouter>> {
   const {keys} = meta
   const key = keys.startedRouter(address)
   const [before, registered] = [await meta.get(key), await registrationOf(meta, address)]

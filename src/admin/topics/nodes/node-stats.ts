@@ -20,21 +20,17 @@ export interface NodeStats
  */
 export function nodeStats(snapshot: ClusterSnapshot, ids: readonly number[]): {rows: NodeStats[]; warnings: Text[]} {
   const lines = nodeLines(snapshot)
-  const chosen = ids.length === 0 ? lines.filter(({id}) => snapshot.nodes.has(id)) : ids.map((id) => lineOf(lines, id))
+  const asked = ids.length === 0 ? lines.map(({id}) => id).filter((id) => snapshot.nodes.has(id)) : ids
   const rows: NodeStats[] = []
   const warnings: Text[] = []
-  for (const line of chosen) {
+  for (const id of asked) {
+    const line = lines.find((each) => each.id === id)
+    if (line === undefined) throw unknownNode(id)
     const row = statsOf(snapshot, line)
-    if (row === null) warnings.push(sentence`no data from node ${line.id}: it is ${line.state}`)
+    if (row === null) warnings.push(sentence`no data from node ${id}: it is ${line.state}`)
     else rows.push(row)
   }
   return {rows, warnings}
-}
-
-function lineOf(lines: readonly NodeLine[], id: number): NodeLine {
-  const line = lines.find((each) => each.id === id)
-  if (line !== undefined) return line
-  throw unknownNode(id)
 }
 
 function statsOf({nodes}: ClusterSnapshot, {id, address, partitions, leaders, docs, lag}: NodeLine): NodeStats | null {

@@ -6,9 +6,9 @@ import type {NodeId} from '../../../entity/ids.js'
 import type {LogLevel} from '../../../env/log.js'
 import type {ProcessFacts} from '../../../env/process/own-process.js'
 import type {ProfileKind} from '../../../env/process/profile.js'
-import type {GuardedWriter} from '../../session/changes/guarded-writer.js'
-import {type Proposal, proposal} from '../../session/changes/proposal.js'
+import {proposal} from '../../session/changes/proposal.js'
 import type {Session} from '../../session/session.js'
+import type {PreparedAction} from './prepared-action.js'
 import {registeredServer, rpcAddress} from './registered.js'
 
 export interface ProcessRow extends ProcessFacts {
@@ -30,49 +30,41 @@ export async function processOf(session: Session, id: NodeId): Promise<ProcessRo
   return {node: id, ...(await nodes.demand(address, 'processFacts', {}))}
 }
 
-export function levelPlan(node: NodeId, level: LogLevel): Proposal {
-  const step = {step: `set the log level of node ${node} to ${level} until it restarts`, subject: `node ${node}`}
-  return proposal('node log-level', [{...step, after: level}], {needsApproval: false})
+export function prepareLogLevel(session: Session, id: NodeId, level: LogLevel): PreparedAction<ProcessRow> {
+  const action = 'node log-level'
+  const step = `set the log level of node ${id} to ${level} until it restarts`
+  return {
+    plan: proposal(action, [{step, subject: `node ${id}`, after: level}], {needsApproval: false}),
+    apply: async (writer) => {
+      const {address, nodes} = await resolveNode(session, id)
+      const request = `setLogLevel ${level} of node ${id}`
+      const {value} = await writer.request({action, request}, () => nodes.demand(address, 'setLogLevel', {level}))
+      return {rows: [{node: id, ...value}], source: null, warnings: []}
+    },
+  }
 }
 
-export async function setLogLevel(
+export function prepareProfile(
   session: Session,
-  writer: GuardedWriter,
-  {id, level}: {readonly id: NodeId; readonly level: LogLevel},
-): Promise<ProcessRow> {
-  const {address, nodes} = await resolveNode(session, id)
-  const request = `setLogLevel ${level} of node ${id}`
-  const {value} = await writer.request({action: 'node log-level', request}, () =>
-    nodes.demand(address, 'setLogLevel', {level}),
-  )
-  return {node: id, ...value}
+  id: NodeId,
+  kind: ProfileKind,
+  ms: number,
+): PreparedAction<ProfileRow> {
+  const action = 'node profile'
+  const step = `profile node ${id} (${kind}) for ${ms} ms, into a file next to its log`
+  return {
+    plan: proposal(action, [{step, subject: `node ${id}`}], {needsApproval: false}),
+    apply: async (writer) => {
+      const {address, nodes} = await resolveNode(session, id, {workMs: ms})
+      const request = `profile ${kind} of node ${id} for ${ms} ms`
+      const {value} = await writer.request({action, request}, () => nodes.demand(address, 'profile', {kind, ms}))
+      return {rows: [{node: id, kind, host: address.host, ...value}], source: null, warnings: []}
+    },
+  }
 }
 
-export interface ProfileRequest {
-  readonly id: NodeId
-  readonly kind: ProfileKind
-  readonly ms: number
-}
-
-export function profilePlan({id, kind, ms}: ProfileRequest): Proposal {
-  const step = {step: `profile node ${id} (${kind}) for ${ms} ms, into a file next to its log`, subject: `node ${id}`}
-  return proposal('node profile', [step], {needsApproval: false})
-}
-
-export async function profileNode(
-  session: Session,
-  writer: GuardedWriter,
-  {id, kind, ms}: ProfileRequest,
-): Promise<ProfileRow> {
-  const {address, nodes} = await resolveNode(session, id, {workMs: ms})
-  const request = `profile ${kind} of node ${id} for ${ms} ms`
-  const {value} = await writer.request({action: 'node profile', request}, () =>
-    nodes.demand(address, 'profile', {kind, ms}),
-  )
-  return {node: id, kind, host: address.host, ...value}
-}
-
-async function resolveNode(session: Session, id: NodeId, {workMs = 0} = {}) {
+/** Errors: PARTITION_SERVER_NOT_EXIST; METHOD_NOT_IMPLEMENT if it is not a server of this program. */
+export async function resolveNode(session: Session, id: NodeId, {workMs = 0} = {}) {
   const server = await registeredServer(await session.reading(), id)
   await session.require('serverCalls')
   return {address: rpcAddress(server), nodes: await session.nodes({workMs})}

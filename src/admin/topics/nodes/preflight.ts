@@ -30,13 +30,8 @@ function onDisk(snapshot: ClusterSnapshot, disk: ClusterSnapshot['disks'][number
   }
   const {node, cluster} = identity
   if (cluster !== keys.cluster) {
-    return [
-      {
-        check: 'identity',
-        verdict: 'refused',
-        detail: `the data belongs to node ${node} of cluster ${cluster}, not of ${keys.cluster}`,
-      },
-    ]
+    const detail = `the data belongs to node ${node} of cluster ${cluster}, not of ${keys.cluster}`
+    return [{check: 'identity', verdict: 'refused', detail}]
   }
   const live = servers.get(node)?.value
   const registration: PreflightLine =
@@ -63,9 +58,6 @@ type Wipe = AutomaticAction & {readonly job: 'server start'}
  */
 function wipeLine({partition, loses: {docs, bytes, isLastCopy}}: Wipe): PreflightLine {
   const what = `${docs ?? 'an unknown number of'} docs, ${bytes ?? 'unknown'} bytes${isLastCopy ? ', the last copy' : ''}`
-  return {
-    check: 'partitions',
-    verdict: 'harm',
-    detail: `an original Vearch server would delete partition ${partition} (${what}); a vearchctl server moves it aside`,
-  }
+  const detail = `an original Vearch server would delete partition ${partition} (${what}); a vearchctl server moves it aside`
+  return {check: 'partitions', verdict: 'harm', detail}
 }

@@ -6,7 +6,7 @@ import {evidence, type Finding, recordEvidence} from '../../diagnosis/doctor/fin
 import {type Cause, cause} from '../../diagnosis/why/cause.js'
 import {texts} from '../../messages/message.js'
 import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
-import {type ObservedProcess, observedProcesses, type ProcessLine} from './process-line.js'
+import {type ObservedProcess, observedProcesses, type ProcessLine, withoutScheme} from './process-line.js'
 
 const say = texts({
   'why.process': '{role} {name}[ at {address}] is {state}',
@@ -25,7 +25,7 @@ export interface ProcessCard {
 export function processCard(snapshot: ClusterSnapshot, name: string): ProcessCard {
   const {line, answer} = processNamed(snapshot, name)
   const isAbout = ({subject}: Finding) =>
-    subject.kind === line.role && [line.name, line.address].includes(subject.name.replace(/^https?:\/\//, ''))
+    subject.kind === line.role && [line.name, line.address].includes(withoutScheme(subject.name))
   const silence = answer?.answered === false ? answer.noAnswer.detail : null
   return {node: line, silence, findings: examine(snapshot).findings.filter(isAbout)}
 }

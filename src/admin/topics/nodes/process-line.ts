@@ -42,7 +42,9 @@ export function observedProcesses(snapshot: ClusterSnapshot): ObservedProcess[] 
 /** Lists the masters that have a record, and those that were asked but have none. */
 function observedMasters({metadata, masters}: ClusterSnapshot): ObservedProcess[] {
   const asked = new Map(
-    masters.flatMap((answer) => (answer.source.from === 'master' ? [[addressIn(answer.source.master), answer]] : [])),
+    masters.flatMap((answer) =>
+      answer.source.from === 'master' ? [[withoutScheme(answer.source.master), answer]] : [],
+    ),
   )
   const observed = (name: string, address: string | null, record?: StoredRecord<unknown>): ObservedProcess => {
     const answer = asked.get(address ?? '')
@@ -87,6 +89,6 @@ function observedRouters({metadata, leases, routers}: ClusterSnapshot): Observed
   })
 }
 
-function addressIn(url: string): string {
+export function withoutScheme(url: string): string {
   return url.replace(/^https?:\/\//, '')
 }

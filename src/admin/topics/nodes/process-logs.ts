@@ -27,11 +27,8 @@ export async function processLogs(session: Session, names: readonly string[], fi
     const read = async (position: LogPosition | null) => {
       const fields = Object.entries({...filter, position: position && stringifyJson(position)})
       const query = fields.flatMap(([key, value]) => (value === null ? [] : `${key}=${encodeURIComponent(value)}`))
-      const {data} = await within(
-        (until) => calls.call('GET', `/logs?${query.join('&')}`, undefined, until),
-        env,
-        limits,
-      )
+      const get = (until: AbortSignal) => calls.call('GET', `/logs?${query.join('&')}`, undefined, until)
+      const {data} = await within(get, env, limits)
       if (isObject(data) && Array.isArray(data.lines) && Array.isArray(data.cut)) return data as unknown as LogPart
       throw new CodedError('METHOD_NOT_IMPLEMENT', sentence`its answer is not a log`)
     }

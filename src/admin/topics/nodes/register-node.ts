@@ -30,8 +30,7 @@ import type {Listing} from '../../session/listing.js'
 import {readableRecord} from '../../session/records/records.js'
 import type {Session} from '../../session/session.js'
 import {idsOfServers} from './ids-of-servers.js'
-import {registeredServers} from './registered.js'
-import {registrationOf} from './router-registration.js'
+import {registeredServers, registrationOf} from './registered.js'
 
 export interface RegisteredNode {
   readonly role: 'ps' | 'router'
@@ -154,16 +153,15 @@ function differentAddress(expected: string | null, ip: string, master: string): 
 async function takenAddress(session: Session, own: NodeId | null, ip: string, ports: Ports): Promise<Objection[]> {
   const {servers} = await registeredServers(await session.reading(), [])
   const wanted = portNames.map((name) => ports[name])
-  return servers
-    .filter((server) => server.name !== own && server.ip === ip)
-    .flatMap((server) =>
-      portNames
-        .filter((name) => wanted.includes(server[name]))
-        .map((name) => ({
-          guard: 'address',
-          reason: `${ip}:${server[name]} is already the ${name} of node ${server.name}`,
-        })),
-    )
+  const neighbours = servers.filter((server) => server.name !== own && server.ip === ip)
+  return neighbours.flatMap((server) =>
+    portNames
+      .filter((name) => wanted.includes(server[name]))
+      .map((name) => ({
+        guard: 'address',
+        reason: `${ip}:${server[name]} is already the ${name} of node ${server.name}`,
+      })),
+  )
 }
 
 /** Warns about a changed address, because recovery by address would take the server for another. */

@@ -1,10 +1,11 @@
-/** The live partition servers in the metadata, with the ports at which they can be asked. */
+/** The partition servers and routers that are registered in the metadata, and the addresses at which they can be asked. */
 
 import {type NodeId, nodeId} from '../../../entity/ids.js'
 import {sentence, type Text} from '../../../entity/sentence.js'
 import type {Server} from '../../../entity/server.js'
 import {CodedError} from '../../../errors/coded-error.js'
 import {type MetaReading, sourceOf} from '../../../meta/reading.js'
+import type {KeyValue} from '../../../meta/store.js'
 import {startCommand} from '../../diagnosis/remedies/server-commands.js'
 import type {NodeAddress} from '../../session/node-calls.js'
 import type {Metadata} from '../../session/records/metadata.js'
@@ -12,21 +13,15 @@ import {brokenWarnings, readableRecord, recordsUnder} from '../../session/record
 import type {Session} from '../../session/session.js'
 import {hostPort} from './node-line.js'
 
-export interface Registered {
-  readonly servers: readonly Server[]
-  /** One warning for each unreadable record. */
-  readonly warnings: readonly Text[]
-}
-
 /**
  * Returns the servers in `ids` in that order, or all in the order of their ids. `withFailed` adds failed servers with
- * their last address. Errors: PARTITION_SERVER_NOT_EXIST.
+ * their last address. Each unreadable record is a warning. Errors: PARTITION_SERVER_NOT_EXIST.
  */
 export async function registeredServers(
   meta: MetaReading,
   ids: readonly number[],
   {withFailed = false} = {},
-): Promise<Registered> {
+): Promise<{readonly servers: readonly Server[]; readonly warnings: readonly Text[]}> {
   const {serverPrefix, failServerPrefix, cordonPrefix, startedServerPrefix} = meta.keys
   const metadata = await recordsUnder(meta, [serverPrefix, failServerPrefix, cordonPrefix, startedServerPrefix])
   const {failServers} = metadata
@@ -87,27 +82,31 @@ function absent(id: NodeId, metadata: Metadata): never {
   const started = startedServers.get(id)?.value
   const address = started === undefined ? cordons.get(id)?.value.address : `${started.ip}:${started.rpc_port}`
   const start = startCommand(id, {metadata})
-  if (failed === undefined && address !== undefined) {
-    throw new CodedError(
-      'PARTITION_SERVER_NOT_EXIST',
-      sentence`node ${id} is not running, and holds nothing; it was at ${address}`,
-      {hint: start ?? sentence`start it again there, then run vearchctl node uncordon ${id}`},
-    )
-  }
+  const missing = (detail: Text, hint: Text) => new CodedError('PARTITION_SERVER_NOT_EXIST', detail, {hint})
   if (failed === undefined) {
-    throw new CodedError('PARTITION_SERVER_NOT_EXIST', sentence`node ${id} is not registered`, {
-      hint: `vearchctl why node ${id}`,
-    })
+    if (address === undefined) throw missing(sentence`node ${id} is not registered`, `vearchctl why node ${id}`)
+    throw missing(
+      sentence`node ${id} is not running, and holds nothing; it was at ${address}`,
+      start ?? sentence`start it again there, then run vearchctl node uncordon ${id}`,
+    )
   }
   const {server, time_stamp: seconds} = failed
   const since = new Date(seconds * 1_000).toISOString()
-  throw new CodedError(
-    'PARTITION_SERVER_NOT_EXIST',
+  throw missing(
     sentence`node ${id} is down since ${since}; it was at ${server.ip}:${server.rpc_port}`,
-    {hint: `to start it again: ${start ?? `on ${server.ip}`}; to see why it is down: vearchctl why node ${id}`},
+    `to start it again: ${start ?? `on ${server.ip}`}; to see why it is down: vearchctl why node ${id}`,
   )
 }
 
 export function rpcAddress({name: id, ip: host, rpc_port: port}: Server): NodeAddress {
   return {id, host, port}
+}
+
+/** The record that the router at `ip:port` has while its lease is alive. Version 0.2 and older wrote it under the IP alone. */
+export async function registrationOf(meta: MetaReading, address: string): Promise<KeyValue | null> {
+  const {keys} = meta
+  const own = await meta.get(keys.router(address))
+  if (own !== null) return own
+  const ofMachine = await meta.get(keys.router(address.replace(/:\d+$/, '')))
+  return ofMachine !== null && new TextDecoder().decode(ofMachine.value) === address ? ofMachine : null
 }

@@ -112,11 +112,7 @@ async function placeOfNode(session: Session, id: NodeId, snapshot: ClusterSnapsh
  * The servers that run here and were started with the file. Flags may have given them other data directories and ports than the file
  * has. Without a record of their start, the file tells.
  */
-async function placesOfFile(
-  session: Session,
-  conf: string,
-  {metadata}: ClusterSnapshot,
-): Promise<readonly StartPlace[]> {
+async function placesOfFile(session: Session, conf: string, {metadata}: ClusterSnapshot): Promise<StartPlace[]> {
   const places: StartPlace[] = []
   for (const {value} of metadata.startedServers.values()) {
     const place = value.conf === resolve(conf) ? await placeHere(value) : null
@@ -132,11 +128,8 @@ async function placesOfFile(
   return [{conf, directory, words: ['node', 'start', 'ps', '--conf', conf]}]
 }
 
-async function restartOf(
-  session: Session,
-  {conf, directory, words}: StartPlace,
-  snapshot: ClusterSnapshot,
-): Promise<Restart> {
+async function restartOf(session: Session, place: StartPlace, snapshot: ClusterSnapshot): Promise<Restart> {
+  const {conf, directory, words} = place
   const running = await runningNode(session, directory, snapshot)
   const shared = running.plan.objections.find(({guard}) => guard === 'roles')
   if (shared !== undefined) {
@@ -146,11 +139,8 @@ async function restartOf(
   }
   const [node, ...others] = running.nodes
   if (node !== undefined && snapshot.metadata.servers.get(node)?.value.deleted_file !== undefined) {
-    throw new CodedError(
-      'GUARD_FAILED',
-      sentence`node ${node} would not return under its id, because its files were deleted while it was running`,
-      {hint: `vearchctl why node ${node}`},
-    )
+    const detail = sentence`node ${node} would not return under its id, because its files were deleted while it was running`
+    throw new CodedError('GUARD_FAILED', detail, {hint: `vearchctl why node ${node}`})
   }
   if (node !== undefined && others.length === 0) return {conf, words, node, process: running}
   const detail = `process ${running.pid}, which uses ${directory}, runs ${running.nodes.length} partition servers`
@@ -182,14 +172,23 @@ export async function restartNodes(
   {waitHealthy, forced}: RestartCare,
 ): Promise<Listing<RestartedNode>> {
   const rows: RestartedNode[] = []
-  const of = groups.flat().length
+  const total = groups.flat().length
+  const restart = async ({conf, words, node, process}: Restart, done: number): Promise<RestartedNode> => {
+    const {clock} = session.env
+    const startedAtMs = clock.nowMs()
+    await stopNode(session, writer, process)
+    const request = words.map(shellWord).join(' ')
+    await writer.request({action: 'node restart', request}, async () => startDetached(words).leave())
+    if (await comesBack(session, node, waitHealthy ? isHealthy : isServing))
+      return {node, conf, ms: Math.round(clock.nowMs() - startedAtMs)}
+    const detail = `node ${node} was restarted but is not healthy yet; ${done} of ${total} servers are done`
+    const hint = `vearchctl why node ${node}; see also the log of the node`
+    throw new CodedError('NOT_YET', detail, {outcome: 'unknown', hint})
+  }
   for (const group of groups) {
     if (rows.length > 0) await refuseLoss(session, group, forced)
-    const restarting = group.map((restart) =>
-      restartOne(session, writer, restart, {waitHealthy, done: rows.length, of}),
-    )
     // All restarts of the group must end before a failure is reported.
-    for (const end of await Promise.allSettled(restarting)) {
+    for (const end of await Promise.allSettled(group.map((each) => restart(each, rows.length)))) {
       if (end.status === 'rejected') throw end.reason
       rows.push(end.value)
     }
@@ -204,46 +203,19 @@ async function refuseLoss(session: Session, group: readonly Restart[], forced: r
   overrule(proposal('node restart', [], {objections}), forced)
 }
 
-async function restartOne(
-  session: Session,
-  writer: GuardedWriter,
-  {conf, words, node, process}: Restart,
-  {waitHealthy, ...progress}: {readonly waitHealthy: boolean; readonly done: number; readonly of: number},
-): Promise<RestartedNode> {
-  const {clock} = session.env
-  const startedAtMs = clock.nowMs()
-  await stopNode(session, writer, process)
-  await writer.request({action: 'node restart', request: words.map(shellWord).join(' ')}, async () =>
-    startDetached(words).leave(),
-  )
-  await untilBack(session, node, waitHealthy ? isHealthy : isServing, progress)
-  return {node, conf, ms: Math.round(clock.nowMs() - startedAtMs)}
-}
-
-async function untilBack(
-  session: Session,
-  node: NodeId,
-  isBack: (snapshot: ClusterSnapshot, node: NodeId) => boolean,
-  {done, of}: {readonly done: number; readonly of: number},
-): Promise<void> {
+/** False if the command times out first. */
+async function comesBack(session: Session, node: NodeId, isBack: typeof isServing): Promise<boolean> {
   const {signal, env, options} = session
   while (!signal.aborted) {
     const snapshot = await collectSnapshot(session).catch((thrown: unknown) => {
       if (!signal.aborted) throw thrown
       return null
     })
-    if (snapshot !== null && isBack(snapshot, node)) return
+    if (snapshot !== null && isBack(snapshot, node)) return true
     await env.clock.sleep(everyMs, signal).catch(() => {})
   }
   options.interrupt.throwIfAborted()
-  throw new CodedError(
-    'NOT_YET',
-    `node ${node} was restarted but is not healthy yet; ${done} of ${of} servers are done`,
-    {
-      outcome: 'unknown',
-      hint: `vearchctl why node ${node}; see also the log of the node`,
-    },
-  )
+  return false
 }
 
 function isServing(snapshot: ClusterSnapshot, node: NodeId): boolean {

@@ -35,11 +35,6 @@ export async function routerCache(session: Session, db: string, space: string): 
       warnings.push((thrown as Error).message)
     }
   }
-  const [first] = found
-  const rows = found.map(({router, value}) => ({
-    router,
-    value,
-    same: stringifyJson(value) === stringifyJson(first?.value),
-  }))
+  const rows = found.map((each) => ({...each, same: stringifyJson(each.value) === stringifyJson(found[0]?.value)}))
   return {rows, source: null, warnings}
 }

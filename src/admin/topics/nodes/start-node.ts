@@ -5,7 +5,7 @@
 import {join, resolve} from 'node:path'
 import type {Config, MasterConfig} from '../../../config/config.js'
 import {embeddedConfig} from '../../../config/embedded.js'
-import {everyRole, type RoleName} from '../../../config/key.js'
+import type {RoleName} from '../../../config/key.js'
 import {lintConfig} from '../../../config/lint.js'
 import {type ConfigFinding, type LoadedConfig, requireConfig} from '../../../config/loaded.js'
 import {processConfig, type StartPlace, startData} from '../../../config/own-servers.js'
@@ -25,7 +25,7 @@ import {readConfig} from '../../session/config/read-config.js'
 import {logStem} from './log-name.js'
 
 export interface StartRequest extends StartPlace {
-  /** Empty for every role. */
+  /** In the order of `everyRole`. */
   readonly roles: readonly RoleName[]
   readonly masterName: string | null
   /** The id of a new partition server; null for the next free one. */
@@ -85,9 +85,8 @@ export async function startRoles(env: Env, request: StartRequest, hooks: StartHo
     hooks.onStep(step)
     if (step.warning !== undefined) warnings.push(step.warning)
   }
-  const asked = request.roles.length === 0 ? everyRole : everyRole.filter((role) => request.roles.includes(role))
   // Only the first of several processes has the master.
-  const roles = asked.filter((role) => role !== 'master' || !request.process)
+  const roles = request.roles.filter((role) => role !== 'master' || !request.process)
   const {config: whole, loaded} = await effectiveConfig(env, request, hooks)
   const config = request.process === null ? whole : processConfig(whole, request.process)
   await assertOwnData(config.global.data)

@@ -22,8 +22,7 @@ import {readText} from '../../session/text-file.js'
 import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
 import {readDataDirectories} from '../../snapshot/disk-reading.js'
 import {rolesInLogName} from './log-name.js'
-import {processOf} from './operate-node.js'
-import {registeredServer, rpcAddress} from './registered.js'
+import {processOf, resolveNode} from './operate-node.js'
 
 export interface StoppedNode {
   readonly node: NodeId | null
@@ -61,13 +60,9 @@ export async function runningNode(
   }
   const {pid, isCertain} = holder
   if (!isCertain) {
-    throw new CodedError(
-      'GUARD_FAILED',
-      sentence`${directory} may be a copy of the directory that process ${pid} uses`,
-      {
-        hint: sentence`nothing was stopped; to stop the server, give its node id: vearchctl node stop ID`,
-      },
-    )
+    const hint = sentence`nothing was stopped; to stop the server, give its node id: vearchctl node stop ID`
+    const detail = sentence`${directory} may be a copy of the directory that process ${pid} uses`
+    throw new CodedError('GUARD_FAILED', detail, {hint})
   }
   return localProcess(session, {pid, directories: [directory, ...(await directoriesOf(pid))]}, snapshot)
 }
@@ -135,10 +130,8 @@ async function damagedNodes(
  * program.
  */
 export async function remoteNode(session: Session, id: NodeId, snapshot: ClusterSnapshot): Promise<NodeProcess> {
-  const server = await registeredServer(await session.reading(), id)
-  await session.require('serverCalls')
-  const address = rpcAddress(server)
-  const {pid, roles} = await (await session.nodes()).demand(address, 'processFacts', {})
+  const {address, nodes} = await resolveNode(session, id)
+  const {pid, roles} = await nodes.demand(address, 'processFacts', {})
   const place = `${address.host}:${address.port}`
   const step = {step: `stop node ${id}, process ${pid} at ${place}`, subject: `node ${id}`}
   const objections = [...stopObjections(snapshot, [id]), ...roleObjections(roles)]
@@ -177,26 +170,32 @@ export async function stopNode(
   session: Session,
   writer: GuardedWriter,
   running: NodeProcess,
-  {graceMs = null}: {readonly graceMs?: number | null} = {},
+  graceMs: number | null = null,
 ): Promise<readonly StoppedNode[]> {
   const {nodes, pid, place, address} = running
   const description = `${nodes.map((node) => `node ${node}`).join(', ')} at ${place}`
   const request = address === null ? `SIGTERM to process ${pid}, ${description}` : `stopProcess of ${description}`
   await writer.request({action: 'node stop', request}, async () => {
-    const isGone = address === null ? await signalled(running) : await asked(session, address)
-    await untilGone(session, running, isGone, graceMs)
+    const isGone = await beginStop(session, running)
+    const {clock} = session.env
+    const wait = async (deadlineMs: number) => {
+      while (!(await isGone())) {
+        if (clock.nowMs() >= deadlineMs) throw stillRunning(running, graceMs)
+        await clock.sleep(everyMs, session.signal)
+      }
+    }
+    if (graceMs === null) return wait(Number.POSITIVE_INFINITY)
+    return session.onItsOwnTime(() => wait(clock.nowMs() + graceMs))
   })
   return (nodes.length === 0 ? [null] : nodes).map((node) => ({node, pid, place}))
 }
 
-type IsGone = () => Promise<boolean>
-
-async function signalled({pid, place}: NodeProcess): Promise<IsGone> {
-  const isThere = askToStop(pid)
-  return async () => !isThere || (await holderOf(place)) !== pid
-}
-
-async function asked(session: Session, address: NodeAddress): Promise<IsGone> {
+/** Sends the signal or the request. Returns a function that tells whether the process has ended. */
+async function beginStop(session: Session, {pid, place, address}: NodeProcess): Promise<() => Promise<boolean>> {
+  if (address === null) {
+    const isThere = askToStop(pid)
+    return async () => !isThere || (await holderOf(place)) !== pid
+  }
   const nodes = await session.nodes()
   await nodes.demand(address, 'stopProcess', {})
   return async () => isPortClosed(await nodes.ask(address, 'ping', {}))
@@ -210,31 +209,9 @@ function isPortClosed(answer: NodeAnswer<unknown>): boolean {
   return !answer.answered && answer.error.errorName === 'CALL_RPCCLIENT_FAILED'
 }
 
-async function untilGone(
-  session: Session,
-  running: NodeProcess,
-  isGone: IsGone,
-  graceMs: number | null,
-): Promise<void> {
-  const {clock} = session.env
-  const wait = async (endsAtMs: number) => {
-    while (!(await isGone())) {
-      if (clock.nowMs() >= endsAtMs) throw stillRunning(running, graceMs)
-      await clock.sleep(everyMs, session.signal)
-    }
-  }
-  if (graceMs === null) return wait(Number.POSITIVE_INFINITY)
-  return session.onItsOwnTime(() => wait(clock.nowMs() + graceMs))
-}
-
 function stillRunning({pid, address}: NodeProcess, graceMs: number | null): CodedError {
   const where = address === null ? 'this machine' : address.host
-  return new CodedError(
-    'TIMEOUT',
-    sentence`process ${pid} on ${where} is still running ${graceMs} ms after it was asked to stop`,
-    {
-      outcome: 'unknown',
-      hint: sentence`it was not killed; wait longer with --graceful 5m, or see its log. All acknowledged writes are on disk`,
-    },
-  )
+  const detail = sentence`process ${pid} on ${where} is still running ${graceMs} ms after it was asked to stop`
+  const hint = sentence`it was not killed; wait longer with --graceful 5m, or see its log. All acknowledged writes are on disk`
+  return new CodedError('TIMEOUT', detail, {outcome: 'unknown', hint})
 }

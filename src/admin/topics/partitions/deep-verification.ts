@@ -36,95 +36,63 @@ const triesMax = 5
 const pauseMs = 200
 const differingMax = 10
 
-type Outcome = 'equal' | 'different' | 'unsettled'
-
 export async function compareDocuments(
-  partition: PartitionId,
-  nodes: readonly NodeAddress[],
+  partitionId: PartitionId,
+  replicas: readonly NodeAddress[],
   options: DeepOptions,
 ): Promise<DeepComparison> {
-  return new Comparison(partition, nodes, options).run()
-}
+  const documents = new Map<NodeId, number>()
+  const differing: number[] = []
+  const silent: {node: NodeId; why: string}[] = []
+  let unsettled = 0
+  let nodes = replicas
+  let end = 1
+  const canGoOn = () => nodes.length > 1 && differing.length < differingMax
 
-class Comparison {
-  readonly #documents = new Map<NodeId, number>()
-  readonly #differing: number[] = []
-  readonly #unreachable: {node: NodeId; why: string}[] = []
-  #unsettled = 0
-  #end = 1
-
-  constructor(
-    private readonly partition: PartitionId,
-    private nodes: readonly NodeAddress[],
-    private readonly options: DeepOptions,
-  ) {}
-
-  async run(): Promise<DeepComparison> {
-    for (let from = 0; from < this.#end && this.#canGoOn; from += rangeDocids) {
-      const outcome = await this.#compare(from, rangeDocids, (node, {documents}) => {
-        this.#documents.set(node, (this.#documents.get(node) ?? 0) + documents)
-      })
-      if (outcome === 'unsettled') this.#unsettled++
-      if (outcome === 'different') await this.#find(from)
-    }
-    const documents = Math.max(0, ...this.#documents.values())
-    return {documents, differing: this.#differing, unsettled: this.#unsettled, silent: this.#unreachable}
-  }
-
-  get #canGoOn(): boolean {
-    return this.nodes.length > 1 && this.#differing.length < differingMax
-  }
-
-  /** A range that differed counts as a difference even if a write changed it before its document could be found. */
-  async #find(from: number): Promise<void> {
-    const before = this.#differing.length
-    await this.#narrow(from, rangeDocids)
-    if (this.#differing.length === before) this.#differing.push(from)
-  }
-
-  async #narrow(from: number, count: number): Promise<void> {
-    if (count === 1) return void this.#differing.push(from)
-    const half = Math.ceil(count / 2)
-    for (const [at, size] of [
-      [from, half],
-      [from + half, count - half],
-    ] as const) {
-      if (!this.#canGoOn) return
-      const outcome = await this.#compare(at, size, () => {})
-      if (outcome === 'unsettled') this.#unsettled++
-      if (outcome === 'different') await this.#narrow(at, size)
-    }
-  }
-
-  /** `onDigest` is called for the last try only. */
-  async #compare(from: number, count: number, onDigest: (node: NodeId, digest: RangeDigest) => void): Promise<Outcome> {
-    const {clock, signal} = this.options
-    for (let tries = 1; ; tries++) {
-      const digests = await this.#ask(from, count)
-      const outcome = outcomeOf([...digests.values()])
-      if (outcome !== 'unsettled' || tries === triesMax) {
-        for (const [node, digest] of digests) onDigest(node, digest)
-        return outcome
-      }
-      await clock.sleep(pauseMs, signal)
-    }
-  }
-
-  async #ask(from: number, count: number): Promise<ReadonlyMap<NodeId, RangeDigest>> {
-    const request = {partitionId: this.partition, from, count}
-    const answers = await Promise.all(this.nodes.map((node) => this.options.digest(node, request)))
+  async function ask(from: number, count: number): Promise<ReadonlyMap<NodeId, RangeDigest>> {
     const digests = new Map<NodeId, RangeDigest>()
-    for (const answer of answers) {
+    for (const answer of await Promise.all(nodes.map((node) => options.digest(node, {partitionId, from, count})))) {
       if (answer.answered) digests.set(answer.node, answer.value)
-      else this.#unreachable.push({node: answer.node, why: answer.error.detail || answer.error.message})
+      else silent.push({node: answer.node, why: answer.error.detail || answer.error.message})
     }
-    this.nodes = this.nodes.filter(({id}) => digests.has(id))
-    this.#end = Math.max(this.#end, ...[...digests.values()].map(({nextDocid}) => nextDocid))
+    nodes = nodes.filter(({id}) => digests.has(id))
+    end = Math.max(end, ...[...digests.values()].map(({nextDocid}) => nextDocid))
     return digests
   }
+
+  /** Returns the digests of the last try. */
+  async function compare(from: number, count: number) {
+    for (let tries = 1; ; tries++) {
+      const digests = await ask(from, count)
+      const outcome = outcomeOf([...digests.values()])
+      if (outcome === 'unsettled' && tries === triesMax) unsettled++
+      if (outcome !== 'unsettled' || tries === triesMax) return {digests, isDifferent: outcome === 'different'}
+      await options.clock.sleep(pauseMs, options.signal)
+    }
+  }
+
+  /** `count` is a power of two. */
+  async function bisect(from: number, count: number): Promise<void> {
+    if (count === 1) return void differing.push(from)
+    const half = count / 2
+    for (const at of [from, from + half]) {
+      if (canGoOn() && (await compare(at, half)).isDifferent) await bisect(at, half)
+    }
+  }
+
+  for (let from = 0; from < end && canGoOn(); from += rangeDocids) {
+    const {digests, isDifferent} = await compare(from, rangeDocids)
+    for (const [node, digest] of digests) documents.set(node, (documents.get(node) ?? 0) + digest.documents)
+    if (!isDifferent) continue
+    const before = differing.length
+    await bisect(from, rangeDocids)
+    // A range that differed counts as a difference even if a write changed it before its document could be found.
+    if (differing.length === before) differing.push(from)
+  }
+  return {documents: Math.max(0, ...documents.values()), differing, unsettled, silent}
 }
 
-function outcomeOf(digests: readonly RangeDigest[]): Outcome {
+function outcomeOf(digests: readonly RangeDigest[]): 'equal' | 'different' | 'unsettled' {
   const [first] = digests
   if (digests.every(({digest}) => digest === first?.digest)) return 'equal'
   const byApplied = new Map<number, string>()

@@ -1,11 +1,15 @@
-/** One row for each partition that any source names. */
+/** `partitions list --live`: one row for each partition that any source names, with what the servers report of it. */
 import type {NodeId} from '../../../entity/ids.js'
 import {slotsIn} from '../../../entity/partition-change.js'
 import type {PartitionInfo} from '../../../entity/report.js'
 import type {Message} from '../../messages/message.js'
-import {type ClusterSnapshot, dbNameOf} from '../../snapshot/cluster-snapshot.js'
+import type {Listing} from '../../session/listing.js'
+import type {Session} from '../../session/session.js'
+import {type ClusterSnapshot, dbNameOf, originOf, unreachableWarnings} from '../../snapshot/cluster-snapshot.js'
+import {collectSnapshot} from '../../snapshot/collect-snapshot.js'
 import {docsOf, intendedReplicas, type ObservedPartition, sizeOf} from '../../snapshot/observed-partition.js'
 import {lags, partitionHealth, presentLeader} from '../../snapshot/states/partition-health.js'
+import {matchesPartitionFilter, type PartitionFilter} from './partition-filter.js'
 import type {PartitionRow} from './partition-row.js'
 
 export interface PartitionLine
@@ -25,6 +29,14 @@ export interface PartitionLine
   readonly path: string | null
   /** Of the partition's own record. */
   readonly modRevision: number | null
+}
+
+export async function listLive(session: Session, filter: PartitionFilter): Promise<Listing<PartitionLine>> {
+  const snapshot = await collectSnapshot(session, {canUseRemembered: true})
+  const rows = partitionLines(snapshot)
+    .filter((line) => matchesPartitionFilter(line, filter))
+    .sort((a, b) => a.id - b.id)
+  return {rows, source: originOf(snapshot), warnings: unreachableWarnings(snapshot)}
 }
 
 /** Without partitions that were removed. */

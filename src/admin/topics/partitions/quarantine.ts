@@ -7,7 +7,6 @@ import {counted} from '../../messages/message.js'
 import type {GuardedWriter} from '../../session/changes/guarded-writer.js'
 import {type Objection, type Proposal, proposal} from '../../session/changes/proposal.js'
 import type {Listing} from '../../session/listing.js'
-import type {NodeAddress} from '../../session/node-calls.js'
 import type {Session} from '../../session/session.js'
 import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
 import {type QuarantineLine, usableCopies} from '../../snapshot/quarantined-copies.js'
@@ -105,19 +104,18 @@ export async function deleteQuarantined(
   ])
   const rows: QuarantineLine[] = []
   const warnings: string[] = []
-  const clear = async (address: NodeAddress) => {
+  for (const address of servers.map(rpcAddress)) {
     const directories = lines.filter(({node}) => node === address.id).map(({path}) => path)
     const request = `clearQuarantine ${directories.join(', ')} of node ${address.id}`
-    const {value} = await writer.request({action: 'partitions quarantine clear', request}, () =>
-      nodes.demand(address, 'clearQuarantine', {directories}),
-    )
-    rows.push(...value.data.map((item) => lineOf(address.id, item)))
-  }
-  for (const server of servers) {
-    await clear(rpcAddress(server)).catch((thrown: unknown) => {
+    try {
+      const {value} = await writer.request({action: 'partitions quarantine clear', request}, () =>
+        nodes.demand(address, 'clearQuarantine', {directories}),
+      )
+      rows.push(...value.data.map((item) => lineOf(address.id, item)))
+    } catch (thrown) {
       if (!(thrown instanceof CodedError)) throw thrown
-      warnings.push(`node ${server.name}: ${thrown.message}`)
-    })
+      warnings.push(`node ${address.id}: ${thrown.message}`)
+    }
   }
   return {rows, source: null, warnings}
 }

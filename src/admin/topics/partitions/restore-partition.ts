@@ -16,7 +16,8 @@ import type {KeyValue} from '../../../meta/store.js'
 import {Candidates} from '../../diagnosis/placement/candidates.js'
 import {startCommand} from '../../diagnosis/remedies/server-commands.js'
 import type {GuardedWriter} from '../../session/changes/guarded-writer.js'
-import {type Objection, type Proposal, proposal} from '../../session/changes/proposal.js'
+import {type Objection, proposal} from '../../session/changes/proposal.js'
+import type {Listing} from '../../session/listing.js'
 import type {Session} from '../../session/session.js'
 import {type ClusterSnapshot, isAlive, isUnreachable} from '../../snapshot/cluster-snapshot.js'
 import {collectSnapshot} from '../../snapshot/collect-snapshot.js'
@@ -28,6 +29,7 @@ import {
 } from '../../snapshot/observed-partition.js'
 import {type QuarantineLine, usableCopies} from '../../snapshot/quarantined-copies.js'
 import {type ListedPartition, running} from '../../snapshot/replica-facts.js'
+import type {PreparedAction} from '../nodes/prepared-action.js'
 import {registeredServers, rpcAddress} from '../nodes/registered.js'
 import {listQuarantine} from './quarantine.js'
 
@@ -35,11 +37,6 @@ export interface RestoredPartition {
   readonly partition: PartitionId
   readonly node: NodeId
   readonly documents: number
-}
-
-export interface PartitionRestore {
-  readonly plan: Proposal
-  apply(writer: GuardedWriter): Promise<RestoredPartition>
 }
 
 export interface RestoreChoice {
@@ -53,64 +50,54 @@ export interface RestoreChoice {
 /** The time that a server may take to copy the data and to open it. */
 export const restoreMs = 300_000
 
+const action = 'partitions restore'
+
 /** Errors: PARTITION_NOT_EXIST; NOT_FOUND if there is no copy; GUARD_FAILED on Vearch, or if the partition is not lost. */
 export async function preparePartitionRestore(
   session: Session,
   {partition, node, isEmpty}: RestoreChoice,
-): Promise<PartitionRestore> {
+): Promise<PreparedAction<RestoredPartition>> {
   await session.reading()
   await session.require('restorePartition')
   const snapshot = await collectSnapshot(session)
   const observed = lostPartition(snapshot, partition)
   const subject = `partition ${partition}`
+  const prepared = (step: string, after: unknown, beginning: Beginning, more: readonly Objection[] = []) => {
+    const objections = [...awayObjections(snapshot, observed), ...more]
+    return {
+      plan: proposal(action, [{step, subject, after, isInWords: true}], {isDestructive: true, objections}),
+      apply: (writer: GuardedWriter) => beginOn(session, writer, observed, beginning),
+    }
+  }
   const left = survivor(snapshot, observed, {node, isEmpty})
-  if (left !== null) return leadingAlone(session, snapshot, observed, left)
+  if (left !== null) {
+    const documents = left.info.doc_num
+    const step = `let the replica on node ${left.node} lead ${subject} alone, with ${documents} documents; writes that only the others have are lost`
+    return prepared(step, {node: left.node, documents}, {target: left.node, call: 'leadAlone'})
+  }
   const {rows} = await listQuarantine(session, {node, partition})
   const copies = usableCopies(rows)
   const copy = isEmpty ? null : copies[0]
   if (copy === undefined) {
-    throw new CodedError(
-      'NOT_FOUND',
-      sentence`no server that is up has documents of partition ${partition} in quarantine`,
-      {
-        hint: sentence`restore a backup of its space, or let it begin without documents: vearchctl partitions restore ${partition} --empty`,
-      },
-    )
+    const detail = sentence`no server that is up has documents of partition ${partition} in quarantine`
+    const hint = sentence`restore a backup of its space, or let it begin without documents: vearchctl partitions restore ${partition} --empty`
+    throw new CodedError('NOT_FOUND', detail, {hint})
   }
   const target = copy?.node ?? node ?? emptyPlace(snapshot, observed)
   const source = copy === null ? 'without documents' : `with ${copy.documents} documents, as of ${copy.since}`
-  const steps = [{step: `begin ${subject} anew on node ${target}, ${source}`, subject, after: copy, isInWords: true}]
-  const objections = [...awayObjections(snapshot, observed), ...(isEmpty ? copyObjections(copies) : [])]
-  return {
-    plan: proposal('partitions restore', steps, {isDestructive: true, objections}),
-    apply: (writer) => beginOn(session, writer, observed, {target, call: 'beginAnew', directory: copy?.path ?? null}),
-  }
-}
-
-function leadingAlone(
-  session: Session,
-  snapshot: ClusterSnapshot,
-  observed: ListedPartition,
-  {node: target, info}: Survivor,
-): PartitionRestore {
-  const subject = `partition ${observed.id}`
-  const step = `let the replica on node ${target} lead ${subject} alone, with ${info.doc_num} documents; writes that only the others have are lost`
-  const steps = [{step, subject, after: {node: target, documents: info.doc_num}, isInWords: true}]
-  return {
-    plan: proposal('partitions restore', steps, {isDestructive: true, objections: awayObjections(snapshot, observed)}),
-    apply: (writer) => beginOn(session, writer, observed, {target, call: 'leadAlone'}),
-  }
+  const step = `begin ${subject} anew on node ${target}, ${source}`
+  const objections = isEmpty ? copyObjections(copies) : []
+  return prepared(step, copy, {target, call: 'beginAnew', directory: copy?.path ?? null}, objections)
 }
 
 /** Errors: PARTITION_NOT_EXIST; GUARD_FAILED if its replicas are being changed and a majority of them is up. */
 function lostPartition(snapshot: ClusterSnapshot, id: PartitionId): ListedPartition {
   const observed = snapshot.partitions.get(id)
-  const refused = (errorName: 'PARTITION_NOT_EXIST' | 'GUARD_FAILED', detail: ReturnType<typeof sentence>) =>
-    new CodedError(errorName, detail, {hint: `vearchctl why partition ${id}`})
+  const hint = `vearchctl why partition ${id}`
   if (observed === undefined || observed.listing === null)
-    throw refused('PARTITION_NOT_EXIST', sentence`partition ${id} belongs to no space`)
+    throw new CodedError('PARTITION_NOT_EXIST', sentence`partition ${id} belongs to no space`, {hint})
   if (observed.change !== null && !hasLostMajority(observed, awayFrom(snapshot, observed)))
-    throw refused('GUARD_FAILED', sentence`the replicas of partition ${id} are being changed`)
+    throw new CodedError('GUARD_FAILED', sentence`the replicas of partition ${id} are being changed`, {hint})
   return observed as ListedPartition
 }
 
@@ -140,11 +127,8 @@ export function survivor(
   const away = awayFrom(snapshot, observed)
   const left = holders.find((replica) => !replica.info.error && (node === null || replica.node === node))
   if (left !== undefined && !isEmpty && hasLostMajority(observed, away)) return left
-  throw new CodedError(
-    'GUARD_FAILED',
-    sentence`partition ${observed.id} is not lost: node ${first.node} has ${first.info.doc_num} documents`,
-    {hint: `vearchctl why partition ${observed.id}`},
-  )
+  const detail = sentence`partition ${observed.id} is not lost: node ${first.node} has ${first.info.doc_num} documents`
+  throw new CodedError('GUARD_FAILED', detail, {hint: `vearchctl why partition ${observed.id}`})
 }
 
 function awayFrom(snapshot: ClusterSnapshot, observed: ObservedPartition): NodeId[] {
@@ -193,7 +177,7 @@ async function beginOn(
   writer: GuardedWriter,
   {id, listing, record, replicas}: ListedPartition,
   {target, ...beginning}: Beginning,
-): Promise<RestoredPartition> {
+): Promise<Listing<RestoredPartition>> {
   const meta = await session.readAnew()
   const {servers} = await registeredServers(meta, [])
   const addresses = new Map(servers.map((server) => [server.name, rpcAddress(server)]))
@@ -206,18 +190,15 @@ async function beginOn(
       'GUARD_FAILED',
       sentence`the partitions of space ${listing.space.value.name} are being changed`,
     )
-  const action = 'partitions restore'
   const change = await meta.get(meta.keys.replicaChange(id))
   // A server that cannot be asked, for example with another signkey, is found out before the record is changed.
   await (await session.nodes()).demand(address, 'ping', {})
   const nodes = await session.nodes({workMs: restoreMs})
+  const term = record?.value.term ?? 0
   const begin = () =>
     beginning.call === 'leadAlone'
       ? nodes.demand(address, 'leadAlone', {partitionId: id, space})
-      : nodes.demand(address, 'beginAnew', {
-          ...{partitionId: id, space, directory: beginning.directory},
-          term: record?.value.term ?? 0,
-        })
+      : nodes.demand(address, 'beginAnew', {partitionId: id, space, directory: beginning.directory, term})
   // The record comes first, because a server gives up a replica that the metadata has elsewhere.
   const changes = [{key: listing.space.key, before, after: stringifyJson(space)}, ...cancellationOf(change)]
   const {value} = await writer.applyFor(action, changes, () =>
@@ -228,16 +209,11 @@ async function beginOn(
     const other = addresses.get(node)
     if (info === null || node === target || other === undefined) continue
     const reason = `partition ${id} began anew on node ${target}`
-    await writer.request({action, request: `retireReplica ${id} of node ${node}`}, () =>
-      nodes.demand(other, 'retireReplica', {
-        partitionId: id,
-        owner: identityOf(space),
-        change: Number.MAX_SAFE_INTEGER,
-        reason,
-      }),
-    )
+    const retirement = {partitionId: id, owner: identityOf(space), change: Number.MAX_SAFE_INTEGER, reason}
+    const request = `retireReplica ${id} of node ${node}`
+    await writer.request({action, request}, () => nodes.demand(other, 'retireReplica', retirement))
   }
-  return {partition: id, node: target, documents: value.documents}
+  return {rows: [{partition: id, node: target, documents: value.documents}], source: null, warnings: []}
 }
 
 /** A change of the replicas that has lost its majority can never end by itself, and means nothing to the new group. */

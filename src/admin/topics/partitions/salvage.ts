@@ -9,21 +9,17 @@ import type {MetaReading} from '../../../meta/reading.js'
 import type {Owned} from '../../../rpc/ps-api.js'
 import type {LogLoss} from '../../../rpc/ps-messages.js'
 import type {GuardedWriter} from '../../session/changes/guarded-writer.js'
-import {type Proposal, proposal} from '../../session/changes/proposal.js'
+import {proposal} from '../../session/changes/proposal.js'
 import {jsonOrNull} from '../../session/loose-json.js'
 import type {NodeAddress} from '../../session/node-calls.js'
 import {readableRecord} from '../../session/records/records.js'
 import type {Session} from '../../session/session.js'
+import type {PreparedAction} from '../nodes/prepared-action.js'
 import {registeredServers, rpcAddress} from '../nodes/registered.js'
 
 export interface SalvageLine extends LogLoss {
   readonly partition: PartitionId
   readonly node: NodeId
-}
-
-export interface Salvage {
-  readonly address: NodeAddress
-  readonly plan: Proposal
 }
 
 /** The time that a server may take to check its checkpoints, or to open one and replay the log. */
@@ -33,7 +29,7 @@ export const salvageMs = 300_000
  * Finds out what the partition has lost. Errors: PARTITION_NOT_EXIST if no live server has it; GUARD_FAILED if nothing
  * is lost, or several other servers have a replica.
  */
-export async function prepareSalvage(session: Session, partition: PartitionId): Promise<Salvage> {
+export async function prepareSalvage(session: Session, partition: PartitionId): Promise<PreparedAction<SalvageLine>> {
   const meta = await session.readAnew()
   const change = await meta.get(meta.keys.replicaChange(partition))
   if (change !== null && isUnderWay(readableRecord(change) as unknown as ReplicaChange)) {
@@ -48,8 +44,7 @@ export async function prepareSalvage(session: Session, partition: PartitionId): 
   const answers = await nodes.askAll(holders, 'salvagePartition', () => ({partitionId: partition, accept: false}))
   for (const [at, answer] of answers.entries()) {
     const address = holders[at]
-    if (answer.answered && address !== undefined)
-      return {address, plan: salvagePlan(partition, address.id, answer.value)}
+    if (answer.answered && address !== undefined) return salvageOn(session, partition, address, answer.value)
   }
   const refusal = answers.find((answer) => !answer.answered)
   if (refusal !== undefined && !refusal.answered) throw refusal.error
@@ -58,26 +53,21 @@ export async function prepareSalvage(session: Session, partition: PartitionId): 
   })
 }
 
-function salvagePlan(partition: PartitionId, node: NodeId, loss: LogLoss): Proposal {
-  const what = `partition ${partition} on node ${node} without ${lossText(loss)}`
+function salvageOn(session: Session, partition: PartitionId, address: NodeAddress, loss: LogLoss) {
+  const action = 'partitions salvage'
+  const what = `partition ${partition} on node ${address.id} without ${lossText(loss)}`
   const step = loss.other === null ? `open ${what}` : `open ${what}, which node ${loss.other} has`
-  const steps = [{step, subject: `partition ${partition}`, before: loss, after: null, isInWords: true}]
-  return proposal('partitions salvage', steps, {isDestructive: true})
-}
-
-export async function salvage(
-  session: Session,
-  writer: GuardedWriter,
-  partition: PartitionId,
-  address: NodeAddress,
-): Promise<SalvageLine> {
-  const nodes = await session.nodes({workMs: salvageMs})
-  const request = `salvagePartition ${partition} of node ${address.id}`
-  const named = await ownerOf(await session.readAnew(), partition)
-  const {value} = await writer.request({action: 'partitions salvage', request}, () =>
-    nodes.demand(address, 'salvagePartition', {partitionId: partition, accept: true, ...named}),
-  )
-  return {partition, node: address.id, ...value}
+  const steps = [{step, subject: `partition ${partition}`, before: loss, isInWords: true}]
+  const apply = async (writer: GuardedWriter) => {
+    const nodes = await session.nodes({workMs: salvageMs})
+    const request = `salvagePartition ${partition} of node ${address.id}`
+    const owned = await ownerOf(await session.readAnew(), partition)
+    const {value} = await writer.request({action, request}, () =>
+      nodes.demand(address, 'salvagePartition', {partitionId: partition, accept: true, ...owned}),
+    )
+    return {rows: [{partition, node: address.id, ...value}], source: null, warnings: []}
+  }
+  return {plan: proposal(action, steps, {isDestructive: true}), apply}
 }
 
 /** Empty if no space that can be read has the partition. */

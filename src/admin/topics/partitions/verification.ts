@@ -41,13 +41,12 @@ export function verificationListing(rows: readonly Verification[], source: strin
 }
 
 function gapsIn(rows: readonly Verification[]): Text[] {
-  if (
-    rows.every(({verdict, replicas, deep}) => verdict === 'notComparable' || (deep === null && replicas.length < 2))
-  ) {
+  const isUncompared = ({verdict, replicas, deep}: Verification) =>
+    verdict === 'notComparable' || (deep === null && replicas.length < 2)
+  if (rows.every(isUncompared))
     return [
       sentence`nothing was compared: no partition has two replicas that answer and have applied the same log entry`,
     ]
-  }
   const open = rows.filter(({verdict}) => verdict === 'partly' || verdict === 'notComparable').length
   return open === 0 ? [] : [sentence`in ${open} of ${rows.length} partitions, not all replicas were compared`]
 }
@@ -67,14 +66,8 @@ export async function deepVerificationOf(
   const deep = await compareDocuments(observed.id, nodes, options)
   const unreachable = deep.silent.map(({node}) => node)
   const missing = [...new Set([...shallow.missing, ...unreachable])]
-  return {...shallow, deep, missing, verdict: deepVerdict(deep, {missing, compared: nodes.length - unreachable.length})}
-}
-
-function deepVerdict(
-  {differing, unsettled}: DeepComparison,
-  {missing, compared}: {readonly missing: readonly NodeId[]; readonly compared: number},
-): Verification['verdict'] {
-  if (differing.length > 0) return 'different'
-  if (compared < 2) return 'notComparable'
-  return missing.length > 0 || unsettled > 0 ? 'partly' : 'equal'
+  const result = {...shallow, deep, missing}
+  if (deep.differing.length > 0) return {...result, verdict: 'different'}
+  if (nodes.length - unreachable.length < 2) return {...result, verdict: 'notComparable'}
+  return {...result, verdict: missing.length > 0 || deep.unsettled > 0 ? 'partly' : 'equal'}
 }
