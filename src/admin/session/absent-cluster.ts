@@ -25,16 +25,12 @@ export async function absentCluster(meta: MetaReading): Promise<CodedError> {
   if (others.size === 0) return noMetadata(meta)
   const names = [...others]
   const nearest = nearestName(meta.keys.cluster, names)
-  return new CodedError(
-    'NOT_FOUND',
-    sentence`${meta.place} has no records of cluster ${meta.keys.cluster}, only of ${names.join(', ')}`,
-    {
-      hint:
-        nearest === null
-          ? sentence`select the cluster with --cluster ${names[0]}, --conf or --context`
-          : sentence`did you mean ${`--cluster ${nearest}`}?`,
-    },
-  )
+  const detail = sentence`${meta.place} has no records of cluster ${meta.keys.cluster}, only of ${names.join(', ')}`
+  const hint =
+    nearest === null
+      ? sentence`select the cluster with --cluster ${names[0]}, --conf or --context`
+      : sentence`did you mean ${`--cluster ${nearest}`}?`
+  return new CodedError('NOT_FOUND', detail, {hint})
 }
 
 /** Enough to find the other clusters without reading all keys of a large one. */

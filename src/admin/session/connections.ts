@@ -166,8 +166,12 @@ export class Connections {
 
   /** For HTTP requests to etcd. */
   async etcdHttpTls(): Promise<HttpTls | null> {
-    const tls = await this.#tlsFiles()
-    return tls === null ? null : {...tls, isInsecure: this.target.tls?.isInsecure ?? false, checksHost: true}
+    const {tls} = this.target
+    if (tls === null) return null
+    const read = async (path: string | null) =>
+      path === null ? null : Buffer.from(inUtf8(await readBytes(this.env.disk, path), path))
+    const [ca, certificate, key] = await Promise.all([read(tls.ca), read(tls.certificate), read(tls.key)])
+    return {ca, certificate, key, isInsecure: tls.isInsecure, checksHost: true}
   }
 
   /** For requests to masters and routers. */
@@ -176,8 +180,7 @@ export class Connections {
     if (given !== null) return given
     const secured = await this.#securedHttp()
     if (secured === null) return null
-    const {callerTls} = await import('../../node/node-tls.js')
-    const {ca, cert, key} = await callerTls(this.env.disk, secured)
+    const {ca, cert, key} = await this.#callerTls(secured)
     const files = {ca: ca as Buffer, certificate: (cert ?? null) as Buffer | null, key: (key ?? null) as Buffer | null}
     return {...files, isInsecure: false, checksHost: secured.verify_host}
   }
@@ -185,11 +188,13 @@ export class Connections {
   /** Sends the requests that nodes send to masters. */
   async nodeRequest(): Promise<NodeRequest> {
     const secured = await this.#securedHttp()
-    const [{nodeRequest}, {callerTls}] = await Promise.all([
-      import('../../env/net/node-request.js'),
-      import('../../node/node-tls.js'),
-    ])
-    return nodeRequest(secured === null ? null : await callerTls(this.env.disk, secured))
+    const {nodeRequest} = await import('../../env/net/node-request.js')
+    return nodeRequest(secured === null ? null : await this.#callerTls(secured))
+  }
+
+  async #callerTls(config: TlsConfig) {
+    const {callerTls} = await import('../../node/node-tls.js')
+    return callerTls(this.env.disk, config)
   }
 
   /** Null if masters and routers serve HTTP without TLS, as far as the configuration tells. */
@@ -203,26 +208,20 @@ export class Connections {
     this.#nodes ??= (async () => {
       const [{RpcClient}, {global, tls}] = await Promise.all([import('../../rpc/client.js'), this.config()])
       const options = {cluster: await this.cluster(), authKey: global.signkey, connectTimeoutMs}
-      if (tls === null) return new RpcClient(this.env, options)
-      const {callerTls} = await import('../../node/node-tls.js')
-      return new RpcClient(this.env, {...options, tls: await callerTls(this.env.disk, tls)})
+      return new RpcClient(this.env, tls === null ? options : {...options, tls: await this.#callerTls(tls)})
     })()
     return this.#nodes
   }
 
   /** Idempotent. A connection that is requested afterwards is opened again. */
   async close(): Promise<void> {
-    const [store, reader, maintenance, nodes] = [this.#store, this.#reader, this.#maintenance, this.#nodes]
+    const closing = [this.#reader, this.#store, this.#maintenance].map((open) => open?.then((client) => client.close()))
+    const stopping = this.#nodes?.then((client) => client.stop())
     this.#store = null
     this.#reader = null
     this.#maintenance = null
     this.#nodes = null
-    await Promise.all([
-      reader?.then((client) => client.close()).catch(() => {}),
-      store?.then((client) => client.close()).catch(() => {}),
-      maintenance?.then((client) => client.close()).catch(() => {}),
-      nodes?.then((client) => client.stop()).catch(() => {}),
-    ])
+    await Promise.allSettled([...closing, stopping])
   }
 
   /** As `host:port`. */
@@ -236,8 +235,7 @@ export class Connections {
   async #etcdAddress(): Promise<EtcdStoreOptions> {
     const {conf, etcdUser, etcdPasswordFile, etcd} = this.target
     const endpoints = await this.etcdEndpoints()
-    const tls = await this.#tlsFiles()
-    const withTls = tls?.ca == null ? {} : {tls: etcdTls(tls, tls.ca)}
+    const withTls = etcdTls(await this.etcdHttpTls())
     if (etcdUser !== null) {
       const password = await this.#password(etcdPasswordFile, this.env.secrets.VEARCH_ETCD_PASSWORD, 'etcd', etcdUser)
       return {endpoints, user: etcdUser, password, ...withTls}
@@ -246,15 +244,6 @@ export class Connections {
     if (etcd !== null && conf === null) return {endpoints, ...withTls}
     const {etcdAddress} = await import('../../node/etcd-address.js')
     return {...etcdAddress(await this.config()), endpoints, ...withTls}
-  }
-
-  async #tlsFiles(): Promise<{ca: Buffer | null; certificate: Buffer | null; key: Buffer | null} | null> {
-    const {tls} = this.target
-    if (tls === null) return null
-    const read = async (path: string | null) =>
-      path === null ? null : Buffer.from(inUtf8(await readBytes(this.env.disk, path), path))
-    const [ca, certificate, key] = await Promise.all([read(tls.ca), read(tls.certificate), read(tls.key)])
-    return {ca, certificate, key}
   }
 
   async #findCredentials(): Promise<MasterCredentials> {
@@ -282,13 +271,15 @@ export interface MasterCredentials {
   readonly password: string
 }
 
-function etcdTls({certificate, key}: {certificate: Buffer | null; key: Buffer | null}, rootCertificate: Buffer) {
+function etcdTls(files: HttpTls | null): Pick<EtcdStoreOptions, 'tls'> {
+  if (files?.ca == null) return {}
+  const {ca, certificate, key} = files
   const own = certificate === null || key === null ? {} : {certificateChain: certificate, privateKey: key}
-  return {rootCertificate, ...own}
+  return {tls: {rootCertificate: ca, ...own}}
 }
 
 /** Converts `host`, `host:port` or a URL to a URL without a path. Errors: USAGE. */
-function endpointUrl(flag: string, endpoint: string, defaultPort: number, schemeDefault = 'http:'): string {
+function endpointUrl(flag: string, endpoint: string, defaultPort: number, schemeDefault: string): string {
   const [, scheme = `${schemeDefault}//`, host, port] =
     /^(https?:\/\/)?(\[[^\]]+\]|[^:/]+)(?::(\d+))?\/?$/.exec(endpoint) ?? []
   if (host !== undefined) return `${scheme}${host}:${port ?? defaultPort}`

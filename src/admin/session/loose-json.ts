@@ -20,6 +20,12 @@ export function objectOrNull(content: string | Uint8Array | null): JsonObject | 
   return isObject(value) ? value : null
 }
 
+/** The objects in a file of JSON lines, or none if there is no file. Torn lines and other values are skipped. */
+export function objectLines(bytes: Uint8Array | null): JsonObject[] {
+  const lines = bytes === null ? [] : new TextDecoder().decode(bytes).split('\n')
+  return objectsAmong(lines.map(jsonOrNull))
+}
+
 /** The objects in a list; none if the value is no list. */
 export function objectsAmong(value: unknown): JsonObject[] {
   return Array.isArray(value) ? (value as unknown[]).filter(isObject) : []

@@ -10,6 +10,7 @@ import {stringifyJson} from '../../entity/json.js'
 import {sentence} from '../../entity/sentence.js'
 import {CodedError} from '../../errors/coded-error.js'
 import {errorNameOf} from '../../errors/codes.js'
+import {neverSent} from '../../errors/never-sent.js'
 import {etcdRefusal, isStoreFull} from '../../meta/etcd-refusal.js'
 import {type HttpCall, type HttpReply, type HttpTls, httpCall} from './http-call.js'
 import {objectOrNull} from './loose-json.js'
@@ -36,20 +37,11 @@ export interface MasterCallsOptions {
    * its own timeout, which is 10 s.
    */
   readonly leftMs?: () => number | null
-  onAsk(question: string): void
+  onAsk?(question: string): void
 }
 
-/** After these errors no connection existed, so the request was not sent. */
-const neverSent = ['ECONNREFUSED', 'ENOTFOUND', 'EAI_AGAIN', 'EHOSTUNREACH', 'ENETUNREACH']
-
 export class MasterCalls {
-  readonly #headers: Readonly<Record<string, string>>
-
-  constructor(private readonly options: MasterCallsOptions) {
-    const {user, password} = options
-    const authorization = basicAuth(user, password)
-    this.#headers = {authorization, 'content-type': 'application/json'}
-  }
+  constructor(private readonly options: MasterCallsOptions) {}
 
   get(path: string): Promise<MasterReply> {
     return this.call('GET', path)
@@ -60,17 +52,18 @@ export class MasterCalls {
    * failure of each master, and with outcome `unknown` if one of them may have acted.
    */
   async call(method: HttpCall['method'], path: string, body?: unknown, until?: AbortSignal): Promise<MasterReply> {
-    const {masters, tls, onAsk, kind = 'master'} = this.options
+    const {masters, user, password, tls, onAsk, kind = 'master'} = this.options
+    const headers = {authorization: basicAuth(user, password), 'content-type': 'application/json'}
     const signal = until === undefined ? this.options.signal : AbortSignal.any([this.options.signal, until])
     const isChange = method !== 'GET' && kind === 'master'
     const failures: string[] = []
     let mayHaveActed = false
     for (const master of masters) {
-      onAsk(`${method} ${master}${path}`)
+      onAsk?.(`${method} ${master}${path}`)
       const text = body === undefined ? null : stringifyJson(body)
       try {
         const url = `${master}${this.#withTimeout(path)}`
-        const reply = await httpCall(url, {method, headers: this.#headers, body: text, tls, signal})
+        const reply = await httpCall(url, {method, headers, body: text, tls, signal})
         const envelope = envelopeIn(reply)
         if (envelope !== null) return {master, data: dataOf(reply.status, envelope, isChange), clockMs: reply.clockMs}
         failures.push(`${master}: status ${reply.status}, not a ${kind}`)
@@ -82,17 +75,12 @@ export class MasterCalls {
         if (mayHaveActed) break
       }
     }
-    throw new CodedError(
-      'SERVICE_UNAVAILABLE',
-      sentence`no ${kind} responded to ${method} ${path}: ${failures.join('; ')}`,
-      {
-        outcome: mayHaveActed ? 'unknown' : 'rejected',
-        hint:
-          mayHaveActed && kind === 'master'
-            ? sentence`the change may have been made, or may go on when a master runs again: look at its object before you repeat it`
-            : sentence`check that they are running with vearchctl context test, or choose others with --${kind}`,
-      },
-    )
+    const detail = sentence`no ${kind} responded to ${method} ${path}: ${failures.join('; ')}`
+    const hint =
+      mayHaveActed && kind === 'master'
+        ? sentence`the change may have been made, or may go on when a master runs again: look at its object before you repeat it`
+        : sentence`check that they are running with vearchctl context test, or choose others with --${kind}`
+    throw new CodedError('SERVICE_UNAVAILABLE', detail, {outcome: mayHaveActed ? 'unknown' : 'rejected', hint})
   }
 
   /** A path that has a timeout keeps it. */

@@ -28,13 +28,12 @@ export async function revisionAt({timeMs, readingAt, journal}: RevisionSearch): 
   if (latestNow === null && journal.length === 0) {
     throw new CodedError('NOT_FOUND', 'the metadata contains no times', {hint: 'give a revision instead'})
   }
-  const fitOf = async (revision: number): Promise<RevisionFit> => {
-    const latest = revision === now.revision ? latestNow : await latestAt(revision, readingAt)
-    if (latest === 'compacted') return latest
-    return latest !== null && latest > timeMs ? 'later' : 'fits'
-  }
-  const found = await lastThatIsNotLater(least, most, fitOf)
-  if ((await fitOf(found)) === 'fits') return found
+  const dateAt = async (revision: number) => (revision === now.revision ? latestNow : latestAt(revision, readingAt))
+  const isLater = (date: LatestDate) => typeof date === 'number' && date > timeMs
+  // Compacted revisions come first, then those that fit, then the later ones.
+  const found = await lastBefore(least, most, async (revision) => isLater(await dateAt(revision)))
+  const date = await dateAt(found)
+  if (date !== 'compacted' && !isLater(date)) return found
   throw new CodedError('META_COMPACTED', `the history in etcd starts after ${new Date(timeMs).toISOString()}`, {
     hint: 'read an older snapshot or backup with --snapshot FILE',
   })
@@ -55,10 +54,7 @@ export async function revisionBefore(search: RevisionSearch): Promise<number | n
   const dateMs = await latestDate(await readingAt(upper))
   const isDated = async (revision: number) => (await latestAt(revision, readingAt)) === dateMs
   // The revision that brought the latest of the dates.
-  const dated =
-    dateMs === null || (await isDated(least))
-      ? least
-      : 1 + (await lastThatIsNotLater(least, upper, async (at) => ((await isDated(at)) ? 'later' : 'fits')))
+  const dated = dateMs === null || (await isDated(least)) ? least : 1 + (await lastBefore(least, upper, isDated))
   return dated > 1 ? dated : null
 }
 
@@ -67,19 +63,12 @@ function isWithoutHistory(thrown: unknown): boolean {
   return thrown instanceof CodedError && ['META_COMPACTED', 'NOT_FOUND'].includes(thrown.errorName)
 }
 
-/** Whether a revision contains a date later than the given time, or has been compacted. */
-type RevisionFit = 'fits' | 'later' | 'compacted'
-
-/** Binary search. Compacted revisions come first, then those that fit, then the later ones. */
-async function lastThatIsNotLater(
-  least: number,
-  most: number,
-  fitOf: (revision: number) => Promise<RevisionFit>,
-): Promise<number> {
+/** Binary search for the revision before the first one for which `holds` is true; at least `least`. */
+async function lastBefore(least: number, most: number, holds: (revision: number) => Promise<boolean>): Promise<number> {
   let [low, high] = [least, most]
   while (low < high) {
     const middle = Math.ceil((low + high) / 2)
-    if ((await fitOf(middle)) === 'later') high = middle - 1
+    if (await holds(middle)) high = middle - 1
     else low = middle
   }
   return low
@@ -100,10 +89,9 @@ function journalBounds(
   return least <= most ? [least, most] : [1, now]
 }
 
-async function latestAt(
-  revision: number,
-  readingAt: RevisionSearch['readingAt'],
-): Promise<number | null | 'compacted'> {
+type LatestDate = number | null | 'compacted'
+
+async function latestAt(revision: number, readingAt: RevisionSearch['readingAt']): Promise<LatestDate> {
   try {
     return await latestDate(await readingAt(revision))
   } catch (thrown) {

@@ -131,9 +131,7 @@ export class Session {
 
   /** Reads the metadata as of a time, whatever the target says. Errors: USAGE, META_COMPACTED, NOT_FOUND. */
   readingAsOf(time: string): Promise<MetaReading> {
-    const known = this.#readingsByTime.get(time)
-    if (known !== undefined) return known
-    const reading = this.#readingAsOf(time)
+    const reading = this.#readingsByTime.get(time) ?? this.#readingAsOf(time)
     this.#readingsByTime.set(time, reading)
     return reading
   }
@@ -261,17 +259,13 @@ export class Session {
   async #mastersOfCluster(): Promise<MasterCalls> {
     const masters = await this.#masterCalls()
     const {cluster: wanted} = this.target
-    // An account may be allowed to do what it asks for, and not this.
+    // The account may have no permission for this request, and still have it for those of the command.
     const about = wanted === null ? null : await masters.get('/').catch(() => null)
     const {name = wanted} = isObject(about?.data) ? about.data : {}
     if (about === null || name === wanted) return masters
-    throw new CodedError(
-      'NOT_FOUND',
-      sentence`${about.master} is a master of cluster ${String(name)}, not of ${wanted}`,
-      {
-        hint: sentence`select the cluster with --cluster ${String(name)}, --conf or --context`,
-      },
-    )
+    const detail = sentence`${about.master} is a master of cluster ${String(name)}, not of ${wanted}`
+    const hint = sentence`select the cluster with --cluster ${String(name)}, --conf or --context`
+    throw new CodedError('NOT_FOUND', detail, {hint})
   }
 
   async #masterCalls(): Promise<MasterCalls> {
@@ -282,26 +276,16 @@ export class Session {
       connections.httpTls(),
       import('./master-calls.js'),
     ])
-    return new MasterCalls({
-      masters,
-      user,
-      password,
-      tls,
-      signal,
-      leftMs: () => this.leftMs,
-      onAsk: this.#noteRequests(`masters ${masters.join(', ')}`),
-    })
+    const onAsk = this.#noteRequests(`masters ${masters.join(', ')}`)
+    return new MasterCalls({masters, user, password, tls, signal, leftMs: () => this.leftMs, onAsk})
   }
 
   /** The partition servers of this program. `workMs` extends the timeout by the time that the requested work takes. */
   async nodes({workMs = 0}: {readonly workMs?: number} = {}): Promise<NodeCalls> {
     const timeoutMs = this.options.nodeTimeoutMs + workMs
     const [caller, {NodeCalls}] = await Promise.all([this.connections.nodes(), import('./node-calls.js')])
-    return new NodeCalls(caller, this.env, {
-      timeoutMs,
-      signal: this.signal,
-      onAsk: this.#noteRequests('the partition servers'),
-    })
+    const onAsk = this.#noteRequests('the partition servers')
+    return new NodeCalls(caller, this.env, {timeoutMs, signal: this.signal, onAsk})
   }
 
   /** The live store, for requests about its health. */

@@ -1,12 +1,13 @@
 /** Selects a state of the metadata by time in a file that has several, which a capture made. */
 
-import {isObject, parseJson} from '../../entity/json.js'
+import {isObject} from '../../entity/json.js'
 import {sentence} from '../../entity/sentence.js'
 import type {Env} from '../../env/env.js'
 import {CodedError} from '../../errors/coded-error.js'
 import {lastSampledState, type Sample, type SampledState} from '../../meta/offline/samples.js'
 import {contentBytes} from './content-bytes.js'
 import type {Target} from './contexts/target.js'
+import {objectOrNull} from './loose-json.js'
 import {requireTime} from './time-word.js'
 
 export interface TimedSamples<S extends Sample = Sample> {
@@ -18,12 +19,8 @@ export interface TimedSamples<S extends Sample = Sample> {
 export function bundleLine(bytes: Uint8Array): Readonly<Record<string, unknown>> | null {
   const end = bytes.indexOf(0x0a)
   if (bytes[0] !== openingBrace || end < 0) return null
-  try {
-    const first = parseJson(new TextDecoder().decode(bytes.subarray(0, end)))
-    return isObject(first) && isObject(first.bundle) ? first : null
-  } catch {
-    return null
-  }
+  const first = objectOrNull(bytes.subarray(0, end))
+  return isObject(first?.bundle) ? first : null
 }
 
 const openingBrace = 0x7b
@@ -42,13 +39,8 @@ export function sampledStateAt<S extends Sample>(
   const state = lastSampledState(samples, isNotLater)
   const [first, last] = [samples[0]?.at ?? '', samples.at(-1)?.at ?? '']
   if (state !== null && timeMs <= Date.parse(last) + everyMs) return state
-  throw new CodedError(
-    'NOT_FOUND',
-    sentence`the capture has no sample at or before ${new Date(timeMs).toISOString()}`,
-    {
-      hint: sentence`its samples are from ${first} to ${last}`,
-    },
-  )
+  const detail = sentence`the capture has no sample at or before ${new Date(timeMs).toISOString()}`
+  throw new CodedError('NOT_FOUND', detail, {hint: sentence`its samples are from ${first} to ${last}`})
 }
 
 /**

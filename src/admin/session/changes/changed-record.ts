@@ -31,17 +31,12 @@ export function changedRecordMessage(
   now: KeyValue | null,
   journal: readonly JournalledChange[],
 ): Message {
-  const by = authorOf({key, was: was ?? 0}, now, journal)
+  const by = authorOf(key, was ?? 0, now, journal)
   if (now === null) return say('change.gone', {key, was, by})
   const {modRevision} = now
   if (was === null) return say('change.new', {key, now: modRevision, by})
-  return say('change.record', {
-    key,
-    was,
-    now: modRevision,
-    by,
-    fields: value === null ? [] : fieldTexts(value, now),
-  })
+  const fields = value === null ? [] : fieldTexts(value, now)
+  return say('change.record', {key, was, now: modRevision, by, fields})
 }
 
 export function recordRead(key: string, kv: KeyValue | null): RecordRead {
@@ -66,11 +61,7 @@ function brief(value: unknown): string {
  * For example ` (vearchctl node cordon 4, 3f09a1b2c3d4)`. Empty if the journal does not have the change, because
  * another machine, a master or a server made it.
  */
-function authorOf(
-  {key, was}: {readonly key: string; readonly was: number},
-  now: KeyValue | null,
-  journal: readonly JournalledChange[],
-): string {
+function authorOf(key: string, was: number, now: KeyValue | null, journal: readonly JournalledChange[]): string {
   const change = journal.findLast(({begun, end}) => {
     if (end?.phase !== 'done' || end.revision === null || !begun.changes.some((each) => each.key === key)) return false
     return now === null ? end.revision > was : end.revision === now.modRevision

@@ -25,7 +25,7 @@ import {takeNamedId} from '../../../ps/server/named-id.js'
 import {messageText} from '../../messages/message.js'
 import {asWritten} from '../records/value-fault.js'
 import {changedRecordMessage, recordRead} from './changed-record.js'
-import {type Journal, type JournalChange, type JournalledChange, journalValue, undoPrefix} from './journal.js'
+import {type Journal, type JournalledChange, journalValue, undoPrefix} from './journal.js'
 
 export interface Change {
   readonly key: string
@@ -49,7 +49,7 @@ export interface GuardedWriterOptions {
   readonly store: () => Promise<MetaStore>
   readonly journal: Journal
   /** The changes of the command so far, to which the writer adds. */
-  readonly made?: MadeChange[]
+  readonly made: MadeChange[]
   readonly disk: Pick<Disk, 'readFile'>
   readonly keys: Keys
   readonly place: string
@@ -65,18 +65,10 @@ export interface Done<T> {
   readonly value: T
 }
 
-interface Intent {
-  readonly action: string
-  readonly changes: readonly JournalChange[]
-  readonly request?: string
-}
+type Intent = Pick<JournalledChange['begun'], 'action' | 'changes' | 'request'>
 
 export class GuardedWriter {
-  private readonly options: Required<GuardedWriterOptions>
-
-  constructor(options: GuardedWriterOptions) {
-    this.options = {made: [], ...options}
-  }
+  constructor(private readonly options: GuardedWriterOptions) {}
 
   /**
    * Applies all changes or none, and returns the revision. At most 128 keys. Errors: GUARD_FAILED, and those of the
@@ -101,7 +93,7 @@ export class GuardedWriter {
       if (succeeded) return {value: revision, revision}
       const now = results.map((result) => (result.type === 'get' ? result.kv : null))
       const {journal, disk, made} = this.options
-      throw changedMeanwhile(changes, now, await journal.changes(disk), made.length === 0)
+      throw conflictError(changes, now, await journal.changes(disk), made.length === 0)
     })
   }
 
@@ -133,11 +125,10 @@ export class GuardedWriter {
   allocate(action: string, sequence: SequenceName, count: number, held = 0): Promise<Done<number>> {
     const {keys, signal} = this.options
     const key = keys.sequence(sequence)
-    const request = `allocate ${count} of ${key}`
-    return this.#journalled({action, changes: [], request}, async () => {
+    return this.request({action, request: `allocate ${count} of ${key}`}, async () => {
       const store = await this.options.store()
       const above = Math.max(held, (await highestStoredIds(store, keys, {signal}))[sequence])
-      return {value: await new Sequence(store, key).allocate(count, {signal, above}), revision: null}
+      return new Sequence(store, key).allocate(count, {signal, above})
     })
   }
 
@@ -147,10 +138,9 @@ export class GuardedWriter {
    */
   takeNamed(action: string, id: NodeId, held = 0): Promise<Done<NodeId>> {
     const {keys, signal} = this.options
-    const request = `take id ${id} of ${keys.sequence('node')}`
-    return this.#journalled({action, changes: [], request}, async () => {
+    return this.request({action, request: `take id ${id} of ${keys.sequence('node')}`}, async () => {
       const repository = new MetaRepository(await this.options.store(), keys)
-      return {value: await takeNamedId(repository, id, signal, held), revision: null}
+      return takeNamedId(repository, id, signal, held)
     })
   }
 
@@ -172,7 +162,7 @@ export class GuardedWriter {
 
   async #journalled<T>(intent: Intent, act: () => Promise<{value: T; revision: number | null}>): Promise<Done<T>> {
     const {journal, made, keys, place, context, random, clock} = this.options
-    const txn = [...random.bytes(6)].map((byte) => byte.toString(16).padStart(2, '0')).join('')
+    const txn = Buffer.from(random.bytes(6)).toString('hex')
     const stamp = () => ({txn, at: new Date(clock.wallMs()).toISOString()})
     const follows = made[0] === undefined ? {} : {follows: made[0].txn}
     await journal.write({...stamp(), phase: 'begun', ...intent, ...follows, cluster: keys.cluster, place, context})
@@ -200,7 +190,7 @@ function inverseOf({key, before, after}: Change, modRevision: number): Change {
   return {key, before: written, after: before?.value ?? null, ...(before?.lease == null ? {} : {lease: before.lease})}
 }
 
-function changedMeanwhile(
+function conflictError(
   changes: readonly Change[],
   now: readonly (KeyValue | null)[],
   journal: readonly JournalledChange[],

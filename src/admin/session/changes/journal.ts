@@ -8,10 +8,11 @@
 import {Buffer} from 'node:buffer'
 import {join} from 'node:path'
 import {baseDirectory} from '../../../config/base-directory.js'
-import {isObject, parseJson, stringifyJson} from '../../../entity/json.js'
+import {stringifyJson} from '../../../entity/json.js'
 import type {Disk} from '../../../env/disk.js'
 import {appendPrivately} from '../../../env/files/private-file.js'
 import {CodedError, type Outcome} from '../../../errors/coded-error.js'
+import {objectLines} from '../loose-json.js'
 
 export interface JournalChange {
   readonly key: string
@@ -55,16 +56,13 @@ export class Journal {
 
   /** Oldest first. Incomplete and foreign lines are skipped. */
   async changes(disk: Pick<Disk, 'readFile'>): Promise<readonly JournalledChange[]> {
-    const text = new TextDecoder().decode((await disk.readFile(this.path)) ?? new Uint8Array())
     const changes = new Map<string, JournalledChange>()
-    for (const line of text.split('\n')) {
-      const entry = entryIn(line)
-      if (entry === null) continue
+    for (const line of objectLines(await disk.readFile(this.path))) {
+      if (typeof line.txn !== 'string') continue
+      const entry = line as unknown as JournalEntry
+      const change = changes.get(entry.txn)
       if (entry.phase === 'begun') changes.set(entry.txn, {begun: entry, end: null})
-      else {
-        const change = changes.get(entry.txn)
-        if (change !== undefined) changes.set(entry.txn, {...change, end: entry})
-      }
+      else if (change !== undefined) changes.set(entry.txn, {...change, end: entry})
     }
     return [...changes.values()]
   }
@@ -79,15 +77,6 @@ export class Journal {
         hint: 'every change must be recorded first; set XDG_STATE_HOME to a writable directory',
       })
     }
-  }
-}
-
-function entryIn(line: string): JournalEntry | null {
-  try {
-    const entry = parseJson(line)
-    return isObject(entry) && typeof entry.txn === 'string' ? (entry as unknown as JournalEntry) : null
-  } catch {
-    return null
   }
 }
 

@@ -51,7 +51,7 @@ export function proposal(action: string, drafts: readonly DraftedStep[], rest: P
 }
 
 /** The objections that `forced` does not overrule. */
-export function remainingObjections({objections}: Proposal, forced: readonly string[]): readonly Objection[] {
+function remainingObjections({objections}: Proposal, forced: readonly string[]): readonly Objection[] {
   return objections.filter(({guard}) => !forced.includes(guard))
 }
 
@@ -60,16 +60,10 @@ export function overrule(proposal: Proposal, forced: readonly string[]): void {
   const remaining = remainingObjections(proposal, forced)
   if (remaining.length === 0) return
   const guards = [...new Set(remaining.map(({guard}) => `--force=${guard}`))]
-  throw new CodedError(
-    'GUARD_FAILED',
-    joined(
-      remaining.map(({reason}) => reason),
-      '; ',
-    ),
-    {
-      hint: sentence`to do it anyway, add ${guards.join(' ')}`,
-    },
-  )
+  const reasons = remaining.map(({reason}) => reason)
+  throw new CodedError('GUARD_FAILED', joined(reasons, '; '), {
+    hint: sentence`to do it anyway, add ${guards.join(' ')}`,
+  })
 }
 
 /** The output of a dry run. */

@@ -16,7 +16,8 @@ import {writePrivately} from '../../../env/files/private-file.js'
 import {CodedError} from '../../../errors/coded-error.js'
 import {stateDirectory} from '../changes/journal.js'
 import type {Listing} from '../listing.js'
-import {noContext, type TargetFields, targetFields} from './target.js'
+import {objectOrNull} from '../loose-json.js'
+import {requireContext, type TargetFields, targetFields} from './target.js'
 
 type Environment = Readonly<Record<string, string | undefined>>
 
@@ -86,19 +87,16 @@ export class Contexts {
     if (wanted === null) {
       throw new CodedError('NOT_FOUND', sentence`no context is selected`, {hint: 'vearchctl context use NAME'})
     }
-    const context = all.get(wanted)
-    if (context === undefined) throw noContext(wanted, [...all.keys()])
-    const rows = Object.entries({name: wanted, ...context}).map(([key, value]) => ({key, value}))
+    const rows = Object.entries({name: wanted, ...requireContext(all, wanted)}).map(([key, value]) => ({key, value}))
     return {rows, source: this.path, warnings: []}
   }
 
   /** `-` selects the previous context. Returns the name of the selected one. Errors: NOT_FOUND. */
   async use(asked: string): Promise<string> {
     const {current, previous} = await this.#choice()
-    if (asked === '-' && previous === null) throw new CodedError('NOT_FOUND', sentence`there is no previous context`)
-    const name = asked === '-' ? (previous ?? '') : asked
-    const all = await this.all()
-    if (!all.has(name)) throw noContext(name, [...all.keys()])
+    const name = asked === '-' ? previous : asked
+    if (name === null) throw new CodedError('NOT_FOUND', sentence`there is no previous context`)
+    requireContext(await this.all(), name)
     await this.#choose({current: name, previous: name === current ? previous : current})
     return name
   }
@@ -114,8 +112,7 @@ export class Contexts {
   }
 
   async delete(name: string): Promise<void> {
-    const all = await this.all()
-    if (!all.has(name)) throw noContext(name, [...all.keys()])
+    requireContext(await this.all(), name)
     const {withoutContext} = await import('../../../config/contexts.js')
     await this.#write(this.path, withoutContext(await this.text(), name))
     const {current, previous} = await this.#choice()
@@ -124,15 +121,9 @@ export class Contexts {
   }
 
   async #choice(): Promise<Choice> {
-    const text = await this.#read(this.#choicePath)
-    if (text === null) return {current: null, previous: null}
-    try {
-      const {current = null, previous = null} = JSON.parse(text) as Partial<Choice>
-      return {current, previous}
-    } catch {
-      // The choice is easy to repeat, so a damaged file must not make commands fail.
-      return {current: null, previous: null}
-    }
+    // The choice is easy to repeat, so a damaged file must not make commands fail.
+    const stored: Partial<Choice> | null = objectOrNull(await this.#read(this.#choicePath))
+    return {current: stored?.current ?? null, previous: stored?.previous ?? null}
   }
 
   #choose(choice: Choice): Promise<void> {

@@ -93,8 +93,7 @@ const clusterFields = ['conf', 'etcd', 'masters', 'snapshot'] as const
 export function chooseTarget({named, flags, environment, inUse, contexts}: TargetSources): Target {
   const namesCluster = (fields: TargetFields) => clusterFields.some((name) => fields[name] !== undefined)
   const context = named ?? (namesCluster(flags) || namesCluster(environment) ? null : inUse)
-  const base = context === null ? environment : contexts.get(context)
-  if (base === undefined) throw noContext(context ?? '', [...contexts.keys()])
+  const base = context === null ? environment : requireContext(contexts, context)
   const {isReadOnly: ofBase, ...rest} = definedFields(base)
   const {isReadOnly: ofFlags, ...over} = definedFields({
     ...flags,
@@ -128,9 +127,12 @@ function definedFields(fields: TargetFields): Partial<Target> & {isReadOnly?: bo
   return Object.fromEntries(Object.entries(fields).filter(([, value]) => value != null))
 }
 
-export function noContext(name: string, known: readonly string[]): CodedError {
-  const nearest = nearestName(name, known)
-  return new CodedError('NOT_FOUND', sentence`context ${name} does not exist`, {
+/** Errors: NOT_FOUND. */
+export function requireContext<T>(contexts: ReadonlyMap<string, T>, name: string): T {
+  const context = contexts.get(name)
+  if (context !== undefined) return context
+  const nearest = nearestName(name, [...contexts.keys()])
+  throw new CodedError('NOT_FOUND', sentence`context ${name} does not exist`, {
     hint: nearest === null ? 'vearchctl context list' : sentence`did you mean ${nearest}?`,
   })
 }

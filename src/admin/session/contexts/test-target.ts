@@ -4,7 +4,7 @@
  */
 
 import {isObject} from '../../../entity/json.js'
-import {type CodedError, toCodedError} from '../../../errors/coded-error.js'
+import {toCodedError} from '../../../errors/coded-error.js'
 import type {HttpReply} from '../http-call.js'
 import type {Listing} from '../listing.js'
 import {objectOrNull} from '../loose-json.js'
@@ -23,9 +23,9 @@ const partTimeoutMs = 3_000
 
 export async function testTarget(session: Session): Promise<Listing<TestedPart>> {
   const rows = (await Promise.all([metadataParts(session), masterParts(session)])).flat()
-  const isSound = rows.every(({state}) => state === 'ok')
+  const isOk = rows.every(({state}) => state === 'ok')
   const isDown = rows.every(({state}) => state === 'unreachable')
-  return {rows, source: null, warnings: [], exit: isSound ? 'ok' : isDown ? 'unreachable' : 'partial'}
+  return {rows, source: null, warnings: [], exit: isOk ? 'ok' : isDown ? 'unreachable' : 'partial'}
 }
 
 async function metadataParts(session: Session): Promise<TestedPart[]> {
@@ -61,7 +61,7 @@ async function masterParts(session: Session): Promise<TestedPart[]> {
   const masters = await Promise.all(
     urls.map((url) =>
       tested(session, 'master', url, async () => {
-        const signal = AbortSignal.any([session.signal, timeLimit(session)])
+        const signal = AbortSignal.any([session.signal, timeoutSignal(session)])
         return describeMaster(await httpCall(`${url}/`, {method: 'GET', headers: {}, body: null, tls, signal}))
       }),
     ),
@@ -70,11 +70,8 @@ async function masterParts(session: Session): Promise<TestedPart[]> {
   const {user} = await session.connections.credentials()
   const account = await tested(session, 'account', user, async () => {
     const {data} = await (await session.masters()).get('/dbs')
-    return Array.isArray(data)
-      ? `logged in, ${data.length} dbs visible`
-      : isObject(data)
-        ? 'logged in'
-        : 'logged in, no dbs visible'
+    if (Array.isArray(data)) return `logged in, ${data.length} dbs visible`
+    return isObject(data) ? 'logged in' : 'logged in, no dbs visible'
   })
   return [...masters, account]
 }
@@ -88,7 +85,7 @@ function describeMaster({status, body}: HttpReply): string {
   return typeof build === 'string' && build !== '' ? `cluster ${name}, version ${build}` : `cluster ${name}`
 }
 
-function timeLimit({env}: Session): AbortSignal {
+function timeoutSignal({env}: Session): AbortSignal {
   const timeout = new AbortController()
   env.clock.after(partTimeoutMs, () => timeout.abort(new Error(`no response within ${partTimeoutMs} ms`)))
   return timeout.signal
@@ -107,11 +104,8 @@ async function tested(
     return {part, address, state: 'ok', ms: ms(), detail}
   } catch (thrown) {
     signal.throwIfAborted()
-    const error = toCodedError(thrown)
-    return {part, address, state: isRefusal(error) ? 'refused' : 'unreachable', ms: ms(), detail: error.detail}
+    const {errorName, detail} = toCodedError(thrown)
+    const isRefused = errorName === 'AUTHENTICATION_FAILED' || errorName === 'META_REFUSED'
+    return {part, address, state: isRefused ? 'refused' : 'unreachable', ms: ms(), detail}
   }
-}
-
-function isRefusal({errorName}: CodedError): boolean {
-  return errorName === 'AUTHENTICATION_FAILED' || errorName === 'META_REFUSED'
 }

@@ -10,20 +10,20 @@ import {type Product, productAmong, productOf, productOfBuild} from './product.j
  * asked in any case, because they may belong to another cluster than the metadata. Errors: those of the only source.
  */
 export async function identify(session: Session, meta: MetaReading | null): Promise<Product | null> {
-  // Such a command has a dry run also while no master answers.
-  if (meta === null) return session.options.isDryRun ? ofPromptMasters(session) : ofMasters(session)
+  // The dry run of such a command must work even if no master answers.
+  if (meta === null) return session.options.isDryRun ? ofMastersWithinTimeout(session) : ofMasters(session)
   const {keys} = meta
   const prefixes = [keys.serverPrefix, keys.failServerPrefix, keys.startedServerPrefix, keys.memberPrefix]
   const recorded = productOf(await recordsUnder(meta, prefixes))
   if (recorded?.name === 'Vearch' || session.target.masters === null || !session.isLive) return recorded
-  return productAmong([recorded, await ofPromptMasters(session)])
+  return productAmong([recorded, await ofMastersWithinTimeout(session)])
 }
 
-/** Null if no master answers in the time that a server gets. */
-async function ofPromptMasters(session: Session): Promise<Product | null> {
-  const late = new AbortController()
-  const timer = session.env.clock.after(session.options.nodeTimeoutMs, () => late.abort())
-  return ofMasters(session, late.signal)
+/** Null if no master answers within `--node-timeout`. */
+async function ofMastersWithinTimeout(session: Session): Promise<Product | null> {
+  const timeout = new AbortController()
+  const timer = session.env.clock.after(session.options.nodeTimeoutMs, () => timeout.abort())
+  return ofMasters(session, timeout.signal)
     .catch(() => null)
     .finally(() => timer.cancel())
 }

@@ -1,5 +1,4 @@
 /** Sorts the records of a cluster into `Metadata`. */
-import type {ParsedKey} from '../../../meta/keys.js'
 import type {KeyValue} from '../../../meta/store.js'
 import type {Metadata, MetadataOrigin} from './metadata.js'
 import type {StoredRecord} from './record.js'
@@ -15,7 +14,8 @@ type Draft = {
 
 /**
  * Builds `metadata` from the records that `add` receives. It is complete when all records of the revision have been
- * added.
+ * added. The casts are safe: the draft's containers are mutable, and `decodedRecord` checks that a value has the shape
+ * that its key requires.
  */
 export class MetadataReader {
   readonly metadata: Metadata
@@ -69,7 +69,10 @@ export class MetadataReader {
     const parsed = this.#draft.keys.parse(key)
     this.#draft.bytes += key.length + value.length
     try {
-      this.#keep(parsed, {value: decodedRecord(parsed, value), key, createRevision, modRevision, lease})
+      const record = {value: decodedRecord(parsed, value), key, createRevision, modRevision, lease}
+      const home = homeOf(this.#draft, parsed)
+      if ('map' in home) (home.map as Map<unknown, unknown>).set(home.id, record)
+      else (home.list as StoredRecord<unknown>[]).push(record)
     } catch (thrown) {
       const {message: reason} = thrown as Error
       this.#draft.broken.set(key, {key, value, createRevision, modRevision, reason})
@@ -84,16 +87,6 @@ export class MetadataReader {
       const at = home.list.findIndex((record) => record.key === key)
       if (at >= 0) (home.list as StoredRecord<unknown>[]).splice(at, 1)
     }
-  }
-
-  /**
-   * The casts are safe: the draft's containers are mutable, and `decodedRecord` has checked that the value has the
-   * shape that its key requires.
-   */
-  #keep(parsed: ParsedKey, known: StoredRecord<unknown>): void {
-    const home = homeOf(this.#draft, parsed)
-    if ('map' in home) (home.map as Map<unknown, unknown>).set(home.id, known)
-    else (home.list as StoredRecord<unknown>[]).push(known)
   }
 }
 

@@ -1,6 +1,6 @@
 /**
  * The kinds of records in the metadata. Everything that the tool knows of a kind is in its descriptor here, except the
- * form of its key (`meta/keys.ts`) and `docs/metadata.md`.
+ * form of its key (`meta/keys.ts`), the checks of its value (`record-shape.ts`) and `docs/metadata.md`.
  */
 import {parseJson} from '../../../entity/json.js'
 import type {Keys, ParsedKey} from '../../../meta/keys.js'
@@ -8,20 +8,7 @@ import {type Message, texts} from '../../messages/message.js'
 import type {Metadata} from './metadata.js'
 import type {StoredRecord} from './record.js'
 import {type Fields, leaves, partitionFields, serverFields, spaceFields} from './record-fields.js'
-import {
-  aliasShape,
-  cordonShape,
-  dbShape,
-  failServerShape,
-  muteShape,
-  namedShape,
-  partitionShape,
-  type Shape,
-  serverShape,
-  spaceShape,
-  startedRouterShape,
-  startedServerShape,
-} from './record-shape.js'
+import {checkedRecord} from './record-shape.js'
 
 /** The place of a record in `Metadata`: in a map by its id, or in a list. */
 export type RecordHome =
@@ -61,19 +48,18 @@ const say = texts({
 interface RecordKind<Parsed> {
   /** The name in commands, as in `meta show partitions`. Several kinds may share one. */
   readonly name: string
-  /** The narrowest prefix that contains all records of the kind. It may contain other records too. */
-  prefix(keys: Keys): string
-  home(metadata: Metadata, parsed: Parsed): RecordHome
+  /** The narrowest prefix that contains all records of the kind. It may contain other records too. By default `keys.all`. */
+  prefix?(keys: Keys): string
+  /** By default the list `others`. */
+  home?(metadata: Metadata, parsed: Parsed): RecordHome
   /** What the key is for and who writes it. */
   purpose(parsed: Parsed): Message
   /** The record disappears with the lease of its writer, so a restore leaves it out. */
   readonly livesByLease?: true
   /** The record has free text of users (`desc`, `reason`) or a place outside the cluster, which redaction hides. */
   readonly hasRemarks?: true
-  /** `json` by default. */
-  readonly value?: 'json' | 'text'
-  /** Checks and normalizes a JSON value; by default any is accepted. */
-  readonly shape?: Shape
+  /** JSON by default. */
+  readonly value?: 'text'
   /** The fields that Vearch writes; by default they are not checked. */
   readonly fields?: Fields
   /** Fields that only this program adds. */
@@ -86,8 +72,10 @@ interface RecordKind<Parsed> {
 
 type Kind = ParsedKey['kind']
 type Parsed<Name extends Kind> = ParsedKey & {readonly kind: Name}
-const all = (keys: Keys) => keys.all
-const inOthers = ({others}: Metadata): RecordHome => ({list: others})
+
+/** A setting for the whole cluster, which has these fields. */
+const limit = (fields: string) =>
+  ({name: 'limits', purpose: () => say('why.key.limits'), fields: leaves(fields)}) as const
 
 /** In the order in which commands list them. */
 const recordKinds = {
@@ -97,7 +85,6 @@ const recordKinds = {
     home: ({servers}, {id}) => ({map: servers, id}),
     purpose: ({id}) => say('why.key.server', {node: id}),
     livesByLease: true,
-    shape: serverShape,
     fields: serverFields,
     ownFields: leaves('deleted_file'),
     columns: 'ip rpc_port raft_heartbeat_port raft_replicate_port resource_name private p_ids',
@@ -107,7 +94,6 @@ const recordKinds = {
     prefix: ({failServerPrefix}) => failServerPrefix,
     home: ({failServers}, {id}) => ({map: failServers, id}),
     purpose: ({id}) => say('why.key.failServer', {node: id}),
-    shape: failServerShape,
     fields: {...leaves('nodeID time_stamp'), server: serverFields},
     ownFields: {server: {...serverFields, ...leaves('deleted_file')}},
     columns: 'time_stamp',
@@ -117,7 +103,6 @@ const recordKinds = {
     prefix: ({dbPrefix}) => dbPrefix,
     home: ({dbs}, {id}) => ({map: dbs, id}),
     purpose: () => say('why.key.db'),
-    shape: dbShape,
     fields: leaves('id name ps'),
     columns: 'name ps',
   },
@@ -127,7 +112,6 @@ const recordKinds = {
     home: ({spaces}, {id}) => ({map: spaces, id}),
     purpose: () => say('why.key.space'),
     hasRemarks: true,
-    shape: spaceShape,
     fields: spaceFields,
     ownFields: leaves('uuid'),
     columns: 'name db_id enabled partition_num replica_num version resource_name',
@@ -135,7 +119,6 @@ const recordKinds = {
   spaceConfig: {
     name: 'space-configs',
     prefix: ({spaceConfigPrefix}) => spaceConfigPrefix,
-    home: inOthers,
     purpose: () => say('why.key.spaceConfig'),
     fields: leaves('id db_id engine_cache_size path slow_search_time refresh_interval enable_id_cache'),
     columns: 'db_id refresh_interval engine_cache_size enable_id_cache',
@@ -145,7 +128,6 @@ const recordKinds = {
     prefix: ({partitionPrefix}) => partitionPrefix,
     home: ({partitions}, {id}) => ({map: partitions, id}),
     purpose: ({id}) => say('why.key.partition', {id}),
-    shape: partitionShape,
     fields: partitionFields,
     ownFields: leaves('term'),
     columns: 'space_id db_id partition_slot leader_name replicas',
@@ -155,7 +137,6 @@ const recordKinds = {
     prefix: ({aliasPrefix}) => aliasPrefix,
     home: ({aliases}, {name}) => ({map: aliases, id: name}),
     purpose: () => say('why.key.alias'),
-    shape: aliasShape,
     fields: leaves('name db_name space_name'),
     columns: 'db_name space_name',
   },
@@ -165,7 +146,6 @@ const recordKinds = {
     home: ({mutes}) => ({list: mutes}),
     purpose: () => say('why.key.mute'),
     hasRemarks: true,
-    shape: muteShape,
     fields: leaves('code subject reason untilMs'),
     isOwn: true,
     columns: 'code subject reason untilMs',
@@ -176,7 +156,6 @@ const recordKinds = {
     home: ({cordons}, {id}) => ({map: cordons, id}),
     purpose: ({id}) => say('why.key.cordon', {node: id}),
     hasRemarks: true,
-    shape: cordonShape,
     fields: leaves('reason sinceMs address'),
     isOwn: true,
     columns: 'reason sinceMs',
@@ -186,7 +165,6 @@ const recordKinds = {
     prefix: ({userPrefix}) => userPrefix,
     home: ({users}, {name}) => ({map: users, id: name}),
     purpose: () => say('why.key.user'),
-    shape: namedShape,
     fields: leaves('name password old_password role_name'),
     columns: 'role_name',
   },
@@ -195,7 +173,6 @@ const recordKinds = {
     prefix: ({rolePrefix}) => rolePrefix,
     home: ({roles}, {name}) => ({map: roles, id: name}),
     purpose: () => say('why.key.role'),
-    shape: namedShape,
     fields: leaves('name operator privileges'),
     columns: 'privileges',
   },
@@ -212,7 +189,6 @@ const recordKinds = {
     prefix: ({startedRouterPrefix}) => startedRouterPrefix,
     home: ({startedRouters}, {address}) => ({map: startedRouters, id: address}),
     purpose: ({address}) => say('why.key.startedRouter', {address}),
-    shape: startedRouterShape,
     fields: leaves('command conf unit pid sinceMs'),
     isOwn: true,
     columns: 'conf sinceMs',
@@ -222,7 +198,6 @@ const recordKinds = {
     prefix: ({startedServerPrefix}) => startedServerPrefix,
     home: ({startedServers}, {id}) => ({map: startedServers, id}),
     purpose: ({id}) => say('why.key.startedServer', {node: id}),
-    shape: startedServerShape,
     fields: leaves('ip rpc_port data command conf unit pid runs sinceMs stoppedMs goneMs deleted_file'),
     isOwn: true,
     columns: 'ip rpc_port data conf sinceMs stoppedMs goneMs',
@@ -233,35 +208,16 @@ const recordKinds = {
     home: ({members}, {memberId}) => ({map: members, id: memberId}),
     purpose: () => say('why.key.member'),
     livesByLease: true,
-    shape: namedShape,
     fields: leaves(
       'name address api_port etcd_port etcd_peer_port etcd_client_port skip_auth pprof_port monitor_port cluster_state command conf unit pid',
     ),
     columns: 'name address api_port etcd_peer_port etcd_client_port',
   },
-  requestLimit: {
-    name: 'limits',
-    prefix: all,
-    home: inOthers,
-    purpose: () => say('why.key.limits'),
-    fields: leaves(
-      'request_limit_enabled read_request_limit_count write_request_limit_count user_read_request_limit_count user_write_request_limit_count',
-    ),
-  },
-  memoryLimit: {
-    name: 'limits',
-    prefix: all,
-    home: inOthers,
-    purpose: () => say('why.key.limits'),
-    fields: leaves('memory_limit_enabled router_memory_limit ps_memory_limit'),
-  },
-  slowSearchIsolation: {
-    name: 'limits',
-    prefix: all,
-    home: inOthers,
-    purpose: () => say('why.key.limits'),
-    fields: leaves('slow_search_isolation_enabled'),
-  },
+  requestLimit: limit(
+    'request_limit_enabled read_request_limit_count write_request_limit_count user_read_request_limit_count user_write_request_limit_count',
+  ),
+  memoryLimit: limit('memory_limit_enabled router_memory_limit ps_memory_limit'),
+  slowSearchIsolation: limit('slow_search_isolation_enabled'),
   lock: {
     name: 'locks',
     prefix: ({lockPrefix}) => lockPrefix,
@@ -273,14 +229,12 @@ const recordKinds = {
   removal: {
     name: 'removals',
     prefix: ({removalPrefix}) => removalPrefix,
-    home: inOthers,
     purpose: () => say('why.key.removal'),
     isOwn: true,
   },
   replicaChange: {
     name: 'replica-changes',
     prefix: ({replicaChangePrefix}) => replicaChangePrefix,
-    home: inOthers,
     purpose: () => say('why.key.replicaChange'),
     isOwn: true,
     columns: 'id add remove reason state step waits_for',
@@ -288,7 +242,6 @@ const recordKinds = {
   backupTask: {
     name: 'backup-tasks',
     prefix: ({backupTaskPrefix}) => backupTaskPrefix,
-    home: inOthers,
     purpose: ({task, db, space}) => say('why.key.backupTask', {task, db, space}),
     hasRemarks: true,
     isOwn: true,
@@ -297,7 +250,6 @@ const recordKinds = {
   duty: {
     name: 'duties',
     prefix: ({dutyPrefix}) => dutyPrefix,
-    home: inOthers,
     purpose: () => say('why.key.duty'),
     livesByLease: true,
     value: 'text',
@@ -305,7 +257,6 @@ const recordKinds = {
   },
   sequence: {
     name: 'sequences',
-    prefix: all,
     home: ({sequences}, {sequence}) => ({map: sequences, id: sequence}),
     purpose: ({sequence}) => say('why.key.sequence', {sequence}),
     value: 'text',
@@ -313,14 +264,12 @@ const recordKinds = {
   // The two indexes of databases by name and id.
   dbName: {
     name: 'db-names',
-    prefix: all,
     home: ({dbNames}, {id}) => ({map: dbNames, id}),
     purpose: ({id}) => say('why.key.dbName', {id}),
     value: 'text',
   },
   dbId: {
     name: 'db-names',
-    prefix: all,
     home: ({dbIds}, {name}) => ({map: dbIds, id: name}),
     purpose: ({name}) => say('why.key.dbId', {name}),
     value: 'text',
@@ -328,7 +277,6 @@ const recordKinds = {
   // A key that no known release writes.
   unknown: {
     name: 'unknown',
-    prefix: all,
     home: ({strays}) => ({list: strays}),
     purpose: () => say('why.key.unknown'),
     value: 'text',
@@ -357,7 +305,7 @@ export function isJsonKind(name: string): boolean {
 }
 
 export function prefixOf(kind: MetaKind, keys: Keys): string {
-  return byName.get(kind)?.prefix(keys) ?? keys.all
+  return byName.get(kind)?.prefix?.(keys) ?? keys.all
 }
 
 /** Empty if `meta show` prints the whole value. */
@@ -366,7 +314,7 @@ export function shownFields(kind: MetaKind): readonly string[] {
 }
 
 export function homeOf(metadata: Metadata, parsed: ParsedKey): RecordHome {
-  return descriptors[parsed.kind].home(metadata, parsed as never)
+  return descriptors[parsed.kind].home?.(metadata, parsed as never) ?? {list: metadata.others}
 }
 
 /** Null if the fields of the kind are not checked. */
@@ -398,8 +346,5 @@ export function decodedRecord(parsed: ParsedKey, bytes: Uint8Array): unknown {
   if (parsed.kind === 'unknown') return bytes
   if (parsed.kind === 'lock') return {name: parsed.name, leaseId: parsed.leaseId}
   const text = utf8.decode(bytes)
-  const {value, shape} = descriptors[parsed.kind]
-  if (value === 'text') return text
-  const record = parseJson(text)
-  return shape?.(record) ?? record
+  return descriptors[parsed.kind].value === 'text' ? text : checkedRecord(parsed.kind, parseJson(text))
 }
