@@ -67,19 +67,21 @@ export function failed(thrown: unknown, source: Source): Answer<never> {
   const error = toCodedError(thrown)
   const stranger = strangerIn(error)
   if (stranger !== null) return unanswered('impostor', `node ${stranger.node} of cluster ${stranger.cluster}`, source)
-  return unanswered(reasonOf(error), error.detail || error.message, source)
+  return unanswered(reasons[error.errorName] ?? 'refused', error.detail || error.message, source)
 }
 
-function reasonOf({errorName}: CodedError): NoAnswer['reason'] {
-  switch (errorName) {
-    case 'TIMEOUT':
-      return 'late'
-    case 'CALL_RPCCLIENT_FAILED':
-    case 'CREATE_RPCCLIENT_FAILED':
-    case 'META_UNREACHABLE':
-    case 'SERVICE_UNAVAILABLE':
-      return 'unreachable'
-    default:
-      return 'refused'
-  }
+/** Turns the result of a read into an answer, and its failure into a missing one. */
+export function settled<T>(read: Promise<T>, source: Source): Promise<Answer<T>> {
+  return read.then(
+    (value) => answered(value, source),
+    (thrown: unknown) => failed(thrown, source),
+  )
+}
+
+const reasons: Readonly<Partial<Record<CodedError['errorName'], NoAnswer['reason']>>> = {
+  TIMEOUT: 'late',
+  CALL_RPCCLIENT_FAILED: 'unreachable',
+  CREATE_RPCCLIENT_FAILED: 'unreachable',
+  META_UNREACHABLE: 'unreachable',
+  SERVICE_UNAVAILABLE: 'unreachable',
 }

@@ -3,11 +3,11 @@
  * made elsewhere are not in it.
  */
 import {isAbsolute, join, resolve} from 'node:path'
-import {isObject, parseJson, stringifyJson} from '../../entity/json.js'
+import {stringifyJson} from '../../entity/json.js'
 import {appendPrivately} from '../../env/files/private-file.js'
+import {objectLines} from '../session/loose-json.js'
 import type {Session} from '../session/session.js'
-import {type Answer, answered, failed} from './answer.js'
-import type {Source} from './source.js'
+import {type Answer, settled} from './answer.js'
 
 export interface BackupNote {
   readonly file: string
@@ -27,12 +27,9 @@ export async function noteBackup(session: Session, {file, revision}: BackupNote)
 
 /** The time of the last backup in wall-clock milliseconds; null if there was none. */
 export async function lastBackup(session: Session): Promise<Answer<number | null>> {
-  const source: Source = {from: 'journal', path: await pathOf(session)}
-  try {
-    return answered((await backups(session)).at(-1)?.atMs ?? null, source)
-  } catch (thrown) {
-    return failed(thrown, source)
-  }
+  const path = await pathOf(session)
+  const lastMs = backups(session).then((noted) => noted.at(-1)?.atMs ?? null)
+  return settled(lastMs, {from: 'journal', path})
 }
 
 interface NotedBackup {
@@ -49,22 +46,9 @@ export async function newestMetadataBackup(session: Session): Promise<NotedBacku
   return null
 }
 
-async function backups(session: Session): Promise<NotedBackup[]> {
-  const bytes = await session.env.disk.readFile(await pathOf(session))
-  return new TextDecoder()
-    .decode(bytes ?? new Uint8Array())
-    .split('\n')
-    .flatMap(backupIn)
-}
-
 /** An incomplete line counts as no backup. */
-function backupIn(line: string): NotedBackup[] {
-  try {
-    const note = parseJson(line)
-    if (!isObject(note)) return []
-    const atMs = Date.parse(String(note.at))
-    return Number.isNaN(atMs) ? [] : [{atMs, file: String(note.file)}]
-  } catch {
-    return []
-  }
+async function backups(session: Session): Promise<NotedBackup[]> {
+  return objectLines(await session.env.disk.readFile(await pathOf(session)))
+    .map(({at, file}) => ({atMs: Date.parse(String(at)), file: String(file)}))
+    .filter(({atMs}) => !Number.isNaN(atMs))
 }

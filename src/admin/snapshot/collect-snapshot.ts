@@ -5,7 +5,6 @@
  */
 
 import type {TlsConfig} from '../../config/config.js'
-import type {LoadedConfig} from '../../config/loaded.js'
 import type {NodeId} from '../../entity/ids.js'
 import {sentence} from '../../entity/sentence.js'
 import type {Env} from '../../env/env.js'
@@ -13,26 +12,23 @@ import {addressIn, portState} from '../../env/net/port-state.js'
 import {CodedError} from '../../errors/coded-error.js'
 import {quotaIn} from '../../meta/etcd-quota.js'
 import type {MetaReading} from '../../meta/reading.js'
-import type {Deletion} from '../session/changes/deletions.js'
 import {readConfig} from '../session/config/read-config.js'
 import {httpCall} from '../session/http-call.js'
 import {MasterCalls} from '../session/master-calls.js'
 import type {Session} from '../session/session.js'
-import {type Answer, answered, failed, isNotResponding} from './answer.js'
+import {isNotResponding, settled} from './answer.js'
 import {lastBackup} from './backup-log.js'
 import {bundledSnapshot} from './bundle/bundle.js'
 import type {CertificateReader} from './certificates.js'
 import {type ClusterSnapshot, hasNodeReports} from './cluster-snapshot.js'
-import {collect} from './collect.js'
+import {collect, type RouterAsker} from './collect.js'
 import {readDataDirectories} from './disk-reading.js'
 import {mayDiverge, withApplying} from './divergence.js'
 import type {MasterSource} from './master-answers.js'
 import {isForgotten} from './older-metadata.js'
 import {RememberingReading, rememberedMetadata} from './remembered-metadata.js'
 import {lostSpaces, metadataLoss, spacesWithoutDb, strandedPartitions, unrecordedPartitions} from './replica-facts.js'
-import {type RouterReport, routerReportIn} from './reports.js'
-import type {FormerRecords} from './snapshot-facts.js'
-import type {Source} from './source.js'
+import {routerReportIn} from './reports.js'
 import {partitionHealth} from './states/partition-health.js'
 
 export interface CollectOptions {
@@ -106,7 +102,9 @@ async function observe(
     isLive ? session.observed() : null,
     isLive ? masterSources(session) : [],
     isLive && namesServers(session) ? connections.nodes() : null,
-    target.conf === null ? null : loadedConfig(env, target.conf),
+    target.conf === null
+      ? null
+      : settled(readConfig(env, target.conf), {from: 'config', path: target.conf, line: null}),
     isLive ? lastBackup(session) : null,
   ])
   const disks = dataDirectories.map((directories) => () => readDataDirectories(env.disk, directories))
@@ -115,7 +113,7 @@ async function observe(
     ...{metadata, store, masters, nodes, disks, isAsked, clock: env.clock},
     router: isLive && namesMasters(session) ? await routerAsker(session) : null,
     portState: (address: string) => portState(addressIn(address), portTimeoutMs),
-    ...(isPatient ? {patienceMs: () => patienceMs(session)} : {}),
+    ...(isPatient ? {patienceMs: () => retryTimeoutMs(session)} : {}),
     storeEndpoints: isLive ? await connections.etcdEndpoints() : [],
     quotaBytes: (endpoint: string, until: AbortSignal) => askQuota(session, endpoint, until),
     ...(tls === null ? {} : {certificates: await certificateReader(env, tls)}),
@@ -128,19 +126,17 @@ async function observe(
   const timeout = canUseRemembered ? {metadataTimeoutMs} : {}
   try {
     const collected = await collect({...sources, metadata: reading, ...timeout}, limits)
-    const snapshot = mayLackRecords(collected)
-      ? {...collected, former: await former(session, metadata), deletions: await deletions(session)}
-      : collected
+    const snapshot = mayLackRecords(collected) ? await withHistory(collected, session, metadata) : collected
     if (snapshot.metadata.bytes === 0 && canUseRemembered && metadataLoss(snapshot) === null) {
       const {absentCluster} = await import('../session/absent-cluster.js')
       throw await absentCluster(metadata)
     }
     await reading.save(session, {isWhole: isWhole(snapshot)})
     if (lostSpaces(snapshot).length === 0) return snapshot
-    const {rememberedSpaceNames} = await import('./remembered-space-names.js')
-    return {...snapshot, spaceNames: await rememberedSpaceNames(session, metadata)}
+    const {formerSpaceNames} = await import('./former-records.js')
+    return {...snapshot, spaceNames: await formerSpaceNames(session, metadata)}
   } catch (thrown) {
-    if (!canUseRemembered || !isEtcdSilent(thrown)) throw thrown
+    if (!canUseRemembered || !isEtcdUnreachable(thrown)) throw thrown
     const remembered = await rememberedMetadata(session, metadata)
     if (remembered === null) throw thrown
     session.warn(remembered.warning(env.clock.wallMs()))
@@ -148,14 +144,12 @@ async function observe(
   }
 }
 
-async function deletions(session: Session): Promise<ReadonlyMap<string, Deletion>> {
-  const [{deletionsIn}, journal] = await Promise.all([import('../session/changes/deletions.js'), session.journal()])
-  return deletionsIn(await journal.changes(session.env.disk).catch(() => []))
-}
-
-async function former(session: Session, metadata: MetaReading): Promise<FormerRecords> {
+/** Adds what this machine knows of records that existed before, and of its own changes that deleted some. */
+async function withHistory(snapshot: ClusterSnapshot, session: Session, meta: MetaReading): Promise<ClusterSnapshot> {
   const {formerRecords} = await import('./former-records.js')
-  return formerRecords(session, metadata)
+  const former = await formerRecords(session, meta)
+  const [{deletionsIn}, journal] = await Promise.all([import('../session/changes/deletions.js'), session.journal()])
+  return {...snapshot, former, deletions: deletionsIn(await journal.changes(session.env.disk).catch(() => []))}
 }
 
 /** The operating system answers, however busy the process is. */
@@ -164,7 +158,7 @@ const portTimeoutMs = 500
 /** The time that is left to the command after the retry. */
 const reserveMs = 1_500
 
-function patienceMs({options, leftMs}: Session): number {
+function retryTimeoutMs({options, leftMs}: Session): number {
   return Math.min(options.nodeTimeoutMs, (leftMs ?? Number.POSITIVE_INFINITY) - reserveMs)
 }
 
@@ -190,7 +184,7 @@ function isWhole(snapshot: ClusterSnapshot): boolean {
 /** The time that etcd has for the first page of the metadata, so that there is time left to ask the servers. */
 const metadataTimeoutMs = 2_000
 
-function isEtcdSilent(thrown: unknown): boolean {
+function isEtcdUnreachable(thrown: unknown): boolean {
   return thrown instanceof CodedError && (thrown.errorName === 'META_UNREACHABLE' || thrown.errorName === 'TIMEOUT')
 }
 
@@ -219,17 +213,15 @@ async function masterSources(session: Session): Promise<MasterSource[]> {
   ])
   return urls.map((url) => ({
     url,
-    get: (path, signal) => new MasterCalls({masters: [url], user, password, tls, signal, onAsk: () => {}}).get(path),
+    get: (path, signal) => new MasterCalls({masters: [url], user, password, tls, signal}).get(path),
   }))
 }
-
-type RouterAsker = (address: string, signal: AbortSignal) => Promise<RouterReport>
 
 async function routerAsker({connections}: Session): Promise<RouterAsker> {
   const [{user, password}, tls] = await Promise.all([connections.credentials(), connections.httpTls()])
   return async (address, signal) => {
     const masters = await connections.routerUrls([address])
-    const calls = new MasterCalls({masters, user, password, tls, signal, kind: 'router', onAsk: () => {}})
+    const calls = new MasterCalls({masters, user, password, tls, signal, kind: 'router'})
     return routerReportIn((await calls.get('/?ping=true')).data)
   }
 }
@@ -249,13 +241,4 @@ async function askQuota({connections}: Session, endpoint: string, signal: AbortS
   const url = /^https?:/.test(endpoint) ? endpoint : `${tls === null ? 'http' : 'https'}://${endpoint}`
   const {body} = await httpCall(`${url}/metrics`, {method: 'GET', headers: {}, body: null, tls, signal})
   return quotaIn(body)
-}
-
-/** The loaded file, or the reason why it could not be read. */
-async function loadedConfig(env: Pick<Env, 'disk'>, path: string): Promise<Answer<LoadedConfig>> {
-  const source: Source = {from: 'config', path, line: null}
-  return readConfig(env, path).then(
-    (loaded) => answered(loaded, source),
-    (thrown: unknown) => failed(thrown, source),
-  )
 }

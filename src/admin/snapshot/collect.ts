@@ -13,6 +13,7 @@
 import {setMaxListeners} from 'node:events'
 import type {LoadedConfig} from '../../config/loaded.js'
 import type {NodeId} from '../../entity/ids.js'
+import type {Server} from '../../entity/server.js'
 import type {Clock} from '../../env/clock.js'
 import type {PortState} from '../../env/net/port-state.js'
 import type {Keys} from '../../meta/keys.js'
@@ -21,16 +22,23 @@ import {authorityOf} from '../../node/etcd-spec.js'
 import type {PsCaller} from '../../rpc/ps-api.js'
 import type {Metadata} from '../session/records/metadata.js'
 import {MetadataReader} from '../session/records/metadata-reader.js'
-import type {StoredRecord} from '../session/records/record.js'
-import {type Answer, answered, isNotResponding, isThere, type NoAnswer, otherSignkey, unanswered} from './answer.js'
-import {type AskOptions, answer, each, within} from './asking.js'
+import {
+  type Answer,
+  answered,
+  failed,
+  isNotResponding,
+  isThere,
+  type NoAnswer,
+  otherSignkey,
+  unanswered,
+} from './answer.js'
+import {type AskOptions, each, within} from './asking.js'
 import type {CertificateReader, PresentedCertificate} from './certificates.js'
 import {type ClusterSnapshot, clusterSnapshot, hasNodeReports} from './cluster-snapshot.js'
 import {knownRouters} from './known-routers.js'
 import {type MasterSource, masterReport, serversOfMaster} from './master-answers.js'
 import {withAnswers} from './overtaken-records.js'
 import type {DiskReport, NodeReport, RouterReport} from './reports.js'
-import {isPortTaken, type ServerAddress, withStart} from './server-ports.js'
 import {type ClusterSettings, clusterSettingsDefault, type SnapshotFacts} from './snapshot-facts.js'
 import type {Source} from './source.js'
 
@@ -44,6 +52,9 @@ export interface MetadataSource {
   scan(prefix: string): AsyncIterable<KeyValue>
 }
 
+/** Asks the router at `host:port`. */
+export type RouterAsker = (address: string, signal: AbortSignal) => Promise<RouterReport>
+
 export interface SnapshotSources {
   readonly metadata: MetadataSource
   /** The live store; null for a snapshot file or an old revision. */
@@ -51,8 +62,8 @@ export interface SnapshotSources {
   readonly masters: readonly MasterSource[]
   /** For servers of this program; null if there can be none. */
   readonly nodes: PsCaller | null
-  /** Asks the router at `host:port`; null if routers cannot be asked. */
-  readonly router?: ((address: string, signal: AbortSignal) => Promise<RouterReport>) | null
+  /** Null if routers cannot be asked. */
+  readonly router?: RouterAsker | null
   /** Probes whether a process listens at a `host:port` or URL from which no answer came; absent if that cannot be tried. */
   readonly portState?: (address: string) => Promise<PortState>
   /**
@@ -80,29 +91,35 @@ export interface SnapshotSources {
 /** The timeout is multiplied for a master that asks every server in turn, because it waits for the dead ones. */
 const masterTimeoutFactor = 4
 
+/** The sources, with the abort signal and the timeout of each request to them. */
+type Asking = SnapshotSources & AskOptions
+
+/** The ports for raft are unknown if only the record of its start names the server. */
+type ServerAddress = Pick<Server, 'ip' | 'rpc_port'> & Partial<Server>
+
+type NodeAnswers = Map<NodeId, Answer<NodeReport>>
+
 export async function collect(sources: SnapshotSources, {signal, nodeTimeoutMs}: AskOptions): Promise<ClusterSnapshot> {
-  const options = {signal: AbortSignal.any([signal]), nodeTimeoutMs}
+  const asking = {...sources, signal: AbortSignal.any([signal]), nodeTimeoutMs}
   // Every request in flight listens to this signal.
-  setMaxListeners(0, options.signal)
-  const {clock} = sources
-  const takenAtMs = clock.wallMs()
-  const metadata = await readMetadata(sources, options.signal)
+  setMaxListeners(0, asking.signal)
+  const takenAtMs = sources.clock.wallMs()
+  const metadata = await readMetadata(asking)
   const [store, leases, masters, {nodes, isSignkeyRefused}, failedNodes, routers, certificates, disks] =
     await Promise.all([
-      askStore(sources, options),
-      askLeases(sources, metadata, options),
-      each(sources.masters, (master) => {
-        const ask = (limits: AskOptions) => masterReport(master, clock, (get) => within(get, sources, limits))
-        return askProcess(ask, master.url, isHttpTaken, sources, options)
-      }),
-      askNodes(sources, metadata, options),
+      askStore(asking),
+      askLeases(asking, metadata),
+      each(sources.masters, (master) =>
+        askProcess(asking, master.url, (attempt) => masterReport(master.url, timedGet(attempt, master), sources.clock)),
+      ),
+      askNodes(asking, metadata),
       // The answer tells whether a server without a lease has ended, does not respond, or runs without reaching etcd.
-      askEachNode(sources, metadata.keys.cluster, [...lastAddresses(metadata)], options),
-      askRouters(sources, metadata, options),
-      askCertificates(sources, metadata, options),
+      askEachNode(asking, lastAddresses(metadata)),
+      askRouters(asking, metadata),
+      askCertificates(asking, metadata),
       Promise.all((sources.disks ?? []).map((read) => read())),
     ])
-  options.signal.throwIfAborted()
+  asking.signal.throwIfAborted()
   const config = sources.config ?? unanswered('notAsked', 'needs --conf', noConfig)
   const facts: SnapshotFacts = {
     takenAtMs,
@@ -124,44 +141,50 @@ export async function collect(sources: SnapshotSources, {signal, nodeTimeoutMs}:
   return clusterSnapshot(metadata.rememberedAtMs === undefined ? facts : withAnswers(facts))
 }
 
-/** Asks a master, router or server, and retries once if its port is open but it does not answer. */
-async function askProcess<T>(
-  ask: (options: AskOptions) => Promise<Answer<T>>,
-  address: string,
-  isTaken: IsTaken,
-  sources: SnapshotSources,
-  options: AskOptions,
-): Promise<Answer<T>> {
-  const isSilent = (given: Answer<T>) => !given.answered && isThere(given.noAnswer)
-  const first = await withPorts(await ask(options), [address], sources, isTaken)
-  const nodeTimeoutMs = isSilent(first) ? (sources.patienceMs?.() ?? 0) : 0
-  if (nodeTimeoutMs <= 0) return first
-  const second = await withPorts(await ask({...options, nodeTimeoutMs}), [address], sources, isTaken)
-  if (second.answered || !isSilent(second)) return second
-  return {...second, noAnswer: {...second.noAnswer, wasAskedAgain: true}}
+/** Returns the answer, or the reason why there is none. Only an interrupt is thrown. */
+async function answer<T>(asking: Asking, source: Source, ask: (signal: AbortSignal) => Promise<T>): Promise<Answer<T>> {
+  try {
+    return answered(await within(ask, asking, asking), source)
+  } catch (thrown) {
+    asking.signal.throwIfAborted()
+    return failed(thrown, source)
+  }
+}
+
+function timedGet(asking: Asking, master: MasterSource) {
+  return (path: string) => within((signal) => master.get(path, signal), asking, asking)
 }
 
 /**
- * Adds what tells a busy or frozen process from a machine that is down. `isTaken` is asked whether something else listens
- * there.
+ * Asks a master, router or server, and retries once if its port is open but it does not answer. `isTaken` tells whether
+ * another program has that port. The default suits HTTP: a frozen master or router accepts a request and is silent, so
+ * what hangs up or answers something else is another program.
  */
-async function withPorts<T>(
-  given: Answer<T>,
-  addresses: readonly string[],
-  {portState}: Pick<SnapshotSources, 'portState'>,
-  isTaken: IsTaken = async () => false,
+async function askProcess<T>(
+  asking: Asking,
+  address: string,
+  ask: (attempt: Asking) => Promise<Answer<T>>,
+  isTaken = async ({reason}: NoAnswer) => reason === 'unreachable',
 ): Promise<Answer<T>> {
-  if (given.answered || !isNotResponding(given.noAnswer) || portState === undefined) return given
-  const tried = await Promise.all(addresses.map(async (address) => [address, await portState(address)] as const))
-  const noAnswer = {...given.noAnswer, ports: Object.fromEntries(tried)}
-  const isOther = isThere(noAnswer) && (await isTaken(noAnswer, portState))
-  return {...given, noAnswer: isOther ? {...noAnswer, reason: 'unreachable', isTaken: true} : noAnswer}
+  const askOnce = async (attempt: Asking): Promise<Answer<T>> => {
+    const given = await withPorts(asking, await ask(attempt), [address])
+    if (given.answered || !isThere(given.noAnswer) || !(await isTaken(given.noAnswer))) return given
+    return {...given, noAnswer: {...given.noAnswer, reason: 'unreachable', isTaken: true}}
+  }
+  const first = await askOnce(asking)
+  const retryMs = first.answered || !isThere(first.noAnswer) ? 0 : (asking.patienceMs?.() ?? 0)
+  if (retryMs <= 0) return first
+  const second = await askOnce({...asking, nodeTimeoutMs: retryMs})
+  if (second.answered || !isThere(second.noAnswer)) return second
+  return {...second, noAnswer: {...second.noAnswer, wasAskedAgain: true}}
 }
 
-type IsTaken = (noAnswer: NoAnswer, portOf: (address: string) => Promise<PortState>) => Promise<boolean>
-
-/** A frozen master or router accepts a request and is silent. What hangs up or answers something else is another program. */
-const isHttpTaken: IsTaken = async ({reason}) => reason === 'unreachable'
+/** Adds the states of the ports, which tell a busy or frozen process from a machine that is down. */
+async function withPorts<T>({portState}: Asking, given: Answer<T>, addresses: readonly string[]): Promise<Answer<T>> {
+  if (given.answered || !isNotResponding(given.noAnswer) || portState === undefined) return given
+  const probed = await Promise.all(addresses.map(async (address) => [address, await portState(address)] as const))
+  return {...given, noAnswer: {...given.noAnswer, ports: Object.fromEntries(probed)}}
+}
 
 const noConfig: Source = {from: 'config', path: '--conf', line: null}
 const noJournal: Source = {from: 'journal', path: 'meta backup'}
@@ -177,14 +200,14 @@ function settingsOf(config: Answer<LoadedConfig>): ClusterSettings {
   }
 }
 
-async function readMetadata(sources: SnapshotSources, signal: AbortSignal): Promise<Metadata> {
-  const {metadata: source, metadataTimeoutMs: timeoutMs} = sources
+async function readMetadata(asking: Asking): Promise<Metadata> {
+  const {metadata: source, metadataTimeoutMs: timeoutMs, signal} = asking
   const {keys, place, rememberedAtMs} = source
   const at = {keys, place, revision: 0, ...(rememberedAtMs === undefined ? {} : {rememberedAtMs})}
   const reader = new MetadataReader(at)
   const records = source.scan(keys.all)[Symbol.asyncIterator]()
   const first = () => records.next()
-  let next = timeoutMs === undefined ? await first() : await within(first, sources, {signal, nodeTimeoutMs: timeoutMs})
+  let next = timeoutMs === undefined ? await first() : await within(first, asking, {signal, nodeTimeoutMs: timeoutMs})
   for (; next.done !== true; next = await records.next()) {
     signal.throwIfAborted()
     reader.add(next.value)
@@ -193,33 +216,26 @@ async function readMetadata(sources: SnapshotSources, signal: AbortSignal): Prom
   return reader.metadata
 }
 
-async function askStore(sources: SnapshotSources, options: AskOptions): Promise<Answer<MetaStatus>> {
+async function askStore(asking: Asking): Promise<Answer<MetaStatus>> {
   const source: Source = {from: 'store', question: 'status'}
-  const {store} = sources
-  if (store === null) return unanswered('notAsked', sources.metadata.place, source)
-  const {quotaBytes: askQuota = async () => null} = sources
-  const ask = async (signal: AbortSignal): Promise<MetaStatus> => {
-    const status = await store.status({signal, timeoutMs: options.nodeTimeoutMs})
+  const {store, storeEndpoints = [], nodeTimeoutMs: timeoutMs} = asking
+  if (store === null) return unanswered('notAsked', asking.metadata.place, source)
+  const given = await answer(asking, source, async (signal): Promise<MetaStatus> => {
+    const status = await store.status({signal, timeoutMs})
     if (status.backend !== 'etcd' || status.quotaBytes !== undefined) return status
-    const quotaBytes = await askQuota(status.endpoint, signal).catch(() => null)
-    return quotaBytes === null ? status : {...status, quotaBytes}
-  }
-  return withPorts(await answer(source, ask, sources, options), sources.storeEndpoints ?? [], sources)
+    const quotaBytes = await asking.quotaBytes?.(status.endpoint, signal).catch(() => null)
+    return quotaBytes == null ? status : {...status, quotaBytes}
+  })
+  return withPorts(asking, given, storeEndpoints)
 }
 
-async function askLeases(
-  sources: SnapshotSources,
-  {servers, routers, locks}: Metadata,
-  options: AskOptions,
-): Promise<Answer<ReadonlyMap<LeaseId, number | null>>> {
+async function askLeases(asking: Asking, {servers, routers, locks}: Metadata): Promise<SnapshotFacts['leases']> {
   const source: Source = {from: 'store', question: 'leases'}
-  const {store} = sources
-  if (store === null) return unanswered('notAsked', sources.metadata.place, source)
-  const records: readonly StoredRecord<unknown>[] = [...servers.values(), ...routers.values(), ...locks]
-  const leases = [...new Set(records.flatMap(({lease}) => (lease === null ? [] : [lease])))]
-  const asked = await each(leases, async (lease) => {
-    const ask = (signal: AbortSignal) => store.leaseTimeToLive(lease, {signal, timeoutMs: options.nodeTimeoutMs})
-    return [lease, await answer(source, ask, sources, options)] as const
+  const {store, nodeTimeoutMs: timeoutMs} = asking
+  if (store === null) return unanswered('notAsked', asking.metadata.place, source)
+  const leases = new Set([...servers.values(), ...routers.values(), ...locks].flatMap(({lease}) => lease ?? []))
+  const asked = await each([...leases], async (lease) => {
+    return [lease, await answer(asking, source, (signal) => store.leaseTimeToLive(lease, {signal, timeoutMs}))] as const
   })
   const left = new Map<LeaseId, number | null>()
   for (const [lease, given] of asked) {
@@ -229,96 +245,67 @@ async function askLeases(
   return answered(left, source)
 }
 
-async function askNodes(
-  sources: SnapshotSources,
-  {keys, servers}: Metadata,
-  options: AskOptions,
-): Promise<{readonly nodes: ReadonlyMap<NodeId, Answer<NodeReport>>; readonly isSignkeyRefused: boolean}> {
-  const addresses = [...servers].map(([node, {value}]) => [node, value] as const)
-  const nodes = await askEachNode(sources, keys.cluster, addresses, options)
+async function askNodes(asking: Asking, metadata: Metadata): Promise<{nodes: NodeAnswers; isSignkeyRefused: boolean}> {
+  const nodes = await askEachNode(asking, liveAddresses(metadata))
   if (nodes.size === 0 || hasNodeReports({nodes})) return {nodes, isSignkeyRefused: false}
   const isSignkeyRefused = [...nodes.values()].some(refusesSignkey)
-  const patient = {...options, nodeTimeoutMs: options.nodeTimeoutMs * masterTimeoutFactor}
-  for (const master of sources.masters) {
-    const reports = await serversOfMaster(master, keys.cluster, (ask) => within(ask, sources, patient))
+  const slow = {...asking, nodeTimeoutMs: asking.nodeTimeoutMs * masterTimeoutFactor}
+  for (const master of asking.masters) {
+    const reports = await serversOfMaster(master.url, timedGet(slow, master), metadata.keys.cluster)
     if (reports === null) continue
-    for (const [id, report] of reports) if (nodes.has(id) && !isIdentityMismatch(nodes.get(id))) nodes.set(id, report)
+    for (const [id, report] of reports) if (nodes.has(id) && !isImpostor(nodes.get(id))) nodes.set(id, report)
     return {nodes, isSignkeyRefused}
   }
-  return {nodes: withoutKeyFaults(nodes), isSignkeyRefused}
+  // A single server that refuses the signkey has a wrong one. If all that respond refuse it, and the masters too, this
+  // client has the wrong one, which says nothing about the servers.
+  for (const [id, given] of nodes) {
+    if (refusesSignkey(given)) nodes.set(id, unanswered('notAsked', otherSignkey, given.source))
+  }
+  return {nodes, isSignkeyRefused}
 }
 
 function refusesSignkey(given: Answer<NodeReport>): boolean {
   return !given.answered && given.noAnswer.reason === 'refused' && given.noAnswer.detail.includes('different signkey')
 }
 
-/**
- * A single server that refuses the signkey has a wrong one. If all that respond refuse it, and the masters too, this
- * client has the wrong one, which says nothing about the servers.
- */
-function withoutKeyFaults(nodes: ReadonlyMap<NodeId, Answer<NodeReport>>): ReadonlyMap<NodeId, Answer<NodeReport>> {
-  return new Map(
-    [...nodes].map(([id, given]) => [
-      id,
-      refusesSignkey(given) ? unanswered('notAsked', otherSignkey, given.source) : given,
-    ]),
-  )
+async function askEachNode(asking: Asking, addresses: readonly [NodeId, ServerAddress][]): Promise<NodeAnswers> {
+  return new Map(await each(addresses, async ([node, server]) => [node, await askNode(asking, node, server)] as const))
 }
 
-async function askEachNode(
-  sources: SnapshotSources,
-  cluster: string,
-  addresses: readonly (readonly [NodeId, ServerAddress])[],
-  options: AskOptions,
-): Promise<Map<NodeId, Answer<NodeReport>>> {
-  const asked = await each(addresses, async ([node, address]) => {
-    return [node, await askNode(sources, cluster, node, address, options)] as const
-  })
-  return new Map(asked)
+function liveAddresses({servers}: Metadata): [NodeId, ServerAddress][] {
+  return [...servers].map(([node, {value}]) => [node, value])
 }
 
 /** Of the servers that should hold replicas and have no lease. Until a master notices, only the record of their start tells. */
-function lastAddresses(metadata: Metadata): ReadonlyMap<NodeId, ServerAddress> {
-  const {servers, failServers, startedServers, partitions} = metadata
-  const failed = [...failServers].map(([node, {value}]): [NodeId, ServerAddress] => [node, value.server])
+function lastAddresses({servers, failServers, startedServers, partitions}: Metadata): [NodeId, ServerAddress][] {
+  const recorded = [...failServers].map(([node, {value}]): [NodeId, ServerAddress] => [node, value.server])
   const isMissing = (node: NodeId) => !servers.has(node) && !failServers.has(node) && startedServers.has(node)
   const missing = [...partitions.values()].flatMap(({value}) => (value.replicas ?? []).filter(isMissing))
   const started = [...new Set(missing)].flatMap((node): [NodeId, ServerAddress][] => {
     const record = startedServers.get(node)?.value
     return record === undefined ? [] : [[node, record]]
   })
-  return new Map([...failed, ...started].filter(([node, {ip}]) => !servers.has(node) && ip !== ''))
+  return [...recorded, ...started].filter(([node, {ip}]) => !servers.has(node) && ip !== '')
 }
 
-async function askRouters(
-  sources: SnapshotSources,
-  metadata: Metadata,
-  options: AskOptions,
-): Promise<ReadonlyMap<string, Answer<RouterReport>>> {
-  const {router = null} = sources
+async function askRouters(asking: Asking, metadata: Metadata): Promise<SnapshotFacts['routers']> {
+  const {router = null} = asking
   const asked = await each([...knownRouters(metadata)], async ([name, address]) => {
     const source: Source = {from: 'router', router: address, question: 'GET /'}
     if (router === null) return [name, unanswered('notAsked', 'not available in this mode', source)] as const
-    const ask = (limits: AskOptions) => answer(source, (signal) => router(address, signal), sources, limits)
-    const given = await askProcess(ask, address, isHttpTaken, sources, options)
+    const ask = (attempt: Asking) => answer(attempt, source, (signal) => router(address, signal))
+    const given = await askProcess(asking, address, ask)
     const isOther = given.answered && !['', metadata.keys.cluster].includes(given.value.cluster)
     return [name, isOther ? unanswered('impostor', `router of cluster ${given.value.cluster}`, source) : given] as const
   })
   return new Map(asked)
 }
 
-async function askCertificates(
-  sources: SnapshotSources,
-  metadata: Metadata,
-  options: AskOptions,
-): Promise<PresentedCertificate[] | null> {
-  const {certificates: reader, masters, isAsked = () => true} = sources
+async function askCertificates(asking: Asking, metadata: Metadata): Promise<PresentedCertificate[] | null> {
+  const {certificates: reader, masters, isAsked = () => true} = asking
   if (reader === undefined) return null
   const question = 'TLS handshake'
-  const servers = [
-    ...[...metadata.servers].map(([node, {value}]) => [node, value] as const),
-    ...lastAddresses(metadata),
-  ]
+  const servers = [...liveAddresses(metadata), ...lastAddresses(metadata)]
   const listeners: [string, PresentedCertificate['source']][] = servers
     .filter(([node]) => isAsked(node))
     .map(([node, {ip, rpc_port}]) => [authorityOf(ip, rpc_port), {from: 'node', node, question}])
@@ -327,52 +314,56 @@ async function askCertificates(
     for (const router of knownRouters(metadata).values()) listeners.push([router, {from: 'router', router, question}])
   }
   const asked = await each(listeners, async ([address, source]) => {
-    const given = await answer(source, (signal) => reader.read(address, signal), sources, options)
+    const given = await answer(asking, source, (signal) => reader.read(address, signal))
     return given.answered && given.value !== null ? [{...given.value, source}] : []
   })
   return asked.flat()
 }
 
-function isIdentityMismatch(given: Answer<NodeReport> | undefined): boolean {
+function isImpostor(given: Answer<NodeReport> | undefined): boolean {
   return given?.answered === false && given.noAnswer.reason === 'impostor'
 }
 
-async function askNode(
-  sources: SnapshotSources,
-  cluster: string,
-  node: NodeId,
-  server: ServerAddress,
-  options: AskOptions,
-): Promise<Answer<NodeReport>> {
+async function askNode(asking: Asking, node: NodeId, server: ServerAddress): Promise<Answer<NodeReport>> {
   const {ip: host, rpc_port: port} = server
-  const {nodes, isAsked = () => true} = sources
+  const {nodes, isAsked = () => true} = asking
   if (nodes === null || !isAsked(node))
     return unanswered('notAsked', 'not available in this mode', {from: 'node', node, question: 'partitionInfo'})
   const source: Source = {from: 'node', node, question: `partitionInfo at ${host}:${port}`}
-  const ask = async (signal: AbortSignal, timeoutMs: number): Promise<NodeReport> => {
-    const [place, call] = [
-      {node, host, port},
-      {timeoutMs, signal},
-    ]
-    const [identity, {partitions, unopened = [], symptoms}, stats] = await Promise.all([
-      nodes.call(place, 'ping', {}, call).then((pong) => ({...pong, aheadMs: aheadOf(pong, sources.clock)})),
+  const place = {node, host, port}
+  const report = async (call: {timeoutMs: number; signal: AbortSignal}): Promise<NodeReport> => {
+    const [{nodeId, cluster, aheadMs}, {partitions, unopened = [], symptoms}, stats] = await Promise.all([
+      nodes.call(place, 'ping', {}, call).then((pong) => ({...pong, aheadMs: aheadOf(pong, asking.clock)})),
       nodes.call(place, 'partitionInfo', {partitionIds: [], detail: true, withSymptoms: true}, call),
       nodes.call(place, 'stats', {}, call).catch(() => null),
     ])
-    const {nodeId, cluster: name, aheadMs} = identity
-    return {identity: {node: nodeId, cluster: name}, partitions, stats, aheadMs, unopened, ...(symptoms && {symptoms})}
+    return {identity: {node: nodeId, cluster}, partitions, stats, aheadMs, unopened, ...(symptoms && {symptoms})}
   }
-  const asked = await askProcess(
-    (limits) => answer(source, (signal) => ask(signal, limits.nodeTimeoutMs), sources, limits),
-    authorityOf(host, port),
-    (_, portOf) => isPortTaken(server, portOf),
-    sources,
-    options,
-  )
-  const {identity} = asked.answered ? asked.value : {identity: null}
-  if (identity === null) return withStart(asked, server, sources.portState)
-  if (identity.node === node && identity.cluster === cluster) return asked
+  const ask = (attempt: Asking) =>
+    answer(attempt, source, (signal) => report({timeoutMs: attempt.nodeTimeoutMs, signal}))
+  // A server that runs listens at its ports for raft too, where the operating system accepts connections however frozen it is.
+  const isTaken = async () => (await raftPorts(asking, server)).includes('closed')
+  const given = await askProcess(asking, authorityOf(host, port), ask, isTaken)
+  if (!given.answered) {
+    const {noAnswer} = given
+    return (await isStarting(asking, server, noAnswer)) ? {...given, noAnswer: {...noAnswer, isStarting: true}} : given
+  }
+  const {identity} = given.value
+  if (identity === null || (identity.node === node && identity.cluster === asking.metadata.keys.cluster)) return given
   return unanswered('impostor', `node ${identity.node} of cluster ${identity.cluster}`, source)
+}
+
+/** While a server opens its partitions, it listens at its ports for raft, and not yet at the one for RPC. */
+async function isStarting(asking: Asking, server: ServerAddress, {ports = {}}: NoAnswer): Promise<boolean> {
+  if (!Object.values(ports).includes('closed')) return false
+  const states = await raftPorts(asking, server)
+  return states.length > 0 && states.every((state) => state === 'open')
+}
+
+async function raftPorts({portState}: Asking, server: ServerAddress): Promise<PortState[]> {
+  const {ip, raft_heartbeat_port: heartbeat = 0, raft_replicate_port: replicate = 0} = server
+  const ports = [heartbeat, replicate].filter((port) => port !== 0)
+  return portState === undefined ? [] : Promise.all(ports.map((port) => portState(authorityOf(ip, port))))
 }
 
 function aheadOf({clockMs}: {readonly clockMs?: number}, clock: Pick<Clock, 'wallMs'>): number | null {

@@ -3,18 +3,17 @@ import {join} from 'node:path'
 import {type NodeId, nodeId} from '../../entity/ids.js'
 import {isObject, parseJson} from '../../entity/json.js'
 import {bytesBelow, type Disk} from '../../env/disk.js'
-import {type Answer, answered, failed} from './answer.js'
+import {type Answer, settled} from './answer.js'
 import type {DiskPartition, DiskReport} from './reports.js'
 
-export async function readDataDirectories(disk: Disk, directories: readonly string[]): Promise<Answer<DiskReport>> {
-  const source = {from: 'disk', path: directories.join(',')} as const
-  try {
-    const partitions: DiskPartition[] = []
-    for (const root of directories) partitions.push(...(await partitionsIn(disk, root)))
-    return answered({identity: await identityIn(disk, directories[0] ?? '.'), partitions}, source)
-  } catch (thrown) {
-    return failed(thrown, source)
-  }
+export function readDataDirectories(disk: Disk, directories: readonly string[]): Promise<Answer<DiskReport>> {
+  return settled(reportOf(disk, directories), {from: 'disk', path: directories.join(',')})
+}
+
+async function reportOf(disk: Disk, directories: readonly string[]): Promise<DiskReport> {
+  const partitions: DiskPartition[] = []
+  for (const root of directories) partitions.push(...(await partitionsIn(disk, root)))
+  return {identity: await identityIn(disk, directories[0] ?? '.'), partitions}
 }
 
 async function identityIn(disk: Disk, root: string): Promise<{node: NodeId; cluster: string} | null> {

@@ -1,6 +1,7 @@
+/** What this machine knows of records that the metadata has lost, from its copy of the metadata and its log of backups. */
 import {shellCommand} from '../../entity/shell-word.js'
 import type {MetaReading} from '../../meta/reading.js'
-import {metadataOf} from '../session/records/metadata-reader.js'
+import {recordsUnder} from '../session/records/records.js'
 import type {Session} from '../session/session.js'
 import {newestMetadataBackup} from './backup-log.js'
 import {wholeMetadata} from './remembered-metadata.js'
@@ -10,13 +11,20 @@ export async function formerRecords(session: Session, current: MetaReading): Pro
   const [copy, backup] = await Promise.all([wholeMetadata(session, current), newestMetadataBackup(session)])
   const ofBackup = backup === null ? null : shellCommand`vearchctl meta restore ${backup.file}`
   if (copy === null) return {partitions: [], seenAtMs: 0, restore: ofBackup}
-  const kvs = []
-  for await (const kv of copy.scan(copy.keys.partitionPrefix)) kvs.push(kv)
-  const partitions = [...metadataOf(copy, kvs).partitions.keys()]
+  const records = await recordsUnder(copy, [copy.keys.partitionPrefix])
+  const partitions = [...records.partitions.keys()]
   const {rememberedAtMs: seenAtMs, path} = copy
   const seen = {partitions, seenAtMs, path}
   if (partitions.length === 0 || (backup !== null && backup.atMs >= seenAtMs)) return {...seen, restore: ofBackup}
   // The copy has no accounts.
   const accounts = ofBackup === null ? '' : `; ${ofBackup} --only users,roles`
   return {...seen, restore: shellCommand`vearchctl meta restore ${path}` + accounts}
+}
+
+/** The last known names of all spaces, as `db/space` by the keys of their records. Empty if this machine knows none. */
+export async function formerSpaceNames(session: Session, current: MetaReading): Promise<ReadonlyMap<string, string>> {
+  const copy = await wholeMetadata(session, current)
+  if (copy === null) return new Map()
+  const {spaces, dbs} = await recordsUnder(copy, [copy.keys.dbPrefix, copy.keys.spacePrefix])
+  return new Map([...spaces.values()].map(({key, value}) => [key, `${dbs.get(value.db_id)?.value.name}/${value.name}`]))
 }

@@ -33,13 +33,8 @@ export function idsInUse({metadata, partitions}: Pick<ClusterSnapshot, 'metadata
     const record = metadata.sequences.get(sequence) ?? null
     const last = record === null ? 0 : Number(record.value)
     const isNumber = record === null || (/^\d+$/.test(record.value) && Number.isSafeInteger(last))
-    return {
-      sequence,
-      key: keys.sequence(sequence),
-      record,
-      last: isNumber ? last : null,
-      highest: highestOf(inUse[sequence]),
-    }
+    const highest = highestOf(inUse[sequence])
+    return {sequence, key: keys.sequence(sequence), record, last: isNumber ? last : null, highest}
   })
 }
 

@@ -4,6 +4,7 @@ import {isObject} from '../../entity/json.js'
 import type {PartitionInfo, ServerStats} from '../../entity/report.js'
 import type {Clock} from '../../env/clock.js'
 import {toCodedError} from '../../errors/coded-error.js'
+import {objectsAmong} from '../session/loose-json.js'
 import {type Answer, answered, failed, unanswered} from './answer.js'
 import type {MasterReport, NodeReport, ReportedMember, ReportedMemberErrors} from './reports.js'
 import type {Source} from './source.js'
@@ -23,15 +24,11 @@ export interface MasterHttpAnswer {
   readonly clockMs?: number | null
 }
 
-/** Runs a request within the timeout. */
-export type AskMaster = <T>(ask: (signal: AbortSignal) => Promise<T>) => Promise<T>
+/** Sends a GET request to one master, with a timeout. */
+type Get = (path: string) => Promise<MasterHttpAnswer>
 
-export async function masterReport(
-  master: MasterSource,
-  clock: Pick<Clock, 'wallMs'>,
-  ask: AskMaster,
-): Promise<Answer<MasterReport>> {
-  const source: Source = {from: 'master', master: master.url, question: 'GET /'}
+export async function masterReport(url: string, get: Get, clock: Pick<Clock, 'wallMs'>): Promise<Answer<MasterReport>> {
+  const source: Source = {from: 'master', master: url, question: 'GET /'}
   try {
     // A master that answers is healthy, even if etcd, which it asks for its members, does not answer it in time.
     const unlessRefused = (thrown: unknown) => {
@@ -39,51 +36,39 @@ export async function masterReport(
       return {data: []}
     }
     const [{data, clockMs = null}, members, stats] = await Promise.all([
-      ask((signal) => master.get('/', signal)),
-      ask((signal) => master.get('/members', signal)).catch(unlessRefused),
-      ask((signal) => master.get('/members/stats', signal)).catch(() => ({data: []})),
+      get('/'),
+      get('/members').catch(unlessRefused),
+      get('/members/stats').catch(() => ({data: []})),
     ])
     if (!isObject(data) || typeof data.name !== 'string')
       return unanswered('impostor', 'the server at this address is not a master', source)
     const version = isObject(data.version) ? String(data.version.build_version ?? '') : ''
-    return answered(
-      {
-        cluster: data.name,
-        version,
-        members: membersIn(members.data),
-        memberErrors: memberErrorsIn(stats.data),
-        aheadMs: clockMs === null ? null : clockMs - clock.wallMs(),
-      },
-      source,
-    )
+    const aheadMs = clockMs === null ? null : clockMs - clock.wallMs()
+    const memberErrors = memberErrorsIn(stats.data)
+    return answered({cluster: data.name, version, members: membersIn(members.data), memberErrors, aheadMs}, source)
   } catch (thrown) {
     return failed(thrown, source)
   }
 }
 
 function membersIn(data: unknown): ReportedMember[] {
-  return listIn(data, 'members').flatMap((member) => {
-    if (!isObject(member)) return []
-    const {ID: id, name = '', clientURLs = []} = member
-    const urls = Array.isArray(clientURLs) ? clientURLs.map(String) : []
-    return [{id: String(id), name: String(name), clientUrls: urls}]
-  })
+  return objectsIn(data, 'members').map(({ID: id, name = '', clientURLs: urls}) => ({
+    id: String(id),
+    name: String(name),
+    clientUrls: Array.isArray(urls) ? urls.map(String) : [],
+  }))
 }
 
 function memberErrorsIn(data: unknown): ReportedMemberErrors[] {
-  return (Array.isArray(data) ? data : []).flatMap((stats) => {
-    if (!isObject(stats) || !Array.isArray(stats.errors) || stats.errors.length === 0) return []
-    const id = isObject(stats.header) ? String(stats.header.member_id) : ''
-    const {endpoint, version} = stats
-    return [
-      {
-        id,
-        errors: stats.errors.map(String),
-        ...(typeof endpoint === 'string' ? {endpoint} : {}),
-        // A master gives this version to a member that does not answer.
-        ...(version === '0' ? {isSilent: true} : {}),
-      },
-    ]
+  return objectsAmong(data).flatMap(({errors, header, endpoint, version}) => {
+    if (!Array.isArray(errors) || errors.length === 0) return []
+    return {
+      id: isObject(header) ? String(header.member_id) : '',
+      errors: errors.map(String),
+      ...(typeof endpoint === 'string' ? {endpoint} : {}),
+      // A master gives this version to a member that does not answer.
+      ...(version === '0' ? {isSilent: true} : {}),
+    }
   })
 }
 
@@ -92,49 +77,34 @@ function memberErrorsIn(data: unknown): ReportedMemberErrors[] {
  * cluster.
  */
 export async function serversOfMaster(
-  master: MasterSource,
+  url: string,
+  get: Get,
   cluster: string,
-  ask: AskMaster,
 ): Promise<ReadonlyMap<NodeId, Answer<NodeReport>> | null> {
-  const source: Source = {from: 'master', master: master.url, question: 'GET /servers'}
-  const dataOrNull = (path: string) =>
-    ask((signal) => master.get(path, signal)).then(
-      ({data}) => data,
-      () => null,
-    )
-  const [self, servers, stats, health] = await Promise.all([
-    dataOrNull('/'),
-    dataOrNull('/servers'),
-    dataOrNull('/cluster/stats'),
-    dataOrNull('/cluster/health?detail=true'),
-  ])
+  const source: Source = {from: 'master', master: url, question: 'GET /servers'}
+  const dataOrNull = async (path: string) => (await get(path).catch(() => ({data: null}))).data
+  const paths = ['/', '/servers', '/cluster/stats', '/cluster/health?detail=true']
+  const [self, servers, stats, health] = await Promise.all(paths.map(dataOrNull))
   if (servers === null || !isObject(self) || self.name !== cluster) return null
   const [statsByIp, detailed] = [onlyByIp(stats), detailsIn(health)]
   const reports = new Map<NodeId, Answer<NodeReport>>()
-  for (const entry of listIn(servers, 'servers')) {
-    if (!isObject(entry) || !isObject(entry.server) || typeof entry.server.name !== 'number') continue
-    const {server, error} = entry
+  for (const {server, error, partitions: listed} of objectsIn(servers, 'servers')) {
+    if (!isObject(server) || typeof server.name !== 'number') continue
     const node = server.name as NodeId
-    if (typeof error === 'string' && error !== '') reports.set(node, unanswered('unreachable', error, source))
-    else {
-      const partitions = listIn(entry, 'partitions').filter(isInfo)
-      const detail = partitions.map((info) => ({...info, ...detailed.get(`${node} ${info.pid}`)}))
-      reports.set(
-        node,
-        answered({identity: null, partitions: detail, stats: statsByIp.get(String(server.ip)) ?? null}, source),
-      )
-    }
+    const partitions = infosIn(listed).map((info) => ({...info, ...detailed.get(`${node} ${info.pid}`)}))
+    const report = {identity: null, partitions, stats: statsByIp.get(String(server.ip)) ?? null}
+    const isUnreachable = typeof error === 'string' && error !== ''
+    reports.set(node, isUnreachable ? unanswered('unreachable', error, source) : answered(report, source))
   }
   return reports
 }
 
-function listIn(data: unknown, name: string): readonly unknown[] {
-  const value = isObject(data) ? data[name] : null
-  return Array.isArray(value) ? value : []
+function objectsIn(data: unknown, field: string) {
+  return objectsAmong(isObject(data) ? data[field] : null)
 }
 
-function isInfo(value: unknown): value is PartitionInfo {
-  return isObject(value) && typeof value.pid === 'number'
+function infosIn(list: unknown): PartitionInfo[] {
+  return objectsAmong(list).filter(({pid}) => typeof pid === 'number') as unknown as PartitionInfo[]
 }
 
 /**
@@ -144,8 +114,8 @@ function isInfo(value: unknown): value is PartitionInfo {
 function onlyByIp(data: unknown): ReadonlyMap<string, ServerStats> {
   const found = new Map<string, ServerStats>()
   const shared = new Set<string>()
-  for (const stats of Array.isArray(data) ? data : []) {
-    if (!isObject(stats) || typeof stats.ip !== 'string' || stats.status !== 200) continue
+  for (const stats of objectsAmong(data)) {
+    if (typeof stats.ip !== 'string' || stats.status !== 200) continue
     if (found.has(stats.ip)) shared.add(stats.ip)
     found.set(stats.ip, stats as unknown as ServerStats)
   }
@@ -156,14 +126,11 @@ function onlyByIp(data: unknown): ReadonlyMap<string, ServerStats> {
 /** The raft status of each replica, by node and partition. Only the detailed health report contains it. */
 function detailsIn(health: unknown): ReadonlyMap<string, Partial<PartitionInfo>> {
   const found = new Map<string, Partial<PartitionInfo>>()
-  for (const db of Array.isArray(health) ? health : []) {
-    for (const space of listIn(db, 'spaces')) {
-      for (const info of listIn(space, 'partitions')) {
-        if (!isInfo(info) || info.raft_status === undefined) continue
-        const {raft_status, path, unreachable} = info
-        const more = {...(path === undefined ? {} : {path}), ...(unreachable === undefined ? {} : {unreachable})}
-        found.set(`${info.node_id ?? raft_status.NodeID} ${info.pid}`, {raft_status, ...more})
-      }
+  for (const space of objectsAmong(health).flatMap((db) => objectsIn(db, 'spaces'))) {
+    for (const {pid, node_id, raft_status, path, unreachable} of infosIn(space.partitions)) {
+      if (raft_status === undefined) continue
+      const more = {...(path === undefined ? {} : {path}), ...(unreachable === undefined ? {} : {unreachable})}
+      found.set(`${node_id ?? raft_status.NodeID} ${pid}`, {raft_status, ...more})
     }
   }
   return found

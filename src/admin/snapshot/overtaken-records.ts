@@ -75,23 +75,16 @@ export function withAnswers(facts: SnapshotFacts): SnapshotFacts {
       if (!servers.has(node) && !metadata.failServers.has(node)) servers.set(node, newServer(node, metadata))
     }
   }
-  return {
-    ...present,
-    metadata: {
-      ...metadata,
-      ...{servers, partitions, spaces},
-      correctedKeys: new Set([
-        ...[...servers].flatMap(([node, {key}]) => (metadata.servers.has(node) ? [] : [key])),
-        ...[...partitions].flatMap(([id, {key, value}]) =>
-          hasSamePlace(value, metadata.partitions.get(id)?.value) ? [] : [key],
-        ),
-        ...[...spaces].flatMap(([id, {key, value}]) => {
-          const before = metadata.spaces.get(id)?.value.partitions ?? []
-          return value.partitions.every((partition, at) => hasSamePlace(partition, before[at])) ? [] : [key]
-        }),
-      ]),
-    },
+  const correctedKeys = new Set<string>()
+  for (const [node, {key}] of servers) if (!metadata.servers.has(node)) correctedKeys.add(key)
+  for (const [id, {key, value}] of partitions) {
+    if (!hasSamePlace(value, metadata.partitions.get(id)?.value)) correctedKeys.add(key)
   }
+  for (const [id, {key, value}] of spaces) {
+    const before = metadata.spaces.get(id)?.value.partitions ?? []
+    if (!value.partitions.every((partition, at) => hasSamePlace(partition, before[at]))) correctedKeys.add(key)
+  }
+  return {...present, metadata: {...metadata, servers, partitions, spaces, correctedKeys}}
 }
 
 function reported(

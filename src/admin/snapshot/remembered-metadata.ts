@@ -13,6 +13,7 @@ import {join} from 'node:path'
 import {sentence, type Text} from '../../entity/sentence.js'
 import type {Disk} from '../../env/disk.js'
 import {swapPrivately} from '../../env/files/private-file.js'
+import type {Keys} from '../../meta/keys.js'
 import {ContentReading, type MetaContent, type MetaReading} from '../../meta/reading.js'
 import type {KeyValue} from '../../meta/store.js'
 import {elapsedText} from '../messages/message.js'
@@ -24,19 +25,16 @@ const bytesMax = 16 * 1024 * 1024
 const quickBytesMax = 1024 * 1024
 const freshMs = 60_000
 
-/** Reads the metadata and remembers it. A copy that cannot be written is no reason to fail. */
+/** Reads the metadata and keeps a copy for `save`, which ignores errors of the write. */
 export class RememberingReading implements MetadataSource {
+  readonly keys: Keys
+  readonly place: string
   readonly #kvs = new Map<string, KeyValue>()
   #bytes = 0
 
-  constructor(private readonly reading: MetaReading) {}
-
-  get keys() {
-    return this.reading.keys
-  }
-
-  get place(): string {
-    return this.reading.place
+  constructor(private readonly reading: MetaReading) {
+    this.keys = reading.keys
+    this.place = reading.place
   }
 
   get revision(): number {
@@ -91,11 +89,10 @@ class RememberedMetadata extends ContentReading {
   }
 }
 
-/** What was read last. Returns null if no command on this machine has read the cluster's metadata yet. */
+/** The newest copy. Returns null if no command on this machine has read the cluster's metadata yet. */
 export async function rememberedMetadata(session: Session, current: MetaReading): Promise<RememberedMetadata | null> {
-  const copies = await Promise.all(copyNames.map((name) => copyOf(session, current, name)))
-  const [first = null, second = null] = copies
-  return (first?.rememberedAtMs ?? 0) < (second?.rememberedAtMs ?? 0) ? second : first
+  const [known, faulty] = await Promise.all([copyOf(session, current, 'known'), copyOf(session, current, 'faulty')])
+  return (known?.rememberedAtMs ?? 0) < (faulty?.rememberedAtMs ?? 0) ? faulty : known
 }
 
 /** The last copy in which every record could be read and none was missing. */
@@ -133,8 +130,7 @@ async function takenAtMs(disk: Disk, path: string): Promise<number> {
 /** The first line, which has the time, is shorter. */
 const headBytes = 4_096
 
-const copyNames = ['known', 'faulty'] as const
-type CopyName = (typeof copyNames)[number]
+type CopyName = 'known' | 'faulty'
 
 /** Clusters of the same name may be in several stores. */
 function pathOf(stateDirectory: string, {keys, place}: Pick<MetaReading, 'keys' | 'place'>, name: CopyName): string {

@@ -52,7 +52,7 @@ export async function* bundleLines(
  */
 export async function bundledSnapshot({env, target}: Session, path: string): Promise<ClusterSnapshot | null> {
   const bytes = await contentBytes(env.disk, path, target)
-  const header = headerOf(bytes)
+  const header = bundleLine(bytes) as Header | null
   if (header === null) return null
   const now = readMetaBackup(bytes)
   const isLast = target.atTime === null && (target.at === null || target.at === now.revision)
@@ -111,11 +111,7 @@ export function snapshotIn(
 
 /** Returns null if the file is another metadata file. Errors: NOT_FOUND, DATA_CORRUPT. */
 export async function bundleHeader(disk: Disk, path: string, target: Target): Promise<Header | null> {
-  return headerOf(await contentBytes(disk, path, target))
+  return bundleLine(await contentBytes(disk, path, target)) as Header | null
 }
 
 export type Header = Readonly<Record<string, unknown>> & {readonly bundle: Bundled; readonly capture?: Captured}
-
-function headerOf(bytes: Uint8Array): Header | null {
-  return bundleLine(bytes) as Header | null
-}

@@ -47,10 +47,8 @@ export function bundledIn({sample, parts}: SampledState): Bundled {
     const answer = part as StoredAnswer<NodeReport>
     const partitions = (infos.get(node) ?? []).sort((a, b) => a.pid - b.pid)
     const stats = (parts.get(`stats ${node}`) ?? null) as ServerStats | null
-    nodes.push([
-      Number(node) as NodeId,
-      answer.told ? {...answer, value: {...answer.value, partitions, stats}} : answer,
-    ])
+    const whole = answer.told ? {...answer, value: {...answer.value, partitions, stats}} : answer
+    nodes.push([Number(node) as NodeId, whole])
   }
   const others = Object.fromEntries(parts) as unknown as Bundled
   const {store, masters, settings, leases, failedNodes = [], routers = [], certificates = []} = others
