@@ -22,7 +22,7 @@ export function nextTurn(clock: Pick<Clock, 'soon'>): Promise<void> {
   return new Promise((resolve) => clock.soon(resolve))
 }
 
-/** Timers of this length are mostly deadlines, which are cancelled at once. They become timers of the platform only after `deferralMs`. */
+/** Timers this long are mostly deadlines that are cancelled almost at once, so their Node.js timers are armed only after `deferralMs`. */
 const deferredFromMs = 1_000
 const deferralMs = 100
 let deferred: SystemTimer[] = []
@@ -50,7 +50,7 @@ class SystemTimer implements Timer {
     for (const timer of timers) if (timer.#callback !== null) timer.#arm(Math.max(0, timer.#dueMs - performance.now()))
   }
 
-  /** The platform counts whole milliseconds and may call back up to one too early, which would make a deadline expire too soon. */
+  /** Node.js counts whole milliseconds and may call back up to one too early, which would make a deadline expire too soon. */
   #arm(ms: number): void {
     const onTime = () => {
       const leftMs = this.#dueMs - performance.now()

@@ -30,7 +30,7 @@ export interface DiskFile {
   close(): Promise<void>
 }
 
-/** The files that this process has open, and how many it may have. */
+/** The number of open file descriptors of this process, and their limit. */
 export interface OpenFiles {
   readonly open: number
   readonly limit: number
@@ -48,7 +48,7 @@ export interface Disk {
    * permission.
    */
   open(path: string, options?: {readonly create?: boolean; readonly readOnly?: boolean}): Promise<DiskFile>
-  /** As `DiskFile.read`, but blocks the thread. It is for short reads, which take a twentieth of the time this way. */
+  /** Like `DiskFile.read`, but synchronous. Meant for short reads, which take a twentieth of the time this way. */
   readNow(descriptor: number, target: Uint8Array, position: number): number
   /** Returns the whole file, or null if it does not exist. */
   readFile(path: string): Promise<Uint8Array | null>
@@ -72,7 +72,7 @@ export interface Disk {
   syncTree(directory: string): Promise<void>
   syncDirectory(path: string): Promise<void>
   space(path: string): Promise<{totalBytes: number; freeBytes: number; device?: number}>
-  /** Returns the files that this process has open; null if the system does not tell, or if none is a real one. */
+  /** Returns this process's file descriptor usage; null if the system does not report it, or if the disk is simulated. */
   openFiles(): OpenFiles | null
   /** Locks the directory against all other processes, and creates it if necessary. Throws DATA_DIR_LOCKED. */
   lock(directory: string): Promise<DirectoryLock>

@@ -1,10 +1,10 @@
 /**
  * Logs failed logins and delays their answers.
  *
- * Only the answer to a wrong password waits, on a timer. Nobody is locked out, because a guesser could then lock out the
- * owner of an account, and everybody who shares its address. The guesses of one client for one user are answered one
- * after the other, so more connections gain little. A client that repeats one wrong password is not guessing, and its
- * answers do not wait for each other.
+ * Only the answer to a wrong password waits, on a timer. Nobody is locked out, because an attacker could then lock out the owner of
+ * an account, and everybody who shares its address. The guesses of one client for one user are answered one after the other, so
+ * more connections gain little. A client that repeats one wrong password is not guessing, and its answers do not wait for each
+ * other.
  */
 import {createHmac} from 'node:crypto'
 import type {Clock} from './clock.js'
@@ -15,11 +15,11 @@ export interface FailedLogin {
   readonly client: string
   /** Null if there is no such user. The name is not logged then, because it may be a password in the wrong field. */
   readonly user: string | null
-  /** What was tried. It is neither logged nor kept. */
+  /** The attempted password. It is neither logged nor stored. */
   readonly guess: string
 }
 
-/** The delay of the answer to the first, second … consecutive failure. The last one holds from there on. */
+/** The response delay for the first, second … consecutive failure. The last value applies to all further ones. */
 const pausesMs = [0, 50, 100, 200, 400, 500]
 /** Below the default timeout of a request, so that the client still learns what was wrong. */
 const delayMsMax = 8_000
@@ -32,12 +32,12 @@ const linesPerMinuteMax = 60
 interface Series {
   readonly failures: number
   readonly guessDigest: string
-  /** When the last of them is answered. */
+  /** When the last of these failures is answered. */
   readonly answeredAtMs: number
 }
 
 export class FailedLogins {
-  /** The one that failed longest ago comes first. */
+  /** Ordered by last failure, oldest first. */
   readonly #series = new Map<string, Series>()
   readonly #digestKey: Uint8Array
   #minute = {endsAtMs: Number.NEGATIVE_INFINITY, lines: 0}

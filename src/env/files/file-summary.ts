@@ -1,4 +1,4 @@
-/** The size and the checksum of files, with which their content is compared. */
+/** Sizes and checksums of files, used to compare their content. */
 import {join} from 'node:path'
 import {crc32} from 'node:zlib'
 import {CodedError} from '../../errors/coded-error.js'
@@ -21,7 +21,7 @@ export async function fileSummaries(disk: Disk, directory: string): Promise<File
   return found
 }
 
-/** Called after each piece that was read. It may delay the next one, or throw. */
+/** Called after each chunk is read. It may throttle the next read, or throw. */
 export type ReadPace = (bytes: number) => void | Promise<void>
 
 export async function fileSummary(disk: Disk, path: string, pace?: ReadPace): Promise<Omit<FileSummary, 'path'>> {

@@ -6,8 +6,8 @@ import {makeDirectory} from './make-directory.js'
 const mode = 0o600
 
 /**
- * Appends `text` to the file, which is created if necessary; durable on return. The texts of processes that append at
- * the same time are not mixed.
+ * Appends `text` to the file, which is created if necessary; durable on return. Concurrent appends from several processes do not
+ * interleave.
  */
 export async function appendPrivately(path: string, text: string): Promise<void> {
   await makeDirectory(dirname(path))
@@ -23,8 +23,8 @@ export async function appendPrivately(path: string, text: string): Promise<void>
 let swaps = 0
 
 /**
- * Replaces the file atomically: a reader, or another process that does the same, never sees a part of it. Not durable on
- * return, but after a crash the file is either the old or the new one, or cannot be read.
+ * Replaces the file atomically: readers and concurrent writers never see a partial file. Not durable on return, but after a crash
+ * the file is either the old or the new one, or cannot be read.
  */
 export async function swapPrivately(path: string, content: string | Uint8Array): Promise<void> {
   await makeDirectory(dirname(path))
@@ -40,7 +40,7 @@ export async function swapPrivately(path: string, content: string | Uint8Array):
   }
 }
 
-/** Replaces the whole file. */
+/** Overwrites the file in place, not atomically, and fsyncs its content. */
 export async function writePrivately(path: string, content: string | Uint8Array): Promise<void> {
   await makeDirectory(dirname(path))
   const file = await open(path, 'w', mode)

@@ -1,7 +1,6 @@
 /**
- * A small file that only this program reads: JSON with the number of its format and a checksum of both. The body may
- * change with the format, but this envelope never does, so that damage can be distinguished from a format that is too
- * new.
+ * A small file that only this program reads: JSON with a format version and a checksum of both. The body may change with the
+ * format, but this envelope never does, so that damage can be distinguished from a format that is too new.
  *
  *     {"format":1,"crc32":2774158632,"body":{…}}
  *
@@ -13,9 +12,9 @@ import {CodedError} from '../../errors/coded-error.js'
 import {tooNew} from '../../errors/too-new.js'
 import {type Disk, writeFileAtomic} from '../disk.js'
 
-/** The highest format that this version reads, and the one of its checkpoints. */
+/** The highest format that this version reads. It writes checkpoints in this format. */
 export const fileFormat = 2
-/** The other files have not changed, so an earlier version can go on with a directory whose data was not converted. */
+/** The format of all other files. It is unchanged, so an earlier version can still use a directory whose data was not converted. */
 export const firstFileFormat = 1
 const sealed = /^\{"format":(\d{1,9}),"crc32":(\d{1,10}),"body":(.*)\}$/s
 const sealNames = ['format', 'crc32', 'body']

@@ -10,7 +10,7 @@ export interface Expiry {
   readonly expiresAtMs: number
 }
 
-/** Of the first certificate in a PEM file. */
+/** Returns the expiry of the first certificate in a PEM file. */
 export function expiryOf(pem: Uint8Array): Expiry {
   const {subject = '', validTo} = new X509Certificate(Buffer.from(pem))
   return {name: subject.replaceAll('\n', ', '), expiresAtMs: Date.parse(validTo)}

@@ -66,12 +66,12 @@ export class Connection {
     return this.#stream.writableLength
   }
 
-  /** Sends the frame before the next event is handled, unless it joins one of `sendSoon`. */
+  /** Sends the frame before the next event is handled, unless it joins a batch that `sendSoon` has started. */
   send(id: number, kind: FrameKind, payload: Uint8Array): void {
     if (this.#queue.push({id, kind, payload}) === 1) queueMicrotask(() => this.#flush())
   }
 
-  /** Sends the frame at the end of this turn of the event loop, in one write with those that other events of the turn cause. */
+  /** Sends the frame at the end of this turn of the event loop, in one write with the other frames queued during the turn. */
   sendSoon(id: number, kind: FrameKind, payload: Uint8Array): void {
     if (this.#queue.push({id, kind, payload}) === 1) this.#clock.soon(() => this.#flush())
   }

@@ -1,9 +1,9 @@
 /**
- * A node says who it is in its first frame after the handshake. An address does not tell: servers come back under each
- * other's addresses. The key does not tell the cluster either, because several clusters may use the same one.
+ * A node identifies itself in its first frame after the handshake. Its address is not enough, because restarted servers can swap
+ * addresses. Nor does the key identify the cluster, because several clusters may share one.
  *
- * Every listener introduces itself, except those of earlier versions, whose first frame is a ping. The side that dials
- * does so on the connections of raft.
+ * Every listener introduces itself, except those of earlier versions, whose first frame is a ping. On raft connections, the
+ * dialling side does so too.
  */
 import type {Buffer} from 'node:buffer'
 import {type NodeId, nodeId} from '../../entity/ids.js'
@@ -17,7 +17,7 @@ export interface Introduction {
   readonly node: NodeId
 }
 
-/** The address of a partition server, and the node that is meant. */
+/** The address of a partition server, and the node that is expected there. */
 export interface NodePlace extends Address {
   /** Absent only if a node of an earlier version has passed the address on. */
   readonly node?: NodeId | undefined
@@ -37,8 +37,8 @@ export function decodeIntroduction(payload: Buffer): Introduction {
 }
 
 /**
- * Throws CALL_RPCCLIENT_FAILED if `found` is not the node that is meant: that one cannot be reached, and may be found
- * later at this address or another.
+ * Throws CALL_RPCCLIENT_FAILED if `found` is not the expected node. That node is unreachable now, and may reappear at this address
+ * or another.
  */
 export function assertMeant(found: Introduction, {host, port, node}: NodePlace, cluster: string): void {
   if (found.cluster === cluster && (node === undefined || found.node === node)) return
@@ -53,7 +53,7 @@ export function assertMeant(found: Introduction, {host, port, node}: NodePlace, 
   )
 }
 
-/** Who answered instead, if `assertMeant` has thrown the error. */
+/** Returns the node that answered instead, if the error came from `assertMeant`; otherwise null. */
 export function strangerIn({facts: {stranger}}: CodedError): Introduction | null {
   return isObject(stranger) ? {cluster: String(stranger.cluster), node: nodeId(Number(stranger.node))} : null
 }

@@ -98,7 +98,7 @@ export const systemNetwork: Network = {
   },
 }
 
-/** Names the port if it is in use. */
+/** Converts EADDRINUSE to PORT_TAKEN, which names the port; returns other errors unchanged. */
 export function listenError(error: NodeJS.ErrnoException, host: string, port: number): Error {
   if (error.code !== 'EADDRINUSE') return error
   return new CodedError('PORT_TAKEN', `${host}:${port} is in use`, {

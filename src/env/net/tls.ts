@@ -4,10 +4,10 @@ import {expiryOf} from './certificate.js'
 import type {TlsDialOptions, TlsListenOptions} from './network.js'
 
 export interface Tls {
-  /** The same object always, with the certificate that is valid now. */
+  /** Always the same object; `renew` updates its certificate in place. */
   readonly dial: TlsDialOptions
   readonly listen: TlsListenOptions
-  /** For HTTP, where clients with a password need no certificate and may be older. */
+  /** For HTTP, where clients with a password need no certificate and may use TLS 1.2. */
   readonly listenHttp: TlsListenOptions
   /** When the certificate in use expires, in wall-clock milliseconds. */
   expiresAtMs(): number
@@ -71,7 +71,7 @@ function checkedContext({cert, key, ca}: Certificates) {
   return context
 }
 
-/** The dialling end alone. Its own certificate is needed only where the listener asks for one. */
+/** TLS options for the client side alone. A client certificate is needed only if the listener requests one. */
 export function tlsToDial(parts: {
   readonly ca: Uint8Array
   readonly own: Omit<Certificates, 'ca'> | null

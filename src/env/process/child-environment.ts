@@ -2,8 +2,8 @@
 const ofSystemd = /^(?:NOTIFY_SOCKET$|WATCHDOG_|LISTEN_)/
 
 /**
- * The variables for every process that this program starts. With systemd's, a child would speak for the whole service, as
- * etcd does when it is ready.
+ * The environment for every child process. With systemd's variables, a child would send notifications on behalf of the whole
+ * service, as etcd does when it is ready.
  */
 export function childEnvironment(environment: NodeJS.ProcessEnv = process.env): NodeJS.ProcessEnv {
   return Object.fromEntries(Object.entries(environment).filter(([name]) => !ofSystemd.test(name)))

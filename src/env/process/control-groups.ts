@@ -1,6 +1,6 @@
 /**
- * The memory limits of Linux's control groups, in versions 1 and 2. A process is bound by its own group and by each one above
- * it: a container by its pod, a service by its slice.
+ * The memory limits of Linux cgroups, v1 and v2. A process is limited by its own cgroup and by every ancestor: a container by its
+ * pod, a service by its slice.
  */
 import {posix} from 'node:path'
 
@@ -19,7 +19,7 @@ const limitBytesMax = 2 ** 62
 /** The limit of each group that has one, and what is left of it if the page cache is reclaimed. */
 export function groupRooms(read: ReadText): readonly Room[] {
   const groups = read('/proc/self/cgroup')
-  // Where both versions are mounted, the memory controller belongs to the first if that lists it.
+  // If both versions are mounted, the memory controller belongs to v1 if v1 lists it.
   const [, ofFirst] = /^\d+:(?:[^:\n]*,)?memory(?:,[^:\n]*)?:(.*)$/m.exec(groups) ?? []
   const [, ofSecond] = /^0::(.*)$/m.exec(groups) ?? []
   const [version, group] = ofFirst === undefined ? [second, ofSecond] : [first, ofFirst]
@@ -41,9 +41,9 @@ interface Version {
 
 const first: Version = {
   mount: /^cgroup \S+ (?:\S*,)?memory(?:,|$)/,
-  // The second figure includes the groups above, which a container does not see.
+  // The second value includes the limits of ancestor cgroups, which a container cannot see.
   limits: (file) => [Number(file('limit_in_bytes')), sum(file('stat'), ['hierarchical_memory_limit'])],
-  // `usage_in_bytes` includes the kernel's caches, whose size this version does not tell.
+  // `usage_in_bytes` includes kernel caches, whose size v1 does not report, so it is only the fallback.
   usedBytes: (file) =>
     sum(file('stat'), ['total_active_anon', 'total_inactive_anon', 'total_unevictable']) ||
     Number(file('usage_in_bytes')),
@@ -63,14 +63,14 @@ function sum(stat: string, names: readonly string[]): number {
   return lines.reduce((total, [name = '', value]) => total + (names.includes(name) ? Number(value) : 0), 0)
 }
 
-/** The directories of a group and of those above it, as far as they are mounted. */
+/** The directories of a cgroup and of its ancestors, as far as they are mounted. */
 function directoriesOf(group: string, version: Version, mountInfo: string): readonly string[] {
   const mounts = mountInfo.split('\n').flatMap((line) => {
     const [place = '', kind = ''] = line.split(' - ')
     const [, , , root = '', point = ''] = place.split(' ').map(unescaped)
     return version.mount.test(kind) ? [{point, below: posix.relative(root, group).split('/').filter(Boolean)}] : []
   })
-  // A container may have its own group as the root of the mount, under a name that does not lead there.
+  // In a container, the mount root may be the process's own cgroup, although the cgroup's path is not below that root.
   const {point, below = []} = mounts.findLast(({below}) => below[0] !== '..') ?? {point: mounts.at(-1)?.point}
   if (point === undefined) return []
   return [point, ...below.map((_, at) => posix.join(point, ...below.slice(0, at + 1)))]

@@ -1,6 +1,6 @@
 /**
- * Keeps the files of a node with one user. A service usually has a user of its own. If an administrator starts its node as
- * root, the service can no longer open what that run has written.
+ * Keeps all files of a node owned by one user. A service usually has its own user. If an administrator starts its node as root, the
+ * service can no longer open the files that this run has written.
  */
 import {readdir, readFile, stat} from 'node:fs/promises'
 import {dirname, join, resolve} from 'node:path'
@@ -10,7 +10,7 @@ import {CodedError} from '../../errors/coded-error.js'
 
 const root = 0
 
-/** Errors: DATA_DIR_UNWRITABLE if this process is root's, and everything in one of the directories is another user's. */
+/** Errors: DATA_DIR_UNWRITABLE if this process runs as root, and one other user owns everything in one of the directories. */
 export async function assertOwnData(directories: readonly string[]): Promise<void> {
   if (process.getuid?.() !== root) return
   for (const directory of directories) {
@@ -26,8 +26,8 @@ export async function assertOwnData(directories: readonly string[]): Promise<voi
 }
 
 /**
- * The fault of a start that was denied a file, with its owner and the remedy; null if it ended for another reason. For a file that
- * could not be created, it names the directory.
+ * Explains a start that failed because access to a file was denied, with the file's owner and the remedy; null for any other error.
+ * If the file could not be created, the error names its directory.
  */
 export async function foreignFile(thrown: unknown): Promise<CodedError | null> {
   const denial = thrown instanceof CodedError && thrown.errorName === 'DATA_DIR_UNWRITABLE' ? thrown.cause : thrown
@@ -47,7 +47,7 @@ export async function foreignFile(thrown: unknown): Promise<CodedError | null> {
   )
 }
 
-/** The user id that owns everything in the directory; null if it is empty, missing, or several users'. */
+/** The user id that owns everything in the directory; null if it is empty or missing, or if its entries have several owners. */
 async function onlyOwner(directory: string): Promise<number | null> {
   const names = await readdir(directory).catch(() => [])
   const owners = new Set(await Promise.all(names.map((name) => uidOf(join(directory, name)))))

@@ -1,6 +1,6 @@
 /**
- * Starts this program again in the background. The new process reports to the one that started it over a separate
- * pipe: lines of progress, then one message without a line end, which says that it is ready or why it failed.
+ * Starts this program again in the background. The child reports to its parent over a separate pipe: progress lines, then one final
+ * message without a newline, which says that it is ready or why it failed.
  */
 
 import {type ChildProcess, spawn} from 'node:child_process'
@@ -11,7 +11,7 @@ import {childEnvironment} from './child-environment.js'
 /** The variable that tells the new process the pipe's file descriptor. */
 export const pipeVariable = 'VEARCHCTL_READY_FD'
 const pipe = 3
-/** Set in the environment of such a process, and of those that it starts. */
+/** Set in the environment of a detached process, and inherited by its children. */
 const detachedVariable = 'VEARCHCTL_DETACHED'
 
 export type OnProgress = (line: string) => void

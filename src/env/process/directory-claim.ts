@@ -12,8 +12,8 @@
  * Claims of earlier versions have no mark. They count unless the process is found to hold the same claim, with open
  * files beside it, in another directory. Only Linux shows this, and only to users who may inspect the process.
  *
- * Both exceptions can be wrong for a copy: one that was put in the original's place, or one of an earlier version. So such
- * a claim is only `possible`. That is enough to keep a second process away, but not to stop the first one.
+ * Both exceptions can be wrong for a copy: one that was put in the original's place, or one of an earlier version. So such a claim
+ * is only `possible`. That is enough to refuse a second process, but not to send a signal to the first.
  */
 import {createHash, randomBytes} from 'node:crypto'
 import type {BigIntStats} from 'node:fs'
@@ -31,7 +31,7 @@ export interface DirectoryClaim {
   readonly mark: string | null
 }
 
-/** Stands for the start time of a process where it cannot be found out, and in all claims of earlier versions on macOS. */
+/** Placeholder for a process start time that cannot be determined. Earlier versions used it in all claims on macOS. */
 const unknownStart = 'running'
 const nonceBytes = 6
 const markDigits = 16
@@ -84,13 +84,13 @@ export async function claimOrigin(claim: DirectoryClaim, directory: string): Pro
   const isMarked = claim.mark !== null && claim.mark === here
   if (isMarked && claim.start !== unknownStart) return 'certain'
   if (claim.mark !== null && !isMarked && !(await isPathOf(claim, directory, here))) return 'copied'
-  // Without a start time, the process may be another one with the same id.
+  // Without a start time, the pid may have been reused by another process.
   const place = await placeOfFiles(claim, here)
   if (place === 'here') return 'certain'
   return claim.mark === null && place === 'elsewhere' ? 'copied' : 'possible'
 }
 
-/** Whether the process was given a path at which it finds the directory now. */
+/** Whether the path stored in the claim now resolves to this directory, as seen by the claim's process. */
 async function isPathOf({name, pid}: DirectoryClaim, directory: string, here: string | null): Promise<boolean> {
   const path = await readFile(join(directory, name), 'utf8').catch(() => '')
   return isAbsolute(path) && (await markSeenBy(pid, path)) === here
@@ -171,7 +171,7 @@ export async function startOf(pid: number): Promise<string | null> {
 
 /** Returns the second in which a process started, on any Unix; null if there is no such process, or no `ps`. */
 export async function startFromPs(pid: number): Promise<string | null> {
-  // Every command loads this file, and few need this module.
+  // Imported lazily: every command loads this file, and few need this module.
   const {execFile} = await import('node:child_process')
   const env = {PATH: process.env.PATH, LC_ALL: 'C', TZ: 'UTC'}
   const stdout = await new Promise<string>((resolve) => {

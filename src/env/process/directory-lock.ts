@@ -46,7 +46,7 @@ export async function holderOf(directory: string): Promise<number | null> {
   return (await findHolder(directory))?.pid ?? null
 }
 
-/** Like `holderOf`, for callers that will do something to the process. */
+/** Like `holderOf`, but also says whether the holder is certain, for callers that will act on the process. */
 export async function findHolder(directory: string): Promise<DirectoryHolder | null> {
   let possible: DirectoryHolder | null = null
   for (const claim of await claimsIn(directory).catch(() => [])) {

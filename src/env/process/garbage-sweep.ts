@@ -2,20 +2,20 @@
  * Frees shared memory that this thread no longer refers to. V8 does not count such memory when it decides whether to collect
  * garbage, so a quiet thread would hold gigabytes of it for ever.
  *
- * A collection that is asked for directly stops the thread for its whole length. So the sweep first makes a buffer that V8 does
- * count, and never touches it: V8 answers with an incremental collection. Only if that does not come, it is forced.
+ * A forced collection blocks the thread until it is done. So the sweep first allocates a ballast buffer that V8 does count, and
+ * never touches it, which triggers an incremental collection. It forces a collection only if that fails.
  */
 import {setFlagsFromString} from 'node:v8'
 import {runInNewContext} from 'node:vm'
 import type {Clock, Timer} from '../clock.js'
 import {threadShare} from '../tasks/thread-share.js'
 
-/** One collection serves all requests of this time. */
+/** All requests within this interval share one collection. */
 const intervalMs = 2_000
-/** Twice the growth of external memory at which V8 begins to mark. */
+/** Twice the growth of external memory at which V8 starts incremental marking. */
 const ballastBytes = 128 * 1024 * 1024
 const attemptsBeforeForce = 3
-/** A collection delays requests by some milliseconds, so while small ones come, it is put off for so many intervals. */
+/** A collection delays requests by some milliseconds, so while small requests arrive, it is postponed by up to this many intervals. */
 const delaysMax = 4
 
 export class GarbageSweep {
@@ -58,7 +58,7 @@ export class GarbageSweep {
     try {
       Buffer.allocUnsafeSlow(ballastBytes)
     } catch {
-      // V8 has collected all that it could before it refused.
+      // V8 has already collected all that it could before it refused the allocation.
     }
   }
 }

@@ -1,7 +1,7 @@
 import {setFlagsFromString} from 'node:v8'
 
 /**
- * Lets the heap grow to three times its live size before it is collected in full. A server's heap is small, and V8 counts the
+ * Lets the heap grow to three times its live size before a full garbage collection. A server's heap is small, and V8 counts the
  * buffers of requests towards its limit, so under upserts it would otherwise be collected several times a second.
  */
 export function collectHeapRarely(): void {

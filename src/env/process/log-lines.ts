@@ -76,10 +76,7 @@ interface Piece {
   readonly isCut: boolean
 }
 
-/**
- * Returns only complete lines, because the last one may still be written. Returns null if the file was rotated away
- * meanwhile.
- */
+/** Returns only complete lines, because the last one may be partly written. Returns null if the file was rotated away meanwhile. */
 async function endOf(disk: Disk, path: string, from: number): Promise<Piece | null> {
   const file = await disk.open(path, {readOnly: true}).catch((thrown: NodeJS.ErrnoException) => {
     if (thrown.code === 'ENOENT') return null

@@ -1,9 +1,9 @@
 /**
- * The memory that this process may use, and how much of it is free. Everything that judges or shows memory asks here.
+ * The memory that this process may use, and how much of it is free. All memory checks and reports use this interface.
  *
  * Memory counts as used only if the system cannot reclaim it. The page cache grows until it fills any limit, and is reclaimed on
- * demand. `process.availableMemory()` counts it as used in a control group, and on macOS, where the libuv of Node.js 20
- * reports only the pages that hold nothing at all.
+ * demand. `process.availableMemory()` counts it as used in a control group, and on macOS, where the libuv of Node.js 20 reports
+ * only completely unused pages.
  */
 import {execFile} from 'node:child_process'
 import {readFileSync} from 'node:fs'
@@ -14,13 +14,13 @@ import {groupRooms, type ReadText, type Room} from './control-groups.js'
 export interface MachineMemory {
   /** The memory of the machine, or the lowest limit of the control groups that the process is in. */
   totalBytes(): number
-  /** `free` is the least that the machine or any of those groups has left. */
+  /** `free` is the minimum over the machine and those cgroups. */
   room(): Promise<Room>
-  /** What this process alone uses, without the files that it has mapped. */
+  /** The resident memory of this process, without file mappings. */
   ownBytes(): number
 }
 
-/** What the operating system tells. */
+/** The operating system's sources of memory figures. */
 export interface MemorySources {
   readonly platform: NodeJS.Platform
   readonly read: ReadText
@@ -56,7 +56,7 @@ function kibibytes(text: string, name: string): number | null {
   return value === undefined ? null : Number(value) * 1024
 }
 
-/** The memory of programs, of the kernel, and what is compressed; null if the text lacks a figure. */
+/** The sum of application, wired and compressed memory in bytes; null if the output lacks one of them. */
 function usedOnMacOs(vmStat: string): number | null {
   const figure = (label: string) => Number(new RegExp(`${label}:?\\s+(\\d+)`).exec(vmStat)?.[1])
   const ofPrograms = figure('Anonymous pages') - figure('Pages purgeable')

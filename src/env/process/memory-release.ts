@@ -1,14 +1,14 @@
 /**
- * Returns freed memory to the operating system while the process has little to do. glibc keeps what the engine and
- * buffers have freed, unless `malloc_trim` is called, for which Node.js has no function.
+ * Returns freed memory to the operating system while the process is idle. glibc keeps what the engine and buffers have freed,
+ * unless `malloc_trim` is called, for which Node.js has no function.
  */
 import type {Timer} from '../clock.js'
 import type {Env} from '../env.js'
 
 const intervalMs = 10_000
-/** A process that uses more of a core would soon need the memory again. */
+/** Above this share of a core, the process counts as busy: it would soon need the memory again. */
 const busyShare = 0.1
-/** A process that has grown by less since its start has nothing to return. */
+/** If the resident size has grown by less since the start, there is nothing worth releasing. */
 const growthBytesMin = 32 * 1024 * 1024
 
 export class MemoryRelease {

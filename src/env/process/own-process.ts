@@ -22,7 +22,7 @@ export interface StartedWith {
   readonly command: string
   /** Absent without a configuration file. */
   readonly conf?: string
-  /** The words after `systemctl start` that name its unit; absent if systemd did not start it. */
+  /** The arguments of `systemctl start` that name its unit; absent if systemd did not start it. */
   readonly unit?: string
   /** Absent in a container, whose process ids mean nothing to its host. */
   readonly pid?: number

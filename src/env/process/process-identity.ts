@@ -1,4 +1,4 @@
-/** Names a process so that no later one on this machine has the same name: `<pid> <start>`. */
+/** Identifies a process even if its pid is reused later on this machine: `<pid> <start>`. */
 import {startOf} from './directory-claim.js'
 
 let own: Promise<string> | undefined

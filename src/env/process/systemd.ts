@@ -45,7 +45,7 @@ export class SystemdUnit {
   }
 }
 
-/** How operators find this process on its machine. */
+/** Returns the systemd unit and the pid by which operators can find this process on its host. */
 export async function supervisionOf({
   pid,
   ppid,
@@ -65,14 +65,14 @@ export async function supervisionOf({
 const hostProcesses = 'pid:[4026531836]'
 
 /**
- * The service that this process belongs to, from the contents of `/proc/self/cgroup`, as `StartedWith` has it. Null if systemd did
- * not start the process or its parent: what is started in a terminal may belong to the service of the terminal.
+ * Returns the systemd service of this process, parsed from `/proc/self/cgroup`, in the form of `StartedWith.unit`. Null unless
+ * systemd started the process or its parent, because a process started in a terminal may belong to the terminal's service.
  */
 export function unitIn(groups: string, {pid, ppid, env}: Pick<NodeJS.Process, 'pid' | 'ppid' | 'env'>): string | null {
   const {INVOCATION_ID, SYSTEMD_EXEC_PID} = env
   if (INVOCATION_ID === undefined) return null
   if (SYSTEMD_EXEC_PID !== undefined && ![pid, ppid].includes(Number(SYSTEMD_EXEC_PID))) return null
-  // The hierarchy of systemd itself: `0::` is that of version 2, and version 1 has it under a name.
+  // systemd's own hierarchy: `0::` in cgroup v2, `name=systemd` in v1.
   const paths = [...groups.matchAll(/^\d+:(?:name=systemd)?:(.*)$/gm)].map(([, path = '']) => path)
   const path = paths.find((one) => one.endsWith('.service'))
   if (path === undefined) return null

@@ -22,7 +22,7 @@ export interface StartedThread<Sent> {
   readonly ended: Promise<string>
   /** Throws if the message cannot be cloned. */
   send(message: Sent): void
-  /** Whether the thread keeps the process alive, as it does at first. */
+  /** Sets whether the thread keeps the process alive, which it does by default. */
   keepAlive(isNeeded: boolean): void
   /** Also ends a thread that is in an endless loop. */
   kill(): void
@@ -55,7 +55,7 @@ export function startThread<Sent, Received>(
   }
 }
 
-/** In a thread of `startThread`: its end of the message channel, and the value that it was started with. */
+/** Called in a thread of `startThread`. Returns its end of the message channel, and the value that it was started with. */
 export function joinStarter<Start, Sent, Received>(receive: (message: Received) => void) {
   const port = parentPort
   assert(port !== null, 'the program runs on a thread of its own')
@@ -66,7 +66,7 @@ export function joinStarter<Start, Sent, Received>(receive: (message: Received) 
 /** Only Linux has a priority for each thread. */
 export const hasThreadPriorities = process.platform === 'linux'
 
-/** The calling thread then gets about a tenth of the processor time of another one, and all time that is otherwise idle. */
+/** Raises the calling thread's niceness by 10. It then gets about a tenth of a normal thread's CPU time, plus all idle time. */
 export function lowerThreadPriority(): void {
   try {
     if (hasThreadPriorities) setPriority(Math.min(19, getPriority() + 10))

@@ -1,8 +1,8 @@
 /**
- * Starts this program again in several processes, and hands them connections that this one has accepted. (`node:cluster` does the
- * same, but if the process has just crashed, the client waits for ever.)
+ * Starts copies of this program as worker processes, and hands them connections that this process has accepted. (`node:cluster`
+ * does the same, but if a worker has just crashed, its client waits for ever.)
  *
- * A process ends when the one that started it has ended. It does not get the signals of a terminal.
+ * A worker exits when its parent does. It does not receive signals from the terminal.
  */
 
 import {fork} from 'node:child_process'
@@ -18,7 +18,7 @@ const variable = 'VEARCHCTL_PROCESS'
 /** The file descriptor of the pipe for the message of `tellStarter`. */
 const pipe = 4
 
-/** A connection that another process than the one which serves it may have accepted. */
+/** A connection that may have been accepted by one process and be served by another. */
 export type AcceptedConnection = Socket
 
 export interface WorkerProcess {
@@ -46,7 +46,7 @@ export function startWorker(
   const given = new Map<number, Socket>()
   let lastId = 0
   child.on('message', (id: number) => {
-    // The other process keeps the connection open.
+    // Closes only this process's descriptor; the worker keeps the connection open.
     given.get(id)?.destroy()
     given.delete(id)
   })
@@ -62,7 +62,7 @@ export function startWorker(
     ended,
     give: (connection) => {
       given.set(++lastId, connection)
-      // A failure means that the process has ended, which is reported too.
+      // A failure means that the worker has exited, which the `exit` event reports.
       child.send(lastId, connection, {keepOpen: true}, () => {})
     },
     askToStop: () => void child.kill('SIGTERM'),
@@ -92,7 +92,7 @@ export async function acceptConnections(
 export function takeConnections(accept: (connection: Socket) => void): void {
   process.on('message', (id, connection) => {
     process.send?.(id)
-    // It is absent if the client has closed it meanwhile.
+    // The socket is absent if the client has closed the connection meanwhile.
     if (connection !== undefined) accept(connection as Socket)
   })
 }

@@ -11,7 +11,7 @@ export class Pool {
   #running = 0
   readonly #waiting: (() => void)[] = []
 
-  /** `name` says in the plural what the tasks are, for errors. */
+  /** `name` describes the tasks in error messages, in the plural. */
   constructor(
     readonly name: string,
     private readonly limits: PoolLimits,

@@ -1,6 +1,6 @@
 /**
- * Runs `task` for every item, at most `count` of them at once, and returns the results in the order of the items. An item
- * is taken when its task begins. After a failure no further task begins.
+ * Runs `task` for every item, at most `count` of them at once, and returns the results in the order of the items. The iterable is
+ * consumed lazily. After a failure no further task begins.
  */
 export async function someAtOnce<Item, Result>(
   items: Iterable<Item>,

@@ -8,9 +8,12 @@
  */
 import type {Clock} from '../clock.js'
 
-/** Small requests count as coming for this long after the last one. */
+/** Small requests count as active for this long after the last one. */
 const recentMs = 250
-/** The pause after a step is its length times a factor, which is its length in units of this: 50 ms after a step of 10 ms. */
+/**
+ * A pause is the step's duration times a factor. The factor is that duration in units of this constant, clamped to the bounds
+ * below: a step of 10 ms is followed by 50 ms.
+ */
 const shortStepMs = 2
 const pauseFactorMin = 4
 export const pauseFactorMax = 8
@@ -32,14 +35,17 @@ export class ThreadShare {
     return this.clock.nowMs() - this.#smallAtMs < recentMs
   }
 
-  /** Resolves when it is the caller's turn. Its step is all that it does until it waits for an event. */
+  /** Resolves when it is the caller's turn. The step lasts until the caller next yields to the event loop. */
   step(): Promise<void> {
     return new Promise((resolve) => {
       if (this.#waiting.push(resolve) === 1) void this.#giveTurns()
     })
   }
 
-  /** Counts large work that cannot wait for its turn. The next step waits as if that work had been one, and at least `factorMin` times its length. */
+  /**
+   * Accounts for large work that cannot wait for its turn. The next step is delayed as if that work had been a step, by at least
+   * `factorMin` times its duration.
+   */
   charge(tookMs: number, factorMin = pauseFactorMin): void {
     if (!this.hasSmallRequests) return
     const nowMs = this.clock.nowMs()
@@ -56,7 +62,7 @@ export class ThreadShare {
     }
   }
 
-  /** What `begin` has resolved runs between the two callbacks, and nothing else does. */
+  /** Measures a step: only the continuation that `begin` resolves runs between the two callbacks. */
   #timed(begin: () => void): Promise<number> {
     const {clock} = this
     let beganAtMs = 0
