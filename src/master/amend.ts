@@ -14,8 +14,8 @@ export interface Amendment<T> {
 }
 
 /**
- * Decides and writes, and retries on a conflict. Errors that `decide` throws reach the caller. Other errors: those of the
- * store; META_REFUSED (rejected) if every attempt had a conflict.
+ * Read-modify-write: runs `decide`, commits its transaction, and retries on a conflict. Errors that `decide` throws reach the
+ * caller. Other errors: those of the store; META_REFUSED (rejected) if every attempt had a conflict.
  */
 export async function amend<T>(
   store: MetaStore,
@@ -34,7 +34,7 @@ export async function amend<T>(
   )
 }
 
-/** The conditions of a write to a record that was read or was found absent. */
+/** The compare-and-swap condition that a record is unchanged since it was read, or is still absent. */
 export function asRead<T>(key: string, stored: Stored<T> | null): NonNullable<Transaction['compare']> {
   return stored === null ? [{key, target: 'version', equals: 0}] : [unchanged(stored)]
 }

@@ -18,8 +18,8 @@ import type {PsCaller} from '../rpc/ps-api.js'
 export interface Dependencies {
   readonly repository: MetaRepository
   /**
-   * A watched copy of the metadata, which may lag behind the store. It is used to choose and to wait, never as the basis
-   * of a write.
+   * A cache of the metadata, kept current by a watch, which may lag behind the store. It is used for choices and waits, never as
+   * the basis of a write.
    */
   readonly view: LiveView
   readonly ps: PsCaller
@@ -62,9 +62,7 @@ export async function findSpace(
   return space
 }
 
-/**
- * The view nearly always knows which record to read. Only a name that it does not know costs a scan of the db's spaces.
- */
+/** Looks the id up in the view, which nearly always has it. Only a miss costs a scan of the db's spaces. */
 export async function spaceOrNull(
   {repository, view}: Dependencies,
   db: Db,

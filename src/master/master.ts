@@ -126,7 +126,7 @@ export class Master {
   readonly backups: Backups
   readonly restores: Restores
   readonly #session: MasterSession
-  /** For backups and restores, which take long and must survive that etcd is slow for a while. */
+  /** A session with a longer TTL for backups and restores, which take long and must survive periods in which etcd is slow. */
   readonly #taskSession: MasterSession
   readonly #runner: ReplicaChangeRunner
   readonly #partitionRunner: PartitionChangeRunner
@@ -220,7 +220,7 @@ export class Master {
     log.info('master.started', {name: this.options.self.name})
   }
 
-  /** Why etcd refused to store what the start writes, as long as it does; otherwise null. */
+  /** The error with which a full etcd refuses the start's writes, for as long as it does; otherwise null. */
   get refusal(): CodedError | null {
     return this.#refusal
   }

@@ -1,6 +1,6 @@
 /**
- * Ids that are taken in the transaction that uses them. If the transaction fails, no id is lost; if it succeeds, no
- * other writer has the same ids. They begin above every id that a record or a server holds, even if the sequence is behind.
+ * Ids that are allocated in the transaction that uses them. If the transaction fails, no id is lost; if it succeeds, no other
+ * writer has the same ids. They begin above every id that a record or a server holds, even if the sequence is behind.
  */
 import type {HighestIds} from '../meta/highest-ids.js'
 import type {SequenceName} from '../meta/keys.js'

@@ -2,8 +2,8 @@
  * The lease of this master. Keys for work in progress are written under it, so that other masters see when this one is
  * gone.
  *
- * A claim is a lock key of Vearch's shape whose value names the work. The claim alone guards nothing: the transaction
- * that completes the work compares it.
+ * A claim is a lock key in Vearch's format whose value names the work. The claim alone guards nothing: the transaction that
+ * completes the work compares it.
  */
 import type {Clock} from '../env/clock.js'
 import type {Log} from '../env/log.js'
@@ -83,7 +83,7 @@ export class MasterSession {
     return {key, lease, release: () => void this.#held.delete(key)}
   }
 
-  /** Whether this process still works on what the claim stands for. */
+  /** Whether this process is still working on the claim. */
   holds(key: string): boolean {
     return this.#held.has(key)
   }

@@ -25,7 +25,7 @@ export interface ResourceLimit {
   readonly space_name?: string
 }
 
-/** A setting that was made although some servers could not be told. The request has to be repeated when they run again. */
+/** A setting that was stored although some servers could not be updated. The request must be repeated once they are back. */
 export type Applied<Setting> = Setting & {
   /** Absent if every server uses the setting. */
   readonly not_applied?: readonly {readonly node_id: NodeId; readonly error: string}[]
@@ -104,7 +104,7 @@ export class Settings {
     return withFailures({...config, id, db_id}, failures)
   }
 
-  /** Errors: that of the first server if none could be told, so that nothing has changed. */
+  /** Errors: the first server's error if no server could be updated, in which case nothing has changed. */
   async setResourceLimit(limit: ResourceLimit, call: Call): Promise<Applied<ResourceLimit>> {
     const spaces = await this.#spacesOf(limit, call)
     if (spaces.length === 0)

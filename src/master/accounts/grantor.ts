@@ -1,4 +1,4 @@
-/** What the requester of a change may do to users and roles. */
+/** Authorises changes to users and roles. */
 import {builtInRoles, excessOver, type Role, rootRoleName} from '../../entity/role.js'
 import {CodedError} from '../../errors/coded-error.js'
 import type {Stored} from '../../meta/repository.js'
@@ -14,8 +14,9 @@ export async function findRole({repository}: Dependencies, name: string, call: C
 }
 
 /**
- * An account may give, change and take away only what it has itself. Throws AUTHENTICATION_FAILED if the role allows
- * more than the requester's role does now. `action` completes "can't". A role that does not exist allows nothing.
+ * Prevents privilege escalation: an account may grant, change and revoke only privileges that it has itself. Throws
+ * AUTHENTICATION_FAILED if the role allows more than the requester's role does now. `action` completes "can't". A role that does
+ * not exist allows nothing.
  */
 export async function requireWithinOwn(
   dependencies: Dependencies,

@@ -26,7 +26,7 @@ const concurrentMax = 2
 const waitingMax = 256
 const recalledMax = 4_096
 
-/** For the hashes that any role of this process has made or verified, a fast digest of the password. In memory only. */
+/** An in-memory cache from each stored hash that any role of this process has created or verified to a fast digest of its password. */
 const recalled = new Map<string, Buffer>()
 
 export class PasswordHasher {
@@ -52,7 +52,7 @@ export class PasswordHasher {
     return isRight
   }
 
-  /** The result of `verify` if it takes no hash, because this process has seen the right password; otherwise null. */
+  /** Returns the result of `verify` if that needs no scrypt, because the right password is cached or is plain text; otherwise null. */
   recall(password: string, stored: string): boolean | null {
     const right = recalled.get(stored)
     if (right !== undefined) return timingSafeEqual(right, fastDigest(password, stored))

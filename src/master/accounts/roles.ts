@@ -25,7 +25,7 @@ export interface RoleChange {
   readonly privileges: Readonly<Record<string, string>>
 }
 
-/** Nobody can create, change or delete a role that is stronger than their own, or make one stronger than that. */
+/** Nobody can create, change or delete a role with more privileges than their own, or extend a role beyond their own privileges. */
 export class Roles {
   constructor(private readonly dependencies: Dependencies) {}
 
@@ -70,7 +70,6 @@ export class Roles {
     )
   }
 
-  /** Finds a built-in or a custom role. */
   async get(name: string, call: Call): Promise<Role> {
     const role = await findRole(this.dependencies, name, call)
     if (role === null) throw new CodedError('ROLE_NOT_EXIST', `role:[${name}]`)

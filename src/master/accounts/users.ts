@@ -1,6 +1,6 @@
 /**
- * User accounts. Passwords are hashed before they are stored, and are never returned. Nobody can give a role that is
- * stronger than their own, or change or delete a user who has one.
+ * User accounts. Passwords are hashed before they are stored, and are never returned. Nobody can assign a role with more privileges
+ * than their own, or change or delete a user who has one.
  */
 import {nameFault} from '../../entity/names.js'
 import {builtInRoles, type Role, rootRoleName} from '../../entity/role.js'

@@ -1,4 +1,4 @@
-/** Asks the partitions of a backup how much the storage has of them, and shows the sum as the progress of the task. */
+/** Polls the partitions of a backup for the bytes stored so far, and reports the sum as the task's progress. */
 import {type NodeId, nodeId, type PartitionId} from '../../entity/ids.js'
 import type {Partition} from '../../entity/partition.js'
 import {type Call, type Dependencies, liveServer} from '../dependencies.js'
@@ -20,7 +20,7 @@ export class BackedUpBytes {
     this.#left = new Set(partitions.map(({id}) => id))
   }
 
-  /** Shows the progress until the work has ended. Partitions that do not answer are left as they were. */
+  /** Reports progress while `work` runs. Partitions that do not answer keep their last values. */
   async shownDuring<T>(call: Call, work: () => Promise<T>): Promise<T> {
     const ended = new AbortController()
     const signal = AbortSignal.any([call.signal, ended.signal])

@@ -2,9 +2,8 @@
  * The records of backups and restores: one task of each kind at a time for a space, and its progress. A backup and
  * the deletion of a backup exclude each other, because a backup reuses blocks that a deletion would find unreferenced.
  *
- * A record is never the basis of the work. It has no credentials, so no other master can continue a task whose master has
- * died. The task then counts as failed, and the client sends the request again: what is stored already is not stored
- * twice.
+ * A record only reports on the work. It holds no credentials, so no other master can continue a task whose master has died. The
+ * task then counts as failed, and the client sends the request again: what is stored already is not stored twice.
  */
 import type {RemovalLock} from '../../backup/backup-removal.js'
 import type {BackupTask, BackupTaskKind} from '../../entity/backup.js'
@@ -25,18 +24,18 @@ export interface BackupProgress {
   readonly success_ratio?: number
   readonly status: BackupTask['status'] | 'not_found'
   readonly version_id?: string
-  /** About how large the partitions are, and how much of them is in the storage. Vearch has none of the keys from here on. */
+  /** The approximate size of the partitions, and how much of it is stored. This key and the following ones do not exist in Vearch. */
   readonly total_bytes?: number
   readonly stored_bytes?: number
   /** Why it failed. */
   readonly error?: string
   /** Why a part is being retried. */
   readonly waits_for?: string
-  /** The master that did the work has stopped, so the same request can succeed. */
+  /** The master that ran the task has stopped, so a retry of the same request can succeed. */
   readonly interrupted?: true
 }
 
-/** What a task is about. */
+/** Identifies the backup or restore that a task performs. */
 export type TaskSubject = Pick<BackupTask, 'db_name' | 'space_name' | 'version_id' | 'backup_id' | 'place'> & {
   readonly kind: BackupTaskKind
 }
@@ -58,7 +57,7 @@ export class BackupTasks {
     private readonly background: Background,
   ) {}
 
-  /** Errors: PARAM_ERROR if a task of the same kind is running for the space, or a backup meets a deletion. */
+  /** Errors: PARAM_ERROR if a task of the same kind is running for the space, or if a backup would begin while one is being deleted. */
   async begin({kind, ...subject}: TaskSubject, call: Call): Promise<RunningTask> {
     const {repository} = this.dependencies
     const key = repository.keys.backupTask(kind, subject.db_name, subject.space_name)
@@ -126,8 +125,8 @@ export class BackupTasks {
   }
 
   /**
-   * Does the work while no backup of the space runs, and no other work of this kind, on any master. Errors: PARAM_ERROR if
-   * one does.
+   * Runs `work` under a cluster-wide lock that excludes backups of the space and other deletions of its backups. Errors:
+   * PARAM_ERROR if one of them is running.
    */
   async withoutBackups<T>(db: string, space: string, call: Call, work: (lock: RemovalLock) => Promise<T>): Promise<T> {
     const {repository} = this.dependencies
@@ -192,7 +191,7 @@ export class BackupTasks {
       if (stored === null) return null
       const {value: task, modRevision} = stored
       if (task.status !== 'running' || (await this.#isRunning(task, call))) return {task, isLost: false}
-      // The end of a task deletes its claim too, so only a record that is still the same has lost its master.
+      // A task that ends normally deletes its claim too, so its master is lost only if the record is still unchanged.
       if ((await repository.record<BackupTask>(key, call))?.modRevision === modRevision) return {task, isLost: true}
     }
   }
@@ -205,7 +204,7 @@ export class BackupTasks {
     return `${this.dependencies.repository.keys.lock('backup-deletion')}/${db}/${space}`
   }
 
-  /** Deletes the lock if it still has this value. While it stays, no backup can begin, so a failure is retried. */
+  /** Deletes the lock if it still has this value. The lock blocks all backups of the space, so a failure is retried in the background. */
   async #unlock(key: string, value: string): Promise<void> {
     const {store} = this.dependencies.repository
     const unlock = async () => {
@@ -231,7 +230,7 @@ function beingRemoved(db: string, space: string): CodedError {
 
 type TaskState = Pick<BackupTask, 'total_tasks' | 'completed_tasks' | 'total_bytes' | 'stored_bytes' | 'waits_for'>
 
-/** A task that this master does. */
+/** A task that runs on this master. */
 export class RunningTask {
   #progress: TaskState = {total_tasks: 0, completed_tasks: 0}
   /** Serialises the writes of the progress. */
@@ -269,7 +268,7 @@ export class RunningTask {
     if (claim === null) throw new CodedError('CANCELED', interrupted)
   }
 
-  /** Does a part of the task before the answer to the client. If it fails, so does the task. */
+  /** Runs a part of the task. If it throws, the task is recorded as failed and the error is rethrown. */
   async orFailed<T>(work: () => Promise<T>, stopping?: AbortSignal): Promise<T> {
     try {
       return await work()
@@ -281,7 +280,7 @@ export class RunningTask {
     }
   }
 
-  /** Does the rest of the task after the answer. */
+  /** Runs the rest of the task in the background, after the response to the client. */
   run(work: (call: Call) => Promise<void>): void {
     this.background.run('backup or restore', taskTimeoutMs, async (call) => {
       await this.orFailed(() => work(call), call.signal)
@@ -292,7 +291,7 @@ export class RunningTask {
     })
   }
 
-  /** The progress is for people, so a failed write of it does not matter. */
+  /** Progress is only informational, so a failed write is ignored. */
   #show(progress: TaskState): void {
     this.#progress = progress
     this.#written = this.#written.then(() => this.#change((task) => task)).catch(() => {})

@@ -1,9 +1,9 @@
 /**
  * Backups of documents to a storage (`src/backup`).
  *
- * The leader of each partition stores its newest state, so a backup has one state for each partition, with everything
- * that was acknowledged before the backup began. The record of the backup is written when all of them are stored. If a
- * server dies meanwhile, its partition is stored again, and only what is new costs anything.
+ * The leader of each partition stores its newest state, so a backup has one state for each partition, with everything that was
+ * acknowledged before the backup began. The record of the backup is written when all of them are stored. If a server dies
+ * meanwhile, its partition is stored again, and only new blocks are uploaded.
  */
 import {blocksIn, readBackup, readStoredPartition, writeBackup} from '../../backup/backup-catalogue.js'
 import {type BackedUpSpace, type BackupName, isVersion, schemaKey} from '../../backup/backup-layout.js'
@@ -43,7 +43,7 @@ interface StoredPartitions {
   readonly partitions: readonly PartitionSummary[]
 }
 
-/** How often the partitions are asked again if indexes or partitions have changed during the backup. */
+/** The maximum number of rounds; a backup takes another one if indexes or partitions have changed meanwhile. */
 const roundsMax = 5
 const backupIdBelow = 2 ** 31
 
@@ -89,7 +89,7 @@ export class Backups {
       }
       await task.assertClaimed(own)
       await writeBackup(store, name, backup, own.signal)
-      // Without the claim, a deletion may have taken blocks away since they were looked for.
+      // If the claim was lost, a deletion may have removed blocks after this backup had found them present.
       await task.assertClaimed(own)
     })
     return {backup_id: subject.backup_id, version_id: subject.version_id}
@@ -120,7 +120,7 @@ export class Backups {
       const forget = () => this.tasks.forget(name.db, name.space, name.version)
       const removed = await removeBackup(store, {cluster: this.cluster, ...name}, lock).catch(
         async (thrown: unknown) => {
-          // A backup that is half deleted is not completed any more.
+          // A partly deleted backup no longer counts as completed.
           if (toCodedError(thrown).outcome === 'unknown') await forget().catch(() => {})
           throw thrown
         },
@@ -144,7 +144,7 @@ export class Backups {
     }
   }
 
-  /** Asks the partitions again until all of them had the same indexes, and the space the same partitions as before. */
+  /** Backs up all partitions, and repeats until they all have the same indexes and the space's partitions did not change meanwhile. */
   async #storePartitions(
     name: BackupName,
     {store, request, task}: {readonly store: ObjectStore; readonly request: BackupRequest; readonly task: RunningTask},

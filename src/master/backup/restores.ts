@@ -26,7 +26,7 @@ export interface RestoreRequest {
   readonly storage: BackupStorage
   /** The newest one by default. */
   readonly version?: string
-  /** What was backed up, where it differs from the new space. */
+  /** The cluster, db and space of the backup, where they differ from those of the new space. */
   readonly source: Partial<BackedUpSpace>
   /** As in the backup by default. */
   readonly replicaNum?: number
@@ -67,7 +67,7 @@ export class Restores {
     return {backup_id, version_id}
   }
 
-  /** Restores every space of which the storage has the version, or a space for each by its newest version. */
+  /** Restores every space that has the requested version in the storage; without a version, every space from its newest backup. */
   async beginAll(dbName: string, request: RestoreRequest, call: Call): Promise<BegunBackup> {
     const {value: db} = await findDb(this.dependencies, dbName, call)
     const store = openObjectStore(request.storage, this.env)
@@ -147,7 +147,7 @@ function noBackup(
   return paramError(`${place} has ${which} of ${what}${others}`)
 }
 
-/** The settings of the space that was backed up, with new ids and places. */
+/** The settings of the backed-up space, without its ids and placement, which are assigned anew. */
 function planFor(space: Space, name: string, replicaNum: number | undefined): SpacePlan {
   const {id: _, db_id: __, version: ___, enabled: ____, partition_change: _____, partitions, ...settings} = space
   return {

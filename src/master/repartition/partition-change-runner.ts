@@ -2,8 +2,8 @@
  * Carries out the changes of partitions that the records of spaces ask for (`partition-changes.ts`), step by step
  * (`partition-change-steps.ts`), until each is done or undone.
  *
- * One master at a time does this (`tasks/leader-elected-task.ts`). A change that fails for good, or does not advance for
- * `stuckMsMax`, is undone. Changes do not wait for each other.
+ * One master at a time does this (`tasks/leader-elected-task.ts`). A change that fails permanently, or makes no progress for
+ * `stuckMsMax`, is rolled back. Changes do not wait for each other.
  */
 import type {DbId, SpaceId} from '../../entity/ids.js'
 import {partitionChangeUnderWay} from '../../entity/partition-change.js'
@@ -18,7 +18,7 @@ import {type PartitionChangeSteps, type StepOutcome, staysFailed} from './partit
 
 /** The time between two rounds while a change is under way, unless the metadata changes. */
 const paceMs = 500
-/** The time between two rounds otherwise. Each round checks if the task is free. */
+/** The time between two rounds while no change is under way. Each round also tries to acquire the leader-elected task. */
 const idleMs = 5_000
 const stepTimeoutMs = 60_000
 /** The delay before an incomplete step is retried. */
@@ -123,7 +123,7 @@ export class PartitionChangeRunner {
     }
   }
 
-  /** Whether no step of the change has succeeded for long. */
+  /** Whether no step of the change has succeeded for `stuckMsMax`. */
   #isStuck(change: PartitionChange, id: SpaceId): boolean {
     const now = this.dependencies.clock.nowMs()
     const last = this.#advanced.get(id)

@@ -1,7 +1,7 @@
 /**
- * The steps in which the partitions of a space change while it serves. Each begins with the record of the space, and
- * ends with a newer one, which is written only if the record is still the same. So any master can take the next step, and
- * one that has lost its task changes nothing.
+ * The steps in which the partitions of a space change while it serves. Each begins with the record of the space, and ends with a
+ * newer one, which is written by compare-and-swap. So any master can take the next step, and one that has lost the leader-elected
+ * task changes nothing.
  *
  * | state       | what is done                                                    | the old partitions   | the new partitions |
  * | ----------- | --------------------------------------------------------------- | -------------------- | ------------------ |
@@ -13,11 +13,11 @@
  *
  * A space that only gets ranges after its last one goes from `creating` to `switching`.
  *
- * - A partition learns its part from the record of its space, which goes through the log of its group
+ * - A partition learns its role from the record of its space, which goes through the log of its group
  *   (`ps/repartition/transfer-account.ts`). It ignores records with an older version. A step waits until the leader of every
  *   partition has applied the record that the step is based on.
- * - No write is lost: writes that are in the log behind the `sealed` record are refused, and everything before it was
- *   copied when the state becomes `switching`. A refused write has not happened, so routers send it again.
+ * - No write is lost: writes that are in the log after the `sealed` record are refused, and everything before it was copied when
+ *   the state becomes `switching`. A refused write has not happened, so routers send it again.
  * - No write is applied twice or undone by a late copy: the new partitions take no copies once they serve.
  * - No read sees two versions of the space: the old partitions refuse reads before the new ones take writes. Routers then
  *   wait for the new record and ask all partitions again.
@@ -43,23 +43,23 @@ import type {SpaceRemoval} from '../spaces/space-removal.js'
 import {tellPartitions} from '../spaces/tell-partitions.js'
 
 const createTimeoutMs = 30_000
-/** How long a call copies documents. */
+/** The time budget of one `copyDocuments` call. */
 const copyMs = 1_000
 const copyTimeoutMs = 30_000
 /** With at most this many changed documents left in each partition, writes are stopped to copy the last ones. */
 const waitingMax = 500
-/** A partition with this many documents can do without an index for a while. */
+/** A partition with at most this many documents can be searched without an index for a while. */
 const scannedMax = 10_000
 /** The `index_status` of a partition that builds an index. */
 const building = 1
-/** A partition that builds its indexes by itself begins within this time. */
+/** An automatic index build is expected to begin within this time. */
 const buildBeginsMs = 30_000
 const indexPollMs = 1_000
 /** Writes are not stopped for longer than this. */
 const sealedMsMax = 5_000
 /** The timeout for the first election of new partitions. */
 const electionSecondsMax = 300
-/** A replaced partition that cannot be told so in this time has no leader, which means that it answers no reads. */
+/** A replaced partition that cannot be notified within this time has no leader, and therefore answers no reads. */
 const untoldMsMax = 10_000
 /** How often the progress of copying is logged. */
 const progressMs = 10_000
@@ -72,7 +72,7 @@ export type StepOutcome = Stored<Space> | null
 export class PartitionChangeSteps {
   /** When this master took the first step from the latest record of each space. */
   readonly #begun = new Map<SpaceId, {readonly version: number; readonly atMs: number}>()
-  /** Since when no new partition of a space builds an index, although one needs it. */
+  /** Since when a new partition of the space has lacked its index while no build is running. */
   readonly #unindexed = new Map<SpaceId, {readonly change: number; readonly atMs: number}>()
   #notedAtMs = Number.NEGATIVE_INFINITY
   /** The latest record that all old partitions of a space have applied, by its version. */
@@ -106,7 +106,7 @@ export class PartitionChangeSteps {
     return this.#enter(stored, 'undoing', call, {error: {code, msg: message}})
   }
 
-  /** Creates the replicas that do not exist yet. Creating one again changes nothing. */
+  /** Creates the replicas that do not exist yet. Idempotent. */
   async #create(stored: Stored<Space>, change: PartitionChange, call: Call): Promise<StepOutcome> {
     const {dependencies} = this
     const leaderless = () => change.partitions.filter(({id}) => !dependencies.view.partitions.get(id)?.leader_name)
@@ -136,7 +136,7 @@ export class PartitionChangeSteps {
     return this.#enter(stored, 'sealed', call)
   }
 
-  /** Whether searches in the new partitions will use their indexes, or those are not going to be built by themselves. */
+  /** Whether the new partitions are indexed well enough to serve searches, or no automatic build is going to begin. */
   async #areIndexed({id}: Space, {id: change, partitions}: PartitionChange, call: Call): Promise<boolean> {
     const {clock} = this.dependencies
     const reports = valuesOf(
@@ -185,7 +185,7 @@ export class PartitionChangeSteps {
     log.info('master.partitions.copied', {space: name, id, copied, all, changed})
   }
 
-  /** Has the old partitions copy for a while, all at the same time. */
+  /** Asks all old partitions, in parallel, to copy documents for `copyMs`. */
   async #copied({value: space}: Stored<Space>, {id: change, partitions, replaces = []}: PartitionChange, call: Call) {
     const {dependencies} = this
     const old = space.partitions.filter(({id}) => replaces.includes(id))
@@ -246,7 +246,7 @@ export class PartitionChangeSteps {
     return null
   }
 
-  /** How long ago this master first asked this for this record. */
+  /** The time since the first call for this version of the space's record on this master. */
   #msSince({id, version}: Space): number {
     const atMs = this.dependencies.clock.nowMs()
     const known = this.#begun.get(id)
@@ -255,7 +255,7 @@ export class PartitionChangeSteps {
     return 0
   }
 
-  /** Resolves when the leaders of these partitions have applied the record, and do what it says. */
+  /** Sends the record to these partitions; resolves when their leaders have applied it and have the roles that it assigns. */
   async #tell(space: Space, partitions: readonly Partition[], call: Call): Promise<void> {
     const made = new Set<PartitionId>(partitionChangeUnderWay(space)?.partitions.map(({id}) => id))
     const told = await onEach(partitions, async (partition) => {
@@ -317,7 +317,7 @@ export class PartitionChangeSteps {
 
 const nothing = {compare: [], then: []}
 
-/** The record as a new partition needs it, which looks for itself and its members there. */
+/** Adds the new partitions to the record's list, where each of them looks up itself and its members. */
 function complete(space: Space): Space {
   return {...space, partitions: everyPartition(space)}
 }

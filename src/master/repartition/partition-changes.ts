@@ -3,7 +3,7 @@
  * awaited here. The master that holds the leader-elected task carries them out (`partition-change-runner.ts`), whether or
  * not a client waits.
  *
- * A range is dropped in one transaction: its partitions leave the space and enter the record of what is to be removed.
+ * A range is dropped in one transaction: its partitions leave the space and enter its removal record.
  */
 import {type PartitionId, partitionId} from '../../entity/ids.js'
 import type {Partition} from '../../entity/partition.js'
@@ -29,10 +29,10 @@ import {assignNodes, liveCandidates} from '../spaces/new-partitions.js'
 import type {AntiAffinity} from '../spaces/placement.js'
 import type {SpaceRemoval} from '../spaces/space-removal.js'
 
-/** The leader-elected task of making new partitions. */
+/** The name of the leader-elected task that carries out partition changes. */
 export const partitionChangesTask = 'partition_changes'
 
-/** How long before the end of the request's time the answer is sent. */
+/** The response is sent this long before the request's deadline. */
 const answerMs = 250
 
 /** The keys of `PUT /dbs/:db/spaces/:space` that change partitions. */
@@ -48,7 +48,7 @@ export function changesPartitions(update: PartitionUpdate): boolean {
   return Boolean(partition_name || operator_type || partition_rule) || partition_num > 0
 }
 
-/** What a space is to have when its new partitions serve. */
+/** The layout of a space once its new partitions serve. */
 interface NewLayout {
   /** The range of each new partition; empty names if there is no rule. */
   readonly names: readonly string[]
@@ -58,7 +58,7 @@ interface NewLayout {
   readonly needs?: Ability
 }
 
-/** A new range that ends before another one takes some of its documents, so that one gets new partitions as well. */
+/** A new range that splits an existing one takes over some of its documents, so the existing range gets new partitions as well. */
 function layoutWithRanges(
   {partitions, partition_num}: Space,
   rule: PartitionRule,
@@ -117,7 +117,7 @@ export class PartitionChanges {
     )
   }
 
-  /** All partitions are replaced by new ones, which divide the slots evenly. A request that is repeated waits for the same change. */
+  /** Replaces all partitions by new ones, which divide the slots evenly. A retried request waits for the change that is already running. */
   async #setNumber(dbName: string, name: string, wanted: number, call: Call): Promise<Space> {
     const {value: space} = await this.#find(dbName, name, call)
     const running = partitionChangeUnderWay(space)

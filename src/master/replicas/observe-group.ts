@@ -13,7 +13,7 @@ import {callServer, onEach} from '../servers/partition-servers.js'
 /** A server that takes longer counts as unreachable. */
 const askTimeoutMs = 2_000
 
-/** What a server that answered has of the partition: a working replica, one that does not work, or none. */
+/** The state of the partition on a server that answered: a working replica, a broken one, or none. */
 export type Holding = 'sound' | 'broken' | 'none'
 
 export interface GroupAnswers {

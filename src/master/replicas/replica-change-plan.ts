@@ -4,9 +4,9 @@
  * No state is kept between two steps. Each step is decided on the membership that is in force in the raft group. So a
  * master that finds a half-done change continues it, and every step is idempotent.
  *
- * - A new member is a learner with an empty replica until it has nearly all of the log. Before that, no majority depends
- *   on it.
- * - If one member replaces another, one joint change does both, so that a larger majority is never needed.
+ * - A new member is a learner with an empty replica until it has nearly all of the log. Until then, it does not count towards the
+ *   quorum.
+ * - If one member replaces another, one joint consensus change does both, so that a larger quorum is never needed.
  * - The member that leaves is not the leader: leadership is transferred first.
  * - A step that would cost the group its quorum is not taken; the change waits. Leases do not
  *   decide this, because they only show which servers were alive a moment ago.
@@ -28,14 +28,11 @@ export interface ObservedGroup {
   readonly isAlive: (node: NodeId) => boolean
   /** Whether the node failed so long ago that its replicas are to be rebuilt elsewhere. */
   readonly isLost: (node: NodeId) => boolean
-  /**
-   * Whether the space's record has the voters of the leader's membership and the number of replicas that the change
-   * leads to.
-   */
+  /** Whether the space's record already has the leader's voters, and the replica count that results from the change. */
   readonly isRecorded: boolean
 }
 
-/** The leader is asked to change its members, and refuses unless it still has the membership `from`. */
+/** A membership change proposed to the leader, which refuses it unless its membership is still `from`. */
 interface GroupStep {
   readonly leader: NodeId
   readonly from: Membership

@@ -25,8 +25,8 @@ import {isRecorded, withReplicas} from './space-replicas.js'
 /** The time between two rounds while a change is under way. */
 const paceMs = 250
 /**
- * The time between two rounds otherwise. Each round checks if the task is free and if a server has been gone for too
- * long.
+ * The time between two rounds while no change is under way. Each round also tries to acquire the leader-elected task, and looks for
+ * servers that have been down for too long.
  */
 const idleMs = 5_000
 /** Limit on the changes that take a step concurrently. */
@@ -40,7 +40,7 @@ const progressMs = 2_000
 export interface RunnerParts {
   readonly dependencies: Dependencies
   readonly task: LeaderElectedTask
-  /** Plans work that no operator asked for: due recoveries, and replicas that were left behind. */
+  /** Plans automatic work: recoveries that are due, and the retirement of stray replicas. */
   readonly plan: (call: Call) => Promise<void>
   readonly isLost: ObservedGroup['isLost']
 }
@@ -62,7 +62,7 @@ export class ReplicaChangeRunner {
         ),
       round: (call) => this.#round(call),
       onFailure: (error) => parts.dependencies.log.warn('master.changes.blind', {error}),
-      // Every step writes a record, which would end the pause at once.
+      // Every step writes a record, whose watch event would otherwise end the pause at once.
       pause: (underWay) => ((underWay ?? 0) > 0 ? {ms: paceMs, canEndEarly: false} : {ms: idleMs, canEndEarly: true}),
     })
   }

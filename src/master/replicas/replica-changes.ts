@@ -18,15 +18,15 @@ import {type AntiAffinity, labelsOf} from '../spaces/placement.js'
 import {observeGroup} from './observe-group.js'
 import {changeFault, type WantedChange} from './replica-guards.js'
 
-/** The most partitions in one request. */
+/** Limit on the partitions in one request. */
 const partitionsMax = 1_024
-/** How long before the end of the request's time the answer is sent. */
+/** The response is sent this long before the request's deadline. */
 const answerMs = 250
 const transferTimeoutMs = 5_000
 /** Few, because a leader takes no writes during a transfer. */
 const transferAttemptsMax = 3
 
-/** The leader-elected task of carrying out replica changes. */
+/** The name of the leader-elected task that carries out replica changes. */
 export const replicaChangesTask = 'replica_changes'
 
 export interface ChangeList {
@@ -104,8 +104,8 @@ export class ReplicaChanges {
   }
 
   /**
-   * Removes the new member again unless it has been promoted; then the change is completed. Throws GUARD_FAILED if none
-   * is under way.
+   * Cancels a change: the new member is removed again, unless it is already a voter, in which case the change runs to completion.
+   * Throws GUARD_FAILED if no change is under way.
    */
   async cancel(partition: PartitionId, call: Call): Promise<ReplicaChange> {
     const {repository} = this.dependencies
@@ -193,7 +193,7 @@ export class ReplicaChanges {
     if (fault !== null) throw fault
   }
 
-  /** The write compares the partition's records, so that of two changes that begin at the same time only one succeeds. */
+  /** The write is a compare-and-swap on the partition's records, so only one of two concurrent changes begins. */
   #begin(
     {partition: id, add, remove, bytesPerSecond}: WantedChange,
     {reason, replica_num}: {readonly reason: ChangeReason; readonly replica_num?: number},

@@ -27,7 +27,7 @@ export interface ObservedReplicas {
   readonly holdings: ReadonlyMap<NodeId, Holding>
   /** The partition's latest change in the metadata, whatever its state. */
   readonly known: ReplicaChange | null
-  /** The label that servers of one partition must not share; empty if there is none. */
+  /** The anti-affinity label, which the servers of one partition must not share; empty if there is none. */
   readonly labelOf: (node: NodeId) => string
   readonly pool: Eligibility
 }

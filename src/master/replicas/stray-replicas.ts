@@ -4,9 +4,9 @@
  * quarantined here once its server is back, as the change would have done. A server that restarts checks its own
  * replicas.
  *
- * The servers' reports and the view only raise a suspicion. To confirm it, first the change and then the members are
- * read from the store, in this order, and the group is asked. If a later change has created the replica anew, its server
- * refuses to retire it (`retireReplica`).
+ * The servers' reports and the view only yield candidates. To confirm one, first the change and then the members are read from the
+ * store, in this order, and the group is asked. If a later change has created the replica anew, its server refuses to retire it
+ * (`retireReplica`).
  */
 import type {NodeId, PartitionId} from '../../entity/ids.js'
 import {isUnderWay} from '../../entity/replica-change.js'

@@ -4,7 +4,7 @@ import {CodedError} from '../../errors/coded-error.js'
 
 export interface RouterQuestion {
   readonly method: 'GET' | 'DELETE'
-  /** The header of the operator who asks the master. A router checks it against the same accounts. */
+  /** The Authorization header of the operator's request to the master. A router checks it against the same accounts. */
   readonly authorization: string | undefined
   readonly timeoutMs: number
   readonly signal: AbortSignal

@@ -20,16 +20,16 @@ export class FailServers {
   }
 
   /**
-   * Deletes the records of a node that will not come back. Before that, removed spaces stop waiting for the node to delete
-   * its replicas: a node for which a removal waits would be recorded again.
+   * Deletes the records of a node that will not come back. Before that, removed spaces stop waiting for the node to delete its
+   * replicas: otherwise the reconciler would record the node as failed again.
    */
   async delete(node: NodeId, call: Call): Promise<{nodeID: string}> {
     const {repository, view} = this.dependencies
     const {keys, store} = repository
     const key = keys.failServer(node)
-    // What is known of a server that is back must stay.
+    // If the server is up again, its start record and its cordon must stay.
     const known = view.servers.has(node) ? [] : [keys.startedServer(node), keys.cordon(node)]
-    // The failure record of a server without replicas is deleted by itself.
+    // The failure record of a server without replicas is deleted automatically, so any of the keys counts.
     const found = await Promise.all([key, ...known].map((each) => store.get(each, call)))
     if (found.every((record) => record === null)) {
       throw new CodedError('PARTITION_SERVER_NOT_EXIST', `fail server:[${node}]`)

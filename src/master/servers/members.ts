@@ -7,7 +7,7 @@ import {decodeRecord, putRecord} from '../../meta/repository.js'
 import type {EtcdMemberReport} from '../../meta/store.js'
 import type {Call, Dependencies} from '../dependencies.js'
 
-/** Short, because whoever asks also waits for members that are down. */
+/** Short, because the caller also waits this long for members that are down. */
 const memberTimeoutMs = 1_000
 
 interface Member {
@@ -25,7 +25,6 @@ export class Members {
     private readonly startedWith: StartedWith | null,
   ) {}
 
-  /** Writes the record of this master. */
   async announce(): Promise<void> {
     const {store, keys} = this.dependencies.repository
     const record = {...this.self, ...this.startedWith}

@@ -38,7 +38,7 @@ export async function onEach<Item, T>(
   return outcomes
 }
 
-/** As `onEach`, but the first failure ends the work on the other items, and is thrown. */
+/** Like `onEach`, but the first failure aborts the work on the other items, and is thrown. */
 export async function onAll<Item, T>(
   items: readonly Item[],
   call: Call,

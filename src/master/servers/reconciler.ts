@@ -17,13 +17,13 @@ import {type Action, decide, type ObservedState} from './reconcile.js'
 /** The time between two rounds when nothing changes. It retries what a server refused or did not receive. */
 const periodMs = 30_000
 const settleMs = 200
-/** By this time after the start, servers that start together with this master are alive. */
+/** The grace period after this master's start, in which servers that start together with it can register. */
 const coldStartMs = 15_000
 
 export class Reconciler {
   readonly #rounds: RepeatedRounds<readonly Action[]>
   readonly #lastSeen = new Map<NodeId, Server>()
-  /** Servers whose lease has ended, which is not recorded yet. */
+  /** Servers whose lease has ended and whose loss is not recorded yet. */
   readonly #gone = new Set<NodeId>()
   #startedAtMs = 0
 
@@ -136,7 +136,7 @@ export class Reconciler {
     }))
   }
 
-  /** Of a server that ended while no master was running, only the record of its start has the address. */
+  /** If a server went down while no master was running, only its start record has its address. */
   async #withAddress(server: Server, node: NodeId, call: Call): Promise<Server> {
     if (server.ip !== '') return server
     const {repository} = this.dependencies

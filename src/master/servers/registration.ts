@@ -122,8 +122,8 @@ export class RegistrationService {
 }
 
 /**
- * An `update_time` larger than the one before, whatever the masters' clocks say, because readers keep the record with
- * the larger one.
+ * Returns a strictly increasing `update_time`, even if the masters' clocks are skewed, because readers keep the record with the
+ * larger one.
  */
 export function laterThan(before: bigint | undefined, clock: Pick<Clock, 'wallMs'>): bigint {
   const now = BigInt(clock.wallMs()) * nanosPerMilli

@@ -1,8 +1,8 @@
 /**
- * What all routers and partition servers are doing. Each keeps its own requests, and a master asks them all.
+ * Lists the requests on all routers and partition servers. Each process tracks its own, and a master queries them all.
  *
- * A process that does not answer is named in `errors`, so that its requests are not taken for absent. A call that a
- * partition server got from a router has the client of the router's request, where that one is listed too.
+ * A process that does not answer is named in `errors`, so that it is not mistaken for idle. A partition server's call is shown with
+ * the client of the router request that caused it, if that request is listed too.
  */
 import type {RequestRates, RequestRecord, ServedBy} from '../../entity/request-record.js'
 import type {Server} from '../../entity/server.js'
@@ -24,7 +24,7 @@ export interface RatesList extends Unheard {
   readonly rates: readonly (RequestRates & ServedBy)[]
 }
 
-/** Who asks, and which processes are to be asked. */
+/** The caller's credentials, and which roles to query. */
 export interface RequestAsker {
   readonly authorization: string | undefined
   /** Both if absent. */

@@ -10,7 +10,7 @@ import {callServer, onEach, reportTimeoutMs} from './partition-servers.js'
 /** A capability that servers must advertise. */
 export type Ability = 'replacesPartitions' | 'dividesRanges' | 'hasSegments'
 
-/** The limit of servers that still run the former engine. */
+/** The limit on vector fields on servers that still run the former engine. */
 const earlierVectorFieldsMax = 5
 
 /** Throws GUARD_FAILED if one of the nodes answers, and lacks the ability. `action` completes "which can not …". */

@@ -1,6 +1,6 @@
 /**
- * Aliases, and how they follow their space. Whoever points an alias at a space also writes the record of that space
- * again. So a renaming or deletion, which compares the record, has seen every alias of the space.
+ * Aliases, and how they follow their space. A transaction that points an alias at a space also rewrites the space's record, which
+ * raises its revision. So a rename or deletion, which compares that revision, has seen every alias of the space.
  */
 import {type Alias, standsFor} from '../../entity/alias.js'
 import type {Db} from '../../entity/db.js'
@@ -58,7 +58,7 @@ export class Aliases {
     )
   }
 
-  /** The part of the transaction that renames a space in which its aliases follow. */
+  /** Returns the conditions and operations that update a space's aliases, for the transaction that renames the space. */
   async renaming(db: Db, space: Space, name: string, call: Call): Promise<AliasChanges> {
     const aliases = await this.#of(db, space, call)
     if (aliases.length <= aliasesAtOnceMax) return changesOf(aliases, {space_name: name})
@@ -100,7 +100,7 @@ export class Aliases {
         const alias = {...wanted, db_name: db.value.name}
         const stored = await repository.alias(alias.name, call)
         check(stored !== null)
-        // A creation needs its record unchanged, and nothing renames or deletes the space before it has ended.
+        // A creation relies on its record staying unchanged, and the space cannot be renamed or deleted until the creation has ended.
         const again = isBeingCreated(space.value) ? [] : [putRecord(space.key, space.value)]
         return {
           transaction: {compare: [unchanged(space), ...asRead(key, stored)], then: [putRecord(key, alias), ...again]},
@@ -121,7 +121,7 @@ function changesOf(aliases: readonly Stored<Alias>[], change: Partial<Alias>): A
   }
 }
 
-/** With Vearch's keys only. */
+/** Omits the keys that Vearch does not have. */
 function shown({space_id: _, ...alias}: Alias): Alias {
   return alias
 }

@@ -1,9 +1,8 @@
 /**
  * Scalar and vector indexes of an existing space.
  *
- * A change is applied to every partition first. Then the space's record is written, on condition that it is as it was
- * read. If either fails, the change is reverted on the partitions. A partition that missed a change reads the record
- * when it opens.
+ * A change is applied to every partition first. Then the space's record is written, by compare-and-swap. If either fails, the
+ * change is reverted on the partitions. A partition that missed a change reads the record when it opens.
  */
 import type {FieldSpec, IndexSpec} from '../../entity/field.js'
 import type {NodeId, PartitionId} from '../../entity/ids.js'

@@ -20,7 +20,7 @@ interface Wanted {
   readonly replica_num: number
 }
 
-/** Throws MASTER_PS_NOT_ENOUGH_SELECT if they are too few. */
+/** Throws MASTER_PS_NOT_ENOUGH_SELECT if fewer eligible servers answer than there are replicas to place. */
 export async function liveCandidates(
   dependencies: Dependencies,
   db: Db,

@@ -9,8 +9,8 @@
  * 3. Wait until the watched view shows a registered leader for every partition.
  * 4. Publish. One transaction enables the space and deletes the claim, on condition that the claim is unchanged.
  *
- * If a step fails or the request's time is up, the space is removed completely (`space-removal.ts`). If the master dies,
- * its claim ends with its lease, and the reconciler of another master removes the space.
+ * If a step fails or the request times out, the space is removed completely (`space-removal.ts`). If the master dies, its claim
+ * ends with its lease, and the reconciler of another master removes the space.
  */
 import {Buffer} from 'node:buffer'
 import type {Db} from '../../entity/db.js'
@@ -39,7 +39,7 @@ import {assignNodes, type LiveCandidates, liveCandidates} from './new-partitions
 import type {AntiAffinity} from './placement.js'
 import {claimValue, type SpaceRemoval} from './space-removal.js'
 
-/** The longest time that a creation may take, however long the client would wait. */
+/** Upper bound on the timeout of a creation, whatever the client's timeout is. */
 const creationMsMax = 600_000
 const slowSearchMsDefault = 1_000
 const uuidBytes = 16
@@ -70,7 +70,7 @@ export class SpaceCreation {
     return this.createPlanned(dbName, planSpace(request), null, call)
   }
 
-  /** Creates a space, with documents if there is a content. It is published when every replica has them. */
+  /** Creates a space, with initial documents if `content` is given. It is published when every replica has them. */
   async createPlanned(dbName: string, plan: SpacePlan, content: SpaceContent | null, call: Call): Promise<Space> {
     const candidates = await this.#liveCandidates(dbName, plan, call)
     const session = content?.session ?? this.session
@@ -125,8 +125,7 @@ export class SpaceCreation {
     const db = await findDb(this.dependencies, dbName, {signal})
     const spaceIds = await nextIds(this.dependencies, 'space', {count: 1, held}, {signal})
     const partitionIds = await nextIds(this.dependencies, 'partition', {count, held}, {signal})
-    // Every other creation changed this record or the sequences, so the view then has the names and the load of all of
-    // them.
+    // Every other creation has changed the db's record or the sequences, so after this wait the view has all their names and their load.
     await view.whenAtLeast(db.modRevision, signal)
     await this.#requireFreeName(db.value, plan.name, {signal})
     const assignment = assignNodes(this.dependencies, db.value, servers, {

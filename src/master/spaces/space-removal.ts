@@ -23,7 +23,7 @@ import type {Claim} from '../session.js'
 import type {Background} from '../tasks/background.js'
 
 interface RemovalOptions {
-  /** How long the replicas stay. */
+  /** The grace period before the replicas are deleted. */
   readonly graceSeconds?: number
   /** As `unused` in `PendingPartition`. */
   readonly isUnused?: boolean
@@ -48,7 +48,7 @@ export class SpaceRemoval {
     private readonly background: Background,
   ) {}
 
-  /** Removes the space if it is as it was read, and does what can be done now. Returns false if the space has changed. */
+  /** Removes the space by compare-and-swap, and deletes the replicas that are reachable now. Returns false if the space has changed. */
   async remove(
     stored: Stored<Space>,
     call: Call,
@@ -74,8 +74,8 @@ export class SpaceRemoval {
   }
 
   /**
-   * The part of a transaction after which these partitions of the space are removed, beside those that an earlier
-   * removal has not finished.
+   * Returns the conditions and operations that add these partitions to the space's removal record, which keeps any that are still
+   * pending from an earlier removal.
    */
   async removalOf(
     {id, uuid = '', db_id, name}: Space,
@@ -195,9 +195,9 @@ export class SpaceRemoval {
     const reachable = pending.flatMap(({partition, nodes, unused: isUnused = false}) =>
       nodes.filter((node) => view.servers.has(node)).map((node) => ({partition, node, isUnused})),
     )
-    // If the record does not say which space it was, each server compares its replica with the record.
+    // If the record has no space uuid, each server checks its replica against the removal record itself.
     const named = uuid === undefined ? {} : {owner: {id, uuid}}
-    // A request in which the space was removed succeeds, also if a server is slow: its replicas can be deleted later.
+    // Uses at most half of the remaining time, so that a slow server does not fail the request: its replicas can be deleted later.
     const timeoutMs = Math.min(deleteTimeoutMs, Math.ceil(call.remainingMs() / 2))
     const outcomes = await onEach(reachable, ({partition: partitionId, node, isUnused}) =>
       callServer(
@@ -212,7 +212,7 @@ export class SpaceRemoval {
     const done = new Set<string>()
     for (const [position, {partition, node}] of reachable.entries()) {
       const outcome = outcomes[position]
-      // The replica of another space proves that the node has none of this one.
+      // If the node's replica belongs to another space, the node has none of this space.
       if (outcome?.ok === true || outcome?.error.errorName === 'PARTITION_EXIST') done.add(replicaKey(partition, node))
       if (outcome?.ok !== true)
         log.warn('master.replica.not-deleted', {space: name, partition, node, error: outcome?.error.message})

@@ -1,7 +1,6 @@
 /**
- * A task that one master at a time does: the master that holds the task's key under its lease. When the lease ends,
- * another master takes over. The writes of the task are conditional all the same; the election only keeps two masters
- * from doing the same work twice.
+ * A task that runs on one master at a time: the one that holds the task's key under its lease. When the lease expires, another
+ * master takes over. The task's writes are still conditional; the election only avoids duplicate work.
  */
 import {absent} from '../../meta/repository.js'
 import type {Call, Dependencies} from '../dependencies.js'
@@ -20,10 +19,7 @@ export class LeaderElectedTask {
     this.key = dependencies.repository.keys.duty(name)
   }
 
-  /**
-   * Whether this master does the task. It takes the task if no master has it. Errors: those of the store and of the
-   * session.
-   */
+  /** Whether this master holds the task. Acquires it if no master does. Errors: those of the store and of the session. */
   async isHeldHere({signal}: Call): Promise<boolean> {
     const {store} = this.dependencies.repository
     const lease = this.session.leaseId

@@ -3,7 +3,7 @@ import {CodedError} from '../../errors/coded-error.js'
 import type {ErrorName} from '../../errors/codes.js'
 import type {Call, Dependencies} from '../dependencies.js'
 
-/** Within this time a server that was restarted is back, or another one leads. */
+/** The retry timeout: long enough for a server to restart, or for another one to become leader. */
 const patienceMs = 600_000
 const pauses = {firstMs: 500, mostMs: 10_000}
 /** These are not marked as retryable, but a server that stops or starts causes them too. */

@@ -1,4 +1,4 @@
-/** Repeats a round of a master's work until it is stopped: after a pause, or as soon as the metadata changes in a way that matters. */
+/** Runs a master's work in rounds until it is stopped. The next round begins after a pause, or earlier on a relevant metadata change. */
 import {toCodedError} from '../../errors/coded-error.js'
 import type {ViewChange} from '../../meta/live-view.js'
 import {type Call, type Dependencies, ownCall} from '../dependencies.js'
@@ -17,7 +17,6 @@ export interface RoundsOptions<Result> {
   /** Gets every change of the metadata, and returns whether it ends the pause. */
   readonly notice: (changes: readonly ViewChange[]) => boolean
   readonly round: (call: Call) => Promise<Result>
-  /** Logs why a round failed. */
   readonly onFailure: (error: string) => void
   /** The pause after a round with this result; null if it failed. */
   readonly pause: (result: Result | null) => Pause
