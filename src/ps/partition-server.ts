@@ -96,7 +96,7 @@ export interface StartStep {
   readonly name: string
   readonly ms: number
   readonly detail: string
-  /** What the operator may have to do, although the start goes on. */
+  /** A hint for the operator about a problem that does not stop the start. */
   readonly warning?: Sentence
 }
 
@@ -113,7 +113,7 @@ const drainMs = 3_000
 const leadershipTransferMs = 2_000
 /** Timeout for reading the transfer rate of a checkpoint. */
 const rateTimeoutMs = 5_000
-/** How long a start waits for logs to be applied: for all partitions together, and at least for each one. */
+/** How long a start waits for log replay: in total for all partitions, and at least for each one. */
 const replayWaitMs = {all: 3_000, each: 500}
 /** Queue limit, larger than the number of partitions that a server may have. */
 const waitingMax = 10_000
@@ -368,7 +368,7 @@ export class PartitionServer {
       throw await withAdvice(thrown, env.disk, {directories, node: nodeId, registration})
     })
     this.#log = sharedLog
-    // A stop that came meanwhile has found no log to close.
+    // A concurrent `stop` found no log to close, so close it here.
     if (this.#stopping.signal.aborted) await sharedLog.close()
     const servesAtMs = env.clock.nowMs() + replayWaitMs.all
     const partitions = new Partitions({
@@ -475,7 +475,7 @@ export class PartitionServer {
       private: config.ps.private,
       version,
     }
-    // If this fails, whoever takes an id still asks this server.
+    // A failure is harmless, because whoever allocates an id also asks this server.
     await raiseSequences(repository, partitions.highestIds(), this.#stopping.signal).then(
       (raised) => raised.length > 0 && env.log.warn('ps.sequences.raised', {sequences: raised}),
       (thrown: unknown) => env.log.warn('ps.sequences.unchecked', {error: toCodedError(thrown).message}),

@@ -45,14 +45,14 @@ import {OwnFiles} from './server/own-files.js'
 import {isOutOfResources} from './server/resources.js'
 
 const tickMs = 1_000
-/** How often in a tick a partition that is being loaded is checked for a pause in writing. */
+/** How many times per tick a partition under bulk load is checked for a pause in writes. */
 const looksPerTick = 20
 /** Vearch measures every minute. A measurement costs microseconds, and a disk can fill up within a minute. */
 const measureMs = 5_000
 const checkWaitMs = 200
 /** How often old data is removed from quarantine. */
 const expiryMs = 3_600_000
-/** Limits on the automatic work of one node that runs at once. Long builds must not keep checkpoints waiting. */
+/** Limits on the concurrent background work of a node. They are separate, so that long builds do not starve checkpoints. */
 const runningMax = {checkpoints: 4, builds: 2}
 
 export interface Orphan {
@@ -123,7 +123,7 @@ export class Partitions {
     this.#loop = this.#tickUntilStopped()
   }
 
-  /** Transfers the leadership of every partition that has other voters, within the signal's time. */
+  /** Transfers the leadership of every partition that has other voters, until the signal is aborted. */
   async stepDown(signal: AbortSignal): Promise<void> {
     await Promise.all(this.opened().map((partition) => partition.stepDown(signal).catch(() => {})))
   }
@@ -157,7 +157,7 @@ export class Partitions {
     return this.#orphans
   }
 
-  /** A file of the server's log that somebody has deleted; null if it is whole. */
+  /** A deleted file of the server's WAL; null if none is missing. */
   get deletedFile(): string | null {
     return this.#ownFiles.deleted
   }
@@ -207,7 +207,7 @@ export class Partitions {
     return this.#add(request.partitionId, request.space, (lifecycle) => lifecycle.join(request))
   }
 
-  /** As `PartitionReplica.changeMembers`, also on a full disk: this is how replicas leave it. */
+  /** Like `PartitionReplica.changeMembers`, but also works on a full disk, because replicas are moved off it by membership changes. */
   async changeMembers({partitionId: id, owner, from, changes}: PsRequest<'changeMembers'>): Promise<void> {
     await this.#reserve.release().catch(() => {})
     await this.get(id, owner).changeMembers(from, changes)
@@ -231,22 +231,22 @@ export class Partitions {
   }
 
   /**
-   * Opens a partition without what its log has lost, if `accept` is set; returns what that is. Errors: GUARD_FAILED if
+   * Returns what the partition's log has lost and, if `accept` is set, opens the partition without it. Errors: GUARD_FAILED if
    * nothing is lost or several other servers have the partition.
    */
   async salvage(id: PartitionId, accept: boolean, owner?: SpaceIdentity): Promise<LogLoss> {
-    // This is refused before it could interrupt a restore from another replica.
+    // Checked outside the partition's turn, so that a refused request does not cancel a restore from another replica.
     const loss = await (this.#lifecycles.get(id) ?? this.#newLifecycle(id)).logLoss()
     if (!accept) return loss
     return this.#asOwner(id, owner, (lifecycle) => lifecycle.salvage())
   }
 
-  /** As the call of this name; returns the number of documents. */
+  /** Implements the rpc `beginAnew`; returns the number of documents. */
   beginAnew(request: PsRequest<'beginAnew'>): Promise<number> {
     return this.#add(request.partitionId, request.space, (lifecycle) => lifecycle.beginAnew(request))
   }
 
-  /** As the call of this name; returns the number of documents. */
+  /** Implements the rpc `leadAlone`; returns the number of documents. */
   leadAlone({partitionId: id, space}: PsRequest<'leadAlone'>): Promise<number> {
     return this.#asOwner(id, space, (lifecycle) => lifecycle.leadAlone(space))
   }
@@ -289,7 +289,7 @@ export class Partitions {
     return diskUsage(env.disk, config.global.data, (id) => sharedLog.group(id).bytes)
   }
 
-  /** As the call `deletePartition`. */
+  /** Implements the rpc `deletePartition`. */
   remove(request: PsRequest<'deletePartition'>): Promise<void> {
     return this.#inTurn(request.partitionId, (lifecycle) =>
       removeReplica(this.host, lifecycle, request).finally(() => this.#forgetEmpty(lifecycle)),
@@ -338,7 +338,7 @@ export class Partitions {
     }
   }
 
-  /** Looks for deleted files before an operator is answered, without waiting long for the disk. */
+  /** Checks for deleted files before a report to an operator, and waits at most `checkWaitMs` for the disk. */
   async checkFiles(): Promise<void> {
     await Promise.race([this.#checkDisk(), this.host.env.clock.sleep(checkWaitMs)])
   }
@@ -370,13 +370,13 @@ export class Partitions {
     }
   }
 
-  /** Runs beside the loop, because a disk may have thousands of partitions, or may hang. */
+  /** Runs concurrently with the tick loop, because a disk may have thousands of partitions, or may hang. */
   #checkDisk(): Promise<void> {
     const check = async () => {
       await this.#ownFiles.check()
       for (const partition of this.opened()) await partition.checkFiles(this.deletedFile)
       await this.#removeExpired()
-      // The change may be the one by which a replica leaves this server.
+      // The blocked membership change may be the one that moves a replica off this server.
       if (this.opened().some(({isHoldingChange}) => isHoldingChange)) await this.#reserve.release()
       else await this.#reserve.keep()
       if (this.opened().some(({isHoldingVote}) => isHoldingVote)) await this.#voteReserve.release()

@@ -1,7 +1,7 @@
 /**
- * How large the documents of a replica are expected to be, so that a read can ask the engine for few enough of them at
- * once: an engine tells their size only by returning them. The estimate begins with a cautious guess from the schema,
- * rises at once to the largest document of a read, and falls in steps.
+ * Estimates the size of a replica's documents, so that a read can limit how many it requests from the engine at once; the size is
+ * known only after they are read. The estimate starts with a conservative guess from the schema, rises at once to the largest
+ * document of a read, and decays in steps.
  */
 import type {Projection} from '../../engine/engine.js'
 import type {Document} from '../../entity/document.js'
@@ -33,7 +33,7 @@ export class DocumentSizes {
     return Math.max(1, Math.min(countMax, Math.floor(readBytesMax / this.expectedBytes(projection))))
   }
 
-  /** Returns the size of each document, and learns from them. */
+  /** Returns the size of each document, and updates the estimate. */
   measure(projection: Projection, documents: readonly Document[]): readonly number[] {
     const sizes = documents.map(documentBytes)
     if (sizes.length === 0) return sizes

@@ -8,13 +8,13 @@ import type {Clock} from '../../env/clock.js'
 import type {CodedError} from '../../errors/coded-error.js'
 import type {ErrorName} from '../../errors/codes.js'
 
-/** Calls must fail for this long, and the last one at most this long ago. */
+/** A streak is reported once it has lasted this long, and until its last failure is this old. */
 const windowMs = 10_000
 const countMin = 3
-/** A client that waits for less than this says nothing about the server. */
+/** Timeouts shorter than this are not blamed on the server. */
 const patienceMsMin = 200
 
-/** These errors do not count, because the replica reports the state behind them itself. */
+/** These errors do not count, because the replica already reports the states that cause them. */
 const ofStates: ReadonlySet<ErrorName> = new Set([
   'PARTITION_NOT_LEADER',
   'PARTITION_NO_LEADER',
@@ -79,7 +79,7 @@ function goesOn({unended, lastAtMs}: Streak, atMs: number): boolean {
   return unended > 0 || atMs - lastAtMs <= windowMs
 }
 
-/** Client errors are not retryable. */
+/** Whether the server is to blame for the error. Client errors are not retryable, so they do not count. */
 function isOfServer({errorName, retryable}: CodedError, tookMs: number): boolean {
   if (errorName === 'TIMEOUT') return tookMs >= patienceMsMin
   return errorName === 'INTERNAL_ERROR' || (retryable && !ofStates.has(errorName))

@@ -37,11 +37,11 @@ import {DocumentSizes} from './document-sizes.js'
 /** An engine fetches documents on the event loop, so they are fetched a few at a time. */
 const fetchChunk = 64
 const fetchChunkWithVectors = 32
-/** Documents of one read of a scroll or a query, between which other work can run and the size of the answer is checked. */
+/** Limits on the documents in one engine read of a scroll or a query. Between reads, other work runs and the answer's size is checked. */
 const pageChunk = 1_000
 const pageChunkWithVectors = 200
 const pageChunkOfIds = 10_000
-/** The hits of a search are measured before they are read only if they are expected to have more bytes than this. */
+/** A search measures its hits in a first pass only if their expected size exceeds this. */
 const measuredBytesMin = 16 * 1024 * 1024
 /** Limit on the hits per query that one search may request, offset included. */
 const {max: hitsMax} = limits.hits
@@ -65,7 +65,7 @@ export class PartitionReads {
   constructor(
     private readonly state: PartitionStateMachine,
     private readonly clock: Pick<Clock, 'soon'>,
-    /** Who waits for the answers, and the reads of all callers; both null for the latter. */
+    /** `caller` waits for the answers, and `every` is the instance that all callers share. Both are null in that shared instance. */
     private readonly caller: Caller | null = null,
     private readonly every: PartitionReads | null = null,
   ) {
@@ -73,7 +73,7 @@ export class PartitionReads {
     this.#sizes = every === null ? new DocumentSizes(() => state.space) : every.#sizes
   }
 
-  /** The same reads, which are cancelled when the caller disconnects. */
+  /** Returns a view of these reads that is cancelled when the caller disconnects. */
   of(caller: Caller): PartitionReads {
     return new PartitionReads(this.state, this.clock, caller, this)
   }

@@ -16,7 +16,7 @@ import type {ReplicaSettings} from '../replica/replica-settings.js'
 import {type Command, encodeCommand} from '../state/command.js'
 import type {CommandResult} from '../state/partition-state-machine.js'
 
-/** The interface of a replica for its components. */
+/** The access to a replica that its components need. */
 export interface ReplicaAccess {
   readonly id: PartitionId
   readonly env: Env
@@ -40,7 +40,7 @@ export class PartitionWrites {
    * PARTITION_RESOURCE_EXHAUSTED before the disk is full; those of the replica.
    */
   async upsert(documents: Uint8Array): Promise<readonly ItemResult[]> {
-    // Without a pause here, requests reach the log in the order in which they came.
+    // No await unless a measurement is due, so that requests reach the log in arrival order.
     if (this.parts.settings.mustMeasure(documents.length)) await this.parts.settings.measureDisk()
     this.#assertRoom()
     const {state, replica} = this.parts.opened()
@@ -76,7 +76,7 @@ export class PartitionWrites {
   ): Promise<{deleted: readonly string[]; more: boolean}> {
     this.parts.assertLeader()
     const {state, reads, replica} = this.parts.opened()
-    // While the log is applied after a start, the filter would meet old versions of the documents.
+    // During the log replay after a start, the filter would match stale versions of the documents.
     if (!replica.hasCaughtUp) await replica.readBarrier()
     if (!state.takesWrites) throw replacedError(this.parts.id)
     const found = await reads.query({
@@ -103,11 +103,11 @@ export class PartitionWrites {
     return this.parts.opened().state.transfer.role
   }
 
-  /** Errors: GUARD_FAILED if these documents come too late, or the partition does not take the place of others. */
+  /** Errors: GUARD_FAILED if this copy is stale, or if the partition is not the target of a repartitioning. */
   async takeDocuments({source, since, until, documents, gone}: PsRequest<'takeDocuments'>): Promise<void> {
     if (this.parts.settings.mustMeasure(documents.length)) await this.parts.settings.measureDisk()
     this.#assertRoom()
-    // Everything in the log must stay readable.
+    // Validates the batch before it is proposed: every entry in the log must be decodable.
     decodeDocuments(documents)
     const result = await this.#propose({kind: 'take', source, since, until, documents, gone})
     if (result.kind !== 'refused') return
@@ -138,8 +138,9 @@ export class PartitionWrites {
   }
 
   /**
-   * While the engine waits for disk space, the log would still accept writes, and never answer them. An engine whose files were
-   * deleted can be read until it has to open a new one, so a write could end what may be the last copy.
+   * Refuses writes that could not be applied. While the engine waits for disk space, the log would still accept writes, and they
+   * would never be answered. An engine whose files were deleted stays readable until it has to open a new file, so a write could
+   * destroy what may be the last copy.
    */
   #assertApplying(): void {
     const deleted = this.parts.deletedFile()

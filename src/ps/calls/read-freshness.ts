@@ -34,11 +34,14 @@ export class ReadFreshness {
         retryable: true,
       })
     }
-    // Everything that another replica has shown to a client is committed, so the current leader has it.
+    // Whatever another replica has returned to a client is committed, so the current leader has it.
     if (state.appliedIndex < atLeast) await replica.readBarrier()
   }
 
-  /** Without a leader, no other replica has newer data for certain. To be called at least once a second. */
+  /**
+   * Without a leader, a replica does not count as stalled, because no other one is known to have newer data. Call at least once a
+   * second.
+   */
   isStalled({replica, state}: ReadReplica): boolean {
     const progress = {index: state.appliedIndex, lag: replica.lag}
     return this.#progress.isStalled(progress, this.host.env.clock.nowMs()) && replica.leadership.leader !== null

@@ -1,4 +1,4 @@
-/** Measures how a partition finds the hits of searches, for its metrics and for a client that asks with `explain`. */
+/** Records how a partition executes searches, for its metrics and for clients that ask with `explain`. */
 import {SearchNotes} from '../../engine/search-notes.js'
 import type {Filter} from '../../entity/document.js'
 import type {NodeId} from '../../entity/ids.js'

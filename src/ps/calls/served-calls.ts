@@ -1,6 +1,6 @@
 /**
- * What all calls to this server have in common: they are refused while it stops, each is counted until it has ended, its
- * caller gets an answer at the deadline at the latest, and operators can see and cancel those of clients.
+ * Wraps all calls to this server: they are refused during shutdown, counted while in flight, and answered by their deadline at the
+ * latest. Operators can list and cancel the calls of clients.
  */
 import type {DbId, NodeId, PartitionId} from '../../entity/ids.js'
 import type {PartitionInfo} from '../../entity/report.js'
@@ -40,7 +40,7 @@ export interface CallParts {
 }
 
 export class ServedCalls {
-  /** The calls for documents that run, and the slow ones. */
+  /** The running and the slow document calls. */
   readonly requests: RequestLog
   readonly #failures: CallFailures
   #running = 0
@@ -100,7 +100,7 @@ export class ServedCalls {
       } catch (thrown) {
         if (work !== null && cancelled === null)
           this.#failures.failed({partition, call, work, startedAtMs: running.startedAtMs, error: toCodedError(thrown)})
-        // A caller's disconnect is the cause, and the timeout only its effect.
+        // If the caller has disconnected, record that as the cause; the timeout is only its effect.
         running.failure = toCodedError(signal.aborted ? signal.reason : thrown).message
         running.end(true)
         throw cancelled ?? thrown
@@ -115,7 +115,7 @@ export class ServedCalls {
     return async (request, {signal}) => this.#run(method, signal, () => task(request, platformSignalOf(signal)))
   }
 
-  /** Adds how many calls the replica gets, and which of them fail. */
+  /** Adds the replica's request rates and its failing calls. */
   withCalls(info: PartitionInfo): PartitionInfo {
     const [requests, failing] = [this.requests.ratesOf(info.pid), this.#failures.of(info.pid)]
     return {

@@ -33,7 +33,7 @@ import {type CallParts, ServedCalls} from './served-calls.js'
 
 /** The queue length for each slot of a pool. */
 const waitingPerRunning = 16
-/** The most partitions that are backed up or restored at once; each has a few blocks of its files in memory. */
+/** Limit on concurrent partition backups and restores; each holds a few blocks of its files in memory. */
 const backupsMax = 2
 const backupsWaitingMax = 10_000
 /** Searches and scrolls for at least this many documents use the pool for slow searches. */

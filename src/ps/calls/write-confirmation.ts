@@ -4,8 +4,9 @@ import type {RaftReport} from '../../raft/status.js'
 import {LogProgress} from '../replica/log-progress.js'
 
 /**
- * Detects that a leader's log grows without a quorum storing it, because their disks are full or do not respond. Further
- * writes would wait until their clients give up, and what they add would have to be stored before anything else.
+ * Detects that a leader's log grows while its commit index does not, because no quorum persists the entries: their disks are full
+ * or unresponsive. Further writes would wait until their clients time out, and would add to the backlog that must be persisted
+ * first.
  */
 export class WriteConfirmation {
   readonly #progress = new LogProgress()
@@ -20,7 +21,7 @@ export class WriteConfirmation {
     this.#missing = isStalled ? missing.map(({node}) => node) : []
   }
 
-  /** The nodes whose replicas store nothing new, if that keeps writes from being confirmed. */
+  /** The voters that have persisted nothing beyond the commit index, while that index is stalled; otherwise none. */
   get missing(): readonly NodeId[] {
     return this.#missing
   }

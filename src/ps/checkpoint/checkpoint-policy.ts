@@ -1,8 +1,8 @@
 /**
  * A pure policy for when a partition takes a checkpoint, and when one keeps too much on disk.
  *
- * A checkpoint writes only what the engine has in memory, whatever the size of the partition. So its time is set by the
- * replay that it saves, which should take seconds.
+ * A checkpoint writes only what the engine has in memory, whatever the size of the partition. So checkpoints are scheduled to bound
+ * the log replay after a restart, which should take seconds.
  */
 import type {FileSummary} from '../../env/files/file-summary.js'
 
@@ -32,7 +32,7 @@ export function checkpointReason(figures: CheckpointFigures): CheckpointReason |
 const obsoleteBytesMin = 64 * 1024
 const obsoleteShareMax = 0.03
 
-/** Whether the files that only a checkpoint keeps on disk, after the engine has merged them away, are worth freeing. */
+/** Whether it is worth freeing the files that the engine has merged away, and that only a checkpoint still keeps on disk. */
 export function isWorthFreeing(obsolete: readonly FileSummary[], engineBytes: number): boolean {
   const bytes = obsolete.reduce((sum, file) => sum + file.bytes, 0)
   return bytes > Math.max(obsoleteBytesMin, engineBytes * obsoleteShareMax)

@@ -4,8 +4,8 @@
  *
  * - A file that the receiver has already, in a checkpoint or from an interrupted transfer, is linked instead of fetched.
  * - Every file is read and compared with the checksum that it had when it was written, wherever it came from.
- * - A file may be linked as soon as it has its name, so it is fetched as `<name>.<size>-<checksum>.part`. An interrupted
- *   transfer continues such a part only for the same content: two servers have different files of one name.
+ * - A file may be linked as soon as it has its name, so it is fetched as `<name>.<size>-<checksum>.part`. An interrupted transfer
+ *   resumes such a part only for the same content, because a name can mean different files on two servers.
  */
 import {dirname, join, normalize, relative} from 'node:path'
 import {crc32} from 'node:zlib'
@@ -20,10 +20,10 @@ import {type Checkpoints, engineDirectoryOf} from './checkpoints.js'
 import type {TokenBucket} from './token-bucket.js'
 
 const pieceBytes = 1024 * 1024
-/** A slow transfer uses small pieces, so that its rate is even, but none smaller than this. */
+/** A throttled transfer uses smaller pieces to keep its rate even, but none smaller than this. */
 const slowPieceBytesMin = 4 * 1024
 const callTimeoutMs = 30_000
-/** The server may have to read a large file before it lists them, and one of an earlier version reads all. */
+/** The sender may have to read a large file before it lists its files; a sender of an earlier version reads all of them. */
 const listingTimeoutMs = 300_000
 
 type TransferEnv = Pick<Env, 'disk' | 'failpoints'>
@@ -165,7 +165,7 @@ async function fetchFile(
       const request = {partitionId, index, path, offset, length: Math.min(pieceMax, bytes - offset)}
       await rate?.take(request.length, signal)
       const piece = await rpc.call(from, 'checkpointBytes', request, {timeoutMs: callTimeoutMs, signal})
-      // The file is shorter than it should be, which the caller finds out.
+      // The source file is too short, which the caller's integrity check detects.
       if (piece.bytes.length === 0) return
       if (crc32(piece.bytes) !== piece.crc) {
         throw new CodedError('DATA_CORRUPT', `${path} was damaged during the transfer, at offset ${offset}`, {

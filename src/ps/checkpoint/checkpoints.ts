@@ -5,7 +5,7 @@
  *     checkpoints/<applied index>/engine/      the engine's files; absent if the engine was empty (index 0)
  *     checkpoints/unfinished/                  the checkpoint that is being written
  *     checkpoints/<applied index>.incoming/    one that is being fetched from another server
- *     checkpoints/<applied index>.replaced/    one whose place another of the same index has taken
+ *     checkpoints/<applied index>.replaced/    one that was replaced by another of the same index
  *     checkpoints/<applied index>.broken/      one that did not open
  *
  * - A checkpoint is complete and durable once it has its final name.
@@ -123,15 +123,15 @@ export class Checkpoints {
       })
       return content
     } catch (thrown) {
-      // What is left would keep a full disk full. The next attempt removes it as well.
+      // Leftover files would keep a full disk full. If this removal fails, the next attempt repeats it.
       await disk.remove(unfinished).catch(() => {})
       throw thrown
     }
   }
 
   /**
-   * Puts back the newest checkpoint if a crash came while another one of the same index was taking its place. It may be the
-   * only one. No checkpoint may be under way.
+   * Restores the newest checkpoint if a crash interrupted its replacement by another of the same index; it may be the only one.
+   * Must not run while a checkpoint is being written.
    */
   async recover(): Promise<void> {
     const names = await this.disk.list(this.directory)
@@ -152,13 +152,16 @@ export class Checkpoints {
     return join(this.directory, `${appliedIndex}.incoming`)
   }
 
-  /** Returns the directories that may have files of a checkpoint that is to be fetched: also earlier, unfinished transfers. */
+  /** Returns the directories whose files a transfer may reuse, including those of earlier, unfinished transfers. */
   async lenders(): Promise<string[]> {
     const names = (await this.disk.list(this.directory)).filter((name) => /^\d+(?:\.incoming|\.broken)?$/.test(name))
     return names.map((name) => join(this.directory, name))
   }
 
-  /** Makes a fetched checkpoint durable. After a failure its files may be lost, so no later transfer must find them. */
+  /**
+   * Fsyncs a fetched checkpoint. After a failed fsync its data may be lost, so all incoming files are removed and no later transfer
+   * reuses them.
+   */
   async syncIncoming(appliedIndex: number): Promise<void> {
     try {
       await this.#sync(this.incoming(appliedIndex))

@@ -1,4 +1,4 @@
-/** A pure policy for which part of a partition's log its server may remove. */
+/** A pure policy for log compaction: which prefix of a partition's log its server may truncate. */
 
 export interface LogFigures {
   readonly firstIndex: number
@@ -10,8 +10,8 @@ export interface LogFigures {
   /** Whether a checkpoint is being sent to another member, which will need the entries after it. */
   readonly isSending: boolean
   /**
-   * Whether the group keeps more of the node's log on disk than it may. Members that still need the removed entries
-   * then get a checkpoint.
+   * Whether the group pins more of the node's shared WAL than it may. Members that still need the truncated entries then get a
+   * checkpoint.
    */
   readonly isPinning: boolean
   /** The setting `ps.raft_retain_logs`: the number of entries that are kept for members that are slightly behind. */

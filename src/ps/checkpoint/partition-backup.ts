@@ -2,9 +2,9 @@
  * Backs up the state of a partition and restores it. The files of a checkpoint go to the storage and come from there;
  * the log is not part of a backup.
  *
- * Every replica of a restored partition begins with the same files, as the state after entry 1 of a log that has only
- * later entries. A replica that joins the group afterwards therefore gets a checkpoint, as it must: a log from entry 1
- * on would give it an empty engine.
+ * Every replica of a restored partition begins with the same files, as a snapshot at index 1, and with a log that is compacted up
+ * to there. A replica that joins the group afterwards therefore gets a checkpoint, as it must: a log from entry 1 on would give it
+ * an empty engine.
  */
 import {blocksIn, encodeStoredPartition, readStoredPartition} from '../../backup/backup-catalogue.js'
 import {openObjectStore} from '../../backup/object-store.js'
@@ -20,7 +20,7 @@ import type {TokenBucket} from './token-bucket.js'
 
 type BackupEnv = Pick<Env, 'disk' | 'clock' | 'random'>
 
-/** The position in the log of a state that came from a backup. */
+/** The log index and term assigned to a state that is restored from a backup. */
 const restoredEntry = {index: 1, term: 1} as const
 
 /** The rate limit and the progress of a backup. */
@@ -67,7 +67,7 @@ export async function storeCheckpoint(
   return {...summary, state: await blocks.write(encodeStoredPartition(state), {signal, isFull})}
 }
 
-/** What a new replica begins with. */
+/** The initial state of a new replica. */
 export interface FirstState {
   readonly appliedIndex: number
   readonly term: number
@@ -114,7 +114,7 @@ export async function stateFrom(
   }
 }
 
-/** Begins the log of a new replica after its first state. */
+/** Initialises the log of a new replica so that it continues after the initial state. */
 export async function beginLog(log: GroupLog, {appliedIndex, term}: FirstState): Promise<void> {
   if (appliedIndex === 0) return
   await Promise.all([log.restart(appliedIndex, term), log.saveHardState({term, vote: 0, commit: appliedIndex})])

@@ -1,7 +1,7 @@
 /**
- * Takes the checkpoints of an open partition, one at a time, and frees the disk space and the log that they make needless.
+ * Takes the checkpoints of an open partition, one at a time, and frees the files and log entries that they make obsolete.
  *
- * - Applying pauses only for the instant in which the engine is told to take its image. Builds go on meanwhile.
+ * - Applying pauses only for the instant in which the engine is told to take its image. Index builds continue meanwhile.
  * - While documents are written, each checkpoint displaces an older one. On an idle partition nothing would, so a checkpoint that keeps
  *   segments which the engine has merged away is replaced or removed after `restMs`.
  * - If an fsync of the engine's files fails, the kernel has dropped their dirty pages, and a second fsync would succeed without
@@ -38,7 +38,7 @@ export interface CheckpointingParts {
   readonly checkpointed: (appliedIndex: number, appliedState: AppliedState) => void
   /** Called when a checkpoint must not be sent to anybody any more. */
   readonly withdrawn: (appliedIndex: number) => void
-  /** Whether `release` would remove a part of the log. */
+  /** Whether `release` would truncate any of the log. */
   readonly isReleasable: (checkpointedIndex: number) => boolean
   /**
    * This replica no longer needs the log up to this index. If it pins old segments of the log, all of that should be
@@ -57,7 +57,7 @@ export class PartitionCheckpointing {
   readonly #upkeep: Upkeep
   /** The state of the newest checkpoint. Commands that were replayed since then count as changes. */
   #last: {readonly index: number; readonly bytes: number; readonly documents: number; readonly atMs: number}
-  /** The latest change of the documents or of the engine's files, and when to look for what can be freed after it. */
+  /** The latest change to the documents or the engine's files, and when the next cleanup is due. */
   #rest = {changedIndex: -1, engineBytes: -1, sinceMs: 0, tidyAtMs: 0}
   #repairing: Promise<void> | null = null
   #isClosed = false
@@ -67,7 +67,7 @@ export class PartitionCheckpointing {
     this.#last = {index: parts.checkpointedIndex, bytes: 0, documents: 0, atMs: parts.env.clock.nowMs()}
   }
 
-  /** Begins what is due and returns its completion, or null. `isPinning`: the partition keeps old segments of the log on disk. */
+  /** Starts any work that is due and returns its promise, or null. `isPinning`: the partition pins old WAL segments on disk. */
   tick(isPinning: boolean): Promise<void> | null {
     return this.#upkeep.begin(() => this.#due(isPinning))
   }
@@ -85,8 +85,8 @@ export class PartitionCheckpointing {
   }
 
   /**
-   * Puts a new checkpoint in the place of a damaged one. If the engine shares the damaged file, that is not possible: the
-   * replica then fails, and all checkpoints stay as they are. Never rejects.
+   * Replaces a damaged checkpoint by a new one. That is impossible if the engine shares the damaged file: the replica then fails,
+   * and all checkpoints stay as they are. Never rejects.
    */
   repair(damaged: Checkpoint, error: CodedError): Promise<void> {
     const {state, checkpoints, withdrawn, events} = this.parts
@@ -113,7 +113,7 @@ export class PartitionCheckpointing {
     await this.#turns.run(() => Promise.resolve())
   }
 
-  /** After `close`: leaves a checkpoint that has everything applied, on whatever room the disk has. Returns its index. */
+  /** Call after `close`. Ensures that a checkpoint covers all applied entries, without checking for free disk space. Returns its index. */
   async checkpointLast(): Promise<number> {
     const {state, checkpoints} = this.parts
     const [newest] = await checkpoints.list()
@@ -158,9 +158,8 @@ export class PartitionCheckpointing {
   }
 
   /**
-   * Releases the whole log that the newest checkpoint covers, and removes the older checkpoint, which is useless
-   * without the log after it. The risk is that one damaged image costs this replica; a full disk, however, stops every
-   * partition of the node.
+   * Truncates the whole log that the newest checkpoint covers, and removes the older checkpoint, which is useless without the log
+   * after it. The risk is that one damaged image costs this replica; a full disk, however, stops every partition of the node.
    */
   async #unpin(): Promise<void> {
     await this.#assertRoom()
@@ -235,7 +234,7 @@ export class PartitionCheckpointing {
     const {log, release} = this.parts
     const wasLogComplete = log.firstIndex === 1
     await release(await this.#prune(count), isPinning)
-    // The empty checkpoint is of no use any more.
+    // Once the log is compacted, the empty checkpoint can no longer be replayed from.
     if (wasLogComplete && log.firstIndex > 1) await this.#prune(count)
   }
 
@@ -244,7 +243,7 @@ export class PartitionCheckpointing {
     return checkpoints.prune({newest: this.#last.index, count, isLogComplete: log.firstIndex === 1})
   }
 
-  /** The engine writes the documents that it has in memory. */
+  /** Checks for enough disk space to flush the documents that the engine has in memory. */
   #assertRoom(): Promise<void> {
     const {state, checkpoints} = this.parts
     return checkpoints.assertRoom(Math.min(replayBytesMax, state.appliedBytes - this.#last.bytes))

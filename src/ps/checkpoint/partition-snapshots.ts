@@ -1,5 +1,5 @@
 /**
- * Transfers a partition's state as a whole for raft: the member that needs it fetches the newest checkpoint.
+ * Raft snapshots of a partition: the member that needs one fetches the newest checkpoint.
  *
  * A received state does not replace the open one directly. It becomes the newest checkpoint, the log continues after
  * it, and the partition is opened again from there.

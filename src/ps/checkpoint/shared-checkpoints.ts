@@ -1,4 +1,4 @@
-/** The readers of a partition's checkpoints: servers that need a state, backups, and the scrubber. Each reports the damage that it meets. */
+/** The readers of a partition's checkpoints: servers that need a snapshot, backups, and the scrubber. Each reports any damage it finds. */
 import type {PartitionSummary} from '../../entity/backup.js'
 import {assertUnchanged, filesMissingFrom, type ReadPace} from '../../env/files/file-summary.js'
 import {isDamage} from '../../env/files/sealed-file.js'
@@ -11,7 +11,7 @@ import {storeCheckpoint} from './partition-backup.js'
 import type {TokenBucket} from './token-bucket.js'
 
 const applyPollMs = 20
-/** A checkpoint stays for this long after another server has read a piece of it, although newer ones are taken. */
+/** A checkpoint stays pinned for this long after another server has read a piece of it, even if newer ones are taken. */
 const loanMs = 10_000
 
 interface SharedPartition extends ReplicaAccess {
@@ -19,7 +19,7 @@ interface SharedPartition extends ReplicaAccess {
 }
 
 export class SharedCheckpoints {
-  /** What the storage has of the backup that is under way; null if there is none. */
+  /** The bytes stored so far by the running backup; null if there is none. */
   #backedUpBytes: number | null = null
   /** The checkpoints that other servers are fetching. */
   #loans: {readonly index: number; readonly release: () => void; untilMs: number}[] = []
@@ -84,7 +84,7 @@ export class SharedCheckpoints {
     }
     return this.#read(index, store)
       .catch((thrown: unknown) => {
-        // A new checkpoint takes the place of a damaged one.
+        // The damaged checkpoint is being replaced, so a retry can succeed.
         throw isDamage(thrown)
           ? new CodedError('DATA_CORRUPT', toCodedError(thrown).detail, {retryable: true, cause: thrown})
           : thrown
@@ -122,8 +122,8 @@ export class SharedCheckpoints {
   }
 
   /**
-   * Compares the files of the newest checkpoint with their checksums, as far as they are still in use when their turn
-   * comes. Errors: DATA_CORRUPT; the checkpoint is then replaced.
+   * Verifies the checksums of the newest checkpoint's files, and skips those that have become obsolete meanwhile. Errors:
+   * DATA_CORRUPT; the checkpoint is then replaced.
    */
   async scrub(pace: ReadPace): Promise<void> {
     const {env, checkpoints, opened} = this.parts

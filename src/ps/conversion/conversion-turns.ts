@@ -1,4 +1,4 @@
-/** Shares a server's time and disks among the conversions of its partitions. */
+/** Limits the concurrency and the disk usage of a server's conversions. */
 import {conversionBytes, conversionsMax, type OldEngine} from '../../conversion/old-engine.js'
 import type {Clock} from '../../env/clock.js'
 import {bytesBelow, type Disk} from '../../env/disk.js'
@@ -14,7 +14,7 @@ const pollMs = 1_000
 
 export class ConversionTurns {
   readonly #pool = new Pool('conversions', {running: conversionsMax, waiting: waitingMax})
-  /** What the running conversions may write. */
+  /** The disk space reserved for the running conversions. */
   #claimedBytes = 0
 
   constructor(
@@ -46,7 +46,7 @@ export class ConversionTurns {
     }, signal)
   }
 
-  /** Waits while the room that is missing may be that of other conversions, which give it back. */
+  /** Reserves disk space. If there is too little, waits while other conversions hold reservations, which they will release. */
   async #claimRoom(files: PartitionFiles, state: FoundState, signal: AbortSignal): Promise<number> {
     const bytes = await bytesFor(files.disk, state)
     for (;;) {

@@ -7,7 +7,7 @@
  *     4. clear     remove the old states
  *
  * - Until step 3 nothing but `converting/` is written, so an earlier version can go on with the partition.
- * - A state that proves damaged is passed over for the next older one, and is set aside only when that is converted.
+ * - A state that proves damaged is skipped in favour of the next older one, and is quarantined only once that one is converted.
  * - After a crash, the steps begin again at 1, or at 4 if the checkpoint exists.
  */
 import {join} from 'node:path'
@@ -40,7 +40,7 @@ export interface ConversionParts {
 
 export interface ConversionRun {
   readonly signal: AbortSignal
-  /** Runs the conversion of a state when the server has time and room for it. */
+  /** Runs the conversion of a state once the server has a free slot and enough disk space. */
   inTurn<T>(state: FoundState, convert: () => Promise<T>): Promise<T>
   onProgress(state: FoundState, ...progress: Parameters<DocumentConversion['onProgress']>): void
 }
@@ -53,8 +53,8 @@ export async function stateToConvert(parts: Omit<ConversionParts, 'oldEngine'>):
 }
 
 /**
- * Does what is left of the steps above. Errors: DATA_CORRUPT, which lists every state that was tried; those of `run`, of the old
- * engine and of the disk; the reason of the signal.
+ * Runs the remaining steps of those listed above. Errors: DATA_CORRUPT, which lists every state that was tried; those of `run`, of
+ * the old engine and of the disk; the reason of the signal.
  */
 export async function convertPartition(parts: ConversionParts, run: ConversionRun): Promise<void> {
   const {files, checkpoints, events} = parts
@@ -112,7 +112,7 @@ async function convertState(parts: ConversionParts, run: ConversionRun, state: F
     const conversion = {disk, openEngine, old, image, scratch, signal: run.signal, onProgress}
     converted = await convertDocuments(conversion).finally(() => old.close())
   } catch (thrown) {
-    // On a full disk, zvec takes sound files for damaged ones.
+    // On a full disk, zvec reports intact files as damaged.
     await assertDiskRoom(disk, files.data, 0).finally(() => disk.remove(scratch))
     throw thrown
   }
@@ -133,7 +133,7 @@ async function openCopy(parts: ConversionParts, state: FoundState, signal: Abort
   const {disk, clock} = parts.env
   if (state.image.documents === 0) return noDocuments
   if (!(await disk.exists(state.directory))) throw new CodedError('DATA_CORRUPT', `${state.directory} is missing`)
-  // The reader of a server that was killed may still be at work on the previous copy.
+  // A unique name, because the reader process of a killed server may still be using the previous copy.
   const copy = join(scratchOf(parts.files), `old-${clock.wallMs()}`)
   await disk.copyTree(state.directory, copy)
   const changed = state.files === undefined ? null : firstDifference(state.files, await fileSummaries(disk, copy))
@@ -145,18 +145,21 @@ async function openCopy(parts: ConversionParts, state: FoundState, signal: Abort
   return parts.oldEngine.open(copy, state.image.space, signal)
 }
 
-/** These were refused. Their files stay for diagnosis until the next checkpoint. */
+/** Quarantines the newer checkpoints, which were rejected. Their files stay for diagnosis until the next checkpoint. */
 async function setNewerAside({env, checkpoints}: ConversionParts, {image}: FoundState): Promise<void> {
   for (const checkpoint of await checkpoints.list())
     if (checkpoint.appliedIndex > image.appliedIndex) await checkpoints.quarantine(checkpoint)
-  // A run that was interrupted may have left names that are not durable, and the next steps rely on them.
+  // An interrupted run may have left directory entries that are not fsynced, and the next steps rely on them.
   await env.disk.syncDirectory(checkpoints.directory)
 }
 
-/** What old versions kept beside their checkpoints: their engine, those that did not open, and a mark. */
+/** What old versions kept beside their checkpoints: the live engine, engines that failed to open, and a marker file. */
 const oldNames = /^(?:live(?:\..+)?|opening)$/
 
-/** Each state loses its name before its files go, so that a crash leaves no part of one. `converting/` goes last. */
+/**
+ * Removes the old states. Each is renamed before its files are deleted, so that a crash leaves no partial state. `converting/` goes
+ * last.
+ */
 async function clear({files, checkpoints}: ConversionParts, kept: FoundState): Promise<void> {
   const {disk, data} = files
   const {appliedIndex} = kept.image

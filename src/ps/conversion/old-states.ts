@@ -20,7 +20,7 @@ export interface FoundState {
   readonly isOld: boolean
   /** Null for the state of a clean stop. */
   readonly checkpoint: Checkpoint | null
-  /** Has the engine's files. */
+  /** The directory of the engine's files. */
   readonly directory: string
   /** Absent if they have no checksums. */
   readonly files?: readonly FileSummary[] | undefined
@@ -47,8 +47,8 @@ export async function linkCleanStop({disk, live}: PartitionFiles, directory: str
 }
 
 /**
- * Gives an old clean stop the form that this version gives its own: a checkpoint and a mark. A replica whose log is damaged
- * needs that before it can be converted.
+ * Converts an old clean stop to the current layout: a checkpoint and a marker file. A replica with a damaged log needs that before
+ * it can be converted.
  */
 export async function adoptCleanStop(files: PartitionFiles, checkpoints: Checkpoints): Promise<void> {
   const clean = await oldCleanStop(files)

@@ -17,7 +17,7 @@ const noteMs = 5_000
 
 export class ReplicaConversion {
   #running: {readonly stop: AbortController; readonly ended: Promise<void>} | null = null
-  /** Of the last run in the background, until it was thrown. */
+  /** The error of the last background run, kept until `assertDone` has thrown it. */
   #fault: {readonly thrown: unknown} | null = null
   #progress = ''
 
@@ -45,7 +45,7 @@ export class ReplicaConversion {
     if (fault !== null) throw fault.thrown
     const stop = new AbortController()
     const state = await stateToConvert(parts)
-    // Old files may be left to remove.
+    // Nothing to convert, but old files may remain to be removed.
     if (state === null) return this.run(parts, stop.signal)
     await this.turns.assertPossible(parts.files, state)
     const ended = this.run(parts, stop.signal)

@@ -1,9 +1,9 @@
 /**
- * Opens a replica of which the node's damaged log has lost something (`raftstore/wal/open-shared-log.ts`).
+ * Opens a replica that has lost entries through damage to the node's WAL (`raftstore/wal/open-shared-log.ts`).
  *
- * Until it is repaired, it takes no part in its raft group. It is repaired if a checkpoint on this disk includes every lost
- * entry, or if it has been restored from the leader. If there is no other replica, what is lost is lost for good, and the
- * partition opens without it once an operator has agreed.
+ * Until it is repaired, it takes no part in its raft group. It is repaired if a checkpoint on this disk includes every lost entry,
+ * or if it has been restored from the leader. If there is no other replica, the loss is permanent, and the partition opens without
+ * those entries once an operator has accepted it.
  */
 
 import type {NodeId} from '../../entity/ids.js'
@@ -51,7 +51,7 @@ export async function repairLogLoss(
       `${lost}, which has no other replica. To open it without what is lost: vearchctl partitions salvage ${id}`,
     )
   }
-  // The other member of two cannot lead without this one.
+  // In a group of two, the other member has no quorum without this one.
   const advice = others.length === 1 ? `. If it has no leader: vearchctl partitions salvage ${id}` : ''
   if (!mayFetch) throw new CodedError('DATA_CORRUPT', `${lost}; it will be restored from its leader${advice}`)
   await restoreFromLeader(parts, signal).catch((cause: unknown) => {
@@ -81,11 +81,11 @@ export async function lossFor(parts: DamagedReplicaParts, damage: GroupDamage): 
 }
 
 /**
- * Lets the replica take part again without what is lost.
+ * Lets the replica rejoin its group without the lost entries.
  *
  * - A replica that is alone keeps its log, with empty entries in place of the lost ones.
- * - One of two returns with the state of its newest checkpoint. Whatever was committed is on the other one as well,
- *   because both had to acknowledge it, and that one becomes the leader, because it has the longer log.
+ * - A replica in a group of two returns with the state of its newest checkpoint. Whatever was committed is on the other one as
+ *   well, because both had to acknowledge it, and that one becomes the leader, because it has the longer log.
  */
 export async function acceptLoss(parts: DamagedReplicaParts, {other}: LogLoss): Promise<void> {
   const newest = await newestImage(parts)
@@ -93,7 +93,7 @@ export async function acceptLoss(parts: DamagedReplicaParts, {other}: LogLoss): 
   await continueAfter(parts.log, {index: newest.appliedIndex, term: newest.term ?? parts.log.lastTerm})
 }
 
-/** "entries 12 to 14, 20". */
+/** Describes the loss, for example "log entries 12 to 14, 20". */
 function lossOf({lost, mayLackEntries}: GroupDamage): string {
   if (lost.length === 0) return 'perhaps the last log entries'
   const ranges = lost.map(([from, to]) => (from === to ? String(from) : `${from} to ${to}`))
@@ -120,7 +120,7 @@ async function newestImage({checkpoints}: DamagedReplicaParts): Promise<SavedIma
   return null
 }
 
-/** If the metadata does not know the partition, its own state says who has it. */
+/** Returns the other members. If the metadata does not know the partition, they come from its newest checkpoint. */
 async function othersOf(parts: DamagedReplicaParts): Promise<readonly NodeId[]> {
   const {id, host} = parts
   const listed = await host.membersOf(id)

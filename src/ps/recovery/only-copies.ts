@@ -22,12 +22,9 @@ export interface StrandedData {
 }
 
 interface Copies {
-  /** The other replicas are a majority, so they continue without this one. */
+  /** The other replicas form a quorum, so they continue without this one. */
   readonly elsewhere: readonly PartitionId[]
-  /**
-   * Another replica exists and answers reads. Without this replica the partition cannot be written, nor can its members
-   * be changed.
-   */
+  /** Another replica exists and answers reads, but there is no quorum without this one: no writes and no membership changes. */
   readonly halved: readonly PartitionId[]
   readonly onlyHere: readonly PartitionId[]
   /** Partitions for which no space lists this server. */

@@ -1,4 +1,4 @@
-/** Everything that a server keeps although nothing uses it any more: replicas that left, and damaged logs. */
+/** A server's quarantine, which holds data that is no longer used: removed replicas and damaged logs. */
 
 import {join} from 'node:path'
 import type {QuarantinedData} from '../../entity/report.js'
@@ -32,7 +32,7 @@ export async function quarantinedData(disk: Disk, roots: readonly string[]): Pro
   return found.sort((a, b) => a.time_stamp - b.time_stamp)
 }
 
-/** Divides the data by its space, because a copy of one space does not supersede that of another with the same partition id. */
+/** Groups the data by space, because a copy from one space does not supersede one from another space with the same partition id. */
 export async function bySpace(disk: Disk, data: readonly QuarantinedData[]): Promise<QuarantinedData[][]> {
   const groups = new Map<string, QuarantinedData[]>()
   for (const item of data) {

@@ -1,4 +1,4 @@
-/** What a copy in quarantine holds, and how a new replica begins with it. */
+/** Reads the state of a quarantined replica, and initialises a new replica from it. */
 import type {PartitionId} from '../../entity/ids.js'
 import {stringifyJson} from '../../entity/json.js'
 import {sentence} from '../../entity/sentence.js'
@@ -14,7 +14,7 @@ import type {SavedImage} from '../state/partition-state-machine.js'
 
 interface QuarantinedImage {
   readonly image: SavedImage
-  /** Has the engine's files. */
+  /** The directory of the engine's files. */
   readonly directory: string
   readonly writeEngine: FirstState['writeEngine']
 }
@@ -37,15 +37,15 @@ export async function newestImage(disk: Disk, directory: string, id: PartitionId
   return null
 }
 
-/** Null if no replica could begin with the directory. */
+/** Returns the number of documents; null if the directory has no usable state. */
 export async function documentsIn(disk: Disk, directory: string, id: PartitionId): Promise<number | null> {
   return (await newestImage(disk, directory, id).catch(() => null))?.image.documents ?? null
 }
 
 /**
- * The first state of a group that begins anew after `term`. Its log begins after that state, so replicas that join later
- * get a checkpoint. Errors: DATA_CORRUPT if the directory has no usable state; GUARD_FAILED if it is another space's,
- * or has other fields. Its indexes may differ, because an engine gives itself those of the space when it is opened.
+ * The initial state of a group that is recreated after `term`. Its log begins after that state, so replicas that join later get a
+ * checkpoint. Errors: DATA_CORRUPT if the directory has no usable state; GUARD_FAILED if it belongs to another space, or has other
+ * fields. Its indexes may differ, because an engine adopts those of the space when it is opened.
  */
 export async function firstStateIn(
   disk: Disk,

@@ -1,11 +1,10 @@
 /**
  * Restores a replica whose own images are all damaged from a checkpoint of another member.
  *
- * The replica's promises do not depend on its images: its votes and the entries that it acknowledged are in the
- * write-ahead log, which is kept. The fetched checkpoint is treated like a snapshot from raft. It contains only
- * applied, and therefore committed, entries, whichever member it comes from. The log is emptied only if it ends before
- * the checkpoint or conflicts with it (`GroupLog.truncatePrefix`). The replica is then in the same state as after a
- * long replay.
+ * Raft's safety does not depend on the replica's images: its votes and the entries that it acknowledged are in the write-ahead log,
+ * which is kept. The fetched checkpoint is treated like a snapshot from raft. It contains only applied, and therefore committed,
+ * entries, whichever member it comes from. The log is emptied only if it ends before the checkpoint or conflicts with it
+ * (`GroupLog.truncatePrefix`). The replica is then in the same state as after a long replay.
  *
  * If an image is ahead of the log, the log has lost entries and perhaps a vote, so the replica must not take part in
  * the group again. A crash during a restore must not look like that, so the log is adjusted before the checkpoint gets
@@ -60,9 +59,9 @@ export async function restoreFromPeer(parts: PeerRestoreParts, signal: AbortSign
 }
 
 /**
- * Replaces the log and the state of a replica whose log has lost entries by a checkpoint of the leader. The checkpoint
- * includes everything that this replica can have acknowledged (`PartitionReplica.completeCheckpoint`), so it keeps its
- * promises from then on. Until then it must not take part in the group. Errors: as `restoreFromPeer`.
+ * Replaces the log and the state of a replica that has lost log entries by a checkpoint of the leader. The checkpoint includes
+ * everything that this replica can have acknowledged (`SharedCheckpoints.complete`), so its acknowledgements hold again afterwards.
+ * Until then it must not take part in the group. Errors: as `restoreFromPeer`.
  */
 export async function restoreFromLeader(parts: PeerRestoreParts, signal: AbortSignal): Promise<void> {
   const {host, checkpoints, log, events} = parts

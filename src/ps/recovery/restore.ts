@@ -39,7 +39,7 @@ export interface RestoreFrom {
 export async function restoreState(from: RestoreFrom): Promise<Restored> {
   const {failpoints} = from.env
   const faults: string[] = []
-  // A replica that cannot apply its log would keep its place in the group, and help nobody.
+  // On a full disk, the replica would stay a member of its group without being able to apply its log.
   await assertDiskRoom(from.env.disk, from.files.root, 0)
   const isSuspect = await from.files.isSuspect()
   await failpoints.hit('restore.clean.before')
@@ -64,8 +64,9 @@ export async function restoreState(from: RestoreFrom): Promise<Restored> {
 }
 
 /**
- * Any log that begins with entry 1 continues the empty checkpoint, even one that has lost everything, so that must not be
- * tried then. A sound log is behind at most one checkpoint, which a leader has sent after this replica had stored its term.
+ * Returns the checkpoints that a start may try. Any log that begins with entry 1 continues the empty checkpoint, even a log that
+ * has lost everything, so the empty checkpoint is excluded if the log looks lost. An intact log is behind at most one checkpoint: a
+ * snapshot that a leader sent after this replica had persisted its term.
  */
 export function startCandidates<State extends Pick<Checkpoint, 'appliedIndex'>>(
   all: readonly State[],
@@ -76,7 +77,7 @@ export function startCandidates<State extends Pick<Checkpoint, 'appliedIndex'>>(
   return isLogLost ? all.filter(({appliedIndex}) => appliedIndex > 0) : all
 }
 
-/** A successful restore proves that the refused checkpoints are damaged, and that the reason was not the machine. */
+/** A successful restore proves that the rejected checkpoints are damaged, and that the machine was not at fault. */
 async function settle(from: RestoreFrom, refused: readonly Checkpoint[], wasSuspect: boolean): Promise<void> {
   if (refused.length > 0) await from.env.failpoints.hit('restore.aside.before')
   for (const broken of refused) await from.checkpoints.quarantine(broken)

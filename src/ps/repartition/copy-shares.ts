@@ -1,4 +1,4 @@
-/** Decides which of the partitions that replace another one get which of its documents. Pure. */
+/** Routes the documents of a partition to the partitions that replace it. Pure. */
 import {parseTimestamp} from '../../entity/date.js'
 import type {Document} from '../../entity/document.js'
 import type {PartitionId} from '../../entity/ids.js'
@@ -10,13 +10,13 @@ import {CodedError} from '../../errors/coded-error.js'
 
 interface CopyShare {
   readonly documents: readonly Document[]
-  /** Documents that the partition must not have any more. */
+  /** The ids of documents that the target partition must delete. */
   readonly gone: readonly string[]
 }
 
 /**
- * If the range of the source is divided, a document goes to the part that has its date. It is gone from the other parts,
- * because it may have been copied before with another date.
+ * If the source's range is split, a document goes to the part that covers its date. It is deleted from the other parts, because it
+ * may have been copied before with another date.
  *
  * Errors: GUARD_FAILED for a document that does not belong in the source; PARTITION_NO_LEADER if the change has ended.
  */

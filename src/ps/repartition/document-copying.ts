@@ -1,10 +1,10 @@
 /**
  * Copies the documents of a partition to those that replace it, a part at each call. Only the leader does this.
  *
- * Documents that have changed since they were copied come first, then those that were never copied, in docid order. A
- * part consists of a few reads. Each has the state of one entry of the log, because no entry is applied meanwhile, and
- * the part goes with the indexes of the first and the last of these entries (`transfer-account.ts`). What the new partitions have
- * acknowledged is noted in the log at the end of the call. After a failure, some documents are copied again, which is idempotent.
+ * Documents that have changed since they were copied come first, then those that were never copied, in docid order. A part consists
+ * of a few reads. Each read sees the state at one applied index, because no entry is applied meanwhile, and the part carries the
+ * first and the last of these indexes (`transfer-account.ts`). The position that the new partitions have acknowledged is written to
+ * the log at the end of the call. After a failure, some documents are copied again, which is idempotent.
  */
 
 import type {Document, FieldValue} from '../../entity/document.js'
@@ -21,7 +21,7 @@ import type {PartitionStateMachine} from '../state/partition-state-machine.js'
 import {copyShares} from './copy-shares.js'
 import type {CopyPosition} from './transfer-account.js'
 
-/** The most documents of one read. Writes wait meanwhile. */
+/** Limit on the documents of one read, which blocks writes. */
 const readMax = 64
 /**
  * A part ends after this many reads or, roughly, bytes. Its documents are not counted, because a few that change all the time
@@ -40,7 +40,7 @@ export interface CopyingParts {
 }
 
 interface Part {
-  /** The first and the last entry of the log whose state it has. */
+  /** The applied indexes of its first and its last read. */
   readonly since: number
   readonly until: number
   readonly documents: readonly Document[]
@@ -115,7 +115,7 @@ export class DocumentCopying {
       const more = await this.#read(part.position)
       if (more === null) break
       bytes += more.documents.reduce((sum, document) => sum + roughBytes(document), 0)
-      // A document that is in both reads is taken as the later one has it.
+      // If a document is in both reads, the later version wins.
       const again = new Set([...more.documents.map(({id}) => id), ...more.gone])
       part = {
         ...more,
@@ -132,7 +132,7 @@ export class DocumentCopying {
     const {state} = this.parts
     const projection = {fields: 'all', vectors: state.shape.vectors} as const
     return state.whilePaused(async ({appliedIndex: index, nextDocid}) => {
-      // Documents that change all the time must not keep the others waiting.
+      // Frequently changing documents must not starve those that were never copied.
       const changes = state.transfer.changesAfter(change, docid < nextDocid ? readMax / 2 : readMax)
       const changed = changes.map(([id]) => id)
       const documents: Document[] = [...state.engine.fetch(changed, projection).values()]

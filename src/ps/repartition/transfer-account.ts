@@ -1,13 +1,13 @@
 /**
- * The change tracking of a partition that is the source or a target of a repartitioning. It is a part of
- * the replicated state, so every leader can go on with the copying.
+ * The change tracking of a partition that is the source or a target of a repartitioning. It is part of the replicated state, so any
+ * leader can resume the copying.
  *
- * - A partition that is copied notes the ids of all documents that change, each with a number that only grows. A
- *   document that changes again gets a new number. What has been copied is forgotten by a command of the log.
- * - A partition that comes in remembers for each source up to which entry of the source's log it has documents. A copy
- *   that was read earlier than the last one, and arrives late, is refused.
- * - A replica that joins later begins with a newer record of the space than its log. What it takes and refuses depends on
- *   the records in the log all the same, as it did for the others. Before the first of them it takes everything.
+ * - A source records the id of every document that changes, with an increasing sequence number. A document that changes again gets
+ *   a new number. A command in the log drops the changes that have been copied.
+ * - A target remembers, for each source, the log index up to which it has documents. It refuses a delayed copy that was read before
+ *   that index.
+ * - A replica that joins later starts with a record of the space that is newer than its log. Like the other replicas, it accepts or
+ *   refuses commands according to the records in the log. Before the first of them it accepts everything.
  */
 import type {PartitionId} from '../../entity/ids.js'
 import {type PartitionRole, partitionChangeUnderWay, partitionRole} from '../../entity/partition-change.js'
@@ -20,7 +20,7 @@ const changedMax = 2_000_000
 const waitingFreely = 10_000
 const slowdownMsMax = 5_000
 
-/** How long an upsert waits in a partition that is copied. */
+/** The throttling delay of an upsert in a source partition with this backlog. */
 export function slowdownMs(waiting: number): number {
   return Math.min(Math.max(0, waiting - waitingFreely) / 100, slowdownMsMax)
 }
@@ -33,7 +33,7 @@ export interface CopyPosition {
   readonly change: number
 }
 
-/** Up to which entry of the log of each source its documents were taken. */
+/** For each source, the log index up to which its documents were received. */
 type Taken = readonly (readonly [source: PartitionId, index: number])[]
 
 /** Kept by a replica until it has applied a record of the space that is as new as the one it was created with. */
@@ -47,7 +47,7 @@ export interface Behind {
 
 /** The account as it is stored in images. */
 export interface TransferImage {
-  /** Names the change of partitions. */
+  /** The id of the partition change. */
   readonly id: number
   readonly copied: CopyPosition
   readonly lastChange: number
@@ -92,7 +92,7 @@ export class TransferAccount {
     return this.#role
   }
 
-  /** Names the change of partitions; 0 if there is no account. */
+  /** The id of the partition change; 0 if none is tracked. */
   get id(): number {
     return this.#id
   }
@@ -101,7 +101,7 @@ export class TransferAccount {
     return this.#copied
   }
 
-  /** Whether changes were lost from the account, so that the copying cannot be completed. */
+  /** Whether the backlog has overflowed and changes were dropped, so that the copying cannot be completed. */
   get isOverfull(): boolean {
     return this.#isOverfull
   }
@@ -112,8 +112,8 @@ export class TransferAccount {
   }
 
   /**
-   * Takes the role that the space gives the partition. A new change of partitions begins a new account. With `isFirst`, what
-   * was taken before the first record in the log belongs to the same change.
+   * Adopts the role that the space assigns to the partition. A new partition change resets the tracking. With `isFirst`, copies
+   * received before the first record in the log count towards the same change.
    */
   follow(space: Space, isFirst = false): void {
     const role = this.partition === null ? 'serving' : partitionRole(space, this.partition)
@@ -128,7 +128,7 @@ export class TransferAccount {
     if (!isFirst || role !== 'incoming') this.#taken.clear()
   }
 
-  /** Follows a record in the log, even if `present` is newer, until the log has caught up with that. */
+  /** Follows a record from the log even though `present` is newer, until the log has caught up with `present`. */
   catchUp(space: Space, present: Space): void {
     if (this.#behind === null || space.version < this.#behind) return
     const isFirst = this.#behind === 0
@@ -159,7 +159,7 @@ export class TransferAccount {
     return found
   }
 
-  /** Everything up to this position was copied. A position of an earlier leader may come late. */
+  /** Drops the changes up to this position, which were copied. A position from an earlier leader may arrive late. */
   forget(id: number, {docid, change}: CopyPosition): void {
     if (id !== this.#id) return
     this.#copied = {docid: Math.max(docid, this.#copied.docid), change: Math.max(change, this.#copied.change)}
@@ -169,11 +169,11 @@ export class TransferAccount {
     }
   }
 
-  /** Whether documents of the source that were read at these entries of its log may be taken; notes them if so. */
+  /** Whether to accept a copy that the source read between these log indexes; if so, records `until`. */
   take(source: PartitionId, since: number, until: number): boolean {
     if (this.#role !== 'incoming' && this.#behind !== 0) return false
     if (since < (this.#taken.get(source) ?? 0)) return false
-    // Only a partition that takes the place of others has documents to take.
+    // Only the target of a repartitioning receives copies.
     this.#role = 'incoming'
     this.#taken.set(source, until)
     return true

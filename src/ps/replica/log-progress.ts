@@ -1,11 +1,11 @@
 import type {NodeId} from '../../entity/ids.js'
 import type {RaftReport} from '../../raft/status.js'
 
-/** Detects that a log index of a replica has stalled although there are entries for it, for example because a disk is full. */
+/** Detects that a log index of a replica has stalled although entries are pending, for example because a disk is full. */
 export class LogProgress {
   #behind: {readonly index: number; readonly sinceMs: number} | null = null
 
-  /** A large write takes seconds to store and to apply, so a shorter pause means nothing. */
+  /** A large write takes seconds to persist and apply, so a shorter pause is no stall. */
   constructor(private readonly stalledMs = 5_000) {}
 
   /** `lag` is the number of entries after `index`. To be called at least once a second. */
@@ -18,7 +18,7 @@ export class LogProgress {
 
 const followerStalledMs = 10_000
 
-/** Notices, on a leader, the voters that store no more of the committed entries. */
+/** Detects, on a leader, the voters whose match index has stalled below the commit index. */
 export class FollowerProgress {
   readonly #progress = new Map<NodeId, LogProgress>()
 

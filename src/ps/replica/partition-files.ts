@@ -35,7 +35,7 @@ export interface Joining {
   readonly joinPoint?: JoinPoint | undefined
 }
 
-/** A clean stop: nothing was acknowledged that its checkpoint lacks. */
+/** A clean stop: its checkpoint includes every acknowledged write. */
 export interface CleanStop {
   readonly appliedIndex: number
 }
@@ -103,7 +103,7 @@ export class PartitionFiles {
     return (await this.#readJoined().catch(absentIfDamaged))?.joinPoint
   }
 
-  /** For a replica that goes on alone with what it has, which may be less than its join point. */
+  /** For a replica that continues with its own data, which may end before its join point. */
   async forgetJoinPoint(): Promise<void> {
     if ((await this.joinPoint()) !== undefined) await this.writeJoined({change: await this.joinedBy()})
   }
@@ -148,7 +148,7 @@ export class PartitionFiles {
   makeMeta = () => this.#makeDurable(this.meta)
   makeData = () => this.#makeDurable(this.data)
 
-  /** Removes all files; the mark that requires their removal goes last. */
+  /** Removes all files. The directory with the discard marker goes last. */
   async removeAll(): Promise<void> {
     await this.disk.remove(this.data)
     if (await this.disk.exists(join(this.root, 'data'))) await this.disk.syncDirectory(join(this.root, 'data'))
@@ -161,7 +161,7 @@ export class PartitionFiles {
   /** A damaged file counts as absent. */
   readStop = () => readSealed<CleanStop>(this.disk, join(this.data, 'stopped.json')).catch(absentIfDamaged)
 
-  /** As `readStop`, and removes the mark durably, because the next write makes it untrue. */
+  /** Like `readStop`, but also removes the marker durably, because the next write invalidates it. */
   async takeStop(): Promise<CleanStop | null> {
     const path = join(this.data, 'stopped.json')
     if (!(await this.disk.exists(path))) return null
@@ -173,7 +173,7 @@ export class PartitionFiles {
 
   isSuspect = () => this.disk.exists(join(this.data, 'suspect'))
 
-  /** The mark is an empty file, so that a full disk takes it as well. */
+  /** The marker is an empty file, so that it can be created on a full disk. */
   async markSuspect(): Promise<void> {
     await (await this.disk.open(join(this.data, 'suspect'), {create: true})).close()
     await this.disk.syncDirectory(this.data)

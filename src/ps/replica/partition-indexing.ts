@@ -37,7 +37,7 @@ export class PartitionIndexing {
     return this.#policy.awaitsPause
   }
 
-  /** Begins the build that is due and returns its completion, or null. */
+  /** Starts a build if one is due and returns its promise, or null. */
   tick(refreshIntervalMs: number): Promise<void> | null {
     if (this.#builds > 0) return null
     return this.#upkeep.begin(() => {

@@ -50,7 +50,7 @@ export interface PartitionHost {
   readonly rpc: PsCaller
   /** Returns the members of a partition according to the metadata; none if the partition does not exist there. */
   readonly membersOf: (id: PartitionId) => Promise<readonly NodeId[]>
-  /** Whether the metadata lists the partition among what is left to delete of this space. */
+  /** Whether the partition is pending in the removal record of this space. */
   readonly isRemoved: (space: SpaceId, id: PartitionId) => Promise<boolean>
   /**
    * Returns the transfer rate for checkpoints of the partition, in bytes per second, as the operator set it for a
@@ -58,7 +58,7 @@ export interface PartitionHost {
    */
   readonly rateOf: (id: PartitionId) => Promise<number | null>
   /**
-   * Returns the settings of the space in the metadata, however long it takes to reach that; null if there are none, or if the server
+   * Returns the settings of the space in the metadata, retrying until it is reachable; null if there are none, or if the server
    * stops first. Absent in tests without metadata.
    */
   readonly settingsOf?: (space: Space) => Promise<SpaceConfig | null>
@@ -69,9 +69,9 @@ export interface PartitionHost {
   readonly openEngine: OpenReplicaEngine
   /** Absent in tests that have neither data nor servers of version 0.3 or earlier. */
   readonly conversions?: ConversionTurns | undefined
-  /** What damage to the shared log has cost the partitions; absent if the log was never damaged. */
+  /** What each partition has lost through damage to the shared log; absent if the log was never damaged. */
   readonly damage?: LogDamage
-  /** How long to wait for a partition that applies its log; null or absent for as long as that takes. */
+  /** How long to wait for a partition's log replay; null or absent for no timeout. */
   readonly replayWaitMs?: () => number | null
 }
 
@@ -117,7 +117,7 @@ export async function openPartition(
   const {env, config, raft, nodeId} = host
   const joinPoint = await files.joinPoint()
   const {engine, image, source} = await restoreState({...host, files, checkpoints, log, events, lostThrough})
-  // The state includes the lost entries, and no other replica must ever get what stands in their place.
+  // The state covers the lost entries. Truncate their placeholders, which must never be replicated.
   if (lostThrough >= log.firstIndex) await log.truncatePrefix(lostThrough)
   const room = new WriteRoom({env, directory: files.root, events, blocked: () => replica.applyBlocked()})
   const state = new PartitionStateMachine(
@@ -233,8 +233,8 @@ async function newestReadable({checkpoints, events}: OpeningParts): Promise<Save
 }
 
 /**
- * Writes the file that shows the space to people. The state holds the space as well, so a failure, for instance a full
- * disk, only leaves the file outdated.
+ * Writes the human-readable copy of the space. The state holds the space as well, so a failure, for instance a full disk, only
+ * leaves the file outdated.
  */
 async function writeSpaceFile(files: PartitionFiles, space: Space, events: Log): Promise<void> {
   await files.writeSpace(space).catch((thrown: unknown) => {

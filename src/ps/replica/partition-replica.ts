@@ -115,7 +115,7 @@ export class PartitionReplica {
     const files = this.host.env.disk.openFiles()
     const {source, restoredIndex, ...open} = await withFilesLeft(files, () => openPartition(parts))
     this.#open = open
-    // They may have changed while the server was down. A replica serves before they are known.
+    // The settings may have changed while the server was down. The replica serves without waiting for them.
     void this.settings.follow(async () => {
       const current = await this.host.settingsOf?.(open.state.space)
       return this.stopped ? null : (current ?? null)
@@ -274,8 +274,8 @@ export class PartitionReplica {
   }
 
   /**
-   * Proposes a change of the membership `from`; resolves when it is in the log. Errors: those of the replica;
-   * GUARD_FAILED if `from` is not the membership in force.
+   * Proposes a membership change, on condition that the membership is still `from`; resolves when it is in the log. Errors: those
+   * of the replica; GUARD_FAILED if it is not.
    */
   async changeMembers(from: Membership, changes: readonly MemberChange[]): Promise<void> {
     this.assertLeader()
@@ -339,7 +339,7 @@ export class PartitionReplica {
     return this.#opened().copying.copy(request, signal)
   }
 
-  /** Throws PARTITION_IS_CLOSED if other partitions have taken the place of this one, or it has none yet. */
+  /** Throws PARTITION_IS_CLOSED if the partition is sealed or replaced by a repartitioning, or is a target that does not serve yet. */
   assertServing(): void {
     if (!this.#opened().state.takesWrites) throw replacedError(this.id)
   }
@@ -371,8 +371,8 @@ export class PartitionReplica {
   }
 
   /**
-   * Heartbeats have a port of their own, so they keep a leader in office whose port for entries is blocked. A transfer would wait for
-   * a reply on that port.
+   * Heartbeats have their own port, so a leader keeps its leadership even if its replication port is blocked. It steps down instead
+   * of transferring leadership, because a transfer would wait for a reply on that port.
    */
   #stepDownIfCutOff({replica, confirmation}: OpenPartition, {members, membership: {voters}}: RaftReport): void {
     const cut = members
@@ -400,7 +400,7 @@ export class PartitionReplica {
     return this.#maintained()?.indexing.awaitsPause === true
   }
 
-  /** Null while background work is impossible. After files were deleted, it would need new ones. */
+  /** Null while background work is impossible: after a stop, or after files were deleted, because the work would need new ones. */
   #maintained(): OpenPartition | null {
     return this.stopped || this.#deletedFile !== null ? null : this.#open
   }
@@ -414,8 +414,8 @@ export class PartitionReplica {
   }
 
   /**
-   * Notices that somebody has deleted the partition's files, or `ofServer`, a file that all partitions need. The process
-   * has them open, so it still answers, but they are gone when it stops.
+   * Detects that a file of the partition was deleted; `ofServer` is a deleted file that all partitions need. The process still has
+   * such files open and keeps answering, but their data is lost when it stops.
    */
   async checkFiles(ofServer: string | null): Promise<void> {
     const deleted = ofServer ?? (await this.files.firstMissing(this.#neededFiles))

@@ -134,8 +134,8 @@ export class ReplicaLifecycle {
   }
 
   /**
-   * Returns what the log has lost of the partition, and an operator may accept. Errors: GUARD_FAILED if that is nothing,
-   * or if the other replicas can restore this one.
+   * Returns what the log has lost of the partition, for an operator to accept. Errors: GUARD_FAILED if nothing is lost, or if the
+   * other replicas can restore this one.
    */
   async logLoss(): Promise<LogLoss> {
     const damage = this.host.damage?.of(this.id) ?? null
@@ -145,7 +145,7 @@ export class ReplicaLifecycle {
 
   // The following methods must run in the partition's turn.
 
-  /** The space that the replica belongs to; null if there is no replica, or nothing says whose it is. */
+  /** The space that the replica belongs to; null if there is no replica, or its owner is unknown. */
   async owner(): Promise<Space | null> {
     if (this.#partition?.stopped === false) return this.#partition.space
     if (await this.files.isDiscarded()) return null
@@ -179,7 +179,7 @@ export class ReplicaLifecycle {
     const {files} = this
     if (await files.isDiscarded()) await this.removeFiles()
     if ((await files.hasSpace()) && (await files.joinedBy()) >= change) {
-      // The first request may have come from the report of a leader that had been replaced.
+      // The earlier request may have had the join point of a deposed leader.
       if ((joinPoint?.term ?? 0) > this.host.sharedLog.group(this.id).hardState.term) {
         await files.writeJoined({change: await files.joinedBy(), joinPoint})
         await this.#close()
@@ -192,8 +192,8 @@ export class ReplicaLifecycle {
   }
 
   /**
-   * Begins the partition anew with this node as its only member; returns the number of documents. Errors: GUARD_FAILED if
-   * the present replica has documents; those of `firstStateIn`.
+   * Recreates the partition with this node as its only member; returns the number of documents. Errors: GUARD_FAILED if the present
+   * replica has documents; those of `firstStateIn`.
    */
   async beginAnew({space, directory, term}: PsRequest<'beginAnew'>): Promise<number> {
     const {id, host} = this
@@ -230,13 +230,13 @@ export class ReplicaLifecycle {
     await partition.writes.updateSpace(space)
     // From this checkpoint on, the replica is alone after a restart as well.
     await partition.flush()
-    // The earlier ones would bring back the former members.
+    // Earlier checkpoints would restore the former membership.
     const {checkpoints} = this.#restoreParts()
     for (const earlier of (await checkpoints.list()).slice(1)) await checkpoints.quarantine(earlier)
     return partition.info(false).doc_num
   }
 
-  /** Moves the replica into quarantine and returns its directory there; null if there is none. `spared` stays there. */
+  /** Moves the replica into quarantine and returns its directory there; null if there is none. The older copy `spared` is not evicted. */
   async quarantine(reason: string, spared: string | null = null): Promise<string | null> {
     const {disk} = this.host.env
     await this.#conversion?.cancel()
@@ -342,8 +342,8 @@ export class ReplicaLifecycle {
   }
 
   /**
-   * After the first refusal of its images the partition is only opened again, because the other members may not be
-   * reachable yet when a server starts. The next refusal leads to a restore from a peer.
+   * If its images are rejected, the first attempt only fails, because the other members may not be reachable yet when a server
+   * starts. A second rejection leads to a restore from a peer.
    */
   async #openOrRestore(): Promise<void> {
     const wasRefused = this.#failure?.error.errorName === 'DATA_CORRUPT'
@@ -395,7 +395,7 @@ export class ReplicaLifecycle {
     return {env, openEngine, lostThrough, ...this.#restoreParts()}
   }
 
-  /** A conversion that begins is no failed attempt, and the next one follows when it has ended. */
+  /** Starting a conversion does not count as a failed attempt. The next attempt follows when the conversion has ended. */
   async #assertConverted(lostThrough: number): Promise<void> {
     await this.#conversion?.assertDone(this.#conversionParts(lostThrough)).catch((thrown: unknown) => {
       const {error = toCodedError(thrown), attempts = 0} = this.#failure ?? {}
@@ -441,7 +441,7 @@ export class ReplicaLifecycle {
     if (lostThrough === 0) await host.damage?.healed(id)
     await this.#assertConverted(lostThrough)
     await partition.start({lostThrough, isAlone})
-    // The partition is whole. If that cannot be persisted, the next start finds it out again.
+    // The partition is repaired. If that cannot be persisted, the next start detects it again.
     await host.damage?.healed(id).catch((thrown: unknown) => {
       host.env.log.warn('partition.heal.unsaved', {partitionId: id, error: String(thrown)})
     })
@@ -450,8 +450,8 @@ export class ReplicaLifecycle {
   }
 
   /**
-   * Makes the files that somebody deleted while the server was stopped, if the log still knows the partition. A complete log
-   * brings back all documents; otherwise they come from a checkpoint that is left, or from another member.
+   * Recreates files that were deleted while the server was stopped, if the log still has the partition. A complete log restores all
+   * documents; otherwise they come from a remaining checkpoint, or from another member.
    */
   async #remake(): Promise<boolean> {
     const {id, files, host, listedSpace: space} = this

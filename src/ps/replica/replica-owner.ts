@@ -1,11 +1,11 @@
-/** Which space the files of a replica belong to, and the refusal of a call that means another one. */
+/** Determines which space owns a replica's files, and builds the error for a call that names another space. */
 import type {PartitionId} from '../../entity/ids.js'
 import {isSameSpace, type Space, type SpaceIdentity} from '../../entity/space.js'
 import {CodedError} from '../../errors/coded-error.js'
 import {newestImage} from '../recovery/quarantined-state.js'
 import type {PartitionFiles} from './partition-files.js'
 
-/** Null if no file says it. Images are asked before `meta.txt`, because they have checksums. */
+/** Null if no file names the owner. Images take precedence over `meta.txt`, because they have checksums. */
 export async function storedOwner(files: PartitionFiles): Promise<Space | null> {
   const found = await newestImage(files.disk, files.root, files.id).catch(() => null)
   return found?.image.space ?? files.readSpace()

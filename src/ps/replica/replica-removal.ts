@@ -35,7 +35,7 @@ export async function removeReplica(
   else await lifecycle.remove()
 }
 
-/** Asks the log, because a replica that is closed or still applies it cannot count them. */
+/** Scans the log, because a replica that is closed or still replaying cannot count its documents. */
 async function mayHaveDocuments({sharedLog, damage}: PartitionHost, {id}: ReplicaLifecycle): Promise<boolean> {
   const log = sharedLog.group(id)
   if (log.firstIndex > 1 || damage?.of(id) != null) return true

@@ -4,7 +4,7 @@ import {type Partition, ReplicaState} from '../../entity/partition.js'
 import type {RaftReport} from '../../raft/status.js'
 import type {ReplicaReport} from '../../rpc/ps-messages.js'
 
-/** A member is behind from `diffMax` entries on, the setting `ps.raft_diff_count`. */
+/** A member counts as behind if it lags by at least `diffMax` entries, the setting `ps.raft_diff_count`. */
 export function replicaReport(
   {id, term, leader, commit, commitTerm, membership, members}: RaftReport,
   diffMax: number,

@@ -51,7 +51,7 @@ export class ReplicaSettings {
     await this.#store({...this.#stored, config: {...this.#stored.config, ...config}})
   }
 
-  /** Takes the current settings of the space, which `read` gets, unless the master sends newer ones meanwhile. Never rejects. */
+  /** Adopts the space's current settings from `read`, unless the master sends newer ones meanwhile. Never rejects. */
   async follow(read: () => Promise<SpaceConfig | null>): Promise<void> {
     const {config} = this.#stored
     try {

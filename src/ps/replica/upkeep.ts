@@ -15,7 +15,7 @@ export class Upkeep {
     private readonly events: Log,
   ) {}
 
-  /** `beginDue` begins a task, or returns null if none is due. Returns the end of the task, which never rejects, or null. */
+  /** `beginDue` starts a task, or returns null if none is due. Returns a promise for the task's end, which never rejects, or null. */
   begin(beginDue: () => Promise<void> | null): Promise<void> | null {
     if (this.#isRunning || this.clock.nowMs() - this.#failedAtMs < retryMs) return null
     const task = beginDue()

@@ -1,4 +1,4 @@
-/** How many bytes a server keeps on its disks for each partition, including what it uses no more. */
+/** The disk usage of each partition on a server, including quarantined data. */
 import {type PartitionId, partitionId} from '../../entity/ids.js'
 import type {PartitionBytes} from '../../entity/report.js'
 import {bytesBelow, type Disk} from '../../env/disk.js'

@@ -2,9 +2,9 @@
 import type {OpenFiles} from '../../env/disk.js'
 import {CodedError} from '../../errors/coded-error.js'
 
-/** What an open partition uses, with room for the segments that it gets while documents are written. */
+/** The descriptors budgeted for an open partition, with headroom for the segments that writes add. */
 const filesEach = 24
-/** The share of the limit that checkpoints, index builds and other work keep. */
+/** The share of the limit that is reserved for checkpoints, index builds and other work. */
 const othersShare = 0.1
 
 /** Partitions that are being opened, whose files are not open yet. */

@@ -1,6 +1,6 @@
 /**
- * Finds the server whose place an empty one has taken. If a disk is not mounted, or a data directory was moved, a start makes a new
- * server there, and the replicas are missing until the directory is back.
+ * Detects that an empty server has started in the place of one that had replicas. If a disk is not mounted or a data directory was
+ * moved, a start creates a new server there, and the replicas are missing until the directory is back.
  */
 import type {NodeId} from '../../entity/ids.js'
 import type {Partition} from '../../entity/partition.js'
@@ -17,7 +17,7 @@ interface EmptyServer {
   readonly directory: string
 }
 
-/** Null if there was none with replicas. Metadata that cannot be read proves nothing. */
+/** Null if no former server here had replicas, or if the metadata cannot be read. */
 export async function formerServerWarning(
   {name, ip, rpc_port, directory}: EmptyServer,
   repository: MetaRepository,

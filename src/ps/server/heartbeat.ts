@@ -17,7 +17,7 @@ import {isSameServer, liveElsewhere} from './own-record.js'
 
 export interface HeartbeatOptions {
   readonly ttlSeconds: number
-  /** What commands say about the server when it is down. */
+  /** The details that commands show about the server while it is down. */
   readonly started: Pick<StartedServer, 'data' | 'command' | 'conf' | 'unit' | 'pid'>
   /** Counts a start or a stop, and returns the count. */
   countRun(): Promise<number>
@@ -70,7 +70,7 @@ export class ServerHeartbeat {
     await this.#noteStart()
   }
 
-  /** Removes the registration. The one of the start stays, and records the graceful shutdown. */
+  /** Removes the registration. The start record stays, and notes the graceful shutdown. */
   async stop(): Promise<void> {
     this.#unsubscribe()
     const stoppedMs = this.env.clock.wallMs()

@@ -1,4 +1,4 @@
-/** The highest ids that the replicas of this server have or name, so that none of them is given to something new. */
+/** The highest ids that this server's replicas have or refer to, so that none of them is allocated again. */
 import {type NodeId, type PartitionId, partitionId} from '../../entity/ids.js'
 import {everyPartition} from '../../entity/partition-change.js'
 import type {Space} from '../../entity/space.js'
@@ -10,7 +10,7 @@ import {PartitionFiles, partitionsOnDisk} from '../replica/partition-files.js'
 import type {PartitionReplica} from '../replica/partition-replica.js'
 import {storedOwner} from '../replica/replica-owner.js'
 
-/** They are kept in memory and never fall, so that a slow disk does not delay whoever asks. */
+/** The ids are cached in memory and never decrease, so that a slow disk does not delay callers. */
 export class HeldIds {
   readonly #highest: HighestIds
 
@@ -44,7 +44,7 @@ export class HeldIds {
     return {...this.#highest}
   }
 
-  /** Returns the ids of those that could be asked. */
+  /** Records the ids of the serving replicas, and returns their partition ids. */
   #noteOpened(opened: readonly PartitionReplica[]): PartitionId[] {
     const serving = opened.filter(({stopped}) => !stopped)
     const spaces = new Map(serving.map(({space}) => [`${space.id} ${space.uuid} ${space.version}`, space]))

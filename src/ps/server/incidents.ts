@@ -1,4 +1,4 @@
-/** A short history of faults that heal by themselves, so that one which keeps coming back leaves a trace. */
+/** A short history of transient faults, so that recurring ones can be reported. */
 import type {NodeId} from '../../entity/ids.js'
 import type {IncidentKind, RepeatedIncident} from '../../entity/symptoms.js'
 import type {Clock} from '../../env/clock.js'

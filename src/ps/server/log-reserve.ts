@@ -1,15 +1,14 @@
 /**
- * Reserved disk space for the log, so that replicas can be moved off a full disk. A replica can leave its server only after
- * the log has taken the change of the members, which a completely full disk would prevent for ever. So the server keeps a
- * file that it can delete then. A change needs a leader, and a leader may need this server's vote, so there is a second file
- * for votes.
+ * Reserved disk space for the WAL, so that replicas can be moved off a full disk. A replica can leave its server only after the
+ * membership change is in the log, which a completely full disk would prevent for ever. So the server keeps a ballast file that it
+ * can delete then. A change needs a leader, and a leader may need this server's vote, so there is a second file for votes.
  */
 import {join} from 'node:path'
 import type {Env} from '../../env/env.js'
 import {raftDirectory} from './node-identity.js'
 
 const reserveBytes = 256 * 1_024
-/** With less room, the reserve is left for later. */
+/** With less free space, the reserve is not created yet. */
 const freeBytesMin = 16 * reserveBytes
 
 export class LogReserve {

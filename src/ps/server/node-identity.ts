@@ -71,7 +71,7 @@ async function readOwnFile(disk: Disk, directory: string, cluster: string): Prom
   return record
 }
 
-/** Checks that this log holds the votes that were cast under this node id. */
+/** Checks that the log in the directory is the one with the votes cast under this node id. */
 async function assertLog(disk: Disk, directory: string, {Id, LogId}: IdentityFile): Promise<void> {
   const mark = await readMark(disk, directory)
   // Files of earlier versions have no log id. If there is data without a log, the log was lost.

@@ -1,8 +1,8 @@
 /**
- * Notices that somebody deletes files that all partitions of a running server need.
+ * Detects the deletion of files that all partitions of a running server need.
  *
- * Without the shared log, nothing that the server holds outlives its process. A lost `server_meta.txt` alone is written
- * again: without it, the next start would take a new id and leave the data unused.
+ * Without the shared log, none of the server's data survives a restart. If only `server_meta.txt` is lost, it is rewritten: without
+ * it, the next start would allocate a new id and leave the data unused.
  */
 import {join} from 'node:path'
 import {sentence} from '../../entity/sentence.js'
@@ -11,7 +11,7 @@ import type {PartitionHost} from '../replica/partition-opening.js'
 import {identityPath, logMarkPath, raftDirectory, takeIdentity} from './node-identity.js'
 
 export class OwnFiles {
-  /** Only files that were there at the start are missed later. */
+  /** Only files that existed at the start can be reported as deleted. */
   #hasMark = false
   #hasSegments = false
   #hasIdentity = false
@@ -23,7 +23,7 @@ export class OwnFiles {
     private readonly onChange: () => void,
   ) {}
 
-  /** A deleted file of the log, as of the last check; null if it is whole. */
+  /** A deleted file of the log, as of the last check; null if none is missing. */
   get deleted(): string | null {
     return this.#deleted
   }

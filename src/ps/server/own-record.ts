@@ -46,7 +46,10 @@ function unanswered(thrown: unknown): undefined {
   throw thrown
 }
 
-/** Whether the record was written by a server with the same address, that is, by an earlier run of this server. */
+/**
+ * Whether the record was written by a server with the same address, that is, by an earlier run of this server. A record that cannot
+ * be decoded counts as such.
+ */
 export function isSameServer(held: Pick<KeyValue, 'value'>, {ip, rpc_port}: Address): boolean {
   try {
     const record = decodeRecord<Server>(held.value)

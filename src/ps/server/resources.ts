@@ -22,7 +22,7 @@ interface Limits {
   readonly config: {readonly global: Pick<Config['global'], 'resource_limit_rate'>}
 }
 
-/** The share of a disk that the engines must leave free, so that the log can still take deletes, votes and changes of members. */
+/** The share of a disk that the engines must leave free, so that the log can still take deletes, votes and membership changes. */
 export const reservedShare = 0.02
 
 function leavesReserve({total, free}: Room, bytes: number): boolean {
@@ -61,7 +61,7 @@ export interface WriteRoomParts {
 
 /** A measurement of the disk is valid for this long; a full disk is measured again at this interval. */
 const pollMs = 100
-/** A flush that has met a full disk is retried less often, because it writes before it fails. */
+/** A flush that has failed on a full disk is retried less often, because it writes data before it fails. */
 const flushRetryMs = 1_000
 
 /**

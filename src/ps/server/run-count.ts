@@ -1,10 +1,10 @@
 /**
- * Notices that an old copy of a data directory was put in the place of the current one.
+ * Detects that a data directory was rolled back to an old copy.
  *
- * Such a copy has forgotten writes that the node acknowledged and votes that it cast. With it, a majority that lacks
- * acknowledged writes could elect a leader, and they would be lost on the other replicas too. So the server counts its
- * starts and stops beside its log, and the metadata has the last count. A copy that was made while the node ran, and put back
- * after it crashed in the same run, has the same count and is not noticed.
+ * Such a copy has forgotten writes that the node acknowledged and votes that it cast. With it, a quorum that lacks acknowledged
+ * writes could elect a leader, and they would be lost on the other replicas too. So the server counts its starts and stops beside
+ * its log, and the metadata has the last count. A copy that was made while the node ran, and put back after it crashed in the same
+ * run, has the same count and is not noticed.
  *
  * A copy whose partitions have no other replicas endangers nothing, and may be the last one. It is used.
  */
@@ -27,7 +27,7 @@ const recordTimeoutMs = 2_000
 
 const countPath = (directory: string) => join(raftDirectory(directory), 'runs.json')
 
-/** Null if the file is damaged, which says nothing about the age of the others. */
+/** Null if the file is damaged, which says nothing about the age of the other files. */
 async function runsIn(disk: Disk, directory: string): Promise<number | null> {
   return readSealed<RunCount>(disk, countPath(directory)).then(
     (file) => file?.runs ?? 0,
@@ -45,8 +45,8 @@ export async function countRun(disk: Disk, directory: string): Promise<number> {
 }
 
 /**
- * Errors: DATA_CORRUPT if the node has run with newer data and shares partitions with others. Metadata that cannot be read proves
- * nothing.
+ * Errors: DATA_CORRUPT if the node has run with newer data and shares partitions with others. The check passes if the metadata
+ * cannot be read.
  */
 export async function assertCurrent(
   disk: Disk,

@@ -1,4 +1,4 @@
-/** What a starting server has to do with the sequences: take an id that nobody has, and protect the ids that it holds. */
+/** A starting server's use of the id sequences: it allocates an unused node id, and raises them to the ids that it holds. */
 import type {NodeId} from '../../entity/ids.js'
 import type {Env} from '../../env/env.js'
 import {type HighestIds, highestStoredIds} from '../../meta/highest-ids.js'
@@ -10,7 +10,7 @@ import {idsOnServers, idsTimeoutMs} from '../../rpc/ids-on-servers.js'
 import type {PsCaller} from '../../rpc/ps-api.js'
 import {takeNamedId} from './named-id.js'
 
-/** Each conflict means that somebody has taken an id meanwhile. */
+/** Each conflict means that another process has allocated an id meanwhile. */
 const conflictsMax = 100
 
 /**

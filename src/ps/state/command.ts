@@ -25,8 +25,8 @@ export type Command =
       readonly remove: readonly string[]
     }
   /**
-   * Documents of a partition that this one replaces, complete and as they were at the entries `since` to `until` of its
-   * log, and the ids of documents that it did not have there.
+   * Complete documents of a partition that this one replaces, read between the indexes `since` and `until` of the source's log, and
+   * the ids of documents that were absent there.
    */
   | {
       readonly kind: 'take'
@@ -41,7 +41,7 @@ export type Command =
 
 const version = 1
 const headerBytes = 4
-/** A new command raises `entries` in `server/stored-formats.ts`, because earlier versions stop at it. */
+/** A new command must raise `entries` in `server/stored-formats.ts`, because a replica of an earlier version stops at it. */
 const tags = {upsert: 1, delete: 2, updateSpace: 3, changeIndexes: 4, take: 5, copied: 6} as const
 
 export function encodeCommand(command: Command): Uint8Array {

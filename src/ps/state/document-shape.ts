@@ -58,7 +58,10 @@ export class DocumentShape {
     return true
   }
 
-  /** Completes a new document: missing scalar fields get null if they are nullable, or else their zero value. The document must have every vector. */
+  /**
+   * Completes a new document: missing scalar fields get null if they are nullable, or else their zero value. The document must have
+   * every vector.
+   */
   complete(document: Document, docid: number): StoredDocument {
     const {id, fields, vectors} = document
     return {id, docid, fields: this.hasEveryScalar(document) ? fields : {...this.#zeros, ...fields}, vectors}

@@ -38,7 +38,7 @@ export type CommandResult =
   /** The ids that existed. */
   | {readonly kind: 'deleted'; readonly ids: readonly string[]}
   | {readonly kind: 'done'}
-  /** The partition does not take such commands, because others take its place, or it the place of others. */
+  /** The partition's role in a repartitioning, as a source or a target, does not allow the command. */
   | {readonly kind: 'refused'}
 
 /** The part of the state that is not in the engine. */
@@ -48,13 +48,13 @@ export interface StateImage {
   readonly space: Space
   /** Present while the partitions of the space change. */
   readonly transfer?: TransferImage
-  /** Present as long as the log had no record of the space that is as new as `space`. */
+  /** Present until the replica has applied a record of the space that is as new as `space`. */
   readonly behind?: Behind
 }
 
 /** An image as it is stored, with its position in the group's log and the number of documents in the engine. */
 export interface SavedImage extends StateImage {
-  /** The number of documents. It reveals files of the engine that belong to another image. */
+  /** The number of documents, used to detect engine files that belong to another image. */
   readonly documents: number
   /** Term of the entry at `appliedIndex`. */
   readonly term: number
@@ -91,12 +91,12 @@ export class PartitionStateMachine implements StateMachine<CommandResult> {
   constructor(
     readonly engine: ReplicaEngine,
     image: StateImage,
-    /** Writes a changed space durably to the file that people read. */
+    /** Writes a changed space durably to its human-readable file. */
     private readonly saveSpace: (space: Space) => Promise<void>,
     private readonly env: Pick<Env, 'clock' | 'failpoints'>,
     /** Resolves when the disk has room, and `prepare` has succeeded. */
     private readonly whenRoom: (prepare: () => Promise<void>) => Promise<void>,
-    /** Without an id, the partition has no part in a change of the partitions of its space. */
+    /** Without an id, the partition takes no part in repartitioning. */
     id: PartitionId | null = null,
   ) {
     const {transfer, behind, nextDocid, ...rest} = image
@@ -168,7 +168,7 @@ export class PartitionStateMachine implements StateMachine<CommandResult> {
     return this.engine.failure ?? this.#failure
   }
 
-  /** Gives up the state, because the engine's files cannot be trusted. */
+  /** Marks the state as failed, because the engine's files cannot be trusted. */
   fail(failure: Error): void {
     this.#failure ??= failure
   }
@@ -229,7 +229,7 @@ export class PartitionStateMachine implements StateMachine<CommandResult> {
     })
   }
 
-  /** Yields the commands, and consecutive small upserts together, so that they wait for one turn of the event loop. */
+  /** Yields the commands in order. Consecutive small upserts are batched, so that they share one turn of the event loop. */
   *#stepsOf(entries: readonly LogEntry[]): Generator<OtherCommand | Batch[]> {
     let batches: Batch[] = []
     let documents = 0
@@ -282,7 +282,7 @@ export class PartitionStateMachine implements StateMachine<CommandResult> {
     return batches.map(({length}) => ({kind: 'upserted', items: items.splice(0, length)}))
   }
 
-  /** Returns the result of each document, and the complete version of each id that follows from them. */
+  /** Returns the result of each document, and the complete merged document for each id. */
   #merge(documents: readonly Document[]): {results: ItemResult[]; written: Iterable<StoredDocument>} {
     const docids = this.engine.docids(documents.map(({id}) => id))
     const before = this.#fetchLacking(documents.filter(({id}) => docids.has(id)))
@@ -327,7 +327,7 @@ export class PartitionStateMachine implements StateMachine<CommandResult> {
     return {kind: 'deleted', ids: await this.#deleteExisting(ids)}
   }
 
-  /** Takes over documents of a partition that this one replaces. They are complete, so nothing of older ones is kept. */
+  /** Stores documents copied from a partition that this one replaces. They are complete, so they overwrite older versions. */
   async #take({source, since, until, documents, gone}: Extract<Command, {kind: 'take'}>): Promise<CommandResult> {
     if (!this.transfer.take(source, since, until)) return {kind: 'refused'}
     await this.#deleteExisting(gone)
@@ -364,7 +364,7 @@ export class PartitionStateMachine implements StateMachine<CommandResult> {
     return this.#install({...taken, version, partitions, ...(partition_change === undefined ? {} : {partition_change})})
   }
 
-  /** An older record of the space changes nothing: it may come late, from a master that has lost its task. */
+  /** Ignores an older record of the space: it may arrive late, from a master that has lost the leader-elected task. */
   async #install(space: Space): Promise<CommandResult> {
     this.transfer.catchUp(space, this.space)
     if (space.version < this.space.version) return {kind: 'done'}
@@ -395,7 +395,7 @@ export class PartitionStateMachine implements StateMachine<CommandResult> {
     const {clock} = this.env
     const startedAtMs = clock.nowMs()
     const result = work()
-    // The log, the flush and the garbage of a write take several times as long, on threads that share the cores with requests.
+    // The WAL write, the flush and the garbage collection take several times as long, on threads that share the cores with requests.
     threadShare(clock).charge(clock.nowMs() - startedAtMs, pauseFactorMax)
     return result
   }

@@ -2,8 +2,8 @@ import {type Document, elementCount} from '../../entity/document.js'
 import {limits} from '../../entity/limits.js'
 
 /**
- * Divides documents into the calls that write them, in order. A call blocks the event loop, so one has no more strings in
- * arrays than a single document may have. A document of an earlier version that has more is written alone.
+ * Splits documents into engine writes, in order. A write blocks the event loop, so it holds no more string array elements than a
+ * single document may have. A larger document from an earlier version is written alone.
  */
 export function writeParts<Written extends Document>(documents: Iterable<Written>): Written[][] {
   const parts: Written[][] = []
