@@ -1,4 +1,4 @@
-import type {Check} from '../../src/admin/diagnosis/doctor/check.js'
+import type {Check} from '../../src/admin/diagnosis/check.js'
 import {checkOf} from '../../src/admin/diagnosis/doctor/doctor.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import type {Result} from '../../src/cli/output/view.js'

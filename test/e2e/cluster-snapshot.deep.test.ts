@@ -4,7 +4,7 @@
  */
 import {afterAll, beforeAll, describe, expect, it} from 'vitest'
 import {examine} from '../../src/admin/diagnosis/doctor/doctor.js'
-import {subjectText} from '../../src/admin/diagnosis/doctor/finding.js'
+import {subjectText} from '../../src/admin/diagnosis/finding.js'
 import {healthOf} from '../../src/admin/diagnosis/health/health.js'
 import {planTransfer} from '../../src/admin/plan/replica-plans.js'
 import type {ClusterSnapshot} from '../../src/admin/snapshot/cluster-snapshot.js'

@@ -1,6 +1,6 @@
 /** An operator who runs `health` and `doctor` again and again, with the real code, and reports what they say to `checkers/diagnosis.ts`. */
 import {examine} from '../../src/admin/diagnosis/doctor/doctor.js'
-import {findingText} from '../../src/admin/diagnosis/doctor/finding.js'
+import {findingText} from '../../src/admin/diagnosis/finding.js'
 import {healthOf} from '../../src/admin/diagnosis/health/health.js'
 import {messageText} from '../../src/admin/messages/message.js'
 import {collect, type SnapshotSources} from '../../src/admin/snapshot/collect.js'

@@ -1,6 +1,6 @@
+import {examinationExit} from '../../../src/admin/diagnosis/diagnose.js'
 import {examine} from '../../../src/admin/diagnosis/doctor/doctor.js'
-import {examinationExit} from '../../../src/admin/diagnosis/doctor/examination.js'
-import type {Finding} from '../../../src/admin/diagnosis/doctor/finding.js'
+import type {Finding} from '../../../src/admin/diagnosis/finding.js'
 import {bundledSnapshot} from '../../../src/admin/snapshot/bundle/bundle.js'
 import {BaseCommand} from '../../../src/cli/command/base-command.js'
 import type {Result} from '../../../src/cli/output/view.js'

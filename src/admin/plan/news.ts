@@ -1,6 +1,6 @@
 import {CodedError} from '../../errors/coded-error.js'
 import {examine} from '../diagnosis/doctor/doctor.js'
-import {findingText} from '../diagnosis/doctor/finding.js'
+import {findingText} from '../diagnosis/finding.js'
 import type {ClusterSnapshot} from '../snapshot/cluster-snapshot.js'
 import type {PlanJournal} from './plan-journal.js'
 

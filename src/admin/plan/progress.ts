@@ -4,9 +4,9 @@
  */
 
 import {sameNodes} from '../../entity/partition.js'
+import {findingsOf} from '../diagnosis/diagnose.js'
 import {checkOf} from '../diagnosis/doctor/doctor.js'
-import {findingsOf} from '../diagnosis/doctor/examination.js'
-import {subjectText} from '../diagnosis/doctor/finding.js'
+import {subjectText} from '../diagnosis/finding.js'
 import {type Message, texts} from '../messages/message.js'
 import type {Metadata} from '../session/records/metadata.js'
 import {readableAt, recordAt} from '../session/records/record-at.js'

@@ -4,7 +4,7 @@
  */
 import type {NodeId, PartitionId} from '../../entity/ids.js'
 import {examine} from '../diagnosis/doctor/doctor.js'
-import {type Finding, subjectText} from '../diagnosis/doctor/finding.js'
+import {type Finding, subjectText} from '../diagnosis/finding.js'
 import {type Health, healthOf} from '../diagnosis/health/health.js'
 import {type ClusterSnapshot, isAlive} from '../snapshot/cluster-snapshot.js'
 import {replicasByNode} from '../snapshot/node-load.js'

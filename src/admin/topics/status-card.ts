@@ -1,8 +1,8 @@
 /** `health --summary`: a summary of the cluster. A field is null if its source could not be asked. */
 
 import type {ServedBy} from '../../entity/request-record.js'
-import {mutesIn} from '../diagnosis/doctor/mutes.js'
 import {type Health, healthOf} from '../diagnosis/health/health.js'
+import {mutesIn} from '../diagnosis/mutes.js'
 import type {Session} from '../session/session.js'
 import type {ClusterSnapshot} from '../snapshot/cluster-snapshot.js'
 import {collectSnapshot} from '../snapshot/collect-snapshot.js'

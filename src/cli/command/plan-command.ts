@@ -5,7 +5,7 @@
  */
 
 import type {InferredFlags} from '@oclif/core/interfaces'
-import {findingText} from '../../admin/diagnosis/doctor/finding.js'
+import {findingText} from '../../admin/diagnosis/finding.js'
 import {type ForcibleGuard, forcibleGuards} from '../../admin/diagnosis/placement/guards.js'
 import {type Message, messageText, texts} from '../../admin/messages/message.js'
 import {type AppliedStep, type ApplyOptions, applyPlan, planJournal, proposalOf} from '../../admin/plan/apply-plan.js'

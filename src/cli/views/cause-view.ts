@@ -1,4 +1,4 @@
-import {evidenceText} from '../../admin/diagnosis/doctor/output/sarif.js'
+import {evidenceText} from '../../admin/diagnosis/doctor/sarif.js'
 import type {Cause} from '../../admin/diagnosis/why/cause.js'
 import {type Catalogue, messageText} from '../../admin/messages/message.js'
 import {fieldColumns, type Result, type View, viewOf} from '../output/view.js'

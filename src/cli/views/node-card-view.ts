@@ -1,4 +1,4 @@
-import {subjectText} from '../../admin/diagnosis/doctor/finding.js'
+import {subjectText} from '../../admin/diagnosis/finding.js'
 import {type Catalogue, messageText} from '../../admin/messages/message.js'
 import type {CordonRow} from '../../admin/topics/nodes/cordon.js'
 import type {NodeCard} from '../../admin/topics/nodes/node-card.js'

@@ -1,4 +1,4 @@
-import {type Finding, subjectText} from '../../admin/diagnosis/doctor/finding.js'
+import {type Finding, subjectText} from '../../admin/diagnosis/finding.js'
 import {type Catalogue, messageText} from '../../admin/messages/message.js'
 import type {PoolBalance} from '../../admin/plan/rebalance.js'
 import type {Rehearsal} from '../../admin/plan/rehearsal.js'

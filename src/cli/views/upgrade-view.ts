@@ -1,4 +1,4 @@
-import {subjectText} from '../../admin/diagnosis/doctor/finding.js'
+import {subjectText} from '../../admin/diagnosis/finding.js'
 import {type Catalogue, messageText} from '../../admin/messages/message.js'
 import type {RunningVersion, UpgradeCheck} from '../../admin/topics/upgrade/upgrade-check.js'
 import {fieldColumns, tonedColumn, viewOf} from '../output/view.js'

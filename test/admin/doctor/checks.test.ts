@@ -4,10 +4,10 @@
  * reported as not checked.
  */
 import {describe, expect, test} from 'vitest'
+import {findingsOf} from '../../../src/admin/diagnosis/diagnose.js'
 import {catalogue} from '../../../src/admin/diagnosis/doctor/catalogue.js'
 import {checkOf, examine} from '../../../src/admin/diagnosis/doctor/doctor.js'
-import {findingsOf} from '../../../src/admin/diagnosis/doctor/examination.js'
-import {type Subject, subjectText} from '../../../src/admin/diagnosis/doctor/finding.js'
+import {type Subject, subjectText} from '../../../src/admin/diagnosis/finding.js'
 import {healthOf} from '../../../src/admin/diagnosis/health/health.js'
 import type {Cause} from '../../../src/admin/diagnosis/why/cause.js'
 import {whyNode} from '../../../src/admin/diagnosis/why/why-node.js'

@@ -1,6 +1,6 @@
 import {expect, test} from 'vitest'
+import {findingsOf} from '../../../src/admin/diagnosis/diagnose.js'
 import {checkOf, examine} from '../../../src/admin/diagnosis/doctor/doctor.js'
-import {findingsOf} from '../../../src/admin/diagnosis/doctor/examination.js'
 import {healthExit, healthOf} from '../../../src/admin/diagnosis/health/health.js'
 import {nagiosExit, nagiosText, prometheusText} from '../../../src/admin/diagnosis/health/monitoring-formats.js'
 import {messageText} from '../../../src/admin/messages/message.js'

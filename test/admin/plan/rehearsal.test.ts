@@ -1,5 +1,5 @@
 import {expect, test} from 'vitest'
-import {subjectText} from '../../../src/admin/diagnosis/doctor/finding.js'
+import {subjectText} from '../../../src/admin/diagnosis/finding.js'
 import {nextAutomaticActions} from '../../../src/admin/plan/blast-radius.js'
 import {planDrain, planRecover} from '../../../src/admin/plan/node-plans.js'
 import {rehearse} from '../../../src/admin/plan/rehearsal.js'

@@ -1,7 +1,7 @@
 /** Plans that repair many findings at once, and the findings that are new since a plan. */
 import {expect, test} from 'vitest'
 import {examine} from '../../../src/admin/diagnosis/doctor/doctor.js'
-import {findingText} from '../../../src/admin/diagnosis/doctor/finding.js'
+import {findingText} from '../../../src/admin/diagnosis/finding.js'
 import {messageText} from '../../../src/admin/messages/message.js'
 import {baselineOf} from '../../../src/admin/plan/news.js'
 import {planDrain} from '../../../src/admin/plan/node-plans.js'

@@ -3,9 +3,9 @@
  * count their visited entries: the count reveals quadratic algorithms, however fast the machine is.
  */
 import {expect, test} from 'vitest'
+import {findingsOf} from '../../../src/admin/diagnosis/diagnose.js'
 import {catalogue} from '../../../src/admin/diagnosis/doctor/catalogue.js'
 import {examine} from '../../../src/admin/diagnosis/doctor/doctor.js'
-import {findingsOf} from '../../../src/admin/diagnosis/doctor/examination.js'
 import {healthOf} from '../../../src/admin/diagnosis/health/health.js'
 import {whyNode} from '../../../src/admin/diagnosis/why/why-node.js'
 import {nextAutomaticActions} from '../../../src/admin/plan/blast-radius.js'

@@ -1,7 +1,7 @@
 /** The explanations as a user reads them: a tree of sentences, with two spaces for each level. */
 import {expect, test} from 'vitest'
+import {findingsOf} from '../../../src/admin/diagnosis/diagnose.js'
 import {checkOf, examine} from '../../../src/admin/diagnosis/doctor/doctor.js'
-import {findingsOf} from '../../../src/admin/diagnosis/doctor/examination.js'
 import {healthOf} from '../../../src/admin/diagnosis/health/health.js'
 import type {Cause} from '../../../src/admin/diagnosis/why/cause.js'
 import {explainPlacement} from '../../../src/admin/diagnosis/why/placement.js'

@@ -1,5 +1,5 @@
+import type {Check} from '../check.js'
 import * as faults from '../faults/all.js'
-import type {Check} from './check.js'
 
 /** Every check, by code. */
 export const catalogue: readonly Check[] = Object.values(faults)

@@ -12,9 +12,9 @@
 import {sentence} from '../../../entity/sentence.js'
 import {CodedError} from '../../../errors/coded-error.js'
 import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
+import type {Check, CheckGroup} from '../check.js'
+import {type Examination, examineBy, type FindingOptions} from '../diagnose.js'
 import {catalogue} from './catalogue.js'
-import type {Check, CheckGroup} from './check.js'
-import {type Examination, examineBy, type FindingOptions} from './examination.js'
 
 export interface ExamineOptions extends FindingOptions {
   /** Empty for all checks. */

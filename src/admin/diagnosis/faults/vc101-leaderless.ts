@@ -3,8 +3,8 @@ import {texts} from '../../messages/message.js'
 import {votingReplicas} from '../../snapshot/observed-partition.js'
 import {isElecting, servingPartitions} from '../../snapshot/replica-facts.js'
 import {type Contact, contactWith} from '../../snapshot/states/node-state.js'
-import {doctorCheck} from '../doctor/check.js'
-import {ofPartition, raftEvidence, recordEvidence} from '../doctor/finding.js'
+import {doctorCheck} from '../check.js'
+import {ofPartition, raftEvidence, recordEvidence} from '../finding.js'
 
 const say = texts({
   VC101:

@@ -1,6 +1,6 @@
 import {texts} from '../../messages/message.js'
-import {doctorCheck} from '../doctor/check.js'
-import {ofPartition, raftEvidence, recordEvidence} from '../doctor/finding.js'
+import {doctorCheck} from '../check.js'
+import {ofPartition, raftEvidence, recordEvidence} from '../finding.js'
 import {membersRepair} from '../remedies/replica-commands.js'
 
 const say = texts({

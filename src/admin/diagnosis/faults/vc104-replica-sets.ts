@@ -3,8 +3,8 @@ import {sameNodes} from '../../../entity/partition.js'
 import {texts} from '../../messages/message.js'
 import {intendedReplicas, isChanging} from '../../snapshot/observed-partition.js'
 import {hasReport, running, servingPartitions} from '../../snapshot/replica-facts.js'
-import {doctorCheck} from '../doctor/check.js'
-import {evidence, ofPartition, raftEvidence, recordEvidence} from '../doctor/finding.js'
+import {doctorCheck} from '../check.js'
+import {evidence, ofPartition, raftEvidence, recordEvidence} from '../finding.js'
 import {awaitsRestart, membersRepair} from '../remedies/replica-commands.js'
 
 const say = texts({

@@ -1,7 +1,7 @@
 import {texts} from '../../messages/message.js'
 import {holdersOf, running, servingPartitions} from '../../snapshot/replica-facts.js'
-import {doctorCheck} from '../doctor/check.js'
-import {evidence, ofPartition, recordEvidence} from '../doctor/finding.js'
+import {doctorCheck} from '../check.js'
+import {evidence, ofPartition, recordEvidence} from '../finding.js'
 
 const say = texts({
   VC105: 'the space lists it, but {key} does not exist[; data is on {nodes|node|nodes} {nodes}]',

@@ -2,8 +2,8 @@ import {shellCommand, shellWord} from '../../../entity/shell-word.js'
 import {texts} from '../../messages/message.js'
 import {docsOf} from '../../snapshot/observed-partition.js'
 import {lostSpaces, strandedPartitions} from '../../snapshot/replica-facts.js'
-import {doctorCheck} from '../doctor/check.js'
-import {countAndExamples, ofPartition, outage, recordEvidence} from '../doctor/finding.js'
+import {doctorCheck} from '../check.js'
+import {countAndExamples, ofPartition, outage, recordEvidence} from '../finding.js'
 
 const say = texts({
   VC106:

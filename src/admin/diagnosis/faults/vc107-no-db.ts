@@ -2,8 +2,8 @@ import {shellCommand} from '../../../entity/shell-word.js'
 import {texts} from '../../messages/message.js'
 import {spaceName} from '../../snapshot/cluster-snapshot.js'
 import {spacesWithoutDb} from '../../snapshot/replica-facts.js'
-import {doctorCheck} from '../doctor/check.js'
-import {countAndExamples, ofSpace, outage, recordEvidence} from '../doctor/finding.js'
+import {doctorCheck} from '../check.js'
+import {countAndExamples, ofSpace, outage, recordEvidence} from '../finding.js'
 
 const say = texts({
   VC107: 'the database record {key} is missing; clean_task would delete the space with partitions {partitions}',

@@ -1,8 +1,8 @@
 import {dbId} from '../../../entity/ids.js'
 import {shellCommand} from '../../../entity/shell-word.js'
 import {texts} from '../../messages/message.js'
-import {doctorCheck} from '../doctor/check.js'
-import {type Evidence, recordEvidence} from '../doctor/finding.js'
+import {doctorCheck} from '../check.js'
+import {type Evidence, recordEvidence} from '../finding.js'
 
 const say = texts({
   VC108: 'the keys for id {id} and name {called} contradict each other',

@@ -4,8 +4,8 @@ import {firstExamples, texts} from '../../messages/message.js'
 import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
 import {isForgotten, olderMetadata} from '../../snapshot/older-metadata.js'
 import {isOnServer, lostSpaces, metadataLoss, unrecordedPartitions} from '../../snapshot/replica-facts.js'
-import {doctorCheck} from '../doctor/check.js'
-import {evidence, type Found, ofNode} from '../doctor/finding.js'
+import {doctorCheck} from '../check.js'
+import {evidence, type Found, ofNode} from '../finding.js'
 import {restoreFirst} from './vc146-lost-metadata.js'
 
 const say = texts({

@@ -1,7 +1,7 @@
 import {texts} from '../../messages/message.js'
 import {replicasByNode} from '../../snapshot/node-load.js'
-import {doctorCheck} from '../doctor/check.js'
-import {ofNode, recordEvidence} from '../doctor/finding.js'
+import {doctorCheck} from '../check.js'
+import {ofNode, recordEvidence} from '../finding.js'
 
 const say = texts({
   VC111: 'recorded as failed since {since}, but no partition has a replica on it',

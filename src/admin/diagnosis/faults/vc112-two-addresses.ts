@@ -1,8 +1,8 @@
 import type {NodeId} from '../../../entity/ids.js'
 import {shellCommand} from '../../../entity/shell-word.js'
 import {texts} from '../../messages/message.js'
-import {doctorCheck} from '../doctor/check.js'
-import {ofNode, recordEvidence} from '../doctor/finding.js'
+import {doctorCheck} from '../check.js'
+import {ofNode, recordEvidence} from '../finding.js'
 
 const say = texts({
   VC112: 'node {other} is also registered at {address}',

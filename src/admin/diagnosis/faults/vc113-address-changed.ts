@@ -1,7 +1,7 @@
 import {type Message, texts} from '../../messages/message.js'
 import {successorAtAddress} from '../../snapshot/successor-at-address.js'
-import {doctorCheck} from '../doctor/check.js'
-import {ofNode, recordEvidence} from '../doctor/finding.js'
+import {doctorCheck} from '../check.js'
+import {ofNode, recordEvidence} from '../finding.js'
 import {hasReplicaToRebuild} from '../remedies/replica-commands.js'
 
 const say = texts({

@@ -1,8 +1,8 @@
 import {texts} from '../../messages/message.js'
 import {idsInUse} from '../../snapshot/ids-in-use.js'
 import {olderMetadata} from '../../snapshot/older-metadata.js'
-import {doctorCheck} from '../doctor/check.js'
-import {evidence, recordEvidence} from '../doctor/finding.js'
+import {doctorCheck} from '../check.js'
+import {evidence, recordEvidence} from '../finding.js'
 import {restoreFirst} from './vc146-lost-metadata.js'
 
 const say = texts({

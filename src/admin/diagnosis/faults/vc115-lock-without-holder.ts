@@ -1,7 +1,7 @@
 import {shellCommand} from '../../../entity/shell-word.js'
 import {texts} from '../../messages/message.js'
-import {doctorCheck} from '../doctor/check.js'
-import {recordEvidence} from '../doctor/finding.js'
+import {doctorCheck} from '../check.js'
+import {recordEvidence} from '../finding.js'
 
 const say = texts({
   VC115: 'its lease {lease} has expired',

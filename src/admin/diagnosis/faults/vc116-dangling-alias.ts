@@ -3,8 +3,8 @@ import {shellCommand} from '../../../entity/shell-word.js'
 import {texts} from '../../messages/message.js'
 import {spaceName} from '../../snapshot/cluster-snapshot.js'
 import {lostSpaces, spacesWithoutDb} from '../../snapshot/replica-facts.js'
-import {doctorCheck} from '../doctor/check.js'
-import {recordEvidence} from '../doctor/finding.js'
+import {doctorCheck} from '../check.js'
+import {recordEvidence} from '../finding.js'
 
 const say = texts({
   VC116: 'space {target} does not exist',

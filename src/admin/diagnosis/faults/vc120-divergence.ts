@@ -1,7 +1,7 @@
 import {texts} from '../../messages/message.js'
 import {divergence, outvotedReplicas} from '../../snapshot/divergence.js'
-import {doctorCheck} from '../doctor/check.js'
-import {evidence, ofPartition} from '../doctor/finding.js'
+import {doctorCheck} from '../check.js'
+import {evidence, ofPartition} from '../finding.js'
 
 const say = texts({
   VC120:

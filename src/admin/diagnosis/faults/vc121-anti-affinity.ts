@@ -1,8 +1,8 @@
 import {texts} from '../../messages/message.js'
 import {intendedReplicas} from '../../snapshot/observed-partition.js'
 import {servingPartitions} from '../../snapshot/replica-facts.js'
-import {doctorCheck} from '../doctor/check.js'
-import {ofPartition, recordEvidence} from '../doctor/finding.js'
+import {doctorCheck} from '../check.js'
+import {ofPartition, recordEvidence} from '../finding.js'
 import {labelNames, labelOf, serverOf} from '../placement/candidates.js'
 
 const say = texts({

@@ -3,8 +3,8 @@ import {canRun} from '../../session/product/capabilities.js'
 import {productOf} from '../../session/product/product.js'
 import {isAlive} from '../../snapshot/cluster-snapshot.js'
 import {leadersByNode, replicasByNode} from '../../snapshot/node-load.js'
-import {doctorCheck} from '../doctor/check.js'
-import {ofCluster, recordEvidence} from '../doctor/finding.js'
+import {doctorCheck} from '../check.js'
+import {ofCluster, recordEvidence} from '../finding.js'
 import {canImprove, poolsOf} from '../placement/balance.js'
 
 const say = texts({

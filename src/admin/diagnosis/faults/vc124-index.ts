@@ -1,7 +1,7 @@
 import {texts} from '../../messages/message.js'
 import {running} from '../../snapshot/replica-facts.js'
-import {doctorCheck} from '../doctor/check.js'
-import {evidence, ofPartition} from '../doctor/finding.js'
+import {doctorCheck} from '../check.js'
+import {evidence, ofPartition} from '../finding.js'
 
 const say = texts({
   VC124: 'node {node}: index build failed for {indexes}',

@@ -3,7 +3,7 @@ import {texts} from '../../messages/message.js'
 import type {StoredRecord} from '../../session/records/record.js'
 import {clockSkews, skewMaxMs} from '../../snapshot/states/conditions.js'
 import {masterNamed} from '../../snapshot/states/registered-master.js'
-import {doctorCheck} from '../doctor/check.js'
+import {doctorCheck} from '../check.js'
 import {
   degradation,
   type Evidence,
@@ -13,7 +13,7 @@ import {
   ofPartition,
   recordEvidence,
   type Subject,
-} from '../doctor/finding.js'
+} from '../finding.js'
 
 const say = texts({
   VC127: 'its clock differs from this machine by {seconds} s',

@@ -1,6 +1,6 @@
 import {texts} from '../../messages/message.js'
-import {doctorCheck} from '../doctor/check.js'
-import {type Evidence, evidence, ofCluster, recordEvidence} from '../doctor/finding.js'
+import {doctorCheck} from '../check.js'
+import {type Evidence, evidence, ofCluster, recordEvidence} from '../finding.js'
 
 const say = texts({
   VC128: 'versions in use: {versions}',

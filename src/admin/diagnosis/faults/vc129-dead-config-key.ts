@@ -1,7 +1,7 @@
 import {shellCommand} from '../../../entity/shell-word.js'
 import {texts} from '../../messages/message.js'
-import {doctorCheck} from '../doctor/check.js'
-import {evidence} from '../doctor/finding.js'
+import {doctorCheck} from '../check.js'
+import {evidence} from '../finding.js'
 
 const say = texts({
   VC129: '{text}; {hint}',

@@ -3,8 +3,8 @@ import type {LoadedConfig} from '../../../config/loaded.js'
 import {isLoopback} from '../../../config/ports.js'
 import {shellCommand} from '../../../entity/shell-word.js'
 import {texts} from '../../messages/message.js'
-import {doctorCheck} from '../doctor/check.js'
-import {evidence, type Found} from '../doctor/finding.js'
+import {doctorCheck} from '../check.js'
+import {evidence, type Found} from '../finding.js'
 
 const say = texts({
   VC130: 'this default password is publicly known; with it, anyone can register servers',

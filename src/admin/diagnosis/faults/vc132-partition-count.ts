@@ -1,8 +1,8 @@
 import {shellCommand} from '../../../entity/shell-word.js'
 import {texts} from '../../messages/message.js'
 import {spaceName} from '../../snapshot/cluster-snapshot.js'
-import {doctorCheck} from '../doctor/check.js'
-import {ofSpace, recordEvidence} from '../doctor/finding.js'
+import {doctorCheck} from '../check.js'
+import {ofSpace, recordEvidence} from '../finding.js'
 
 const say = texts({
   VC132: 'it has {has} {has|partition|partitions} instead of {wanted}',

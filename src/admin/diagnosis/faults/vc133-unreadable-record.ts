@@ -1,7 +1,7 @@
 import {shellCommand, shellWord} from '../../../entity/shell-word.js'
 import {texts} from '../../messages/message.js'
-import {doctorCheck} from '../doctor/check.js'
-import {countAndExamples, degradation, outage, recordEvidence} from '../doctor/finding.js'
+import {doctorCheck} from '../check.js'
+import {countAndExamples, degradation, outage, recordEvidence} from '../finding.js'
 
 const say = texts({
   VC133: 'it cannot be read: {reason}[; it is the record of space {space}]',

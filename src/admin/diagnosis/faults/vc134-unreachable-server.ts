@@ -1,8 +1,8 @@
 import {type Message, texts} from '../../messages/message.js'
 import {isThere, type NoAnswer} from '../../snapshot/answer.js'
 import {absenceOf} from '../../snapshot/states/node-state.js'
-import {doctorCheck} from '../doctor/check.js'
-import {evidence, ofNode, recordEvidence} from '../doctor/finding.js'
+import {doctorCheck} from '../check.js'
+import {evidence, ofNode, recordEvidence} from '../finding.js'
 import {nextForSilent} from '../remedies/server-commands.js'
 
 const say = texts({

@@ -1,7 +1,7 @@
 import {texts} from '../../messages/message.js'
 import {type Answer, masterUrlOf} from '../../snapshot/answer.js'
-import {doctorCheck} from '../doctor/check.js'
-import {evidence, type Found, ofMaster, ofNode, type Subject} from '../doctor/finding.js'
+import {doctorCheck} from '../check.js'
+import {evidence, type Found, ofMaster, ofNode, type Subject} from '../finding.js'
 
 const say = texts({
   VC135: 'wrong server at this address: {detail}',

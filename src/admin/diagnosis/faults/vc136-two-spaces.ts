@@ -1,7 +1,7 @@
 import {texts} from '../../messages/message.js'
 import {spaceName} from '../../snapshot/cluster-snapshot.js'
-import {doctorCheck} from '../doctor/check.js'
-import {ofPartition, recordEvidence} from '../doctor/finding.js'
+import {doctorCheck} from '../check.js'
+import {ofPartition, recordEvidence} from '../finding.js'
 
 const say = texts({
   VC136: 'listed by several spaces: {spaces}',

@@ -2,8 +2,8 @@ import {texts} from '../../messages/message.js'
 import {isThere} from '../../snapshot/answer.js'
 import {machineOfRouter} from '../../snapshot/known-routers.js'
 import {lacksRouters, routerFaults} from '../../snapshot/states/conditions.js'
-import {doctorCheck} from '../doctor/check.js'
-import {degradation, evidence, ofCluster, ofRouter, outage} from '../doctor/finding.js'
+import {doctorCheck} from '../check.js'
+import {degradation, evidence, ofCluster, ofRouter, outage} from '../finding.js'
 import {nextForSilentProcess, usualStart} from '../remedies/start-commands.js'
 
 const say = texts({

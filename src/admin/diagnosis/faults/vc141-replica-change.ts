@@ -1,6 +1,6 @@
 import {texts} from '../../messages/message.js'
-import {doctorCheck} from '../doctor/check.js'
-import {evidence, ofPartition} from '../doctor/finding.js'
+import {doctorCheck} from '../check.js'
+import {evidence, ofPartition} from '../finding.js'
 
 const say = texts({
   VC141: 'is moving from node {from} to node {to}[; it waits for {waits}]',

@@ -1,6 +1,6 @@
 import {texts} from '../../messages/message.js'
-import {doctorCheck} from '../doctor/check.js'
-import {ofNode, recordEvidence} from '../doctor/finding.js'
+import {doctorCheck} from '../check.js'
+import {ofNode, recordEvidence} from '../finding.js'
 import {nextForDamaged} from '../remedies/server-commands.js'
 
 const say = texts({

@@ -1,8 +1,8 @@
 import {shellCommand, shellWord} from '../../../entity/shell-word.js'
 import {texts} from '../../messages/message.js'
 import {missingRoot} from '../../snapshot/states/conditions.js'
-import {doctorCheck} from '../doctor/check.js'
-import {evidence, outage} from '../doctor/finding.js'
+import {doctorCheck} from '../check.js'
+import {evidence, outage} from '../finding.js'
 
 const say = texts({
   VC145: 'its record is missing, so its requests are refused',

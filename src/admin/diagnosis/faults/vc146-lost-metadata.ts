@@ -1,8 +1,8 @@
 import {elapsedText, firstExamples, texts} from '../../messages/message.js'
 import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
 import {metadataLoss} from '../../snapshot/replica-facts.js'
-import {doctorCheck} from '../doctor/check.js'
-import {evidence, ofCluster, outage} from '../doctor/finding.js'
+import {doctorCheck} from '../check.js'
+import {evidence, ofCluster, outage} from '../finding.js'
 
 const say = texts({
   VC146:

@@ -1,8 +1,8 @@
 import {texts} from '../../messages/message.js'
 import {leaderOf} from '../../snapshot/observed-partition.js'
 import {unconfirmedBy} from '../../snapshot/replica-facts.js'
-import {doctorCheck} from '../doctor/check.js'
-import {evidence, ofPartition} from '../doctor/finding.js'
+import {doctorCheck} from '../check.js'
+import {evidence, ofPartition} from '../finding.js'
 import {blockedReplicaCommand} from '../remedies/replica-commands.js'
 
 const say = texts({

@@ -5,8 +5,8 @@ import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
 import {machineOfRouter} from '../../snapshot/known-routers.js'
 import {leaderOf} from '../../snapshot/observed-partition.js'
 import {contactWith} from '../../snapshot/states/node-state.js'
-import {doctorCheck} from '../doctor/check.js'
-import {degradation, evidence, ofRouter, outage} from '../doctor/finding.js'
+import {doctorCheck} from '../check.js'
+import {degradation, evidence, ofRouter, outage} from '../finding.js'
 
 const say = texts({
   VC149: 'it does not reach {nodes|node|nodes} {nodes}: {detail}',

@@ -1,7 +1,7 @@
 import {texts} from '../../messages/message.js'
 import {namedNodes} from '../../snapshot/replica-facts.js'
-import {doctorCheck} from '../doctor/check.js'
-import {degradation, evidence, ofCluster} from '../doctor/finding.js'
+import {doctorCheck} from '../check.js'
+import {degradation, evidence, ofCluster} from '../finding.js'
 import {usualStart} from '../remedies/start-commands.js'
 
 const say = texts({VC150: 'no partition server is registered, so no document can be stored'})

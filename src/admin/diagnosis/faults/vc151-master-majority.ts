@@ -1,8 +1,8 @@
 import {texts} from '../../messages/message.js'
 import {isNotResponding, masterUrlOf} from '../../snapshot/answer.js'
 import {registeredMaster} from '../../snapshot/states/registered-master.js'
-import {doctorCheck} from '../doctor/check.js'
-import {evidence, ofCluster} from '../doctor/finding.js'
+import {doctorCheck} from '../check.js'
+import {evidence, ofCluster} from '../finding.js'
 import {hasExternalStore} from '../store-fault.js'
 
 const say = texts({

@@ -1,7 +1,7 @@
 import {texts} from '../../messages/message.js'
 import {olderMetadata} from '../../snapshot/older-metadata.js'
-import {doctorCheck} from '../doctor/check.js'
-import {countAndExamples, evidence, ofCluster, outage} from '../doctor/finding.js'
+import {doctorCheck} from '../check.js'
+import {countAndExamples, evidence, ofCluster, outage} from '../finding.js'
 import {whileStopped} from './vc146-lost-metadata.js'
 
 const say = texts({

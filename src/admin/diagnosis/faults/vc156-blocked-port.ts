@@ -1,7 +1,7 @@
 import {elapsedText, texts} from '../../messages/message.js'
 import {blockedPorts} from '../../snapshot/states/symptoms.js'
-import {doctorCheck} from '../doctor/check.js'
-import {degradation, evidence, ofNode} from '../doctor/finding.js'
+import {doctorCheck} from '../check.js'
+import {degradation, evidence, ofNode} from '../finding.js'
 import {blockedPortCommand} from '../remedies/replica-commands.js'
 
 const say = texts({

@@ -1,8 +1,8 @@
 import {nodeId, partitionId} from '../../../entity/ids.js'
 import {elapsedText, texts} from '../../messages/message.js'
 import {serverSymptoms} from '../../snapshot/states/symptoms.js'
-import {doctorCheck} from '../doctor/check.js'
-import {evidence, type Found, ofNode, ofPartition} from '../doctor/finding.js'
+import {doctorCheck} from '../check.js'
+import {evidence, type Found, ofNode, ofPartition} from '../finding.js'
 
 const say = texts({
   'VC157.contact':

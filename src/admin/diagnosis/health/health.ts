@@ -24,9 +24,9 @@ import {
   partitionStates,
   unknownHealth,
 } from '../../snapshot/states/partition-health.js'
+import {examineBy} from '../diagnose.js'
 import {catalogue} from '../doctor/catalogue.js'
-import {examineBy} from '../doctor/examination.js'
-import {countAndExamples, degradation, type HealthEffect} from '../doctor/finding.js'
+import {countAndExamples, degradation, type HealthEffect} from '../finding.js'
 import {observedStoreFault} from '../store-fault.js'
 
 const say = texts({

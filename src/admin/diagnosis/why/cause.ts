@@ -5,9 +5,9 @@ import {canRun} from '../../session/product/capabilities.js'
 import {productOf} from '../../session/product/product.js'
 import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
 import {possibleNow} from '../../snapshot/overtaken-records.js'
+import {examineBy} from '../diagnose.js'
 import {catalogue} from '../doctor/catalogue.js'
-import {examineBy} from '../doctor/examination.js'
-import {type Evidence, type Finding, type Subject, subjectText} from '../doctor/finding.js'
+import {type Evidence, type Finding, type Subject, subjectText} from '../finding.js'
 
 export interface Cause {
   readonly message: Message

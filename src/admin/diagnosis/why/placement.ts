@@ -16,7 +16,7 @@ import {
   type ObservedPartition,
   type SpaceListing,
 } from '../../snapshot/observed-partition.js'
-import {raftEvidence, recordEvidence} from '../doctor/finding.js'
+import {raftEvidence, recordEvidence} from '../finding.js'
 import {labelNames} from '../placement/candidates.js'
 import {type Cause, cause} from './cause.js'
 import {nodeCause} from './why-node.js'

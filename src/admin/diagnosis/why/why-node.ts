@@ -13,7 +13,7 @@ import {
 } from '../../snapshot/states/node-state.js'
 import {presentLeader} from '../../snapshot/states/partition-health.js'
 import {successorAtAddress, successorInDirectory} from '../../snapshot/successor-at-address.js'
-import {type Evidence, evidence, ofNode, recordEvidence} from '../doctor/finding.js'
+import {type Evidence, evidence, ofNode, recordEvidence} from '../finding.js'
 import {hasReplicaToRebuild} from '../remedies/replica-commands.js'
 import {
   nextForDamaged,

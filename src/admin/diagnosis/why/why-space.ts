@@ -10,7 +10,7 @@ import {type ClusterSnapshot, dbNameOf, spaceName} from '../../snapshot/cluster-
 import {docsOf} from '../../snapshot/observed-partition.js'
 import {type LostSpace, lostSpaces} from '../../snapshot/replica-facts.js'
 import {partitionHealth, partitionStates} from '../../snapshot/states/partition-health.js'
-import {evidence, ofPartition, ofSpace, recordEvidence} from '../doctor/finding.js'
+import {evidence, ofPartition, ofSpace, recordEvidence} from '../finding.js'
 import {type Cause, cause, findingCauses, findingsAbout} from './cause.js'
 import {whyPartition} from './why-partition.js'
 

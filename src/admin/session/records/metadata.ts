@@ -27,7 +27,7 @@ export interface LockRecord {
   readonly leaseId: string
 }
 
-/** See `diagnosis/doctor/mutes.ts`. */
+/** See `diagnosis/mutes.ts`. */
 export interface MuteRecord {
   readonly code: string
   /** Null if the mute covers all findings of the check. */

@@ -2,7 +2,7 @@
 
 import type {NodeId} from '../../../entity/ids.js'
 import {examine} from '../../diagnosis/doctor/doctor.js'
-import {type Finding, ofNode, subjectText} from '../../diagnosis/doctor/finding.js'
+import {type Finding, ofNode, subjectText} from '../../diagnosis/finding.js'
 import {unknownNode} from '../../session/node-calls.js'
 import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
 import {type ReplicaLine, replicaLines} from '../partitions/replica-line.js'

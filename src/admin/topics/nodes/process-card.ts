@@ -2,7 +2,7 @@
 import {sentence} from '../../../entity/sentence.js'
 import {CodedError} from '../../../errors/coded-error.js'
 import {examine} from '../../diagnosis/doctor/doctor.js'
-import {evidence, type Finding, recordEvidence} from '../../diagnosis/doctor/finding.js'
+import {evidence, type Finding, recordEvidence} from '../../diagnosis/finding.js'
 import {type Cause, cause} from '../../diagnosis/why/cause.js'
 import {texts} from '../../messages/message.js'
 import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'

@@ -1,7 +1,7 @@
 /** What becomes of stored data when this version takes over, and whether the version before can read it afterwards. */
 import {firstFormats, type StoredFormats} from '../../../entity/stored-formats.js'
 import type {FoundFormats} from '../../../ps/server/stored-formats.js'
-import {type Finding, ofCluster, type Severity} from '../../diagnosis/doctor/finding.js'
+import {type Finding, ofCluster, type Severity} from '../../diagnosis/finding.js'
 import {type Message, texts} from '../../messages/message.js'
 import type {ServerProcess} from './server-process.js'
 

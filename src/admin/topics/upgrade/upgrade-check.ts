@@ -8,7 +8,9 @@
 import {shellCommand} from '../../../entity/shell-word.js'
 import type {StoredFormats} from '../../../entity/stored-formats.js'
 import type {exitCode} from '../../../errors/codes.js'
-import {findingsOf} from '../../diagnosis/doctor/examination.js'
+import {findingsOf} from '../../diagnosis/diagnose.js'
+import {vc128} from '../../diagnosis/faults/vc128-versions.js'
+import {vc129} from '../../diagnosis/faults/vc129-dead-config-key.js'
 import {
   bySeverity,
   type Finding,
@@ -18,9 +20,7 @@ import {
   ofRouter,
   type Subject,
   subjectText,
-} from '../../diagnosis/doctor/finding.js'
-import {vc128} from '../../diagnosis/faults/vc128-versions.js'
-import {vc129} from '../../diagnosis/faults/vc129-dead-config-key.js'
+} from '../../diagnosis/finding.js'
 import {type Health, healthOf} from '../../diagnosis/health/health.js'
 import {partitionsLostWithout} from '../../diagnosis/remedies/stop-objections.js'
 import {firstExamples, type Message, texts} from '../../messages/message.js'

@@ -2,8 +2,8 @@
  * Writes JUnit XML for CI systems. A check is a test case, its findings are failures, and a check without its sources
  * is skipped.
  */
-import {type Catalogue, messageText} from '../../../messages/message.js'
-import type {CheckResult, Examination} from '../examination.js'
+import {type Catalogue, messageText} from '../../messages/message.js'
+import type {CheckResult, Examination} from '../diagnose.js'
 import {type Finding, subjectText} from '../finding.js'
 import {evidenceText, gapReason} from './sarif.js'
 

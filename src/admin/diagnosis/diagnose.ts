@@ -1,7 +1,7 @@
 /** Examines a cluster snapshot with given checks. */
-import {exitCode} from '../../../errors/codes.js'
-import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
-import {isOvertaken, possibleNow, recordsAsOf} from '../../snapshot/overtaken-records.js'
+import {exitCode} from '../../errors/codes.js'
+import type {ClusterSnapshot} from '../snapshot/cluster-snapshot.js'
+import {isOvertaken, possibleNow, recordsAsOf} from '../snapshot/overtaken-records.js'
 import {type Check, type Gap, gapsOf, type SourceKind} from './check.js'
 import {bySeverity, type Finding, type Found, findingText, type HealthEffect, type Severity} from './finding.js'
 import {isMuted, mutesIn} from './mutes.js'

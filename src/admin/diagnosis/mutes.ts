@@ -2,12 +2,12 @@
  * Mutes hide known findings for a limited time, as in Ceph. A mute has a reason and an expiry. It is stored in the
  * metadata (`/<cluster>/vearchctl/mutes/<code or code:subject>`), so that all operators see the same.
  */
-import {stringifyJson} from '../../../entity/json.js'
-import {paramError} from '../../../errors/coded-error.js'
-import type {Keys} from '../../../meta/keys.js'
-import type {MuteRecord} from '../../session/records/metadata.js'
-import type {StoredRecord} from '../../session/records/record.js'
-import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
+import {stringifyJson} from '../../entity/json.js'
+import {paramError} from '../../errors/coded-error.js'
+import type {Keys} from '../../meta/keys.js'
+import type {MuteRecord} from '../session/records/metadata.js'
+import type {StoredRecord} from '../session/records/record.js'
+import type {ClusterSnapshot} from '../snapshot/cluster-snapshot.js'
 import {type Finding, subjectText} from './finding.js'
 
 export type Mute = StoredRecord<MuteRecord>

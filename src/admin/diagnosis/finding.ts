@@ -1,8 +1,8 @@
-import type {PartitionId} from '../../../entity/ids.js'
-import {firstExamples, type Message, type Plain} from '../../messages/message.js'
-import type {StoredRecord} from '../../session/records/record.js'
-import type {ObservedRaft} from '../../snapshot/observed-partition.js'
-import type {Source} from '../../snapshot/source.js'
+import type {PartitionId} from '../../entity/ids.js'
+import {firstExamples, type Message, type Plain} from '../messages/message.js'
+import type {StoredRecord} from '../session/records/record.js'
+import type {ObservedRaft} from '../snapshot/observed-partition.js'
+import type {Source} from '../snapshot/source.js'
 
 /**
  * - `critical`: data cannot be written or read, or may be lost.

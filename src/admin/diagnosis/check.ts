@@ -2,9 +2,9 @@
  * One check of the doctor: a pure function of the cluster snapshot. It declares the sources that it needs, so that its
  * result without them is "not checked" and never "ok".
  */
-import {type Message, texts} from '../../messages/message.js'
-import {type Answer, masterUrlOf} from '../../snapshot/answer.js'
-import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
+import {type Message, texts} from '../messages/message.js'
+import {type Answer, masterUrlOf} from '../snapshot/answer.js'
+import type {ClusterSnapshot} from '../snapshot/cluster-snapshot.js'
 import {type Found, ofMaster, ofNode, ofRouter, type Severity, type Subject} from './finding.js'
 
 export type SourceKind =
