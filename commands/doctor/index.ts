@@ -1,6 +1,5 @@
 import {groups} from '../../src/admin/diagnosis/check.js'
-import {type Examination, examinationExit} from '../../src/admin/diagnosis/diagnose.js'
-import {examine} from '../../src/admin/diagnosis/doctor/doctor.js'
+import {type Diagnosis, diagnose, diagnosisExit} from '../../src/admin/diagnosis/diagnose.js'
 import {junitOf} from '../../src/admin/diagnosis/doctor/junit.js'
 import {sarifOf} from '../../src/admin/diagnosis/doctor/sarif.js'
 import {type Finding, severities} from '../../src/admin/diagnosis/finding.js'
@@ -70,16 +69,11 @@ Exit code 0: no problems, or notes only; 10: warnings; 11: critical problems; 8:
       dataDirectories: directories.map((directory) => [directory]),
     })
     const baseline = plan === undefined ? null : await baselineOf(await planJournal(this.session), plan, snapshot)
-    const examination = examine(snapshot, {
-      codes: this.argvWords,
-      ...(group === undefined ? {} : {group}),
-      ...(severity === undefined ? {} : {severity}),
-      ...(baseline === null ? {} : {known: baseline.known}),
-    })
-    const {findings, unchecked} = examination
+    const diagnosis = diagnose(snapshot, {codes: this.argvWords, group, severity, known: baseline?.known})
+    const {findings, unchecked} = diagnosis
     if (file !== undefined) await this.#writeFixes(file, snapshot, findings)
     const {catalogue} = this.words
-    const text = reportText(output?.report ?? null, examination, catalogue)
+    const text = reportText(output?.report ?? null, diagnosis, catalogue)
     const gone =
       baseline === null || baseline.gone.length === 0
         ? []
@@ -88,16 +82,16 @@ Exit code 0: no problems, or notes only; 10: warnings; 11: critical problems; 8:
       rows: findings,
       source: originOf(snapshot),
       warnings: [
-        ...gapLines(examination, {isComplete: this.globals.verbose || this.presentation.format !== 'table'}),
+        ...gapLines(diagnosis, {isComplete: this.globals.verbose || this.presentation.format !== 'table'}),
         ...gone,
         ...(unchecked.length === 0
           ? []
           : [
-              sentence`not checked: ${unchecked.length} of ${examination.results.length} checks, so there may be more problems`,
+              sentence`not checked: ${unchecked.length} of ${diagnosis.results.length} checks, so there may be more problems`,
             ]),
       ],
       view: findingView(catalogue),
-      exit: exitNameOf(examinationExit(examination)),
+      exit: exitNameOf(diagnosisExit(diagnosis)),
       ...(text === null ? {} : {text}),
     }
   }
@@ -113,7 +107,7 @@ Exit code 0: no problems, or notes only; 10: warnings; 11: critical problems; 8:
   }
 }
 
-function reportText(report: Report | null, examination: Examination, catalogue: Catalogue): string | null {
+function reportText(report: Report | null, diagnosis: Diagnosis, catalogue: Catalogue): string | null {
   if (report === null) return null
-  return report === 'sarif' ? `${jsonText(sarifOf(examination, catalogue), 2)}\n` : junitOf(examination, catalogue)
+  return report === 'sarif' ? `${jsonText(sarifOf(diagnosis, catalogue), 2)}\n` : junitOf(diagnosis, catalogue)
 }

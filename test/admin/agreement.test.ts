@@ -1,6 +1,6 @@
 /** Commands that show the same fact must show the same value. */
 import {expect, test} from 'vitest'
-import {examine} from '../../src/admin/diagnosis/doctor/doctor.js'
+import {diagnose} from '../../src/admin/diagnosis/diagnose.js'
 import {healthOf} from '../../src/admin/diagnosis/health/health.js'
 import {whyNode} from '../../src/admin/diagnosis/why/why-node.js'
 import {whyPartition} from '../../src/admin/diagnosis/why/why-partition.js'
@@ -60,7 +60,7 @@ test.each<[string, readonly Fault[], string, number | null]>([
 test('the files of a replica are deleted: every command names it, and leads to the same repair', () => {
   const snapshot = snapshotWith((cluster) => cluster.deleteOpenFiles(3, 1))
   const repair = 'vearchctl repair VC137 1'
-  expect(examine(snapshot, {codes: ['VC137']}).findings[0]?.next).toBe(repair)
+  expect(diagnose(snapshot, {codes: ['VC137']}).findings[0]?.next).toBe(repair)
   expect(whyPartition(snapshot, partitionId(1)).next).toBe(repair)
   expect(whyNode(snapshot, nodeId(3)).because.map(({next}) => next)).toContain('vearchctl why partition 1')
   expect(nodeCard(snapshot, nodeId(3)).replicas.map(({verdict}) => verdict)).toEqual(['damaged', 'ok'])
@@ -68,5 +68,5 @@ test('the files of a replica are deleted: every command names it, and leads to t
 
 test('an alias is not called dangling while the record of its space is damaged', () => {
   const snapshot = snapshotWith(({records}) => records.set(keys.space(dbId(1), spaceId(1)), '{'))
-  expect(examine(snapshot, {codes: ['VC116']}).findings).toEqual([])
+  expect(diagnose(snapshot, {codes: ['VC116']}).findings).toEqual([])
 })

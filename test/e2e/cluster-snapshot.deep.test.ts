@@ -3,7 +3,7 @@
  * ones as faulty.
  */
 import {afterAll, beforeAll, describe, expect, it} from 'vitest'
-import {examine} from '../../src/admin/diagnosis/doctor/doctor.js'
+import {diagnose} from '../../src/admin/diagnosis/diagnose.js'
 import {subjectText} from '../../src/admin/diagnosis/finding.js'
 import {healthOf} from '../../src/admin/diagnosis/health/health.js'
 import {planTransfer} from '../../src/admin/plan/replica-plans.js'
@@ -54,7 +54,7 @@ describe('the snapshot of a cluster of three servers', () => {
   }
 
   const found = (snapshot: ClusterSnapshot) =>
-    examine(snapshot, {severity: 'warning'}).findings.map(({code, subject}) => `${code} ${subjectText(subject)}`)
+    diagnose(snapshot, {severity: 'warning'}).findings.map(({code, subject}) => `${code} ${subjectText(subject)}`)
 
   it('shows a healthy cluster without findings', async () => {
     await until('every replica has applied everything', async () => {

@@ -4,7 +4,7 @@
  */
 import {join} from 'node:path'
 import {afterAll, beforeAll, describe, expect, it} from 'vitest'
-import {examine} from '../../src/admin/diagnosis/doctor/doctor.js'
+import {diagnose} from '../../src/admin/diagnosis/diagnose.js'
 import {healthOf} from '../../src/admin/diagnosis/health/health.js'
 import {MasterStepExecutor} from '../../src/admin/plan/master-step-executor.js'
 import {planDrain} from '../../src/admin/plan/node-plans.js'
@@ -81,6 +81,6 @@ describe('a plan on a cluster of four servers', () => {
     const plan = planTransfer(await look(), partitionId(1), null)
     expect(await runPlan(plan, parts())).toMatchObject({state: 'applied', unmet: []})
     await until('the cluster is healthy again', async () => healthOf(await look()).word === 'OK')
-    expect(examine(await look(), {severity: 'warning'}).findings).toEqual([])
+    expect(diagnose(await look(), {severity: 'warning'}).findings).toEqual([])
   })
 })

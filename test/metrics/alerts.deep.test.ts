@@ -2,7 +2,7 @@
 import {execFileSync} from 'node:child_process'
 import {readdir, readFile} from 'node:fs/promises'
 import {afterEach, expect, test} from 'vitest'
-import {checkOf} from '../../src/admin/diagnosis/doctor/doctor.js'
+import {checkOf} from '../../src/admin/diagnosis/diagnose.js'
 import {until} from '../harness/until.js'
 import {MonitoredCluster} from './monitored-cluster.js'
 import {hasPrometheus, TestPrometheus} from './prometheus.js'

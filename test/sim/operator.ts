@@ -1,5 +1,5 @@
 /** An operator who runs `health` and `doctor` again and again, with the real code, and reports what they say to `checkers/diagnosis.ts`. */
-import {examine} from '../../src/admin/diagnosis/doctor/doctor.js'
+import {diagnose} from '../../src/admin/diagnosis/diagnose.js'
 import {findingText} from '../../src/admin/diagnosis/finding.js'
 import {healthOf} from '../../src/admin/diagnosis/health/health.js'
 import {messageText} from '../../src/admin/messages/message.js'
@@ -94,7 +94,7 @@ export class Operator {
     try {
       const snapshot = await collect({...this.#sources, metadata}, limits)
       const {word, reasons} = healthOf(snapshot)
-      const found = examine(snapshot, {severity: 'warning'}).findings.filter(({code}) => !lasting.includes(code))
+      const found = diagnose(snapshot, {severity: 'warning'}).findings.filter(({code}) => !lasting.includes(code))
       const lines = found.map((finding) => `${findingText(finding)}: ${messageText(finding.message)}`)
       return {word, findings: found.map(findingText), text: [...reasons.map((one) => messageText(one)), ...lines]}
     } catch (thrown) {

@@ -1,5 +1,4 @@
-import {examinationExit} from '../../../src/admin/diagnosis/diagnose.js'
-import {examine} from '../../../src/admin/diagnosis/doctor/doctor.js'
+import {diagnose, diagnosisExit} from '../../../src/admin/diagnosis/diagnose.js'
 import type {Finding} from '../../../src/admin/diagnosis/finding.js'
 import {bundledSnapshot} from '../../../src/admin/snapshot/bundle/bundle.js'
 import {BaseCommand} from '../../../src/cli/command/base-command.js'
@@ -23,13 +22,13 @@ export default class DebugBundleAnalyze extends BaseCommand<typeof DebugBundleAn
         hint: `for a backup or an etcd snapshot: vearchctl doctor --snapshot ${shellWord(this.args.file)}`,
       })
     }
-    const examination = examine(snapshot)
+    const diagnosis = diagnose(snapshot)
     return {
-      rows: examination.findings,
+      rows: diagnosis.findings,
       source: `${snapshot.metadata.place}, revision ${snapshot.metadata.revision}`,
-      warnings: gapLines(examination),
+      warnings: gapLines(diagnosis),
       view: findingView(this.words.catalogue),
-      exit: exitNameOf(examinationExit(examination)),
+      exit: exitNameOf(diagnosisExit(diagnosis)),
     }
   }
 }

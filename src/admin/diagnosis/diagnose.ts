@@ -1,12 +1,28 @@
-/** Examines a cluster snapshot with given checks. */
+/**
+ * The one diagnosis: `doctor` and the web page list its findings, `why` picks those of a subject, and `health` reduces them to a word.
+ *
+ * - A check without findings is `ok` only if every source that it needs has answered. If a part of a source is missing,
+ *   the check is `partlyChecked`; if a whole source is missing, it is `notChecked`. Both carry the reason.
+ * - A muted finding is counted but not shown, until the mute expires.
+ * - Findings are sorted by severity, then by code. While etcd or every master is away, these come first, because servers and
+ *   routers that start wait for them.
+ *
+ * Reading order: `finding.ts`, `check.ts`, any file of `faults/`, this file, then `health/`, `why/` and `doctor/`.
+ */
+import {sentence} from '../../entity/sentence.js'
+import {CodedError} from '../../errors/coded-error.js'
 import {exitCode} from '../../errors/codes.js'
 import type {ClusterSnapshot} from '../snapshot/cluster-snapshot.js'
 import {isOvertaken, possibleNow, recordsAsOf} from '../snapshot/overtaken-records.js'
-import {type Check, type Gap, gapsOf, type SourceKind} from './check.js'
+import {type Check, type CheckGroup, type Gap, gapsOf, type SourceKind} from './check.js'
+import * as faults from './faults/all.js'
 import {bySeverity, type Finding, type Found, findingText, type HealthEffect, type Severity} from './finding.js'
 import {isMuted, mutesIn} from './mutes.js'
 
-export interface Examination {
+/** Every check, by code. */
+export const catalogue: readonly Check[] = Object.values(faults)
+
+export interface Diagnosis {
   readonly results: readonly CheckResult[]
   readonly findings: readonly Finding[]
   readonly muted: readonly Finding[]
@@ -23,18 +39,29 @@ export interface CheckResult {
   readonly gaps: readonly Gap[]
 }
 
-export interface FindingOptions {
+export interface DiagnoseOptions {
+  /** Empty for all checks. */
+  readonly codes?: readonly string[]
+  readonly group?: CheckGroup | undefined
   /** The lowest severity to report. */
-  readonly severity?: Severity
+  readonly severity?: Severity | undefined
   /** The texts of known findings, which are left out. */
-  readonly known?: ReadonlySet<string>
+  readonly known?: ReadonlySet<string> | undefined
 }
 
-export function examineBy(
-  checks: readonly Check[],
-  given: ClusterSnapshot,
-  {severity = 'note', known = new Set()}: FindingOptions = {},
-): Examination {
+/** Errors: USAGE. */
+export function checkOf(code: string): Check {
+  const wanted = code.toUpperCase()
+  const check = catalogue.find((known) => known.code === wanted)
+  if (check !== undefined) return check
+  throw new CodedError('USAGE', sentence`check ${code} does not exist`, {hint: 'vearchctl doctor list'})
+}
+
+/** Errors: USAGE for an unknown code. */
+export function diagnose(given: ClusterSnapshot, options: DiagnoseOptions = {}): Diagnosis {
+  const {codes = [], group, severity = 'note', known = new Set()} = options
+  const named = codes.length === 0 ? catalogue : codes.map(checkOf)
+  const checks = named.filter((check) => group === undefined || check.group === group)
   const asOf = recordsAsOf(given)
   const snapshot = asOf === null ? given : withoutDoubts(given)
   const mutes = mutesIn(snapshot)
@@ -106,7 +133,7 @@ function isUnanswered({verdict, gaps}: CheckResult): boolean {
  * Returns 11 for a critical finding, 10 for a warning, 4 if no check could be run, 8 if the cluster did not answer what
  * some checks need, and else 0.
  */
-export function examinationExit({findings, results, unchecked}: Examination): number {
+export function diagnosisExit({findings, results, unchecked}: Diagnosis): number {
   if (findings.some(({severity}) => severity === 'critical')) return exitCode.critical
   if (findings.some(({severity}) => severity === 'warning')) return exitCode.degraded
   const hasCheckedNothing = results.length > 0 && results.every(({verdict}) => verdict === 'notChecked')

@@ -1,5 +1,5 @@
 import {CodedError} from '../../errors/coded-error.js'
-import {examine} from '../diagnosis/doctor/doctor.js'
+import {diagnose} from '../diagnosis/diagnose.js'
 import {findingText} from '../diagnosis/finding.js'
 import type {ClusterSnapshot} from '../snapshot/cluster-snapshot.js'
 import type {PlanJournal} from './plan-journal.js'
@@ -22,7 +22,7 @@ export async function baselineOf(
       hint: 'only plans made on this machine have them: vearchctl plan list',
     })
   }
-  const {findings, muted} = examine(snapshot)
+  const {findings, muted} = diagnose(snapshot)
   const now = new Set([...findings, ...muted].map(findingText))
   return {known: new Set(before), gone: before.filter((text) => !now.has(text))}
 }

@@ -15,7 +15,7 @@ import type {ReplicaChange} from '../../entity/replica-change.js'
 import {sentence} from '../../entity/sentence.js'
 import type {Clock} from '../../env/clock.js'
 import {CodedError, toCodedError} from '../../errors/coded-error.js'
-import {examine} from '../diagnosis/doctor/doctor.js'
+import {diagnose} from '../diagnosis/diagnose.js'
 import {findingText} from '../diagnosis/finding.js'
 import type {Message} from '../messages/message.js'
 import {requireCapability} from '../session/product/capabilities.js'
@@ -279,6 +279,6 @@ class PlanRun {
 }
 
 function criticalIn(snapshot: ClusterSnapshot): string[] {
-  const {findings, muted} = examine(snapshot, {severity: 'critical'})
+  const {findings, muted} = diagnose(snapshot, {severity: 'critical'})
   return [...findings, ...muted].map(findingText)
 }

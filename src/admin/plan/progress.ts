@@ -4,8 +4,7 @@
  */
 
 import {sameNodes} from '../../entity/partition.js'
-import {findingsOf} from '../diagnosis/diagnose.js'
-import {checkOf} from '../diagnosis/doctor/doctor.js'
+import {checkOf, findingsOf} from '../diagnosis/diagnose.js'
 import {subjectText} from '../diagnosis/finding.js'
 import {type Message, texts} from '../messages/message.js'
 import type {Metadata} from '../session/records/metadata.js'

@@ -3,7 +3,7 @@
  * Pure.
  */
 import type {NodeId, PartitionId} from '../../entity/ids.js'
-import {examine} from '../diagnosis/doctor/doctor.js'
+import {diagnose} from '../diagnosis/diagnose.js'
 import {type Finding, subjectText} from '../diagnosis/finding.js'
 import {type Health, healthOf} from '../diagnosis/health/health.js'
 import {type ClusterSnapshot, isAlive} from '../snapshot/cluster-snapshot.js'
@@ -34,7 +34,7 @@ export interface Rehearsal {
 
 export function rehearse(snapshot: ClusterSnapshot, plan: Plan): Rehearsal {
   const after = simulatePlan(snapshot, plan.steps)
-  const [was, is] = [examine(snapshot).findings, examine(after).findings]
+  const [was, is] = [diagnose(snapshot).findings, diagnose(after).findings]
   return {
     before: healthOf(snapshot),
     after: healthOf(after),

@@ -8,7 +8,7 @@ import {nearestName} from '../../config/nearest.js'
 import {deadAnywhere, deadKeys, type SectionName, schema} from '../../config/schema.js'
 import {sentence} from '../../entity/sentence.js'
 import {CodedError} from '../../errors/coded-error.js'
-import {catalogue as checks} from '../diagnosis/doctor/catalogue.js'
+import {catalogue as checks} from '../diagnosis/diagnose.js'
 import {type Catalogue, type Message, messageText, texts} from '../messages/message.js'
 import {fieldMeanings} from './field-meanings.js'
 

@@ -136,8 +136,8 @@ export abstract class PlanCommand<C extends Parameters> extends BaseCommand<C> {
     const journal = await planJournal(this.session)
     await journal.keep(plan)
     if (snapshot === undefined) return
-    const {examine} = await import('../../admin/diagnosis/doctor/doctor.js')
-    const {findings, muted} = examine(snapshot)
+    const {diagnose} = await import('../../admin/diagnosis/diagnose.js')
+    const {findings, muted} = diagnose(snapshot)
     await journal.keepFindings(plan.id, [...findings, ...muted].map(findingText))
   }
 

@@ -1,5 +1,5 @@
 import type {Check, Gap} from '../../admin/diagnosis/check.js'
-import type {Examination} from '../../admin/diagnosis/diagnose.js'
+import type {Diagnosis} from '../../admin/diagnosis/diagnose.js'
 import type {MuteRow} from '../../admin/diagnosis/doctor/mute-finding.js'
 import {evidenceText} from '../../admin/diagnosis/doctor/sarif.js'
 import {type Finding, findingText, type Severity, subjectText} from '../../admin/diagnosis/finding.js'
@@ -44,7 +44,7 @@ const namedChecksMax = 3
  * findings are counted at the end. Unless `isComplete` is set, checks that only need another flag are left out, and
  * only the first checks with the same reason are named.
  */
-export function gapLines({results, muted}: Examination, {isComplete = true} = {}): Text[] {
+export function gapLines({results, muted}: Diagnosis, {isComplete = true} = {}): Text[] {
   const byText = new Map<string, {gap: Gap; codes: string[]}>()
   for (const {check, verdict, gaps} of results) {
     if (verdict === 'ok') continue

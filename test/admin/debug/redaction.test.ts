@@ -3,7 +3,7 @@ import {mkdtemp, rm, writeFile} from 'node:fs/promises'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {afterAll, beforeAll, describe, expect, test} from 'vitest'
-import {examine} from '../../../src/admin/diagnosis/doctor/doctor.js'
+import {diagnose} from '../../../src/admin/diagnosis/diagnose.js'
 import type {Session} from '../../../src/admin/session/session.js'
 import {bundledSnapshot, bundleLines} from '../../../src/admin/snapshot/bundle/bundle.js'
 import {type Redaction, StrictRedaction, secretsHidden} from '../../../src/admin/snapshot/bundle/redaction.js'
@@ -55,7 +55,7 @@ async function bundleOf(
 }
 
 const codesIn = (snapshot: ClusterSnapshot) =>
-  examine(snapshot).findings.map(({code, severity}) => `${severity} ${code}`)
+  diagnose(snapshot).findings.map(({code, severity}) => `${severity} ${code}`)
 
 test('the strict redaction removes names and addresses from every field of a log line', () => {
   const redaction = new StrictRedaction()

@@ -3,10 +3,9 @@
  * cluster, with an answer from every source, passes all checks. Without its sources, every check that needs one is
  * reported as not checked.
  */
+import {readdirSync} from 'node:fs'
 import {describe, expect, test} from 'vitest'
-import {findingsOf} from '../../../src/admin/diagnosis/diagnose.js'
-import {catalogue} from '../../../src/admin/diagnosis/doctor/catalogue.js'
-import {checkOf, examine} from '../../../src/admin/diagnosis/doctor/doctor.js'
+import {catalogue, checkOf, diagnose, findingsOf} from '../../../src/admin/diagnosis/diagnose.js'
 import {type Subject, subjectText} from '../../../src/admin/diagnosis/finding.js'
 import {healthOf} from '../../../src/admin/diagnosis/health/health.js'
 import type {Cause} from '../../../src/admin/diagnosis/why/cause.js'
@@ -1073,7 +1072,7 @@ describe('a doctor check does not report a similar cluster without the fault:', 
 test.each(rows)('health and doctor agree about %s (%s)', (_, __, broken) => {
   const snapshot = fixture(broken)
   const {word} = healthOf(snapshot)
-  const isCritical = examine(snapshot).findings.some(({severity}) => severity === 'critical')
+  const isCritical = diagnose(snapshot).findings.some(({severity}) => severity === 'critical')
   expect(isCritical ? word !== 'OK' : word !== 'CRITICAL').toBe(true)
 })
 
@@ -1131,21 +1130,28 @@ test('a server whose certificate has expired is not called down or frozen', () =
   expect(healthOf(snapshot).reasons.map((reason) => messageText(reason))).toContain(
     'the certificate of node 2 has expired',
   )
-  expect(examine(snapshot, {codes: ['VC134', 'VC152']}).findings).toMatchObject([{code: 'VC152', severity: 'critical'}])
+  expect(diagnose(snapshot, {codes: ['VC134', 'VC152']}).findings).toMatchObject([
+    {code: 'VC152', severity: 'critical'},
+  ])
 })
 
 test('every doctor check has a test in this file', () => {
   expect(new Set(rows.map(([, code]) => code))).toEqual(new Set(catalogue.map(({code}) => code)))
 })
 
+test('every file of a fault is in the catalogue, in the order of the codes', () => {
+  const files = readdirSync('src/admin/diagnosis/faults').filter((name) => name.startsWith('vc'))
+  expect(catalogue.map(({code}) => code)).toEqual(files.map((name) => name.slice(0, 5).toUpperCase()).sort())
+})
+
 test('every doctor check passes on the healthy cluster', () => {
-  const {results, findings} = examine(fixture())
+  const {results, findings} = diagnose(fixture())
   expect(findings).toEqual([])
   expect(results.filter(({verdict}) => verdict !== 'ok')).toEqual([])
 })
 
 test('a check is never reported as ok if its sources could not be asked', () => {
-  const {results} = examine(fixture((cluster) => cluster.metadataOnly()))
+  const {results} = diagnose(fixture((cluster) => cluster.metadataOnly()))
   for (const {check, verdict, gaps} of results) {
     const needsAnswers = check.needs.some((source) => source !== 'metadata')
     expect([check.code, verdict]).toEqual([check.code, needsAnswers ? 'notChecked' : 'ok'])
@@ -1177,14 +1183,14 @@ test('a full server passes on what others can lead, and has to give up an only r
 
 test('wrong replicas in the record of a partition lead to one repair, whatever check finds them', () => {
   const wrong = fixture((cluster) => cluster.editPartition(1, {replicas: [9]}))
-  const {findings} = examine({...wrong, disks: []})
+  const {findings} = diagnose({...wrong, disks: []})
   expect([...new Set(findings.map(({code}) => code))].sort()).toEqual(['VC102', 'VC104', 'VC110'])
   expect(new Set(findings.map(({next}) => next))).toEqual(new Set(['vearchctl repair VC104 1']))
   expect(planRepair(wrong, 'VC104', '1').blocked).toEqual([])
 })
 
 test('after the loss of all metadata, every critical finding says to restore a backup first', () => {
-  const {findings} = examine({...fixture((cluster) => cluster.loseMetadata()), disks: []})
+  const {findings} = diagnose({...fixture((cluster) => cluster.loseMetadata()), disks: []})
   const critical = findings.filter(({severity}) => severity === 'critical')
   expect(new Set(critical.map(({code}) => code))).toEqual(new Set(['VC109', 'VC114', 'VC146']))
   expect(critical.filter(({next}) => !next.startsWith('vearchctl meta restore FILE'))).toEqual([])

@@ -1,7 +1,6 @@
-/** The results of an examination: order of findings, mutes, exit codes, and output formats for other programs. */
+/** The results of an diagnosis: order of findings, mutes, exit codes, and output formats for other programs. */
 import {describe, expect, test} from 'vitest'
-import {examinationExit} from '../../../src/admin/diagnosis/diagnose.js'
-import {examine} from '../../../src/admin/diagnosis/doctor/doctor.js'
+import {diagnose, diagnosisExit} from '../../../src/admin/diagnosis/diagnose.js'
 import {junitOf} from '../../../src/admin/diagnosis/doctor/junit.js'
 import {sarifOf} from '../../../src/admin/diagnosis/doctor/sarif.js'
 import {subjectText} from '../../../src/admin/diagnosis/finding.js'
@@ -21,9 +20,9 @@ const faulty: Change = (cluster) => {
 }
 
 test('a server that does not answer leaves many checks incomplete, of which a short report names three', () => {
-  const examination = examine(fixture((cluster) => cluster.stick(2)))
+  const diagnosis = diagnose(fixture((cluster) => cluster.stick(2)))
   const lineWith = (isComplete: boolean) =>
-    gapLines(examination, {isComplete})
+    gapLines(diagnosis, {isComplete})
       .map(String)
       .find((line) => line.includes('node 2'))
   const all = lineWith(true)?.match(/VC\d+/g) ?? []
@@ -35,7 +34,7 @@ test('a replica on a server that does not answer is not counted as up', () => {
     cluster.fail(3)
     cluster.stick(2)
   })
-  const {findings} = examine(snapshot, {codes: ['VC103']})
+  const {findings} = diagnose(snapshot, {codes: ['VC103']})
   expect(findings.map(({message}) => messageText(message))).toContain(
     '1 of 3 replicas up; node 3 is down; no answer from node 2',
   )
@@ -43,7 +42,7 @@ test('a replica on a server that does not answer is not counted as up', () => {
 
 test('what servers wait for when they start comes first: etcd and the masters', () => {
   const away = 'connect ECONNREFUSED'
-  const {findings} = examine(
+  const {findings} = diagnose(
     fixture((cluster) => {
       cluster.silenceStore()
       cluster.masters = [unanswered('unreachable', away, {from: 'master', master: 'http://m1:8817', question: 'GET /'})]
@@ -57,7 +56,7 @@ test('what servers wait for when they start comes first: etcd and the masters', 
 })
 
 test('findings are sorted by severity, then by code', () => {
-  const {findings} = examine(fixture(faulty))
+  const {findings} = diagnose(fixture(faulty))
   expect(findings.map(({code, severity}) => `${severity} ${code}`)).toEqual([
     'critical VC105',
     'critical VC109',
@@ -81,13 +80,13 @@ test.each<[string, Change, number]>([
   ],
   ['a snapshot from a file without any fault', (cluster) => cluster.metadataOnly(), 0],
 ])('the exit code for %s is as documented', (_, change, exit) => {
-  expect(examinationExit(examine(fixture(change)))).toBe(exit)
+  expect(diagnosisExit(diagnose(fixture(change)))).toBe(exit)
 })
 
 test('the exit code is not 0 if the only selected check could not run', () => {
   expect(
-    examinationExit(
-      examine(
+    diagnosisExit(
+      diagnose(
         fixture((cluster) => cluster.metadataOnly()),
         {codes: ['vc119']},
       ),
@@ -95,16 +94,16 @@ test('the exit code is not 0 if the only selected check could not run', () => {
   ).toBe(4)
 })
 
-test.each<[string, Parameters<typeof examine>[1], string[]]>([
+test.each<[string, Parameters<typeof diagnose>[1], string[]]>([
   ['by code', {codes: ['VC103']}, ['VC103', 'VC103']],
   ['by group', {group: 'metadata'}, ['VC109', 'VC109']],
   ['by severity', {severity: 'critical'}, ['VC105', 'VC109', 'VC109']],
 ])('findings can be selected %s', (_, options, codes) => {
-  expect(examine(fixture(faulty), options).findings.map(({code}) => code)).toEqual(codes)
+  expect(diagnose(fixture(faulty), options).findings.map(({code}) => code)).toEqual(codes)
 })
 
 test('a check code that does not exist is refused', () => {
-  expect(() => examine(fixture(), {codes: ['VC999']})).toThrow(/VC999/)
+  expect(() => diagnose(fixture(), {codes: ['VC999']})).toThrow(/VC999/)
 })
 
 test('while etcd does not answer, only what servers answer is judged, and no change of the metadata is suggested', () => {
@@ -113,18 +112,18 @@ test('while etcd does not answer, only what servers answer is judged, and no cha
     cluster.records.set(keys.sequence('partition'), '1')
     cluster.silenceStore()
   }
-  const {findings, results} = examine(fixture(older))
+  const {findings, results} = diagnose(fixture(older))
   expect(findings.map(({code, severity}) => `${severity} ${code}`)).toEqual(['warning VC140'])
   expect(results.find(({check}) => check.code === 'VC104')).toMatchObject({
     verdict: 'notChecked',
     gaps: [{source: 'metadata', why: 'etcd does not respond; records as of 2026-08-01T11:55:00.000Z'}],
   })
   const damaged = fixture(older, (cluster) => cluster.changeInfo(3, 2, {error: 'data_corrupt'}))
-  expect(examine(damaged, {codes: ['VC137']}).findings).toMatchObject([{next: 'vearchctl master etcd status'}])
+  expect(diagnose(damaged, {codes: ['VC137']}).findings).toMatchObject([{next: 'vearchctl master etcd status'}])
 })
 
 test('a replica that is being moved is a note and no fault', () => {
-  const {findings} = examine(fixture((cluster) => cluster.beginMove(1, {from: 3, to: 4})))
+  const {findings} = diagnose(fixture((cluster) => cluster.beginMove(1, {from: 3, to: 4})))
   expect(findings.map(({severity, message}) => `${severity}: ${messageText(message)}`)).toEqual([
     'note: is moving from node 3 to node 4',
   ])
@@ -136,7 +135,7 @@ test('data that the metadata does not list is deleted by an original Vearch serv
     cluster.hasOriginalServers = true
   }
   const said = (...changes: Change[]) =>
-    examine(fixture(stray, ...changes), {codes: ['VC110']}).findings.map(
+    diagnose(fixture(stray, ...changes), {codes: ['VC110']}).findings.map(
       ({severity, message}) => `${severity}: ${messageText(message)}`,
     )
   expect(said()).toEqual([expect.stringMatching(/^warning: .* moves that data to quarantine/)])
@@ -156,14 +155,14 @@ test.each<[string, boolean, string[]]>([
       ...(hasMasterEnded ? [unanswered('unreachable', 'connect ECONNREFUSED', ended)] : []),
     ]
   })
-  const {findings} = examine(snapshot, {codes: ['VC125', 'VC140']})
+  const {findings} = diagnose(snapshot, {codes: ['VC125', 'VC140']})
   expect(findings.map(({severity, code, subject}) => `${severity} ${code} ${subjectText(subject)}`)).toEqual(said)
   const {word, reasons} = healthOf(snapshot)
   expect([word, reasons.length]).toEqual(['DEGRADED', 1])
 })
 
 test('a check is reported as partly checked if one node does not answer', () => {
-  const {results} = examine(
+  const {results} = diagnose(
     fixture((cluster) => cluster.noAnswer(4, 'late')),
     {codes: ['VC119']},
   )
@@ -185,7 +184,7 @@ describe('a mute', () => {
     ['of one subject hides only its finding', {code: 'VC103', subject: 'partition 1'}, 1],
     ['of another code hides nothing', {code: 'VC101', subject: null}, 2],
   ])('%s', (_, request, left) => {
-    const {findings, muted} = examine(
+    const {findings, muted} = diagnose(
       fixture((cluster) => cluster.fail(3), mute(request)),
       {codes: ['VC103']},
     )
@@ -195,7 +194,7 @@ describe('a mute', () => {
   test('has no effect after its end', () => {
     const snapshot = fixture((cluster) => cluster.fail(3), mute({code: 'VC103', subject: null}))
     const later = {...snapshot, takenAtMs: nowMs + 3_600_001}
-    expect(examine(later, {codes: ['VC103']}).findings).toHaveLength(2)
+    expect(diagnose(later, {codes: ['VC103']}).findings).toHaveLength(2)
     expect([mutesIn(snapshot).length, mutesIn(later).length]).toEqual([1, 0])
   })
 
@@ -213,11 +212,11 @@ describe('a mute', () => {
 })
 
 test('the SARIF output has rules, results with their evidence, and the sources that did not answer', () => {
-  const examination = examine(fixture(faulty, (cluster) => cluster.noAnswer(4, 'late')))
-  const sarif = JSON.parse(JSON.stringify(sarifOf(examination)))
+  const diagnosis = diagnose(fixture(faulty, (cluster) => cluster.noAnswer(4, 'late')))
+  const sarif = JSON.parse(JSON.stringify(sarifOf(diagnosis)))
   const [run] = sarif.runs
   const ids = new Set(run.tool.driver.rules.map(({id}: {id: string}) => id))
-  expect(run.results.length).toBe(examination.findings.length)
+  expect(run.results.length).toBe(diagnosis.findings.length)
   for (const result of run.results) {
     expect(ids.has(result.ruleId)).toBe(true)
     expect(result.locations[0].logicalLocations[0].fullyQualifiedName).not.toBe('')
@@ -231,10 +230,10 @@ test('the JUnit output is well-formed, with a failure for each finding and a ski
     (cluster) => cluster.records.set(keys.alias('<&">\u0001'), '{'),
     (cluster) => cluster.metadataOnly(),
   )
-  const examination = examine(snapshot)
-  const xml = junitOf(examination)
-  expect(xml.match(/<failure /g)).toHaveLength(examination.findings.length)
-  const skipped = examination.results.filter(({verdict}) => verdict === 'notChecked').length
+  const diagnosis = diagnose(snapshot)
+  const xml = junitOf(diagnosis)
+  expect(xml.match(/<failure /g)).toHaveLength(diagnosis.findings.length)
+  const skipped = diagnosis.results.filter(({verdict}) => verdict === 'notChecked').length
   expect(xml.match(/<skipped /g)).toHaveLength(skipped)
   expect(xml).toContain('&lt;&amp;&quot;&gt;\ufffd')
   const open = xml.match(/<(testcase|testsuite|failure)\b[^>]*[^/]>/g)?.length
@@ -242,5 +241,5 @@ test('the JUnit output is well-formed, with a failure for each finding and a ski
 })
 
 test('subjects are printed as users type them', () => {
-  expect(examine(fixture(faulty)).findings.map(({subject}) => subjectText(subject))).toContain('partition 1')
+  expect(diagnose(fixture(faulty)).findings.map(({subject}) => subjectText(subject))).toContain('partition 1')
 })

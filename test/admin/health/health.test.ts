@@ -1,6 +1,5 @@
 import {expect, test} from 'vitest'
-import {findingsOf} from '../../../src/admin/diagnosis/diagnose.js'
-import {checkOf, examine} from '../../../src/admin/diagnosis/doctor/doctor.js'
+import {checkOf, diagnose, findingsOf} from '../../../src/admin/diagnosis/diagnose.js'
 import {healthExit, healthOf} from '../../../src/admin/diagnosis/health/health.js'
 import {nagiosExit, nagiosText, prometheusText} from '../../../src/admin/diagnosis/health/monitoring-formats.js'
 import {messageText} from '../../../src/admin/messages/message.js'
@@ -145,7 +144,7 @@ test.each<[string, Change, string, writable: string, readable: string]>([
   const share = ({count, of}: {count: number; of: number}) => `${count}/${of}`
   expect([health.word, share(health.writable), share(health.readable)]).toEqual([word, writable, readable])
   expect(health.reasons.length > 0).toBe(word !== 'OK')
-  const isCritical = examine(fixture(change)).findings.some(({severity}) => severity === 'critical')
+  const isCritical = diagnose(fixture(change)).findings.some(({severity}) => severity === 'critical')
   expect(isCritical ? word !== 'OK' : word !== 'CRITICAL').toBe(true)
 })
 

@@ -1,5 +1,5 @@
 import {expect, test} from 'vitest'
-import {catalogue} from '../../../src/admin/diagnosis/doctor/catalogue.js'
+import {catalogue} from '../../../src/admin/diagnosis/diagnose.js'
 import {type Message, messageText, texts} from '../../../src/admin/messages/message.js'
 import {definedMessages} from '../../source-texts.js'
 

@@ -1,8 +1,6 @@
 /** Every repair must remove the finding of its check. The test simulates the repair and runs the check again. */
 import {expect, test} from 'vitest'
-import {findingsOf} from '../../../src/admin/diagnosis/diagnose.js'
-import {catalogue} from '../../../src/admin/diagnosis/doctor/catalogue.js'
-import {checkOf} from '../../../src/admin/diagnosis/doctor/doctor.js'
+import {catalogue, checkOf, findingsOf} from '../../../src/admin/diagnosis/diagnose.js'
 import {unmet} from '../../../src/admin/plan/progress.js'
 import {isRepairable, planRepair} from '../../../src/admin/plan/repair.js'
 import {simulatePlan} from '../../../src/admin/plan/simulation.js'

@@ -1,6 +1,6 @@
 /** Plans that repair many findings at once, and the findings that are new since a plan. */
 import {expect, test} from 'vitest'
-import {examine} from '../../../src/admin/diagnosis/doctor/doctor.js'
+import {diagnose} from '../../../src/admin/diagnosis/diagnose.js'
 import {findingText} from '../../../src/admin/diagnosis/finding.js'
 import {messageText} from '../../../src/admin/messages/message.js'
 import {baselineOf} from '../../../src/admin/plan/news.js'
@@ -16,7 +16,7 @@ import {fixture, keys} from '../cluster-fixture.js'
 
 const steps = ({steps}: Plan) => steps.map((step) => messageText(planStepMessage(step)))
 const blocked = ({blocked}: Plan) => blocked.map((reason) => messageText(reason))
-const names = (snapshot = fixture()) => examine(snapshot).findings.map(findingText)
+const names = (snapshot = fixture()) => diagnose(snapshot).findings.map(findingText)
 
 test('one plan repairs everything repairable, changes replicas last, and lists what it leaves', () => {
   const snapshot = fixture((cluster) => {
@@ -25,7 +25,7 @@ test('one plan repairs everything repairable, changes replicas last, and lists w
     cluster.records.set(keys.alias('lost'), {name: 'lost', db_name: 'web', space_name: 'gone'})
     cluster.records.set(keys.sequence('space'), '0')
   })
-  const {findings} = examine(snapshot)
+  const {findings} = diagnose(snapshot)
   const plan = planRepairs(snapshot, findings, {action: 'test'})
   expect(steps(plan)).toEqual([
     expect.stringContaining(keys.sequence('space')),
@@ -58,6 +58,6 @@ test('findings from before a plan are not reported as new, and those that have d
   await journal.keepFindings(plan.id, names(after))
   const {known, gone} = await baselineOf(journal, plan.id, after)
   expect(gone).toEqual(['VC116 alias old'])
-  expect(examine(after, {known}).findings.map(findingText)).toEqual(['VC116 alias new'])
+  expect(diagnose(after, {known}).findings.map(findingText)).toEqual(['VC116 alias new'])
   expect((await journal.list()).map((history) => history.plan.id)).toEqual([plan.id])
 })

@@ -3,7 +3,7 @@
  * API over HTTP.
  */
 import {afterAll, beforeAll, expect} from 'vitest'
-import {examine} from '../../../src/admin/diagnosis/doctor/doctor.js'
+import {diagnose} from '../../../src/admin/diagnosis/diagnose.js'
 import {healthOf} from '../../../src/admin/diagnosis/health/health.js'
 import {collect, type SnapshotSources} from '../../../src/admin/snapshot/collect.js'
 import type {MasterSource} from '../../../src/admin/snapshot/master-answers.js'
@@ -72,7 +72,7 @@ test.each<[string, Partial<SnapshotSources>]>([
   const partitions = chosenPartitions(snapshot, {space: 'web/img', state: 'ok'})
   expect(partitions.map((observed) => docsOf(observed))).toEqual([7, 7])
   expect(healthOf(snapshot)).toMatchObject({word: 'OK', writable: {count: 2, of: 2}})
-  expect(examine(snapshot).findings).toEqual([])
+  expect(diagnose(snapshot).findings).toEqual([])
 })
 
 test('after a server has stopped, its lease ends and its partitions are reported', async () => {
@@ -83,7 +83,7 @@ test('after a server has stopped, its lease ends and its partitions are reported
     async () => (await takeSnapshot()).metadata.servers.size === 2,
   )
   const snapshot = await takeSnapshot()
-  const codes = new Set(examine(snapshot).findings.map(({code}) => code))
+  const codes = new Set(diagnose(snapshot).findings.map(({code}) => code))
   expect(codes.has('VC103')).toBe(true)
   expect(chosenPartitions(snapshot, {state: 'ok'})).toEqual([])
 })

@@ -3,9 +3,7 @@
  * count their visited entries: the count reveals quadratic algorithms, however fast the machine is.
  */
 import {expect, test} from 'vitest'
-import {findingsOf} from '../../../src/admin/diagnosis/diagnose.js'
-import {catalogue} from '../../../src/admin/diagnosis/doctor/catalogue.js'
-import {examine} from '../../../src/admin/diagnosis/doctor/doctor.js'
+import {catalogue, diagnose, findingsOf} from '../../../src/admin/diagnosis/diagnose.js'
 import {healthOf} from '../../../src/admin/diagnosis/health/health.js'
 import {whyNode} from '../../../src/admin/diagnosis/why/why-node.js'
 import {nextAutomaticActions} from '../../../src/admin/plan/blast-radius.js'
@@ -139,7 +137,7 @@ test('100,000 partitions can be checked, assessed and listed', () => {
   const snapshot = clusterOf(partitionCount)
   const broken = partitionCount / perSpace
   expect(snapshot.partitions.size).toBe(partitionCount)
-  expect(examine(snapshot).findings.filter(({code}) => code === 'VC105')).toHaveLength(broken)
+  expect(diagnose(snapshot).findings.filter(({code}) => code === 'VC105')).toHaveLength(broken)
   expect(healthOf(snapshot).writable).toEqual({count: partitionCount - broken, of: partitionCount, unknown: 0})
   expect(chosenPartitions(snapshot, {unhealthy: true})).toHaveLength(broken)
 })

@@ -1,7 +1,6 @@
 /** The explanations as a user reads them: a tree of sentences, with two spaces for each level. */
 import {expect, test} from 'vitest'
-import {findingsOf} from '../../../src/admin/diagnosis/diagnose.js'
-import {checkOf, examine} from '../../../src/admin/diagnosis/doctor/doctor.js'
+import {checkOf, diagnose, findingsOf} from '../../../src/admin/diagnosis/diagnose.js'
 import {healthOf} from '../../../src/admin/diagnosis/health/health.js'
 import type {Cause} from '../../../src/admin/diagnosis/why/cause.js'
 import {explainPlacement} from '../../../src/admin/diagnosis/why/placement.js'
@@ -262,7 +261,7 @@ test('an only copy whose server is down is one finding, and is not to be rebuilt
   expect(commands(whyPartition(snapshot, partitionId(1)))).toEqual([
     'vearchctl node start ps --conf FILE  # on 10.0.0.3',
   ])
-  const {findings} = examine(snapshot, {codes: ['VC101', 'VC103']})
+  const {findings} = diagnose(snapshot, {codes: ['VC101', 'VC103']})
   expect(findings.filter(({subject}) => subject.name === '1').map(({code}) => code)).toEqual(['VC101'])
 })
 

@@ -3,11 +3,11 @@
  * is skipped.
  */
 import {type Catalogue, messageText} from '../../messages/message.js'
-import type {CheckResult, Examination} from '../diagnose.js'
+import type {CheckResult, Diagnosis} from '../diagnose.js'
 import {type Finding, subjectText} from '../finding.js'
 import {evidenceText, gapReason} from './sarif.js'
 
-export function junitOf({results, findings}: Examination, catalogue?: Catalogue): string {
+export function junitOf({results, findings}: Diagnosis, catalogue?: Catalogue): string {
   const cases = results.map((result) => testCase(result, findings, catalogue))
   const failures = results.filter(({verdict}) => verdict === 'found').length
   const skipped = results.filter(isSkipped).length

@@ -3,8 +3,8 @@ import {CodedError} from '../../../errors/coded-error.js'
 import type {MetaReading} from '../../../meta/reading.js'
 import type {Change, GuardedWriter} from '../../session/changes/guarded-writer.js'
 import {type Proposal, proposal} from '../../session/changes/proposal.js'
+import {checkOf} from '../diagnose.js'
 import {type MuteRequest, muteKey, muteRecord} from '../mutes.js'
-import {checkOf} from './doctor.js'
 
 export interface MuteRow {
   readonly code: string

@@ -2,12 +2,12 @@
 import {type Catalogue, messageText, plainText} from '../../messages/message.js'
 import {sourceText} from '../../snapshot/source.js'
 import type {Gap} from '../check.js'
-import type {Examination} from '../diagnose.js'
+import type {Diagnosis} from '../diagnose.js'
 import {type Evidence, type Finding, type Severity, subjectText} from '../finding.js'
 
 const levels: Readonly<Record<Severity, string>> = {critical: 'error', warning: 'warning', note: 'note'}
 
-export function sarifOf({results, findings, muted}: Examination, catalogue?: Catalogue): unknown {
+export function sarifOf({results, findings, muted}: Diagnosis, catalogue?: Catalogue): unknown {
   const rules = results.map(({check}) => ({
     id: check.code,
     shortDescription: {text: messageText(check.title, catalogue)},

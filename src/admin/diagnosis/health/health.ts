@@ -24,8 +24,7 @@ import {
   partitionStates,
   unknownHealth,
 } from '../../snapshot/states/partition-health.js'
-import {examineBy} from '../diagnose.js'
-import {catalogue} from '../doctor/catalogue.js'
+import {catalogue, diagnose} from '../diagnose.js'
 import {countAndExamples, degradation, type HealthEffect} from '../finding.js'
 import {observedStoreFault} from '../store-fault.js'
 
@@ -102,7 +101,9 @@ export const healthExit: Readonly<Record<HealthWord, number>> = {
   UNKNOWN: exitCode.unreachable,
 }
 
-const checks = catalogue.filter(({isInHealth, severity}) => isInHealth ?? severity === 'critical')
+const healthCodes = catalogue
+  .filter(({isInHealth, severity}) => isInHealth ?? severity === 'critical')
+  .map(({code}) => code)
 
 export function healthOf(snapshot: ClusterSnapshot): Health {
   const count = countPartitions(snapshot)
@@ -136,7 +137,7 @@ export function healthOf(snapshot: ClusterSnapshot): Health {
 }
 
 function effectsOfFindings(snapshot: ClusterSnapshot): HealthEffect[] {
-  const {results} = examineBy(checks, snapshot, {severity: 'critical'})
+  const {results} = diagnose(snapshot, {codes: healthCodes, severity: 'critical'})
   const stated = results.flatMap(({effects}) => effects)
   const others = results.filter(({findings, effects}) => findings > 0 && effects.length === 0).map(({check}) => check)
   if (others.length === 0) return stated

@@ -5,8 +5,7 @@ import {canRun} from '../../session/product/capabilities.js'
 import {productOf} from '../../session/product/product.js'
 import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
 import {possibleNow} from '../../snapshot/overtaken-records.js'
-import {examineBy} from '../diagnose.js'
-import {catalogue} from '../doctor/catalogue.js'
+import {catalogue, diagnose} from '../diagnose.js'
 import {type Evidence, type Finding, type Subject, subjectText} from '../finding.js'
 
 export interface Cause {
@@ -61,10 +60,8 @@ export function findingsAbout(subject: Subject, snapshot: ClusterSnapshot): read
 }
 
 function groupedFindings(snapshot: ClusterSnapshot): ReadonlyMap<string, readonly Finding[]> {
-  const {findings, muted} = examineBy(
-    catalogue.filter(({isInWhy}) => isInWhy !== false),
-    snapshot,
-  )
+  const codes = catalogue.filter(({isInWhy}) => isInWhy !== false).map(({code}) => code)
+  const {findings, muted} = diagnose(snapshot, {codes})
   const groups = new Map<string, Finding[]>()
   for (const finding of [...findings, ...muted]) {
     const subject = subjectText(finding.subject)

@@ -5,8 +5,7 @@
 import type {NodeId, PartitionId} from '../../../entity/ids.js'
 import {partitionChangeUnderWay} from '../../../entity/partition-change.js'
 import {shellCommand} from '../../../entity/shell-word.js'
-import {catalogue as doctorChecks} from '../../diagnosis/doctor/catalogue.js'
-import {examine} from '../../diagnosis/doctor/doctor.js'
+import {diagnose, catalogue as doctorChecks} from '../../diagnosis/diagnose.js'
 import {bySeverity, type Severity, type Subject, severities} from '../../diagnosis/finding.js'
 import type {Health} from '../../diagnosis/health/health.js'
 import {type Catalogue, messageText, texts} from '../../messages/message.js'
@@ -243,7 +242,7 @@ function markOf({verdict, error, lag, raft}: ReplicaLine, {settings}: ClusterSna
 function* shownFindings(snapshot: ClusterSnapshot, catalogue: Catalogue): Generator<void, ShownFinding[], void> {
   const shown: ShownFinding[] = []
   for (const {code, title} of doctorChecks) {
-    const {findings} = examine(snapshot, {codes: [code], severity: 'warning'})
+    const {findings} = diagnose(snapshot, {codes: [code], severity: 'warning'})
     for (const severity of severities) {
       const ofKind = findings.filter((finding) => finding.severity === severity)
       if (ofKind.length === 0) continue

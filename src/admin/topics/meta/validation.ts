@@ -6,7 +6,7 @@ import {shellCommand} from '../../../entity/shell-word.js'
 import type {Keys} from '../../../meta/keys.js'
 import {type MetaReading, sourceOf} from '../../../meta/reading.js'
 import type {KeyValue} from '../../../meta/store.js'
-import {examine} from '../../diagnosis/doctor/doctor.js'
+import {diagnose} from '../../diagnosis/diagnose.js'
 import {type Finding, type Severity, subjectText} from '../../diagnosis/finding.js'
 import {messageText} from '../../messages/message.js'
 import {noMetadata} from '../../session/absent-cluster.js'
@@ -53,7 +53,7 @@ export async function validateMeta(meta: MetaReading, schema: Schema): Promise<L
 
 /** What the doctor finds in the records alone: mostly references to records that do not exist. */
 export function recordFindings(metadata: Metadata): readonly Finding[] {
-  return examine(recordsAlone(metadata), {codes}).findings
+  return diagnose(recordsAlone(metadata), {codes}).findings
 }
 
 function unknownFieldsIn(keys: Keys, {key, value}: KeyValue, schema: Schema): RecordFault[] {

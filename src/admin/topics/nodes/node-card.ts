@@ -1,7 +1,7 @@
 /** `node show`: one server, its partitions, and the findings about them. */
 
 import type {NodeId} from '../../../entity/ids.js'
-import {examine} from '../../diagnosis/doctor/doctor.js'
+import {diagnose} from '../../diagnosis/diagnose.js'
 import {type Finding, ofNode, subjectText} from '../../diagnosis/finding.js'
 import {unknownNode} from '../../session/node-calls.js'
 import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
@@ -33,6 +33,6 @@ export function nodeCard(snapshot: ClusterSnapshot, id: NodeId): NodeCard {
     silence: answer?.answered === false ? answer.noAnswer.detail : null,
     cordon: cordon === undefined ? null : {reason: cordon.reason, since: new Date(cordon.sinceMs).toISOString()},
     replicas,
-    findings: examine(snapshot).findings.filter(({subject}) => about.has(subjectText(subject))),
+    findings: diagnose(snapshot).findings.filter(({subject}) => about.has(subjectText(subject))),
   }
 }

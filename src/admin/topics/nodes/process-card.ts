@@ -1,7 +1,7 @@
 /** `node show` and `why node` for a master or a router: its state, and the findings about it. */
 import {sentence} from '../../../entity/sentence.js'
 import {CodedError} from '../../../errors/coded-error.js'
-import {examine} from '../../diagnosis/doctor/doctor.js'
+import {diagnose} from '../../diagnosis/diagnose.js'
 import {evidence, type Finding, recordEvidence} from '../../diagnosis/finding.js'
 import {type Cause, cause} from '../../diagnosis/why/cause.js'
 import {texts} from '../../messages/message.js'
@@ -27,7 +27,7 @@ export function processCard(snapshot: ClusterSnapshot, name: string): ProcessCar
   const isAbout = ({subject}: Finding) =>
     subject.kind === line.role && [line.name, line.address].includes(withoutScheme(subject.name))
   const silence = answer?.answered === false ? answer.noAnswer.detail : null
-  return {node: line, silence, findings: examine(snapshot).findings.filter(isAbout)}
+  return {node: line, silence, findings: diagnose(snapshot).findings.filter(isAbout)}
 }
 
 /** Errors: those of `processCard`. */
