@@ -3,7 +3,7 @@ import {beforeAll, expect, test, vi} from 'vitest'
 import {overrule, type Proposal, proposal, proposalListing} from '../../src/admin/session/changes/proposal.js'
 import {type Approval, approve} from '../../src/cli/input/approve.js'
 import {planView} from '../../src/cli/views/plan-view.js'
-import {englishWords} from '../../src/cli/words.js'
+import {englishWords, wordsFor} from '../../src/cli/words.js'
 
 // The messages to the operator would mix with the output of the test run.
 beforeAll(() => void vi.spyOn(process.stderr, 'write').mockReturnValue(true))
@@ -92,5 +92,12 @@ test('a dry run lists the guards that would refuse the change', () => {
     source: null,
     warnings: ['would be refused: node 2 leads it (override with --force=leader)'],
     exit: 'guardFailed',
+  })
+})
+
+test('a refusal is translated where it is printed, so that its JSON is the same in every language', async () => {
+  const words = await wordsFor(['--lang', 'zh'], {})
+  await expect(approve(harmless, {...nothingConfirmed, words})).rejects.toMatchObject({
+    hint: 'to skip the confirmation, add --yes',
   })
 })

@@ -214,3 +214,13 @@ test('every command of the manifest can be completed', async () => {
     expect(completeWords(words, typed, all).map(({value}) => value)).toContain(typed)
   }
 })
+
+test('a topic within a topic is offered with its description', () => {
+  const nested = {
+    commands: [{id: 'space:config:get', flags: {}, args: {}}],
+    topics: new Map([['space config', 'Settings.']]),
+  }
+  expect(completeWords(['space'], 'c', {...nested, values: asked})).toEqual([
+    {value: 'config', description: 'Settings.'},
+  ])
+})

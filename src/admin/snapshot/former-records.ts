@@ -1,5 +1,7 @@
 /** What this machine knows of records that the metadata has lost, from its copy of the metadata and its log of backups. */
+
 import {shellCommand} from '../../entity/shell-word.js'
+import type {Space} from '../../entity/space.js'
 import type {MetaReading} from '../../meta/reading.js'
 import {recordsUnder} from '../session/records/records.js'
 import type {Session} from '../session/session.js'
@@ -26,5 +28,6 @@ export async function formerSpaceNames(session: Session, current: MetaReading): 
   const copy = await wholeMetadata(session, current)
   if (copy === null) return new Map()
   const {spaces, dbs} = await recordsUnder(copy, [copy.keys.dbPrefix, copy.keys.spacePrefix])
-  return new Map([...spaces.values()].map(({key, value}) => [key, `${dbs.get(value.db_id)?.value.name}/${value.name}`]))
+  const nameOf = ({db_id: db, name}: Space) => `${dbs.get(db)?.value.name ?? `#${db}`}/${name}`
+  return new Map([...spaces.values()].map(({key, value}) => [key, nameOf(value)]))
 }

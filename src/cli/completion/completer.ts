@@ -41,8 +41,10 @@ export function completeWords(words: readonly string[], typed: string, completab
 }
 
 /** Stands for the command while none is named: it has no arguments, and only the flags that every command has. */
-function withGlobalFlags([any]: readonly ManifestCommand[]): ManifestCommand {
-  const flags = Object.entries(any?.flags ?? {}).filter(([, {helpGroup}]) => helpGroup !== undefined)
+function withGlobalFlags(commands: readonly ManifestCommand[]): ManifestCommand {
+  const flags = commands
+    .flatMap(({flags}) => Object.entries(flags))
+    .filter(([, {helpGroup}]) => helpGroup !== undefined)
   return {id: '', flags: Object.fromEntries(flags), args: {}}
 }
 
@@ -90,7 +92,7 @@ function nextWords(
   for (const {id, summary = ''} of commands) {
     if (!id.startsWith(prefix)) continue
     const [word = '', ...deeper] = id.slice(prefix.length).split(':')
-    if (!found.has(word)) found.set(word, deeper.length === 0 ? summary : (topics.get(prefix + word) ?? ''))
+    if (!found.has(word)) found.set(word, deeper.length === 0 ? summary : (topics.get([...line, word].join(' ')) ?? ''))
   }
   return [...found].map(([value, description]) => ({value, description})).sort((a, b) => (a.value < b.value ? -1 : 1))
 }

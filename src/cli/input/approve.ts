@@ -1,5 +1,6 @@
 /** Questions on the terminal, written to stderr. Without a terminal, a change that needs a confirmation is refused at once. */
 import type {Proposal} from '../../admin/session/changes/proposal.js'
+import {sentence} from '../../entity/sentence.js'
 import {CodedError} from '../../errors/coded-error.js'
 import {jsonText} from '../output/json-text.js'
 import {isInteractive, notify} from '../output/output.js'
@@ -27,25 +28,27 @@ export async function approve(plan: Proposal, approval: Approval): Promise<void>
   if (needsName ? confirm === cluster : yes) return
   if (!isInteractive()) {
     const reason = needsName
-      ? say`context ${protectedContext} is protected: a destructive change needs the cluster name`
-      : say`this change needs a confirmation, and there is no terminal to ask for it`
-    const hint = needsName ? say`to confirm it, add --confirm ${cluster}` : say`to skip the confirmation, add --yes`
+      ? sentence`context ${protectedContext} is protected: a destructive change needs the cluster name`
+      : sentence`this change needs a confirmation, and there is no terminal to ask for it`
+    const hint = needsName
+      ? sentence`to confirm it, add --confirm ${cluster}`
+      : sentence`to skip the confirmation, add --yes`
     throw new CodedError('UNCONFIRMED', reason, {hint})
   }
   const agreed = needsName
-    ? (await ask('input', say`To continue, type the cluster name ${cluster}:`, words)) === cluster
-    : await ask('confirm', say`Continue?`, words)
-  if (agreed !== true) throw new CodedError('UNCONFIRMED', say`cancelled, nothing was changed`)
+    ? (await ask('input', say`To continue, type the cluster name ${cluster}:`)) === cluster
+    : await ask('confirm', say`Continue?`)
+  if (agreed !== true) throw new CodedError('UNCONFIRMED', sentence`cancelled, nothing was changed`)
 }
 
 /** Null without a terminal to ask. */
 export function passwordPrompt(words: Words): ((of: string) => Promise<string>) | null {
   if (!isInteractive()) return null
   const {say} = words
-  return async (of) => String(await ask('password', say`Password for ${of}:`, words))
+  return async (of) => String(await ask('password', say`Password for ${of}:`))
 }
 
-async function ask(type: 'confirm' | 'input' | 'password', message: string, {say}: Words): Promise<unknown> {
+async function ask(type: 'confirm' | 'input' | 'password', message: string): Promise<unknown> {
   const {default: inquirer} = await import('inquirer')
   const prompt = inquirer.createPromptModule({output: process.stderr})
   const question = {type, name: 'answer', message, ...(type === 'confirm' ? {default: false} : {})}
@@ -54,7 +57,7 @@ async function ask(type: 'confirm' | 'input' | 'password', message: string, {say
   } catch (thrown) {
     // Ctrl-C was pressed, or the terminal was closed
     if (!(thrown instanceof Error) || thrown.name !== 'ExitPromptError') throw thrown
-    throw new CodedError('CANCELED', say`cancelled, nothing was changed`, {cause: thrown})
+    throw new CodedError('CANCELED', sentence`cancelled, nothing was changed`, {cause: thrown})
   }
 }
 

@@ -48,10 +48,20 @@ export async function documentSchema(calls: MasterCalls, {db, space}: SpaceName)
   const {fields = [], indexes = []} = isObject(schema) ? schema : {}
   const isCounted =
     objectsAmong(partitions).filter(({error, catching_up}) => !error && !catching_up).length >= Number(expected)
-  const plain = {db, space, documents: isCounted ? Number(documents) : null, fields: documentFields(fields, indexes)}
-  if (!isObject(rule)) return plain
+  return {
+    db,
+    space,
+    documents: isCounted ? Number(documents) : null,
+    fields: documentFields(fields, indexes),
+    ...rangesIn(rule),
+  }
+}
+
+/** Reads the `partition_rule` of a space. */
+export function rangesIn(rule: unknown): Pick<DocumentSchema, 'ranges'> {
+  if (!isObject(rule)) return {}
   const upperBounds = objectsAmong(rule.ranges).map(({value}) => parseTimestamp(String(value)) ?? 0n)
-  return {...plain, ranges: {field: String(rule.field), upperBounds}}
+  return {ranges: {field: String(rule.field), upperBounds}}
 }
 
 export function documentFields(fields: unknown, indexes: unknown): DocumentField[] {

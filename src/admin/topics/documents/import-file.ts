@@ -65,8 +65,7 @@ export async function importFile(session: Session, job: FileImport): Promise<Imp
   const {env, signal, connections} = session
   const {file, schema, options, watcher, routers, isFirst} = job
   const {db, space} = schema
-  const {path} = file
-  const isFile = path !== 'stdin'
+  const {path, isFile} = file
   const startedAtMs = env.clock.nowMs()
   const build = builderFor(file, schema, options, (await takeBase64(session, routers)) ? vectorBase64 : vectorArray)
   if (isFile) await checkLengths(env, path, options)

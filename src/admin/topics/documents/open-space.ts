@@ -7,7 +7,7 @@ import type {Session} from '../../session/session.js'
 import {within} from '../../snapshot/asking.js'
 import {spacePath} from '../entities/master-request.js'
 import type {SpaceName} from '../entities/space-row.js'
-import {type DocumentSchema, documentFields, documentSchema} from './document-schema.js'
+import {type DocumentSchema, documentFields, documentSchema, rangesIn} from './document-schema.js'
 import {registeredRouters, routerCalls, routerUrls} from './router-calls.js'
 
 export interface OpenSpace {
@@ -52,5 +52,12 @@ async function rememberedRouters(session: Session): Promise<readonly string[] | 
 /** The router's copy of the space's record, which has no count of documents. */
 async function cachedSchema(calls: MasterCalls, {db, space}: SpaceName): Promise<DocumentSchema | null> {
   const {data} = await calls.get(`/cache${spacePath(db, space)}`)
-  return isObject(data) ? {db, space, documents: null, fields: documentFields(data.fields, data.indexes)} : null
+  if (!isObject(data)) return null
+  return {
+    db,
+    space,
+    documents: null,
+    fields: documentFields(data.fields, data.indexes),
+    ...rangesIn(data.partition_rule),
+  }
 }

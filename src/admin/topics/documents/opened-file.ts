@@ -9,6 +9,8 @@ const headRows = 1_000
 
 export interface OpenedFile {
   readonly path: string
+  /** False for stdin, which cannot be read again. */
+  readonly isFile: boolean
   readonly source: RowSource
   /** The first rows, which are part of `pieces` too. */
   readonly head: readonly Row[]
@@ -35,7 +37,7 @@ export async function openFile(
     }
     const head = first.flat()
     if (head.length === 0) throw new CodedError('USAGE', sentence`${name} has no rows`)
-    return {path: name, source, head, pieces: joined(first, rest), close: source.close}
+    return {path: name, isFile: path !== '-', source, head, pieces: joined(first, rest), close: source.close}
   } catch (thrown) {
     await source.close()
     throw thrown
