@@ -1,7 +1,7 @@
 import {type ClusterEvent, type EventKind, eventKinds} from '../src/admin/snapshot/cluster-event.js'
 import type {EventsSince} from '../src/admin/topics/events/events.js'
 import {BaseCommand} from '../src/cli/command/base-command.js'
-import {parseDurationMs} from '../src/cli/flags/duration.js'
+import {parseDurationMs} from '../src/cli/flags/value-flags.js'
 import type {Result} from '../src/cli/output/view.js'
 import {custom} from '../src/cli/parameters/flags.js'
 import {clusterEventView} from '../src/cli/views/event-view.js'

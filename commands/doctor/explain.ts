@@ -1,5 +1,5 @@
-import type {Check} from '../../src/admin/diagnosis/check.js'
 import {checkOf} from '../../src/admin/diagnosis/diagnose.js'
+import type {Check} from '../../src/admin/diagnosis/finding.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import type {Result} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'

@@ -1,6 +1,6 @@
 import {muteFinding} from '../../src/admin/diagnosis/doctor/mute-finding.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
-import {parseDurationMs} from '../../src/cli/flags/duration.js'
+import {parseDurationMs} from '../../src/cli/flags/value-flags.js'
 import {shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {custom, string as text} from '../../src/cli/parameters/flags.js'

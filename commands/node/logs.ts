@@ -8,9 +8,7 @@ import {
   readLogs,
 } from '../../src/admin/topics/nodes/read-logs.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
-import {duration} from '../../src/cli/flags/duration.js'
-import {wordIds} from '../../src/cli/flags/id-words.js'
-import {idOrName} from '../../src/cli/flags/node-flag.js'
+import {duration, idOrName, wordIds} from '../../src/cli/flags/value-flags.js'
 import {notify} from '../../src/cli/output/output.js'
 import {type Result, shown} from '../../src/cli/output/view.js'
 import {string as word} from '../../src/cli/parameters/args.js'

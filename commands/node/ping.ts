@@ -1,6 +1,6 @@
 import {isWell, type PingLine, pingNodes} from '../../src/admin/topics/nodes/ping.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
-import {wordIds} from '../../src/cli/flags/id-words.js'
+import {wordIds} from '../../src/cli/flags/value-flags.js'
 import type {Result} from '../../src/cli/output/view.js'
 import {integer} from '../../src/cli/parameters/args.js'
 import {integer as number} from '../../src/cli/parameters/flags.js'

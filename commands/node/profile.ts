@@ -1,6 +1,6 @@
 import {prepareProfile} from '../../src/admin/topics/nodes/operate-node.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
-import {duration} from '../../src/cli/flags/duration.js'
+import {duration} from '../../src/cli/flags/value-flags.js'
 import {shown} from '../../src/cli/output/view.js'
 import {integer} from '../../src/cli/parameters/args.js'
 import {profileView} from '../../src/cli/views/node-card-view.js'

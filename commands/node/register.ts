@@ -2,7 +2,7 @@ import type {GuardedWriter} from '../../src/admin/session/changes/guarded-writer
 import {overrule} from '../../src/admin/session/changes/proposal.js'
 import type {RegisteredNode, RegisterRequest} from '../../src/admin/topics/nodes/register-node.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
-import {portFlag} from '../../src/cli/flags/port-flag.js'
+import {portFlag} from '../../src/cli/flags/value-flags.js'
 import {notify} from '../../src/cli/output/output.js'
 import {type Result, shown} from '../../src/cli/output/view.js'
 import {boolean, integer, string} from '../../src/cli/parameters/flags.js'

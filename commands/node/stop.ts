@@ -1,8 +1,7 @@
 import {planDrain} from '../../src/admin/plan/node-plans.js'
 import {overrule} from '../../src/admin/session/changes/proposal.js'
 import type {ClusterSnapshot} from '../../src/admin/snapshot/cluster-snapshot.js'
-import {collectSnapshot} from '../../src/admin/snapshot/collect-snapshot.js'
-import {collectUntil} from '../../src/admin/snapshot/collect-until.js'
+import {collectSnapshot, collectUntil} from '../../src/admin/snapshot/collect-snapshot.js'
 import {heldBy} from '../../src/admin/topics/nodes/decommission-status.js'
 import {
   type NodeProcess,
@@ -12,7 +11,7 @@ import {
   stopNode,
 } from '../../src/admin/topics/nodes/stop-node.js'
 import {PlanCommand} from '../../src/cli/command/plan-command.js'
-import {duration} from '../../src/cli/flags/duration.js'
+import {duration} from '../../src/cli/flags/value-flags.js'
 import {shown} from '../../src/cli/output/view.js'
 import {integer} from '../../src/cli/parameters/args.js'
 import {boolean, string} from '../../src/cli/parameters/flags.js'

@@ -6,7 +6,7 @@ import type {PartitionLine} from '../../src/admin/topics/partitions/partition-li
 import type {PartitionRow} from '../../src/admin/topics/partitions/partition-row.js'
 import type {ReplicaLine} from '../../src/admin/topics/partitions/replica-line.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
-import {nodeFlag} from '../../src/cli/flags/node-flag.js'
+import {nodeFlag} from '../../src/cli/flags/value-flags.js'
 import {type Result, shown} from '../../src/cli/output/view.js'
 import {boolean, string} from '../../src/cli/parameters/flags.js'
 import {partitionView} from '../../src/cli/views/partition-view.js'

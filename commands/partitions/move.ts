@@ -1,6 +1,6 @@
 import {planMove} from '../../src/admin/plan/replica-plans.js'
 import {PlanCommand} from '../../src/cli/command/plan-command.js'
-import {byteSize} from '../../src/cli/flags/byte-size-flag.js'
+import {byteSize} from '../../src/cli/flags/value-flags.js'
 import {integer} from '../../src/cli/parameters/args.js'
 import {boolean, integer as number} from '../../src/cli/parameters/flags.js'
 import {nodeId, partitionId} from '../../src/entity/ids.js'

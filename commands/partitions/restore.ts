@@ -1,7 +1,7 @@
 import {nodeNamed} from '../../src/admin/topics/nodes/registered.js'
 import {preparePartitionRestore, restoreMs} from '../../src/admin/topics/partitions/restore-partition.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
-import {nodeFlag} from '../../src/cli/flags/node-flag.js'
+import {nodeFlag} from '../../src/cli/flags/value-flags.js'
 import {type Result, shown} from '../../src/cli/output/view.js'
 import {integer} from '../../src/cli/parameters/args.js'
 import {boolean} from '../../src/cli/parameters/flags.js'

@@ -10,7 +10,7 @@ import {
   verificationOf,
 } from '../../src/admin/topics/partitions/verification.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
-import {wordIds} from '../../src/cli/flags/id-words.js'
+import {wordIds} from '../../src/cli/flags/value-flags.js'
 import {type Result, shown} from '../../src/cli/output/view.js'
 import {integer} from '../../src/cli/parameters/args.js'
 import {boolean} from '../../src/cli/parameters/flags.js'

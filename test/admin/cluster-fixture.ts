@@ -7,7 +7,7 @@
  */
 
 import {metadataOf} from '../../src/admin/session/records/metadata-reader.js'
-import {type Answer, answered, type NoAnswer, unanswered} from '../../src/admin/snapshot/answer.js'
+import {type Answer, answered, type NoAnswer, type Source, unanswered} from '../../src/admin/snapshot/answer.js'
 import {type ClusterSnapshot, clusterSnapshot} from '../../src/admin/snapshot/cluster-snapshot.js'
 import {withAnswers} from '../../src/admin/snapshot/overtaken-records.js'
 import type {DiskReport, MasterReport, NodeReport, RouterReport} from '../../src/admin/snapshot/reports.js'
@@ -16,7 +16,6 @@ import {
   clusterSettingsDefault,
   type SnapshotFacts,
 } from '../../src/admin/snapshot/snapshot-facts.js'
-import type {Source} from '../../src/admin/snapshot/source.js'
 import {loadConfig} from '../../src/config/load.js'
 import type {LoadedConfig} from '../../src/config/loaded.js'
 import {dbId, nodeId, partitionId, spaceId} from '../../src/entity/ids.js'

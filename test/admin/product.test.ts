@@ -1,8 +1,7 @@
 import {expect, test} from 'vitest'
 import {advisable} from '../../src/admin/session/product/capabilities.js'
 import {productOf} from '../../src/admin/session/product/product.js'
-import {metadataOf} from '../../src/admin/session/records/metadata-reader.js'
-import {asWritten} from '../../src/admin/session/records/value-fault.js'
+import {asWritten, metadataOf} from '../../src/admin/session/records/metadata-reader.js'
 import {Keys} from '../../src/meta/keys.js'
 import {memberId} from '../../src/meta/member-id.js'
 

@@ -2,7 +2,7 @@ import type {QuarantineLine} from '../../../src/admin/snapshot/quarantined-copie
 import {nodeNamed} from '../../../src/admin/topics/nodes/registered.js'
 import {listQuarantine} from '../../../src/admin/topics/partitions/quarantine.js'
 import {BaseCommand} from '../../../src/cli/command/base-command.js'
-import {nodeFlag} from '../../../src/cli/flags/node-flag.js'
+import {nodeFlag} from '../../../src/cli/flags/value-flags.js'
 import {type Result, shown} from '../../../src/cli/output/view.js'
 import {integer} from '../../../src/cli/parameters/flags.js'
 import {quarantineView} from '../../../src/cli/views/quarantine-view.js'

@@ -7,16 +7,31 @@
  * - Findings are sorted by severity, then by code. While etcd or every master is away, these come first, because servers and
  *   routers that start wait for them.
  *
- * Reading order: `finding.ts`, `check.ts`, any file of `faults/`, this file, then `health/`, `why/` and `doctor/`.
+ * Reading order: `finding.ts`, any file of `faults/`, this file, then `health/`, `why/` and `doctor/`.
  */
+
 import {sentence} from '../../entity/sentence.js'
 import {CodedError} from '../../errors/coded-error.js'
 import {exitCode} from '../../errors/codes.js'
+import {type Answer, masterUrlOf} from '../snapshot/answer.js'
 import type {ClusterSnapshot} from '../snapshot/cluster-snapshot.js'
 import {isOvertaken, possibleNow, recordsAsOf} from '../snapshot/overtaken-records.js'
-import {type Check, type CheckGroup, type Gap, gapsOf, type SourceKind} from './check.js'
 import * as faults from './faults/all.js'
-import {bySeverity, type Finding, type Found, findingText, type HealthEffect, type Severity} from './finding.js'
+import {
+  bySeverity,
+  type Check,
+  type CheckGroup,
+  type Finding,
+  type Found,
+  findingText,
+  type HealthEffect,
+  ofMaster,
+  ofNode,
+  ofRouter,
+  type Severity,
+  type SourceKind,
+  type Subject,
+} from './finding.js'
 import {isMuted, mutesIn} from './mutes.js'
 
 /** Every check, by code. */
@@ -37,6 +52,16 @@ export interface CheckResult {
   readonly findings: number
   readonly effects: readonly HealthEffect[]
   readonly gaps: readonly Gap[]
+}
+
+/** A source that a check needs and that did not answer. */
+export interface Gap {
+  readonly source: SourceKind
+  /** The server that did not answer; null if the whole source is missing. */
+  readonly subject: Subject | null
+  readonly why: string
+  /** The flag that would name the source, if the command line does not. */
+  readonly flag?: string
 }
 
 export interface DiagnoseOptions {
@@ -96,6 +121,40 @@ export function diagnose(given: ClusterSnapshot, options: DiagnoseOptions = {}):
   const isFirst = ({code}: Finding) => first.some((check) => check.code === code)
   const unchecked = isOffline(given) ? [] : results.filter(isUnanswered).map(({check}) => check)
   return {results, findings: sorted(findings, isFirst), muted: sorted(muted, isFirst), unchecked}
+}
+
+/** Returns the parts of a source that did not answer. */
+function gapsOf(snapshot: ClusterSnapshot, kind: SourceKind): readonly Gap[] {
+  const one = (answer: Answer<unknown>, subject: Subject | null = null): Gap[] =>
+    answer.answered ? [] : [{source: kind, subject, why: answer.noAnswer.detail}]
+  // If no server of a source answered, that is reported as one gap instead of one for each.
+  const several = (asked: readonly (readonly [Answer<unknown>, Subject])[]): Gap[] => {
+    const gaps = asked.flatMap(([answer, subject]) => one(answer, subject))
+    return gaps[0] !== undefined && gaps.length === asked.length ? [{...gaps[0], subject: null}] : gaps
+  }
+  const unnamed = (flag: string): Gap[] => [{source: kind, subject: null, why: `needs ${flag}`, flag}]
+  switch (kind) {
+    case 'metadata':
+      return []
+    case 'store':
+      return one(snapshot.store)
+    case 'leases':
+      return one(snapshot.leases)
+    case 'config':
+      return one(snapshot.config)
+    case 'backups':
+      return one(snapshot.lastBackup)
+    case 'disks':
+      if (snapshot.disks.length === 0) return unnamed('--data-dir')
+      return snapshot.disks.flatMap((disk) => one(disk))
+    case 'masters':
+      if (snapshot.masters.length === 0) return unnamed('--master')
+      return several(snapshot.masters.map((answer) => [answer, ofMaster(masterUrlOf(answer))]))
+    case 'routers':
+      return several([...snapshot.routers].map(([name, answer]) => [answer, ofRouter(name)]))
+    case 'nodes':
+      return several([...snapshot.nodes].map(([node, answer]) => [answer, ofNode(node)]))
+  }
 }
 
 export function findingsOf(check: Check, snapshot: ClusterSnapshot): Finding[] {

@@ -1,8 +1,11 @@
+/** A finding, its evidence, and the check that finds it: all that a file of `faults/` is written with. */
+
 import type {PartitionId} from '../../entity/ids.js'
-import {firstExamples, type Message, type Plain} from '../messages/message.js'
-import type {StoredRecord} from '../session/records/record.js'
+import {firstExamples, type Message, type Plain, texts} from '../messages/message.js'
+import type {StoredRecord} from '../session/records/metadata.js'
+import type {Source} from '../snapshot/answer.js'
+import type {ClusterSnapshot} from '../snapshot/cluster-snapshot.js'
 import type {ObservedRaft} from '../snapshot/observed-partition.js'
-import type {Source} from '../snapshot/source.js'
 
 /**
  * - `critical`: data cannot be written or read, or may be lost.
@@ -99,9 +102,76 @@ export function recordEvidence(
   return evidence({from: 'metadata', key, revision: modRevision}, says)
 }
 
+/** For a key or prefix without a record to cite, at the revision of the snapshot. */
+export function keyEvidence(
+  {metadata}: Pick<ClusterSnapshot, 'metadata'>,
+  key: string,
+  says: Evidence['says'],
+): Evidence {
+  return recordEvidence({key, modRevision: metadata.revision}, says)
+}
+
 /** Empty if no member answered. */
 export function raftEvidence(raft: ObservedRaft | null): Evidence[] {
   if (raft === null) return []
   const {by, leader, term, members} = raft
   return [evidence({from: 'node', node: by, question: 'raft_status'}, {leader, term, members})]
+}
+
+export type SourceKind =
+  | 'metadata'
+  | 'store'
+  | 'leases'
+  | 'masters'
+  | 'nodes'
+  | 'routers'
+  | 'disks'
+  | 'config'
+  | 'backups'
+
+export const groups = ['partitions', 'metadata', 'nodes', 'resources', 'configuration'] as const
+export type CheckGroup = (typeof groups)[number]
+
+/**
+ * One check of the doctor: a pure function of the cluster snapshot. It declares the sources that it needs, so that its
+ * result without them is "not checked" and never "ok".
+ */
+export interface Check {
+  readonly code: `VC${number}`
+  readonly group: CheckGroup
+  readonly severity: Severity
+  readonly title: Message
+  readonly explanation: Message
+  /** The metadata is always available and need not be listed. */
+  readonly needs: readonly SourceKind[]
+  /**
+   * Whether the findings rest on what masters, routers and servers answer. Only such a check can be run while etcd does
+   * not answer, because the records may have been overtaken.
+   */
+  readonly restsOnAnswers?: true
+  /**
+   * Whether `health` runs the check; by default it does if the severity is critical. False for a fault that the state of a partition or
+   * a server already tells.
+   */
+  readonly isInHealth?: boolean
+  /** False for a fault that `why` tells as part of a state, and would only repeat with the finding. */
+  readonly isInWhy?: false
+  /** Whether the findings are about etcd and the masters, for which servers and routers that start wait. */
+  readonly isOfMasters?: true
+  check(snapshot: ClusterSnapshot): Iterable<Found>
+}
+
+interface CheckInEnglish extends Omit<Check, 'title' | 'explanation' | 'needs'> {
+  readonly title: string
+  readonly explanation: string
+  /** By default only the metadata. */
+  readonly needs?: Check['needs']
+}
+
+/** Translations of the title and the explanation have the ids `VC101.title` and `VC101.explain`. */
+export function doctorCheck(check: CheckInEnglish): Check {
+  const {code, group, severity, title, explanation, needs = ['metadata'], ...others} = check
+  const [titleId, explanationId] = [`${code}.title`, `${code}.explain`]
+  const say = texts({[titleId]: title, [explanationId]: explanation})
+  return {code, group, severity, title: say(titleId), explanation: say(explanationId), needs, ...others}
 }

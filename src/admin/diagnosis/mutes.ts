@@ -5,8 +5,7 @@
 import {stringifyJson} from '../../entity/json.js'
 import {paramError} from '../../errors/coded-error.js'
 import type {Keys} from '../../meta/keys.js'
-import type {MuteRecord} from '../session/records/metadata.js'
-import type {StoredRecord} from '../session/records/record.js'
+import type {MuteRecord, StoredRecord} from '../session/records/metadata.js'
 import type {ClusterSnapshot} from '../snapshot/cluster-snapshot.js'
 import {type Finding, subjectText} from './finding.js'
 

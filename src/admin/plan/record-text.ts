@@ -1,8 +1,7 @@
 import {stringifyJson} from '../../entity/json.js'
 import type {Keys} from '../../meta/keys.js'
 import type {KeyValue} from '../../meta/store.js'
-import {MetadataReader} from '../session/records/metadata-reader.js'
-import {readableAt} from '../session/records/record-at.js'
+import {MetadataReader, readableAt} from '../session/records/metadata-reader.js'
 
 /** Encodes a decoded record: text as it is, everything else as JSON. */
 export function recordText(value: unknown): string {

@@ -13,7 +13,7 @@ import {checkOf, findingsOf} from '../diagnosis/diagnose.js'
 import {type Finding, findingText, subjectText} from '../diagnosis/finding.js'
 import {refused} from '../diagnosis/placement/guards.js'
 import {counted} from '../messages/message.js'
-import type {StoredRecord} from '../session/records/record.js'
+import type {StoredRecord} from '../session/records/metadata.js'
 import {type ClusterSnapshot, isAlive, spaceName} from '../snapshot/cluster-snapshot.js'
 import {outvotedReplicas} from '../snapshot/divergence.js'
 import {idsInUse} from '../snapshot/ids-in-use.js'
@@ -47,9 +47,8 @@ export function planRepair(
   const recipe = recipes[check.code]
   if (recipe === undefined) {
     const next = [...new Set(found.map((finding) => finding.next))].slice(0, 3).join('; ')
-    throw new CodedError('GUARD_FAILED', sentence`${check.code} cannot be repaired automatically; you have to decide`, {
-      hint: `${next}; vearchctl doctor explain ${check.code}`,
-    })
+    const hint = `${next}; vearchctl doctor explain ${check.code}`
+    throw refused(sentence`${check.code} cannot be repaired automatically; you have to decide`, hint)
   }
   const draft = new PlanDraft(snapshot, {
     action: `repair ${check.code}${subject === null ? '' : ` ${subject}`}`,
@@ -227,9 +226,10 @@ function recordPartition(draft: PlanDraft, finding: Finding): void {
 }
 
 function unknownLeader(id: PartitionId): CodedError {
-  return new CodedError('GUARD_FAILED', `partition ${id}: no leader responded, so the correct state is unknown`, {
-    hint: `vearchctl why partition ${id}`,
-  })
+  return refused(
+    `partition ${id}: no leader responded, so the correct state is unknown`,
+    `vearchctl why partition ${id}`,
+  )
 }
 
 /** Deletes the record only if every server that may have the partition has answered and none has documents of it. */
@@ -250,15 +250,13 @@ function restoreDb(draft: PlanDraft, {subject}: Finding): void {
   const {metadata} = draft.snapshot
   const space = [...metadata.spaces.values()].find(({value}) => spaceName(draft.snapshot, value) === subject.name)
   const id = space?.value.db_id
-  const name =
-    id === undefined
-      ? undefined
-      : (metadata.dbNames.get(id)?.value ?? [...metadata.dbIds].find(([, {value}]) => Number(value) === id)?.[0])
-  if (id === undefined || name === undefined) {
-    throw new CodedError('GUARD_FAILED', `no key contains the name of the database of ${subject.name}`, {
-      hint: 'restore the database record from a backup',
-    })
-  }
+  const indexed = [...metadata.dbIds].find(([, {value}]) => Number(value) === id)?.[0]
+  const name = id === undefined ? undefined : (metadata.dbNames.get(id)?.value ?? indexed)
+  if (id === undefined || name === undefined)
+    throw refused(
+      `no key contains the name of the database of ${subject.name}`,
+      'restore the database record from a backup',
+    )
   draft.write(metadata.keys.db(id), null, stringifyJson({id, name}))
 }
 
@@ -268,20 +266,14 @@ function alignDb(draft: PlanDraft, {subject}: Finding): void {
   const body = [...dbs.values()].find(({value}) => value.name === subject.name || String(value.id) === subject.name)
   const id = body?.value.id ?? dbId(Number(dbIds.get(subject.name)?.value ?? subject.name))
   const name = body?.value.name ?? null
-  const wanted = new Map<string, string | null>([[keys.dbName(id), name]])
-  for (const [known, {value}] of dbIds)
-    if (Number(value) === id) wanted.set(keys.dbId(known), known === name ? String(id) : null)
-  if (name !== null) wanted.set(keys.dbId(name), String(id))
-  for (const [key, after] of wanted) {
-    const parsed = keys.parse(key)
-    const before =
-      parsed.kind === 'dbName'
-        ? dbNames.get(parsed.id)?.value
-        : parsed.kind === 'dbId'
-          ? dbIds.get(parsed.name)?.value
-          : undefined
-    if ((before ?? null) !== after) draft.write(key, before ?? null, after)
+  const align = (key: string, before: string | null, after: string | null) => {
+    if (before !== after) draft.write(key, before, after)
   }
+  align(keys.dbName(id), dbNames.get(id)?.value ?? null, name)
+  const names = new Set([...dbIds].filter(([, {value}]) => Number(value) === id).map(([known]) => known))
+  if (name !== null) names.add(name)
+  for (const known of names)
+    align(keys.dbId(known), dbIds.get(known)?.value ?? null, known === name ? String(id) : null)
 }
 
 function raiseSequence(draft: PlanDraft, {subject}: Finding): void {

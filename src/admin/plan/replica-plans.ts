@@ -4,7 +4,7 @@ import type {NodeId, PartitionId} from '../../entity/ids.js'
 import {sentence} from '../../entity/sentence.js'
 import {CodedError} from '../../errors/coded-error.js'
 import type {ClusterSnapshot} from '../snapshot/cluster-snapshot.js'
-import {leadersByNode} from '../snapshot/node-load.js'
+import {leadersByNode} from '../snapshot/replica-facts.js'
 import type {Plan} from './plan.js'
 import {type DraftOptions, flagsText, noNextLeader, PlanDraft} from './plan-draft.js'
 

@@ -3,10 +3,44 @@
  * all is well.
  */
 
+import type {NodeId} from '../../entity/ids.js'
 import {strangerIn} from '../../env/net/introduction.js'
 import type {PortState} from '../../env/net/port-state.js'
 import {type CodedError, toCodedError} from '../../errors/coded-error.js'
-import type {Source} from './source.js'
+
+/** The source of a fact. It is shown beside the fact, so that an operator can check it. */
+export type Source =
+  | {readonly from: 'metadata'; readonly key: string; readonly revision: number}
+  | {readonly from: 'store'; readonly question: string}
+  | {readonly from: 'node'; readonly node: NodeId; readonly question: string}
+  | {readonly from: 'master'; readonly master: string; readonly question: string}
+  | {readonly from: 'router'; readonly router: string; readonly question: string}
+  | {readonly from: 'disk'; readonly path: string}
+  | {readonly from: 'config'; readonly path: string; readonly line: number | null}
+  | {readonly from: 'journal'; readonly path: string}
+
+/**
+ * The same in every language, for example `/vearch/partition/3@17`, `node 3 partitionInfo` or `http://m1:8817 GET
+ * /servers`.
+ */
+export function sourceText(source: Source): string {
+  switch (source.from) {
+    case 'metadata':
+      return `${source.key}@${source.revision}`
+    case 'store':
+      return `etcd ${source.question}`
+    case 'node':
+      return `node ${source.node} ${source.question}`
+    case 'master':
+      return `${source.master} ${source.question}`
+    case 'router':
+      return `${source.router} ${source.question}`
+    case 'config':
+      return source.line === null ? source.path : `${source.path}:${source.line}`
+    default:
+      return source.path
+  }
+}
 
 export type Answer<T> =
   | {readonly answered: true; readonly value: T; readonly source: Source}
@@ -53,6 +87,11 @@ export function isNotResponding({reason}: NoAnswer): boolean {
 /** The URL at which a master was asked. */
 export function masterUrlOf({source}: Answer<unknown>): string {
   return source.from === 'master' ? source.master : ''
+}
+
+/** The address at which the router with this name was asked. */
+export function routerAddressOf(name: string, {source}: Answer<unknown>): string {
+  return source.from === 'router' ? source.router : name
 }
 
 export function answered<T>(value: T, source: Source): Answer<T> {

@@ -10,11 +10,12 @@
  * - `partitions` joins the sources by partition, once. This and all that is built on it takes linear time: a cluster of
  *   100,000 partitions takes a hundred times as long as one of 1,000.
  *
- * Reading order: source, answer, record, metadata, snapshot-facts, this file, observed-partition, collect.
+ * Reading order: answer, metadata, snapshot-facts, this file, observed-partition, collect.
  */
 
 import type {DbId, NodeId, PartitionId} from '../../entity/ids.js'
 import {sentence, type Text} from '../../entity/sentence.js'
+import type {Server} from '../../entity/server.js'
 import type {Space} from '../../entity/space.js'
 import type {Metadata} from '../session/records/metadata.js'
 import {unanswered} from './answer.js'
@@ -96,4 +97,9 @@ export function spaceName(
   {db_id, name}: Pick<Space, 'db_id' | 'name'>,
 ): string {
   return `${dbNameOf(metadata, db_id) ?? `#${db_id}`}/${name}`
+}
+
+/** The record of a live server, or the last one of a failed server. */
+export function serverOf({metadata}: Pick<SnapshotFacts, 'metadata'>, node: NodeId): Server | null {
+  return metadata.servers.get(node)?.value ?? metadata.failServers.get(node)?.value.server ?? null
 }

@@ -19,7 +19,6 @@ import type {Session} from '../session/session.js'
 import {isNotResponding, settled} from './answer.js'
 import {lastBackup} from './backup-log.js'
 import {bundledSnapshot} from './bundle/bundle.js'
-import type {CertificateReader} from './certificates.js'
 import {type ClusterSnapshot, hasNodeReports} from './cluster-snapshot.js'
 import {collect, type RouterAsker} from './collect.js'
 import {readDataDirectories} from './disk-reading.js'
@@ -28,7 +27,7 @@ import type {MasterSource} from './master-answers.js'
 import {isForgotten} from './older-metadata.js'
 import {RememberingReading, rememberedMetadata} from './remembered-metadata.js'
 import {lostSpaces, metadataLoss, spacesWithoutDb, strandedPartitions, unrecordedPartitions} from './replica-facts.js'
-import {routerReportIn} from './reports.js'
+import {type CertificateReader, routerReportIn} from './reports.js'
 import {partitionHealth} from './states/partition-health.js'
 
 export interface CollectOptions {
@@ -241,4 +240,22 @@ async function askQuota({connections}: Session, endpoint: string, signal: AbortS
   const url = /^https?:/.test(endpoint) ? endpoint : `${tls === null ? 'http' : 'https'}://${endpoint}`
   const {body} = await httpCall(`${url}/metrics`, {method: 'GET', headers: {}, body: null, tls, signal})
   return quotaIn(body)
+}
+
+const triesMax = 20
+const everyMs = 500
+
+/**
+ * Takes snapshots until the condition holds, because a change takes a moment to appear in every source, and one late
+ * answer does not mean that a server is down. Returns the last snapshot, whether the condition holds or not.
+ */
+export async function collectUntil(
+  session: Session,
+  holds: (snapshot: ClusterSnapshot) => boolean,
+): Promise<ClusterSnapshot> {
+  for (let tries = 1; ; tries++) {
+    const snapshot = await collectSnapshot(session)
+    if (tries === triesMax || holds(snapshot)) return snapshot
+    await session.env.clock.sleep(everyMs, session.signal)
+  }
 }

@@ -30,17 +30,16 @@ import {
   isThere,
   type NoAnswer,
   otherSignkey,
+  type Source,
   unanswered,
 } from './answer.js'
 import {type AskOptions, each, within} from './asking.js'
-import type {CertificateReader, PresentedCertificate} from './certificates.js'
 import {type ClusterSnapshot, clusterSnapshot, hasNodeReports} from './cluster-snapshot.js'
 import {knownRouters} from './known-routers.js'
 import {type MasterSource, masterReport, serversOfMaster} from './master-answers.js'
 import {withAnswers} from './overtaken-records.js'
-import type {DiskReport, NodeReport, RouterReport} from './reports.js'
+import type {CertificateReader, DiskReport, NodeReport, PresentedCertificate, RouterReport} from './reports.js'
 import {type ClusterSettings, clusterSettingsDefault, type SnapshotFacts} from './snapshot-facts.js'
-import type {Source} from './source.js'
 
 /** Reads everything under `prefix` at one revision, which is known after the first read. */
 export interface MetadataSource {

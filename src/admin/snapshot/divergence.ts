@@ -4,9 +4,9 @@
  */
 import type {NodeId} from '../../entity/ids.js'
 import type {PartitionInfo} from '../../entity/report.js'
+import type {Source} from './answer.js'
 import {type ClusterSnapshot, clusterSnapshot} from './cluster-snapshot.js'
 import {intendedReplicas, type ObservedPartition, type ObservedReplica} from './observed-partition.js'
-import type {Source} from './source.js'
 
 export interface Divergence {
   readonly applied: number

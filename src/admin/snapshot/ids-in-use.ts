@@ -1,5 +1,5 @@
 import {type SequenceName, sequences} from '../../meta/keys.js'
-import type {StoredRecord} from '../session/records/record.js'
+import type {StoredRecord} from '../session/records/metadata.js'
 import type {ClusterSnapshot} from './cluster-snapshot.js'
 import {holdersOf} from './replica-facts.js'
 

@@ -5,9 +5,8 @@ import type {PartitionInfo, ServerStats} from '../../entity/report.js'
 import type {Clock} from '../../env/clock.js'
 import {toCodedError} from '../../errors/coded-error.js'
 import {objectsAmong} from '../session/loose-json.js'
-import {type Answer, answered, failed, unanswered} from './answer.js'
+import {type Answer, answered, failed, type Source, unanswered} from './answer.js'
 import type {MasterReport, NodeReport, ReportedMember, ReportedMemberErrors} from './reports.js'
-import type {Source} from './source.js'
 
 /**
  * One master. `get` returns the `data` of the response envelope, with 64-bit integers intact. It rejects if the master

@@ -9,10 +9,10 @@ import {everyPartition} from '../../entity/partition-change.js'
 import {isUnderWay, type ReplicaChange} from '../../entity/replica-change.js'
 import type {PartitionInfo, RaftStatus, UnopenedReplica} from '../../entity/report.js'
 import type {Space} from '../../entity/space.js'
-import type {StoredRecord, UnreadableRecord} from '../session/records/record.js'
+import type {StoredRecord, UnreadableRecord} from '../session/records/metadata.js'
+import type {Source} from './answer.js'
 import type {DiskPartition} from './reports.js'
 import type {SnapshotFacts} from './snapshot-facts.js'
-import type {Source} from './source.js'
 
 export interface ObservedPartition {
   readonly id: PartitionId

@@ -1,11 +1,12 @@
 /** Predicates and queries about a partition that several commands share. */
+
 import type {NodeId, PartitionId} from '../../entity/ids.js'
 import type {Partition} from '../../entity/partition.js'
 import {isBeingMade, partitionChangeUnderWay} from '../../entity/partition-change.js'
 import {type PartitionInfo, PartitionStatus} from '../../entity/report.js'
 import {isBeingCreated, type Space} from '../../entity/space.js'
-import type {Metadata} from '../session/records/metadata.js'
-import type {StoredRecord} from '../session/records/record.js'
+import type {Metadata, StoredRecord} from '../session/records/metadata.js'
+import type {Source} from './answer.js'
 import type {ClusterSnapshot} from './cluster-snapshot.js'
 import {
   docsOf,
@@ -15,7 +16,6 @@ import {
   type ObservedReplica,
   type SpaceListing,
 } from './observed-partition.js'
-import type {Source} from './source.js'
 
 export interface ListedPartition extends ObservedPartition {
   readonly listing: SpaceListing
@@ -296,4 +296,22 @@ export function isElecting({raft, replicas}: Pick<ObservedPartition, 'raft' | 'r
 export function unconfirmedBy(observed: ObservedPartition): readonly NodeId[] {
   const leader = leaderOf(observed)
   return (leader === null ? undefined : observed.replicas.get(leader)?.info?.unconfirmed_by) ?? []
+}
+
+/** Counts the replicas in the spaces' records, as placement does. Nodes that do not exist any more are included. */
+export function replicasByNode({partitions}: Pick<ClusterSnapshot, 'partitions'>): Map<NodeId, number> {
+  const counts = new Map<NodeId, number>()
+  for (const observed of partitions.values()) {
+    for (const node of intendedReplicas(observed)) counts.set(node, (counts.get(node) ?? 0) + 1)
+  }
+  return counts
+}
+
+export function leadersByNode({partitions}: Pick<ClusterSnapshot, 'partitions'>): Map<NodeId, number> {
+  const counts = new Map<NodeId, number>()
+  for (const observed of partitions.values()) {
+    const leader = observed.listing === null ? null : leaderOf(observed)
+    if (leader !== null) counts.set(leader, (counts.get(leader) ?? 0) + 1)
+  }
+  return counts
 }

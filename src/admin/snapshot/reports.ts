@@ -2,6 +2,8 @@ import type {NodeId} from '../../entity/ids.js'
 import {isObject} from '../../entity/json.js'
 import type {PartitionInfo, ServerStats, UnopenedReplica, UnreachedServer} from '../../entity/report.js'
 import type {ServerSymptoms} from '../../entity/symptoms.js'
+import type {Expiry} from '../../env/net/certificate.js'
+import type {Source} from './answer.js'
 
 /** The report of a partition server, received directly or through a master. */
 export interface NodeReport {
@@ -79,4 +81,16 @@ export interface DiskPartition {
   readonly path: string
   readonly dataBytes: number
   readonly raftBytes: number
+}
+
+/** The certificates that the processes of a cluster present. They are read from a handshake, so an expired one is seen too. */
+export interface PresentedCertificate extends Expiry {
+  readonly source: Extract<Source, {readonly from: 'node' | 'master' | 'router'}>
+}
+
+export interface CertificateReader {
+  /** Whether masters and routers serve HTTPS; partition servers always use TLS. */
+  readonly hasHttps: boolean
+  /** Null if there is no handshake at the `host:port` or URL. */
+  read(address: string, signal: AbortSignal): Promise<Expiry | null>
 }

@@ -6,8 +6,7 @@ import type {LeaseId, MetaStatus} from '../../meta/store.js'
 import type {Deletion} from '../session/changes/deletions.js'
 import type {Metadata} from '../session/records/metadata.js'
 import type {Answer} from './answer.js'
-import type {PresentedCertificate} from './certificates.js'
-import type {DiskReport, MasterReport, NodeReport, RouterReport} from './reports.js'
+import type {DiskReport, MasterReport, NodeReport, PresentedCertificate, RouterReport} from './reports.js'
 
 export interface SnapshotFacts {
   /** Wall-clock milliseconds. */

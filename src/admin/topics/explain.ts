@@ -36,13 +36,7 @@ export interface Explanation {
 
 /** Returns the explanations of a word, or of every word if `word` is null. Errors: NOT_FOUND. */
 export function explain(word: string | null, catalogue: Catalogue): Explanation[] {
-  const note = (text: string) => catalogue[text] ?? text
-  const all = [
-    ...keysOfFile(catalogue, note),
-    ...deadKeysOfFile(catalogue, note),
-    ...fieldsOfAnswers(catalogue),
-    ...checksOfDoctor(catalogue),
-  ]
+  const all = [...explanations(catalogue)]
   if (word === null) return all
   const wanted = normal(word)
   const found = all.filter((one) => normal(one.word) === wanted || normal(lastPart(one.word)) === wanted)
@@ -54,61 +48,32 @@ export function explain(word: string | null, catalogue: Catalogue): Explanation[
   })
 }
 
-type Note = (text: string) => string
-
-function keysOfFile(catalogue: Catalogue, note: Note): Explanation[] {
-  return (Object.keys(schema) as SectionName[]).flatMap((section) =>
-    (Object.entries(schema[section]) as [string, ConfigKey<unknown>][]).map(([name, key]) => ({
-      word: `${section}.${name}`,
-      of: 'configuration' as const,
-      means: note(key.note),
-      more: [say('key.expects', {expects: note(key.expects)}), fallback(key), say('key.readers', {roles: key.usedBy})]
-        .map((message) => messageText(message, catalogue))
-        .join('; '),
-      next: `vearchctl config show ${section}.${name}`,
-    })),
+function* explanations(catalogue: Catalogue): Iterable<Explanation> {
+  const note = (text: string) => catalogue[text] ?? text
+  const joined = (...messages: Message[]) => messages.map((message) => messageText(message, catalogue)).join('; ')
+  for (const section of Object.keys(schema) as SectionName[]) {
+    for (const [name, key] of Object.entries(schema[section]) as [string, ConfigKey<unknown>][]) {
+      const word = `${section}.${name}`
+      const expects = say('key.expects', {expects: note(key.expects)})
+      const more = joined(expects, fallback(key), say('key.readers', {roles: key.usedBy}))
+      yield {word, of: 'configuration', means: note(key.note), more, next: `vearchctl config show ${word}`}
+    }
+  }
+  const deadInSections = Object.entries(deadKeys).flatMap(([section, keys]) =>
+    Object.entries(keys).map(([name, why]) => [`${section}.${name}`, why] as const),
   )
+  for (const [word, why] of [...deadInSections, ...Object.entries(deadAnywhere)])
+    yield {word, of: 'configuration', means: note(why), more: joined(say('key.dead')), next: null}
+  for (const [word, meaning] of Object.entries(fieldMeanings))
+    yield {word, of: 'answer', means: note(meaning), more: null, next: null}
+  for (const {code, title, severity} of checks)
+    yield {word: code, of: 'check', means: joined(title), more: severity, next: `vearchctl doctor explain ${code}`}
 }
 
 function fallback({fallback: value, isSecret}: ConfigKey<unknown>): Message {
   if (value === undefined) return say('key.needed')
   if (isSecret || value === '') return say('key.empty')
   return say('key.fallback', {value: JSON.stringify(value)})
-}
-
-function deadKeysOfFile(catalogue: Catalogue, note: Note): Explanation[] {
-  const dead = (word: string, means: string): Explanation => {
-    return {
-      word,
-      of: 'configuration',
-      means: note(means),
-      more: messageText(say('key.dead'), catalogue),
-      next: null,
-    }
-  }
-  return [
-    ...Object.entries(deadKeys).flatMap(([section, keys]) =>
-      Object.entries(keys).map(([name, why]) => dead(`${section}.${name}`, why)),
-    ),
-    ...Object.entries(deadAnywhere).map(([name, why]) => dead(name, why)),
-  ]
-}
-
-function fieldsOfAnswers(catalogue: Catalogue): Explanation[] {
-  return Object.entries(fieldMeanings).map(([word, english]) => {
-    const means = catalogue[english] ?? english
-    return {word, of: 'answer', means, more: null, next: null}
-  })
-}
-
-function checksOfDoctor(catalogue: Catalogue): Explanation[] {
-  return checks.map(({code, title, severity}) => ({
-    word: code,
-    of: 'check',
-    means: messageText(title, catalogue),
-    more: severity,
-    next: `vearchctl doctor explain ${code}`,
-  }))
 }
 
 /** Treats `-` and `_` as equal, and ignores case because column headers are in capitals. */

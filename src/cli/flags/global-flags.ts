@@ -4,7 +4,7 @@ import {timeNamed} from '../../admin/session/time-word.js'
 import {sentence} from '../../entity/sentence.js'
 import {CodedError} from '../../errors/coded-error.js'
 import {boolean, custom, integer, string} from '../parameters/flags.js'
-import {duration} from './duration.js'
+import {duration} from './value-flags.js'
 
 export const outputFormats = ['table', 'wide', 'json', 'jsonl', 'yaml', 'csv', 'tsv', 'name', 'jsonpath'] as const
 export type OutputFormat = (typeof outputFormats)[number]

@@ -6,18 +6,26 @@
  * - All decisions are pure functions: `top-state.ts` for keys, `top-lines.ts` for the content of the screen. `screen.ts` is the
  *   terminal, and this file is the loop between them.
  */
+
 import {once} from 'node:events'
 import {healthOf} from '../../admin/diagnosis/health/health.js'
 import {type Catalogue, messageText} from '../../admin/messages/message.js'
 import {type ClusterSnapshot, originOf} from '../../admin/snapshot/cluster-snapshot.js'
+import {nodeCard} from '../../admin/topics/nodes/node-card.js'
+import {processCard} from '../../admin/topics/nodes/process-card.js'
+import {partitionCard} from '../../admin/topics/partitions/partition-card.js'
 import type {RouterFigures} from '../../admin/topics/requests/rate-figures.js'
+import {nodeId, partitionId} from '../../entity/ids.js'
 import {type Clock, nextTurn} from '../../env/clock.js'
+import {CodedError} from '../../errors/coded-error.js'
 import {errorText} from '../output/error-text.js'
 import {failureOf} from '../output/failure.js'
+import {render} from '../output/render.js'
 import {filterRows, sortRows} from '../output/row-fields.js'
 import type {View} from '../output/view.js'
+import {nodeCardText, processCardText} from '../views/node-card-view.js'
+import {replicaView} from '../views/replica-view.js'
 import type {Words} from '../words.js'
-import {rowDetail} from './row-detail.js'
 import {Screen, type ScreenOptions} from './screen.js'
 import {type TopSummary, topLines} from './top-lines.js'
 import {firstState, type OpenedRow, pressed, type RowOrder, type TopPane, type TopState} from './top-state.js'
@@ -242,4 +250,34 @@ function orderOf(sort: string | null): RowOrder {
 
 function sortableColumns({columns}: View<unknown>): string[] {
   return Object.entries(columns).flatMap(([name, {wide}]) => (wide === true ? [] : [name]))
+}
+
+/** The lines that Enter opens for a row: what `node show` and `partitions show` print about it. */
+export interface DetailSource {
+  readonly snapshot: ClusterSnapshot
+  readonly catalogue: Catalogue
+  /** Columns of the screen. */
+  readonly width: number
+}
+
+/** If the row has disappeared since it was opened, says so. */
+export async function rowDetail(row: OpenedRow, source: DetailSource): Promise<readonly string[]> {
+  try {
+    const text = row.pane === 'partitions' ? await partitionText(row, source) : nodeText(row, source)
+    return text.trimEnd().split('\n')
+  } catch (thrown) {
+    if (thrown instanceof CodedError) return [thrown.detail]
+    throw thrown
+  }
+}
+
+function nodeText({pane, name}: OpenedRow, {snapshot, catalogue}: DetailSource): string {
+  if (pane !== 'nodes') return processCardText(processCard(snapshot, name), catalogue)
+  return nodeCardText(nodeCard(snapshot, nodeId(Number(name))), catalogue)
+}
+
+async function partitionText({name}: OpenedRow, {snapshot, catalogue, width}: DetailSource): Promise<string> {
+  const {rows, warnings} = partitionCard(snapshot, partitionId(Number(name)), catalogue)
+  const options = {format: 'table', columns: null, headers: true, colors: false, width} as const
+  return [...warnings, await render(rows, replicaView, options)].join('\n')
 }

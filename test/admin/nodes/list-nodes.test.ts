@@ -1,6 +1,5 @@
 import {expect, test} from 'vitest'
-import type {Answer} from '../../../src/admin/snapshot/answer.js'
-import type {Source} from '../../../src/admin/snapshot/source.js'
+import type {Answer, Source} from '../../../src/admin/snapshot/answer.js'
 import {type NodeState, nodeListing} from '../../../src/admin/topics/nodes/list-nodes.js'
 import {nodeId} from '../../../src/entity/ids.js'
 import {ClusterFixture, fromMaster, keys} from '../cluster-fixture.js'

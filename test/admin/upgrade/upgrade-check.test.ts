@@ -1,7 +1,7 @@
 /** What stands in the way of an upgrade, told from a snapshot of a small cluster. */
 import {describe, expect, it} from 'vitest'
 import {messageText} from '../../../src/admin/messages/message.js'
-import type {ServerProcess} from '../../../src/admin/topics/upgrade/server-process.js'
+import type {ServerProcess} from '../../../src/admin/topics/upgrade/format-changes.js'
 import {changedKeys, type UpgradeFacts, upgradeCheck} from '../../../src/admin/topics/upgrade/upgrade-check.js'
 import {chinese} from '../../../src/chinese/catalogue.js'
 import {nodeId} from '../../../src/entity/ids.js'

@@ -1,8 +1,7 @@
 /** Writes SARIF 2.1.0, which code-scanning dashboards read. */
 import {type Catalogue, messageText, plainText} from '../../messages/message.js'
-import {sourceText} from '../../snapshot/source.js'
-import type {Gap} from '../check.js'
-import type {Diagnosis} from '../diagnose.js'
+import {sourceText} from '../../snapshot/answer.js'
+import type {Diagnosis, Gap} from '../diagnose.js'
 import {type Evidence, type Finding, type Severity, subjectText} from '../finding.js'
 
 const levels: Readonly<Record<Severity, string>> = {critical: 'error', warning: 'warning', note: 'note'}

@@ -3,8 +3,7 @@ import {texts} from '../../messages/message.js'
 import {votingReplicas} from '../../snapshot/observed-partition.js'
 import {isElecting, servingPartitions} from '../../snapshot/replica-facts.js'
 import {type Contact, contactWith} from '../../snapshot/states/node-state.js'
-import {doctorCheck} from '../check.js'
-import {ofPartition, raftEvidence, recordEvidence} from '../finding.js'
+import {doctorCheck, ofPartition, raftEvidence, recordEvidence} from '../finding.js'
 
 const say = texts({
   VC101:

@@ -1,6 +1,5 @@
 import {texts} from '../../messages/message.js'
-import {doctorCheck} from '../check.js'
-import {ofPartition, raftEvidence, recordEvidence} from '../finding.js'
+import {doctorCheck, ofPartition, raftEvidence, recordEvidence} from '../finding.js'
 import {membersRepair} from '../remedies/replica-commands.js'
 
 const say = texts({

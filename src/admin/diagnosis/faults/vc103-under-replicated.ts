@@ -3,8 +3,7 @@ import {texts} from '../../messages/message.js'
 import {intendedReplicas} from '../../snapshot/observed-partition.js'
 import {servingPartitions} from '../../snapshot/replica-facts.js'
 import {type Absence, absenceOf, contactWith} from '../../snapshot/states/node-state.js'
-import {doctorCheck} from '../check.js'
-import {ofPartition, recordEvidence} from '../finding.js'
+import {doctorCheck, ofPartition, recordEvidence} from '../finding.js'
 import {Candidates} from '../placement/candidates.js'
 import {leadAloneCommand} from '../remedies/replica-commands.js'
 import {returnCommand, startCommand} from '../remedies/server-commands.js'
@@ -21,7 +20,6 @@ export const vc103 = doctorCheck({
   title: 'fewer replicas up than required',
   explanation:
     'Fewer replicas are up than the space requires. Losing another one may make the partition unavailable or lose data. Start the servers again, or rebuild their replicas on other servers with `vearchctl node replace`.',
-  needs: ['metadata'],
   isInWhy: false,
   *check(snapshot) {
     const candidates = new Candidates(snapshot)

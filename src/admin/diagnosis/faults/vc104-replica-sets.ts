@@ -3,8 +3,7 @@ import {sameNodes} from '../../../entity/partition.js'
 import {texts} from '../../messages/message.js'
 import {intendedReplicas, isChanging} from '../../snapshot/observed-partition.js'
 import {hasReport, running, servingPartitions} from '../../snapshot/replica-facts.js'
-import {doctorCheck} from '../check.js'
-import {evidence, ofPartition, raftEvidence, recordEvidence} from '../finding.js'
+import {doctorCheck, evidence, ofPartition, raftEvidence, recordEvidence} from '../finding.js'
 import {awaitsRestart, membersRepair} from '../remedies/replica-commands.js'
 
 const say = texts({
@@ -41,14 +40,7 @@ export const vc104 = doctorCheck({
       yield {
         severity: missing.length > 0 ? 'critical' : 'warning',
         subject: ofPartition(observed.id),
-        message: say('VC104', {
-          space: intended,
-          record: recorded,
-          raft: members,
-          running: holders,
-          missing,
-          extra,
-        }),
+        message: say('VC104', {space: intended, record: recorded, raft: members, running: holders, missing, extra}),
         evidence: [
           recordEvidence(listing.space, {replicas: intended}),
           ...(record === null ? [] : [recordEvidence(record, {replicas: recorded})]),

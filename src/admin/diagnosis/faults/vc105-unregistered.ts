@@ -1,7 +1,6 @@
 import {texts} from '../../messages/message.js'
 import {holdersOf, running, servingPartitions} from '../../snapshot/replica-facts.js'
-import {doctorCheck} from '../check.js'
-import {evidence, ofPartition, recordEvidence} from '../finding.js'
+import {doctorCheck, evidence, ofPartition, recordEvidence} from '../finding.js'
 
 const say = texts({
   VC105: 'the space lists it, but {key} does not exist[; data is on {nodes|node|nodes} {nodes}]',
@@ -14,7 +13,6 @@ export const vc105 = doctorCheck({
   title: 'partition record is missing',
   explanation:
     'Routers learn from this record which server leads the partition. Without it, they refuse writes and read from the replicas that the record of the space names; those of Vearch answer partition_not_exist to both. The data exists, so do not create the space again: put the record back.',
-  needs: ['metadata'],
   isInHealth: false,
   isInWhy: false,
   *check(snapshot) {

@@ -2,8 +2,7 @@ import {shellCommand, shellWord} from '../../../entity/shell-word.js'
 import {texts} from '../../messages/message.js'
 import {docsOf} from '../../snapshot/observed-partition.js'
 import {lostSpaces, strandedPartitions} from '../../snapshot/replica-facts.js'
-import {doctorCheck} from '../check.js'
-import {countAndExamples, ofPartition, outage, recordEvidence} from '../finding.js'
+import {countAndExamples, doctorCheck, ofPartition, outage, recordEvidence} from '../finding.js'
 
 const say = texts({
   VC106:
@@ -20,20 +19,19 @@ export const vc106 = doctorCheck({
   title: 'partition record belongs to no space',
   explanation:
     'No request reaches this partition, and Vearch’s clean_task deletes such a record. If the space was deleted on purpose, that is fine. If the record of the space was lost, restore it from a backup first.',
-  needs: ['metadata'],
   isInWhy: false,
-  check(snapshot) {
+  *check(snapshot) {
     const stranded = strandedPartitions(snapshot)
-    if (stranded.length === 0) return []
+    if (stranded.length === 0) return
     const lost = lostSpaces(snapshot).filter(({isDamaged}) => !isDamaged)
     const names = countAndExamples(lost.map(({name}) => name))
     const health =
       lost[0] === undefined ? outage() : outage(say('health.missingSpaces', {...names, key: shellWord(lost[0].key)}))
-    return stranded.map(({id, record, missing}) => {
+    for (const {id, record, missing} of stranded) {
       const {db_id: db, space_id: space, replicas = []} = record.value
       const observed = snapshot.partitions.get(id)
       const docs = observed === undefined ? null : docsOf(observed)
-      return {
+      yield {
         subject: ofPartition(id),
         message: say(missing === null ? 'VC106.unlisted' : 'VC106', {db, space, docs}),
         evidence: [recordEvidence(record, {db_id: db, space_id: space, replicas})],
@@ -43,6 +41,6 @@ export const vc106 = doctorCheck({
             ? shellCommand`vearchctl meta get ${record.key}`
             : shellCommand`vearchctl meta recover ${missing}`,
       }
-    })
+    }
   },
 })

@@ -2,8 +2,7 @@ import {shellCommand} from '../../../entity/shell-word.js'
 import {texts} from '../../messages/message.js'
 import {spaceName} from '../../snapshot/cluster-snapshot.js'
 import {spacesWithoutDb} from '../../snapshot/replica-facts.js'
-import {doctorCheck} from '../check.js'
-import {countAndExamples, ofSpace, outage, recordEvidence} from '../finding.js'
+import {countAndExamples, doctorCheck, ofSpace, outage, recordEvidence} from '../finding.js'
 
 const say = texts({
   VC107: 'the database record {key} is missing; clean_task would delete the space with partitions {partitions}',
@@ -18,23 +17,21 @@ export const vc107 = doctorCheck({
   title: 'space without a database',
   explanation:
     'Requests to the space are refused, and Vearch’s clean_task deletes a space whose database record is missing. Restore the database record: its id and name are in the two index keys or in a backup.',
-  needs: ['metadata'],
   isInWhy: false,
-  check(snapshot) {
+  *check(snapshot) {
     const {keys, dbNames} = snapshot.metadata
     const spaces = spacesWithoutDb(snapshot)
-    const health = outage(
-      say('health.missingDbs', countAndExamples(spaces.map(({value}) => spaceName(snapshot, value)))),
-    )
-    return spaces.map((space) => {
+    const names = spaces.map(({value}) => spaceName(snapshot, value))
+    const health = outage(say('health.missingDbs', countAndExamples(names)))
+    for (const space of spaces) {
       const {db_id: db, partitions} = space.value
-      return {
+      yield {
         subject: ofSpace(spaceName(snapshot, space.value)),
         message: say('VC107', {key: keys.db(db), partitions: partitions.map(({id}) => id)}),
         evidence: [recordEvidence(space, {db_id: db, name: dbNames.get(db)?.value ?? null})],
         health,
         next: shellCommand`vearchctl repair VC107 ${spaceName(snapshot, space.value)}`,
       }
-    })
+    }
   },
 })

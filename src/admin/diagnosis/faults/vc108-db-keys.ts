@@ -1,8 +1,7 @@
 import {dbId} from '../../../entity/ids.js'
 import {shellCommand} from '../../../entity/shell-word.js'
 import {texts} from '../../messages/message.js'
-import {doctorCheck} from '../check.js'
-import {type Evidence, recordEvidence} from '../finding.js'
+import {doctorCheck, type Evidence, recordEvidence} from '../finding.js'
 
 const say = texts({
   VC108: 'the keys for id {id} and name {called} contradict each other',
@@ -16,7 +15,6 @@ export const vc108 = doctorCheck({
   title: 'keys of a database contradict each other',
   explanation:
     'A database has three keys: name by id, id by name, and the database record. They are written together. If they differ, a write was interrupted or the keys were edited by hand. The database record is right.',
-  needs: ['metadata'],
   *check({metadata}) {
     const {dbs, dbNames, dbIds, broken, keys} = metadata
     const named = [...dbIds.values()].map(({value}) => dbId(Number(value)))

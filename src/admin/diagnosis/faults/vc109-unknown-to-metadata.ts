@@ -4,8 +4,7 @@ import {firstExamples, texts} from '../../messages/message.js'
 import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
 import {isForgotten, olderMetadata} from '../../snapshot/older-metadata.js'
 import {isOnServer, lostSpaces, metadataLoss, unrecordedPartitions} from '../../snapshot/replica-facts.js'
-import {doctorCheck} from '../check.js'
-import {evidence, type Found, ofNode} from '../finding.js'
+import {doctorCheck, evidence, type Found, ofNode, recordEvidence} from '../finding.js'
 import {restoreFirst} from './vc146-lost-metadata.js'
 
 const say = texts({
@@ -48,15 +47,11 @@ export const vc109 = doctorCheck({
       const {examples: partitions, more} = firstExamples(ids, idsShownMax)
       const [deletion = null] = ids.flatMap((id) => deletions?.get(metadata.keys.partition(id)) ?? [])
       const {action = null, at = null} = deletion ?? {}
+      const record = {key: metadata.keys.server(node), modRevision: metadata.servers.get(node)?.modRevision ?? 0}
       return {
         subject: ofNode(node),
         message: say('VC109', {count: ids.length, partitions, more, action, at}),
-        evidence: [
-          evidence(
-            {from: 'metadata', key: metadata.keys.server(node), revision: metadata.servers.get(node)?.modRevision ?? 0},
-            {p_ids: partitions, without: metadata.keys.partitionPrefix},
-          ),
-        ],
+        evidence: [recordEvidence(record, {p_ids: partitions, without: metadata.keys.partitionPrefix})],
         next:
           deletion !== null
             ? `vearchctl meta undo ${deletion.txn}`
@@ -68,22 +63,20 @@ export const vc109 = doctorCheck({
 })
 
 /** A server that starts does not open what has no record. `explained` are the partitions of VC153. */
-function closedReplicas({nodes, partitions}: ClusterSnapshot, explained: ReadonlySet<PartitionId>): Found[] {
-  return [...nodes].flatMap(([node, answer]): Found[] => {
+function* closedReplicas({nodes, partitions}: ClusterSnapshot, explained: ReadonlySet<PartitionId>): Iterable<Found> {
+  for (const [node, answer] of nodes) {
     const closed = answer.answered ? (answer.value.unopened ?? []).filter(({needs_restart}) => needs_restart) : []
     const ids = closed
       .map(({partition_id: id}) => id)
       .filter((id) => !explained.has(id) && isForgotten(partitions.get(id)))
-    if (ids.length === 0) return []
+    if (ids.length === 0) continue
     const shown = firstExamples(ids, idsShownMax)
-    return [
-      {
-        severity: 'note',
-        subject: ofNode(node),
-        message: say('VC109.closed', {count: ids.length, ...shown}),
-        evidence: [evidence(answer.source, {unopened: shown.examples})],
-        next: `vearchctl partitions disk --node ${node}`,
-      },
-    ]
-  })
+    yield {
+      severity: 'note',
+      subject: ofNode(node),
+      message: say('VC109.closed', {count: ids.length, ...shown}),
+      evidence: [evidence(answer.source, {unopened: shown.examples})],
+      next: `vearchctl partitions disk --node ${node}`,
+    }
+  }
 }

@@ -3,8 +3,7 @@ import {texts} from '../../messages/message.js'
 import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
 import {intendedReplicas, isChanging} from '../../snapshot/observed-partition.js'
 import {holdersOf} from '../../snapshot/replica-facts.js'
-import {doctorCheck} from '../check.js'
-import {evidence, ofPartition, recordEvidence} from '../finding.js'
+import {doctorCheck, evidence, ofPartition, recordEvidence} from '../finding.js'
 import {membersRepair} from '../remedies/replica-commands.js'
 
 const say = texts({

@@ -1,7 +1,6 @@
 import {texts} from '../../messages/message.js'
-import {replicasByNode} from '../../snapshot/node-load.js'
-import {doctorCheck} from '../check.js'
-import {ofNode, recordEvidence} from '../finding.js'
+import {replicasByNode} from '../../snapshot/replica-facts.js'
+import {doctorCheck, ofNode, recordEvidence} from '../finding.js'
 
 const say = texts({
   VC111: 'recorded as failed since {since}, but no partition has a replica on it',
@@ -15,7 +14,6 @@ export const vc111 = doctorCheck({
   title: 'failure record is no longer needed',
   explanation:
     'A failure record makes the masters recover a server that does not need it. Delete the record with `vearchctl node forget`.',
-  needs: ['metadata'],
   *check(snapshot) {
     const {failServers, servers} = snapshot.metadata
     const held = replicasByNode(snapshot)

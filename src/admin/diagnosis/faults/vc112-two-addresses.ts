@@ -1,8 +1,7 @@
 import type {NodeId} from '../../../entity/ids.js'
 import {shellCommand} from '../../../entity/shell-word.js'
 import {texts} from '../../messages/message.js'
-import {doctorCheck} from '../check.js'
-import {ofNode, recordEvidence} from '../finding.js'
+import {doctorCheck, ofNode, recordEvidence} from '../finding.js'
 
 const say = texts({
   VC112: 'node {other} is also registered at {address}',
@@ -16,7 +15,6 @@ export const vc112 = doctorCheck({
   title: 'two servers use the same node id or address',
   explanation:
     'Two servers have the same id, or one address is registered under two ids. Causes: a copied data directory, or a container that got the address of another one. Raft assumes that an id is a single server, but here both can vote. Stop one of them immediately.',
-  needs: ['metadata'],
   *check({metadata}) {
     const byAddress = new Map<string, NodeId>()
     for (const [node, record] of metadata.servers) {

@@ -1,7 +1,6 @@
 import {type Message, texts} from '../../messages/message.js'
-import {successorAtAddress} from '../../snapshot/successor-at-address.js'
-import {doctorCheck} from '../check.js'
-import {ofNode, recordEvidence} from '../finding.js'
+import {successorAtAddress} from '../../snapshot/states/node-state.js'
+import {doctorCheck, ofNode, recordEvidence} from '../finding.js'
 import {hasReplicaToRebuild} from '../remedies/replica-commands.js'
 
 const say = texts({
@@ -22,7 +21,6 @@ export const vc113 = doctorCheck({
   title: 'address of a server changed',
   explanation:
     'Vearch identifies servers by address when they register and when it recovers them. A server that returns at a new address may be refused while its old lease is valid, and a new server at an old address may be mistaken for the failed one. Use node ids instead of addresses in commands.',
-  needs: ['metadata'],
   isInWhy: false,
   *check(snapshot) {
     const {metadata} = snapshot

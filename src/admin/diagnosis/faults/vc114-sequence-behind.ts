@@ -1,8 +1,7 @@
 import {texts} from '../../messages/message.js'
 import {idsInUse} from '../../snapshot/ids-in-use.js'
 import {olderMetadata} from '../../snapshot/older-metadata.js'
-import {doctorCheck} from '../check.js'
-import {evidence, recordEvidence} from '../finding.js'
+import {doctorCheck, keyEvidence, recordEvidence} from '../finding.js'
 import {restoreFirst} from './vc146-lost-metadata.js'
 
 const say = texts({
@@ -17,7 +16,6 @@ export const vc114 = doctorCheck({
   title: 'id sequence is behind the ids in use',
   explanation:
     'The next id of the sequence is already in use. A new partition could end up in the data directory of an old one. Raise the sequence; it can only be raised.',
-  needs: ['metadata'],
   *check(snapshot) {
     const first = restoreFirst(snapshot)
     for (const {sequence, key, record, last, highest} of idsInUse(snapshot)) {
@@ -27,9 +25,7 @@ export const vc114 = doctorCheck({
       const subject = {kind: 'sequence', name: sequence} as const
       const next = first ?? `vearchctl ids bump ${sequence} --to ${highest}`
       const says =
-        record === null
-          ? evidence({from: 'metadata', key, revision: snapshot.metadata.revision}, {value: null})
-          : recordEvidence(record, {value: record.value})
+        record === null ? keyEvidence(snapshot, key, {value: null}) : recordEvidence(record, {value: record.value})
       const message =
         last === null ? say('VC114.broken', {value: record?.value ?? null}) : say('VC114', {last, highest})
       yield {subject, message, evidence: [says], next}

@@ -1,7 +1,6 @@
 import {shellCommand} from '../../../entity/shell-word.js'
 import {texts} from '../../messages/message.js'
-import {doctorCheck} from '../check.js'
-import {recordEvidence} from '../finding.js'
+import {doctorCheck, recordEvidence} from '../finding.js'
 
 const say = texts({
   VC115: 'its lease {lease} has expired',

@@ -3,8 +3,7 @@ import {shellCommand} from '../../../entity/shell-word.js'
 import {texts} from '../../messages/message.js'
 import {spaceName} from '../../snapshot/cluster-snapshot.js'
 import {lostSpaces, spacesWithoutDb} from '../../snapshot/replica-facts.js'
-import {doctorCheck} from '../check.js'
-import {recordEvidence} from '../finding.js'
+import {doctorCheck, recordEvidence} from '../finding.js'
 
 const say = texts({
   VC116: 'space {target} does not exist',
@@ -16,7 +15,6 @@ export const vc116 = doctorCheck({
   severity: 'warning',
   title: 'alias of a space that does not exist',
   explanation: 'Requests through the alias fail. Vearch keeps aliases when it deletes a space.',
-  needs: ['metadata'],
   *check(snapshot) {
     // The alias may be that of a space whose record can be put back.
     if (lostSpaces(snapshot).length + spacesWithoutDb(snapshot).length > 0) return

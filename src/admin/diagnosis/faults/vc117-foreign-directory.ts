@@ -1,7 +1,6 @@
 import {shellCommand} from '../../../entity/shell-word.js'
 import {type Message, texts} from '../../messages/message.js'
-import {doctorCheck} from '../check.js'
-import {evidence, type Found} from '../finding.js'
+import {doctorCheck, evidence, type Found} from '../finding.js'
 
 const say = texts({
   VC117: 'it belongs to cluster {theirs}, not to {cluster}',

@@ -1,8 +1,7 @@
 import {shellCommand} from '../../../entity/shell-word.js'
 import {texts} from '../../messages/message.js'
 import {spaceName} from '../../snapshot/cluster-snapshot.js'
-import {doctorCheck} from '../check.js'
-import {ofSpace, recordEvidence} from '../finding.js'
+import {doctorCheck, ofSpace, recordEvidence} from '../finding.js'
 
 const say = texts({
   VC118:
@@ -17,7 +16,6 @@ export const vc118 = doctorCheck({
   title: 'slots of a space have gaps or overlaps',
   explanation:
     'A document belongs to the last partition whose first slot is not above the slot of the document. If the order is wrong, some documents cannot be found. Restore the record of the space from a backup.',
-  needs: ['metadata'],
   *check(snapshot) {
     for (const space of snapshot.metadata.spaces.values()) {
       const {partitions, partition_rule} = space.value

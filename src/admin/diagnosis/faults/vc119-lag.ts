@@ -3,8 +3,7 @@ import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
 import {isChanging} from '../../snapshot/observed-partition.js'
 import {running} from '../../snapshot/replica-facts.js'
 import {partitionHealth, replayOf} from '../../snapshot/states/partition-health.js'
-import {doctorCheck} from '../check.js'
-import {evidence, type Found, ofPartition} from '../finding.js'
+import {doctorCheck, evidence, type Found, ofPartition} from '../finding.js'
 
 const say = texts({
   VC119: 'node {node} is {lag} log {lag|entry|entries} behind (limit: {allowed})',

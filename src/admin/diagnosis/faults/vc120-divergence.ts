@@ -1,7 +1,6 @@
 import {texts} from '../../messages/message.js'
 import {divergence, outvotedReplicas} from '../../snapshot/divergence.js'
-import {doctorCheck} from '../check.js'
-import {evidence, ofPartition} from '../finding.js'
+import {doctorCheck, evidence, ofPartition} from '../finding.js'
 
 const say = texts({
   VC120:
@@ -17,24 +16,22 @@ export const vc120 = doctorCheck({
     'Replicas that have applied the same log entry must have the same content. If they differ, one of them has lost or gained data (corrupt disk, copied directory). If a majority agrees, the repair puts the other replica into quarantine and copies it again from the leader. Otherwise compare them with `vearchctl partitions verify ID --deep`.',
   needs: ['nodes'],
   restsOnAnswers: true,
-  check({partitions}) {
-    return [...partitions.values()].flatMap((observed) =>
-      divergence(observed).map(({applied, replicas}) => ({
-        subject: ofPartition(observed.id),
-        message: say('VC120', {
-          applied,
-          wrong: outvotedReplicas(observed),
-          docs: replicas.map(({node, docs}) => `${node}:${docs}`),
-          maxDocids: replicas.map(({node, maxDocid}) => `${node}:${maxDocid}`),
-        }),
-        evidence: replicas.map(({source, docs, maxDocid}) =>
-          evidence(source, {Applied: applied, doc_num: docs, max_docid: maxDocid}),
-        ),
-        next:
-          outvotedReplicas(observed).length > 0
-            ? `vearchctl repair VC120 ${observed.id}`
-            : `vearchctl partitions verify ${observed.id} --deep`,
-      })),
-    )
+  *check({partitions}) {
+    for (const observed of partitions.values()) {
+      for (const {applied, replicas} of divergence(observed)) {
+        const {id} = observed
+        const wrong = outvotedReplicas(observed)
+        const docs = replicas.map(({node, docs}) => `${node}:${docs}`)
+        const maxDocids = replicas.map(({node, maxDocid}) => `${node}:${maxDocid}`)
+        yield {
+          subject: ofPartition(id),
+          message: say('VC120', {applied, wrong, docs, maxDocids}),
+          evidence: replicas.map(({source, docs, maxDocid}) =>
+            evidence(source, {Applied: applied, doc_num: docs, max_docid: maxDocid}),
+          ),
+          next: wrong.length > 0 ? `vearchctl repair VC120 ${id}` : `vearchctl partitions verify ${id} --deep`,
+        }
+      }
+    }
   },
 })

@@ -1,9 +1,9 @@
 import {texts} from '../../messages/message.js'
+import {serverOf} from '../../snapshot/cluster-snapshot.js'
 import {intendedReplicas} from '../../snapshot/observed-partition.js'
 import {servingPartitions} from '../../snapshot/replica-facts.js'
-import {doctorCheck} from '../check.js'
-import {ofPartition, recordEvidence} from '../finding.js'
-import {labelNames, labelOf, serverOf} from '../placement/candidates.js'
+import {doctorCheck, ofPartition, recordEvidence} from '../finding.js'
+import {labelNames, labelOf} from '../placement/candidates.js'
 
 const say = texts({
   VC121: 'the replicas on nodes {nodes} share {name} {label}',

@@ -2,9 +2,8 @@ import {texts} from '../../messages/message.js'
 import {canRun} from '../../session/product/capabilities.js'
 import {productOf} from '../../session/product/product.js'
 import {isAlive} from '../../snapshot/cluster-snapshot.js'
-import {leadersByNode, replicasByNode} from '../../snapshot/node-load.js'
-import {doctorCheck} from '../check.js'
-import {ofCluster, recordEvidence} from '../finding.js'
+import {leadersByNode, replicasByNode} from '../../snapshot/replica-facts.js'
+import {doctorCheck, ofCluster, recordEvidence} from '../finding.js'
 import {canImprove, poolsOf} from '../placement/balance.js'
 
 const say = texts({

@@ -6,8 +6,7 @@ import {hasLeader, intendedReplicas, leaderOf} from '../../snapshot/observed-par
 import {unconfirmedBy} from '../../snapshot/replica-facts.js'
 import {clusterSettingsDefault} from '../../snapshot/snapshot-facts.js'
 import {fullResources, isLimitLow, refusingServers} from '../../snapshot/states/conditions.js'
-import {doctorCheck} from '../check.js'
-import {degradation, evidence, ofNode, ofPartition, recordEvidence} from '../finding.js'
+import {degradation, doctorCheck, evidence, ofNode, ofPartition, recordEvidence} from '../finding.js'
 import {restartCommand} from '../remedies/server-commands.js'
 import {stopObjections} from '../remedies/stop-objections.js'
 

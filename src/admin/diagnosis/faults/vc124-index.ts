@@ -1,7 +1,6 @@
 import {texts} from '../../messages/message.js'
 import {running} from '../../snapshot/replica-facts.js'
-import {doctorCheck} from '../check.js'
-import {evidence, ofPartition} from '../finding.js'
+import {doctorCheck, evidence, ofPartition} from '../finding.js'
 
 const say = texts({
   VC124: 'node {node}: index build failed for {indexes}',

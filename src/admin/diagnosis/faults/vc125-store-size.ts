@@ -1,7 +1,6 @@
 import {percent, texts} from '../../messages/message.js'
 import {isQuotaReached, storeErrors, storeUse} from '../../snapshot/states/conditions.js'
-import {doctorCheck} from '../check.js'
-import {degradation, evidence, ofCluster, ofMaster} from '../finding.js'
+import {degradation, doctorCheck, evidence, ofCluster, ofMaster} from '../finding.js'
 import {hasExternalStore} from '../store-fault.js'
 
 const say = texts({

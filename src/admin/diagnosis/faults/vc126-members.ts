@@ -1,7 +1,6 @@
 import {shellCommand} from '../../../entity/shell-word.js'
 import {texts} from '../../messages/message.js'
-import {doctorCheck} from '../check.js'
-import {evidence, ofMaster, recordEvidence} from '../finding.js'
+import {doctorCheck, evidence, ofMaster, recordEvidence} from '../finding.js'
 
 const say = texts({
   VC126: 'it is a member of etcd, but {key} does not exist',

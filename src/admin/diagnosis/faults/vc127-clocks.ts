@@ -1,11 +1,11 @@
 import {shellCommand} from '../../../entity/shell-word.js'
 import {texts} from '../../messages/message.js'
-import type {StoredRecord} from '../../session/records/record.js'
+import type {StoredRecord} from '../../session/records/metadata.js'
 import {clockSkews, skewMaxMs} from '../../snapshot/states/conditions.js'
 import {masterNamed} from '../../snapshot/states/registered-master.js'
-import {doctorCheck} from '../check.js'
 import {
   degradation,
+  doctorCheck,
   type Evidence,
   evidence,
   type Found,

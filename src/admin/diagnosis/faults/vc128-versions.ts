@@ -1,6 +1,5 @@
 import {texts} from '../../messages/message.js'
-import {doctorCheck} from '../check.js'
-import {type Evidence, evidence, ofCluster, recordEvidence} from '../finding.js'
+import {doctorCheck, type Evidence, evidence, ofCluster, recordEvidence} from '../finding.js'
 
 const say = texts({
   VC128: 'versions in use: {versions}',

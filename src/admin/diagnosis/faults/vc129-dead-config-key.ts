@@ -1,7 +1,6 @@
 import {shellCommand} from '../../../entity/shell-word.js'
 import {texts} from '../../messages/message.js'
-import {doctorCheck} from '../check.js'
-import {evidence} from '../finding.js'
+import {doctorCheck, evidence} from '../finding.js'
 
 const say = texts({
   VC129: '{text}; {hint}',

@@ -3,8 +3,7 @@ import type {LoadedConfig} from '../../../config/loaded.js'
 import {isLoopback} from '../../../config/ports.js'
 import {shellCommand} from '../../../entity/shell-word.js'
 import {texts} from '../../messages/message.js'
-import {doctorCheck} from '../check.js'
-import {evidence, type Found} from '../finding.js'
+import {doctorCheck, evidence, type Found} from '../finding.js'
 
 const say = texts({
   VC130: 'this default password is publicly known; with it, anyone can register servers',
@@ -25,34 +24,31 @@ export const vc130 = doctorCheck({
     'The configuration files that Vearch ships set signkey to "secret", which is also the password of root, and its masters let any server register. Set your own signkey before the first start, and block access to the masters from outside. A [tls] table encrypts HTTP, which carries passwords and the signkey, only with http = true; set it in the files of all nodes, and give clients https addresses.',
   needs: ['config'],
   restsOnAnswers: true,
-  check({config}) {
-    if (!config.answered) return []
+  *check({config}) {
+    if (!config.answered) return
     const {path} = config.value
-    const ofLint = lintConfig(config.value)
-      .filter(({key}) => securityKeys.has(key))
-      .map(
-        ({key, line}): Found => ({
-          subject: {kind: 'config', name: key},
-          message: key === 'global.skip_auth' ? say('VC130.skipAuth') : say('VC130'),
-          evidence: [evidence({from: 'config', path, line}, {key})],
-          next: shellCommand`vearchctl config lint ${path}`,
-        }),
-      )
-    return [...ofLint, ...plainHttp(config.value)]
+    for (const {key, line} of lintConfig(config.value)) {
+      if (!securityKeys.has(key)) continue
+      yield {
+        subject: {kind: 'config', name: key},
+        message: key === 'global.skip_auth' ? say('VC130.skipAuth') : say('VC130'),
+        evidence: [evidence({from: 'config', path, line}, {key})],
+        next: shellCommand`vearchctl config lint ${path}`,
+      }
+    }
+    yield* plainHttp(config.value)
   },
 })
 
-function plainHttp({config, path}: LoadedConfig): Found[] {
-  if (config === null || config.tls === null || config.tls.http) return []
+function* plainHttp({config, path}: LoadedConfig): Iterable<Found> {
+  if (config === null || config.tls === null || config.tls.http) return
   const key = 'tls.http'
   const isOnNetwork = config.masters.some(({address}) => !isLoopback(address))
-  return [
-    {
-      severity: isOnNetwork ? 'warning' : 'note',
-      subject: {kind: 'config', name: key},
-      message: config.global.skip_auth ? say('VC130.plainOpenHttp') : say('VC130.plainHttp'),
-      evidence: [evidence({from: 'config', path, line: null}, {key})],
-      next: shellCommand`vearchctl explain ${key}`,
-    },
-  ]
+  yield {
+    severity: isOnNetwork ? 'warning' : 'note',
+    subject: {kind: 'config', name: key},
+    message: config.global.skip_auth ? say('VC130.plainOpenHttp') : say('VC130.plainHttp'),
+    evidence: [evidence({from: 'config', path, line: null}, {key})],
+    next: shellCommand`vearchctl explain ${key}`,
+  }
 }

@@ -1,6 +1,5 @@
 import {texts} from '../../messages/message.js'
-import {doctorCheck} from '../check.js'
-import {evidence, ofCluster} from '../finding.js'
+import {doctorCheck, evidence, ofCluster} from '../finding.js'
 
 const say = texts({
   VC131: 'last backup from this machine: {at}',

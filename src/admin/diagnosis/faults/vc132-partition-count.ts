@@ -1,8 +1,7 @@
 import {shellCommand} from '../../../entity/shell-word.js'
 import {texts} from '../../messages/message.js'
 import {spaceName} from '../../snapshot/cluster-snapshot.js'
-import {doctorCheck} from '../check.js'
-import {ofSpace, recordEvidence} from '../finding.js'
+import {doctorCheck, ofSpace, recordEvidence} from '../finding.js'
 
 const say = texts({
   VC132: 'it has {has} {has|partition|partitions} instead of {wanted}',
@@ -15,7 +14,6 @@ export const vc132 = doctorCheck({
   title: 'wrong number of partitions',
   explanation:
     'A space has partition_num partitions, or that many for each of its ranges if it has a partition rule. Another number means that a create, expand or drop stopped half-way.',
-  needs: ['metadata'],
   *check(snapshot) {
     for (const space of snapshot.metadata.spaces.values()) {
       const {partitions, partition_num, partition_rule} = space.value

@@ -1,7 +1,6 @@
 import {shellCommand, shellWord} from '../../../entity/shell-word.js'
 import {texts} from '../../messages/message.js'
-import {doctorCheck} from '../check.js'
-import {countAndExamples, degradation, outage, recordEvidence} from '../finding.js'
+import {countAndExamples, degradation, doctorCheck, outage, recordEvidence} from '../finding.js'
 
 const say = texts({
   VC133: 'it cannot be read: {reason}[; it is the record of space {space}]',
@@ -17,7 +16,6 @@ export const vc133 = doctorCheck({
   title: 'unreadable metadata record',
   explanation:
     'The value does not match its key: it is not JSON, or its fields have the wrong types. Programs that read the record fail or skip it. Check the history of the key and restore the last valid value.',
-  needs: ['metadata'],
   check({metadata, spaceNames}) {
     const isOfSpace = (key: string) => metadata.keys.parse(key).kind === 'space'
     const spaces = [...metadata.broken.keys()].filter(isOfSpace)

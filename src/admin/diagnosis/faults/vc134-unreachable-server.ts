@@ -1,8 +1,7 @@
 import {type Message, texts} from '../../messages/message.js'
 import {isThere, type NoAnswer} from '../../snapshot/answer.js'
-import {absenceOf} from '../../snapshot/states/node-state.js'
-import {doctorCheck} from '../check.js'
-import {evidence, ofNode, recordEvidence} from '../finding.js'
+import {absenceOf, lastKnown} from '../../snapshot/states/node-state.js'
+import {doctorCheck, evidence, ofNode, recordEvidence} from '../finding.js'
 import {nextForSilent} from '../remedies/server-commands.js'
 
 const say = texts({
@@ -35,8 +34,7 @@ export const vc134 = doctorCheck({
       // That is VC152.
       if (absenceOf(node, snapshot) === 'expired') continue
       const record = metadata.servers.get(node)
-      const place =
-        record?.value ?? metadata.failServers.get(node)?.value.server ?? metadata.startedServers.get(node)?.value
+      const place = lastKnown(node, metadata)
       const address = place === undefined ? null : `${place.ip}:${place.rpc_port}`
       const {reason, detail} = answer.noAnswer
       yield {

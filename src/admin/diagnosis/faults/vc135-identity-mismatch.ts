@@ -1,7 +1,6 @@
 import {texts} from '../../messages/message.js'
 import {type Answer, masterUrlOf} from '../../snapshot/answer.js'
-import {doctorCheck} from '../check.js'
-import {evidence, type Found, ofMaster, ofNode, type Subject} from '../finding.js'
+import {doctorCheck, evidence, type Found, ofMaster, ofNode, type Subject} from '../finding.js'
 
 const say = texts({
   VC135: 'wrong server at this address: {detail}',

@@ -1,7 +1,6 @@
 import {texts} from '../../messages/message.js'
 import {spaceName} from '../../snapshot/cluster-snapshot.js'
-import {doctorCheck} from '../check.js'
-import {ofPartition, recordEvidence} from '../finding.js'
+import {doctorCheck, ofPartition, recordEvidence} from '../finding.js'
 
 const say = texts({
   VC136: 'listed by several spaces: {spaces}',
@@ -14,7 +13,6 @@ export const vc136 = doctorCheck({
   title: 'partition belongs to two spaces',
   explanation:
     'A partition belongs to one space. If two records list it, one was copied by hand, or the id was assigned twice: see VC114.',
-  needs: ['metadata'],
   *check(snapshot) {
     for (const {id, listing, moreListings} of snapshot.partitions.values()) {
       if (listing === null || moreListings.length === 0) continue

@@ -3,8 +3,7 @@ import {type Message, texts} from '../../messages/message.js'
 import {intendedReplicas, type ObservedPartition, type ObservedReplica} from '../../snapshot/observed-partition.js'
 import {damagedReplicas, hasOnlyOpenFiles, rescueCommand, soundReplicas} from '../../snapshot/replica-facts.js'
 import {nodeState} from '../../snapshot/states/node-state.js'
-import {doctorCheck} from '../check.js'
-import {evidence, ofPartition} from '../finding.js'
+import {doctorCheck, evidence, ofPartition} from '../finding.js'
 import {replicaRemedy} from '../remedies/replica-commands.js'
 
 const say = texts({

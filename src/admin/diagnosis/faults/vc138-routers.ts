@@ -2,8 +2,7 @@ import {texts} from '../../messages/message.js'
 import {isThere} from '../../snapshot/answer.js'
 import {machineOfRouter} from '../../snapshot/known-routers.js'
 import {lacksRouters, routerFaults} from '../../snapshot/states/conditions.js'
-import {doctorCheck} from '../check.js'
-import {degradation, evidence, ofCluster, ofRouter, outage} from '../finding.js'
+import {degradation, doctorCheck, evidence, keyEvidence, ofCluster, ofRouter, outage} from '../finding.js'
 import {nextForSilentProcess, usualStart} from '../remedies/start-commands.js'
 
 const say = texts({
@@ -34,10 +33,7 @@ export const vc138 = doctorCheck({
     const isCritical = lacksRouters(snapshot)
     const none = say('health.noRouter')
     if (routers.size === 0 && isCritical) {
-      const records = evidence(
-        {from: 'metadata', key: metadata.keys.routerPrefix, revision: metadata.revision},
-        {records: 0},
-      )
+      const records = keyEvidence(snapshot, metadata.keys.routerPrefix, {records: 0})
       const message = say('VC138.none', {placeholder: config.answered ? null : 'FILE'})
       const next = `vearchctl ${startRouter}`
       return [{severity: 'critical', subject: ofCluster, message, evidence: [records], next, health: outage(none)}]

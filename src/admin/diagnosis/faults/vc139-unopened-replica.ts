@@ -2,8 +2,7 @@ import {beingConverted} from '../../../entity/stored-formats.js'
 import {texts} from '../../messages/message.js'
 import {listedReplicas} from '../../snapshot/observed-partition.js'
 import {hasOnlyOpenFiles, servingPartitions} from '../../snapshot/replica-facts.js'
-import {doctorCheck} from '../check.js'
-import {evidence, ofPartition} from '../finding.js'
+import {doctorCheck, evidence, ofPartition} from '../finding.js'
 import {awaitsRestart, replicaRemedy} from '../remedies/replica-commands.js'
 
 const say = texts({

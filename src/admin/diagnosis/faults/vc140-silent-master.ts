@@ -4,8 +4,7 @@ import {texts} from '../../messages/message.js'
 import {isNotResponding, isThere, masterUrlOf} from '../../snapshot/answer.js'
 import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
 import {masterNamed, registeredMaster} from '../../snapshot/states/registered-master.js'
-import {doctorCheck} from '../check.js'
-import {degradation, evidence, ofCluster, ofMaster} from '../finding.js'
+import {degradation, doctorCheck, evidence, ofCluster, ofMaster} from '../finding.js'
 import {nextForSilentProcess, usualStart} from '../remedies/start-commands.js'
 import {observedStoreFault} from '../store-fault.js'
 
@@ -27,7 +26,6 @@ export const vc140 = doctorCheck({
   title: 'master or etcd does not respond',
   explanation:
     'Without etcd, documents can be written and read, but nothing in the metadata can be changed and no failed server is replaced. A master that manages an etcd member starts it again, with its data.',
-  needs: ['metadata'],
   isInHealth: true,
   restsOnAnswers: true,
   isOfMasters: true,
@@ -56,16 +54,12 @@ export const vc140 = doctorCheck({
         evidence: [evidence(source, {noAnswer: noAnswer.detail})],
         next: nextForSilentProcess(noAnswer, name, started ?? {}, {
           usual: `${usualStart('master', snapshot)}${masterFlag(name, snapshot)}`,
-          machine: hostIn(name),
+          machine: URL.canParse(name) ? new URL(name).hostname : name,
         }),
       }
     }
   },
 })
-
-function hostIn(url: string): string {
-  return URL.canParse(url) ? new URL(url).hostname : url
-}
 
 /** Several masters may share a machine, where the address does not tell which one is to start. */
 function masterFlag(url: string, {config}: ClusterSnapshot): string {

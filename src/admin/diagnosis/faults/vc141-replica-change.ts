@@ -1,6 +1,5 @@
 import {texts} from '../../messages/message.js'
-import {doctorCheck} from '../check.js'
-import {evidence, ofPartition} from '../finding.js'
+import {doctorCheck, keyEvidence, ofPartition} from '../finding.js'
 
 const say = texts({
   VC141: 'is moving from node {from} to node {to}[; it waits for {waits}]',
@@ -15,7 +14,6 @@ export const vc141 = doctorCheck({
   title: 'replicas of a partition are changing',
   explanation:
     'A master is moving, adding or removing a replica, for example for `vearchctl partitions move`. Until it has finished, the records, the raft group and the servers list different replicas, which is no fault. The partition can be written and read.',
-  needs: ['metadata'],
   *check({partitions, metadata}) {
     for (const {id, change} of partitions.values()) {
       if (change === null) continue
@@ -26,11 +24,10 @@ export const vc141 = doctorCheck({
           : to === null
             ? say('VC141.remove', {from, waits})
             : say('VC141', {from, to, waits})
-      const source = {from: 'metadata', key: metadata.keys.replicaChange(id), revision: metadata.revision} as const
       yield {
         subject: ofPartition(id),
         message,
-        evidence: [evidence(source, {add: to, remove: from, step})],
+        evidence: [keyEvidence({metadata}, metadata.keys.replicaChange(id), {add: to, remove: from, step})],
         next: `vearchctl partitions show ${id}`,
       }
     }

@@ -1,7 +1,6 @@
 import {texts} from '../../messages/message.js'
-import {replicasByNode} from '../../snapshot/node-load.js'
-import {doctorCheck} from '../check.js'
-import {ofNode, recordEvidence} from '../finding.js'
+import {replicasByNode} from '../../snapshot/replica-facts.js'
+import {doctorCheck, ofNode, recordEvidence} from '../finding.js'
 
 const say = texts({
   VC142: 'it gets no new replicas since {since}[ ({reason})], and no replica is being moved off it',
@@ -14,7 +13,6 @@ export const vc142 = doctorCheck({
   title: 'server is cordoned',
   explanation:
     'A cordoned server gets no new replicas. `vearchctl node drain` cordons a server first, and it stays cordoned if the drain is interrupted. Continue the drain, or let the server take replicas again with `vearchctl node uncordon`.',
-  needs: ['metadata'],
   *check(snapshot) {
     const {metadata, partitions} = snapshot
     const replicas = replicasByNode(snapshot)

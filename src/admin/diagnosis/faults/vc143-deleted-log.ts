@@ -1,6 +1,5 @@
 import {texts} from '../../messages/message.js'
-import {doctorCheck} from '../check.js'
-import {ofNode, recordEvidence} from '../finding.js'
+import {doctorCheck, ofNode, recordEvidence} from '../finding.js'
 import {nextForDamaged} from '../remedies/server-commands.js'
 
 const say = texts({
@@ -14,7 +13,6 @@ export const vc143 = doctorCheck({
   title: 'files of a running server were deleted',
   explanation:
     'Somebody deleted the log of a server while it was running. The server still has the files open and answers reads, but what it holds is lost when it stops, so it refuses writes and new replicas. Move away every partition of which it has the only copy, then stop it and start a server on a new, empty directory. That gets a new id, which takes over the other replicas with `vearchctl node replace`.',
-  needs: ['metadata'],
   isInHealth: false,
   isInWhy: false,
   *check(snapshot) {

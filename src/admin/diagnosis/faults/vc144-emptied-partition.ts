@@ -1,7 +1,6 @@
 import {texts} from '../../messages/message.js'
 import {emptiedPartitions, running} from '../../snapshot/replica-facts.js'
-import {doctorCheck} from '../check.js'
-import {countAndExamples, degradation, evidence, ofPartition} from '../finding.js'
+import {countAndExamples, degradation, doctorCheck, evidence, ofPartition} from '../finding.js'
 
 const say = texts({
   VC144: 'it has no documents, and its neighbours have {average} on average: its own were lost or deleted',

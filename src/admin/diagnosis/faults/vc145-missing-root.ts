@@ -1,8 +1,7 @@
 import {shellCommand, shellWord} from '../../../entity/shell-word.js'
 import {texts} from '../../messages/message.js'
 import {missingRoot} from '../../snapshot/states/conditions.js'
-import {doctorCheck} from '../check.js'
-import {evidence, outage} from '../finding.js'
+import {doctorCheck, keyEvidence, outage} from '../finding.js'
 
 const say = texts({
   VC145: 'its record is missing, so its requests are refused',
@@ -21,11 +20,10 @@ export const vc145 = doctorCheck({
   *check(snapshot) {
     const key = missingRoot(snapshot)
     if (key === null) return
-    const source = {from: 'metadata', key, revision: snapshot.metadata.revision} as const
     yield {
       subject: {kind: 'key', name: key},
       message: say('VC145'),
-      evidence: [evidence(source, {value: null})],
+      evidence: [keyEvidence(snapshot, key, {value: null})],
       health: outage(say('health.root', {key: shellWord(key)})),
       next: shellCommand`vearchctl meta recover ${key}`,
     }

@@ -1,8 +1,7 @@
 import {elapsedText, firstExamples, texts} from '../../messages/message.js'
 import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
 import {metadataLoss} from '../../snapshot/replica-facts.js'
-import {doctorCheck} from '../check.js'
-import {evidence, ofCluster, outage} from '../finding.js'
+import {doctorCheck, keyEvidence, ofCluster, outage} from '../finding.js'
 
 const say = texts({
   VC146:
@@ -29,7 +28,6 @@ export const vc146 = doctorCheck({
     const loss = metadataLoss(snapshot)
     if (loss === null) return
     const {partitions: ids, seenAtMs, restore} = loss
-    const {keys, revision} = snapshot.metadata
     const {examples: partitions, more} = firstExamples(ids, idsShownMax)
     const count = ids.length
     const age = seenAtMs === null ? null : elapsedText(snapshot.takenAtMs - seenAtMs)
@@ -40,7 +38,7 @@ export const vc146 = doctorCheck({
       health: outage(
         age === null ? say('health.unrecorded', {count, restore}) : say('health.recordsGone', {count, restore, age}),
       ),
-      evidence: [evidence({from: 'metadata', key: keys.spacePrefix, revision}, {records: 0})],
+      evidence: [keyEvidence(snapshot, snapshot.metadata.keys.spacePrefix, {records: 0})],
       next: whileStopped(loss),
     }
   },

@@ -1,8 +1,7 @@
 import {texts} from '../../messages/message.js'
 import {leaderOf} from '../../snapshot/observed-partition.js'
 import {unconfirmedBy} from '../../snapshot/replica-facts.js'
-import {doctorCheck} from '../check.js'
-import {evidence, ofPartition} from '../finding.js'
+import {doctorCheck, evidence, ofPartition} from '../finding.js'
 import {blockedReplicaCommand} from '../remedies/replica-commands.js'
 
 const say = texts({

@@ -2,8 +2,7 @@ import type {NodeId, PartitionId} from '../../../entity/ids.js'
 import {texts} from '../../messages/message.js'
 import {isolatedMembers} from '../../snapshot/replica-facts.js'
 import {contactWith} from '../../snapshot/states/node-state.js'
-import {doctorCheck} from '../check.js'
-import {countAndExamples, evidence, ofNode} from '../finding.js'
+import {countAndExamples, doctorCheck, evidence, ofNode} from '../finding.js'
 
 const say = texts({
   VC148:

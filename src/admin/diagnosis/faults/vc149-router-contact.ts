@@ -1,12 +1,12 @@
 import type {NodeId} from '../../../entity/ids.js'
 import {shellWord} from '../../../entity/shell-word.js'
 import {texts} from '../../messages/message.js'
+import {routerAddressOf} from '../../snapshot/answer.js'
 import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
 import {machineOfRouter} from '../../snapshot/known-routers.js'
 import {leaderOf} from '../../snapshot/observed-partition.js'
 import {contactWith} from '../../snapshot/states/node-state.js'
-import {doctorCheck} from '../check.js'
-import {degradation, evidence, ofRouter, outage} from '../finding.js'
+import {degradation, doctorCheck, evidence, ofRouter, outage} from '../finding.js'
 
 const say = texts({
   VC149: 'it does not reach {nodes|node|nodes} {nodes}: {detail}',
@@ -28,8 +28,7 @@ export const vc149 = doctorCheck({
       const reported = answer.answered ? (answer.value.unreached ?? []) : []
       const unreached = reported.filter(({node_id}) => contactWith(node_id, snapshot) === 'up')
       if (unreached[0] === undefined) continue
-      const {source} = answer
-      const address = source.from === 'router' ? source.router : name
+      const address = routerAddressOf(name, answer)
       const nodes = unreached.map(({node_id}) => node_id).sort((a, b) => a - b)
       const {conf = 'FILE'} = snapshot.metadata.startedRouters.get(address)?.value ?? {}
       const isCritical = nodes.some((node) => isLeaderOutOfReach(node, snapshot))
@@ -39,7 +38,7 @@ export const vc149 = doctorCheck({
         severity: isCritical ? 'critical' : 'warning',
         subject: ofRouter(address),
         message: say('VC149', {nodes, detail}),
-        evidence: [evidence(source, {unreached: nodes})],
+        evidence: [evidence(answer.source, {unreached: nodes})],
         next: `vearchctl node ping ${nodes.join(' ')} --conf ${shellWord(conf)}  # on ${machineOfRouter(address)}`,
         health: isCritical ? outage(reason) : degradation(reason),
       }

@@ -1,7 +1,6 @@
 import {texts} from '../../messages/message.js'
 import {namedNodes} from '../../snapshot/replica-facts.js'
-import {doctorCheck} from '../check.js'
-import {degradation, evidence, ofCluster} from '../finding.js'
+import {degradation, doctorCheck, keyEvidence, ofCluster} from '../finding.js'
 import {usualStart} from '../remedies/start-commands.js'
 
 const say = texts({VC150: 'no partition server is registered, so no document can be stored'})
@@ -12,12 +11,11 @@ export const vc150 = doctorCheck({
   severity: 'warning',
   title: 'no partition server',
   explanation: 'A cluster stores documents on its partition servers alone. Without one, no space can be created.',
-  needs: ['metadata'],
   isInHealth: true,
   check(snapshot) {
-    const {keys, revision, servers} = snapshot.metadata
+    const {keys, servers} = snapshot.metadata
     if (servers.size > 0 || namedNodes(snapshot).size > 0) return []
-    const records = evidence({from: 'metadata', key: keys.serverPrefix, revision}, {records: 0})
+    const records = keyEvidence(snapshot, keys.serverPrefix, {records: 0})
     const [message, next] = [say('VC150'), `vearchctl ${usualStart('ps', snapshot)}`]
     return [{subject: ofCluster, message, evidence: [records], next, health: degradation(message)}]
   },

@@ -1,8 +1,7 @@
 import {texts} from '../../messages/message.js'
 import {isNotResponding, masterUrlOf} from '../../snapshot/answer.js'
 import {registeredMaster} from '../../snapshot/states/registered-master.js'
-import {doctorCheck} from '../check.js'
-import {evidence, ofCluster} from '../finding.js'
+import {doctorCheck, evidence, ofCluster} from '../finding.js'
 import {hasExternalStore} from '../store-fault.js'
 
 const say = texts({
@@ -17,7 +16,6 @@ export const vc151 = doctorCheck({
   title: 'the majority of masters is lost',
   explanation:
     'Each master runs a member of etcd, which works only while a majority of its members does. Routers and partition servers that run keep serving documents. Start the masters again, with their data.',
-  needs: ['metadata'],
   restsOnAnswers: true,
   isOfMasters: true,
   check(snapshot) {

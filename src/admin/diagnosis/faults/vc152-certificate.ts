@@ -1,7 +1,6 @@
 import {texts} from '../../messages/message.js'
-import type {PresentedCertificate} from '../../snapshot/certificates.js'
-import {doctorCheck} from '../check.js'
-import {evidence, type Found, ofMaster, ofNode, ofRouter, type Subject} from '../finding.js'
+import type {PresentedCertificate} from '../../snapshot/reports.js'
+import {doctorCheck, evidence, type Found, ofMaster, ofNode, ofRouter, type Subject} from '../finding.js'
 
 const say = texts({
   VC152: 'the certificate {name} expires at {at}, in {days} {days|day|days}: replace its file',

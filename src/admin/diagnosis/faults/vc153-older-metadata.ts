@@ -1,7 +1,6 @@
 import {texts} from '../../messages/message.js'
 import {olderMetadata} from '../../snapshot/older-metadata.js'
-import {doctorCheck} from '../check.js'
-import {countAndExamples, evidence, ofCluster, outage} from '../finding.js'
+import {countAndExamples, doctorCheck, keyEvidence, ofCluster, outage} from '../finding.js'
 import {whileStopped} from './vc146-lost-metadata.js'
 
 const say = texts({
@@ -20,14 +19,13 @@ export const vc153 = doctorCheck({
   *check(snapshot) {
     const older = olderMetadata(snapshot)
     if (older === null) return
-    const {keys, revision, sequences} = snapshot.metadata
-    const source = {from: 'metadata', key: keys.sequence('partition'), revision} as const
+    const {keys, sequences} = snapshot.metadata
     const message = say('VC153', countAndExamples(older.partitions))
     yield {
       subject: ofCluster,
       message,
       health: outage(message),
-      evidence: [evidence(source, {value: sequences.get('partition')?.value ?? null})],
+      evidence: [keyEvidence(snapshot, keys.sequence('partition'), {value: sequences.get('partition')?.value ?? null})],
       next: whileStopped(older),
     }
   },

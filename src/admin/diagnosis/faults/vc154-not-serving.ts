@@ -4,8 +4,7 @@ import {running, unconfirmedBy} from '../../snapshot/replica-facts.js'
 import {fullResources} from '../../snapshot/states/conditions.js'
 import {partitionHealth} from '../../snapshot/states/partition-health.js'
 import {failingCallsAt, partitionsWith} from '../../snapshot/states/symptoms.js'
-import {doctorCheck} from '../check.js'
-import {evidence, type Found, ofPartition} from '../finding.js'
+import {doctorCheck, evidence, type Found, ofPartition} from '../finding.js'
 
 const say = texts({
   VC154: 'node {node} has failed every {call} for {time}, {count} in all: {error}',

@@ -1,8 +1,7 @@
 import {texts} from '../../messages/message.js'
 import {isolatedMembers} from '../../snapshot/replica-facts.js'
 import {notFollowing, partitionsWith} from '../../snapshot/states/symptoms.js'
-import {doctorCheck} from '../check.js'
-import {evidence, ofPartition} from '../finding.js'
+import {doctorCheck, evidence, ofPartition} from '../finding.js'
 import {blockedReplicaCommand} from '../remedies/replica-commands.js'
 
 const say = texts({

@@ -1,7 +1,6 @@
 import {elapsedText, texts} from '../../messages/message.js'
 import {blockedPorts} from '../../snapshot/states/symptoms.js'
-import {doctorCheck} from '../check.js'
-import {degradation, evidence, ofNode} from '../finding.js'
+import {degradation, doctorCheck, evidence, ofNode} from '../finding.js'
 import {blockedPortCommand} from '../remedies/replica-commands.js'
 
 const say = texts({

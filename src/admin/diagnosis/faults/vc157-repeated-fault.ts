@@ -1,8 +1,7 @@
 import {nodeId, partitionId} from '../../../entity/ids.js'
 import {elapsedText, texts} from '../../messages/message.js'
 import {serverSymptoms} from '../../snapshot/states/symptoms.js'
-import {doctorCheck} from '../check.js'
-import {evidence, type Found, ofNode, ofPartition} from '../finding.js'
+import {doctorCheck, evidence, type Found, ofNode, ofPartition} from '../finding.js'
 
 const say = texts({
   'VC157.contact':

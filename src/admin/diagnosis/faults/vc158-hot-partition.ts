@@ -2,8 +2,7 @@ import {percent, texts} from '../../messages/message.js'
 import {spaceName} from '../../snapshot/cluster-snapshot.js'
 import {isServing, running} from '../../snapshot/replica-facts.js'
 import {partitionsWith, requestsOf} from '../../snapshot/states/symptoms.js'
-import {doctorCheck} from '../check.js'
-import {evidence, ofPartition} from '../finding.js'
+import {doctorCheck, evidence, ofPartition} from '../finding.js'
 
 const say = texts({
   VC158: 'it takes {share} of the calls to the {count} partitions of {space}: {requests} in the last minute',

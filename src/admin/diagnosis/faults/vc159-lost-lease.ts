@@ -1,7 +1,6 @@
 import {texts} from '../../messages/message.js'
 import {absenceOf, contactWith} from '../../snapshot/states/node-state.js'
-import {doctorCheck} from '../check.js'
-import {evidence, ofNode} from '../finding.js'
+import {doctorCheck, evidence, ofNode} from '../finding.js'
 
 const say = texts({
   VC159: 'it runs, but its lease has expired: it does not reach etcd, or was too busy to renew the lease',

@@ -1,10 +1,11 @@
 /** Finds the servers that may take a replica, best first, by the rules of placement. */
+
 import type {NodeId} from '../../../entity/ids.js'
 import type {Server} from '../../../entity/server.js'
 import {type AntiAffinity, eligibleServers} from '../../../master/spaces/placement.js'
-import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
-import {replicasByNode} from '../../snapshot/node-load.js'
+import {type ClusterSnapshot, serverOf} from '../../snapshot/cluster-snapshot.js'
 import {intendedReplicas, leaderOf, type ObservedPartition} from '../../snapshot/observed-partition.js'
+import {replicasByNode} from '../../snapshot/replica-facts.js'
 import {fullResources} from '../../snapshot/states/conditions.js'
 
 /** The field of a server's record by which an anti-affinity strategy separates replicas. */
@@ -17,11 +18,6 @@ export const labelNames = {0: null, 1: 'host_ip', 2: 'host_rack', 3: 'host_zone'
 export function labelOf(server: Server, strategy: AntiAffinity): string {
   const name = labelNames[strategy]
   return name === null ? '' : (server[name] ?? '')
-}
-
-/** The record of a live server, or the last one of a failed server. */
-export function serverOf({metadata}: Pick<ClusterSnapshot, 'metadata'>, node: NodeId): Server | null {
-  return metadata.servers.get(node)?.value ?? metadata.failServers.get(node)?.value.server ?? null
 }
 
 export class Candidates {

@@ -6,10 +6,9 @@
 import type {NodeId} from '../../../entity/ids.js'
 import {sentence, type Text} from '../../../entity/sentence.js'
 import {CodedError} from '../../../errors/coded-error.js'
-import {type ClusterSnapshot, isAlive} from '../../snapshot/cluster-snapshot.js'
+import {type ClusterSnapshot, isAlive, serverOf} from '../../snapshot/cluster-snapshot.js'
 import type {ObservedPartition} from '../../snapshot/observed-partition.js'
-import type {PartitionPlacement} from './candidates.js'
-import {type Candidates, serverOf} from './candidates.js'
+import type {Candidates, PartitionPlacement} from './candidates.js'
 
 export const forcibleGuards = ['quorum', 'placement', 'anti-affinity'] as const
 export type ForcibleGuard = (typeof forcibleGuards)[number]

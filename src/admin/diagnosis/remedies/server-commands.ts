@@ -3,8 +3,7 @@ import type {NodeId} from '../../../entity/ids.js'
 import {shellWord} from '../../../entity/shell-word.js'
 import type {Metadata} from '../../session/records/metadata.js'
 import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
-import {absenceOf, endedWithoutLog, lastKnown} from '../../snapshot/states/node-state.js'
-import {successorAtAddress} from '../../snapshot/successor-at-address.js'
+import {absenceOf, endedWithoutLog, lastKnown, successorAtAddress} from '../../snapshot/states/node-state.js'
 import {endAndStartAgain, on, type ProcessPlace, portHolder, type Started, startAgain} from './start-commands.js'
 import {stopObjections} from './stop-objections.js'
 
@@ -22,17 +21,16 @@ export function nextForFailed(id: NodeId, snapshot: Pick<ClusterSnapshot, 'metad
 
 /**
  * The command that brings a server back, with the machine on which it has to run. `FILE` stands for its configuration file if
- * no record names that. Null if no record has its address, or if another server has taken it.
+ * no record names that. Null if no record has its address, or if another server has taken it. With `endAndStartAgain`, it first
+ * ends a server that does not answer.
  */
-export function startCommand(id: NodeId, {metadata}: Pick<ClusterSnapshot, 'metadata'>): string | null {
+export function startCommand(
+  id: NodeId,
+  {metadata}: Pick<ClusterSnapshot, 'metadata'>,
+  start = startAgain,
+): string | null {
   const [started, place] = startOf(id, metadata)
-  return place.machine === '' || successorAtAddress(metadata, id) !== null ? null : startAgain(started, place)
-}
-
-/** The command that ends a server which does not answer, and starts it again; null as for `startCommand`. */
-function endAndStartCommand(id: NodeId, {metadata}: Pick<ClusterSnapshot, 'metadata'>): string | null {
-  const [started, place] = startOf(id, metadata)
-  return place.machine === '' || successorAtAddress(metadata, id) !== null ? null : endAndStartAgain(started, place)
+  return place.machine === '' || successorAtAddress(metadata, id) !== null ? null : start(started, place)
 }
 
 /** The command that shows which program has the RPC port of a server that is down; null if no record has its address. */
@@ -114,9 +112,8 @@ export function returnCommand(node: NodeId, snapshot: ClusterSnapshot): string {
       return 'vearchctl doctor VC152'
     case 'stuck':
       // A healthy server on a busy machine can be late once.
-      return wasAskedAgain(node, snapshot)
-        ? (endAndStartCommand(node, snapshot) ?? start)
-        : `vearchctl node ping ${node}`
+      if (!wasAskedAgain(node, snapshot)) return `vearchctl node ping ${node}`
+      return startCommand(node, snapshot, endAndStartAgain) ?? start
     case 'withoutLease':
       return `vearchctl master etcd status${start.slice(start.lastIndexOf('  #'))}`
     case 'storeFull':

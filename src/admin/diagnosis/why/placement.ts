@@ -9,13 +9,13 @@ import {CodedError} from '../../../errors/coded-error.js'
 import {eligibleServers} from '../../../master/spaces/placement.js'
 import {texts} from '../../messages/message.js'
 import {type ClusterSnapshot, spaceName} from '../../snapshot/cluster-snapshot.js'
-import {replicasByNode} from '../../snapshot/node-load.js'
 import {
   intendedReplicas,
   leaderOf,
   type ObservedPartition,
   type SpaceListing,
 } from '../../snapshot/observed-partition.js'
+import {replicasByNode} from '../../snapshot/replica-facts.js'
 import {raftEvidence, recordEvidence} from '../finding.js'
 import {labelNames} from '../placement/candidates.js'
 import {type Cause, cause} from './cause.js'
@@ -67,13 +67,10 @@ export function explainPlacement(snapshot: ClusterSnapshot, id: PartitionId): Ca
 
 function routers({metadata}: ClusterSnapshot): Cause {
   const alive = [...metadata.routers]
-  return cause(say('placement.router'), {
-    because: [
-      cause(say('placement.routers', {routers: alive.map(([ip]) => ip)}), {
-        evidence: alive.map(([, record]) => recordEvidence(record, {lease: record.lease})),
-      }),
-    ],
+  const up = cause(say('placement.routers', {routers: alive.map(([ip]) => ip)}), {
+    evidence: alive.map(([, record]) => recordEvidence(record, {lease: record.lease})),
   })
+  return cause(say('placement.router'), {because: [up]})
 }
 
 function chosen(snapshot: ClusterSnapshot, {space, partition}: SpaceListing, name: string): Cause {

@@ -1,11 +1,12 @@
 /** Explains the purpose of a metadata key, who writes it, and whether its record is valid. */
+
 import {shellCommand} from '../../../entity/shell-word.js'
 import type {ParsedKey} from '../../../meta/keys.js'
 import {texts} from '../../messages/message.js'
-import {readableAt} from '../../session/records/record-at.js'
+import {readableAt} from '../../session/records/metadata-reader.js'
 import {purposeOf} from '../../session/records/record-kinds.js'
 import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
-import {evidence, recordEvidence} from '../finding.js'
+import {keyEvidence, recordEvidence} from '../finding.js'
 import {type Cause, cause} from './cause.js'
 import {nodeCause} from './why-node.js'
 import {whyPartition} from './why-partition.js'
@@ -34,9 +35,7 @@ function presence({metadata}: ClusterSnapshot, key: string): Cause {
   }
   const known = readableAt(metadata, key)
   if (known === undefined) {
-    return cause(say('why.key.absent', {revision}), {
-      evidence: [evidence({from: 'metadata', key, revision}, {record: null})],
-    })
+    return cause(say('why.key.absent', {revision}), {evidence: [keyEvidence({metadata}, key, {record: null})]})
   }
   const {createRevision: created, modRevision: changed, lease} = known
   return cause(say('why.key.present', {created, changed}), {evidence: [recordEvidence(known, {lease})]})

@@ -1,19 +1,20 @@
 import type {NodeId} from '../../../entity/ids.js'
 import {type Message, texts} from '../../messages/message.js'
 import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
-import {replicasByNode} from '../../snapshot/node-load.js'
 import {hasLeader, intendedReplicas} from '../../snapshot/observed-partition.js'
 import {recordsAsOf} from '../../snapshot/overtaken-records.js'
+import {replicasByNode} from '../../snapshot/replica-facts.js'
 import {
   absenceOf,
   emptyNodeState,
   endedWithoutLog,
   type LiveNodeState,
   nodeState,
+  successorAtAddress,
+  successorInDirectory,
 } from '../../snapshot/states/node-state.js'
 import {presentLeader} from '../../snapshot/states/partition-health.js'
-import {successorAtAddress, successorInDirectory} from '../../snapshot/successor-at-address.js'
-import {type Evidence, evidence, ofNode, recordEvidence} from '../finding.js'
+import {evidence, keyEvidence, ofNode, recordEvidence} from '../finding.js'
 import {hasReplicaToRebuild} from '../remedies/replica-commands.js'
 import {
   nextForDamaged,
@@ -111,19 +112,14 @@ function stoppedCause({metadata}: ClusterSnapshot, node: NodeId): Cause {
       : say('why.node.gone', {node, at: goneMs === undefined ? null : at(goneMs)})
   const start = startCommand(node, {metadata})
   const isEmptied = endedWithoutLog(node, metadata)
-  return cause(message, {
-    evidence: [record, cordon].flatMap((one) => (one === undefined ? [] : [recordEvidence(one, {...one.value})])),
-    because: [
-      ...(start === null
-        ? []
-        : [cause(isEmptied ? say('why.node.emptied', {node: null}) : say('why.node.again'), {next: start})]),
-      ...addressCauses({metadata}, node, false),
-      ...(cordon === undefined || isEmptied
-        ? []
-        : [cause(say('why.node.cordoned'), {next: `vearchctl node uncordon ${node}`})]),
-      cause(say('why.node.forget'), {next: `vearchctl node forget ${node}`}),
-    ],
-  })
+  const because = addressCauses({metadata}, node, false)
+  if (start !== null)
+    because.unshift(cause(isEmptied ? say('why.node.emptied', {node: null}) : say('why.node.again'), {next: start}))
+  if (cordon !== undefined && !isEmptied)
+    because.push(cause(say('why.node.cordoned'), {next: `vearchctl node uncordon ${node}`}))
+  because.push(cause(say('why.node.forget'), {next: `vearchctl node forget ${node}`}))
+  const records = [record, cordon].filter((one) => one !== undefined)
+  return cause(message, {evidence: records.map((one) => recordEvidence(one, {...one.value})), because})
 }
 
 /** A server whose log is damaged has a cause of its own, which covers all of its replicas. */
@@ -131,9 +127,8 @@ function faultyReplicas(snapshot: ClusterSnapshot, node: NodeId): Cause[] {
   const ids = [...snapshot.partitions.values()]
     .filter(({replicas}) => replicas.get(node)?.info?.error)
     .map(({id}) => id)
-  return ids.length === 0 || nodeState(node, snapshot) === 'damaged'
-    ? []
-    : [cause(say('why.node.faulty', {ids}), {next: `vearchctl why partition ${ids[0]}`})]
+  if (ids.length === 0 || nodeState(node, snapshot) === 'damaged') return []
+  return [cause(say('why.node.faulty', {ids}), {next: `vearchctl why partition ${ids[0]}`})]
 }
 
 /** The partitions that are lost with the server, because nothing can be copied from other replicas. */
@@ -142,9 +137,8 @@ function onlyHere(snapshot: ClusterSnapshot, node: NodeId): Cause[] {
   const ids = [...snapshot.partitions.values()]
     .filter((observed) => intendedReplicas(observed).includes(node) && !hasLeader(observed, snapshot))
     .map(({id}) => id)
-  return ids.length === 0
-    ? []
-    : [cause(say('why.node.onlyHere', {ids, count: ids.length}), {next: `vearchctl why partition ${ids[0]}`})]
+  if (ids.length === 0) return []
+  return [cause(say('why.node.onlyHere', {ids, count: ids.length}), {next: `vearchctl why partition ${ids[0]}`})]
 }
 
 /**
@@ -156,19 +150,18 @@ export function nodeCause(
   node: NodeId,
   {canRebuild = hasReplicaToRebuild(snapshot, node)}: {readonly canRebuild?: boolean} = {},
 ): Cause {
-  const {servers, failServers, keys, revision} = snapshot.metadata
+  const {servers, failServers, keys} = snapshot.metadata
   const state = nodeState(node, snapshot)
   const [live, failed] = [servers.get(node), failServers.get(node)]
   // The lease of a remembered record may have ended since.
   const lease = recordsAsOf(snapshot) === null ? {lease: live?.lease ?? null} : {}
-  const evidences: Evidence[] = [
-    ...(live === undefined
-      ? [evidence({from: 'metadata', key: keys.server(node), revision}, {record: null})]
-      : [recordEvidence(live, {ip: live.value.ip, rpc_port: live.value.rpc_port, ...lease})]),
-    ...(failed === undefined
-      ? []
-      : [recordEvidence(failed, {time_stamp: failed.value.time_stamp, ip: failed.value.server.ip})]),
+  const evidences = [
+    live === undefined
+      ? keyEvidence(snapshot, keys.server(node), {record: null})
+      : recordEvidence(live, {ip: live.value.ip, rpc_port: live.value.rpc_port, ...lease}),
   ]
+  if (failed !== undefined)
+    evidences.push(recordEvidence(failed, {time_stamp: failed.value.time_stamp, ip: failed.value.server.ip}))
   return cause(nodeStateMessage(state, snapshot, node), {
     evidence: evidences,
     because: [

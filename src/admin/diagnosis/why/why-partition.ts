@@ -23,12 +23,11 @@ import {
   soundReplicas,
 } from '../../snapshot/replica-facts.js'
 import {fullResources} from '../../snapshot/states/conditions.js'
-import {contactWith, nodeState} from '../../snapshot/states/node-state.js'
+import {contactWith, nodeState, successorAtAddress} from '../../snapshot/states/node-state.js'
 import {partitionHealth} from '../../snapshot/states/partition-health.js'
 import {blockedPortsOf} from '../../snapshot/states/symptoms.js'
-import {successorAtAddress} from '../../snapshot/successor-at-address.js'
 import {keepRunning, vc137} from '../faults/vc137-damaged-replica.js'
-import {type Evidence, evidence, ofNode, ofPartition, raftEvidence, recordEvidence} from '../finding.js'
+import {evidence, ofNode, ofPartition, raftEvidence, recordEvidence} from '../finding.js'
 import {awaitsRestart, blockedReplicaCommand, membersRepair, replicaRemedy} from '../remedies/replica-commands.js'
 import {observedStoreFault} from '../store-fault.js'
 import {type Cause, cause, findingCauses, withPossibleCommands} from './cause.js'
@@ -73,9 +72,14 @@ export function whyPartition(
   id: PartitionId,
   copies: readonly QuarantineLine[] | null = null,
 ): Cause {
-  const found = explained(snapshot, id)
   const observed = snapshot.partitions.get(id)
-  const more = observed === undefined ? [] : lossCauses(observed, snapshot, copies)
+  if (observed === undefined)
+    return withPossibleCommands(
+      cause(say('why.partition.nowhere', {id}), {next: 'vearchctl partitions disk'}),
+      snapshot,
+    )
+  const found = explained(observed, snapshot)
+  const more = lossCauses(observed, snapshot, copies)
   const because = [...found.because, ...more]
   // The partition's own command leads nowhere when all of its documents are gone.
   const next = more.some(namesCommand) && !found.because.some(namesCommand) ? null : found.next
@@ -120,12 +124,8 @@ function lossCauses(
   return [cause(say('why.partition.noCopy'), {next: `${next} --empty`})]
 }
 
-function explained(snapshot: ClusterSnapshot, id: PartitionId): Cause {
-  const observed = snapshot.partitions.get(id)
-  if (observed === undefined) {
-    return cause(say('why.partition.nowhere', {id}), {next: 'vearchctl partitions disk'})
-  }
-  const {listing, record, raft} = observed
+function explained(observed: ObservedPartition, snapshot: ClusterSnapshot): Cause {
+  const {id, listing, record, raft} = observed
   if (isOvertaken(observed, snapshot)) {
     const message = say('why.partition.overtaken', {id, at: recordsAsOf(snapshot)})
     return cause(message, {next: 'vearchctl master etcd status', because: dataLocations(observed)})
@@ -133,16 +133,10 @@ function explained(snapshot: ClusterSnapshot, id: PartitionId): Cause {
   const {state, reason} = partitionHealth(observed, snapshot)
   const space = listing === null ? null : spaceName(snapshot, listing.space.value)
   const replicas = intendedReplicas(observed)
-  const evidences: Evidence[] = [
+  const own = {leader_name: record?.value.leader_name ?? null, replicas: record?.value.replicas ?? []}
+  const evidences = [
     ...(listing === null ? [] : [recordEvidence(listing.space, {replicas})]),
-    ...(record === null
-      ? []
-      : [
-          recordEvidence(record, {
-            leader_name: record.value.leader_name ?? null,
-            replicas: record.value.replicas ?? [],
-          }),
-        ]),
+    ...(record === null ? [] : [recordEvidence(record, own)]),
     ...raftEvidence(raft),
   ]
   if (state === 'ok') {
@@ -155,18 +149,12 @@ function explained(snapshot: ClusterSnapshot, id: PartitionId): Cause {
   const isExhausted = reason?.id === 'state.exhausted'
   // A replica that was still joining may have documents when all members are down.
   const lacksQuorum = state === 'leaderless' || (state === 'lost' && !lacksDocuments(observed))
-  const because = [
-    ...(open === null ? [] : [cause(keepRunning(observed, open.node), {next: rescueCommand(observed)})]),
-    ...(reason === null || isExhausted || (open !== null && state === 'degraded')
-      ? []
-      : [
-          cause(reason, {
-            because: lacksQuorum ? quorum(observed, snapshot) : unhealthyNodes(observed, snapshot),
-          }),
-        ]),
-    ...symptomCauses(observed, snapshot),
-    ...dataLocations(observed),
-  ]
+  const because = open === null ? [] : [cause(keepRunning(observed, open.node), {next: rescueCommand(observed)})]
+  if (reason !== null && !isExhausted && (open === null || state !== 'degraded'))
+    because.push(
+      cause(reason, {because: lacksQuorum ? quorum(observed, snapshot) : unhealthyNodes(observed, snapshot)}),
+    )
+  because.push(...symptomCauses(observed, snapshot), ...dataLocations(observed))
   return cause(say('why.partition', {id, space, state}), {
     evidence: evidences,
     because,

@@ -5,12 +5,12 @@ import {shellCommand} from '../../../entity/shell-word.js'
 import type {Space} from '../../../entity/space.js'
 import {CodedError} from '../../../errors/coded-error.js'
 import {texts} from '../../messages/message.js'
-import type {StoredRecord} from '../../session/records/record.js'
+import type {StoredRecord} from '../../session/records/metadata.js'
 import {type ClusterSnapshot, dbNameOf, spaceName} from '../../snapshot/cluster-snapshot.js'
 import {docsOf} from '../../snapshot/observed-partition.js'
 import {type LostSpace, lostSpaces} from '../../snapshot/replica-facts.js'
 import {partitionHealth, partitionStates} from '../../snapshot/states/partition-health.js'
-import {evidence, ofPartition, ofSpace, recordEvidence} from '../finding.js'
+import {keyEvidence, ofPartition, ofSpace, recordEvidence} from '../finding.js'
 import {type Cause, cause, findingCauses, findingsAbout} from './cause.js'
 import {whyPartition} from './why-partition.js'
 
@@ -38,28 +38,21 @@ export function whySpace(snapshot: ClusterSnapshot, space: StoredRecord<Space>):
   const hasFault = (id: PartitionId) =>
     findingsAbout(ofPartition(id), snapshot).some(({severity}) => severity !== 'note')
   const unhealthy = everyPartition(space.value)
-    .flatMap(({id}) => {
-      const observed = snapshot.partitions.get(id)
-      return observed === undefined ? [] : [{id, state: partitionHealth(observed, snapshot).state}]
-    })
+    .flatMap(({id}) => snapshot.partitions.get(id) ?? [])
+    .map((observed) => ({id: observed.id, state: partitionHealth(observed, snapshot).state}))
     .filter(({id, state}) => state !== 'ok' || hasFault(id))
     .sort((a, b) => partitionStates.indexOf(a.state) - partitionStates.indexOf(b.state))
-  const because = [
-    ...(version <= 1 && enabled !== true ? [cause(say('why.space.creating'), {next: 'vearchctl locks list'})] : []),
-    ...(change === null
-      ? []
-      : [
-          cause(
-            say('why.space.changing', {made: change.partitions.map(({id}) => id), replaces: change.replaces ?? []}),
-          ),
-        ]),
-    ...(version > 1 && enabled === false ? [cause(say('why.space.disabled'))] : []),
-    ...(snapshot.metadata.dbs.has(db_id)
-      ? []
-      : [cause(say('why.space.noDb'), {next: shellCommand`vearchctl repair VC107 ${name}`})]),
-    ...findingCauses(ofSpace(name), snapshot),
-    ...unhealthy.slice(0, partitionsMax).map(({id}) => whyPartition(snapshot, id)),
-  ]
+  const because: Cause[] = []
+  if (version <= 1 && enabled !== true) because.push(cause(say('why.space.creating'), {next: 'vearchctl locks list'}))
+  if (change !== null) {
+    const made = change.partitions.map(({id}) => id)
+    because.push(cause(say('why.space.changing', {made, replaces: change.replaces ?? []})))
+  }
+  if (version > 1 && enabled === false) because.push(cause(say('why.space.disabled')))
+  if (!snapshot.metadata.dbs.has(db_id))
+    because.push(cause(say('why.space.noDb'), {next: shellCommand`vearchctl repair VC107 ${name}`}))
+  because.push(...findingCauses(ofSpace(name), snapshot))
+  because.push(...unhealthy.slice(0, partitionsMax).map(({id}) => whyPartition(snapshot, id)))
   const ok = partitions.filter(({id}) => !unhealthy.some((one) => one.id === id)).length
   return cause(say('why.space', {space: name, ok, count: partitions.length}), {
     evidence: [recordEvidence(space, {version, enabled, partition_num, replica_num: space.value.replica_num})],
@@ -89,7 +82,7 @@ export function whyLostSpace(snapshot: ClusterSnapshot, wanted: string): Cause |
     const docs = counts.reduce((sum, count) => sum + count, 0)
     const message = say(isDamaged ? 'why.space.damaged' : 'why.space.stranded', {key, partitions: ids, docs})
     const record = isDamaged ? (metadata.broken.get(key)?.reason ?? '') : null
-    const says = evidence({from: 'metadata', key, revision: metadata.revision}, {record})
+    const says = keyEvidence(snapshot, key, {record})
     return cause(message, {evidence: [says], next: shellCommand`vearchctl meta recover ${key}`})
   })
   return cause(say('why.space.missing', {space: wanted}), {because})

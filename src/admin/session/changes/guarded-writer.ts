@@ -23,7 +23,7 @@ import {Sequence} from '../../../meta/sequence.js'
 import type {KeyValue, LeaseId, MetaStore, Operation} from '../../../meta/store.js'
 import {takeNamedId} from '../../../ps/server/named-id.js'
 import {messageText} from '../../messages/message.js'
-import {asWritten} from '../records/value-fault.js'
+import {asWritten} from '../records/metadata-reader.js'
 import {changedRecordMessage, recordRead} from './changed-record.js'
 import {type Journal, type JournalledChange, journalValue, undoPrefix} from './journal.js'
 

@@ -3,6 +3,7 @@
  *
  * No record is left out: unreadable ones are in `broken`, and those of an unknown kind in `strays`.
  */
+
 import type {Alias} from '../../../entity/alias.js'
 import type {Db} from '../../../entity/db.js'
 import type {DbId, NodeId, PartitionId, SpaceId} from '../../../entity/ids.js'
@@ -12,7 +13,24 @@ import type {FailServer, Server, StartedRouter, StartedServer} from '../../../en
 import type {Space} from '../../../entity/space.js'
 import type {User} from '../../../entity/user.js'
 import type {Keys, SequenceName} from '../../../meta/keys.js'
-import type {StoredRecord, UnreadableRecord} from './record.js'
+import type {LeaseId} from '../../../meta/store.js'
+
+/** A record of the metadata as it was read. */
+export interface StoredRecord<T> {
+  readonly value: T
+  readonly key: string
+  readonly createRevision: number
+  readonly modRevision: number
+  readonly lease: LeaseId | null
+}
+
+/**
+ * A record whose value does not have the shape that its key requires. It is kept, so that it can be inspected and
+ * repaired.
+ */
+export interface UnreadableRecord extends Omit<StoredRecord<Uint8Array>, 'lease'> {
+  readonly reason: string
+}
 
 export interface MasterMember extends Pick<StartedServer, 'command' | 'conf' | 'unit' | 'pid'> {
   readonly name: string

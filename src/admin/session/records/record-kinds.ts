@@ -5,8 +5,7 @@
 import {parseJson} from '../../../entity/json.js'
 import type {Keys, ParsedKey} from '../../../meta/keys.js'
 import {type Message, texts} from '../../messages/message.js'
-import type {Metadata} from './metadata.js'
-import type {StoredRecord} from './record.js'
+import type {Metadata, StoredRecord} from './metadata.js'
 import {type Fields, leaves, partitionFields, serverFields, spaceFields} from './record-fields.js'
 import {checkedRecord} from './record-shape.js'
 

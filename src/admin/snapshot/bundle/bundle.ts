@@ -22,11 +22,10 @@ import type {Session} from '../../session/session.js'
 import {bundleLine, sampledStateAt} from '../../session/timed-samples.js'
 import {unanswered} from '../answer.js'
 import {type ClusterSnapshot, clusterSnapshot} from '../cluster-snapshot.js'
-import {type Bundled, type BundledLogs, bundled} from './bundled.js'
+import {answerOf, type Bundled, type BundledLogs, bundled} from './bundled.js'
 import type {Captured} from './captured.js'
 import type {Redaction} from './redaction.js'
 import {bundledIn} from './snapshot-parts.js'
-import {answerOf} from './stored-answer.js'
 
 /** All records are those at the revision of the snapshot. */
 export async function* bundleLines(

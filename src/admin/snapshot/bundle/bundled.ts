@@ -1,10 +1,27 @@
 import type {NodeId} from '../../../entity/ids.js'
 import type {LogLine} from '../../../env/process/log-lines.js'
 import type {LeaseId, MetaStatus} from '../../../meta/store.js'
+import type {Answer, NoAnswer, Source} from '../answer.js'
 import type {ClusterSnapshot} from '../cluster-snapshot.js'
 import type {MasterReport, NodeReport, RouterReport} from '../reports.js'
 import type {SnapshotFacts} from '../snapshot-facts.js'
-import {type StoredAnswer, storedAnswer} from './stored-answer.js'
+
+/** The form in which debug bundles and captures store an answer. The field names are part of the file format. */
+export type StoredAnswer<T> =
+  | {readonly told: true; readonly value: T; readonly source: Source}
+  | {readonly told: false; readonly silence: NoAnswer; readonly source: Source}
+
+export function storedAnswer<T>(answer: Answer<T>): StoredAnswer<T> {
+  const {source} = answer
+  return answer.answered ? {told: true, value: answer.value, source} : {told: false, silence: answer.noAnswer, source}
+}
+
+export function answerOf<T>(stored: StoredAnswer<T>): Answer<T> {
+  const {source} = stored
+  return stored.told
+    ? {answered: true, value: stored.value, source}
+    : {answered: false, noAnswer: stored.silence, source}
+}
 
 export type BundledLogs = readonly (readonly [NodeId, StoredAnswer<readonly LogLine[]>])[]
 

@@ -9,9 +9,8 @@ import type {Parts, SampledState} from '../../../meta/offline/samples.js'
 import type {KeyValue} from '../../../meta/store.js'
 import type {ClusterSnapshot} from '../cluster-snapshot.js'
 import type {NodeReport} from '../reports.js'
-import {type Bundled, bundled} from './bundled.js'
+import {type Bundled, bundled, type StoredAnswer} from './bundled.js'
 import type {Redaction} from './redaction.js'
-import type {StoredAnswer} from './stored-answer.js'
 
 /**
  * Includes everything but the time, which is in the sample. Keys begin with a slash, the names of other parts do not.

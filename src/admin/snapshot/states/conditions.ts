@@ -2,13 +2,13 @@
  * Faults of routers, etcd, machines and clocks. `health` and the checks of the doctor read them from here, so that they
  * agree. Faults of partitions and servers are in `partition-health.ts` and `node-state.ts`. Pure.
  */
+
 import type {NodeId} from '../../../entity/ids.js'
-import {type Answer, isNotResponding, masterUrlOf, type NoAnswer} from '../answer.js'
+import {type Answer, isNotResponding, masterUrlOf, type NoAnswer, routerAddressOf, type Source} from '../answer.js'
 import {areRecordsOld, type ClusterSnapshot, hasNodeReports} from '../cluster-snapshot.js'
 import {leaderOf} from '../observed-partition.js'
 import {isServing, unconfirmedBy} from '../replica-facts.js'
 import {clusterSettingsDefault} from '../snapshot-facts.js'
-import type {Source} from '../source.js'
 import {registeredMaster} from './registered-master.js'
 
 /** A router whose record is there and which does not serve. */
@@ -30,9 +30,8 @@ export function routerFaults({routers}: Pick<ClusterSnapshot, 'routers'>): Route
   return [...routers].flatMap(([ip, answer]): RouterFault[] => {
     const fault = processFault(answer)
     if (fault === null) return []
-    const {source} = answer
-    const address = source.from === 'router' ? source.router : ip
-    return [{address, detail: fault.detail, isCertain: fault.reason !== 'late', noAnswer: fault, source}]
+    const address = routerAddressOf(ip, answer)
+    return [{address, detail: fault.detail, isCertain: fault.reason !== 'late', noAnswer: fault, source: answer.source}]
   })
 }
 

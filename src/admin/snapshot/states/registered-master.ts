@@ -7,7 +7,7 @@ export function registeredMaster(
   port: 'api_port' | 'etcd_client_port',
   {members}: Pick<Metadata, 'members'>,
 ): MasterMember | null {
-  const wanted = address.replace(/^https?:\/\//, '')
+  const wanted = withoutScheme(address)
   const found = [...members.values()].find(({value}) => {
     const {address: host = '', [port]: number = 0} = value
     return authorityOf(host, number) === wanted
@@ -18,6 +18,10 @@ export function registeredMaster(
 /** The name that a master has in its record, with its address; only the address if it has no record. */
 export function masterNamed(url: string, metadata: Pick<Metadata, 'members'>) {
   const known = registeredMaster(url, 'api_port', metadata)
-  const address = url.replace(/^https?:\/\//, '')
+  const address = withoutScheme(url)
   return known === null ? {master: address, address: null} : {master: known.name, address}
+}
+
+export function withoutScheme(url: string): string {
+  return url.replace(/^https?:\/\//, '')
 }

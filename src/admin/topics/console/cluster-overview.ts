@@ -2,6 +2,7 @@
  * The observed cluster as the web page draws it: what `health`, `node list`, `partitions list` and `doctor` say, in one
  * small piece of JSON. The page judges nothing itself. Pure.
  */
+
 import type {NodeId, PartitionId} from '../../../entity/ids.js'
 import {partitionChangeUnderWay} from '../../../entity/partition-change.js'
 import {shellCommand} from '../../../entity/shell-word.js'
@@ -9,8 +10,8 @@ import {diagnose, catalogue as doctorChecks} from '../../diagnosis/diagnose.js'
 import {bySeverity, type Severity, type Subject, severities} from '../../diagnosis/finding.js'
 import type {Health} from '../../diagnosis/health/health.js'
 import {type Catalogue, messageText, texts} from '../../messages/message.js'
-import {type Answer, masterUrlOf} from '../../snapshot/answer.js'
-import {type ClusterSnapshot, spaceName} from '../../snapshot/cluster-snapshot.js'
+import {type Answer, masterUrlOf, routerAddressOf} from '../../snapshot/answer.js'
+import {type ClusterSnapshot, serverOf, spaceName} from '../../snapshot/cluster-snapshot.js'
 import {docsOf, type ObservedPartition} from '../../snapshot/observed-partition.js'
 import {isServing, namedNodes} from '../../snapshot/replica-facts.js'
 import {processFault} from '../../snapshot/states/conditions.js'
@@ -154,15 +155,13 @@ export function* overviewSteps(
       const name = registeredMaster(url, 'api_port', snapshot.metadata)?.name
       return {...(name === undefined ? {} : {name}), ...shownProcess(url, answer)}
     }),
-    routers: [...snapshot.routers].map(([ip, answer]) =>
-      shownProcess(answer.source.from === 'router' ? answer.source.router : ip, answer),
-    ),
+    routers: [...snapshot.routers].map(([ip, answer]) => shownProcess(routerAddressOf(ip, answer), answer)),
     nodes: shownNodes(snapshot),
     resourceLimit: snapshot.settings.resourceLimitRate,
     spaces: [...snapshot.metadata.spaces.values()].map(({value}) => spaceName(snapshot, value)),
     partitions: yield* shownPartitions(snapshot, catalogue),
     findings,
-    changes: shownChanges(snapshot),
+    changes: [...shownChanges(snapshot)],
   }
 }
 
@@ -173,10 +172,7 @@ function* shownPartitions(snapshot: ClusterSnapshot, catalogue: Catalogue): Gene
   const shown: ShownPartition[] = []
   for (const observed of snapshot.partitions.values()) {
     const place = observed.listing === null ? undefined : places.get(observed.listing.space)
-    shown.push({
-      ...(place === undefined ? {} : {space: place}),
-      ...shownPartition(observed, snapshot, catalogue),
-    })
+    shown.push({...(place === undefined ? {} : {space: place}), ...shownPartition(observed, snapshot, catalogue)})
     if (shown.length % partitionsAtOnce === 0) yield
   }
   return shown
@@ -192,14 +188,14 @@ function shownNodes(snapshot: ClusterSnapshot): ShownNode[] {
   return [...namedNodes(snapshot)]
     .sort((a, b) => a - b)
     .map((id) => {
-      const server = metadata.servers.get(id)?.value ?? metadata.failServers.get(id)?.value.server
+      const server = serverOf(snapshot, id)
       const answer = nodes.get(id)
       const stats = answer?.answered === true ? answer.value.stats : null
       const {requestsPerSecond, p99Ms} = rateFigures(stats?.requests)
       return {
         id,
         state: nodeState(id, snapshot),
-        address: server === undefined || server.ip === '' ? null : `${server.ip}:${server.rpc_port}`,
+        address: server === null || server.ip === '' ? null : `${server.ip}:${server.rpc_port}`,
         zone: server?.host_zone || null,
         cordoned: metadata.cordons.has(id),
         disk: shareOf(stats?.fs),
@@ -265,28 +261,19 @@ function shownSubject({kind, name}: Subject, {metadata}: ClusterSnapshot, catalo
   return messageText(say(`subject.${kind}`, {name: known ?? name}), catalogue)
 }
 
-function shownChanges(snapshot: ClusterSnapshot): ShownChange[] {
-  const {metadata, partitions} = snapshot
-  const ofReplicas = [...partitions.values()].flatMap(({id: partition, change, listing}): ShownChange[] => {
-    if (change === null) return []
+function* shownChanges(snapshot: ClusterSnapshot): Iterable<ShownChange> {
+  for (const {id: partition, change, listing} of snapshot.partitions.values()) {
+    if (change === null) continue
     const {add, remove, step, waits_for: waitsFor} = change
-    const space = listing?.space.value
-    return [
-      {
-        kind: 'replica',
-        ...{partition, step, waitsFor, space: space === undefined ? '' : spaceName(snapshot, space)},
-        ...(add === undefined ? {} : {add}),
-        ...(remove === undefined ? {} : {remove}),
-        command: `vearchctl partitions show ${partition}`,
-      },
-    ]
-  })
-  const ofSpaces = [...metadata.spaces.values()].flatMap(({value}): ShownChange[] => {
+    const space = listing === null ? '' : spaceName(snapshot, listing.space.value)
+    const nodes = {...(add === undefined ? {} : {add}), ...(remove === undefined ? {} : {remove})}
+    const command = `vearchctl partitions show ${partition}`
+    yield {kind: 'replica', partition, step, waitsFor, space, ...nodes, command}
+  }
+  for (const {value} of snapshot.metadata.spaces.values()) {
     const change = partitionChangeUnderWay(value)
+    if (change === null) continue
     const space = spaceName(snapshot, value)
-    return change === null
-      ? []
-      : [{kind: 'partitions', space, step: change.state, command: shellCommand`vearchctl space show ${space}`}]
-  })
-  return [...ofReplicas, ...ofSpaces]
+    yield {kind: 'partitions', space, step: change.state, command: shellCommand`vearchctl space show ${space}`}
+  }
 }

@@ -19,8 +19,8 @@ import {type Objection, type Proposal, type ProposedStep, proposal} from '../../
 import type {Listing} from '../../session/listing.js'
 import {objectOrNull, objectsAmong} from '../../session/loose-json.js'
 import type {Capability} from '../../session/product/capabilities.js'
+import {asWritten, requireOwnKey, valueFault} from '../../session/records/metadata-reader.js'
 import {recordsUnder} from '../../session/records/records.js'
-import {asWritten, requireOwnKey, valueFault} from '../../session/records/value-fault.js'
 import {recordsAlone} from '../../snapshot/cluster-snapshot.js'
 import {shownValue, wholeKey} from './show-meta.js'
 

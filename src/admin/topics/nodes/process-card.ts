@@ -1,4 +1,5 @@
 /** `node show` and `why node` for a master or a router: its state, and the findings about it. */
+
 import {sentence} from '../../../entity/sentence.js'
 import {CodedError} from '../../../errors/coded-error.js'
 import {diagnose} from '../../diagnosis/diagnose.js'
@@ -6,7 +7,8 @@ import {evidence, type Finding, recordEvidence} from '../../diagnosis/finding.js
 import {type Cause, cause} from '../../diagnosis/why/cause.js'
 import {texts} from '../../messages/message.js'
 import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
-import {type ObservedProcess, observedProcesses, type ProcessLine, withoutScheme} from './process-line.js'
+import {withoutScheme} from '../../snapshot/states/registered-master.js'
+import {type ObservedProcess, observedProcesses, type ProcessLine} from './process-line.js'
 
 const say = texts({
   'why.process': '{role} {name}[ at {address}] is {state}',

@@ -1,10 +1,11 @@
 /** Lists masters and routers; `node-line.ts` lists the partition servers. */
 
-import type {StoredRecord} from '../../session/records/record.js'
+import type {StoredRecord} from '../../session/records/metadata.js'
 import type {Answer} from '../../snapshot/answer.js'
 import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
 import {knownRouters} from '../../snapshot/known-routers.js'
 import type {AskedState} from '../../snapshot/states/node-state.js'
+import {withoutScheme} from '../../snapshot/states/registered-master.js'
 import {hostPort} from './node-line.js'
 
 /**
@@ -87,8 +88,4 @@ function observedRouters({metadata, leases, routers}: ClusterSnapshot): Observed
     }
     return {line, record: registered ?? metadata.startedRouters.get(address), answer}
   })
-}
-
-export function withoutScheme(url: string): string {
-  return url.replace(/^https?:\/\//, '')
 }

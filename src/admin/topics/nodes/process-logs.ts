@@ -20,10 +20,8 @@ export async function processLogs(session: Session, names: readonly string[], fi
   const [{global}, scheme, tls] = await Promise.all([session.config(), connections.httpScheme(), connections.httpTls()])
   return names.map((given) => {
     const {name, role, address} = processNamed(snapshot, given).line
-    const calls = new MasterCalls({
-      ...{masters: [`${scheme}//${address}`], kind: role, user: 'root', password: global.signkey, tls},
-      ...{signal, onAsk: () => {}},
-    })
+    const masters = [`${scheme}//${address}`]
+    const calls = new MasterCalls({masters, kind: role, user: 'root', password: global.signkey, tls, signal})
     const read = async (position: LogPosition | null) => {
       const fields = Object.entries({...filter, position: position && stringifyJson(position)})
       const query = fields.flatMap(([key, value]) => (value === null ? [] : `${key}=${encodeURIComponent(value)}`))

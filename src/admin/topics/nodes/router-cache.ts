@@ -26,7 +26,7 @@ export async function routerCache(session: Session, db: string, space: string): 
   const found: {router: string; value: unknown}[] = []
   const warnings: string[] = []
   for (const router of routers) {
-    const calls = new MasterCalls({masters: [router], user, password, tls, signal, kind: 'router', onAsk: () => {}})
+    const calls = new MasterCalls({masters: [router], user, password, tls, signal, kind: 'router'})
     try {
       found.push({router, value: (await calls.get(path)).data})
     } catch (thrown) {

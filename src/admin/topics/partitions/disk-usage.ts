@@ -1,4 +1,5 @@
 /** The lines of `partitions disk`: everything that servers keep on their disks, also what no replica uses any more. */
+
 import {join} from 'node:path'
 import type {NodeId, PartitionId} from '../../../entity/ids.js'
 import type {PartitionBytes, QuarantinedData} from '../../../entity/report.js'
@@ -7,8 +8,9 @@ import {quarantinedData} from '../../../ps/recovery/quarantined-data.js'
 import {diskUsage} from '../../../ps/server/disk-usage.js'
 import type {Session} from '../../session/session.js'
 import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
+import {intendedReplicas, type ObservedPartition} from '../../snapshot/observed-partition.js'
+import {holdersOf} from '../../snapshot/replica-facts.js'
 import {registeredServers, rpcAddress} from '../nodes/registered.js'
-import {type DiskLine, diskLines} from './disk-line.js'
 
 export interface DiskUsageLine extends Omit<DiskLine, 'partition' | 'verdict'> {
   /** Null for the log of a stopped server, which its partitions share, and for what was damaged in it. */
@@ -122,4 +124,45 @@ export async function directoriesByServer(disk: Disk, directories: readonly stri
     else last.push(directory)
   }
   return servers
+}
+
+/** `partitions disk`: one directory of a replica, and whether the metadata knows of it. */
+export interface DiskLine {
+  readonly node: NodeId
+  readonly partition: PartitionId
+  readonly path: string | null
+  /** Null if the size is unknown. */
+  readonly dataBytes: number | null
+  /** Known only if the directory itself was read. */
+  readonly raftBytes: number | null
+  /**
+   * `doomed`: the next start of a Vearch server deletes it. `orphan`: no record names the partition, and clean_task
+   * deletes it.
+   */
+  readonly verdict: 'ok' | 'doomed' | 'orphan' | 'extra'
+}
+
+export function diskLines(snapshot: ClusterSnapshot, only?: NodeId): DiskLine[] {
+  const lines: DiskLine[] = []
+  for (const observed of snapshot.partitions.values()) {
+    for (const {node, info, onDisk} of holdersOf(observed)) {
+      if (only !== undefined && node !== only) continue
+      lines.push({
+        node,
+        partition: observed.id,
+        path: onDisk?.path ?? info?.path ?? null,
+        dataBytes: onDisk?.dataBytes ?? info?.size ?? null,
+        raftBytes: onDisk?.raftBytes ?? null,
+        verdict: verdictOf(observed, node),
+      })
+    }
+  }
+  return lines.sort((a, b) => a.node - b.node || a.partition - b.partition)
+}
+
+function verdictOf(observed: ObservedPartition, node: NodeId): DiskLine['verdict'] {
+  const owners = observed.record?.value.replicas
+  if (owners !== undefined && !owners.includes(node)) return 'doomed'
+  if (intendedReplicas(observed).includes(node)) return 'ok'
+  return owners === undefined ? 'orphan' : 'extra'
 }

@@ -7,8 +7,7 @@ import type {Session} from '../../session/session.js'
 import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
 import {collectSnapshot, namesServers} from '../../snapshot/collect-snapshot.js'
 import {rpcAddress} from '../nodes/registered.js'
-import type {DirectoryFormats} from './format-changes.js'
-import type {ServerProcess} from './server-process.js'
+import type {DirectoryFormats, ServerProcess} from './format-changes.js'
 import {type UpgradeCheck, upgradeCheck} from './upgrade-check.js'
 
 /** Asks the cluster, and reads these data directories of this machine. Changes nothing. */

@@ -7,7 +7,7 @@ import {reservedShare} from '../../../ps/server/resources.js'
 import {type Finding, ofCluster, ofNode, type Severity, type Subject} from '../../diagnosis/finding.js'
 import {elapsedText, type Message, texts} from '../../messages/message.js'
 import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
-import type {ServerProcess} from './server-process.js'
+import type {ServerProcess} from './format-changes.js'
 
 const say = texts({
   'upgrade.converts':

@@ -1,9 +1,10 @@
 /** What becomes of stored data when this version takes over, and whether the version before can read it afterwards. */
+
+import type {NodeId} from '../../../entity/ids.js'
 import {firstFormats, type StoredFormats} from '../../../entity/stored-formats.js'
 import type {FoundFormats} from '../../../ps/server/stored-formats.js'
 import {type Finding, ofCluster, type Severity} from '../../diagnosis/finding.js'
 import {type Message, texts} from '../../messages/message.js'
-import type {ServerProcess} from './server-process.js'
 
 const say = texts({
   'upgrade.migrated':
@@ -79,4 +80,14 @@ function diskFindings({directory, found: formats}: DirectoryFormats, kind: 'log'
 
 function found(severity: Severity, message: Message, next: string): Finding[] {
   return [{code: 'format', severity, subject: ofCluster, message, evidence: [], next}]
+}
+
+/** One process with partition servers, which restart together. */
+export interface ServerProcess {
+  readonly nodes: readonly NodeId[]
+  readonly host: string
+  /** `ps` and others; empty if it did not tell. */
+  readonly roles: readonly string[]
+  /** Null if the server did not tell: that of the first version does not. */
+  readonly formats: StoredFormats | null
 }

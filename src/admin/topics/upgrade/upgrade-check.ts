@@ -28,8 +28,13 @@ import {type Answer, masterUrlOf} from '../../snapshot/answer.js'
 import {type ClusterSnapshot, spaceName} from '../../snapshot/cluster-snapshot.js'
 import {intendedReplicas} from '../../snapshot/observed-partition.js'
 import {conversionFindings, type ServerConversion, serverConversions} from './conversion-needs.js'
-import {type DirectoryFormats, type FormatChange, formatChanges, formatFindings} from './format-changes.js'
-import type {ServerProcess} from './server-process.js'
+import {
+  type DirectoryFormats,
+  type FormatChange,
+  formatChanges,
+  formatFindings,
+  type ServerProcess,
+} from './format-changes.js'
 import {type UpgradeStep, upgradeSteps} from './upgrade-steps.js'
 
 const say = texts({

@@ -6,9 +6,9 @@
 import {partitionsLostWithout} from '../../diagnosis/remedies/stop-objections.js'
 import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
 import {machineOfRouter} from '../../snapshot/known-routers.js'
-import {leadersByNode} from '../../snapshot/node-load.js'
+import {leadersByNode} from '../../snapshot/replica-facts.js'
 import type {ServerConversion} from './conversion-needs.js'
-import type {ServerProcess} from './server-process.js'
+import type {ServerProcess} from './format-changes.js'
 
 export interface UpgradeStep {
   /** From 1. */
