@@ -9,7 +9,7 @@ import {CodedError} from '../../errors/coded-error.js'
 import {Keys} from '../../meta/keys.js'
 import {type Catalogue, type Message, messageText, texts} from '../messages/message.js'
 import type {GuardedWriter} from '../session/changes/guarded-writer.js'
-import {type Proposal, proposal} from '../session/changes/proposal.js'
+import {type Proposal, proposal, refused} from '../session/changes/proposal.js'
 import type {Listing} from '../session/listing.js'
 import type {Session} from '../session/session.js'
 import {collectSnapshot} from '../snapshot/collect-snapshot.js'
@@ -185,10 +185,7 @@ async function executorOf(
  */
 export async function cancelPlan(session: Session, writer: GuardedWriter, history: PlanHistory): Promise<PlanHistory> {
   const {plan, done, state} = history
-  if (state === 'applied')
-    throw new CodedError('GUARD_FAILED', sentence`plan ${plan.id} is already applied`, {
-      hint: 'there is nothing to cancel',
-    })
+  if (state === 'applied') throw refused(sentence`plan ${plan.id} is already applied`, 'there is nothing to cancel')
   const current = plan.steps[done]
   const partition = current !== undefined && hasBegunNext(history) ? changedPartition(current) : null
   if (partition !== null) {

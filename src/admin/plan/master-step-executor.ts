@@ -2,10 +2,12 @@
  * Executes the steps of a plan through the masters' API. Vearch has `change_member` and `fail_server`. `move_replica`
  * and `transfer_leader` exist only in this program's masters; a real Vearch answers that there is no such route.
  */
+
 import type {NodeId, PartitionId} from '../../entity/ids.js'
 import {CodedError} from '../../errors/coded-error.js'
 import type {Keys} from '../../meta/keys.js'
 import type {KeyValue} from '../../meta/store.js'
+import {refused} from '../session/changes/proposal.js'
 import type {Step} from './plan.js'
 import type {StepExecutor} from './plan-run.js'
 import {decodedText} from './record-text.js'
@@ -62,9 +64,7 @@ export class MasterStepExecutor implements StepExecutor {
         ? (kv === null ? null : decodedText(this.keys, kv)) === before
         : (kv?.modRevision ?? 0) === modRevision
     if (!isAsExpected) {
-      throw new CodedError('GUARD_FAILED', `${key} has changed since the plan was made`, {
-        hint: 'make a new plan',
-      })
+      throw refused(`${key} has changed since the plan was made`, 'make a new plan')
     }
     await this.writer.apply(this.action, [{key, before: kv, after}])
   }

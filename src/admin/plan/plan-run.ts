@@ -18,6 +18,7 @@ import {CodedError, toCodedError} from '../../errors/coded-error.js'
 import {diagnose} from '../diagnosis/diagnose.js'
 import {findingText} from '../diagnosis/finding.js'
 import type {Message} from '../messages/message.js'
+import {refused} from '../session/changes/proposal.js'
 import {requireCapability} from '../session/product/capabilities.js'
 import {productOf} from '../session/product/product.js'
 import type {ClusterSnapshot} from '../snapshot/cluster-snapshot.js'
@@ -244,9 +245,7 @@ class PlanRun {
   }
 
   #pausedByFindings(at: number, reason: string): Promise<RunResult> {
-    const error = new CodedError('GUARD_FAILED', sentence`a new critical problem appeared: ${reason}`, {
-      hint: 'vearchctl doctor',
-    })
+    const error = refused(sentence`a new critical problem appeared: ${reason}`, 'vearchctl doctor')
     return this.#paused(at, reason, error)
   }
 

@@ -177,10 +177,10 @@ export function lostSpaces(snapshot: ClusterSnapshot): LostSpace[] {
   if (damaged.length > 0) {
     for (const observed of partitions.values()) lost.get(damagedSpaceOf(observed, metadata) ?? '')?.push(observed.id)
   }
-  return [...lost].map(([key, ids]) => ({
-    ...{key, name: spaceNames?.get(key) ?? key},
-    ...{isDamaged: metadata.broken.has(key), partitions: ids},
-  }))
+  return [...lost].map(([key, ids]) => {
+    const name = spaceNames?.get(key) ?? key
+    return {key, name, isDamaged: metadata.broken.has(key), partitions: ids}
+  })
 }
 
 /** The partitions that servers have although the metadata has no record of them. */

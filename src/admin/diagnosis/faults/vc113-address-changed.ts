@@ -23,8 +23,7 @@ export const vc113 = doctorCheck({
     'Vearch identifies servers by address when they register and when it recovers them. A server that returns at a new address may be refused while its old lease is valid, and a new server at an old address may be mistaken for the failed one. Use node ids instead of addresses in commands.',
   isInWhy: false,
   *check(snapshot) {
-    const {metadata} = snapshot
-    const {failServers, servers} = metadata
+    const {failServers, servers} = snapshot.metadata
     for (const [node, failed] of failServers) {
       const {ip: before} = failed.value.server
       const current = servers.get(node)
@@ -35,7 +34,7 @@ export const vc113 = doctorCheck({
         yield {subject, message, evidence, next: `vearchctl node show ${node}`}
         continue
       }
-      const [successor, record] = successorAtAddress(metadata, node) ?? []
+      const [successor, record] = successorAtAddress(snapshot.metadata, node) ?? []
       if (successor === undefined || record === undefined) continue
       const canRebuild = hasReplicaToRebuild(snapshot, node)
       const next = canRebuild ? `vearchctl node replace ${node} --to ${successor}` : `vearchctl why node ${node}`

@@ -20,10 +20,7 @@ export const vc119 = doctorCheck({
   needs: ['nodes'],
   isInWhy: false,
   restsOnAnswers: true,
-  *check(snapshot) {
-    yield* lagging(snapshot)
-    yield* replaying(snapshot)
-  },
+  check: (snapshot) => [...lagging(snapshot), ...replaying(snapshot)],
 })
 
 function* lagging({partitions, settings}: ClusterSnapshot): Iterable<Found> {

@@ -1,5 +1,4 @@
 import {texts} from '../../messages/message.js'
-import {serverOf} from '../../snapshot/cluster-snapshot.js'
 import {intendedReplicas} from '../../snapshot/observed-partition.js'
 import {servingPartitions} from '../../snapshot/replica-facts.js'
 import {doctorCheck, ofPartition, recordEvidence} from '../finding.js'
@@ -18,14 +17,12 @@ export const vc121 = doctorCheck({
     'The configured strategy keeps replicas on different hosts, racks or zones. Here a single failure stops several replicas. Move one of them.',
   needs: ['metadata', 'config'],
   *check(snapshot) {
-    const {antiAffinity} = snapshot.settings
-    const name = labelNames[antiAffinity]
+    const name = labelNames[snapshot.settings.antiAffinity]
     if (name === null) return
     for (const observed of servingPartitions(snapshot)) {
       const byLabel = new Map<string, number[]>()
       for (const node of intendedReplicas(observed)) {
-        const server = serverOf(snapshot, node)
-        const label = server === null ? '' : labelOf(server, antiAffinity)
+        const label = labelOf(snapshot, node)
         if (label !== '') byLabel.set(label, [...(byLabel.get(label) ?? []), node])
       }
       const shared = [...byLabel].find(([, nodes]) => nodes.length > 1)

@@ -52,10 +52,8 @@ export const vc123 = doctorCheck({
       const isRefusing = isOver && refusing.has(node)
       const id = `VC123.${resource}${isRefusing ? 'Refusing' : isOver ? 'Over' : ''}` as const
       const says = {total_in_bytes: totalBytes, used_in_bytes: usedBytes}
-      const reason = say(isRefusing ? `health.${resource}Refusing` : `health.${resource}`, {
-        ...{node, used: percent(share)},
-        limit: isLimitLow(use) ? percent(limit) : null,
-      })
+      const figures = {node, used: percent(share), limit: isLimitLow(use) ? percent(limit) : null}
+      const reason = say(isRefusing ? `health.${resource}Refusing` : `health.${resource}`, figures)
       yield {
         ...(isOver ? {health: degradation(reason)} : {}),
         severity: isRefusing ? 'critical' : 'warning',

@@ -22,25 +22,17 @@ export const vc124 = doctorCheck({
   *check({partitions}) {
     for (const observed of partitions.values()) {
       for (const {node, info, source} of running(observed)) {
+        const about = {subject: ofPartition(observed.id), next: `vearchctl partitions show ${observed.id}`}
         const broken = Object.entries(info.index_build_state ?? {}).filter(([, state]) => state === 'FAILED')
         if (broken.length > 0) {
           const indexes = broken.map(([name]) => name)
-          yield {
-            subject: ofPartition(observed.id),
-            message: say('VC124', {node, indexes}),
-            evidence: [evidence(source, {FAILED: indexes})],
-            next: `vearchctl partitions show ${observed.id}`,
-          }
+          yield {...about, message: say('VC124', {node, indexes}), evidence: [evidence(source, {FAILED: indexes})]}
           continue
         }
         if (info.index_status !== 0 || info.doc_num < documentsMin) continue
-        yield {
-          severity: 'note',
-          subject: ofPartition(observed.id),
-          message: say('VC124.unbuilt', {node, docs: info.doc_num}),
-          evidence: [evidence(source, {doc_num: info.doc_num, index_num: info.index_num, index_status: 0})],
-          next: `vearchctl partitions show ${observed.id}`,
-        }
+        const message = say('VC124.unbuilt', {node, docs: info.doc_num})
+        const says = evidence(source, {doc_num: info.doc_num, index_num: info.index_num, index_status: 0})
+        yield {...about, severity: 'note', message, evidence: [says]}
       }
     }
   },

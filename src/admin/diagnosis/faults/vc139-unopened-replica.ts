@@ -30,21 +30,13 @@ export const vc139 = doctorCheck({
         // Damaged data is VC137, and a replica that is being opened is no fault.
         const isOther = /corrupt|being opened/i.test(error) || hasOnlyOpenFiles(replica)
         if (error === '' || source === null || isOther) continue
+        const about = {subject: ofPartition(observed.id), evidence: [evidence(source, {error})]}
         if (error.includes(beingConverted)) {
-          yield {
-            severity: 'note',
-            subject: ofPartition(observed.id),
-            message: say('VC139.converting', {node, progress: error.split(': ').at(-1) ?? ''}),
-            evidence: [evidence(source, {error})],
-            next: 'vearchctl health --wait ok --timeout 1h',
-          }
-          continue
-        }
-        yield {
-          subject: ofPartition(observed.id),
-          message: say('VC139.failed', {node, error}),
-          evidence: [evidence(source, {error})],
-          next: replicaRemedy(observed, replica, snapshot) ?? `vearchctl node logs ${node}`,
+          const message = say('VC139.converting', {node, progress: error.split(': ').at(-1) ?? ''})
+          yield {...about, severity: 'note', message, next: 'vearchctl health --wait ok --timeout 1h'}
+        } else {
+          const next = replicaRemedy(observed, replica, snapshot) ?? `vearchctl node logs ${node}`
+          yield {...about, message: say('VC139.failed', {node, error}), next}
         }
       }
       for (const replica of replicas.filter(awaitsRestart)) {

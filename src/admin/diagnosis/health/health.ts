@@ -16,7 +16,13 @@ import type {ObservedPartition} from '../../snapshot/observed-partition.js'
 import {hasVanished, recordsAsOf} from '../../snapshot/overtaken-records.js'
 import {asServed, damagedSpaceOf, isServing, lastOpenReplica, namedNodes} from '../../snapshot/replica-facts.js'
 import {areRoutersLate} from '../../snapshot/states/conditions.js'
-import {absenceOf, contactWith, type LiveNodeState, nodeState} from '../../snapshot/states/node-state.js'
+import {
+  absenceOf,
+  contactWith,
+  type LiveNodeState,
+  liveNodeStates,
+  nodeState,
+} from '../../snapshot/states/node-state.js'
 import {
   type PartitionHealth,
   type PartitionState,
@@ -166,15 +172,7 @@ interface PartitionCount {
 }
 
 function countPartitions(snapshot: ClusterSnapshot): PartitionCount {
-  const byState: Record<PartitionState, number> = {
-    unknown: 0,
-    orphan: 0,
-    lost: 0,
-    leaderless: 0,
-    mismatch: 0,
-    degraded: 0,
-    ok: 0,
-  }
+  const byState = zeroCounts(partitionStates)
   const ids = new Map<PartitionState, PartitionId[]>()
   const [writable, readable] = [new Tally(), new Tally()]
   const lastOpen = new Map<PartitionId, NodeId>()
@@ -219,6 +217,10 @@ function countPartitions(snapshot: ClusterSnapshot): PartitionCount {
   return {writable: writable.share(), readable: readable.share(), byState, isLosing: lastOpen.size > 0, reasons}
 }
 
+function zeroCounts<State extends string>(states: readonly State[]): Record<State, number> {
+  return Object.fromEntries(states.map((state) => [state, 0])) as Record<State, number>
+}
+
 class Tally {
   readonly failed: PartitionId[] = []
   #count = 0
@@ -236,16 +238,7 @@ class Tally {
 }
 
 function countNodes(snapshot: ClusterSnapshot): {byState: Record<LiveNodeState, number>; reasons: readonly Message[]} {
-  const byState: Record<LiveNodeState, number> = {
-    up: 0,
-    damaged: 0,
-    leased: 0,
-    silent: 0,
-    impostor: 0,
-    failed: 0,
-    ghost: 0,
-    stopped: 0,
-  }
+  const byState = zeroCounts(liveNodeStates)
   const reasons: Message[] = []
   for (const node of namedNodes(snapshot)) {
     const state = nodeState(node, snapshot)

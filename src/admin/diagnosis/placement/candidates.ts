@@ -14,10 +14,10 @@ export const labelNames = {0: null, 1: 'host_ip', 2: 'host_rack', 3: 'host_zone'
   string | null
 >
 
-/** Empty if the server has no such label. It then conflicts with no other server. */
-export function labelOf(server: Server, strategy: AntiAffinity): string {
-  const name = labelNames[strategy]
-  return name === null ? '' : (server[name] ?? '')
+/** By the anti-affinity strategy of the cluster. Empty if the server has no such label; it then conflicts with no other server. */
+export function labelOf(snapshot: ClusterSnapshot, node: NodeId): string {
+  const name = labelNames[snapshot.settings.antiAffinity]
+  return name === null ? '' : (serverOf(snapshot, node)?.[name] ?? '')
 }
 
 export class Candidates {
@@ -34,18 +34,12 @@ export class Candidates {
   /** Sorted by load, then by id. `leaving` is a replica that is being removed, so its label is free again. */
   forReplica(observed: ObservedPartition, leaving: NodeId | null = null): readonly NodeId[] {
     const staying = intendedReplicas(observed).filter((node) => node !== leaving)
-    const labels = new Set(staying.map((node) => this.labelAt(node)).filter((label) => label !== ''))
+    const labels = new Set(staying.map((node) => labelOf(this.snapshot, node)).filter((label) => label !== ''))
     return this.#eligibleFor(observed)
       .map(({name}) => name)
       .filter((node) => !this.isFull(node) && !intendedReplicas(observed).includes(node))
-      .filter((node) => !labels.has(this.labelAt(node)))
+      .filter((node) => !labels.has(labelOf(this.snapshot, node)))
       .sort((a, b) => this.loadOf(a) - this.loadOf(b) || a - b)
-  }
-
-  /** As `labelOf`, by the strategy of the cluster. */
-  labelAt(node: NodeId): string {
-    const server = serverOf(this.snapshot, node)
-    return server === null ? '' : labelOf(server, this.snapshot.settings.antiAffinity)
   }
 
   isEligible(observed: ObservedPartition, node: NodeId): boolean {

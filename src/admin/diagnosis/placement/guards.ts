@@ -4,11 +4,12 @@
  */
 
 import type {NodeId} from '../../../entity/ids.js'
-import {sentence, type Text} from '../../../entity/sentence.js'
+import {sentence} from '../../../entity/sentence.js'
 import {CodedError} from '../../../errors/coded-error.js'
+import {refused} from '../../session/changes/proposal.js'
 import {type ClusterSnapshot, isAlive, serverOf} from '../../snapshot/cluster-snapshot.js'
 import type {ObservedPartition} from '../../snapshot/observed-partition.js'
-import type {Candidates, PartitionPlacement} from './candidates.js'
+import {type Candidates, labelOf, type PartitionPlacement} from './candidates.js'
 
 export const forcibleGuards = ['quorum', 'placement', 'anti-affinity'] as const
 export type ForcibleGuard = (typeof forcibleGuards)[number]
@@ -81,7 +82,7 @@ function guardPlace(
   observed: ObservedPartition,
   after: readonly NodeId[],
   add: NodeId,
-  {candidates, force}: GuardContext,
+  {snapshot, candidates, force}: GuardContext,
 ): void {
   const of = `partition ${observed.id}`
   if (!candidates.isEligible(observed, add) && !force.has('placement')) {
@@ -90,8 +91,8 @@ function guardPlace(
       `${of}: node ${add} cannot be used for its space (check resource_name, private, the servers of the db, and cordon)`,
     )
   }
-  const label = candidates.labelAt(add)
-  const conflicting = after.find((node) => node !== add && label !== '' && candidates.labelAt(node) === label)
+  const label = labelOf(snapshot, add)
+  const conflicting = after.find((node) => node !== add && label !== '' && labelOf(snapshot, node) === label)
   if (conflicting === undefined || force.has('anti-affinity')) return
   throw forcible('anti-affinity', `${of}: nodes ${add} and ${conflicting} are both in ${label}`)
 }
@@ -99,10 +100,6 @@ function guardPlace(
 /** Errors: GUARD_FAILED. */
 export function requireAlive(snapshot: ClusterSnapshot, node: NodeId): void {
   if (!isAlive(snapshot, node)) throw refused(sentence`node ${node} is down`, 'vearchctl node list')
-}
-
-export function refused(detail: Text, hint: Text): CodedError {
-  return new CodedError('GUARD_FAILED', detail, {hint})
 }
 
 function forcible(guard: ForcibleGuard, detail: string): CodedError {

@@ -44,8 +44,6 @@ export function stopObjections(snapshot: ClusterSnapshot, nodes: readonly NodeId
 }
 
 function firstOf(partitions: readonly ObservedPartition[]): string {
-  return partitions
-    .slice(0, 5)
-    .map(({id}) => id)
-    .join(', ')
+  const ids = partitions.slice(0, 5).map(({id}) => id)
+  return ids.join(', ')
 }

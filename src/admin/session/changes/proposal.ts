@@ -61,9 +61,7 @@ export function overrule(proposal: Proposal, forced: readonly string[]): void {
   if (remaining.length === 0) return
   const guards = [...new Set(remaining.map(({guard}) => `--force=${guard}`))]
   const reasons = remaining.map(({reason}) => reason)
-  throw new CodedError('GUARD_FAILED', joined(reasons, '; '), {
-    hint: sentence`to do it anyway, add ${guards.join(' ')}`,
-  })
+  throw refused(joined(reasons, '; '), sentence`to do it anyway, add ${guards.join(' ')}`)
 }
 
 /** The output of a dry run. */
@@ -72,4 +70,8 @@ export function proposalListing(proposal: Proposal, forced: readonly string[]): 
     ({guard, reason}) => `would be refused: ${reason} (override with --force=${guard})`,
   )
   return {rows: proposal.steps, source: null, warnings, exit: warnings.length === 0 ? 'ok' : 'guardFailed'}
+}
+
+export function refused(detail: Text, hint: Text): CodedError {
+  return new CodedError('GUARD_FAILED', detail, {hint})
 }

@@ -193,14 +193,12 @@ export interface ClockSkew {
 export const skewMaxMs = 10_000
 
 export function clockSkews({masters, nodes}: Pick<ClusterSnapshot, 'masters' | 'nodes'>): ClockSkew[] {
-  const ofMasters = masters.flatMap((answer): ClockSkew[] => {
-    if (!answer.answered || answer.value.aheadMs === null) return []
-    const name = masterUrlOf(answer)
-    return [{subject: {kind: 'master', name}, aheadMs: answer.value.aheadMs, source: answer.source}]
+  const asked = [
+    ...masters.map((answer) => [{kind: 'master', name: masterUrlOf(answer)}, answer] as const),
+    ...[...nodes].map(([node, answer]) => [{kind: 'node', name: String(node)}, answer] as const),
+  ]
+  return asked.flatMap(([subject, answer]) => {
+    const aheadMs = answer.answered ? (answer.value.aheadMs ?? 0) : 0
+    return Math.abs(aheadMs) > skewMaxMs ? [{subject, aheadMs, source: answer.source}] : []
   })
-  const ofNodes = [...nodes].flatMap(([node, answer]): ClockSkew[] => {
-    const aheadMs = answer.answered ? (answer.value.aheadMs ?? null) : null
-    return aheadMs === null ? [] : [{subject: {kind: 'node', name: String(node)}, aheadMs, source: answer.source}]
-  })
-  return [...ofMasters, ...ofNodes].filter(({aheadMs}) => Math.abs(aheadMs) > skewMaxMs)
 }

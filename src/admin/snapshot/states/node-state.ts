@@ -35,7 +35,8 @@ export type AskedState = (typeof askedStates)[number]
  * - `ghost`: partitions list it, but it is not registered.
  * - `stopped`: it is not registered, and no partition lists it.
  */
-export type LiveNodeState = Exclude<AskedState, 'announced' | 'frozen'>
+export type LiveNodeState = (typeof liveNodeStates)[number]
+export const liveNodeStates = askedStates.filter((state) => state !== 'announced' && state !== 'frozen')
 
 type Observed = Pick<ClusterSnapshot, 'metadata' | 'nodes'>
 

@@ -4,6 +4,7 @@
  * The file has a temporary name until it is complete. After each page, the length of the file and the position in the space are
  * remembered, so an interrupted export continues there, even after `kill -9`.
  */
+
 import {Buffer} from 'node:buffer'
 import {createHash} from 'node:crypto'
 import {dirname, resolve} from 'node:path'
@@ -16,6 +17,7 @@ import {CodedError, toCodedError} from '../../../errors/coded-error.js'
 import type {EncodedColumn, FileEncoder} from '../../../formats/encoder.js'
 import {type EncodedFile, fileEncoder, hasFormulaGuard} from '../../../formats/file-encoder.js'
 import {VectorEncoder} from '../../../formats/vector-encoder.js'
+import {refused} from '../../session/changes/proposal.js'
 import type {MasterCalls} from '../../session/master-calls.js'
 import type {Session} from '../../session/session.js'
 import {requireNewFile} from '../../session/text-file.js'
@@ -178,7 +180,7 @@ class OutputFile {
     if ((await file.size()) < bytes) {
       await file.close()
       const detail = sentence`${`${path}.part`} is shorter than when the export was interrupted`
-      throw new CodedError('GUARD_FAILED', detail, {hint: sentence`begin again with --force=unfinished`})
+      throw refused(detail, sentence`begin again with --force=unfinished`)
     }
     await file.truncate(bytes)
     return new OutputFile(disk, path, file, bytes)
@@ -280,13 +282,9 @@ async function startingState(
   if (startsAgain || earlier === null || earlier.documents === 0) return fresh
   if (!resume) {
     const detail = sentence`an export to ${path} was interrupted after ${earlier.documents} documents`
-    throw new CodedError('GUARD_FAILED', detail, {
-      hint: sentence`continue it with --resume, or begin again with --force=unfinished`,
-    })
+    throw refused(detail, sentence`continue it with --resume, or begin again with --force=unfinished`)
   }
   if (earlier.selection === selection) return earlier
   const detail = sentence`the export to ${path} that was interrupted had other documents or fields`
-  throw new CodedError('GUARD_FAILED', detail, {
-    hint: sentence`repeat its flags, or begin again with --force=unfinished`,
-  })
+  throw refused(detail, sentence`repeat its flags, or begin again with --force=unfinished`)
 }

@@ -15,7 +15,7 @@ import type {MetaReading} from '../../../meta/reading.js'
 import type {KeyValue, LeaseId} from '../../../meta/store.js'
 import {counted} from '../../messages/message.js'
 import type {Change, GuardedWriter} from '../../session/changes/guarded-writer.js'
-import {type Objection, type Proposal, type ProposedStep, proposal} from '../../session/changes/proposal.js'
+import {type Objection, type Proposal, type ProposedStep, proposal, refused} from '../../session/changes/proposal.js'
 import type {Listing} from '../../session/listing.js'
 import {objectOrNull, objectsAmong} from '../../session/loose-json.js'
 import type {Capability} from '../../session/product/capabilities.js'
@@ -94,7 +94,7 @@ export async function prepareDelete(
   } else for await (const kv of meta.scan(key)) found.push(kv)
   if (count !== null && found.length !== count) {
     const detail = `${counted(found.length, 'key starts', 'keys start')} with ${key}, not ${count}`
-    throw new CodedError('GUARD_FAILED', detail, {hint: `to list them: vearchctl meta tree ${shellWord(key)}`})
+    throw refused(detail, `to list them: vearchctl meta tree ${shellWord(key)}`)
   }
   if (found.length === 0)
     throw new CodedError('NOT_FOUND', sentence`key ${key} does not exist`, {hint: 'vearchctl meta tree'})
@@ -181,9 +181,7 @@ export function stepOf({keys}: Pick<MetaReading, 'keys'>, {key, before, after}: 
 function requireExpected(key: string, before: KeyValue | null, expectation: ExpectedRecord): void {
   const found = before === null ? 'does not exist' : `is at revision ${before.modRevision}`
   const fail = (wanted: string) =>
-    new CodedError('GUARD_FAILED', `${key} ${found}, ${wanted}`, {
-      hint: sentence`check the current value: vearchctl meta get ${shellWord(key)}`,
-    })
+    refused(`${key} ${found}, ${wanted}`, sentence`check the current value: vearchctl meta get ${shellWord(key)}`)
   if (expectation.is === 'absent' && before !== null) throw fail('but should not exist')
   if (expectation.is === 'revision' && before?.modRevision !== expectation.revision)
     throw fail(`not at ${expectation.revision}`)

@@ -15,7 +15,7 @@ import {CodedError} from '../../../errors/coded-error.js'
 import {restartCommand} from '../../diagnosis/remedies/server-commands.js'
 import {stopObjections} from '../../diagnosis/remedies/stop-objections.js'
 import type {GuardedWriter} from '../../session/changes/guarded-writer.js'
-import {overrule, type Proposal, proposal} from '../../session/changes/proposal.js'
+import {overrule, type Proposal, proposal, refused} from '../../session/changes/proposal.js'
 import {readConfig} from '../../session/config/read-config.js'
 import type {Listing} from '../../session/listing.js'
 import type {Session} from '../../session/session.js'
@@ -139,13 +139,11 @@ async function restartOf(session: Session, place: StartPlace, snapshot: ClusterS
   const [node, ...others] = running.nodes
   if (node !== undefined && snapshot.metadata.servers.get(node)?.value.deleted_file !== undefined) {
     const detail = sentence`node ${node} would not return under its id, because its files were deleted while it was running`
-    throw new CodedError('GUARD_FAILED', detail, {hint: `vearchctl why node ${node}`})
+    throw refused(detail, `vearchctl why node ${node}`)
   }
   if (node !== undefined && others.length === 0) return {conf, words, node, process: running}
   const detail = `process ${running.pid}, which uses ${directory}, runs ${running.nodes.length} partition servers`
-  throw new CodedError('GUARD_FAILED', detail, {
-    hint: 'it cannot be restarted with one configuration file; stop it and start it again',
-  })
+  throw refused(detail, 'it cannot be restarted with one configuration file; stop it and start it again')
 }
 
 const nodeOf = ({node}: Restart) => node
