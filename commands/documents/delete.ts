@@ -1,6 +1,6 @@
 import {counted} from '../../src/admin/messages/message.js'
 import {proposal} from '../../src/admin/session/changes/proposal.js'
-import {deleteByFilter, deleteByIds} from '../../src/admin/topics/documents/delete-documents.js'
+import {deleteByFilter, deleteByIds} from '../../src/admin/topics/documents/change-documents.js'
 import {countDocuments, getDocuments} from '../../src/admin/topics/documents/read-documents.js'
 import {DocumentsCommand, filterFlag, refuseFlags, spaceArg} from '../../src/cli/command/documents-command.js'
 import {type Result, shown} from '../../src/cli/output/view.js'

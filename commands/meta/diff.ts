@@ -1,7 +1,7 @@
 import type {Plan} from '../../src/admin/plan/plan.js'
 import type {PointInTime} from '../../src/admin/topics/meta/point-in-time.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
-import {jsonText} from '../../src/cli/output/json-text.js'
+import {jsonText} from '../../src/cli/output/output.js'
 import {type Result, shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {string as text} from '../../src/cli/parameters/flags.js'

@@ -1,4 +1,4 @@
-import {type LimitRow, spaceLimits} from '../../src/admin/topics/entities/space-limits.js'
+import {type LimitRow, spaceLimits} from '../../src/admin/topics/entities/space-row.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {type Result, shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'

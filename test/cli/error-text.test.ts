@@ -1,6 +1,6 @@
 /** Errors as people read them. */
 import {expect, test} from 'vitest'
-import {errorText} from '../../src/cli/output/error-text.js'
+import {errorText} from '../../src/cli/output/failure.js'
 import {englishWords} from '../../src/cli/words.js'
 import {sentence, type Text} from '../../src/entity/sentence.js'
 import {chineseWords} from '../harness/chinese-words.js'

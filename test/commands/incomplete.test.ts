@@ -5,7 +5,7 @@ import type {AddressInfo} from 'node:net'
 import {join} from 'node:path'
 import {expect, onTestFinished, test} from 'vitest'
 import {MasterCalls} from '../../src/admin/session/master-calls.js'
-import {deleteByFilter} from '../../src/admin/topics/documents/delete-documents.js'
+import {deleteByFilter} from '../../src/admin/topics/documents/change-documents.js'
 import {startEmbedded} from '../harness/embedded-store.js'
 import {home, runJson} from '../harness/run-cli.js'
 

@@ -22,10 +22,9 @@ import type {MetaContent} from '../../meta/reading.js'
 import type {MetaStore} from '../../meta/store.js'
 import type {RpcClient} from '../../rpc/client.js'
 import {readConfig} from './config/read-config.js'
-import {contentBytes} from './content-bytes.js'
 import type {Target} from './contexts/target.js'
 import type {HttpTls} from './http-call.js'
-import {inUtf8, readBytes, readPassword} from './text-file.js'
+import {contentBytes, inUtf8, readBytes, readPassword} from './text-file.js'
 
 export interface Secrets {
   readonly VEARCH_PASSWORD?: string | undefined

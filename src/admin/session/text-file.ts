@@ -4,6 +4,7 @@ import type {EncodingError} from '../../entity/text.js'
 import {decodeFileText, likelyEncoding, type TextTraits, utf16Of} from '../../entity/text-encoding.js'
 import type {Disk} from '../../env/disk.js'
 import {CodedError} from '../../errors/coded-error.js'
+import type {Target} from './contexts/target.js'
 
 /** Errors: NOT_FOUND; USAGE if the file is neither in UTF-8 nor in UTF-16. */
 export async function readText(disk: Disk, path: string, traits?: TextTraits): Promise<string> {
@@ -51,4 +52,37 @@ export async function requireNewFile(disk: Pick<Disk, 'exists'>, path: string): 
   throw new CodedError('GUARD_FAILED', sentence`file ${path} already exists`, {
     hint: sentence`choose another name; existing files are never overwritten`,
   })
+}
+
+/**
+ * Reads a metadata file and decrypts it if it is encrypted, with the passphrase file that the target names.
+ * Errors: NOT_FOUND, AUTHENTICATION_FAILED, DATA_CORRUPT; each names the file.
+ */
+export async function contentBytes(
+  disk: Disk,
+  path: string,
+  {passphraseFile}: Pick<Target, 'passphraseFile'>,
+): Promise<Uint8Array> {
+  const bytes = await readBytes(disk, path)
+  const {isSealed, unsealed} = await import('../../meta/offline/sealed-file.js')
+  if (!isSealed(bytes)) return bytes
+  if (passphraseFile === null) {
+    throw new CodedError('AUTHENTICATION_FAILED', `${path} is encrypted`, {
+      hint: sentence`pass the passphrase with --passphrase-file`,
+    })
+  }
+  try {
+    return unsealed(bytes, await passphraseIn(disk, passphraseFile))
+  } catch (thrown) {
+    if (!(thrown instanceof CodedError)) throw thrown
+    const hint = thrown.errorName === 'AUTHENTICATION_FAILED' ? {hint: `check the passphrase in ${passphraseFile}`} : {}
+    throw new CodedError(thrown.errorName, `${path}: ${thrown.detail}`, {cause: thrown, ...hint})
+  }
+}
+
+/** Returns the text of the file without its final newline. Errors: NOT_FOUND; USAGE if the passphrase is empty. */
+export async function passphraseIn(disk: Disk, path: string): Promise<string> {
+  const passphrase = (await readText(disk, path, {isSecret: true})).replace(/\r?\n$/, '')
+  if (passphrase !== '') return passphrase
+  throw new CodedError('USAGE', `the passphrase file ${path} is empty`)
 }

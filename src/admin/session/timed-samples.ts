@@ -5,9 +5,9 @@ import {sentence} from '../../entity/sentence.js'
 import type {Env} from '../../env/env.js'
 import {CodedError} from '../../errors/coded-error.js'
 import {lastSampledState, type Sample, type SampledState} from '../../meta/offline/samples.js'
-import {contentBytes} from './content-bytes.js'
 import type {Target} from './contexts/target.js'
 import {objectOrNull} from './loose-json.js'
+import {contentBytes} from './text-file.js'
 import {requireTime} from './time-word.js'
 
 export interface TimedSamples<S extends Sample = Sample> {

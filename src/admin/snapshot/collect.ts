@@ -34,8 +34,7 @@ import {
   unanswered,
 } from './answer.js'
 import {type AskOptions, each, within} from './asking.js'
-import {type ClusterSnapshot, clusterSnapshot, hasNodeReports} from './cluster-snapshot.js'
-import {knownRouters} from './known-routers.js'
+import {type ClusterSnapshot, clusterSnapshot, hasNodeReports, knownRouters} from './cluster-snapshot.js'
 import {type MasterSource, masterReport, serversOfMaster} from './master-answers.js'
 import {withAnswers} from './overtaken-records.js'
 import type {CertificateReader, DiskReport, NodeReport, PresentedCertificate, RouterReport} from './reports.js'

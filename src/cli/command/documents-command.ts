@@ -9,7 +9,7 @@ import type {PresentOptions} from '../output/present.js'
 import type {Result} from '../output/view.js'
 import {string as arg} from '../parameters/args.js'
 import {boolean, string} from '../parameters/flags.js'
-import type {Parameters} from '../parameters/parameters.js'
+import type {Parameters} from '../parameters/usual-line.js'
 import {documentView} from '../views/documents-view.js'
 import {BaseCommand} from './base-command.js'
 

@@ -1,7 +1,7 @@
 import type {ProposedStep} from '../../admin/session/changes/proposal.js'
 import type {MasterRequest, RequestRow} from '../../admin/topics/entities/master-request.js'
 import {fieldColumns, type Result, shown, type View} from '../output/view.js'
-import type {Parameters} from '../parameters/parameters.js'
+import type {Parameters} from '../parameters/usual-line.js'
 import {BaseCommand} from './base-command.js'
 
 /** A command whose change is made by a master. */

@@ -2,8 +2,7 @@
 import type {Proposal} from '../../admin/session/changes/proposal.js'
 import {sentence} from '../../entity/sentence.js'
 import {CodedError} from '../../errors/coded-error.js'
-import {jsonText} from '../output/json-text.js'
-import {isInteractive, notify} from '../output/output.js'
+import {isInteractive, jsonText, notify} from '../output/output.js'
 import type {Words} from '../words.js'
 
 export interface Approval {

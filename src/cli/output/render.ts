@@ -5,7 +5,7 @@
 
 import {guarded} from '../../formats/formula-guard.js'
 import type {OutputFormat} from '../flags/global-flags.js'
-import {jsonText} from './json-text.js'
+import {jsonText} from './output.js'
 import {columnNamed, type NamedColumn} from './row-fields.js'
 import type {TableOptions} from './table.js'
 import type {View} from './view.js'

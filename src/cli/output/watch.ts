@@ -3,10 +3,8 @@
  * removed. After the first success, an error does not end the repetition: it is reported, and the command is tried again.
  */
 import type {Env} from '../../env/env.js'
-import {errorText} from './error-text.js'
-import {failureOf} from './failure.js'
-import {jsonText} from './json-text.js'
-import {notify, write} from './output.js'
+import {errorText, failureOf} from './failure.js'
+import {jsonText, notify, write} from './output.js'
 import {chosenRows, type PresentOptions, present} from './present.js'
 import type {Result} from './view.js'
 

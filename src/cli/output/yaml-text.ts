@@ -1,4 +1,4 @@
-import {jsonText} from './json-text.js'
+import {jsonText} from './output.js'
 
 /**
  * Formats data as YAML in block style. A text that YAML would read as something else is quoted as in JSON, which is valid YAML.

@@ -4,8 +4,7 @@
  * The command line library defines what a line means and reports its mistakes. Loading it takes longer than everything else that
  * most commands do, so lines of the usual form are parsed without it (`usual-line.ts`). A random test compares the two parsers.
  */
-import type {Parameters, Parsed} from './parameters.js'
-import {usualLine} from './usual-line.js'
+import {type Parameters, type Parsed, usualLine} from './usual-line.js'
 
 /** `id` is that of the command, for the hint of an error. Errors: USAGE. */
 export async function parse(argv: readonly string[], parameters: Parameters, id = ''): Promise<Parsed> {

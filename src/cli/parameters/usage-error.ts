@@ -5,8 +5,7 @@
 import {nearestName} from '../../config/nearest.js'
 import {sentence, type Text} from '../../entity/sentence.js'
 import {CodedError} from '../../errors/coded-error.js'
-import type {Parameters} from './parameters.js'
-import {isFlag, lineOf} from './usual-line.js'
+import {isFlag, lineOf, type Parameters} from './usual-line.js'
 
 /** The properties that some of the library's errors have. */
 interface LibraryError extends Error {

@@ -2,8 +2,7 @@
  * Parses lines of the usual form: `--name value`, `--name=value`, `-n value`, `-nvalue`, switches and words. Any other line, and
  * every line with a mistake, is left to the command line library.
  */
-import type {BooleanFlag, OptionFlag} from '@oclif/core/interfaces'
-import type {Parameters, Parsed} from './parameters.js'
+import type {ArgInput, BooleanFlag, FlagInput, OptionFlag} from '@oclif/core/interfaces'
 
 type Flag = BooleanFlag<unknown> | OptionFlag<unknown>
 type Environment = Readonly<Record<string, string | undefined>>
@@ -174,4 +173,21 @@ function readValue(text: string, declared: Declared): Promise<unknown> {
 
 function usual(isUsual: boolean): asserts isUsual {
   if (!isUsual) throw new Error('unusual line')
+}
+
+/** The parameters that a command declares. */
+export interface Parameters {
+  readonly flags: FlagInput
+  readonly args: ArgInput
+  /** Whether the command refuses more words than it has arguments. */
+  readonly strict: boolean
+}
+
+export interface Parsed {
+  readonly flags: Readonly<Record<string, unknown>>
+  readonly args: Readonly<Record<string, unknown>>
+  /** All words that are not flags. */
+  readonly words: readonly unknown[]
+  /** Names of the flags on the command line. */
+  readonly typed: ReadonlySet<string>
 }

@@ -8,7 +8,7 @@ import {join} from 'node:path'
 import type {Clock} from '../../env/clock.js'
 import type {Disk} from '../../env/disk.js'
 import {appendPrivately, writePrivately} from '../../env/files/private-file.js'
-import {jsonText} from '../output/json-text.js'
+import {jsonText} from '../output/output.js'
 
 /** Number of lines available with the arrow keys. */
 export const historyLinesMax = 1_000

@@ -1,6 +1,6 @@
 import type {Listing} from '../../admin/session/listing.js'
 import {isObject} from '../../entity/json.js'
-import {jsonText} from '../output/json-text.js'
+import {jsonText} from '../output/output.js'
 import {type Result, shown, type View} from '../output/view.js'
 
 /** A result from values that did not come from a command. Objects get a column for each field. */

@@ -3,8 +3,7 @@ import type {AliasRow, RoleRow, UserRow} from '../../admin/topics/entities/accou
 import type {CreationRow} from '../../admin/topics/entities/creation-check.js'
 import type {DbRow} from '../../admin/topics/entities/db-row.js'
 import type {SpaceHealthRow} from '../../admin/topics/entities/space-health.js'
-import type {LimitRow} from '../../admin/topics/entities/space-limits.js'
-import type {FieldRow, SpaceRow} from '../../admin/topics/entities/space-row.js'
+import type {FieldRow, LimitRow, SpaceRow} from '../../admin/topics/entities/space-row.js'
 import {fieldColumns, tonedColumn, type View, viewOf, wideColumns} from '../output/view.js'
 
 const revision = {get: ({modRevision}: {readonly modRevision: number | null}) => modRevision, wide: true}

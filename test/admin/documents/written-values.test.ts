@@ -1,8 +1,8 @@
 /** Numbers and dates as people write them, and what a file has to say about them. */
 import {describe, expect, test} from 'vitest'
-import {CellFault} from '../../../src/admin/topics/documents/cell-fault.js'
 import {cellReader, idOfCell} from '../../../src/admin/topics/documents/cell-value.js'
 import {conventionsOf, type WrittenCell} from '../../../src/admin/topics/documents/conventions.js'
+import {CellFault} from '../../../src/admin/topics/documents/document-schema.js'
 import {writtenDate} from '../../../src/admin/topics/documents/written-date.js'
 import {writtenNumber} from '../../../src/admin/topics/documents/written-number.js'
 import {FieldType} from '../../../src/entity/field.js'

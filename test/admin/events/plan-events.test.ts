@@ -1,7 +1,7 @@
 import {expect, test} from 'vitest'
 import {planDrain} from '../../../src/admin/plan/node-plans.js'
 import {PlanJournal} from '../../../src/admin/plan/plan-journal.js'
-import {planEvents} from '../../../src/admin/topics/events/plan-events.js'
+import {planEvents} from '../../../src/admin/topics/events/events.js'
 import {nodeId} from '../../../src/entity/ids.js'
 import {SeededRandom} from '../../harness/random.js'
 import {SimDisk} from '../../harness/sim-disk.js'

@@ -7,7 +7,7 @@ import {partitionHealth} from '../../../src/admin/snapshot/states/partition-heal
 import {diskLines} from '../../../src/admin/topics/partitions/disk-usage.js'
 import {chosenPartitions} from '../../../src/admin/topics/partitions/list-sources.js'
 import {locate} from '../../../src/admin/topics/partitions/location.js'
-import type {PartitionFilter} from '../../../src/admin/topics/partitions/partition-filter.js'
+import type {PartitionFilter} from '../../../src/admin/topics/partitions/partition-row.js'
 import {replicaLines} from '../../../src/admin/topics/partitions/replica-line.js'
 import {verificationListing, verificationOf} from '../../../src/admin/topics/partitions/verification.js'
 import {dbId, nodeId, partitionId, spaceId} from '../../../src/entity/ids.js'

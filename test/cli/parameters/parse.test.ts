@@ -16,9 +16,8 @@ import RoleCreate from '../../../commands/role/create.js'
 import {globalFlags} from '../../../src/cli/flags/global-flags.js'
 import {string as arg} from '../../../src/cli/parameters/args.js'
 import {boolean, string} from '../../../src/cli/parameters/flags.js'
-import type {Parameters, Parsed} from '../../../src/cli/parameters/parameters.js'
 import {parse, parseWithLibrary} from '../../../src/cli/parameters/parse.js'
-import {usualLine} from '../../../src/cli/parameters/usual-line.js'
+import {type Parameters, type Parsed, usualLine} from '../../../src/cli/parameters/usual-line.js'
 import {property} from '../../harness/property.js'
 
 const commands = {

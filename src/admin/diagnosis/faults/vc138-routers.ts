@@ -1,6 +1,6 @@
 import {texts} from '../../messages/message.js'
 import {isThere} from '../../snapshot/answer.js'
-import {machineOfRouter} from '../../snapshot/known-routers.js'
+import {machineOfRouter} from '../../snapshot/cluster-snapshot.js'
 import {lacksRouters, routerFaults} from '../../snapshot/states/conditions.js'
 import {degradation, doctorCheck, evidence, keyEvidence, ofCluster, ofRouter, outage} from '../finding.js'
 import {nextForSilentProcess, usualStart} from '../remedies/start-commands.js'

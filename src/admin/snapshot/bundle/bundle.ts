@@ -15,17 +15,16 @@ import {backupLines, keyValuesIn, readMetaBackup} from '../../../meta/offline/me
 import {lastSampledState} from '../../../meta/offline/samples.js'
 import {ContentReading} from '../../../meta/reading.js'
 import type {KeyValue} from '../../../meta/store.js'
-import {contentBytes} from '../../session/content-bytes.js'
 import type {Target} from '../../session/contexts/target.js'
 import {metadataOf} from '../../session/records/metadata-reader.js'
 import type {Session} from '../../session/session.js'
+import {contentBytes} from '../../session/text-file.js'
 import {bundleLine, sampledStateAt} from '../../session/timed-samples.js'
 import {unanswered} from '../answer.js'
 import {type ClusterSnapshot, clusterSnapshot} from '../cluster-snapshot.js'
 import {answerOf, type Bundled, type BundledLogs, bundled} from './bundled.js'
-import type {Captured} from './captured.js'
 import type {Redaction} from './redaction.js'
-import {bundledIn} from './snapshot-parts.js'
+import {bundledIn, type Captured} from './snapshot-parts.js'
 
 /** All records are those at the revision of the snapshot. */
 export async function* bundleLines(

@@ -2,11 +2,14 @@
  * Splits a cluster snapshot into parts that change independently, as a capture stores them, and restores a bundle's
  * fields from them.
  */
+
 import type {NodeId} from '../../../entity/ids.js'
 import type {PartitionInfo, ServerStats} from '../../../entity/report.js'
 import {backupRecord} from '../../../meta/offline/meta-backup.js'
-import type {Parts, SampledState} from '../../../meta/offline/samples.js'
+import type {Difference, Parts, Sample, SampledState} from '../../../meta/offline/samples.js'
 import type {KeyValue} from '../../../meta/store.js'
+import type {TimedSamples} from '../../session/timed-samples.js'
+import type {ClusterEvent} from '../cluster-event.js'
 import type {ClusterSnapshot} from '../cluster-snapshot.js'
 import type {NodeReport} from '../reports.js'
 import {type Bundled, bundled, type StoredAnswer} from './bundled.js'
@@ -54,3 +57,21 @@ export function bundledIn({sample, parts}: SampledState): Bundled {
   nodes.sort(([a], [b]) => a - b)
   return {takenAtMs: Date.parse(sample.at), store, masters, settings, leases, failedNodes, routers, nodes, certificates}
 }
+
+export interface CapturedSample extends Sample {
+  /** Why taking the sample failed, or null. */
+  readonly failed: string | null
+  /** The events since the previous sample. */
+  readonly events: readonly ClusterEvent[]
+}
+
+/** The fields that a bundle made by a capture has in addition to those of any bundle. */
+export interface Captured extends TimedSamples<CapturedSample> {
+  readonly startedAt: string
+  readonly ended: CaptureEnd
+}
+
+/** `cut off`: the process was killed, and the bundle was made afterwards from its samples. */
+export type CaptureEnd = 'stopped' | 'time' | 'size' | 'cut off'
+
+export const nothingChanged: Difference = {put: {}, gone: []}

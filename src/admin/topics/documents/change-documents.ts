@@ -1,11 +1,17 @@
-/** Writes single documents through the routers. */
+/**
+ * Writes and deletes documents through the routers. A deletion takes as many requests as it needs, and its error says how many
+ * documents were deleted before it.
+ */
+
 import {isObject, ownField} from '../../../entity/json.js'
 import {sentence, type Text} from '../../../entity/sentence.js'
-import {CodedError} from '../../../errors/coded-error.js'
+import {CodedError, toCodedError} from '../../../errors/coded-error.js'
 import type {Listing} from '../../session/listing.js'
 import {objectsAmong} from '../../session/loose-json.js'
 import type {MasterCalls} from '../../session/master-calls.js'
+import type {SpaceName} from '../entities/space-row.js'
 import {type DocumentSchema, documentKey} from './document-schema.js'
+import {idsAtOnce} from './read-documents.js'
 
 export interface WrittenDocument {
   readonly id: string
@@ -44,4 +50,40 @@ export async function upsertDocuments(
   const failed = rows.filter(({error}) => error !== null).length
   const warnings: Text[] = failed === 0 ? [] : [sentence`${failed} of ${rows.length} documents were not written`]
   return {rows, source: null, warnings}
+}
+
+/** One request deletes so many documents in each partition at most. */
+const deletedAtOnce = 5_000
+
+/** Returns how many documents were deleted. */
+export async function deleteByIds(calls: MasterCalls, space: SpaceName, ids: readonly string[]): Promise<number> {
+  let deleted = 0
+  for (let at = 0; at < ids.length; at += idsAtOnce) {
+    deleted += await deleteSome(calls, space, {document_ids: ids.slice(at, at + idsAtOnce)}, deleted)
+  }
+  return deleted
+}
+
+/** Repeats the request until nothing matches any more. */
+export async function deleteByFilter(calls: MasterCalls, space: SpaceName, filters: unknown): Promise<number> {
+  for (let deleted = 0; ; ) {
+    const total = await deleteSome(calls, space, {filters, limit: deletedAtOnce}, deleted)
+    if (total === 0) return deleted
+    deleted += total
+  }
+}
+
+async function deleteSome(calls: MasterCalls, {db, space}: SpaceName, which: object, before: number): Promise<number> {
+  try {
+    const {data} = await calls.call('POST', '/document/delete', {db_name: db, space_name: space, ...which})
+    return isObject(data) ? Number(data.total ?? 0) : 0
+  } catch (thrown) {
+    const {errorName, said, outcome} = toCodedError(thrown)
+    if (before === 0 && outcome === 'rejected') throw thrown
+    throw new CodedError(errorName, sentence`stopped after at least ${before} documents were deleted: ${said.detail}`, {
+      outcome: 'unknown',
+      hint: sentence`to delete the rest, run the command again`,
+      cause: thrown,
+    })
+  }
 }

@@ -2,7 +2,7 @@ import {parseTimestamp} from '../../../entity/date.js'
 import {type FieldSpec, FieldType, fieldTypeOf} from '../../../entity/field.js'
 import {readDate} from '../../../entity/field-number.js'
 import {isObject} from '../../../entity/json.js'
-import {sentence} from '../../../entity/sentence.js'
+import {sentence, type Text} from '../../../entity/sentence.js'
 import {shellWord} from '../../../entity/shell-word.js'
 import {CodedError} from '../../../errors/coded-error.js'
 import {objectsAmong} from '../../session/loose-json.js'
@@ -99,5 +99,12 @@ export function documentKey({ranges}: DocumentSchema, id: string, date: unknown)
   } catch {
     // The router refuses such a document.
     return id
+  }
+}
+
+/** Why a cell cannot be the value of its field. */
+export class CellFault extends Error {
+  constructor(readonly reason: Text) {
+    super(String(reason))
   }
 }

@@ -5,7 +5,7 @@
 import {base64OfFloats, floatsOfBase64} from '../../../entity/base64-vector.js'
 import {shortest} from '../../../entity/field-number.js'
 import {sentence} from '../../../entity/sentence.js'
-import {CellFault} from './cell-fault.js'
+import {CellFault} from './document-schema.js'
 
 /** Throws a CellFault unless the vector has its dimension and only finite numbers. */
 export type VectorWriter = (vector: ArrayLike<unknown>, dimension: number) => string

@@ -11,10 +11,9 @@ import {CodedError} from '../../../errors/coded-error.js'
 import {backupLines} from '../../../meta/offline/meta-backup.js'
 import {type MetaReading, sourceOf} from '../../../meta/reading.js'
 import {noMetadata} from '../../session/absent-cluster.js'
-import {passphraseIn} from '../../session/content-bytes.js'
 import type {Listing} from '../../session/listing.js'
 import type {Session} from '../../session/session.js'
-import {requireNewFile} from '../../session/text-file.js'
+import {passphraseIn, requireNewFile} from '../../session/text-file.js'
 import {collectSnapshot} from '../../snapshot/collect-snapshot.js'
 
 export interface BackupRow {

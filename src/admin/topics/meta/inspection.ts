@@ -2,11 +2,10 @@
 import {createHash} from 'node:crypto'
 import {Keys} from '../../../meta/keys.js'
 import type {MetaContent} from '../../../meta/reading.js'
-import {contentBytes} from '../../session/content-bytes.js'
 import type {Listing} from '../../session/listing.js'
 import {valueFault} from '../../session/records/metadata-reader.js'
 import type {Session} from '../../session/session.js'
-import {readBytes} from '../../session/text-file.js'
+import {contentBytes, readBytes} from '../../session/text-file.js'
 
 export interface InspectedCluster {
   readonly format: 'etcd snapshot' | 'backup'

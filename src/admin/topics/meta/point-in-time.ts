@@ -9,10 +9,10 @@ import {CodedError} from '../../../errors/coded-error.js'
 import {Keys} from '../../../meta/keys.js'
 import {ContentReading, type MetaReading} from '../../../meta/reading.js'
 import {Connections} from '../../session/connections.js'
-import {contentBytes} from '../../session/content-bytes.js'
 import type {Contexts} from '../../session/contexts/contexts.js'
 import {chooseTarget} from '../../session/contexts/target.js'
 import {Session} from '../../session/session.js'
+import {contentBytes} from '../../session/text-file.js'
 
 export interface PointInTime {
   readonly reading: MetaReading

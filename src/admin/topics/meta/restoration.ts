@@ -16,11 +16,11 @@ import type {MetaContent, MetaReading} from '../../../meta/reading.js'
 import {lastIdIn} from '../../../meta/sequence.js'
 import type {KeyValue} from '../../../meta/store.js'
 import type {Change, GuardedWriter} from '../../session/changes/guarded-writer.js'
-import {contentBytes} from '../../session/content-bytes.js'
 import type {Listing} from '../../session/listing.js'
 import {asWritten} from '../../session/records/metadata-reader.js'
 import {kindOf, livesByLease, type MetaKind} from '../../session/records/record-kinds.js'
 import type {Session} from '../../session/session.js'
+import {contentBytes} from '../../session/text-file.js'
 import {applyChange, type ChangedKey, keysMax, type PreparedChange, preparedChange} from './record-change.js'
 
 export interface RestoreOptions {

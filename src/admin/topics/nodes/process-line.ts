@@ -2,8 +2,7 @@
 
 import type {StoredRecord} from '../../session/records/metadata.js'
 import type {Answer} from '../../snapshot/answer.js'
-import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
-import {knownRouters} from '../../snapshot/known-routers.js'
+import {type ClusterSnapshot, knownRouters} from '../../snapshot/cluster-snapshot.js'
 import type {AskedState} from '../../snapshot/states/node-state.js'
 import {withoutScheme} from '../../snapshot/states/registered-master.js'
 import {hostPort} from './node-line.js'

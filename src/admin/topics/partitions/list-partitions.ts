@@ -3,8 +3,7 @@ import {type MetaReading, sourceOf} from '../../../meta/reading.js'
 import type {Listing} from '../../session/listing.js'
 import {brokenWarnings, recordsUnder} from '../../session/records/records.js'
 import {type ClusterSnapshot, recordsAlone} from '../../snapshot/cluster-snapshot.js'
-import {matchesPartitionFilter, type PartitionFilter} from './partition-filter.js'
-import {type PartitionRow, partitionRow} from './partition-row.js'
+import {matchesPartitionFilter, type PartitionFilter, type PartitionRow, partitionRow} from './partition-row.js'
 
 /** Asks no server, so `ok` means only that the records are consistent. */
 export async function listPartitions(meta: MetaReading, filter: PartitionFilter = {}): Promise<Listing<PartitionRow>> {

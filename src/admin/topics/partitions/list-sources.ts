@@ -8,7 +8,7 @@ import {type ClusterSnapshot, dbNameOf, originOf, unreachableWarnings} from '../
 import {collectSnapshot} from '../../snapshot/collect-snapshot.js'
 import {leaderOf, type ObservedPartition} from '../../snapshot/observed-partition.js'
 import {partitionHealth} from '../../snapshot/states/partition-health.js'
-import {matchesPartitionFilter, type PartitionFilter} from './partition-filter.js'
+import {matchesPartitionFilter, type PartitionFilter} from './partition-row.js'
 import {type ReplicaLine, replicaLines} from './replica-line.js'
 
 export async function listSources(session: Session, filter: PartitionFilter): Promise<Listing<ReplicaLine>> {

@@ -9,8 +9,7 @@ import {type ClusterSnapshot, dbNameOf, originOf, unreachableWarnings} from '../
 import {collectSnapshot} from '../../snapshot/collect-snapshot.js'
 import {docsOf, intendedReplicas, type ObservedPartition, sizeOf} from '../../snapshot/observed-partition.js'
 import {lags, partitionHealth, presentLeader} from '../../snapshot/states/partition-health.js'
-import {matchesPartitionFilter, type PartitionFilter} from './partition-filter.js'
-import type {PartitionRow} from './partition-row.js'
+import {matchesPartitionFilter, type PartitionFilter, type PartitionRow} from './partition-row.js'
 
 export interface PartitionLine
   extends Pick<PartitionRow, 'id' | 'db' | 'space' | 'slots' | 'leader' | 'replicas' | 'state'> {

@@ -1,4 +1,5 @@
-/** One row of `partitions list`. Pure. */
+/** One row of `partitions list`, and the filter of rows. Pure. */
+
 import type {DbId, NodeId, PartitionId, SpaceId} from '../../../entity/ids.js'
 import {slotsIn} from '../../../entity/partition-change.js'
 import {messageText} from '../../messages/message.js'
@@ -51,4 +52,31 @@ function isoTime(nanoseconds: bigint | number | undefined): string | null {
   if (nanoseconds === undefined) return null
   const time = new Date(Number(nanoseconds) / 1e6)
   return Number.isNaN(time.getTime()) ? null : time.toISOString()
+}
+
+export interface PartitionFilter {
+  /** Only partitions with a replica on this node. */
+  readonly nodeId?: NodeId | undefined
+  readonly db?: string | undefined
+  /** `space`, or `db/space`. */
+  readonly space?: string | undefined
+  readonly state?: PartitionState | undefined
+  /** Only partitions in which the node has this role. */
+  readonly role?: 'leader' | 'follower' | undefined
+  readonly unhealthy?: boolean | undefined
+}
+
+export function matchesPartitionFilter(
+  {db, space, leader, replicas, state}: Pick<PartitionRow, 'db' | 'space' | 'leader' | 'replicas' | 'state'>,
+  filter: PartitionFilter,
+): boolean {
+  const {nodeId, role} = filter
+  return (
+    (nodeId === undefined || replicas.includes(nodeId)) &&
+    (role === undefined || (leader === nodeId) === (role === 'leader')) &&
+    (filter.db === undefined || db === filter.db) &&
+    (filter.space === undefined || space === filter.space || `${db}/${space}` === filter.space) &&
+    (filter.state === undefined || state === filter.state) &&
+    (filter.unhealthy !== true || state !== 'ok')
+  )
 }

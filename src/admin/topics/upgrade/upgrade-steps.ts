@@ -4,8 +4,7 @@
  */
 
 import {partitionsLostWithout} from '../../diagnosis/remedies/stop-objections.js'
-import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
-import {machineOfRouter} from '../../snapshot/known-routers.js'
+import {type ClusterSnapshot, machineOfRouter} from '../../snapshot/cluster-snapshot.js'
 import {leadersByNode} from '../../snapshot/replica-facts.js'
 import type {ServerConversion} from './conversion-needs.js'
 import type {ServerProcess} from './format-changes.js'

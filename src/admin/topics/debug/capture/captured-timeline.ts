@@ -7,8 +7,7 @@ import {type HealthWord, healthOf} from '../../../diagnosis/health/health.js'
 import type {Message} from '../../../messages/message.js'
 import type {Session} from '../../../session/session.js'
 import {bundleHeader, type Header, snapshotIn} from '../../../snapshot/bundle/bundle.js'
-import type {Captured} from '../../../snapshot/bundle/captured.js'
-import {bundledIn} from '../../../snapshot/bundle/snapshot-parts.js'
+import {bundledIn, type Captured} from '../../../snapshot/bundle/snapshot-parts.js'
 
 export interface CapturedSnapshot {
   readonly at: string

@@ -18,7 +18,7 @@ import {appendPrivately, writePrivately} from '../../../../env/files/private-fil
 import {holderOf} from '../../../../env/process/directory-lock.js'
 import {objectOrNull, wholeLines} from '../../../session/loose-json.js'
 import type {Session} from '../../../session/session.js'
-import type {CapturedSample, CaptureEnd} from '../../../snapshot/bundle/captured.js'
+import type {CapturedSample, CaptureEnd} from '../../../snapshot/bundle/snapshot-parts.js'
 
 export interface CaptureRequest {
   readonly id: string

@@ -11,8 +11,7 @@ import {backupLines, keyValuesIn} from '../../../../meta/offline/meta-backup.js'
 import {lastSampledState} from '../../../../meta/offline/samples.js'
 import {ContentReading} from '../../../../meta/reading.js'
 import type {Session} from '../../../session/session.js'
-import type {Captured, CaptureEnd} from '../../../snapshot/bundle/captured.js'
-import {bundledIn} from '../../../snapshot/bundle/snapshot-parts.js'
+import {bundledIn, type Captured, type CaptureEnd} from '../../../snapshot/bundle/snapshot-parts.js'
 import {
   type Capture,
   type CaptureRow,
