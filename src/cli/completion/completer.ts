@@ -45,7 +45,8 @@ function withGlobalFlags(commands: readonly ManifestCommand[]): ManifestCommand 
   const flags = commands
     .flatMap(({flags}) => Object.entries(flags))
     .filter(([, {helpGroup}]) => helpGroup !== undefined)
-  return {id: '', flags: Object.fromEntries(flags), args: {}}
+  const ofAll = [...new Map(flags)].filter(([name]) => commands.every((command) => name in command.flags))
+  return {id: '', flags: Object.fromEntries(ofAll), args: {}}
 }
 
 /** Moves flags from before the command to behind its words, but keeps them before the word that is being typed. */
