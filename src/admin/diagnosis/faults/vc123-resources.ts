@@ -45,8 +45,8 @@ export const vc123 = doctorCheck({
   isInHealth: true,
   restsOnAnswers: true,
   *check(snapshot) {
-    const refusing = refusingServers(snapshot)
     const uses = fullResources(snapshot)
+    const refusing = uses.length === 0 ? new Set() : refusingServers(snapshot)
     for (const use of uses) {
       const {node, resource, share, limit, isOver, usedBytes, totalBytes} = use
       const isRefusing = isOver && refusing.has(node)

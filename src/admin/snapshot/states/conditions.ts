@@ -40,10 +40,11 @@ export function routerFaults({routers}: Pick<ClusterSnapshot, 'routers'>): Route
  * server, as with a snapshot file, nothing is known of routers either; nor of new ones while the records are old.
  */
 export function lacksRouters(snapshot: ClusterSnapshot): boolean {
-  const isServingAny = [...snapshot.partitions.values()].some(isServing)
   const dead = routerFaults(snapshot).filter(({isCertain}) => isCertain)
   const isAnswered = hasNodeReports(snapshot) || snapshot.masters.some(({answered}) => answered)
-  return isServingAny && isAnswered && dead.length === snapshot.routers.size && !areRecordsOld(snapshot)
+  if (!isAnswered || dead.length < snapshot.routers.size || areRecordsOld(snapshot)) return false
+  for (const observed of snapshot.partitions.values()) if (isServing(observed)) return true
+  return false
 }
 
 /** Whether no router has answered, and one of them may only be busy. Nobody knows then whether clients are served. */
