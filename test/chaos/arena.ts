@@ -5,7 +5,7 @@ import type {ChaosCluster, ChaosNode} from './cluster.js'
 import type {Daemon} from './daemon.js'
 import {spacePath} from './space.js'
 
-/** The faults that are counted. A fault that could not be applied counts as `void`, and one whose diagnosis was judged also as `held`. */
+/** The faults that are counted. A fault that could not be applied counts as `void`, and one that `diagnosis.ts` repeats also as `held`. */
 export const countedFaults = [
   ...['kills', 'stops', 'pauses', 'partitions', 'one-way', 'losses', 'disk-full', 'clock jumps'],
   ...['fsync EIO', 'torn tails', 'flipped bits', 'wipes', 'etcd faults', 'held', 'void'],

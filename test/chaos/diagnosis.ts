@@ -54,7 +54,7 @@ export async function judgeDiagnosis(
   }
 }
 
-/** A crash of a master is another kind than that of a server. */
+/** Crashes of a master, a router, one server and all servers count as four kinds. */
 function oneOfEachKind(drawn: readonly Fault[]): Fault[] {
   const lasting = drawn.filter(({kind}) => faultsOfProcesses.includes(kind) || otherLastingFaults.includes(kind))
   const kindOf = ({kind, target}: Fault) =>

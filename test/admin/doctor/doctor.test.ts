@@ -1,4 +1,4 @@
-/** The results of an diagnosis: order of findings, mutes, exit codes, and output formats for other programs. */
+/** The results of a diagnosis: order of findings, mutes, exit codes, and output formats for other programs. */
 import {describe, expect, test} from 'vitest'
 import {diagnose, diagnosisExit} from '../../../src/admin/diagnosis/diagnose.js'
 import {junitOf} from '../../../src/admin/diagnosis/doctor/junit.js'

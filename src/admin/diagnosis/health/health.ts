@@ -1,6 +1,6 @@
 /**
  * The health of a cluster: the diagnosis reduced to one word, with the share of partitions that can be written and read, and the reasons.
- * These are what did not answer, the effects of the findings, and the states of partitions and servers.
+ * The reasons name the sources that did not answer, the findings, and the partitions and servers that are not healthy.
  *
  * `CRITICAL` needs proof, namely a partition that certainly cannot be written or read, or whose last copy is lost when its
  * server stops. `UNKNOWN` means that no router, or no server that knows, has answered. It takes precedence over
