@@ -1,4 +1,4 @@
-import type {Cause} from '../../src/admin/diagnosis/why/cause.js'
+import type {Cause} from '../../src/admin/diagnosis/finding.js'
 import {whyKey} from '../../src/admin/diagnosis/why/why-key.js'
 import {collectSnapshot} from '../../src/admin/snapshot/collect-snapshot.js'
 import {wholeKey} from '../../src/admin/topics/meta/show-meta.js'

@@ -1,4 +1,4 @@
-import type {Cause} from '../../src/admin/diagnosis/why/cause.js'
+import type {Cause} from '../../src/admin/diagnosis/finding.js'
 import {whyNode} from '../../src/admin/diagnosis/why/why-node.js'
 import {collectSnapshot} from '../../src/admin/snapshot/collect-snapshot.js'
 import {whyProcess} from '../../src/admin/topics/nodes/process-card.js'

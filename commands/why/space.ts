@@ -1,4 +1,4 @@
-import type {Cause} from '../../src/admin/diagnosis/why/cause.js'
+import type {Cause} from '../../src/admin/diagnosis/finding.js'
 import {hasSpace, spaceToExplain, whyLostSpace, whySpace} from '../../src/admin/diagnosis/why/why-space.js'
 import {collectSnapshot} from '../../src/admin/snapshot/collect-snapshot.js'
 import {type SpaceHealthRow, spaceHealth} from '../../src/admin/topics/entities/space-health.js'

@@ -51,8 +51,8 @@ export const findingsChinese = {
   'space without a database': '空间没有所属的数据库',
   'Requests to the space are refused, and Vearch’s clean_task deletes a space whose database record is missing. Restore the database record: its id and name are in the two index keys or in a backup.':
     '对该空间的请求会被拒绝，Vearch 的 clean_task 会删除缺少数据库记录的空间。请恢复数据库记录：其编号和名称在两个索引键或备份中。',
-  'the database record {key} is missing; clean_task would delete the space with partitions {partitions}':
-    '缺少数据库记录 {key}；clean_task 会删除该空间及其分区 {partitions}',
+  'the database record {key} is missing, so requests are refused; clean_task would delete the space with partitions {partitions}':
+    '缺少数据库记录 {key}，请求会被拒绝；clean_task 会删除该空间及其分区 {partitions}',
   'keys of a database contradict each other': '数据库的键互相矛盾',
   'A database has three keys: name by id, id by name, and the database record. They are written together. If they differ, a write was interrupted or the keys were edited by hand. The database record is right.':
     '数据库有三个键：由编号查名称、由名称查编号，以及数据库记录。它们一起写入；不一致说明写入被中断，或被手工修改过。以数据库记录为准。',
@@ -89,8 +89,6 @@ export const findingsChinese = {
   'Vearch identifies servers by address when they register and when it recovers them. A server that returns at a new address may be refused while its old lease is valid, and a new server at an old address may be mistaken for the failed one. Use node ids instead of addresses in commands.':
     'Vearch 在注册和恢复时按地址识别服务器。换了地址的服务器在旧租约有效期内可能被拒绝，使用旧地址的新服务器可能被误认为故障的那台。在命令中请使用节点编号而不是地址。',
   'its address changed from {before} to {now}': '地址已从 {before} 变为 {now}',
-  'it failed at {ip}, where node {successor} is now; recovery by address would pick the wrong server':
-    '它在 {ip} 上故障，现在该地址上是节点 {successor}；按地址恢复会选错服务器',
   'id sequence is behind the ids in use': '编号序列落后于已使用的编号',
   'The next id of the sequence is already in use. A new partition could end up in the data directory of an old one. Raise the sequence; it can only be raised.':
     '序列的下一个编号已被使用。新分区可能会用到旧分区的数据目录。请调高序列；序列只能调高。',
@@ -367,8 +365,6 @@ export const findingsChinese = {
   'the certificate {name} expired at {at}: open connections work, but no new one can be made until its file is replaced':
     '证书 {name} 已于 {at} 过期：已建立的连接仍可使用，但在替换其文件之前无法建立新连接',
   'the certificate of node {node} has expired': '节点 {node} 的证书已过期',
-  'its process runs, but its certificate has expired, so no new connection to it can be made':
-    '其进程在运行，但证书已过期，因此无法与它建立新连接',
   'the metadata is older than the servers': '元数据比服务器上的数据旧',
   'Servers have documents in partitions that were created after the state that etcd has now. Stop the partition servers, restore newer records, and start them again. A machine on which commands ran before keeps a copy of the records, which the finding then names; otherwise use a newer backup. Try it with --simulate first, because spaces that the file lacks lose their records. Do not run clean_task before: it deletes these partitions.':
     '服务器上有些含文档的分区是在 etcd 当前状态之后创建的。请停止分区服务器，恢复较新的记录，再启动它们。之前运行过命令的机器会保留一份记录副本，此时检查结果会给出该文件；否则请使用较新的备份。请先用 --simulate 试运行，因为文件中没有的空间会失去其记录。在此之前不要运行 clean_task：它会删除这些分区。',
@@ -405,13 +401,15 @@ export const findingsChinese = {
     '服务器之间通过 ps.raft_heartbeat_port 发送心跳，通过 ps.raft_replicate_port 发送日志条目。这台服务器能响应命令，但列出的服务器连不上其中一个端口。如果多台服务器都连不上它，请检查它所在机器的防火墙规则；如果一台服务器连不上多台，请检查那一台。以这种方式被隔断的主副本会主动让位，前提是其他副本没有它也能选出主副本。',
   'node {node} has lost contact with it {count} times, first {first} ago and last {last} ago: its network flaps, or its process restarts or pauses':
     '节点 {node} 与它失去联系 {count} 次，最早在 {first} 前，最近在 {last} 前：它的网络不稳定，或进程反复重启、暂停',
+  'partition {id} has held at least {count} elections, first {first} ago and last {last} ago: its leadership was transferred, or its leaders lost contact or paused':
+    '分区 {id} 至少进行了 {count} 次选举，最早在 {first} 前，最近在 {last} 前：它的主副本被转移过，或者主副本曾失去联系、暂停',
   'its replica on node {node} has failed {count} times, first {first} ago and last {last} ago, and was opened again: {error}':
     '它在节点 {node} 上的副本已出错并重新打开 {count} 次，最早在 {first} 前，最近在 {last} 前：{error}',
   'a thread of its engine has crashed or hung {count} times, first {first} ago and last {last} ago':
     '它的引擎线程已崩溃或卡住 {count} 次，最早在 {first} 前，最近在 {last} 前',
   'fault that keeps coming back': '反复出现的故障',
-  'Each server remembers for 15 minutes when it lost contact with another one, when a replica failed and when a thread of the engine ended. These heal by themselves, so the cluster looks healthy in between; from the third time on they are reported. The log of the server has the cause of each. A restart clears what a server remembers.':
-    '每台服务器会把以下事件记住 15 分钟：与其他服务器失去联系、副本出错、引擎线程终止。这些故障会自行恢复，所以集群在间隙中看起来是健康的；从第三次起会被报告。每次的原因都在服务器的日志里。重启会清除服务器记住的事件。',
+  'Each server remembers for 15 minutes when it lost contact with another one, when a partition held an election, when a replica failed and when a thread of the engine ended. These heal by themselves, so the cluster looks healthy in between; from the third time on they are reported. The log of the server has the cause of each. A restart clears what a server remembers.':
+    '每台服务器会把以下事件记住 15 分钟：与其他服务器失去联系、分区进行选举、副本出错、引擎线程终止。这些故障会自行恢复，所以集群在间隙中看起来是健康的；从第三次起会被报告。每次的原因都在服务器的日志里。重启会清除服务器记住的事件。',
   'it takes {share} of the calls to the {count} partitions of {space}: {requests} in the last minute':
     '在 {space} 的 {count} 个分区中，它承担了 {share} 的调用：最近一分钟 {requests} 次',
   'partition that takes most of the load': '承担大部分负载的分区',

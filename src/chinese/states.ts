@@ -143,17 +143,16 @@ export const statesChinese = {
   'node {node} has its data: {docs} {docs|document|documents}': '节点 {node} 有它的数据：{docs} 个文档',
   'node {node} has a copy in quarantine, as of {since}: {docs} {docs|document|documents}':
     '节点 {node} 的隔离区中有一份副本，截至 {since}：{docs} 个文档',
-  'it has no documents, and its neighbours have {average} on average: if they were not deleted on purpose, restore a backup of the space or load them again':
-    '它没有文档，而相邻分区平均有 {average} 个：如果不是有意删除，请恢复该空间的备份，或重新导入',
+  'if its documents were not deleted on purpose, restore a backup of the space or load them again':
+    '如果它的文档不是有意删除的，请恢复该空间的备份或重新导入',
   'no server has another copy: restore a backup of the space, or accept the loss and let the partition begin without documents':
     '没有服务器有其他副本：请恢复该空间的备份，或接受丢失，让该分区从没有文档的状态开始',
   'its server was replaced, and no other one has a copy: if the old data directory still exists, start a server on it; otherwise restore a backup of the space, or accept the loss and let the partition begin without documents':
     '它的服务器已被替换，其他服务器也没有副本：如果旧数据目录仍在，请在其上启动服务器；否则请恢复该空间的备份，或接受丢失，让该分区从没有文档的状态开始',
-  'node {node} has a replica and does not serve it: {error}': '节点 {node} 有副本但不提供服务：{error}',
   'the state of partition {id} is unknown: etcd does not respond, and the servers disagree with its records as of {at}':
     '分区 {id} 的状态未知：etcd 无响应，而服务器的回答与截至 {at} 的记录不一致',
-  '{live} of {all} {all|replica|replicas} up; electing a leader needs {needed}':
-    '{all} 个副本中有 {live} 个在线；选出主副本需要 {needed} 个',
+  '{live} of {all} {all|replica|replicas} up; electing a leader needs {needed}[; not open on {closed|node|nodes} {closed}]':
+    '{all} 个副本中有 {live} 个在线；选出主副本需要 {needed} 个[；节点 {closed} 上的副本未打开]',
   'only if {dead|node|nodes} {dead} {dead|is|are} lost for good: a replica that is left can lead alone':
     '仅当节点 {dead} 已永久丢失时：可让剩余的副本单独担任主副本',
   'a server that starts waits for a master and for etcd, so bring these back first':
@@ -163,8 +162,8 @@ export const statesChinese = {
   'a majority is up but has no leader: the replicas cannot reach each other, or an election is running (term {term})':
     '多数副本在线，但没有主副本：副本之间无法通信，或正在选举（任期 {term}）',
   'node {node} is up': '节点 {node} 在线',
-  'node {node} runs, but {file} was deleted: what the node holds is lost when it stops, so it gets no new replicas':
-    '节点 {node} 在运行，但 {file} 已被删除：节点停止时，所保存的数据就会丢失，因此它不再接收新副本',
+  'node {node} runs, but files of its log were deleted, so it gets no new replicas':
+    '节点 {node} 在运行，但它的日志文件已被删除，因此不会获得新副本',
   'when it has no only copy of a partition any more, stop it and start a server on a new, empty directory: that gets a new id, and `vearchctl node replace {node} --to NEW` gives it the replicas':
     '不再持有任何分区的唯一副本后，停止它，并在新的空目录上启动一个服务器：后者会得到新的编号，再用 `vearchctl node replace {node} --to NEW` 把副本交给它',
   'node {node} has a valid lease; it was not asked': '节点 {node} 的租约有效；未向它查询',
@@ -183,14 +182,9 @@ export const statesChinese = {
     '节点 {node} 无响应：{detail}；etcd 也无响应，无法判断其租约是否有效',
   'node {node} had a valid lease at {at}; it was not asked': '节点 {node} 在 {at} 时租约有效；未向它查询',
   'the lease of node {node} expired, noticed at {at}': '节点 {node} 的租约已过期，于 {at} 发现',
-  'another server answers at the address of node {node}: {detail}': '节点 {node} 的地址由其他服务器应答：{detail}',
   'it listens at its ports for raft only: it is starting, and opens its partitions':
     '它只在 raft 端口上监听：正在启动并打开其分区',
   'nothing listens at its address: the process is not running': '其地址没有进程监听：进程没有运行',
-  'another program listens at its address, and its own process is not running: end that program or change ps.rpc_port, then start the server':
-    '其地址被另一个程序占用，它自己的进程没有运行：请结束该程序或修改 ps.rpc_port，然后启动服务器',
-  'its address accepts connections, so its process is there: it is busy or frozen; if this lasts, end it and start it again':
-    '其地址接受连接，说明进程还在：它繁忙或已冻结；如果持续如此，请结束它并重新启动',
   'no response from its address: the machine is down or cut off, or the process is frozen':
     '其地址无响应：机器已停机或断网，或者进程被冻结',
   'it runs at its address, but cannot register while etcd is full': '它仍在其地址运行，但 etcd 已满，无法注册',
@@ -205,8 +199,6 @@ export const statesChinese = {
     '它的日志在运行时被删除，因此无法恢复：请在新的空目录上启动一个服务器（--data-dir，或配置文件中的 global.data）；它会得到新的编号[，再用 `vearchctl node replace {node} --to NEW` 把副本交给它]',
   'if it cannot come back, its replicas can be rebuilt on other servers':
     '如果它无法恢复，可以在其他服务器上重建它的副本',
-  'its address changed from {before} to {now}; it cannot register from the new address until the old lease expires':
-    '其地址已从 {before} 变为 {now}；旧租约过期之前，无法从新地址注册',
   'its address {ip} now belongs to node {successor}, which started there without its data':
     '它的地址 {ip} 现在属于节点 {successor}，后者启动时没有它的数据',
   'its lease expires in {ttl} s': '它的租约将在 {ttl} 秒后过期',
@@ -218,7 +210,6 @@ export const statesChinese = {
   '{made|partition|partitions} {made} {made|is|are} being made for it[, to take the place of {replaces}]':
     '正在为它创建分区 {made}[，用以取代分区 {replaces}]',
   'it was disabled by an administrator': '它已被管理员停用',
-  'its database record is missing, so requests to it are refused': '缺少它的数据库记录，因此对它的请求被拒绝',
   'there is no valid record of space {space}': '没有空间 {space} 的有效记录',
   'the record {key} of a space is missing: no request reaches {partitions|partition|partitions} {partitions} with {docs} {docs|document|documents}':
     '空间记录 {key} 丢失：任何请求都无法访问分区 {partitions}，其中有 {docs} 个文档',

@@ -354,7 +354,9 @@ export class Partitions {
       void this.#scrubber.tick(this.#stop.signal)
       const pinning = new Set(this.host.sharedLog.pinned().map(({group}) => group))
       for (const [id, lifecycle] of [...this.#lifecycles]) this.#tick(id, lifecycle, {now, isPinning: pinning.has(id)})
-      this.incidents.noteSilent(new Set(this.opened().flatMap(({silentMembers}) => silentMembers)))
+      const opened = this.opened()
+      this.incidents.noteSilent(new Set(opened.flatMap(({silentMembers}) => silentMembers)))
+      this.incidents.noteTerms(new Map(opened.map(({id, term}) => [id, term])))
       this.incidents.noteThreadsLost(this.host.threadsLost?.() ?? 0)
       await this.#untilNextTick()
     }

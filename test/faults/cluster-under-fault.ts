@@ -31,16 +31,16 @@ export class ClusterUnderFault {
   async holders(partition: number): Promise<TestCluster['servers']> {
     const run = await this.operator.run('partitions', 'list', '--output', 'json')
     const {data} = JSON.parse(run.stdout) as {data: readonly {id: number; replicas: readonly number[]}[]}
-    const {servers} = await this.cluster.ask<{servers: {server: {name: number; rpc_port: number}}[]}>('GET', '/servers')
     const nodes = data.find(({id}) => id === partition)?.replicas ?? []
-    const ports = servers.filter(({server}) => nodes.includes(server.name)).map(({server}) => server.rpc_port)
-    const found = await Promise.all(
-      this.cluster.servers.map(async (server) => {
-        const text = await readFile(server.conf, 'utf8')
-        return ports.some((port) => text.includes(`rpc_port = ${port}\n`)) ? [server] : []
-      }),
-    )
-    return found.flat()
+    const ids = await Promise.all(this.cluster.servers.map((server) => this.nodeIdOf(server)))
+    return this.cluster.servers.filter((_, at) => nodes.includes(ids[at] ?? 0))
+  }
+
+  /** Null if the server is not registered. */
+  async nodeIdOf({conf}: TestCluster['servers'][number]): Promise<number | null> {
+    const {servers} = await this.cluster.ask<{servers: {server: {name: number; rpc_port: number}}[]}>('GET', '/servers')
+    const text = await readFile(conf, 'utf8')
+    return servers.find(({server}) => text.includes(`rpc_port = ${server.rpc_port}\n`))?.server.name ?? null
   }
 
   /** The ids of the given documents that can be read now; by default of those that `start` wrote. */

@@ -1,5 +1,6 @@
 /** Faults of a server that answers every command, and whose cause no check knows. */
 import {afterEach, expect} from 'vitest'
+import {forgeRecord} from '../harness/damaged-record.js'
 import {until} from '../harness/until.js'
 import {test} from '../harness/with-etcd.js'
 import {ClusterUnderFault} from './cluster-under-fault.js'
@@ -71,4 +72,37 @@ test('a partition takes all the load', async () => {
   expect(stdout).toContain(`partition ${hot.id} `)
   expect(hot.requestsPerSecond).toBeGreaterThan(100 * other.requestsPerSecond)
   await under.operator.isHealthyAfter('nothing')
+})
+
+test('a replica differs from the others, and a partition keeps electing leaders', async () => {
+  under = await ClusterUnderFault.start()
+  const {cluster, operator} = under
+  // The first of two writes of one id gets another id in the log of one server, which then has a document more.
+  for (const v of [1, 2])
+    await cluster.ask('POST', '/document/upsert', {...items, documents: [{_id: 'twice', v: [v, v]}]})
+  const [server] = cluster.servers
+  if (server === undefined) throw new Error('there is no server')
+  await until('all replicas have both writes', async () => (await under.run('partitions', 'verify')).code === 0)
+  const node = await under.nodeIdOf(server)
+  await server.process.end('SIGKILL')
+  const id = String(await forgeRecord(server.data, 'twice'))
+  server.process.start()
+  const named = `node ${node} differs from the majority[\\s\\S]*vearchctl repair VC120 ${id}`
+  const {code} = await operator.names('a replica differs', ['doctor'], new RegExp(`VC120 +critical .*${named}`))
+  expect(code).toBe(11)
+  await under.says(['why', 'partition', id], new RegExp(named))
+  await operator.does('repair', 'VC120', id)
+  await operator.isHealthyAfter('vearchctl repair VC120')
+  expect((await under.run('partitions', 'verify', id, '--deep')).code).toBe(0)
+
+  let turn = 0
+  const isReported = async () => {
+    await operator.does('partitions', 'transfer-leader', id, '--to', String(1 + (turn++ % 3)))
+    return /partition \d has held/.test((await under.run('doctor', 'VC157')).stdout)
+  }
+  await until('the elections are reported', isReported, 60_000, 100)
+  await under.says(
+    ['doctor'],
+    /VC157 +note +space db\/items +partition \d has held at least \d elections, first .* ago and last/,
+  )
 })

@@ -1,5 +1,6 @@
 import {readdir, readFile, writeFile} from 'node:fs/promises'
 import {join} from 'node:path'
+import {crc32} from 'node:zlib'
 import {type FoundRecord, RecordKind, recordHeaderBytes} from '../../src/raftstore/wal/record.js'
 import {scanRecords} from '../../src/raftstore/wal/scan.js'
 import {decodeHeader, segmentHeaderBytes} from '../../src/raftstore/wal/segment.js'
@@ -8,7 +9,27 @@ import {decodeHeader, segmentHeaderBytes} from '../../src/raftstore/wal/segment.
  * Flips a bit in the log of a server that is down: in the payload of the first write that contains `text`. Returns the
  * partition of that write. `data` is the server's data directory.
  */
-export async function damageRecord(data: string, text: string): Promise<number> {
+export function damageRecord(data: string, text: string): Promise<number> {
+  return changeRecord(data, text, (record) => flipBit(record, recordHeaderBytes + 2))
+}
+
+/** As `damageRecord`, but the bit is in `text` and the checksum is right, as after a fault of memory before the write. */
+export function forgeRecord(data: string, text: string): Promise<number> {
+  return changeRecord(data, text, (record, salt) => {
+    flipBit(record, record.indexOf(text, recordHeaderBytes))
+    record.writeUInt32LE(crc32(record.subarray(4), salt))
+  })
+}
+
+function flipBit(bytes: Buffer, at: number): void {
+  bytes[at] = (bytes[at] ?? 0) ^ 1
+}
+
+async function changeRecord(
+  data: string,
+  text: string,
+  change: (record: Buffer, salt: number) => void,
+): Promise<number> {
   const raft = join(data, 'raft')
   for (const name of (await readdir(raft)).filter((entry) => entry.endsWith('.wal')).sort()) {
     const path = join(raft, name)
@@ -17,8 +38,7 @@ export async function damageRecord(data: string, text: string): Promise<number> 
     const isWrite = ({kind, payload}: FoundRecord) => kind === RecordKind.entry && Buffer.from(payload).includes(text)
     const write = scanRecords(bytes, segmentHeaderBytes, salt).records.find(isWrite)
     if (write === undefined) continue
-    const at = write.offset + recordHeaderBytes + 2
-    bytes[at] = (bytes[at] ?? 0) ^ 1
+    change(bytes.subarray(write.offset, write.end), salt)
     await writeFile(path, bytes)
     return write.group
   }

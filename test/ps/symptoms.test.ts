@@ -63,6 +63,8 @@ describe('failing calls', () => {
 
 it('an incident is reported from the third time on, for 15 minutes, and counts once however long it lasts', () => {
   const incidents = new Incidents(clock)
+  // The first election is no incident.
+  for (const term of [0, 1]) incidents.noteTerms(new Map([[partition, term]]))
   for (let time = 1; time <= 3; time++) {
     expect(incidents.repeated()).toEqual([])
     clock.ms = time * 60_000
@@ -71,6 +73,7 @@ it('an incident is reported from the third time on, for 15 minutes, and counts o
       incidents.noteSilent(new Set([nodeId(2)]))
       incidents.noteFailure(7, error)
       incidents.noteThreadsLost(time)
+      incidents.noteTerms(new Map([[partition, 1 + time]]))
     }
     incidents.noteSilent(new Set())
   }
@@ -79,6 +82,7 @@ it('an incident is reported from the third time on, for 15 minutes, and counts o
     {kind: 'contact', id: 2, error: '', ...times},
     {kind: 'replica', id: 7, error: 'failure 3', ...times},
     {kind: 'thread', id: 0, error: '', ...times},
+    {kind: 'election', id: 1, error: '', ...times},
   ])
   clock.ms = 16 * 60_000
   expect(incidents.repeated()).toEqual([])

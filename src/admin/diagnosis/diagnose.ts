@@ -25,6 +25,7 @@ import {
   type Found,
   findingText,
   type HealthEffect,
+  type Links,
   ofMaster,
   ofNode,
   ofRouter,
@@ -43,6 +44,8 @@ export interface Diagnosis {
   readonly muted: readonly Finding[]
   /** The checks that could not be run because a running cluster did not answer, so their faults may be unseen. */
   readonly unchecked: readonly Check[]
+  /** They are functions, so they are kept apart from the findings, which are printed. */
+  readonly links: ReadonlyMap<Finding, Links>
 }
 
 export interface CheckResult {
@@ -93,6 +96,7 @@ export function diagnose(given: ClusterSnapshot, options: DiagnoseOptions = {}):
   const gaps = new Map<SourceKind, readonly Gap[]>()
   const findings: Finding[] = []
   const muted: Finding[] = []
+  const links = new Map<Finding, Links>()
   const results = checks.map((check): CheckResult => {
     if (asOf !== null && check.restsOnAnswers !== true) {
       const why = `etcd does not respond; records as of ${asOf}`
@@ -104,6 +108,7 @@ export function diagnose(given: ClusterSnapshot, options: DiagnoseOptions = {}):
       const finding = findingOf(found, check, snapshot)
       if (found.health !== undefined) effects.push(found.health)
       if (bySeverity(finding, {severity}) > 0 || known.has(findingText(finding))) continue
+      links.set(finding, found)
       if (isMuted(finding, mutes)) muted.push(finding)
       else {
         findings.push(finding)
@@ -120,7 +125,7 @@ export function diagnose(given: ClusterSnapshot, options: DiagnoseOptions = {}):
   const first = hasNoMaster(given) ? checks.filter(({isOfMasters}) => isOfMasters === true) : []
   const isFirst = ({code}: Finding) => first.some((check) => check.code === code)
   const unchecked = isOffline(given) ? [] : results.filter(isUnanswered).map(({check}) => check)
-  return {results, findings: sorted(findings, isFirst), muted: sorted(muted, isFirst), unchecked}
+  return {results, findings: sorted(findings, isFirst), muted: sorted(muted, isFirst), unchecked, links}
 }
 
 /** Returns the parts of a source that did not answer. */
@@ -161,8 +166,9 @@ export function findingsOf(check: Check, snapshot: ClusterSnapshot): Finding[] {
   return Array.from(check.check(snapshot), (found) => findingOf(found, check, snapshot))
 }
 
-function findingOf({health: _, ...found}: Found, {code, severity}: Check, snapshot: ClusterSnapshot): Finding {
-  return {severity, ...found, next: possibleNow(found.next, snapshot), code}
+function findingOf(found: Found, check: Check, snapshot: ClusterSnapshot): Finding {
+  const {severity = check.severity, subject, message, evidence, next} = found
+  return {severity, subject, message, evidence, next: possibleNow(next, snapshot), code: check.code}
 }
 
 /** While etcd does not answer, nothing can be changed, and partitions that may have moved or gone are not judged. */

@@ -1,11 +1,11 @@
 /** A finding, its evidence, and the check that finds it: all that a file of `faults/` is written with. */
 
-import type {PartitionId} from '../../entity/ids.js'
+import type {NodeId, PartitionId} from '../../entity/ids.js'
 import {firstExamples, type Message, type Plain, texts} from '../messages/message.js'
 import type {StoredRecord} from '../session/records/metadata.js'
 import type {Source} from '../snapshot/answer.js'
 import type {ClusterSnapshot} from '../snapshot/cluster-snapshot.js'
-import type {ObservedRaft} from '../snapshot/observed-partition.js'
+import type {ObservedPartition, ObservedRaft} from '../snapshot/observed-partition.js'
 
 /**
  * - `critical`: data cannot be written or read, or may be lost.
@@ -55,10 +55,33 @@ export interface Finding {
 }
 
 /** The result of a check. The catalogue adds the code and the usual severity. */
-export interface Found extends Omit<Finding, 'code' | 'severity'> {
+export interface Found extends Omit<Finding, 'code' | 'severity'>, Links {
   readonly severity?: Severity
   /** Without one, a critical finding makes the health DEGRADED, with the title of its check as the reason. */
   readonly health?: HealthEffect
+}
+
+/** What `why` follows from a finding. */
+export interface Links {
+  /** `explain` gives the causes for those of the servers that are not healthy. */
+  readonly causes?: (explain: ExplainNodes) => readonly Cause[]
+  /** For a finding about a server: whether it also explains the state of this partition. */
+  readonly affects?: (partition: ObservedPartition) => boolean
+}
+
+export type ExplainNodes = (nodes: readonly NodeId[]) => Cause[]
+
+/** A fact and the facts that explain it, as a tree with evidence at every node. */
+export interface Cause {
+  readonly message: Message
+  readonly evidence: readonly Evidence[]
+  readonly because: readonly Cause[]
+  /** The command to run next; null if there is none, or if a deeper cause names it. */
+  readonly next: string | null
+}
+
+export function cause(message: Message, parts: Partial<Omit<Cause, 'message'>> = {}): Cause {
+  return {message, evidence: [], because: [], next: null, ...parts}
 }
 
 /** What a finding means for `health`, muted or not. Findings that share a message object give one reason. */
@@ -154,8 +177,6 @@ export interface Check {
    * a server already tells.
    */
   readonly isInHealth?: boolean
-  /** False for a fault that `why` tells as part of a state, and would only repeat with the finding. */
-  readonly isInWhy?: false
   /** Whether the findings are about etcd and the masters, for which servers and routers that start wait. */
   readonly isOfMasters?: true
   check(snapshot: ClusterSnapshot): Iterable<Found>

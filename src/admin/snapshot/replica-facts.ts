@@ -315,3 +315,8 @@ export function leadersByNode({partitions}: Pick<ClusterSnapshot, 'partitions'>)
   }
   return counts
 }
+
+/** Whether no replica serves documents of the partition, so that copies in quarantine matter. */
+export function lacksDocuments(observed: ObservedPartition): boolean {
+  return !running(observed).some(({info}) => info.doc_num > 0)
+}

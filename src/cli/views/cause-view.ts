@@ -1,5 +1,5 @@
 import {evidenceText} from '../../admin/diagnosis/doctor/sarif.js'
-import type {Cause} from '../../admin/diagnosis/why/cause.js'
+import type {Cause} from '../../admin/diagnosis/finding.js'
 import {type Catalogue, messageText} from '../../admin/messages/message.js'
 import {fieldColumns, type Result, type View, viewOf} from '../output/view.js'
 
@@ -24,6 +24,6 @@ function linesOf({message, evidence, because, next}: Cause, catalogue: Catalogue
     `${indent === '' ? '' : `${indent.slice(2)}← `}${messageText(message, catalogue)}`,
     ...evidence.map((one) => `${below}  ${evidenceText(one)}`),
     ...because.flatMap((one) => linesOf(one, catalogue, below)),
-    ...(next === null ? [] : [`${below}→ ${next}`]),
+    ...(next === null || because.some((one) => one.next === next) ? [] : [`${below}→ ${next}`]),
   ]
 }

@@ -231,6 +231,11 @@ export class PartitionReplica {
     return this.#open?.replica.isHoldingVote ?? false
   }
 
+  /** 0 while the replica is not open. */
+  get term(): number {
+    return this.#open?.replica.leadership.term ?? 0
+  }
+
   get leadership(): Leadership {
     return this.#opened().replica.leadership
   }

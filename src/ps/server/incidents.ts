@@ -1,5 +1,5 @@
 /** A short history of transient faults, so that recurring ones can be reported. */
-import type {NodeId} from '../../entity/ids.js'
+import type {NodeId, PartitionId} from '../../entity/ids.js'
 import type {IncidentKind, RepeatedIncident} from '../../entity/symptoms.js'
 import type {Clock} from '../../env/clock.js'
 
@@ -17,7 +17,9 @@ interface History {
 export class Incidents {
   readonly #histories = new Map<string, History>()
   #silent: ReadonlySet<NodeId> = new Set()
+  #terms: ReadonlyMap<PartitionId, number> = new Map()
   #threadsLost = 0
+  #forgottenAtMs = 0
 
   constructor(private readonly clock: Pick<Clock, 'nowMs'>) {}
 
@@ -25,6 +27,15 @@ export class Incidents {
   noteSilent(nodes: ReadonlySet<NodeId>): void {
     for (const node of nodes) if (!this.#silent.has(node)) this.#note('contact', node)
     this.#silent = nodes
+  }
+
+  /** The current terms of the open replicas. Elections between two calls count as one, and the first of a partition not at all. */
+  noteTerms(terms: ReadonlyMap<PartitionId, number>): void {
+    for (const [partition, term] of terms) {
+      const before = this.#terms.get(partition) ?? 0
+      if (before > 0 && term > before) this.#note('election', partition)
+    }
+    this.#terms = terms
   }
 
   /** The same error counts once. */
@@ -52,12 +63,14 @@ export class Incidents {
 
   #note(kind: IncidentKind, id: number, error: Error | null = null): void {
     const nowMs = this.clock.nowMs()
-    this.#forgetOld(nowMs)
+    // Thousands of partitions may have an election in the same tick.
+    if (nowMs - this.#forgottenAtMs >= 1_000) this.#forgetOld(nowMs)
     const key = `${kind} ${id}`
     this.#histories.set(key, {kind, id, error, atMs: [...(this.#histories.get(key)?.atMs ?? []), nowMs]})
   }
 
   #forgetOld(nowMs: number): void {
+    this.#forgottenAtMs = nowMs
     for (const [key, history] of this.#histories) {
       const atMs = history.atMs.filter((ms) => nowMs - ms < keptMs)
       if (atMs.length === 0) this.#histories.delete(key)

@@ -6,9 +6,9 @@
 import {readdirSync} from 'node:fs'
 import {describe, expect, test} from 'vitest'
 import {catalogue, checkOf, diagnose, findingsOf} from '../../../src/admin/diagnosis/diagnose.js'
+import type {Cause} from '../../../src/admin/diagnosis/finding.js'
 import {type Subject, subjectText} from '../../../src/admin/diagnosis/finding.js'
 import {healthOf} from '../../../src/admin/diagnosis/health/health.js'
-import type {Cause} from '../../../src/admin/diagnosis/why/cause.js'
 import {whyNode} from '../../../src/admin/diagnosis/why/why-node.js'
 import {whyPartition} from '../../../src/admin/diagnosis/why/why-partition.js'
 import {spaceToExplain, whySpace} from '../../../src/admin/diagnosis/why/why-space.js'
@@ -17,6 +17,7 @@ import {planRepair} from '../../../src/admin/plan/repair.js'
 import {answered, unanswered} from '../../../src/admin/snapshot/answer.js'
 import type {ClusterSnapshot} from '../../../src/admin/snapshot/cluster-snapshot.js'
 import {dbId, nodeId, partitionId, spaceId} from '../../../src/entity/ids.js'
+import type {IncidentKind} from '../../../src/entity/symptoms.js'
 import {
   type ClusterFixture,
   configFile,
@@ -57,7 +58,7 @@ const silentMember = {memberErrors: [{id: '77', errors: ['refused'], endpoint: '
 
 const failing = (call: string) => ({failing_calls: [{call, count: 9, for_ms: 12_000, error: 'timeout'}]})
 const brokenLink = {node_id: nodeId(3), channel: 'replicate', for_ms: 9_000, error: 'no connection'} as const
-const repeated = (kind: 'contact' | 'replica' | 'thread', id: number): Change => {
+const repeated = (kind: IncidentKind, id: number): Change => {
   const incident = {kind, id, count: 3, first_ms_ago: 90_000, last_ms_ago: 5_000, error: 'EIO'}
   return (cluster) => cluster.symptoms.set(1, {repeated: [incident]})
 }
@@ -415,6 +416,13 @@ const rows: readonly Row[] = [
     repeated('replica', 2),
     ['partition 2'],
     ['a deleted one', repeated('replica', 9)],
+  ],
+  [
+    'elections that keep coming',
+    'VC157',
+    repeated('election', 2),
+    ['space web/img'],
+    ['those of a deleted partition', repeated('election', 9)],
   ],
   ['threads that keep crashing', 'VC157', repeated('thread', 0), ['node 1'], nothing],
   [
@@ -1088,15 +1096,10 @@ function explanationOf({kind, name}: Subject, snapshot: ClusterSnapshot): Cause 
 
 test.each(rows)('why and doctor agree about %s (%s)', (_, code, broken) => {
   const snapshot = fixture(broken)
-  const check = checkOf(code)
-  const found = findingsOf(check, snapshot)
+  const found = findingsOf(checkOf(code), snapshot)
   const untold = found.filter(({subject, message}) => {
     const explanation = explanationOf(subject, snapshot)
-    if (explanation === null) return false
-    const sentences = sentencesOf(explanation)
-    if (check.isInWhy !== false) return !sentences.includes(messageText(message))
-    const healthy = explanationOf(subject, fixture())
-    return healthy !== null && sentences.join() === sentencesOf(healthy).join()
+    return explanation !== null && !sentencesOf(explanation).includes(messageText(message))
   })
   expect([found.length > 0, untold.map(({message}) => messageText(message))]).toEqual([true, []])
 })

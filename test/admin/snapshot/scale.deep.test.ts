@@ -161,8 +161,8 @@ test.each<[string, (snapshot: ClusterSnapshot) => unknown, number?]>([
   ['partitions list', (snapshot) => chosenPartitions(snapshot, {})],
   ['partitions disk', (snapshot) => diskLines(snapshot)],
   ['node list', nodeLines],
-  // It runs most checks once.
-  ['why node', (snapshot) => whyNode(snapshot, nodeId(7)), 25],
+  // It runs every check once.
+  ['why node', (snapshot) => whyNode(snapshot, nodeId(7)), 35],
   ['node drain', (snapshot) => planDrain(snapshot, nodeId(7))],
   ['rebalance', (snapshot) => planRebalance(snapshot, {by: 'docs', threshold: 0})],
   ['blast radius', (snapshot) => nextAutomaticActions(snapshot)],

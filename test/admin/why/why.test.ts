@@ -1,8 +1,8 @@
 /** The explanations as a user reads them: a tree of sentences, with two spaces for each level. */
 import {expect, test} from 'vitest'
 import {checkOf, diagnose, findingsOf} from '../../../src/admin/diagnosis/diagnose.js'
+import type {Cause} from '../../../src/admin/diagnosis/finding.js'
 import {healthOf} from '../../../src/admin/diagnosis/health/health.js'
-import type {Cause} from '../../../src/admin/diagnosis/why/cause.js'
 import {explainPlacement} from '../../../src/admin/diagnosis/why/placement.js'
 import {whyKey} from '../../../src/admin/diagnosis/why/why-key.js'
 import {whyNode} from '../../../src/admin/diagnosis/why/why-node.js'
@@ -10,6 +10,7 @@ import {whyPartition} from '../../../src/admin/diagnosis/why/why-partition.js'
 import {spaceToExplain, whyLostSpace, whySpace} from '../../../src/admin/diagnosis/why/why-space.js'
 import {messageText} from '../../../src/admin/messages/message.js'
 import {dbId, nodeId, partitionId, spaceId} from '../../../src/entity/ids.js'
+import {ReplicaState} from '../../../src/entity/partition.js'
 import {type ClusterFixture, fixture, infoOf, keys, nowMs, statsOf} from '../cluster-fixture.js'
 
 type Change = (cluster: ClusterFixture) => void
@@ -18,8 +19,10 @@ function tree({message, because}: Cause, indent = ''): string {
   return [`${indent}${messageText(message)}`, ...because.map((cause) => tree(cause, `${indent}  `))].join('\n')
 }
 
+/** A cause may repeat the command of one right below it, which is printed once. */
 function commands({next, because}: Cause): string[] {
-  return [...(next === null ? [] : [next]), ...because.flatMap(commands)]
+  const isOwn = next !== null && because.every((one) => one.next !== next)
+  return [...(isOwn ? [next] : []), ...because.flatMap(commands)]
 }
 
 const leaderless: Change = (cluster) => {
@@ -34,13 +37,14 @@ test('a partition without a leader is explained by its missing majority and the 
   expect(tree(cause)).toBe(
     `
 partition 1 of web/img has no leader
-  too few replicas are up: nodes 1, 3 are down
+  no leader; replicas on nodes 1, 2, 3; down: 1, 3
     1 of 3 replicas up; electing a leader needs 2
       node 1 is down: its lease expired, noticed at 2026-08-01T11:55:00.000Z
         it returns with the data on its disk, so bring it back first
       node 3 is down: its lease expired, noticed at 2026-08-01T11:55:00.000Z
         its address 10.0.0.3 now belongs to node 5, which started there without its data
     only if nodes 1, 3 are lost for good: a replica that is left can lead alone
+  1 of 3 replicas up; nodes 1, 3 are down
   node 2 has its data: 50 documents`.trim(),
   )
   // The replica of node 3 can be rebuilt only when there is a leader again.
@@ -81,7 +85,7 @@ test('a server that does not answer is no part of a majority, also while its lea
     cluster.noAnswer(3, 'unreachable', 'connect ECONNREFUSED')
   })
   const cause = whyPartition(snapshot, partitionId(1))
-  expect(tree(cause)).toContain('too few replicas are up: node 3 is down')
+  expect(tree(cause)).toContain('no leader; replicas on nodes 2, 3; down: 3')
   expect(tree(cause)).toContain('1 of 2 replicas up; electing a leader needs 2')
   expect(commands(cause).at(-1)).toBe('vearchctl node start ps --conf FILE  # on 10.0.0.3')
 })
@@ -97,6 +101,14 @@ test('while etcd does not answer, what servers answer is not cited as a revision
     cluster.infos.get(3)?.delete(1)
   }
   expect(cited(moved)).toEqual(['node'])
+})
+
+test('a state that no check explains keeps its own reason', () => {
+  const snapshot = fixture((cluster) => cluster.editPartition(1, {status: {3: ReplicaState.notReady}}))
+  expect(diagnose(snapshot).findings.filter(({subject}) => subject.kind === 'partition')).toEqual([])
+  expect(tree(whyPartition(snapshot, partitionId(1)))).toMatch(
+    /^partition 1 of web\/img is degraded\n {2}node 3 is not ready$/m,
+  )
 })
 
 test('a partition without a leader whose majority is alive is explained by elections that fail', () => {
@@ -126,7 +138,9 @@ test('a partition whose replica was not opened, or lost a part of its log, is ex
     fixture((cluster) => cluster.leaveClosed(3, 1)),
     partitionId(1),
   )
-  expect(tree(closed)).toContain('node 3 has its data but did not open it: the metadata did not list it on node 3')
+  expect(tree(closed)).toContain(
+    'node 3 has its replica on disk but did not open it: the metadata did not list it on node 3',
+  )
   expect(commands(closed)).toContain('vearchctl node restart FILE  # on 10.0.0.3')
 
   const error = 'data_corrupt: the log has lost entry 7. If it has no leader: vearchctl partitions salvage 1'
@@ -273,7 +287,7 @@ test('a partition without a record is explained, and the locations of its data a
   expect(tree(cause)).toBe(
     `
 metadata and servers disagree about partition 1 of web/img
-  its partition record is missing
+  the space lists it, but /vearch/partition/1 does not exist; data is on nodes 1, 2, 3
   node 1 has its data: 50 documents
   node 2 has its data: 50 documents
   node 3 has its data: 50 documents`.trim(),
@@ -304,7 +318,7 @@ test.each<[string, Change, string]>([
   [
     'frozen',
     (cluster) => cluster.noAnswer(3, 'late', 'no response within 2000 ms'),
-    'node 3 has a valid lease but does not respond: no response within 2000 ms\n  its lease expires in 5 s\n  no response from its address: the machine is down or cut off, or the process is frozen\n  it has 2 replicas and leads 0',
+    'node 3 has a valid lease but does not respond: no response within 2000 ms\n  its lease expires in 5 s\n  no response from 10.0.0.3:8081 in time; the process may be frozen, and requests to it hang\n  it has 2 replicas and leads 0',
   ],
   [
     'running at another address',
@@ -312,7 +326,7 @@ test.each<[string, Change, string]>([
       cluster.fail(3)
       cluster.addServer(3, {ip: '10.0.1.9'})
     },
-    'node 3 is up\n  its lease expires in 5 s\n  its address changed from 10.0.0.3 to 10.0.1.9; it cannot register from the new address until the old lease expires\n  recorded as failed since 2026-08-01T11:55:00.000Z, but it is up\n  it has 2 replicas and leads 0',
+    'node 3 is up\n  its lease expires in 5 s\n  recorded as failed since 2026-08-01T11:55:00.000Z, but it is up\n  its address changed from 10.0.0.3 to 10.0.1.9\n  it has 2 replicas and leads 0',
   ],
   [
     'missing in the records',
@@ -372,7 +386,11 @@ test.each<[string, Change, RegExp]>([
     /partitions 3, 4 are being made for it, to take the place of 1, 2/,
   ],
   ['disabled', (cluster) => cluster.editSpace({enabled: false}), /it was disabled by an administrator/],
-  ['without its db', (cluster) => cluster.records.delete(keys.db(dbId(1))), /its database record is missing/],
+  [
+    'without its db',
+    (cluster) => cluster.records.delete(keys.db(dbId(1))),
+    /the database record \S+ is missing, so requests are refused/,
+  ],
 ])('the explanation of a space that is %s', (_, change, text) => {
   const snapshot = fixture(change)
   expect(tree(whySpace(snapshot, spaceToExplain(snapshot, 'img')))).toMatch(text)

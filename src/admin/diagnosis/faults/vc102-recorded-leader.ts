@@ -15,7 +15,6 @@ export const vc102 = doctorCheck({
   explanation:
     'Routers send writes to the recorded leader. If another node leads, or the recorded node has no replica, each write is redirected or fails. The leader registers itself again when it is asked to.',
   needs: ['metadata', 'nodes'],
-  isInWhy: false,
   *check(snapshot) {
     for (const observed of snapshot.partitions.values()) {
       const {id, record, change, raft} = observed

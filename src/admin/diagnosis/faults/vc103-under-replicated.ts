@@ -20,7 +20,6 @@ export const vc103 = doctorCheck({
   title: 'fewer replicas up than required',
   explanation:
     'Fewer replicas are up than the space requires. Losing another one may make the partition unavailable or lose data. Start the servers again, or rebuild their replicas on other servers with `vearchctl node replace`.',
-  isInWhy: false,
   *check(snapshot) {
     const candidates = new Candidates(snapshot)
     for (const observed of servingPartitions(snapshot)) {
@@ -46,6 +45,7 @@ export const vc103 = doctorCheck({
           lost === undefined
             ? addition(observed.id, candidates.forReplica(observed))
             : (leadAloneCommand(observed, snapshot) ?? returnCommand(lost, snapshot)),
+        causes: (explain) => explain(replicas),
       }
     }
   },

@@ -19,7 +19,6 @@ export const vc104 = doctorCheck({
   explanation:
     'The replicas of a partition are recorded in four places: the record of the space (placement), the record of the partition (routing), the raft group (the members that vote) and the servers (the data). They differ after a membership change that stopped half-way. The raft group is right; the other three are corrected to match it.',
   needs: ['metadata', 'nodes'],
-  isInWhy: false,
   *check(snapshot) {
     for (const observed of servingPartitions(snapshot)) {
       const {record, listing, raft} = observed

@@ -14,7 +14,6 @@ export const vc105 = doctorCheck({
   explanation:
     'Routers learn from this record which server leads the partition. Without it, they refuse writes and read from the replicas that the record of the space names; those of Vearch answer partition_not_exist to both. The data exists, so do not create the space again: put the record back.',
   isInHealth: false,
-  isInWhy: false,
   *check(snapshot) {
     for (const observed of servingPartitions(snapshot)) {
       if (observed.record !== null || observed.broken !== null) continue

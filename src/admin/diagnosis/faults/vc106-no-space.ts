@@ -19,7 +19,6 @@ export const vc106 = doctorCheck({
   title: 'partition record belongs to no space',
   explanation:
     'No request reaches this partition, and Vearch’s clean_task deletes such a record. If the space was deleted on purpose, that is fine. If the record of the space was lost, restore it from a backup first.',
-  isInWhy: false,
   *check(snapshot) {
     const stranded = strandedPartitions(snapshot)
     if (stranded.length === 0) return

@@ -5,7 +5,8 @@ import {spacesWithoutDb} from '../../snapshot/replica-facts.js'
 import {countAndExamples, doctorCheck, ofSpace, outage, recordEvidence} from '../finding.js'
 
 const say = texts({
-  VC107: 'the database record {key} is missing; clean_task would delete the space with partitions {partitions}',
+  VC107:
+    'the database record {key} is missing, so requests are refused; clean_task would delete the space with partitions {partitions}',
   'health.missingDbs':
     'the database record of {count} {count|space|spaces} is missing, so no request reaches the documents: {examples}[ and {more} more]; to put it back: vearchctl repair VC107',
 })
@@ -17,7 +18,6 @@ export const vc107 = doctorCheck({
   title: 'space without a database',
   explanation:
     'Requests to the space are refused, and Vearch’s clean_task deletes a space whose database record is missing. Restore the database record: its id and name are in the two index keys or in a backup.',
-  isInWhy: false,
   *check(snapshot) {
     const {keys, dbNames} = snapshot.metadata
     const spaces = spacesWithoutDb(snapshot)

@@ -18,7 +18,6 @@ export const vc119 = doctorCheck({
   explanation:
     'A replica that is this far behind does not serve reads and cannot take over if the leader fails. It may be rebuilding, short of disk or network bandwidth, or stuck. Check whether the lag shrinks within a minute.',
   needs: ['nodes'],
-  isInWhy: false,
   restsOnAnswers: true,
   check: (snapshot) => [...lagging(snapshot), ...replaying(snapshot)],
 })

@@ -22,7 +22,6 @@ export const vc134 = doctorCheck({
     'The server has a valid lease, or accepts connections, but does not respond. A busy machine explains that, and so does a frozen process. A frozen process keeps its lease as long as one of its threads renews it, and requests to it hang. Check the process and its log, then restart it.',
   needs: ['metadata', 'nodes'],
   isInHealth: false,
-  isInWhy: false,
   restsOnAnswers: true,
   *check(snapshot) {
     const {nodes, failedNodes, metadata} = snapshot

@@ -15,7 +15,6 @@ export const vc135 = doctorCheck({
   explanation:
     'The server at a known address has another node id or belongs to another cluster. Its answers are ignored. Either the address was reused, or the metadata belongs to another cluster than the servers.',
   needs: ['nodes', 'masters'],
-  isInWhy: false,
   restsOnAnswers: true,
   *check({nodes, masters, metadata}) {
     const {cluster} = metadata.keys

@@ -23,7 +23,6 @@ export const vc137 = doctorCheck({
   explanation:
     'No stored copy of the replica matches its checksums: the disk is faulty, or power failed. A vearchctl server copies the replica from another one by itself if one responds. The repair removes the replica and adds it again, copied from the leader; it is refused for the last copy. If somebody deleted the files under a running server, it still has them open: move the replica to another server before it stops. Check the disk with `vearchctl partitions disk --verify`.',
   needs: ['nodes'],
-  isInWhy: false,
   restsOnAnswers: true,
   *check(snapshot) {
     for (const observed of snapshot.partitions.values()) {
@@ -53,7 +52,7 @@ function messageOf(observed: ObservedPartition, replica: ObservedReplica, isLast
 }
 
 /** The warning for the server that has the last copy of a partition, in files that it has open and that were deleted. */
-export function keepRunning(observed: ObservedPartition, node: NodeId): Message {
+function keepRunning(observed: ObservedPartition, node: NodeId): Message {
   return say('VC137.lastOpen', {node, others: othersThan(node, observed)})
 }
 

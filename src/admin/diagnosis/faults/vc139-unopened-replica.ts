@@ -20,7 +20,6 @@ export const vc139 = doctorCheck({
   explanation:
     'A server opens the replicas that the metadata lists for it when it starts. If the record was wrong or missing at that moment, the data stays on its disk, closed. Restart the server: that loses nothing.',
   needs: ['metadata', 'nodes'],
-  isInWhy: false,
   *check(snapshot) {
     for (const observed of servingPartitions(snapshot)) {
       const replicas = listedReplicas(observed)

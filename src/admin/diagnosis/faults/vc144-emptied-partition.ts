@@ -16,7 +16,6 @@ export const vc144 = doctorCheck({
     'Documents are spread evenly over the partitions of a space, so one that has none while the others have many has lost them, for example when its only copy was lost and it began anew. `vearchctl why partition` names copies that servers still have. Without one, restore a backup of the space or load the documents again. If they were deleted on purpose, mute the finding. A partition is compared with the others of its space, or of its range. So the check does not see that the only partition there has lost its documents, which looks like a new space; `vearchctl why partition` does, as long as a server has a copy in quarantine.',
   needs: ['nodes'],
   isInHealth: true,
-  isInWhy: false,
   restsOnAnswers: true,
   *check(snapshot) {
     const emptied = emptiedPartitions(snapshot)

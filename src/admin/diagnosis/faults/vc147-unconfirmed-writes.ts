@@ -18,7 +18,6 @@ export const vc147 = doctorCheck({
     'A write is confirmed when a majority of the replicas has stored it. Here the leader is up, but too few of the others store anything, so it refuses writes. A blocked raft port shows as VC156 within 20 seconds. Otherwise their disks are usually full: free some space there, for example with `vearchctl partitions quarantine clear`, or move the replicas to other servers. Writes then go on by themselves.',
   needs: ['nodes'],
   isInHealth: false,
-  isInWhy: false,
   restsOnAnswers: true,
   *check(snapshot) {
     for (const observed of snapshot.partitions.values()) {

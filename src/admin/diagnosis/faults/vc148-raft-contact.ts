@@ -32,6 +32,7 @@ export const vc148 = doctorCheck({
       message: say('VC148', countAndExamples(partitions)),
       evidence: [evidence({from: 'node', node, question: 'raft_status'}, {partitions})],
       next: `vearchctl node ping ${node}`,
+      affects: ({id}) => partitions.includes(id),
     }))
   },
 })

@@ -19,7 +19,6 @@ export const vc154 = doctorCheck({
   explanation:
     'The server answers commands, but this replica has failed all reads or all writes for 10 seconds, or applies no entries. Its disk may hang, a thread of its engine may be stuck, or the machine may be overloaded. Read its log, and look at `vearchctl requests list`. If the replica leads and there are others, `vearchctl partitions transfer-leader` brings writes back. A restart of the server loses no acknowledged write.',
   needs: ['nodes'],
-  isInWhy: false,
   restsOnAnswers: true,
   *check(snapshot): Iterable<Found> {
     for (const observed of partitionsWith(snapshot, (info) => info.stalled ?? info.failing_calls)) {

@@ -17,7 +17,6 @@ export const vc155 = doctorCheck({
   explanation:
     'The replica has stored no new entry for 10 seconds although its leader has some. It cannot take over, and reads from it may return old data. Its disk may be full or may hang, or the port for entries, ps.raft_replicate_port, may be blocked. A replica that gets a checkpoint follows again by itself.',
   needs: ['nodes'],
-  isInWhy: false,
   restsOnAnswers: true,
   *check(snapshot) {
     for (const observed of partitionsWith(snapshot, (info) => info.not_following)) {

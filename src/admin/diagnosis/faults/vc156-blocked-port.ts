@@ -1,5 +1,5 @@
 import {elapsedText, texts} from '../../messages/message.js'
-import {blockedPorts} from '../../snapshot/states/symptoms.js'
+import {blockedPorts, blockedPortsOf} from '../../snapshot/states/symptoms.js'
 import {degradation, doctorCheck, evidence, ofNode} from '../finding.js'
 import {blockedPortCommand} from '../remedies/replica-commands.js'
 
@@ -27,6 +27,7 @@ export const vc156 = doctorCheck({
         health: degradation(message),
         evidence: [evidence({from: 'node', node: from[0], question: 'partitionInfo'}, {...link})],
         next: blockedPortCommand(blocked, snapshot),
+        affects: (observed) => blockedPortsOf(observed, snapshot).some((one) => one.node === node),
       }
     }),
 })

@@ -14,7 +14,6 @@ export const vc159 = doctorCheck({
   explanation:
     'Routers send no requests to a server without a lease. It registers again by itself as soon as it reaches etcd. After 30 seconds it counts as down, and its partitions are reported. Its log says why the lease was lost.',
   needs: ['metadata', 'nodes'],
-  isInWhy: false,
   check: (snapshot) =>
     [...snapshot.nodes, ...snapshot.failedNodes]
       .filter(([node]) => absenceOf(node, snapshot) === 'withoutLease' && contactWith(node, snapshot) === 'late')

@@ -11,7 +11,7 @@ import {
   type ObservedReplica,
   votingReplicas,
 } from '../../snapshot/observed-partition.js'
-import {isolatedMembers, isServing, running, unconfirmedBy} from '../../snapshot/replica-facts.js'
+import {isolatedMembers, isServing, lacksDocuments, unconfirmedBy} from '../../snapshot/replica-facts.js'
 import {fullResources} from '../../snapshot/states/conditions.js'
 import {contactWith} from '../../snapshot/states/node-state.js'
 import {type BlockedPort, blockedPortsOf} from '../../snapshot/states/symptoms.js'
@@ -64,8 +64,7 @@ export function membersRepair(observed: ObservedPartition): string | null {
 export function leadAloneCommand(observed: ObservedPartition, snapshot: ClusterSnapshot): string | null {
   const dead = votingReplicas(observed).filter((node) => contactWith(node, snapshot) === 'down')
   const isForGood = dead.length > 0 && dead.every((node) => startCommand(node, snapshot) === null)
-  const hasDocuments = running(observed).some(({info}) => (info?.doc_num ?? 0) > 0)
-  const isLost = isForGood && hasDocuments && hasLostMajority(observed, dead)
+  const isLost = isForGood && !lacksDocuments(observed) && hasLostMajority(observed, dead)
   return isLost ? `vearchctl partitions restore ${observed.id} --force=down` : null
 }
 

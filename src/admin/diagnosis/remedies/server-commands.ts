@@ -34,7 +34,7 @@ export function startCommand(
 }
 
 /** The command that shows which program has the RPC port of a server that is down; null if no record has its address. */
-export function portHolderCommand(id: NodeId, {metadata}: Pick<ClusterSnapshot, 'metadata'>): string | null {
+function portHolderCommand(id: NodeId, {metadata}: Pick<ClusterSnapshot, 'metadata'>): string | null {
   const place = lastKnown(id, metadata)
   return place === undefined ? null : portHolder(place.rpc_port, place.ip)
 }

@@ -1,19 +1,58 @@
-/** A fact and the facts that explain it, as a tree with evidence at every node. */
+/** Turns the findings of the diagnosis into trees of causes. */
 
-import {type Message, messageText} from '../../messages/message.js'
+import {messageText} from '../../messages/message.js'
 import {canRun} from '../../session/product/capabilities.js'
 import {productOf} from '../../session/product/product.js'
 import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
 import {possibleNow} from '../../snapshot/overtaken-records.js'
-import {catalogue, diagnose} from '../diagnose.js'
-import {type Evidence, type Finding, type Subject, subjectText} from '../finding.js'
+import {diagnose} from '../diagnose.js'
+import {type Cause, cause, type ExplainNodes, type Finding, type Links, type Subject, subjectText} from '../finding.js'
 
-export interface Cause {
-  readonly message: Message
-  readonly evidence: readonly Evidence[]
-  readonly because: readonly Cause[]
-  /** The command to run next; null if there is none, or if a deeper cause names it. */
-  readonly next: string | null
+type LinkedFinding = Finding & Links
+
+/** `why space` asks about every partition of the space. */
+const bySubject = new WeakMap<ClusterSnapshot, ReadonlyMap<string, readonly LinkedFinding[]>>()
+
+/** The findings about a subject, the worst first, and after them the muted ones. */
+export function findingsAbout(subject: Subject, snapshot: ClusterSnapshot): readonly LinkedFinding[] {
+  const known = bySubject.get(snapshot) ?? groupedFindings(snapshot)
+  bySubject.set(snapshot, known)
+  return known.get(subjectText(subject)) ?? []
+}
+
+function groupedFindings(snapshot: ClusterSnapshot): ReadonlyMap<string, readonly LinkedFinding[]> {
+  const {findings, muted, links} = diagnose(snapshot)
+  const groups = new Map<string, LinkedFinding[]>()
+  for (const finding of [...findings, ...muted]) {
+    const subject = subjectText(finding.subject)
+    groups.set(subject, [...(groups.get(subject) ?? []), {...links.get(finding), ...finding}])
+  }
+  return groups
+}
+
+export function isFault({severity}: Finding): boolean {
+  return severity !== 'note'
+}
+
+/** The findings in the words and with the commands of `doctor`, each with the causes that its check names. */
+export function causesOf(findings: readonly LinkedFinding[], explain: ExplainNodes = () => []): Cause[] {
+  return findings.map(({subject, message, evidence, causes, next}) =>
+    cause(message, {
+      evidence,
+      because: causes?.(explain) ?? [],
+      next: next === `vearchctl why ${subjectText(subject)}` ? null : next,
+    }),
+  )
+}
+
+/** Keeps each command only where it is printed first. */
+export function withoutRepeats(causes: readonly Cause[], named = new Set<string | null>()): Cause[] {
+  return causes.map((one) => {
+    const because = withoutRepeats(one.because, named)
+    const next = named.has(one.next) ? null : one.next
+    named.add(next)
+    return {...one, because, next}
+  })
 }
 
 /**
@@ -35,37 +74,4 @@ export function withPossibleCommands(given: Cause, snapshot: Pick<ClusterSnapsho
     because: kept.map((one) => withPossibleCommands(one, snapshot)),
     next: next === null || isRefused(given) ? null : possibleNow(next, snapshot),
   }
-}
-
-export function cause(message: Message, parts: Partial<Omit<Cause, 'message'>> = {}): Cause {
-  return {message, evidence: [], because: [], next: null, ...parts}
-}
-
-/** The findings about a subject, in the words and with the commands of `doctor`; with `code`, only those of that check. */
-export function findingCauses(subject: Subject, snapshot: ClusterSnapshot, code?: string): Cause[] {
-  const thisCommand = `vearchctl why ${subjectText(subject)}`
-  return findingsAbout(subject, snapshot)
-    .filter((finding) => code === undefined || finding.code === code)
-    .map(({message, evidence, next}) => cause(message, {evidence, next: next === thisCommand ? null : next}))
-}
-
-/** `why space` asks about every partition of the space. */
-const bySubject = new WeakMap<ClusterSnapshot, ReadonlyMap<string, readonly Finding[]>>()
-
-/** The findings about a subject, the worst first, and after them the muted ones. */
-export function findingsAbout(subject: Subject, snapshot: ClusterSnapshot): readonly Finding[] {
-  const known = bySubject.get(snapshot) ?? groupedFindings(snapshot)
-  bySubject.set(snapshot, known)
-  return known.get(subjectText(subject)) ?? []
-}
-
-function groupedFindings(snapshot: ClusterSnapshot): ReadonlyMap<string, readonly Finding[]> {
-  const codes = catalogue.filter(({isInWhy}) => isInWhy !== false).map(({code}) => code)
-  const {findings, muted} = diagnose(snapshot, {codes})
-  const groups = new Map<string, Finding[]>()
-  for (const finding of [...findings, ...muted]) {
-    const subject = subjectText(finding.subject)
-    groups.set(subject, [...(groups.get(subject) ?? []), finding])
-  }
-  return groups
 }

@@ -16,9 +16,8 @@ import {
   type SpaceListing,
 } from '../../snapshot/observed-partition.js'
 import {replicasByNode} from '../../snapshot/replica-facts.js'
-import {raftEvidence, recordEvidence} from '../finding.js'
+import {type Cause, cause, raftEvidence, recordEvidence} from '../finding.js'
 import {labelNames} from '../placement/candidates.js'
-import {type Cause, cause} from './cause.js'
 import {nodeCause} from './why-node.js'
 
 const say = texts({

@@ -6,32 +6,23 @@ import {recordsAsOf} from '../../snapshot/overtaken-records.js'
 import {replicasByNode} from '../../snapshot/replica-facts.js'
 import {
   absenceOf,
+  contactWith,
   emptyNodeState,
   endedWithoutLog,
   type LiveNodeState,
   nodeState,
   successorAtAddress,
-  successorInDirectory,
 } from '../../snapshot/states/node-state.js'
 import {presentLeader} from '../../snapshot/states/partition-health.js'
-import {evidence, keyEvidence, ofNode, recordEvidence} from '../finding.js'
+import {emptyDirectory} from '../faults/vc113-address-changed.js'
+import {type Cause, cause, evidence, keyEvidence, ofNode, recordEvidence} from '../finding.js'
 import {hasReplicaToRebuild} from '../remedies/replica-commands.js'
-import {
-  nextForDamaged,
-  nextForFailed,
-  nextForSilent,
-  portHolderCommand,
-  returnCommand,
-  startCommand,
-} from '../remedies/server-commands.js'
-import {type Cause, cause, findingCauses, withPossibleCommands} from './cause.js'
+import {nextForDamaged, nextForFailed, nextForSilent, returnCommand, startCommand} from '../remedies/server-commands.js'
+import {causesOf, findingsAbout, isFault, withoutRepeats, withPossibleCommands} from './cause.js'
 
 const say = texts({
   'why.node.up': 'node {node} is up',
-  'why.node.damaged':
-    'node {node} runs, but {file} was deleted: what the node holds is lost when it stops, so it gets no new replicas',
-  'why.node.restart':
-    'when it has no only copy of a partition any more, stop it and start a server on a new, empty directory: that gets a new id, and `vearchctl node replace {node} --to NEW` gives it the replicas',
+  'why.node.damaged': 'node {node} runs, but files of its log were deleted, so it gets no new replicas',
   'why.node.leased': 'node {node} has a valid lease; it was not asked',
   'why.node.failed': 'node {node} is down: its lease expired, noticed at {at}',
   'why.node.ghost':
@@ -47,28 +38,18 @@ const say = texts({
     'node {node} does not respond: {detail}; whether its lease is valid cannot be told, because etcd does not respond either',
   'why.node.leasedAt': 'node {node} had a valid lease at {at}; it was not asked',
   'why.node.leaseEnded': 'the lease of node {node} expired, noticed at {at}',
-  'why.node.impostor': 'another server answers at the address of node {node}: {detail}',
+  'why.node.impostor': 'another server answers at the address of node {node}',
   'why.node.starting': 'it listens at its ports for raft only: it is starting, and opens its partitions',
   'why.node.ended': 'nothing listens at its address: the process is not running',
-  'why.node.displaced':
-    'another program listens at its address, and its own process is not running: end that program or change ps.rpc_port, then start the server',
-  'why.node.expired': 'its process runs, but its certificate has expired, so no new connection to it can be made',
-  'why.node.stuck':
-    'its address accepts connections, so its process is there: it is busy or frozen; if this lasts, end it and start it again',
   'why.node.unresponsive': 'no response from its address: the machine is down or cut off, or the process is frozen',
   'why.node.withoutLease': 'it runs at its address, but its lease expired: it does not reach etcd',
   'why.node.storeFull': 'it runs at its address, but cannot register while etcd is full',
   'why.node.return': 'it returns with the data on its disk, so bring it back first',
-  'why.node.emptyDirectory':
-    'its data directory {directory} was empty when node {successor} started there: if the disk is not mounted or the directory was moved, stop node {successor}, put the directory back and start the server again',
   'why.node.newDisk':
     'if its disk was replaced, it returns empty and under a new id, and `vearchctl node replace {node} --to NEW` makes its replicas there',
   'why.node.emptied':
     'its log was deleted while it was running, so it cannot return: start a server on a new, empty directory (--data-dir, or global.data in its configuration file); that gets a new id[, and `vearchctl node replace {node} --to NEW` gives it the replicas]',
   'why.node.rebuild': 'if it cannot come back, its replicas can be rebuilt on other servers',
-  'why.node.moved':
-    'its address changed from {before} to {now}; it cannot register from the new address until the old lease expires',
-  'why.node.successor': 'its address {ip} now belongs to node {successor}, which started there without its data',
   'why.node.lease': 'its lease expires in {ttl} s',
   'why.node.onlyHere': '{count|partition|partitions} {ids} {count|has|have} no leader without it',
   'why.node.faulty': 'it reports a fault of {ids|partition|partitions} {ids}',
@@ -81,11 +62,12 @@ export function whyNode(snapshot: ClusterSnapshot, node: NodeId): Cause {
   if (count === 0 && emptyNodeState(node, snapshot) === 'stopped')
     return withPossibleCommands(stoppedCause(snapshot, node), snapshot)
   const root = nodeCause(snapshot, node)
+  const notes = findingsAbout(ofNode(node), snapshot).filter((finding) => !isFault(finding))
   const leaders = [...snapshot.partitions.values()].filter((one) => presentLeader(one, snapshot) === node).length
   const because = [
     ...root.because,
     ...(count > 0 && keepsData(snapshot, node) ? [cause(say('why.node.newDisk', {node}))] : []),
-    ...findingCauses(ofNode(node), snapshot),
+    ...causesOf(notes),
     cause(say('why.node.holds', {count, leaders})),
     ...faultyReplicas(snapshot, node),
     ...onlyHere(snapshot, node),
@@ -100,7 +82,8 @@ function keepsData(snapshot: ClusterSnapshot, node: NodeId): boolean {
 }
 
 /** Explains a server that is not registered and holds nothing, which is no fault. */
-function stoppedCause({metadata}: ClusterSnapshot, node: NodeId): Cause {
+function stoppedCause(snapshot: ClusterSnapshot, node: NodeId): Cause {
+  const {metadata} = snapshot
   const [record, cordon] = [metadata.startedServers.get(node), metadata.cordons.get(node)]
   if (record === undefined && cordon === undefined)
     return cause(say('why.node.nowhere', {node}), {next: 'vearchctl node list'})
@@ -112,7 +95,7 @@ function stoppedCause({metadata}: ClusterSnapshot, node: NodeId): Cause {
       : say('why.node.gone', {node, at: goneMs === undefined ? null : at(goneMs)})
   const start = startCommand(node, {metadata})
   const isEmptied = endedWithoutLog(node, metadata)
-  const because = addressCauses({metadata}, node, false)
+  const because = causesOf(findingsAbout(ofNode(node), snapshot))
   if (start !== null)
     because.unshift(cause(isEmptied ? say('why.node.emptied', {node: null}) : say('why.node.again'), {next: start}))
   if (cordon !== undefined && !isEmptied)
@@ -162,14 +145,17 @@ export function nodeCause(
   ]
   if (failed !== undefined)
     evidences.push(recordEvidence(failed, {time_stamp: failed.value.time_stamp, ip: failed.value.server.ip}))
+  const faults = causesOf(findingsAbout(ofNode(node), snapshot).filter(isFault)).map((one) =>
+    !canRebuild && one.next?.startsWith('vearchctl node replace') ? {...one, next: null} : one,
+  )
   return cause(nodeStateMessage(state, snapshot, node), {
     evidence: evidences,
-    because: [
+    because: withoutRepeats([
       ...leaseCause(snapshot, node),
-      ...(state === 'damaged' ? [cause(say('why.node.restart', {node}))] : []),
-      ...absenceCauses(snapshot, node, canRebuild),
-      ...addressCauses(snapshot, node, canRebuild),
-    ],
+      ...absenceCause(snapshot, node),
+      ...faults,
+      ...waysBack(snapshot, node, canRebuild),
+    ]),
     next: nextOf(state, node, snapshot, canRebuild),
   })
 }
@@ -183,13 +169,13 @@ function nodeStateMessage(state: LiveNodeState, snapshot: ClusterSnapshot, node:
     case 'up':
       return say('why.node.up', {node})
     case 'damaged':
-      return say('why.node.damaged', {node, file: metadata.servers.get(node)?.value.deleted_file ?? ''})
+      return say('why.node.damaged', {node})
     case 'leased':
       return asOf === null ? say('why.node.leased', {node}) : say('why.node.leasedAt', {node, at: asOf})
     case 'silent':
       return asOf === null ? say('why.node.silent', {node, detail}) : say('why.node.silentSince', {node, detail})
     case 'impostor':
-      return say('why.node.impostor', {node, detail})
+      return say('why.node.impostor', {node})
     case 'ghost':
     case 'stopped':
       return say('why.node.ghost', {node})
@@ -205,7 +191,7 @@ function nodeStateMessage(state: LiveNodeState, snapshot: ClusterSnapshot, node:
 function nextOf(state: LiveNodeState, node: NodeId, snapshot: ClusterSnapshot, canRebuild: boolean): string | null {
   switch (state) {
     case 'failed':
-      // Otherwise `absenceCauses` names the command that brings it back, or `addressCauses` the one that replaces it.
+      // Otherwise `waysBack` names the command that brings it back, or VC113 the one that replaces it.
       return startCommand(node, snapshot) === null && successorAtAddress(snapshot.metadata, node) === null && canRebuild
         ? nextForFailed(node, snapshot)
         : null
@@ -223,34 +209,28 @@ function nextOf(state: LiveNodeState, node: NodeId, snapshot: ClusterSnapshot, c
   }
 }
 
-/** A server that returns keeps its data, so bringing it back comes before rebuilding its replicas. */
-function absenceCauses(snapshot: ClusterSnapshot, node: NodeId, canRebuild: boolean): Cause[] {
-  const absence = absenceOf(node, snapshot)
-  const start = nodeState(node, snapshot) === 'failed' ? startCommand(node, snapshot) : null
-  // The port has to be free before the server can be started.
-  const before = absence === 'displaced' && start !== null ? portHolderCommand(node, snapshot) : null
+/** What the address of a server that is down tells. Another program there and an expired certificate are findings. */
+function absenceCause(snapshot: ClusterSnapshot, node: NodeId): Cause[] {
+  const absence = contactWith(node, snapshot) === 'down' ? absenceOf(node, snapshot) : null
   const source = (snapshot.nodes.get(node) ?? snapshot.failedNodes.get(node))?.source
-  const causes =
-    absence === null || source === undefined
-      ? []
-      : [cause(say(`why.node.${absence}`), {evidence: [evidence(source, {state: absence})], next: before})]
-  if (start === null) return causes
-  const isEmptied = endedWithoutLog(node, snapshot.metadata)
-  const empty = emptyDirectory(snapshot, node)
-  return [
-    ...causes,
-    cause(isEmptied ? say('why.node.emptied', {node}) : (empty ?? say('why.node.return')), {
-      next: before === null ? returnCommand(node, snapshot) : start,
-    }),
-    ...(canRebuild ? [cause(say('why.node.rebuild'), {next: `vearchctl node replace ${node}`})] : []),
-  ]
+  if (absence === null || source === undefined) return []
+  if (absence === 'stuck' || absence === 'displaced' || absence === 'expired') return []
+  return [cause(say(`why.node.${absence}`), {evidence: [evidence(source, {state: absence})]})]
 }
 
-/** What to do first about a server whose data was not in its directory at a later start. Null if there was no such start. */
-function emptyDirectory({metadata}: Pick<ClusterSnapshot, 'metadata'>, node: NodeId): Message | null {
-  const successor = successorInDirectory(metadata, node)
-  const [directory = ''] = metadata.startedServers.get(node)?.value.data ?? []
-  return successor === null ? null : say('why.node.emptyDirectory', {directory, successor})
+/** A server that returns keeps its data, so bringing it back comes before rebuilding its replicas. */
+function waysBack(snapshot: ClusterSnapshot, node: NodeId, canRebuild: boolean): Cause[] {
+  const start = nodeState(node, snapshot) === 'failed' ? startCommand(node, snapshot) : null
+  if (start === null) return []
+  const message = endedWithoutLog(node, snapshot.metadata)
+    ? say('why.node.emptied', {node})
+    : (emptyDirectory(snapshot, node) ?? say('why.node.return'))
+  // VC134 has named the command that frees the port.
+  const next = absenceOf(node, snapshot) === 'displaced' ? start : returnCommand(node, snapshot)
+  return [
+    cause(message, {next}),
+    ...(canRebuild ? [cause(say('why.node.rebuild'), {next: `vearchctl node replace ${node}`})] : []),
+  ]
 }
 
 function leaseCause({metadata, leases}: ClusterSnapshot, node: NodeId): Cause[] {
@@ -258,30 +238,4 @@ function leaseCause({metadata, leases}: ClusterSnapshot, node: NodeId): Cause[] 
   if (lease === null || !leases.answered) return []
   const ttl = leases.value.get(lease) ?? null
   return [cause(say('why.node.lease', {ttl}), {evidence: [evidence(leases.source, {lease, ttl})]})]
-}
-
-/**
- * Vearch identifies servers by address. So a server that moved, or whose address another server has taken, explains
- * many failures.
- */
-function addressCauses({metadata}: Pick<ClusterSnapshot, 'metadata'>, node: NodeId, canRebuild: boolean): Cause[] {
-  const failed = metadata.failServers.get(node)
-  const before = failed?.value.server.ip ?? ''
-  const live = metadata.servers.get(node)
-  if (live !== undefined) {
-    if (failed === undefined || before === '' || live.value.ip === before) return []
-    const says = [recordEvidence(failed, {ip: before}), recordEvidence(live, {ip: live.value.ip})]
-    return [cause(say('why.node.moved', {before, now: live.value.ip}), {evidence: says})]
-  }
-  const successor = successorAtAddress(metadata, node)
-  if (successor === null) return []
-  const [id, record] = successor
-  const empty = emptyDirectory({metadata}, node)
-  return [
-    ...(empty === null ? [] : [cause(empty, {next: `vearchctl node stop ${id}`})]),
-    cause(say('why.node.successor', {successor: id, ip: record.value.ip}), {
-      evidence: [recordEvidence(record, {ip: record.value.ip, rpc_port: record.value.rpc_port})],
-      next: canRebuild ? `vearchctl node replace ${node} --to ${id}` : null,
-    }),
-  ]
 }

@@ -4,7 +4,6 @@ import {texts} from '../../messages/message.js'
 import {type ClusterSnapshot, spaceName} from '../../snapshot/cluster-snapshot.js'
 import {
   hasLeader,
-  hasLostMajority,
   intendedReplicas,
   leaderOf,
   listedReplicas,
@@ -17,20 +16,24 @@ import {
   damagedSpaceOf,
   emptiedPartitions,
   hasReport,
+  lacksDocuments,
   lastOpenReplica,
-  rescueCommand,
   running,
-  soundReplicas,
 } from '../../snapshot/replica-facts.js'
-import {fullResources} from '../../snapshot/states/conditions.js'
-import {contactWith, nodeState, successorAtAddress} from '../../snapshot/states/node-state.js'
+import {nodeState, successorAtAddress} from '../../snapshot/states/node-state.js'
 import {partitionHealth} from '../../snapshot/states/partition-health.js'
-import {blockedPortsOf} from '../../snapshot/states/symptoms.js'
-import {keepRunning, vc137} from '../faults/vc137-damaged-replica.js'
-import {evidence, ofNode, ofPartition, raftEvidence, recordEvidence} from '../finding.js'
-import {awaitsRestart, blockedReplicaCommand, membersRepair, replicaRemedy} from '../remedies/replica-commands.js'
-import {observedStoreFault} from '../store-fault.js'
-import {type Cause, cause, findingCauses, withPossibleCommands} from './cause.js'
+import {
+  type Cause,
+  cause,
+  type ExplainNodes,
+  evidence,
+  ofNode,
+  ofPartition,
+  raftEvidence,
+  recordEvidence,
+} from '../finding.js'
+import {replicaRemedy} from '../remedies/replica-commands.js'
+import {causesOf, findingsAbout, isFault, withoutRepeats, withPossibleCommands} from './cause.js'
 import {nodeCause} from './why-node.js'
 
 const say = texts({
@@ -45,26 +48,15 @@ const say = texts({
   'why.partition.nowhere': 'partition {id} does not exist: neither the metadata nor any server has it',
   'why.partition.data': 'node {node} has its data: {docs} {docs|document|documents}',
   'why.partition.quarantined': 'node {node} has a copy in quarantine, as of {since}: {docs} {docs|document|documents}',
-  'why.partition.emptied':
-    'it has no documents, and its neighbours have {average} on average: if they were not deleted on purpose, restore a backup of the space or load them again',
+  'why.partition.reload':
+    'if its documents were not deleted on purpose, restore a backup of the space or load them again',
   'why.partition.noCopy':
     'no server has another copy: restore a backup of the space, or accept the loss and let the partition begin without documents',
   'why.partition.replaced':
     'its server was replaced, and no other one has a copy: if the old data directory still exists, start a server on it; otherwise restore a backup of the space, or accept the loss and let the partition begin without documents',
-  'why.partition.unserved': 'node {node} has a replica and does not serve it: {error}',
   'why.partition.overtaken':
     'the state of partition {id} is unknown: etcd does not respond, and the servers disagree with its records as of {at}',
-  'why.majority': '{live} of {all} {all|replica|replicas} up; electing a leader needs {needed}',
-  'why.majorityLost':
-    'only if {dead|node|nodes} {dead} {dead|is|are} lost for good: a replica that is left can lead alone',
-  'why.startFirst': 'a server that starts waits for a master and for etcd, so bring these back first',
-  'why.noVote': 'the disk of node {node} is full, so it cannot store a vote: free some space there first',
-  'why.noElection':
-    'a majority is up but has no leader: the replicas cannot reach each other, or an election is running (term {term})',
 })
-
-/** From this share of a disk on, even the log may find no room. */
-const fullShare = 0.999
 
 /** `copies` is what servers have of the partition in quarantine, if they were asked. */
 export function whyPartition(
@@ -86,18 +78,6 @@ export function whyPartition(
   return withPossibleCommands({...found, because, next}, snapshot)
 }
 
-/** The findings about the partition, and those about the raft ports of its servers. */
-function symptomCauses(observed: ObservedPartition, snapshot: ClusterSnapshot): Cause[] {
-  const blocked = new Set(blockedPortsOf(observed, snapshot).map(({node}) => node))
-  const ports = [...blocked].flatMap((node) => findingCauses(ofNode(node), snapshot, 'VC156'))
-  return [...ports, ...findingCauses(ofPartition(observed.id), snapshot)]
-}
-
-/** Whether no replica serves documents of the partition, so that copies in quarantine matter. */
-export function lacksDocuments(observed: ObservedPartition): boolean {
-  return !running(observed).some(({info}) => info.doc_num > 0)
-}
-
 /** What is left of a partition that has no documents, and how to go on with it. */
 function lossCauses(
   observed: ObservedPartition,
@@ -106,14 +86,13 @@ function lossCauses(
 ): Cause[] {
   const {id, listing} = observed
   if (listing === null || !lacksDocuments(observed)) return []
-  const average = emptiedPartitions(snapshot).get(id)
   const [copy] = usableCopies(copies ?? [])
   const next = `vearchctl partitions restore ${id}`
   if (copy !== undefined) {
     const {node, documents, since} = copy
     return [cause(say('why.partition.quarantined', {node, docs: documents, since}), {next})]
   }
-  if (average !== undefined) return [cause(say('why.partition.emptied', {average}))]
+  if (emptiedPartitions(snapshot).has(id)) return [cause(say('why.partition.reload'))]
   const isServed = running(observed).some(({info}) => !info.error)
   const isExplained = listedReplicas(observed).some((replica) => replicaRemedy(observed, replica, snapshot) !== null)
   const isReplaced = (node: NodeId) => successorAtAddress(snapshot.metadata, node) !== null
@@ -139,92 +118,35 @@ function explained(observed: ObservedPartition, snapshot: ClusterSnapshot): Caus
     ...(record === null ? [] : [recordEvidence(record, own)]),
     ...raftEvidence(raft),
   ]
+  const nodes = votingReplicas(observed)
+  const findings = [
+    ...nodes.flatMap((node) => findingsAbout(ofNode(node), snapshot).filter(({affects}) => affects?.(observed))),
+    ...findingsAbout(ofPartition(id), snapshot),
+  ]
+  const explain = nodeExplainer(observed, snapshot)
+  const found = withoutRepeats(causesOf(findings, explain))
   if (state === 'ok') {
     const term = raft?.term ?? record?.value.term ?? null
     const message = say('why.partition.ok', {id, space, leader: leaderOf(observed), term, replicas})
-    return cause(message, {evidence: evidences, because: symptomCauses(observed, snapshot)})
+    return cause(message, {evidence: evidences, because: found})
   }
-  const open = lastOpenReplica(observed)
-  // VC123 says which resource it is.
-  const isExhausted = reason?.id === 'state.exhausted'
-  // A replica that was still joining may have documents when all members are down.
-  const lacksQuorum = state === 'leaderless' || (state === 'lost' && !lacksDocuments(observed))
-  const because = open === null ? [] : [cause(keepRunning(observed, open.node), {next: rescueCommand(observed)})]
-  if (reason !== null && !isExhausted && (open === null || state !== 'degraded'))
-    because.push(
-      cause(reason, {because: lacksQuorum ? quorum(observed, snapshot) : unhealthyNodes(observed, snapshot)}),
-    )
-  because.push(...symptomCauses(observed, snapshot), ...dataLocations(observed))
-  return cause(say('why.partition', {id, space, state}), {
-    evidence: evidences,
-    because,
-    next:
-      listedReplicas(observed)
-        .map((replica) => replicaRemedy(observed, replica, snapshot))
-        .find(Boolean) ??
-      repairOfDamage(observed, snapshot) ??
-      blockedReplicaCommand(observed, snapshot) ??
-      nextOf(observed, state, snapshot, because.some(namesCommand)),
-  })
-}
-
-/** The command of the doctor for a damaged replica that can be copied from the leader. */
-function repairOfDamage(observed: ObservedPartition, snapshot: ClusterSnapshot): string | null {
-  if (!hasLeader(observed, snapshot) || soundReplicas(observed).length === 0) return null
-  const [found] = vc137.check({...snapshot, partitions: new Map([[observed.id, observed]])})
-  return found?.next ?? null
+  // The state follows from symptoms, so it has a reason even if no check knows the cause.
+  const symptom = reason === null || findings.some(isFault) ? [] : [cause(reason, {because: explain(nodes)})]
+  const because = withoutRepeats([...symptom, ...found, ...explain(nodes), ...dataLocations(observed)])
+  const next =
+    found.find(({next}) => next !== null)?.next ?? nextOf(observed, state, snapshot, because.some(namesCommand))
+  return cause(say('why.partition', {id, space, state}), {evidence: evidences, because, next})
 }
 
 function namesCommand({next, because}: Cause): boolean {
   return next !== null || because.some(namesCommand)
 }
 
-/**
- * A leader needs a majority. Without one, the causes are the members that are down; with one, it is the missing
- * election.
- */
-function quorum(observed: ObservedPartition, snapshot: ClusterSnapshot): Cause[] {
-  const replicas = votingReplicas(observed)
-  const unserved = listedReplicas(observed).filter((replica) => replica.info?.error || awaitsRestart(replica))
-  const dead = replicas.filter((node) => ['down', 'unreachable'].includes(contactWith(node, snapshot)))
-  // Frozen ones take no part in an election.
-  const silent = replicas.filter((node) => contactWith(node, snapshot) === 'late')
-  const live = replicas.length - dead.length - silent.length - unserved.length
-  const needed = Math.floor(replicas.length / 2) + 1
-  const unhealthy = [
-    ...unhealthyNodes(observed, snapshot),
-    ...unserved.map((replica) => {
-      const {node, info, unopened} = replica
-      const message = say('why.partition.unserved', {node, error: info?.error ?? unopened?.reason ?? ''})
-      return cause(message, {next: replicaRemedy(observed, replica, snapshot)})
-    }),
-  ]
-  if (live < needed) {
-    const majority = cause(say('why.majority', {live, all: replicas.length, needed}), {because: unhealthy})
-    const fault = dead.length === 0 ? null : observedStoreFault(snapshot)
-    if (fault !== null)
-      return [cause(say('why.startFirst'), {because: [cause(fault.message, {next: fault.next})]}), majority]
-    if (lacksDocuments(observed) || !hasLostMajority(observed, dead)) return [majority]
-    const next = `vearchctl partitions restore ${observed.id} --force=down`
-    return [majority, cause(say('why.majorityLost', {dead}), {next})]
-  }
-  const full = fullResources(snapshot).filter(
-    ({node, resource, share}) => resource === 'disk' && share >= fullShare && replicas.includes(node),
-  )
-  if (live - full.length < needed)
-    return [
-      ...unhealthy,
-      ...full.map(({node}) => cause(say('why.noVote', {node}), {next: `vearchctl partitions disk --node ${node}`})),
-    ]
-  const term = observed.raft?.term ?? observed.record?.value.term ?? null
-  return [...unhealthy, cause(say('why.noElection', {term}), {next: `vearchctl node ping ${replicas.join(' ')}`})]
-}
-
-/** The causes for every replica whose node is not healthy. */
-function unhealthyNodes(observed: ObservedPartition, snapshot: ClusterSnapshot): Cause[] {
-  return votingReplicas(observed)
-    .filter((node) => !['up', 'leased'].includes(nodeState(node, snapshot)))
-    .map((node) => nodeCause(snapshot, node, {canRebuild: hasLeader(observed, snapshot)}))
+/** Explains each server that is not healthy once, where it is first asked for. */
+function nodeExplainer(observed: ObservedPartition, snapshot: ClusterSnapshot): ExplainNodes {
+  const left = new Set(votingReplicas(observed).filter((node) => !['up', 'leased'].includes(nodeState(node, snapshot))))
+  const canRebuild = hasLeader(observed, snapshot)
+  return (nodes) => nodes.filter((node) => left.delete(node)).map((node) => nodeCause(snapshot, node, {canRebuild}))
 }
 
 /** The replicas that still hold data, which an operator needs to recover a lost partition. */
@@ -239,19 +161,18 @@ function dataLocations(observed: ObservedPartition): Cause[] {
     )
 }
 
+/** The command if no finding about the partition names one. */
 function nextOf(
   observed: ObservedPartition,
   state: string,
   {metadata}: ClusterSnapshot,
   isExplained: boolean,
 ): string | null {
-  const {id, record, broken, listing, isRemoved} = observed
+  const {id, broken, isRemoved} = observed
   const damaged = damagedSpaceOf(observed, metadata)
   if (damaged !== null) return shellCommand`vearchctl meta recover ${damaged}`
   if (broken !== null) return shellCommand`vearchctl meta recover ${broken.key}`
-  if (listing !== null && record === null) return `vearchctl repair VC105 ${id}`
-  if (state === 'mismatch')
-    return membersRepair(observed) ?? `vearchctl partitions list --sources --filter 'id == ${id}'`
-  if (state === 'orphan') return isRemoved ? null : `vearchctl doctor VC106`
+  if (isRemoved) return null
+  if (state === 'mismatch') return `vearchctl partitions list --sources --filter 'id == ${id}'`
   return isExplained ? null : `vearchctl partitions show ${id}`
 }

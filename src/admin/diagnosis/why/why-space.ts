@@ -10,8 +10,8 @@ import {type ClusterSnapshot, dbNameOf, spaceName} from '../../snapshot/cluster-
 import {docsOf} from '../../snapshot/observed-partition.js'
 import {type LostSpace, lostSpaces} from '../../snapshot/replica-facts.js'
 import {partitionHealth, partitionStates} from '../../snapshot/states/partition-health.js'
-import {keyEvidence, ofPartition, ofSpace, recordEvidence} from '../finding.js'
-import {type Cause, cause, findingCauses, findingsAbout} from './cause.js'
+import {type Cause, cause, keyEvidence, ofPartition, ofSpace, recordEvidence} from '../finding.js'
+import {causesOf, findingsAbout, isFault} from './cause.js'
 import {whyPartition} from './why-partition.js'
 
 const say = texts({
@@ -20,7 +20,6 @@ const say = texts({
   'why.space.changing':
     '{made|partition|partitions} {made} {made|is|are} being made for it[, to take the place of {replaces}]',
   'why.space.disabled': 'it was disabled by an administrator',
-  'why.space.noDb': 'its database record is missing, so requests to it are refused',
   'why.space.missing': 'there is no valid record of space {space}',
   'why.space.stranded':
     'the record {key} of a space is missing: no request reaches {partitions|partition|partitions} {partitions} with {docs} {docs|document|documents}',
@@ -32,11 +31,10 @@ const say = texts({
 const partitionsMax = 10
 
 export function whySpace(snapshot: ClusterSnapshot, space: StoredRecord<Space>): Cause {
-  const {partitions, version, enabled, db_id, partition_num} = space.value
+  const {partitions, version, enabled, partition_num} = space.value
   const name = spaceName(snapshot, space.value)
   const change = partitionChangeUnderWay(space.value)
-  const hasFault = (id: PartitionId) =>
-    findingsAbout(ofPartition(id), snapshot).some(({severity}) => severity !== 'note')
+  const hasFault = (id: PartitionId) => findingsAbout(ofPartition(id), snapshot).some(isFault)
   const unhealthy = everyPartition(space.value)
     .flatMap(({id}) => snapshot.partitions.get(id) ?? [])
     .map((observed) => ({id: observed.id, state: partitionHealth(observed, snapshot).state}))
@@ -49,9 +47,7 @@ export function whySpace(snapshot: ClusterSnapshot, space: StoredRecord<Space>):
     because.push(cause(say('why.space.changing', {made, replaces: change.replaces ?? []})))
   }
   if (version > 1 && enabled === false) because.push(cause(say('why.space.disabled')))
-  if (!snapshot.metadata.dbs.has(db_id))
-    because.push(cause(say('why.space.noDb'), {next: shellCommand`vearchctl repair VC107 ${name}`}))
-  because.push(...findingCauses(ofSpace(name), snapshot))
+  because.push(...causesOf(findingsAbout(ofSpace(name), snapshot)))
   because.push(...unhealthy.slice(0, partitionsMax).map(({id}) => whyPartition(snapshot, id)))
   const ok = partitions.filter(({id}) => !unhealthy.some((one) => one.id === id)).length
   return cause(say('why.space', {space: name, ok, count: partitions.length}), {
