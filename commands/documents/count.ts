@@ -16,10 +16,11 @@ export default class DocumentsCount extends DocumentsCommand<typeof DocumentsCou
   static override flags = {filter: filterFlag}
 
   async run(): Promise<Result<unknown>> {
-    const {calls, schema} = await this.open(this.args.space)
+    const {calls, schema, gaps} = await this.open(this.args.space)
     const {filters} = await this.selection(schema, this.flags)
-    const documents = (filters === null ? schema.documents : null) ?? (await countDocuments(calls, schema, filters))
+    const reported = gaps.length > 0 ? schema.reported?.documents : schema.documents
+    const documents = (filters === null ? reported : null) ?? (await countDocuments(calls, schema, filters))
     const rows = [{space: this.args.space, documents}]
-    return {rows, source: null, warnings: [], view: documentCountView}
+    return {rows, source: null, warnings: gaps, view: documentCountView}
   }
 }

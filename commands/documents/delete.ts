@@ -34,14 +34,14 @@ export default class DocumentsDelete extends DocumentsCommand<typeof DocumentsDe
         hint: sentence`to delete the space with all documents: vearchctl space delete ${shellWord(space)}`,
       })
     }
-    const {calls, schema} = await this.open(space)
+    const {calls, schema, gaps} = await this.open(space)
     const {filters} = await this.selection(schema, this.flags)
     const onlyIds = {filters: null, fields: ['_id'], hasVectors: false}
     const matches =
       filters === null
         ? (await getDocuments(calls, schema, ids, onlyIds)).length
         : await countDocuments(calls, schema, filters)
-    if (matches === 0) return shown({rows: [{space, deleted: 0}], source: null, warnings: []}, deletedView)
+    if (matches === 0) return shown({rows: [{space, deleted: 0}], source: null, warnings: gaps}, deletedView)
     const step = `delete ${counted(matches, 'document')} of ${space}`
     const plan = proposal('documents delete', [{step, subject: 'POST /document/delete'}], {
       isDestructive: true,
@@ -50,7 +50,7 @@ export default class DocumentsDelete extends DocumentsCommand<typeof DocumentsDe
       const deleted = await (filters === null
         ? deleteByIds(calls, schema, ids)
         : deleteByFilter(calls, schema, filters))
-      return shown({rows: [{space, deleted}], source: null, warnings: []}, deletedView)
+      return shown({rows: [{space, deleted}], source: null, warnings: gaps}, deletedView)
     })
   }
 }

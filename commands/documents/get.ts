@@ -18,10 +18,12 @@ export default class DocumentsGet extends DocumentsCommand<typeof DocumentsGet> 
   static override flags = fieldFlags
 
   async run(): Promise<Result<unknown>> {
-    const {calls, schema} = await this.open(this.args.space)
+    const {calls, schema, gaps} = await this.open(this.args.space)
     const ids = this.argvWords.slice(1)
     const found = await getDocuments(calls, schema, ids, await this.selection(schema, this.flags))
     const missing = ids.filter((id) => !found.some((document) => document._id === id))
+    if (missing.length > 0 && gaps.length > 0)
+      return this.documents(found, [...missing.map((id) => sentence`document ${id} was not found`), ...gaps])
     if (found.length > 0)
       return this.documents(
         found,

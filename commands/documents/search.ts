@@ -47,7 +47,7 @@ export default class DocumentsSearch extends DocumentsCommand<typeof DocumentsSe
 
   async run(): Promise<Result<unknown>> {
     const {like, limit = limitDefault, exact: isExact, explain: isExplained, text} = this.flags
-    const {calls, schema} = await this.open(this.args.space)
+    const {calls, schema, gaps} = await this.open(this.args.space)
     const selection = await this.selection(schema, this.flags)
     const {documents, failed, explained} = await searchDocuments(calls, schema, {
       ...selection,
@@ -65,7 +65,7 @@ export default class DocumentsSearch extends DocumentsCommand<typeof DocumentsSe
         hint: sentence`they run an older version or original Vearch: vearchctl context test`,
       })
     }
-    return this.documents(documents.filter(({_id: id}) => id !== like).slice(0, limit), warnings)
+    return this.documents(documents.filter(({_id: id}) => id !== like).slice(0, limit), [...warnings, ...gaps])
   }
 
   async #vectors(calls: MasterCalls, schema: DocumentSchema) {

@@ -5,6 +5,7 @@ import {integer} from '../../src/cli/parameters/args.js'
 import {string} from '../../src/cli/parameters/flags.js'
 import {cordonView} from '../../src/cli/views/node-card-view.js'
 import {nodeId} from '../../src/entity/ids.js'
+import {sentence} from '../../src/entity/sentence.js'
 
 export default class NodeCordon extends BaseCommand<typeof NodeCordon> {
   static override summary = 'Stop placing new replicas on a server. Existing replicas stay.'
@@ -17,6 +18,8 @@ export default class NodeCordon extends BaseCommand<typeof NodeCordon> {
   async run() {
     const nowMs = this.env.clock.wallMs()
     const change = await cordon(await this.session.reading(), nodeId(this.args.id), this.flags.reason, nowMs)
+    if ((await this.session.product())?.name === 'Vearch')
+      this.session.warn(sentence`the masters of Vearch ignore a cordon: they go on placing new replicas on this server`)
     return this.carryOut(change.plan, async (writer) => shown(await change.apply(writer), cordonView))
   }
 }

@@ -148,6 +148,9 @@ export const documentsChinese = {
   'a filter on {} needs an index on it': '按 {0} 过滤需要该字段有索引',
   'choose with --field: {}': '用 --field 选择：{0}',
   'document {} does not exist': '文档 {0} 不存在',
+  'document {} was not found': '未找到文档 {0}',
+  'the answer may be incomplete: only {} of {} partitions respond, and Vearch leaves out the others':
+    '结果可能不完整：{1} 个分区中只有 {0} 个响应，Vearch 会略过其余分区',
   'document {} does not exist in {}': '{1} 中没有文档 {0}',
   'element {} of the vector is not a number': '向量的第 {0} 个元素不是数字',
   'example: price < 50 && tag in ["a", "b"]': '例如：price < 50 && tag in ["a", "b"]',

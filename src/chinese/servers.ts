@@ -1,5 +1,7 @@
 /** Errors and hints of servers and of etcd. */
 export const serversChinese = {
+  'the masters of Vearch ignore a cordon: they go on placing new replicas on this server':
+    'Vearch 的 master 会忽略封锁标记：它们仍会在此服务器上放置新副本',
   '{} is an old copy of the data of node {}: it lacks what the node acknowledged since':
     '{0} 是节点 {1} 数据的旧副本：缺少该节点此后确认的内容',
   'put the current directory back; if that is lost, start the server with an empty one and run vearchctl node replace {} --to NEW. To go on with the copy all the same, for partitions that are nowhere else: vearchctl meta delete {}':

@@ -38,6 +38,8 @@ test.each<[string, object, string | undefined]>([
 test.each([
   ['vearchctl partitions restore 6 --force=down', 'vearchctl why partition 6'],
   ['vearchctl partitions verify 6 --deep', 'vearchctl why partition 6'],
+  ['vearchctl node start ps --conf FILE  # on 10.0.0.3', 'vearch -conf FILE ps  # on 10.0.0.3'],
+  ["vearchctl node start master --conf 'a b.toml' --master m2", "vearch -conf 'a b.toml' -master m2 master"],
   ['ulimit -n 65536; vearchctl node restart 3', 'vearchctl why node 3'],
   ['vearchctl partitions rebalance --by leaders', 'vearchctl node list'],
   ['vearchctl repair VC104 4', 'vearchctl repair VC104 4'],

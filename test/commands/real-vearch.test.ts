@@ -282,7 +282,7 @@ describe('node list', () => {
   test('cordons a server whose record cannot be read, and not one that does not exist', async () => {
     await etcd.ctl('put', '/vearch/server/8', 'no JSON')
     const cordon = (node: string) => runCli(['node', 'cordon', node, '--reason', 'disk', '-y', ...target()])
-    expect((await cordon('8')).code).toBe(0)
+    expect(await cordon('8')).toMatchObject({code: 8, stderr: expect.stringContaining('Vearch ignore a cordon')})
     await etcd.ctl('put', '/vearch/server/80', '{"name":80,"ip":"10.0.0.80","rpc_port":8081}')
     await etcd.ctl('del', '/vearch/server/8')
     await etcd.ctl('del', '/vearch/vearchctl/cordons/8')

@@ -191,6 +191,59 @@ describe.skipIf(!existsSync(recordings))('on a recorded Vearch', () => {
     expect(stderr).toMatch(/^done before the error: POST \S+ \(vearchctl audit show \w+\)\nmay have been done: POST/m)
   })
 
+  const asked = (line: string) => command(line, ...masterFlag())
+
+  test('a new replica lags by the entries that it has not applied, and is not called equal', async () => {
+    await replay('replica-catching-up')
+    expect((await asked('partitions show 23')).body.data).toMatchObject([
+      {node: 2, lag: 0},
+      {node: 4, applied: 4, lag: 58},
+    ])
+    expect((await asked('partitions verify 23')).body.data).toMatchObject([{verdict: 'notComparable'}])
+  })
+
+  test('replicas are compared by what each of them reports', async () => {
+    await replay('healthy')
+    const {code, body} = await asked('partitions verify 1')
+    expect([code, body.data]).toMatchObject([
+      0,
+      [{verdict: 'equal', replicas: [{docs: 985}, {docs: 985}, {docs: 985}]}],
+    ])
+  })
+
+  test('replicas with equal documents and other docids do not differ', async () => {
+    await replay('after-partitions-set')
+    expect((await asked('partitions verify 3')).body.data).toMatchObject([{verdict: 'equal'}])
+  })
+
+  test('its own program is advised for a server that is down, and no step of our upgrade', async () => {
+    await replay('ps-killed')
+    expect((await asked('doctor VC103')).body.data?.[0]).toMatchObject({next: 'vearch -conf FILE ps  # on 127.0.0.13'})
+    expect((await asked('upgrade check')).body.data).toMatchObject([{word: 'BLOCKED', steps: []}])
+  })
+
+  test('a partition that only the record of a server still lists is not called its data', async () => {
+    await replay('ps-frozen')
+    expect((await asked('doctor VC110')).body.data).toEqual([])
+  })
+
+  test('a cordon comes with the warning that its masters ignore it', async () => {
+    await replay('healthy')
+    const {stderr} = await runCli(['node', 'cordon', '2', '-y', ...etcdOnly()])
+    expect(stderr).toContain('the masters of Vearch ignore a cordon')
+  })
+
+  test.each(['count shop/single', 'get shop/single S5'])(
+    'documents %s says that partitions are missing',
+    async (line) => {
+      await replay('two-ps-stopped')
+      // The recorded master stands in for a router, which passes its answers on.
+      const router = ['--router', `127.0.0.1:${masterPort()}`]
+      const {code, stderr} = await runCli(['documents', ...line.split(' '), ...etcdOnly(), ...router])
+      expect([code, stderr]).toEqual([8, expect.stringContaining('only 3 of 4 partitions respond')])
+    },
+  )
+
   test.each(['ps-killed', 'ps-frozen', 'two-ps-stopped', 'after-partitions-set', 'replica-catching-up'])(
     'in the state %s, nothing is advised that does not work there',
     async (state) => {
@@ -206,7 +259,7 @@ describe.skipIf(!existsSync(recordings))('on a recorded Vearch', () => {
         const {stdout} = await runCli([...line.split(' '), '--no-truncate', ...etcdOnly(), ...masterFlag()])
         expect(stdout, line).not.toBe('')
         expect(stdout, line).not.toMatch(
-          /vearchctl (?:partitions (?:restore|move|rebalance|transfer-leader)|node (?:recover|replace|drain|ping|stop))/,
+          /vearchctl (?:partitions (?:restore|move|rebalance|transfer-leader)|node (?:recover|replace|drain|ping|stop|start))/,
         )
       }
     },

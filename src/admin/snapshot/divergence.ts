@@ -22,18 +22,20 @@ export interface ReplicaContent {
 
 export function divergence({replicas}: ObservedPartition): Divergence[] {
   return [...contentsByApplied(replicas.values())]
-    .filter(([, contents]) =>
-      contents.some(({docs, maxDocid}) => docs !== contents[0]?.docs || maxDocid !== contents[0]?.maxDocid),
-    )
+    .filter(([, contents]) => contents.some((one) => !isAlike(one, contents[0] ?? one)))
     .map(([applied, contents]) => ({applied, replicas: contents}))
+}
+
+/** Equal replicas of Vearch, whose servers only a master can ask, may have different docids. */
+function isAlike(one: ReplicaContent, other: ReplicaContent): boolean {
+  return one.docs === other.docs && (one.source.from === 'master' || one.maxDocid === other.maxDocid)
 }
 
 /** The replicas that differ from a majority of the partition's replicas; none if no majority agrees. */
 export function outvotedReplicas(observed: ObservedPartition): NodeId[] {
   const majority = Math.floor(intendedReplicas(observed).length / 2) + 1
   return divergence(observed).flatMap(({replicas}) => {
-    const alike = (one: ReplicaContent) =>
-      replicas.filter(({docs, maxDocid}) => docs === one.docs && maxDocid === one.maxDocid)
+    const alike = (one: ReplicaContent) => replicas.filter((other) => isAlike(one, other))
     const outvoted = replicas.filter((one) => alike(one).length < majority)
     return outvoted.length === replicas.length ? [] : outvoted.map(({node}) => node)
   })

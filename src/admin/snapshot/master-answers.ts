@@ -85,7 +85,7 @@ export async function serversOfMaster(
   const paths = ['/', '/servers', '/cluster/stats', '/cluster/health?detail=true']
   const [self, servers, stats, health] = await Promise.all(paths.map(dataOrNull))
   if (servers === null || !isObject(self) || self.name !== cluster) return null
-  const [statsByIp, detailed] = [onlyByIp(stats), detailsIn(health)]
+  const [statsByIp, detailed] = [onlyByIp(stats), new Map([...detailsIn(health), ...replicasIn(stats)])]
   const reports = new Map<NodeId, Answer<NodeReport>>()
   for (const {server, error, partitions: listed} of objectsIn(servers, 'servers')) {
     if (!isObject(server) || typeof server.name !== 'number') continue
@@ -122,7 +122,13 @@ function onlyByIp(data: unknown): ReadonlyMap<string, ServerStats> {
   return found
 }
 
-/** The raft status of each replica, by node and partition. Only the detailed health report contains it. */
+/** By node and partition. Only these reports have the raft status of followers, and the documents at the same instant. */
+function replicasIn(stats: unknown): ReadonlyMap<string, PartitionInfo> {
+  const infos = objectsAmong(stats).flatMap(({partition_infos}) => infosIn(partition_infos))
+  return new Map(infos.flatMap((info) => (info.raft_status ? [[`${info.raft_status.NodeID} ${info.pid}`, info]] : [])))
+}
+
+/** The raft status of each leader, by node and partition. */
 function detailsIn(health: unknown): ReadonlyMap<string, Partial<PartitionInfo>> {
   const found = new Map<string, Partial<PartitionInfo>>()
   for (const space of objectsAmong(health).flatMap((db) => objectsIn(db, 'spaces'))) {

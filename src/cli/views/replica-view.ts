@@ -12,6 +12,7 @@ const tones: Readonly<Record<ReplicaVerdict, Tone>> = {
   closed: 'bad',
   damaged: 'bad',
   stalled: 'bad',
+  behind: 'bad',
   extra: 'uncertain',
   unrecorded: 'uncertain',
   unknown: 'uncertain',

@@ -1,4 +1,5 @@
 /** The overview that a router takes of masters and routers, some of which do not answer. No request leaves the process. */
+
 import {afterEach, beforeEach, expect, test} from 'vitest'
 import {ClusterConsole} from '../../../src/admin/topics/console/cluster-console.js'
 import type {ClusterOverview} from '../../../src/admin/topics/console/cluster-overview.js'
@@ -7,6 +8,7 @@ import {requireConfig} from '../../../src/config/loaded.js'
 import {silentLog} from '../../../src/env/log.js'
 import type {NodeRequest} from '../../../src/env/net/node-request.js'
 import {systemEnv} from '../../../src/env/system-env.js'
+import {memberId} from '../../../src/meta/member-id.js'
 import {putRecord} from '../../../src/meta/repository.js'
 import {startEmbedded, type TestStore} from '../../harness/embedded-store.js'
 import {keys} from '../cluster-fixture.js'
@@ -19,7 +21,7 @@ const members = [
 let embedded: TestStore
 beforeEach(async () => {
   embedded = await startEmbedded()
-  const records = members.map((member, at) => putRecord(keys.member(String(at + 1)), member))
+  const records = members.map((member) => putRecord(keys.member(String(memberId(member.name))), member))
   const routers = ['10.0.0.1', '10.0.0.2', '10.0.0.3', '10.0.0.4'].map((ip) => ({
     ...({type: 'put', key: keys.router(ip), value: `${ip}:9001`} as const),
   }))

@@ -1062,7 +1062,7 @@ describe('a doctor check', () => {
     expect(found.map(({subject}) => subjectText(subject))).toEqual(subjects)
     for (const {message, next, evidence} of found) {
       expect(messageText(message)).not.toMatch(/\{|undefined/)
-      expect(next).toMatch(/^vearchctl [a-z]/)
+      expect(next).toMatch(/^vearchctl [a-z]|^vearch -conf /)
       expect(evidence.length).toBeGreaterThan(0)
     }
   })

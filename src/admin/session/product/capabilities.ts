@@ -89,10 +89,18 @@ export function canRun(product: Product | null, line: string): boolean {
   return product?.name !== 'Vearch' || !Object.values<Lack>(lacksOfVearch).some(({commands}) => commands?.test(line))
 }
 
-/** The command, or one that shows more about its partition or server if it would not work on this product. */
+/** The command as this product spells it, or one that shows more about its partition or server if it would not work there. */
 export function advisable(product: Product | null, line: string): string {
-  if (canRun(product, line)) return line
+  if (product?.name !== 'Vearch') return line
+  if (canRun(product, line)) return withOwnStart(line)
   const [, topic, id] = /vearchctl (partitions|node) [a-z-]+ (\d+)/.exec(line) ?? []
   if (id === undefined) return 'vearchctl node list'
   return topic === 'node' ? `vearchctl why node ${id}` : `vearchctl why partition ${id}`
+}
+
+function withOwnStart(line: string): string {
+  return line.replace(
+    /vearchctl node start (\w+) --conf ('[^']*'|\S+)(?: --master ('[^']*'|\S+))?/,
+    (_, role, conf, master) => `vearch -conf ${conf}${master === undefined ? '' : ` -master ${master}`} ${role}`,
+  )
 }

@@ -11,7 +11,7 @@ import {ReplicaState, sameNodes} from '../../../entity/partition.js'
 import type {PartitionInfo} from '../../../entity/report.js'
 import {type Message, texts} from '../../messages/message.js'
 import type {ClusterSnapshot} from '../cluster-snapshot.js'
-import {intendedReplicas, type ObservedPartition, type ObservedRaft, votingReplicas} from '../observed-partition.js'
+import {intendedReplicas, type ObservedPartition, votingReplicas} from '../observed-partition.js'
 import {isOvertaken} from '../overtaken-records.js'
 import {
   damagedSpaceOf,
@@ -193,7 +193,7 @@ function degradation(
   if (isolated.length > 0) return ['degraded', say('state.isolated', {nodes: isolated})]
   const behind = Object.entries(record?.status ?? {}).filter(([, state]) => state === ReplicaState.notReady)
   if (behind.length > 0) return ['degraded', say('state.behind', {nodes: behind.map(([node]) => node)})]
-  const worst = lags(observed.raft).sort((a, b) => b.lag - a.lag)[0]
+  const worst = lags(observed).sort((a, b) => b.lag - a.lag)[0]
   if (worst !== undefined && worst.lag > lagMax) return ['degraded', say('state.lag', worst)]
   const idle = notFollowing(observed)
   if (idle.length > 0) return ['degraded', say('state.notFollowing', {nodes: idle})]
@@ -211,14 +211,19 @@ export function replayOf(info: PartitionInfo | null): {readonly applied: number;
   return applied < commit ? {applied, commit} : null
 }
 
-/** The number of committed entries that each member lacks, according to the leader. */
-export function lags(raft: ObservedRaft | null): {readonly node: NodeId; readonly lag: number}[] {
+/**
+ * The number of committed entries that each member lacks, according to the leader. Servers of Vearch store entries long before they
+ * apply them, and do not report that as a state, so for those that a master has asked, only applied entries count.
+ */
+export function lags({raft, replicas}: ObservedPartition): {readonly node: NodeId; readonly lag: number}[] {
   if (raft === null) return []
   const commit = Number(raft.status.Commit)
-  return Object.entries(raft.status.Replicas ?? {}).map(([node, {Match}]) => ({
-    node: nodeId(Number(node)),
-    lag: Math.max(0, commit - Number(Match)),
-  }))
+  return Object.entries(raft.status.Replicas ?? {}).map(([id, {Match}]) => {
+    const node = nodeId(Number(id))
+    const replica = replicas.get(node)
+    const applied = replica?.source?.from === 'master' ? replica.info?.raft_status?.Applied : undefined
+    return {node, lag: Math.max(0, commit - Math.min(Number(Match), Number(applied ?? Match)))}
+  })
 }
 
 /** Servers in these states may serve or not. */

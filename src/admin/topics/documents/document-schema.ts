@@ -29,6 +29,8 @@ export interface DocumentSchema extends SpaceName {
   readonly fields: readonly DocumentField[]
   /** Documents that the partitions report; null if one of them is missing, or has not applied its log yet. */
   readonly documents: number | null
+  /** What the master said, if it was asked. Vearch's `partitionNum` counts the partitions of one range, and ours those of all. */
+  readonly reported?: {readonly documents: number; readonly partitions: number; readonly partitionNum: number}
   /** Of a space that is partitioned by date: the field that decides, and where each range ends, in nanoseconds. */
   readonly ranges?: {readonly field: string; readonly upperBounds: readonly bigint[]}
 }
@@ -46,12 +48,12 @@ export async function documentSchema(calls: MasterCalls, {db, space}: SpaceName)
   const answer = isObject(data) ? data : {}
   const {schema, doc_num: documents = 0, partition_num: expected = 0, partitions, partition_rule: rule} = answer
   const {fields = [], indexes = []} = isObject(schema) ? schema : {}
-  const isCounted =
-    objectsAmong(partitions).filter(({error, catching_up}) => !error && !catching_up).length >= Number(expected)
+  const counted = objectsAmong(partitions).filter(({error, catching_up}) => !error && !catching_up).length
   return {
     db,
     space,
-    documents: isCounted ? Number(documents) : null,
+    documents: counted >= Number(expected) ? Number(documents) : null,
+    reported: {documents: Number(documents), partitions: counted, partitionNum: Number(expected)},
     fields: documentFields(fields, indexes),
     ...rangesIn(rule),
   }

@@ -1,8 +1,10 @@
 /** Finds the routers and the schema of a space. Routers serve documents without masters and etcd, so this works without them too. */
 import {isObject} from '../../../entity/json.js'
+import {sentence, type Text} from '../../../entity/sentence.js'
 import {CodedError} from '../../../errors/coded-error.js'
 import {exitCode} from '../../../errors/codes.js'
 import type {MasterCalls} from '../../session/master-calls.js'
+import {productOfBuild} from '../../session/product/product.js'
 import type {Session} from '../../session/session.js'
 import {within} from '../../snapshot/asking.js'
 import {spacePath} from '../entities/master-request.js'
@@ -13,13 +15,28 @@ import {registeredRouters, routerCalls, routerUrls} from './router-calls.js'
 export interface OpenSpace {
   readonly calls: MasterCalls
   readonly schema: DocumentSchema
+  /** Warns that answers may lack documents although the router does not say so. */
+  readonly gaps: readonly Text[]
 }
 
 /** Errors: those of `routerUrls` and `documentSchema`. */
 export async function openSpace(session: Session, name: SpaceName): Promise<OpenSpace> {
   const routers = await withFallback(session, routerUrls(session), () => rememberedRouters(session))
   const calls = await routerCalls(session, routers)
-  return {calls, schema: await withFallback(session, documentSchema(calls, name), () => cachedSchema(calls, name))}
+  const schema = await withFallback(session, documentSchema(calls, name), () => cachedSchema(calls, name))
+  return {calls, schema, gaps: await gapsOf(calls, schema)}
+}
+
+/** Routers of Vearch leave out the partitions that do not answer. Ours fail, or name them. */
+async function gapsOf(calls: MasterCalls, {reported, ranges}: DocumentSchema): Promise<Text[]> {
+  const {partitions = 0, partitionNum = 0} = reported ?? {}
+  const of = partitionNum * (ranges?.upperBounds.length ?? 1)
+  if (partitions >= of) return []
+  const {data} = await calls.get('/')
+  if (productOfBuild(isObject(data) ? data.version : null)?.name !== 'Vearch') return []
+  return [
+    sentence`the answer may be incomplete: only ${partitions} of ${of} partitions respond, and Vearch leaves out the others`,
+  ]
 }
 
 /** Tries `fallback` if the usual source is late or cannot be reached. If that has nothing either, the usual source decides. */

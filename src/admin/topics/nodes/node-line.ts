@@ -64,7 +64,7 @@ function tallyOf(snapshot: ClusterSnapshot): ReadonlyMap<NodeId, Tally> {
     for (const node of observed.record?.value.replicas ?? []) tally(node)
     const leader = presentLeader(observed, snapshot)
     if (leader !== null) tally(leader).leaders++
-    for (const {node, lag} of lags(observed.raft)) tally(node).lag = Math.max(tally(node).lag ?? 0, lag)
+    for (const {node, lag} of lags(observed)) tally(node).lag = Math.max(tally(node).lag ?? 0, lag)
   }
   return tallies
 }

@@ -51,7 +51,7 @@ function partitionLine(observed: ObservedPartition, snapshot: ClusterSnapshot): 
   const leader = presentLeader(observed, snapshot)
   const ofLeader = (leader === null ? null : observed.replicas.get(leader)?.info) ?? null
   const dbOf = listing?.space.value.db_id ?? record?.value.db_id
-  const behind = lags(raft).map(({lag}) => lag)
+  const behind = lags(observed).map(({lag}) => lag)
   return {
     id: observed.id,
     db: dbOf === undefined ? null : dbNameOf(snapshot.metadata, dbOf),

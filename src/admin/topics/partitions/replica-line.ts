@@ -6,6 +6,7 @@
 import type {NodeId, PartitionId} from '../../../entity/ids.js'
 import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
 import {
+  docsOf,
   intendedReplicas,
   type ObservedPartition,
   type ObservedRaft,
@@ -13,6 +14,7 @@ import {
 } from '../../snapshot/observed-partition.js'
 import {hasOnlyOpenFiles, hasReport} from '../../snapshot/replica-facts.js'
 import {contactWith} from '../../snapshot/states/node-state.js'
+import {lags} from '../../snapshot/states/partition-health.js'
 
 /**
  * - `missing`: the node should have the replica, but does not.
@@ -20,12 +22,14 @@ import {contactWith} from '../../snapshot/states/node-state.js'
  * - `closed`: the server has the replica and cannot open it.
  * - `damaged`: its files were deleted, and it can be read until the server stops.
  * - `stalled`: it applies no new entries, as on a full disk or with an engine that hangs.
+ * - `behind`: it lacks entries of the log, and many of the leader's documents.
  * - `doomed`: the next start of a Vearch server deletes the replica.
  * - `unrecorded`: the replica is a raft member but is missing from a record, or the reverse.
  * - `unknown`: the server did not answer.
  */
 export type ReplicaVerdict =
   | 'ok'
+  | 'behind'
   | 'down'
   | 'missing'
   | 'extra'
@@ -66,6 +70,9 @@ export function replicaLines(observed: ObservedPartition, snapshot: ClusterSnaps
     .sort((a, b) => a.node - b.node)
 }
 
+/** More than a few batches of writes. */
+const lackedDocsMax = 5_000
+
 function replicaLine(observed: ObservedPartition, replica: ObservedReplica, snapshot: ClusterSnapshot): ReplicaLine {
   const {raft} = observed
   const {node, info, onDisk} = replica
@@ -74,6 +81,9 @@ function replicaLine(observed: ObservedPartition, replica: ObservedReplica, snap
   const spaceRecord = observed.listing !== null && intendedReplicas(observed).includes(node)
   const partitionRecord = observed.record === null ? null : (observed.record.value.replicas ?? []).includes(node)
   const role = roleOf(raft, node)
+  const lag = lags(observed).find((one) => one.node === node)?.lag ?? null
+  const verdict = verdictOf(replica, {spaceRecord, partitionRecord, raft: role}, snapshot)
+  const isBehind = (lag ?? 0) > 0 && (docsOf(observed) ?? 0) - (info?.doc_num ?? 0) > lackedDocsMax
   return {
     partition: observed.id,
     node,
@@ -85,13 +95,13 @@ function replicaLine(observed: ObservedPartition, replica: ObservedReplica, snap
     docs: info?.doc_num ?? null,
     maxDocid: info?.max_docid ?? null,
     match,
-    lag: match === null || raft === null ? null : Math.max(0, Number(raft.status.Commit) - match),
+    lag,
     applied: info?.raft_status === undefined ? null : Number(info.raft_status.Applied),
     lastActive: lastActiveOf(progress?.LastActive),
     index: info?.index_build_state ?? {},
     path: info?.path ?? onDisk?.path ?? null,
     error: info?.error ?? null,
-    verdict: verdictOf(replica, {spaceRecord, partitionRecord, raft: role}, snapshot),
+    verdict: verdict === 'ok' && isBehind ? 'behind' : verdict,
   }
 }
 

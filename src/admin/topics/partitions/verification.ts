@@ -23,9 +23,11 @@ export interface Verification {
 export function verificationOf(observed: ObservedPartition): Verification {
   const groups = [...contentsByApplied(running(observed))]
   const replicas = groups.flatMap(([applied, contents]) => contents.map((content) => ({...content, applied})))
-  const missing = intendedReplicas(observed).filter((node) => !replicas.some((replica) => replica.node === node))
+  // Vearch lists a new replica in the record of its space only after it has joined.
+  const nodes = [...new Set([...intendedReplicas(observed), ...(observed.raft?.members ?? [])])]
+  const missing = nodes.filter((node) => !replicas.some((replica) => replica.node === node))
   const compared = Math.max(0, ...groups.map(([, contents]) => contents.length))
-  const all = Math.max(1, intendedReplicas(observed).length)
+  const all = Math.max(1, nodes.length)
   const isDifferent = divergence(observed).length > 0
   const verdict = isDifferent ? 'different' : compared >= all ? 'equal' : compared > 1 ? 'partly' : 'notComparable'
   return {partition: observed.id, verdict, replicas, missing, deep: null}
