@@ -9,7 +9,7 @@
 import type {NodeId, PartitionId, SpaceId} from '../../entity/ids.js'
 import type {ClusterSnapshot} from '../snapshot/cluster-snapshot.js'
 import {docsOf, type ObservedPartition, sizeOf} from '../snapshot/observed-partition.js'
-import {holdersOf} from '../snapshot/replica-facts.js'
+import {presentHolders} from '../snapshot/replica-facts.js'
 
 export type AutomaticAction =
   | (OnPartition & {readonly job: 'server start'; readonly does: 'wipe'; readonly node: NodeId})
@@ -46,9 +46,10 @@ export function nextAutomaticActions(snapshot: ClusterSnapshot): AutomaticAction
   return actions
 }
 
-function actionsOn(observed: ObservedPartition, {metadata}: ClusterSnapshot): AutomaticAction[] {
+function actionsOn(observed: ObservedPartition, snapshot: ClusterSnapshot): AutomaticAction[] {
+  const {metadata} = snapshot
   const {id: partition, record, broken, listing} = observed
-  const holders = holdersOf(observed)
+  const holders = presentHolders(observed, snapshot)
   const lossAt = (node: NodeId | null): Loss => ({
     docs: docsOf(observed),
     bytes: sizeOf(observed),

@@ -96,6 +96,18 @@ export function holdersOf({replicas}: ObservedPartition): readonly ObservedRepli
   )
 }
 
+/** The record of a server may list a partition that it has deleted since, so it counts only if neither the server nor its disk tells. */
+export function presentHolders(
+  observed: ObservedPartition,
+  snapshot: Pick<ClusterSnapshot, 'nodes' | 'disks'>,
+): readonly ObservedReplica[] {
+  const isRead = (node: NodeId) => snapshot.disks.some((disk) => disk.answered && disk.value.identity?.node === node)
+  return holdersOf(observed).filter(
+    ({node, info, onDisk, unopened}) =>
+      (info ?? onDisk ?? unopened) !== null || !(hasReport(snapshot, node) || isRead(node)),
+  )
+}
+
 /** Whether the server answered. If it did, a replica that is not in its report does not exist there. */
 export function hasReport({nodes}: Pick<ClusterSnapshot, 'nodes'>, node: NodeId): boolean {
   return nodes.get(node)?.answered === true

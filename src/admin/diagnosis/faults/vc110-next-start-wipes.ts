@@ -2,7 +2,7 @@ import type {NodeId} from '../../../entity/ids.js'
 import {texts} from '../../messages/message.js'
 import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
 import {intendedReplicas, isChanging} from '../../snapshot/observed-partition.js'
-import {hasReport, holdersOf} from '../../snapshot/replica-facts.js'
+import {presentHolders} from '../../snapshot/replica-facts.js'
 import {doctorCheck, evidence, ofPartition, recordEvidence} from '../finding.js'
 import {membersRepair} from '../remedies/replica-commands.js'
 
@@ -30,10 +30,7 @@ export const vc110 = doctorCheck({
       const {id, record, raft} = observed
       if (record === null) continue
       const owners = record.value.replicas ?? []
-      // The record of a server may list a partition that it has deleted since.
-      const holders = holdersOf(observed).filter(
-        ({node, info, onDisk}) => (info ?? onDisk) !== null || !hasReport(snapshot, node),
-      )
+      const holders = presentHolders(observed, snapshot)
       const isCopy = (node: number) => holders.some((holder) => holder.node === node)
       const safe = intendedReplicas(observed).filter((node) => owners.includes(node) && isCopy(node))
       const isLast = safe.length === 0
