@@ -47,11 +47,11 @@ function* succeeded(snapshot: ClusterSnapshot): Iterable<Found> {
   for (const [node, former] of new Map<NodeId, StoredRecord<unknown>>([...startedServers, ...failServers])) {
     const [successor, record] = successorAtAddress(snapshot.metadata, node) ?? []
     if (successor === undefined || record === undefined) continue
+    // Nothing is missing if the former server held no replicas.
+    if (!failServers.has(node) && !replicasByNode(snapshot).has(node)) continue
     const {ip} = record.value
     const empty = emptyDirectory(snapshot, node)
     yield {
-      // Nothing is missing if the former server held no replicas.
-      severity: failServers.has(node) || replicasByNode(snapshot).has(node) ? 'warning' : 'note',
       subject: ofNode(node),
       message: say('VC113.successor', {ip, successor}),
       evidence: [recordEvidence(former, {ip}), recordEvidence(record, {ip})],
