@@ -18,9 +18,9 @@ import {serverConfig} from '../config/own-servers.js'
 import type {NodeId} from '../entity/ids.js'
 import type {Env} from '../env/env.js'
 import {nodeRequest} from '../env/net/node-request.js'
-import {collectHeapRarely} from '../env/process/heap-growth.js'
 import {MemoryRelease} from '../env/process/memory-release.js'
 import type {OwnProcess} from '../env/process/own-process.js'
+import {tuneV8ForServing} from '../env/process/v8-settings.js'
 import type {CodedError} from '../errors/coded-error.js'
 import type {Console} from '../http/routes/console.js'
 import {Keys} from '../meta/keys.js'
@@ -141,7 +141,7 @@ export async function startNode(given: NodeOptions): Promise<RunningNode> {
     if (roles.includes('router'))
       addresses.push(await startRouter(parts, {console: options.console?.(parts) ?? null, shared: options.shared}))
     if (process !== undefined) {
-      collectHeapRarely()
+      tuneV8ForServing()
       const release = new MemoryRelease(env)
       release.start()
       stack.push('memory', async () => release.stop())

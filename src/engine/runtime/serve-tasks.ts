@@ -14,6 +14,11 @@ import {thrownData, type WorkerOrder, type WorkerReport, type WorkerStart} from 
 
 /** One pause in so many lets the event loop turn in any case, for the sake of its timers. */
 const pausesPerTurn = 64
+/**
+ * While the server gets small requests, a build sleeps this long after each such time of work. A low priority is not enough: a thread
+ * that waits for the core may get it only at the kernel's next tick, up to 4 ms later.
+ */
+const [napMs, workMs] = [0.05, 0.2]
 
 export function serveTasks(tasks: readonly Task<never, unknown>[]): void {
   const {start, send} = joinStarter<WorkerStart, WorkerReport, WorkerOrder>(obey)
@@ -23,6 +28,7 @@ export function serveTasks(tasks: readonly Task<never, unknown>[]): void {
   const sweep = new GarbageSweep(systemClock)
   let ordersReceived = 0
   let pauses = 0
+  let nappedAtMs = 0
 
   assert(tasksByName.size === tasks.length, 'every task has a name of its own')
   if (start.work === 'builds') lowerThreadPriority()
@@ -41,6 +47,7 @@ export function serveTasks(tasks: readonly Task<never, unknown>[]): void {
     callers.set(id, caller)
     const pause = () => {
       throwIfGone(caller)
+      if (start.work !== 'searches') giveWay()
       const isAlone = callers.size === 1 && Atomics.load(start.ordersSent, 0) === ordersReceived
       return isAlone && ++pauses % pausesPerTurn !== 0 ? undefined : nextTurn(systemClock)
     }
@@ -54,6 +61,13 @@ export function serveTasks(tasks: readonly Task<never, unknown>[]): void {
     callers.delete(id)
     // The input of a flush is a whole tail.
     if (start.work === 'urgent builds') sweep.request()
+  }
+
+  function giveWay(): void {
+    if (systemClock.nowMs() - nappedAtMs < workMs) return
+    // It returns at once unless the element is 1.
+    Atomics.wait(start.hasSmallRequests, 0, 1, napMs)
+    nappedAtMs = systemClock.nowMs()
   }
 
   function cancel(id: number): void {

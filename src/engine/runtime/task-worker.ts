@@ -4,6 +4,7 @@
  */
 import type {Clock, Timer} from '../../env/clock.js'
 import {type StartedThread, startThread, type ThreadProgram} from '../../env/process/threads.js'
+import {threadShare} from '../../env/tasks/thread-share.js'
 import {CodedError} from '../../errors/coded-error.js'
 import type {TaskOptions} from './runtime.js'
 import {thrownFrom, type WorkerOrder, type WorkerReport, type WorkerStart} from './worker-messages.js'
@@ -28,6 +29,7 @@ export class TaskWorker {
   readonly ended: Promise<string | null>
   readonly #thread: StartedThread<WorkerOrder>
   readonly #ordersSent = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT))
+  readonly #hasSmallRequests = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT))
   readonly #tasks = new Map<number, RunningTask>()
   #lastId = 0
   #loadMicros = 0
@@ -38,9 +40,9 @@ export class TaskWorker {
   constructor(
     private readonly clock: Clock,
     program: ThreadProgram,
-    start: Omit<WorkerStart, 'ordersSent'>,
+    start: Omit<WorkerStart, 'ordersSent' | 'hasSmallRequests'>,
   ) {
-    const whole: WorkerStart = {ordersSent: this.#ordersSent, ...start}
+    const whole: WorkerStart = {ordersSent: this.#ordersSent, hasSmallRequests: this.#hasSmallRequests, ...start}
     this.#thread = startThread(program, whole, (report: WorkerReport) => this.#receive(report))
     this.ended = this.#thread.ended.then((cause) => this.#end(cause))
     this.#check()
@@ -102,6 +104,7 @@ export class TaskWorker {
   #check(): void {
     this.#isChecking = this.#tasks.size > 0
     this.#thread.keepAlive(this.#isChecking)
+    Atomics.store(this.#hasSmallRequests, 0, Number(threadShare(this.clock).hasSmallRequests))
     this.#timer?.cancel()
     this.#timer = this.#isChecking
       ? this.clock.after(callerCheckMs, () => this.#cancelAbandoned())

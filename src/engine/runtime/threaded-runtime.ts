@@ -94,7 +94,7 @@ export class ThreadedRuntime implements EngineRuntime {
       // An urgent build waits for the disk much of its time.
       urgent: new BuildQueue(clock, 2 * flushers),
       short: new BuildQueue(clock, this.builders),
-      // A low priority is not enough for small requests: Linux lets a running thread keep its core for milliseconds.
+      // Leaves a core to small requests.
       givingWay: new BuildQueue(clock, Math.max(1, this.builders - 1)),
       long: new BuildQueue(clock, this.builders),
     }

@@ -11,6 +11,8 @@ export interface WorkerStart {
   readonly arenas: Map<number, WebAssembly.Memory>
   /** One shared element that counts the orders sent, from which a busy worker sees that one waits. */
   readonly ordersSent: Int32Array
+  /** One shared element that is 1 while the server gets small requests. */
+  readonly hasSmallRequests: Int32Array
 }
 
 export type WorkerOrder =

@@ -18,7 +18,7 @@ import {matchingTailRows} from './tail-filter.js'
 const tailRowsMax = 8_192
 const tailBytesMax = 16 * 1024 * 1024
 /** A tail that is being searched is flushed sooner. That costs more merges, but a search takes 3 ms for a tail of the full size. */
-const searchedBytesMax = 4 * 1024 * 1024
+const searchedBytesMax = 2 * 1024 * 1024
 const valueBytes = 8
 
 /** The rows of a tail as plain data. */
@@ -174,10 +174,15 @@ export class Tail extends Part {
   }
 }
 
-/** The next capacity in rows. Past a 32nd of its limit, a tail is allocated in full, plus a quarter because the last batch overshoots. */
+/** glibc maps a block of this size anew, so its pages cost nothing until they are used. A smaller one it may clear at once, for 30 ms. */
+const mappedBytesMin = 32 * 1024 * 1024
+
+/** The next capacity in rows. Past a 32nd of its limit, a tail gets room for all of its rows, and for the last batch, which overshoots. */
 function roomAfter(rows: number, rowBytes: number): number {
   const fullRows = Math.min(tailRowsMax, Math.ceil(tailBytesMax / rowBytes))
-  return rows < fullRows / 32 ? Math.max(16, 4 * rows) : Math.ceil(1.25 * Math.max(rows, fullRows))
+  if (rows < fullRows / 32) return Math.max(16, 4 * rows)
+  const room = Math.ceil(1.25 * Math.max(rows, fullRows))
+  return room * rowBytes < mappedBytesMin / 8 ? room : Math.max(room, Math.ceil(mappedBytesMin / rowBytes))
 }
 
 function bytesOfValue(value: FieldValue): number {

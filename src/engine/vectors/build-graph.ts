@@ -29,7 +29,7 @@ import {walkMicros} from './search-costs.js'
 import {type BuildTurn, buildInSlices} from './slices.js'
 
 const groupedRowsPerPause = 2_048
-const linkedRowsPerPause = 8
+const linkedRowsPerPause = 2
 
 export async function buildGraph(
   runtime: EngineRuntime,

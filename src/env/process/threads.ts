@@ -2,7 +2,7 @@
  * Worker threads of this process. Their program is one CommonJS file, which is read once: threads come and go while a server
  * runs, and must match it even after an upgrade has replaced the files.
  */
-import {readFileSync} from 'node:fs'
+import {opendirSync, readFileSync} from 'node:fs'
 import {getPriority, setPriority} from 'node:os'
 import {pathToFileURL} from 'node:url'
 import {parentPort, Worker, workerData} from 'node:worker_threads'
@@ -66,11 +66,32 @@ export function joinStarter<Start, Sent, Received>(receive: (message: Received) 
 /** Only Linux has a priority for each thread. */
 export const hasThreadPriorities = process.platform === 'linux'
 
-/** Raises the calling thread's niceness by 10. It then gets about a tenth of a normal thread's CPU time, plus all idle time. */
-export function lowerThreadPriority(): void {
+/**
+ * Raises the niceness of a thread, by default the calling one, to 10 above the caller's. It then gets about a tenth of a normal
+ * thread's CPU time, plus all idle time.
+ */
+export function lowerThreadPriority(thread = 0): void {
   try {
-    if (hasThreadPriorities) setPriority(Math.min(19, getPriority() + 10))
+    if (hasThreadPriorities) setPriority(thread, Math.min(19, getPriority() + 10))
   } catch {
     // A sandbox may forbid it, and the thread works all the same.
+  }
+}
+
+/**
+ * The ids of the four threads on which V8 compiles and collects garbage in the background; none if they are unknown. Node.js starts
+ * them after the main thread and one for timers, and Linux lists threads in the order of their start.
+ */
+export function v8Threads(): number[] {
+  const hasOtherPool = /v8[-_]pool[-_]size/.test(`${process.execArgv} ${process.env.NODE_OPTIONS}`)
+  if (!hasThreadPriorities || hasOtherPool) return []
+  try {
+    // `readdirSync` would sort them.
+    const tasks = opendirSync('/proc/self/task')
+    const ids = Array.from({length: 6}, () => Number(tasks.readSync()?.name))
+    tasks.closeSync()
+    return ids.slice(2).filter(Number.isInteger)
+  } catch {
+    return []
   }
 }

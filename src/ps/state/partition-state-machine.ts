@@ -241,6 +241,8 @@ export class PartitionStateMachine implements StateMachine<CommandResult> {
       }
       if (command.kind === 'upsert') {
         const batch = this.#decoded.get(payload) ?? decodeDocuments(command.documents)
+        // The log keeps the payload for long, and the garbage collector would copy its documents meanwhile.
+        this.#decoded.delete(payload)
         batches.push(batch)
         documents += batch.length
       } else yield command

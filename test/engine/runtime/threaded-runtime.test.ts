@@ -1,11 +1,11 @@
 import {getPriority} from 'node:os'
 import {threadId} from 'node:worker_threads'
-import {expect, test} from 'vitest'
+import {expect, test, vi} from 'vitest'
 import {threadShare} from '../../../src/env/tasks/thread-share.js'
 import {BrokenInvariant} from '../../../src/errors/assert.js'
 import {until} from '../../harness/until.js'
 import {trialRuntime} from './trial-runtime.js'
-import {fillRegion, goWrong, markScratch, newGate, whereAmI, workUntilOpen} from './trial-tasks.js'
+import {countSleeps, fillRegion, goWrong, markScratch, newGate, whereAmI, workUntilOpen} from './trial-tasks.js'
 
 const [tiny, short, long] = [{expectedMicros: 10}, {expectedMicros: 4_000}, {expectedMicros: 60_000_000}]
 
@@ -122,3 +122,12 @@ test('while small requests come, short builds leave a core free', async () => {
   // The second has waited for the thread of the first.
   expect(new Set(await Promise.all(builds)).size).toBe(1)
 })
+
+test.runIf(process.platform === 'linux').each([true, false])(
+  'a build sleeps at its pauses if small requests come: %s',
+  async (areComing) => {
+    const {runtime, clock} = trialRuntime()
+    vi.spyOn(threadShare(clock), 'hasSmallRequests', 'get').mockReturnValue(areComing)
+    expect((await runtime.build(countSleeps, {pauses: 200}, long)) >= 100).toBe(areComing)
+  },
+)

@@ -1,4 +1,5 @@
 /** Tasks for the tests of the runtime. */
+import {readFileSync} from 'node:fs'
 import {getPriority} from 'node:os'
 import {threadId} from 'node:worker_threads'
 import type {Region, Task} from '../../../src/engine/runtime/runtime.js'
@@ -23,6 +24,21 @@ export const workUntilOpen: Task<{cells: Int32Array; isDeaf?: boolean}, number> 
     Atomics.add(cells, 0, 1)
     while (Atomics.wait(cells, 1, 0, 1) === 'timed-out') if (!isDeaf) await pause()
     return threadId
+  },
+}
+
+/** Works for 0.3 ms before each of its pauses. Returns how often its thread has slept, which only Linux tells. */
+export const countSleeps: Task<{pauses: number}, number> = {
+  name: 'countSleeps',
+  async run({pauses}, {pause}) {
+    const sleeps = () =>
+      Number(/^voluntary_ctxt_switches:\s+(\d+)/m.exec(readFileSync('/proc/thread-self/status', 'utf8'))?.[1])
+    const before = sleeps()
+    for (let done = 0; done < pauses; done++) {
+      for (const endMs = performance.now() + 0.3; performance.now() < endMs; );
+      await pause()
+    }
+    return sleeps() - before
   },
 }
 
@@ -57,4 +73,11 @@ export const goWrong: Task<'coded' | 'errno' | 'assert' | 'trap' | 'unclonable' 
   },
 }
 
-export const trialTasks: readonly Task<never, unknown>[] = [whereAmI, workUntilOpen, fillRegion, markScratch, goWrong]
+export const trialTasks: readonly Task<never, unknown>[] = [
+  whereAmI,
+  workUntilOpen,
+  fillRegion,
+  markScratch,
+  goWrong,
+  countSleeps,
+]

@@ -1,0 +1,13 @@
+import {setFlagsFromString} from 'node:v8'
+import {lowerThreadPriority, v8Threads} from './threads.js'
+
+/** Makes V8's compiler and garbage collector delay the requests of a server less. */
+export function tuneV8ForServing(): void {
+  // The heap may grow to three times its live size before a full collection. A server's heap is small, and V8 counts the buffers of
+  // requests towards its limit, so under upserts it would otherwise be collected several times a second.
+  setFlagsFromString('--heap-growing-percent=200')
+  // Each new thread and each new kind of load makes V8 compile for a second or more, on several cores at once.
+  for (const thread of v8Threads()) lowerThreadPriority(thread)
+  // A parallel collection would wait for those threads.
+  setFlagsFromString('--no-parallel-scavenge')
+}
