@@ -10,12 +10,14 @@ const reported = {word: 'DEGRADED', findings: ['VC148 node 2'], text: ['VC148 no
 /** A minute with a write in each second and a diagnosis in every fifth. */
 function rulesBroken(
   verdict: Pick<Diagnosed, 'word' | 'findings' | 'text'>,
-  {writes = () => true, follower = (second) => second, isHealed = false, electsEvery = Infinity}: Truth,
+  {writes = () => true, follower = (second) => second, isHealed = false, electsEvery = Infinity, applies}: Truth,
 ): string[] {
   const stream = Array.from({length: 60}, (_, second): Observation[] => {
     const [atMs, outcome] = [second * 1_000, writes(second) ? 'ok' : 'unknown'] as const
     const replicas = [second, follower(second)].map((applied, at) => ({group, node: nodeId(at + 1), applied}))
     const call = {atMs, kind: 'call', client: 'a', verb: 'upsert', outcome, code: 0, group} as const
+    const entry = {atMs, kind: 'applied', group, node: nodeId(2), term: 1, digest: '', writes: []} as const
+    if (applies !== undefined && second % 5 === 2) return [call, {...entry, index: applies(second)}]
     if (second % electsEvery === 1) return [call, {atMs, kind: 'led', group, node: nodeId(1), term: second, commit: 0}]
     return second % 5 === 0 ? [call, {atMs, kind: 'diagnosis', ...verdict, replicas, isHealed}] : [call]
   })
@@ -28,6 +30,8 @@ interface Truth {
   readonly follower?: (second: number) => number | null
   readonly isHealed?: boolean
   readonly electsEvery?: number
+  /** The entry that the follower applies between two diagnoses. */
+  readonly applies?: (second: number) => number
 }
 
 const [outage, stopped] = [{writes: () => false}, {follower: () => 3}]
@@ -45,6 +49,18 @@ test.each([
   ['a stopped follower whose leaders are all new', clean, {...stopped, electsEvery: 10}, []],
   ['a stopped follower after an election', clean, {...stopped, electsEvery: 20}, ['a stopped replica is reported']],
   ['a closed follower', clean, {follower: () => null}, ['a stopped replica is reported']],
+  [
+    'a follower that advances, and is closed at each diagnosis',
+    clean,
+    {follower: () => null, applies: (second: number) => second},
+    [],
+  ],
+  [
+    'a closed follower that only replays',
+    clean,
+    {follower: () => null, applies: () => 1},
+    ['a stopped replica is reported'],
+  ],
   [
     'a stopped follower, and another node blamed',
     {...reported, text: ['node 21']},

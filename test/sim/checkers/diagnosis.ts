@@ -23,10 +23,12 @@ export class DiagnosisChecker implements Checker {
   readonly #outages = new Map<string, Outage>()
   /** The replicas that are closed or behind, with what they have applied, and since when. */
   #behind = new Map<string, {readonly applied: number | null; readonly sinceMs: number}>()
+  readonly #highestApplied = new Map<string, number>()
   readonly #electedAtMs = new Map<number, number>()
 
   observe(observation: Observation): Finding[] {
     if (observation.kind === 'led') this.#electedAtMs.set(observation.group, observation.atMs)
+    if (observation.kind === 'applied') this.#applied(replicaName(observation), observation.index)
     if (observation.kind === 'call') this.#called(observation)
     if (observation.kind !== 'diagnosis') return []
     const {isHealed, word, findings} = observation
@@ -34,6 +36,13 @@ export class DiagnosisChecker implements Checker {
     return word === 'OK' && findings.length === 0
       ? []
       : [finding('clean after healing', 'no fault is left', observation)]
+  }
+
+  /** A replica that has advanced between two diagnoses has not stopped, even if both see it closed. A replay is no advance. */
+  #applied(replica: string, index: number): void {
+    if (index <= (this.#highestApplied.get(replica) ?? 0)) return
+    this.#highestApplied.set(replica, index)
+    this.#behind.delete(replica)
   }
 
   #called({atMs, verb, group, outcome}: CallEnded): void {
@@ -64,7 +73,7 @@ export class DiagnosisChecker implements Checker {
       const isAhead = (other: Diagnosed['replicas'][number]) =>
         other.group === group && (other.applied ?? 0) > (applied ?? 0)
       if (applied !== null && !replicas.some(isAhead)) return []
-      const what = `the replica of group ${group} on node ${node}`
+      const what = replicaName({group, node})
       const known = before.get(what)
       const sinceMs = known?.applied === applied ? known.sinceMs : atMs
       this.#behind.set(what, {applied, sinceMs})
@@ -76,6 +85,10 @@ export class DiagnosisChecker implements Checker {
       return text.some((line) => name.test(line)) ? [] : [finding('a stopped replica is named', truth, diagnosis)]
     })
   }
+}
+
+function replicaName({group, node}: {readonly group: number; readonly node: number}): string {
+  return `the replica of group ${group} on node ${node}`
 }
 
 /** Whether one of the two commands shows nothing. */
