@@ -3,9 +3,10 @@ import type {LoadedConfig} from '../../config/loaded.js'
 import {addressIn, type PortState} from '../../env/net/port-state.js'
 import {authorityOf} from '../../node/etcd-spec.js'
 import {type Message, texts} from '../messages/message.js'
+import {isVearch} from '../session/product/product.js'
 import type {ClusterSnapshot} from '../snapshot/cluster-snapshot.js'
 import {registeredMaster} from '../snapshot/states/registered-master.js'
-import {endAndStartAgain, type Started, startAgain} from './remedies/start-commands.js'
+import {endAndStartAgain, type Started, startAgain, usualStart} from './remedies/start-commands.js'
 
 const say = texts({
   'store.fault': 'etcd[ at {endpoints}][, which master {master} runs,] does not respond[; to see why: {next}]',
@@ -45,12 +46,14 @@ export function storeFault(
   ports: Readonly<Record<string, PortState>>,
   hostOf: (endpoint: string) => Host | null,
   config: LoadedConfig | null = null,
+  ofVearch = false,
 ): StoreFault {
   const state = worstFirst.find((one) => Object.values(ports).includes(one)) ?? null
   const endpoints = Object.keys(ports).filter((endpoint) => ports[endpoint] === state)
   const [first] = endpoints
   const host = first === undefined ? null : hostOf(first)
-  const next = first === undefined || state === null ? 'vearchctl master etcd status' : remedy(first, state, host)
+  const next =
+    first === undefined || state === null ? 'vearchctl master etcd status' : remedy(first, state, host, ofVearch)
   const id = state === null ? 'store.fault' : (`store.fault.${state}` as const)
   const origin = first === undefined || config === null ? null : originOf(first, config)
   const parameters = {endpoints, master: host?.name ?? null, origin}
@@ -74,11 +77,11 @@ function originOf(endpoint: string, {path, config, values}: LoadedConfig): strin
   return `${found.key} (${path}${line})`
 }
 
-function remedy(endpoint: string, state: PortState, host: Host | null): string {
-  const {host: machine} = addressIn(endpoint)
+function remedy(endpoint: string, state: PortState, host: Host | null, ofVearch: boolean): string {
+  const {host: machine, port} = addressIn(endpoint)
   if (state === 'silent') return `ping -c 3 ${machine}`
   const started = host ?? {unit: 'etcd'}
-  const place = {usual: 'node start master --conf FILE', machine}
+  const place = {usual: usualStart('master', {isVearch: ofVearch}), machine, port: ofVearch ? port : undefined}
   return state === 'open' ? endAndStartAgain(started, place) : startAgain(started, place)
 }
 
@@ -92,5 +95,5 @@ export function observedStoreFault({store, metadata, config}: ClusterSnapshot): 
   if (store.answered || store.noAnswer.reason === 'notAsked') return null
   const isExternal = hasExternalStore({config})
   const hostOf = (endpoint: string) => (isExternal ? null : registeredMaster(endpoint, 'etcd_client_port', metadata))
-  return storeFault(store.noAnswer.ports ?? {}, hostOf, config.answered ? config.value : null)
+  return storeFault(store.noAnswer.ports ?? {}, hostOf, config.answered ? config.value : null, isVearch(metadata))
 }

@@ -15,6 +15,8 @@ import type {MetaReading} from '../../meta/reading.js'
 import {readConfig} from '../session/config/read-config.js'
 import {httpCall} from '../session/http-call.js'
 import {MasterCalls} from '../session/master-calls.js'
+import {isVearch} from '../session/product/product.js'
+import type {Metadata} from '../session/records/metadata.js'
 import type {Session} from '../session/session.js'
 import {isNotResponding, settled} from './answer.js'
 import {lastBackup} from './backup-log.js'
@@ -124,7 +126,9 @@ async function observe(
   const reading = new RememberingReading(metadata)
   const timeout = canUseRemembered ? {metadataTimeoutMs} : {}
   try {
-    const collected = await collect({...sources, metadata: reading, ...timeout}, limits)
+    const formerServers = async (records: Metadata) =>
+      isVearch(records) ? (await import('./former-records.js')).formerServers(session, metadata, records) : undefined
+    const collected = await collect({...sources, metadata: reading, formerServers, ...timeout}, limits)
     const snapshot = mayLackRecords(collected) ? await withHistory(collected, session, metadata) : collected
     if (snapshot.metadata.bytes === 0 && canUseRemembered && metadataLoss(snapshot) === null) {
       const {absentCluster} = await import('../session/absent-cluster.js')
@@ -171,8 +175,9 @@ function isServerAway({nodes, failedNodes}: ClusterSnapshot): boolean {
   return failedNodes.size > 0 || [...nodes.values()].some((one) => !one.answered && isNotResponding(one.noAnswer))
 }
 
-/** Whether every record can be read, and none is missing of a database, of a space, or of a partition that a server may hold. */
+/** Whether every record can be read, and none is missing of a server, of a database, of a space, or of a partition that a server may hold. */
 function isWhole(snapshot: ClusterSnapshot): boolean {
+  if (snapshot.metadata.formerServers !== undefined) return false
   const isAway = isServerAway(snapshot)
   const former = (snapshot.former?.partitions ?? []).map((id) => snapshot.partitions.get(id))
   if (former.some((observed) => (observed === undefined ? isAway : isForgotten(observed)))) return false

@@ -75,6 +75,8 @@ export interface SnapshotSources {
   readonly storeEndpoints?: readonly string[]
   /** Asks etcd for its quota if its status lacks it; null if it does not tell. */
   readonly quotaBytes?: (endpoint: string, signal: AbortSignal) => Promise<number | null>
+  /** Finds `Metadata.formerServers`. */
+  readonly formerServers?: (metadata: Metadata) => Promise<Metadata['formerServers']>
   /** Selects the servers that are asked; by default all. */
   readonly isAsked?: (node: NodeId) => boolean
   /** Data directories that this machine can read. */
@@ -102,7 +104,9 @@ export async function collect(sources: SnapshotSources, {signal, nodeTimeoutMs}:
   // Every request in flight listens to this signal.
   setMaxListeners(0, asking.signal)
   const takenAtMs = sources.clock.wallMs()
-  const metadata = await readMetadata(asking)
+  const records = await readMetadata(asking)
+  const formerServers = await sources.formerServers?.(records)
+  const metadata = formerServers === undefined ? records : {...records, formerServers}
   const [store, leases, masters, {nodes, isSignkeyRefused}, failedNodes, routers, certificates, disks] =
     await Promise.all([
       askStore(asking),
@@ -275,7 +279,8 @@ function liveAddresses({servers}: Metadata): [NodeId, ServerAddress][] {
 }
 
 /** Of the servers that should hold replicas and have no lease. Until a master notices, only the record of their start tells. */
-function lastAddresses({servers, failServers, startedServers, partitions}: Metadata): [NodeId, ServerAddress][] {
+function lastAddresses(metadata: Metadata): [NodeId, ServerAddress][] {
+  const {servers, failServers, startedServers, formerServers = [], partitions} = metadata
   const recorded = [...failServers].map(([node, {value}]): [NodeId, ServerAddress] => [node, value.server])
   const isMissing = (node: NodeId) => !servers.has(node) && !failServers.has(node) && startedServers.has(node)
   const missing = [...partitions.values()].flatMap(({value}) => (value.replicas ?? []).filter(isMissing))
@@ -283,7 +288,7 @@ function lastAddresses({servers, failServers, startedServers, partitions}: Metad
     const record = startedServers.get(node)?.value
     return record === undefined ? [] : [[node, record]]
   })
-  return [...recorded, ...started].filter(([node, {ip}]) => !servers.has(node) && ip !== '')
+  return [...recorded, ...started, ...formerServers].filter(([node, {ip}]) => !servers.has(node) && ip !== '')
 }
 
 async function askRouters(asking: Asking, metadata: Metadata): Promise<SnapshotFacts['routers']> {

@@ -18,6 +18,7 @@ export interface ReplicaContent {
   readonly docs: number
   readonly maxDocid: number
   readonly source: Source
+  readonly isOfVearch?: boolean
 }
 
 export function divergence({replicas}: ObservedPartition): Divergence[] {
@@ -26,9 +27,9 @@ export function divergence({replicas}: ObservedPartition): Divergence[] {
     .map(([applied, contents]) => ({applied, replicas: contents}))
 }
 
-/** Equal replicas of Vearch, whose servers only a master can ask, may have different docids. */
+/** Equal replicas of Vearch may have different docids. */
 function isAlike(one: ReplicaContent, other: ReplicaContent): boolean {
-  return one.docs === other.docs && (one.source.from === 'master' || one.maxDocid === other.maxDocid)
+  return one.docs === other.docs && (one.isOfVearch === true || one.maxDocid === other.maxDocid)
 }
 
 /** The replicas that differ from a majority of the partition's replicas; none if no majority agrees. */
@@ -44,10 +45,10 @@ export function outvotedReplicas(observed: ObservedPartition): NodeId[] {
 /** Groups the replicas that can be compared with each other. */
 export function contentsByApplied(replicas: Iterable<ObservedReplica>): Map<number, ReplicaContent[]> {
   const groups = new Map<number, ReplicaContent[]>()
-  for (const {node, info, source} of replicas) {
+  for (const {node, info, source, isOfVearch} of replicas) {
     if (info?.raft_status === undefined || info.applying === true || source === null) continue
     const applied = Number(info.raft_status.Applied)
-    const content = {node, docs: info.doc_num, maxDocid: info.max_docid, source}
+    const content = {node, docs: info.doc_num, maxDocid: info.max_docid, source, ...(isOfVearch && {isOfVearch})}
     const group = groups.get(applied)
     if (group === undefined) groups.set(applied, [content])
     else group.push(content)

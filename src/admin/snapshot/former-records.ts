@@ -1,8 +1,11 @@
 /** What this machine knows of records that the metadata has lost, from its copy of the metadata and its log of backups. */
 
+import type {NodeId} from '../../entity/ids.js'
+import type {Server} from '../../entity/server.js'
 import {shellCommand} from '../../entity/shell-word.js'
 import type {Space} from '../../entity/space.js'
 import type {MetaReading} from '../../meta/reading.js'
+import type {Metadata} from '../session/records/metadata.js'
 import {recordsUnder} from '../session/records/records.js'
 import type {Session} from '../session/session.js'
 import {newestMetadataBackup} from './backup-log.js'
@@ -30,4 +33,26 @@ export async function formerSpaceNames(session: Session, current: MetaReading): 
   const {spaces, dbs} = await recordsUnder(copy, [copy.keys.dbPrefix, copy.keys.spacePrefix])
   const nameOf = ({db_id: db, name}: Space) => `${dbs.get(db)?.value.name ?? `#${db}`}/${name}`
   return new Map([...spaces.values()].map(({key, value}) => [key, nameOf(value)]))
+}
+
+/** See `Metadata.formerServers`; undefined if no such server is found. */
+export async function formerServers(
+  session: Session,
+  current: MetaReading,
+  {servers, failServers, partitions, revision}: Metadata,
+): Promise<Metadata['formerServers']> {
+  const listed = new Set([...partitions.values()].flatMap(({value}) => value.replicas ?? []))
+  const missing = [...listed].filter((node) => !servers.has(node) && !failServers.has(node))
+  const found = new Map<NodeId, Server>()
+  const lookIn = async (past: MetaReading | null) => {
+    const records = past === null ? null : await recordsUnder(past, [past.keys.serverPrefix]).catch(() => null)
+    for (const [node, {value}] of records?.servers ?? [])
+      if (missing.includes(node) && !found.has(node)) found.set(node, value)
+    return records !== null
+  }
+  // Steps back through the history of etcd, twice as far each time, until that was compacted.
+  for (let back = 1; back < revision && found.size < missing.length; back *= 2)
+    if (!(await lookIn(await session.readingAt(revision - back)))) break
+  if (found.size < missing.length) await lookIn(await wholeMetadata(session, current))
+  return found.size === 0 ? undefined : found
 }

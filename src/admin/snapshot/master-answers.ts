@@ -1,7 +1,7 @@
 /** Parses the answers of a master's API, of this program or of a real Vearch. Missing fields are tolerated. */
 import type {NodeId} from '../../entity/ids.js'
 import {isObject} from '../../entity/json.js'
-import type {PartitionInfo, ServerStats} from '../../entity/report.js'
+import type {PartitionInfo, RaftStatus, ServerStats} from '../../entity/report.js'
 import type {Clock} from '../../env/clock.js'
 import {toCodedError} from '../../errors/coded-error.js'
 import {objectsAmong} from '../session/loose-json.js'
@@ -85,13 +85,14 @@ export async function serversOfMaster(
   const paths = ['/', '/servers', '/cluster/stats', '/cluster/health?detail=true']
   const [self, servers, stats, health] = await Promise.all(paths.map(dataOrNull))
   if (servers === null || !isObject(self) || self.name !== cluster) return null
-  const [statsByIp, detailed] = [onlyByIp(stats), new Map([...detailsIn(health), ...replicasIn(stats)])]
+  const detailed = new Map(detailsIn(health))
+  for (const info of replicasIn(stats)) detailed.set(`${info.raft_status.NodeID} ${info.pid}`, info)
   const reports = new Map<NodeId, Answer<NodeReport>>()
   for (const {server, error, partitions: listed} of objectsIn(servers, 'servers')) {
     if (!isObject(server) || typeof server.name !== 'number') continue
     const node = server.name as NodeId
     const partitions = infosIn(listed).map((info) => ({...info, ...detailed.get(`${node} ${info.pid}`)}))
-    const report = {identity: null, partitions, stats: statsByIp.get(String(server.ip)) ?? null}
+    const report = {identity: null, partitions, stats: statsOf(node, String(server.ip), stats)}
     const isUnreachable = typeof error === 'string' && error !== ''
     reports.set(node, isUnreachable ? unanswered('unreachable', error, source) : answered(report, source))
   }
@@ -106,27 +107,20 @@ function infosIn(list: unknown): PartitionInfo[] {
   return objectsAmong(list).filter(({pid}) => typeof pid === 'number') as unknown as PartitionInfo[]
 }
 
-/**
- * The statistics identify a server by its IP alone. If two servers share an IP, their statistics cannot be assigned and
- * are left out.
- */
-function onlyByIp(data: unknown): ReadonlyMap<string, ServerStats> {
-  const found = new Map<string, ServerStats>()
-  const shared = new Set<string>()
-  for (const stats of objectsAmong(data)) {
-    if (typeof stats.ip !== 'string' || stats.status !== 200) continue
-    if (found.has(stats.ip)) shared.add(stats.ip)
-    found.set(stats.ip, stats as unknown as ServerStats)
-  }
-  for (const ip of shared) found.delete(ip)
-  return found
+/** Statistics name a server by its IP alone. Where several share it, the replicas tell them apart; null if they do not. */
+function statsOf(node: NodeId, ip: string, data: unknown): ServerStats | null {
+  const atIp = objectsAmong(data).filter((stats) => stats.ip === ip && stats.status === 200)
+  const isOwn = (stats: unknown) => replicasIn([stats]).some(({raft_status}) => Number(raft_status.NodeID) === node)
+  return ((atIp.length === 1 ? atIp[0] : atIp.find(isOwn)) as unknown as ServerStats | undefined) ?? null
 }
 
-/** By node and partition. Only these reports have the raft status of followers, and the documents at the same instant. */
-function replicasIn(stats: unknown): ReadonlyMap<string, PartitionInfo> {
+/** The replicas in `/cluster/stats`. Only these reports have the raft status of followers, and the documents at the same instant. */
+export function replicasIn(stats: unknown): ReportedReplica[] {
   const infos = objectsAmong(stats).flatMap(({partition_infos}) => infosIn(partition_infos))
-  return new Map(infos.flatMap((info) => (info.raft_status ? [[`${info.raft_status.NodeID} ${info.pid}`, info]] : [])))
+  return infos.filter((info): info is ReportedReplica => Boolean(info.raft_status))
 }
+
+export type ReportedReplica = PartitionInfo & {readonly raft_status: RaftStatus}
 
 /** The raft status of each leader, by node and partition. */
 function detailsIn(health: unknown): ReadonlyMap<string, Partial<PartitionInfo>> {

@@ -9,6 +9,7 @@ import {everyPartition} from '../../entity/partition-change.js'
 import {isUnderWay, type ReplicaChange} from '../../entity/replica-change.js'
 import type {PartitionInfo, RaftStatus, UnopenedReplica} from '../../entity/report.js'
 import type {Space} from '../../entity/space.js'
+import {productOfBuild} from '../session/product/product.js'
 import type {StoredRecord, UnreadableRecord} from '../session/records/metadata.js'
 import type {Source} from './answer.js'
 import type {DiskPartition} from './reports.js'
@@ -45,6 +46,8 @@ export interface ObservedReplica {
   /** The server's report of the replica; null if the server does not have it or did not answer. */
   readonly info: PartitionInfo | null
   readonly source: Source | null
+  /** Set if the report is from a server of Vearch, some of whose figures have another meaning. */
+  readonly isOfVearch?: boolean
   /** Whether the server's own record in the metadata lists the partition. */
   readonly inServerRecord: boolean
   readonly onDisk: DiskPartition | null
@@ -103,7 +106,9 @@ export function observedPartitions(facts: SnapshotFacts): ReadonlyMap<PartitionI
   }
   for (const [node, answer] of facts.nodes) {
     if (!answer.answered) continue
-    for (const info of answer.value.partitions) Object.assign(replicaOf(info.pid, node), {info, source: answer.source})
+    const isOfVearch = productOfBuild(facts.metadata.servers.get(node)?.value.version)?.name === 'Vearch'
+    const origin = {source: answer.source, ...(isOfVearch && {isOfVearch})}
+    for (const info of answer.value.partitions) Object.assign(replicaOf(info.pid, node), {info}, origin)
     for (const replica of answer.value.unopened ?? []) replicaOf(replica.partition_id, node).unopened = replica
   }
   for (const disk of facts.disks) {

@@ -5,7 +5,7 @@ import {servingPartitions} from '../../snapshot/replica-facts.js'
 import {type Absence, absenceOf, contactWith} from '../../snapshot/states/node-state.js'
 import {doctorCheck, ofPartition, recordEvidence} from '../finding.js'
 import {Candidates} from '../placement/candidates.js'
-import {leadAloneCommand} from '../remedies/replica-commands.js'
+import {leadAloneCommand, membersRepair} from '../remedies/replica-commands.js'
 import {returnCommand, startCommand} from '../remedies/server-commands.js'
 
 const say = texts({
@@ -43,7 +43,7 @@ export const vc103 = doctorCheck({
         evidence: [recordEvidence(space, {replica_num: wanted, replicas})],
         next:
           lost === undefined
-            ? addition(observed.id, candidates.forReplica(observed))
+            ? (membersRepair(observed) ?? addition(observed.id, candidates.forReplica(observed)))
             : (leadAloneCommand(observed, snapshot) ?? returnCommand(lost, snapshot)),
         causes: (explain) => explain(replicas),
       }

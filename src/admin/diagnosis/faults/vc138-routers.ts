@@ -3,7 +3,7 @@ import {isThere} from '../../snapshot/answer.js'
 import {machineOfRouter} from '../../snapshot/cluster-snapshot.js'
 import {lacksRouters, routerFaults} from '../../snapshot/states/conditions.js'
 import {degradation, doctorCheck, evidence, keyEvidence, ofCluster, ofRouter, outage} from '../finding.js'
-import {nextForSilentProcess, usualStart} from '../remedies/start-commands.js'
+import {nextForSilentProcess, startFacts, usualStart} from '../remedies/start-commands.js'
 
 const say = texts({
   VC138: 'not responding: {detail}; start it again',
@@ -29,13 +29,13 @@ export const vc138 = doctorCheck({
   restsOnAnswers: true,
   check(snapshot) {
     const {metadata, routers, config} = snapshot
-    const startRouter = usualStart('router', snapshot)
+    const startRouter = usualStart('router', startFacts(snapshot))
     const isCritical = lacksRouters(snapshot)
     const none = say('health.noRouter')
     if (routers.size === 0 && isCritical) {
       const records = keyEvidence(snapshot, metadata.keys.routerPrefix, {records: 0})
       const message = say('VC138.none', {placeholder: config.answered ? null : 'FILE'})
-      const next = `vearchctl ${startRouter}`
+      const next = startRouter
       return [{severity: 'critical', subject: ofCluster, message, evidence: [records], next, health: outage(none)}]
     }
     return routerFaults(snapshot).map(({address, detail, noAnswer, source}) => ({

@@ -1,11 +1,11 @@
-import {shellWord} from '../../../entity/shell-word.js'
+import {addressIn} from '../../../env/net/port-state.js'
 import {authorityOf} from '../../../node/etcd-spec.js'
 import {texts} from '../../messages/message.js'
 import {isNotResponding, isThere, masterUrlOf} from '../../snapshot/answer.js'
 import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
 import {masterNamed, registeredMaster} from '../../snapshot/states/registered-master.js'
 import {degradation, doctorCheck, evidence, ofCluster, ofMaster} from '../finding.js'
-import {nextForSilentProcess, usualStart} from '../remedies/start-commands.js'
+import {nextForSilentProcess, startFacts, usualStart} from '../remedies/start-commands.js'
 import {observedStoreFault} from '../store-fault.js'
 
 const say = texts({
@@ -41,6 +41,7 @@ export const vc140 = doctorCheck({
       const {source, noAnswer} = answer
       const name = masterUrlOf(answer)
       const started = registeredMaster(name, 'api_port', metadata)
+      const facts = startFacts(snapshot)
       const isUnregistered = started === null && masters.some(({answered}) => answered)
       yield {
         subject: ofMaster(name),
@@ -53,7 +54,8 @@ export const vc140 = doctorCheck({
               : say(isUnregistered ? 'VC140.unregistered' : 'VC140', {detail: noAnswer.detail}),
         evidence: [evidence(source, {noAnswer: noAnswer.detail})],
         next: nextForSilentProcess(noAnswer, name, started ?? {}, {
-          usual: `${usualStart('master', snapshot)}${masterFlag(name, snapshot)}`,
+          usual: usualStart('master', {...facts, master: masterName(name, snapshot)}),
+          port: facts.isVearch ? addressIn(name).port : undefined,
           machine: URL.canParse(name) ? new URL(name).hostname : name,
         }),
       }
@@ -62,8 +64,8 @@ export const vc140 = doctorCheck({
 })
 
 /** Several masters may share a machine, where the address does not tell which one is to start. */
-function masterFlag(url: string, {config}: ClusterSnapshot): string {
+function masterName(url: string, {config}: ClusterSnapshot): string | undefined {
   const listed = config.answered ? (config.value.config?.masters ?? []) : []
   const own = listed.find(({address, api_port}) => url.endsWith(`/${authorityOf(address, api_port)}`))
-  return listed.length > 1 && own !== undefined ? ` --master ${shellWord(own.name)}` : ''
+  return listed.length > 1 ? own?.name : undefined
 }

@@ -1,7 +1,7 @@
 import {texts} from '../../messages/message.js'
 import {namedNodes} from '../../snapshot/replica-facts.js'
 import {degradation, doctorCheck, keyEvidence, ofCluster} from '../finding.js'
-import {usualStart} from '../remedies/start-commands.js'
+import {startFacts, usualStart} from '../remedies/start-commands.js'
 
 const say = texts({VC150: 'no partition server is registered, so no document can be stored'})
 
@@ -16,7 +16,7 @@ export const vc150 = doctorCheck({
     const {keys, servers} = snapshot.metadata
     if (servers.size > 0 || namedNodes(snapshot).size > 0) return []
     const records = keyEvidence(snapshot, keys.serverPrefix, {records: 0})
-    const [message, next] = [say('VC150'), `vearchctl ${usualStart('ps', snapshot)}`]
+    const [message, next] = [say('VC150'), usualStart('ps', startFacts(snapshot))]
     return [{subject: ofCluster, message, evidence: [records], next, health: degradation(message)}]
   },
 })

@@ -1,10 +1,19 @@
 /** The commands that bring a partition server back, chosen by what is known of its process. Pure. */
 import type {NodeId} from '../../../entity/ids.js'
 import {shellWord} from '../../../entity/shell-word.js'
+import {isVearch} from '../../session/product/product.js'
 import type {Metadata} from '../../session/records/metadata.js'
 import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
 import {absenceOf, endedWithoutLog, lastKnown, successorAtAddress} from '../../snapshot/states/node-state.js'
-import {endAndStartAgain, on, type ProcessPlace, portHolder, type Started, startAgain} from './start-commands.js'
+import {
+  endAndStartAgain,
+  on,
+  type ProcessPlace,
+  portHolder,
+  type Started,
+  startAgain,
+  usualStart,
+} from './start-commands.js'
 import {stopObjections} from './stop-objections.js'
 
 /**
@@ -83,10 +92,11 @@ export function raisedFileLimit(
 
 function startOf(id: NodeId, metadata: Metadata): [Started, ProcessPlace] {
   const started = metadata.startedServers.get(id)?.value
-  const {ip = ''} = lastKnown(id, metadata) ?? {}
-  const place = {usual: 'node start ps --conf FILE', machine: ip}
+  const {ip = '', rpc_port} = lastKnown(id, metadata) ?? {}
+  const facts = {isVearch: isVearch(metadata)}
+  const place = {usual: usualStart('ps', facts), machine: ip, port: facts.isVearch ? rpc_port : undefined}
   if (!endedWithoutLog(id, metadata)) return [started ?? {}, place]
-  const command = inNewDirectory(started?.command ?? place.usual, started?.data[0])
+  const command = inNewDirectory(started?.command ?? 'node start ps --conf FILE', started?.data[0])
   return [{...started, command}, place]
 }
 

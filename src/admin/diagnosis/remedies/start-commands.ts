@@ -5,29 +5,47 @@
 import type {StartedServer} from '../../../entity/server.js'
 import {shellWord} from '../../../entity/shell-word.js'
 import {addressIn} from '../../../env/net/port-state.js'
+import {isVearch} from '../../session/product/product.js'
 import {isThere, type NoAnswer} from '../../snapshot/answer.js'
 import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
 
 export type Started = Partial<Pick<StartedServer, 'command' | 'conf' | 'unit' | 'pid'>>
 
 export interface ProcessPlace {
-  /** The command of a process whose record does not have it, without `vearchctl`. `FILE` stands for its configuration file. */
+  /** The command of a process whose record does not have it. `FILE` stands for its configuration file. */
   readonly usual: string
   /** Its address without a port; empty if unknown. */
   readonly machine: string
+  /** Set for a process of Vearch, whose id no record has: a port by which it is found. */
+  readonly port?: number | undefined
 }
 
-/**
- * The command that starts a master or router without a record of its last start. The configuration file that this command was given
- * serves for both; `FILE` stands for it if there is none.
- */
-export function usualStart(role: 'master' | 'router' | 'ps', {config}: Pick<ClusterSnapshot, 'config'>): string {
-  return `node start ${role} --conf ${config.answered ? shellWord(config.value.path) : 'FILE'}`
+interface UsualStart {
+  readonly isVearch: boolean
+  readonly conf?: string
+  /** The name of the master, if the file lists several. */
+  readonly master?: string | undefined
+}
+
+/** The command that starts a process without a record of its last start. */
+export function usualStart(role: 'master' | 'router' | 'ps', {isVearch, conf = 'FILE', master}: UsualStart): string {
+  const dash = isVearch ? '-' : '--'
+  const flags = `${dash}conf ${shellWord(conf)}${master === undefined ? '' : ` ${dash}master ${shellWord(master)}`}`
+  return isVearch ? `vearch ${flags} ${role}` : `vearchctl node start ${role} ${flags}`
+}
+
+/** The configuration file that this command was given serves for masters and routers too. */
+export function startFacts({config, metadata}: Pick<ClusterSnapshot, 'config' | 'metadata'>): UsualStart {
+  return {isVearch: isVearch(metadata), ...(config.answered ? {conf: config.value.path} : {})}
 }
 
 /** For a process that has ended. */
 export function startAgain({command, unit}: Started, {usual, machine}: ProcessPlace): string {
-  return on(machine, unit === undefined ? `vearchctl ${command ?? usual}` : `systemctl start ${unit}`)
+  return on(machine, unit === undefined ? commandLine(command, usual) : `systemctl start ${unit}`)
+}
+
+function commandLine(recorded: string | undefined, usual: string): string {
+  return recorded === undefined ? usual : `vearchctl ${recorded}`
 }
 
 /**
@@ -37,12 +55,13 @@ export function startAgain({command, unit}: Started, {usual, machine}: ProcessPl
 export function endAndStartAgain(started: Started, place: ProcessPlace): string {
   const {command, unit, pid} = started
   if (unit !== undefined) return on(place.machine, `systemctl restart ${unit}`)
+  if (place.port !== undefined) return on(place.machine, `fuser -k ${place.port}/tcp; ${place.usual}`)
   if (pid === undefined) return startAgain(started, place)
   // Another program may have the id since, and the port.
   const kill = `ps -o args= -p ${pid} | grep -q 'node start' && kill -9 ${pid}`
   // The process that started several of them starts this one again.
   const isStartedAgain = / --processes /.test(command ?? '')
-  return on(place.machine, isStartedAgain ? kill : `${kill}; vearchctl ${command ?? place.usual}`)
+  return on(place.machine, isStartedAgain ? kill : `${kill}; ${commandLine(command, place.usual)}`)
 }
 
 /** Shows the program that listens at a port of a process which has ended. */

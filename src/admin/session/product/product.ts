@@ -47,3 +47,7 @@ export function productOf({keys, servers, failServers, startedServers, members}:
   const isOurs = last.key === keys.member(String(memberId(last.value.name)))
   return {name: isOurs ? 'vearchctl' : 'Vearch', version: null}
 }
+
+export function isVearch(records: ProductRecords): boolean {
+  return productOf(records)?.name === 'Vearch'
+}

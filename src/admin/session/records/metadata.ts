@@ -98,6 +98,11 @@ export interface Metadata {
   readonly startedRouters: ReadonlyMap<string, StoredRecord<StartedRouter>>
   /** The servers that were started and not forgotten, whether they run or not. */
   readonly startedServers: ReadonlyMap<NodeId, StoredRecord<StartedServer>>
+  /**
+   * Not records any more: the last ones of servers that have replicas and have left none. Vearch records no failure of a server whose
+   * port still accepts connections, such as a frozen one. Only a live snapshot has them.
+   */
+  readonly formerServers?: ReadonlyMap<NodeId, Server>
   readonly aliases: ReadonlyMap<string, StoredRecord<Alias>>
   readonly users: ReadonlyMap<string, StoredRecord<User>>
   readonly roles: ReadonlyMap<string, StoredRecord<Role>>

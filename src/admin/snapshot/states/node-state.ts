@@ -139,8 +139,9 @@ function hasLostRaftPort(id: NodeId, {servers, failServers}: Metadata): boolean 
 }
 
 /** What the newest record says of a server: its registration, else its failure, else its start. */
-export function lastKnown(id: NodeId, {servers, failServers, startedServers}: Metadata) {
-  return servers.get(id)?.value ?? failServers.get(id)?.value.server ?? startedServers.get(id)?.value
+export function lastKnown(id: NodeId, {servers, failServers, startedServers, formerServers}: Metadata) {
+  const recorded = servers.get(id)?.value ?? failServers.get(id)?.value.server ?? startedServers.get(id)?.value
+  return recorded ?? formerServers?.get(id)
 }
 
 /**

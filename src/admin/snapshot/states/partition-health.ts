@@ -213,7 +213,7 @@ export function replayOf(info: PartitionInfo | null): {readonly applied: number;
 
 /**
  * The number of committed entries that each member lacks, according to the leader. Servers of Vearch store entries long before they
- * apply them, and do not report that as a state, so for those that a master has asked, only applied entries count.
+ * apply them, and do not report that as a state, so for them, only applied entries count.
  */
 export function lags({raft, replicas}: ObservedPartition): {readonly node: NodeId; readonly lag: number}[] {
   if (raft === null) return []
@@ -221,7 +221,7 @@ export function lags({raft, replicas}: ObservedPartition): {readonly node: NodeI
   return Object.entries(raft.status.Replicas ?? {}).map(([id, {Match}]) => {
     const node = nodeId(Number(id))
     const replica = replicas.get(node)
-    const applied = replica?.source?.from === 'master' ? replica.info?.raft_status?.Applied : undefined
+    const applied = replica?.isOfVearch === true ? replica.info?.raft_status?.Applied : undefined
     return {node, lag: Math.max(0, commit - Math.min(Number(Match), Number(applied ?? Match)))}
   })
 }

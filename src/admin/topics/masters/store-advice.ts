@@ -7,6 +7,7 @@ import {authorityOf} from '../../../node/etcd-spec.js'
 import {storeFault, unnamedCluster} from '../../diagnosis/store-fault.js'
 import type {Message} from '../../messages/message.js'
 import {readConfig} from '../../session/config/read-config.js'
+import {isVearch} from '../../session/product/product.js'
 import {recordsUnder} from '../../session/records/records.js'
 import type {Session} from '../../session/session.js'
 import {within} from '../../snapshot/asking.js'
@@ -61,10 +62,10 @@ export async function storeAdvice(
   const {global, masters} = loaded?.config ?? {global: null, masters: []}
   if (global?.self_manage_etcd === true) return storeFault(Object.fromEntries(ports), () => null, naming).advice
   const known = await rememberedMetadata(session, await session.reading())
-  const records = known === null ? null : await recordsUnder(known, [known.keys.memberPrefix])
+  const records = known === null ? null : await recordsUnder(known, [known.keys.memberPrefix, known.keys.serverPrefix])
   const hostOf = (endpoint: string) =>
     (records === null ? null : registeredMaster(endpoint, 'etcd_client_port', records)) ??
     masters.find(({address, etcd_client_port}) => authorityOf(address, etcd_client_port) === endpoint) ??
     null
-  return storeFault(Object.fromEntries(ports), hostOf, naming).advice
+  return storeFault(Object.fromEntries(ports), hostOf, naming, records !== null && isVearch(records)).advice
 }

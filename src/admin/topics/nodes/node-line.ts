@@ -82,7 +82,7 @@ function nodeLine(id: NodeId, tally: Tally | undefined, snapshot: ClusterSnapsho
     id,
     role: 'ps',
     address: hostPort(server?.ip, server?.rpc_port) ?? cordons.get(id)?.value.address ?? null,
-    state: state === 'failed' && absenceOf(id, snapshot) === 'stuck' ? 'frozen' : state,
+    state: (state === 'failed' || state === 'ghost') && absenceOf(id, snapshot) === 'stuck' ? 'frozen' : state,
     leaseTtl: lease === null || !snapshot.leases.answered ? null : (snapshot.leases.value.get(lease) ?? null),
     failedAt: live === undefined && failed !== undefined ? isoTime(failed.value.time_stamp) : null,
     version: server?.version?.build_version || null,

@@ -39,7 +39,8 @@ import {type UpgradeStep, upgradeSteps} from './upgrade-steps.js'
 
 const say = texts({
   'upgrade.newer': 'runs {version}, which is newer than this program ({own}): an older version refuses newer data',
-  'upgrade.foreign': 'is not a server of this program, which cannot open its data; import the documents instead',
+  'upgrade.foreign':
+    'is not a server of this program, which cannot open its data; copy it with vearchctl migrate instead',
   'upgrade.quorum':
     '{count} {count|partition|partitions} cannot be written while {nodes|this server restarts|these servers restart}: {examples}[ and {more} more]',
   'upgrade.key.monitor': 'nodes open this port for metrics and probes: {port}. The running version ignores it',
