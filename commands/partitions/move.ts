@@ -8,7 +8,7 @@ import {nodeId, partitionId} from '../../src/entity/ids.js'
 export default class PartitionsMove extends PlanCommand<typeof PartitionsMove> {
   static override summary = 'Move a replica from one server to another.'
   static override description =
-    `The new replica is created first and catches up; if the old one was leader, leadership is transferred; then the old replica is removed. Without --to, the placement rules choose the server. Requires vearchctl masters; original Vearch masters do not support it.
+    `The new replica is created first and catches up; if the old one was leader, leadership is transferred; then the old replica is removed. Without --to, the placement rules choose the server.
 
 --rate limits the copy of the partition's files. What the leader still has in its raft log arrives through the log, at full speed; as long as no entries were deleted from it (see ps.raft_truncate_count), that is the whole partition. A copy that is not finished after 10 minutes starts again, so choose a rate that copies the whole partition in less than that.`
   static override examples = [

@@ -47,6 +47,7 @@ export default class PartitionsVerify extends BaseCommand<typeof PartitionsVerif
   /** Partitions are verified one after the other, because each one asks all of its servers. */
   async #deep(snapshot: ClusterSnapshot, partitions: readonly ObservedPartition[]): Promise<Verification[]> {
     const {signal} = this.session
+    await this.session.require('serverCalls')
     const calls = await this.session.nodes()
     const digest: DeepOptions['digest'] = (node, request) => calls.ask(node, 'digestDocuments', request)
     const options = {digest, clock: this.env.clock, signal}

@@ -1,4 +1,5 @@
 import {expect, test} from 'vitest'
+import {usualStart} from '../../src/admin/diagnosis/remedies/start-commands.js'
 import {advisable} from '../../src/admin/session/product/capabilities.js'
 import {productOf} from '../../src/admin/session/product/product.js'
 import {asWritten, metadataOf} from '../../src/admin/session/records/metadata-reader.js'
@@ -38,12 +39,17 @@ test.each<[string, object, string | undefined]>([
 test.each([
   ['vearchctl partitions restore 6 --force=down', 'vearchctl why partition 6'],
   ['vearchctl partitions verify 6 --deep', 'vearchctl why partition 6'],
-  ['vearchctl node start ps --conf FILE  # on 10.0.0.3', 'vearch -conf FILE ps  # on 10.0.0.3'],
-  ["vearchctl node start master --conf 'a b.toml' --master m2", "vearch -conf 'a b.toml' -master m2 master"],
   ['ulimit -n 65536; vearchctl node restart 3', 'vearchctl why node 3'],
   ['vearchctl partitions rebalance --by leaders', 'vearchctl node list'],
   ['vearchctl repair VC104 4', 'vearchctl repair VC104 4'],
 ])('in place of %s, Vearch gets the advice %s', (line, advice) => {
   expect(advisable({name: 'Vearch', version: null}, line)).toBe(advice)
   expect(advisable({name: 'vearchctl', version: null}, line)).toBe(line)
+})
+
+test.each([
+  [true, "vearch -conf 'a b.toml' -master m2 master"],
+  [false, "vearchctl node start master --conf 'a b.toml' --master m2"],
+])('a master is started by its own program; Vearch: %s', (isVearch, command) => {
+  expect(usualStart('master', {isVearch, conf: 'a b.toml', master: 'm2'})).toBe(command)
 })

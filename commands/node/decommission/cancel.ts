@@ -17,6 +17,7 @@ export default class NodeDecommissionCancel extends BaseCommand<typeof NodeDecom
     const {session} = this
     const action = `node decommission cancel ${this.args.id}`
     const partitions = await changesLeaving(session, nodeId(this.args.id))
+    await session.require('cancelMove')
     const pathOf = (id: number) => `/schedule/replica_changes/${id}`
     const steps = partitions.map((id) => ({
       step: `cancel the move of partition ${id}`,

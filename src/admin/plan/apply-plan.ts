@@ -1,6 +1,6 @@
 /**
  * Applies and cancels plans on a session's cluster. The masters carry out the steps and finish a step even if this
- * process ends; records are written by the guarded writer.
+ * process ends, unless they are Vearch's (`vearch-step-executor.ts`); records are written by the guarded writer.
  */
 
 import {stringifyJson} from '../../entity/json.js'
@@ -16,8 +16,9 @@ import {collectSnapshot} from '../snapshot/collect-snapshot.js'
 import {type MasterCaller, MasterStepExecutor, type RecordWriter} from './master-step-executor.js'
 import {changedPartition, type Plan, planStepMessage, type Step} from './plan.js'
 import {hasBegunNext, type PlanHistory, PlanJournal, planDirectory} from './plan-journal.js'
-import {type RunParts, type RunResult, runPlan, type StepProgress} from './plan-run.js'
+import {type RunParts, type RunResult, runPlan, type StepExecutor, type StepProgress} from './plan-run.js'
 import {changeUnderWay, reportWaits, whenChangeEnds} from './step-waits.js'
+import {VearchStepExecutor} from './vearch-step-executor.js'
 
 const say = texts({
   'plan.open': '{step}: not started before the deadline',
@@ -109,7 +110,7 @@ async function runAndReport(
   let stepEnded = new AbortController()
   const result = await runPlan(plan, {
     journal: await planJournal(session),
-    executor: await executorOf(session, writer, plan, timeoutMs),
+    executor: await executorOf(session, writer, plan, {timeoutMs, onWait}),
     look: () => collectSnapshot(session),
     clock: env.clock,
     signal,
@@ -162,8 +163,8 @@ async function executorOf(
   session: Session,
   writer: GuardedWriter,
   {action}: Plan,
-  timeoutMs: number,
-): Promise<MasterStepExecutor> {
+  {timeoutMs, onWait}: Pick<RunOptions, 'timeoutMs' | 'onWait'>,
+): Promise<StepExecutor> {
   const masters = await session.masters()
   const caller: MasterCaller = {
     call: async (method, path, body, signal) => {
@@ -176,7 +177,11 @@ async function executorOf(
     get: async (key) => (await session.readAnew()).get(key),
     apply: (of, changes) => writer.apply(of, changes),
   }
-  return new MasterStepExecutor(caller, records, new Keys(await session.cluster()), action)
+  const keys = new Keys(await session.cluster())
+  const executor = new MasterStepExecutor(caller, records, keys, action)
+  if (!(await session.isVearch())) return executor
+  const stats = async (signal: AbortSignal) => (await masters.call('GET', '/cluster/stats', undefined, signal)).data
+  return new VearchStepExecutor({executor, stats, records, keys, action, clock: session.env.clock, onWait})
 }
 
 /**
@@ -188,7 +193,12 @@ export async function cancelPlan(session: Session, writer: GuardedWriter, histor
   if (state === 'applied') throw refused(sentence`plan ${plan.id} is already applied`, 'there is nothing to cancel')
   const current = plan.steps[done]
   const partition = current !== undefined && hasBegunNext(history) ? changedPartition(current) : null
-  if (partition !== null) {
+  if (partition !== null && (await session.reading().then(() => session.isVearch()))) {
+    if (state !== 'running')
+      session.warn(
+        sentence`partition ${partition} may have one replica too many: vearchctl partitions show ${partition}`,
+      )
+  } else if (partition !== null) {
     const path = `/schedule/replica_changes/${partition}`
     const masters = await session.masters()
     await writer.request({action: `plan cancel ${plan.id}`, request: `DELETE ${path}`}, () =>

@@ -1,6 +1,6 @@
 /**
  * Executes the steps of a plan through the masters' API. Vearch has `change_member` and `fail_server`. `move_replica`
- * and `transfer_leader` exist only in this program's masters; a real Vearch answers that there is no such route.
+ * and `transfer_leader` exist only in this program's masters.
  */
 
 import type {NodeId, PartitionId} from '../../entity/ids.js'

@@ -69,7 +69,7 @@ export class PlanDraft {
 
   /** Errors: GUARD_FAILED, PARTITION_NOT_EXIST. */
   move(partition: PartitionId, from: NodeId, to: NodeId, bytesPerSecond?: number): void {
-    requireCapability(this.#product, 'moveReplica')
+    if (bytesPerSecond !== undefined) requireCapability(this.#product, 'limitMove')
     this.#guard(partition, {add: to, remove: from})
     const rate = bytesPerSecond === undefined ? {} : {bytesPerSecond}
     this.#add({do: 'moveReplica', partition, from, to, ...rate, ...this.#forced()})
@@ -82,11 +82,12 @@ export class PlanDraft {
     this.candidates.moved(null, node)
   }
 
-  /** Transfers the leadership first if the node leads the partition. */
+  /** Transfers the leadership first if the node leads the partition. On Vearch, the others elect a leader afterwards. */
   remove(partition: PartitionId, node: NodeId): void {
     this.#guard(partition, {remove: node})
     const {leader} = this.observed(partition).placement
-    if (leader === node) this.transfer(partition, this.nextLeader(partition, node) ?? noNextLeader(partition))
+    if (leader === node && this.#product?.name !== 'Vearch')
+      this.transfer(partition, this.nextLeader(partition, node) ?? noNextLeader(partition))
     this.#add({do: 'removeReplica', partition, node})
   }
 

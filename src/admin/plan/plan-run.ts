@@ -22,7 +22,6 @@ import {refused} from '../session/changes/proposal.js'
 import {requireCapability} from '../session/product/capabilities.js'
 import {productOf} from '../session/product/product.js'
 import type {ClusterSnapshot} from '../snapshot/cluster-snapshot.js'
-import {Placements} from './placements.js'
 import {changedPartition, type Plan, type Step} from './plan.js'
 import {hasBegunNext, type PlanHistory, type PlanJournal, type UndatedPlanEvent} from './plan-journal.js'
 import {isDone, type StaleKey, staleKeys, unmet} from './progress.js'
@@ -32,6 +31,8 @@ import {isDone, type StaleKey, staleKeys, unmet} from './progress.js'
  * writes of metadata.
  */
 export interface StepExecutor {
+  /** Set if this process changes replicas in several requests. Nobody completes such a step, so a resumed run executes it again. */
+  readonly changesReplicasItself?: boolean
   /**
    * Idempotent. Resolves when the change is complete, not when it has begun. A record that is written must still be at
    * `modRevision`. If that is null, because the plan itself has changed the key, its value must equal `before`. Errors:
@@ -102,14 +103,12 @@ export async function runPlan(plan: Plan, parts: RunParts): Promise<RunResult> {
   return new PlanRun(history, snapshot, parts).run()
 }
 
-/** A stored plan may come from an earlier release, and another replica may lead since it was made. Errors: GUARD_FAILED. */
-function refuseUnsafe(steps: readonly Step[], snapshot: ClusterSnapshot): void {
-  const product = productOf(snapshot.metadata)
-  const placements = new Placements(snapshot)
+/** A stored plan may have been edited, or made while the product was not known. Errors: GUARD_FAILED. */
+function refuseUnsafe(steps: readonly Step[], {metadata}: ClusterSnapshot): void {
+  const product = productOf(metadata)
   for (const step of steps) {
-    const removesLeader = step.do === 'removeReplica' && placements.of(step.partition)?.leader === step.node
-    if (step.do === 'moveReplica') requireCapability(product, 'moveReplica')
-    if (step.do === 'transferLeader' || removesLeader) requireCapability(product, 'transferLeader')
+    if (step.do === 'moveReplica' && step.bytesPerSecond !== undefined) requireCapability(product, 'limitMove')
+    if (step.do === 'transferLeader') requireCapability(product, 'transferLeader')
   }
 }
 
@@ -172,7 +171,7 @@ class PlanRun {
     const {done: first} = this.history
     for (const [at, step] of steps.entries()) {
       if (at < first) continue
-      if (signal.aborted) return this.#cancelled(at)
+      if (signal.aborted || (await this.#wasCancelled())) return this.#cancelled(at)
       if (deadline?.aborted) return this.#paused(at, deadlineReason)
       if (at - first >= stepsMax) return this.#paused(at, null)
       const newFindings = stopsOnError && at > first ? await this.#newCriticalFindings() : []
@@ -193,7 +192,7 @@ class PlanRun {
     const {executor, signal, late: deadline} = this.parts
     const stopSignal = deadline === undefined ? signal : AbortSignal.any([signal, deadline])
     try {
-      if (mayHaveHappened && (await this.#isDone(step, at, stopSignal))) {
+      if (mayHaveHappened && !this.#needsThisProcess(step) && (await this.#isDone(step, at, stopSignal))) {
         await this.#record({event: 'done', step: at})
         report('found done')
         return null
@@ -215,6 +214,16 @@ class PlanRun {
     await this.#record({event: 'done', step: at})
     report('done')
     return null
+  }
+
+  #needsThisProcess(step: Step): boolean {
+    return this.parts.executor.changesReplicasItself === true && changedPartition(step) !== null
+  }
+
+  /** Whether `plan cancel` was run since this run began. */
+  async #wasCancelled(): Promise<boolean> {
+    const {events} = await this.parts.journal.read(this.#plan.id)
+    return events.slice(this.history.events.length).some(({event}) => event === 'cancelled')
   }
 
   async #isDone(step: Step, at: number, signal: AbortSignal): Promise<boolean> {
@@ -253,13 +262,18 @@ class PlanRun {
   async #cancelled(at: number, begun: Step | null = null): Promise<RunResult> {
     await this.#record({event: 'cancelled', step: at})
     const {id, steps} = this.#plan
-    const {errorName, outcome} = toCodedError(this.parts.signal.reason)
-    const goesOn = begun !== null && begun.do !== 'writeRecord'
+    const {errorName, outcome} = toCodedError(this.parts.signal.reason ?? new CodedError('CANCELED'))
+    const isHalfDone = begun !== null && this.#needsThisProcess(begun)
+    const goesOn = begun !== null && begun.do !== 'writeRecord' && !isHalfDone
     const ended =
       errorName === 'TIMEOUT'
         ? sentence`timed out after ${at} of ${steps.length} steps`
         : sentence`cancelled after ${at} of ${steps.length} steps`
-    const detail = goesOn ? sentence`${ended}; the masters complete the step that they have begun` : ended
+    const detail = goesOn
+      ? sentence`${ended}; the masters complete the step that they have begun`
+      : isHalfDone
+        ? sentence`${ended}; the current step is unfinished, so its partition may have one replica too many`
+        : ended
     const hint =
       goesOn && changedPartition(begun) !== null
         ? sentence`to stop that step as well: vearchctl plan cancel ${id}; to continue: vearchctl plan resume ${id}`

@@ -128,7 +128,9 @@ export class Connections {
   /** URLs without a path of routers that are given as `host`, `host:port` or URL. Errors: USAGE. */
   async routerUrls(endpoints: readonly string[]): Promise<readonly string[]> {
     const scheme = await this.httpScheme()
-    return endpoints.map((endpoint) => endpointUrl('--router', endpoint, 9001, scheme))
+    // Vearch registers a router without its port.
+    const port = this.target.routers === null && this.target.conf !== null ? (await this.config()).router.port : 9001
+    return endpoints.map((endpoint) => endpointUrl('--router', endpoint, port, scheme))
   }
 
   /**

@@ -195,6 +195,10 @@ export class Session {
     return this.#product
   }
 
+  async isVearch(): Promise<boolean> {
+    return (await this.product())?.name === 'Vearch'
+  }
+
   /** Errors: GUARD_FAILED if the cluster lacks the capability, and `forced` does not overrule that. */
   async require(capability: Capability, forced: readonly string[] = []): Promise<void> {
     const [{requireCapability}, product] = await Promise.all([import('./product/capabilities.js'), this.product()])

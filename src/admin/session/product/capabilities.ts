@@ -1,68 +1,98 @@
 /**
- * What Vearch cannot do, or cannot do safely. Commands, plans and advice all consult this table; the clusters of this program have
+ * What Vearch cannot do, or cannot do safely. Commands, plans, advice and `docs/vearch.md` all consult this table; the clusters of this program have
  * every capability. Pure.
  */
 import {joined, sentence, type Text} from '../../../entity/sentence.js'
 import {CodedError} from '../../../errors/coded-error.js'
 import type {Product} from './product.js'
 
-interface Lack {
+export interface Lack {
   readonly why: Text
   /** What to do instead. */
   readonly instead: Text
-  /** The commands that always need the capability, and are therefore never advised without it. */
-  readonly commands?: RegExp
+  /** The commands that always need the capability, and are therefore never advised without it. Each may end with a flag. */
+  readonly always?: readonly string[]
+  /** The commands that may need it, with the case in which they do. */
+  readonly sometimes?: readonly [commands: readonly string[], when: string]
   /** The name for `--force`, where the operator may know that no harm is done. */
   readonly guard?: string
 }
 
-const lacksOfVearch = {
+export const lacksOfVearch = {
   repartition: {
     why: sentence`it moves no document to new partitions, so updates would fail and ids would exist twice`,
     instead: sentence`create a space with more partitions, and load the documents into it`,
-    commands: /vearchctl space partitions (?:set|cancel)\b/,
+    always: ['space partitions set', 'space partitions cancel'],
   },
   divideRange: {
     why: sentence`it moves no document to a range that ends before another one, so ids would exist twice`,
     instead: sentence`add only ranges that end after the last one`,
+    sometimes: [['space ranges add'], 'unless the range ends last'],
   },
   keepLastRange: {
     why: sentence`its master deletes the documents of the only range and then crashes`,
     instead: sentence`first add another range, or delete the space`,
+    sometimes: [['space ranges drop'], 'for the only range'],
   },
   restorePartition: {
     why: sentence`its servers can neither lead a partition alone nor begin it anew, and keep no copies in quarantine`,
     instead: sentence`start the servers that are down, or create the space again and load its documents`,
-    commands: /vearchctl partitions (?:restore|salvage|quarantine)\b/,
+    always: ['partitions restore', 'partitions salvage', 'partitions quarantine', 'partitions quarantine clear'],
   },
-  moveReplica: {
-    why: sentence`its masters cannot move a replica`,
-    instead: sentence`use vearchctl partitions add-replica, and when the new replica has all documents, vearchctl partitions remove-replica`,
-    commands: /vearchctl (?:partitions (?:move|rebalance)|node (?:drain|decommission|recover|replace))\b/,
+  limitMove: {
+    why: sentence`its servers copy a replica as fast as they can`,
+    instead: sentence`leave out --rate`,
+    always: ['partitions move --rate'],
+  },
+  cancelMove: {
+    why: sentence`its masters do not carry out moves`,
+    instead: sentence`cancel the plan with vearchctl plan cancel`,
+    always: ['node decommission cancel'],
   },
   transferLeader: {
-    why: sentence`its masters cannot transfer a leader, and removing one leaves the record of its space wrong`,
-    instead: sentence`stop the server of the leader; the other replicas then elect a new one`,
-    commands: /vearchctl partitions transfer-leader\b/,
+    why: sentence`its masters cannot transfer a leader`,
+    instead: sentence`move the replica of the leader with vearchctl partitions move; the others then elect a new one`,
+    always: ['partitions transfer-leader', 'partitions rebalance --by leaders', 'node drain --leaders-only'],
   },
   chooseSpareReplica: {
     why: sentence`its masters may remove the leader, or a replica that the majority needs`,
     instead: sentence`choose the replicas yourself with vearchctl partitions remove-replica`,
     guard: 'replicas',
+    sometimes: [['space replicas set'], 'to fewer'],
   },
   keepUnlistedReplica: {
     why: sentence`its servers delete a replica that the records no longer list, and this change takes one out of them`,
     instead: sentence`to remove a replica, use vearchctl partitions remove-replica`,
     guard: 'replicas',
+    sometimes: [['meta put', 'meta edit', 'meta delete', 'meta restore', 'meta undo'], 'if they unlist a replica'],
   },
   backupOptions: {
     why: sentence`its masters ignore a directory, a prefix in the bucket, --rate, --replicas and --as`,
     instead: sentence`name the storage as s3://BUCKET, without these flags`,
+    sometimes: [['backup create', 'backup restore', 'backup delete'], 'with one of these'],
   },
   serverCalls: {
     why: sentence`its partition servers speak another protocol`,
     instead: sentence`do this on the machine of the server, with the means that started it`,
-    commands: /vearchctl (?:node (?:stop|restart|ping|logs|log-level|profile)\b|partitions verify .*--deep)/,
+    always: [
+      'node stop',
+      'node restart',
+      'node ping',
+      'node logs',
+      'node log-level',
+      'node profile',
+      'partitions verify --deep',
+    ],
+  },
+  listRequests: {
+    why: sentence`its nodes keep no list of requests`,
+    instead: sentence`read the logs of its routers and servers`,
+    always: ['requests list', 'requests slow', 'requests kill'],
+  },
+  receiveMigration: {
+    why: sentence`its routers cannot list documents in a stable order`,
+    instead: sentence`migrate into a cluster of this program`,
+    sometimes: [['migrate'], 'with it as the target'],
   },
 } satisfies Record<string, Lack>
 
@@ -86,21 +116,17 @@ export function requireCapability(
 
 /** Whether a command line may be advised. */
 export function canRun(product: Product | null, line: string): boolean {
-  return product?.name !== 'Vearch' || !Object.values<Lack>(lacksOfVearch).some(({commands}) => commands?.test(line))
+  const isUsed = (command: string) => {
+    const [name, flag = ''] = command.split(/(?= --)/)
+    return new RegExp(`vearchctl ${name}(?![\\w-]).*${flag}`).test(line)
+  }
+  return product?.name !== 'Vearch' || !Object.values<Lack>(lacksOfVearch).some(({always = []}) => always.some(isUsed))
 }
 
-/** The command as this product spells it, or one that shows more about its partition or server if it would not work there. */
+/** The command, or one that shows more about its partition or server if it would not work there. */
 export function advisable(product: Product | null, line: string): string {
-  if (product?.name !== 'Vearch') return line
-  if (canRun(product, line)) return withOwnStart(line)
+  if (canRun(product, line)) return line
   const [, topic, id] = /vearchctl (partitions|node) [a-z-]+ (\d+)/.exec(line) ?? []
   if (id === undefined) return 'vearchctl node list'
   return topic === 'node' ? `vearchctl why node ${id}` : `vearchctl why partition ${id}`
-}
-
-function withOwnStart(line: string): string {
-  return line.replace(
-    /vearchctl node start (\w+) --conf ('[^']*'|\S+)(?: --master ('[^']*'|\S+))?/,
-    (_, role, conf, master) => `vearch -conf ${conf}${master === undefined ? '' : ` -master ${master}`} ${role}`,
-  )
 }

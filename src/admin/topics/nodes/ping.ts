@@ -46,6 +46,7 @@ export async function pingNodes(
   count: number,
 ): Promise<{readonly rows: readonly PingLine[]; readonly warnings: readonly Text[]}> {
   const {servers, warnings} = await registeredServers(await session.readAnew(), ids, {withFailed: ids.length > 0})
+  await session.require('serverCalls')
   return {rows: await Promise.all(servers.map((server) => pingOften(session, server, count))), warnings}
 }
 

@@ -55,6 +55,7 @@ export async function nodeLogs(
   filter: LogFilter,
 ): Promise<LogSource<NodeId>[]> {
   const [{servers}, nodes] = await Promise.all([registeredServers(await session.readAnew(), ids), session.nodes()])
+  await session.require('serverCalls')
   return servers.map((server) => ({
     name: `node ${server.name}`,
     node: server.name,

@@ -23,6 +23,7 @@ export interface QuarantineChoice {
 /** A server that does not answer is a warning. */
 export async function listQuarantine(session: Session, choice: QuarantineChoice): Promise<Listing<QuarantineLine>> {
   const meta = await session.readAnew()
+  await session.require('restorePartition')
   const [{servers, warnings}, nodes] = await Promise.all([
     registeredServers(meta, choice.node === null ? [] : [choice.node]),
     session.nodes(),

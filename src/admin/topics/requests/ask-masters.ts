@@ -22,6 +22,7 @@ export async function askMasters(
   } catch (thrown) {
     // A master without the route answers 404 in plain text, which is not an answer of its API.
     if (!(thrown instanceof CodedError) || !/status 404, not a master/.test(thrown.detail)) throw thrown
+    await session.require('listRequests')
     throw new CodedError('METHOD_NOT_IMPLEMENT', sentence`the masters do not know what the nodes are doing`, {
       cause: thrown,
       hint: sentence`they run an older version or original Vearch: vearchctl context test`,
