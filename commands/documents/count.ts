@@ -1,4 +1,4 @@
-import {countDocuments} from '../../src/admin/topics/documents/read-documents.js'
+import {countDocuments} from '../../src/admin/topics/documents/document-pages.js'
 import {DocumentsCommand, filterFlag, spaceArg} from '../../src/cli/command/documents-command.js'
 import type {Result} from '../../src/cli/output/view.js'
 import {documentCountView} from '../../src/cli/views/documents-view.js'

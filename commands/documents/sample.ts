@@ -1,4 +1,4 @@
-import {sampleDocuments} from '../../src/admin/topics/documents/read-documents.js'
+import {sampleDocuments} from '../../src/admin/topics/documents/document-pages.js'
 import {DocumentsCommand, fieldFlags, filterFlag, spaceArg} from '../../src/cli/command/documents-command.js'
 import type {Result} from '../../src/cli/output/view.js'
 import {integer} from '../../src/cli/parameters/flags.js'

@@ -55,11 +55,17 @@ export async function upsertDocuments(
 /** One request deletes so many documents in each partition at most. */
 const deletedAtOnce = 5_000
 
-/** Returns how many documents were deleted. */
-export async function deleteByIds(calls: MasterCalls, space: SpaceName, ids: readonly string[]): Promise<number> {
+/** Deletes in all date ranges, or in one. Returns how many documents were deleted. */
+export async function deleteByIds(
+  calls: MasterCalls,
+  space: SpaceName,
+  ids: readonly string[],
+  range?: string,
+): Promise<number> {
+  const where = range === undefined ? {} : {partition_names: [range]}
   let deleted = 0
   for (let at = 0; at < ids.length; at += idsAtOnce) {
-    deleted += await deleteSome(calls, space, {document_ids: ids.slice(at, at + idsAtOnce)}, deleted)
+    deleted += await deleteSome(calls, space, {document_ids: ids.slice(at, at + idsAtOnce), ...where}, deleted)
   }
   return deleted
 }
@@ -79,6 +85,11 @@ async function deleteSome(calls: MasterCalls, {db, space}: SpaceName, which: obj
     return isObject(data) ? Number(data.total ?? 0) : 0
   } catch (thrown) {
     const {errorName, said, outcome} = toCodedError(thrown)
+    if (/^unsupported operator: (?:AND|OR)$/.test(String(said.detail)))
+      throw new CodedError('USAGE', sentence`these routers take no filter that has both && and ||`, {
+        cause: thrown,
+        hint: sentence`delete the parts one after the other`,
+      })
     if (before === 0 && outcome === 'rejected') throw thrown
     throw new CodedError(errorName, sentence`stopped after at least ${before} documents were deleted: ${said.detail}`, {
       outcome: 'unknown',

@@ -1,7 +1,9 @@
 import {isObject, stringifyJson} from '../../../entity/json.js'
 import {sentence} from '../../../entity/sentence.js'
 import {CodedError} from '../../../errors/coded-error.js'
+import {objectsAmong} from '../../session/loose-json.js'
 import type {MasterCalls} from '../../session/master-calls.js'
+import {productOfBuild} from '../../session/product/product.js'
 import type {Session} from '../../session/session.js'
 import {dbPath, type MasterRequest} from '../entities/master-request.js'
 import {createDb, createSpace} from '../entities/requests.js'
@@ -22,11 +24,15 @@ export async function creationFor(
   {file, into, options}: {file: OpenedFile; into: SpaceName; options: ImportOptions},
 ): Promise<{readonly space: ProposedSpace; readonly requests: readonly MasterRequest[]}> {
   const {map, skip, decimal} = options
-  const space = proposeSpace({
+  const {data} = await calls.get('/servers')
+  const servers = objectsAmong(isObject(data) ? data.servers : [])
+  const proposed = proposeSpace({
     ...{space: into.space, path: file.path, columns: file.source.columns, rows: file.head, map, skip, decimal},
     vectors: await vectorSample(session, options),
-    servers: await serverCount(calls),
+    servers: Math.max(1, servers.length),
   })
+  const isVearch = servers.some(({server}) => isObject(server) && productOfBuild(server.version)?.name === 'Vearch')
+  const space = isVearch ? forVearch(proposed) : proposed
   // An ambiguous file is refused before there is a space for it.
   builderFor(file, {...into, fields: documentFields(space.fields, []), documents: 0}, options)
   const hasDb = await calls.get(dbPath(into.db)).then(
@@ -47,7 +53,10 @@ async function vectorSample({env}: Session, {vectors}: ImportOptions): Promise<P
   return {field: vectors.field ?? 'vector', sample}
 }
 
-async function serverCount(calls: MasterCalls): Promise<number> {
-  const {data} = await calls.get('/servers')
-  return isObject(data) && Array.isArray(data.servers) ? data.servers.length : 1
+/** Vearch has no null values, and wants a name for each index. */
+function forVearch(space: ProposedSpace): ProposedSpace {
+  const fields = space.fields.map(({nullable: _, index, ...field}) =>
+    index === undefined ? field : {...field, index: {...index, name: `${field.name}_index`}},
+  )
+  return {...space, fields}
 }

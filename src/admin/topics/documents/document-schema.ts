@@ -30,7 +30,12 @@ export interface DocumentSchema extends SpaceName {
   /** Documents that the partitions report; null if one of them is missing, or has not applied its log yet. */
   readonly documents: number | null
   /** What the master said, if it was asked. Vearch's `partitionNum` counts the partitions of one range, and ours those of all. */
-  readonly reported?: {readonly documents: number; readonly partitions: number; readonly partitionNum: number}
+  readonly reported?: {
+    readonly documents: number
+    readonly partitions: number
+    readonly partitionNum: number
+    readonly isGreen: boolean
+  }
   /** Of a space that is partitioned by date: the field that decides, and where each range ends, in nanoseconds. */
   readonly ranges?: {readonly field: string; readonly upperBounds: readonly bigint[]}
 }
@@ -48,12 +53,19 @@ export async function documentSchema(calls: MasterCalls, {db, space}: SpaceName)
   const answer = isObject(data) ? data : {}
   const {schema, doc_num: documents = 0, partition_num: expected = 0, partitions, partition_rule: rule} = answer
   const {fields = [], indexes = []} = isObject(schema) ? schema : {}
-  const counted = objectsAmong(partitions).filter(({error, catching_up}) => !error && !catching_up).length
+  // Vearch leaves out a partition whose server is down, and has no status for one whose server does not answer.
+  const isSilent = ({color, status}: Record<string, unknown>) => color === 'red' && !status
+  const counted = objectsAmong(partitions).filter((one) => !one.error && !one.catching_up && !isSilent(one)).length
   return {
     db,
     space,
     documents: counted >= Number(expected) ? Number(documents) : null,
-    reported: {documents: Number(documents), partitions: counted, partitionNum: Number(expected)},
+    reported: {
+      documents: Number(documents),
+      partitions: counted,
+      partitionNum: Number(expected),
+      isGreen: answer.status === 'green',
+    },
     fields: documentFields(fields, indexes),
     ...rangesIn(rule),
   }
@@ -96,12 +108,17 @@ export function documentFields(fields: unknown, indexes: unknown): DocumentField
 export function documentKey({ranges}: DocumentSchema, id: string, date: unknown): string {
   if (ranges === undefined) return id
   try {
-    const nanos = readDate(date)
-    return `${ranges.upperBounds.findIndex((bound) => nanos < bound)} ${id}`
+    return `${rangeOf(ranges, date)} ${id}`
   } catch {
     // The router refuses such a document.
     return id
   }
+}
+
+/** The position of the range that has a date; -1 if none has. Throws a RangeError if it is no date. */
+export function rangeOf({upperBounds}: NonNullable<DocumentSchema['ranges']>, date: unknown): number {
+  const nanos = readDate(date)
+  return upperBounds.findIndex((bound) => nanos < bound)
 }
 
 /** Why a cell cannot be the value of its field. */

@@ -21,8 +21,9 @@ import {refused} from '../../session/changes/proposal.js'
 import type {MasterCalls} from '../../session/master-calls.js'
 import type {Session} from '../../session/session.js'
 import {requireNewFile} from '../../session/text-file.js'
+import {documentPage} from './document-pages.js'
 import type {DocumentField, DocumentSchema} from './document-schema.js'
-import {type DocumentPage, type DocumentRecord, documentPage, type Selection} from './read-documents.js'
+import type {DocumentPage, DocumentRecord, Selection} from './read-documents.js'
 import {readTransferState, saveTransferState, transferStatePath} from './transfer-state.js'
 
 export interface ExportOptions extends EncodedFile {
@@ -55,6 +56,10 @@ interface ExportState {
 
 const saveEveryMs = 1_000
 const pageDocuments = 2_000
+/** The same command would be refused again, so there is nothing to resume. */
+const finalErrors = ['USAGE', 'PARAM_ERROR', 'GUARD_FAILED']
+/** For these, the advice to resume is better than their own. */
+const passingErrors = ['CANCELED', 'SERVICE_UNAVAILABLE', 'TIMEOUT', 'INTERNAL_ERROR']
 
 /** Errors: GUARD_FAILED, USAGE; SERVICE_UNAVAILABLE and CANCELED, after which the export can be resumed. */
 export async function exportFile(
@@ -100,10 +105,11 @@ export async function exportFile(
     return {file: path, documents, bytes: file.bytes, seconds}
   } catch (thrown) {
     const error = toCodedError(thrown)
-    // The same command would be refused again, so there is nothing to resume.
-    if (error.errorName === 'USAGE')
+    if (finalErrors.includes(error.errorName)) {
       await Promise.all([file.discard(), vectors?.file.discard(), env.disk.remove(statePath)])
-    if (!['CANCELED', 'SERVICE_UNAVAILABLE', 'TIMEOUT', 'INTERNAL_ERROR'].includes(error.errorName)) throw thrown
+      throw thrown
+    }
+    if (error.hint !== undefined && !passingErrors.includes(error.errorName)) throw thrown
     throw new CodedError(error.errorName, error.said.detail, {
       cause: thrown,
       hint: sentence`to continue, run the same command with --resume`,

@@ -29,9 +29,9 @@ export async function openSpace(session: Session, name: SpaceName): Promise<Open
 
 /** Routers of Vearch leave out the partitions that do not answer. Ours fail, or name them. */
 async function gapsOf(calls: MasterCalls, {reported, ranges}: DocumentSchema): Promise<Text[]> {
-  const {partitions = 0, partitionNum = 0} = reported ?? {}
+  const {partitions = 0, partitionNum = 0, isGreen = false} = reported ?? {}
   const of = partitionNum * (ranges?.upperBounds.length ?? 1)
-  if (partitions >= of) return []
+  if (isGreen || partitions >= of) return []
   const {data} = await calls.get('/')
   if (productOfBuild(isObject(data) ? data.version : null)?.name !== 'Vearch') return []
   return [

@@ -1,8 +1,5 @@
-/** Reads documents through the routers: by ids, by filter, by similarity, or at random. */
+/** Reads documents through the routers: by ids or by similarity. */
 import {isObject} from '../../../entity/json.js'
-import {sentence} from '../../../entity/sentence.js'
-import type {Random} from '../../../env/random.js'
-import {CodedError} from '../../../errors/coded-error.js'
 import {objectsAmong} from '../../session/loose-json.js'
 import type {MasterCalls} from '../../session/master-calls.js'
 import type {SpaceName} from '../entities/space-row.js'
@@ -15,19 +12,22 @@ export interface Selection {
   /** Null for all scalar fields. */
   readonly fields: readonly string[] | null
   readonly hasVectors: boolean
+  /** Whether leaders answer, who have every write that was acknowledged. */
+  readonly isCurrent?: boolean
 }
 
 /** One request takes fewer than 500 ids. */
 export const idsAtOnce = 400
-const idsPerPage = 5_000
 
-function bodyOf({db, space}: SpaceName, {filters, fields, hasVectors}: Selection): Record<string, unknown> {
+export function selectionBody({db, space}: SpaceName, selection: Selection): Record<string, unknown> {
+  const {filters, fields, hasVectors, isCurrent = false} = selection
   return {
     db_name: db,
     space_name: space,
     ...(filters === null ? {} : {filters}),
     ...(fields === null ? {} : {fields}),
     ...(hasVectors ? {vector_value: true} : {}),
+    ...(isCurrent ? {load_balance: 'leader'} : {}),
   }
 }
 
@@ -37,6 +37,7 @@ export interface SearchOptions extends Selection {
   readonly limit: number
   /** Whether every vector is compared instead of using the index. */
   readonly isExact: boolean
+  readonly indexParams?: object
   /** Whether the routers report how the partitions searched. */
   readonly isExplained: boolean
 }
@@ -68,11 +69,12 @@ export interface FoundDocuments {
 export async function searchDocuments(
   calls: MasterCalls,
   space: SpaceName,
-  {vectors, texts, limit, isExact, isExplained, ...selection}: SearchOptions,
+  {vectors, texts, limit, isExact, isExplained, indexParams, ...selection}: SearchOptions,
 ): Promise<FoundDocuments> {
   const {data} = await calls.call('POST', '/document/search', {
-    ...bodyOf(space, selection),
+    ...selectionBody(space, selection),
     ...(isExact ? {is_brute_search: 1} : {}),
+    ...(indexParams === undefined ? {} : {index_params: indexParams}),
     ...(isExplained ? {explain: true} : {}),
     ...(vectors.length === 0 ? {} : {vectors}),
     ...(texts.length === 0 ? {} : {texts}),
@@ -112,7 +114,7 @@ export async function getDocuments(
 ): Promise<readonly DocumentRecord[]> {
   const found: DocumentRecord[] = []
   for (let at = 0; at < ids.length; at += idsAtOnce) {
-    const body = {...bodyOf(space, selection), document_ids: ids.slice(at, at + idsAtOnce)}
+    const body = {...selectionBody(space, selection), document_ids: ids.slice(at, at + idsAtOnce)}
     const {data} = await calls.call('POST', '/document/query', body)
     found.push(...objectsAmong(isObject(data) ? data.documents : []))
   }
@@ -123,58 +125,4 @@ export interface DocumentPage {
   readonly documents: readonly DocumentRecord[]
   /** Null after the last page. */
   readonly cursor: string | null
-}
-
-/** One page of all documents. Errors: METHOD_NOT_IMPLEMENT if the routers are those of Vearch. */
-export async function documentPage(
-  calls: MasterCalls,
-  space: SpaceName,
-  selection: Selection,
-  {cursor, limit}: {readonly cursor: string | null; readonly limit: number},
-): Promise<DocumentPage> {
-  // the leader has every write that was acknowledged before
-  const body = {...bodyOf(space, selection), load_balance: 'leader', limit, ...(cursor === null ? {} : {cursor})}
-  const {data} = await calls.call('POST', '/document/scroll', body).catch((thrown: unknown) => {
-    if (!(thrown instanceof CodedError) || !/status 404/.test(thrown.detail)) throw thrown
-    throw new CodedError('METHOD_NOT_IMPLEMENT', sentence`the routers cannot list documents`, {
-      cause: thrown,
-      hint: sentence`they run an older version or original Vearch: vearchctl context test`,
-    })
-  })
-  const {documents, cursor: next = null} = isObject(data) ? data : {}
-  return {documents: objectsAmong(documents), cursor: typeof next === 'string' ? next : null}
-}
-
-/** The ids of all documents that match. */
-async function* idPages(calls: MasterCalls, space: SpaceName, filters: unknown): AsyncGenerator<readonly string[]> {
-  const onlyIds = {filters, fields: ['_id'], hasVectors: false}
-  let cursor: string | null = null
-  do {
-    const page: DocumentPage = await documentPage(calls, space, onlyIds, {cursor, limit: idsPerPage})
-    yield page.documents.map(({_id: id}) => String(id))
-    cursor = page.cursor
-  } while (cursor !== null)
-}
-
-export async function countDocuments(calls: MasterCalls, space: SpaceName, filters: unknown): Promise<number> {
-  let documents = 0
-  for await (const page of idPages(calls, space, filters)) documents += page.length
-  return documents
-}
-
-/** Chooses documents by reservoir sampling, so each has the same probability. */
-export async function sampleDocuments(
-  calls: MasterCalls,
-  space: SpaceName,
-  {count, random, ...selection}: Selection & {readonly count: number; readonly random: Random},
-): Promise<readonly DocumentRecord[]> {
-  const ids: string[] = []
-  let seen = 0
-  for await (const page of idPages(calls, space, selection.filters)) {
-    for (const id of page) {
-      const place = seen++ < count ? ids.length : random.below(seen)
-      if (place < count) ids[place] = id
-    }
-  }
-  return getDocuments(calls, space, ids, {...selection, filters: null})
 }

@@ -1,4 +1,4 @@
-/** The file in which an import or an export remembers how far it is, so that it can be resumed. */
+/** The file in which an import, an export or a migration remembers how far it is, so that it can be resumed. */
 import {Buffer} from 'node:buffer'
 import {createHash} from 'node:crypto'
 import {join} from 'node:path'
@@ -6,7 +6,11 @@ import {parseJson, stringifyJson} from '../../../entity/json.js'
 import {type Disk, writeFileAtomic} from '../../../env/disk.js'
 
 /** `subject` tells the transfer from all others of its kind. */
-export function transferStatePath(stateDirectory: string, kind: 'imports' | 'exports', subject: string): string {
+export function transferStatePath(
+  stateDirectory: string,
+  kind: 'imports' | 'exports' | 'migrations',
+  subject: string,
+): string {
   const name = createHash('sha256').update(subject).digest('hex').slice(0, 32)
   return join(stateDirectory, kind, `${name}.json`)
 }

@@ -18,8 +18,10 @@ import type {SpaceName} from '../entities/space-row.js'
 import type {BuiltDocument} from './document-builder.js'
 import type {UpsertWindow} from './upsert-window.js'
 
-export interface RefusedDocument {
-  readonly document: BuiltDocument
+export type SentDocument = Pick<BuiltDocument, 'id' | 'json'>
+
+export interface RefusedDocument<D = BuiltDocument> {
+  readonly document: D
   readonly reason: Text
 }
 
@@ -46,7 +48,7 @@ type Answer =
   | {readonly type: 'delayed'; readonly reason: string}
   | {readonly type: 'refused'; readonly reason: Text}
 
-export class UpsertCalls {
+export class UpsertCalls<D extends SentDocument = BuiltDocument> {
   readonly #headers: Readonly<Record<string, string>>
   readonly #head: string
   #turn = 0
@@ -60,9 +62,9 @@ export class UpsertCalls {
   }
 
   /** Resolves when every document was written or refused. No id may occur twice. Errors: SERVICE_UNAVAILABLE, AUTHENTICATION_FAILED, NOT_FOUND. */
-  async upsert(documents: readonly BuiltDocument[]): Promise<RefusedDocument[]> {
+  async upsert(documents: readonly D[]): Promise<RefusedDocument<D>[]> {
     let left = documents
-    const refused: RefusedDocument[] = []
+    const refused: RefusedDocument<D>[] = []
     for (let pause = backoffMs.first; left.length > 0; pause = Math.min(pause * 2, backoffMs.max)) {
       const answer = await this.#send(left)
       if (answer.type === 'refused') return [...refused, ...(await this.#bisect(left, answer.reason))]
@@ -81,7 +83,7 @@ export class UpsertCalls {
     return refused
   }
 
-  async #bisect(documents: readonly BuiltDocument[], reason: Text): Promise<RefusedDocument[]> {
+  async #bisect(documents: readonly D[], reason: Text): Promise<RefusedDocument<D>[]> {
     if (documents.length === 1) return documents.map((document) => ({document, reason}))
     const middle = Math.ceil(documents.length / 2)
     return [...(await this.upsert(documents.slice(0, middle))), ...(await this.upsert(documents.slice(middle)))]
@@ -100,7 +102,7 @@ export class UpsertCalls {
     await clock.sleep(ms, signal)
   }
 
-  async #send(documents: readonly BuiltDocument[]): Promise<Answer> {
+  async #send(documents: readonly SentDocument[]): Promise<Answer> {
     const {routers, tls, signal, clock, window} = this.options
     const router = routers[this.#turn++ % routers.length] ?? ''
     const body = `${this.#head}${documents.map(({json}) => json).join(',')}]}`
@@ -139,7 +141,7 @@ function answerIn(reply: HttpReply): Answer {
 }
 
 /** Null if the document was written. */
-function itemFault(document: BuiltDocument, item: Item | undefined) {
+function itemFault<D>(document: D, item: Item | undefined) {
   if (item === undefined) {
     return {document, reason: 'the answer of the router does not name the document', isTransient: true}
   }
