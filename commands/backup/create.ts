@@ -1,6 +1,7 @@
-import {type BackupTaskRow, backupRequest, carryOutTask} from '../../src/admin/topics/backup/backup-requests.js'
+import {backupRequest, carryOutTask} from '../../src/admin/topics/backup/backup-requests.js'
 import {wantedBackups} from '../../src/admin/topics/backup/list-backups.js'
 import {namedStorage} from '../../src/admin/topics/backup/storage.js'
+import type {BackupTaskRow} from '../../src/admin/topics/backup/task-row.js'
 import {listSpaces, spaceNamed} from '../../src/admin/topics/entities/space-row.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {storageFlags} from '../../src/cli/flags/storage-flags.js'
@@ -43,7 +44,7 @@ A directory must be shared by all masters and partition servers, at the same pat
       for (const space of spaces) {
         // All spaces of a db get the version of the first, so that they can be restored together.
         const request = backupRequest(space, storage, {...how, version: rows[0]?.version})
-        rows.push(await carryOutTask(this.session, writer, {space, request}, taskProgress))
+        rows.push(await carryOutTask(this.session, writer, {space, request, storage}, taskProgress))
       }
       return {rows, source: storage.store.place, warnings: [], view: backupTaskView}
     })

@@ -1,5 +1,6 @@
 import {deleteBackupRequest} from '../../src/admin/topics/backup/backup-requests.js'
 import {namedStorage} from '../../src/admin/topics/backup/storage.js'
+import {requireStored} from '../../src/admin/topics/backup/vearch-tasks.js'
 import {spaceNamed} from '../../src/admin/topics/entities/space-row.js'
 import {RequestCommand} from '../../src/cli/command/request-command.js'
 import {storageFlags} from '../../src/cli/flags/storage-flags.js'
@@ -23,6 +24,10 @@ export default class BackupDelete extends RequestCommand<typeof BackupDelete> {
 
   async run(): Promise<Result<unknown>> {
     const storage = await namedStorage(this.flags.from, this.flags, this.env, this.environment)
-    return this.ask(deleteBackupRequest(spaceNamed(this.args.name), this.args.version, storage))
+    const [space, {version}] = [spaceNamed(this.args.name), this.args]
+    const isVearch = await this.session.isVearch()
+    if (isVearch && storage.isPlainBucket)
+      await requireStored(storage.store, {...space, cluster: await this.session.cluster(), version})
+    return this.ask(deleteBackupRequest(space, version, storage, isVearch))
   }
 }

@@ -1,6 +1,8 @@
-import {type BackupTaskRow, carryOutTask, restoreRequest} from '../../src/admin/topics/backup/backup-requests.js'
+import {carryOutTask, type RequestedTask, restoreRequest} from '../../src/admin/topics/backup/backup-requests.js'
 import {backedUpSpaces} from '../../src/admin/topics/backup/list-backups.js'
 import {namedStorage} from '../../src/admin/topics/backup/storage.js'
+import type {BackupTaskRow} from '../../src/admin/topics/backup/task-row.js'
+import {vearchVersion} from '../../src/admin/topics/backup/vearch-tasks.js'
 import {listDbs} from '../../src/admin/topics/entities/db-row.js'
 import {createDb} from '../../src/admin/topics/entities/requests.js'
 import {listSpaces, type SpaceName, spaceNamed} from '../../src/admin/topics/entities/space-row.js'
@@ -44,10 +46,13 @@ For a backup of another cluster, name that cluster with --of-cluster.`
     const {db, wanted, present} = this.args.name.includes('/') ? this.#oneSpace() : await this.#wholeDb(store)
     const {rows: dbs} = await listDbs(await this.session.reading())
     const first = dbs.some(({name}) => name === db) ? [] : [{...createDb(db), action: 'backup restore'}]
-    const tasks = wanted.map(({source, space}) => ({
-      space,
-      request: restoreRequest(space, storage, {cluster, source, version, replicas}),
-    }))
+    const tasks: RequestedTask[] = []
+    const needsVersion = storage.isPlainBucket && (await this.session.isVearch())
+    for (const {source, space} of wanted) {
+      const stored = {...source, cluster: cluster ?? (await this.session.cluster()), version}
+      const chosen = {cluster, source, replicas, version: needsVersion ? await vearchVersion(store, stored) : version}
+      tasks.push({space, storage, request: restoreRequest(space, storage, chosen)})
+    }
     const plan = {...requestPlan([...first, ...tasks.map(({request}) => request)]), needsApproval: false}
     return this.carryOut(plan, async (writer) => {
       await sendRequests(this.session, writer, first)

@@ -24,6 +24,15 @@ export class DirectoryStore implements ObjectStore {
     return this.#run(() => this.env.disk.readFile(this.#path(key)))
   }
 
+  readPart(key: string, from: number, bytes: number): Promise<Uint8Array | null> {
+    return this.#run(async () => {
+      const path = this.#path(key)
+      if (!(await this.env.disk.exists(path))) return null
+      const [file, part] = [await this.env.disk.open(path, {readOnly: true}), new Uint8Array(bytes)]
+      return part.subarray(0, await file.read(part, from).finally(() => file.close()))
+    })
+  }
+
   async write(key: string, content: Uint8Array): Promise<void> {
     await this.#run(async () => {
       const {disk, random} = this.env

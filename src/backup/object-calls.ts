@@ -7,6 +7,8 @@ export interface ObjectStore {
   readonly place: string
   /** Returns the content, or null if there is no such object. */
   read(key: string, signal?: AbortSignal): Promise<Uint8Array | null>
+  /** Returns these bytes of an object that has them, or null if there is no such object. For objects of any size. */
+  readPart(key: string, from: number, bytes: number, signal?: AbortSignal): Promise<Uint8Array | null>
   /** Replaces an object that exists. Durable on return. `sha256` is that of the content, if it is known. */
   write(key: string, content: Uint8Array, signal?: AbortSignal, sha256?: string): Promise<void>
   /** Whether the object is there, with this content. */

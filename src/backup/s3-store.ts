@@ -25,7 +25,7 @@ interface S3Call {
   readonly key: string
   readonly query?: Readonly<Record<string, string>>
   readonly content?: Uint8Array
-  readonly checksums?: Readonly<Record<string, string>>
+  readonly headers?: Readonly<Record<string, string>>
 }
 
 const checksumsOfNothing = {'x-amz-content-sha256': createHash('sha256').digest('hex')}
@@ -69,13 +69,20 @@ export class S3Store implements ObjectStore {
     return this.#call({method: 'GET', key: this.#full(key)}, signal, objectIn)
   }
 
+  readPart(key: string, from: number, bytes: number, signal?: AbortSignal): Promise<Uint8Array | null> {
+    const headers = {...checksumsOfNothing, range: `bytes=${from}-${from + bytes - 1}`}
+    return this.#call({method: 'GET', key: this.#full(key), headers}, signal, (answer) =>
+      answer.status === 206 ? answer.body : (objectIn(answer)?.subarray(from, from + bytes) ?? null),
+    )
+  }
+
   async write(key: string, content: Uint8Array, signal?: AbortSignal, known?: string): Promise<void> {
     const md5 = await this.#md5Of(content)
     const checksums = {
       'x-amz-content-sha256': known ?? createHash('sha256').update(content).digest('hex'),
       'content-md5': md5.toString('base64'),
     }
-    await this.#call({method: 'PUT', key: this.#full(key), content, checksums}, signal, async (answer) => {
+    await this.#call({method: 'PUT', key: this.#full(key), content, headers: checksums}, signal, async (answer) => {
       if (await this.#isSame(key, storedIn(answer), {content, md5}, signal)) return
       throw new ForeignAnswer('status 200, but the object is not stored as it was sent')
     })
@@ -165,7 +172,7 @@ export class S3Store implements ObjectStore {
   }
 
   async #send(
-    {method, key, query = {}, content, checksums = checksumsOfNothing}: S3Call,
+    {method, key, query = {}, content, headers: unsigned = checksumsOfNothing}: S3Call,
     signal: AbortSignal | undefined,
   ): Promise<S3Answer> {
     const {accessKey, secretKey, region} = this.storage
@@ -174,7 +181,7 @@ export class S3Store implements ObjectStore {
     const signer = new AwsV4Signer({
       method,
       url: `${this.#base}/${path}${search === '' ? '' : `?${search}`}`,
-      headers: checksums,
+      headers: unsigned,
       accessKeyId: accessKey,
       secretAccessKey: secretKey,
       service: 's3',

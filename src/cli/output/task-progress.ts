@@ -1,4 +1,4 @@
-import type {OnTaskProgress} from '../../admin/topics/backup/backup-requests.js'
+import type {OnTaskProgress} from '../../admin/topics/backup/task-row.js'
 import {notify} from './output.js'
 
 export const taskProgress: OnTaskProgress = ({task, space, version, done, of, bytes, ofBytes}, waitsFor) => {

@@ -1,11 +1,12 @@
-import type {BackupTaskRow} from '../../admin/topics/backup/backup-requests.js'
 import type {BackedUpPartition, BackupVerdict, DocumentBackupRow} from '../../admin/topics/backup/list-backups.js'
+import type {BackupTaskRow} from '../../admin/topics/backup/task-row.js'
 import {fieldColumns, tonedColumn, viewOf, wideColumns} from '../output/view.js'
 
 export const documentBackupView = viewOf<DocumentBackupRow>('version', {
   ...fieldColumns('space', 'version', 'cluster', 'time'),
   docs: {get: ({documents}) => documents},
   ...fieldColumns('bytes', 'partitions'),
+  ...wideColumns('product'),
   error: {get: ({error}) => error, narrow: 'below', tone: ({error}) => (error === null ? null : 'bad')},
 })
 

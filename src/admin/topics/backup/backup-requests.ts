@@ -10,18 +10,8 @@ import type {Session} from '../../session/session.js'
 import {type MasterRequest, requestLine, spacePath} from '../entities/master-request.js'
 import type {SpaceName} from '../entities/space-row.js'
 import type {NamedStorage} from './storage.js'
-
-export interface BackupTaskRow {
-  readonly task: 'backup' | 'restore'
-  readonly space: string
-  readonly version: string
-  readonly status: string
-  readonly done: number
-  readonly of: number
-  /** How much of the partitions is stored; null for a restore, and where the masters do not say. */
-  readonly bytes: number | null
-  readonly ofBytes: number | null
-}
+import type {BackupTaskRow, OnTaskProgress} from './task-row.js'
+import {confirmedTask} from './vearch-tasks.js'
 
 /** How often a request is retried after a master has died. */
 const retriesMax = 5
@@ -73,12 +63,18 @@ export function restoreRequest(target: SpaceName, storage: NamedStorage, from: R
   }
 }
 
-export function deleteBackupRequest({db, space}: SpaceName, version: string, storage: NamedStorage): MasterRequest {
+/** `isDirect` lets the master delete the files. Servers of Vearch, which it asks otherwise, hang after the first one. */
+export function deleteBackupRequest(
+  {db, space}: SpaceName,
+  version: string,
+  storage: NamedStorage,
+  isDirect = false,
+): MasterRequest {
   return {
     action: 'backup delete',
     step: `delete the backup ${version} of ${db}/${space}`,
     method: 'DELETE',
-    path: `/backup${spacePath(db, space)}/versions/${encodeURIComponent(version)}`,
+    path: `/backup${spacePath(db, space)}/versions/${encodeURIComponent(version)}${isDirect ? '/direct' : ''}`,
     body: storage.body,
     ...usingStorage(storage, false),
     isDestructive: true,
@@ -90,14 +86,17 @@ function usingStorage(storage: NamedStorage, hasOwnOptions: boolean): Pick<Maste
   return {destination: storage.address, needs: hasOwnOptions || !storage.isPlainBucket ? ['backupOptions'] : []}
 }
 
-/** Called when a part is done, or has to be repeated for this reason. */
-export type OnTaskProgress = (row: BackupTaskRow, waitsFor: string) => void
+export interface RequestedTask {
+  readonly request: MasterRequest
+  readonly space: SpaceName
+  readonly storage: NamedStorage
+}
 
 /** Begins the task of the request and waits for its end. */
 export async function carryOutTask(
   session: Session,
   writer: GuardedWriter,
-  {request, space: {db, space}}: {readonly request: MasterRequest; readonly space: SpaceName},
+  {request, space: {db, space}, storage}: RequestedTask,
   onProgress: OnTaskProgress,
 ): Promise<BackupTaskRow> {
   const masters = await session.masters()
@@ -115,7 +114,16 @@ export async function carryOutTask(
         : `/restore${spacePath(db, space)}/progress`
     const read = async () => rowOf(task, `${db}/${space}`, (await masters.get(progressPath)).data)
     const {row, error, isInterrupted} = await session.onItsOwnTime(() => ended(session, read, onProgress))
-    if (row.status === 'completed') return row
+    if (row.status === 'completed') {
+      if (!(await session.isVearch())) return row
+      const name = {
+        cluster: String(body.source_cluster_name ?? (await session.cluster())),
+        db,
+        space,
+        version: row.version,
+      }
+      return session.onItsOwnTime(() => confirmedTask(session, {row, store: storage.store, name}, onProgress))
+    }
     if (!isInterrupted || retries === retriesMax) {
       const lacksServers = task === 'restore' && error.startsWith('master_ps_not_enough_select')
       throw new CodedError('INTERNAL_ERROR', sentence`the ${task} of ${db}/${space} has failed: ${error}`, {

@@ -2,9 +2,12 @@
 import {backupFaults, backupNames, newestBackup, readListedBackup} from '../../../backup/backup-catalogue.js'
 import type {BackupName} from '../../../backup/backup-layout.js'
 import type {ObjectStore} from '../../../backup/object-calls.js'
+import {readVearchBackup, type VearchBackup, vearchFileFault} from '../../../backup/vearch-backup.js'
+import type {SpaceBackup} from '../../../entity/backup.js'
 import {sentence} from '../../../entity/sentence.js'
 import {CodedError, toCodedError} from '../../../errors/coded-error.js'
 import type {Listing} from '../../session/listing.js'
+import type {Product} from '../../session/product/product.js'
 
 export interface WantedBackups {
   readonly cluster: string | null
@@ -17,6 +20,8 @@ export interface DocumentBackupRow {
   readonly space: string
   readonly version: string
   readonly cluster: string
+  /** The program that made it, and that alone can restore it. Null if that cannot be told. */
+  readonly product: Product['name'] | null
   /** Null if the record of the backup cannot be read. */
   readonly time: string | null
   readonly documents: number | null
@@ -30,12 +35,12 @@ export interface BackedUpPartition {
   readonly space: string
   readonly version: string
   readonly partition: number
-  /** The last entry of the log that is included. */
-  readonly index: number
-  readonly term: number
+  /** The last entry of the log that is included. Vearch records neither this nor the documents. */
+  readonly index: number | null
+  readonly term: number | null
   /** What was acknowledged before this time is included. */
   readonly time: string
-  readonly documents: number
+  readonly documents: number | null
   readonly bytes: number
 }
 
@@ -62,17 +67,40 @@ export async function listDocumentBackups(
 ): Promise<Listing<DocumentBackupRow>> {
   const rows: DocumentBackupRow[] = []
   for (const name of await namesOf(store, wanted)) {
-    const backup = await readListedBackup(store, name).catch(toCodedError)
+    const backup = await readEither(store, name).catch(toCodedError)
     if (backup === null) continue
     const named = {space: `${name.db}/${name.space}`, version: name.version, cluster: name.cluster}
-    if (backup instanceof CodedError) {
-      rows.push({...named, time: null, documents: null, bytes: null, partitions: null, error: backup.message})
-      continue
+    const unknown = {time: null, documents: null, bytes: null, partitions: null}
+    if (backup instanceof CodedError) rows.push({...named, product: null, ...unknown, error: backup.message})
+    else if ('missing' in backup) rows.push({...named, product: 'Vearch', ...vearchFigures(backup)})
+    else {
+      const {ended, documents, bytes, partitions} = backup
+      const figures = {time: timeOf(ended), documents, bytes, partitions: partitions.length}
+      rows.push({...named, product: 'vearchctl', ...figures, error: null})
     }
-    const {ended, documents, bytes, partitions} = backup
-    rows.push({...named, time: timeOf(ended), documents, bytes, partitions: partitions.length, error: null})
   }
   return {rows, source: store.place, warnings: []}
+}
+
+async function readEither(store: ObjectStore, name: BackupName): Promise<SpaceBackup | VearchBackup | null> {
+  return (await readListedBackup(store, name)) ?? readVearchBackup(store, name)
+}
+
+function vearchFigures({partitions, missing}: VearchBackup) {
+  return {
+    time: missing.length > 0 ? null : timeOf(Math.max(...partitions.map(({endedMs}) => endedMs))),
+    documents: null,
+    bytes: partitions.reduce((sum, {bytes}) => sum + bytes, 0),
+    partitions: partitions.length,
+    error: missing.length > 0 ? incomplete(missing).message : null,
+  }
+}
+
+function incomplete(missing: readonly number[]): CodedError {
+  return new CodedError(
+    'DATA_CORRUPT',
+    `not complete: it lacks ${missing.length === 1 ? 'partition' : 'partitions'} ${missing.join(', ')}`,
+  )
 }
 
 /** The spaces that have a complete backup, as `DB/SPACE`. Errors: NOT_FOUND if there is none. */
@@ -92,7 +120,7 @@ export async function listBackedUpPartitions(
     version === null
       ? await newestBackup(store, wanted)
       : ((await Promise.all((await namesOf(store, wanted)).map((name) => readListedBackup(store, name))))[0] ?? null)
-  if (backup === null) throw noBackups(store, wanted)
+  if (backup === null) return listVearchPartitions(store, wanted)
   const space = `${backup.db_name}/${backup.space_name}`
   const rows = backup.partitions.map(
     ({partition_id, applied_index, term, time, documents, bytes}): BackedUpPartition => ({
@@ -101,6 +129,19 @@ export async function listBackedUpPartitions(
     }),
   )
   return {rows, source: store.place, warnings: []}
+}
+
+async function listVearchPartitions(store: ObjectStore, wanted: WantedBackups): Promise<Listing<BackedUpPartition>> {
+  for (const name of (await namesOf(store, wanted)).toReversed()) {
+    const backup = await readVearchBackup(store, name)
+    if (backup === null) continue
+    const named = {space: `${name.db}/${name.space}`, version: name.version}
+    const rows = backup.partitions.map(({id: partition, endedMs, bytes}) => {
+      return {...named, partition, index: null, term: null, time: timeOf(endedMs), documents: null, bytes}
+    })
+    return {rows, source: store.place, warnings: backup.missing.length > 0 ? [incomplete(backup.missing).detail] : []}
+  }
+  throw noBackups(store, wanted)
 }
 
 /** Reads every file of the chosen backups. Errors: NOT_FOUND if there are none. */
@@ -115,7 +156,7 @@ export async function verifyBackups(
     const damaged = (partition: number | null, file: string | null, {message}: Error): BackupVerdict => ({
       ...{...named, partition, file, verdict: 'damaged', error: message},
     })
-    const backup = await readListedBackup(store, name).catch(toCodedError)
+    const backup = await readEither(store, name).catch(toCodedError)
     if (backup === null) continue
     if (backup instanceof CodedError) {
       if (backup.errorName !== 'DATA_CORRUPT') throw backup
@@ -123,8 +164,17 @@ export async function verifyBackups(
       continue
     }
     const before = rows.length
-    for await (const {partition, file, error} of backupFaults(store, name, backup, signal)) {
-      rows.push(damaged(partition.partition_id, file, error))
+    if ('missing' in backup) {
+      for (const id of backup.missing) rows.push(damaged(id, null, incomplete([id])))
+      for (const {id, files} of backup.partitions) {
+        for (const file of files) {
+          const fault = await vearchFileFault(store, file, signal)
+          if (fault !== null) rows.push(damaged(id, file.key, fault))
+        }
+      }
+    } else {
+      for await (const {partition, file, error} of backupFaults(store, name, backup, signal))
+        rows.push(damaged(partition.partition_id, file, error))
     }
     if (rows.length === before) rows.push({...named, partition: null, file: null, verdict: 'whole', error: null})
   }
@@ -138,7 +188,7 @@ async function namesOf(store: ObjectStore, wanted: WantedBackups): Promise<Backu
   return names.filter(({version}) => wanted.version === null || version === wanted.version)
 }
 
-function noBackups(store: ObjectStore, {cluster, db, space, version}: WantedBackups): CodedError {
+export function noBackups(store: ObjectStore, {cluster, db, space, version}: WantedBackups): CodedError {
   const what = [cluster, db, space, version].filter((part) => part !== null).join('/')
   const text = what === '' ? sentence`no backup in ${store.place}` : sentence`no backup of ${what} in ${store.place}`
   return new CodedError('NOT_FOUND', text, {hint: sentence`to see what is there: vearchctl backup list --from …`})
