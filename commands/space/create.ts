@@ -7,11 +7,13 @@ import {type Result, shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {boolean} from '../../src/cli/parameters/flags.js'
 import {creationView} from '../../src/cli/views/entity-view.js'
+import {sentence} from '../../src/entity/sentence.js'
+import {CodedError} from '../../src/errors/coded-error.js'
 
 export default class SpaceCreate extends RequestCommand<typeof SpaceCreate> {
   static override summary = 'Create a space.'
   static override description =
-    `The schema is the same JSON as the body of POST /dbs/DB/spaces: fields, partition_num, replica_num and so on. The name may be left out.
+    `The schema is the same JSON as the body of POST /dbs/DB/spaces: fields, partition_num, replica_num and so on. The name may be left out. It may also be what space show or space schema has printed with -o json or -o yaml, on any cluster; the latter has no numbers of partitions and replicas, and no date ranges.
 
 --check creates nothing. It lists, also for each server, what would make the masters refuse or wait. Exit code 0 if the space can be created, 6 if not. VERDICT out: this server cannot be used.`
   static override examples = [
@@ -29,7 +31,8 @@ export default class SpaceCreate extends RequestCommand<typeof SpaceCreate> {
 
   async run(): Promise<Result<unknown>> {
     const {space, schema = '-'} = this.args
-    const body = await this.session.whileAsking(() => textOf(schema, this.env.disk))
+    const text = await this.session.whileAsking(() => textOf(schema, this.env.disk))
+    const body = text.startsWith('apiVersion: ') ? await jsonOfYaml(text) : text
     const name = spaceNamed(space)
     return this.flags.check ? this.#check(name, body) : this.ask(createSpace(name, body))
   }
@@ -37,5 +40,14 @@ export default class SpaceCreate extends RequestCommand<typeof SpaceCreate> {
   async #check(name: SpaceName, body: string): Promise<Result<CreationRow>> {
     const {checkSpace} = await import('../../src/admin/topics/entities/creation-check.js')
     return shown(await checkSpace(this.session, name, body), creationView(this.words.catalogue))
+  }
+}
+
+async function jsonOfYaml(text: string): Promise<string> {
+  const {parse} = await import('yaml')
+  try {
+    return JSON.stringify(parse(text))
+  } catch (cause) {
+    throw new CodedError('USAGE', sentence`the schema is not YAML: ${(cause as Error).message}`, {cause})
   }
 }

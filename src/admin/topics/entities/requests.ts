@@ -7,6 +7,7 @@ import {CodedError} from '../../../errors/coded-error.js'
 import type {Keys} from '../../../meta/keys.js'
 import {counted} from '../../messages/message.js'
 import {dbPath, type MasterRequest, spacePath} from './master-request.js'
+import {printedDefinition} from './space-definition.js'
 import type {SpaceName, SpaceRow} from './space-row.js'
 
 export function createDb(name: string): MasterRequest {
@@ -18,8 +19,8 @@ export function deleteDb(name: string): MasterRequest {
 }
 
 /**
- * `text` is the body that Vearch's API expects for a space. Errors: USAGE if it is not a JSON object or names another
- * space.
+ * `text` is the body that Vearch's API expects for a space, or what was printed of another space. Errors: USAGE if it is neither, or
+ * if it is a body that names another space.
  */
 export function createSpace({db, space}: SpaceName, text: string): MasterRequest {
   const body = schemaIn(text)
@@ -149,8 +150,15 @@ const schemaExample = sentence`example: {"fields": [{"name": "vector", "type": "
 function schemaIn(text: string): Readonly<Record<string, unknown>> {
   try {
     const body = parseJson(text)
+    const printed = printedDefinition(body)
+    if (printed !== null) return {...printed}
     if (isObject(body)) return body
   } catch (cause) {
+    if (/^(?:FIELD +TYPE|ID +DB) /.test(text)) {
+      throw new CodedError('USAGE', sentence`a table does not have the whole schema`, {
+        hint: sentence`print it with -o json`,
+      })
+    }
     const fault = text.trim() === '' ? null : jsonFault(text)
     if (fault !== null) {
       const isFileName = /^[\w./~-]+$/.test(text)

@@ -7,7 +7,9 @@ import {CodedError} from '../../../errors/coded-error.js'
 import {type MetaReading, sourceOf} from '../../../meta/reading.js'
 import type {Listing} from '../../session/listing.js'
 import {objectOrNull, objectsAmong} from '../../session/loose-json.js'
+import type {Metadata} from '../../session/records/metadata.js'
 import {brokenWarnings, named, readableRecord, recordsUnder} from '../../session/records/records.js'
+import {separateIndexes} from './space-definition.js'
 
 export interface SpaceRow {
   readonly id: SpaceId
@@ -30,7 +32,12 @@ export interface SpaceRow {
 /** Lists all spaces, or those of one db. */
 export async function listSpaces(meta: MetaReading, db: string | null = null): Promise<Listing<SpaceRow>> {
   const metadata = await recordsUnder(meta, [meta.keys.dbPrefix, meta.keys.spacePrefix])
-  const rows = [...metadata.spaces.values()].map(({value: record, key, modRevision}): SpaceRow => {
+  const rows = spaceRows(metadata).filter((row) => db === null || row.db === db)
+  return {rows, source: sourceOf(meta), warnings: brokenWarnings(metadata)}
+}
+
+export function spaceRows(metadata: Pick<Metadata, 'dbs' | 'spaces'>): SpaceRow[] {
+  return [...metadata.spaces.values()].map(({value: record, key, modRevision}): SpaceRow => {
     const {id, db_id: dbId, name, enabled, partitions, replica_num: replicas, version} = record
     return {
       id,
@@ -48,8 +55,6 @@ export async function listSpaces(meta: MetaReading, db: string | null = null): P
       record,
     }
   })
-  const chosen = db === null ? rows : rows.filter((row) => row.db === db)
-  return {rows: chosen, source: sourceOf(meta), warnings: brokenWarnings(metadata)}
 }
 
 export interface SpaceName {
@@ -77,15 +82,20 @@ export interface FieldRow {
   readonly dimension: number | null
   readonly index: string | null
   readonly params: unknown
+  /** All that `space create` needs: the field as it was defined, and those of its indexes that are defined apart from it. */
+  readonly definition: unknown
+  readonly indexes: readonly unknown[]
 }
 
 /** Lists the fields of a space with their indexes. Errors: NOT_FOUND, USAGE. */
 export async function showSchema(meta: MetaReading, text: string): Promise<Listing<FieldRow>> {
   const {rows: spaces, ...rest} = await showSpace(meta, text)
-  const rows = spaces.flatMap(({record: {fields, indexes = []}}) =>
-    (fields as readonly unknown[]).filter(isObject).map((field): FieldRow => {
+  const rows = spaces.flatMap(({record}) => {
+    const [fields, indexes] = [objectsAmong(record.fields), objectsAmong(record.indexes)]
+    const separate = separateIndexes({fields, indexes} as unknown as Space)
+    return fields.map((field): FieldRow => {
       const name = String(field.name)
-      const separateIndex = objectsAmong(indexes).find((index) => index.field_name === name)
+      const separateIndex = indexes.find((index) => index.field_name === name)
       const index = isObject(field.index) ? field.index : (separateIndex ?? null)
       return {
         field: name,
@@ -93,9 +103,11 @@ export async function showSchema(meta: MetaReading, text: string): Promise<Listi
         dimension: typeof field.dimension === 'number' ? field.dimension : null,
         index: index === null ? null : String(index.type),
         params: index?.params ?? null,
+        definition: field,
+        indexes: separate.filter(({field_name, field_names}) => field_name === name || field_names?.includes(name)),
       }
-    }),
-  )
+    })
+  })
   return {...rest, rows}
 }
 
