@@ -6,8 +6,17 @@ import {type SpaceIndex, vectorIndexOf} from './space-indexes.js'
  * Returns the metric of a vector field: the one set in its index, inline or at the top level, or else the default of
  * the index type, which is L2 for HNSW and InnerProduct for the others. BINARYIVF has only Hamming.
  */
-export function metricOf(space: Pick<Space, 'fields' | 'indexes' | 'space_properties'>, field: string): MetricType {
-  return indexMetric(vectorIndexOf(space, field))
+export function metricOf(
+  space: Pick<Space, 'fields' | 'indexes' | 'space_properties'>,
+  field: string,
+  searchParams: SpaceIndex['params'] = {},
+): MetricType {
+  return searchedMetric(indexMetric(vectorIndexOf(space, field)), searchParams)
+}
+
+/** A search among floats may name the other metric. */
+export function searchedMetric(own: MetricType, {metric_type: named}: SpaceIndex['params']): MetricType {
+  return own !== 'Hamming' && (named === 'L2' || named === 'InnerProduct') ? named : own
 }
 
 export function indexMetric(index: SpaceIndex): MetricType {

@@ -32,6 +32,8 @@ export type Applied<Setting> = Setting & {
 }
 
 const percentMax = 100
+/** Clients of Vearch expect these keys. They have no effect here. */
+const unusedSettings = {engine_cache_size: 512, path: ''}
 
 export class Settings {
   constructor(private readonly dependencies: Dependencies) {}
@@ -65,7 +67,7 @@ export class Settings {
     const {repository} = this.dependencies
     const db = await findDb(this.dependencies, dbName, call)
     const {id, db_id} = (await findSpace(this.dependencies, db, spaceName, call)).value
-    return (await repository.spaceConfig(db_id, id, call))?.value ?? {id, db_id}
+    return {id, db_id, ...unusedSettings, ...(await repository.spaceConfig(db_id, id, call))?.value}
   }
 
   /**

@@ -170,7 +170,7 @@ export class SearchService {
     const {space, query} = search
     const {answers, failure} = partialAnswers(await this.#ask(search, topK, size), 'reads', search.context.notes)
     const lists = answers.map(({hits}) => hits)
-    const metric = metricOf(space, query.vectors[0]?.field ?? '')
+    const metric = metricOf(space, query.vectors[0]?.field ?? '', search.params)
     const ofQuery = (index: number) => lists.map((list) => list[index] ?? [])
     const merged: HitList[] = []
     for (let index = 0; index < query.queries; index++) merged.push(mergeHits(ofQuery(index), metric, topK))

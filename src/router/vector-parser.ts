@@ -12,6 +12,8 @@ import {stringifyJson} from '../entity/json.js'
 import {type CodedError, paramError} from '../errors/coded-error.js'
 
 const elementsShownMax = 16
+/** The rounding errors of a vector that was normalised in 32 bits. */
+const unitTolerance = 1e-6
 export const textHint = 'a text must be base64 of 32-bit floats'
 
 /** How the vectors of a field are written. */
@@ -74,6 +76,8 @@ function readFloats(values: ArrayLike<unknown>, from: number, target: Float32Arr
 /** Scales the vector to length 1. Throws PARAM_ERROR for a zero vector, which has no direction. */
 function normalise(field: string, vector: Float32Array, squares: number): void {
   if (squares === 0) throw paramError(`vector field:[${field}] can not be normalized, it is zero`)
+  // Scaling a vector that has length 1 already would change its last bits, each time that it is exported and imported.
+  if (Math.abs(squares - 1) < unitTolerance) return
   const scale = 1 / Math.sqrt(squares)
   for (let index = 0; index < vector.length; index++) vector[index] = (vector[index] ?? 0) * scale
 }

@@ -113,7 +113,7 @@ export class ModelEngine implements ReplicaEngine {
   async search(search: VectorSearch): Promise<Hit[][]> {
     this.#assertOpen()
     const {field, filter, topK, projection, minScore = -Infinity, maxScore = Infinity} = search
-    const metric = metricOf(this.space, field)
+    const metric = metricOf(this.space, field, search.params)
     const candidates = this.#ordered().filter((document) => matches(document, filter))
     return search.queries.map((query) => {
       const hits = candidates

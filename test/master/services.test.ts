@@ -64,7 +64,7 @@ describe('databases', () => {
     expect(await change(0)).toEqual([200, 0, {id: 1, name: 'one', ps: ['10.9.9.9']}])
     expect(await brief('POST', '/dbs/one/spaces', spaceBody('s'))).toMatchObject([
       500,
-      100,
+      1,
       expect.stringContaining('only have 0'),
     ])
     expect(await change(1)).toEqual([200, 0, {id: 1, name: 'one'}])

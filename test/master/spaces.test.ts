@@ -139,17 +139,16 @@ describe('creating a space', () => {
       1,
       'Space.replica_num of type uint8',
     ],
-    ['more replicas than servers', 'd', spaceBody('s', {replica_num: 3}), 500, 100, 'need 3 replicas but only have 2'],
+    ['more replicas than servers', 'd', spaceBody('s', {replica_num: 3}), 500, 1, 'need 3 replicas but only have 2'],
     [
       'Vearch’s default of 3 replicas on 2 servers',
       'd',
       spaceBody('s', {replica_num: 0}),
       500,
-      100,
+      1,
       'need 3 replicas but only have 2',
     ],
-    ['more replicas than servers', 'd', spaceBody('s', {replica_num: 3}), 500, 100, 'need 3 replicas but only have 2'],
-    ['an unknown pool', 'd', spaceBody('s', {resource_name: 'gpu'}), 500, 100, 'need 1 replicas but only have 0'],
+    ['an unknown pool', 'd', spaceBody('s', {resource_name: 'gpu'}), 500, 1, 'need 1 replicas but only have 0'],
   ])('refuses %s, and writes nothing', async (_, db, body, status, code, text) => {
     await withDb(2)
     const refused = await harness.call('POST', `/dbs/${db}/spaces`, body)

@@ -120,7 +120,8 @@ function dataOf(status: number, {code, data, detail, isUncertain}: Envelope, isC
   // The answer has only the text of the refusal, and not what to do about it.
   const ofStore = etcdRefusal(detail, undefined)
   if (isStoreFull(ofStore)) throw ofStore
-  const name = errorNameOf(code)
+  // The creation of a space reports this with the code of an internal error.
+  const name = detail.startsWith('not enough partition servers') ? 'MASTER_PS_NOT_ENOUGH_SELECT' : errorNameOf(code)
   const mayHaveActed = isUncertain || (isChange && midwayErrors.includes(name))
   throw new CodedError(name, detail, {outcome: mayHaveActed ? 'unknown' : 'rejected'})
 }

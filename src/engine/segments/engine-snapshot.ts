@@ -4,7 +4,7 @@ import {assert} from '../../errors/assert.js'
 import {CodedError} from '../../errors/coded-error.js'
 import type {RowSet} from '../bitmap.js'
 import type {FilterQuery, Hit, Page, PageQuery, Projection, TextFindings, TextSearch, VectorSearch} from '../engine.js'
-import {compareScores} from '../metric.js'
+import {compareScores, searchedMetric} from '../metric.js'
 import type {EngineRuntime, TaskPause} from '../runtime/runtime.js'
 import {sortedOrder} from '../runtime/sorted-order.js'
 import {findTexts} from '../text/find-texts.js'
@@ -42,14 +42,17 @@ export class EngineSnapshot {
   }
 
   async search(search: VectorSearch): Promise<(readonly Hit[])[]> {
-    const field = this.schema.vectors.find(({name}) => name === search.field)
-    assert(field !== undefined, `${search.field} is a vector field`)
+    const own = this.schema.vectors.find(({name}) => name === search.field)
+    assert(own !== undefined, `${search.field} is a vector field`)
+    // Codes are made for one metric, so a search by the other one compares the full vectors.
+    const metric = searchedMetric(own.metric, search.params)
+    const field = metric === own.metric ? own : {...own, metric}
     if (search.topK === 0 || this.views.length === 0) return search.queries.map(() => [])
     const pause = this.runtime.pauseFor(search.caller)
     const accepted = await this.#accepted(search.filter, pause)
     const parts = this.views.map(({part, count}, at) => ({
-      vectors: part.vectors(field, count),
-      index: part.vectorIndex(field),
+      vectors: part.vectors(own, count),
+      index: field === own ? part.vectorIndex(own) : null,
       accepted: accepted[at] ?? null,
     }))
     const hits: Hit[][] = []

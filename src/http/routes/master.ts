@@ -8,14 +8,14 @@ import {nodeId, partitionId} from '../../entity/ids.js'
 import {stringifyJson} from '../../entity/json.js'
 import {limits} from '../../entity/limits.js'
 import {CodedError} from '../../errors/coded-error.js'
-import type {ErrorName} from '../../errors/codes.js'
+import {type ErrorName, errorCodes} from '../../errors/codes.js'
 import {cleanLocks} from '../../master/locks.js'
 import type {Master} from '../../master/master.js'
 import type {RequestAsker} from '../../master/servers/served-requests.js'
 import {clusterHealth} from '../../master/spaces/cluster-health.js'
 import {type App, type AppOptions, type AuditedRequest, createApp} from '../app.js'
 import {Authenticator} from '../auth.js'
-import {bindFault, type ErrorStatus, statusByCode} from '../envelope.js'
+import {bindFault, type ErrorStatus, HttpFault, statusByCode} from '../envelope.js'
 import {type Handler, type RouteRequest, type RouteSpec, route, StreamedData} from '../route.js'
 import {backupRoutes} from './backup.js'
 import {logRoute, type OwnLog} from './logs.js'
@@ -144,6 +144,12 @@ function databaseRoutes({databases}: Master): RouteSpec[] {
   ]
 }
 
+/** Vearch has a code for too few servers, and does not use it here. */
+function withVearchCode(thrown: unknown): never {
+  const lacksServers = thrown instanceof CodedError && thrown.errorName === 'MASTER_PS_NOT_ENOUGH_SELECT'
+  throw lacksServers ? new HttpFault(500, errorCodes.INTERNAL_ERROR.code, thrown.detail) : thrown
+}
+
 function spaceRoutes({spaces, creation, partitionChanges, indexes, aliases}: Master): RouteSpec[] {
   const db = '/dbs/:db_name/spaces'
   const space = `${db}/:space_name`
@@ -151,7 +157,7 @@ function spaceRoutes({spaces, creation, partitionChanges, indexes, aliases}: Mas
   const aliased = `${alias}/dbs/:db_name/spaces/:space_name`
   return [
     user('POST', db, statusByCode, ({params, body}, context) =>
-      creation.create(params.db_name ?? '', read.spaceRequest(body), context),
+      creation.create(params.db_name ?? '', read.spaceRequest(body), context).catch(withVearchCode),
     ),
     user('GET', db, notFoundOr500, ({params, query}, context) =>
       spaces.list(params.db_name ?? '', isDetail(query), context),

@@ -225,7 +225,7 @@ export class PartitionReads {
 
   #intersect(search: WireSearch, lists: readonly (readonly (readonly Hit[])[])[]): (readonly Hit[])[] {
     const [first = [], ...others] = lists
-    const metric = metricOf(this.state.space, search.vectors[0]?.field ?? '')
+    const metric = metricOf(this.state.space, search.vectors[0]?.field ?? '', search.params)
     return first.map((hits, query) => {
       const scores = others.map((list) => new Map(list[query]?.map(({document, score}) => [document.docid, score])))
       const combined: Hit[] = []
