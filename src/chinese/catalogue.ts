@@ -14,6 +14,7 @@ import {documentsChinese} from './documents.js'
 import {explanationsChinese} from './explanations.js'
 import {findingsChinese} from './findings.js'
 import {interfaceChinese} from './interface.js'
+import {migrationChinese} from './migration.js'
 import {parametersChinese} from './parameters.js'
 import {partitionsChinese} from './partitions.js'
 import {plansChinese} from './plans.js'
@@ -32,6 +33,7 @@ export const chineseParts: readonly Readonly<Record<string, string>>[] = [
   explanationsChinese,
   findingsChinese,
   interfaceChinese,
+  migrationChinese,
   parametersChinese,
   partitionsChinese,
   plansChinese,

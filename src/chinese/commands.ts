@@ -282,13 +282,6 @@ export const commandsChinese = {
     '其服务器既不能单独领导分区，也不能重新开始分区，并且不在隔离区保留副本',
   'start the servers that are down, or create the space again and load its documents':
     '请启动已停止的服务器，或重新创建空间并载入其文档',
-  'its masters cannot move a replica': '其 master 不能移动副本',
-  'use vearchctl partitions add-replica, and when the new replica has all documents, vearchctl partitions remove-replica':
-    '请使用 vearchctl partitions add-replica，待新副本拥有全部文档后再使用 vearchctl partitions remove-replica',
-  'its masters cannot transfer a leader, and removing one leaves the record of its space wrong':
-    '其 master 不能转移 leader，而移除 leader 会使空间的记录出错',
-  'stop the server of the leader; the other replicas then elect a new one':
-    '请停止 leader 所在的服务器；其他副本随后会选出新的 leader',
   'its masters may remove the leader, or a replica that the majority needs':
     '其 master 可能移除 leader，或多数派所需的副本',
   'choose the replicas yourself with vearchctl partitions remove-replica':
@@ -329,4 +322,7 @@ export const commandsChinese = {
   'several partition servers have the address {}': '有多台分区服务器的地址为 {0}',
   'no master or router is called {}': '没有名为 {0} 的 master 或 router',
   'a master and a router are called {}: add the port': '有一个 master 和一个 router 都叫 {0}：请加上端口',
+  'a table does not have the whole schema': '表格不包含完整的表结构',
+  'print it with -o json': '请用 -o json 输出',
+  'the schema is not YAML: {}': '表结构不是 YAML：{0}',
 }

@@ -155,8 +155,8 @@ export const descriptionsChinese = {
     '读取元数据并询问服务器，因此 STATE 与 health 的统计一致。只指定 --etcd 或使用快照文件时，只能比较各条记录。-o wide 显示分区不正常的原因。\n\n--live 显示每个分区的文档数、大小、索引和最慢副本的落后量；-o wide 还显示 raft 状态。\n\n--sources 逐个列出副本以及各来源的说法：空间记录、分区记录、raft 组和服务器。',
   'The partition follows from the document _id. If the space is also split into ranges by date, shows one partition for each range.':
     '分区由文档的 _id 决定。如果空间还按日期划分范围，则每个范围各显示一个分区。',
-  "The new replica is created first and catches up; if the old one was leader, leadership is transferred; then the old replica is removed. Without --to, the placement rules choose the server. Requires vearchctl masters; original Vearch masters do not support it.\n\n--rate limits the copy of the partition's files. What the leader still has in its raft log arrives through the log, at full speed; as long as no entries were deleted from it (see ps.raft_truncate_count), that is the whole partition. A copy that is not finished after 10 minutes starts again, so choose a rate that copies the whole partition in less than that.":
-    '先创建新副本并等待其跟上；如果旧副本是主副本，则切换主副本；然后移除旧副本。不指定 --to 时由放置规则选择服务器。需要 vearchctl 的 master；原版 Vearch 的 master 不支持。\n\n--rate 限制分区文件的复制速度。主副本的 raft 日志中仍有的内容会通过日志全速到达；只要日志条目还没有被删除过（见 ps.raft_truncate_count），就是整个分区。10 分钟内未完成的复制会重新开始，因此所选速率应能在此时间内复制整个分区。',
+  "The new replica is created first and catches up; if the old one was leader, leadership is transferred; then the old replica is removed. Without --to, the placement rules choose the server.\n\n--rate limits the copy of the partition's files. What the leader still has in its raft log arrives through the log, at full speed; as long as no entries were deleted from it (see ps.raft_truncate_count), that is the whole partition. A copy that is not finished after 10 minutes starts again, so choose a rate that copies the whole partition in less than that.":
+    '先创建新副本并等待其跟上；如果旧副本是主副本，则切换主副本；然后移除旧副本。不指定 --to 时由放置规则选择服务器。\n\n--rate 限制分区文件的复制速度。主副本的 raft 日志中仍有的内容会通过日志全速到达；只要日志条目还没有被删除过（见 ps.raft_truncate_count），就是整个分区。10 分钟内未完成的复制会重新开始，因此所选速率应能在此时间内复制整个分区。',
   'Only makes a plan unless --apply or --yes is given. The score before and after is how far the most loaded server is above the average.':
     '除非使用 --apply 或 --yes，否则只制定计划。前后的得分表示负载最高的服务器高出平均值多少。',
   'If the replica is the leader, leadership is transferred first. Refused for the last replica, and if no majority of the remaining replicas is up.':
@@ -210,8 +210,8 @@ export const descriptionsChinese = {
     '每行一个命令，写法同 vearchctl repl 的提示符，支持管道、变量、循环和 # 注释。以 | 或 \\ 结尾的行在下一行继续。此处给出的选项对每一行都有效。退出码为最后一个失败的行的退出码。\n\n文件中的 set -e 或选项 -e 使执行在第一个失败的行处停止。',
   'Settings: engine_cache_size, path, slow_search_time, refresh_interval, enable_id_cache. Settings that you do not name stay.':
     '可用的设置：engine_cache_size、path、slow_search_time、refresh_interval、enable_id_cache。未指定的设置保持不变。',
-  'The schema is the same JSON as the body of POST /dbs/DB/spaces: fields, partition_num, replica_num and so on. The name may be left out.\n\n--check creates nothing. It lists, also for each server, what would make the masters refuse or wait. Exit code 0 if the space can be created, 6 if not. VERDICT out: this server cannot be used.':
-    '表结构与 POST /dbs/DB/spaces 请求体的 JSON 相同：fields、partition_num、replica_num 等。名称可以省略。\n\n--check 不创建任何内容。它列出会使 master 拒绝或等待的原因，并逐台说明服务器的情况。可以创建时退出码为 0，否则为 6。VERDICT out：不能使用该服务器。',
+  'The schema is the same JSON as the body of POST /dbs/DB/spaces: fields, partition_num, replica_num and so on. The name may be left out. It may also be what space show or space schema has printed with -o json or -o yaml, on any cluster; the latter has no numbers of partitions and replicas, and no date ranges.\n\n--check creates nothing. It lists, also for each server, what would make the masters refuse or wait. Exit code 0 if the space can be created, 6 if not. VERDICT out: this server cannot be used.':
+    '表结构与 POST /dbs/DB/spaces 请求体的 JSON 相同：fields、partition_num、replica_num 等。名称可以省略。也可以是任一集群上 space show 或 space schema 以 -o json 或 -o yaml 输出的内容；后者不含分区数、副本数和日期范围。\n\n--check 不创建任何内容。它列出会使 master 拒绝或等待的原因，并逐台说明服务器的情况。可以创建时退出码为 0，否则为 6。VERDICT out：不能使用该服务器。',
   'The documents cannot be recovered. The journal keeps only the metadata records.':
     '文档无法恢复。日志只保留元数据记录。',
   'Reads only the metadata, so it also works with --snapshot and --at. ENABLED –: the space is being created.':

@@ -168,7 +168,6 @@ export const documentsChinese = {
     '可添加索引：POST /dbs/{0}/spaces/{1}/indexes，类型为 FTS',
   '{} has no full-text index': '{0} 没有全文索引',
   'the documents are not JSON: line {}: {}': '文档不是 JSON：第 {0} 行：{1}',
-  'the routers cannot list documents': '这些 router 无法列出文档',
   'the vector has {} numbers, and {} has {} dimensions': '向量有 {0} 个数，而 {1} 有 {2} 维',
   'to add one while the space is in use: POST /dbs/{}/spaces/{}/indexes':
     '可在空间使用期间添加：POST /dbs/{0}/spaces/{1}/indexes',

@@ -322,8 +322,8 @@ export const findingsChinese = {
     '它能响应命令，但与 {count} 个分区的主副本失去联系：{examples}[，另有 {more} 个]',
   'runs {version}, which is newer than this program ({own}): an older version refuses newer data':
     '运行的版本是 {version}，比本程序（{own}）更新：旧版本会拒绝较新的数据',
-  'is not a server of this program, which cannot open its data; import the documents instead':
-    '不是本程序的服务器，本程序无法打开其数据；请改为导入文档',
+  'is not a server of this program, which cannot open its data; copy it with vearchctl migrate instead':
+    '不是本程序的服务器，本程序无法打开其数据；请改用 vearchctl migrate 复制',
   '{count} {count|partition|partitions} cannot be written while {nodes|this server restarts|these servers restart}: {examples}[ and {more} more]':
     '服务器重启期间，{count} 个分区不可写：{examples}[，另有 {more} 个]',
   '{what}: this version writes format {to}, the running one reads formats up to {from}, so there is no way back to it':

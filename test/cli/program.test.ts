@@ -4,6 +4,7 @@ import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {afterAll, beforeAll, describe, expect, test} from 'vitest'
 import {referencePage} from '../../src/cli/help/reference.js'
+import {withVearchCommands} from '../../src/cli/help/vearch-reference.js'
 import type {Manifest} from '../../src/cli/manifest.js'
 import {runCli, runJson} from '../harness/run-cli.js'
 
@@ -232,6 +233,7 @@ describe('help', () => {
     const read = (path: string) => readFile(new URL(`../../${path}`, import.meta.url), 'utf8')
     const manifest = JSON.parse(await read('dist/manifest.json')) as Manifest
     expect(await read('docs/commands.md')).toBe(referencePage(manifest))
+    expect(await read('docs/vearch.md')).toBe(withVearchCommands(await read('docs/vearch.md'), manifest))
   })
 
   test.each([['help exit-codes'], ['help partitions list'], ['partition list --help'], ['help']])(

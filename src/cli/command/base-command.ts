@@ -17,8 +17,9 @@ import {messageText} from '../../admin/messages/message.js'
 import type {GuardedWriter} from '../../admin/session/changes/guarded-writer.js'
 import {stateDirectory} from '../../admin/session/changes/journal.js'
 import {overrule, type Proposal, type ProposedStep, proposalListing} from '../../admin/session/changes/proposal.js'
-import type {Connections} from '../../admin/session/connections.js'
+import {Connections} from '../../admin/session/connections.js'
 import {Contexts} from '../../admin/session/contexts/contexts.js'
+import {chooseTarget} from '../../admin/session/contexts/target.js'
 import {Session} from '../../admin/session/session.js'
 import type {Context} from '../../config/context.js'
 import type {Env} from '../../env/env.js'
@@ -104,6 +105,25 @@ export abstract class BaseCommand<C extends Parameters> {
     this.#session?.end()
     this.#session = this.#begin(interrupt)
     return this.#session
+  }
+
+  /** The context that a flag of the command names in place of `--context`. */
+  protected get ownContext(): string | undefined {
+    return undefined
+  }
+
+  /** Lends `read` a session that cannot change the cluster of another context. Flags and variables do not apply to it. */
+  protected async withContext<T>(name: string, read: (session: Session) => Promise<T>): Promise<T> {
+    const sources = {named: name, flags: {isReadOnly: true}, environment: {}, inUse: null}
+    const target = chooseTarget({...sources, contexts: await this.contexts.targets()})
+    const connections = new Connections(target, {...this.env, secrets: {}, askPassword: passwordPrompt(this.words)})
+    const session = new Session(connections, this.session.options)
+    try {
+      return await read(session)
+    } finally {
+      session.end()
+      await connections.close()
+    }
   }
 
   protected get contexts(): Contexts {
@@ -205,7 +225,10 @@ export abstract class BaseCommand<C extends Parameters> {
     this.env = systemEnv(this.globals.debug ? stderrLog({}) : silentLog)
     this.typedFlags = typed
     try {
-      const target = await targetOf(this.globals, this.typedFlags, this.contexts)
+      const {ownContext: context} = this
+      const target = await (context === undefined
+        ? targetOf(this.globals, typed, this.contexts)
+        : targetOf({...this.globals, context}, new Set([...typed, 'context']), this.contexts))
       if (target.language !== null) this.words = await wordsFor(this.argv, this.#host.environment, target.language)
       const askPassword = passwordPrompt(this.words)
       this.#connections = this.#host.connect(target, {...this.env, secrets: this.#host.environment, askPassword})

@@ -37,7 +37,7 @@ function tasks({say}: Words): readonly (readonly [header: string, names: string]
   return [
     [say`STORE AND SEARCH`, 'db space alias documents backup'],
     [say`OBSERVE AND DIAGNOSE`, 'health doctor why top events requests explain wait debug'],
-    [say`OPERATE`, 'node partitions master router plan repair upgrade config user role'],
+    [say`OPERATE`, 'node partitions master router plan repair upgrade migrate config user role'],
     [say`METADATA`, 'meta ids locks audit'],
   ]
 }

@@ -2,9 +2,10 @@ import type {WrittenDocument} from '../../admin/topics/documents/change-document
 import type {ExportRow} from '../../admin/topics/documents/export-file.js'
 import type {ImportRow} from '../../admin/topics/documents/import-totals.js'
 import type {ExplainedSearch} from '../../admin/topics/documents/read-documents.js'
+import type {MigrationRow} from '../../admin/topics/migration/space-migration.js'
 import {isObject} from '../../entity/json.js'
 import type {OutputFormat} from '../flags/global-flags.js'
-import {type Column, fieldColumns, type View, viewOf} from '../output/view.js'
+import {type Column, fieldColumns, tonedColumn, type View, viewOf} from '../output/view.js'
 
 /** Numbers of a vector that a table shows. */
 const elementsShown = 3
@@ -64,3 +65,9 @@ export const writtenView = viewOf<WrittenDocument>('id', {
 })
 
 export const exportView = viewOf<ExportRow>('file', fieldColumns('file', 'documents', 'bytes', 'seconds'))
+
+export const migrationView = viewOf<MigrationRow>('space', {
+  ...fieldColumns('space', 'documents', 'written', 'deleted', 'missing', 'differing', 'extra'),
+  searches: {get: ({searches, sameSearches}) => `${sameSearches}/${searches}`},
+  verdict: tonedColumn('verdict', {equal: 'good', behind: 'uncertain', different: 'bad'}),
+})

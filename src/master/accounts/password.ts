@@ -101,6 +101,10 @@ interface ParsedHash {
   readonly hash: Buffer
 }
 
+export function isHashed(stored: string): boolean {
+  return parseHash(stored) !== null
+}
+
 /** Null if the text is not such a hash, which means that it is a plain password. */
 function parseHash(stored: string): ParsedHash | null {
   const match = /^scrypt\$(\d+)\$(\d+)\$(\d+)\$([A-Za-z0-9+/]+=*)\$([A-Za-z0-9+/]+=*)$/.exec(stored)

@@ -1,0 +1,250 @@
+/**
+ * The changes that give the target the databases, spaces, aliases and accounts of the source. They follow from the metadata of both, so a
+ * second run plans only what has changed. What the target had before the migration is changed only with `--force=existing`, and is never
+ * deleted for being absent from the source.
+ */
+import {standsFor} from '../../../entity/alias.js'
+import {FieldType, fieldTypeOf, isNormalised} from '../../../entity/field.js'
+import {mergedIndexes} from '../../../entity/index-rules.js'
+import {stringifyJson} from '../../../entity/json.js'
+import {sentence} from '../../../entity/sentence.js'
+import {isBeingCreated, type Space, type SpaceConfig} from '../../../entity/space.js'
+import {spaceFault} from '../../../entity/space-request.js'
+import {CodedError} from '../../../errors/coded-error.js'
+import {type Objection, refused} from '../../session/changes/proposal.js'
+import {isVearch} from '../../session/product/product.js'
+import type {Metadata, StoredRecord} from '../../session/records/metadata.js'
+import {type MasterRequest, spacePath} from '../entities/master-request.js'
+import {addRange, dropRange} from '../entities/partition-requests.js'
+import {createAlias, createDb, createSpace, deleteNamed, deleteSpace, setSpaceConfig} from '../entities/requests.js'
+import type {SpaceDefinition} from '../entities/space-definition.js'
+import {type SpaceName, type SpaceRow, spaceNamed, spaceRows} from '../entities/space-row.js'
+import type {MigrationState} from './migration-state.js'
+import {targetSpace} from './target-space.js'
+
+/** Accounts are written as records, because masters take no hash of a password. */
+export interface RecordChange {
+  readonly step: string
+  readonly key: string
+  /** 0 if the key does not exist. */
+  readonly modRevision: number
+  readonly value: () => Promise<object>
+}
+
+export type MigrationChange = (MasterRequest | RecordChange) & {
+  /** The object that this change creates or takes over, as in `MigrationState.owned`. */
+  readonly owns?: string
+}
+
+export interface MigratedSpace extends SpaceName {
+  /** In the source. */
+  readonly record: Space
+  /** Whether this run creates it. */
+  readonly isNew: boolean
+}
+
+export interface MigrationChoices {
+  /** `DB` or `DB/SPACE`; all if empty. */
+  readonly names: readonly string[]
+  readonly replicas: number | null
+}
+
+/** Collects the plan. */
+export class MigrationPlan {
+  readonly changes: MigrationChange[] = []
+  readonly spaces: MigratedSpace[] = []
+  /** What will not be as in the source. */
+  readonly differences: string[] = []
+  readonly objections: Objection[] = []
+
+  constructor(
+    readonly source: Metadata,
+    readonly target: Metadata,
+    private readonly owned: MigrationState['owned'],
+  ) {}
+
+  isOwned(object: string, {createRevision}: Pick<StoredRecord<unknown>, 'createRevision'>): boolean {
+    return this.owned[object] === null || this.owned[object] === createRevision
+  }
+
+  /** Objects to a change of a record that the migration has not created. */
+  claim(object: string, record: Pick<StoredRecord<unknown>, 'createRevision'> | undefined): void {
+    if (record === undefined || this.isOwned(object, record)) return
+    const reason = sentence`${object} exists in the target, and would be made equal to that of the source`
+    this.objections.push({guard: 'existing', reason})
+  }
+}
+
+/** The records of the target that a migration can own, by their names in `MigrationState.owned`. */
+export function ownableRecords(target: Metadata): Map<string, StoredRecord<unknown>> {
+  const named = (kind: string, records: ReadonlyMap<string, StoredRecord<unknown>>) =>
+    [...records].map(([name, record]) => [`${kind} ${name}`, record] as const)
+  const spaces = new Map(
+    spaceRows(target).flatMap(({id, db, name}) => {
+      const record = target.spaces.get(id)
+      return record === undefined ? [] : [[`${db}/${name}`, record] as const]
+    }),
+  )
+  return new Map(
+    [
+      named('space', spaces),
+      named('alias', target.aliases),
+      named('user', target.users),
+      named('role', target.roles),
+    ].flat(),
+  )
+}
+
+/** Errors: NOT_FOUND for a name that the source does not have; GUARD_FAILED for a space that cannot be created here. */
+export function planSpaces(plan: MigrationPlan, {names, replicas}: MigrationChoices): void {
+  const {source, target} = plan
+  const isWanted = (db: string, space: string) =>
+    names.length === 0 || names.includes(db) || names.includes(`${db}/${space}`)
+  const [rows, present] = [spaceRows(source), spaceRows(target)]
+  const dbs = [...source.dbs.values()].map(({value}) => value)
+  const unknown = names.find((name) =>
+    name.includes('/') ? findSpace(rows, spaceNamed(name)) === undefined : !dbs.some((db) => db.name === name),
+  )
+  if (unknown !== undefined)
+    throw new CodedError('NOT_FOUND', sentence`the source has no ${unknown}`, {
+      hint: 'vearchctl space list --context SOURCE',
+    })
+  for (const {name, ps = []} of dbs) {
+    if (names.length > 0 && !names.some((wanted) => wanted.split('/')[0] === name)) continue
+    if (target.dbIds.has(name)) continue
+    plan.changes.push(createDb(name))
+    if (ps.length > 0) plan.differences.push(`db ${name} is not bound to the servers ${ps.join(', ')}`)
+  }
+  for (const row of present) {
+    const [object, record] = [`space ${row.db}/${row.name}`, target.spaces.get(row.id)]
+    const isGone = findSpace(rows, {db: row.db, space: row.name}) === undefined && isWanted(row.db, row.name)
+    if (isGone && record !== undefined && plan.isOwned(object, record)) plan.changes.push(deleteSpace(row, target.keys))
+  }
+  for (const {db, name: space, record} of rows.filter(({db, name}) => isWanted(db, name))) {
+    if (isBeingCreated(record)) plan.differences.push(`${db}/${space} is left out, because it is still being created`)
+    else planSpace(plan, {db, space}, record, findSpace(present, {db, space}), replicas)
+  }
+  planAliases(plan, isWanted)
+}
+
+function findSpace(rows: readonly SpaceRow[], {db, space}: SpaceName): SpaceRow | undefined {
+  return rows.find((row) => row.db === db && row.name === space)
+}
+
+function planSpace(
+  plan: MigrationPlan,
+  name: SpaceName,
+  record: Space,
+  present: SpaceRow | undefined,
+  replicas: number | null,
+) {
+  const {source, target, changes} = plan
+  const [text, owns] = [`${name.db}/${name.space}`, `space ${name.db}/${name.space}`]
+  const {definition, differences} = targetSpace(record, target, {isOfVearch: isVearch(source), replicas})
+  const fault = spaceFault({...definition, name: name.space}, {limitedReplicaNum: false})
+  if (fault !== null)
+    throw refused(
+      sentence`${text} cannot be created in the target: ${fault}`,
+      sentence`name the spaces to migrate without it`,
+    )
+  plan.claim(owns, present && target.spaces.get(present.id))
+  // A master removes a space whose creation was interrupted, and the request for a new one fails until then.
+  const isKept =
+    present !== undefined && !isBeingCreated(present.record) && shapeOf(present.record) === shapeOf(definition)
+  plan.spaces.push({...name, record, isNew: !isKept})
+  if (isKept)
+    return void changes.push(...newIndexes(name, definition, present), ...newRanges(definition, present, target))
+  if (present !== undefined) {
+    const deletion = deleteSpace(present, target.keys)
+    changes.push({...deletion, step: `${deletion.step}, because it is not defined as in the source`})
+  }
+  changes.push({...createSpace(name, stringifyJson(definition)), owns}, ...settings(name, record, source))
+  plan.differences.push(...differences.map((difference) => `${text}: ${difference}`))
+}
+
+/** All of a definition that cannot be changed while the documents stay. */
+function shapeOf({fields, partition_rule: rule}: Pick<SpaceDefinition, 'fields' | 'partition_rule'>): string {
+  const shapes = fields.map((field) => {
+    const {name, dimension, format, nullable = false} = field
+    const type = fieldTypeOf(field)
+    return stringifyJson([name, type, type === FieldType.vector ? [dimension, isNormalised(format)] : nullable])
+  })
+  return stringifyJson([shapes.sort(), rule?.field ?? null])
+}
+
+/** Indexes that only the target has are kept. */
+function newIndexes(
+  {db, space}: SpaceName,
+  {fields, indexes = []}: SpaceDefinition,
+  {record}: SpaceRow,
+): MasterRequest[] {
+  const subject = ({type, field_name, field_names}: (typeof indexes)[number]) =>
+    stringifyJson([type === 'FTS', field_names ?? field_name])
+  const present = new Set((record.indexes ?? []).map(subject))
+  return mergedIndexes(fields, indexes)
+    .filter((index) => !present.has(subject(index)))
+    .map((index) => {
+      const step = `add index ${index.name} to ${db}/${space}`
+      return {
+        action: 'migrate',
+        step,
+        method: 'POST',
+        path: `${spacePath(db, space)}/indexes`,
+        body: {indexes: [index]},
+      }
+    })
+}
+
+/** New ranges come first, because the last one cannot be dropped. One whose name stays and whose end changes is dropped first. */
+function newRanges({partition_rule: rule}: SpaceDefinition, present: SpaceRow, {keys}: Metadata): MasterRequest[] {
+  const [wanted, had] = [rule?.ranges ?? [], present.record.partition_rule?.ranges ?? []]
+  const notIn = (others: typeof had) => (range: (typeof had)[number]) =>
+    !others.some(({name, value}) => name === range.name && value === range.value)
+  const [added, dropped] = [wanted.filter(notIn(had)), had.filter(notIn(wanted))]
+  const isInTheWay = (old: (typeof had)[number]) =>
+    added.some(({name, value}) => name === old.name || value === old.value)
+  const drop = ({name}: (typeof had)[number]) => dropRange(present, name, keys)
+  return [
+    ...dropped.filter(isInTheWay).map(drop),
+    ...added.map(({name, value}) => addRange(present, name, value)),
+    ...dropped.filter((old) => !isInTheWay(old)).map(drop),
+  ]
+}
+
+const slowSearchMsDefault = 1_000
+
+/** The engine settings that have an effect here, if they were changed after the space was created. */
+function settings(
+  name: SpaceName,
+  {id, db_id, refresh_interval: initial}: Space,
+  {keys, others}: Metadata,
+): MasterRequest[] {
+  const config: SpaceConfig = Object(others.find(({key}) => key === keys.spaceConfig(db_id, id))?.value)
+  const {slow_search_time = slowSearchMsDefault, refresh_interval = initial} = config
+  const isChanged = slow_search_time !== slowSearchMsDefault || refresh_interval !== initial
+  return isChanged ? [setSpaceConfig(name, {slow_search_time, refresh_interval})] : []
+}
+
+function planAliases(plan: MigrationPlan, isWanted: (db: string, space: string) => boolean): void {
+  const {source, target, changes} = plan
+  for (const [name, record] of target.aliases) {
+    const isGone = !source.aliases.has(name) && isWanted(record.value.db_name, record.value.space_name)
+    if (isGone && plan.isOwned(`alias ${name}`, record)) changes.push(deleteNamed('alias', name, target.keys))
+  }
+  for (const [name, {value}] of source.aliases) {
+    const {db_name: db, space_name: space} = value
+    if (!isWanted(db, space)) continue
+    const migrated = plan.spaces.find((one) => one.db === db && one.space === space)
+    if (migrated === undefined || !standsFor(value, migrated.record)) {
+      plan.differences.push(`alias ${name} is left out, because its space ${db}/${space} was deleted`)
+      continue
+    }
+    const present = target.aliases.get(name)
+    if (present?.value.db_name === db && present.value.space_name === space && !migrated.isNew) continue
+    plan.claim(`alias ${name}`, present)
+    const request = {...createAlias(name, {db, space}), owns: `alias ${name}`}
+    changes.push(
+      present === undefined ? request : {...request, method: 'PUT', step: `point alias ${name} at ${db}/${space}`},
+    )
+  }
+}

@@ -1,0 +1,184 @@
+/** `migrate` between two clusters of this program. The tests follow each other. `live-vearch.deep.test.ts` has a Vearch as the source. */
+import {mkdtemp, readdir, readFile, rm} from 'node:fs/promises'
+import {tmpdir} from 'node:os'
+import {join} from 'node:path'
+import {afterAll, beforeAll, expect, test} from 'vitest'
+import {basic} from '../harness/cluster.js'
+import {home, runCli, runJson} from '../harness/run-cli.js'
+import {until} from '../harness/until.js'
+import {WholeCluster} from '../harness/whole-cluster.js'
+import {contentOf, fillSource, item, upsert, vector} from './migration-source.js'
+
+const items = 3_000
+const line = ['migrate', '--from', 'old', '--to', 'new', '--yes']
+const migrate = (...rest: string[]) => runJson([...line, ...rest])
+let directory: string
+let source: WholeCluster
+let target: WholeCluster
+
+async function expectSameDocuments(): Promise<void> {
+  for (const [space, prefix, count] of [
+    ['shop/items', 'I', items + 1],
+    ['logs/visits', 'V', 250],
+  ] as const)
+    expect(await contentOf(target, space, prefix, count)).toEqual(await contentOf(source, space, prefix, count))
+}
+
+const canRead = (user: string, password: string) =>
+  target
+    .ask('POST', '/document/query', {db_name: 'shop', space_name: 'goods', document_ids: ['I1']}, basic(user, password))
+    .then(
+      () => true,
+      () => false,
+    )
+
+beforeAll(async () => {
+  directory = await mkdtemp(join(tmpdir(), 'migrate-'))
+  source = await WholeCluster.start({directory: join(directory, 'old')})
+  target = await WholeCluster.start({directory: join(directory, 'new')})
+  await fillSource(source, {items, replicas: 1})
+  await runCli(['context', 'create', 'old', '--conf', source.conf])
+  await runCli(['context', 'create', 'new', '--conf', target.conf])
+})
+
+afterAll(async () => {
+  await Promise.all([source, target].map((cluster) => cluster?.process.end('SIGKILL')))
+  await rm(directory, {recursive: true, force: true})
+})
+
+test('a dry run has the sizes, and changes nothing', async () => {
+  const {body} = await migrate('--dry-run')
+  expect(body.data?.map(({step}) => step)).toContain('copy shop/items: 3000 documents with 0.2 MB of vectors')
+  expect(await target.ask('GET', '/dbs')).toEqual([])
+})
+
+test.each([
+  [['shop/nothing'], 3, 'the source has no shop/nothing'],
+  [['--read-only'], 6, 'read-only'],
+])('%j is refused', async (rest, code, message) => {
+  expect((await migrate(...rest)).body.error).toMatchObject({exit: code, message: expect.stringContaining(message)})
+})
+
+test('a cluster is not migrated into itself', async () => {
+  expect((await runJson(['migrate', '--from', 'old', '--to', 'old', '--yes'])).body.error?.message).toContain(
+    'the same cluster',
+  )
+})
+
+test('what the target had before is not changed without --force=existing', async () => {
+  await target.ask('POST', '/users', {name: 'bob', password: 'another', role_name: 'defaultSpaceAdmin'})
+  await target.ask('POST', '/users', {name: 'cy', password: 'of-cy', role_name: 'defaultSpaceAdmin'})
+  expect((await migrate()).body.error).toMatchObject({
+    exit: 6,
+    message: expect.stringContaining('user bob exists in the target'),
+  })
+  expect(await target.ask('GET', '/dbs')).toEqual([])
+})
+
+test('a run that is killed is continued, and does not read again what it has copied', async () => {
+  const states = join(home, '.local', 'state', 'vearchctl', 'migrations')
+  const copied = async () => {
+    const [name = ''] = (await readdir(states).catch(() => [])).filter((one) => one.endsWith('.json'))
+    const text = await readFile(join(states, name), 'utf8').catch(() => '{}')
+    return Number(JSON.parse(text).progress?.['shop/items']?.read.source ?? 0)
+  }
+  const killed = await runCli([...line, '--force=existing', '--rate', '300'], {
+    onStart: (child) =>
+      void until('a page is copied', async () => (await copied()) > 0).finally(() => child.kill('SIGKILL')),
+  })
+  expect([killed.code, await copied()]).toEqual([null, expect.toSatisfy((count) => count < items)])
+  const {code, stdout, stderr} = await runCli([...line, '--json', '--verbose'])
+  expect([code, stderr]).toEqual([0, expect.stringContaining('continue to make shop/items equal')])
+  expect(JSON.parse(stdout).data).toMatchObject([
+    {space: 'shop/items', documents: items, sameSearches: 10, verdict: 'equal'},
+    {space: 'logs/visits', documents: 300, written: 300, sameSearches: 10, verdict: 'equal'},
+  ])
+  await expectSameDocuments()
+  expect([await canRead('ann', 'of-ann'), await canRead('bob', 'of-bob')]).toEqual([true, true])
+})
+
+test('a second run writes nothing', async () => {
+  const {code, body} = await migrate()
+  expect([code, body.data]).toMatchObject([
+    0,
+    [
+      {written: 0, deleted: 0},
+      {written: 0, deleted: 0},
+    ],
+  ])
+})
+
+test('changes and deletions follow, and the accounts of the target stay', async () => {
+  await upsert(source, 'shop/items', [{_id: 'I7', big: 1}, {_id: 'I8', v: vector()}, item(items)])
+  await source.ask('POST', '/document/delete', {db_name: 'shop', space_name: 'items', document_ids: ['I2', 'I2999']})
+  await source.ask('POST', '/document/delete', {
+    db_name: 'logs',
+    space_name: 'visits',
+    document_ids: ['V120'],
+    partition_names: ['old'],
+  })
+  const later = {type: 'RANGE', ranges: [{name: 'later', value: '2040-01-01'}]}
+  await source.ask('PUT', '/dbs/logs/spaces/visits', {operator_type: 'ADD', partition_rule: later})
+  await upsert(source, 'logs/visits', [{_id: 'V0', at: '2035-01-01', v: vector()}])
+  await source.ask('POST', '/dbs/shop/spaces/items/indexes', {
+    indexes: [{name: 'words', type: 'FTS', field_name: 'title'}],
+  })
+  await source.ask('DELETE', '/users/bob')
+  const {code, body} = await migrate()
+  expect([code, body.data]).toMatchObject([
+    0,
+    [
+      {written: 3, deleted: 2},
+      {written: 1, deleted: 1},
+    ],
+  ])
+  await expectSameDocuments()
+  expect([await canRead('bob', 'of-bob'), await canRead('cy', 'of-cy')]).toEqual([false, true])
+  expect(JSON.stringify(await target.ask('GET', '/dbs/shop/spaces/items/indexes'))).toContain('words')
+})
+
+test('while the source is written, nothing is called equal', async () => {
+  let isWriting = true
+  const writes = (async () => {
+    while (isWriting) await upsert(source, 'logs/visits', [{_id: 'V1', at: '2024-03-01', v: vector()}])
+  })()
+  const {code, body} = await migrate('logs').finally(() => {
+    isWriting = false
+  })
+  await writes
+  expect([code, body.data]).toMatchObject([8, [{space: 'logs/visits', verdict: 'behind'}]])
+})
+
+test('an id that the source has in two partitions is reported', async () => {
+  const {partitions} = await source.ask<{partitions: {pid: number}[]}>('GET', '/dbs/shop/spaces/items')
+  const documents = [{...item(0), _id: 'twice'}]
+  for (const {pid} of partitions)
+    await source.ask('POST', '/document/upsert', {db_name: 'shop', space_name: 'items', partitions: [pid], documents})
+  const {code, body} = await migrate('shop')
+  expect([code, body.data?.[0]?.verdict, body.warnings?.[0]]).toEqual([
+    8,
+    'different',
+    expect.stringContaining('1 ids in more than one partition'),
+  ])
+})
+
+test('a space that is gone from the source is deleted', async () => {
+  await source.ask('DELETE', '/dbs/logs/spaces/visits')
+  expect((await migrate('logs')).code).toBe(0)
+  expect((await target.ask<unknown[] | null>('GET', '/dbs/logs/spaces')) ?? []).toEqual([])
+})
+
+test.each([
+  ['show', 'json'],
+  ['show', 'yaml'],
+  ['schema', 'json'],
+])('space create takes what space %s prints as %s', async (verb, format) => {
+  const {stdout} = await runCli(['space', verb, 'shop/items', '-o', format, '--context', 'old'])
+  const created = await runCli(['space', 'create', `shop/${verb}_${format}`, stdout, '--context', 'new', '--yes'])
+  // A schema has no number of replicas, and the default is more than there are servers.
+  if (verb === 'schema')
+    return expect([created.code, created.stderr]).toEqual([6, expect.stringContaining('need 3 replicas')])
+  const schemaOf = async (cluster: WholeCluster, space: string) =>
+    (await cluster.ask<{schema: object}>('GET', `/dbs/shop/spaces/${space}`)).schema
+  expect(await schemaOf(target, `${verb}_${format}`)).toEqual(await schemaOf(source, 'items'))
+})
