@@ -105,17 +105,16 @@ describe.skipIf(!existsSync(recordings))('on a recorded Vearch', () => {
     'partitions restore 4 --empty --force=down',
     'partitions salvage 6',
     'partitions quarantine clear',
-    'partitions move 6 --from 2 --to 4',
+    'partitions move 6 --from 2 --to 4 --rate 1MB',
     'partitions transfer-leader 6',
-    'partitions remove-replica 6 --from 1',
-    'partitions rebalance --apply',
-    'node drain 2',
-    'node decommission 2',
-    'node recover 3',
-    'node replace 3 4 --by id',
+    'node drain 1 --leaders-only',
+    'node decommission cancel 2',
+    'node ping',
+    'node logs 2',
+    'partitions quarantine',
+    'partitions verify --deep',
     'node stop 2',
     'node log-level 2 debug',
-    'repair VC103',
     'meta put partition/6 {"id":6,"space_id":3,"db_id":1,"partition_slot":0,"replicas":[1]} --force=blind',
     'meta delete space/1/3',
     'backup create shop/items --to /nowhere',
@@ -141,10 +140,10 @@ describe.skipIf(!existsSync(recordings))('on a recorded Vearch', () => {
   test('a stored plan is refused before its first step', async () => {
     await replay('healthy')
     const cordon: Step = {do: 'writeRecord', key: '/vearch/vearchctl/cordons/1', before: null, after: '{}'}
-    const removal: Step = {do: 'removeReplica', partition: partitionId(6), node: nodeId(1)}
+    const transfer: Step = {do: 'transferLeader', partition: partitionId(6), from: nodeId(1), to: nodeId(2)}
     const content = {action: 'test', cluster: 'vearch', preconditions: [], verify: [], blocked: []}
     const file = join(home, 'vearch-plan.json')
-    await writeFile(file, stringifyJson(planOf({...content, revision: await revision(), steps: [cordon, removal]}, 0)))
+    await writeFile(file, stringifyJson(planOf({...content, revision: await revision(), steps: [cordon, transfer]}, 0)))
     await expectRefusal('plan apply', file)
   })
 
@@ -153,8 +152,6 @@ describe.skipIf(!existsSync(recordings))('on a recorded Vearch', () => {
     ['space ranges drop logs/visits old', 'PUT /dbs/logs/spaces/visits'],
     ['space replicas set shop/ivf 3', 'POST /schedule/change_replicas'],
     ['space replicas set shop/items 2 --force=replicas', 'POST /schedule/change_replicas'],
-    ['partitions add-replica 6 --to 3', 'POST /partitions/change_member'],
-    ['partitions remove-replica 1 --from 2', 'POST /partitions/change_member'],
     ['space delete shop/ivf', 'DELETE /dbs/shop/spaces/ivf'],
   ])('%s is sent', async (line, request) => {
     await replay('healthy')
@@ -227,6 +224,32 @@ describe.skipIf(!existsSync(recordings))('on a recorded Vearch', () => {
     expect((await asked('doctor VC110')).body.data).toEqual([])
   })
 
+  test.each([
+    'partitions move 6 --from 2 --to 4',
+    'partitions remove-replica 6 --from 1',
+    'node replace 3 --to 4',
+    'repair VC103',
+  ])('%s is planned without a transfer of the leader', async (line) => {
+    await replay('ps-killed')
+    const {body} = await asked(`${line} --dry-run`)
+    expect(body.data?.map(({step}) => String(step).split(' ')[0])).toSatisfy(
+      (verbs) => verbs.length > 0 && !verbs.includes('transfer'),
+    )
+  })
+
+  test('a replica that only the record of the space lacks is not advised to be added again', async () => {
+    await replay('after-partitions-set')
+    expect((await asked('doctor VC103')).body.data).toMatchObject([{next: 'vearchctl repair VC104 6'}])
+  })
+
+  test('a frozen server, of which Vearch keeps no record, has the address from the history of etcd', async () => {
+    await replay('healthy')
+    await replay('ps-frozen')
+    expect((await asked('node list')).body.data).toContainEqual(
+      expect.objectContaining({id: '2', address: '127.0.0.12:1'}),
+    )
+  })
+
   test('a cordon comes with the warning that its masters ignore it', async () => {
     await replay('healthy')
     const {stderr} = await runCli(['node', 'cordon', '2', '-y', ...etcdOnly()])
@@ -259,7 +282,7 @@ describe.skipIf(!existsSync(recordings))('on a recorded Vearch', () => {
         const {stdout} = await runCli([...line.split(' '), '--no-truncate', ...etcdOnly(), ...masterFlag()])
         expect(stdout, line).not.toBe('')
         expect(stdout, line).not.toMatch(
-          /vearchctl (?:partitions (?:restore|move|rebalance|transfer-leader)|node (?:recover|replace|drain|ping|stop|start))/,
+          /vearchctl (?:partitions (?:restore|transfer-leader|rebalance --by leaders)|node (?:ping|stop|start))/,
         )
       }
     },

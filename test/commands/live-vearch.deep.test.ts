@@ -1,0 +1,214 @@
+/**
+ * Commands on a real Vearch, if `VEARCH_BIN` names one (`../harness/real-vearch.ts`). The tests follow each other in one cluster. Advice is run as
+ * it is printed. `VEARCH_ITEMS` sets the size of the space that is migrated.
+ */
+import {mkdtemp, readFile, rm} from 'node:fs/promises'
+import {tmpdir} from 'node:os'
+import {join} from 'node:path'
+import {setTimeout as delay} from 'node:timers/promises'
+import {afterAll, beforeAll, describe, expect, test} from 'vitest'
+import {basic} from '../harness/cluster.js'
+import {RealVearch, vearchProgram} from '../harness/real-vearch.js'
+import {runCli, runJson} from '../harness/run-cli.js'
+import {until} from '../harness/until.js'
+import {WholeCluster} from '../harness/whole-cluster.js'
+import {contentOf, fillSource, upsert, vector} from './migration-source.js'
+
+const items = Number(process.env.VEARCH_ITEMS ?? 3_000)
+let directory: string
+let vearch: RealVearch
+
+const command = (line: string, ...rest: string[]) => runJson([...line.split(' '), ...rest, '--yes', '--context', 'old'])
+const rowsOf = async (line: string) => (await command(line)).body.data ?? []
+const partitionsOn = async (node: number) =>
+  (await rowsOf('partitions list')).filter(({replicas}) => (replicas as number[]).includes(node))
+
+async function untilHealthy(): Promise<void> {
+  await until('health says OK', async () => (await command('health')).code === 0, 90_000, 500)
+}
+
+/** Waits for a finding of this check whose advice matches, and returns the advice. */
+async function adviceOf(code: string, wanted: RegExp): Promise<string> {
+  let advice: string | undefined
+  const isAdvised = async () => {
+    advice = (await rowsOf(`doctor ${code}`)).map(({next}) => String(next)).find((next) => wanted.test(next))
+    return advice !== undefined
+  }
+  await until(`${code} advises ${wanted}`, isAdvised, 60_000, 500)
+  return advice ?? ''
+}
+
+/** Writes to two spaces during the work, and then looks for everything that was acknowledged. */
+async function underWriter(name: string, work: () => Promise<void>): Promise<void> {
+  let isWriting = true
+  const write = async (space_name: string) => {
+    const acknowledged: string[] = []
+    for (let n = 0; isWriting; await delay(20)) {
+      const documents = Array.from({length: 5}, () => ({_id: `${name}${n++}`, v: vector()}))
+      const answer = await vearch
+        .ask<{document_ids: {_id: string; code?: number}[]}>('POST', '/document/upsert', {
+          db_name: 'work',
+          space_name,
+          documents,
+        })
+        .catch(() => ({document_ids: []}))
+      acknowledged.push(...answer.document_ids.flatMap(({_id, code}) => (code ? [] : [_id])))
+    }
+    return {space_name, acknowledged}
+  }
+  const writers = Promise.all(['three', 'one'].map(write))
+  await work().finally(() => {
+    isWriting = false
+  })
+  await untilHealthy()
+  for (const {space_name, acknowledged} of await writers) {
+    const file = join(directory, `${name}-${space_name}.jsonl`)
+    expect((await command(`documents export work/${space_name} --fields _id --to`, file)).code).toBe(0)
+    const stored = new Set(
+      (await readFile(file, 'utf8'))
+        .trimEnd()
+        .split('\n')
+        .map((row) => JSON.parse(row)._id),
+    )
+    expect(acknowledged.length).toBeGreaterThan(100)
+    expect(acknowledged.filter((id) => !stored.has(id))).toEqual([])
+  }
+}
+
+describe.skipIf(vearchProgram === undefined)('on a real Vearch', () => {
+  beforeAll(async () => {
+    directory = await mkdtemp(join(tmpdir(), 'vearch-'))
+    vearch = await RealVearch.start(directory, 3)
+    await runCli(['context', 'create', 'old', '--conf', vearch.conf])
+  })
+  afterAll(async () => {
+    await vearch?.stop()
+    await rm(directory, {recursive: true, force: true})
+  })
+
+  describe('with documents and accounts', () => {
+    beforeAll(() => fillSource(vearch, {items, replicas: 3}))
+    afterAll(async () => {
+      for (const space of ['shop/items', 'logs/visits', 'shop/copy']) await command(`space delete ${space}`)
+      await command('alias delete goods')
+    })
+
+    test('documents are counted, sampled, exported, imported and deleted', async () => {
+      const filter = ['--filter', 'price < 30 && tags in ["a"]']
+      expect((await command('documents count shop/items', ...filter)).body.data).toMatchObject([{documents: 200}])
+      expect(await rowsOf('documents sample logs/visits --limit 3')).toHaveLength(3)
+      const file = join(directory, 'cheap.parquet')
+      expect((await command('documents export shop/items --to', file, ...filter)).body.data).toMatchObject([
+        {documents: 200},
+      ])
+      expect((await command('documents import', file, '--into', 'shop/copy', '--create')).body.data).toMatchObject([
+        {written: 200},
+      ])
+      expect((await command('documents delete shop/items', ...filter)).body.data).toMatchObject([{deleted: 200}])
+    })
+
+    test('it is migrated, and then only what has changed', {timeout: 900_000}, async () => {
+      const ours = await WholeCluster.start({directory: join(directory, 'ours'), servers: 3})
+      try {
+        await runCli(['context', 'create', 'new', '--conf', ours.conf])
+        const migrate = () => runJson(['migrate', '--from', 'old', '--to', 'new', '--yes'])
+        expect((await migrate()).body).toMatchObject({
+          warnings: [],
+          data: [{written: items - 200}, {written: 200}, {written: 300}],
+        })
+        await upsert(vearch, 'shop/items', [{_id: 'I900', title: 'new'}])
+        await vearch.ask('POST', '/document/delete', {db_name: 'shop', space_name: 'items', document_ids: ['I901']})
+        expect((await migrate()).body).toMatchObject({
+          warnings: [],
+          data: [{written: 1, deleted: 1}, {written: 0}, {written: 0}],
+        })
+        const asAnn = {
+          ask: <T>(method: string, path: string, body?: unknown) =>
+            ours.ask<T>(method, path, body, basic('ann', 'of-ann')),
+        }
+        expect(await contentOf(asAnn, 'shop/goods', 'I', items)).toEqual(
+          await contentOf(vearch, 'shop/items', 'I', items),
+        )
+        expect(await contentOf(asAnn, 'logs/visits', 'V', 250)).toEqual(
+          await contentOf(vearch, 'logs/visits', 'V', 250),
+        )
+        expect((await runJson(['migrate', '--from', 'new', '--to', 'old', '--yes'])).code).toBe(6)
+      } finally {
+        await ours.process.end('SIGKILL')
+      }
+    })
+  })
+
+  describe('under a writer', () => {
+    beforeAll(async () => {
+      const fields = [{name: 'v', type: 'vector', dimension: 16, index: {name: 'v', type: 'FLAT'}}]
+      await vearch.ask('POST', '/dbs/work')
+      for (const [name, partition_num, replica_num] of [
+        ['three', 2, 3],
+        ['one', 3, 1],
+      ] as const)
+        await vearch.ask('POST', '/dbs/work/spaces', {name, partition_num, replica_num, fields})
+      await vearch.addServer()
+    })
+
+    test('a server is drained by a command that is killed and resumed', () =>
+      underWriter('drain', async () => {
+        const killed = await runCli(['node', 'drain', '1', '--yes', '--context', 'old'], {
+          onStart: (child) =>
+            child.stderr?.on('data', (text) => /^2\/\d/m.test(text) && setTimeout(() => child.kill('SIGKILL'), 400)),
+        })
+        const [plan] = await rowsOf('plan list')
+        expect([killed.code, plan?.state]).toEqual([null, 'interrupted'])
+        expect((await command(`plan resume ${Object(plan?.plan).id}`)).body).toMatchObject({
+          ok: true,
+          warnings: [],
+        })
+        expect(await partitionsOn(1)).toEqual([])
+      }))
+
+    test('replicas are balanced again, also onto a server that had them before', () =>
+      underWriter('balance', async () => {
+        await command('node uncordon 1')
+        expect((await command('partitions rebalance --apply')).code).toBe(0)
+        expect((await partitionsOn(1)).length).toBeGreaterThan(1)
+      }))
+
+    test('a server that has died is replaced', () =>
+      underWriter('replace', async () => {
+        const successor = await vearch.addServer()
+        for (const {id, space} of await partitionsOn(2))
+          if (space === 'one') expect((await command(`partitions move ${id} --from 2 --to 3`)).code).toBe(0)
+        vearch.signal('ps2', 'SIGKILL')
+        await adviceOf('VC103', /^vearch -conf/)
+        await until('all partitions have leaders', async () => (await rowsOf('doctor VC101')).length === 0)
+        expect((await command(`node replace 2 --to ${successor}`)).body).toMatchObject({ok: true, warnings: []})
+        expect(await partitionsOn(2)).toEqual([])
+      }))
+  })
+
+  describe('advice works as it is printed', () => {
+    test.each([
+      ['a killed server', 'ps5', 'SIGKILL', 'VC103', /^vearch -conf FILE ps/],
+      ['a stopped server', 'ps5', 'SIGTERM', 'VC103', /^vearch -conf FILE ps/],
+      ['a frozen server', 'ps5', 'SIGSTOP', 'VC134', /^fuser -k \d+\/tcp; vearch -conf FILE ps/],
+      ['a killed router', 'router', 'SIGKILL', 'VC138', /^vearch -conf \S+ router/],
+    ] as const)('for %s', async (_, name, signal, code, advice) => {
+      vearch.signal(name, signal)
+      vearch.startAgain(name, await adviceOf(code, advice))
+      await untilHealthy()
+    })
+
+    test('for a leader that was removed by hand, and for the replica that is missing then', async () => {
+      const [{id, leader} = {}] = (await rowsOf('partitions list')).filter(({space}) => space === 'three')
+      await vearch
+        .ask('POST', '/partitions/change_member', {partition_ids: [id], node_id: leader, method: 1})
+        .catch(() => {})
+      for (const [code, advice] of [
+        ['VC104', /repair VC104/],
+        ['VC103', /add-replica/],
+      ] as const)
+        expect((await command((await adviceOf(code, advice)).replace('vearchctl ', ''))).code).toBe(0)
+      await untilHealthy()
+    })
+  })
+})
