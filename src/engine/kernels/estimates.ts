@@ -171,7 +171,8 @@ export function keepWithin(rows: usize, distances: usize, count: usize, limit: f
 
 /** Keeps the rows that may be within `limit` by their signs, and returns their number. */
 export function screenBySigns(rows: usize, count: usize, slack: f64, limit: f64, distances: usize): usize {
-  touch(heads, headBytes, rows, count)
+  // The processor fetches consecutive rows ahead by itself, while it computes.
+  if (count > 0 && usize(u32At(rows, count - 1) - u32At(rows, 0)) != count - 1) touch(heads, headBytes, rows, count)
   estimateBySigns(rows, count, slack, distances)
   return keepWithin(rows, distances, count, limit)
 }

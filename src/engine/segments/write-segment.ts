@@ -116,59 +116,72 @@ function write(
   })
 }
 
+/**
+ * The loops over rows are small synchronous functions of typed arrays. In an async function that calls the sources, V8 would compile them
+ * again for nearly every flush, on cores that requests need.
+ */
 async function orderOf(input: SegmentInput, sources: readonly Source[], pause: TaskPause): Promise<MergedOrder> {
-  const liveRows = sources.map((source, at) => liveRowsInOrder(source, input.sources[at]?.live ?? null))
-  const origins = await interleave(sources, liveRows, pause)
+  const runs: LiveRows[] = []
+  for (const [at, source] of sources.entries()) {
+    runs.push(liveRowsInOrder(source, input.sources[at]?.live ?? null))
+    await pause()
+  }
+  const count = runs.reduce((sum, {rows}) => sum + rows.length, 0)
+  const shared = () => new Uint32Array(new SharedArrayBuffer(count * Uint32Array.BYTES_PER_ELEMENT))
+  const origins = {sources: shared(), rows: shared()}
   const newRows = sources.map(({count}) => new Int32Array(count).fill(-1))
-  for (let row = 0; row < origins.rows.length; row++) {
-    sourceAt(newRows, origins.sources[row])[origins.rows[row] ?? 0] = row
+  for (let row = 0; row < count; await pause()) {
+    for (const end = Math.min(count, row + rowsBetweenPauses); row < end; ) {
+      // Takes rows from the source with the lowest docid, until another source has a lower one. Such runs are mostly long.
+      const heads = runs.map(({rows, docids, taken}) => docids[rows[taken] ?? -1] ?? Infinity)
+      const source = heads.indexOf(Math.min(...heads))
+      const run = sourceAt(runs, source)
+      const rows = rowsBelow(
+        run.rows.subarray(run.taken, run.taken + end - row),
+        run.docids,
+        Math.min(...heads.with(source, Infinity)),
+      )
+      origins.sources.fill(source, row, row + rows.length)
+      origins.rows.set(rows, row)
+      number(rows, sourceAt(newRows, source), row)
+      run.taken += rows.length
+      row += rows.length
+    }
   }
   return {origins, newRows}
 }
 
+/** The live rows of a source in docid order, the docids of all its rows, and how many rows the merge has taken. */
+interface LiveRows {
+  readonly rows: Uint32Array
+  readonly docids: Float64Array
+  taken: number
+}
+
 /** Only the rows of a tail may be out of order, because an update keeps the docid. */
-function liveRowsInOrder(source: Source, live: Bitmap | null): Uint32Array {
-  const rows = new Uint32Array(source.count)
+function liveRowsInOrder(source: Source, live: Bitmap | null): LiveRows {
+  const [rows, docids] = [new Uint32Array(source.count), new Float64Array(source.count)]
   let [count, last, isOrdered] = [0, -1, true]
   for (let row = 0; row < source.count; row++) {
     if (live !== null && !hasRow(live, row)) continue
     const docid = source.docid(row)
     isOrdered &&= docid > last
-    last = docid
+    docids[row] = last = docid
     rows[count++] = row
   }
   const found = rows.subarray(0, count)
-  return isOrdered ? found : found.sort((a, b) => source.docid(a) - source.docid(b))
+  return {rows: isOrdered ? found : found.sort((a, b) => (docids[a] ?? 0) - (docids[b] ?? 0)), docids, taken: 0}
 }
 
-/** Takes rows from the source with the lowest docid, until another source has a lower one. Such runs are mostly long. */
-async function interleave(
-  sources: readonly Source[],
-  liveRows: readonly Uint32Array[],
-  pause: TaskPause,
-): Promise<RowOrigins> {
-  const count = liveRows.reduce((sum, {length}) => sum + length, 0)
-  const shared = () => new Uint32Array(new SharedArrayBuffer(count * Uint32Array.BYTES_PER_ELEMENT))
-  const origins = {sources: shared(), rows: shared()}
-  const taken = sources.map(() => 0)
-  const nextDocid = (source: number) => {
-    const row = liveRows[source]?.[taken[source] ?? 0]
-    return row === undefined ? Infinity : sourceAt(sources, source).docid(row)
-  }
-  const heads = sources.map((_, source) => nextDocid(source))
-  for (let row = 0; row < count; ) {
-    const source = heads.indexOf(Math.min(...heads))
-    heads[source] = Infinity
-    const bound = Math.min(...heads)
-    do {
-      origins.sources[row] = source
-      origins.rows[row] = liveRows[source]?.[taken[source] ?? 0] ?? 0
-      taken[source] = (taken[source] ?? 0) + 1
-      if (++row % rowsBetweenPauses === 0) await pause()
-    } while (nextDocid(source) < bound)
-    heads[source] = nextDocid(source)
-  }
-  return origins
+/** The first row, and those after it whose docids are below the bound. */
+function rowsBelow(rows: Uint32Array, docids: Float64Array, bound: number): Uint32Array {
+  let count = 1
+  while (count < rows.length && (docids[rows[count] ?? 0] ?? 0) < bound) count++
+  return rows.subarray(0, count)
+}
+
+function number(rows: Uint32Array, newRows: Int32Array, first: number): void {
+  for (let at = 0; at < rows.length; at++) newRows[rows[at] ?? 0] = first + at
 }
 
 async function copyVectors(

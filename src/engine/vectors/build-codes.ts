@@ -74,11 +74,13 @@ async function centreOf(thread: TaskThread, vectors: StoredVectors, shape: Vecto
   const median = Float64Array.from(sample, ({length}) => length).sort()[count >> 1] ?? 0
   const usual = sample.filter(({length}) => length <= outlierFactor * median)
   const sum = new Float64Array(shape.length)
-  for (const {vector} of usual) {
-    for (let at = 0; at < sum.length; at++) sum[at] = (sum[at] ?? 0) + (vector[at] ?? 0)
-  }
+  for (const {vector} of usual) addTo(sum, vector)
   const divisor = shape.metric === 'InnerProduct' ? lengthOf(sum) : usual.length
   return divisor > 0 ? sum.map((value) => value / divisor) : sum
+}
+
+function addTo(sum: Float64Array, vector: Float32Array): void {
+  for (let at = 0; at < sum.length; at++) sum[at] = (sum[at] ?? 0) + (vector[at] ?? 0)
 }
 
 function lengthOf(vector: Float32Array | Float64Array): number {

@@ -1,4 +1,5 @@
 /** The full vectors of one field, row after row: in the file of a segment, in the memory of a tail, or in the sources of a merge. */
+import {Buffer} from 'node:buffer'
 import type {Disk} from '../../env/disk.js'
 import {assert} from '../../errors/assert.js'
 import {type FileSection, readSection} from '../files/block-file.js'
@@ -43,8 +44,14 @@ export function readVectors(
 ): void {
   const offset = row * storedVectorBytes(shape)
   if ('section' in vectors) readSection(disk, vectors.section, offset, target)
-  else if ('memory' in vectors) target.set(vectors.memory.subarray(offset, offset + target.length))
+  else if ('memory' in vectors) copyShared(vectors.memory.subarray(offset, offset + target.length), target)
   else gatherVectors(disk, vectors.sources, vectors.origins, shape, row, target)
+}
+
+/** V8 copies shared memory word by word. `fill` is a memcpy, which is twice as fast, but its call costs as much as some kilobytes. */
+function copyShared(source: Uint8Array, target: Uint8Array): void {
+  if (source.length < 8_192) target.set(source)
+  else Buffer.from(target.buffer, target.byteOffset, source.length).fill(source)
 }
 
 /** Reads consecutive rows of a source at once. */
