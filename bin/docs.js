@@ -1,14 +1,15 @@
 #!/usr/bin/env node
 /**
  * Writes the generated parts of the pages under `docs/`: `commands.md` from the manifest of the commands, the tables of
- * keys in `configuration.md` from the schema of the configuration, the metrics in `metrics.md`, and the limits in
- * `documents.md`. Tests compare the pages with their sources.
+ * keys in `configuration.md` from the schema of the configuration, the metrics in `metrics.md`, the limits in
+ * `documents.md`, and the commands in `vearch.md`. Tests compare the pages with their sources.
  */
 import {mkdirSync, readFileSync, writeFileSync} from 'node:fs'
 import {dirname, join} from 'node:path'
 import {fileURLToPath} from 'node:url'
 import {withConfigurationKeys} from '../dist/src/cli/help/configuration-reference.js'
 import {referencePage} from '../dist/src/cli/help/reference.js'
+import {withVearchCommands} from '../dist/src/cli/help/vearch-reference.js'
 import {withLimits} from '../dist/src/entity/limits.js'
 import {withMetrics} from '../dist/src/metrics/reference.js'
 
@@ -25,3 +26,6 @@ writeFileSync(metrics, withMetrics(readFileSync(metrics, 'utf8')))
 
 const documents = join(root, 'docs', 'documents.md')
 writeFileSync(documents, withLimits(readFileSync(documents, 'utf8')))
+
+const vearch = join(root, 'docs', 'vearch.md')
+writeFileSync(vearch, withVearchCommands(readFileSync(vearch, 'utf8'), manifest))

@@ -2,7 +2,7 @@
  * The limits of requests. What checks a limit, its error, the table in `docs/documents.md` and the tests take it from
  * here.
  */
-import {markdownRows} from './markdown-rows.js'
+import {markdownRows, withGenerated} from './markdown-rows.js'
 
 export interface Limit {
   /** What is counted, as the manual names it. */
@@ -51,15 +51,10 @@ export const limits = {
   masterBody: {what: 'a request to a master', max: 16 * mib, unit: 'bytes'},
 } as const satisfies Readonly<Record<string, Limit>>
 
-const [begin, end] = ['<!-- generated: limits -->', '<!-- end -->']
-
 /** `docs/documents.md` with the table of limits as it ought to be. Throws if the page has no place for it. */
 export function withLimits(page: string): string {
-  const [before, rest] = page.split(begin)
-  const [, ...after] = rest?.split(end) ?? []
-  if (before === undefined || after.length === 0) throw new Error(`the page has no ${begin} with an ${end} after it`)
   const rows = Object.values<Limit>(limits).map((limit) => [limit.what, boundOf(limit)])
-  return `${before}${begin}\n\n${markdownRows(['what', 'at most'], rows)}\n\n${end}${after.join(end)}`
+  return withGenerated(page, 'limits', markdownRows(['what', 'at most'], rows))
 }
 
 function boundOf({max, unit, note}: Limit): string {

@@ -4,3 +4,12 @@ export function markdownRows(header: readonly string[], rows: readonly (readonly
   const line = (cells: readonly string[]) => `| ${cells.map((cell, at) => cell.padEnd(widths[at] ?? 0)).join(' | ')} |`
   return [line(header), line(widths.map((width) => '-'.repeat(width))), ...rows.map(line)].join('\n')
 }
+
+/** The page with this text in its generated part of that name. Throws if it has no such part. */
+export function withGenerated(page: string, name: string, text: string): string {
+  const [begin, end] = [`<!-- generated: ${name} -->`, '<!-- end -->']
+  const [before, rest] = page.split(begin)
+  const [, ...after] = rest?.split(end) ?? []
+  if (before === undefined || after.length === 0) throw new Error(`the page has no ${begin} with an ${end} after it`)
+  return `${before}${begin}\n\n${text}\n\n${end}${after.join(end)}`
+}
