@@ -89,6 +89,9 @@ beforeAll(async () => {
     const {code, stderr} = await room.run([...line.split(' '), '--conf', cluster.conf], environment())
     if (code !== 0) throw new Error(`${line}: ${stderr}`)
   }
+  // `migrate` names its clusters by contexts. Each day copies its configuration to this file.
+  await copyFile(cluster.conf, 'config.toml')
+  for (const name of ['old', 'new']) await room.run(['context', 'create', name, '--conf', 'config.toml'], environment())
   const {stdout} = await room.run(['doctor', '--json', '--conf', cluster.conf], environment())
   await writeFile('doctor.json', stdout)
 })
