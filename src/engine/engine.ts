@@ -9,8 +9,10 @@
 import type {Filter, StoredDocument} from '../entity/document.js'
 import type {Space} from '../entity/space.js'
 import type {FileSummary} from '../env/files/file-summary.js'
+import type {Scalar, ValuePlace} from './filter/json-terms.js'
 import type {Caller} from './read-turns.js'
 import type {SearchNotes} from './search-notes.js'
+import type {Counted, SortKey, SortPosition} from './sort-keys.js'
 import type {TextMatch, TextStatistics} from './text/text-score.js'
 
 /** The parts of a document that a read returns; ids and docids are always included. */
@@ -77,6 +79,42 @@ export interface FilterQuery {
   readonly limit: number
   readonly projection: Projection
   readonly caller?: Caller | null
+}
+
+export interface SortedQuery extends Omit<FilterQuery, 'offset'> {
+  readonly keys: readonly [SortKey, ...SortKey[]]
+  /** Where the page before has ended; null for the first one. */
+  readonly after: (SortPosition & {readonly isIncluded: boolean}) | null
+}
+
+export interface SortedDocument extends SortPosition {
+  readonly document: StoredDocument
+}
+
+export interface FacetQuery extends ValuePlace {
+  /** The number of values; with 0, only the minimum and the maximum are found. */
+  readonly limit: number
+  /** Counts only these values, which are given as JSON. */
+  readonly among?: readonly string[] | undefined
+}
+
+export interface Facet {
+  /** With their numbers of documents: the most frequent first, and those of equal frequency in ascending order. */
+  readonly values: readonly Counted[]
+  /** The count of the first value that is left out; 0 if there is none. */
+  readonly nextCount: number
+  /** Null if no document has a value. */
+  readonly min: Scalar | null
+  readonly max: Scalar | null
+}
+
+export interface CountQuery extends Pick<FilterQuery, 'filter' | 'caller'> {
+  readonly facets: readonly FacetQuery[]
+}
+
+export interface Counts {
+  readonly documents: number
+  readonly facets: readonly Facet[]
 }
 
 export interface PageQuery {
@@ -151,6 +189,9 @@ export interface ReplicaEngine {
   fetch(ids: readonly string[], projection: Projection): ReadonlyMap<string, StoredDocument>
   /** Returns the documents in docid order. */
   query(query: FilterQuery): Promise<StoredDocument[]>
+  /** Returns the first documents in the order of the keys. */
+  sorted(query: SortedQuery): Promise<readonly SortedDocument[]>
+  count(query: CountQuery): Promise<Counts>
   /** Returns the first documents of a range that match. The cost does not depend on the documents before `from`. */
   page(query: PageQuery): Promise<Page>
   /** Returns the hits of each query, best first, and those of equal score in the order of their ids. */
@@ -168,7 +209,7 @@ export interface ReplicaEngine {
    * checkpoints continue meanwhile. Errors: CANCELED if the engine is closed meanwhile.
    */
   buildIndex(options?: BuildOptions): Promise<void>
-  /** Takes the indexes of the space. Until the next build, vectors are searched without theirs, and texts not at all. */
+  /** Takes the fields and indexes of the space. Until the next build, vectors are searched without theirs, and texts not at all. */
   changeIndexes(space: Space): void
   /**
    * Makes `directory`, which must not exist, an image of the documents at the instant of the call; writes may go on at

@@ -16,14 +16,17 @@ export function metricOf(
 
 /** A search among floats may name the other metric. */
 export function searchedMetric(own: MetricType, {metric_type: named}: SpaceIndex['params']): MetricType {
-  return own !== 'Hamming' && (named === 'L2' || named === 'InnerProduct') ? named : own
+  return (own === 'Hamming' ? null : metricNamed(named)) ?? own
+}
+
+/** The vectors of a field with `Cosine` are normalised. */
+function metricNamed(name: unknown): MetricType | null {
+  return name === 'L2' ? name : name === 'InnerProduct' || name === 'Cosine' ? 'InnerProduct' : null
 }
 
 export function indexMetric(index: SpaceIndex): MetricType {
   if (index.type === 'BINARYIVF') return 'Hamming'
-  const configured = index.params.metric_type
-  if (configured === 'L2' || configured === 'InnerProduct') return configured
-  return index.type === 'HNSW' ? 'L2' : 'InnerProduct'
+  return metricNamed(index.params.metric_type) ?? (index.type === 'HNSW' ? 'L2' : 'InnerProduct')
 }
 
 /** Returns a negative number if `a` is the better score, for sorting best first. */

@@ -25,6 +25,8 @@ import {assert} from '../errors/assert.js'
 import {CodedError} from '../errors/coded-error.js'
 import {
   type BuildOptions,
+  type CountQuery,
+  type Counts,
   type EngineStatus,
   type FilterQuery,
   type Hit,
@@ -33,6 +35,8 @@ import {
   type PageQuery,
   type Projection,
   type ReplicaEngine,
+  type SortedDocument,
+  type SortedQuery,
   type TextFindings,
   type TextSearch,
   type VectorSearch,
@@ -141,6 +145,14 @@ class SegmentEngine implements ReplicaEngine {
     return this.#read((snapshot) => snapshot.query(query))
   }
 
+  sorted(query: SortedQuery): Promise<readonly SortedDocument[]> {
+    return this.#read((snapshot) => snapshot.sorted(query))
+  }
+
+  count(query: CountQuery): Promise<Counts> {
+    return this.#read((snapshot) => snapshot.count(query))
+  }
+
   page(query: PageQuery): Promise<Page> {
     return this.#read((snapshot) => snapshot.page(query))
   }
@@ -178,10 +190,11 @@ class SegmentEngine implements ReplicaEngine {
   }
 
   checkpoint(directory: string): Promise<readonly FileSummary[]> {
-    return this.#read(({views}) => {
+    const write = ({views}: EngineSnapshot) => {
       this.#flushes.begin()
       return writeCheckpoint(this.folder, this.#flushes, views, directory)
-    })
+    }
+    return this.#read(write, false)
   }
 
   close(): Promise<void> {
@@ -198,20 +211,27 @@ class SegmentEngine implements ReplicaEngine {
     await this.folder.settled()
   }
 
-  /** The snapshot is taken before the first `await`, so it has exactly the writes that came before the call. */
-  async #read<T>(read: (snapshot: EngineSnapshot) => Promise<T>): Promise<T> {
+  /**
+   * The snapshot is taken before the first `await`, so it has exactly the writes that came before the call. It does not freeze the fields: a read of
+   * values that a change of them overtakes is made again.
+   */
+  async #read<T>(read: (snapshot: EngineSnapshot) => Promise<T>, readsValues = true): Promise<T> {
     this.#assertOpen()
+    const {fieldsVersion} = this.parts.schema
+    const isOvertaken = () => readsValues && this.parts.schema.fieldsVersion !== fieldsVersion
     const snapshot = new EngineSnapshot(this.folder.runtime, this.parts.schema, this.parts.retainViews())
     this.#readers++
     try {
-      return await read(snapshot)
+      const result = await read(snapshot)
+      if (!isOvertaken()) return result
     } catch (thrown) {
       this.#noteDamage(thrown)
-      throw thrown
+      if (!isOvertaken()) throw thrown
     } finally {
       snapshot.release()
       if (--this.#readers === 0) this.#onLastReader()
     }
+    return this.#read(read)
   }
 
   #noteDamage(thrown: unknown): void {

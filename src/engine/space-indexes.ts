@@ -2,7 +2,7 @@
  * The indexes of a space, which are defined inline in a field or at the top level. An inline index without a name is
  * called `__idx__<field>_<type>`, as in Vearch.
  */
-import {FieldType, type IndexSpec, isScalarIndexType} from '../entity/field.js'
+import {type AnalyserName, analyserNames, FieldType, type IndexSpec, isScalarIndexType} from '../entity/field.js'
 import type {Space} from '../entity/space.js'
 
 export interface SpaceIndex {
@@ -53,6 +53,12 @@ export function indexedScalars(space: Schema): ReadonlySet<string> {
 /** Returns the fields with a full-text index. */
 export function textFieldsOf(space: Schema): ReadonlySet<string> {
   return new Set(indexesOf(space).flatMap(({type, fields}) => (type === 'FTS' ? fields : [])))
+}
+
+/** Null if the field has no full-text index. Earlier versions stored any parameters, so an unknown name is the default. */
+export function analyserOfField(space: Schema, field: string): AnalyserName | null {
+  const index = indexesOf(space).find(({type, fields}) => type === 'FTS' && fields[0] === field)
+  return index === undefined ? null : (analyserNames.find((name) => name === index.params.analyzer) ?? 'basic')
 }
 
 /** Returns the index for searches on a vector field; for a field without an index, what FLAT would be. */

@@ -37,14 +37,15 @@ export function readFloat(value: unknown): number {
 
 /** Nanoseconds since the epoch, from whole seconds or from a date as text. */
 export function readDate(value: unknown): bigint {
-  if (typeof value !== 'string') return within64Bits(readLong(value) * nanosPerSecond)
-  const nanos = parseDate(value)
+  const nanos = typeof value === 'string' ? parseDate(value) : readLong(value) * nanosPerSecond
   if (nanos === null) throw new RangeError(`unable to parse date: ${value}`)
-  return within64Bits(nanos)
+  return within64Bits(nanos, `, which hold ${dateRange}`)
 }
 
-function within64Bits(value: bigint): bigint {
-  if (value < int64.min || value > int64.max) throw new RangeError('it does not fit 64 bits')
+export const dateRange = 'dates from 1677-09-22 to 2262-04-11'
+
+function within64Bits(value: bigint, more = ''): bigint {
+  if (value < int64.min || value > int64.max) throw new RangeError(`it does not fit 64 bits${more}`)
   return value
 }
 

@@ -12,14 +12,20 @@ const scalarFieldsMax = 1_022
 const reservedNames = ['_id', '_score']
 const vectorFormats = ['normalization', 'normal', 'no']
 const storeTypes = ['RocksDB', 'MemoryOnly']
-/** Types that Vearch's parsers know but its engine refuses. */
-const refusedTypes = new Map([
-  ['bool', 'BOOL'],
-  ['boolean', 'BOOL'],
-])
 
 /** The names of the types in error messages, by `FieldType`. */
-export const fieldTypeNames = ['INT', 'LONG', 'FLOAT', 'DOUBLE', 'STRING', 'VECTOR', 'BOOL', 'DATE', 'STRINGARRAY']
+export const fieldTypeNames = [
+  'INT',
+  'LONG',
+  'FLOAT',
+  'DOUBLE',
+  'STRING',
+  'VECTOR',
+  'BOOL',
+  'DATE',
+  'STRINGARRAY',
+  'JSON',
+]
 
 /** Returns why the fields are not allowed, or null, which means that they are a `FieldSpec[]`. */
 export function fieldsFault(fields: unknown): string | null {
@@ -44,6 +50,7 @@ export function fieldsFault(fields: unknown): string | null {
 function countFault(fields: readonly FieldSpec[]): string | null {
   const vectors = fields.filter((field) => fieldTypeOf(field) === FieldType.vector).length
   const scalars = fields.length - vectors
+  if (fields.filter(({dynamic}) => dynamic === true).length > 1) return 'only one field can be dynamic'
   if (vectors > vectorFieldsMax) return `${vectors} vector fields, but a space has at most ${vectorFieldsMax}`
   return scalars > scalarFieldsMax ? `${scalars} scalar fields, but a space has at most ${scalarFieldsMax}` : null
 }
@@ -54,12 +61,12 @@ function fieldFault(field: Readonly<Record<string, unknown>>, position: number):
   if (reservedNames.includes(name)) return `field name [${name}] is reserved`
   if (/\p{Cs}/u.test(name)) return `field name [${name}] is not valid text`
   if (typeof type !== 'string') return `field [${name}] type should be a string`
-  const refused = refusedTypes.get(type)
   const fieldType = fieldTypeByName.get(type)
-  if (refused !== undefined || fieldType === undefined) return `space invalid field type: ${refused ?? type}`
-  const {nullable} = field
+  if (fieldType === undefined) return `space invalid field type: ${type}`
+  const {nullable, dynamic} = field
   if (isGiven(nullable) && typeof nullable !== 'boolean') return `field [${name}] nullable should be true or false`
-  if (nullable === true && fieldType === FieldType.vector) return `vector field [${name}] can not be nullable`
+  if (isGiven(dynamic) && typeof dynamic !== 'boolean') return `field [${name}] dynamic should be true or false`
+  if (dynamic === true && fieldType !== FieldType.json) return `field [${name}] can not be dynamic: only type json can`
   const fault = fieldType === FieldType.vector ? vectorFault(field, name) : scalarFault(field, name, fieldType)
   if (fault !== null || index === undefined || index === null) return fault
   if (!isObject(index)) return `field [${name}] index should be an object`

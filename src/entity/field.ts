@@ -14,6 +14,8 @@ export const FieldType = {
   bool: 6,
   date: 7,
   stringArray: 8,
+  /** Vearch does not have it. */
+  json: 9,
 } as const
 export type FieldType = (typeof FieldType)[keyof typeof FieldType]
 
@@ -32,6 +34,9 @@ export const fieldTypeByName: ReadonlyMap<string, FieldType> = new Map([
   ['stringArray', FieldType.stringArray],
   ['StringArray', FieldType.stringArray],
   ['string_array', FieldType.stringArray],
+  ['bool', FieldType.bool],
+  ['boolean', FieldType.bool],
+  ['json', FieldType.json],
   ['vector', FieldType.vector],
 ])
 
@@ -74,6 +79,8 @@ export interface FieldSpec {
   readonly store_param?: unknown
   readonly format?: string
   readonly nullable?: boolean
+  /** Whether this JSON field takes the keys of a document that are no fields. */
+  readonly dynamic?: boolean
   readonly index?: IndexSpec
   readonly [key: string]: unknown
 }
@@ -92,6 +99,30 @@ export interface SpaceProperty {
   /** Whether a value that is absent is null; otherwise it is 0, or empty. */
   readonly nullable?: true
 }
+
+/** `basic` is the default. The others are `standard`, and those that add the stemmer of their language to it. */
+export const analyserNames = [
+  ...([
+    'basic',
+    'standard',
+    'arabic',
+    'danish',
+    'dutch',
+    'english',
+    'finnish',
+    'french',
+    'german',
+    'hungarian',
+  ] as const),
+  ...(['italian', 'norwegian', 'portuguese', 'romanian', 'russian', 'spanish', 'swedish', 'turkish'] as const),
+] as const
+export type AnalyserName = (typeof analyserNames)[number]
+
+/** The types that a field can be widened to. */
+export const widerTypes: ReadonlyMap<FieldType, readonly FieldType[]> = new Map<FieldType, readonly FieldType[]>([
+  [FieldType.int, [FieldType.long, FieldType.double]],
+  [FieldType.long, [FieldType.double]],
+])
 
 /** The type of a field whose type name is in `fieldTypeByName`. */
 export function fieldTypeOf(field: FieldSpec): FieldType {

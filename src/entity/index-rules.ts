@@ -1,5 +1,14 @@
 /** Checks an index, inline in a field or in `indexes` (`docs/documents.md`). */
-import {type FieldSpec, FieldType, fieldTypeOf, type IndexSpec, isScalarIndexType, scalarIndexTypes} from './field.js'
+import {
+  analyserNames,
+  type FieldSpec,
+  FieldType,
+  fieldTypeOf,
+  type IndexSpec,
+  isNormalised,
+  isScalarIndexType,
+  scalarIndexTypes,
+} from './field.js'
 import {indexFitFault} from './index-fit.js'
 import {isObject} from './json.js'
 import {limits} from './limits.js'
@@ -10,7 +19,7 @@ import {limits} from './limits.js'
  */
 const vectorIndexTypes = ['FLAT', 'HNSW', 'IVFFLAT', 'IVFPQ', 'IVFRABITQ', 'DISKANN_STATIC', 'DISKANN', 'BINARYIVF']
 const ivfTypes = ['IVFFLAT', 'IVFPQ', 'IVFRABITQ', 'BINARYIVF']
-const metrics = ['', 'L2', 'InnerProduct']
+const metrics = ['', 'L2', 'InnerProduct', 'Cosine']
 const ncentroidsMax = 262_144
 const trainingMin = 256
 /** The smallest number of vectors that a centroid is trained from. */
@@ -34,7 +43,10 @@ export function indexFault(index: Readonly<Record<string, unknown>>): string | n
 function paramsFault(type: string, params: Params): string | null {
   const metric = params.metric_type ?? ''
   if (typeof metric !== 'string' || !metrics.includes(metric)) {
-    return `index params metric_type not support: ${metric}, should be L2 or InnerProduct`
+    return `index params metric_type not support: ${metric}, should be L2 or InnerProduct or Cosine`
+  }
+  if (type === 'FTS' && !analyserNames.some((name) => name === (params.analyzer ?? 'basic'))) {
+    return `index params analyzer not support: ${params.analyzer}, should be one of ${analyserNames.join(', ')}`
   }
   if (type === 'HNSW') {
     return rangeFault(params, 'nlinks', 8, 96) ?? rangeFault(params, 'efConstruction', 16, 1024)
@@ -202,8 +214,28 @@ export function inlineIndexes(fields: readonly FieldSpec[]): IndexSpec[] {
   })
 }
 
-export function hasVectorIndex(indexes: readonly IndexSpec[]): boolean {
-  return indexes.some(({type}) => !isScalarIndexType(type))
+/** Whether a vector field has an index or, in a space without vectors, a text. */
+export function canBeSearched(fields: readonly FieldSpec[], indexes: readonly IndexSpec[]): boolean {
+  const hasVectors = fields.some((field) => fieldTypeOf(field) === FieldType.vector)
+  return indexes.some(({type}) => (hasVectors ? !isScalarIndexType(type) : type === 'FTS'))
+}
+
+export function withoutIndex(field: FieldSpec): FieldSpec {
+  const {index: _, ...rest} = field
+  return rest as FieldSpec
+}
+
+export function isCosine({type, params}: IndexSpec): boolean {
+  return params?.metric_type === 'Cosine' && type !== 'BINARYIVF' && !isScalarIndexType(type)
+}
+
+/** `Cosine` is the inner product of normalised vectors. The field says so itself, because its index may be removed. */
+export function withCosineFormats(fields: readonly FieldSpec[], indexes: readonly IndexSpec[]): readonly FieldSpec[] {
+  if (!indexes.some(isCosine)) return fields
+  const hasCosine = ({name}: FieldSpec) => indexes.some((index) => index.field_name === name && isCosine(index))
+  return fields.map((field) =>
+    hasCosine(field) && !isNormalised(field.format) ? {...field, format: 'normalization'} : field,
+  )
 }
 
 function hasIndex(index: IndexSpec | null | undefined): index is IndexSpec {

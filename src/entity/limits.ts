@@ -20,7 +20,13 @@ export const limits = {
   dimension: {what: 'dimensions of a vector', max: 20_000},
   indexedFields: {what: 'fields with an index for filters, in a space', max: 128},
   partitions: {what: 'partitions of a space', max: 1_024, note: '16,384 with a rule by date'},
-  string: {what: 'a string', max: 65_535, unit: 'bytes', note: '1,024 in a field with an `index` of its own'},
+  string: {
+    what: 'a string',
+    max: 65_535,
+    unit: 'bytes',
+    note: '1,024 if its index stands in the field and not in `indexes`',
+  },
+  json: {what: 'a value of type `json`', max: mib, unit: 'bytes'},
   id: {what: '`_id`', max: 65_535, unit: 'bytes'},
   /** The engine writes the lists of a document in one step, during which it answers nobody. */
   elements: {what: 'strings in the arrays of a document that is written', max: 65_536},
@@ -30,6 +36,11 @@ export const limits = {
   filterDepth: {what: 'filters inside each other', max: 10},
   queries: {what: 'vectors to look for in one search', max: 10_000},
   parts: {what: 'elements of `vectors` and of `texts` in a search', max: 100},
+  searchedText: {what: 'characters of a text to look for', max: 10_000},
+  groups: {what: 'groups of a search, and candidates of `mmr`', max: 1_000},
+  facets: {what: 'facets of a count, and keys of `sort`', max: 32},
+  facetLimit: {what: '`limit` of a facet', max: 1_000},
+  facetValues: {what: 'different values of a facet in one partition', max: 1_000_000},
   hits: {what: 'hits of a search: its vectors × (`offset` + `limit`)', max: 1_000_000},
   /** While it is made, an answer takes several times its size in memory. */
   result: {
@@ -39,7 +50,7 @@ export const limits = {
     note: 'a single document may be larger',
   },
   answer: {what: 'the answer to a search with several vectors', max: 256 * mib, unit: 'bytes'},
-  page: {what: 'documents in a page of a scroll', max: 10_000},
+  page: {what: 'documents in a page of a scroll or of a sorted query', max: 10_000},
   /** A page ends there, and its cursor leads to the other documents. */
   pageBytes: {what: 'a page of a scroll', max: 8 * mib, unit: 'bytes', note: 'a single document may be larger'},
   depth: {what: 'lists and objects within each other in a request', max: 100},

@@ -1,7 +1,7 @@
 /** Turns the body of `POST /dbs/:db/spaces` into a space that may be created (`docs/documents.md`). */
 import {FieldOption, type FieldSpec, FieldType, fieldTypeOf, type IndexSpec, type SpaceProperty} from './field.js'
 import {fieldsFault} from './field-rules.js'
-import {hasVectorIndex, indexesFault, inlineIndexes, mergedIndexes} from './index-rules.js'
+import {canBeSearched, indexesFault, inlineIndexes, mergedIndexes, withCosineFormats} from './index-rules.js'
 import {limits} from './limits.js'
 import {nameFault} from './names.js'
 import {partitionRuleFault} from './partition-rule.js'
@@ -63,9 +63,9 @@ export function spaceFault(request: SpaceRequest, limits: {readonly limitedRepli
   const hasRule = request.partition_rule !== undefined && request.partition_rule !== null
   return (
     indexesFault(fields, request.indexes) ??
-    (hasVectorIndex(mergedIndexes(fields, indexesOf(request)))
+    (canBeSearched(fields, mergedIndexes(fields, indexesOf(request)))
       ? null
-      : 'space vector field index should not be empty') ??
+      : 'space vector field index should not be empty; a space without vector fields needs an index FTS') ??
     (hasRule ? partitionRuleFault(request.partition_rule, fields, partitionNum) : null)
   )
 }
@@ -80,7 +80,8 @@ function replicasFault(request: SpaceRequest, limits: {readonly limitedReplicaNu
 
 /** Must only be called with a request that `spaceFault` allows. */
 export function planSpace(request: SpaceRequest): SpacePlan {
-  const fields = request.fields as readonly FieldSpec[]
+  const indexes = mergedIndexes(request.fields as readonly FieldSpec[], indexesOf(request))
+  const fields = withCosineFormats(request.fields as readonly FieldSpec[], indexes)
   const rule = (request.partition_rule ?? null) as PartitionRule | null
   const partitionNum = atLeastOne(request.partition_num)
   const names = (rule?.ranges ?? [{name: ''}]).flatMap(({name}) => Array.from({length: partitionNum}, () => name))
@@ -91,7 +92,7 @@ export function planSpace(request: SpaceRequest): SpacePlan {
     partition_num: partitionNum,
     replica_num: replicaNum(request),
     fields,
-    indexes: mergedIndexes(fields, indexesOf(request)),
+    indexes,
     ...(rule === null ? {} : {partition_rule: {...rule, partitions: rule.ranges.length}}),
     space_properties: spaceProperties(fields),
     refresh_interval: request.refresh_interval ?? refreshIntervalMsDefault,
@@ -133,7 +134,7 @@ function propertyOf(field: FieldSpec, index: IndexSpec | undefined): SpaceProper
     type: field.type,
     ...(index === undefined ? {} : {index, option: optionByIndexType.get(index.type) ?? FieldOption.index}),
     ...(field.format ? {format: field.format} : {}),
-    ...(field.nullable === true ? {nullable: true} : {}),
+    ...(field.nullable === true || fieldType === FieldType.json ? {nullable: true} : {}),
     ...(isVector && field.dimension !== undefined ? {dimension: field.dimension} : {}),
     ...(isVector && field.store_type ? {store_type: field.store_type} : {}),
     ...(isVector && field.store_param ? {store_param: field.store_param} : {}),

@@ -48,6 +48,28 @@ export interface PartitionChange {
   readonly error?: {readonly code: number; readonly msg: string}
 }
 
+/** The history of a space's fields, as far as log entries and files that are older than the last change need it. */
+export interface FieldChanges {
+  /** The number of changes. Writes carry the version for which they were checked. */
+  readonly version: number
+  /** The version that added each field that is not original. A dropped field of the same name was another one. */
+  readonly added: Readonly<Record<string, number>>
+  /** The version that dropped each vector field that every new document needed. */
+  readonly dropped_vectors: Readonly<Record<string, number>>
+}
+
+/** A log entry has 15 bits for it. */
+export const fieldsVersionMax = 2 ** 15 - 1
+
+export function fieldsVersionOf({field_changes: changes}: Pick<Space, 'field_changes'>): number {
+  return changes?.version ?? 0
+}
+
+/** The version of the fields that added this one; 0 if the space was created with it. */
+export function fieldSince({field_changes: changes}: Pick<Space, 'field_changes'>, field: string): number {
+  return changes !== undefined && Object.hasOwn(changes.added, field) ? (changes.added[field] ?? 0) : 0
+}
+
 /** A set of documents with one schema. Stored at `P/space/<dbId>/<spaceId>`. */
 export interface Space {
   readonly id: SpaceId
@@ -73,6 +95,8 @@ export interface Space {
   /** The change of the partitions that is under way, or the last one. Vearch does not have this key. */
   readonly partition_change?: PartitionChange
   readonly space_properties: Readonly<Record<string, SpaceProperty>>
+  /** Absent until a field is added, dropped or widened. Vearch does not have this key. */
+  readonly field_changes?: FieldChanges
   /** Milliseconds between two rounds of background indexing; a negative value turns them off. */
   readonly refresh_interval?: number
   readonly enable_id_cache?: boolean

@@ -51,6 +51,11 @@ export class JsonReader {
     return this.#values.get(key.toLowerCase())
   }
 
+  /** Those of the keys that have a value. They do not count as read. */
+  present(keys: readonly string[]): string[] {
+    return keys.filter((key) => !isNothing(this.#values.get(key)))
+  }
+
   string(key: string): string | undefined {
     return this.#typed(key, 'string', isString)
   }

@@ -35,5 +35,5 @@ export function resourceOf(path: string): Resource {
 
 export function privilegeNeeded(path: string, method: string): Needed {
   if (method === 'GET') return 'ReadOnly'
-  return path.startsWith('/document') && /query|search|scroll/.test(path) ? 'ReadOnly' : 'WriteOnly'
+  return path.startsWith('/document') && /query|search|scroll|count/.test(path) ? 'ReadOnly' : 'WriteOnly'
 }

@@ -57,6 +57,7 @@ import {MasterSession} from './session.js'
 import {Settings} from './settings.js'
 import {Aliases} from './spaces/aliases.js'
 import {Databases} from './spaces/databases.js'
+import {SpaceFields} from './spaces/fields.js'
 import {Indexes} from './spaces/indexes.js'
 import {SpaceCreation} from './spaces/space-creation.js'
 import {SpaceRemoval} from './spaces/space-removal.js'
@@ -109,6 +110,7 @@ export class Master {
   readonly partitionChanges: PartitionChanges
   readonly spaces: Spaces
   readonly indexes: Indexes
+  readonly fields: SpaceFields
   readonly servers: Servers
   readonly requests: ServedRequests
   readonly registration: RegistrationService
@@ -160,6 +162,7 @@ export class Master {
       new PartitionChangeSteps(dependencies, removal),
     )
     this.indexes = new Indexes(dependencies)
+    this.fields = new SpaceFields(dependencies)
     this.servers = new Servers(dependencies)
     this.requests = new ServedRequests(dependencies, options.askRouter ?? askRouter(nodeRequest(null)))
     this.registration = new RegistrationService(dependencies, config.global.name)

@@ -1,5 +1,6 @@
 /**
- * Deletes documents by ids or by filter. `limit` bounds what a filter deletes in each partition; the default is 50.
+ * Deletes documents by ids or by filter. `limit` bounds what a filter deletes in each partition; the default is 50. With `all`, it goes
+ * on until nothing matches, and does not name the documents.
  *
  * An id is deleted wherever it is: in the partition that the rules of the space choose, and in others, where it may have
  * been written through `partitions` or before an expansion. Those others are read first, because a delete costs an entry
@@ -23,6 +24,7 @@ import {routingOf} from './routing.js'
 import type {Scatter} from './scatter.js'
 import {checkedAgainst, partitionsOf, type SearchRequest} from './search-request.js'
 import type {SpaceLookup} from './space-lookup.js'
+import {type WholeWrite, WriteRounds} from './write-rounds.js'
 
 export interface DeleteReply extends PartialFailure {
   readonly total: number
@@ -32,25 +34,34 @@ export interface DeleteReply extends PartialFailure {
 }
 
 const idsOnly = {fields: [], vectors: []}
+/** In one partition and round. Ids may be long. */
+const deletedAtOnce = 1_000
 
 export class DeleteService {
   constructor(
     private readonly parts: {readonly spaces: SpaceLookup; readonly scatter: Scatter; readonly layouts: LayoutChanges},
   ) {}
 
-  delete(request: SearchRequest, context: RequestContext): Promise<DeleteReply> {
-    const deleted = new Set<string>()
-    return this.parts.layouts.follow(context, () => this.#delete(request, deleted, context))
+  delete(request: SearchRequest, context: RequestContext): Promise<DeleteReply | WholeWrite> {
+    const [deleted, rounds] = [new Set<string>(), new WriteRounds(context)]
+    return this.parts.layouts.follow(context, () => this.#delete(request, deleted, rounds, context))
   }
 
   /** `before` has the ids that an earlier attempt has deleted. */
-  async #delete(request: SearchRequest, before: Set<string>, context: RequestContext): Promise<DeleteReply> {
+  async #delete(request: SearchRequest, before: Set<string>, rounds: WriteRounds, context: RequestContext) {
     const space = await refusing('failed', () => this.parts.spaces.find(request, context))
     const {filter, partitions} = refusing('invalid', () => {
       const {filter} = checkedAgainst(space, request)
       checkTarget(request, filter)
       return {filter, partitions: partitionsOf(space, request)}
     })
+    if (filter !== null && request.all) {
+      const ask = (partitionId: PartitionId) => ({partitionId, filter, limit: deletedAtOnce})
+      return rounds.run(partitions, (partition) => async () => {
+        const {deleted, more} = await this.parts.scatter.write(space, partition, 'deleteByFilter', ask, context)
+        return {count: deleted.length, more: more ?? deleted.length > 0}
+      })
+    }
     return refusing('unprocessable', () =>
       filter === null
         ? this.#byIds(space, partitions, request.documentIds, before, context)

@@ -27,6 +27,8 @@ type Schema = Pick<Space, 'name' | 'fields' | 'indexes' | 'space_properties'>
 export class DocumentParser {
   readonly #scalars = new Map<string, ScalarParser>()
   readonly #vectors = new Map<string, VectorField>()
+  /** The field that takes unknown keys. */
+  readonly #dynamic: string | undefined
 
   constructor(
     private readonly space: Schema,
@@ -36,6 +38,7 @@ export class DocumentParser {
       if (property.field_type !== FieldType.vector) this.#scalars.set(name, scalarParser(name, property))
     }
     for (const field of vectorFields(space)) this.#vectors.set(field.name, field)
+    this.#dynamic = space.fields.find(({type, dynamic}) => type === 'json' && dynamic === true)?.name
   }
 
   /** The first invalid document refuses the whole batch, in which these values begin at `first`. Throws PARAM_ERROR. */
@@ -54,32 +57,54 @@ export class DocumentParser {
     })
   }
 
-  parse(value: unknown): Document {
-    if (!isObject(value)) throw paramError(`data format error, object is required but received ${jsonKind(value)}`)
+  parse(given: unknown): Document {
+    if (!isObject(given)) throw paramError(`data format error, object is required but received ${jsonKind(given)}`)
+    const value = this.#dynamic === undefined ? given : this.#gathered(given, this.#dynamic)
     const clientId = readDocumentId(FloatList.asWritten(ownField(value, '_id')))
     const fields: Record<string, FieldValue> = {}
     const vectors: Record<string, Float32Array> = {}
-    let vectorCount = 0
     for (const name of Object.keys(value)) {
       try {
         const vector = this.#vectors.get(name)
-        if (vector !== undefined) {
-          vectors[name] = parseVector(vector, value[name])
-          vectorCount++
-        } else if (name !== '_id') fields[name] = this.#scalar(name)(FloatList.asWritten(value[name]))
+        if (vector?.isNullable && value[name] === null) fields[name] = null
+        else if (vector !== undefined) vectors[name] = parseVector(vector, value[name])
+        else if (name !== '_id') fields[name] = this.#scalar(name)(FloatList.asWritten(value[name]))
       } catch (thrown) {
         throw withExpectation(thrown, name, value[name], this.space.space_properties, this.#vectors.get(name))
       }
     }
     requireFewElements(elementCount({fields}))
-    if (clientId === null && vectorCount !== this.#vectors.size) {
-      const missing = [...this.#vectors.keys()].filter((name) => !Object.hasOwn(vectors, name))
+    if (clientId === null) this.#requireVectors(vectors)
+    return {id: clientId ?? newDocumentId(this.random), fields, vectors}
+  }
+
+  #requireVectors(vectors: Document['vectors']): void {
+    const missing = [...this.#vectors.values()].filter(
+      ({name, isNullable}) => !isNullable && !Object.hasOwn(vectors, name),
+    )
+    if (missing.length === 0) return
+    throw paramError(
+      `vector field num:${Object.keys(vectors).length} is not equal to vector num of space fields:${this.#vectors.size} and document_id is empty; ` +
+        `a new document needs ${missing.map(({name}) => name).join(', ')}`,
+    )
+  }
+
+  /** Moves the keys that are no fields into the dynamic field. */
+  #gathered(document: Readonly<Record<string, unknown>>, field: string): Readonly<Record<string, unknown>> {
+    const isKnown = ([name]: readonly [string, unknown]) =>
+      name === '_id' || Object.hasOwn(this.space.space_properties, name)
+    const entries = Object.entries(document)
+    const unknown = entries
+      .filter((entry) => !isKnown(entry))
+      .map(([name, value]) => [name, FloatList.asWritten(value)] as const)
+    if (unknown.length === 0) return document
+    const own = FloatList.asWritten(ownField(document, field)) ?? {}
+    if (!isObject(own) || unknown.some(([name]) => Object.hasOwn(own, name))) {
       throw paramError(
-        `vector field num:${vectorCount} is not equal to vector num of space fields:${this.#vectors.size} and document_id is empty; ` +
-          `a new document needs ${missing.join(', ')}`,
+        `field:[${field}] takes the unknown keys of the document, so it must be an object that does not have them`,
       )
     }
-    return {id: clientId ?? newDocumentId(this.random), fields, vectors}
+    return Object.fromEntries([...entries.filter(isKnown), [field, {...own, ...Object.fromEntries(unknown)}]])
   }
 
   #scalar(name: string): ScalarParser {

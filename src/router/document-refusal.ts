@@ -65,6 +65,8 @@ const scalars: Readonly<Record<number, string>> = {
   [FieldType.long]: 'a whole number of 64 bits',
   [FieldType.float]: 'a number of 32 bits',
   [FieldType.double]: 'a number',
+  [FieldType.bool]: 'true or false',
+  [FieldType.json]: 'any JSON value',
   [FieldType.string]: 'a string',
   [FieldType.stringArray]: 'an array of strings',
   [FieldType.date]: 'seconds since 1970, or text such as "2024-04-01T08:00:00Z"',

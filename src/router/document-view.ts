@@ -1,8 +1,10 @@
 /** Turns stored documents into the JSON that query and search return. */
+import type {Scalar} from '../engine/filter/json-terms.js'
 import {renderDate} from '../entity/date.js'
 import type {FieldValue, StoredDocument} from '../entity/document.js'
 import {FieldType} from '../entity/field.js'
 import {shortest} from '../entity/field-number.js'
+import {parseJson} from '../entity/json.js'
 import type {Space} from '../entity/space.js'
 import type {Clock} from '../env/clock.js'
 import {threadShare} from '../env/tasks/thread-share.js'
@@ -27,7 +29,9 @@ export class DocumentView {
         values = 0
       }
       rendered.push(this.render(document))
-      values += 1 + Object.keys(document.fields).length
+      values += 1
+      for (const value of Object.values(document.fields))
+        values += typeof value === 'string' ? 1 + (value.length >> 6) : 1
       for (const {length} of Object.values(document.vectors)) values += length
     }
     return rendered
@@ -37,14 +41,25 @@ export class DocumentView {
   render(document: StoredDocument, extra: DocumentJson = {}): DocumentJson {
     const json: DocumentJson = {_id: document.id, ...extra}
     for (const [name, value] of Object.entries(document.fields)) {
-      json[name] = renderScalar(value, this.space.space_properties[name]?.field_type)
+      const type = this.space.space_properties[name]?.field_type
+      // A partition may have a field that was dropped a moment ago.
+      if (type !== undefined) json[name] = renderScalar(value, type)
     }
     for (const [name, vector] of Object.entries(document.vectors)) json[name] = Array.from(vector, shortest)
     return json
   }
 }
 
-function renderScalar(value: FieldValue, type: FieldType | undefined): unknown {
+/** Renders a value of a facet or a group. It may have come as JSON, which does not tell small integers of 64 bits from other numbers. */
+export function renderCounted(value: Scalar | null, type: FieldType): unknown {
+  if (value === null || type === FieldType.json || typeof value === 'boolean') return value
+  if (type === FieldType.float || type === FieldType.double) return renderScalar(Number(value), type)
+  return renderScalar(type === FieldType.date ? BigInt(value) : value, type)
+}
+
+function renderScalar(value: FieldValue, type: FieldType): unknown {
+  if (type === FieldType.json && typeof value === 'string') return parseJson(value)
+  if (type === FieldType.bool && value !== null) return value === 1
   if (typeof value === 'bigint') return type === FieldType.date ? renderDate(value) : renderLong(value)
   return type === FieldType.float && typeof value === 'number' ? shortest(value) : value
 }

@@ -1,5 +1,7 @@
 /** Says which condition of a filter was refused, and what its field would take. */
-import {type ClientCondition, type ClientFilter, parseFilter} from '../engine/filter/parse.js'
+import {type ClientCondition, placeOf} from '../engine/filter/further-conditions.js'
+import {pathLengthMax} from '../engine/filter/json-terms.js'
+import {type ClientFilter, parseFilter} from '../engine/filter/parse.js'
 import {indexedScalars} from '../engine/space-indexes.js'
 import {isGroup} from '../entity/document.js'
 import {FieldType} from '../entity/field.js'
@@ -10,7 +12,7 @@ import {namesLike} from './document-refusal.js'
 export function withCondition(thrown: unknown, filter: ClientFilter, space: Space): unknown {
   if (!(thrown instanceof CodedError) || thrown.errorName === 'FILTER_OPERATOR_TYPE_ERR') return thrown
   const found = refusedIn(filter, space, 'filters')
-  if (found === null) return thrown
+  if (found === null || found.condition.field.length > pathLengthMax) return thrown
   const {condition, place} = found
   const advice = `${adviceFor(condition, space)}; see ${place}`
   return new CodedError(thrown.errorName, `${thrown.detail}; ${advice}`, {cause: thrown})
@@ -37,16 +39,24 @@ function isRefused(filter: ClientFilter, space: Space): boolean {
   }
 }
 
-function adviceFor({field, operator}: ClientCondition, space: Space): string {
-  const property = Object.hasOwn(space.space_properties, field) ? space.space_properties[field] : undefined
-  if (property === undefined) return namesLike(field, space.space_properties)
-  const {field_type: type, nullable} = property
+function adviceFor({field: name, operator}: ClientCondition, space: Space): string {
+  const place = placeOf(name, space)
+  if (place === null) return namesLike(name, space.space_properties)
+  const {field, type} = place
   if (type === FieldType.vector) return `${field} is a vector, so a filter cannot compare it`
-  if (!indexedScalars(space).has(field)) return `${field} needs a scalar index`
-  if (type === FieldType.string || type === FieldType.stringArray) {
-    return `${field} takes IN or NOT IN with an array of strings${nullable === true ? ', or IS NULL' : ''}`
-  }
-  const value = type === FieldType.date ? 'seconds since 1970 or a date' : 'a number'
-  const several = operator.endsWith('IN') ? '; for several values, join conditions with OR' : ''
-  return `${field} takes <, <=, >, >=, = or != with ${value}${nullable === true ? ', or IS NULL' : ''}${several}`
+  if (/WORD|PHRASE/.test(operator))
+    return 'the operators for words are HAS ANY WORD, HAS ALL WORDS and HAS PHRASE, with an index FTS'
+  if (field !== '_id' && !indexedScalars(space).has(field)) return `${field} needs a scalar index`
+  const number = `<, <=, >, >=, = or != with ${type === FieldType.date ? 'seconds since 1970 or a date' : 'a number'}`
+  const takes = operators[type] ?? `${number}, ONE OF or NONE OF with an array of them`
+  return `${name} takes ${takes}${space.space_properties[field]?.nullable === true ? ', or IS NULL' : ''}`
+}
+
+const ofStrings = '=, !=, PREFIX or CONTAINS with a string, IN or NOT IN with an array of strings'
+const operators: Partial<Record<FieldType, string>> = {
+  [FieldType.string]: ofStrings,
+  [FieldType.stringArray]: `${ofStrings}, HAS ALL, IS EMPTY`,
+  [FieldType.bool]: '= or != with true or false',
+  [FieldType.json]:
+    '=, !=, <, <=, >, >=, PREFIX or CONTAINS with a value, IN, NOT IN or HAS ALL with an array, IS EMPTY',
 }

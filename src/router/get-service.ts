@@ -22,6 +22,8 @@ import type {Scatter} from './scatter.js'
 
 export interface QueryReply {
   readonly total: number
+  /** Only in the answer to a sorted query. */
+  readonly cursor?: string | null
   readonly documents: readonly DocumentJson[]
 }
 

@@ -7,7 +7,8 @@
  * Documents that were deleted meanwhile, or that the filter no longer selects, are left out.
  */
 import {filterTest} from '../engine/filter/evaluate.js'
-import {type Filter, isGroup, type StoredDocument} from '../entity/document.js'
+import {conditionsOf, type Filter, type StoredDocument} from '../entity/document.js'
+import {FieldType} from '../entity/field.js'
 import type {PartitionId} from '../entity/ids.js'
 import type {RequestContext} from '../entity/request.js'
 import type {Space} from '../entity/space.js'
@@ -102,12 +103,18 @@ export class PageDocuments {
   ): Promise<ReadonlyMap<string, StoredDocument>> {
     const {space, filter, projection, loadBalance, context} = this.selection
     const {fields, vectors} = projection
-    const tested =
-      filter === null || fields === 'all' ? [] : fieldsOf(filter).filter((field) => !fields.includes(field))
+    const isVector = (field: string) => space.space_properties[field]?.field_type === FieldType.vector
+    const used = [...new Set(filter === null ? [] : conditionsOf(filter).map(({field}) => field))]
+    const tested = used.filter((field) =>
+      isVector(field) ? !vectors.includes(field) : fields !== 'all' && !fields.includes(field),
+    )
     const wire = {
       ids,
       bytesMax,
-      projection: {fields: fields === 'all' ? fields : [...fields, ...tested], vectors},
+      projection: {
+        fields: fields === 'all' ? fields : [...fields, ...tested],
+        vectors: [...vectors, ...tested.filter(isVector)],
+      },
       leader: loadBalance === 'leader',
     }
     const {documents} = await this.scatter.read(
@@ -121,17 +128,18 @@ export class PageDocuments {
       Object.entries(space.space_properties).map(([field, {field_type: type}]) => [field, {type}] as const),
     )
     const isMatch = filter === null ? () => true : filterTest(filter, types)
-    const selected = documents.filter((document) => isMatch(document.fields))
+    const presence = ({vectors}: StoredDocument) =>
+      used.filter(isVector).map((field) => [field, Object.hasOwn(vectors, field) ? 1 : null])
+    const selected = documents.filter((one) =>
+      isMatch({...one.fields, ...Object.fromEntries(presence(one)), _id: one.id}),
+    )
     return new Map(selected.map((document) => [document.id, without(document, tested)]))
   }
 }
 
-function fieldsOf({conditions}: Filter): readonly string[] {
-  return [...new Set(conditions.flatMap((part) => (isGroup(part) ? fieldsOf(part) : [part.field])))]
-}
-
 function without(document: StoredDocument, fields: readonly string[]): StoredDocument {
   if (fields.length === 0) return document
-  const others = Object.entries(document.fields).filter(([field]) => !fields.includes(field))
-  return {...document, fields: Object.fromEntries(others)}
+  const others = <Value>(values: Readonly<Record<string, Value>>) =>
+    Object.fromEntries(Object.entries(values).filter(([field]) => !fields.includes(field)))
+  return {...document, fields: others(document.fields), vectors: others(document.vectors)}
 }

@@ -1,20 +1,19 @@
 /**
- * Queries documents by ids (`get-service.ts`) or by filter.
+ * Queries documents by ids (`get-service.ts`) or by filter, and sorts them if asked (`sorted-query.ts`).
  *
  * A filter query is complete or it fails: one partition that does not answer fails the whole query. Documents are
  * returned partition by partition, in docid order within each, so that the pages of an unchanged space are stable.
  */
 
-import type {Filter, StoredDocument} from '../entity/document.js'
+import {both, type StoredDocument} from '../entity/document.js'
+import {FieldType} from '../entity/field.js'
 import type {PartitionId} from '../entity/ids.js'
 import {limits} from '../entity/limits.js'
 import type {RequestContext} from '../entity/request.js'
-import type {Space} from '../entity/space.js'
 import type {Clock} from '../env/clock.js'
-import {CodedError} from '../errors/coded-error.js'
+import {CodedError, paramError} from '../errors/coded-error.js'
 import {AnswerSize, isAnswerTooLarge} from '../rpc/answer-size.js'
 import type {PsResponse} from '../rpc/ps-api.js'
-import type {WireProjection} from '../rpc/ps-messages.js'
 import {boundedOutcomes} from './bounded-outcomes.js'
 import {DocumentView} from './document-view.js'
 import {type GetService, type QueryReply, requirePartition} from './get-service.js'
@@ -24,16 +23,9 @@ import {refusing} from './refusal.js'
 import {readLoadBalance} from './replica-choice.js'
 import {routingOf} from './routing.js'
 import type {Scatter} from './scatter.js'
-import {checkedAgainst, partitionsOf, type SearchRequest} from './search-request.js'
+import {checkedAgainst, partitionsOf, type SearchRequest, sortKeysOf} from './search-request.js'
+import {type Query, sortedPage} from './sorted-query.js'
 import type {SpaceLookup} from './space-lookup.js'
-
-interface Query {
-  readonly request: SearchRequest
-  readonly space: Space
-  readonly filter: Filter | null
-  readonly projection: WireProjection
-  readonly context: RequestContext
-}
 
 /** The matches of a partition from number `offset` on. */
 interface Share {
@@ -62,12 +54,45 @@ export class QueryService {
     const {filter, projection} = refusing('invalid', () => checkedAgainst(space, request))
     const partitions = refusing('invalid', () => routingOf(space).named(request.partitionNames))
     const query = {request, space, filter, projection, context}
+    const keys = sortKeysOf(space, request.sort)
+    if (keys.length > 0 || request.cursor !== undefined) return this.#sorted(query, keys)
     if (request.documentIds.length > 0) return this.#byIds(query, partitions)
     return refusing('invalid', () => {
       if (filter === null) throw new CodedError('QUERY_INVALID_PARAMS_SHOULD_HAVE_ONE_OF_DOCUMENT_IDS_OR_FILTER')
       const asked = partitionsOf(space, request)
       return refusing('unprocessable', () => this.#byFilter(query, asked))
     })
+  }
+
+  async #sorted(given: Query, [first, ...others]: ReturnType<typeof sortKeysOf>): Promise<QueryReply> {
+    const {request, space, filter} = given
+    const {documentIds: ids, page} = request
+    const keys = refusing('invalid', () => {
+      if (first === undefined) throw paramError('a cursor needs the sort of the query that gave it')
+      if ([first, ...others].some(({type}) => type === FieldType.vector))
+        throw paramError('a vector can not be sorted by')
+      if (
+        ids.length > 0 &&
+        (filter !== null || request.partitionId !== undefined || request.getByHash || ids.length > limits.ids.max)
+      ) {
+        throw paramError(
+          `a sorted query takes up to ${limits.ids.max} document_ids, without filters, partition_id or get_by_hash`,
+        )
+      }
+      return [first, ...others] as const
+    })
+    // A query by ids has no limit.
+    const ofIds = {
+      filter: both(null, {field: '_id', operator: 'IN', value: ids}),
+      request: {...request, page: {...page, limit: limits.page.max - page.offset}},
+    }
+    const query = ids.length > 0 ? {...given, ...ofIds} : given
+    const {documents, cursor} = await refusing('unprocessable', () => sortedPage(this.parts.scatter, query, keys))
+    return {
+      total: documents.length,
+      cursor,
+      documents: await new DocumentView(space).renderAll(documents, this.parts.clock),
+    }
   }
 
   async #byIds(

@@ -14,6 +14,10 @@ import {isTakenAsRead, readVector, textHint} from './vector-parser.js'
 export interface VectorQuery {
   readonly field: string
   readonly feature: unknown
+  /** The document whose vector takes the place of `feature`. */
+  readonly documentId?: string | undefined
+  /** How much the vector counts where lists are ranked together. */
+  readonly weight?: number | undefined
   readonly minScore: number | undefined
   readonly maxScore: number | undefined
   readonly symbol: string
@@ -117,14 +121,19 @@ function rounding(score: number): number {
   return Math.abs(score) * 2 ** -20 + 2 ** -40
 }
 
-/** Weights are equal unless a WeightedRanker sets them. The ranker is ignored if there is only one vector. */
+/** Whether each vector field is a list of its own, so that a hit needs to be in only one of them. */
+export function isUnion(ranker: unknown): boolean {
+  return isObject(ranker) && ranker.type === 'RRFRanker'
+}
+
+/** The weights in a sum of several vectors' scores are equal unless a WeightedRanker sets them. */
 function weightsOf(count: number, ranker: unknown): readonly number[] {
   if (count === 1) return onlyWeight
   const equal = Array.from({length: count}, () => 1 / count)
-  if (count < 2 || ranker === undefined) return equal
+  if (count < 2 || ranker === undefined || isUnion(ranker)) return equal
   const {type, params} = isObject(ranker) ? ranker : {}
   if (type !== 'WeightedRanker') {
-    throw paramError(`unsupport ranker type: ${String(type ?? '')}, now only support WeightedRanker`)
+    throw paramError(`unsupport ranker type: ${String(type ?? '')}, now only support WeightedRanker and RRFRanker`)
   }
   if (params === undefined || params === null) return equal
   const weights: readonly unknown[] = Array.isArray(params) ? params : [params]

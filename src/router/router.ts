@@ -5,7 +5,7 @@
  * start or stop at any time. For each request, the router finds the space (`space-lookup.ts`), reads the body against
  * the space (`document-parser.ts`, `search-request.ts`, `query-vectors.ts`), chooses the partitions (`routing.ts`,
  * pure), calls them (`scatter.ts` with `replica-choice.ts`), merges their answers (`merge.ts`, pure) and renders the
- * documents (`document-view.ts`). There is one service for each verb: upsert, query (with get), scroll, search, delete and the
+ * documents (`document-view.ts`). There is one service for each verb: upsert, query (with get), scroll, search, count, update, delete and the
  * index operations. Requests that concern metadata go to a master (`master-proxy.ts`).
  *
  * Invariants
@@ -29,6 +29,7 @@ import type {MetaStore, Operation} from '../meta/store.js'
 import {RequestLog, slowMsDefault} from '../requests/request-log.js'
 import type {RequestTracing} from '../requests/role-tracing.js'
 import type {PsCaller} from '../rpc/ps-api.js'
+import {CountService} from './count-service.js'
 import {DeleteService} from './delete-service.js'
 import {DocumentParsers} from './document-parser.js'
 import {GetService} from './get-service.js'
@@ -46,6 +47,7 @@ import {SearchService} from './search-service.js'
 import {SlowLimits} from './slow-limits.js'
 import {SpaceLookup} from './space-lookup.js'
 import {unreachedServers} from './unreached-servers.js'
+import {UpdateService} from './update-service.js'
 import {UpsertService} from './upsert-service.js'
 import {ViewAccounts} from './view-accounts.js'
 
@@ -80,6 +82,8 @@ export class Router {
   readonly queries: QueryService
   readonly scrolls: ScrollService
   readonly searches: SearchService
+  readonly counts: CountService
+  readonly updates: UpdateService
   readonly deletes: DeleteService
   readonly indexes: IndexService
   readonly limiter: RequestLimiter
@@ -106,10 +110,13 @@ export class Router {
     this.spaces = spaces
     const layouts = new LayoutChanges({view, clock})
     this.layouts = layouts
-    this.upserts = new UpsertService({spaces, scatter, layouts, parsers: new DocumentParsers(env.random)})
-    this.queries = new QueryService({spaces, scatter, gets: new GetService(scatter), clock})
+    const [parsers, gets] = [new DocumentParsers(env.random), new GetService(scatter)]
+    this.upserts = new UpsertService({spaces, scatter, layouts, parsers})
+    this.updates = new UpdateService({spaces, scatter, layouts, parsers})
+    this.counts = new CountService({spaces, scatter})
+    this.queries = new QueryService({spaces, scatter, gets, clock})
     this.scrolls = new ScrollService({spaces, scatter, cluster: config.global.name, clock})
-    this.searches = new SearchService({spaces, scatter, clock})
+    this.searches = new SearchService({spaces, scatter, gets, clock})
     this.deletes = new DeleteService({spaces, scatter, layouts})
     this.indexes = new IndexService({spaces, scatter})
     this.limiter = new RequestLimiter(view, clock)

@@ -2,7 +2,7 @@
 import {Buffer} from 'node:buffer'
 import type {FieldValue} from '../entity/document.js'
 import {FieldType, type SpaceProperty} from '../entity/field.js'
-import {readDate, readDouble, readFloat, readInt, readLong} from '../entity/field-number.js'
+import {dateRange, readDate, readDouble, readFloat, readInt, readLong} from '../entity/field-number.js'
 import {fieldTypeNames} from '../entity/field-rules.js'
 import {stringifyJson} from '../entity/json.js'
 import {limits} from '../entity/limits.js'
@@ -42,6 +42,7 @@ const numberTypes = new Map<FieldType, NumberType>([
 
 export function scalarParser(field: string, property: SpaceProperty): ScalarParser {
   const typeName = fieldTypeNames[property.field_type] ?? ''
+  if (property.field_type === FieldType.json) return (value) => jsonText(field, value)
   const parse = typedParser(field, property)
   return (value) => {
     switch (typeof value) {
@@ -50,6 +51,7 @@ export function scalarParser(field: string, property: SpaceProperty): ScalarPars
       case 'bigint':
         return parse(value)
       case 'boolean':
+        if (property.field_type === FieldType.bool) return Number(value)
         throw paramError(`field:[${field}] value mismatch, type:[${typeName}]`)
       default:
         if (value === null && property.nullable === true) return null
@@ -73,6 +75,10 @@ function typedParser(field: string, property: SpaceProperty): ScalarParser {
       return (value) => stringArray(field, value, bytesMax)
     case FieldType.date:
       return (value) => date(field, value)
+    case FieldType.bool:
+      return (value) => {
+        throw mismatch(field, value, 'BOOL')
+      }
     default: {
       const type = numberTypes.get(property.field_type)
       if (type === undefined) throw paramError(`field:[${field}] type:[${property.type}] can't be written`)
@@ -85,8 +91,26 @@ function boundedString(field: string, value: unknown, bytesMax: number, typeName
   if (typeof value !== 'string') throw mismatch(field, value, typeName)
   // A UTF-16 unit takes at most three bytes, so most texts need not be measured.
   if (value.length * 3 <= bytesMax || Buffer.byteLength(value) <= bytesMax) return value
-  const indexed = bytesMax === indexedStringBytesMax ? ' indexed,' : ''
-  throw paramError(`string field ${field}${indexed} length should less than ${bytesMax}`)
+  if (bytesMax === stringBytesMax) throw paramError(`string field ${field} length should less than ${bytesMax}`)
+  throw paramError(
+    `string field ${field} indexed, length should less than ${bytesMax}; an index that stands in the space's indexes has no such limit`,
+  )
+}
+
+function jsonText(field: string, value: unknown): string | null {
+  if (value === null) return null
+  const text = stringifyJson(value)
+  if (Buffer.byteLength(text) > limits.json.max)
+    throw paramError(`field:[${field}] has more than ${limits.json.max} bytes of JSON`)
+  // A number such as 1e999 would be written as null.
+  if (text.includes('null') && hasInfinity(value))
+    throw paramError(`field:[${field}] has a number beyond 64-bit floats`)
+  return text
+}
+
+function hasInfinity(value: unknown): boolean {
+  if (typeof value === 'number') return !Number.isFinite(value)
+  return typeof value === 'object' && value !== null && Object.values(value).some(hasInfinity)
 }
 
 function stringArray(field: string, value: unknown, bytesMax: number): readonly string[] {
@@ -114,7 +138,7 @@ function date(field: string, value: unknown): bigint {
     return readDate(value)
   } catch (thrown) {
     if (typeof value === 'string') throw paramError(`parse date ${value} failed, err ${reason(thrown)}`)
-    throw mismatch(field, value, 'DATE')
+    throw paramError(`${mismatch(field, value, 'DATE').detail}; a field holds ${dateRange}`)
   }
 }
 

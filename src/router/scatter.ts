@@ -14,19 +14,22 @@
  * - A call to a leader waits for one as long as the request has time, and then fails with PARTITION_NO_LEADER. A read from
  *   any replica waits for a live server, but no longer than `serverAppearsMs`, and then fails with ROUTER_NO_PS_CLIENT.
  */
+
+import {isForAnyServer} from '../engine/filter/further-conditions.js'
 import {type NodeId, nodeId, type PartitionId} from '../entity/ids.js'
 import type {Partition} from '../entity/partition.js'
 import type {RequestContext} from '../entity/request.js'
 import type {Server} from '../entity/server.js'
-import {identityOf, type Space} from '../entity/space.js'
+import {fieldsVersionOf, identityOf, type Space} from '../entity/space.js'
 import type {Env} from '../env/env.js'
+import type {NodePlace} from '../env/net/introduction.js'
 import {threadShare} from '../env/tasks/thread-share.js'
 import {CodedError, toCodedError} from '../errors/coded-error.js'
 import type {ErrorName} from '../errors/codes.js'
 import type {LiveView} from '../meta/live-view.js'
 import {waitForView} from '../meta/view-wait.js'
 import {isLargeRead, type ReadSize} from '../rpc/call-cost.js'
-import type {PsCaller, PsMethod, PsRequest, PsResponse} from '../rpc/ps-api.js'
+import type {PsCaller, PsCallOptions, PsMethod, PsRequest, PsResponse} from '../rpc/ps-api.js'
 import {isReplaced} from './layout-changes.js'
 import type {ItemOutcome} from './outcome.js'
 import type {ReadWatermark} from './read-watermark.js'
@@ -68,6 +71,8 @@ type Call<M extends PsMethod> = (partition: PartitionId, atLeast: number) => PsR
 
 export class Scatter {
   readonly #waiting: WaitingReads
+  /** A server that starts again has a new record. */
+  readonly #withSegments = new WeakSet<Server>()
 
   constructor(private readonly parts: ScatterParts) {
     this.#waiting = new WaitingReads(parts.view)
@@ -216,7 +221,10 @@ export class Scatter {
   ): Promise<PsResponse<M>> {
     const {watermark, replicas, rpc, env} = this.parts
     const {notes = null} = context
-    const wire = Object.assign(request(partition, watermark?.of(partition) ?? 0), {owner: identityOf(space)})
+    const wire = Object.assign(request(partition, watermark?.of(partition) ?? 0), {
+      owner: identityOf(space),
+      fieldsVersion: fieldsVersionOf(space),
+    })
     if (notes !== null) Object.assign(wire, {partOf: notes.id, slowMs: notes.slowMs})
     const traced = notes?.trace?.call(method, callAttributes(server, partition))
     if (traced !== undefined) Object.assign(wire, {traceparent: traced.traceparent})
@@ -230,7 +238,14 @@ export class Scatter {
     notes?.callBegins()
     replicas.count(server.name, 1)
     try {
-      answer = await rpc.call(place, method, wire, options)
+      const {filter} = wire as ReadSize
+      if (filter && !isForAnyServer(filter)) await this.#requireSegments(server, place, options)
+      answer = await rpc.call(place, method, wire, options).catch(async (thrown: unknown) => {
+        if (toCodedError(thrown).facts.lacksFields !== true) throw thrown
+        // A follower declines this, and so the next replica is asked.
+        await rpc.call(place, 'updatePartition', {partitionId: partition, space}, options)
+        return rpc.call(place, method, wire, options)
+      })
     } catch (thrown) {
       const error = toCodedError(thrown)
       traced?.end(error.message)
@@ -249,6 +264,16 @@ export class Scatter {
     // The answer is merged and rendered in this step.
     if (isLarge) await thread.step()
     return answer
+  }
+
+  /** A server with the former engine would take `NONE` for `OR`, without an error. */
+  async #requireSegments(server: Server, place: NodePlace, options: PsCallOptions): Promise<void> {
+    if (this.#withSegments.has(server)) return
+    if ((await this.parts.rpc.call(place, 'ping', {}, options)).hasSegments) return void this.#withSegments.add(server)
+    throw new CodedError(
+      'METHOD_NOT_IMPLEMENT',
+      `node ${server.name} runs an earlier version, which does not know this filter`,
+    )
   }
 
   #hinted({facts: {leader}}: CodedError, refused: ReadonlySet<NodeId>): Server | undefined {

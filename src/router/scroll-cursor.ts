@@ -8,7 +8,7 @@
  */
 import {crc32} from 'node:zlib'
 import {stringifyJson} from '../entity/json.js'
-import type {Space} from '../entity/space.js'
+import {fieldSince, type Space} from '../entity/space.js'
 import {paramError} from '../errors/coded-error.js'
 
 export interface ScrollPosition {
@@ -71,7 +71,9 @@ export function readCursor(cursor: string, scope: ScrollScope): ScrollPosition {
 }
 
 function digestsOf({cluster, space, selection}: ScrollScope) {
-  const fields = Object.entries(space.space_properties).map(([name, {field_type}]) => [name, field_type])
+  const fields = Object.entries(space.space_properties)
+    .filter(([name]) => fieldSince(space, name) === 0)
+    .map(([name, {field_type}]) => [name, field_type])
   // Ranges can come and go without a document changing its partition, unless they are divided or get more partitions.
   const {divisions} = space.partition_rule ?? {}
   const slots =

@@ -1,13 +1,17 @@
 /** The part that query, search and delete have in common: one body, checked against the space. */
 
+import {placeOf, type TypedPlace} from '../engine/filter/further-conditions.js'
 import {type ClientFilter, parseFilter} from '../engine/filter/parse.js'
+import type {SortKey} from '../engine/sort-keys.js'
 import type {Filter} from '../entity/document.js'
 import {FieldType} from '../entity/field.js'
 import type {PartitionId} from '../entity/ids.js'
 import {isObject} from '../entity/json.js'
+import {limits} from '../entity/limits.js'
 import type {Space} from '../entity/space.js'
 import {paramError} from '../errors/coded-error.js'
 import type {WireProjection} from '../rpc/ps-messages.js'
+import {namesLike} from './document-refusal.js'
 import {withCondition} from './filter-refusal.js'
 import {requirePartition} from './get-service.js'
 import type {PageRequest} from './merge.js'
@@ -36,6 +40,16 @@ export interface SearchRequest extends SpaceNames {
   readonly partitionNames: readonly string[]
   /** Whether the answer says how the search was done. */
   readonly explain: boolean
+  /** Only a search has these. */
+  readonly groupBy?: {readonly field: string; readonly size: number} | undefined
+  readonly mmr?: {readonly diversity: number; readonly candidates: number | undefined} | undefined
+  readonly highlight?: boolean
+  /** The keys of a search that never have an effect, as far as it has them. */
+  readonly ignored?: readonly string[]
+  /** Where a sorted query goes on. */
+  readonly cursor?: string | undefined
+  /** Whether a delete by filter goes on until nothing matches. */
+  readonly all?: boolean
 }
 
 /** Makes the checks that the three verbs share, in Vearch's order. Throws PARAM_ERROR and the errors of the filter. */
@@ -44,7 +58,7 @@ export function checkedAgainst(
   request: SearchRequest,
 ): {filter: Filter | null; projection: WireProjection} {
   const projection = projectionOf(space, request)
-  checkSort(space, request.sort)
+  sortKeysOf(space, request.sort)
   const filter = filterOf(space, request)
   if (request.page.limit <= 0) throw paramError('query limit[topN] is zero')
   return {filter, projection}
@@ -91,31 +105,40 @@ export function projectionOf(
   return {fields: 'all', vectors: vectorValue ? Object.keys(space.space_properties).filter(isVector) : []}
 }
 
-const sortKeys = {order: ['asc', 'desc'], mode: ['min', 'max'], missing: ['_last', '_first']}
+const sortOptions = {order: ['asc', 'desc'], mode: ['min', 'max'], missing: ['_last', '_first']}
 
-/** `sort` is checked but has no effect, as in Vearch: results are ordered by score or by docid. */
-function checkSort(space: Space, sort: unknown): void {
-  if (sort === undefined) return
-  if (!Array.isArray(sort)) throw paramError('invalid sort')
-  for (const item of sort) {
-    const field = typeof item === 'string' ? item : sortField(item)
-    if (field !== '_score' && field !== '_id' && !hasField(space, field)) {
-      throw paramError(`sort field [${field}] not space field`)
-    }
-  }
+/** Leaves out `_score`, which a query does not have. Throws PARAM_ERROR. */
+export function sortKeysOf(space: Space, sort: unknown): readonly (SortKey & TypedPlace)[] {
+  if (sort === undefined) return []
+  if (!Array.isArray(sort) || sort.length > limits.facets.max) throw paramError('invalid sort')
+  return sort.flatMap((item) => {
+    const [name, {order, mode, missing}] = typeof item === 'string' ? [item, {}] : sortItem(item)
+    if (name === '_score') return []
+    const place = placeOf(name, space)
+    if (place === null) throw paramError(`sort field [${name}] not space field`)
+    const isDescending = order === 'desc'
+    const isMax = mode === undefined ? isDescending : mode === 'max'
+    return {...place, isDescending, isMissingFirst: missing === '_first', mode: isMax ? 'max' : 'min'} as const
+  })
 }
 
-function sortField(item: unknown): string {
+function sortItem(item: unknown): [name: string, options: Readonly<Record<string, unknown>>] {
   const [entry, ...others] = isObject(item) ? Object.entries(item) : []
   if (entry === undefined || others.length > 0) throw paramError('invalid sort')
-  const [field, order] = entry
-  const isValid = isObject(order)
-    ? Object.entries(sortKeys).every(
-        ([key, allowed]) => order[key] === undefined || allowed.includes(String(order[key])),
-      )
-    : sortKeys.order.includes(String(order))
-  if (!isValid) throw paramError('invalid sort')
-  return field
+  const options = isObject(entry[1]) ? entry[1] : {order: entry[1]}
+  const isAllowed = ([key, allowed]: [string, string[]]) =>
+    options[key] === undefined || allowed.includes(String(options[key]))
+  if (!Object.entries(sortOptions).every(isAllowed)) throw paramError('invalid sort')
+  return [entry[0], options]
+}
+
+/** The field or JSON path that a facet or a group is made by. Throws PARAM_ERROR. */
+export function scalarPlace(space: Space, name: string): TypedPlace {
+  const place = name === '_id' ? null : placeOf(name, space)
+  if (place === null)
+    throw paramError(`field:[${name}] not found in space fields; ${namesLike(name, space.space_properties)}`)
+  if (place.type === FieldType.vector) throw paramError(`field:[${name}] is a vector, which has no values to compare`)
+  return place
 }
 
 function hasField(space: Space, field: string): boolean {

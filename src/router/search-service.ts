@@ -7,31 +7,38 @@
  */
 
 import {metricOf} from '../engine/metric.js'
-import type {StoredDocument} from '../entity/document.js'
+import {both, type StoredDocument} from '../entity/document.js'
+import {isNormalised} from '../entity/field.js'
 import type {PartitionId} from '../entity/ids.js'
 import {limits} from '../entity/limits.js'
 import type {RequestContext} from '../entity/request.js'
 import type {Space} from '../entity/space.js'
 import type {Clock} from '../env/clock.js'
 import {threadShare} from '../env/tasks/thread-share.js'
-import {CodedError} from '../errors/coded-error.js'
+import {CodedError, paramError} from '../errors/coded-error.js'
 import {AnswerSize, isAnswerTooLarge} from '../rpc/answer-size.js'
 import type {WireProjection, WireSearch} from '../rpc/ps-messages.js'
 import {boundedOutcomes} from './bounded-outcomes.js'
-import {type DocumentJson, DocumentView} from './document-view.js'
+import {type DocumentJson, renderCounted} from './document-view.js'
+import type {GetService} from './get-service.js'
 import {searchHybrid} from './hybrid-search.js'
 import {type HitList, mergeHits, windowOf} from './merge.js'
 import {allFailures, type ItemOutcome, type PartialFailure, partialAnswers} from './outcome.js'
-import {isDeep, onlyIds, PageDocuments} from './page-documents.js'
+import {isDeep, PageDocuments} from './page-documents.js'
 import {type QueryVectors, readQueryVectors} from './query-vectors.js'
+import {ignoredKeys, type RankedLists, rankedLists} from './ranked-lists.js'
 import {refusing} from './refusal.js'
 import {readLoadBalance} from './replica-choice.js'
+import {routingOf} from './routing.js'
 import type {Scatter} from './scatter.js'
+import {matchesIn, renderHits} from './search-answer.js'
+import {type Diversity, diversified, readDiversity} from './search-diversity.js'
 import {SearchExplanation, type SearchedField} from './search-explanation.js'
+import {type Grouping, readGrouping, searchGroups} from './search-groups.js'
 import {hasPieces, searchPieces} from './search-pieces.js'
 import {checkedAgainst, partitionsOf, readIndexParams, type SearchRequest} from './search-request.js'
 import type {SpaceLookup} from './space-lookup.js'
-import {readTextQueries} from './text-queries.js'
+import {readTextQueries, type SearchedText} from './text-queries.js'
 import {searchTexts} from './text-search.js'
 
 export interface SearchReply extends PartialFailure {
@@ -39,6 +46,8 @@ export interface SearchReply extends PartialFailure {
   readonly documents: readonly (readonly DocumentJson[])[]
   /** Only if the request asks for it. */
   readonly explain?: readonly SearchedField[]
+  /** Beside `explain`, the keys of the request that have had no effect, if there are any. */
+  readonly ignored?: readonly string[]
 }
 
 interface Search {
@@ -50,7 +59,11 @@ interface Search {
   readonly query: QueryVectors
   /** Whether it is made in pieces. */
   readonly isLarge: boolean
-  readonly texts: ReturnType<typeof readTextQueries>
+  readonly texts: readonly SearchedText[]
+  /** Null unless several lists are ranked together. */
+  readonly lists: RankedLists | null
+  readonly grouping: Grouping | null
+  readonly diversity: Diversity | null
   readonly params: WireSearch['params']
   readonly context: RequestContext
   readonly explanation: SearchExplanation | null
@@ -58,25 +71,39 @@ interface Search {
   readonly page: PageDocuments | null
 }
 
+interface Found {
+  readonly merged: readonly HitList[]
+  readonly failure: PartialFailure
+  /** Whether the filter selects any document. */
+  readonly hasSelected: boolean
+}
+
 export class SearchService {
   constructor(
     private readonly parts: {
       readonly spaces: SpaceLookup
       readonly scatter: Scatter
+      readonly gets: GetService
       readonly clock: Clock
     },
   ) {}
 
   /** Returns the reply; for a search with many vectors, as pieces of JSON. */
-  async search(request: SearchRequest, context: RequestContext): Promise<SearchReply | AsyncGenerator<string>> {
-    const space = await refusing('failed', () => this.parts.spaces.find(request, context))
+  async search(given: SearchRequest, context: RequestContext): Promise<SearchReply | AsyncGenerator<string>> {
+    const space = await refusing('failed', () => this.parts.spaces.find(given, context))
+    const hasIds = given.vectors.some(({documentId}) => documentId !== undefined)
+    const request = hasIds ? await refusing('invalid', () => this.#withStoredVectors(given, space, context)) : given
     const search = refusing('invalid', () => this.#checked(request, space, context))
     return await refusing('failed', () => {
       const {query, explanation} = search
       if (request.texts.length === 0 && request.vectors.length === 0) {
         throw new CodedError('SEARCH_INVALID_PARAMS_SHOULD_HAVE_VECTOR_FIELD')
       }
-      const explain = () => (explanation === null ? {} : {explain: explanation.read()})
+      const explain = () => {
+        if (explanation === null) return {}
+        const ignored = ignoredKeys(request, search.lists)
+        return {explain: explanation.read(), ...(ignored.length === 0 ? {} : {ignored})}
+      }
       const {to} = windowOf(request.page)
       if (search.isLarge)
         return searchPieces(
@@ -91,41 +118,70 @@ export class SearchService {
     })
   }
 
+  async #withStoredVectors(request: SearchRequest, space: Space, context: RequestContext): Promise<SearchRequest> {
+    const get = {space, partitions: routingOf(space).all, loadBalance: readLoadBalance(request.loadBalance), context}
+    const vectors = request.vectors.map(async (vector) => {
+      const {field, documentId: id, feature} = vector
+      if (id === undefined) return vector
+      if (feature !== undefined) throw paramError('a vector has feature or document_id, not both')
+      const {documents} = await refusing('failed', () =>
+        this.parts.gets.get({...get, ids: [id], projection: {fields: [], vectors: [field]}}),
+      )
+      const [stored] = documents
+      if (stored === undefined) throw paramError(`document_id ${JSON.stringify(id)} does not exist`)
+      if (!Array.isArray(stored[field]))
+        throw paramError(`document_id ${JSON.stringify(id)} has no vector in field:[${field}]`)
+      return {...vector, feature: stored[field]}
+    })
+    return {...request, vectors: await Promise.all(vectors)}
+  }
+
   #checked(request: SearchRequest, space: Space, context: RequestContext): Search {
+    const {groupBy, mmr, vectors} = request
     const {filter, projection} = checkedAgainst(space, request)
-    const query = readQueryVectors(space, request.vectors, request.ranker)
+    const query = readQueryVectors(space, vectors, request.ranker)
+    const texts = readTextQueries(space, request.texts, query.queries)
+    const params = readIndexParams(request.indexParams)
+    const {to} = windowOf(request.page)
+    if ((groupBy ?? mmr) !== undefined && (query.queries > 1 || (groupBy && mmr))) {
+      throw paramError('group_by and mmr take one vector for each field, and exclude each other')
+    }
+    if (
+      params.metric_type === 'Cosine' &&
+      vectors.some(({field}) => !isNormalised(space.space_properties[field]?.format))
+    ) {
+      throw paramError('metric_type Cosine needs a field whose index has that metric')
+    }
+    if (request.highlight && texts.length === 0) throw paramError('highlight needs texts')
+    // A document is no hit for its own vector.
+    const examples = vectors.flatMap(({documentId}) => documentId ?? [])
+    const needsTexts = request.highlight && projection.fields !== 'all'
     return {
       request,
       space,
       context,
-      filter,
-      projection,
+      filter: examples.length === 0 ? filter : both(filter, {field: '_id', operator: 'NOT IN', value: examples}),
+      projection: needsTexts
+        ? {...projection, fields: [...projection.fields, ...texts.map(({field}) => field)]}
+        : projection,
       query,
-      isLarge: hasPieces(query, windowOf(request.page).to),
-      texts: readTextQueries(space, request.texts, query.queries),
+      isLarge: hasPieces(query, to),
+      texts,
+      lists: rankedLists(request, query, texts),
+      grouping: groupBy === undefined ? null : readGrouping(space, groupBy, to),
+      diversity: mmr === undefined ? null : readDiversity(space, mmr, query, to),
       partitions: partitionsOf(space, request),
-      params: readIndexParams(request.indexParams),
+      params,
       explanation: request.explain ? new SearchExplanation(this.parts.clock) : null,
       page: null,
     }
   }
 
-  async #run(search: Search): Promise<SearchReply> {
-    const {request, query} = search
-    const window = windowOf(request.page)
-    if (window.to <= window.from) return {documents: Array.from({length: query.queries}, () => [])}
-    const {merged, hasSelected, failure} = await this.#nearest(search, window.to)
-    const hits = window.from === 0 ? merged : merged.map((ofQuery) => ofQuery.slice(window.from))
-    const reply = await answerOf(search, hits, [failure])
-    return hasSelected ? reply : {...reply, documents: []}
-  }
-
   async #answer(search: Search): Promise<SearchReply> {
-    const {request, space, filter, projection, context} = search
-    const run = (how: Search) => (request.texts.length > 0 ? this.#runWithTexts(how) : this.#run(how))
-    if (!isDeep(windowOf(request.page))) {
+    const {request, space, filter, projection, context, grouping, diversity} = search
+    if (grouping === null && diversity === null && !isDeep(windowOf(request.page))) {
       try {
-        return await run(search)
+        return await this.#run(search)
       } catch (thrown) {
         // The page itself may fit.
         if (!isAnswerTooLarge(thrown)) throw thrown
@@ -133,40 +189,92 @@ export class SearchService {
     }
     const loadBalance = readLoadBalance(request.loadBalance)
     const page = new PageDocuments(this.parts.scatter, {space, filter, projection, loadBalance, context})
-    return run({...search, page, projection: onlyIds})
+    const needed = {
+      fields: grouping === null ? [] : [grouping.place.field],
+      vectors: diversity === null ? [] : [diversity.field],
+    }
+    return this.#run({...search, page, projection: needed})
   }
 
-  /** Ranks what the texts find, and what the vectors find, together. */
-  async #runWithTexts(search: Search): Promise<SearchReply> {
-    const {request, query, texts} = search
-    const window = windowOf(request.page)
-    if (window.to <= window.from) return {documents: [[]]}
+  async #run(search: Search): Promise<SearchReply> {
+    const {request, query, grouping, diversity} = search
+    const {from, to} = windowOf(request.page)
+    if (to <= from) return {documents: Array.from({length: Math.max(1, query.queries)}, () => [])}
+    if (grouping !== null) return this.#grouped(search, grouping)
+    const {merged, hasSelected, failure} = await this.#best(search, diversity?.candidates ?? to)
+    const choice = {limit: to, areRanked: search.lists !== null, step: this.#step}
+    const ordered = diversity === null ? merged : [await diversified(merged[0] ?? [], diversity, choice)]
+    const reply = await this.#reply(search, from === 0 ? ordered : ordered.map((hits) => hits.slice(from)), [failure])
+    return hasSelected ? reply : {...reply, documents: []}
+  }
+
+  async #grouped(search: Search, grouping: Grouping): Promise<SearchReply> {
+    const {from, to} = windowOf(search.request.page)
+    const failures: PartialFailure[] = []
+    let scoreMax = Number.POSITIVE_INFINITY
+    const groups = await searchGroups(grouping, to, async (condition, topK) => {
+      const {merged, failure} = await this.#best({...search, filter: both(search.filter, condition)}, topK)
+      const [hits = []] = merged
+      failures.push(failure)
+      if (search.lists === null) return hits
+      // Ranks improve where others are left out. What an earlier search has not reached is no better than its last hit.
+      const bounded = hits.map(({document, score}) => ({document, score: Math.min(score, scoreMax)}))
+      scoreMax = bounded.at(-1)?.score ?? scoreMax
+      return bounded
+    })
+    const page = groups.slice(from)
+    const groupOf = new Map(page.flatMap(([value, hits]) => hits.map(({document}) => [document.id, value])))
+    const more = ({id}: StoredDocument) => ({_group: renderCounted(groupOf.get(id) ?? null, grouping.place.type)})
+    return this.#reply(search, [page.flatMap(([, hits]) => hits)], failures, more)
+  }
+
+  /** Returns the best hits of each query, by whatever the search has. */
+  #best(search: Search, topK: number): Promise<Found> {
+    return search.lists === null && search.texts.length === 0 ? this.#nearest(search, topK) : this.#ranked(search, topK)
+  }
+
+  async #ranked(search: Search, topK: number): Promise<Found> {
     const size = candidatesSize(search)
-    const searched = {...search, loadBalance: request.loadBalance}
-    const lists = texts.map(({weight, ...text}) => ({
-      weight,
-      find: (topK: number) => searchTexts(this.parts.scatter, text, searched, topK, size),
-    }))
-    const [first] = lists
-    if (first !== undefined && lists.length === 1 && query.queries === 0) {
-      const {hits, failure} = await first.find(window.to)
-      return answerOf(search, [hits.slice(window.from)], [failure])
-    }
-    const nearest = async (topK: number) => {
-      const {merged, failure} = await this.#nearest(search, topK, size)
+    const searched = {...search, loadBalance: search.request.loadBalance}
+    const ofText = (text: SearchedText) => (topK: number) => searchTexts(this.parts.scatter, text, searched, topK, size)
+    const ofVectors = (query: QueryVectors) => async (topK: number) => {
+      const {merged, failure} = await this.#nearest({...search, query}, topK, size)
       const [hits = []] = merged
       // Several fields find only the documents that are among the best `topK` of each.
       return {hits, failure, isAll: hits.length < topK && query.vectors.length === 1}
     }
-    const {hits, failures} = await searchHybrid(
-      {texts: lists, nearest: query.queries === 0 ? null : nearest},
-      window.to,
-    )
-    return answerOf(search, [hits.slice(window.from)], failures)
+    const {lists, texts} = search
+    if (lists === null) {
+      const found = await Promise.all(texts.map((text) => ofText(text)(topK)))
+      return {merged: found.map(({hits}) => hits), failure: found[0]?.failure ?? {}, hasSelected: true}
+    }
+    const hybrid = {
+      texts: lists.texts.map(({text, weight}) => ({weight, find: ofText(text)})),
+      vectors: lists.vectors.map(({query, weight}) => ({weight, find: ofVectors(query)})),
+    }
+    const {hits, failures} = await searchHybrid(hybrid, topK)
+    return {merged: [hits], failure: allFailures(failures), hasSelected: true}
   }
 
-  /** Returns the best hits of each query vector in all partitions, and whether the filter selects any document. */
-  async #nearest(search: Search, topK: number, size = candidatesSize(search)) {
+  async #reply(
+    search: Search,
+    found: readonly HitList[],
+    failures: readonly PartialFailure[],
+    more?: (document: StoredDocument) => DocumentJson,
+  ): Promise<SearchReply> {
+    const {space, page, request, texts} = search
+    const {hits, failure} = page === null ? {hits: found, failure: {}} : await page.read(found, answerSize(search))
+    // A document that several vectors have found was read only once.
+    if (page !== null && hits.length > 1) answerSize(search).add(documentsOf({hits}))
+    const matches = request.highlight ? await matchesIn(hits.flat(), texts, this.#step) : null
+    const all = matches === null ? more : (one: StoredDocument) => ({...more?.(one), _matches: matches.get(one)})
+    return {documents: renderHits(space, hits, all), ...allFailures([...failures, failure])}
+  }
+
+  readonly #step = () => threadShare(this.parts.clock).step()
+
+  /** Returns the best hits of each query vector in all partitions. */
+  async #nearest(search: Search, topK: number, size = candidatesSize(search)): Promise<Found> {
     const {space, query} = search
     const {answers, failure} = partialAnswers(await this.#ask(search, topK, size), 'reads', search.context.notes)
     const lists = answers.map(({hits}) => hits)
@@ -224,20 +332,6 @@ function answerSize({query}: Search): AnswerSize {
 /** Bounds the hits that the page is chosen from. There may be more of them if they are only ids. */
 function candidatesSize(search: Search): AnswerSize {
   return search.page === null ? answerSize(search) : new AnswerSize(limits.answer.max)
-}
-
-async function answerOf(
-  search: Search,
-  found: readonly HitList[],
-  failures: readonly PartialFailure[],
-): Promise<SearchReply> {
-  const {space, page} = search
-  const {hits, failure} = page === null ? {hits: found, failure: {}} : await page.read(found, answerSize(search))
-  // A document that several vectors have found was read only once.
-  if (page !== null && hits.length > 1) answerSize(search).add(documentsOf({hits}))
-  const view = new DocumentView(space)
-  const documents = hits.map((list) => list.map(({document, score}) => view.render(document, {_score: score})))
-  return {documents, ...allFailures([...failures, failure])}
 }
 
 /**

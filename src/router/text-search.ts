@@ -9,6 +9,7 @@
  */
 import {textHitsMax} from '../engine/engine.js'
 import {sumStatistics, type TextStatistics, textScorer} from '../engine/text/text-score.js'
+import {both} from '../entity/document.js'
 import type {PartitionId} from '../entity/ids.js'
 import type {RequestContext} from '../entity/request.js'
 import type {Space} from '../entity/space.js'
@@ -23,7 +24,7 @@ import {onlyIds, type PageDocuments} from './page-documents.js'
 import {readLoadBalance} from './replica-choice.js'
 import type {Scatter} from './scatter.js'
 import type {SearchExplanation} from './search-explanation.js'
-import type {TextQuery} from './text-queries.js'
+import type {SearchedText} from './text-queries.js'
 
 export interface SearchedSpace {
   readonly space: Space
@@ -41,7 +42,7 @@ const statisticsCall = {onlyStatistics: true, topK: 1, filter: null, projection:
 
 export async function searchTexts(
   scatter: Scatter,
-  {field, text}: Pick<TextQuery, 'field' | 'text'>,
+  {field, text, condition}: SearchedText,
   {space, partitions, filter, projection, context, explanation, page, ...search}: SearchedSpace,
   topK: number,
   size: AnswerSize,
@@ -61,7 +62,7 @@ export async function searchTexts(
   const known = statisticsByPartition(partitions.length > 1 ? await outcomesOf(partitions, askStatistics) : [])
   const wire = {
     topK,
-    filter,
+    filter: condition === null ? filter : both(filter, condition),
     projection,
     ...query,
     ...(known.size === 0 ? {} : {statistics: sumStatistics([...known.values()])}),

@@ -9,7 +9,14 @@ import type {PsMethod} from './ps-api.js'
 type Answer = Readonly<Record<string, unknown>>
 
 /** The methods whose answers have documents under the key `documents`. */
-const withDocuments: ReadonlySet<string> = new Set<PsMethod>(['get', 'getByDocid', 'query', 'scroll', 'searchText'])
+const withDocuments: ReadonlySet<string> = new Set<PsMethod>([
+  'get',
+  'getByDocid',
+  'query',
+  'scroll',
+  'sorted',
+  'searchText',
+])
 const withHits: PsMethod = 'search'
 
 export function answerToWire(method: string, answer: unknown): unknown {

@@ -12,6 +12,7 @@
 
 import type {BackedUpSpace} from '../backup/backup-layout.js'
 import type {ValueInForce} from '../config/in-force.js'
+import type {FacetQuery, SortedQuery} from '../engine/engine.js'
 import type {TextMatch, TextStatistics} from '../engine/text/text-score.js'
 import type {BackupStorage, PartitionSummary} from '../entity/backup.js'
 import type {Filter, StoredDocument} from '../entity/document.js'
@@ -69,7 +70,7 @@ export interface PsApi {
       clockMs?: number
       replacesPartitions?: true
       dividesRanges?: true
-      /** Its engine is that of segments, which takes binary vectors and more than five vector fields. */
+      /** Its engine is that of segments, which takes all kinds of fields, indexes and filters. */
       hasSegments?: true
       formats?: StoredFormats
       highestIds?: HighestIds
@@ -187,6 +188,28 @@ export interface PsApi {
   deleteByFilter: {
     request: {partitionId: PartitionId; filter: Filter; limit: number}
     response: {deleted: readonly string[]; more?: boolean} & Shown
+  }
+  /** Gives the fields of the one document in `changes` to some documents that match. The range is as in `scroll`. */
+  updateByFilter: {
+    request: {partitionId: PartitionId; filter: Filter; from: number; to: number | null; changes: Uint8Array}
+    response: {updated: number; next: number | null; to: number} & Shown
+  }
+  /** `facets` is the JSON of the engine's, because a number in a JSON field may have any size. */
+  count: {
+    request: {partitionId: PartitionId; filter: Filter | null; facets: readonly FacetQuery[]} & ReadMode
+    response: {documents: number; facets: string} & Shown
+  }
+  /** `after` is the JSON of the engine's, and `values` that of a list with the values of each document's keys. */
+  sorted: {
+    request: {
+      partitionId: PartitionId
+      filter: Filter | null
+      keys: SortedQuery['keys']
+      after: string
+      limit: number
+      projection: WireProjection
+    } & ReadMode
+    response: {documents: readonly StoredDocument[]; values: string} & Shown
   }
   /** The documents that exist. Missing ones are left out. */
   get: {
@@ -369,6 +392,8 @@ export interface Asked {
   readonly traceparent?: string
   /** The most bytes that the documents or ids of the answer may have (`answer-size.ts`). Earlier versions ignore it. */
   readonly bytesMax?: number
+  /** The version of the fields that the router knows. A partition with an older one refuses, with the fact `lacksFields`. */
+  readonly fieldsVersion?: number
 }
 
 export interface Owned {

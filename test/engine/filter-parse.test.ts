@@ -108,18 +108,23 @@ describe('a condition that is refused', () => {
     ['d', '>', '[]', 6, range('FLOAT64 [] Unmarshal err it is not a number')],
     ['t', '>', '"soon"', 6, range('date "soon" Unmarshal err unable to parse date: soon')],
     ['t', '>', '1.5', 6, range('date 1.5 Unmarshal err it is not an integer')],
-    ['t', '>', '"9999-01-01"', 6, range('date "9999-01-01" Unmarshal err it does not fit 64 bits')],
+    [
+      't',
+      '>',
+      '"9999-01-01"',
+      6,
+      range('date "9999-01-01" Unmarshal err it does not fit 64 bits, which hold dates from 1677-09-22 to 2262-04-11'),
+    ],
     ['t', '>', 'null', 6, range('date null Unmarshal err it is not an integer')],
-    ['s', '=', '"a"', 6, range('field:[s] type is STRING and operator = is not supported now')],
+    ['s', '=', '1', 6, range('field:[s] type is STRING and operator = is not supported now')],
     ['s', '>', '"a"', 6, range('field:[s] type is STRING and operator > is not supported now')],
-    ['tags', '!=', '"a"', 6, range('field:[tags] type is STRINGARRAY and operator != is not supported now')],
+    ['tags', '!=', '1', 6, range('field:[tags] type is STRINGARRAY and operator != is not supported now')],
     ['feature', '>', '1', 6, range('field:[feature] type is VECTOR and operator > is not supported now')],
     ['i', 'IN', '["1"]', 6, term('field:[i] type is INT and operator IN is not supported now')],
     ['d', 'NOT IN', '["1"]', 6, term('field:[d] type is DOUBLE and operator NOT IN is not supported now')],
     ['feature', 'IN', '["1"]', 6, term('field:[feature] type is VECTOR and operator IN is not supported now')],
     ['nothing', '=', '1', 6, range('field:[nothing] not found in space fields')],
-    ['_id', '=', '1', 6, range('field:[_id] not found in space fields')],
-    ['_id', 'IN', '["1"]', 6, term('field:[_id] not found in space fields')],
+    ['_id', '<', '1', 6, range('field:[_id] not found in space fields')],
     ['__proto__', '=', '1', 6, range('field:[__proto__] not found in space fields')],
     ['constructor', 'IN', '["1"]', 6, term('field:[constructor] not found in space fields')],
     ['', '=', '1', 6, range('field:[] not found in space fields')],
@@ -145,7 +150,11 @@ describe('a condition that is refused', () => {
 })
 
 describe('parseFilter', () => {
-  test.each(['', 'NOT', 'and', 'XOR'])('refuses the operator "%s"', (operator) => {
+  test('refuses NOT as Vearch does, and names the operator for that', () => {
+    expect(refusal({operator: 'NOT', conditions: []})).toEqual({code: 300, message: expect.stringContaining('NONE')})
+  })
+
+  test.each(['', 'and', 'XOR'])('refuses the operator "%s"', (operator) => {
     expect(refusal({operator, conditions: []})).toEqual({code: 300, message: 'filter_operator_type_err'})
   })
 

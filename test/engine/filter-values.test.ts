@@ -116,7 +116,9 @@ function negated({operator, conditions}: Filter): Filter {
   return {
     operator: operator === 'AND' ? 'OR' : 'AND',
     conditions: conditions.map((part) =>
-      isGroup(part) ? negated(part) : ({...part, operator: opposite[part.operator]} as Condition),
+      isGroup(part)
+        ? negated(part)
+        : ({...part, operator: opposite[part.operator as keyof typeof opposite]} as Condition),
     ),
   }
 }

@@ -1,8 +1,8 @@
 /** For each limit of `src/entity/limits.ts` a request that has any number of what it counts. */
 import {limits} from '../../src/entity/limits.js'
 
-/** No request is refused for `pageBytes`: `test/router/large-answers.test.ts` shows that a page ends there. */
-export type LimitName = Exclude<keyof typeof limits, 'pageBytes'>
+/** No request is refused for `pageBytes`: `test/router/large-answers.test.ts` shows that a page ends there. `facetValues` needs a million documents. */
+export type LimitName = Exclude<keyof typeof limits, 'pageBytes' | 'facetValues'>
 
 export interface LimitCase {
   readonly request: (count: number) => {readonly path: string; readonly body: string}
@@ -25,6 +25,8 @@ export const limitedSpace = {
     {name: 's', type: 'string', index: {name: 'by_s', type: 'INVERTED'}},
     {name: 'bare', type: 'string'},
     {name: 'many', type: 'string_array'},
+    {name: 'meta', type: 'json'},
+    {name: 'words', type: 'string', index: {name: 'by_words', type: 'FTS'}},
   ],
 } as const
 
@@ -84,6 +86,20 @@ export const limitCases: Readonly<Record<LimitName, LimitCase>> = {
   },
   string: {request: (bytes) => upsert({bare: 'x'.repeat(bytes)}), refusal: /should less than 65535/},
   id: {request: (bytes) => upsert({_id: 'x'.repeat(bytes)}), refusal: /should less than 65535/},
+  json: {request: (bytes) => upsert({meta: 'x'.repeat(bytes - 2)}), refusal: /more than 1048576 bytes/},
+  searchedText: {
+    request: (length) => toDocuments('search', {texts: [{field: 'words', text: 'x'.repeat(length)}]}),
+    refusal: /longer than 10000/,
+  },
+  groups: {
+    request: (limit) => search(1, {limit, fields: ['_id'], group_by: {field: 'n'}}),
+    refusal: /up to 1000 groups/,
+  },
+  facets: {
+    request: (count) => toDocuments('count', {facets: times(count, () => ({field: 'n'}))}),
+    refusal: /at most 32 /,
+  },
+  facetLimit: {request: (limit) => toDocuments('count', {facets: [{field: 'n', limit}]}), refusal: /0 to 1000/},
   elements: {
     request: (count) => upsert({many: times(count, (n) => `${n}`)}),
     refusal: /at most 65536 strings/,

@@ -5,6 +5,8 @@
 
 import {join} from 'node:path'
 import {
+  type CountQuery,
+  type Counts,
   type EngineStatus,
   type FilterQuery,
   type Hit,
@@ -13,17 +15,22 @@ import {
   type PageQuery,
   type Projection,
   type ReplicaEngine,
+  type SortedDocument,
+  type SortedQuery,
   type TextFindings,
   type TextSearch,
   type VectorSearch,
   writeBatchMax,
 } from '../../src/engine/engine.js'
+import {compareScalars, type Scalar, scalarsOf} from '../../src/engine/filter/json-terms.js'
 import {compareScores, metricOf, scoreOf} from '../../src/engine/metric.js'
 import {indexStates} from '../../src/engine/segments/engine-status.js'
 import {manifestName} from '../../src/engine/segments/manifest.js'
+import {byFrequency, comparePositions, sortValue} from '../../src/engine/sort-keys.js'
 import {textMatch, textScorer} from '../../src/engine/text/text-score.js'
 import {textWords} from '../../src/engine/text/text-words.js'
 import type {Condition, FieldValue, Filter, StoredDocument} from '../../src/entity/document.js'
+import {stringifyJson} from '../../src/entity/json.js'
 import type {Space} from '../../src/entity/space.js'
 import {type Disk, systemDisk} from '../../src/env/disk.js'
 import {type FileSummary, fileSummaries} from '../../src/env/files/file-summary.js'
@@ -100,6 +107,41 @@ export class ModelEngine implements ReplicaEngine {
     this.#assertOpen()
     const found = this.#ordered().filter((document) => matches(document, filter))
     return found.slice(offset, offset + limit).map((document) => this.#project(document, projection))
+  }
+
+  async sorted({filter, keys, after, limit, projection}: SortedQuery): Promise<SortedDocument[]> {
+    const found = await this.query({
+      filter,
+      offset: 0,
+      limit: Infinity,
+      projection: {fields: 'all', vectors: projection.vectors},
+    })
+    return found
+      .map((document) => {
+        const values = keys.map((key) => sortValue({...document.fields, _id: document.id}[key.field] ?? null, key))
+        return {document: this.#project(document, projection), id: document.id, values}
+      })
+      .filter((one) => after === null || comparePositions(one, after, keys) >= (after.isIncluded ? 0 : 1))
+      .sort((a, b) => comparePositions(a, b, keys))
+      .slice(0, limit)
+  }
+
+  async count({filter, facets}: CountQuery): Promise<Counts> {
+    const found = await this.query({filter, offset: 0, limit: Infinity, projection: {fields: 'all', vectors: []}})
+    const counted = facets.map(({field, path, limit, among}) => {
+      const all = found.flatMap(({fields}) => scalarsOf(fields[field] ?? null, path)).sort(compareScalars)
+      const counts = new Map<Scalar, number>()
+      for (const value of all)
+        if (among?.includes(stringifyJson(value)) !== false) counts.set(value, (counts.get(value) ?? 0) + 1)
+      const values = limit === 0 ? [] : [...counts].sort(byFrequency)
+      return {
+        values: values.slice(0, limit),
+        nextCount: values[limit]?.[1] ?? 0,
+        min: all[0] ?? null,
+        max: all.at(-1) ?? null,
+      }
+    })
+    return {documents: found.length, facets: counted}
   }
 
   async page({filter, from, to, limit, projection}: PageQuery): Promise<Page> {
@@ -241,7 +283,7 @@ function conditionHolds(value: FieldValue | undefined, condition: Condition): bo
   if (value === null) return false
   if (condition.operator === 'IS NOT NULL') return true
   if (condition.operator === 'IN' || condition.operator === 'NOT IN') {
-    const values = (Array.isArray(value) ? value : [value]) as readonly string[]
+    const values = (Array.isArray(value) ? value : [value]) as readonly (string | number | bigint)[]
     return values.some((item) => condition.value.includes(item)) === (condition.operator === 'IN')
   }
   const order = compare(value as number | bigint, condition.value as number | bigint)
@@ -258,6 +300,8 @@ function conditionHolds(value: FieldValue | undefined, condition: Condition): bo
       return order === 0
     case '!=':
       return order !== 0
+    default:
+      throw new Error(`the model has no ${condition.operator}: test/questions has the reference for it`)
   }
 }
 

@@ -486,7 +486,7 @@ describe('search', () => {
     [{vectors: near(1), limit: -1}, 400, 6],
     [{vectors: near(1), index_params: 'x'}, 400, 6],
     [{vectors: near(1), fields: ['none']}, 400, 6],
-    [{vectors: near(1), filters: where('s', '=', 'x')}, 400, 6],
+    [{vectors: near(1), filters: where('s', '<', 'x')}, 400, 6],
   ])('refuses %.90j', async (body, status, code) => {
     const answer = await search(body)
     expect({status: answer.status, code: answer.code}, answer.msg).toEqual({status, code})
@@ -580,10 +580,10 @@ describe('delete', () => {
 test.each([
   [
     {field: 'i', operator: 'IN', value: [1, 2]},
-    'i takes <, <=, >, >=, = or != with a number; for several values, join',
+    'i takes <, <=, >, >=, = or != with a number, ONE OF or NONE OF with an array of them',
   ],
-  [{field: 's', operator: '=', value: 'x'}, 's takes IN or NOT IN with an array of strings'],
-  [{field: 's', operator: 'IN', value: [1]}, 's takes IN or NOT IN with an array of strings'],
+  [{field: 's', operator: '>', value: 'x'}, 's takes =, !=, PREFIX or CONTAINS with a string'],
+  [{field: 's', operator: 'IN', value: [1]}, 'IN or NOT IN with an array of strings'],
   [{field: 'I', operator: '=', value: 1}, 'did you mean i?'],
   [{field: 'f', operator: '=', value: 1}, 'f needs a scalar index'],
   [{field: 'v', operator: '=', value: 1}, 'v is a vector'],

@@ -57,7 +57,7 @@ describe(`a hybrid search, seed ${seed}`, () => {
           return {hits: hitsOf(best.filter((id) => ofOther.has(id))), failure: {}, isAll: false}
         return {hits: hitsOf(best), failure: {}, isAll: best.length < topK}
       }
-      const search = {texts, nearest: vectors === 'no vectors' ? null : nearest}
+      const search = {texts, vectors: vectors === 'no vectors' ? [] : [{weight: 1, find: nearest}]}
       const ranking = async (limit: number) =>
         (await searchHybrid(search, limit)).hits.map(({document, score}) => `${document.id} ${score}`)
       const whole = await ranking(10_000)
@@ -80,7 +80,9 @@ describe(`a hybrid search, seed ${seed}`, () => {
       asked.push(topK)
       return {hits: hitsOf(ids.slice(0, topK)), failure: {}, isAll: false}
     }
-    expect((await searchHybrid({texts: [textOf([5])], nearest}, limit)).hits).toHaveLength(limit)
+    expect(
+      (await searchHybrid({texts: [textOf([5])], vectors: [{weight: 1, find: nearest}]}, limit)).hits,
+    ).toHaveLength(limit)
     expect(asked).toEqual(depths)
   })
 })

@@ -64,6 +64,8 @@ class Node {
       port: this.port,
       authKey,
       handlers: {
+        // As a server with the former engine answers.
+        ping: async () => ({nodeId: this.id, cluster: ''}),
         upsert: serve,
         query: async (asked: Parameters<typeof serve>[0]) => ({...(await serve(asked)), documents: []}),
       },
@@ -196,6 +198,15 @@ async function failure(call: Promise<unknown>): Promise<CodedError> {
 }
 
 describe('a write', () => {
+  test('with a filter that an earlier version would misread is not sent to it', async () => {
+    const node = await bench.node(one)
+    await bench.partition([one], one)
+    const filter = {operator: 'NONE', conditions: [{field: 'n', operator: '=', value: 1}]} as const
+    const ask = () => ({partitionId: pid(1), filter, limit: 1})
+    const error = await failure(bench.scatter().write(bench.space, pid(1), 'deleteByFilter', ask, context()))
+    expect([error.detail, node.calls]).toEqual(['node 1 runs an earlier version, which does not know this filter', 0])
+  })
+
   test('is sent to the leader', async () => {
     await bench.node(one)
     await bench.node(two)

@@ -59,7 +59,13 @@ async function search(partitions: readonly (readonly Row[])[], topK: number, ser
     page: null,
   }
   const scatter = {read} as unknown as Scatter
-  const {hits, failure} = await searchTexts(scatter, {field: 'title', text}, searched, topK, new AnswerSize())
+  const {hits, failure} = await searchTexts(
+    scatter,
+    {field: 'title', text, weight: 1, analyser: 'basic', condition: null},
+    searched,
+    topK,
+    new AnswerSize(),
+  )
   return {hits: hits.map(({document, score}) => [document.id, score]), failure, calls, explained: explanation.read()}
 }
 

@@ -15,7 +15,7 @@
  *     texts              │ u32 bytes │ text │ u32 bytes │ text │ …
  *     whole numbers      u32 each if the last one fits, or else f64; the size of the section tells which
  *
- * The note `columns` lists the columns, and K is a position in that list. A new type of field takes a new encoding.
+ * The note `columns` lists the columns, and K is a position in that list.
  */
 import {FieldType} from '../../entity/field.js'
 import {assert} from '../../errors/assert.js'
@@ -30,6 +30,8 @@ export interface ColumnNote {
   readonly field: string
   readonly type: FieldType
   readonly encoding: ColumnEncoding
+  /** As in `ColumnSpec`. */
+  readonly since?: number
 }
 
 export const columnsNote = 'columns'
@@ -44,6 +46,9 @@ const encodings = new Map<FieldType, ColumnEncoding>([
   [FieldType.double, 'float64'],
   [FieldType.string, 'text'],
   [FieldType.stringArray, 'texts'],
+  [FieldType.bool, 'int32'],
+  [FieldType.json, 'text'],
+  [FieldType.vector, 'int32'],
 ])
 
 export function columnEncodingOf(type: FieldType): ColumnEncoding {

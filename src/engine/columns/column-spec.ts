@@ -1,7 +1,7 @@
 /** What the columns of a segment are written from and read as. */
 import type {FieldValue} from '../../entity/document.js'
-import {FieldType} from '../../entity/field.js'
-import type {Space} from '../../entity/space.js'
+import {type AnalyserName, FieldType} from '../../entity/field.js'
+import {fieldSince, type Space} from '../../entity/space.js'
 import {indexedScalars} from '../space-indexes.js'
 
 /** A scalar field, as plain data. */
@@ -11,6 +11,12 @@ export interface ColumnSpec {
   readonly isNullable: boolean
   /** Whether the file gets an index for filters. Without one, the first filter builds it in memory. */
   readonly isIndexed: boolean
+  /** The version of the space's fields that added it; absent or 0 for an original one. */
+  readonly since?: number
+}
+
+export interface TextColumnSpec extends ColumnSpec {
+  readonly analyser: AnalyserName
 }
 
 /** Documents without their vectors, in ascending order of docids. An id occurs once. */
@@ -21,15 +27,17 @@ export interface DocumentRows {
   value(field: string, row: number): FieldValue
 }
 
+/** A nullable vector field has a column too, which is null where a document lacks the vector. */
 export function columnSpecsOf(space: Space): readonly ColumnSpec[] {
   const indexed = indexedScalars(space)
   return Object.entries(space.space_properties)
-    .filter(([, {field_type: type}]) => type !== FieldType.vector)
+    .filter(([, {field_type: type, nullable}]) => type !== FieldType.vector || nullable === true)
     .map(([field, {field_type: type, nullable}]) => ({
       field,
       type,
       isNullable: nullable === true,
       isIndexed: indexed.has(field),
+      since: fieldSince(space, field),
     }))
 }
 

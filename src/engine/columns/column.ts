@@ -2,17 +2,25 @@
  * One field of a segment. Its values stay in the file. Its index is loaded by the first filter that needs it, or built
  * if the field had none when the segment was written, and then stays in memory.
  */
-import type {Condition, FieldValue} from '../../entity/document.js'
+import type {Condition, ElementCondition, FieldValue} from '../../entity/document.js'
 import type {FieldType} from '../../entity/field.js'
 import {assert} from '../../errors/assert.js'
-import {type Bitmap, emptyBitmap, fullBitmap, hasRow, rowsInBoth} from '../bitmap.js'
+import {addRow, type Bitmap, emptyBitmap, fullBitmap, hasRow, nextRow, rowsInBoth} from '../bitmap.js'
 import {type BlockFile, readSection} from '../files/block-file.js'
 import {bytesOfArray} from '../files/block-format.js'
-import {boundOf, isNullTest, isTerms, type RangeCondition, type TermCondition} from '../filter/bound.js'
-import {conditionTest} from '../filter/evaluate.js'
+import {boundOf, isNullTest, isTerms, isWords, type RangeCondition, type TermCondition} from '../filter/bound.js'
+import {conditionTest, elementTest} from '../filter/evaluate.js'
+import {filteredValue, type Scalar, scalarReader} from '../filter/json-terms.js'
 import {itemsPerStep, SharedSteps, type Steps} from '../runtime/steps.js'
-import {type ColumnEncoding, isTextEncoding, type NumberEncoding, type TextEncoding} from './column-format.js'
+import {
+  type ColumnEncoding,
+  columnEncodingOf,
+  isTextEncoding,
+  type NumberEncoding,
+  type TextEncoding,
+} from './column-format.js'
 import {type ColumnSpec, defaultValueOf} from './column-spec.js'
+import {isAbridged} from './dictionary.js'
 import {NumberIndex} from './number-index.js'
 import {NumberValues} from './number-values.js'
 import {addAllRows, addOtherRows, loadRowList} from './row-lists.js'
@@ -27,7 +35,24 @@ export interface SegmentColumn {
   prepareIndex(): Steps<boolean>
   /** Adds the rows that meet the condition or, if `isMet` is false, all others. The column must have an index. */
   addRows(target: Bitmap, condition: Condition, isMet: boolean): Steps
+  /** Counts the values of the accepted rows by the index, or returns false if there is none. Null accepts all rows. */
+  countValues?(path: string | undefined, accepted: Bitmap | null, add: AddCount): Steps<boolean>
+  /** The different scalars of a column of texts with their rows, and the rows that may have others. Null if there are very many. */
+  scalars?(path: string | undefined): Steps<ListedScalars | null>
+  /** Only a column of numbers knows the order of its rows. `nulls` are in no order. */
+  ordered?(): Steps<{readonly index: NumberIndex; readonly nulls: Bitmap | null}>
 }
+
+export interface ListedScalars {
+  readonly listed: {readonly value: Scalar; readonly rows: Uint32Array}[]
+  readonly withLong: Bitmap
+}
+
+/** They are sorted in one step. */
+const listedMax = 10_000
+
+/** A value may be added several times. */
+export type AddCount = (value: Scalar, count: number) => void
 
 export interface ColumnPlace {
   readonly file: BlockFile
@@ -35,7 +60,7 @@ export interface ColumnPlace {
   readonly count: number
 }
 
-/** Errors: DATA_CORRUPT. */
+/** `encoding` is that of the file. Errors: DATA_CORRUPT. */
 export function storedColumn(place: ColumnPlace, type: FieldType, encoding: ColumnEncoding): SegmentColumn {
   return isTextEncoding(encoding) ? new TextColumn(place, type, encoding) : new NumberColumn(place, type, encoding)
 }
@@ -77,15 +102,25 @@ abstract class NullableColumn implements SegmentColumn {
 
   abstract value(row: number): FieldValue
   abstract prepareIndex(): Steps<boolean>
+  /** Adds the rows with an element that is in the list, or that passes the test. */
+  protected abstract addElements(target: Bitmap, condition: TermCondition | ElementCondition): Steps
   /** As `addRows`, but it adds no row that is null. */
-  protected abstract addValues(target: Bitmap, condition: RangeCondition | TermCondition, isMet: boolean): Steps
+  protected abstract addRange(target: Bitmap, condition: RangeCondition, isMet: boolean): Steps
 
   *addRows(target: Bitmap, condition: Condition, isMet: boolean): Steps {
     const {nulls, place} = this
     const areNullsAdded = isMet === (condition.operator === 'IS NULL')
     if (areNullsAdded && nulls !== null) addAllRows(target, nulls)
-    if (!isNullTest(condition)) yield* this.addValues(target, condition, isMet)
-    else if (!areNullsAdded) addOtherRows(target, place.count, nulls ?? emptyBitmap(place.count))
+    assert(!isWords(condition), 'words are looked up in the full-text index')
+    if (isNullTest(condition)) {
+      if (!areNullsAdded) addOtherRows(target, place.count, nulls ?? emptyBitmap(place.count))
+    } else if (!isTerms(condition) && condition.operator !== 'SOME') yield* this.addRange(target, condition, isMet)
+    else if (isMet === (condition.operator !== 'NOT IN')) yield* this.addElements(target, condition)
+    else {
+      const excluded = nulls?.slice() ?? emptyBitmap(place.count)
+      yield* this.addElements(excluded, condition)
+      addOtherRows(target, place.count, excluded)
+    }
   }
 
   protected isNull(row: number): boolean {
@@ -113,7 +148,13 @@ class NumberColumn extends NullableColumn {
 
   constructor(place: ColumnPlace, type: FieldType, encoding: NumberEncoding) {
     super(place, type)
-    this.#values = new NumberValues(place.file, place.prefix, place.count, encoding)
+    this.#values = new NumberValues(
+      place.file,
+      place.prefix,
+      place.count,
+      encoding,
+      columnEncodingOf(type) as NumberEncoding,
+    )
   }
 
   value(row: number): FieldValue {
@@ -125,8 +166,25 @@ class NumberColumn extends NullableColumn {
     return true
   }
 
-  protected *addValues(target: Bitmap, condition: RangeCondition | TermCondition, isMet: boolean): Steps {
-    assert(!isTerms(condition), 'a condition on numbers is a range')
+  *countValues(_path: string | undefined, accepted: Bitmap | null, add: AddCount): Steps<boolean> {
+    yield* (yield* this.#index.result()).countValues(accepted, add)
+    return true
+  }
+
+  *ordered() {
+    return {index: yield* this.#index.result(), nulls: this.nulls}
+  }
+
+  protected *addElements(target: Bitmap, condition: TermCondition | ElementCondition): Steps {
+    assert(isTerms(condition), 'numbers have no prefixes')
+    for (const [at, value] of condition.value.entries()) {
+      assert(typeof value !== 'string', 'numbers are compared with numbers')
+      yield* this.addRange(target, {field: condition.field, operator: '=', value}, true)
+      if (at % 128 === 127) yield
+    }
+  }
+
+  protected *addRange(target: Bitmap, condition: RangeCondition, isMet: boolean): Steps {
     const index = yield* this.#index.result()
     index.addRows(target, boundOf(this.type, condition.operator, condition.value), isMet)
   }
@@ -162,13 +220,64 @@ class TextColumn extends NullableColumn {
     return (yield* this.#index.result()) !== null
   }
 
-  protected *addValues(target: Bitmap, condition: RangeCondition | TermCondition, isMet: boolean): Steps {
+  *countValues(path: string | undefined, accepted: Bitmap | null, add: AddCount): Steps<boolean> {
     const index = yield* this.#index.result()
-    assert(isTerms(condition) && index !== null, 'a condition on texts has terms, and the column an index')
-    if (isMet === (condition.operator === 'IN')) return yield* index.addRows(target, condition.value)
-    const excluded = this.nulls?.slice() ?? emptyBitmap(this.place.count)
-    yield* index.addRows(excluded, condition.value)
-    addOtherRows(target, this.place.count, excluded)
+    if (index === null) return false
+    const scalarOf = scalarReader(path)
+    const withLong = yield* index.visitTerms(path, (text, term) => {
+      const scalar = scalarOf(text)
+      const count = scalar === null ? 0 : index.countOf(term, accepted)
+      if (scalar !== null && count > 0) add(scalar, count)
+      return count
+    })
+    yield* this.#visitElements(accepted === null ? withLong : rowsInBoth(withLong, accepted), (element) => {
+      const scalar = isAbridged(element) ? scalarOf(element) : null
+      if (scalar !== null) add(scalar, 1)
+    })
+    return true
+  }
+
+  *scalars(path: string | undefined): Steps<ListedScalars | null> {
+    const index = yield* this.#index.result()
+    if (index === null) return null
+    const [scalarOf, listed]: [ReturnType<typeof scalarReader>, ListedScalars['listed']] = [scalarReader(path), []]
+    const withLong = yield* index.visitTerms(path, (text, term) => {
+      const value = listed.length > listedMax ? null : scalarOf(text)
+      if (value !== null) listed.push({value, rows: index.rowsOf(term)})
+      return 0
+    })
+    return listed.length > listedMax ? null : {listed, withLong}
+  }
+
+  protected *addElements(target: Bitmap, condition: TermCondition | ElementCondition): Steps {
+    const index = yield* this.#index.result()
+    assert(index !== null, 'the column has an index')
+    if (isTerms(condition)) return yield* index.addRows(target, condition.value as readonly string[])
+    const passes = elementTest(condition)
+    const withLong = yield* index.visitTerms(condition.path, (text, term) =>
+      passes(text) ? index.addTerm(target, term) : 0,
+    )
+    yield* this.#visitElements(withLong, (element, row) => passes(element) && addRow(target, row))
+  }
+
+  protected addRange(): never {
+    assert(false, 'a range is over numbers')
+  }
+
+  /** Reads the rows, and visits the different elements of each. */
+  *#visitElements(rows: Bitmap, visit: (element: string, row: number) => void): Steps {
+    for (let row = nextRow(rows, 0), items = 0; row >= 0; row = nextRow(rows, row + 1)) {
+      const elements = this.#elements(row) ?? []
+      for (const element of typeof elements === 'string' ? [elements] : new Set(elements)) visit(element, row)
+      items += readingCost(elements)
+      if (items < itemsPerStep) continue
+      items = 0
+      yield
+    }
+  }
+
+  #elements(row: number): TextValue | null {
+    return filteredValue(this.value(row), this.type) as TextValue | null
   }
 
   *#loadIndex(): Steps<StringIndex | null> {
@@ -176,7 +285,7 @@ class TextColumn extends NullableColumn {
     if (StringIndex.isStored(file, prefix)) return yield* StringIndex.load(file, prefix, count)
     const builder = new StringIndexBuilder(count)
     for (let row = 0, items = 0; row < count && !builder.isTooLarge; row++) {
-      const value = this.value(row)
+      const value = this.#elements(row)
       builder.add(value)
       items += readingCost(value)
       if (items < itemsPerStep) continue

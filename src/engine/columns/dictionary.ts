@@ -112,6 +112,14 @@ export class Dictionary {
     return textAt(this.keys, itemStart(this.ends, entry), this.ends[entry] ?? 0)
   }
 
+  /** Whether the key of the entry begins with these bytes. */
+  beginsWith(entry: number, prefix: Uint8Array): boolean {
+    const start = itemStart(this.ends, entry)
+    if ((this.ends[entry] ?? 0) - start < prefix.length) return false
+    for (let at = 0; at < prefix.length; at++) if (this.keys[start + at] !== prefix[at]) return false
+    return true
+  }
+
   async write(writer: BlockFileWriter, name: string): Promise<void> {
     const [keys, ends, slots] = Dictionary.sections(name)
     await writer.section(keys, this.keys)

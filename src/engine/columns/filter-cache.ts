@@ -57,5 +57,7 @@ function keyOf(filter: Filter): string {
 function textOf(part: Filter | Condition): string {
   if (isGroup(part)) return `${part.operator}(${part.conditions.map(textOf).join()})`
   const {field, operator, value} = part
-  return `${JSON.stringify(field)}${operator}${typeof value === 'object' ? JSON.stringify(value) : typeof value + value}`
+  const typed = (one: unknown) => (typeof one === 'string' ? JSON.stringify(one) : typeof one + one)
+  const test = operator === 'SOME' ? JSON.stringify([part.path, part.test]) : ''
+  return `${JSON.stringify(field)}${operator}${test}${typeof value === 'object' ? `[${value.map(typed)}]` : typed(value)}`
 }

@@ -4,10 +4,11 @@
  * Everything is a union. An OR adds the rows that meet its parts to one bitmap. An AND adds those that fail its parts,
  * and takes the complement. So a long list of `=` in an OR, or of `!=` in an AND, costs only the rows with those values.
  */
-import {type Condition, type FieldValue, type Filter, isGroup} from '../../entity/document.js'
+import {type Condition, conditionsOf, type FieldValue, type Filter, isGroup} from '../../entity/document.js'
 import {assert} from '../../errors/assert.js'
 import {addRow, type Bitmap, emptyBitmap, type RowSet, rowSetOf} from '../bitmap.js'
 import {filterTest} from '../filter/evaluate.js'
+import {filteredValue} from '../filter/json-terms.js'
 import {itemsPerStep, type Steps} from '../runtime/steps.js'
 import {readingCost, type SegmentColumn} from './column.js'
 import {addOtherRows} from './row-lists.js'
@@ -23,14 +24,6 @@ export function* matchingRows(filter: Filter, columns: ColumnsByField, count: nu
   if (isIndexed) yield* new Unions(used, count).addRows(rows, filter, true)
   else yield* scanRows(rows, {filter, conditions: conditions.length}, used, count)
   return rowSetOf(rows)
-}
-
-function conditionsOf(filter: Filter, found: Condition[] = []): readonly Condition[] {
-  for (const part of filter.conditions) {
-    if (isGroup(part)) conditionsOf(part, found)
-    else found.push(part)
-  }
-  return found
 }
 
 export function columnOf(columns: ColumnsByField, field: string): SegmentColumn {
@@ -57,6 +50,8 @@ class Unions {
     if (!isGroup(part)) {
       this.#items += 64 + target.length
       yield* columnOf(this.columns, part.field).addRows(target, part, isMet)
+    } else if (part.operator === 'NONE') {
+      yield* this.addRows(target, {...part, operator: 'OR'}, !isMet)
     } else if (isMet === (part.operator === 'OR') || part.conditions.length === 1) {
       for (const inner of part.conditions) yield* this.addRows(target, inner, isMet)
     } else {
@@ -78,7 +73,7 @@ function* scanRows(
   const fields: Record<string, FieldValue> = Object.create(null)
   for (let row = 0, items = 0; row < count; row++) {
     for (const [field, column] of columns) {
-      const value = column.value(row)
+      const value = filteredValue(column.value(row), column.type)
       fields[field] = value
       items += readingCost(value) * conditions
     }

@@ -9,9 +9,9 @@
  *     range         ├──┼───────────────────────┼───┤
  *                  edge   before[4] − before[1]  edge
  */
-import {type Bitmap, emptyBitmap} from '../bitmap.js'
+import {type Bitmap, emptyBitmap, hasRow} from '../bitmap.js'
 import type {Bound} from '../filter/bound.js'
-import {itemsPerStep, type Steps} from '../runtime/steps.js'
+import {inSteps, itemsPerStep, type Steps} from '../runtime/steps.js'
 import type {ColumnNumbers} from './number-values.js'
 import {addListedRows} from './row-lists.js'
 
@@ -67,6 +67,32 @@ export class NumberIndex {
       this.#addPositions(target, 0, from)
       this.#addPositions(target, to, end)
     }
+  }
+
+  /** Yields the rows by their values, beginning with those that have `from` or would follow it. */
+  *rowsInOrder(from: number | bigint | null, isDescending: boolean): Generator<number> {
+    const {order} = this
+    if (isDescending) {
+      const end = from === null ? order.length : this.#firstPosition((other) => other > from)
+      for (let at = end - 1; at >= 0; at--) yield order[at] ?? 0
+    } else {
+      const first = from === null ? 0 : this.#firstPosition((other) => other >= from)
+      for (let at = first; at < order.length; at++) yield order[at] ?? 0
+    }
+  }
+
+  /** Calls `add` with values and numbers of accepted rows that have them; null accepts all. A value may come several times. */
+  *countValues(accepted: Bitmap | null, add: (value: number | bigint, count: number) => void): Steps {
+    const {order, values} = this
+    yield* inSteps(order.length, (from, to) => {
+      for (let at = from; at < to; ) {
+        const value = values[order[at] ?? 0] ?? 0
+        let count = 0
+        do if (accepted === null || hasRow(accepted, order[at] ?? 0)) count++
+        while (++at < to && values[order[at] ?? 0] === value)
+        if (count > 0) add(value, count)
+      }
+    })
   }
 
   #firstPosition(isReached: (value: number | bigint) => boolean): number {

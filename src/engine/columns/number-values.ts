@@ -48,8 +48,10 @@ export class NumberValues {
   constructor(
     private readonly file: BlockFile,
     private readonly prefix: string,
-    count: number,
-    encoding: NumberEncoding,
+    private readonly count: number,
+    private readonly encoding: NumberEncoding,
+    /** The encoding of the field, which is wider than that of the file if it was widened since. */
+    private readonly wanted: NumberEncoding = encoding,
   ) {
     this.#layout = layouts[encoding]
     this.#width = this.#layout.array.BYTES_PER_ELEMENT
@@ -57,10 +59,12 @@ export class NumberValues {
   }
 
   at(row: number): number | bigint {
-    return this.#reader.read(row * this.#width, (row + 1) * this.#width, this.#layout.decode)
+    const value = this.#reader.read(row * this.#width, (row + 1) * this.#width, this.#layout.decode)
+    return this.wanted === this.encoding ? value : this.wanted === 'int64' ? BigInt(value) : Number(value)
   }
 
   *all(): Steps<ColumnNumbers> {
+    if (this.wanted !== this.encoding) return yield* collectNumbers(this.wanted, this.count, (row) => this.at(row))
     return new this.#layout.array(yield* loadSection(this.file, `${this.prefix}.values`))
   }
 }

@@ -9,6 +9,7 @@
  * that the size of the file bounds.
  */
 import type {FieldValue, Filter} from '../../entity/document.js'
+import {type FieldType, widerTypes} from '../../entity/field.js'
 import type {RowSet} from '../bitmap.js'
 import type {BlockFile} from '../files/block-file.js'
 import {damagedFile} from '../files/block-format.js'
@@ -42,7 +43,7 @@ export class SegmentColumns implements DocumentRows {
   }
 
   /**
-   * Takes the fields of a changed space. A field that the file lacks, or has with another type, reads as never set.
+   * Takes the fields of a changed space. A field that the file lacks reads as never set, also if it has a dropped one of that name.
    * Fields that are unchanged keep their indexes in memory.
    */
   useSpecs(specs: readonly ColumnSpec[]): void {
@@ -64,6 +65,11 @@ export class SegmentColumns implements DocumentRows {
 
   value(field: string, row: number): FieldValue {
     return columnOf(this.#columns, field).value(row)
+  }
+
+  /** Null if the field has no index for filters. */
+  indexedColumn(field: string): SegmentColumn | null {
+    return this.#specs.get(field)?.isIndexed ? columnOf(this.#columns, field) : null
   }
 
   /** Returns -1 if the segment does not have the id. It does not touch the disk. */
@@ -91,8 +97,10 @@ export class SegmentColumns implements DocumentRows {
   #open(spec: ColumnSpec, stored: StoredNotes): SegmentColumn {
     const {file, count} = this
     const note = stored.get(spec.field)
-    if (note?.type !== spec.type) return new AbsentColumn(spec, count)
-    const encoding = columnEncodingOf(spec.type)
+    const type = note?.type as FieldType
+    const isOfType = type === spec.type || widerTypes.get(type)?.includes(spec.type)
+    if (note === undefined || !isOfType || (note.since ?? 0) !== (spec.since ?? 0)) return new AbsentColumn(spec, count)
+    const encoding = columnEncodingOf(type)
     if (note.encoding !== encoding) throw damagedFile(file.path, `field ${spec.field} has an unknown encoding`)
     return storedColumn({file, prefix: note.prefix, count}, spec.type, encoding)
   }
@@ -107,5 +115,5 @@ function storedNotes(file: BlockFile): StoredNotes {
 }
 
 function isSameSpec(a: ColumnSpec, b: ColumnSpec | undefined): boolean {
-  return a.type === b?.type && a.isNullable === b.isNullable && a.isIndexed === b.isIndexed
+  return a.type === b?.type && a.isNullable === b.isNullable && a.isIndexed === b.isIndexed && a.since === b.since
 }

@@ -5,13 +5,14 @@
  *     NAME.postings      │ u32 row │ …                  those of term 0 in ascending order, then those of term 1, …
  *     NAME.postingEnds   │ u32 end of the term's postings │ …
  */
-import {type Bitmap, emptyBitmap} from '../bitmap.js'
+import {type Bitmap, emptyBitmap, hasRow} from '../bitmap.js'
 import type {BlockFile} from '../files/block-file.js'
 import type {BlockFileWriter} from '../files/block-file-writer.js'
 import {damagedFile} from '../files/block-format.js'
+import {longMark, pathTerm} from '../filter/json-terms.js'
 import {inSteps, itemsPerStep, type Steps} from '../runtime/steps.js'
 import {wordsOfSection} from './column-format.js'
-import {Dictionary, DictionaryBuilder, doubled, itemStart} from './dictionary.js'
+import {Dictionary, DictionaryBuilder, doubled, isAbridged, itemStart} from './dictionary.js'
 import {addAllRows, addListedRows, loadRowList} from './row-lists.js'
 import {loadSection} from './section-reader.js'
 import {countsToStarts} from './sort-rows.js'
@@ -62,7 +63,7 @@ export class StringIndex {
     let items = 0
     for (const text of texts) {
       const term = this.terms.find(text)
-      items += lookupItems + (added.has(term) ? 0 : this.#addTerm(target, term))
+      items += lookupItems + (added.has(term) ? 0 : this.addTerm(target, term))
       added.add(term)
       if (items < itemsPerStep) continue
       items = 0
@@ -70,8 +71,43 @@ export class StringIndex {
     }
   }
 
+  /**
+   * Visits the terms, or those of a path of JSON. The dictionary has only digests of long ones, so it returns the rows that have any such.
+   * `visit` returns about how many rows it has handled.
+   */
+  *visitTerms(path: string | undefined, visit: (text: string, term: number) => number): Steps<Bitmap> {
+    const {terms} = this
+    const prefix = Buffer.from(path === undefined ? '' : pathTerm(path))
+    const withLong = emptyBitmap(this.count)
+    if (path !== undefined) yield* this.addRows(withLong, [pathTerm(path) + longMark])
+    for (let term = 0; term < terms.count; yield) {
+      for (let items = 0; term < terms.count && items < itemsPerStep; term++, items++) {
+        if (!terms.beginsWith(term, prefix)) continue
+        const text = terms.key(term)
+        items += lookupItems + (isAbridged(text) ? this.addTerm(withLong, term) : visit(text, term))
+      }
+    }
+    return withLong
+  }
+
+  rowsOf(term: number): Uint32Array {
+    return this.postings.subarray(itemStart(this.ends, term), this.ends[term])
+  }
+
+  /** The number of accepted rows with this term; null accepts all. An array may have a term several times. */
+  countOf(term: number, accepted: Bitmap | null): number {
+    const {postings} = this
+    let [count, last] = [0, -1]
+    for (let at = itemStart(this.ends, term), end = this.ends[term] ?? 0; at < end; at++) {
+      const row = postings[at] ?? 0
+      if (row !== last && (accepted === null || hasRow(accepted, row))) count++
+      last = row
+    }
+    return count
+  }
+
   /** Returns the number of rows or words that it has handled. */
-  #addTerm(target: Bitmap, term: number): number {
+  addTerm(target: Bitmap, term: number): number {
     const [from, to] = [itemStart(this.ends, term), this.ends[term] ?? 0]
     // A bitmap of few rows would consist mostly of the object around it.
     if (to - from < Math.max(target.length, lookupItems)) {

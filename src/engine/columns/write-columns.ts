@@ -1,8 +1,10 @@
 /** Writes the documents of a segment in the format of `column-format.ts`. Equal rows give equal bytes. */
 import type {FieldValue} from '../../entity/document.js'
+import type {FieldType} from '../../entity/field.js'
 import {assert} from '../../errors/assert.js'
 import {addRow, type Bitmap, emptyBitmap, nextRow} from '../bitmap.js'
 import type {BlockFileWriter} from '../files/block-file-writer.js'
+import {filteredValue} from '../filter/json-terms.js'
 import type {TaskPause} from '../runtime/runtime.js'
 import {runSteps} from '../runtime/steps.js'
 import {
@@ -25,6 +27,7 @@ import {writeTextValues} from './text-values.js'
 interface ColumnSource {
   readonly prefix: string
   readonly count: number
+  readonly type: FieldType
   readonly isIndexed: boolean
   /** Has the rows for which `valueAt` has returned null. */
   readonly nulls: Bitmap
@@ -41,7 +44,7 @@ export async function writeColumns(
   assert(rows.count > 0, 'a segment has a row')
   await writeIds(writer, rows, pause)
   const notes: ColumnNote[] = []
-  for (const {field, type, isIndexed} of specs) {
+  for (const {field, type, isIndexed, since} of specs) {
     const encoding = columnEncodingOf(type)
     const nulls = emptyBitmap(rows.count)
     const valueAt = (row: number) => {
@@ -49,11 +52,11 @@ export async function writeColumns(
       if (value === null) addRow(nulls, row)
       return value
     }
-    const column = {prefix: columnPrefix(notes.length), count: rows.count, isIndexed, nulls, valueAt}
+    const column = {prefix: columnPrefix(notes.length), count: rows.count, type, isIndexed, nulls, valueAt}
     if (isTextEncoding(encoding)) await writeTexts(writer, column, encoding, pause)
     else await writeNumbers(writer, column, encoding, pause)
     if (nextRow(nulls, 0) >= 0) await writer.section(`${column.prefix}.nulls`, nulls)
-    notes.push({field, type, encoding})
+    notes.push({field, type, encoding, ...(since ? {since} : {})})
     await pause()
   }
   writer.note(columnsNote, notes)
@@ -72,7 +75,7 @@ async function writeNumbers(
 
 async function writeTexts(
   writer: BlockFileWriter,
-  {prefix, count, isIndexed, valueAt}: ColumnSource,
+  {prefix, count, type, isIndexed, valueAt}: ColumnSource,
   encoding: TextEncoding,
   pause: TaskPause,
 ): Promise<void> {
@@ -80,8 +83,9 @@ async function writeTexts(
   const builder = new StringIndexBuilder(count)
   const indexedAt = (row: number) => {
     const value = valueAt(row)
-    assert(typeof value === 'string' || typeof value === 'object', 'a column of texts gets no numbers')
-    builder.add(value)
+    const elements = filteredValue(value, type)
+    assert(typeof elements === 'string' || typeof elements === 'object', 'a column of texts gets no numbers')
+    builder.add(elements)
     return value
   }
   await writeTextValues(writer, {prefix, encoding, count}, indexedAt, pause)

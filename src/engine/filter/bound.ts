@@ -4,17 +4,21 @@
  *
  * The result is `true` or `false` for a condition that every document meets, or none.
  */
-import type {Condition} from '../../entity/document.js'
+import type {Condition, WordCondition} from '../../entity/document.js'
 import {FieldType} from '../../entity/field.js'
 
 export type TermCondition = Extract<Condition, {operator: 'IN' | 'NOT IN'}>
 export type NullCondition = Extract<Condition, {operator: 'IS NULL' | 'IS NOT NULL'}>
-export type RangeCondition = Exclude<Condition, TermCondition | NullCondition>
+export type RangeCondition = Extract<Condition, {value: number | bigint}>
 export type RangeOperator = RangeCondition['operator']
 export type Bound = boolean | {readonly operator: RangeOperator; readonly value: number | bigint}
 
 export function isTerms(condition: Condition): condition is TermCondition {
   return typeof condition.value === 'object'
+}
+
+export function isWords(condition: Condition): condition is WordCondition {
+  return 'analyser' in condition
 }
 
 export function isNullTest(condition: Condition): condition is NullCondition {
@@ -36,6 +40,12 @@ export function boundOf(type: FieldType, operator: RangeOperator, value: number 
   if (whole > range.max) return beyond(operator, '<')
   if (whole < range.min) return beyond(operator, '>')
   return {operator, value: type === FieldType.int ? Number(whole) : whole}
+}
+
+/** A number as a field of this type stores it. The field may have been widened since the number was read. */
+export function widened<Value>(value: Value, type: FieldType | undefined): Value | number | bigint {
+  if (type === FieldType.long) return Number.isInteger(value) ? BigInt(value as number) : value
+  return type === FieldType.double && typeof value === 'bigint' ? Number(value) : value
 }
 
 /** The result for a bound outside the field's range, with every value of the field on its `side`. */

@@ -1,29 +1,24 @@
 /**
- * Checks a client's filter against the space, with Vearch's codes and texts; see `docs/documents.md`.
+ * Checks a client's filter against the space, with Vearch's codes and texts; see `docs/documents.md`. `further-conditions.ts` has what Vearch lacks.
  *
  * As in Vearch, operators are checked first, then the values of range conditions, then the fields of term conditions.
  * Vearch also merges conditions into intervals, which is not done here because it does not change their meaning.
  */
 import {type Condition, type Filter, isGroup} from '../../entity/document.js'
 import {FieldType} from '../../entity/field.js'
-import {readDate, readDouble, readFloat, readInt, readLong} from '../../entity/field-number.js'
 import {fieldTypeNames} from '../../entity/field-rules.js'
 import {stringifyJson} from '../../entity/json.js'
 import type {Space} from '../../entity/space.js'
 import {CodedError, paramError} from '../../errors/coded-error.js'
 import {indexedScalars} from '../space-indexes.js'
+import {type ClientCondition, furtherCondition} from './further-conditions.js'
+import {numberReaders} from './number-readers.js'
 import {checkFilterSize} from './size.js'
 
 /** The `filters` of a request. Only the outer shape of this object has been checked. */
 export interface ClientFilter {
   readonly operator: string
   readonly conditions: readonly (ClientCondition | ClientFilter)[]
-}
-
-export interface ClientCondition {
-  readonly field: string
-  readonly operator: string
-  readonly value: unknown
 }
 
 type Schema = Pick<Space, 'fields' | 'indexes' | 'space_properties'>
@@ -42,15 +37,6 @@ const rangeOperators: ReadonlyMap<string, RangeOperator> = new Map([
   ['<>', '!='],
 ])
 
-/** The parser for a range condition's value, and the name that Vearch's error uses for the type. */
-const rangeValues = new Map<FieldType, {readonly label: string; readonly read: (value: unknown) => number | bigint}>([
-  [FieldType.int, {label: 'INT', read: readInt}],
-  [FieldType.long, {label: 'LONG', read: readLong}],
-  [FieldType.float, {label: 'FLOAT', read: readFloat}],
-  [FieldType.double, {label: 'FLOAT64', read: readDouble}],
-  [FieldType.date, {label: 'date', read: readDate}],
-])
-
 /**
  * Returns null for a filter without conditions. Throws FILTER_OPERATOR_TYPE_ERR, FILTER_CONDITION_OPERATOR_TYPE_ERR or
  * PARAM_ERROR.
@@ -61,15 +47,24 @@ export function parseFilter(filter: ClientFilter, space: Schema): Filter | null 
 }
 
 function filterFrom({operator, conditions: parts}: ClientFilter, space: Schema): Filter | null {
-  if (operator !== 'AND' && operator !== 'OR') throw new CodedError('FILTER_OPERATOR_TYPE_ERR')
-  const conditions = parts.flatMap((part) => (isGroup(part) ? [] : [part]))
+  // Vearch's tests expect this to be refused, so negation has another name.
+  if (operator === 'NOT') throw new CodedError('FILTER_OPERATOR_TYPE_ERR', 'to negate conditions, write NONE')
+  if (operator !== 'AND' && operator !== 'OR' && operator !== 'NONE') throw new CodedError('FILTER_OPERATOR_TYPE_ERR')
+  const conditions: ClientCondition[] = []
+  const further: (Condition | Filter)[] = []
+  for (const part of parts) {
+    if (isGroup(part)) continue
+    const reduced = furtherCondition(part, space)
+    if (reduced === null) conditions.push(part)
+    else further.push(reduced)
+  }
   const tests = conditions.filter(isNullTest).map((test) => nullCondition(test, space))
   const checked = conditions.filter((condition) => !isNullTest(condition)).map(checkOperator)
   const indexed = indexedScalars(space)
   const ranges = checked.filter(isRange).map((range) => rangeCondition(range, space, indexed))
   const terms = checked.filter(isTerms).map((term) => termCondition(term, space, indexed))
   const groups = parts.filter((part) => isGroup(part)).map((group) => groupFrom(group, space))
-  return parts.length === 0 ? null : {operator, conditions: [...ranges, ...terms, ...tests, ...groups]}
+  return parts.length === 0 ? null : {operator, conditions: [...ranges, ...terms, ...tests, ...further, ...groups]}
 }
 
 function groupFrom(group: ClientFilter, space: Schema): Filter {
@@ -83,11 +78,11 @@ function isNullTest({operator}: ClientCondition): boolean {
 }
 
 function nullCondition({field, operator}: ClientCondition, space: Schema): NullTest {
-  typeOf(field, space, 'parseNull')
+  const isVector = typeOf(field, space, 'parseNull') === FieldType.vector
   if (space.space_properties[field]?.nullable !== true) {
     throw nested('parseNull', `field:[${field}] is not nullable, so every document has a value`)
   }
-  if (!indexedScalars(space).has(field)) throw nested('parseNull', `field:[${field}] not set index`)
+  if (!isVector && !indexedScalars(space).has(field)) throw nested('parseNull', `field:[${field}] not set index`)
   return {field, operator: operator === 'IS NULL' ? 'IS NULL' : 'IS NOT NULL'}
 }
 
@@ -115,7 +110,7 @@ function isTerms(condition: Range | Terms): condition is Terms {
 
 function rangeCondition({field, operator, value}: Range, space: Schema, indexed: ReadonlySet<string>): Condition {
   const type = typeOf(field, space, 'parseRange')
-  const range = rangeValues.get(type)
+  const range = numberReaders.get(type)
   if (range === undefined) throw notSupported('parseRange', field, type, operator)
   if (!indexed.has(field)) throw nested('parseRange', `field:[${field}] not set index`)
   try {

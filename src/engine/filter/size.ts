@@ -17,7 +17,9 @@ export interface SizedFilter {
 /** Throws PARAM_ERROR. */
 export function checkFilterSize(filter: SizedFilter): void {
   const conditions = conditionsIn(filter, 1)
-  if (conditions.length > conditionsMax) throw tooManyConditions(conditions.length)
+  // Each value of `HAS ALL` is a condition of its own.
+  const count = conditions.reduce((sum, {operator, value}) => sum + (operator === 'HAS ALL' ? valuesIn(value) : 1), 0)
+  if (count > conditionsMax) throw tooManyConditions(count)
   const values = conditions.reduce((sum, {value}) => sum + valuesIn(value), 0)
   if (values > valuesMax)
     throw paramError(`the lists in the filter have ${values} values, but at most ${valuesMax} are allowed`)

@@ -1,18 +1,36 @@
 /** The documents of one instant, and the reads that take time. It holds its parts open until it is released. */
-import type {Filter, StoredDocument} from '../../entity/document.js'
+import {both, type Filter, type StoredDocument} from '../../entity/document.js'
 import {assert} from '../../errors/assert.js'
-import {CodedError} from '../../errors/coded-error.js'
+import {paramError} from '../../errors/coded-error.js'
 import type {RowSet} from '../bitmap.js'
-import type {FilterQuery, Hit, Page, PageQuery, Projection, TextFindings, TextSearch, VectorSearch} from '../engine.js'
+import type {
+  CountQuery,
+  Counts,
+  Facet,
+  FilterQuery,
+  Hit,
+  Page,
+  PageQuery,
+  Projection,
+  SortedDocument,
+  SortedQuery,
+  TextFindings,
+  TextSearch,
+  VectorSearch,
+} from '../engine.js'
 import {compareScores, searchedMetric} from '../metric.js'
 import type {EngineRuntime, TaskPause} from '../runtime/runtime.js'
 import {sortedOrder} from '../runtime/sorted-order.js'
+import {runSteps} from '../runtime/steps.js'
 import {findTexts} from '../text/find-texts.js'
 import {nearestRows} from '../vectors/nearest.js'
 import {DocidWalk} from './docid-walk.js'
 import {documentReader} from './document-reader.js'
+import {facetOf} from './facets.js'
 import type {Part, PartView, PlacedRow} from './part.js'
 import type {EngineSchema} from './schema.js'
+import {sortedRows} from './sorted-rows.js'
+import {notBuiltYet, passingRows, requireColumn, textPartOf} from './view-filter.js'
 
 const documentsBetweenPauses = 64
 const skippedBetweenPauses = 8_192
@@ -34,6 +52,25 @@ export class EngineSnapshot {
     return this.#documents(takeRows(walk, limit, Infinity), projection, pause)
   }
 
+  async sorted(query: SortedQuery): Promise<readonly SortedDocument[]> {
+    const pause = this.runtime.pauseFor(query.caller)
+    for (const {field} of query.keys) requireColumn(this.schema, field)
+    const rows = await runSteps(sortedRows(this.views, await this.#accepted(query.filter, pause), query), pause)
+    const documents = await this.#documents(rows, query.projection, pause)
+    return documents.map((document, at) => ({document, id: document.id, values: rows[at]?.values ?? []}))
+  }
+
+  async count({filter, facets: queries, caller}: CountQuery): Promise<Counts> {
+    const pause = this.runtime.pauseFor(caller)
+    const accepted = await this.#accepted(filter, pause)
+    const facets: Facet[] = []
+    for (const query of queries) {
+      requireColumn(this.schema, query.field)
+      facets.push(await runSteps(facetOf(this.views, accepted, query), pause))
+    }
+    return {documents: this.views.reduce((sum, {count}, at) => sum + (accepted[at]?.count ?? count), 0), facets}
+  }
+
   async page({filter, from, to, limit, projection, caller}: PageQuery): Promise<Page> {
     const pause = this.runtime.pauseFor(caller)
     const walk = new DocidWalk(this.views, await this.#accepted(filter, pause), from)
@@ -43,13 +80,14 @@ export class EngineSnapshot {
 
   async search(search: VectorSearch): Promise<(readonly Hit[])[]> {
     const own = this.schema.vectors.find(({name}) => name === search.field)
-    assert(own !== undefined, `${search.field} is a vector field`)
+    if (own === undefined) throw paramError(`field:[${search.field}] not found in space fields`)
     // Codes are made for one metric, so a search by the other one compares the full vectors.
     const metric = searchedMetric(own.metric, search.params)
     const field = metric === own.metric ? own : {...own, metric}
     if (search.topK === 0 || this.views.length === 0) return search.queries.map(() => [])
     const pause = this.runtime.pauseFor(search.caller)
-    const accepted = await this.#accepted(search.filter, pause)
+    const filter = own.isNullable ? both(search.filter, {field: own.name, operator: 'IS NOT NULL'}) : search.filter
+    const accepted = await this.#accepted(filter, pause)
     const parts = this.views.map(({part, count}, at) => ({
       vectors: part.vectors(own, count),
       index: field === own ? part.vectorIndex(own) : null,
@@ -73,14 +111,14 @@ export class EngineSnapshot {
   async searchText(search: TextSearch): Promise<TextFindings> {
     const {field, filter, projection, caller} = search
     const pause = this.runtime.pauseFor(caller)
-    if (!this.schema.texts.some((column) => column.field === field)) throw notBuiltYet(field)
+    const column = this.schema.texts.find((column) => column.field === field)
+    if (column === undefined) throw notBuiltYet(field)
     const accepted = await this.#accepted(search.topK === 0 ? null : filter, pause)
-    const parts = this.views.map(({part, count, live}, at) => {
-      const index = part.textIndex(field)
-      if (index === null) throw notBuiltYet(field)
-      return {index, rows: count, live, accepted: accepted[at] ?? null, id: (row: number) => part.id(row)}
-    })
-    const {hits, statistics} = await findTexts(parts, search, pause)
+    const parts = this.views.map((view, at) => ({
+      ...textPartOf(view, this.schema, field),
+      accepted: accepted[at] ?? null,
+    }))
+    const {hits, statistics} = await findTexts(parts, {...search, analyser: column.analyser}, pause)
     const rows = hits.map(({part, row}) => ({part: this.#part(part), row}))
     const documents = await this.#documents(rows, projection, pause)
     return {
@@ -104,9 +142,7 @@ export class EngineSnapshot {
   }
 
   async #accepted(filter: Filter | null, pause: TaskPause): Promise<(RowSet | null)[]> {
-    const accepted: (RowSet | null)[] = []
-    for (const view of this.views) accepted.push(filter === null ? view.live : await view.matching(filter, pause))
-    return accepted
+    return filter === null ? this.views.map(({live}) => live) : passingRows(this.views, filter, this.schema, pause)
   }
 
   async #documents(rows: Iterable<PlacedRow>, projection: Projection, pause: TaskPause): Promise<StoredDocument[]> {
@@ -138,9 +174,4 @@ function* takeRows(walk: DocidWalk, limit: number, to: number): Generator<Placed
     const taken = walk.take()
     if (taken !== null) yield taken
   }
-}
-
-function notBuiltYet(field: string): CodedError {
-  const reason = `IndexError: Index not trained: the index of ${field} is being built, repeat later`
-  return new CodedError('SEARCH_ENGINE_ERR', reason, {retryable: true})
 }

@@ -125,10 +125,12 @@ async function makeIndexes(
   try {
     for (const field of schema.vectors) {
       const [isFull, vectors] = [isFullIndex(field, rows, job), segmentVectors(documents.file, field, rows)]
-      await add(vectorIndexKey(field), isFull, () => makeVectorIndex({field, vectors, isFull, base: null}, job))
+      const key = vectorIndexKey(field)
+      if ('isAbsent' in vectors) indexes.push({record: {key, isFull: false, file: null}, held: null})
+      else await add(key, isFull, () => makeVectorIndex({field, vectors, isFull, base: null}, job))
     }
     for (const column of schema.texts) {
-      const key = textIndexKey(column.field)
+      const key = textIndexKey(column)
       await add(key, false, async () => {
         const build = {folder: folder.path, name: folder.newName('text'), segment: documents.file.summary, column}
         const file = await buildTextIndex(folder.runtime, build, {caller, isUrgent})

@@ -14,7 +14,8 @@ import {
   rowsInBoth,
   rowsWithout,
 } from '../bitmap.js'
-import type {DocumentRows} from '../columns/column-spec.js'
+import type {SegmentColumn} from '../columns/column.js'
+import type {DocumentRows, TextColumnSpec} from '../columns/column-spec.js'
 import type {Awaitable, TaskPause} from '../runtime/runtime.js'
 import type {TextPart} from '../text/find-texts.js'
 import type {VectorPart} from '../vectors/nearest.js'
@@ -52,13 +53,15 @@ export abstract class Part extends ReferenceCounted implements DocumentRows {
   abstract value(field: string, row: number): FieldValue
   /** Returns the newest row with this id, live or not, or -1. */
   abstract rowOf(id: string): number
-  /** Returns those of the first `count` rows that match, live or not. */
+  /** Returns those of the first `count` rows that match, live or not. The filter has only what columns answer (`view-filter.ts`). */
   abstract matching(filter: Filter, count: number, pause: TaskPause): Awaitable<RowSet>
   abstract orderFrom(docid: number, count: number): DocidOrder
   abstract vectors(field: VectorField, count: number): StoredVectors
   abstract vectorIndex(field: VectorField): VectorPart['index']
   /** Null if the index is not built yet. */
-  abstract textIndex(field: string): TextPart['index'] | null
+  abstract textIndex(column: TextColumnSpec): TextPart['index'] | null
+  /** Null for a tail, and for a field without an index for filters. */
+  abstract indexedColumn(field: string): SegmentColumn | null
 
   get liveCount(): number {
     return this.count - this.deletes.count

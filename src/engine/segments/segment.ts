@@ -5,6 +5,8 @@
 import type {FieldValue, Filter} from '../../entity/document.js'
 import type {FileSummary} from '../../env/files/file-summary.js'
 import type {RowSet} from '../bitmap.js'
+import type {SegmentColumn} from '../columns/column.js'
+import type {TextColumnSpec} from '../columns/column-spec.js'
 import {SegmentColumns} from '../columns/segment-columns.js'
 import type {BlockFile} from '../files/block-file.js'
 import {damagedFile} from '../files/block-format.js'
@@ -111,8 +113,12 @@ export class OpenSegment extends Part {
     return this.#ofField(field).index
   }
 
-  textIndex(field: string): TextIndex | null {
-    const reader = this.indexFor(textIndexKey(field))?.held?.reader
+  indexedColumn(field: string): SegmentColumn | null {
+    return this.#columns.indexedColumn(field)
+  }
+
+  textIndex(column: TextColumnSpec): TextIndex | null {
+    const reader = this.indexFor(textIndexKey(column))?.held?.reader
     return reader instanceof TextIndex ? reader : null
   }
 

@@ -1,48 +1,56 @@
 /** Filters the rows of a tail, one condition after the other. `../filter/evaluate.ts` defines what a filter means. */
 import {type Condition, type FieldValue, type Filter, isGroup} from '../../entity/document.js'
 import {assert} from '../../errors/assert.js'
-import {addRow, type Bitmap, emptyBitmap, fullBitmap, nextRow, type RowSet, rowSetOf, rowsWithout} from '../bitmap.js'
+import {addRow, type Bitmap, fullBitmap, nextRow, type RowSet, rowSetOf, rowsWithout} from '../bitmap.js'
 import type {ColumnSpec} from '../columns/column-spec.js'
 import {conditionTest} from '../filter/evaluate.js'
 import type {TaskPause} from '../runtime/runtime.js'
 
 interface TailColumns {
   readonly columns: readonly ColumnSpec[]
-  readonly values: ReadonlyMap<string, readonly FieldValue[]>
+  readerOf(column: ColumnSpec): (row: number) => FieldValue
   readonly count: number
 }
 
+const rowsBetweenPauses = 512
+
 export async function matchingTailRows(filter: Filter, tail: TailColumns, pause: TaskPause): Promise<RowSet> {
-  return rowSetOf(await matchesAmong(fullBitmap(tail.count), filter, tail, pause))
+  const meeting = async (rows: Bitmap, condition: Condition | Filter) => {
+    if (isGroup(condition)) return null
+    const column = tail.columns.find(({field}) => field === condition.field)
+    assert(column !== undefined, `${condition.field} is a scalar field`)
+    const [meets, valueAt] = [conditionTest(condition, column.type), tail.readerOf(column)]
+    return rowsPassing(rows, (row) => meets(valueAt(row)), pause)
+  }
+  return rowSetOf(await matchesAmong(fullBitmap(tail.count), filter, meeting))
 }
 
-/** Each part of a group tests only the rows that the parts before it have left undecided. */
-async function matchesAmong(
+/**
+ * Each part of a group gets only the rows that the parts before it have left undecided. `meeting` returns those of them that meet a part; for a
+ * group, it may return null to be asked for each of its parts.
+ */
+export async function matchesAmong(
   rows: Bitmap,
   part: Condition | Filter,
-  tail: TailColumns,
-  pause: TaskPause,
+  meeting: (rows: Bitmap, part: Condition | Filter) => Promise<Bitmap | null>,
 ): Promise<Bitmap> {
-  if (!isGroup(part)) {
-    await pause()
-    return meeting(rows, part, tail)
-  }
+  const whole = await meeting(rows, part)
+  if (whole !== null) return whole
+  assert(isGroup(part), 'a condition is answered')
   let undecided = rows
   for (const inner of part.conditions) {
-    const matches = await matchesAmong(undecided, inner, tail, pause)
+    const matches = await matchesAmong(undecided, inner, meeting)
     undecided = part.operator === 'AND' ? matches : rowsWithout(undecided, matches)
   }
-  return part.operator === 'AND' ? undecided : rowsWithout(rows, undecided)
+  return part.operator === 'OR' ? rowsWithout(rows, undecided) : undecided
 }
 
-function meeting(rows: Bitmap, condition: Condition, {columns, values, count}: TailColumns): Bitmap {
-  const column = columns.find(({field}) => field === condition.field)
-  const stored = values.get(condition.field)
-  assert(column !== undefined && stored !== undefined, `${condition.field} is a scalar field`)
-  const meets = conditionTest(condition, column.type)
-  const matches = emptyBitmap(count)
-  for (let row = nextRow(rows, 0); row >= 0; row = nextRow(rows, row + 1)) {
-    if (meets(stored[row] ?? null)) addRow(matches, row)
+export async function rowsPassing(rows: Bitmap, test: (row: number) => boolean, pause: TaskPause): Promise<Bitmap> {
+  const matches = new Uint32Array(rows.length)
+  for (let row = nextRow(rows, 0); row >= 0; await pause()) {
+    for (let left = rowsBetweenPauses; row >= 0 && left > 0; row = nextRow(rows, row + 1), left--) {
+      if (test(row)) addRow(matches, row)
+    }
   }
   return matches
 }

@@ -3,15 +3,18 @@
  * when it is full, it is sealed and flushed to a segment, and a new one begins.
  */
 import type {FieldValue, Filter, StoredDocument} from '../../entity/document.js'
+import {FieldType} from '../../entity/field.js'
 import {assert} from '../../errors/assert.js'
 import type {RowSet} from '../bitmap.js'
-import {defaultValueOf} from '../columns/column-spec.js'
+import {type ColumnSpec, defaultValueOf, type TextColumnSpec} from '../columns/column-spec.js'
+import {widened} from '../filter/bound.js'
+import {filteredValue} from '../filter/json-terms.js'
 import type {TaskPause} from '../runtime/runtime.js'
 import {TailTexts} from '../text/tail-texts.js'
 import {encodeVector, type StoredVectors, storedVectorBytes} from '../vectors/stored-vectors.js'
 import type {VectorField} from '../vectors/vector-field.js'
 import {Deletes, type DocidOrder, Part} from './part.js'
-import type {EngineSchema} from './schema.js'
+import {type EngineSchema, textIndexKey} from './schema.js'
 import {matchingTailRows} from './tail-filter.js'
 
 /** A search compares every vector of a tail, and a flush hands its values to another thread. These limit both. */
@@ -38,9 +41,11 @@ export class Tail extends Part {
   isSearched = false
   readonly #ids: string[] = []
   readonly #docids: number[] = []
-  readonly #values = new Map<string, FieldValue[]>()
+  #values = new Map<string, FieldValue[]>()
+  /** The terms of JSON fields, as far as filters have needed them. */
+  readonly #terms = new WeakMap<readonly FieldValue[], FieldValue[]>()
   /** Views of shared memory, so that other threads search them without a copy. A larger one replaces a full one. */
-  readonly #vectors = new Map<string, Uint8Array>()
+  #vectors = new Map<string, Uint8Array>()
   readonly #rowById = new Map<string, number>()
   readonly #texts = new Map<string, TailTexts>()
   #order = new Uint32Array()
@@ -65,23 +70,31 @@ export class Tail extends Part {
     return {ids: this.#ids, docids: this.#docids, values: this.#values, vectors: this.#vectors}
   }
 
-  /** A field that is new has its default in all rows. */
+  /** A field that is new has its default in all rows. A flush may still read the former maps, so they are replaced. */
   useSchema(schema: EngineSchema): void {
-    this.#schema = schema
-    for (const column of schema.columns) {
-      if (this.#values.has(column.field)) continue
-      this.#values.set(
-        column.field,
-        this.#ids.map(() => defaultValueOf(column)),
-      )
+    const {columns, vectors} = this.#schema
+    const valuesOf = (column: ColumnSpec) => {
+      const before = columns.find(({field, since}) => field === column.field && since === column.since)
+      const values = (before && this.#values.get(column.field)) ?? this.#ids.map(() => defaultValueOf(column))
+      return before?.type === column.type ? values : values.map((value) => widened(value, column.type))
     }
+    const isKept = (name: string) =>
+      schema.vectors.some(
+        (field) => field.name === name && vectors.some((old) => old.name === name && old.since === field.since),
+      )
+    this.#values = new Map(schema.columns.map((column) => [column.field, valuesOf(column)]))
+    this.#vectors = new Map([...this.#vectors].filter(([name]) => isKept(name)))
+    this.#schema = schema
   }
 
   append({id, docid, fields, vectors}: StoredDocument): void {
     const row = this.count
-    for (const field of this.#schema.vectors) this.#putVector(field, row, vectors[field.name])
+    for (const field of this.#schema.vectors) {
+      this.#putVector(field, row, Object.hasOwn(vectors, field.name) ? vectors[field.name] : undefined)
+    }
     for (const column of this.#schema.columns) {
-      const value = Object.hasOwn(fields, column.field) ? (fields[column.field] ?? null) : defaultValueOf(column)
+      const given = Object.hasOwn(fields, column.field) ? (fields[column.field] ?? null) : defaultValueOf(column)
+      const value = column.type !== FieldType.vector ? given : Object.hasOwn(vectors, column.field) ? 1 : null
       this.#values.get(column.field)?.push(value)
       this.bytes += bytesOfValue(value)
     }
@@ -109,7 +122,16 @@ export class Tail extends Part {
   }
 
   matching(filter: Filter, count: number, pause: TaskPause): Promise<RowSet> {
-    return matchingTailRows(filter, {columns: this.#schema.columns, values: this.#values, count}, pause)
+    const {columns} = this.#schema
+    const values = this.#values
+    const readerOf = ({field, type}: ColumnSpec) => {
+      const stored = values.get(field) ?? []
+      if (type !== FieldType.json) return (row: number) => stored[row] ?? null
+      const terms = this.#terms.get(stored) ?? []
+      this.#terms.set(stored, terms)
+      return (row: number) => (terms[row] ??= filteredValue(stored[row] ?? null, type))
+    }
+    return matchingTailRows(filter, {columns, readerOf, count}, pause)
   }
 
   orderFrom(docid: number, count: number): DocidOrder {
@@ -124,20 +146,25 @@ export class Tail extends Part {
   }
 
   vectors({name}: VectorField, count: number): StoredVectors {
-    return {rows: count, memory: this.#vectors.get(name) ?? new Uint8Array()}
+    return tailVectors(this.#vectors.get(name), count)
   }
 
   vectorIndex(): null {
     return null
   }
 
-  textIndex(field: string): TailTexts {
+  indexedColumn(): null {
+    return null
+  }
+
+  textIndex(column: TextColumnSpec): TailTexts {
+    const [{field, analyser}, key] = [column, textIndexKey(column)]
     const textOf = (row: number) => {
       const text = this.value(field, row)
       return typeof text === 'string' ? text : null
     }
-    const texts = this.#texts.get(field) ?? new TailTexts(textOf)
-    this.#texts.set(field, texts)
+    const texts = this.#texts.get(key) ?? new TailTexts(textOf, analyser)
+    this.#texts.set(key, texts)
     return texts
   }
 
@@ -160,7 +187,10 @@ export class Tail extends Part {
   }
 
   #putVector(field: VectorField, row: number, vector: Float32Array | undefined): void {
-    assert(vector?.length === field.length, `a stored document has a vector of ${field.length} elements`)
+    assert(
+      vector === undefined ? field.isNullable === true : vector.length === field.length,
+      `a stored document has a vector of ${field.length} elements`,
+    )
     const bytes = storedVectorBytes(field)
     let memory = this.#vectors.get(field.name) ?? new Uint8Array()
     if (memory.length < (row + 1) * bytes) {
@@ -169,9 +199,13 @@ export class Tail extends Part {
       memory = larger
       this.#vectors.set(field.name, memory)
     }
-    memory.set(encodeVector(field, vector), row * bytes)
+    if (vector !== undefined) memory.set(encodeVector(field, vector), row * bytes)
     this.bytes += bytes
   }
+}
+
+export function tailVectors(memory: Uint8Array | undefined, rows: number): StoredVectors {
+  return memory === undefined ? {rows, isAbsent: true} : {rows, memory}
 }
 
 /** glibc maps a block of this size anew, so its pages cost nothing until they are used. A smaller one it may clear at once, for 30 ms. */

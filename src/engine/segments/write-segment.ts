@@ -22,7 +22,7 @@ import {
 } from '../vectors/stored-vectors.js'
 import type {VectorField} from '../vectors/vector-field.js'
 import type {EngineSchema} from './schema.js'
-import type {TailRows} from './tail.js'
+import {type TailRows, tailVectors} from './tail.js'
 
 export interface SegmentInput {
   readonly folder: string
@@ -85,13 +85,14 @@ async function withSources<T>(
 }
 
 export function segmentVectors(file: BlockFile, field: VectorField, rows: number): StoredVectors {
+  if (field.since && !file.has(vectorSection(field))) return {rows, isAbsent: true}
   const section = file.section(vectorSection(field))
   if (section.bytes !== rows * storedVectorBytes(field)) throw damagedFile(file.path, `${field.name} has another size`)
   return {rows, section}
 }
 
-function vectorSection({name}: VectorField): string {
-  return `vectors:${name}`
+function vectorSection({name, since}: VectorField): string {
+  return `vectors${since || ''}:${name}`
 }
 
 function write(
@@ -226,6 +227,6 @@ function tailSource({ids, docids, values, vectors}: TailRows): Source {
     docid: (row) => docids[row] ?? -1,
     id: (row) => ids[row] ?? '',
     value: (field, row) => values.get(field)?.[row] ?? null,
-    vectors: ({name}) => ({rows: ids.length, memory: vectors.get(name) ?? new Uint8Array()}),
+    vectors: ({name}) => tailVectors(vectors.get(name), ids.length),
   }
 }

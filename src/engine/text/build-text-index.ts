@@ -1,7 +1,7 @@
 /** Builds the text index of a field from the finished file of a segment, as a task. */
 import type {FileSummary} from '../../env/files/file-summary.js'
 import {assert} from '../../errors/assert.js'
-import type {ColumnSpec} from '../columns/column-spec.js'
+import type {TextColumnSpec} from '../columns/column-spec.js'
 import {SegmentColumns} from '../columns/segment-columns.js'
 import {BlockFile} from '../files/block-file.js'
 import type {Caller} from '../read-turns.js'
@@ -11,7 +11,7 @@ import {writeTextIndex} from './write-text-index.js'
 export interface TextIndexBuild {
   readonly folder: string
   readonly segment: FileSummary
-  readonly column: ColumnSpec
+  readonly column: TextColumnSpec
   /** Of the new file in the folder. */
   readonly name: string
 }
@@ -27,6 +27,7 @@ const textIndexTask: Task<TextIndexBuild, FileSummary> = {
     try {
       const columns = await SegmentColumns.open(file, [build.column])
       return await writeTextIndex(thread, build, {
+        analyser: build.column.analyser,
         count: columns.count,
         id: (row) => columns.id(row),
         text(row) {

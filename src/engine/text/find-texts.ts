@@ -4,20 +4,23 @@
  * Statistics count the live documents of all parts, and hits are ordered by score and then by id. So a result depends on
  * the documents alone, not on the order of writing, the segments or the limit.
  *
- * Read in this order: `text-words.ts` and `text-score.ts` (what is computed), `text-format.ts` (what is stored),
+ * Read in this order: `analysers.ts` and `text-score.ts` (what is computed), `text-format.ts` (what is stored),
  * `write-text-index.ts`, `text-index.ts` and `tail-texts.ts` (the two kinds of parts), `max-score.ts` (the search).
  */
+import type {WordCondition} from '../../entity/document.js'
+import type {AnalyserName} from '../../entity/field.js'
 import {paramError} from '../../errors/coded-error.js'
-import type {RowSet} from '../bitmap.js'
+import {addRow, type Bitmap, emptyBitmap, type RowSet, rowsInBoth} from '../bitmap.js'
 import {type TextSearch, textHitsMax} from '../engine.js'
 import type {TaskPause} from '../runtime/runtime.js'
+import {analyserNamed} from './analysers.js'
 import {BestTexts, type ScoredText} from './best-texts.js'
 import {MaxScore} from './max-score.js'
+import {PostingBlock} from './posting-list.js'
 import type {SearchedTexts, TextRowsAtInstant} from './searched-texts.js'
 import type {TailTexts} from './tail-texts.js'
 import type {TextIndex} from './text-index.js'
 import {sumStatistics, type TextMatch, type TextStatistics, WordWeight} from './text-score.js'
-import {textWords} from './text-words.js'
 
 /** Limit on the different words of a query. */
 const wordsMax = 256
@@ -50,13 +53,12 @@ interface Ranked {
 /** Returns the hits, best first, and the statistics of these parts. Errors: PARAM_ERROR, DATA_CORRUPT, CANCELED. */
 export async function findTexts(
   parts: readonly TextPart[],
-  search: Pick<TextSearch, 'text' | 'topK' | 'statistics' | 'notes'>,
+  search: Pick<TextSearch, 'text' | 'topK' | 'statistics' | 'notes'> & {readonly analyser?: AnalyserName},
   pause: TaskPause,
 ): Promise<{readonly hits: readonly FoundText[]; readonly statistics: TextStatistics}> {
   const {topK} = search
   if (topK > textHitsMax) throw paramError(`a text search returns at most ${textHitsMax} documents`)
-  const words = [...new Set(textWords(search.text))]
-  if (words.length > wordsMax) throw paramError(`a text to search for has at most ${wordsMax} different words`)
+  const words = searchedWords(search.text, search.analyser)
   const searched: SearchedPart[] = []
   for (const [at, part] of parts.entries())
     searched.push({at, part, texts: await part.index.lookUp(words, part, pause)})
@@ -79,6 +81,35 @@ export async function findTexts(
   search.notes?.indexed(maxScore.scored)
   const hits = ranked.map(({part, text: {row, frequencies, length}}) => ({part, row, frequencies, length}))
   return {hits, statistics}
+}
+
+function searchedWords(text: string, analyser: AnalyserName = 'basic'): readonly string[] {
+  const words = [...new Set(analyserNamed(analyser).words(text))]
+  if (words.length > wordsMax) throw paramError(`a text to search for has at most ${wordsMax} different words`)
+  return words
+}
+
+/** Returns the rows that have any of the words, or all of them. An index does not know their order. */
+export async function rowsWithWords(
+  part: Omit<TextPart, 'accepted'>,
+  {operator, value, analyser}: WordCondition,
+  pause: TaskPause,
+): Promise<Bitmap> {
+  const words = searchedWords(value, analyser)
+  const texts = await part.index.lookUp(words, part, pause)
+  const block = new PostingBlock()
+  let found = emptyBitmap(part.rows)
+  for (const word of words.keys()) {
+    const rows = operator === 'HAS ANY WORD' || word === 0 ? found : emptyBitmap(part.rows)
+    const list = texts.postings(word)
+    for (let at = 0; list !== null && at < list.lastRows.length; at++) {
+      list.read(at, block)
+      for (let posting = 0; posting < block.count; posting++) addRow(rows, block.rows[posting] ?? 0)
+      if (at % hitsBetweenPauses === 0) await pause()
+    }
+    if (rows !== found) found = rowsInBoth(found, rows)
+  }
+  return found
 }
 
 async function statisticsOf(words: readonly string[], parts: readonly SearchedPart[]): Promise<TextStatistics> {

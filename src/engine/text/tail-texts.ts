@@ -1,3 +1,4 @@
+import type {AnalyserName} from '../../entity/field.js'
 import type {TaskPause} from '../runtime/runtime.js'
 import {InvertedTexts} from './inverted-texts.js'
 import {liveLength, livePostings} from './live-counts.js'
@@ -11,11 +12,16 @@ const charactersBetweenPauses = 16_384
  * not pay for it. Rows are only appended, and a search sees those that existed when it began.
  */
 export class TailTexts {
-  readonly #inverted = new InvertedTexts()
+  readonly #inverted: InvertedTexts
   #lengths = new Uint32Array(256)
   #rows = 0
 
-  constructor(private readonly textOf: (row: number) => string | null) {}
+  constructor(
+    private readonly textOf: (row: number) => string | null,
+    analyser?: AnalyserName,
+  ) {
+    this.#inverted = new InvertedTexts(analyser)
+  }
 
   /** Looks up the words of a query. */
   async lookUp(words: readonly string[], part: TextRowsAtInstant, pause: TaskPause): Promise<SearchedTexts> {

@@ -1,5 +1,5 @@
 /**
- * Cuts text into the words that a full-text index contains. Documents and queries are cut in the same way.
+ * The analyser `basic`, which cuts text into the words that a full-text index contains, and the cutting by scripts that all analysers share.
  *
  * Upper and lower case, accents, and full-width and other compatible forms of a character make no difference. Chinese is
  * cut by the dictionary of jieba, which gives long words and the shorter ones within them: 清华大学 is also found by 大学.
@@ -9,7 +9,7 @@ import {createRequire} from 'node:module'
 import type {Jieba} from '@node-rs/jieba'
 
 /** Longer words are cut off. */
-const wordMax = 64
+export const wordMax = 64
 
 const accents = /[\u0300-\u036f]/g
 const han = String.raw`\p{Script=Han}+`
@@ -40,12 +40,22 @@ function wordsOfAscii(text: string): string[] {
 }
 
 function wordsOfAnyScript(text: string): string[] {
-  const plain = text.normalize('NFKD').replace(accents, '').normalize('NFC').toLowerCase()
+  return cutWords(withoutAccents(text).toLowerCase(), (word) => word, false)
+}
+
+export function withoutAccents(text: string): string {
+  return beyondAscii.test(text) ? text.normalize('NFKD').replace(accents, '').normalize('NFC') : text
+}
+
+/** `reduce` is applied to the words of scripts with spaces. The others are cut into single characters if `byCharacter` is set. */
+export function cutWords(text: string, reduce: (word: string) => string, byCharacter: boolean): string[] {
+  if (!beyondAscii.test(text)) return wordsOfAscii(text).map(reduce)
   const words: string[] = []
-  for (const [part, chinese, pairs] of plain.matchAll(parts)) {
-    if (chinese !== undefined) for (const word of cutter().cutForSearch(part, false)) words.push(word)
-    else if (pairs !== undefined) for (const pair of pairsOf(part)) words.push(pair)
-    else words.push(part.length > wordMax ? [...part].slice(0, wordMax).join('') : part)
+  for (const [part, chinese, pairs] of text.matchAll(parts)) {
+    if (chinese === undefined && pairs === undefined)
+      words.push(reduce(part.length > wordMax ? [...part].slice(0, wordMax).join('') : part))
+    else if (byCharacter) for (const character of part) words.push(character)
+    else for (const word of chinese === undefined ? pairsOf(part) : cutter().cutForSearch(part, false)) words.push(word)
   }
   return words
 }

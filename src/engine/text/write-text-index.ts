@@ -4,6 +4,7 @@
  * depend on where runs end.
  */
 import {join} from 'node:path'
+import type {AnalyserName} from '../../entity/field.js'
 import type {FileSummary} from '../../env/files/file-summary.js'
 import {BlockFile} from '../files/block-file.js'
 import {type BlockFileWriter, writeBlockFile} from '../files/block-file-writer.js'
@@ -16,6 +17,7 @@ import {textFormat, textFormatNote, textSections} from './text-format.js'
 import {WordDictionary, WordDictionaryWriter, type WordPostings} from './word-dictionary.js'
 
 export interface TextRows {
+  readonly analyser?: AnalyserName
   readonly count: number
   id(row: number): string
   text(row: number): string | null
@@ -83,7 +85,7 @@ export async function writeTextIndex(
 
 /** Inverts the rows of one run, and notes their lengths. */
 async function invert(rows: TextRows, from: number, lengths: Uint32Array, limits: RunLimits, pause: TaskPause) {
-  const inverted = new InvertedTexts()
+  const inverted = new InvertedTexts(rows.analyser)
   let [to, characters, paused] = [from, 0, 0]
   while (to < rows.count && characters < limits.charactersMax && inverted.pairsByWord.size < limits.wordsMax) {
     const text = rows.text(to) ?? ''

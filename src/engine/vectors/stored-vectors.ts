@@ -21,6 +21,8 @@ export interface RowOrigins {
 export type StoredVectors = {readonly rows: number} & (
   | {readonly section: FileSection}
   | {readonly memory: Uint8Array}
+  /** The field was added after these rows were written. They read as zeros. */
+  | {readonly isAbsent: true}
   | {readonly sources: readonly StoredVectors[]; readonly origins: RowOrigins}
 )
 
@@ -45,6 +47,7 @@ export function readVectors(
   const offset = row * storedVectorBytes(shape)
   if ('section' in vectors) readSection(disk, vectors.section, offset, target)
   else if ('memory' in vectors) copyShared(vectors.memory.subarray(offset, offset + target.length), target)
+  else if ('isAbsent' in vectors) target.fill(0)
   else gatherVectors(disk, vectors.sources, vectors.origins, shape, row, target)
 }
 

@@ -1,6 +1,6 @@
 /** What the engine knows of a vector field, as plain data that can go to any thread. */
 import {isNormalised} from '../../entity/field.js'
-import type {Space} from '../../entity/space.js'
+import {fieldSince, type Space} from '../../entity/space.js'
 import type {Effort, Params, Structure} from '../index-types/index-type.js'
 import {vectorIndexType} from '../index-types/registry.js'
 import {indexMetric} from '../metric.js'
@@ -15,9 +15,13 @@ export interface VectorField extends VectorShape {
   readonly type: string
   readonly params: Params
   readonly structure: Structure
+  /** Whether a document may lack the vector. Its row then has zeros. */
+  readonly isNullable?: boolean
+  /** The version of the space's fields that added it; absent or 0 for an original one. */
+  readonly since?: number
 }
 
-type Schema = Pick<Space, 'fields' | 'indexes' | 'space_properties'>
+type Schema = Pick<Space, 'fields' | 'indexes' | 'space_properties' | 'field_changes'>
 
 /** Records of spaces do not change, and every search asks for the fields. */
 const known = new WeakMap<Schema, readonly VectorField[]>()
@@ -38,6 +42,8 @@ function described(space: Schema, name: string, dimension: number): VectorField 
     length: isBinary ? dimension / 8 : dimension,
     metric,
     isNormalised: !isBinary && isNormalised(space.space_properties[name]?.format),
+    isNullable: space.space_properties[name]?.nullable === true,
+    since: fieldSince(space, name),
     type,
     params,
     structure: vectorIndexType(type).structure(params),

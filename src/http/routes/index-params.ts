@@ -2,7 +2,7 @@ import {withSpelling} from '../json-reader.js'
 
 /** The parameters of all of Vearch's index types, for building and for searching. Its clients send those of one type to any other. */
 const known = `
-  metric_type training_threshold
+  metric_type training_threshold analyzer
   nlinks efConstruction efSearch do_efSearch_check
   ncentroids nprobe bucket_init_size bucket_max_size hnsw opq
   nsubvector nbits_per_idx nb_bits qb centered recall_num

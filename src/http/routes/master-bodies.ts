@@ -19,7 +19,7 @@ import {JsonReader, withoutUndefined, withSpelling} from '../json-reader.js'
 import {indexParams} from './index-params.js'
 
 /** Keys of a space that the server sets. Clients may send a space as they have read it. */
-const serverKeys = ['id', 'uuid', 'version', 'db_id', 'enabled', 'partitions', 'space_properties']
+const serverKeys = ['id', 'uuid', 'version', 'db_id', 'enabled', 'partitions', 'space_properties', 'field_changes']
 /** Keys that have no effect where something else of the space is changed, as in Vearch. */
 const spaceKeys = [
   ...serverKeys,
@@ -49,7 +49,18 @@ export function spaceRequest(body: unknown): SpaceRequest {
   return reader.wellSpelt(request, serverKeys)
 }
 
-const fieldKeys = ['name', 'type', 'dimension', 'store_type', 'store_param', 'format', 'nullable', 'index', 'desc']
+const fieldKeys = [
+  'name',
+  'type',
+  'dimension',
+  'store_type',
+  'store_param',
+  'format',
+  'nullable',
+  'dynamic',
+  'index',
+  'desc',
+]
 const indexKeys = ['name', 'type', 'field_name', 'field_names', 'params']
 
 function fieldSpecs(fields: unknown): unknown {
@@ -95,6 +106,16 @@ export function spaceUpdate(body: unknown): SpaceUpdate {
 export function indexes(body: unknown): unknown {
   const reader = new JsonReader(body, 'Space')
   return reader.wellSpelt(indexSpecs(reader.any('indexes')), spaceKeys)
+}
+
+export function addedFields(body: unknown): unknown {
+  const reader = new JsonReader(body, 'AddedFields')
+  return reader.whole(fieldSpecs(reader.any('fields')))
+}
+
+export function widerType(body: unknown): string {
+  const reader = new JsonReader(body, 'WiderField')
+  return reader.whole(reader.string('type') ?? '')
 }
 
 /** Reads Vearch's `method`: 0 adds, 1 removes. */

@@ -4,9 +4,12 @@
  * There are two differences from Vearch: reports of the cluster's own processes need the signkey, which they send in any
  * case, and a GET that changes something is also available as a POST.
  */
+
+import {withFields, withoutField, withWiderField} from '../../entity/field-changes.js'
 import {nodeId, partitionId} from '../../entity/ids.js'
 import {stringifyJson} from '../../entity/json.js'
 import {limits} from '../../entity/limits.js'
+import type {Space} from '../../entity/space.js'
 import {CodedError} from '../../errors/coded-error.js'
 import {type ErrorName, errorCodes} from '../../errors/codes.js'
 import {cleanLocks} from '../../master/locks.js'
@@ -150,7 +153,7 @@ function withVearchCode(thrown: unknown): never {
   throw lacksServers ? new HttpFault(500, errorCodes.INTERNAL_ERROR.code, thrown.detail) : thrown
 }
 
-function spaceRoutes({spaces, creation, partitionChanges, indexes, aliases}: Master): RouteSpec[] {
+function spaceRoutes({spaces, creation, partitionChanges, indexes, fields, aliases}: Master): RouteSpec[] {
   const db = '/dbs/:db_name/spaces'
   const space = `${db}/:space_name`
   const alias = '/alias/:alias_name'
@@ -183,6 +186,19 @@ function spaceRoutes({spaces, creation, partitionChanges, indexes, aliases}: Mas
     user('DELETE', `${space}/indexes/:index_name`, indexStatus, ({params}, context) =>
       indexes.remove(params.db_name ?? '', params.space_name ?? '', params.index_name ?? '', context),
     ),
+    user('POST', `${space}/fields`, statusByCode, ({params, body}, context) => {
+      const added = read.addedFields(body)
+      return fields.change(params.db_name ?? '', params.space_name ?? '', (space) => withFields(space, added), context)
+    }),
+    user('PUT', `${space}/fields/:field_name`, statusByCode, ({params, body}, context) => {
+      const type = read.widerType(body)
+      const widen = (space: Space) => withWiderField(space, params.field_name ?? '', type)
+      return fields.change(params.db_name ?? '', params.space_name ?? '', widen, context)
+    }),
+    user('DELETE', `${space}/fields/:field_name`, statusByCode, ({params}, context) => {
+      const drop = (space: Space) => withoutField(space, params.field_name ?? '')
+      return fields.change(params.db_name ?? '', params.space_name ?? '', drop, context)
+    }),
     user('GET', '/alias', 404, (_, context) => aliases.list(context)),
     user('GET', alias, 404, ({params}, context) => aliases.get(params.alias_name ?? '', context)),
     user(

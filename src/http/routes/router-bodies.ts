@@ -1,16 +1,19 @@
 /** Reads the bodies of a router's own routes into the types of its services (`docs/documents.md`). */
 
-import type {ClientCondition, ClientFilter} from '../../engine/filter/parse.js'
+import type {ClientCondition} from '../../engine/filter/further-conditions.js'
+import type {ClientFilter} from '../../engine/filter/parse.js'
 import {tooManyConditions} from '../../engine/filter/size.js'
 import {isObject} from '../../entity/json.js'
 import {limits} from '../../entity/limits.js'
 import {errorCodes} from '../../errors/codes.js'
+import type {CountRequest} from '../../router/count-service.js'
 import {readDocumentId} from '../../router/document-id.js'
 import type {IndexRequest} from '../../router/index-service.js'
 import type {VectorQuery} from '../../router/query-vectors.js'
 import type {ScrollRequest} from '../../router/scroll-service.js'
 import type {SearchRequest} from '../../router/search-request.js'
 import type {TextQuery} from '../../router/text-queries.js'
+import type {UpdateRequest} from '../../router/update-service.js'
 import type {UpsertRequest} from '../../router/upsert-service.js'
 import {bindFault, HttpFault} from '../envelope.js'
 import {JsonReader, jsonType, readWhole, withSpelling} from '../json-reader.js'
@@ -18,6 +21,8 @@ import {indexParams} from './index-params.js'
 
 const limitDefault = 50
 const scrollLimitDefault = 1_000
+const facetLimitDefault = 10
+const diversityDefault = 0.5
 
 export function upsertRequest(body: unknown): UpsertRequest {
   const read = (reader: JsonReader) => {
@@ -35,18 +40,84 @@ export function upsertRequest(body: unknown): UpsertRequest {
 // Vearch's own tests and Python SDK send the last two, which it ignores.
 const ignoredInSearches = ['l2_sqrt', 'trace', 'get_by_query']
 
+/** Keys that a search shares with queries. */
+const uselessInSearches = ['sort', 'document_ids', 'next', 'get_by_hash']
+
 export function searchRequest(body: unknown): SearchRequest {
-  return readWhole(body, 'SearchDocumentRequest', readSearch, {ignored: ignoredInSearches})
+  const read = (reader: JsonReader) => {
+    const request = readSearch(reader)
+    const [groupBy, mmr] = [reader.any('group_by'), reader.any('mmr')]
+    return Object.assign(request, {
+      groupBy: groupBy === undefined ? undefined : readWhole(groupBy, 'GroupBy', readGroupBy),
+      mmr: mmr === undefined ? undefined : readWhole(mmr, 'Mmr', readMmr),
+      highlight: reader.boolean('highlight') ?? false,
+      ignored: request.explain ? ignoredIn(reader) : [],
+    })
+  }
+  return readWhole(body, 'SearchDocumentRequest', read, {ignored: ignoredInSearches})
+}
+
+function ignoredIn(search: JsonReader): string[] {
+  const ofVectors = partsOf(search, 'vectors').flatMap((vector, at) =>
+    new JsonReader(vector, 'VectorQuery').present(['index_type', 'format']).map((key) => `vectors[${at}].${key}`),
+  )
+  return [...search.present([...ignoredInSearches, ...uselessInSearches]), ...ofVectors]
+}
+
+function readGroupBy(reader: JsonReader) {
+  return {field: reader.string('field') ?? '', size: reader.integer('size', 'int32') ?? 1}
+}
+
+function readMmr(reader: JsonReader) {
+  return {diversity: reader.number('diversity') ?? diversityDefault, candidates: reader.integer('candidates', 'int32')}
+}
+
+export function queryRequest(body: unknown): SearchRequest {
+  return selectionRequest(body, (reader) => ({cursor: reader.string('cursor') || undefined}))
+}
+
+export function deleteRequest(body: unknown): SearchRequest {
+  return selectionRequest(body, (reader) => ({all: reader.boolean('all') ?? false}))
 }
 
 /**
- * The body of a query or a delete. Clients of Vearch send documents that they have, with `document_ids` added. The values
- * of the fields are let pass there, because the ids choose the documents; an object may be a filter that is misspelt.
+ * Clients of Vearch send documents that they have, with `document_ids` added. The values of the fields are let pass there, because the
+ * ids choose the documents; an object may be a filter that is misspelt. `readOwn` reads the keys that only go with a filter.
  */
-export function selectionRequest(body: unknown): SearchRequest {
+function selectionRequest(body: unknown, readOwn: (reader: JsonReader) => Partial<SearchRequest>): SearchRequest {
   const reader = new JsonReader(body, 'SearchDocumentRequest')
   const request = readSearch(reader)
-  return reader.whole(request, ignoredInSearches, (value) => request.documentIds.length > 0 && isFieldValue(value))
+  const hasIds = request.documentIds.length > 0
+  return reader.whole(
+    hasIds ? request : {...request, ...readOwn(reader)},
+    ignoredInSearches,
+    (value) => hasIds && isFieldValue(value),
+  )
+}
+
+export function countRequest(body: unknown): CountRequest {
+  const facet = (reader: JsonReader) => ({
+    field: reader.string('field') ?? '',
+    limit: reader.integer('limit', 'int32') ?? facetLimitDefault,
+  })
+  return readWhole(body, 'CountRequest', (reader) => ({
+    ...selection(reader),
+    facets: partsOf(reader, 'facets').map((one) => readWhole(one, 'Facet', facet)),
+    loadBalance: reader.string('load_balance') ?? '',
+  }))
+}
+
+export function updateRequest(body: unknown): UpdateRequest {
+  return readWhole(body, 'UpdateRequest', (reader) => ({...selection(reader), set: reader.any('set')}))
+}
+
+function selection(reader: JsonReader) {
+  return {
+    ...spaceNames(reader),
+    filter: filter(reader.any('filters')),
+    partitionId: reader.integer('partition_id', 'uint32'),
+    partitionNames: reader.texts('partition_names') ?? [],
+  }
 }
 
 function isFieldValue(value: unknown): boolean {
@@ -56,13 +127,10 @@ function isFieldValue(value: unknown): boolean {
 
 export function scrollRequest(body: unknown): ScrollRequest {
   return readWhole(body, 'ScrollRequest', (reader) => ({
-    ...spaceNames(reader),
-    filter: filter(reader.any('filters')),
+    ...selection(reader),
     limit: reader.integer('limit', 'int32') ?? scrollLimitDefault,
     fields: reader.texts('fields') ?? [],
     vectorValue: reader.boolean('vector_value') ?? false,
-    partitionId: reader.integer('partition_id', 'uint32'),
-    partitionNames: reader.texts('partition_names') ?? [],
     loadBalance: reader.string('load_balance') ?? '',
     cursor: reader.string('cursor') || undefined,
   }))
@@ -177,9 +245,9 @@ function condition(body: unknown, depth: number): ClientCondition | ClientFilter
   })
 }
 
-function partsOf(reader: JsonReader, key: 'vectors' | 'texts'): readonly unknown[] {
+function partsOf(reader: JsonReader, key: 'vectors' | 'texts' | 'facets'): readonly unknown[] {
   const parts = reader.list(key) ?? []
-  const {max} = limits.parts
+  const {max} = key === 'facets' ? limits.facets : limits.parts
   if (parts.length > max) throw bindFault(`json: ${key} has ${parts.length} elements, but at most ${max} are allowed`)
   return parts
 }
@@ -189,16 +257,21 @@ function textQuery(body: unknown): TextQuery {
     field: reader.string('field') ?? '',
     text: reader.string('text') ?? '',
     weight: reader.number('weight'),
+    match: reader.string('match'),
   }))
 }
 
 function vectorQuery(body: unknown): VectorQuery {
-  return readWhole(body, 'VectorQuery', readVector, {ignored: ['weight']})
+  return readWhole(body, 'VectorQuery', readVector)
 }
 
 function readVector(reader: JsonReader): VectorQuery {
   reader.string('index_type')
+  const [id, weight] = [reader.any('document_id'), reader.any('weight')]
   return {
+    documentId: id === undefined ? undefined : documentId(id, 'document_id'),
+    // Any value has always been accepted.
+    weight: weight === undefined ? undefined : typeof weight === 'number' ? weight : Number.NaN,
     field: reader.string('field') ?? '',
     feature: reader.any('feature'),
     minScore: reader.number('min_score'),

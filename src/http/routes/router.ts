@@ -68,7 +68,7 @@ function get(path: string, handler: Handler): RouteSpec {
 }
 
 function documentRoutes(router: Router): RouteSpec[] {
-  const {upserts, queries, scrolls, searches, deletes, layouts, limiter, memory, options} = router
+  const {upserts, queries, scrolls, searches, counts, updates, deletes, layouts, limiter, memory, options} = router
   const document = (verb: string, kind: RequestKind, handler: Handler): RouteSpec => ({
     ...post(`/document/${verb}`, (request, context) => {
       memory.admit(request.rawBody.length)
@@ -87,12 +87,11 @@ function documentRoutes(router: Router): RouteSpec[] {
       list: 'documents',
       vectors: {list: 'documents'},
     },
-    document('delete', 'write', ({body}, context) => deletes.delete(read.selectionRequest(body), context)),
+    document('delete', 'write', ({body}, context) => deletes.delete(read.deleteRequest(body), context)),
+    document('update', 'write', ({body}, context) => updates.update(read.updateRequest(body), context)),
+    document('count', 'read', ({body}, context) => counts.count(read.countRequest(body), context)),
     document('query', 'read', async ({body, query}, context) =>
-      pageReply(
-        await queries.query(onlyId(query.queryOnlyId, read.selectionRequest(body)), context),
-        options.env.clock,
-      ),
+      pageReply(await queries.query(onlyId(query.queryOnlyId, read.queryRequest(body)), context), options.env.clock),
     ),
     document('scroll', 'read', async ({body, query}, context) =>
       pageReply(await scrolls.scroll(onlyId(query.queryOnlyId, read.scrollRequest(body)), context), options.env.clock),

@@ -177,13 +177,14 @@ export class Backups {
       const schemas = new Map<string, Space>()
       for (const {state} of partitions) {
         const {space: found} = await readStoredPartition(blocks, state)
-        schemas.set(stringifyJson([found.fields, found.indexes]), found)
+        schemas.set(stringifyJson([found.fields, found.indexes, found.field_changes]), found)
       }
       const [schema] = schemas.values()
       if (schema === undefined || schemas.size > 1) continue
       if (slotsIn(await this.#space(name, call)) !== slotsIn(space)) continue
-      const {fields, space_properties, indexes = []} = schema
-      return {space: {...space, fields, space_properties, indexes}, partitions}
+      const {fields, space_properties, indexes = [], field_changes = noFieldChanges} = schema
+      const hasChanges = (schema.field_changes ?? space.field_changes) !== undefined
+      return {space: {...space, fields, space_properties, indexes, ...(hasChanges ? {field_changes} : {})}, partitions}
     }
     throw paramError('the indexes or the partitions of the space kept changing during the backup', {retryable: true})
   }
@@ -192,6 +193,8 @@ export class Backups {
     return (await findSpace(this.dependencies, await findDb(this.dependencies, db, call), space, call)).value
   }
 }
+
+const noFieldChanges = {version: 0, added: {}, dropped_vectors: {}}
 
 function slotsIn({partitions}: Space): string {
   return partitions.map(({id, partition_slot}) => `${id}:${partition_slot}`).join()

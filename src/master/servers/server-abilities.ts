@@ -2,10 +2,14 @@
 
 import {FieldType} from '../../entity/field.js'
 import type {NodeId} from '../../entity/ids.js'
+import {isCosine} from '../../entity/index-rules.js'
+import type {Space} from '../../entity/space.js'
 import type {SpacePlan} from '../../entity/space-request.js'
 import {CodedError} from '../../errors/coded-error.js'
 import {type Call, type Dependencies, liveServer} from '../dependencies.js'
 import {callServer, onEach, reportTimeoutMs} from './partition-servers.js'
+
+type Schema = Pick<SpacePlan, 'indexes' | 'space_properties'>
 
 /** A capability that servers must advertise. */
 export type Ability = 'replacesPartitions' | 'dividesRanges' | 'hasSegments'
@@ -34,19 +38,28 @@ export async function requireAbility(
   })
 }
 
+export function serversOf({partitions}: Space): NodeId[] {
+  return [...new Set(partitions.flatMap(({replicas = []}) => replicas))]
+}
+
 /** Throws GUARD_FAILED if one of the nodes could not hold a replica of the space. */
 export async function requireServersFor(
   dependencies: Dependencies,
   nodes: readonly NodeId[],
-  plan: SpacePlan,
+  plan: Schema,
   call: Call,
 ): Promise<void> {
   const action = newAbilityFor(plan)
   if (action !== null) await requireAbility(dependencies, nodes, {needs: 'hasSegments', action}, call)
 }
 
-function newAbilityFor({indexes, space_properties: properties}: SpacePlan): string | null {
+function newAbilityFor({indexes, space_properties: properties}: Schema): string | null {
   if (indexes.some(({type}) => type === 'BINARYIVF')) return 'store binary vectors'
-  const vectors = Object.values(properties).filter(({field_type}) => field_type === FieldType.vector)
+  if (indexes.some((index) => isCosine(index) || index.params?.analyzer !== undefined))
+    return 'serve Cosine or an analyzer'
+  const all = Object.values(properties)
+  if (all.some(({field_type: type}) => type === FieldType.bool || type === FieldType.json)) return 'store bool or json'
+  const vectors = all.filter(({field_type}) => field_type === FieldType.vector)
+  if (vectors.length === 0 || vectors.some(({nullable}) => nullable)) return 'store documents without vectors'
   return vectors.length > earlierVectorFieldsMax ? `store more than ${earlierVectorFieldsMax} vector fields` : null
 }

@@ -4,9 +4,9 @@
  * A change is applied to every partition first. Then the space's record is written, by compare-and-swap. If either fails, the
  * change is reverted on the partitions. A partition that missed a change reads the record when it opens.
  */
-import type {FieldSpec, IndexSpec} from '../../entity/field.js'
+import {type FieldSpec, type IndexSpec, isNormalised} from '../../entity/field.js'
 import type {NodeId, PartitionId} from '../../entity/ids.js'
-import {indexesFault, mergedIndexes} from '../../entity/index-rules.js'
+import {indexesFault, isCosine, mergedIndexes, withoutIndex} from '../../entity/index-rules.js'
 import {partitionChangeUnderWay} from '../../entity/partition-change.js'
 import type {PartitionInfo} from '../../entity/report.js'
 import {isBeingCreated, type Space} from '../../entity/space.js'
@@ -15,6 +15,7 @@ import {CodedError, paramError} from '../../errors/coded-error.js'
 import {putRecord, type Stored, unchanged} from '../../meta/repository.js'
 import {type Call, type Dependencies, findDb, findSpace, liveServer} from '../dependencies.js'
 import {callLeader, callServer, firstFailure, onEach, reportTimeoutMs} from '../servers/partition-servers.js'
+import {requireServersFor, serversOf} from '../servers/server-abilities.js'
 
 export interface IndexList {
   readonly db_name: string
@@ -46,6 +47,9 @@ interface Change {
 const binaryIsFixed =
   'an index BINARYIVF can not be added or removed, because it decides whether its field holds bits or floats; create another space'
 
+const cosineIsFixed =
+  'Cosine needs normalised vectors, and this field has others; add a field with Cosine, and write its vectors'
+
 export class Indexes {
   constructor(private readonly dependencies: Dependencies) {}
 
@@ -59,10 +63,13 @@ export class Indexes {
     if (!Array.isArray(indexes) || indexes.length === 0)
       throw paramError('indexes should be a list of at least one index')
     return this.#change(dbName, spaceName, call, (space) => {
-      const fields = withoutInline(space.fields)
+      // The stored list already contains the inline indexes, and they must not count twice.
+      const fields = space.fields.map(withoutIndex)
       const merged = [...(space.indexes ?? []), ...indexes]
       const fault = indexesFault(fields, merged, merged.length - indexes.length)
       if (fault !== null) throw paramError(fault)
+      const isPlain = ({field_name: name = ''}: IndexSpec) => !isNormalised(space.space_properties[name]?.format)
+      if (indexes.some((index) => isCosine(index) && isPlain(index))) throw paramError(cosineIsFixed)
       return {after: {...space, indexes: merged, version: space.version + 1}, add: indexes, remove: []}
     })
   }
@@ -85,14 +92,10 @@ export class Indexes {
 
   async #change(dbName: string, spaceName: string, call: Call, decide: (space: Space) => Change): Promise<Space> {
     const stored = await this.#find(dbName, spaceName, call)
-    if (isBeingCreated(stored.value)) throw paramError(`space:[${spaceName}] is being created`, {retryable: true})
-    if (partitionChangeUnderWay(stored.value) !== null) {
-      throw new CodedError('GUARD_FAILED', `the partitions of space:[${spaceName}] are being changed`, {
-        retryable: true,
-      })
-    }
+    requireSettled(stored.value)
     const change = decide(stored.value)
     if ([...change.add, ...change.remove].some(({type}) => type === 'BINARYIVF')) throw paramError(binaryIsFixed)
+    await requireServersFor(this.dependencies, serversOf(stored.value), {...stored.value, indexes: change.add}, call)
     const failure = await this.#applyToPartitions(change, call)
     if (failure === null) {
       const transaction = {compare: [unchanged(stored)], then: [putRecord(stored.key, change.after)]}
@@ -148,14 +151,11 @@ export class Indexes {
   }
 }
 
-/** The stored list already contains the inline indexes, and they must not count twice. */
-function withoutInline(fields: readonly FieldSpec[]): FieldSpec[] {
-  return fields.map(withoutIndex)
-}
-
-function withoutIndex(field: FieldSpec): FieldSpec {
-  const {index: _, ...rest} = field
-  return rest as FieldSpec
+/** Throws a retryable error unless the schema of the space may be changed now. */
+export function requireSettled(space: Space): void {
+  if (isBeingCreated(space)) throw paramError(`space:[${space.name}] is being created`, {retryable: true})
+  if (partitionChangeUnderWay(space) === null) return
+  throw new CodedError('GUARD_FAILED', `the partitions of space:[${space.name}] are being changed`, {retryable: true})
 }
 
 function isInline(field: FieldSpec, indexName: string): boolean {

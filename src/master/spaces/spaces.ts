@@ -111,14 +111,14 @@ function updateFault(space: Space, {name, replica_num, fields}: SpaceUpdate): st
   return (name === undefined ? null : nameFault('space', name)) ?? fieldsChangeFault(space.fields, fields)
 }
 
-/** The fields of a space cannot change, but a client may send the same fields again. */
+/** Fields are changed by routes of their own, but a client may send the same fields again. */
 function fieldsChangeFault(current: readonly FieldSpec[], sent: unknown): string | null {
   if (sent === undefined || sent === null) return null
   if (!Array.isArray(sent)) return 'fields should be a list'
   const byName = new Map(current.map((field) => [field.name, field]))
   for (const field of sent as Partial<FieldSpec>[]) {
     const before = byName.get(field?.name ?? '')
-    if (before === undefined) return `field addition not supported for field:[${field?.name}]`
+    if (before === undefined) return `field addition not supported for field:[${field?.name}] here; use POST …/fields`
     byName.delete(before.name)
     if (field.type !== before.type || (field.dimension ?? 0) !== (before.dimension ?? 0)) {
       return `field:[${before.name}] can not change its type or dimension`

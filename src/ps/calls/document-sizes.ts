@@ -15,6 +15,7 @@ const smallBytes = 64
 const guessedBytes = new Map<FieldType, number>([
   [FieldType.string, 16 * 1024],
   [FieldType.stringArray, 256 * 1024],
+  [FieldType.json, 64 * 1024],
 ])
 const fallFactor = 4
 const projectionsMax = 256

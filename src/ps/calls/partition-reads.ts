@@ -12,6 +12,7 @@ import type {
   PageQuery,
   Projection,
   ReplicaEngine,
+  SortedQuery,
   TextFindings,
   TextSearch,
 } from '../../engine/engine.js'
@@ -22,6 +23,7 @@ import {SearchTotals} from '../../engine/search-totals.js'
 import {hasVectorIndexOn, textFieldsOf} from '../../engine/space-indexes.js'
 import type {TextStatistics} from '../../engine/text/text-score.js'
 import type {StoredDocument} from '../../entity/document.js'
+import {parseJson, stringifyJson} from '../../entity/json.js'
 import {limits} from '../../entity/limits.js'
 import {type Clock, nextTurn} from '../../env/clock.js'
 import {isDamage} from '../../env/files/sealed-file.js'
@@ -257,6 +259,23 @@ export class PartitionReads {
     const {documents, next} = await this.#read({filter, from, to, limit, projection}, size)
     if (next !== null && documents.length < limit) throw answerTooLarge(size.bytesMax)
     return documents
+  }
+
+  async count({filter, facets}: PsRequest<'count'>): Promise<{documents: number; facets: string}> {
+    const counts = await coded('QUERY_ENGINE_ERR', () => this.#engine.count({filter, facets, caller: this.caller}))
+    return {documents: counts.documents, facets: stringifyJson(counts.facets)}
+  }
+
+  async sorted({filter, keys, after, limit, projection, bytesMax = limits.result.max}: PsRequest<'sorted'>) {
+    inRange('limit', limit, 1, hitsMax)
+    const query = {filter, keys, limit, after: parseJson(after) as SortedQuery['after'], caller: this.caller}
+    const find = (projection: Projection) =>
+      coded('QUERY_ENGINE_ERR', () => this.#engine.sorted({...query, projection}))
+    if (this.#mayExceed(limit, projection, bytesMax)) await this.#measure(await find(nothing), projection, bytesMax)
+    const found = await find(projection)
+    const documents = found.map(({document}) => document)
+    this.#count(new AnswerSize(bytesMax), projection, documents)
+    return {documents, values: stringifyJson(found.map(({values}) => values))}
   }
 
   /**

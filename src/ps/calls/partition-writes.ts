@@ -1,19 +1,20 @@
 /** The writes of a partition: each is proposed to its raft group, and has the same effect on every replica. */
+import {isDeepStrictEqual} from 'node:util'
 import type {Filter} from '../../entity/document.js'
 import type {IndexSpec} from '../../entity/field.js'
 import type {PartitionId} from '../../entity/ids.js'
 import type {PartitionRole} from '../../entity/partition-change.js'
-import type {Space} from '../../entity/space.js'
+import {fieldsVersionOf, type Space} from '../../entity/space.js'
 import type {Env} from '../../env/env.js'
 import {assert} from '../../errors/assert.js'
 import {CodedError, paramError} from '../../errors/coded-error.js'
-import {decodeDocuments} from '../../rpc/document-codec.js'
+import {decodeDocuments, encodeDocuments} from '../../rpc/document-codec.js'
 import type {PsRequest} from '../../rpc/ps-api.js'
 import type {ItemResult} from '../../rpc/ps-messages.js'
 import {slowdownMs} from '../repartition/transfer-account.js'
 import type {OpenPartition} from '../replica/partition-opening.js'
 import type {ReplicaSettings} from '../replica/replica-settings.js'
-import {type Command, encodeCommand} from '../state/command.js'
+import {type Command, encodeCommand, type WriteMarks} from '../state/command.js'
 import type {CommandResult} from '../state/partition-state-machine.js'
 
 /** The access to a replica that its components need. */
@@ -32,6 +33,9 @@ interface WrittenPartition extends ReplicaAccess {
   readonly deletedFile: () => string | null
 }
 
+/** Limits on one log entry of an update by filter. */
+const updateMax = {bytes: 512 * 1024, documents: 500}
+
 export class PartitionWrites {
   constructor(private readonly parts: WrittenPartition) {}
 
@@ -39,16 +43,22 @@ export class PartitionWrites {
    * `documents` is a batch from `encodeDocuments`; the results have the same order. Errors:
    * PARTITION_RESOURCE_EXHAUSTED before the disk is full; those of the replica.
    */
-  async upsert(documents: Uint8Array): Promise<readonly ItemResult[]> {
+  async upsert(documents: Uint8Array, marks: WriteMarks = {}): Promise<readonly ItemResult[]> {
     // No await unless a measurement is due, so that requests reach the log in arrival order.
     if (this.parts.settings.mustMeasure(documents.length)) await this.parts.settings.measureDisk()
     this.#assertRoom()
     const {state, replica} = this.parts.opened()
     this.#assertApplying()
     if (!state.takesWrites) throw replacedError(this.parts.id)
+    // Its documents would count as written before the first change, and lose the fields that were added since.
+    if (marks.fieldsVersion === undefined && fieldsVersionOf(state.space) > 0) {
+      throw paramError(
+        'the fields of this space were changed, which this router does not know how to follow; update it',
+      )
+    }
     const slowMs = slowdownMs(state.transfer.waiting)
     if (slowMs > 0) await this.parts.env.clock.sleep(slowMs)
-    const result = await replica.propose(state.upsertCommand(documents))
+    const result = await replica.propose(state.upsertCommand(documents, marks))
     if (result.kind === 'refused') throw replacedError(this.parts.id)
     assert(result.kind === 'upserted', 'an upsert answers for its items')
     return result.items
@@ -74,12 +84,7 @@ export class PartitionWrites {
     limit: number,
     bytesMax?: number,
   ): Promise<{deleted: readonly string[]; more: boolean}> {
-    this.parts.assertLeader()
-    const {state, reads, replica} = this.parts.opened()
-    // During the log replay after a start, the filter would match stale versions of the documents.
-    if (!replica.hasCaughtUp) await replica.readBarrier()
-    if (!state.takesWrites) throw replacedError(this.parts.id)
-    const found = await reads.query({
+    const found = await (await this.#currentReads()).query({
       filter,
       offset: 0,
       limit: limit + 1,
@@ -90,9 +95,32 @@ export class PartitionWrites {
     return {deleted: chosen.length === 0 ? [] : await this.delete(chosen), more: found.length > limit}
   }
 
+  /** Sets fields of the next documents that match. Those that have the values already are skipped, so a repeated request gets further. */
+  async updateByFilter({filter, from, to, changes, fieldsVersion}: PsRequest<'updateByFilter'>) {
+    const [{fields} = {fields: {}}] = decodeDocuments(changes)
+    const limit = Math.min(updateMax.documents, Math.ceil(updateMax.bytes / changes.length))
+    const projection = {fields: Object.keys(fields), vectors: []}
+    const {documents, ...position} = await (await this.#currentReads()).page({filter, from, to, limit, projection})
+    const differing = documents.filter((document) => !isDeepStrictEqual(document.fields, fields))
+    if (differing.length === 0) return {updated: 0, ...position}
+    const batch = encodeDocuments(differing.map(({id}) => ({id, fields, vectors: {}})))
+    const results = await this.upsert(batch, {fieldsVersion, isUpdate: true})
+    return {updated: results.filter(({code}) => code === 0).length, ...position}
+  }
+
+  async #currentReads() {
+    this.parts.assertLeader()
+    const {state, reads, replica} = this.parts.opened()
+    // During the log replay after a start, a filter would match stale versions of the documents.
+    if (!replica.hasCaughtUp) await replica.readBarrier()
+    if (!state.takesWrites) throw replacedError(this.parts.id)
+    return reads
+  }
+
   async updateSpace(space: Space): Promise<void> {
+    const present = this.parts.opened().state.space
     const names = ({space_properties}: Space) => Object.keys(space_properties).sort().join()
-    if (names(space) !== names(this.parts.opened().state.space))
+    if (fieldsVersionOf(space) === fieldsVersionOf(present) && names(space) !== names(present))
       throw paramError('fields of a space can not be added or removed')
     await this.#propose({kind: 'updateSpace', space})
   }
@@ -109,7 +137,8 @@ export class PartitionWrites {
     this.#assertRoom()
     // Validates the batch before it is proposed: every entry in the log must be decodable.
     decodeDocuments(documents)
-    const result = await this.#propose({kind: 'take', source, since, until, documents, gone})
+    const fieldsVersion = fieldsVersionOf(this.parts.opened().state.space)
+    const result = await this.#propose({kind: 'take', source, since, until, documents, gone, fieldsVersion})
     if (result.kind !== 'refused') return
     throw new CodedError(
       'GUARD_FAILED',

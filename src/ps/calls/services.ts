@@ -11,7 +11,7 @@ import {valuesInForce} from '../../config/in-force.js'
 import type {BuildOptions, TextSearch} from '../../engine/engine.js'
 import type {Caller} from '../../engine/read-turns.js'
 import type {PartitionId} from '../../entity/ids.js'
-import type {Space} from '../../entity/space.js'
+import {fieldsVersionOf, type Space} from '../../entity/space.js'
 import type {StopSignal} from '../../entity/stop-signal.js'
 import type {OwnProcess} from '../../env/process/own-process.js'
 import {Pool} from '../../env/tasks/pool.js'
@@ -221,7 +221,7 @@ export class Services {
         const thread = threadShare(this.parts.env.clock)
         if (thread.hasSmallRequests && isLargeWrite(batchLengthOf(request.documents))) await thread.step()
         const upsert = async (partition: PartitionReplica) => ({
-          results: await partition.writes.upsert(request.documents),
+          results: await partition.writes.upsert(request.documents, {fieldsVersion: request.fieldsVersion}),
           shown: partition.visibleIndex,
         })
         return write(request, signal, upsert, running)
@@ -232,6 +232,15 @@ export class Services {
           shown: partition.visibleIndex,
         })
         return write(request, signal, remove, running)
+      }),
+      updateByFilter: this.#calls.record('updateByFilter', 'write', async (request, signal, running) => {
+        const thread = threadShare(this.parts.env.clock)
+        if (thread.hasSmallRequests) await thread.step()
+        const update = async (partition: PartitionReplica) => ({
+          ...(await partition.writes.updateByFilter(request)),
+          shown: partition.visibleIndex,
+        })
+        return write(request, signal, update, running)
       }),
       deleteByFilter: this.#calls.record('deleteByFilter', 'write', (request, signal, running) => {
         const remove = async (partition: PartitionReplica) => ({
@@ -278,6 +287,13 @@ export class Services {
       query: this.#calls.record('query', 'read', (request, signal, running) =>
         read(request, signal, running, async (reads) => ({documents: await reads.query(request)})),
       ),
+      count: this.#calls.record('count', 'read', (request, signal, running) =>
+        read(request, signal, running, (reads) => reads.count(request)),
+      ),
+      sorted: this.#calls.record('sorted', 'read', (request, signal, running) => {
+        const pool = request.limit >= slowFrom ? this.#slowReads : this.#reads
+        return read(request, signal, running, (reads) => reads.sorted(request), pool)
+      }),
       scroll: this.#calls.record('scroll', 'read', (request, signal, running) => {
         const pool = request.limit >= slowFrom ? this.#slowReads : this.#reads
         const page = async (reads: PartitionReads) => {
@@ -380,7 +396,7 @@ export class Services {
         await partition.readBarrier(atLeast)
       } else await partition.freshEnough(atLeast)
       partition.assertServing()
-      return partition
+      return withFields(partition, request)
     } finally {
       running.callEnds()
     }
@@ -393,7 +409,7 @@ export class Services {
   #leading(request: Addressed): PartitionReplica {
     const partition = this.#replica(request)
     partition.assertLeader()
-    return partition
+    return withFields(partition, request)
   }
 
   /** All partitions of a backup share one limit. */
@@ -415,7 +431,14 @@ export class Services {
   }
 }
 
-type Addressed = {readonly partitionId: PartitionId; readonly space?: Space} & Owned
+type Addressed = {readonly partitionId: PartitionId; readonly space?: Space; readonly fieldsVersion?: number} & Owned
+
+/** A partition that has missed a change of its fields gets the record from the first router that knows it. */
+function withFields(partition: PartitionReplica, {partitionId, fieldsVersion = 0}: Addressed): PartitionReplica {
+  if (fieldsVersion === 0 || fieldsVersion <= fieldsVersionOf(partition.space)) return partition
+  const detail = `partition ${partitionId} does not have the newest fields of its space yet`
+  throw new CodedError('PARTITION_IS_INVALID', detail, {retryable: true, facts: {lacksFields: true}})
+}
 
 function done(work: Promise<unknown>): Promise<Record<string, never>> {
   return work.then(() => ({}))

@@ -1,6 +1,7 @@
 /**
- * The binary format of the commands in a partition's log: u8 version, u8 kind, u16 0, and a body. The header has four
- * bytes so that the floats of a batch stay aligned and can be read in place.
+ * The binary format of the commands in a partition's log: u8 version, u8 kind, u16 marks, and a body. The header has four
+ * bytes so that the floats of a batch stay aligned and can be read in place. The marks are 0 except for documents: 15 bits for the version of
+ * the fields that they were checked against, and the highest bit for an update.
  *
  * The bytes of a command never change their meaning: a new layout gets a new version, and a command that this program
  * does not know stops the replica instead of being skipped. An empty payload is the no-op that a new leader appends.
@@ -8,14 +9,21 @@
 import type {IndexSpec} from '../../entity/field.js'
 import type {PartitionId} from '../../entity/ids.js'
 import {parseJson, stringifyJson} from '../../entity/json.js'
-import type {Space} from '../../entity/space.js'
+import {fieldsVersionMax, type Space} from '../../entity/space.js'
 import {CodedError} from '../../errors/coded-error.js'
 import type {CopyPosition} from '../repartition/transfer-account.js'
+
+export interface WriteMarks {
+  /** 0 if absent. */
+  readonly fieldsVersion?: number | undefined
+  /** Whether only documents that exist are written. */
+  readonly isUpdate?: boolean
+}
 
 export type Command =
   | {readonly kind: 'noop'}
   /** A batch from `encodeDocuments`, logged exactly as it was received. */
-  | {readonly kind: 'upsert'; readonly documents: Uint8Array}
+  | ({readonly kind: 'upsert'; readonly documents: Uint8Array} & WriteMarks)
   | {readonly kind: 'delete'; readonly ids: readonly string[]}
   | {readonly kind: 'updateSpace'; readonly space: Space}
   | {
@@ -35,6 +43,7 @@ export type Command =
       readonly until: number
       readonly documents: Uint8Array
       readonly gone: readonly string[]
+      readonly fieldsVersion?: number | undefined
     }
   /** The partitions that replace this one have its documents up to this position. */
   | {readonly kind: 'copied'; readonly id: number; readonly position: CopyPosition}
@@ -49,7 +58,7 @@ export function encodeCommand(command: Command): Uint8Array {
     case 'noop':
       return new Uint8Array(0)
     case 'upsert':
-      return framed(tags.upsert, command.documents)
+      return framed(tags.upsert, command.documents, command)
     case 'delete':
       return framed(tags.delete, json(command.ids))
     case 'updateSpace':
@@ -57,8 +66,8 @@ export function encodeCommand(command: Command): Uint8Array {
     case 'changeIndexes':
       return framed(tags.changeIndexes, json({space: command.space, add: command.add, remove: command.remove}))
     case 'take': {
-      const {kind: _, ...take} = command
-      return framed(tags.take, encodeTake(take))
+      const {kind: _, fieldsVersion, ...take} = command
+      return framed(tags.take, encodeTake(take), {fieldsVersion})
     }
     case 'copied':
       return framed(tags.copied, json({id: command.id, position: command.position}))
@@ -78,7 +87,7 @@ export function decodeCommand(payload: Uint8Array): Command {
   }
   switch (tag) {
     case tags.upsert:
-      return {kind: 'upsert', documents: body}
+      return {kind: 'upsert', documents: body, ...marksOf(payload)}
     case tags.delete:
       return {kind: 'delete', ids: parsed<readonly string[]>(body)}
     case tags.updateSpace:
@@ -86,7 +95,7 @@ export function decodeCommand(payload: Uint8Array): Command {
     case tags.changeIndexes:
       return {kind: 'changeIndexes', ...parsed<IndexChange>(body)}
     case tags.take:
-      return {kind: 'take', ...decodeTake(body)}
+      return {kind: 'take', ...decodeTake(body), ...marksOf(payload)}
     case tags.copied:
       return {kind: 'copied', ...parsed<Omit<Extract<Command, {kind: 'copied'}>, 'kind'>>(body)}
     default:
@@ -113,10 +122,17 @@ function decodeTake(body: Uint8Array): Take {
   return {...parsed<Omit<Take, 'documents'>>(body.subarray(end)), documents: body.subarray(headerBytes, end)}
 }
 
-function framed(tag: number, body: Uint8Array): Uint8Array {
+const updateMark = fieldsVersionMax + 1
+
+function marksOf([, , low = 0, high = 0]: Uint8Array): WriteMarks {
+  const marks = low | (high << 8)
+  return marks === 0 ? {} : {fieldsVersion: marks & fieldsVersionMax, isUpdate: marks >= updateMark}
+}
+
+function framed(tag: number, body: Uint8Array, {fieldsVersion = 0, isUpdate}: WriteMarks = {}): Uint8Array {
   const payload = new Uint8Array(headerBytes + body.length)
-  payload[0] = version
-  payload[1] = tag
+  const marks = fieldsVersion | (isUpdate ? updateMark : 0)
+  payload.set([version, tag, marks & 0xff, marks >> 8])
   payload.set(body, headerBytes)
   return payload
 }

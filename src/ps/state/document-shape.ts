@@ -4,18 +4,26 @@
  */
 
 import {defaultValueOf} from '../../engine/columns/column-spec.js'
+import {widened} from '../../engine/filter/bound.js'
 import {vectorFields} from '../../engine/vectors/vector-field.js'
 import type {Document, FieldValue, StoredDocument} from '../../entity/document.js'
 import {FieldType} from '../../entity/field.js'
-import type {Space} from '../../entity/space.js'
+import {fieldSince, fieldsVersionOf, type Space} from '../../entity/space.js'
+import type {WriteMarks} from './command.js'
+
+export interface LoggedDocument extends Document {
+  /** Whether it is refused unless it exists. */
+  readonly isUpdate?: boolean
+}
 
 export class DocumentShape {
   readonly #types: ReadonlyMap<string, FieldType>
   readonly #nullable: ReadonlySet<string>
   readonly #zeros: Readonly<Record<string, FieldValue>>
   readonly #dimensions: ReadonlyMap<string, number>
+  readonly #nullableVectors: ReadonlySet<string>
 
-  constructor(space: Space) {
+  constructor(private readonly space: Space) {
     const zeros: Record<string, FieldValue> = {}
     const types = new Map<string, FieldType>()
     for (const [name, property] of Object.entries(space.space_properties)) {
@@ -24,7 +32,8 @@ export class DocumentShape {
       zeros[name] = defaultValueOf({type: property.field_type, isNullable: property.nullable === true})
     }
     this.#types = types
-    this.#nullable = new Set(Object.keys(zeros).filter((name) => zeros[name] === null))
+    this.#nullableVectors = new Set(vectorFields(space).flatMap(({name, isNullable}) => (isNullable ? [name] : [])))
+    this.#nullable = new Set([...Object.keys(zeros).filter((name) => zeros[name] === null), ...this.#nullableVectors])
     this.#zeros = zeros
     this.#dimensions = new Map(vectorFields(space).map(({name, length}) => [name, length]))
   }
@@ -36,6 +45,31 @@ export class DocumentShape {
 
   get vectors(): readonly string[] {
     return [...this.#dimensions.keys()]
+  }
+
+  /**
+   * Returns the documents of a log entry as if they had been written before the fields changed: without what was dropped since, and with
+   * widened numbers. A new replica begins with the newest fields, and must still get from the log what the others have.
+   */
+  current(
+    documents: readonly Document[],
+    {fieldsVersion = 0, isUpdate = false}: WriteMarks,
+  ): readonly LoggedDocument[] {
+    const {space} = this
+    if (fieldsVersion === fieldsVersionOf(space) && !isUpdate) return documents
+    const kept = <Value>(values: Readonly<Record<string, Value>>) =>
+      Object.entries(values).filter(
+        ([name]) => Object.hasOwn(space.space_properties, name) && fieldSince(space, name) <= fieldsVersion,
+      )
+    const needed = Object.entries(space.field_changes?.dropped_vectors ?? {}).filter(
+      ([, version]) => version > fieldsVersion,
+    )
+    return documents.map(({id, fields, vectors}) => ({
+      id,
+      fields: Object.fromEntries(kept(fields).map(([name, value]) => [name, widened(value, this.#types.get(name))])),
+      vectors: Object.fromEntries(kept(vectors)),
+      isUpdate: isUpdate || needed.some(([name]) => !Object.hasOwn(vectors, name)),
+    }))
   }
 
   /**
@@ -53,6 +87,11 @@ export class DocumentShape {
     return [...this.#dimensions.keys()].filter((name) => !Object.hasOwn(document.vectors, name))
   }
 
+  /** The vectors that the document lacks, and would need if it were new. */
+  neededVectors(document: Document): string[] {
+    return this.missingVectors(document).filter((name) => !this.#nullableVectors.has(name))
+  }
+
   hasEveryScalar(document: Document): boolean {
     for (const name of this.#types.keys()) if (!Object.hasOwn(document.fields, name)) return false
     return true
@@ -60,7 +99,7 @@ export class DocumentShape {
 
   /**
    * Completes a new document: missing scalar fields get null if they are nullable, or else their zero value. The document must have
-   * every vector.
+   * its `neededVectors`.
    */
   complete(document: Document, docid: number): StoredDocument {
     const {id, fields, vectors} = document
@@ -68,13 +107,12 @@ export class DocumentShape {
   }
 }
 
-/** Applies the fields and vectors in `changes` to the document; all others and the docid stay. */
+/** Applies the fields and vectors in `changes` to the document; all others and the docid stay. A null removes a vector. */
 export function updated(before: StoredDocument, changes: Document): StoredDocument {
-  return {
-    ...before,
-    fields: {...before.fields, ...changes.fields},
-    vectors: {...before.vectors, ...changes.vectors},
-  }
+  const vectors = Object.entries({...before.vectors, ...changes.vectors}).filter(
+    ([name]) => changes.fields[name] !== null,
+  )
+  return {...before, fields: {...before.fields, ...changes.fields}, vectors: Object.fromEntries(vectors)}
 }
 
 function isOfType(value: FieldValue, type: FieldType | undefined): boolean {
@@ -87,7 +125,10 @@ function isOfType(value: FieldValue, type: FieldType | undefined): boolean {
     case FieldType.long:
     case FieldType.date:
       return typeof value === 'bigint'
+    case FieldType.bool:
+      return value === 0 || value === 1
     case FieldType.string:
+    case FieldType.json:
       return typeof value === 'string'
     case FieldType.stringArray:
       return Array.isArray(value)

@@ -14,7 +14,7 @@
 import {type ReplicaEngine, writeBatchMax} from '../../engine/engine.js'
 import type {Document, StoredDocument} from '../../entity/document.js'
 import type {PartitionId} from '../../entity/ids.js'
-import type {Space} from '../../entity/space.js'
+import {fieldsVersionOf, type Space} from '../../entity/space.js'
 import {nextTurn} from '../../env/clock.js'
 import type {Env} from '../../env/env.js'
 import {pauseFactorMax, threadShare} from '../../env/tasks/thread-share.js'
@@ -28,8 +28,8 @@ import {isLargeWrite} from '../../rpc/call-cost.js'
 import {decodeDocuments} from '../../rpc/document-codec.js'
 import type {ItemResult} from '../../rpc/ps-messages.js'
 import {type Behind, TransferAccount, type TransferImage} from '../repartition/transfer-account.js'
-import {type Command, decodeCommand, encodeCommand} from './command.js'
-import {DocumentShape, updated} from './document-shape.js'
+import {type Command, decodeCommand, encodeCommand, type WriteMarks} from './command.js'
+import {DocumentShape, type LoggedDocument, updated} from './document-shape.js'
 import {writeParts} from './write-parts.js'
 
 export type CommandResult =
@@ -62,7 +62,7 @@ export interface SavedImage extends StateImage {
   readonly membership: Membership
 }
 
-type Batch = readonly Document[]
+type Batch = readonly LoggedDocument[]
 type OtherCommand = Exclude<Command, {kind: 'upsert'}>
 
 /** Vearch's result for a document that lacks a vector or does not fit its space. */
@@ -177,9 +177,9 @@ export class PartitionStateMachine implements StateMachine<CommandResult> {
    * Returns the command for these documents. Throws if they cannot be decoded, because everything in the log must stay
    * readable.
    */
-  upsertCommand(documents: Uint8Array): Uint8Array {
+  upsertCommand(documents: Uint8Array, marks: WriteMarks = {}): Uint8Array {
     const read = decodeDocuments(documents)
-    const payload = encodeCommand({kind: 'upsert', documents})
+    const payload = encodeCommand({kind: 'upsert', documents, ...marks})
     this.#decoded.set(payload, read)
     return payload
   }
@@ -243,7 +243,7 @@ export class PartitionStateMachine implements StateMachine<CommandResult> {
         const batch = this.#decoded.get(payload) ?? decodeDocuments(command.documents)
         // The log keeps the payload for long, and the garbage collector would copy its documents meanwhile.
         this.#decoded.delete(payload)
-        batches.push(batch)
+        batches.push(this.#shape.current(batch, command))
         documents += batch.length
       } else yield command
     }
@@ -285,7 +285,7 @@ export class PartitionStateMachine implements StateMachine<CommandResult> {
   }
 
   /** Returns the result of each document, and the complete merged document for each id. */
-  #merge(documents: readonly Document[]): {results: ItemResult[]; written: Iterable<StoredDocument>} {
+  #merge(documents: Batch): {results: ItemResult[]; written: Iterable<StoredDocument>} {
     const docids = this.engine.docids(documents.map(({id}) => id))
     const before = this.#fetchLacking(documents.filter(({id}) => docids.has(id)))
     const written = new Map<string, StoredDocument>()
@@ -298,7 +298,8 @@ export class PartitionStateMachine implements StateMachine<CommandResult> {
         return {id, code: 0}
       }
       const docid = docids.get(id)
-      const missing = docid === undefined ? this.#shape.missingVectors(document) : []
+      if (docid === undefined && document.isUpdate) return {id, code: unfit.code, msg: 'document_not_exist'}
+      const missing = docid === undefined ? this.#shape.neededVectors(document) : []
       if (missing.length > 0) return {id, ...unfit, msg: `${unfit.msg}: a new document needs ${missing.join(', ')}`}
       written.set(id, this.#shape.complete(document, docid ?? this.#nextDocid++))
       return {id, code: 0}
@@ -330,10 +331,17 @@ export class PartitionStateMachine implements StateMachine<CommandResult> {
   }
 
   /** Stores documents copied from a partition that this one replaces. They are complete, so they overwrite older versions. */
-  async #take({source, since, until, documents, gone}: Extract<Command, {kind: 'take'}>): Promise<CommandResult> {
+  async #take({
+    source,
+    since,
+    until,
+    documents,
+    gone,
+    fieldsVersion,
+  }: Extract<Command, {kind: 'take'}>): Promise<CommandResult> {
     if (!this.transfer.take(source, since, until)) return {kind: 'refused'}
     await this.#deleteExisting(gone)
-    const taken = decodeDocuments(documents)
+    const taken = this.#shape.current(decodeDocuments(documents), {fieldsVersion})
     for (let from = 0; from < taken.length; from += writeBatchMax) {
       const some = new Map(taken.slice(from, from + writeBatchMax).map((document) => [document.id, document]))
       await this.#write(() => {
@@ -358,6 +366,7 @@ export class PartitionStateMachine implements StateMachine<CommandResult> {
   }
 
   async #changeIndexes(change: Extract<Command, {kind: 'changeIndexes'}>): Promise<CommandResult> {
+    if (fieldsVersionOf(change.space) !== fieldsVersionOf(this.space)) return this.#install(change.space)
     this.engine.changeIndexes(change.space)
     const {version, partitions, partition_change} = this.space
     if (change.space.version >= version) return this.#install(change.space)
@@ -366,13 +375,15 @@ export class PartitionStateMachine implements StateMachine<CommandResult> {
     return this.#install({...taken, version, partitions, ...(partition_change === undefined ? {} : {partition_change})})
   }
 
-  /** Ignores an older record of the space: it may arrive late, from a master that has lost the leader-elected task. */
+  /** Ignores an older record of the space: it may arrive late, from a master that has lost the leader-elected task. Fields never go back. */
   async #install(space: Space): Promise<CommandResult> {
     this.transfer.catchUp(space, this.space)
-    if (space.version < this.space.version) return {kind: 'done'}
+    const newerFields = fieldsVersionOf(space) - fieldsVersionOf(this.space)
+    if ((newerFields || space.version - this.space.version) < 0) return {kind: 'done'}
     await this.env.failpoints.hit('apply.space.before')
     await this.saveSpace(space)
     await this.env.failpoints.hit('apply.space.after')
+    if (newerFields > 0) this.engine.changeIndexes(space)
     this.#image = {...this.#image, space}
     this.#shape = new DocumentShape(space)
     this.transfer.follow(space)

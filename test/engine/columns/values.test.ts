@@ -121,7 +121,7 @@ describe(`a segment, seed ${seed}`, () => {
 
   test('reads a field that it lacks, or has with another type, as never set', async () => {
     const columns = await segmentOf(
-      [{field: 'long', type: FieldType.int, isNullable: false, isIndexed: true}],
+      [{field: 'long', type: FieldType.double, isNullable: false, isIndexed: true}],
       numbered(1, () => 7),
     )
     columns.useSpecs(specs)

@@ -37,7 +37,8 @@ export const spaceFields: Fields = {
     partitions: {'[]': partitionFields},
     partition_rule,
   },
+  field_changes: leaves('version added dropped_vectors'),
   space_properties: {
-    '*': {...leaves('field_type type format dimension store_type store_param option'), index},
+    '*': {...leaves('field_type type format dimension store_type store_param option nullable'), index},
   },
 }

@@ -1,0 +1,68 @@
+/** Compares the words of one text with those of a query, without an index. */
+import type {WordCondition} from '../../entity/document.js'
+import type {AnalyserName} from '../../entity/field.js'
+import {analyserNamed} from './analysers.js'
+
+/** A query without words matches nothing. A phrase has all its words, and has them in a row. */
+export function wordsTest({operator, value, analyser: name}: WordCondition): (text: string) => boolean {
+  const analyser = analyserNamed(name)
+  const wanted = analyser.words(value)
+  const inRow = (text: string) => ` ${analyser.sequence(text).join(' ')} `
+  const phrase = inRow(value)
+  return (text) => {
+    const words = new Set(analyser.words(text))
+    if (operator === 'HAS ANY WORD' || wanted.length === 0) return wanted.some((word) => words.has(word))
+    return wanted.every((word) => words.has(word)) && (operator === 'HAS ALL WORDS' || inRow(text).includes(phrase))
+  }
+}
+
+/** A part of a text, in Unicode code points; `to` is exclusive. */
+export type TextPlace = [from: number, to: number]
+
+const unspaced = String.raw`\p{sc=Han}\p{sc=Hira}\p{sc=Kana}\p{sc=Thai}\p{sc=Lao}\p{sc=Khmr}\p{sc=Mymr}ー`
+const letters = String.raw`(?:(?![${unspaced}])[\p{L}\p{N}\p{M}])+`
+const runs = new RegExp(String.raw`([${unspaced}]+)|${letters}(?:[-_.]{1,2}${letters})*(?:\+\+|#)?`, 'gu')
+const plainRuns = /[\p{L}\p{N}\p{M}]+/gu
+
+/** Returns the function that finds the places with words of the query. They ascend, and neither overlap nor touch. */
+export function placeFinder(query: string, name: AnalyserName): (text: string) => TextPlace[] {
+  const analyser = analyserNamed(name)
+  const wanted = new Set(analyser.words(query))
+  const wantedIn = (text: string) => analyser.words(text).filter((word) => wanted.has(word))
+  return (text) => {
+    const places: TextPlace[] = []
+    for (const {0: run, 1: hasNoSpaces, index} of text.matchAll(runs)) {
+      const mark = (part: string, at: number) => places.push([index + at, index + at + part.length])
+      for (const word of new Set(wantedIn(run))) {
+        // Identifiers, and words without spaces, are found as they are written.
+        if (hasNoSpaces === undefined && !/[-_.+#]/.test(word)) continue
+        const lower = run.toLowerCase()
+        if (!lower.includes(word) || lower.length !== run.length) mark(run, 0)
+        else for (let at = lower.indexOf(word); at >= 0; at = lower.indexOf(word, at + 1)) mark(word, at)
+      }
+      if (hasNoSpaces !== undefined) continue
+      for (const {0: word, index: at} of run.matchAll(plainRuns)) if (wantedIn(word).length > 0) mark(word, at)
+    }
+    return inCodePoints(text, joined(places))
+  }
+}
+
+function joined(places: TextPlace[]): TextPlace[] {
+  const all: TextPlace[] = []
+  for (const place of places.sort(([a], [b]) => a - b)) {
+    const last = all.at(-1)
+    if (last === undefined || place[0] > last[1]) all.push(place)
+    else last[1] = Math.max(last[1], place[1])
+  }
+  return all
+}
+
+function inCodePoints(text: string, places: readonly TextPlace[]): TextPlace[] {
+  let [units, points] = [0, 0]
+  const pointsBefore = (end: number) => {
+    points += [...text.slice(units, end)].length
+    units = end
+    return points
+  }
+  return places.map(([from, to]) => [pointsBefore(from), pointsBefore(to)])
+}

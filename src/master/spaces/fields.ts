@@ -1,0 +1,34 @@
+/**
+ * Changes the fields of a space while it serves. No file is written again: segments say which fields they have.
+ *
+ * The record is written first, because a partition cannot take a change back. A partition that misses it gets the record from the first
+ * router that calls it (`router/scatter.ts`).
+ */
+import type {Space} from '../../entity/space.js'
+import {paramError} from '../../errors/coded-error.js'
+import {putRecord, unchanged} from '../../meta/repository.js'
+import {amend} from '../amend.js'
+import {type Call, type Dependencies, findDb, findSpace} from '../dependencies.js'
+import {requireAbility, serversOf} from '../servers/server-abilities.js'
+import {requireSettled} from './indexes.js'
+import {tellPartitions} from './tell-partitions.js'
+
+export class SpaceFields {
+  constructor(private readonly dependencies: Dependencies) {}
+
+  /** `change` is one of `entity/field-changes.ts`. */
+  async change(dbName: string, name: string, change: (space: Space) => Space | string, call: Call): Promise<Space> {
+    const {dependencies} = this
+    const decide = async () => {
+      const stored = await findSpace(dependencies, await findDb(dependencies, dbName, call), name, call)
+      requireSettled(stored.value)
+      const space = change(stored.value)
+      if (typeof space === 'string') throw paramError(space)
+      await requireAbility(dependencies, serversOf(space), {needs: 'hasSegments', action: 'change fields'}, call)
+      return {transaction: {compare: [unchanged(stored)], then: [putRecord(stored.key, space)]}, result: space}
+    }
+    const space = await amend(dependencies.repository.store, decide, call)
+    await tellPartitions(dependencies, space, call)
+    return space
+  }
+}

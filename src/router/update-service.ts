@@ -1,0 +1,72 @@
+/**
+ * Sets fields of all documents that match a filter. Each partition's leader goes through its documents once, a log entry at a time, so the
+ * update is not atomic. It never creates a document, and can be repeated.
+ */
+import type {Filter} from '../entity/document.js'
+import {FieldType} from '../entity/field.js'
+import type {PartitionId} from '../entity/ids.js'
+import {isObject} from '../entity/json.js'
+import type {RequestContext} from '../entity/request.js'
+import type {Space} from '../entity/space.js'
+import {paramError} from '../errors/coded-error.js'
+import {encodeDocuments} from '../rpc/document-codec.js'
+import type {DocumentParsers} from './document-parser.js'
+import type {LayoutChanges} from './layout-changes.js'
+import {refusing} from './refusal.js'
+import type {Scatter} from './scatter.js'
+import {filterOf, partitionsOf, type SearchRequest} from './search-request.js'
+import type {SpaceLookup, SpaceNames} from './space-lookup.js'
+import {type WholeWrite, WriteRounds} from './write-rounds.js'
+
+export interface UpdateRequest extends SpaceNames, Pick<SearchRequest, 'filter' | 'partitionId' | 'partitionNames'> {
+  readonly set: unknown
+}
+
+export class UpdateService {
+  constructor(
+    private readonly parts: {
+      readonly spaces: SpaceLookup
+      readonly parsers: DocumentParsers
+      readonly scatter: Scatter
+      readonly layouts: LayoutChanges
+    },
+  ) {}
+
+  update(request: UpdateRequest, context: RequestContext): Promise<WholeWrite> {
+    const {spaces, scatter, layouts} = this.parts
+    const rounds = new WriteRounds(context)
+    return layouts.follow(context, async () => {
+      const space = await refusing('failed', () => spaces.find(request, context))
+      const {partitions, ...update} = refusing('invalid', () => this.#checked(space, request))
+      return rounds.run(partitions, (partition) => {
+        let range: {from: number; to: number | null} = {from: 0, to: null}
+        return async () => {
+          const ask = (partitionId: PartitionId) => ({partitionId, ...update, ...range})
+          const {updated, next, to} = await scatter.write(space, partition, 'updateByFilter', ask, context)
+          range = {from: next ?? to, to}
+          return {count: updated, more: next !== null}
+        }
+      })
+    })
+  }
+
+  #checked(
+    space: Space,
+    request: UpdateRequest,
+  ): {partitions: readonly PartitionId[]; filter: Filter; changes: Uint8Array} {
+    const {set} = request
+    const filter = filterOf(space, request)
+    if (filter === null) throw paramError('an update needs filters; to change documents by their ids, upsert them')
+    if (!isObject(set) || Object.keys(set).length === 0)
+      throw paramError('set should be an object with at least one field')
+    const isFixed = (name: string) =>
+      name === '_id' ||
+      name === space.partition_rule?.field ||
+      space.space_properties[name]?.field_type === FieldType.vector
+    const fixed = Object.keys(set).find(isFixed)
+    if (fixed !== undefined)
+      throw paramError(`an update can not set ${fixed}: not _id, a vector, or the date that decides the partition`)
+    const changes = encodeDocuments([this.parts.parsers.of(space).parse({...set, _id: 'any'})])
+    return {partitions: partitionsOf(space, request), filter, changes}
+  }
+}

@@ -1,0 +1,74 @@
+/** A replica that begins with the newest fields gets from the log what one gets that has followed every change. */
+import {expect, test} from 'vitest'
+import {inlineRuntime} from '../../src/engine/runtime/inline-runtime.js'
+import {segmentEngines} from '../../src/engine/segment-engine.js'
+import type {Document} from '../../src/entity/document.js'
+import {withFields, withoutField, withWiderField} from '../../src/entity/field-changes.js'
+import {fieldsVersionOf, type Space} from '../../src/entity/space.js'
+import {spaceProperties} from '../../src/entity/space-request.js'
+import {type Command, encodeCommand} from '../../src/ps/state/command.js'
+import {PartitionStateMachine} from '../../src/ps/state/partition-state-machine.js'
+import {encodeDocuments} from '../../src/rpc/document-codec.js'
+import {emptyDisk} from '../engine/columns/segments.js'
+import {testEnv} from './fixtures.js'
+
+const fields = [
+  {name: 'n', type: 'integer'},
+  {name: 's', type: 'string'},
+  {name: 'v', type: 'vector', dimension: 1},
+]
+const first = {
+  name: 'items',
+  version: 2,
+  partitions: [],
+  fields,
+  space_properties: spaceProperties(fields),
+} as unknown as Space
+const widened = withWiderField(first, 'n', 'long') as Space
+const withoutText = withoutField(widened, 's') as Space
+const withOtherText = withFields(withoutText, [{name: 's', type: 'string', nullable: true}]) as Space
+const newest = withoutField(withOtherText, 'v') as Space
+
+const v = {v: Float32Array.of(1)}
+const write = (space: Space, id: string, fields: Document['fields'], vectors = {}): Command => ({
+  kind: 'upsert',
+  documents: encodeDocuments([{id, fields, vectors}]),
+  fieldsVersion: fieldsVersionOf(space),
+})
+const change = (space: Space): Command => ({kind: 'updateSpace', space})
+const log = [
+  write(first, 'a', {n: 1, s: 'dropped'}, v),
+  write(first, 'refused', {n: 2}),
+  change(withOtherText),
+  change(widened),
+  {kind: 'changeIndexes', space: {...first, version: 9}, add: [], remove: []} as const,
+  write(first, 'stale', {n: 3, s: 'dropped'}, v),
+  write(withOtherText, 'b', {n: 4n, s: 'kept'}, v),
+  change(newest),
+  write(newest, 'c', {n: 5n}),
+]
+
+test.each([
+  ['the first', first],
+  ['the newest', newest],
+])('a replica that begins with %s fields', async (_, space) => {
+  const engine = await segmentEngines(inlineRuntime({...testEnv, disk: emptyDisk()}))('/engine', space)
+  const state = new PartitionStateMachine(
+    engine,
+    {appliedIndex: 0, nextDocid: 0, space},
+    async () => {},
+    testEnv,
+    (prepare) => prepare(),
+  )
+  await state.apply(
+    log.map((command, at) => ({index: at + 1, term: 1, type: 0, payload: encodeCommand(command)}) as never),
+  )
+  const documents = await engine.scan(0, 9, 9, {fields: 'all', vectors: []})
+  expect(documents.map(({id, fields}) => [id, fields])).toEqual([
+    ['a', {n: 1n, s: null}],
+    ['stale', {n: 3n, s: null}],
+    ['b', {n: 4n, s: 'kept'}],
+    ['c', {n: 5n, s: null}],
+  ])
+  await engine.close()
+})
