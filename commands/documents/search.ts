@@ -100,6 +100,6 @@ export default class DocumentsSearch extends DocumentsCommand<typeof DocumentsSe
         hint: sentence`to see some: vearchctl documents sample ${shellWord(this.args.space)}`,
       })
     }
-    return checkedVector((document[field.name] as readonly unknown[]).map(Number), field)
+    return checkedVector(((document[field.name] ?? []) as readonly unknown[]).map(Number), field)
   }
 }

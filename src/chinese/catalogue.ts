@@ -18,6 +18,7 @@ import {migrationChinese} from './migration.js'
 import {parametersChinese} from './parameters.js'
 import {partitionsChinese} from './partitions.js'
 import {plansChinese} from './plans.js'
+import {schemaChinese} from './schema.js'
 import {serversChinese} from './servers.js'
 import {statesChinese} from './states.js'
 import {summariesChinese} from './summaries.js'
@@ -34,6 +35,7 @@ export const chineseParts: readonly Readonly<Record<string, string>>[] = [
   findingsChinese,
   interfaceChinese,
   migrationChinese,
+  schemaChinese,
   parametersChinese,
   partitionsChinese,
   plansChinese,

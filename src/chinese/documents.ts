@@ -169,12 +169,10 @@ export const documentsChinese = {
   '{} has no full-text index': '{0} 没有全文索引',
   'the documents are not JSON: line {}: {}': '文档不是 JSON：第 {0} 行：{1}',
   'the vector has {} numbers, and {} has {} dimensions': '向量有 {0} 个数，而 {1} 有 {2} 维',
-  'to add one while the space is in use: POST /dbs/{}/spaces/{}/indexes':
-    '可在空间使用期间添加：POST /dbs/{0}/spaces/{1}/indexes',
+  'to add one while the space is in use: vearchctl space index add {}/{} {} INVERTED':
+    '可在空间使用期间添加：vearchctl space index add {0}/{1} {2} INVERTED',
   'to delete the space with all documents: vearchctl space delete {}':
     '要删除空间及其全部文档：vearchctl space delete {0}',
-  'to read documents by their ids: vearchctl documents get {}/{} ID':
-    '要按编号读取文档：vearchctl documents get {0}/{1} ID',
   'to see some: vearchctl documents sample {}': '查看一些文档：vearchctl documents sample {0}',
   '{} has no field {}': '{0} 没有字段 {1}',
   '{} has no vector field {}': '{0} 没有向量字段 {1}',
@@ -197,4 +195,7 @@ export const documentsChinese = {
     '请与其他字段一起写出：--to FILE.csv --vectors FILE.{0}',
   '{} cannot be written: {}': '{0} 无法写入：{1}',
   '{} has only vectors, without the ids and fields of the documents': '{0} 只有向量，没有文档的编号和字段',
+  'document {} has no vector {}, and --vectors needs one in every row':
+    '文档 {0} 没有向量 {1}，而 --vectors 要求每行都有',
+  'it is neither true nor false': '它既不是 true 也不是 false',
 }

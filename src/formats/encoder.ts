@@ -1,6 +1,14 @@
+import {stringifyJson} from '../entity/json.js'
+
 export interface EncodedColumn {
   readonly name: string
-  readonly type: 'text' | 'texts' | 'integer' | 'long' | 'float' | 'double' | 'date' | 'vector'
+  readonly type: 'text' | 'texts' | 'integer' | 'long' | 'float' | 'double' | 'date' | 'vector' | 'bool' | 'json'
+}
+
+/** The value for a cell of a table, where JSON is its text. */
+export function tableValue(document: EncodedDocument, {name, type}: EncodedColumn): unknown {
+  const value = document[name] ?? null
+  return type === 'json' && value !== null ? stringifyJson(value) : value
 }
 
 export type EncodedDocument = Readonly<Record<string, unknown>>

@@ -4,7 +4,7 @@ import {gzipSync} from 'node:zlib'
 import {stringifyJson} from '../entity/json.js'
 import {sentence} from '../entity/sentence.js'
 import {CodedError} from '../errors/coded-error.js'
-import type {EncodedColumn, EncodedDocument, FileEncoder} from './encoder.js'
+import {type EncodedColumn, type EncodedDocument, type FileEncoder, tableValue} from './encoder.js'
 import {guarded} from './formula-guard.js'
 import {formatNamed} from './open-rows.js'
 import type {FileFormat} from './row-source.js'
@@ -58,7 +58,7 @@ async function encoderOf(
       const cell = (value: unknown) =>
         cellOf(guardsFormulas && typeof value === 'string' ? guarded(value) : value, sign)
       const line = (values: readonly unknown[]) => `${values.map(cell).join(sign)}\n`
-      const document = (each: EncodedDocument) => line(columns.map(({name}) => each[name]))
+      const document = (each: EncodedDocument) => line(columns.map((column) => tableValue(each, column)))
       return new TextEncoding({begin: line(columns.map(({name}) => name)), document, end: ''})
     }
     case 'parquet': {

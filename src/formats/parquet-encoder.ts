@@ -4,7 +4,7 @@ import {deserialize, serialize} from 'node:v8'
 import type {SchemaElement} from 'hyparquet'
 import {ByteWriter, ParquetWriter} from 'hyparquet-writer'
 import {parseDate} from '../entity/date.js'
-import type {EncodedColumn, FileEncoder} from './encoder.js'
+import {type EncodedColumn, type FileEncoder, tableValue} from './encoder.js'
 import {addChecksums} from './parquet-checksums.js'
 
 type Written = Pick<ParquetWriter, 'row_groups' | 'num_rows' | 'pendingIndexes'> & {readonly offset: number}
@@ -38,9 +38,9 @@ export class ParquetEncoder implements FileEncoder {
 
   async add(documents: readonly Readonly<Record<string, unknown>>[]): Promise<Uint8Array> {
     if (documents.length === 0) return Buffer.alloc(0)
-    const columnData = this.columns.map(({name, type}) => ({
-      name,
-      data: documents.map((document) => storedValue(document[name], type)),
+    const columnData = this.columns.map((column) => ({
+      name: column.name,
+      data: documents.map((document) => storedValue(tableValue(document, column), column.type)),
     }))
     await this.#writer.write({columnData, rowGroupSize: documents.length})
     addChecksums(this.#bytes, this.#writer)
@@ -67,7 +67,10 @@ function elementsOf({name, type}: EncodedColumn): SchemaElement[] {
     {name: 'element', repetition_type: 'REQUIRED', ...element},
   ]
   switch (type) {
+    case 'bool':
+      return [{name, repetition_type, type: 'BOOLEAN'}]
     case 'text':
+    case 'json':
       return [{name, repetition_type, type: 'BYTE_ARRAY', converted_type: 'UTF8'}]
     case 'texts':
       return list({type: 'BYTE_ARRAY', converted_type: 'UTF8'})

@@ -50,7 +50,6 @@ describe('an expression becomes a filter of the REST interface', () => {
     ['price', 'it has a value without a comparison'],
     ['price < cost', 'a text needs quotes: price < "cost"'],
     ['prise < 50', 'shop/items has no field prise'],
-    ['_id == "a"', 'shop/items has no field _id'],
     ['note == "a"', 'a filter on note needs an index on it'],
     ['tag < "a"', 'tag is a text'],
     ['tag =~ "a"', '=~ is not possible in a filter on tag'],

@@ -171,8 +171,8 @@ describe('every command', {timeout: 400_000}, () => {
     const answers = await everyCommand()
     healthyExits = exitsOf(answers)
     const refused = [...healthyExits].filter(([, code]) => code === 2).map(([id]) => id)
-    // Two commands need an editor, and none is configured; the space that is searched has no vectors.
-    expect(refused.toSorted()).toEqual(['context:edit', 'documents:search', 'meta:edit'])
+    // Two commands need an editor, and none is configured; the space that is searched has no vectors; both contexts are this cluster.
+    expect(refused.toSorted()).toEqual(['context:edit', 'documents:search', 'meta:edit', 'migrate'])
     expect(await cluster.revision()).toBe(revision)
   })
 

@@ -50,7 +50,7 @@ export function filterFieldsOf(space: SpaceInfo): readonly FilterField[] {
       .flatMap(({fields}) => fields),
   )
   return (space.schema?.fields ?? [])
-    .filter(({name, type}) => type !== 'vector' && indexed.has(name))
+    .filter(({name, type}) => !/^(?:vector|json|bool)/.test(type) && indexed.has(name))
     .map(({name, type}) => ({name, kind: type === 'date' ? 'date' : numbers.includes(type) ? 'number' : 'texts'}))
 }
 

@@ -12,7 +12,7 @@ import {CodedError} from '../../errors/coded-error.js'
 import {type Expression, parseExpression, quotedComparison} from './expression.js'
 
 export interface DocumentFilter {
-  readonly operator: 'AND' | 'OR'
+  readonly operator: 'AND' | 'OR' | 'NONE'
   readonly conditions: readonly (FieldCondition | DocumentFilter)[]
 }
 
@@ -59,13 +59,14 @@ class FilterReader {
   #comparison(expression: Expression & {readonly type: 'compare'}, isNegated: boolean): DocumentFilter {
     const isSwapped = expression.right.type === 'path'
     const [path, other] = isSwapped ? [expression.right, expression.left] : [expression.left, expression.right]
-    if (path.type !== 'path' || path.steps.length !== 1 || other.type === 'path') {
+    if (path.type !== 'path' || !this.#isPlace(path.steps) || other.type === 'path') {
       const quoted = quotedComparison(expression, String(path.type === 'path' ? path.steps[0] : ''))
       if (quoted !== null) throw this.#wrong(sentence`a text needs quotes: ${quoted}`)
       throw this.#wrong(sentence`a condition compares one field with a value`)
     }
-    const field = this.#field(String(path.steps[0]))
-    if (other.type === 'literal' && other.value === null && /^[!=]=$/.test(expression.operator)) {
+    const isNullTest = other.type === 'literal' && other.value === null && /^[!=]=$/.test(expression.operator)
+    const field = {...this.#field(String(path.steps[0]), isNullTest), name: path.steps.join('.')}
+    if (isNullTest) {
       const isNull = (expression.operator === '==') !== isNegated
       const condition = {field: field.name, operator: isNull ? 'IS NULL' : 'IS NOT NULL'}
       return {operator: 'AND', conditions: [condition]}
@@ -75,6 +76,11 @@ class FilterReader {
     const sign = this.#restOperator(expression.operator, field, {isSwapped, isList: other.type === 'list'})
     const one = (operator: string, value: unknown): FieldCondition => {
       return {field: field.name, operator: isNegated ? (opposite[operator] ?? operator) : operator, value}
+    }
+    if (field.type === FieldType.json || sign === 'CONTAINS') {
+      // A path may lack a value or have several, so no operator is the opposite of another.
+      const condition = {field: field.name, operator: sign, value: sign === 'IN' ? values : values[0]}
+      return {operator: 'AND', conditions: [isNegated ? {operator: 'NONE', conditions: [condition]} : condition]}
     }
     if (isText) {
       if (!['IN', '=', '!='].includes(sign))
@@ -86,10 +92,16 @@ class FilterReader {
   }
 
   /** The operator of the REST interface, with the field on its left side. */
-  #restOperator(operator: string, field: DocumentField, {isSwapped, isList}: Record<'isSwapped' | 'isList', boolean>) {
+  #restOperator(
+    operator: string,
+    field: Pick<DocumentField, 'name' | 'type'>,
+    {isSwapped, isList}: Record<'isSwapped' | 'isList', boolean>,
+  ) {
     const fieldIsIn = operator === (isSwapped ? 'contains' : 'in')
     const fieldContains = operator === (isSwapped ? 'in' : 'contains')
-    if (isList ? fieldIsIn : fieldContains && field.type === FieldType.stringArray) return 'IN'
+    if (!isList && fieldContains && field.type === FieldType.string) return 'CONTAINS'
+    const hasElements = field.type === FieldType.stringArray || field.type === FieldType.json
+    if (isList ? fieldIsIn : fieldContains && hasElements) return 'IN'
     if (operator === '==') return isList ? 'IN' : '='
     if (operator === '!=' && !isList) return '!='
     const mirror = mirrored[operator]
@@ -97,25 +109,28 @@ class FilterReader {
     throw this.#wrong(sentence`${operator} is not possible in a filter on ${field.name}`)
   }
 
-  #field(name: string): DocumentField {
+  /** A field, or keys in a JSON field. */
+  #isPlace([name, ...keys]: readonly (string | number)[]): boolean {
+    const isJson = this.schema.fields.some((field) => field.name === name && field.type === FieldType.json)
+    return keys.every((key) => isJson && typeof key === 'string')
+  }
+
+  #field(name: string, isNullTest: boolean): Pick<DocumentField, 'name' | 'type'> {
+    if (name === '_id') return {name, type: FieldType.string}
     const {fields, db, space} = this.schema
     const field = fields.find((each) => each.name === name)
     if (field === undefined) {
       const names = fields.map((each) => each.name)
       const near = nearestName(name, names)
       throw new CodedError('USAGE', sentence`${`${db}/${space}`} has no field ${name}`, {
-        hint:
-          name === '_id'
-            ? sentence`to read documents by their ids: vearchctl documents get ${shellWord(db)}/${shellWord(space)} ID`
-            : near === null
-              ? sentence`its fields are ${names.join(', ')}`
-              : sentence`did you mean ${near}?`,
+        hint: near === null ? sentence`its fields are ${names.join(', ')}` : sentence`did you mean ${near}?`,
       })
     }
+    if (field.type === FieldType.vector && isNullTest) return field
     if (field.type === FieldType.vector) throw this.#wrong(sentence`${name} is a vector`)
     if (field.isIndexed) return field
     throw new CodedError('USAGE', sentence`a filter on ${name} needs an index on it`, {
-      hint: sentence`to add one while the space is in use: POST /dbs/${db}/spaces/${space}/indexes`,
+      hint: sentence`to add one while the space is in use: vearchctl space index add ${shellWord(db)}/${shellWord(space)} ${shellWord(name)} INVERTED`,
     })
   }
 

@@ -2,6 +2,7 @@ import {type Catalogue, messageText} from '../../admin/messages/message.js'
 import type {AliasRow, RoleRow, UserRow} from '../../admin/topics/entities/account-row.js'
 import type {CreationRow} from '../../admin/topics/entities/creation-check.js'
 import type {DbRow} from '../../admin/topics/entities/db-row.js'
+import type {IndexRow} from '../../admin/topics/entities/schema-requests.js'
 import type {SpaceHealthRow} from '../../admin/topics/entities/space-health.js'
 import type {FieldRow, LimitRow, SpaceRow} from '../../admin/topics/entities/space-row.js'
 import {fieldColumns, tonedColumn, type View, viewOf, wideColumns} from '../output/view.js'
@@ -24,6 +25,8 @@ export const spaceView = viewOf<SpaceRow>(({db, name}) => `${db}/${name}`, {
 })
 
 export const fieldView = viewOf<FieldRow>('field', fieldColumns('field', 'type', 'dimension', 'index', 'params'))
+
+export const indexView = viewOf<IndexRow>('name', fieldColumns('name', 'type', 'fields', 'params'))
 
 export const limitView = viewOf<LimitRow>('limit', fieldColumns('limit', 'value', 'origin'))
 

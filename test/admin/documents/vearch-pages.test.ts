@@ -23,7 +23,7 @@ class ModelRouter {
   readonly calls = {
     get: async (path: string) => ({data: path.startsWith('/cache') ? this.#record() : this.#description()}),
     call: async (_: string, path: string, body: {partition_id: number; document_ids: string[]}) => {
-      if (path === '/document/scroll') throw new CodedError('SERVICE_UNAVAILABLE', 'status 404, not a router')
+      if (path !== '/document/query') throw new CodedError('SERVICE_UNAVAILABLE', 'status 404, not a router')
       const documents = body.document_ids.map((at) => {
         const msg = this.failure ?? (Number(at) % 3 === 1 ? 'document_not_exist' : null)
         return msg === null ? {_id: `${body.partition_id}-${at}`, code: Number(at)} : {_id: at, code: 404, msg}

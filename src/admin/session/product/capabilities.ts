@@ -29,6 +29,11 @@ export const lacksOfVearch = {
     instead: sentence`add only ranges that end after the last one`,
     sometimes: [['space ranges add'], 'unless the range ends last'],
   },
+  changeFields: {
+    why: sentence`it cannot change the fields of a space`,
+    instead: sentence`create another space, and load the documents into it`,
+    always: ['space fields add', 'space fields drop', 'space fields widen'],
+  },
   keepLastRange: {
     why: sentence`its master deletes the documents of the only range and then crashes`,
     instead: sentence`first add another range, or delete the space`,

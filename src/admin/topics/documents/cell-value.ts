@@ -5,7 +5,7 @@
 import {Buffer} from 'node:buffer'
 import {FieldType} from '../../../entity/field.js'
 import {readDouble, readFloat, readInt, readLong} from '../../../entity/field-number.js'
-import {isObject} from '../../../entity/json.js'
+import {isObject, stringifyJson} from '../../../entity/json.js'
 import {limits} from '../../../entity/limits.js'
 import {sentence, type Text} from '../../../entity/sentence.js'
 import {Decimal} from '../../../formats/decimal.js'
@@ -27,12 +27,14 @@ export function standsForNothing(cell: unknown): boolean {
 
 export type CellReader = (cell: unknown) => string | null
 
-/** The reader returns JSON, or null if the cell sets nothing. It throws a CellFault. */
+/** The reader returns JSON, or null if the cell sets nothing. It throws a CellFault. In a table, a text may be JSON itself. */
 export function cellReader(
   field: DocumentField,
   conventions: Conventions,
   writeVector: VectorWriter = vectorArray,
+  isTable = true,
 ): CellReader {
+  if (field.type === FieldType.json) return (cell) => jsonIn(cell, isTable)
   const read =
     field.type === FieldType.vector ? vectorReader(field.dimension, writeVector) : typedReader(field, conventions)
   return (cell) => {
@@ -48,11 +50,28 @@ function typedReader(field: DocumentField, conventions: Conventions): CellReader
       return (cell) => JSON.stringify(bounded(textOfCell(cell), bytesMax))
     case FieldType.stringArray:
       return (cell) => JSON.stringify(textsOf(cell).map((text) => bounded(text, bytesMax)))
+    case FieldType.bool:
+      return truthIn
     case FieldType.date:
       return (cell) => dateIn(cell, conventions)
     default:
       return (cell) => numberIn(cell, field.type, conventions)
   }
+}
+
+function jsonIn(cell: unknown, isTable: boolean): string | null {
+  if (cell === undefined || (isTable && cell === '')) return null
+  if (cell instanceof Decimal) return cell.text
+  const text = isTable && typeof cell === 'string' && jsonOrNull(cell) !== null ? cell : stringifyJson(cell)
+  return bounded(text, limits.json.max)
+}
+
+function truthIn(cell: unknown): string | null {
+  if (standsForNothing(cell)) return null
+  const text = textOfCell(cell).trim()
+  if (/^(?:true|t|yes|1)$/i.test(text)) return 'true'
+  if (/^(?:false|f|no|0)$/i.test(text)) return 'false'
+  throw new CellFault(sentence`it is neither true nor false`)
 }
 
 /** Throws a CellFault. */

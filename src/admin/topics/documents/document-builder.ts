@@ -64,7 +64,7 @@ export function builderFor(
     if (use.type === 'id' || use.type === 'skip') return use
     const {field} = use
     if (use.type === 'field') {
-      const read = cellReader(field, conventions, writeVector)
+      const read = cellReader(field, conventions, writeVector, !file.source.format.startsWith('json'))
       return {type: 'value', key: JSON.stringify(field.name), read, choosesRange: field.name === schema.ranges?.field}
     }
     const elements = elementsByField.get(field) ?? new Array<number | null>(field.dimension).fill(null)

@@ -25,10 +25,13 @@ export async function documentPage(
     const {documents, cursor: next = null} = isObject(data) ? data : {}
     return {documents: objectsAmong(documents), cursor: typeof next === 'string' ? next : null}
   } catch (thrown) {
-    const lacksRoute = cursor === null && thrown instanceof CodedError && /status 404/.test(thrown.detail)
-    if (lacksRoute) return ofVearch()
+    if (cursor === null && lacksRoute(thrown)) return ofVearch()
     throw thrown
   }
+}
+
+function lacksRoute(thrown: unknown): boolean {
+  return thrown instanceof CodedError && /status 404/.test(thrown.detail)
 }
 
 /** The ids of all documents that match. */
@@ -42,7 +45,16 @@ async function* idPages(calls: MasterCalls, space: SpaceName, filters: unknown):
   } while (cursor !== null)
 }
 
+/** Vearch and earlier versions cannot count, so their ids are read. */
 export async function countDocuments(calls: MasterCalls, space: SpaceName, filters: unknown): Promise<number> {
+  try {
+    const body = {db_name: space.db, space_name: space.space, filters, load_balance: 'leader'}
+    const {data} = await calls.call('POST', '/document/count', body)
+    if (isObject(data) && typeof data.total === 'number') return data.total
+  } catch (thrown) {
+    const isUnknown = thrown instanceof CodedError && thrown.errorName === 'METHOD_NOT_IMPLEMENT'
+    if (!isUnknown && !lacksRoute(thrown)) throw thrown
+  }
   let documents = 0
   for await (const page of idPages(calls, space, filters)) documents += page.length
   return documents

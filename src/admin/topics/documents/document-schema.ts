@@ -96,7 +96,7 @@ export function documentFields(fields: unknown, indexes: unknown): DocumentField
       isIndexed: types.some((each) => each !== 'FTS'),
       hasTextIndex: types.includes('FTS'),
       hasOwnIndex: isObject(field.index),
-      isNullable: field.nullable === true,
+      isNullable: field.nullable === true || type === FieldType.json,
     }
   })
 }

@@ -164,6 +164,16 @@ async function writePages(run: ExportRun, start: ExportState, onProgress: (count
 async function writePage({file, encoder, vectors}: ExportRun, documents: readonly DocumentRecord[]): Promise<void> {
   if (vectors === null) return file.append(await encoder.add(documents))
   const {name} = vectors.field
+  const lacking = documents.find((document) => document[name] === undefined)
+  if (lacking !== undefined) {
+    throw new CodedError(
+      'USAGE',
+      sentence`document ${String(lacking._id)} has no vector ${name}, and --vectors needs one in every row`,
+      {
+        hint: `--filter '${name} != null'`,
+      },
+    )
+  }
   await file.append(await encoder.add(documents.map(({[name]: _, ...rest}) => rest)))
   await vectors.file.append(vectors.encoder.add(documents.map((document) => document[name] as readonly number[])))
 }
@@ -257,6 +267,8 @@ const columnTypes: Readonly<Record<number, EncodedColumn['type']>> = {
   [FieldType.date]: 'date',
   [FieldType.stringArray]: 'texts',
   [FieldType.vector]: 'vector',
+  [FieldType.bool]: 'bool',
+  [FieldType.json]: 'json',
 }
 
 function columnOf({name, type}: DocumentField): EncodedColumn {

@@ -115,7 +115,10 @@ function filterOf(space: Space, filters: unknown): (document: DocumentRecord) =>
   const scalars = Object.entries(space.space_properties).filter(([, {field_type}]) => field_type !== FieldType.vector)
   const test = filterTest(filter, new Map(scalars.map(([name, {field_type: type}]) => [name, {type}])))
   return (document) =>
-    test(Object.fromEntries(scalars.map(([name, {field_type}]) => [name, storedValue(document[name], field_type)])))
+    test({
+      _id: String(document._id),
+      ...Object.fromEntries(scalars.map(([name, {field_type}]) => [name, storedValue(document[name], field_type)])),
+    })
 }
 
 const numberReaders: Partial<Record<FieldType, (value: unknown) => number | bigint>> = {

@@ -170,15 +170,21 @@ export class DocumentRound {
 
   /** One request must not have an id twice, which documents of several date ranges may. */
   async #write(upserts: UpsertCalls<SentDocument>, documents: readonly DocumentRecord[]): Promise<void> {
-    const floats = vectorFields(this.parts.space).filter(({metric}) => metric !== 'Hamming')
+    const fields = vectorFields(this.parts.space)
     for (let left = documents; left.length > 0; ) {
       const batch = new Set(new Map(left.map((document) => [idOf(document), document])).values())
       left = left.filter((document) => !batch.has(document))
       const refused = await upserts.upsert(
         [...batch].map((document) => {
-          const vectors = floats.flatMap(({name}) => {
-            const vector = document[name]
-            return Array.isArray(vector) ? [[name, base64OfFloats(Float32Array.from(vector, Number))]] : []
+          const vectors = fields.map(({name, metric}) => {
+            // Null removes a vector that the source does not have.
+            const vector = document[name] ?? null
+            return [
+              name,
+              Array.isArray(vector) && metric !== 'Hamming'
+                ? base64OfFloats(Float32Array.from(vector, Number))
+                : vector,
+            ]
           })
           return {id: idOf(document), json: stringifyJson({...document, ...Object.fromEntries(vectors)})}
         }),

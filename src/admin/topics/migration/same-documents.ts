@@ -1,5 +1,6 @@
 /** Whether two clusters have answered with the same document. Pure. */
 import {FieldType, isNormalised} from '../../../entity/field.js'
+import {stringifyJson} from '../../../entity/json.js'
 import type {Space} from '../../../entity/space.js'
 import type {DocumentRecord} from '../documents/read-documents.js'
 import {storedValue} from '../documents/vearch-pages.js'
@@ -11,13 +12,14 @@ const normalisedError = 1e-5
 export function sameDocuments({
   space_properties: properties,
 }: Space): (source: DocumentRecord, target: DocumentRecord) => boolean {
-  const tests = Object.entries(properties).map(([name, {field_type: type, format}]) => {
+  const tests = Object.entries(properties).map(([name, {field_type: type, format, nullable}]) => {
     const error = isNormalised(format) ? normalisedError : 0
     const isSameNumber = (a: unknown, b: unknown) => Math.abs(Math.fround(Number(a)) - Math.fround(Number(b))) <= error
     const isSameValue = (a: unknown, b: unknown) => a === b || storedValue(a, type) === storedValue(b, type)
     const isSameElement = type === FieldType.vector ? isSameNumber : isSameValue
     return ({[name]: a}: DocumentRecord, {[name]: b}: DocumentRecord) => {
-      if (!Array.isArray(a)) return a === undefined || isSameValue(a, b)
+      if (type === FieldType.json) return stringifyJson(a) === stringifyJson(b)
+      if (!Array.isArray(a)) return (a === undefined && nullable !== true) || isSameValue(a, b)
       return Array.isArray(b) && a.length === b.length && a.every((element, at) => isSameElement(element, b[at]))
     }
   })

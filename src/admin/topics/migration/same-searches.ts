@@ -31,9 +31,10 @@ export async function compareSearches(
   const {documents} = await patiently(() =>
     documentPage(target.calls, target.schema, all, {cursor: null, limit: queriesMax}),
   )
-  let sameSearches = 0
+  let [searches, sameSearches] = [0, 0]
   for (const {name: field, metric, type} of fields) {
-    for (const document of documents) {
+    for (const document of documents.filter((one) => field in one)) {
+      searches++
       const feature = (document[field] as readonly unknown[]).map(Number)
       const search = {
         ...{vectors: [{field, feature}], texts: [], limit, isExact: true, isExplained: false},
@@ -53,7 +54,7 @@ export async function compareSearches(
       if (agree(there, here, metric, squares)) sameSearches++
     }
   }
-  return {searches: fields.length * documents.length, sameSearches}
+  return {searches, sameSearches}
 }
 
 /** Every hit of the source is among the exact ones with the same score, unless it is no better than the last of these. */

@@ -1,0 +1,85 @@
+/** The requests that change the fields and indexes of a space, and the list of its indexes. */
+import {indexesOf} from '../../../engine/space-indexes.js'
+import type {FieldSpec, IndexSpec} from '../../../entity/field.js'
+import {type MasterRequest, spacePath} from './master-request.js'
+import type {SpaceRow} from './space-row.js'
+
+export interface IndexRow {
+  readonly name: string
+  readonly type: string
+  readonly fields: readonly string[]
+  readonly params: unknown
+}
+
+export function indexRows({record}: SpaceRow): IndexRow[] {
+  return indexesOf(record).map(({params, ...index}) => ({
+    ...index,
+    params: Object.keys(params).length > 0 ? params : null,
+  }))
+}
+
+function pathOf({db, name}: SpaceRow, ...parts: string[]): string {
+  return [spacePath(db, name), ...parts.map(encodeURIComponent)].join('/')
+}
+
+export function addIndex(space: SpaceRow, index: IndexSpec): MasterRequest {
+  const step = `add the index ${index.name} to ${space.db}/${space.name}`
+  return {
+    action: 'space index add',
+    step,
+    method: 'POST',
+    path: pathOf(space, 'indexes'),
+    body: {indexes: [index]},
+    after: index,
+  }
+}
+
+export function dropIndex(space: SpaceRow, name: string): MasterRequest {
+  const step = `drop the index ${name} of ${space.db}/${space.name}; searches and filters that need it will fail`
+  const before = indexRows(space).find((index) => index.name === name)
+  return {
+    action: 'space index drop',
+    step,
+    method: 'DELETE',
+    path: pathOf(space, 'indexes', name),
+    before,
+    isDestructive: true,
+  }
+}
+
+const ofFields = {needs: ['changeFields']} as const
+
+export function addField(space: SpaceRow, field: FieldSpec): MasterRequest {
+  const step = `add the field ${field.name} to ${space.db}/${space.name}`
+  return {
+    action: 'space fields add',
+    step,
+    method: 'POST',
+    path: pathOf(space, 'fields'),
+    body: {fields: [field]},
+    after: field,
+    ...ofFields,
+  }
+}
+
+export function dropField(space: SpaceRow, name: string): MasterRequest {
+  const step = `drop the field ${name} of ${space.db}/${space.name}, with its values and indexes`
+  const before = space.record.fields.find((field) => field.name === name)
+  return {
+    action: 'space fields drop',
+    step,
+    method: 'DELETE',
+    path: pathOf(space, 'fields', name),
+    before,
+    isDestructive: true,
+    ...ofFields,
+  }
+}
+
+export function widenField(space: SpaceRow, name: string, type: string): MasterRequest {
+  const before = space.record.fields.find((field) => field.name === name)?.type
+  const isDestructive = before === 'long'
+  const step = `widen the field ${name} of ${space.db}/${space.name} to ${type}${isDestructive ? ', which rounds numbers beyond 2^53' : ''}`
+  const change = {method: 'PUT', path: pathOf(space, 'fields', name), body: {type}, before, after: type} as const
+  return {action: 'space fields widen', step, ...change, isDestructive, ...ofFields}
+}
