@@ -16,41 +16,24 @@
  *
  * No option is ignored: a method refuses keys and arguments that it does not know, before it sends anything.
  *
- * Reading order: this file, `space-client.ts`, `router-request.ts`.
+ * Reading order: this file, `client-types.ts`, `space-client.ts`, `space-schema.ts`, `router-request.ts`.
  */
+import type {Alias} from '../entity/alias.js'
 import type {SpaceInfo} from '../entity/report.js'
-import {paramError} from '../errors/coded-error.js'
+import {CodedError} from '../errors/coded-error.js'
 import {requireArguments, requireOptions} from '../errors/known-options.js'
-import {type RequestOptions, RouterRequests} from './router-request.js'
+import type {SpaceDescription} from './client-types.js'
+import {pathPart, type RequestOptions, RouterRequests} from './router-request.js'
 import {SpaceClient} from './space-client.js'
 
 export {CodedError} from '../errors/coded-error.js'
-export type {
-  DocumentDeletion,
-  DocumentHit,
-  DocumentSearch,
-  DocumentToWrite,
-  FieldCondition,
-  FilterGroup,
-  KnownDocument,
-  ReadOptions,
-} from './space-client.js'
+export type * from './client-types.js'
 export type {SpaceClient, SpaceInfo}
 
 export interface ClientOptions extends RequestOptions {
   /** For a cluster that asks for accounts. */
   readonly user?: string
   readonly password?: string
-}
-
-/** The body of `POST /dbs/DB/spaces` (`docs/documents.md`). */
-export interface SpaceDescription {
-  readonly name: string
-  readonly partition_num?: number
-  readonly replica_num?: number
-  readonly fields: readonly {readonly name: string; readonly type: string; readonly [key: string]: unknown}[]
-  readonly indexes?: readonly object[]
-  readonly partition_rule?: object
 }
 
 export class Client {
@@ -80,30 +63,62 @@ export class Client {
 
   async spaces(db: string, ...more: never[]): Promise<readonly SpaceInfo[]> {
     requireArguments('spaces', more)
-    return (await this.#requests.read<readonly SpaceInfo[] | null>('GET', `/dbs/${part(db)}/spaces`)) ?? []
+    return (await this.#requests.read<readonly SpaceInfo[] | null>('GET', `/dbs/${pathPart(db)}/spaces`)) ?? []
   }
 
   /** Errors: DB_EXIST. */
   async createDb(db: string, ...more: never[]): Promise<void> {
     requireArguments('createDb', more)
-    await this.#requests.change('POST', `/dbs/${part(db)}`)
+    await this.#requests.change('POST', `/dbs/${pathPart(db)}`)
   }
 
   /** Resolves when the space can be used. Errors: SPACE_EXIST, PARAM_ERROR and others. */
   async createSpace(db: string, space: SpaceDescription, ...more: never[]): Promise<void> {
     requireArguments('createSpace', more)
-    await this.#requests.change('POST', `/dbs/${part(db)}/spaces`, space)
+    const create = (body: SpaceDescription) => this.#requests.change('POST', `/dbs/${pathPart(db)}/spaces`, body)
+    await create(space).catch(async (thrown: unknown) => {
+      const lacksServers = thrown instanceof CodedError && /need 3 replicas but only have 1\b/.test(thrown.detail)
+      if (space.replica_num !== undefined || !lacksServers || !(await this.#hasOneServer())) throw thrown
+      await create({...space, replica_num: 1})
+    })
+  }
+
+  /** A cluster whose other servers are down must not get spaces with one replica unasked. */
+  async #hasOneServer(): Promise<boolean> {
+    const count = (path: string) =>
+      this.#requests.read<{readonly count: number}>('GET', path).then(
+        ({count}) => count,
+        () => null,
+      )
+    return (await count('/servers')) === 1 && (await count('/schedule/fail_server')) === 0
+  }
+
+  /** Errors: DB_NOT_EMPTY. */
+  async deleteDb(db: string, ...more: never[]): Promise<void> {
+    requireArguments('deleteDb', more)
+    await this.#requests.change('DELETE', `/dbs/${pathPart(db)}`)
+  }
+
+  async aliases(...more: never[]): Promise<readonly Alias[]> {
+    requireArguments('aliases', more)
+    return (await this.#requests.read<readonly Alias[] | null>('GET', '/alias')) ?? []
+  }
+
+  /** Creates the alias, or points it at another space. */
+  async setAlias(alias: string, db: string, space: string, ...more: never[]): Promise<void> {
+    requireArguments('setAlias', more)
+    const method = (await this.aliases()).some(({name}) => name === alias) ? 'PUT' : 'POST'
+    await this.#requests.change(method, `/alias/${pathPart(alias)}/dbs/${pathPart(db)}/spaces/${pathPart(space)}`)
+  }
+
+  async deleteAlias(alias: string, ...more: never[]): Promise<void> {
+    requireArguments('deleteAlias', more)
+    await this.#requests.change('DELETE', `/alias/${pathPart(alias)}`)
   }
 
   /** Deletes the space with its documents. */
   async deleteSpace(db: string, space: string, ...more: never[]): Promise<void> {
     requireArguments('deleteSpace', more)
-    await this.#requests.change('DELETE', `/dbs/${part(db)}/spaces/${part(space)}`)
+    await this.#requests.change('DELETE', `/dbs/${pathPart(db)}/spaces/${pathPart(space)}`)
   }
-}
-
-/** In a URL, an empty name or one of dots would address something else: `spaces/..` is the database. */
-function part(name: string): string {
-  if (typeof name === 'string' && !/^\.{0,2}$/.test(name)) return encodeURIComponent(name)
-  throw paramError(`${JSON.stringify(name)} is not the name of a database or space`)
 }

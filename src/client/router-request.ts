@@ -4,7 +4,7 @@ import {isObject, parseJson, stringifyJson} from '../entity/json.js'
 import {systemClock} from '../env/clock.js'
 import {systemRandom} from '../env/random.js'
 import {BackOff} from '../env/tasks/back-off.js'
-import {CodedError} from '../errors/coded-error.js'
+import {CodedError, paramError} from '../errors/coded-error.js'
 import {errorNameOf} from '../errors/codes.js'
 import {neverSent} from '../errors/never-sent.js'
 import {passingErrors} from '../errors/passing-errors.js'
@@ -15,7 +15,7 @@ export interface RequestOptions {
   readonly signal?: AbortSignal
 }
 
-type Method = 'GET' | 'POST' | 'DELETE'
+type Method = 'GET' | 'POST' | 'PUT' | 'DELETE'
 
 const timeoutMsDefault = 30_000
 const env = {clock: systemClock, random: systemRandom}
@@ -166,4 +166,10 @@ function envelopeIn(text: string) {
   } catch {
     return null
   }
+}
+
+/** In a URL, an empty name or one of dots would address something else: `spaces/..` is the database. */
+export function pathPart(name: string): string {
+  if (typeof name === 'string' && !/^\.{0,2}$/.test(name)) return encodeURIComponent(name)
+  throw paramError(`${JSON.stringify(name)} is not the name of a database or space`)
 }

@@ -1,69 +1,50 @@
 /** The documents of one space. */
 import {Buffer} from 'node:buffer'
-import {isObject} from '../entity/json.js'
+import {base64OfFloats} from '../entity/base64-vector.js'
+import {isObject, stringifyJson} from '../entity/json.js'
 import {systemRandom} from '../env/random.js'
 import {CodedError, paramError} from '../errors/coded-error.js'
 import {requireArguments, requireOptions} from '../errors/known-options.js'
 import {passingErrors} from '../errors/passing-errors.js'
+import type {
+  DocumentDeletion,
+  DocumentHit,
+  DocumentQuery,
+  DocumentSearch,
+  DocumentToWrite,
+  FacetValues,
+  FieldPath,
+  FilterGroup,
+  FilterOptions,
+  KnownDocument,
+  ReadOptions,
+} from './client-types.js'
 import type {RouterRequests} from './router-request.js'
-
-/** A document to be written. Without an `_id` it gets a random one. */
-export type DocumentToWrite<Fields> = Partial<Fields> & {readonly _id?: string}
-
-/** A document as it is stored. With `fields` in the request, the others are missing. */
-export type KnownDocument<Fields> = Fields & {readonly _id: string}
-
-export type DocumentHit<Fields> = KnownDocument<Fields> & {readonly _score: number}
-
-export interface FieldCondition<Fields> {
-  readonly field: keyof Fields & string
-  readonly operator: '=' | '!=' | '<' | '<=' | '>' | '>=' | 'IN' | 'NOT IN' | 'IS NULL' | 'IS NOT NULL'
-  readonly value?: unknown
-}
-
-export interface FilterGroup<Fields> {
-  readonly operator: 'AND' | 'OR'
-  readonly conditions: readonly (FieldCondition<Fields> | FilterGroup<Fields>)[]
-}
-
-export interface ReadOptions<Fields> {
-  readonly filter?: FilterGroup<Fields>
-  /** The same, as the REST interface spells it. */
-  readonly filters?: FilterGroup<Fields>
-  /** All fields but vectors if absent. */
-  readonly fields?: readonly (keyof Fields & string)[]
-  /** Adds all vectors. To name them in `fields` instead saves reading the other fields. */
-  readonly withVectors?: boolean
-}
-
-export interface DocumentSearch<Fields> extends ReadOptions<Fields> {
-  /** The vector to look for, by field. */
-  readonly vectors?: {readonly [Field in keyof Fields]?: readonly number[]}
-  /** The words to look for, by field. */
-  readonly texts?: {readonly [Field in keyof Fields]?: string}
-  /** 50 if absent. */
-  readonly limit?: number
-  /** Skips this many of the best documents. */
-  readonly offset?: number
-  /** Compares all vectors instead of using the index. */
-  readonly isExact?: boolean
-  /** For example `{efSearch: 128}`. */
-  readonly indexParams?: Readonly<Record<string, number>>
-}
-
-export type DocumentDeletion<Fields> = {readonly filter: FilterGroup<Fields>} | {readonly filters: FilterGroup<Fields>}
+import {SpaceSchema} from './space-schema.js'
 
 const filterKeys = ['filter', 'filters'] as const
 const fieldKeys = ['fields', 'withVectors'] as const
-const searchKeys = ['vectors', 'texts', 'limit', 'offset', 'isExact', 'indexParams'] as const
+const searchKeys = [
+  'vectors',
+  'texts',
+  'limit',
+  'offset',
+  'isExact',
+  'indexParams',
+  'ranker',
+  'groupBy',
+  'mmr',
+  'highlight',
+] as const
 
 /** In each partition. */
 const deletedAtOnce = 1_000
-const documentsAtOnce = 1_000
+const batchMax = {documents: 1_000, characters: 8_000_000}
 const idsAtOnce = 400
 
 export class SpaceClient<Fields extends object = Record<string, unknown>> {
   readonly #names: {readonly db_name: string; readonly space_name: string}
+  readonly schema: SpaceSchema
 
   constructor(
     private readonly requests: RouterRequests,
@@ -71,6 +52,7 @@ export class SpaceClient<Fields extends object = Record<string, unknown>> {
     space: string,
   ) {
     this.#names = {db_name: db, space_name: space}
+    this.schema = new SpaceSchema(requests, this.#names)
   }
 
   /**
@@ -80,10 +62,9 @@ export class SpaceClient<Fields extends object = Record<string, unknown>> {
   async upsert(documents: readonly DocumentToWrite<Fields>[], ...more: never[]): Promise<string[]> {
     requireArguments('upsert', more)
     if (!Array.isArray(documents) || !documents.every(isObject)) throw paramError('upsert takes an array of documents')
-    const whole = documents.map((document) => ({...document, _id: idOf(document._id)}))
+    const whole = documents.map((document) => ({...withBase64(document), _id: idOf(document._id)}))
     const refused: RefusedItem[] = []
-    for (let at = 0; at < whole.length; at += documentsAtOnce)
-      refused.push(...(await this.#upsertBatch(whole.slice(at, at + documentsAtOnce))))
+    for (const batch of batchesOf(whole)) refused.push(...(await this.#upsertBatch(batch)))
     const [first] = refused
     if (first === undefined) return whole.map(({_id}) => _id)
     const detail = `${refused.length} of ${whole.length} documents were not written, the first of them ${first.id}: ${first.msg}`
@@ -113,7 +94,18 @@ export class SpaceClient<Fields extends object = Record<string, unknown>> {
   async search(options: DocumentSearch<Fields>, ...more: never[]): Promise<DocumentHit<Fields>[]> {
     requireArguments('search', more)
     requireOptions('search', options, [...searchKeys, ...filterKeys, ...fieldKeys])
-    const {vectors = {}, texts = {}, limit, offset, isExact = false, indexParams} = options
+    const {
+      vectors = {},
+      texts = {},
+      limit,
+      offset,
+      isExact = false,
+      indexParams,
+      ranker,
+      groupBy,
+      mmr,
+      highlight,
+    } = options
     // The router would take the default instead.
     if (limit === 0 || Number.isNaN(limit)) throw paramError(`search: limit is ${limit}, but must be at least 1`)
     if (offset !== undefined && !(offset >= 0)) throw paramError(`search: offset is ${offset}, but must be at least 0`)
@@ -121,15 +113,69 @@ export class SpaceClient<Fields extends object = Record<string, unknown>> {
     if (!isObject(vectors) || !isObject(texts)) throw paramError('search: vectors and texts are objects, by field')
     const body = {
       ...this.#body(options),
-      ...{limit, offset, index_params: indexParams},
+      ...{limit, offset, index_params: indexParams, ranker, group_by: groupBy, mmr, highlight},
       ...(isExact ? {is_brute_search: 1} : {}),
-      vectors: Object.entries(vectors).map(([field, feature]) => ({field, feature})),
-      texts: Object.entries(texts).map(([field, text]) => ({field, text})),
+      vectors: Object.entries(vectors).map(([field, given]) => ({field, ...vectorQuery(given)})),
+      texts: Object.entries(texts).map(([field, text]) => ({field, ...(isObject(text) ? text : {text})})),
     }
     const {documents} = await this.#whole<{documents: DocumentHit<Fields>[][] | null}>('search', body)
     const [hits = [], ...others] = documents ?? []
     if (others.length === 0) return hits.map((hit) => chosen(hit, options))
     throw paramError(`search takes one vector for each field, but got the numbers of ${others.length + 1}`)
+  }
+
+  /** A page of documents in the order of fields. The cursor leads to the next one, and is null after the last. */
+  async query(
+    options: DocumentQuery<Fields>,
+    ...more: never[]
+  ): Promise<{documents: KnownDocument<Fields>[]; cursor: string | null}> {
+    requireArguments('query', more)
+    requireOptions('query', options, ['sort', 'limit', 'cursor', ...filterKeys, ...fieldKeys])
+    const {sort, limit, cursor} = options
+    if (!Array.isArray(sort) || sort.length === 0 || limit === 0)
+      throw paramError('query takes a sort, and a limit of at least 1')
+    for (const key of sort) requireOptions('sort', key, ['field', 'order', 'missing'])
+    const body = {...this.#body(options), limit, cursor, sort: sort.map(({field, ...how}) => ({[field]: how}))}
+    const page = await this.requests.read<Documents<Fields>>('POST', '/document/query', body)
+    return {documents: (page.documents ?? []).map((document) => chosen(document, options)), cursor: page.cursor ?? null}
+  }
+
+  async count(options: FilterOptions<Fields> = {}, ...more: never[]): Promise<number> {
+    requireArguments('count', more)
+    requireOptions('count', options, filterKeys)
+    return (
+      await this.requests.read<{total: number}>('POST', '/document/count', {...this.#names, filters: filterIn(options)})
+    ).total
+  }
+
+  /** The most frequent values of each field, 10 unless `limit` says otherwise, and its minimum and maximum. */
+  async facets<Field extends FieldPath<Fields>>(
+    fields: readonly Field[],
+    options: FilterOptions<Fields> & {readonly limit?: number} = {},
+    ...more: never[]
+  ): Promise<Record<Field, FacetValues>> {
+    requireArguments('facets', more)
+    requireOptions('facets', options, ['limit', ...filterKeys])
+    const body = {
+      ...this.#names,
+      filters: filterIn(options),
+      facets: fields.map((field) => ({field, limit: options.limit})),
+    }
+    const {facets = []} = await this.requests.read<{facets?: readonly (FacetValues & {field: Field})[]}>(
+      'POST',
+      '/document/count',
+      body,
+    )
+    return Object.fromEntries(facets.map(({field, ...facet}) => [field, facet])) as Record<Field, FacetValues>
+  }
+
+  /** Sets fields of all documents that match. */
+  async update(options: DocumentDeletion<Fields> & {readonly set: Partial<Fields>}, ...more: never[]): Promise<void> {
+    requireArguments('update', more)
+    requireOptions('update', options as FilterOptions<Fields> & {set: object}, ['set', ...filterKeys])
+    const body = {...this.#names, filters: filterIn(options), set: options.set}
+    let isLeft = true
+    while (isLeft) isLeft = (await this.#whole<{more?: boolean}>('update', body)).more === true
   }
 
   /** All documents that match, page by page as they are needed. */
@@ -166,12 +212,12 @@ export class SpaceClient<Fields extends object = Record<string, unknown>> {
   }
 
   /** Repeats a request until every partition has answered it. */
-  #whole<Answer extends object>(verb: 'search' | 'delete', body: object): Promise<Answer> {
+  #whole<Answer extends object>(verb: 'search' | 'update' | 'delete', body: object): Promise<Answer> {
     return this.requests.repeat<Answer>(async (leftMs) => {
       const answer = await this.requests.read<Answer & PartlyFailed>('POST', `/document/${verb}`, body, leftMs)
       const [failed] = answer.failed_partitions ?? []
       if (failed === undefined) return answer
-      const outcome = verb === 'delete' ? 'unknown' : 'rejected'
+      const outcome = verb === 'search' ? 'rejected' : 'unknown'
       const error = new CodedError('SERVICE_UNAVAILABLE', failed.msg, {outcome})
       return {error, isHarmless: false, isPassing: true, waitMs: null}
     })
@@ -226,14 +272,39 @@ function chosen<Fields, Read extends object>(document: Read, {fields, withVector
   if (withVectors !== true || fields === undefined) return document
   const unknown = fields.find((field) => !Object.hasOwn(document, field))
   if (unknown !== undefined) throw paramError(`field [${unknown}] is not exist in the space`)
-  const names = new Set(['_id', '_score', ...fields])
+  const names = new Set(['_id', '_score', '_group', '_matches', ...fields])
   const isVector = (value: unknown) => Array.isArray(value) && typeof value[0] === 'number'
   return Object.fromEntries(
     Object.entries(document).filter(([name, value]) => names.has(name) || isVector(value)),
   ) as Read
 }
 
-function filterIn<Fields>({filter, filters}: ReadOptions<Fields>): FilterGroup<Fields> | undefined {
+function withBase64(document: object): object {
+  const entries = Object.entries(document)
+  return Object.fromEntries(
+    entries.map(([name, value]) => [name, value instanceof Float32Array ? base64OfFloats(value) : value]),
+  )
+}
+
+/** A router refuses the keys that it does not know. */
+function vectorQuery(given: unknown): object {
+  if (!isObject(given) || ArrayBuffer.isView(given)) return withBase64({feature: given})
+  const {vector, like, ...others} = given
+  return withBase64({feature: vector, document_id: like, ...others})
+}
+
+function* batchesOf<Document>(documents: readonly Document[]): Generator<Document[]> {
+  let [batch, characters]: [Document[], number] = [[], 0]
+  for (const document of documents) {
+    characters += stringifyJson(document).length
+    if (batch.push(document) < batchMax.documents && characters < batchMax.characters) continue
+    yield batch
+    ;[batch, characters] = [[], 0]
+  }
+  if (batch.length > 0) yield batch
+}
+
+function filterIn<Fields>({filter, filters}: FilterOptions<Fields>): FilterGroup<Fields> | undefined {
   if (filter != null && filters != null) throw paramError('filter and filters are the same option: give one of them')
   return filter ?? filters ?? undefined
 }

@@ -11,8 +11,10 @@ export function embeddedConfig(directory = './vearch-data'): LoadedConfig {
   return loadConfig(embeddedToml(directory), 'embedded default')
 }
 
+const usualPorts = {api: 8817, store: 2370, storePeer: 2390, router: 9001, rpc: 8081, heartbeat: 8898, replicate: 8899}
+
 /** The same configuration as the text of a file. */
-export function embeddedToml(directory: string): string {
+export function embeddedToml(directory: string, ports = usualPorts): string {
   return `[global]
 name = "vearch"
 data = [${JSON.stringify(`${directory}/data`)}]
@@ -24,17 +26,17 @@ skip_auth = true
 [[masters]]
 name = "m1"
 address = "127.0.0.1"
-api_port = 8817
-etcd_client_port = 2370
-etcd_peer_port = 2390
+api_port = ${ports.api}
+etcd_client_port = ${ports.store}
+etcd_peer_port = ${ports.storePeer}
 
 [router]
-port = 9001
+port = ${ports.router}
 
 [ps]
-rpc_port = 8081
-raft_heartbeat_port = 8898
-raft_replicate_port = 8899
+rpc_port = ${ports.rpc}
+raft_heartbeat_port = ${ports.heartbeat}
+raft_replicate_port = ${ports.replicate}
 
 # Encrypts what nodes say to each other (rpc and raft), on every node or on none.
 # [tls]

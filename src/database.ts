@@ -1,0 +1,80 @@
+/**
+ * A whole database inside a program or a test: all roles in this process, on free loopback ports and without authentication.
+ *
+ * ```ts
+ * import {startDatabase} from 'vearchctl/database'
+ *
+ * await using database = await startDatabase()
+ * await database.client.createDb('shop')
+ * ```
+ */
+import {resolve} from 'node:path'
+import {Client} from './client/client.js'
+import {embeddedToml} from './config/embedded.js'
+import {loadConfig} from './config/load.js'
+import {requireConfig} from './config/loaded.js'
+import {serversMax} from './config/own-servers.js'
+import {temporaryDirectory} from './env/files/temporary-directory.js'
+import {silentLog} from './env/log.js'
+import {systemEnv} from './env/system-env.js'
+import {CodedError, paramError} from './errors/coded-error.js'
+import {requireOptions} from './errors/known-options.js'
+import {startNode} from './node/cluster-node.js'
+
+export interface DatabaseOptions {
+  /** Where the data stays. Without it, a temporary directory is used and removed at the end. */
+  readonly directory?: string
+  /** The number of partition servers, and so the most replicas; 1 if absent. */
+  readonly servers?: number
+}
+
+export interface Database extends AsyncDisposable {
+  /** Of the router. */
+  readonly url: string
+  readonly client: Client
+  /** Idempotent. */
+  stop(): Promise<void>
+}
+
+/** Below the ports that the system gives to outgoing connections. */
+const [portMin, portMax] = [2_500, 7_800]
+const startsMax = 10
+
+/** Errors: those of `node start`, such as DATA_DIR_LOCKED. */
+export async function startDatabase(options: DatabaseOptions = {}): Promise<Database> {
+  requireOptions('startDatabase', options, ['directory', 'servers'])
+  const {directory: named, servers = 1} = options
+  if (!Number.isInteger(servers) || servers < 1 || servers > serversMax)
+    throw paramError(`servers must be 1 to ${serversMax}`)
+  const {path: directory, remove: clear} =
+    named === undefined ? await temporaryDirectory() : {path: resolve(named), remove: async () => {}}
+  const env = systemEnv(silentLog)
+  for (let starts = 1; ; starts++) {
+    // `fetch` refuses some ports of other protocols, and none of these ends in 2 as the router's does.
+    const at = portMin + 10 * env.random.below((portMax - portMin) / 10) + 6
+    const ports = {
+      rpc: at,
+      heartbeat: at + 1,
+      replicate: at + 2,
+      api: at + 3,
+      store: at + 4,
+      storePeer: at + 5,
+      router: at + 6,
+    }
+    try {
+      const node = await startNode({
+        config: requireConfig(loadConfig(embeddedToml(directory, ports), 'embedded default')),
+        ...{hasConfigFile: false, roles: ['master', 'ps', 'router'], servers},
+        ...{env, environment: {}, onStep: () => {}},
+      })
+      let stopped: Promise<void> | null = null
+      const stop = () => (stopped ??= node.stop().then(clear))
+      const url = `http://127.0.0.1:${ports.router}`
+      return {url, client: new Client(url), stop, [Symbol.asyncDispose]: stop}
+    } catch (thrown) {
+      if (thrown instanceof CodedError && thrown.errorName === 'PORT_TAKEN' && starts < startsMax) continue
+      await clear()
+      throw thrown
+    }
+  }
+}

@@ -1,0 +1,226 @@
+/** Searches, types and refusals on a database inside the test, through the client where it has the request. */
+import {afterAll, beforeAll, describe, expect, test} from 'vitest'
+import type {DocumentSearch, SpaceClient} from '../../src/client/client.js'
+import {type Database, startDatabase} from '../../src/database.js'
+import {ask} from './ask.js'
+
+interface Note {
+  text: string
+  source: string
+  big: bigint | number
+  meta: object | null
+  a: number[]
+  b: number[]
+}
+
+let database: Database
+let notes: SpaceClient<Note>
+const post = (verb: string, body: object) =>
+  ask(database.url, 'POST', `/document/${verb}`, {db_name: 'db', space_name: 'notes', ...body})
+const found = async (search: DocumentSearch<Note>) => (await notes.search(search)).map(({_id}) => _id)
+const cosine = {type: 'HNSW', params: {metric_type: 'Cosine'}} as const
+
+beforeAll(async () => {
+  database = await startDatabase()
+  await database.client.createDb('db')
+  await database.client.createSpace('db', {
+    name: 'notes',
+    partition_num: 2,
+    fields: [
+      {name: 'text', type: 'string', index: {type: 'FTS', params: {analyzer: 'english'}}},
+      {name: 'source', type: 'string', index: {type: 'INVERTED'}},
+      {name: 'big', type: 'long'},
+      {name: 'meta', type: 'json', dynamic: true, index: {type: 'INVERTED'}},
+      {name: 'a', type: 'vector', dimension: 2, index: cosine},
+      {name: 'b', type: 'vector', dimension: 2, nullable: true, index: cosine},
+    ],
+  })
+  notes = database.client.space<Note>('db', 'notes')
+  await notes.upsert([
+    {_id: 'east', text: 'Restoring a backup', source: 'x', a: Float32Array.of(5, 0), b: [0, 1], big: 2n ** 62n + 1n},
+    {_id: 'near', text: 'the backup was restored', source: 'x', a: [5, 0.2]},
+    {_id: 'between', text: '😀 ERR-42 again', source: 'y', a: [1, 1], b: [1, 1]},
+    {_id: 'north', text: 'err 7, 42 and 42', source: 'z', a: [0, 3], b: [1, 0]},
+  ])
+})
+afterAll(() => database?.stop())
+
+describe('a search', () => {
+  test('by Cosine scores the angle', async () => {
+    const hits = await notes.search({vectors: {a: Float32Array.of(9, 0)}, fields: ['big']})
+    expect(hits.map(({_score}) => _score.toFixed(2))).toEqual(['1.00', '1.00', '0.71', '0.00'])
+    expect(hits[0]?.big).toBe(2n ** 62n + 1n)
+  })
+
+  test.each<[string, DocumentSearch<Note>, string[]]>([
+    ['by a stored document leaves it out', {vectors: {a: {like: 'east'}}, limit: 2}, ['near', 'between']],
+    ['with mmr passes over a near copy', {vectors: {a: [1, 0.01]}, limit: 2, mmr: {diversity: 0.8}}, ['east', 'north']],
+    ['without diversity does not', {vectors: {a: [1, 0.01]}, limit: 2, mmr: {diversity: 0}}, ['east', 'near']],
+    ['of a nullable vector finds those that have it', {vectors: {b: [-1, 0]}}, ['east', 'between', 'north']],
+    ['of two fields intersects them', {vectors: {a: [1, 0], b: [1, 0]}, limit: 1}, []],
+    [
+      'or ranks their union',
+      {vectors: {a: [1, 0], b: [1, 0]}, limit: 1, ranker: {type: 'RRFRanker', params: [1, 9]}},
+      ['north'],
+    ],
+    [
+      'counts the weight of a text',
+      {vectors: {a: [1, 0]}, texts: {text: {text: 'restore', weight: 0.001}}, limit: 2},
+      ['east', 'near'],
+    ],
+    ['of a vector', {vectors: {a: {vector: [0, 1], weight: 900}}, texts: {text: 'restore'}, limit: 1}, ['north']],
+    [
+      'and of a ranker',
+      {vectors: {a: [0, 1]}, texts: {text: 'restore'}, limit: 1, ranker: {type: 'WeightedRanker', params: [900, 1]}},
+      ['north'],
+    ],
+    ['finds stems', {texts: {text: 'restore'}}, ['east', 'near']],
+    ['ranks a whole identifier first', {texts: {text: 'err-42'}}, ['between', 'north']],
+    ['for all words', {texts: {text: {text: 'again 42', match: 'all'}}}, ['between']],
+    ['for a phrase', {texts: {text: {text: 'backups was', match: 'phrase'}}}, ['near']],
+    [
+      'skips groups by its offset',
+      {vectors: {a: [1, 0]}, groupBy: {field: 'source', size: 2}, offset: 1, limit: 1},
+      ['between'],
+    ],
+  ])('%s', async (_, search, ids) => {
+    expect(await found(search)).toEqual(ids)
+  })
+
+  test('marks the matching places', async () => {
+    const hits = await notes.search({texts: {text: 'ERR-42'}, highlight: true, fields: [], limit: 1})
+    expect(hits).toMatchObject([{text: '😀 ERR-42 again', _matches: {text: [[2, 8]]}}])
+  })
+
+  test('names the keys that had no effect', async () => {
+    const vectors = [{field: 'a', feature: [1, 0], weight: 2, index_type: 'HNSW'}]
+    const {ignored} = await post('search', {
+      vectors,
+      explain: true,
+      sort: ['source'],
+      l2_sqrt: true,
+      index_params: {efSearch: 9, qb: 1},
+    })
+    expect(ignored).toEqual(['l2_sqrt', 'sort', 'vectors[0].index_type', 'vectors[0].weight', 'index_params.qb'])
+  })
+})
+
+describe('a space for text alone', () => {
+  let texts: SpaceClient<{text: string; source: string; n: number}>
+  const fields = [
+    {name: 'text', type: 'string', index: {type: 'FTS'}},
+    {name: 'source', type: 'string', index: {type: 'INVERTED'}},
+    {name: 'n', type: 'integer', index: {type: 'INVERTED'}},
+  ] as const
+  const filter = {operator: 'AND', conditions: [{field: 'n', operator: '>=', value: 0}]} as const
+
+  beforeAll(async () => {
+    await database.client.createSpace('db', {name: 'texts', partition_num: 2, fields})
+    texts = database.client.space('db', 'texts')
+    const common = Array.from({length: 3_000}, (_, n) => ({_id: `c${n}`, text: 'lamp', source: 'common', n}))
+    await texts.upsert([
+      ...common,
+      ...[1, 2, 3].map((n) => ({_id: `r${n}`, text: 'an old lamp', source: `rare ${n % 2}`, n: 2_999})),
+    ])
+  })
+
+  test('has groups behind one with thousands of better hits', async () => {
+    const hits = await texts.search({texts: {text: 'lamp'}, groupBy: {field: 'source', size: 2}, limit: 5})
+    expect(hits.map(({_id}) => _id)).toEqual(['c0', 'c1', 'r1', 'r3', 'r2'])
+  })
+
+  test('counts exactly, although partitions send only some of their values', async () => {
+    const {n, source} = await texts.facets(['n', 'source'], {limit: 1})
+    expect(n).toEqual({values: [{value: 2_999, count: 4}], min: 0, max: 2_999})
+    expect(source.values).toEqual([{value: 'common', count: 3_000}])
+    expect((await texts.facets(['n'], {limit: 2})).n.approximate).toBe(true)
+  })
+
+  test('is updated and deleted to the end by one request each, and a racing update brings nothing back', async () => {
+    const own = {space_name: 'texts', filters: filter}
+    expect(await post('update', {...own, set: {source: 'new'}})).toEqual({total: 3_003})
+    expect(await post('update', {...own, set: {source: 'new'}})).toEqual({total: 0})
+    const [deleted] = await Promise.all([
+      post('delete', {...own, all: true}),
+      texts.update({filter, set: {text: 'late'}}),
+    ])
+    expect([deleted, await texts.count()]).toEqual([{total: 3_003}, 0])
+  })
+})
+
+test('a dynamic field takes unknown keys, and JSON comes back as it was', async () => {
+  const meta = {deep: [{id: -(10n ** 30n)}, null, 0.1, '😀'], floats: [1, 2, 3, 4, 5, 6, 7, 0.1234567890123]}
+  await post('upsert', {documents: [{_id: 'east', meta: {deep: meta.deep}, floats: meta.floats}]})
+  const filter = {operator: 'AND', conditions: [{field: 'meta.deep.id', operator: '=', value: -(10n ** 30n)}]} as const
+  expect((await notes.query({filter, sort: [{field: 'meta.floats'}], fields: ['meta']})).documents).toEqual([
+    {_id: 'east', meta},
+  ])
+})
+
+test.each([
+  ['count', {facets: [{field: 'a'}]}, 'is a vector'],
+  ['count', {facets: [{field: 'sorce'}]}, 'did you mean source?'],
+  [
+    'count',
+    {filters: {operator: 'AND', conditions: [{field: 'big', operator: 'ONE OF', value: [1]}]}},
+    'big needs a scalar index',
+  ],
+  [
+    'count',
+    {filters: {operator: 'AND', conditions: [{field: 'meta.x', operator: '=', value: {}}]}},
+    'can not be compared with {}',
+  ],
+  ['query', {sort: ['source'], cursor: 'x'}, 'begin without a cursor'],
+  ['query', {sort: ['a']}, 'a vector can not be sorted by'],
+  ['query', {sort: ['source'], group_by: {field: 'source'}}, 'unknown key "group_by"'],
+  ['update', {set: {source: 'x'}}, 'an update needs filters'],
+  [
+    'update',
+    {set: {a: [1, 1]}, filters: {operator: 'AND', conditions: [{field: '_id', operator: '=', value: 1}]}},
+    'can not set a',
+  ],
+  ['search', {vectors: [{field: 'b', document_id: 'near'}]}, 'has no vector in field:[b]'],
+  ['search', {vectors: [{field: 'a', document_id: 'none'}]}, 'does not exist'],
+  ['search', {texts: [{field: 'text', text: 'x'}], mmr: {}}, 'mmr takes one vector field'],
+  ['upsert', {documents: [{_id: 'east', meta: {x: 1}, x: 2}]}, 'takes the unknown keys'],
+])('%s refuses %j', async (verb, body, message) => {
+  await expect(post(verb, body)).rejects.toThrow(message)
+})
+
+test('the schema is changed through the client, which says what cannot be', async () => {
+  const {schema} = notes
+  await expect(schema.addFields([{name: 'text', type: 'string'}])).rejects.toThrow('can not be duplicate')
+  await expect(schema.widenField('source', 'long')).rejects.toThrow('only integer to long or double')
+  await schema.addFields([
+    {name: 'made', type: 'date'},
+    {name: 'c', type: 'vector', dimension: 2},
+  ])
+  await expect(post('upsert', {documents: [{_id: 'east', made: '2300-01-01'}]})).rejects.toThrow(
+    '1677-09-22 to 2262-04-11',
+  )
+  await expect(schema.addIndexes([{name: 'c', field_name: 'c', ...cosine}])).rejects.toThrow(
+    'Cosine needs normalised vectors',
+  )
+  await schema.dropField('a')
+  await notes.upsert([{_id: 'new', text: 'needs no vector now'}])
+  expect((await schema.indexes()).map(({field_name}) => field_name)).toEqual(['text', 'source', 'meta', 'b'])
+  await schema.maintain('flush')
+  await database.client.setAlias('current', 'db', 'notes')
+  await database.client.setAlias('current', 'db', 'texts')
+  expect(await database.client.aliases()).toMatchObject([{space_name: 'texts'}])
+})
+
+test('the compiler checks fields and filters', async () => {
+  // @ts-expect-error no such type
+  await expect(notes.schema.addFields([{name: 'x', type: 'vektor'}])).rejects.toThrow('vektor')
+  const filter = {operator: 'AND', conditions: [{field: 'big', operator: 'PREFIX', value: '1'}]} as const
+  // @ts-expect-error a number has no prefix
+  await expect(notes.count({filter})).rejects.toThrow('PREFIX')
+})
+
+test('several databases run at once, and one ends with its scope', async () => {
+  const others = await Promise.all([startDatabase(), startDatabase()])
+  expect(await Promise.all(others.map(({client}) => client.dbs()))).toEqual([[], []])
+  for (const other of others) await other[Symbol.asyncDispose]()
+  await expect(fetch(others[0].url)).rejects.toThrow()
+})
