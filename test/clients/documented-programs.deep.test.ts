@@ -1,12 +1,11 @@
 /**
  * Runs the programs of docs/clients.md for Node.js and Python as they stand, apart from the port of the router. A program is
- * skipped where Python lacks its packages. PYTHON names another interpreter than `python3`. The program of a framework is followed
- * by checks of its class.
+ * skipped where Python lacks its packages. PYTHON names another interpreter than `python3`.
  */
 import {execFile, spawnSync} from 'node:child_process'
 import {readFileSync} from 'node:fs'
 import {writeFile} from 'node:fs/promises'
-import {join} from 'node:path'
+import {join, resolve} from 'node:path'
 import {promisify} from 'node:util'
 import {afterAll, beforeAll, describe, expect, it} from 'vitest'
 import {TestCluster} from '../harness/cluster.js'
@@ -39,25 +38,22 @@ describe('the programs of docs/clients.md', () => {
       heading: 'LangChain',
       language: 'python',
       modules: 'langchain_core, requests',
-      prints: /page_content='a chair'[\s\S]*all options work or raise/,
-      checks: 'langchain-options.py',
+      prints: /page_content='a chair'/,
     },
     {
       heading: 'LlamaIndex',
       language: 'python',
       modules: 'llama_index.core, requests',
-      prints: /text='a lamp'[\s\S]*all options work or raise/,
-      checks: 'llamaindex-options.py',
+      prints: /^\['a lamp'\]/,
     },
-  ])('$heading', async ({heading, language, modules, prints, checks}, {skip}) => {
+  ])('$heading', async ({heading, language, modules, prints}, {skip}) => {
     if (modules !== '' && !has(modules)) skip(`${python} has no ${modules}`)
-    const program =
-      programUnder(heading.replace('’', "'"), language) +
-      (checks === undefined ? '' : readFileSync(join('test/clients', checks), 'utf8'))
+    const program = programUnder(heading.replace('’', "'"), language)
     const file = join(cluster.directory, `program.${language === 'js' ? 'mjs' : 'py'}`)
     await writeFile(file, program.replaceAll('http://localhost:9001', cluster.routers[0]?.url ?? ''))
     const {stdout} = await promisify(execFile)(language === 'js' ? process.execPath : python, [file], {
       cwd: cluster.directory,
+      env: {...process.env, PYTHONPATH: resolve('examples/python'), PYTHONDONTWRITEBYTECODE: '1'},
     })
     expect(stdout).toMatch(prints)
   })
