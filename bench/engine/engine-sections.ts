@@ -13,6 +13,7 @@ import {conversionSection} from './conversion.js'
 import {growthSection} from './growth.js'
 import {loadSection, stepSection} from './loads.js'
 import {typeSection} from './memory.js'
+import {questionSection} from './questions.js'
 import {filterSection, searchSection} from './searches.js'
 import {type EngineFlags, settingsOf} from './settings.js'
 import {waitingSection} from './waiting.js'
@@ -25,6 +26,7 @@ const sections = {
   waiting: waitingSection,
   growth: growthSection,
   types: typeSection,
+  questions: questionSection,
   conversion: conversionSection,
 }
 
