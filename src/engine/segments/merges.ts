@@ -140,9 +140,11 @@ export class Merges {
     if (options.automatic !== 'writing') this.recentRows -= recentRows
   }
 
-  /** A changed vector index is first only one to scan, until a build has time for more. */
+  /** A changed vector index is first only one to scan, until a build has time for more. An added field has nothing to index. */
   #staysIndexed(segment: OpenSegment): boolean {
-    const keys = this.parts.schema.vectors.map(vectorIndexKey)
+    const keys = this.parts.schema.vectors
+      .filter((field) => !('isAbsent' in segment.vectors(field)))
+      .map(vectorIndexKey)
     return segment.isIndexed && keys.every((key) => segment.indexFor(key) !== undefined)
   }
 
