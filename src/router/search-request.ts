@@ -44,7 +44,7 @@ export interface SearchRequest extends SpaceNames {
   readonly groupBy?: {readonly field: string; readonly size: number} | undefined
   readonly mmr?: {readonly diversity: number; readonly candidates: number | undefined} | undefined
   readonly highlight?: boolean
-  /** The keys of a search that never have an effect, as far as it has them. */
+  /** With `explain`, the keys of the request that never have an effect on its route. */
   readonly ignored?: readonly string[]
   /** Where a sorted query goes on. */
   readonly cursor?: string | undefined

@@ -102,6 +102,7 @@ describe('a search', () => {
       index_params: {efSearch: 9, qb: 1},
     })
     expect(ignored).toEqual(['l2_sqrt', 'sort', 'vectors[0].index_type', 'vectors[0].weight', 'index_params.qb'])
+    expect((await post('query', {document_ids: ['east'], vectors, explain: true})).ignored).toEqual(['vectors'])
   })
 })
 
@@ -148,6 +149,21 @@ describe('a space for text alone', () => {
   })
 })
 
+test('a string with an index in the list of the space may be as long as any', async () => {
+  const indexes = [{name: 'exact', type: 'INVERTED', field_name: 'text'}] as const
+  await database.client.createSpace('db', {
+    name: 'long',
+    fields: [{name: 'text', type: 'string', index: {type: 'FTS'}}],
+    indexes,
+  })
+  const [long, text] = [database.client.space('db', 'long'), 'x'.repeat(65_534)]
+  await long.upsert([{text: `${text}a`}, {text: `${text}b`}])
+  await long.schema.maintain('flush')
+  expect(
+    await long.count({filter: {operator: 'AND', conditions: [{field: 'text', operator: '=', value: `${text}a`}]}}),
+  ).toBe(1)
+})
+
 test('a dynamic field takes unknown keys, and JSON comes back as it was', async () => {
   const meta = {deep: [{id: -(10n ** 30n)}, null, 0.1, '😀'], floats: [1, 2, 3, 4, 5, 6, 7, 0.1234567890123]}
   await post('upsert', {documents: [{_id: 'east', meta: {deep: meta.deep}, floats: meta.floats}]})
@@ -173,6 +189,8 @@ test.each([
   ['query', {sort: ['source'], cursor: 'x'}, 'begin without a cursor'],
   ['query', {sort: ['a']}, 'a vector can not be sorted by'],
   ['query', {sort: ['source'], group_by: {field: 'source'}}, 'unknown key "group_by"'],
+  ['delete', {sort: ['source']}, 'sort has no effect here'],
+  ['query', {texts: [{field: 'text', text: 'x'}]}, 'texts has no effect here'],
   ['update', {set: {source: 'x'}}, 'an update needs filters'],
   [
     'update',
@@ -219,8 +237,11 @@ test('the compiler checks fields and filters', async () => {
 })
 
 test('several databases run at once, and one ends with its scope', async () => {
-  const others = await Promise.all([startDatabase(), startDatabase()])
-  expect(await Promise.all(others.map(({client}) => client.dbs()))).toEqual([[], []])
-  for (const other of others) await other[Symbol.asyncDispose]()
-  await expect(fetch(others[0].url)).rejects.toThrow()
+  const used = async () => {
+    await using other = await startDatabase()
+    await other.client.createDb('same')
+    return other.url
+  }
+  const [url] = await Promise.all([used(), used()])
+  await expect(fetch(url)).rejects.toThrow()
 })

@@ -72,27 +72,41 @@ function readMmr(reader: JsonReader) {
   return {diversity: reader.number('diversity') ?? diversityDefault, candidates: reader.integer('candidates', 'int32')}
 }
 
+/** Keys that queries and deletes share with searches. */
+const uselessInSelections = ['vectors', 'index_params', 'is_brute_search', 'ranker']
+const uselessInDeletes = ['fields', 'vector_value', 'load_balance', 'next', 'get_by_hash']
+
 export function queryRequest(body: unknown): SearchRequest {
-  return selectionRequest(body, (reader) => ({cursor: reader.string('cursor') || undefined}))
+  const readOwn = (reader: JsonReader) => ({cursor: reader.string('cursor') || undefined})
+  return selectionRequest(body, readOwn, {useless: uselessInSelections, refused: ['texts']})
 }
 
 export function deleteRequest(body: unknown): SearchRequest {
-  return selectionRequest(body, (reader) => ({all: reader.boolean('all') ?? false}))
+  const readOwn = (reader: JsonReader) => ({all: reader.boolean('all') ?? false})
+  return selectionRequest(body, readOwn, {
+    useless: [...uselessInSelections, ...uselessInDeletes],
+    refused: ['texts', 'sort'],
+  })
 }
 
 /**
  * Clients of Vearch send documents that they have, with `document_ids` added. The values of the fields are let pass there, because the
- * ids choose the documents; an object may be a filter that is misspelt. `readOwn` reads the keys that only go with a filter.
+ * ids choose the documents; an object may be a filter that is misspelt. `readOwn` reads the keys that only go with a filter, and `refused` are those
+ * that would seem to narrow it.
  */
-function selectionRequest(body: unknown, readOwn: (reader: JsonReader) => Partial<SearchRequest>): SearchRequest {
+function selectionRequest(
+  body: unknown,
+  readOwn: (reader: JsonReader) => Partial<SearchRequest>,
+  {useless, refused}: Readonly<Record<'useless' | 'refused', readonly string[]>>,
+): SearchRequest {
   const reader = new JsonReader(body, 'SearchDocumentRequest')
   const request = readSearch(reader)
   const hasIds = request.documentIds.length > 0
-  return reader.whole(
-    hasIds ? request : {...request, ...readOwn(reader)},
-    ignoredInSearches,
-    (value) => hasIds && isFieldValue(value),
-  )
+  const [wrong] = hasIds ? [] : reader.present(refused)
+  if (wrong !== undefined) throw bindFault(`json: ${wrong} has no effect here: only filters choose the documents`)
+  const ignored = request.explain ? reader.present([...ignoredInSearches, ...useless, ...refused]) : []
+  const whole = Object.assign(request, {ignored}, hasIds ? {} : readOwn(reader))
+  return reader.whole(whole, ignoredInSearches, (value) => hasIds && isFieldValue(value))
 }
 
 export function countRequest(body: unknown): CountRequest {

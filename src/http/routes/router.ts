@@ -87,12 +87,16 @@ function documentRoutes(router: Router): RouteSpec[] {
       list: 'documents',
       vectors: {list: 'documents'},
     },
-    document('delete', 'write', ({body}, context) => deletes.delete(read.deleteRequest(body), context)),
+    document('delete', 'write', async ({body}, context) => {
+      const request = read.deleteRequest(body)
+      return withIgnored(request, await deletes.delete(request, context))
+    }),
     document('update', 'write', ({body}, context) => updates.update(read.updateRequest(body), context)),
     document('count', 'read', ({body}, context) => counts.count(read.countRequest(body), context)),
-    document('query', 'read', async ({body, query}, context) =>
-      pageReply(await queries.query(onlyId(query.queryOnlyId, read.queryRequest(body)), context), options.env.clock),
-    ),
+    document('query', 'read', async ({body, query}, context) => {
+      const request = onlyId(query.queryOnlyId, read.queryRequest(body))
+      return pageReply(withIgnored(request, await queries.query(request, context)), options.env.clock)
+    }),
     document('scroll', 'read', async ({body, query}, context) =>
       pageReply(await scrolls.scroll(onlyId(query.queryOnlyId, read.scrollRequest(body)), context), options.env.clock),
     ),
@@ -104,6 +108,10 @@ function documentRoutes(router: Router): RouteSpec[] {
       vectors: {list: 'vectors', key: 'feature'},
     },
   ]
+}
+
+function withIgnored<Reply>({ignored = []}: {readonly ignored?: readonly string[]}, reply: Reply): Reply {
+  return ignored.length === 0 ? reply : {...reply, ignored}
 }
 
 function onlyId<Request extends {readonly fields: readonly string[]}>(flag: string | undefined, request: Request) {
