@@ -1,4 +1,4 @@
-/** Counts, facets and sorted queries through a router, in a partition of a million documents and in one of a tenth as many. */
+/** Counts, facets, sorted queries and changes of fields through a router, in a partition of a million documents and in one of a tenth as many. */
 import {mkdtemp, rm} from 'node:fs/promises'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
@@ -16,22 +16,25 @@ const fields = [
 ]
 const batchDocuments = 2_000
 const rounds = 9
+let added = 0
 
 const where = (field: string, operator: string, value: unknown) => ({
   filters: {operator: 'AND', conditions: [{field, operator, value}]},
 })
 /** The bound differs in each round, so that no filter is cached. */
 const half = (round: number) => where('price', '<', 500 + round)
-const questions: Readonly<Record<string, (round: number) => readonly [verb: string, body: object]>> = {
-  'count, by a range that half pass': (round) => ['count', half(round)],
-  'count, by a JSON path and a value': (round) => ['count', where('meta.author.name', '=', `author ${round}`)],
-  'count, by a JSON path and a range': (round) => ['count', where('meta.page', '<', 150 + round)],
-  'facet of 1,000 strings among half': (round) => ['count', {...half(round), facets: [{field: 'source'}]}],
-  'facet of a JSON path among half': (round) => ['count', {...half(round), facets: [{field: 'meta.author.name'}]}],
-  'minimum and maximum among half': (round) => ['count', {...half(round), facets: [{field: 'price', limit: 0}]}],
-  'first 10 by a number': () => ['query', {sort: [{price: 'desc'}], limit: 10}],
-  'first 10 by a string': () => ['query', {sort: ['source'], limit: 10}],
-  'first 10 by a JSON path': () => ['query', {sort: ['meta.page'], limit: 10}],
+const [count, query, addFields] = ['/document/count', '/document/query', '/dbs/db/spaces/chunks/fields']
+const questions: Readonly<Record<string, (round: number) => readonly [path: string, body: object]>> = {
+  'count, by a range that half pass': (round) => [count, half(round)],
+  'count, by a JSON path and a value': (round) => [count, where('meta.author.name', '=', `author ${round}`)],
+  'count, by a JSON path and a range': (round) => [count, where('meta.page', '<', 150 + round)],
+  'facet of 1,000 strings among half': (round) => [count, {...half(round), facets: [{field: 'source'}]}],
+  'facet of a JSON path among half': (round) => [count, {...half(round), facets: [{field: 'meta.author.name'}]}],
+  'minimum and maximum among half': (round) => [count, {...half(round), facets: [{field: 'price', limit: 0}]}],
+  'first 10 by a number': () => [query, {sort: [{price: 'desc'}], limit: 10}],
+  'first 10 by a string': () => [query, {sort: ['source'], limit: 10}],
+  'first 10 by a JSON path': () => [query, {sort: ['meta.page'], limit: 10}],
+  'adding a field': () => [addFields, {fields: [{name: `added${++added}`, type: 'long', index}]}],
 }
 
 function documentOf(n: number): object {
@@ -43,7 +46,8 @@ function documentOf(n: number): object {
 export async function questionSection({manyDocuments}: Settings): Promise<Row[]> {
   const directory = await mkdtemp(join(tmpdir(), 'bench-questions-'))
   const cluster = await WholeCluster.start({directory})
-  const ask = (verb: string, body: object) => cluster.ask('POST', `/document/${verb}?timeout=600000`, {...at, ...body})
+  const ask = (path: string, body: object) =>
+    cluster.ask('POST', `${path}?timeout=600000`, path === addFields ? body : {...at, ...body})
   try {
     await cluster.ask('POST', '/dbs/db')
     await cluster.ask('POST', '/dbs/db/spaces', {name: at.space_name, replica_num: 1, fields})
@@ -54,9 +58,9 @@ export async function questionSection({manyDocuments}: Settings): Promise<Row[]>
       progress(`loading ${size} documents`)
       while (loaded < size) {
         const documents = Array.from({length: Math.min(batchDocuments, size - loaded)}, () => documentOf(loaded++))
-        await ask('upsert', {documents})
+        await ask('/document/upsert', {documents})
       }
-      await cluster.ask('POST', '/index/flush?timeout=600000', at)
+      await ask('/index/flush', {})
       for (const [what, question] of Object.entries(questions)) {
         const took: number[] = []
         for (let round = 0; round < rounds; round++) {
