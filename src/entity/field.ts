@@ -102,19 +102,24 @@ export interface SpaceProperty {
 
 /** `basic` is the default. The others are `standard`, and those that add the stemmer of their language to it. */
 export const analyserNames = [
-  ...([
-    'basic',
-    'standard',
-    'arabic',
-    'danish',
-    'dutch',
-    'english',
-    'finnish',
-    'french',
-    'german',
-    'hungarian',
-  ] as const),
-  ...(['italian', 'norwegian', 'portuguese', 'romanian', 'russian', 'spanish', 'swedish', 'turkish'] as const),
+  'basic',
+  'standard',
+  'arabic',
+  'danish',
+  'dutch',
+  'english',
+  'finnish',
+  'french',
+  'german',
+  'hungarian',
+  'italian',
+  'norwegian',
+  'portuguese',
+  'romanian',
+  'russian',
+  'spanish',
+  'swedish',
+  'turkish',
 ] as const
 export type AnalyserName = (typeof analyserNames)[number]
 
