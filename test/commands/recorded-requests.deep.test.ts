@@ -50,6 +50,7 @@ describe.skipIf(!existsSync(recording))('the recorded requests', () => {
       'upsert float in int',
       'upsert int overflow',
       'upsert ms date',
+      'query = string',
       'search neg limit',
     ])
   })
