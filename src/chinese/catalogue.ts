@@ -12,6 +12,7 @@ import {keysChinese} from './configuration-keys.js'
 import {descriptionsChinese} from './descriptions.js'
 import {documentsChinese} from './documents.js'
 import {explanationsChinese} from './explanations.js'
+import {filesChinese} from './files.js'
 import {findingsChinese} from './findings.js'
 import {interfaceChinese} from './interface.js'
 import {migrationChinese} from './migration.js'
@@ -32,6 +33,7 @@ export const chineseParts: readonly Readonly<Record<string, string>>[] = [
   descriptionsChinese,
   documentsChinese,
   explanationsChinese,
+  filesChinese,
   findingsChinese,
   interfaceChinese,
   migrationChinese,

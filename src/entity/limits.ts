@@ -16,6 +16,9 @@ export interface Limit {
 const kib = 1024
 const mib = 1024 * kib
 
+/** For a field that defines its own index for filters. If the index is only in the list of the space, `limits.string` applies, as in Vearch. */
+export const indexedStringBytesMax = 1_024
+
 export const limits = {
   dimension: {what: 'dimensions of a vector', max: 20_000},
   indexedFields: {what: 'fields with an index for filters, in a space', max: 128},

@@ -5,18 +5,13 @@ import {FieldType, type SpaceProperty} from '../entity/field.js'
 import {dateRange, readDate, readDouble, readFloat, readInt, readLong} from '../entity/field-number.js'
 import {fieldTypeNames} from '../entity/field-rules.js'
 import {stringifyJson} from '../entity/json.js'
-import {limits} from '../entity/limits.js'
+import {indexedStringBytesMax, limits} from '../entity/limits.js'
 import {type CodedError, paramError} from '../errors/coded-error.js'
 
 /** Throws PARAM_ERROR. */
 export type ScalarParser = (value: unknown) => FieldValue
 
 const {max: stringBytesMax} = limits.string
-/**
- * For a field that defines its own index. If the index is only in the list of the space, the larger bound applies, as in
- * Vearch.
- */
-const indexedStringBytesMax = 1_024
 /** Separates the elements of a string array that a client sends as one string. */
 const elementSeparator = '\u0001'
 

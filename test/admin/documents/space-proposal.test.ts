@@ -5,12 +5,12 @@ import type {DecimalSign} from '../../../src/admin/topics/documents/written-numb
 import {Decimal} from '../../../src/formats/decimal.js'
 
 test.each<[readonly unknown[], DecimalSign | null, string]>([
-  [['12', '999'], null, 'long'],
-  [['1,000,000', '12'], null, 'long'],
+  [['12', '999'], null, 'double'],
+  [['5,000,000,000', '12'], null, 'long'],
   [['12.5', '3'], null, 'double'],
   [['0,750', '1,234'], null, 'double'],
   [['12', '1,234'], null, 'double'],
-  [['12', '1,234'], '.', 'long'],
+  [['12', '1,234'], '.', 'double'],
   [['12', '1,234'], ',', 'double'],
   [['01.02.2024', '31.12.2024'], null, 'date'],
   [['01/02/2024', '12/31/2024'], null, 'date'],
@@ -48,12 +48,12 @@ test('a column of numbers shows how those of another one are written', () => {
 })
 
 test('a column ID has the ids and becomes no field, unless another one has them', () => {
-  expect(typesOf(['ID', 'n'], [['a', '1']], null)).toEqual(['long'])
+  expect(typesOf(['ID', 'n'], [['a', '1']], null)).toEqual(['double'])
   expect(typesOf(['ID', '_id'], [['a', '1']], null)).toEqual(['string'])
 })
 
 test('a few numbered columns beside a vector are fields of their own', () => {
-  expect(typesOf(['q1', 'q2', 'q3', 'q4'], [['1', '2', '3', '4']], null)).toEqual(['long', 'long', 'long', 'long'])
+  expect(typesOf(['q1', 'q2', 'q3', 'q4'], [['1', '2', '3', '4']], null)).toEqual(Array(4).fill('double'))
 })
 
 function typesOf(columns: readonly string[], rows: readonly (readonly unknown[])[], decimal: DecimalSign | null) {

@@ -6,7 +6,7 @@ import {Buffer} from 'node:buffer'
 import {FieldType} from '../../../entity/field.js'
 import {readDouble, readFloat, readInt, readLong} from '../../../entity/field-number.js'
 import {isObject, stringifyJson} from '../../../entity/json.js'
-import {limits} from '../../../entity/limits.js'
+import {indexedStringBytesMax, limits} from '../../../entity/limits.js'
 import {sentence, type Text} from '../../../entity/sentence.js'
 import {Decimal} from '../../../formats/decimal.js'
 import {jsonOrNull} from '../../session/loose-json.js'
@@ -14,10 +14,10 @@ import type {Conventions} from './conventions.js'
 import {CellFault, type DocumentField} from './document-schema.js'
 import {type VectorWriter, vectorArray} from './vector-writer.js'
 import {writtenDate} from './written-date.js'
-import {writtenNumber} from './written-number.js'
+import {isShortened, writtenList, writtenStructure, writtenVector} from './written-list.js'
+import {type DecimalSign, writtenNumber} from './written-number.js'
 
 const {max: stringBytesMax} = limits.string
-const indexedStringBytesMax = 1_024
 /** What programs write where a number or a date is missing. */
 const nothing = /^(?:null|none|nil|na|n\/a|#n\/a|nan|nat|-+|\\n|\?)$/i
 
@@ -38,7 +38,8 @@ export function cellReader(
   const read =
     field.type === FieldType.vector ? vectorReader(field.dimension, writeVector) : typedReader(field, conventions)
   return (cell) => {
-    if (cell === null) return field.isNullable === true ? 'null' : null
+    const isGap = field.type === FieldType.vector && (Number.isNaN(cell) || standsForNothing(cell))
+    if (cell === null || isGap) return field.isNullable === true ? 'null' : null
     return cell === undefined || (cell === '' && field.type !== FieldType.string) ? null : read(cell)
   }
 }
@@ -62,7 +63,9 @@ function typedReader(field: DocumentField, conventions: Conventions): CellReader
 function jsonIn(cell: unknown, isTable: boolean): string | null {
   if (cell === undefined || (isTable && cell === '')) return null
   if (cell instanceof Decimal) return cell.text
-  const text = isTable && typeof cell === 'string' && jsonOrNull(cell) !== null ? cell : stringifyJson(cell)
+  const isWritten = isTable && typeof cell === 'string'
+  const isJson = isWritten && jsonOrNull(cell) !== null
+  const text = isJson ? cell : stringifyJson(isWritten ? (writtenStructure(cell) ?? cell) : cell)
   return bounded(text, limits.json.max)
 }
 
@@ -101,30 +104,15 @@ function bounded(text: string, bytesMax: number): string {
   throw new CellFault(sentence`it has ${Buffer.byteLength(text)} bytes, and the field takes ${bytesMax}`)
 }
 
-const postgresItem = String.raw`(?:"(?:[^"\\]|\\.)*"|[^\s",{}\\]+)`
-const postgresList = new RegExp(`^\\{(?:${postgresItem}(?:,${postgresItem})*)?\\}$`, 's')
-
-/** A list as JSON, as Python or PostgreSQL print it, or as words with a separator. */
+/** A list as programs print it, or words with a separator. */
 function textsOf(cell: unknown): string[] {
   if (Array.isArray(cell)) return cell.map(textOfCell)
   const text = textOfCell(cell)
-  if (/^\s*\[[\s\S]*\]\s*$/.test(text)) {
-    const list = parsedList(text) ?? parsedList(text.replaceAll(/'((?:[^'\\"]|\\.)*)'/g, '"$1"'))
-    if (list === null) throw new CellFault(sentence`it begins like a list in JSON, but is none`)
-    return list.map(textOfCell)
-  }
-  if (postgresList.test(text)) {
-    const items: readonly string[] = text.match(new RegExp(postgresItem, 'gs')) ?? []
-    if (items.includes('NULL')) throw new CellFault(sentence`it is ${'null'}, not a text`)
-    return items.map((item) => (item[0] === '"' ? item.slice(1, -1).replaceAll(/\\(.)/gs, '$1') : item))
-  }
+  const list = writtenList(text)
+  if (list !== null) return list.map(textOfCell)
+  if (/^\s*\[[\s\S]*\]\s*$/.test(text)) throw new CellFault(sentence`it begins like a list in JSON, but is none`)
   const separator = ['\u0001', '|', ';', ','].find((each) => text.includes(each))
   return separator === undefined ? [text] : text.split(separator).map((part) => part.trim())
-}
-
-function parsedList(text: string): unknown[] | null {
-  const value = jsonOrNull(text)
-  return Array.isArray(value) ? value : null
 }
 
 function dateIn(written: unknown, {dates}: Conventions): string | null {
@@ -186,16 +174,20 @@ export function vectorReader(dimension: number, write: VectorWriter): CellReader
 /** A vector as JSON, as NumPy, pandas or PostgreSQL print it, or as an array of numbers. */
 function numbersIn(cell: unknown): ArrayLike<unknown> {
   if (typeof cell === 'string') {
-    const list = cell.startsWith('[') ? parsedList(cell) : null
-    if (list !== null) return list
-    if (cell.includes('...')) throw new CellFault(sentence`it was shortened with "..." when it was written`)
-    const parts = cell.replaceAll(/^\s*[[({]|[\])}]\s*$/g, '').trim()
-    return parts.split(/\s*[,;\s]\s*/).map((part) => (part === '' ? null : Number(part)))
+    if (isShortened(cell)) throw new CellFault(sentence`it was shortened with "..." when it was written`)
+    return writtenVector(cell)
   }
   if (Array.isArray(cell) && cell[0] instanceof Decimal)
     return cell.map((item) => (item instanceof Decimal ? Number(item.text) : item))
   if (Array.isArray(cell) || ArrayBuffer.isView(cell)) return cell as unknown as ArrayLike<unknown>
   throw new CellFault(sentence`it is ${kindOf(cell)}, not a vector`)
+}
+
+/** One number of a vector that is spread over columns; null if the cell is empty. */
+export function elementIn(cell: unknown, decimal: DecimalSign): number | null {
+  if (isNumberCell(cell)) return Number(cell)
+  if (typeof cell !== 'string' || cell.trim() === '') return null
+  return Number(decimal === ',' ? cell.replace(',', '.') : cell)
 }
 
 function kindOf(value: unknown): Text {

@@ -1,13 +1,16 @@
 /**
  * Which column of a file becomes which field: by its name, or as `--map` says. Columns that are numbered, such as `v0` to `v767`, are
- * together one vector. Pure.
+ * together one vector, and `metadata.page` is a part of the objects in a column. Pure.
  */
 
 import {FieldType} from '../../../entity/field.js'
+import {isObject, ownField} from '../../../entity/json.js'
 import {sentence} from '../../../entity/sentence.js'
 import {CodedError} from '../../../errors/coded-error.js'
+import type {FileFormat} from '../../../formats/row-source.js'
 import type {DocumentField, DocumentSchema} from './document-schema.js'
 import type {ImportOptions} from './import-options.js'
+import {writtenStructure} from './written-list.js'
 
 export type ColumnUse =
   | {readonly type: 'id'}
@@ -48,11 +51,13 @@ export function matchColumns(
     taken.add(use.type === 'id' ? '_id' : name)
     assign(uses, column, use, columns)
   }
+  const names = fieldNames(columns)
   for (const name of ['_id', ...fields.keys()]) {
     if (taken.has(name)) continue
     const use = useOf(name, fields)
     const free = columns.filter((column) => !uses.has(column) && !skip.includes(column))
-    const column = columnFor(name, free, fields)
+    const proposed = columns[names.indexOf(name)] ?? ''
+    const column = proposed !== '' && free.includes(proposed) ? proposed : columnFor(name, free, fields)
     if (use !== null && column !== null) assign(uses, column, use, columns)
   }
   const isSkipped = (column: string) => column === '' || skip.includes(column) || skip.includes('*')
@@ -64,7 +69,7 @@ export function matchColumns(
 
 /** `column` may stand for numbered columns, each of which is then one element of the vector. */
 function assign(uses: Map<string, ColumnUse>, column: string, use: ColumnUse, columns: readonly string[]): void {
-  const elements = columns.includes(column) ? null : numbered(columns, column)
+  const elements = column !== '' && columns.includes(column) ? null : numbered(columns, column)
   if (elements === null || use.type !== 'field') {
     uses.set(column, use)
     return
@@ -109,7 +114,45 @@ function columnFor(
   if (columns.includes(name)) return name
   const similar = columns.find((column) => plain(column) === plain(name) && !fields.has(column))
   if (similar !== undefined && (name !== '_id' || !fields.has('id'))) return similar
-  return fields.get(name)?.type === FieldType.vector && numbered(columns, name) !== null ? name : null
+  const field = fields.get(name)
+  if (field?.type !== FieldType.vector) return null
+  if (numbered(columns, name) !== null) return name
+  // pandas numbers the columns of a matrix without any name.
+  return numbered(columns, '')?.length === field.dimension ? '' : null
+}
+
+/** A name of a field for each column. Those allow fewer characters than headers, and differ from each other. */
+export function fieldNames(columns: readonly string[]): string[] {
+  const valid = columns.map((column) => {
+    const name = column.replace(/[^\p{L}\p{M}\p{N}_]+/gu, '_').replace(/^_+|_+$/g, '')
+    return /^\p{L}/u.test(name) ? name : `f_${name}`
+  })
+  const taken = new Set(columns.filter((column, at) => column === valid[at]))
+  return valid.map((name, at) => {
+    if (name === columns[at] || columns[at] === '_id') return columns[at] ?? name
+    let free = name
+    for (let number = 2; taken.has(free); number++) free = `${name}_${number}`
+    taken.add(free)
+    return free
+  })
+}
+
+/** Puts a column before those of the file for each path that `map` names. The columns of JSON grow while it is read. */
+export function withPaths(columns: readonly string[], map: ImportOptions['map'], format: FileFormat) {
+  const paths = [...new Set(map.values())].flatMap((name) => {
+    const at = columns.includes(name) ? -1 : columns.findIndex((column) => name.startsWith(`${column}.`))
+    return at < 0 ? [] : [{name, at, keys: name.slice((columns[at] ?? '').length + 1).split('.')}]
+  })
+  const partOf = (cell: unknown, keys: readonly string[]) =>
+    keys.reduce(
+      (value, key) => (isObject(value) ? ownField(value, key) : Array.isArray(value) ? value[Number(key)] : undefined),
+      typeof cell === 'string' && !format.startsWith('json') ? writtenStructure(cell) : cell,
+    )
+  return {
+    columns: () => [...paths.map(({name}) => name), ...columns],
+    cellsOf: (cells: readonly unknown[]) =>
+      paths.length === 0 ? cells : [...paths.map(({at, keys}) => partOf(cells[at], keys)), ...cells],
+  }
 }
 
 function plain(name: string): string {

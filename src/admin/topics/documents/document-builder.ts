@@ -4,9 +4,9 @@ import {parseJson} from '../../../entity/json.js'
 import {sentence, type Text} from '../../../entity/sentence.js'
 import {CodedError} from '../../../errors/coded-error.js'
 import type {Row} from '../../../formats/row-source.js'
-import {type CellReader, cellReader, idOfCell, isNumberCell} from './cell-value.js'
-import {type ColumnMatch, matchColumns} from './column-match.js'
-import {type Conventions, conventionsOf, type WrittenCell} from './conventions.js'
+import {type CellReader, cellReader, elementIn, idOfCell} from './cell-value.js'
+import {type ColumnMatch, matchColumns, withPaths} from './column-match.js'
+import {conventionsOf, type WrittenCell} from './conventions.js'
 import {CellFault, type DocumentField, type DocumentSchema, documentKey} from './document-schema.js'
 import type {ImportOptions} from './import-options.js'
 import type {OpenedFile} from './opened-file.js'
@@ -49,10 +49,15 @@ export function builderFor(
   options: ImportOptions,
   writeVector: VectorWriter = vectorArray,
 ): DocumentBuilder {
-  const {columns, usesSemicolons = false} = file.source
+  const {format, usesSemicolons = false} = file.source
+  const paths = withPaths(file.source.columns, options.map, format)
+  let columns = paths.columns()
   const vectorField = fieldOfVectors(schema, options, columns)
   const match = matchColumns(schema, columns, options, vectorField)
-  const conventions = conventionsOf(writtenCells(file, match), options, usesSemicolons)
+  const head = file.head
+    .filter(({fault}) => fault === undefined)
+    .map((row) => ({...row, cells: paths.cellsOf(row.cells)}))
+  const conventions = conventionsOf(writtenCells(head, columns, match), options, usesSemicolons)
   /** By column. Filled on first use, because JSON gets further columns while it is read. */
   const placements: Placement[] = []
   /** The vectors whose elements are in columns of their own. */
@@ -64,7 +69,7 @@ export function builderFor(
     if (use.type === 'id' || use.type === 'skip') return use
     const {field} = use
     if (use.type === 'field') {
-      const read = cellReader(field, conventions, writeVector, !file.source.format.startsWith('json'))
+      const read = cellReader(field, conventions, writeVector, !format.startsWith('json'))
       return {type: 'value', key: JSON.stringify(field.name), read, choosesRange: field.name === schema.ranges?.field}
     }
     const elements = elementsByField.get(field) ?? new Array<number | null>(field.dimension).fill(null)
@@ -72,8 +77,10 @@ export function builderFor(
     return {type: 'element', elements, index: use.index}
   }
 
-  return ({place, cells, fault}, defaultId, vector) => {
-    if (fault !== undefined) return {place, field: null, value: cells.join(','), reason: fault}
+  return ({place, cells: own, fault}, defaultId, vector) => {
+    if (fault !== undefined) return {place, field: null, value: own.join(','), reason: fault}
+    const cells = paths.cellsOf(own)
+    if (cells.length > columns.length) columns = paths.columns()
     let id = defaultId
     let date: unknown = null
     let text = ''
@@ -91,7 +98,7 @@ export function builderFor(
           fields += placement.key
           if (placement.choosesRange) date = parseJson(json)
         } else if (placement.type === 'element') {
-          placement.elements[placement.index] = elementIn(cell, conventions)
+          placement.elements[placement.index] = elementIn(cell, conventions.decimal)
         } else if (placement.type === 'id') {
           id = idOfCell(cell)
         } else if (placement.type === 'unknown' && cell !== undefined) {
@@ -130,20 +137,13 @@ function fieldOfVectors(
 }
 
 /** The cells of the first rows that are texts and belong to a field. */
-function writtenCells({head, source}: OpenedFile, match: ColumnMatch): WrittenCell[] {
-  const uses = source.columns.map(match)
-  const rows = head.filter(({fault}) => fault === undefined)
+function writtenCells(rows: readonly Row[], columns: readonly string[], match: ColumnMatch): WrittenCell[] {
+  const uses = columns.map(match)
   return rows.flatMap(({cells, place}) =>
     cells.flatMap((text, at) => {
       const use = uses[at]
-      if (use?.type !== 'field' || typeof text !== 'string') return []
-      return {text, place, field: use.field.name, type: use.field.type}
+      if (use === null || use === undefined || !('field' in use) || typeof text !== 'string') return []
+      return {text, place, field: use.field.name, type: use.type === 'element' ? FieldType.float : use.field.type}
     }),
   )
-}
-
-function elementIn(cell: unknown, {decimal}: Conventions): number | null {
-  if (isNumberCell(cell)) return Number(cell)
-  if (typeof cell !== 'string' || cell.trim() === '') return null
-  return Number(decimal === ',' ? cell.replace(',', '.') : cell)
 }

@@ -95,7 +95,7 @@ export function documentFields(fields: unknown, indexes: unknown): DocumentField
       dimension: type === FieldType.vector ? Number(field.dimension ?? 0) / (types.includes('BINARYIVF') ? 8 : 1) : 0,
       isIndexed: types.some((each) => each !== 'FTS'),
       hasTextIndex: types.includes('FTS'),
-      hasOwnIndex: isObject(field.index),
+      hasOwnIndex: isObject(field.index) && field.index.type !== 'FTS',
       isNullable: field.nullable === true || type === FieldType.json,
     }
   })

@@ -1,26 +1,30 @@
 /**
- * Proposes a space for the rows of a file: a type for each column, an index where a filter may want one, and the dimension and metric of
- * the vectors. Pure, except that the number of servers is passed in.
+ * Proposes a space for the rows of a file: a type for each column (`column-type.ts`), indexes for filters and for prose, and the
+ * dimension and metric of the vectors. Pure.
  */
 
-import {isObject} from '../../../entity/json.js'
 import {sentence} from '../../../entity/sentence.js'
+import {shellWord} from '../../../entity/shell-word.js'
 import {CodedError} from '../../../errors/coded-error.js'
-import {Decimal} from '../../../formats/decimal.js'
-import type {Row} from '../../../formats/row-source.js'
-import {isNumberCell, standsForNothing, vectorReader} from './cell-value.js'
-import {numbered} from './column-match.js'
+import type {FileFormat, Row} from '../../../formats/row-source.js'
+import {elementIn, isNumberCell, standsForNothing} from './cell-value.js'
+import {fieldNames, numbered, withPaths} from './column-match.js'
+import {columnType, provedSign, type SampledColumn} from './column-type.js'
 import type {ImportOptions} from './import-options.js'
-import {vectorArray} from './vector-writer.js'
-import {writtenDate} from './written-date.js'
-import {type DecimalSign, decimalSignIn, writtenNumber} from './written-number.js'
+import {isShortened, writtenVector} from './written-list.js'
+
+interface ProposedIndex {
+  readonly name?: string
+  readonly type: string
+  readonly params?: Readonly<Record<string, unknown>>
+}
 
 export interface ProposedField {
   readonly name: string
   readonly type: string
   readonly dimension?: number
   readonly nullable?: true
-  readonly index?: {readonly type: string; readonly params?: Readonly<Record<string, unknown>>}
+  readonly index?: ProposedIndex
 }
 
 export interface ProposedSpace {
@@ -28,11 +32,14 @@ export interface ProposedSpace {
   readonly partition_num: number
   readonly replica_num: number
   readonly fields: readonly ProposedField[]
+  /** For filters on texts. Inside its field, such an index would limit their length. */
+  readonly indexes?: readonly (ProposedIndex & {readonly field_name: string})[]
 }
 
 export interface ProposalInput extends Pick<ImportOptions, 'map' | 'skip' | 'decimal'> {
   readonly space: string
   readonly path: string
+  readonly format?: FileFormat
   readonly columns: readonly string[]
   readonly rows: readonly Row[]
   /** The first vectors of a file of their own, and the field that they are for. */
@@ -40,200 +47,198 @@ export interface ProposalInput extends Pick<ImportOptions, 'map' | 'skip' | 'dec
   readonly servers: number
 }
 
-/** Longer texts are not what people filter by, and an index takes no more than 1,024 bytes. */
-const indexedCharactersMax = 200
+/** Longer texts are not what people filter by. */
+const filteredCharactersMax = 200
 const replicasMax = 3
-/** Beside another vector, fewer numbered columns than this, such as the quarters q1 to q4, are fields of their own. */
-const secondVectorColumnsMin = 32
+/** Unless their name says so, fewer numbers than this are not a second vector, and fewer numbered columns are none at all. */
+const unnamedDimensionMin = 32
+const vectorName = /vec|(?<![a-z])emb|embed|^(?:v|values|features)$/i
+const elementName = /^(?:[defx]|dim|feat|feature|)$/i
 /** Up to here, a 32-bit float holds every integer. */
 const floatIntegerMax = 2 ** 24
-const rightShareMin = 0.99
 const lengthTolerance = 0.01
+/** In English prose, about a fifth of the words are among these. */
+const english = {words: /^(?:the|of|and|to|is|that|for|with|it|you|are|this|on|how|can)$/i, shareMin: 0.08}
 
-/** Errors: USAGE if the file has no vectors. */
+/** Errors: USAGE if the file has neither vectors nor texts, or if its vectors were shortened. */
 export function proposeSpace(input: ProposalInput): ProposedSpace {
-  const {space, path, columns, rows, map, skip, vectors, servers} = input
-  const nameByColumn = new Map([...map].map(([field, column]) => [column, field]))
-  const numberedVectors = vectorColumns(input)
-  const elements = new Set(numberedVectors.flatMap(({parts}) => parts))
-  const fields: ProposedField[] = []
-  for (const {column, parts} of numberedVectors) {
-    const sample = rows.map(({cells}) => parts.map((part) => Number(cells[columns.indexOf(part)])))
-    fields.push(vectorField(nameByColumn.get(column) ?? nameByColumn.get(`${column}*`) ?? (column || 'vector'), sample))
-  }
-  const names = columns.map((column) => nameByColumn.get(column) ?? column)
-  const idName = names.find((name) => /^_?id$/.test(name)) ?? names.find((name) => /^_?id$/i.test(name))
-  const scalars = columns.flatMap((column, at) => {
-    const name = nameByColumn.get(column) ?? column
-    const isId = name === '_id' || name === 'id' || name === idName
-    if (column === '' || isId || skip.includes(column) || elements.has(column)) return []
-    const all = rows.filter(({fault}) => fault === undefined).map((row) => row.cells[at])
-    return [{name: validName(name), all, cells: all.filter((cell) => !isAbsent(cell))}]
+  const {space, path, vectors, servers} = input
+  const {columns, spread} = sampledColumns(input)
+  const lists = columns.map((column) => vectorsIn(column, path))
+  const others = [...spread, ...(vectors === null ? [] : [vectorField(vectors.field, vectors.sample)])]
+  const longest = Math.max(0, ...lists.map((list) => list?.[0]?.length ?? 0), ...others.map((each) => each.dimension))
+  const decimal = input.decimal ?? provedSign(columns)
+  const indexes: (ProposedIndex & {field_name: string})[] = []
+  const fields = columns.map((column, at): ProposedField => {
+    const {name, cells, hasGaps} = column
+    const list = lists[at] ?? []
+    const length = list[0]?.length ?? 0
+    if (length > 0 && (vectorName.test(name) || length >= Math.min(longest, unnamedDimensionMin))) {
+      return {...vectorField(name, list), ...(hasGaps ? {nullable: true} : {})}
+    }
+    // A later gap would otherwise be stored as 0, or as a date in 1970.
+    const field = {name, type: columnType(column, decimal), nullable: true} as const
+    if (!field.type.startsWith('string'))
+      return {...field, index: {type: field.type === 'bool' ? 'BITMAP' : 'INVERTED'}}
+    const isList = field.type === 'string_array'
+    const isLong = !isList && cells.some((cell) => String(cell).length > filteredCharactersMax)
+    if (!isLong) indexes.push({name: `${name}_filter`, type: isList ? 'BITMAP' : 'INVERTED', field_name: name})
+    return isLong || (!isList && isProse(cells)) ? {...field, index: textIndex(cells)} : field
   })
-  const decimal = input.decimal ?? provedSign(scalars.map(({cells}) => cells))
-  for (const {name, all, cells} of scalars) fields.push(withNulls(fieldOf(name, cells, decimal), all))
-  if (vectors !== null) fields.push(vectorField(vectors.field, vectors.sample))
-  if (!fields.some(({type}) => type === 'vector')) {
-    throw new CodedError('USAGE', sentence`${path} has no vectors, and a space needs them`, {
-      hint: sentence`if they are in a file of their own, add --vectors FILE`,
-    })
+  fields.push(...others)
+  if (!fields.some(({type, index}) => type === 'vector' || index?.type === 'FTS')) {
+    const at = fields.findIndex(({type}) => type === 'string')
+    const field = fields[at]
+    if (field === undefined) {
+      throw new CodedError('USAGE', sentence`${path} has no vectors and no texts, and a space needs one of them`, {
+        hint: sentence`if the vectors are in a file of their own, add --vectors FILE; if in columns such as a1, a2, a3, add --map vector=a`,
+      })
+    }
+    fields[at] = {...field, index: textIndex([])}
   }
   const partitions = Math.max(1, servers)
-  return {name: space, partition_num: partitions, replica_num: Math.min(replicasMax, partitions), fields}
+  return {name: space, partition_num: partitions, replica_num: Math.min(replicasMax, partitions), fields, indexes}
 }
 
-/** Columns that are numbered from 0 or 1 are one vector. */
-function vectorColumns({columns, rows, map, vectors}: ProposalInput): {column: string; parts: readonly string[]}[] {
-  const stems = new Set(columns.flatMap((column) => /^(.*?)[._\-[ ]*\d+\]?$/.exec(column)?.[1] ?? []))
-  const first = rows.find(({fault}) => fault === undefined)?.cells ?? []
-  const hasVector = vectors !== null || first.some((cell) => (numbersIn(cell)?.length ?? 0) > 1)
-  const mapped = new Set([...map.values()].map((column) => column.replace(/\*$/, '')))
-  return [...stems].flatMap((column) => {
-    const parts = numbered(columns, column)
-    // two or three columns such as address1 and address2 are no vector
-    const partsMin = hasVector && !mapped.has(column) ? secondVectorColumnsMin : 4
-    return parts === null || parts.length < partsMin ? [] : [{column, parts}]
+/** A line for each field. */
+export function proposalLines({fields, indexes = []}: ProposedSpace): string[] {
+  return fields.map(({name, type, dimension, nullable, index}) => {
+    const all = [...indexes.filter(({field_name}) => field_name === name), ...(index === undefined ? [] : [index])]
+    const described = all.flatMap((each) => [`index ${each.type}`, ...Object.values(each.params ?? {})])
+    return ['', name, type, dimension, nullable && 'nullable', ...described]
+      .filter((part) => part !== undefined)
+      .join('  ')
   })
 }
 
-/** The decimal sign that any column of numbers proves. */
-function provedSign(columns: readonly (readonly unknown[])[]): DecimalSign | null {
-  const numbers = columns.filter((cells) => mostly(cells, isNumber)).flat()
-  const proofs = new Set(numbers.map((cell) => (typeof cell === 'string' ? decimalSignIn(cell, false) : null)))
-  return proofs.has('.') ? '.' : proofs.has(',') ? ',' : null
-}
-
-function fieldOf(name: string, cells: readonly unknown[], decimal: DecimalSign | null): ProposedField {
-  const vectors = cells.map(numbersIn)
-  if (cells.length > 0 && vectors.every((vector) => vector !== null && vector.length > 1)) {
-    return vectorField(name, vectors as readonly (readonly number[])[])
+/** Vearch has no null values, truth values, JSON or full-text indexes, and wants a name for each index. Errors: USAGE. */
+export function spaceForVearch({indexes = [], ...space}: ProposedSpace): ProposedSpace {
+  if (!space.fields.some(({type}) => type === 'vector')) {
+    throw new CodedError('USAGE', sentence`the file has no vectors, and a space of Vearch needs them`)
   }
-  if (cells.length > 0 && cells.every(isListOfTexts)) return {name, type: 'string_array', index: {type: 'BITMAP'}}
-  const type = scalarType(cells, decimal)
-  const isLong = type === 'string' && cells.some((cell) => String(cell).length > indexedCharactersMax)
-  return isLong ? {name, type} : {name, type, index: {type: 'INVERTED'}}
+  const fields = space.fields.map(({nullable: _, index: own, ...field}) => {
+    if (field.type === 'json') {
+      throw new CodedError('USAGE', sentence`${field.name} has nested values, for which Vearch has no type`, {
+        hint: sentence`name its parts and leave out the rest: --map ${`FIELD=${field.name}.KEY`} --skip ${field.name}`,
+      })
+    }
+    const index =
+      own?.type === 'FTS' || own === undefined ? indexes.find((each) => each.field_name === field.name) : own
+    const typed = field.type === 'bool' ? {...field, type: 'string'} : field
+    if (index === undefined) return typed
+    return {
+      ...typed,
+      index: {type: index.type, name: `${field.name}_index`, ...(index.params && {params: index.params})},
+    }
+  })
+  return {...space, fields}
 }
 
-/** Otherwise a missing number would be 0, and a missing date 1970. */
-function withNulls(field: ProposedField, cells: readonly unknown[]): ProposedField {
-  if (field.type === 'vector') return field
-  const isValue = (cell: unknown) => !isAbsent(cell) && !Number.isNaN(cell) && (isNumber(cell) || isDate(cell))
-  const hasGaps = field.type.startsWith('string') ? cells.includes(null) : !cells.every(isValue)
-  return hasGaps ? {...field, nullable: true} : field
+/** The columns that become fields, and the vectors that are spread over numbered columns. */
+function sampledColumns({columns: own, rows: all, map, skip, format = 'csv'}: ProposalInput) {
+  const paths = withPaths(own, map, format)
+  const columns = paths.columns()
+  const rows = all.filter(({fault}) => fault === undefined).map(({cells}) => paths.cellsOf(cells))
+  const mapped = new Map([...map].map(([field, column]) => [column.replace(/\*$/, ''), field]))
+  const kept = columns.filter((column) => column !== '' && !skip.includes(column))
+  const elements = new Set<string>()
+  const stems = new Set(kept.flatMap((column) => /^(.*?)[._\-[ ]*\d+\]?$/.exec(column)?.[1] ?? []))
+  const spread = [...stems].flatMap((stem) => {
+    const parts = numbered(kept, stem) ?? []
+    const positions = parts.map((part) => columns.indexOf(part))
+    const sample = rows.map((cells) => positions.map((at) => elementIn(cells[at], ',') ?? Number.NaN))
+    const whole = sample.filter((vector) => !vector.some(Number.isNaN))
+    const isNamed =
+      mapped.has(stem) ||
+      ((vectorName.test(stem) || elementName.test(stem)) && parts.length >= (stem.length === 1 ? 4 : 2))
+    if (whole.length * 2 <= sample.length || parts.length < (isNamed ? 2 : unnamedDimensionMin)) return []
+    for (const part of parts) elements.add(part)
+    return [vectorField(mapped.get(stem) ?? (fieldNames([stem || 'vector'])[0] as string), whole)]
+  })
+  const names = fieldNames(columns)
+  const given = kept.map((column) => mapped.get(column) ?? column)
+  const idName =
+    ['_id', 'id'].find((name) => map.has(name)) ??
+    given.find((name) => name === '_id') ??
+    given.find((name) => name === 'id') ??
+    given.find((name) => /^_?id$/i.test(name))
+  const sampled = columns.flatMap((column, at) => {
+    const isId = mapped.has(column) ? /^_?id$/.test(mapped.get(column) ?? '') : column === idName
+    if (isId || !kept.includes(column) || elements.has(column)) return []
+    const cells = rows.map((row) => row[at]).filter((cell) => !isAbsent(cell))
+    const hasGaps = cells.length < rows.length || cells.some(standsForNothing)
+    const isWritten = !/^(?:json|parquet)/.test(format)
+    return [{name: mapped.get(column) ?? names[at] ?? column, column, cells, hasGaps, isWritten}]
+  })
+  return {columns: sampled, spread}
 }
 
-function vectorField(name: string, vectors: readonly ArrayLike<unknown>[]): ProposedField {
+/** The vectors of the usual length; null if the column has something else. Errors: USAGE. */
+function vectorsIn({name, column, cells: all}: SampledColumn & {column: string}, path: string) {
+  const cells = all.filter((cell) => !standsForNothing(cell))
+  const shortened = cells.filter((cell) => typeof cell === 'string' && isShortened(cell))
+  if (shortened.length * 2 > cells.length) {
+    throw new CodedError(
+      'USAGE',
+      sentence`NumPy shortened the vectors in column ${column} of ${path} with "...": most of their numbers are not in the file`,
+      {
+        hint: sentence`write the file again with to_parquet(), or with lists in place of arrays; to import the rest: --skip ${shellWord(column)}`,
+      },
+    )
+  }
+  const isNamed = vectorName.test(name)
+  const lists = cells.map((cell) => numbersIn(cell, isNamed)).filter((list) => list !== null)
+  const dimension = usualLength(lists)
+  const usual = lists.filter(({length}) => length === dimension)
+  if (lists.length * 2 <= cells.length || dimension < 2) return null
+  if (isNamed || lists.some((list) => !list.every(Number.isInteger))) return usual
+  // Integers are ids or tokens unless they look like one matrix.
+  const fits = (list: readonly number[]) => list.every((number) => Math.abs(number) <= floatIntegerMax)
+  return usual.length === lists.length && usual.every(fits) ? usual : null
+}
+
+/** Numbers without brackets are a vector only where the name of the column says so. */
+function numbersIn(cell: unknown, isNamed: boolean): readonly number[] | null {
+  if (ArrayBuffer.isView(cell)) return Array.from(cell as unknown as ArrayLike<number>, Number)
+  const isList =
+    typeof cell === 'string' && (/^\s*(?:\w*[[(]|\{)/.test(cell) || (isNamed && /[\s,;].*[\s,;]/.test(cell)))
+  const list = isList ? writtenVector(cell) : cell
+  return Array.isArray(list) && list.length > 0 && list.every(isNumberCell) ? list.map(Number) : null
+}
+
+function usualLength(vectors: readonly ArrayLike<unknown>[]): number {
   const lengths = new Map<number, number>()
   for (const {length} of vectors) lengths.set(length, (lengths.get(length) ?? 0) + 1)
-  const [[dimension] = [0]] = [...lengths].toSorted(([, a], [, b]) => b - a)
+  return [...lengths].toSorted(([, a], [, b]) => b - a)[0]?.[0] ?? 0
+}
+
+function vectorField(name: string, vectors: readonly ArrayLike<unknown>[]) {
   const areUnits = vectors.every((vector) => {
     let squares = 0
     for (let index = 0; index < vector.length; index++) squares += Number(vector[index]) ** 2
     return Math.abs(squares - 1) < lengthTolerance
   })
   const metric_type = areUnits ? 'InnerProduct' : 'L2'
-  return {name, type: 'vector', dimension, index: {type: 'HNSW', params: {metric_type}}}
+  return {name, type: 'vector', dimension: usualLength(vectors), index: {type: 'HNSW', params: {metric_type}}}
 }
 
-/** The most exact type that the cells have, but for a few that are wrong. */
-function scalarType(all: readonly unknown[], decimal: DecimalSign | null): string {
-  const cells = all.filter((cell) => !standsForNothing(cell))
-  if (cells.length === 0 || cells.some(isCode)) return 'string'
-  if (mostly(cells, isNumber)) return numberType(cells.filter(isNumber), decimal)
-  return mostly(cells, isDate) ? 'date' : 'string'
+/** A good part of the cells have several words. Chinese, Japanese and Thai have no spaces between them. */
+function isProse(cells: readonly unknown[]): boolean {
+  const words = /\p{L}\S*\s+\S*\p{L}|[\p{sc=Han}\p{sc=Hiragana}\p{sc=Katakana}\p{sc=Thai}]{4}/u
+  return cells.filter((cell) => words.test(String(cell))).length * 4 > cells.length
 }
 
-/** Numbers that no type of numbers would keep as they are become texts. */
-function numberType(cells: readonly unknown[], decimal: DecimalSign | null): string {
-  const wholes = cells.map((cell) => wholeIn(cell, decimal))
-  if (wholes.every((whole) => whole !== null && BigInt.asIntN(64, whole) === whole)) return 'long'
-  const isKept = (cell: unknown, at: number) => {
-    if (typeof cell === 'number') return true
-    const whole = wholes[at] ?? null
-    if (cell instanceof Decimal) return cell.fitsDouble
-    return whole === null || new Decimal(String(whole)).fitsDouble
-  }
-  const areIds =
-    !wholes.includes(null) && !cells.some((cell) => typeof cell === 'number' && !Number.isSafeInteger(cell))
-  return areIds || !cells.every(isKept) || hasVersions(cells) ? 'string' : 'double'
-}
-
-/** Whoever writes both 1.1 and 1.10 means two things. */
-function hasVersions(cells: readonly unknown[]): boolean {
-  const texts = new Set(cells.filter((cell) => typeof cell === 'string' && /^\d+\.[1-9]\d*$/.test(cell)))
-  return [...texts].some((text) => texts.has(`${text}0`))
-}
-
-function mostly(cells: readonly unknown[], is: (cell: unknown) => boolean): boolean {
-  return cells.filter(is).length >= cells.length * rightShareMin
-}
-
-/** A postal code with leading zeros, unless they are those of 01.02.2024; a telephone number; an article such as 12E3. */
-function isCode(cell: unknown): boolean {
-  return typeof cell === 'string' && /^\s*(?:[-+]?0\d|\+\d[\d ]{7,}$|\d+[eE]\d+$)/.test(cell) && !isDate(cell)
-}
-
-function isDate(cell: unknown): boolean {
-  return (
-    typeof cell === 'string' &&
-    /\D/.test(cell.trim()) &&
-    (writtenDate(cell, 'dmy') ?? writtenDate(cell, 'mdy')) !== null
+function textIndex(cells: readonly unknown[]): ProposedIndex {
+  const words = cells.flatMap(
+    (cell) =>
+      String(cell)
+        .slice(0, 1_000)
+        .match(/\p{L}+/gu) ?? [],
   )
-}
-
-function isNumber(cell: unknown): boolean {
-  if (typeof cell === 'string') return (writtenNumber(cell, '.') ?? writtenNumber(cell, ',')) !== null
-  return isNumberCell(cell)
-}
-
-/** `1,234` may be little more than one, so it is no whole number unless the decimal sign is known. */
-function wholeIn(cell: unknown, decimal: DecimalSign | null): bigint | null {
-  const sign = typeof cell === 'string' ? (decimal ?? decimalSignIn(cell, false)) : null
-  const text = typeof cell === 'string' ? (writtenNumber(cell, sign === ',' ? ',' : '.') ?? '') : String(cell)
-  return sign !== 'either' && /^-?\d+$/.test(text) ? BigInt(text) : null
-}
-
-function numbersIn(cell: unknown): readonly number[] | null {
-  if (ArrayBuffer.isView(cell)) return Array.from(cell as unknown as ArrayLike<number>)
-  if (Array.isArray(cell) && cell.length > 0 && cell.every((item) => item instanceof Decimal)) {
-    const numbers = cell.map(Number)
-    return numbers.every((number) => Math.abs(number) <= floatIntegerMax) ? numbers : null
-  }
-  const list = typeof cell === 'string' && /^\s*\[/.test(cell) ? vectorOf(cell) : cell
-  return Array.isArray(list) && list.length > 0 && list.every((item) => typeof item === 'number') ? list : null
-}
-
-/** A vector in any form that the import reads. */
-function vectorOf(text: string): readonly number[] | null {
-  const numbers = text
-    .replaceAll(/[[\]]/g, ' ')
-    .trim()
-    .split(/[\s,]+/)
-    .map(Number)
-  try {
-    vectorReader(numbers.length, vectorArray)(text)
-    return numbers
-  } catch {
-    return null
-  }
-}
-
-function isListOfTexts(cell: unknown): boolean {
-  if (typeof cell === 'string') return /^\s*\[\s*(?:["'][\s\S]*["'])?\s*\]\s*$/.test(cell)
-  return (
-    Array.isArray(cell) && !cell.some((item) => typeof item === 'number' || (isObject(item) && !isNumberCell(item)))
-  )
+  const isEnglish = words.filter((word) => english.words.test(word)).length > words.length * english.shareMin
+  return {type: 'FTS', params: {analyzer: isEnglish ? 'english' : 'standard'}}
 }
 
 function isAbsent(cell: unknown): boolean {
-  return cell === undefined || cell === null || (typeof cell === 'string' && cell.trim() === '')
-}
-
-/** Field names allow fewer characters than headers. The import finds the column again, because it ignores punctuation and spaces. */
-function validName(name: string): string {
-  const plain = name
-    .trim()
-    .replace(/[^\p{L}\p{N}_]+/gu, '_')
-    .replace(/^_+|_+$/g, '')
-  return /^[\p{L}]/u.test(plain) ? plain : `f_${plain}`
+  return cell === undefined || cell === null || Number.isNaN(cell) || (typeof cell === 'string' && cell.trim() === '')
 }
