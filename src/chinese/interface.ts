@@ -62,6 +62,13 @@ export const interfaceChinese = {
   'invalid configuration': '配置有误',
   'the etcd program was not found': '找不到 etcd 程序',
   'data on disk or in the metadata is corrupt': '磁盘或元数据中的数据已损坏',
+  'a native package cannot be loaded on this system': '此系统无法加载原生软件包',
+  'a native package cannot be loaded on {}: {}': '无法在 {0} 上加载原生软件包：{1}',
+  'the libraries of this system are too old: a native package needs {}': '此系统的库版本过旧：原生软件包需要 {0}',
+  'on Linux or macOS with x64 or arm64, install vearchctl again on this machine, without --omit=optional; see docs/install.md#platforms':
+    '在 x64 或 arm64 的 Linux 或 macOS 上，请在本机重新安装 vearchctl，不要使用 --omit=optional；见 docs/install.md#platforms',
+  'use a system or a container with glibc 2.34 or newer, such as Debian 12, Ubuntu 22.04 or RHEL 9; see docs/install.md#platforms':
+    '请使用 glibc 2.34 或更高版本的系统或容器，如 Debian 12、Ubuntu 22.04 或 RHEL 9；见 docs/install.md#platforms',
   'data on disk was written by a newer version': '磁盘上的数据由更新的版本写入',
   'timed out while waiting for a condition': '等待条件成立时超时',
   'cannot reach etcd': '无法连接 etcd',

@@ -85,6 +85,7 @@ function wordsIn(language: Language, catalogue: Catalogue) {
       etcdMissing: say`the etcd program was not found`,
       dataCorrupt: say`data on disk or in the metadata is corrupt`,
       dataTooNew: say`data on disk was written by a newer version`,
+      unsupportedPlatform: say`a native package cannot be loaded on this system`,
       timedOut: say`timed out while waiting for a condition`,
       interrupted: say`interrupted`,
     } satisfies Record<keyof typeof exitCode, string>,

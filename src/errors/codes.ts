@@ -32,6 +32,7 @@ export const exitCode = {
   etcdMissing: 26,
   dataCorrupt: 27,
   dataTooNew: 28,
+  unsupportedPlatform: 29,
   timedOut: 124,
   interrupted: 130,
 } as const
@@ -115,6 +116,7 @@ export const errorCodes = {
   ETCD_MISSING: row(906, exitCode.etcdMissing),
   DATA_CORRUPT: row(907, exitCode.dataCorrupt),
   DATA_TOO_NEW: row(908, exitCode.dataTooNew),
+  UNSUPPORTED_PLATFORM: row(909, exitCode.unsupportedPlatform),
   META_UNREACHABLE: row(910, exitCode.unreachable),
   META_COMPACTED: row(911, exitCode.notFound),
   META_REFUSED: row(912),

@@ -5,6 +5,7 @@
 import type {MadeChange} from '../../admin/session/changes/guarded-writer.js'
 import {CodedError} from '../../errors/coded-error.js'
 import {type ErrorName, exitCode} from '../../errors/codes.js'
+import {platformError} from '../../errors/platform-error.js'
 import type {Words} from '../words.js'
 import {type Failure, failureEnvelope} from './envelope.js'
 import {jsonText, notify, write} from './output.js'
@@ -14,6 +15,8 @@ const whatMax = 200
 
 export function failureOf(thrown: unknown, words: Words): Failure {
   if (!(thrown instanceof CodedError)) {
+    const unsupported = platformError(thrown)
+    if (unsupported !== null) return failureOf(unsupported, words)
     const message = thrown instanceof Error ? thrown.message : String(thrown)
     return {code: 'INTERNAL_ERROR', message, hint: words.ownFault, outcome: 'unknown', exit: exitCode.unexpected}
   }
