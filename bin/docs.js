@@ -1,31 +1,29 @@
 #!/usr/bin/env node
 /**
- * Writes the generated parts of the pages under `docs/`: `commands.md` from the manifest of the commands, the tables of
- * keys in `configuration.md` from the schema of the configuration, the metrics in `metrics.md`, the limits in
- * `documents.md`, and the commands in `vearch.md`. Tests compare the pages with their sources.
+ * Writes the generated parts of the pages under `docs/`: the contents of long pages, and the references that follow from the
+ * source. Tests compare the pages with their sources.
  */
-import {mkdirSync, readFileSync, writeFileSync} from 'node:fs'
-import {dirname, join} from 'node:path'
-import {fileURLToPath} from 'node:url'
+import {readdirSync, readFileSync, writeFileSync} from 'node:fs'
+import {join} from 'node:path'
 import {withConfigurationKeys} from '../dist/src/cli/help/configuration-reference.js'
+import {withContents} from '../dist/src/cli/help/page-contents.js'
 import {referencePage} from '../dist/src/cli/help/reference.js'
 import {withVearchCommands} from '../dist/src/cli/help/vearch-reference.js'
 import {withLimits} from '../dist/src/entity/limits.js'
 import {withMetrics} from '../dist/src/metrics/reference.js'
 
-const root = join(dirname(fileURLToPath(import.meta.url)), '..')
+const root = join(import.meta.dirname, '..')
 const manifest = JSON.parse(readFileSync(join(root, 'dist', 'manifest.json'), 'utf8'))
-mkdirSync(join(root, 'docs'), {recursive: true})
-writeFileSync(join(root, 'docs', 'commands.md'), referencePage(manifest))
+const references = {
+  'commands.md': () => referencePage(manifest),
+  'configuration.md': withConfigurationKeys,
+  'metrics.md': withMetrics,
+  'rest.md': withLimits,
+  'vearch.md': (page) => withVearchCommands(page, manifest),
+}
 
-const configuration = join(root, 'docs', 'configuration.md')
-writeFileSync(configuration, withConfigurationKeys(readFileSync(configuration, 'utf8')))
-
-const metrics = join(root, 'docs', 'metrics.md')
-writeFileSync(metrics, withMetrics(readFileSync(metrics, 'utf8')))
-
-const documents = join(root, 'docs', 'documents.md')
-writeFileSync(documents, withLimits(readFileSync(documents, 'utf8')))
-
-const vearch = join(root, 'docs', 'vearch.md')
-writeFileSync(vearch, withVearchCommands(readFileSync(vearch, 'utf8'), manifest))
+for (const name of readdirSync(join(root, 'docs')).filter((each) => each.endsWith('.md'))) {
+  const path = join(root, 'docs', name)
+  const page = readFileSync(path, 'utf8')
+  writeFileSync(path, withContents(references[name]?.(page) ?? page))
+}

@@ -1,4 +1,4 @@
-/** Checks an index, inline in a field or in `indexes` (`docs/documents.md`). */
+/** Checks an index, inline in a field or in `indexes` (`docs/spaces.md`). */
 import {
   analyserNames,
   type FieldSpec,

@@ -1,5 +1,5 @@
 /**
- * The limits of requests. What checks a limit, its error, the table in `docs/documents.md` and the tests take it from
+ * The limits of requests. What checks a limit, its error, the table in `docs/rest.md` and the tests take it from
  * here.
  */
 import {markdownRows, withGenerated} from './markdown-rows.js'
@@ -65,7 +65,7 @@ export const limits = {
   masterBody: {what: 'a request to a master', max: 16 * mib, unit: 'bytes'},
 } as const satisfies Readonly<Record<string, Limit>>
 
-/** `docs/documents.md` with the table of limits as it ought to be. Throws if the page has no place for it. */
+/** `docs/rest.md` with the table of limits as it ought to be. Throws if the page has no place for it. */
 export function withLimits(page: string): string {
   const rows = Object.values<Limit>(limits).map((limit) => [limit.what, boundOf(limit)])
   return withGenerated(page, 'limits', markdownRows(['what', 'at most'], rows))

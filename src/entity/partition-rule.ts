@@ -1,4 +1,4 @@
-/** Checks `partition_rule` of a space (`docs/documents.md`). */
+/** Checks `partition_rule` of a space (`docs/spaces.md`). */
 import {parseTimestamp} from './date.js'
 import {type FieldSpec, FieldType, fieldTypeOf} from './field.js'
 import {isObject} from './json.js'

@@ -1,6 +1,6 @@
 /**
  * What the cluster reports about itself: the data of `GET …/spaces/:space`, `/servers` and `/cluster/*`. The keys, and
- * when they are absent, are the same as in Vearch (`docs/vearch.md`).
+ * when they are absent, are the same as in Vearch (`docs/master-routes.md`).
  */
 import type {FieldSpec, IndexSpec} from './field.js'
 import type {NodeId, PartitionId} from './ids.js'

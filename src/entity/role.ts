@@ -32,7 +32,7 @@ function builtIn(name: string, granted: Readonly<Partial<Record<Privilege, reado
   return [name, {name, privileges: Object.fromEntries(entries)}]
 }
 
-/** Roles that exist in every cluster without being stored (`docs/vearch.md`). */
+/** Roles that exist in every cluster without being stored (`docs/accounts.md`). */
 export const builtInRoles: ReadonlyMap<string, Role> = new Map([
   builtIn(rootRoleName, {WriteRead: ['ResourceAll']}),
   builtIn('defaultClusterAdmin', {

@@ -2,7 +2,7 @@
  * Authenticates a request with Basic authentication against the users of the cluster, then checks the privilege of the
  * user's role.
  *
- * The texts and the order of the checks are Vearch's (`docs/vearch.md`), with three differences. The value of a
+ * The texts and the order of the checks are Vearch's (`docs/accounts.md`), with three differences. The value of a
  * privilege counts, not only its presence. Passwords are hashed, and plain text that Vearch stored is still accepted.
  * The cluster's own processes authenticate with the signkey, whatever root's password is.
  *

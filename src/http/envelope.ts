@@ -1,4 +1,4 @@
-/** The body of every JSON answer: `{"code","request_id","msg"?,"data"?,"outcome"?}` (`docs/vearch.md`). */
+/** The body of every JSON answer: `{"code","request_id","msg"?,"data"?,"outcome"?}` (`docs/rest.md`). */
 import {stringifyJson} from '../entity/json.js'
 import {CodedError, toCodedError} from '../errors/coded-error.js'
 import {errorCodes} from '../errors/codes.js'

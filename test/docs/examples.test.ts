@@ -1,22 +1,27 @@
 /**
- * The examples of the documentation, run in the order in which a reader meets them: each page in an empty directory, on a cluster
- * that the page itself starts. How an example is written stands in `page-example.ts`.
+ * The examples of the documentation, run in the order in which a reader meets them: in an empty directory, on a cluster
+ * that the first page starts. How an example is written stands in `page-example.ts`.
  */
-import {readFile} from 'node:fs/promises'
+import {readFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {afterAll, beforeAll, describe, expect, it} from 'vitest'
 import {differenceOf, examplesOf} from './page-example.js'
 import {Reader} from './reader.js'
 
 const root = join(import.meta.dirname, '..', '..')
-const pages = await Promise.all(
-  ['README.md', 'docs/documents.md'].map(async (page) => ({
-    page,
-    examples: examplesOf(await readFile(join(root, page), 'utf8')),
-  })),
-)
+/** The pages of a row are read one after the other, on one cluster. */
+const readings = [['README.md'], ['docs/spaces.md', 'docs/documents.md', 'docs/rest.md']].map((pages) => ({
+  pages: pages.join(', '),
+  examples: pages.flatMap((page) =>
+    examplesIn(page).map((example) => ({...example, place: `${page}:${example.line}`})),
+  ),
+}))
 
-describe.each(pages)('$page', ({page, examples}) => {
+function examplesIn(page: string) {
+  return examplesOf(readFileSync(join(root, page), 'utf8'))
+}
+
+describe.each(readings)('$pages', ({examples}) => {
   let reader: Reader
   beforeAll(async () => {
     reader = await Reader.open()
@@ -25,18 +30,14 @@ describe.each(pages)('$page', ({page, examples}) => {
 
   it('has examples', () => expect(examples).not.toEqual([]))
 
-  it.each(examples.map((example) => ({...example, place: `${page}:${example.line}`})))(
-    'prints what is shown at $place',
-    async ({command, output}) => {
-      expect(differenceOf(output, await reader.run(command))).toBeNull()
-    },
-  )
+  it.each(examples)('prints what is shown at $place', async ({command, output}) => {
+    expect(differenceOf(output, await reader.run(command))).toBeNull()
+  })
 })
 
-it('README.zh.md shows the examples of README.md', async () => {
-  const withoutLines = async (page: string) =>
-    examplesOf(await readFile(join(root, page), 'utf8')).map(({command, output}) => ({command, output}))
-  expect(await withoutLines('README.zh.md')).toEqual(await withoutLines('README.md'))
+it('README.zh.md shows the examples of README.md', () => {
+  const withoutLines = (page: string) => examplesIn(page).map(({command, output}) => ({command, output}))
+  expect(withoutLines('README.zh.md')).toEqual(withoutLines('README.md'))
 })
 
 describe('an example', () => {

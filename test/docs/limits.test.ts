@@ -2,7 +2,7 @@ import {readFile} from 'node:fs/promises'
 import {expect, test} from 'vitest'
 import {withLimits} from '../../src/entity/limits.js'
 
-test('the page on documents has every limit (npm run docs)', async () => {
-  const page = await readFile('docs/documents.md', 'utf8')
+test('the page on requests has every limit (npm run docs)', async () => {
+  const page = await readFile('docs/rest.md', 'utf8')
   expect(page).toBe(withLimits(page))
 })

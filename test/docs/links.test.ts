@@ -5,13 +5,14 @@ import {existsSync} from 'node:fs'
 import {readdir, readFile} from 'node:fs/promises'
 import {join, posix} from 'node:path'
 import {describe, expect, test} from 'vitest'
-import {anchorsOf, type Page, readPage} from './page.js'
+import {anchorsOf} from '../../src/cli/help/page-contents.js'
+import {type Page, readPage} from './page.js'
 
 const sourceFolders = ['src', 'commands', 'bin', 'demo', 'bench', 'test']
 /** Its examples are no pages. */
 const ownFolder = join('test', 'docs')
 
-const top = (await readdir('.')).filter((name) => /^(README|CONTRIBUTING).*\.md$/.test(name))
+const top = (await readdir('.')).filter((name) => /^(README|SECURITY).*\.md$/.test(name))
 const docs = (await readdir('docs')).filter((name) => name.endsWith('.md')).map((name) => `docs/${name}`)
 const pages = new Map<string, Page>()
 for (const path of [...top, ...docs]) pages.set(path, readPage(await readFile(path, 'utf8')))

@@ -1,3 +1,5 @@
+import {anchorsOf} from '../../src/cli/help/page-contents.js'
+
 /** A page of Markdown as GitHub shows it: where a link may lead within it, and where its own links lead. */
 export interface Page {
   readonly anchors: ReadonlySet<string>
@@ -16,17 +18,4 @@ export function readPage(markdown: string): Page {
   const html = [...prose.matchAll(/<(?:a|img) [^>]*?(?:href|src)="([^"]+)"/g)]
   const links = [...inline, ...defined, ...html].map(([, target = '']) => target)
   return {anchors: new Set([...anchorsOf(headings), ...named]), links}
-}
-
-/** GitHub's: in lower case, without punctuation, a hyphen for each space, a number for each repetition. */
-export function anchorsOf(headings: readonly string[]): readonly string[] {
-  const taken = new Set<string>()
-  return headings.map((heading) => {
-    const shown = heading.replace(/!?\[([^\]]*)\]\([^)]*\)/g, '$1').toLowerCase()
-    const slug = shown.replace(/[^\p{L}\p{M}\p{N}\p{Pc}\- ]/gu, '').replaceAll(' ', '-')
-    let anchor = slug
-    for (let repetition = 1; taken.has(anchor); repetition++) anchor = `${slug}-${repetition}`
-    taken.add(anchor)
-    return anchor
-  })
 }

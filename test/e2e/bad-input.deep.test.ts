@@ -1,6 +1,6 @@
 /**
  * Sends at least 10,000 malformed, mistyped, oversized and hostile requests to a running cluster. Each one must be
- * refused with a documented code (docs/vearch.md) or have exactly the requested effect. Nothing may be written
+ * refused with a documented code (docs/rest.md) or have exactly the requested effect. Nothing may be written
  * partially, and every process must still run at the end.
  */
 import {afterAll, beforeAll, describe, expect, it} from 'vitest'

@@ -1,4 +1,4 @@
-/** The signkey of a running cluster is changed as `docs/configuration.md` says, while documents are written and read. */
+/** The signkey of a running cluster is changed as `docs/accounts.md` says, while documents are written and read. */
 
 import {readFile, writeFile} from 'node:fs/promises'
 import {join} from 'node:path'

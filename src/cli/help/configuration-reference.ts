@@ -4,20 +4,11 @@
  */
 import type {ConfigKey} from '../../config/key.js'
 import {deadAnywhere, deadKeys, type SectionName, schema} from '../../config/schema.js'
-import {markdownRows} from '../../entity/markdown-rows.js'
-
-/** By the name that the page gives each part: `<!-- generated: keys -->`, up to `<!-- end -->`. */
-const parts: Readonly<Record<string, () => string>> = {keys: keySections, 'old keys': oldKeys}
+import {markdownRows, withGenerated} from '../../entity/markdown-rows.js'
 
 /** The page with its generated parts as they ought to be. Throws if it has no place for one of them. */
 export function withConfigurationKeys(page: string): string {
-  return Object.entries(parts).reduce((text, [name, content]) => {
-    const [begin, end] = [`<!-- generated: ${name} -->`, '<!-- end -->']
-    const from = text.indexOf(begin) + begin.length
-    const to = text.indexOf(end, from)
-    if (from < begin.length || to < 0) throw new Error(`the page has no ${begin} with an ${end} after it`)
-    return `${text.slice(0, from)}\n\n${content()}\n\n${text.slice(to)}`
-  }, page)
+  return withGenerated(withGenerated(page, 'keys', keySections()), 'old keys', oldKeys())
 }
 
 function keySections(): string {

@@ -11,13 +11,14 @@ import {
 const globalGroups = ['TARGET', 'OUTPUT', 'CHANGES'] as const
 
 export function referencePage({commands, flags}: Manifest): string {
+  const listed = Object.values(commands)
+    .filter(({hidden}) => hidden !== true)
+    .sort((a, b) => (a.id < b.id ? -1 : 1))
   const sections = [
     '# Commands of vearchctl',
-    'Generated from the help of the commands by `npm run docs`.',
-    ...Object.values(commands)
-      .filter(({hidden}) => hidden !== true)
-      .sort((a, b) => (a.id < b.id ? -1 : 1))
-      .map(commandSection),
+    'Generated from the help of the commands by `npm run docs`. Each has its usage, followed by examples.\n[Command line](cli.md) has what they share.',
+    `${index(listed)}\n- [Flags of every command](#flags-of-every-command)`,
+    ...listed.map(commandSection),
     '## Flags of every command',
     'They can also be placed before the command.',
     ...globalGroups.map(
@@ -27,20 +28,30 @@ export function referencePage({commands, flags}: Manifest): string {
   return `${sections.join('\n\n')}\n`
 }
 
+/** One line for each topic, which links to its commands. */
+function index(commands: readonly ManifestCommand[]): string {
+  const topics = new Map<string, string[]>()
+  for (const {id} of commands) {
+    const [topic = '', ...rest] = id.split(':')
+    topics.set(topic, [...(topics.get(topic) ?? []), `[${rest.join(' ') || topic}](#${id.replaceAll(':', '-')})`])
+  }
+  return [...topics].map(([topic, links]) => `- **${topic}**: ${links.join(' · ')}`).join('\n')
+}
+
 function commandSection(command: ManifestCommand): string {
   const {id, summary, description, aliases: shown = [], hiddenAliases = [], examples = [], flags} = command
   const name = id.replaceAll(':', ' ')
   const args = Object.values(command.args)
   const aliases = [...shown, ...hiddenAliases]
+  const usage = ['vearchctl', name, ...argumentNames(command)].join(' ')
   const parts = [
     `## ${name}`,
     summary,
-    `\`\`\`sh\n${['vearchctl', name, ...argumentNames(command)].join(' ')}\n\`\`\``,
+    `\`\`\`sh\n${[...new Set([usage, ...examples])].join('\n')}\n\`\`\``,
     description,
     args.map(argumentLine).join('\n'),
     flagLines(Object.values(flags)),
     aliases.length === 0 ? '' : `Also: ${aliases.map((alias) => `\`${alias.replaceAll(':', ' ')}\``).join(', ')}.`,
-    `\`\`\`sh\n${examples.join('\n')}\n\`\`\``,
   ]
   return parts.filter((part) => part !== undefined && part !== '').join('\n\n')
 }

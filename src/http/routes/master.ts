@@ -1,5 +1,5 @@
 /**
- * The routes of a master (`docs/vearch.md`), one row for each. Each route makes one call of a service.
+ * The routes of a master (`docs/master-routes.md`), one row for each. Each route makes one call of a service.
  *
  * There are two differences from Vearch: reports of the cluster's own processes need the signkey, which they send in any
  * case, and a GET that changes something is also available as a POST.

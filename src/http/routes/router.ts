@@ -1,5 +1,5 @@
 /**
- * The routes of a router (`docs/vearch.md`). The router itself serves documents and its caches, and forwards requests
+ * The routes of a router (`docs/rest.md`). The router itself serves documents and its caches, and forwards requests
  * about metadata to a master.
  */
 import {Buffer} from 'node:buffer'

@@ -1,4 +1,4 @@
-/** Converts a core's report to the fields of Vearch's `raft_status`; see `docs/vearch.md`. */
+/** Converts a core's report to the fields of Vearch's `raft_status`; see `docs/master-routes.md`. */
 import type {NodeId, PartitionId} from '../../entity/ids.js'
 import type {RaftReplicaStatus, RaftStatus} from '../../entity/report.js'
 import type {MemberProgress, RaftReport} from '../../raft/status.js'

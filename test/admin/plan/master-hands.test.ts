@@ -1,5 +1,5 @@
 /**
- * The request that is sent to a master for each step (docs/vearch.md), and the conditions under which a step writes a
+ * The request that is sent to a master for each step (docs/master-routes.md), and the conditions under which a step writes a
  * record.
  */
 import {expect, test} from 'vitest'
