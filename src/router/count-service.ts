@@ -12,7 +12,7 @@ import {parseJson, stringifyJson} from '../entity/json.js'
 import {limits} from '../entity/limits.js'
 import type {RequestContext} from '../entity/request.js'
 import {paramError} from '../errors/coded-error.js'
-import {renderCounted} from './document-view.js'
+import {renderFacetValue} from './document-view.js'
 import {refusing} from './refusal.js'
 import {readLoadBalance} from './replica-choice.js'
 import type {Scatter} from './scatter.js'
@@ -85,9 +85,9 @@ export class CountService {
       const otherMax = (values[among.length]?.[1] ?? 0) + unseen
       return {
         field: name,
-        values: best.map(([value, count]) => ({value: renderCounted(value, type), count})),
-        min: renderCounted(min, type),
-        max: renderCounted(max, type),
+        values: best.map(([value, count]) => ({value: renderFacetValue(value, type), count})),
+        min: renderFacetValue(min, type),
+        max: renderFacetValue(max, type),
         ...(isSettled || otherMax <= (best.at(-1)?.[1] ?? 0) ? {} : {approximate: true as const}),
       }
     })

@@ -50,8 +50,8 @@ export class DocumentView {
   }
 }
 
-/** Renders a value of a facet or a group. It may have come as JSON, which does not tell small integers of 64 bits from other numbers. */
-export function renderCounted(value: Scalar | null, type: FieldType): unknown {
+/** Also for the value of a group. Partitions send these as JSON, so a date or a float may arrive as a number or as a bigint. */
+export function renderFacetValue(value: Scalar | null, type: FieldType): unknown {
   if (value === null || type === FieldType.json || typeof value === 'boolean') return value
   if (type === FieldType.float || type === FieldType.double) return renderScalar(Number(value), type)
   return renderScalar(type === FieldType.date ? BigInt(value) : value, type)

@@ -23,7 +23,7 @@ import {refusing} from './refusal.js'
 import {readLoadBalance} from './replica-choice.js'
 import {routingOf} from './routing.js'
 import type {Scatter} from './scatter.js'
-import {checkedAgainst, partitionsOf, type SearchRequest, sortKeysOf} from './search-request.js'
+import {checkedAgainst, type PlacedSortKey, partitionsOf, type SearchRequest} from './search-request.js'
 import {type Query, sortedPage} from './sorted-query.js'
 import type {SpaceLookup} from './space-lookup.js'
 
@@ -51,11 +51,10 @@ export class QueryService {
 
   async query(request: SearchRequest, context: RequestContext): Promise<QueryReply> {
     const space = await refusing('failed', () => this.parts.spaces.find(request, context))
-    const {filter, projection} = refusing('invalid', () => checkedAgainst(space, request))
+    const {filter, projection, sortKeys} = refusing('invalid', () => checkedAgainst(space, request))
     const partitions = refusing('invalid', () => routingOf(space).named(request.partitionNames))
     const query = {request, space, filter, projection, context}
-    const keys = sortKeysOf(space, request.sort)
-    if (keys.length > 0 || request.cursor !== undefined) return this.#sorted(query, keys)
+    if (sortKeys.length > 0 || request.cursor !== undefined) return this.#sorted(query, sortKeys)
     if (request.documentIds.length > 0) return this.#byIds(query, partitions)
     return refusing('invalid', () => {
       if (filter === null) throw new CodedError('QUERY_INVALID_PARAMS_SHOULD_HAVE_ONE_OF_DOCUMENT_IDS_OR_FILTER')
@@ -64,7 +63,7 @@ export class QueryService {
     })
   }
 
-  async #sorted(given: Query, [first, ...others]: ReturnType<typeof sortKeysOf>): Promise<QueryReply> {
+  async #sorted(given: Query, [first, ...others]: readonly PlacedSortKey[]): Promise<QueryReply> {
     const {request, space, filter} = given
     const {documentIds: ids, page} = request
     const keys = refusing('invalid', () => {

@@ -36,8 +36,13 @@ export interface QueryVectors extends Pick<WireSearch, 'isPiece'> {
 const onlyWeight = [1]
 const formats = ['', 'normalization', 'normal', 'no']
 
-/** Throws PARAM_ERROR. */
-export function readQueryVectors(space: Space, vectors: readonly VectorQuery[], ranker: unknown): QueryVectors {
+/** The ranker may have params for the search's `texts` too. Throws PARAM_ERROR. */
+export function readQueryVectors(
+  space: Space,
+  vectors: readonly VectorQuery[],
+  ranker: unknown,
+  texts = 0,
+): QueryVectors {
   let queries = 0
   const read = vectors.map((query) => {
     const vector = readVectorQuery(space, query)
@@ -50,7 +55,7 @@ export function readQueryVectors(space: Space, vectors: readonly VectorQuery[], 
     }
     return vector.wire
   })
-  return {vectors: read, queries, weights: weightsOf(vectors.length, ranker)}
+  return {vectors: read, queries, weights: weightsOf(vectors.length, ranker, texts)}
 }
 
 function readVectorQuery(space: Space, query: VectorQuery) {
@@ -127,7 +132,7 @@ export function isUnion(ranker: unknown): boolean {
 }
 
 /** The weights in a sum of several vectors' scores are equal unless a WeightedRanker sets them. */
-function weightsOf(count: number, ranker: unknown): readonly number[] {
+function weightsOf(count: number, ranker: unknown, texts: number): readonly number[] {
   if (count === 1) return onlyWeight
   const equal = Array.from({length: count}, () => 1 / count)
   if (count < 2 || ranker === undefined || isUnion(ranker)) return equal
@@ -137,9 +142,9 @@ function weightsOf(count: number, ranker: unknown): readonly number[] {
   }
   if (params === undefined || params === null) return equal
   const weights: readonly unknown[] = Array.isArray(params) ? params : [params]
-  if (weights.length !== count)
+  if (weights.length !== count && weights.length !== count + texts)
     throw paramError(`ranker params length ${weights.length} is not equal to ${count} vectors`)
-  return weights.map((weight) => {
+  return weights.slice(0, count).map((weight) => {
     if (typeof weight !== 'number' || !Number.isFinite(weight)) throw paramError('ranker params should be numbers')
     return weight
   })

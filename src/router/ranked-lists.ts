@@ -12,7 +12,7 @@ export interface RankedLists {
 
 /**
  * Null if the search has only one list, which keeps its own scores. Several vector fields are one list unless they are a union; the
- * ranker then weighs their scores. Throws PARAM_ERROR.
+ * ranker then weighs their scores, and the list has the mean of their weights. Throws PARAM_ERROR.
  */
 export function rankedLists(
   {vectors, ranker}: SearchRequest,
@@ -20,17 +20,23 @@ export function rankedLists(
   texts: readonly SearchedText[],
 ): RankedLists | null {
   const isSummed = vectors.length > 1 && !isUnion(ranker)
-  const queries = isSummed ? [query] : query.vectors.map((vector) => ({...query, vectors: [vector], weights: [1]}))
-  if (queries.length + texts.length < 2) return null
+  if ((isSummed ? 1 : vectors.length) + texts.length < 2) return null
   if (query.queries > 1) throw paramError(`RRFRanker takes one vector for each field, not ${query.queries}`)
-  const ofRanker = isSummed ? [] : weightsIn(ranker, vectors.length, texts.length)
+  const params = weightsIn(ranker, vectors.length, texts.length)
+  // Params for summed fields alone compare them with each other, not with the texts.
+  const ofRanker = isSummed && params.length === vectors.length ? [] : params
   const weightOf = (at: number, own: number | undefined) => {
     const weight = (own ?? 1) * (ofRanker[at] ?? 1)
     if (weight > 0) return weight
     throw paramError('the weights of vectors and texts should be larger than 0')
   }
+  const ofFields = query.vectors.map((vector, at) => ({
+    query: {...query, vectors: [vector], weights: [1]},
+    weight: weightOf(at, vectors[at]?.weight),
+  }))
+  const weight = ofFields.reduce((sum, field) => sum + field.weight, 0) / ofFields.length
   return {
-    vectors: queries.map((query, at) => ({query, weight: isSummed ? 1 : weightOf(at, vectors[at]?.weight)})),
+    vectors: isSummed ? [{query, weight}] : ofFields,
     texts: texts.map((text, at) => ({text, weight: weightOf(vectors.length + at, text.weight)})),
   }
 }
@@ -57,11 +63,10 @@ export function ignoredKeys(
   lists: RankedLists | null,
 ): string[] {
   const unless = (hasEffect: boolean, key: string) => (hasEffect ? [] : [key])
-  const areWeighted = lists?.vectors.length === vectors.length
   return [
     ...ignored,
     ...unless(ranker === undefined || lists !== null || vectors.length > 1, 'ranker'),
-    ...vectors.flatMap(({weight}, at) => unless(weight === undefined || areWeighted, `vectors[${at}].weight`)),
+    ...vectors.flatMap(({weight}, at) => unless(weight === undefined || lists !== null, `vectors[${at}].weight`)),
     ...texts.flatMap(({weight}, at) => unless(weight === undefined || lists !== null, `texts[${at}].weight`)),
     ...Object.keys(indexParams ?? {}).flatMap((key) => unless(effectiveParams.includes(key), `index_params.${key}`)),
   ]

@@ -52,16 +52,18 @@ export interface SearchRequest extends SpaceNames {
   readonly all?: boolean
 }
 
+export type PlacedSortKey = SortKey & TypedPlace
+
 /** Makes the checks that the three verbs share, in Vearch's order. Throws PARAM_ERROR and the errors of the filter. */
 export function checkedAgainst(
   space: Space,
   request: SearchRequest,
-): {filter: Filter | null; projection: WireProjection} {
+): {filter: Filter | null; projection: WireProjection; sortKeys: readonly PlacedSortKey[]} {
   const projection = projectionOf(space, request)
-  sortKeysOf(space, request.sort)
+  const sortKeys = sortKeysOf(space, request.sort)
   const filter = filterOf(space, request)
   if (request.page.limit <= 0) throw paramError('query limit[topN] is zero')
-  return {filter, projection}
+  return {filter, projection, sortKeys}
 }
 
 /** The partitions that `partition_names` and `partition_id` leave. Throws PARAM_ERROR. */
@@ -108,7 +110,7 @@ export function projectionOf(
 const sortOptions = {order: ['asc', 'desc'], mode: ['min', 'max'], missing: ['_last', '_first']}
 
 /** Leaves out `_score`, which a query does not have. Throws PARAM_ERROR. */
-export function sortKeysOf(space: Space, sort: unknown): readonly (SortKey & TypedPlace)[] {
+function sortKeysOf(space: Space, sort: unknown): readonly PlacedSortKey[] {
   if (sort === undefined) return []
   if (!Array.isArray(sort) || sort.length > limits.facets.max) throw paramError('invalid sort')
   return sort.flatMap((item) => {

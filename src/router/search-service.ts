@@ -19,7 +19,7 @@ import {CodedError, paramError} from '../errors/coded-error.js'
 import {AnswerSize, isAnswerTooLarge} from '../rpc/answer-size.js'
 import type {WireProjection, WireSearch} from '../rpc/ps-messages.js'
 import {boundedOutcomes} from './bounded-outcomes.js'
-import {type DocumentJson, renderCounted} from './document-view.js'
+import {type DocumentJson, renderFacetValue} from './document-view.js'
 import type {GetService} from './get-service.js'
 import {searchHybrid} from './hybrid-search.js'
 import {type HitList, mergeHits, windowOf} from './merge.js'
@@ -139,7 +139,7 @@ export class SearchService {
   #checked(request: SearchRequest, space: Space, context: RequestContext): Search {
     const {groupBy, mmr, vectors} = request
     const {filter, projection} = checkedAgainst(space, request)
-    const query = readQueryVectors(space, vectors, request.ranker)
+    const query = readQueryVectors(space, vectors, request.ranker, request.texts.length)
     const texts = readTextQueries(space, request.texts, query.queries)
     const params = readIndexParams(request.indexParams)
     const {to} = windowOf(request.page)
@@ -224,7 +224,7 @@ export class SearchService {
     })
     const page = groups.slice(from)
     const groupOf = new Map(page.flatMap(([value, hits]) => hits.map(({document}) => [document.id, value])))
-    const more = ({id}: StoredDocument) => ({_group: renderCounted(groupOf.get(id) ?? null, grouping.place.type)})
+    const more = ({id}: StoredDocument) => ({_group: renderFacetValue(groupOf.get(id) ?? null, grouping.place.type)})
     return this.#reply(search, [page.flatMap(([, hits]) => hits)], failures, more)
   }
 

@@ -74,6 +74,22 @@ describe('a search', () => {
       {vectors: {a: [0, 1]}, texts: {text: 'restore'}, limit: 1, ranker: {type: 'WeightedRanker', params: [900, 1]}},
       ['north'],
     ],
+    [
+      'of summed vectors',
+      {vectors: {a: {vector: [0, 1], weight: 900}, b: [1, 0]}, texts: {text: 'restore'}, limit: 1},
+      ['north'],
+    ],
+    ['which without one lose', {vectors: {a: [0, 1], b: [1, 0]}, texts: {text: 'restore'}, limit: 1}, ['east']],
+    [
+      'and of a ranker for summed vectors and a text',
+      {
+        vectors: {a: [0, 1], b: [1, 0]},
+        texts: {text: 'restore'},
+        limit: 1,
+        ranker: {type: 'WeightedRanker', params: [1, 1, 0.001]},
+      },
+      ['north'],
+    ],
     ['finds stems', {texts: {text: 'restore'}}, ['east', 'near']],
     ['ranks a whole identifier first', {texts: {text: 'err-42'}}, ['between', 'north']],
     ['for all words', {texts: {text: {text: 'again 42', match: 'all'}}}, ['between']],

@@ -6,6 +6,7 @@ import {limits} from '../../entity/limits.js'
 import type {Space} from '../../entity/space.js'
 import {paramError} from '../../errors/coded-error.js'
 import {analyserOfField, indexedScalars} from '../space-indexes.js'
+import {isWords} from './bound.js'
 import {emptyValues, pathLengthMax, pathTerm, type Scalar, type ValuePlace} from './json-terms.js'
 import {numberReaders} from './number-readers.js'
 
@@ -165,5 +166,5 @@ function not(part: Part): Filter {
 /** Whether servers that still run the former engine understand the filter. They would misread another one. */
 export function isForAnyServer(part: Part): boolean {
   if (isGroup(part)) return part.operator !== 'NONE' && part.conditions.every(isForAnyServer)
-  return part.field !== '_id' && part.operator !== 'SOME' && !('analyser' in part)
+  return part.field !== '_id' && part.operator !== 'SOME' && !isWords(part)
 }

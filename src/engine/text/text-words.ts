@@ -13,7 +13,9 @@ export const wordMax = 64
 
 const accents = /[\u0300-\u036f]/g
 const han = String.raw`\p{Script=Han}+`
-const unspaced = String.raw`[\p{Script=Hiragana}\p{Script=Katakana}\p{Script=Thai}\p{Script=Lao}\p{Script=Khmer}\p{Script=Myanmar}ー]+`
+/** The scripts beside Han that have no spaces between words, as the inside of a character class. */
+export const unspacedScripts = String.raw`\p{sc=Hira}\p{sc=Kana}\p{sc=Thai}\p{sc=Lao}\p{sc=Khmr}\p{sc=Mymr}ー`
+const unspaced = `[${unspacedScripts}]+`
 const spaced = String.raw`(?:(?!\p{Script=Han}|${unspaced})[\p{L}\p{N}\p{M}])+`
 const parts = new RegExp(`(${han})|(${unspaced})|${spaced}`, 'gu')
 const beyondAscii = /[\u0080-\uffff]/

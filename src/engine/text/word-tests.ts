@@ -2,6 +2,7 @@
 import type {WordCondition} from '../../entity/document.js'
 import type {AnalyserName} from '../../entity/field.js'
 import {analyserNamed} from './analysers.js'
+import {unspacedScripts} from './text-words.js'
 
 /** A query without words matches nothing. A phrase has all its words, and has them in a row. */
 export function wordsTest({operator, value, analyser: name}: WordCondition): (text: string) => boolean {
@@ -19,7 +20,7 @@ export function wordsTest({operator, value, analyser: name}: WordCondition): (te
 /** A part of a text, in Unicode code points; `to` is exclusive. */
 export type TextPlace = [from: number, to: number]
 
-const unspaced = String.raw`\p{sc=Han}\p{sc=Hira}\p{sc=Kana}\p{sc=Thai}\p{sc=Lao}\p{sc=Khmr}\p{sc=Mymr}ー`
+const unspaced = String.raw`\p{sc=Han}${unspacedScripts}`
 const letters = String.raw`(?:(?![${unspaced}])[\p{L}\p{N}\p{M}])+`
 const runs = new RegExp(String.raw`([${unspaced}]+)|${letters}(?:[-_.]{1,2}${letters})*(?:\+\+|#)?`, 'gu')
 const plainRuns = /[\p{L}\p{N}\p{M}]+/gu
