@@ -2,17 +2,18 @@
 /**
  * Puts what the most frequent commands load into a few files for each, in `dist/bundles`, as part of every build. Node.js
  * needs about a millisecond for each file that it loads: a server has some 700 of them, and `health` 200. The program of
- * the engine's workers becomes one file too, in the form that `src/env/process/threads.ts` runs.
+ * the engine's workers becomes one file too, in the form that `src/env/process/threads.ts` runs, and so does `vearchctl/database`.
  *
  * Packages are not included: they stay as npm installed them, so that `npm audit` sees them.
  */
 import {rmSync} from 'node:fs'
-import {dirname, join} from 'node:path'
+import {dirname, join, relative} from 'node:path'
 import {fileURLToPath} from 'node:url'
 import {build} from 'esbuild'
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..')
-const bundles = join(root, 'dist', 'bundles')
+const dist = join(root, 'dist')
+const bundles = join(dist, 'bundles')
 const commands = [['node', 'start'], ['node', 'list'], ['partitions', 'list'], ['health']]
 rmSync(bundles, {recursive: true, force: true})
 const options = {
@@ -28,10 +29,11 @@ const options = {
 }
 await Promise.all([
   ...commands.map(bundle),
+  bundleDatabase(),
   build({
     ...options,
     entryPoints: [join(root, 'src', 'engine', 'runtime', 'worker-main.ts')],
-    outfile: join(root, 'dist', 'engine-worker.cjs'),
+    outfile: join(dist, 'engine-worker.cjs'),
     format: 'cjs',
     sourcemap: false,
     define: {'import.meta.url': 'programUrl'},
@@ -54,4 +56,16 @@ function bundle(words) {
     splitting: true,
     ...options,
   })
+}
+
+/** The modules of `vearchctl/client` stay outside, so that a program has one `Client` and one `CodedError` for `instanceof`. */
+async function bundleDatabase() {
+  const from = (path) => ({...options, absWorkingDir: dist, entryPoints: [path], outdir: dist})
+  const {metafile} = await build({...from('src/client/client.js'), metafile: true, write: false})
+  const outside = ({path, resolveDir}) => {
+    const module = relative(dist, join(resolveDir, path)).replaceAll('\\', '/')
+    return module in metafile.inputs ? {path: `./${module}`, external: true} : null
+  }
+  const setup = ({onResolve}) => onResolve({filter: /^\./}, outside)
+  await build({...from('src/database.js'), plugins: [{name: 'client', setup}]})
 }

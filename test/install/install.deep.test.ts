@@ -193,9 +193,17 @@ async function searchFirst(cluster: WholeCluster): Promise<void> {
   expect(found).toMatchObject({documents: [[{_id: 'lamp'}]]})
 }
 
-/** The example from `src/index.ts`, with a configuration file from the command line. */
+/** Starts a database of its own. The rest is the example from `src/index.ts`, with a configuration file from the command line. */
 const libraryProgram = `
 import {chooseTarget, Connections, listPartitions, Session, silentLog, systemEnv} from 'vearchctl'
+import {Client, CodedError} from 'vearchctl/client'
+import {startDatabase} from 'vearchctl/database'
+
+const database = await startDatabase()
+await database.client.createDb('own')
+const refusal = await startDatabase({servers: 0}).catch((thrown: unknown) => thrown)
+await database.stop()
+if (!(database.client instanceof Client && refusal instanceof CodedError)) throw new Error('a class exists twice')
 
 const target = chooseTarget({
   named: null, flags: {conf: process.argv[2]}, environment: {}, inUse: null, contexts: new Map(),
