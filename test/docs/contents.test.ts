@@ -9,9 +9,9 @@ test.each(readdirSync('docs').filter((name) => name.endsWith('.md')))('%s has it
   expect(page).toBe(withContents(page))
 })
 
-test('the contents have a line for each chapter, with its sections and nothing of code', () => {
+test('the contents have an item for each chapter, with its sections and nothing of code', () => {
   const text = '## Keys\n### `a` or b\n#### Deeper\n### Keys\n```sh\n## comment\n```\n## End\n'
   expect(withContents(`# Page\n${place}\n<!-- end -->\n${text}`)).toBe(
-    `# Page\n${place}\n\n- [Keys](#keys): [\`a\` or b](#a-or-b) · [Keys](#keys-1)\n- [End](#end)\n\n<!-- end -->\n${text}`,
+    `# Page\n${place}\n\n- [Keys](#keys):\n  [\`a\` or b](#a-or-b) ·\n  [Keys](#keys-1)\n- [End](#end)\n\n<!-- end -->\n${text}`,
   )
 })

@@ -11,8 +11,10 @@ export function withContents(page: string): string {
     if (level === '##') chapters.push([])
     if (level === '##' || level === '###') chapters.at(-1)?.push(`[${heading}](#${anchors[at]})`)
   }
-  const lines = chapters.map(([title, ...parts]) => `- ${title}${parts.length > 0 ? ': ' : ''}${parts.join(' · ')}`)
-  return withGenerated(page, 'contents', lines.join('\n'))
+  const items = chapters.map(([title, ...parts]) =>
+    parts.length === 0 ? `- ${title}` : `- ${title}:\n  ${parts.join(' ·\n  ')}`,
+  )
+  return withGenerated(page, 'contents', items.join('\n'))
 }
 
 /** GitHub's: in lower case, without punctuation, a hyphen for each space, a number for each repetition. */
