@@ -1,13 +1,34 @@
 import {setFlagsFromString} from 'node:v8'
+import {counted} from '../../src/admin/messages/message.js'
+import {proposal} from '../../src/admin/session/changes/proposal.js'
 import type {MasterCalls} from '../../src/admin/session/master-calls.js'
+import {deleteByIds} from '../../src/admin/topics/documents/change-documents.js'
 import {creationFor} from '../../src/admin/topics/documents/create-for-file.js'
-import {type DocumentSchema, documentSchema} from '../../src/admin/topics/documents/document-schema.js'
+import {
+  type DocumentField,
+  type DocumentSchema,
+  documentSchema,
+} from '../../src/admin/topics/documents/document-schema.js'
 import {importFile, previewFile} from '../../src/admin/topics/documents/import-file.js'
 import type {ImportOptions} from '../../src/admin/topics/documents/import-options.js'
 import {type ImportedFile, importTotals} from '../../src/admin/topics/documents/import-totals.js'
-import {type OpenedFile, openFile} from '../../src/admin/topics/documents/opened-file.js'
+import {looksLikeTable, type OpenedFile, openFile} from '../../src/admin/topics/documents/opened-file.js'
 import {routerCalls, routerUrls} from '../../src/admin/topics/documents/router-calls.js'
-import {requestPlan, sendRequests} from '../../src/admin/topics/entities/master-request.js'
+import {proposalLines} from '../../src/admin/topics/documents/space-proposal.js'
+import {
+  DocumentEmbedding,
+  embeddedFields,
+  missingVectorField,
+} from '../../src/admin/topics/documents/text/document-embedding.js'
+import {
+  chunkChanges,
+  chunkTable,
+  holdsChunks,
+  isTextPath,
+  readTextFiles,
+} from '../../src/admin/topics/documents/text/text-files.js'
+import {type MasterRequest, requestPlan, sendRequests} from '../../src/admin/topics/entities/master-request.js'
+import {addField} from '../../src/admin/topics/entities/schema-requests.js'
 import {type SpaceName, spaceNamed} from '../../src/admin/topics/entities/space-row.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {refuseFlags} from '../../src/cli/command/documents-command.js'
@@ -18,17 +39,39 @@ import type {PresentOptions} from '../../src/cli/output/present.js'
 import {type Result, shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {boolean, string as text} from '../../src/cli/parameters/flags.js'
-import {documentView, importView} from '../../src/cli/views/documents-view.js'
-import {sentence} from '../../src/entity/sentence.js'
+import {documentView, importView, textImportView} from '../../src/cli/views/documents-view.js'
+import {sentence, type Text} from '../../src/entity/sentence.js'
 import {shellWord} from '../../src/entity/shell-word.js'
 import {CodedError} from '../../src/errors/coded-error.js'
-import {type FileFormat, fileFormats} from '../../src/formats/row-source.js'
+import {fileFormats} from '../../src/formats/row-source.js'
+
+const textFormats = ['markdown', 'text']
+const tableFlags = ['map', 'skip', 'vectors', 'row-ids', 'resume', 'limit', 'delimiter', 'names', 'decimal', 'dates']
+
+interface Job {
+  readonly into: SpaceName
+  /** Null if the space does not exist yet. */
+  readonly schema: DocumentSchema | null
+  readonly options: ImportOptions
+  readonly watcher: DocumentsProgress
+  readonly routers: readonly string[]
+  readonly calls: MasterCalls
+}
+
+interface Target {
+  readonly schema: DocumentSchema
+  readonly embedding: DocumentEmbedding | null
+}
 
 export default class DocumentsImport extends BaseCommand<typeof DocumentsImport> {
   static override strict = false
   static override summary = 'Write the rows of files as documents into a space.'
   static override description =
     `Reads CSV, TSV, JSON, JSON Lines, Parquet, .npy, .fvecs and .ivecs, also gzipped; - is the standard input. Columns go to the fields of the same name, and a column id or _id to the id of the document. --create proposes a space for the file, and creates it after a confirmation.
+
+A folder, and files of Markdown or plain text, are cut into chunks with the fields source, heading, line and text. Importing them again removes the chunks that are gone.
+
+--embed adds a vector for the text of each document, from a local model or from an endpoint of OpenAI's embeddings API. The space records the model, and later imports embed only the texts that changed.
 
 --limit 100 imports the first 100 rows, to try it.
 
@@ -39,19 +82,28 @@ A row that cannot be written does not stop the others: it is reported, and kept 
     '<%= config.bin %> documents import products.csv --into shop/products --create',
     '<%= config.bin %> documents import products.csv --into shop/products --map id=sku,vector=embedding --skip notes',
     '<%= config.bin %> documents import products.csv --into shop/products --vectors embeddings.npy',
+    '<%= config.bin %> documents import docs --into notes/docs --create --embed text',
     'zcat products.jsonl.gz | <%= config.bin %> documents import - --into shop/products',
   ]
-  static override args = {file: string({description: 'files to import, or - for the standard input', required: true})}
+  static override args = {
+    file: string({description: 'files or folders to import, or - for the standard input', required: true}),
+  }
   static override flags = {
     into: text({description: 'space that gets the documents', helpValue: 'DB/SPACE'}),
     create: boolean({description: 'create the space, with fields for the columns of the first file'}),
     map: list({description: 'columns that have another name than their field', helpValue: 'FIELD=COLUMN,…'}),
     skip: list({description: "columns to leave out; '*' for all that are no fields", helpValue: 'COLUMN,…'}),
     vectors: text({description: 'file with one vector for each row', helpValue: '[FIELD=]FILE'}),
+    embed: list({description: 'text fields to make a vector of', helpValue: 'FIELD,…'}),
+    model: text({description: 'model for --embed; by default the local Xenova/all-MiniLM-L6-v2', helpValue: 'NAME'}),
+    'embed-url': text({
+      description: 'endpoint that runs the model, such as https://api.openai.com/v1',
+      helpValue: 'URL',
+    }),
     'row-ids': boolean({description: 'use the number of each row, from 0, as the id of its document'}),
     resume: boolean({description: 'continue an import that was interrupted'}),
     format: text({
-      options: [...fileFormats],
+      options: [...fileFormats, ...textFormats],
       description: 'format, if the name of the file does not tell',
       helpValue: 'FORMAT',
     }),
@@ -78,65 +130,164 @@ A row that cannot be written does not stop the others: it is reported, and kept 
     if (files.includes('-')) this.#checkInput()
     // Rows are garbage as soon as they are sent. By default, the heap grows to several times their size before it is cleared.
     setFlagsFromString('--heap-growing-percent=30')
-    const progress = new DocumentsProgress(this.env.clock, this.words.translate)
+    const watcher = new DocumentsProgress(this.env.clock, this.words.translate)
     try {
-      return await this.#importAll(files, into, progress)
+      const options = {...this.#options(), rowsMax: null}
+      const routers = await routerUrls(this.session)
+      const calls = await routerCalls(this.session, routers)
+      const schema = await documentSchema(calls, into).catch((thrown: unknown) => {
+        if (this.flags.create && thrown instanceof CodedError && thrown.errorName === 'NOT_FOUND') return null
+        throw thrown
+      })
+      const job = {into, options, watcher, routers, calls, schema}
+      return await ((await this.#areTexts(files, job)) ? this.#importTexts(files, job) : this.#importTables(files, job))
     } finally {
-      progress.end()
+      watcher.end()
     }
   }
 
-  async #importAll(files: readonly string[], into: SpaceName, watcher: DocumentsProgress): Promise<Result<unknown>> {
-    const given = this.#options()
-    const routers = await routerUrls(this.session)
-    const calls = await routerCalls(this.session, routers)
+  async #importTables(files: readonly string[], job: Job): Promise<Result<unknown>> {
     const imported: ImportedFile[] = []
+    let target: Target | undefined
     for (const [index, path] of files.entries()) {
       const {limit} = this.globals
       const rowsMax = limit === undefined ? null : limit - imported.reduce((sum, {rows}) => sum + rows, 0)
       if (rowsMax === 0 && index > 0) break
-      const options = {...given, rowsMax}
+      const options = {...job.options, rowsMax}
       const file = await openFile(this.env, path, options.reading, process.stdin)
       try {
-        if (index === 0 && (await this.#isToCreate(calls, into))) {
-          const {space, requests} = await creationFor(this.session, calls, {file, into, options})
-          for (const {name, type, dimension, nullable, index: own} of space.fields) {
-            const metric = own?.params?.metric_type ?? ''
-            notify(
-              `  ${[name, type, dimension, nullable && 'nullable', own === undefined ? '' : `index ${own.type}`, metric].filter((part) => part !== undefined && part !== '').join('  ')}`,
-            )
-          }
-          const created = await this.carryOut(requestPlan(requests), async (writer) =>
-            shown(await sendRequests(this.session, writer, requests), importView as never),
-          )
-          if (this.globals['dry-run']) return created
-        }
-        const schema = await documentSchema(calls, into)
+        const prepared = target ?? (await this.#prepare(file, job, false))
+        if ('rows' in prepared) return prepared
+        target = prepared
         // refuses a read-only context, and is null on a dry run
-        if ((await this.session.writer()) === null) return await this.#preview(file, schema, options)
-        const work = () => importFile(this.session, {file, schema, options, watcher, routers, isFirst: index === 0})
+        if ((await this.session.writer()) === null) return await this.#preview(file, target.schema, options)
+        const work = () => importFile(this.session, {...job, ...prepared, file, options, isFirst: index === 0})
         imported.push(await this.#withoutDefaultTimeout(work))
       } finally {
         await file.close()
       }
     }
     const totals = await this.#withoutDefaultTimeout(() => importTotals(this.env.disk, imported))
+    const {embedding = null} = target ?? {}
+    if (embedding !== null) this.#note(job, sentence`texts embedded: ${embedding.counts.embedded}`, ...embedding.notes)
     const replaced = totals.rows.reduce((sum, row) => sum + row.replaced, 0)
     if (replaced === 0) return shown(totals, importView)
     const footnote = sentence`rows replaced by a later one with the same id: ${replaced}; if each row is a document of its own, name another column with --map id=COLUMN`
     return {...shown(totals, importView), footnote}
   }
 
+  /** Writes the chunks before it removes those that they replace, so that a search never misses a file. */
+  async #importTexts(paths: readonly string[], job: Job): Promise<Result<unknown>> {
+    const {calls, options, into} = job
+    const space = `${into.db}/${into.space}`
+    const wrong = tableFlags.find((name) => this.typedFlags.has(name))
+    if (wrong !== undefined)
+      throw new CodedError('USAGE', sentence`--${wrong} is for tables, not for Markdown or plain text`)
+    if (job.schema !== null && !holdsChunks(job.schema)) {
+      throw new CodedError('USAGE', sentence`${space} lacks the fields of chunks: source, heading, line and text`, {
+        hint: sentence`import into a new space, with --create`,
+      })
+    }
+    const reading = {encoding: options.reading.encoding, format: this.flags.format ?? null}
+    const files = await this.#withoutDefaultTimeout(() => readTextFiles(this.env.disk, paths, reading))
+    const [other] = files.others
+    if (other !== undefined)
+      this.#note(job, sentence`left out, as neither Markdown nor plain text: ${files.others.length}, such as ${other}`)
+    const file = chunkTable(files)
+    const target = await this.#prepare(file, job, true)
+    if ('rows' in target) return target
+    const {schema, embedding} = target
+    const {added, stale, gone} = await this.#withoutDefaultTimeout(() => chunkChanges(calls, schema, files))
+    const steps = [
+      {
+        step: `write ${counted(files.chunks.length, 'chunk')} (${added} new) and remove ${stale.length}`,
+        subject: space,
+      },
+      ...gone.map((source) => ({step: `remove the chunks of ${source}, which is gone`, subject: space})),
+    ]
+    // Another folder of the same name would look like one whose files are all gone.
+    const plan = proposal('documents import', steps, {needsApproval: gone.length > 0, isDestructive: gone.length > 0})
+    return this.carryOut(plan, () =>
+      this.#withoutDefaultTimeout(async () => {
+        const imported = await importFile(this.session, {...job, ...target, file, isFirst: true})
+        const {warnings} = await importTotals(this.env.disk, [imported])
+        const {rows: chunks, refused, seconds} = imported
+        const removed = refused === 0 ? await deleteByIds(calls, into, stale) : 0
+        const kept =
+          refused === 0 || stale.length === 0
+            ? []
+            : [sentence`old chunks stay until no new one is refused: ${stale.length}`]
+        this.#note(job, ...(embedding?.notes ?? []))
+        const embedded = embedding?.counts.embedded ?? 0
+        const row = {space, files: files.sources.size, chunks, new: added, removed, embedded, refused, seconds}
+        return shown({rows: [row], source: null, warnings: [...warnings, ...kept]}, textImportView)
+      }),
+    )
+  }
+
+  /** Errors: USAGE if only some of the files are. */
+  async #areTexts(files: readonly string[], {schema, options}: Job): Promise<boolean> {
+    const {format} = this.flags
+    if (format !== undefined) return textFormats.includes(format)
+    const isTable = async (path: string) =>
+      tableFlags.some((name) => this.typedFlags.has(name)) ||
+      (schema === null ? await looksLikeTable(this.env, path, options.reading) : !holdsChunks(schema))
+    const texts: string[] = []
+    for (const path of files) if (await isTextPath(this.env.disk, path, () => isTable(path))) texts.push(path)
+    const [[text], table] = [texts, files.find((path) => !texts.includes(path))]
+    if (text === undefined || table === undefined) return text !== undefined
+    throw new CodedError('USAGE', sentence`${text} is read as text, and ${table} as a table`, {
+      hint: sentence`import them one after the other, or read all as text with --format text`,
+    })
+  }
+
+  /** Creates the space, or adds the field that `--embed` needs. A dry run returns that plan instead. */
+  async #prepare(file: OpenedFile, job: Job, isChunks: boolean): Promise<Target | Result<unknown>> {
+    const {into, calls, options, schema: existing} = job
+    const {create, resume, embed, model, 'embed-url': url} = this.flags
+    const {env, environment, session} = this
+    const how = {
+      env,
+      environment,
+      signal: session.signal,
+      isPatient: true,
+      onNote: (note: Text) => this.#note(job, note),
+    }
+    const wish = {fields: isChunks && String(embed) === 'text' ? ['heading', 'text'] : embed, model, url}
+    const embedded = (known: readonly DocumentField[]) =>
+      this.#withoutDefaultTimeout(() => missingVectorField(known, wish, how))
+    // The same command can be run again, unless it would add rows to a space that it is not known to have made.
+    const isRepeated = resume || isChunks || embed !== undefined || existing?.documents === 0
+    let requests: readonly MasterRequest[]
+    if (existing === null || (create && !isRepeated)) {
+      const creation = await creationFor(session, calls, {file, into, options, isChunks, embedded})
+      for (const line of proposalLines(creation.space)) notify(line)
+      requests = creation.requests
+    } else {
+      const field = await embedded(existing.fields)
+      requests = field === null ? [] : [addField({db: into.db, name: into.space}, field)]
+    }
+    if (requests.length > 0) {
+      const changed = await this.carryOut(requestPlan(requests), async (writer) =>
+        shown(await sendRequests(session, writer, requests), importView as never),
+      )
+      if (this.globals['dry-run']) return changed
+    }
+    const schema = await documentSchema(calls, into)
+    return {
+      schema,
+      embedding: embeddedFields(schema).length === 0 ? null : new DocumentEmbedding(calls, schema, url, how),
+    }
+  }
+
+  #note({watcher}: Job, ...notes: Text[]): void {
+    watcher.end()
+    for (const note of notes) notify(this.words.translate(note))
+  }
+
   /** Work that grows with the file has a time limit only if one was typed. */
   #withoutDefaultTimeout<T>(work: () => Promise<T>): Promise<T> {
     return this.typedFlags.has('timeout') ? work() : this.session.onItsOwnTime(work)
-  }
-
-  /** An import that was interrupted may have created the space already. */
-  async #isToCreate(calls: MasterCalls, into: SpaceName): Promise<boolean> {
-    const {create, resume} = this.flags
-    if (!create || !resume) return create
-    return (await documentSchema(calls, into).catch(() => null)) === null
   }
 
   /** The first rows as documents. */
@@ -166,7 +317,7 @@ A row that cannot be written does not stop the others: it is reported, and kept 
     const [, field, path = ''] = /^(?:([^=/]+)=)?(.*)$/s.exec(vectors ?? '') ?? []
     return {
       reading: {
-        format: (format as FileFormat | undefined) ?? null,
+        format: fileFormats.find((known) => known === format) ?? null,
         encoding: encoding ?? null,
         delimiter: delimiter === undefined ? null : delimiter.replace(/^(?:\\t|tab)$/, '\t'),
         names: names ?? null,

@@ -1,33 +1,43 @@
+import {once} from 'node:events'
 import type {MasterCalls} from '../../src/admin/session/master-calls.js'
 import type {DocumentField, DocumentSchema} from '../../src/admin/topics/documents/document-schema.js'
 import {getDocuments, searchDocuments} from '../../src/admin/topics/documents/read-documents.js'
+import type {Embedder} from '../../src/admin/topics/documents/text/embedder.js'
 import {firstVectors} from '../../src/admin/topics/documents/vector-feed.js'
 import {DocumentsCommand, fieldFlags, filterFlag, spaceArg} from '../../src/cli/command/documents-command.js'
 import {list} from '../../src/cli/flags/global-flags.js'
 import {checkedVector, searchedField, searchedTexts, vectorIn} from '../../src/cli/flags/search-query.js'
+import {hasColors, notify, terminalWidth, write} from '../../src/cli/output/output.js'
 import type {Result} from '../../src/cli/output/view.js'
+import {string as arg} from '../../src/cli/parameters/args.js'
 import {boolean, integer, string} from '../../src/cli/parameters/flags.js'
 import {explainedSearchView} from '../../src/cli/views/documents-view.js'
-import {sentence} from '../../src/entity/sentence.js'
+import {sentence, type Text} from '../../src/entity/sentence.js'
 import {shellWord} from '../../src/entity/shell-word.js'
 import {CodedError} from '../../src/errors/coded-error.js'
 
 const limitDefault = 10
+const vectorFlags = ['vector', 'like', 'vector-file'] as const
+const pageFlags = ['page', 'embed-url']
 
 export default class DocumentsSearch extends DocumentsCommand<typeof DocumentsSearch> {
+  static override strict = false
   static override summary = 'Find documents by similar vectors, by words, or by both.'
   static override description =
-    `_SCORE is the squared distance for the metric L2 and the number of differing bits for BINARYIVF, where less is nearer, and the dot product for InnerProduct, where more is nearer. With --text, more is better.
+    `Words are searched in all fields with a full-text index. If the space records a model (documents import --embed), their meaning is searched too, and both are ranked together. Words after the space show their hits as text to read, and --text as a table.
+
+_SCORE is the squared distance for the metric L2 and the number of differing bits for BINARYIVF, where less is nearer, and the dot product for InnerProduct, where more is nearer. With words, more is better.
 
 --explain shows how each partition searched instead of what was found: the server that answered, whether it used the index or compared every document, among how many candidates the hits were chosen, and the time in the engine and in all, in milliseconds.`
   static override examples = [
+    `<%= config.bin %> documents search notes/docs 'how to restore a backup'`,
+    '<%= config.bin %> documents search notes/docs --page',
     '<%= config.bin %> documents search shop/products --like P17',
     `<%= config.bin %> documents search shop/products --vector '[0.1, 0.2, 0.3]' --filter 'price < 50'`,
     '<%= config.bin %> documents search shop/products --vector-file query.npy --fields title,price --limit 5',
-    `<%= config.bin %> documents search shop/products --text 'steel lamp'`,
     '<%= config.bin %> documents search shop/products --like P17 --text lamp --explain',
   ]
-  static override args = {space: spaceArg}
+  static override args = {space: spaceArg, words: arg({description: 'words to look for'})}
   static override flags = {
     vector: string({description: 'vector to look for', helpValue: 'NUMBERS'}),
     like: string({description: 'look for documents like this one', helpValue: 'ID'}),
@@ -38,6 +48,13 @@ export default class DocumentsSearch extends DocumentsCommand<typeof DocumentsSe
     field: string({description: 'vector field to search, if the space has several', helpValue: 'NAME'}),
     text: string({description: 'words to look for, alone or beside a vector', helpValue: 'WORDS'}),
     'text-fields': list({description: 'fields whose text is searched; by default all with an index FTS'}),
+    by: string({
+      options: ['words', 'meaning'],
+      description: 'search for only one of the two',
+      helpValue: 'words|meaning',
+    }),
+    'embed-url': string({description: 'endpoint that runs the model, instead of the recorded one', helpValue: 'URL'}),
+    page: boolean({description: 'serve the web page on this machine, with search by meaning, until Ctrl-C'}),
     filter: filterFlag,
     ...fieldFlags,
     limit: integer({min: 1, default: limitDefault, helpValue: 'N', description: 'maximum number of documents'}),
@@ -46,17 +63,36 @@ export default class DocumentsSearch extends DocumentsCommand<typeof DocumentsSe
   }
 
   async run(): Promise<Result<unknown>> {
-    const {like, limit = limitDefault, exact: isExact, explain: isExplained, text} = this.flags
+    const {
+      like,
+      limit = limitDefault,
+      exact: isExact,
+      explain: isExplained,
+      by,
+      page,
+      'text-fields': textFields,
+    } = this.flags
     const {calls, schema, gaps} = await this.open(this.args.space)
+    if (page) return this.#servePage(schema)
     const selection = await this.selection(schema, this.flags)
+    const words = this.#words()
+    const vectors = await this.#vectors(calls, schema, words)
+    const isByMeaning = vectors.length > 0 && !this.#isVectorGiven
+    const hasIndex = textFields !== undefined || schema.fields.some(({hasTextIndex}) => hasTextIndex)
+    const isByWords = words !== undefined && by !== 'meaning' && (hasIndex || !isByMeaning)
+    const texts = isByWords ? searchedTexts(schema, words, textFields) : []
+    const {format, columns, color, truncate} = this.presentation
+    const isRead = this.argvWords.length > 1 && format === 'table' && columns === null
     const {documents, failed, explained} = await searchDocuments(calls, schema, {
       ...selection,
-      vectors: await this.#vectors(calls, schema),
-      texts: text === undefined ? [] : searchedTexts(schema, text, this.flags['text-fields']),
+      vectors,
+      // The words count as much as the meaning, in however many fields they are searched.
+      texts: isByMeaning ? texts.map((text) => ({...text, weight: 1 / texts.length})) : texts,
       // the document itself is the nearest one
       limit: like === undefined ? limit : limit + 1,
       isExact,
       isExplained,
+      isHighlighted: isRead && texts.length > 0,
     })
     const warnings = failed.map(({partition, reason}) => sentence`partition ${partition} did not answer: ${reason}`)
     if (isExplained) {
@@ -65,22 +101,84 @@ export default class DocumentsSearch extends DocumentsCommand<typeof DocumentsSe
         hint: sentence`they run an older version or original Vearch: vearchctl context test`,
       })
     }
-    return this.documents(documents.filter(({_id: id}) => id !== like).slice(0, limit), [...warnings, ...gaps])
+    const hits = documents.filter(({_id: id}) => id !== like).slice(0, limit)
+    const result = this.documents(hits, [...warnings, ...gaps])
+    if (!isRead) return result
+    const {hitsText} = await import('../../src/cli/views/hits-text.js')
+    return {
+      ...result,
+      text: await hitsText(hits, schema, {colors: hasColors(process.stdout, color), truncate, width: terminalWidth()}),
+    }
   }
 
-  async #vectors(calls: MasterCalls, schema: DocumentSchema) {
-    const {vector, like, 'vector-file': file, text, 'text-fields': textFields} = this.flags
-    const given = [vector, like, file].filter((each) => each !== undefined)
-    const isTextMissing = text === undefined && (given.length === 0 || textFields !== undefined)
-    if (given.length > 1 || isTextMissing) {
-      const what = sentence`say what to look for, by --text, by one of --like, --vector and --vector-file, or by both`
-      throw new CodedError('USAGE', what, {
-        hint: sentence`example: vearchctl documents search ${shellWord(this.args.space)} --like ID`,
+  get #isVectorGiven(): boolean {
+    return vectorFlags.some((name) => this.flags[name] !== undefined)
+  }
+
+  /** Errors: USAGE unless the command says what to look for, and only once. */
+  #words(): string | undefined {
+    const {text, by, 'text-fields': textFields} = this.flags
+    const typed = this.argvWords.slice(1)
+    const words = typed.length === 0 ? text : typed.join(' ')
+    const vectors = vectorFlags.filter((name) => this.flags[name] !== undefined).length
+    const isMissing = (words ?? '').trim() === '' && (vectors === 0 || textFields !== undefined)
+    const isTwice = vectors + (by === undefined ? 0 : 1) > 1 || (typed.length > 0 && text !== undefined)
+    if (!isMissing && !isTwice) return words
+    const what = sentence`say what to look for: words, one of --like, --vector and --vector-file, or both; --by is for words alone`
+    throw new CodedError('USAGE', what, {
+      hint: sentence`example: vearchctl documents search ${shellWord(this.args.space)} 'some words'`,
+    })
+  }
+
+  /** The vector that is given, or else those of the words. */
+  async #vectors(calls: MasterCalls, schema: DocumentSchema, words = '') {
+    const {by, field: name} = this.flags
+    if (this.#isVectorGiven) {
+      const field = searchedField(schema, name)
+      return [{field: field.name, feature: await this.#vector(calls, schema, field)}]
+    }
+    if (by === 'words') return []
+    const embedders = [...(await this.#embedders(schema))].filter(([field]) => field === (name ?? field))
+    if (embedders.length === 0 && (by === 'meaning' || name !== undefined)) {
+      throw new CodedError('USAGE', sentence`${name ?? this.args.space} records no model for the meaning of words`, {
+        hint: sentence`import with --embed FIELD, or give a vector with --vector`,
       })
     }
-    if (given.length === 0) return []
-    const field = searchedField(schema, this.flags.field)
-    return [{field: field.name, feature: await this.#vector(calls, schema, field)}]
+    const embed = () =>
+      Promise.all(embedders.map(async ([field, embedder]) => ({field, feature: await embedder.vectorOf(words)})))
+    // A model may have to be downloaded.
+    return this.typedFlags.has('timeout') ? embed() : this.session.onItsOwnTime(embed)
+  }
+
+  async #embedders(schema: DocumentSchema): Promise<Map<string, Embedder>> {
+    if (schema.fields.every(({embedding}) => embedding === undefined)) return new Map()
+    const {embeddedFields, embedderOf} = await import('../../src/admin/topics/documents/text/document-embedding.js')
+    const {env, environment, session, words} = this
+    const how = {
+      env,
+      environment,
+      signal: session.signal,
+      isPatient: false,
+      onNote: (note: Text) => notify(words.translate(note)),
+    }
+    return new Map(embeddedFields(schema).map((field) => [field.name, embedderOf(field, this.flags['embed-url'], how)]))
+  }
+
+  #servePage(schema: DocumentSchema): Promise<Result<unknown>> {
+    const wrong = [...this.typedFlags].find((name) => name in DocumentsSearch.flags && !pageFlags.includes(name))
+    if (wrong !== undefined || this.argvWords.length > 1) {
+      throw new CodedError('USAGE', sentence`with --page, the search is typed on the page`)
+    }
+    const {session, interrupt} = this
+    return session.onItsOwnTime(async () => {
+      const {serveSearchPage} = await import('../../src/admin/topics/documents/text/search-page.js')
+      const {url, stop} = await serveSearchPage(session, schema, await this.#embedders(schema))
+      await write(`${url}\n`)
+      notify(this.words.translate(sentence`open this address in a browser; Ctrl-C ends it`))
+      if (!interrupt.aborted) await once(interrupt, 'abort')
+      await stop()
+      return {...this.documents([]), isShown: true}
+    })
   }
 
   async #vector(calls: MasterCalls, schema: DocumentSchema, field: DocumentField): Promise<readonly number[]> {

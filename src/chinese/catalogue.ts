@@ -23,6 +23,7 @@ import {schemaChinese} from './schema.js'
 import {serversChinese} from './servers.js'
 import {statesChinese} from './states.js'
 import {summariesChinese} from './summaries.js'
+import {textChinese} from './text.js'
 
 /** No English text is in two of them. */
 export const chineseParts: readonly Readonly<Record<string, string>>[] = [
@@ -44,6 +45,7 @@ export const chineseParts: readonly Readonly<Record<string, string>>[] = [
   serversChinese,
   statesChinese,
   summariesChinese,
+  textChinese,
 ]
 
 export const chinese: Readonly<Record<string, string>> = Object.assign({}, ...chineseParts)

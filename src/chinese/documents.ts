@@ -152,15 +152,12 @@ export const documentsChinese = {
   'document {} does not exist in {}': '{1} 中没有文档 {0}',
   'element {} of the vector is not a number': '向量的第 {0} 个元素不是数字',
   'example: price < 50 && tag in ["a", "b"]': '例如：price < 50 && tag in ["a", "b"]',
-  'example: vearchctl documents search {} --like ID': '例如：vearchctl documents search {0} --like ID',
   'example: {}': '例如：{0}',
   'give either ids or --filter': '请给出编号或 --filter 之一',
   'it has a value without a comparison': '有一个值没有比较运算',
   'its vector fields are {}': '其向量字段有 {0}',
   'no field of {} has a full-text index': '{0} 没有带全文索引的字段',
   'partition {} did not answer: {}': '分区 {0} 没有应答：{1}',
-  'say what to look for, by --text, by one of --like, --vector and --vector-file, or by both':
-    '请用 --text，或用 --like、--vector 和 --vector-file 之一，或两者一起说明要查找什么',
   'the routers cannot explain a search': '这些 router 无法说明搜索过程',
   'to add an index: POST /dbs/{}/spaces/{}/indexes with the type FTS':
     '可添加索引：POST /dbs/{0}/spaces/{1}/indexes，类型为 FTS',

@@ -349,7 +349,6 @@ export const parametersChinese = {
   'names of the columns, for a CSV file without a header': '列名，用于没有表头的 CSV 文件',
   'decimal sign of numbers such as 1,234': '1,234 这类数字的小数点',
   'order of day and month in dates such as 01/02/2024': '01/02/2024 这类日期中日和月的顺序',
-  'files to import, or - for the standard input': '要导入的文件，- 表示标准输入',
   'only documents that match, for example: price < 50 && tag in ["a", "b"]':
     '仅符合条件的文档，例如：price < 50 && tag in ["a", "b"]',
   'ids of documents': '文档编号',

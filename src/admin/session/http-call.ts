@@ -59,7 +59,7 @@ async function readAll(reply: IncomingMessage): Promise<string> {
   return Buffer.concat(chunks).toString('utf8')
 }
 
-function tlsOptions({ca, certificate, key, isInsecure, checksHost}: HttpTls) {
+export function tlsOptions({ca, certificate, key, isInsecure, checksHost}: HttpTls) {
   return {
     ...(ca === null ? {} : {ca}),
     ...(certificate === null ? {} : {cert: certificate}),

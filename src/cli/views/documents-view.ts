@@ -2,6 +2,7 @@ import type {WrittenDocument} from '../../admin/topics/documents/change-document
 import type {ExportRow} from '../../admin/topics/documents/export-file.js'
 import type {ImportRow} from '../../admin/topics/documents/import-totals.js'
 import type {ExplainedSearch} from '../../admin/topics/documents/read-documents.js'
+import type {TextImportRow} from '../../admin/topics/documents/text/text-files.js'
 import type {MigrationRow} from '../../admin/topics/migration/space-migration.js'
 import {isObject} from '../../entity/json.js'
 import type {OutputFormat} from '../flags/global-flags.js'
@@ -44,6 +45,11 @@ export const importView = viewOf<ImportRow>('file', {
   per_second: {get: ({perSecond}) => perSecond},
   refused_file: {get: ({refusedFile}) => refusedFile, wide: true},
 })
+
+export const textImportView = viewOf<TextImportRow>(
+  'space',
+  fieldColumns('space', 'files', 'chunks', 'new', 'removed', 'embedded', 'refused', 'seconds'),
+)
 
 export const documentCountView = viewOf<{readonly space: string; readonly documents: number}>(
   'documents',

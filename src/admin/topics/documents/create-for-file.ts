@@ -1,5 +1,5 @@
 import {isObject, stringifyJson} from '../../../entity/json.js'
-import {sentence} from '../../../entity/sentence.js'
+import {joined, sentence} from '../../../entity/sentence.js'
 import {CodedError} from '../../../errors/coded-error.js'
 import {objectsAmong} from '../../session/loose-json.js'
 import type {MasterCalls} from '../../session/master-calls.js'
@@ -9,32 +9,53 @@ import {dbPath, type MasterRequest} from '../entities/master-request.js'
 import {createDb, createSpace} from '../entities/requests.js'
 import type {SpaceName} from '../entities/space-row.js'
 import {builderFor} from './document-builder.js'
-import {documentFields} from './document-schema.js'
+import {type DocumentField, type DocumentSchema, documentFields} from './document-schema.js'
 import type {ImportOptions} from './import-options.js'
 import type {OpenedFile} from './opened-file.js'
-import {type ProposalInput, type ProposedSpace, proposeSpace} from './space-proposal.js'
-import {firstVectors} from './vector-feed.js'
+import {
+  type ProposalInput,
+  type ProposedField,
+  type ProposedSpace,
+  proposeSpace,
+  spaceForVearch,
+} from './space-proposal.js'
+import {spaceForChunks} from './text/text-files.js'
+import {checkLengths, firstVectors} from './vector-feed.js'
 
 const sampledVectors = 100
 
-/** The requests that create a space for the file, and its db if it does not exist. Errors: USAGE. */
+export interface CreationWish {
+  readonly file: OpenedFile
+  readonly into: SpaceName
+  readonly options: ImportOptions
+  /** Whether the rows are the chunks of text files. */
+  readonly isChunks: boolean
+  /** The field for the vectors of `--embed`; null without it. */
+  embedded(fields: readonly DocumentField[]): Promise<ProposedField | null>
+}
+
+/** The requests that create a space for the file, and its db if it does not exist. Errors: USAGE; those of `embedded`. */
 export async function creationFor(
   session: Session,
   calls: MasterCalls,
-  {file, into, options}: {file: OpenedFile; into: SpaceName; options: ImportOptions},
+  {file, into, options, isChunks, embedded}: CreationWish,
 ): Promise<{readonly space: ProposedSpace; readonly requests: readonly MasterRequest[]}> {
   const {map, skip, decimal} = options
   const {data} = await calls.get('/servers')
   const servers = objectsAmong(isObject(data) ? data.servers : [])
-  const proposed = proposeSpace({
+  const ofRows = proposeSpace({
     ...{space: into.space, path: file.path, columns: file.source.columns, rows: file.head, map, skip, decimal},
+    format: file.source.format,
     vectors: await vectorSample(session, options),
     servers: Math.max(1, servers.length),
   })
+  const plain = isChunks ? spaceForChunks(ofRows) : ofRows
+  const vector = await embedded(documentFields(plain.fields, plain.indexes))
+  const proposed = vector === null ? plain : {...plain, fields: [...plain.fields, vector]}
   const isVearch = servers.some(({server}) => isObject(server) && productOfBuild(server.version)?.name === 'Vearch')
-  const space = isVearch ? forVearch(proposed) : proposed
-  // An ambiguous file is refused before there is a space for it.
-  builderFor(file, {...into, fields: documentFields(space.fields, []), documents: 0}, options)
+  const space = isVearch ? spaceForVearch(proposed) : proposed
+  checkRows(file, {...into, fields: documentFields(space.fields, space.indexes), documents: 0}, options)
+  if (file.isFile) await session.onItsOwnTime(() => checkLengths(session.env, file.path, options))
   const hasDb = await calls.get(dbPath(into.db)).then(
     () => true,
     (thrown: unknown) => {
@@ -53,10 +74,11 @@ async function vectorSample({env}: Session, {vectors}: ImportOptions): Promise<P
   return {field: vectors.field ?? 'vector', sample}
 }
 
-/** Vearch has no null values, and wants a name for each index. */
-function forVearch(space: ProposedSpace): ProposedSpace {
-  const fields = space.fields.map(({nullable: _, index, ...field}) =>
-    index === undefined ? field : {...field, index: {...index, name: `${field.name}_index`}},
-  )
-  return {...space, fields}
+/** A file that is ambiguous, or whose first rows are all wrong, is refused before there is a space for it. */
+function checkRows(file: OpenedFile, schema: DocumentSchema, options: ImportOptions): void {
+  const build = builderFor(file, schema, options)
+  const [first] = file.head.slice(0, 1).map((row) => build(row, '', null))
+  if (first === undefined || 'json' in first || file.head.some((row) => 'json' in build(row, '', null))) return
+  const reason = first.field === null ? first.reason : joined([first.field, first.reason], ': ')
+  throw new CodedError('USAGE', sentence`no row at the beginning of ${file.path} can be imported; the first: ${reason}`)
 }

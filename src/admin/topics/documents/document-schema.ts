@@ -22,6 +22,16 @@ export interface DocumentField {
   /** A field with an index of its own takes shorter texts. */
   readonly hasOwnIndex: boolean
   readonly isNullable?: boolean
+  readonly embedding?: EmbeddingSpec
+}
+
+/** How commands make the vectors of a field. It stands in the field, under the key `embedding`. */
+export interface EmbeddingSpec {
+  /** The text fields that the model reads, one after the other. */
+  readonly fields: readonly string[]
+  readonly model: string
+  /** An endpoint of OpenAI's embeddings API. Without it, the model runs in the command. */
+  readonly url?: string
 }
 
 /** What a document of a space can have. */
@@ -97,8 +107,15 @@ export function documentFields(fields: unknown, indexes: unknown): DocumentField
       hasTextIndex: types.includes('FTS'),
       hasOwnIndex: isObject(field.index) && field.index.type !== 'FTS',
       isNullable: field.nullable === true || type === FieldType.json,
+      ...(type === FieldType.vector && isEmbeddingSpec(field.embedding) ? {embedding: field.embedding} : {}),
     }
   })
+}
+
+/** Servers keep any key of a field, so another program may have its own use for this one. */
+function isEmbeddingSpec(value: unknown): value is EmbeddingSpec {
+  const {fields, model, url = ''} = isObject(value) ? value : {}
+  return Array.isArray(fields) && fields.length > 0 && [...fields, model, url].every((one) => typeof one === 'string')
 }
 
 /**

@@ -22,6 +22,7 @@ import type {ImportedFile} from './import-totals.js'
 import type {OpenedFile} from './opened-file.js'
 import {OrderedUpserts} from './ordered-upserts.js'
 import {takeBase64} from './router-calls.js'
+import type {DocumentEmbedding} from './text/document-embedding.js'
 import {transferStatePath} from './transfer-state.js'
 import {UpsertCalls} from './upsert-calls.js'
 import {UpsertWindow} from './upsert-window.js'
@@ -43,7 +44,8 @@ export interface ImportWatcher {
 }
 
 const listenersMax = 64
-const batchLimit = {documents: 500, characters: 1024 * 1024}
+/** A model takes so long that smaller batches show progress, and lose less when they are interrupted. */
+const batchLimit = {documents: 500, embedded: 64, characters: 1024 * 1024}
 /** If so many rows are refused before any is taken, the file and the space do not fit together. */
 const refusedAtFirstMax = 1_000
 
@@ -55,6 +57,8 @@ export interface FileImport {
   readonly routers: readonly string[]
   /** Whether it is the first file of its command. */
   readonly isFirst: boolean
+  /** Null if no field of the space records a model. */
+  readonly embedding: DocumentEmbedding | null
 }
 
 /**
@@ -148,6 +152,7 @@ async function importRows(run: ImportRun, signal: AbortSignal): Promise<void> {
   const {file, options, watcher, ledger, build, vectors, window} = run
   const [from, to] = [ledger.state.rows, options.rowsMax ?? Number.POSITIVE_INFINITY]
   const idPrefix = options.usesRowNumbers ? '' : ledger.state.idPrefix
+  const rowsMax = run.embedding === null ? batchLimit.documents : batchLimit.embedded
   /** The rows in the part of the file that was read. */
   let rowsRead = 0
   const dispatch = (batch: Batch) =>
@@ -173,7 +178,7 @@ async function importRows(run: ImportRun, signal: AbortSignal): Promise<void> {
         batch.documents.push(built)
         batch.characters += built.json.length
       } else batch.faults.push(refusedRow(built, row, file.source.columns))
-      if (rowCount(batch) < batchLimit.documents && batch.characters < batchLimit.characters) continue
+      if (rowCount(batch) < rowsMax && batch.characters < batchLimit.characters) continue
       await dispatch(batch)
       batch = newBatch(batch.number + 1)
     }
@@ -185,9 +190,11 @@ async function importRows(run: ImportRun, signal: AbortSignal): Promise<void> {
 }
 
 /** Returns the state of the ledger afterwards. */
-async function sendBatch({upserts, ledger, file, watcher, schema}: ImportRun, batch: Batch): Promise<ImportState> {
+async function sendBatch(run: ImportRun, batch: Batch): Promise<ImportState> {
+  const {upserts, ledger, file, watcher, schema, embedding} = run
   const {source, path} = file
-  const answered = await upserts.upsert(batch.documents)
+  const {documents, refused: unembedded} = (await embedding?.complete(batch.documents)) ?? {...batch, refused: []}
+  const answered = [...unembedded, ...(await upserts.upsert(documents))]
   const refused = [
     ...batch.faults,
     ...answered.map(({document: {place, json}, reason}): RefusedRow => {
@@ -195,7 +202,7 @@ async function sendBatch({upserts, ledger, file, watcher, schema}: ImportRun, ba
     }),
   ]
   const unwritten = new Set(answered.map(({document}) => document))
-  const keys = batch.documents.filter((document) => !unwritten.has(document)).map(({key}) => key)
+  const keys = documents.filter((document) => !unwritten.has(document)).map(({key}) => key)
   await ledger.finish(batch.number, {keys, refused})
   for (const row of refused) watcher.onRefused(row, path, source.hasLines)
   const {state} = ledger

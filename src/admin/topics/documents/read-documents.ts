@@ -33,11 +33,13 @@ export function selectionBody({db, space}: SpaceName, selection: Selection): Rec
 
 export interface SearchOptions extends Selection {
   readonly vectors: readonly {readonly field: string; readonly feature: readonly number[]}[]
-  readonly texts: readonly {readonly field: string; readonly text: string}[]
+  readonly texts: readonly {readonly field: string; readonly text: string; readonly weight?: number}[]
   readonly limit: number
   /** Whether every vector is compared instead of using the index. */
   readonly isExact: boolean
   readonly indexParams?: object
+  /** Whether hits have `_matches`, the places of the words. */
+  readonly isHighlighted?: boolean
   /** Whether the routers report how the partitions searched. */
   readonly isExplained: boolean
 }
@@ -69,13 +71,14 @@ export interface FoundDocuments {
 export async function searchDocuments(
   calls: MasterCalls,
   space: SpaceName,
-  {vectors, texts, limit, isExact, isExplained, indexParams, ...selection}: SearchOptions,
+  {vectors, texts, limit, isExact, isExplained, indexParams, isHighlighted, ...selection}: SearchOptions,
 ): Promise<FoundDocuments> {
   const {data} = await calls.call('POST', '/document/search', {
     ...selectionBody(space, selection),
     ...(isExact ? {is_brute_search: 1} : {}),
     ...(indexParams === undefined ? {} : {index_params: indexParams}),
     ...(isExplained ? {explain: true} : {}),
+    ...(isHighlighted === true ? {highlight: true} : {}),
     ...(vectors.length === 0 ? {} : {vectors}),
     ...(texts.length === 0 ? {} : {texts}),
     limit,

@@ -18,7 +18,7 @@ export function indexRows({record}: SpaceRow): IndexRow[] {
   }))
 }
 
-function pathOf({db, name}: SpaceRow, ...parts: string[]): string {
+function pathOf({db, name}: Pick<SpaceRow, 'db' | 'name'>, ...parts: string[]): string {
   return [spacePath(db, name), ...parts.map(encodeURIComponent)].join('/')
 }
 
@@ -49,7 +49,7 @@ export function dropIndex(space: SpaceRow, name: string): MasterRequest {
 
 const ofFields = {needs: ['changeFields']} as const
 
-export function addField(space: SpaceRow, field: FieldSpec): MasterRequest {
+export function addField(space: Pick<SpaceRow, 'db' | 'name'>, field: Pick<FieldSpec, 'name'>): MasterRequest {
   const step = `add the field ${field.name} to ${space.db}/${space.name}`
   return {
     action: 'space fields add',
