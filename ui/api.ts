@@ -39,22 +39,41 @@ export function signOut(): void {
   sessionStorage.removeItem(storedAccount)
 }
 
-export function isSignedIn(): boolean {
-  return sessionStorage.getItem(storedAccount) !== null
+/** Null if nobody is signed in. */
+export function accountName(): string | null {
+  const account = sessionStorage.getItem(storedAccount)
+  if (account === null) return null
+  const [name = ''] = atob(account).split(':')
+  return new TextDecoder().decode(Uint8Array.from(name, (byte) => byte.charCodeAt(0)))
+}
+
+/** Behind a proxy, it may have a path. */
+export const routerUrl = new URL('.', location.href).href.slice(0, -1)
+
+let lastingUrl = routerUrl
+
+/** The router for code that people keep. It is another one if a command serves the page from a port of its own. */
+export function lastingRouterUrl(): string {
+  return lastingUrl
+}
+
+export function setLastingRouterUrl(url: string): void {
+  lastingUrl = url
+}
+
+/** A POST if there is a body. */
+export function send(url: string, body: string | null, signal: AbortSignal | null): Promise<Response> {
+  const account = sessionStorage.getItem(storedAccount)
+  const headers = account === null ? {} : {authorization: `Basic ${account}`}
+  return fetch(url, {method: body === null ? 'GET' : 'POST', body, signal, headers})
 }
 
 /** Returns the `data` of the answer. Throws a Refusal, or a TypeError if there is no answer. */
 export async function ask<T>(
   path: string,
-  {body, signal}: {readonly body?: unknown; readonly signal?: AbortSignal} = {},
+  {body, signal}: {readonly body?: unknown; readonly signal?: AbortSignal | undefined} = {},
 ): Promise<T> {
-  const account = sessionStorage.getItem(storedAccount)
-  const response = await fetch(path, {
-    method: body === undefined ? 'GET' : 'POST',
-    ...(body === undefined ? {} : {body: JSON.stringify(body)}),
-    ...(signal === undefined ? {} : {signal}),
-    headers: account === null ? {} : {authorization: `Basic ${account}`},
-  })
+  const response = await send(path, body === undefined ? null : JSON.stringify(body), signal ?? null)
   const envelope = parse(await response.text())
   if (envelope.code === 0) return envelope.data as T
   const message = envelope.msg ?? `status ${response.status}`
@@ -62,6 +81,11 @@ export async function ask<T>(
   // An account that is known but lacks a privilege stays signed in.
   if (isForAccount && !/privilege/.test(message)) onSignIn()
   throw new Refusal(message, isForAccount)
+}
+
+/** A value that JSON.stringify writes with all these digits. A browser that cannot write it sends the text, which the router refuses. */
+export function exactInteger(digits: string): unknown {
+  return (JSON as {rawJSON?(text: string): unknown}).rawJSON?.(digits) ?? digits
 }
 
 const longInteger = /[[:,\s]-?\d{16,}[\],}\s]/

@@ -4,14 +4,16 @@
  * The address after `#` says what is shown, so that every view can be linked and the back button works. The page changes
  * nothing in the cluster: where something has to be done, it shows the command.
  *
- * Reading order: this file, `api.ts`, `words.ts`, `cluster/`, `data/`.
+ * Reading order: this file, `api.ts`, `words.ts`, `cluster/`, `data/`, `search/`.
  */
 import {render} from 'preact'
 import {useEffect, useState} from 'preact/hooks'
-import {isSignedIn, signOut, whenAccountIsNeeded} from './api.js'
+import {useAddress} from './address.js'
+import {accountName, signOut, whenAccountIsNeeded} from './api.js'
 import {ClusterView} from './cluster/cluster-view.js'
 import {SpacesView} from './data/spaces-view.js'
 import {RequestsView} from './requests-view.js'
+import {RestView} from './rest-view.js'
 import {SignIn} from './sign-in.js'
 import {chooseLanguage, currentLanguage, t, type Word} from './words.js'
 
@@ -19,19 +21,15 @@ const views: readonly (readonly [path: string, word: Word])[] = [
   ['cluster', 'Cluster'],
   ['data', 'Data'],
   ['requests', 'Requests'],
+  ['rest', 'REST'],
 ]
 
 function Page() {
-  const [path, setPath] = useState(pathNow())
+  const {path} = useAddress()
   const [language, setLanguage] = useState(currentLanguage())
   const [needsAccount, setNeedsAccount] = useState(false)
   const [visit, setVisit] = useState(0)
-  useEffect(() => {
-    const follow = () => setPath(pathNow())
-    addEventListener('hashchange', follow)
-    whenAccountIsNeeded(() => setNeedsAccount(true))
-    return () => removeEventListener('hashchange', follow)
-  }, [])
+  useEffect(() => whenAccountIsNeeded(() => setNeedsAccount(true)), [])
   useEffect(() => {
     document.documentElement.lang = language === 'zh' ? 'zh-CN' : 'en'
   }, [language])
@@ -52,7 +50,7 @@ function Page() {
           ))}
         </nav>
         <span class="grow" />
-        {isSignedIn() && !needsAccount && (
+        {accountName() !== null && !needsAccount && (
           <button
             type="button"
             class="quiet"
@@ -89,6 +87,8 @@ function Page() {
           />
         ) : view === 'data' ? (
           <SpacesView path={rest} />
+        ) : view === 'rest' ? (
+          <RestView />
         ) : view === 'requests' ? (
           <RequestsView />
         ) : (
@@ -97,19 +97,6 @@ function Page() {
       </main>
     </>
   )
-}
-
-/** The parts of the address after `#`, without its parameters. */
-function pathNow(): readonly string[] {
-  const [path = ''] = location.hash.replace(/^#\/?/, '').split('?')
-  const parts = path.split('/').filter((part) => part !== '')
-  return parts.map((part) => {
-    try {
-      return decodeURIComponent(part)
-    } catch {
-      return part
-    }
-  })
 }
 
 const prefersDark = matchMedia('(prefers-color-scheme: dark)')

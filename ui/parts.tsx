@@ -2,10 +2,25 @@
 import type {ComponentChildren} from 'preact'
 import {useEffect, useRef, useState} from 'preact/hooks'
 import {Refusal} from './api.js'
-import {t} from './words.js'
+import {t, type Word} from './words.js'
 
 /** A command with a button that copies it. */
 export function Command({text}: {readonly text: string}) {
+  return (
+    <span class="command">
+      <code>{text}</code>
+      <CopyButton text={text} label={text} />
+    </span>
+  )
+}
+
+interface CopyProps {
+  readonly text: string
+  readonly label: string
+  readonly caption?: string
+}
+
+export function CopyButton({text, label, caption}: CopyProps) {
   const [isCopied, setIsCopied] = useState(false)
   const copy = async () => {
     await copyText(text)
@@ -13,12 +28,9 @@ export function Command({text}: {readonly text: string}) {
     setTimeout(() => setIsCopied(false), 1_500)
   }
   return (
-    <span class="command">
-      <code>{text}</code>
-      <button type="button" class="quiet" onClick={copy} aria-label={`${t('Copy')}: ${text}`}>
-        {isCopied ? t('Copied') : t('Copy')}
-      </button>
-    </span>
+    <button type="button" class="quiet" onClick={copy} aria-label={caption ?? `${t('Copy')}: ${label}`}>
+      {isCopied ? t('Copied') : (caption ?? t('Copy'))}
+    </button>
   )
 }
 
@@ -88,7 +100,57 @@ export function useLoaded<T>(key: string, load: (signal: AbortSignal) => Promise
   return state
 }
 
-/** A part that scrolls sideways, also with the keyboard. */
+export function Figure({word, value, remark}: {readonly word: Word; readonly value: string; readonly remark?: string}) {
+  return (
+    <div>
+      <dt>{t(word)}</dt>
+      <dd>
+        <b>{value}</b>
+        {remark !== undefined && <small>{remark}</small>}
+      </dd>
+    </div>
+  )
+}
+
+interface TableProps {
+  readonly label: string
+  readonly columns: readonly string[]
+  /** The first cell names its row. */
+  readonly rows: readonly (readonly ComponentChildren[])[]
+}
+
+/** On a phone, each row is a list of labelled values. */
+export function Table({label, columns, rows}: TableProps) {
+  return (
+    <ScrollArea label={label}>
+      <table class="stacked">
+        <thead>
+          <tr>
+            {columns.map((name) => (
+              <th scope="col" key={name}>
+                {name}
+              </th>
+            ))}
+          </tr>
+        </thead>
+        <tbody>
+          {rows.map(([name, ...cells], row) => (
+            <tr key={row}>
+              <th scope="row">{name}</th>
+              {cells.map((cell, at) => (
+                <td key={at} data-label={columns[at + 1]}>
+                  {cell && <div>{cell}</div>}
+                </td>
+              ))}
+            </tr>
+          ))}
+        </tbody>
+      </table>
+    </ScrollArea>
+  )
+}
+
+/** A part that scrolls, also with the keyboard. */
 export function ScrollArea({label, children}: {readonly label: string; readonly children: ComponentChildren}) {
   return (
     // biome-ignore lint/a11y/noNoninteractiveTabindex: without focus, the keyboard could not scroll it

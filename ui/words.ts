@@ -40,7 +40,7 @@ const chinese = {
   cordoned: '不接收新副本',
   disk: '磁盘',
   memory: '内存',
-  '{leaders} leaders, {others} other replicas, {faults} with a fault':
+  '{leaders} leader(s), {others} other replica(s), {faults} with a fault':
     '{leaders} 个主副本，{others} 个其他副本，{faults} 个有故障',
   leader: '主副本',
   follower: '从副本',
@@ -53,7 +53,7 @@ const chinese = {
   'There is no partition {id}.': '没有分区 {id}。',
   'Partition {id}': '分区 {id}',
   'of {space}': '属于 {space}',
-  '{count} documents': '{count} 个文档',
+  '{count} document(s)': '{count} 个文档',
   'server {id}: {mark}': '服务器 {id}：{mark}',
   '{lag} log entries behind': '落后 {lag} 条日志',
   'What the doctor says': '诊断结果',
@@ -77,13 +77,22 @@ const chinese = {
 
   Spaces: '空间',
   'There are no spaces yet. This makes one with documents from a file:': '还没有空间。以下命令用文件中的文档创建一个：',
-  '{docs} documents, {partitions} partitions': '{docs} 个文档，{partitions} 个分区',
+  '{docs} document(s), {partitions} partition(s)': '{docs} 个文档，{partitions} 个分区',
   Search: '搜索',
   Schema: '结构',
   Field: '字段',
   Type: '类型',
   Index: '索引',
-  Dimension: '维数',
+  Fields: '字段',
+  Metric: '度量',
+  Analyser: '分析器',
+  Size: '大小',
+  Partition: '分区',
+  Replicas: '副本数',
+  'In the vector index': '已建向量索引',
+  'On disk, one replica': '磁盘占用（单副本）',
+  '{count} dimension(s)': '{count} 维',
+  '{bytes} a vector': '每个向量 {bytes}',
   'Your account may not read this: {reason}': '您的账号无权读取：{reason}',
   'The role of your account lacks the privilege {resource}.': '您账号的角色缺少权限 {resource}。',
   'The user name or the password is wrong.': '用户名或密码错误。',
@@ -102,26 +111,47 @@ const chinese = {
   'one or more, with commas': '一个或多个，用逗号分隔',
   'No documents match.': '没有匹配的文档。',
   'Show more': '显示更多',
-  '{count} documents shown': '已显示 {count} 个文档',
+  '{count} document(s) shown': '已显示 {count} 个文档',
   'Find similar': '查找相似文档',
   'To change or delete documents, use the command line:': '修改或删除文档请使用命令行：',
 
   'Another document': '换一个文档',
-  'Document id': '文档 id',
-  Show: '显示',
+  'Words, or a question': '输入关键词或问题',
+  'Words to look for': '输入关键词',
+  'Id, or vector [0.1, …]': '文档 id，或向量 [0.1, …]',
+  'Search by': '搜索方式',
+  both: '两者',
+  words: '关键词',
+  meaning: '语义',
+  vector: '向量',
+  score: '得分',
+  distance: '距离',
+  more: '展开',
+  less: '收起',
+  'To search by meaning, open the page with this command, which runs the model for your queries:':
+    '要按语义搜索，请用以下命令打开页面，它会用模型计算查询的向量：',
+  'Filters and settings': '过滤和设置',
+  'Similar to': '与此文档相似',
+  Remove: '移除',
+  Hits: '结果数',
+  'The first documents': '最前面的文档',
+  '{count} hit(s) in {ms} ms': '{count} 个结果，用时 {ms} ms',
+  '{found} of the {of} that an exact search finds in {ms} ms': '找到精确搜索（{ms} ms）{of} 个结果中的 {found} 个',
+  'The exact search failed, so there is no comparison.': '精确搜索失败，因此无法比较。',
+  'Hits may be missing: {count} partition(s) did not answer.': '结果可能不全：{count} 个分区没有响应。',
+  '(empty)': '（空）',
+  'Counts are of all documents.': '计数基于所有文档。',
+  'Counts are of all documents with these words.': '计数基于包含这些词的所有文档。',
+  'Counts are of the best {count} hits.': '计数基于前 {count} 个结果。',
+  'Copy as code': '复制为代码',
+  'Edit the request': '编辑请求',
+  'The command searches with the effort of the index, {effort}.': '此命令使用索引自身的搜索强度 {effort}。',
   'This space has no vector field.': '此空间没有向量字段。',
   'The document {id} does not exist.': '文档 {id} 不存在。',
   'This space has no documents yet.': '此空间还没有文档。',
-  'Its nearest neighbours': '最近的邻居',
   'Vector field': '向量字段',
-  Neighbours: '邻居数',
   'Effort ({name})': '搜索强度（{name}）',
-  'This index compares all vectors, so there is no effort to choose.': '此索引比较所有向量，因此无需选择强度。',
-  'found in {ms} ms': '用时 {ms} ms',
-  '{found} of the {of} true neighbours': '找到真实邻居 {of} 个中的 {found} 个',
-  'a comparison with every vector took {ms} ms': '与所有向量比较用时 {ms} ms',
   missed: '未找到',
-  'Look for the neighbours of {id}': '查找 {id} 的邻居',
   'How effort pays off': '强度的效果',
   'Measures {count} random documents at each effort: how long a search takes, and how many of the true neighbours it finds.':
     '以各种强度搜索 {count} 个随机文档：测量搜索用时，以及找到多少真实邻居。',
@@ -133,9 +163,9 @@ const chinese = {
   Map: '地图',
   'Colour by': '着色字段',
   'Laying out the vectors…': '正在布局向量…',
-  '{count} random documents. Near ones are similar; the axes mean nothing.':
+  '{count} random document(s). Near ones are similar; the axes mean nothing.':
     '{count} 个随机文档。相近的点彼此相似；坐标轴没有含义。',
-  'A map of {count} documents': '{count} 个文档的地图',
+  'A map of {count} document(s)': '{count} 个文档的地图',
   'Running now': '正在运行',
   'None at the moment.': '目前没有。',
   'Slow ones': '慢请求',
@@ -146,6 +176,23 @@ const chinese = {
   'Time spent': '各阶段用时',
   Since: '开始时间',
   'The vector of {id}': '{id} 的向量',
+
+  REST: 'REST',
+  'Try a request': '试用请求',
+  Examples: '示例',
+  Databases: '数据库',
+  Health: '健康状况',
+  'All routes': '所有路由',
+  'Count and facets': '计数和分面',
+  Method: '方法',
+  Path: '路径',
+  Body: '请求体',
+  Send: '发送',
+  Answer: '响应',
+  'Copy as curl': '复制为 curl',
+  'Send a request, or choose an example.': '请发送请求，或选择一个示例。',
+  'This page sends only requests that read: GET, and POST to /document/search, query, count and scroll.':
+    '此页面只发送读请求：GET，以及对 /document/search、query、count 和 scroll 的 POST。',
 } as const
 
 export type Word = keyof typeof chinese
@@ -162,16 +209,25 @@ export function chooseLanguage(chosen: Language): void {
   localStorage.setItem('language', chosen)
 }
 
-/** Shows a text in the chosen language, with its values. */
+/** Shows a text in the chosen language, with its values. `(s)` is the plural of the value before it. */
 export function t(word: Word, values: Readonly<Record<string, string | number>> = {}): string {
   const text: string = language === 'zh' ? chinese[word] : word
-  return text.replace(/\{(\w+)\}/g, (_, name: string) => String(values[name] ?? ''))
+  const counted = text.replace(
+    /\{(\w+)\}([^{]*)\(s\)/g,
+    (_, name: string, noun: string) => `{${name}}${noun}${String(values[name]) === '1' ? '' : 's'}`,
+  )
+  return counted.replace(/\{(\w+)\}/g, (_, name: string) => String(values[name] ?? ''))
 }
 
 /** With separators, and with no more digits than anybody reads. */
 export function number(value: number): string {
   const digits = Math.abs(value) < 100 ? {maximumSignificantDigits: 3} : {maximumFractionDigits: 0}
   return value.toLocaleString(language === 'zh' ? 'zh-CN' : 'en', digits)
+}
+
+export function bytes(count: number): string {
+  const power = Math.min(4, Math.floor(Math.log2(Math.max(1, count)) / 10))
+  return `${number(count / 1024 ** power)} ${['B', 'KiB', 'MiB', 'GiB', 'TiB'][power]}`
 }
 
 function stored(): Language | null {

@@ -78,7 +78,7 @@ export interface NodeOptions {
 }
 
 export interface RunningNode {
-  /** The addresses of the roles, as text for users: `router http://127.0.0.1:9001`. */
+  /** The addresses of the roles and of the web page, as text for users: `router http://127.0.0.1:9001`. */
   readonly addresses: readonly string[]
   /**
    * Resolves if the node cannot continue, because its etcd gave up or its log cannot be written. The caller then stops
@@ -139,7 +139,7 @@ export async function startNode(given: NodeOptions): Promise<RunningNode> {
       }
     }
     if (roles.includes('router'))
-      addresses.push(await startRouter(parts, {console: options.console?.(parts) ?? null, shared: options.shared}))
+      addresses.push(...(await startRouter(parts, {console: options.console?.(parts) ?? null, shared: options.shared})))
     if (process !== undefined) {
       tuneV8ForServing()
       const release = new MemoryRelease(env)

@@ -148,7 +148,7 @@ export interface RouterStart {
   readonly shared: SharedPort | undefined
 }
 
-export async function startRouter(parts: NodeParts, {console, shared}: RouterStart): Promise<string> {
+export async function startRouter(parts: NodeParts, {console, shared}: RouterStart): Promise<readonly string[]> {
   const {config, env, environment, store, keys, direct, stack, monitoring, tracing, request, httpTls} = parts
   const hostZone = environment.VEARCH_HOST_ZONE ?? ''
   const send = httpSend(request)
@@ -183,7 +183,8 @@ export async function startRouter(parts: NodeParts, {console, shared}: RouterSta
     stack.push('shared port', () => given.close())
   }
   const port = shared?.port ?? config.router.port
-  return `router ${httpTls === undefined ? 'http' : 'https'}://${host === '0.0.0.0' ? 'localhost' : host}:${port}`
+  const url = `${httpTls === undefined ? 'http' : 'https'}://${host === '0.0.0.0' ? 'localhost' : host}:${port}`
+  return [`router ${url}`, ...(console !== null && config.router.ui ? [`page ${url}/ui`] : [])]
 }
 
 function hostLabels({VEARCH_HOST_IP, VEARCH_HOST_RACK, VEARCH_HOST_ZONE}: Environment) {

@@ -50,9 +50,10 @@ describe.skipIf(!hasBrowser)('the page of a router', () => {
   test('finds the neighbours of a document, which a filter and a click change', async () => {
     const id = `${markup}20`
     const {page, faults} = await signedIn(`data/db/things/search?id=${encodeURIComponent(id)}`)
-    await page.getByText('12 of the 12 true neighbours').waitFor()
-    const neighbours = page.locator('.neighbours li')
+    await page.getByText('12 of the 12 that an exact search finds').waitFor()
+    const neighbours = page.locator('.hits li')
     expect(await neighbours.first().textContent()).toContain(markup)
+    expect(await page.locator('canvas').count()).toBe(0)
     await page.getByRole('button', {name: 'Add a filter'}).click()
     await page.getByLabel('Value').fill('even')
     await expect
@@ -60,7 +61,10 @@ describe.skipIf(!hasBrowser)('the page of a router', () => {
       .toBe(true)
     await expectAccessible(page)
     await neighbours.first().getByRole('link').click()
-    await page.getByRole('heading', {name: /(18|22)$/}).waitFor()
+    await page
+      .getByRole('region', {name: 'Similar to'})
+      .getByText(/(18|22)$/)
+      .waitFor()
     expect(faults).toEqual([])
   })
 
@@ -100,7 +104,7 @@ describe.skipIf(!hasBrowser)('the page of a router', () => {
       await cluster.ask('POST', '/document/upsert', {db_name: 'db', space_name: 'few', documents})
       await page.getByRole('link', {name: 'Schema'}).click()
       await page.getByRole('link', {name: 'Map'}).click()
-      await page.getByText(`${count} random documents`).waitFor()
+      await page.getByText(`${count} random document`).waitFor()
       await expect.poll(() => page.evaluate(isDrawn), {message: `${count} documents`}).toBe(true)
       expect(await page.getByRole('alert').count()).toBe(0)
     }

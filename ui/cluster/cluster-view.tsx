@@ -2,7 +2,7 @@
 import {useEffect, useState} from 'preact/hooks'
 import type {ClusterOverview, ShownChange, ShownFinding} from '../../src/admin/topics/console/cluster-overview.js'
 import {ask, Refusal} from '../api.js'
-import {Command, Failure, messageOf} from '../parts.js'
+import {Command, Failure, Figure, messageOf} from '../parts.js'
 import {currentLanguage, number, t, type Word} from '../words.js'
 import {ServerOverviews} from './server-overviews.js'
 
@@ -112,18 +112,6 @@ function Health({overview}: {readonly overview: ClusterOverview}) {
         <Figure word="Requests per second" value={rates.length === 0 ? '–' : number(Math.round(requests * 10) / 10)} />
       </dl>
     </section>
-  )
-}
-
-function Figure({word, value, remark}: {readonly word: Word; readonly value: string; readonly remark?: string}) {
-  return (
-    <div>
-      <dt>{t(word)}</dt>
-      <dd>
-        <b>{value}</b>
-        {remark !== undefined && <small>{remark}</small>}
-      </dd>
-    </div>
   )
 }
 

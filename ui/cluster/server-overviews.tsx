@@ -86,7 +86,7 @@ function tilesByNode({partitions}: ClusterOverview): ReadonlyMap<number, readonl
 
 function summaryOf(tiles: readonly Tile[]): string {
   const count = (wanted: readonly ReplicaMark[]) => tiles.filter(({mark}) => wanted.includes(mark)).length
-  return t('{leaders} leaders, {others} other replicas, {faults} with a fault', {
+  return t('{leaders} leader(s), {others} other replica(s), {faults} with a fault', {
     leaders: count(['leader']),
     others: count(['follower', 'behind', 'unknown']),
     faults: count(['fault']),
@@ -129,7 +129,7 @@ function PartitionDetail({
   return (
     <p>
       <b>{t('Partition {id}', {id})}</b> {space !== undefined && t('of {space}', {space: spaces[space] ?? ''})}
-      {docs !== null && <span> · {t('{count} documents', {count: number(docs)})}</span>}
+      {docs !== null && <span> · {t('{count} document(s)', {count: number(docs)})}</span>}
       {replicas.map(([node, mark, lag]) => (
         <span key={node} class={`chip ${mark}`}>
           {t('server {id}: {mark}', {id: node, mark: t(mark)})}

@@ -1,28 +1,32 @@
 /** Documents to browse and to filter. */
 import {useEffect, useState} from 'preact/hooks'
 import type {SpaceInfo} from '../../src/entity/report.js'
-import {Command, Failure, ScrollArea} from '../parts.js'
+import {quoted} from '../code.js'
+import {Command, Failure, Table} from '../parts.js'
 import {number, t} from '../words.js'
 import {type Doc, readPage} from './documents.js'
-import {addressOf, nameOf} from './fields.js'
+import {Excerpt} from './excerpt.js'
+import {filterFieldsOf, scalarFieldsOf, searchAddress, titleOf, vectorFieldsOf} from './fields.js'
 import {FilterEditor, filterOf, noFilter} from './filter-editor.js'
 import {valueText} from './value-text.js'
 
 /** A pause in typing after which a filter is applied. */
 const typingMs = 250
+const limit = 50
 
 export function DocumentsView({space}: {readonly space: SpaceInfo}) {
   const [filter, setFilter] = useState(noFilter)
   const [documents, setDocuments] = useState<readonly Doc[] | null>(null)
   const [cursor, setCursor] = useState<string | null>(null)
   const [failure, setFailure] = useState<unknown>(null)
-  const filters = filterOf(filter, space)
+  const filterFields = filterFieldsOf(space)
+  const filters = filterOf(filter, filterFields)
   const key = JSON.stringify(filters)
   useEffect(() => {
     const stopping = new AbortController()
     const timer = setTimeout(async () => {
       try {
-        const page = await readPage(space, filters === undefined ? {} : {filters}, stopping.signal)
+        const page = await readPage(space, {filters, limit}, stopping.signal)
         setDocuments(page.documents)
         setCursor(page.cursor ?? null)
         setFailure(null)
@@ -37,58 +41,48 @@ export function DocumentsView({space}: {readonly space: SpaceInfo}) {
   }, [key])
   const more = async () => {
     try {
-      const page = await readPage(space, {
-        ...(filters === undefined ? {} : {filters}),
-        ...(cursor === undefined ? {} : {cursor}),
-      })
+      const page = await readPage(space, {filters, cursor, limit})
       setDocuments([...(documents ?? []), ...page.documents])
       setCursor(page.cursor ?? null)
     } catch (thrown) {
       setFailure(thrown)
     }
   }
-  const fields = (space.schema?.fields ?? []).filter(({type}) => type !== 'vector')
+  const fields = scalarFieldsOf(space)
+  const hasVectors = vectorFieldsOf(space).length > 0
+  const cell = (document: Doc, name: string) => {
+    const text = valueText(document[name])
+    return (
+      text && (
+        <span key={document._id} class={text.length > 60 ? 'long' : undefined}>
+          <Excerpt text={text} length={160} />
+        </span>
+      )
+    )
+  }
+  const rowOf = (document: Doc) => [
+    <>
+      {cell(document, '_id')}
+      {hasVectors && (
+        <a href={searchAddress(space, document._id)} aria-label={`${t('Find similar')}: ${document._id}`}>
+          {t('Find similar')}
+        </a>
+      )}
+    </>,
+    ...fields.map((name) => cell(document, name)),
+  ]
   return (
     <section class="card">
-      <FilterEditor space={space} state={filter} onChange={setFilter} />
+      <FilterEditor fields={filterFields} state={filter} onChange={setFilter} />
       {failure !== null && <Failure reason={failure} />}
       <p class="fine" aria-live="polite">
         {documents !== null &&
           (documents.length === 0
             ? t('No documents match.')
-            : t('{count} documents shown', {count: number(documents.length)}))}
+            : t('{count} document(s) shown', {count: number(documents.length)}))}
       </p>
       {documents !== null && documents.length > 0 && (
-        <ScrollArea label={t('Documents')}>
-          <table>
-            <thead>
-              <tr>
-                <th scope="col">_id</th>
-                {fields.map(({name}) => (
-                  <th scope="col" key={name}>
-                    {name}
-                  </th>
-                ))}
-                <td />
-              </tr>
-            </thead>
-            <tbody>
-              {documents.map((document) => (
-                <tr key={document._id}>
-                  <th scope="row">{document._id}</th>
-                  {fields.map(({name}) => (
-                    <td key={name}>{valueText(document[name])}</td>
-                  ))}
-                  <td>
-                    <a href={searchAddress(space, document._id)} aria-label={`${t('Find similar')}: ${document._id}`}>
-                      {t('Find similar')}
-                    </a>
-                  </td>
-                </tr>
-              ))}
-            </tbody>
-          </table>
-        </ScrollArea>
+        <Table label={t('Documents')} columns={['_id', ...fields]} rows={documents.map(rowOf)} />
       )}
       {cursor !== null && documents !== null && (
         <button type="button" onClick={more}>
@@ -96,11 +90,7 @@ export function DocumentsView({space}: {readonly space: SpaceInfo}) {
         </button>
       )}
       <p class="fine">{t('To change or delete documents, use the command line:')}</p>
-      <Command text={`vearchctl documents delete ${space.db_name}/${nameOf(space)} --help`} />
+      <Command text={`vearchctl documents delete ${quoted(titleOf(space))} --help`} />
     </section>
   )
-}
-
-export function searchAddress(space: SpaceInfo, id: string): string {
-  return `#/data/${addressOf(space)}/search?id=${encodeURIComponent(id)}`
 }

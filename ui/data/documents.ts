@@ -2,11 +2,14 @@
 import type {limits} from '../../src/entity/limits.js'
 import type {SpaceInfo} from '../../src/entity/report.js'
 import {ask} from '../api.js'
-import {nameOf, type VectorField} from './fields.js'
+import type {Match} from './excerpt.js'
+import {nameOf} from './fields.js'
+import type {Filter} from './filter-editor.js'
 
 export interface Doc {
   readonly _id: string
   readonly _score?: number
+  readonly _matches?: Readonly<Record<string, readonly Match[]>>
   readonly [field: string]: unknown
 }
 
@@ -16,18 +19,33 @@ export interface DocPage {
   readonly cursor?: string | null
 }
 
-function spaceIn(space: SpaceInfo) {
+export function spaceIn(space: SpaceInfo) {
   return {db_name: space.db_name, space_name: nameOf(space)}
 }
 
-export async function readPage(
-  space: SpaceInfo,
-  {filters, cursor, limit = 50}: {readonly filters?: object; readonly cursor?: string | null; readonly limit?: number},
-  signal?: AbortSignal,
-): Promise<DocPage> {
-  const body = {...spaceIn(space), limit, filters, cursor}
-  const {documents, ...rest} = await ask<DocPage>('document/scroll', {body, ...(signal === undefined ? {} : {signal})})
-  return {...rest, documents: documents ?? []}
+export async function loadSpaces(signal: AbortSignal): Promise<readonly SpaceInfo[]> {
+  const dbs = await ask<readonly {readonly name: string}[] | null>('dbs', {signal})
+  const lists = await Promise.all(
+    (dbs ?? []).map(({name}) => ask<readonly SpaceInfo[] | null>(`dbs/${encodeURIComponent(name)}/spaces`, {signal})),
+  )
+  return lists.flatMap((list) => list ?? [])
+}
+
+interface PageRequest {
+  readonly limit: number
+  readonly filters?: Filter | undefined
+  readonly cursor?: string | null
+  readonly vector_value?: boolean
+}
+
+/** Empty only if no more documents match, although a page of a scroll can be empty before that. */
+export async function readPage(space: SpaceInfo, request: PageRequest, signal?: AbortSignal): Promise<DocPage> {
+  const {documents, cursor = null} = await ask<DocPage>('document/scroll', {
+    body: {...spaceIn(space), ...request},
+    signal,
+  })
+  if (cursor !== null && !documents?.length) return readPage(space, {...request, cursor}, signal)
+  return {documents: documents ?? [], cursor}
 }
 
 /** With their vectors, in the order of the ids. Those that do not exist are left out. */
@@ -38,11 +56,11 @@ export async function readDocuments(
 ): Promise<readonly Doc[]> {
   if (ids.length === 0) return []
   const body = {...spaceIn(space), document_ids: ids, vector_value: true}
-  const {documents} = await ask<DocPage>('document/query', {body, ...(signal === undefined ? {} : {signal})})
+  const {documents} = await ask<DocPage>('document/query', {body, signal})
   return documents ?? []
 }
 
-/** A document at a random place of a random partition, with its vectors; null if the space is empty. */
+/** A document at a random place of a random partition; null if the space is empty. */
 export async function randomDocument(space: SpaceInfo, signal?: AbortSignal): Promise<Doc | null> {
   const filled = (space.partitions ?? []).filter(({doc_num}) => doc_num > 0)
   const partition = filled[Math.floor(Math.random() * filled.length)]
@@ -51,64 +69,14 @@ export async function randomDocument(space: SpaceInfo, signal?: AbortSignal): Pr
   for (const place of places) {
     const body = {...spaceIn(space), partition_id: partition.pid, next: true, document_ids: [place]}
     const {documents} = await ask<{documents: readonly (Doc & {readonly code?: number})[]}>('document/query', {
-      ...{body: {...body, vector_value: true}},
-      ...(signal === undefined ? {} : {signal}),
+      body,
+      signal,
     })
     const [found] = documents ?? []
     // Behind the last document there is an element with a code.
     if (found !== undefined && found.code === undefined) return found
   }
   return null
-}
-
-export interface SearchSettings {
-  readonly field: VectorField
-  readonly limit: number
-  readonly filters: object | undefined
-  /** Null compares all vectors. */
-  readonly effort: number | null
-}
-
-export interface Found {
-  readonly documents: readonly Doc[]
-  /** From the request to its answer, as this page saw it. */
-  readonly ms: number
-}
-
-/** The nearest documents of the space without the one whose vector it is. */
-export async function searchAround(
-  space: SpaceInfo,
-  query: Doc,
-  {field, limit, filters, effort}: SearchSettings,
-  signal?: AbortSignal,
-): Promise<Found> {
-  const isExact = effort === null
-  const body = {
-    ...spaceIn(space),
-    ...{limit: limit + 1, filters, vectors: [{field: field.name, feature: query[field.name]}]},
-    ...(isExact ? {is_brute_search: 1} : {}),
-    ...(isExact || field.effort === null ? {} : {index_params: {[field.effort.parameter]: effort}}),
-  }
-  const beganAtMs = performance.now()
-  const {documents} = await ask<{documents: readonly (readonly Doc[])[]}>('document/search', {
-    body,
-    ...(signal === undefined ? {} : {signal}),
-  })
-  const ms = performance.now() - beganAtMs
-  const others = (documents?.[0] ?? []).filter(({_id}) => _id !== query._id)
-  return {documents: others.slice(0, limit), ms}
-}
-
-/**
- * How many of the true neighbours a search has found. Scores are compared, because documents that are equally far may
- * change places.
- */
-export function trueNeighbours(found: readonly Doc[], exact: readonly Doc[], metric: string): number {
-  const last = exact.at(-1)?._score ?? 0
-  const tolerance = Math.abs(last) * 1e-5
-  const isLowerBetter = metric !== 'InnerProduct'
-  const isTrue = ({_score = 0}: Doc) => (isLowerBetter ? _score <= last + tolerance : _score >= last - tolerance)
-  return Math.min(exact.length, found.filter(isTrue).length)
 }
 
 /** Partitions and documents of each that a sample considers. */

@@ -1,13 +1,33 @@
 /** What the schema of a space says about it. */
 import type {SpaceInfo} from '../../src/entity/report.js'
+import type {Doc} from './documents.js'
+import {valuesByPath} from './value-text.js'
 
 export function nameOf({space_name, name = ''}: SpaceInfo): string {
   return space_name ?? name
 }
 
+export function titleOf(space: SpaceInfo): string {
+  return `${space.db_name}/${nameOf(space)}`
+}
+
 /** The part of the page's address that names a space. */
 export function addressOf(space: SpaceInfo): string {
   return `${encodeURIComponent(space.db_name)}/${encodeURIComponent(nameOf(space))}`
+}
+
+/** Where the neighbours of a document are shown. */
+export function searchAddress(space: SpaceInfo, id: string): string {
+  return `#/data/${addressOf(space)}/search?id=${encodeURIComponent(id)}`
+}
+
+export function scalarFieldsOf({schema}: SpaceInfo): readonly string[] {
+  return (schema?.fields ?? []).filter(({type}) => type !== 'vector').map(({name}) => name)
+}
+
+/** The fields with a full-text index. */
+export function textFieldsOf(space: SpaceInfo): readonly string[] {
+  return indexesOf(space).flatMap(({type, fields}) => (type.toUpperCase() === 'FTS' ? fields : []))
 }
 
 export interface FieldIndex {
@@ -32,7 +52,7 @@ export function indexesOf({schema}: SpaceInfo): readonly FieldIndex[] {
   return [...ofSpace, ...inFields.filter(({fields, type}) => !known.has(`${type} ${fields}`))]
 }
 
-export type ValueKind = 'number' | 'date' | 'texts'
+export type ValueKind = 'number' | 'date' | 'texts' | 'bool'
 
 export interface FilterField {
   readonly name: string
@@ -42,21 +62,38 @@ export interface FilterField {
 const filterIndexes = ['SCALAR', 'INVERTED', 'BITMAP', 'COMPOSITE']
 const numbers = ['integer', 'long', 'float', 'double', 'short', 'byte']
 
-/** The fields that a filter can name. */
-export function filterFieldsOf(space: SpaceInfo): readonly FilterField[] {
+/** The fields that a filter can name, and the paths that these documents have in JSON fields. */
+export function filterFieldsOf(space: SpaceInfo, sample: readonly Doc[] = []): readonly FilterField[] {
   const indexed = new Set(
     indexesOf(space)
       .filter(({type}) => filterIndexes.includes(type.toUpperCase()))
       .flatMap(({fields}) => fields),
   )
   return (space.schema?.fields ?? [])
-    .filter(({name, type}) => !/^(?:vector|json|bool)/.test(type) && indexed.has(name))
-    .map(({name, type}) => ({name, kind: type === 'date' ? 'date' : numbers.includes(type) ? 'number' : 'texts'}))
+    .filter(({name, type}) => type !== 'vector' && indexed.has(name))
+    .flatMap(({name, type}): readonly FilterField[] => {
+      if (type === 'json') return pathsIn(name, sample)
+      if (type.startsWith('bool')) return [{name, kind: 'bool'}]
+      return [{name, kind: type === 'date' ? 'date' : numbers.includes(type) ? 'number' : 'texts'}]
+    })
+}
+
+const jsonKinds: Readonly<Record<string, ValueKind>> = {string: 'texts', number: 'number', boolean: 'bool'}
+
+function pathsIn(field: string, sample: readonly Doc[]): readonly FilterField[] {
+  const paths = new Map<string, FilterField>()
+  for (const [name, value] of sample.flatMap((document) => valuesByPath(field, document[field]))) {
+    const kind = jsonKinds[typeof (Array.isArray(value) ? value[0] : value)]
+    if (kind !== undefined) paths.set(name, {name, kind})
+  }
+  return [...paths.values()]
 }
 
 export interface VectorField {
   readonly name: string
   readonly metric: string
+  /** The model that has made the vectors from texts; null if the space records none. */
+  readonly model: string | null
   /** How thoroughly the index searches; null if it compares all vectors. */
   readonly effort: {readonly parameter: string; readonly usual: number} | null
 }
@@ -72,14 +109,16 @@ export function vectorFieldsOf(space: SpaceInfo): readonly VectorField[] {
   const indexes = indexesOf(space)
   return (space.schema?.fields ?? [])
     .filter(({type}) => type === 'vector')
-    .flatMap(({name}): VectorField[] => {
+    .flatMap(({name, embedding}): VectorField[] => {
+      const named = (embedding as {readonly model?: unknown} | null | undefined)?.model
+      const model = typeof named === 'string' ? named : null
       const index = indexes.find(({fields}) => fields.includes(name))
       if (index === undefined) return []
-      if (index.type === 'BINARYIVF') return [{name, metric: 'Hamming', effort: null}]
+      if (index.type === 'BINARYIVF') return [{name, model, metric: 'Hamming', effort: null}]
       const [, parameter, usual] = efforts.find(([type]) => type.test(index.type.toUpperCase())) ?? []
       const {metric_type: metric = index.type.toUpperCase() === 'HNSW' ? 'L2' : 'InnerProduct'} = index.params ?? {}
       const effort =
         parameter === undefined ? null : {parameter, usual: Number(index.params?.[parameter] ?? usual) || (usual ?? 1)}
-      return [{name, metric: String(metric), effort}]
+      return [{name, model, metric: String(metric), effort}]
     })
 }

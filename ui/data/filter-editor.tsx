@@ -1,7 +1,26 @@
 /** Filters as rows of a form. A row that is not complete has no effect yet. */
-import type {SpaceInfo} from '../../src/entity/report.js'
+import {exactInteger} from '../api.js'
 import {t} from '../words.js'
-import {type FilterField, filterFieldsOf, type ValueKind} from './fields.js'
+import type {FilterField, ValueKind} from './fields.js'
+
+/** As the router takes it. */
+export interface Filter {
+  readonly operator: 'AND' | 'OR'
+  readonly conditions: readonly (Condition | Filter)[]
+}
+
+export interface Condition {
+  readonly field: string
+  readonly operator: string
+  readonly value: unknown
+}
+
+export function allOf(parts: readonly (Condition | Filter | undefined)[]): Filter | undefined {
+  const conditions = parts.flatMap((part) =>
+    part === undefined ? [] : part.operator === 'AND' && 'conditions' in part ? part.conditions : [part],
+  )
+  return conditions.length === 0 ? undefined : {operator: 'AND', conditions}
+}
 
 export interface FilterRow {
   readonly field: string
@@ -20,34 +39,39 @@ const operators: Readonly<Record<ValueKind, readonly string[]>> = {
   number: ['=', '!=', '<', '<=', '>', '>='],
   date: ['=', '!=', '<', '<=', '>', '>='],
   texts: ['IN', 'NOT IN'],
+  bool: ['='],
 }
 
-/** The filter as the router takes it; undefined if there is none. */
-export function filterOf({operator, rows}: FilterState, space: SpaceInfo): object | undefined {
-  const fields = new Map(filterFieldsOf(space).map(({name, kind}) => [name, kind]))
-  const conditions = rows.flatMap(({field, operator, value}) => {
-    const kind = fields.get(field)
-    if (kind === undefined || value.trim() === '' || (kind === 'number' && !Number.isFinite(Number(value)))) return []
-    return [{field, operator, value: writtenValue(kind, value)}]
+/** Undefined if no row is complete. */
+export function filterOf({operator, rows}: FilterState, fields: readonly FilterField[]): Filter | undefined {
+  const conditions = rows.flatMap((row) => {
+    const value = writtenValue(fields.find(({name}) => name === row.field)?.kind, row.value.trim())
+    return value === null ? [] : [{...row, value}]
   })
   return conditions.length === 0 ? undefined : {operator, conditions}
 }
 
-function writtenValue(kind: ValueKind, text: string): unknown {
-  if (kind === 'number') return Number(text)
+function writtenValue(kind: ValueKind | undefined, text: string): unknown {
+  if (kind === undefined || text === '') return null
+  if (kind === 'bool') return /^(true|false)$/.test(text) ? text === 'true' : null
   if (kind === 'date') return text
-  const texts = text.split(',').map((part) => part.trim())
-  return texts.filter((part) => part !== '')
+  if (kind === 'texts')
+    return text
+      .split(',')
+      .map((part) => part.trim())
+      .filter((part) => part !== '')
+  return /^-?[1-9]\d{15,}$/.test(text) ? exactInteger(text) : Number.isFinite(Number(text)) ? Number(text) : null
 }
 
+const placeholders = {number: '', date: '2026-01-31', bool: 'true, false'}
+
 interface Props {
-  readonly space: SpaceInfo
+  readonly fields: readonly FilterField[]
   readonly state: FilterState
   readonly onChange: (state: FilterState) => void
 }
 
-export function FilterEditor({space, state, onChange}: Props) {
-  const fields = filterFieldsOf(space)
+export function FilterEditor({fields, state, onChange}: Props) {
   const [first] = fields
   if (first === undefined) return <p class="fine">{t('This space has no indexed fields to filter by.')}</p>
   const {rows, operator} = state
@@ -120,7 +144,8 @@ function Row({row, fields, onChange}: RowProps) {
       <input
         aria-label={t('Value')}
         inputMode={kind === 'number' ? 'decimal' : 'text'}
-        placeholder={kind === 'texts' ? t('one or more, with commas') : kind === 'date' ? '2026-01-31' : ''}
+        placeholder={kind === 'texts' ? t('one or more, with commas') : placeholders[kind]}
+        aria-invalid={row.value.trim() !== '' && writtenValue(kind, row.value.trim()) === null}
         value={row.value}
         onInput={({currentTarget: {value}}) => onChange({...row, value})}
       />

@@ -4,27 +4,28 @@ import type {SpaceInfo} from '../../src/entity/report.js'
 import {Failure} from '../parts.js'
 import {number, t} from '../words.js'
 import {type Doc, sampleDocuments} from './documents.js'
-import {searchAddress} from './documents-view.js'
 import type {Places} from './embedding.js'
-import {vectorFieldsOf} from './fields.js'
+import {filterFieldsOf, searchAddress, vectorFieldsOf} from './fields.js'
 import {type Colouring, colouringBy} from './map-colours.js'
 import {valueText} from './value-text.js'
-import {VectorPicture} from './vector-picture.js'
+import {arePictures, VectorPicture} from './vector-picture.js'
 
 /** Bounds what the browser loads: the numbers of all vectors together. */
 const numbersMax = 500_000
 const documentsMax = 800
 /** Fewer documents have no neighbourhoods to lay out, and stand side by side. */
 const documentsMin = 3
+const labelMax = 40
 
 export function MapView({space}: {readonly space: SpaceInfo}) {
   const fields = vectorFieldsOf(space)
   const scalars = (space.schema?.fields ?? []).filter(({type}) => type !== 'vector')
   const [vectorField, setVectorField] = useState(fields[0]?.name ?? '')
-  const [colourField, setColourField] = useState(scalars[0]?.name ?? '_id')
+  const [colourField, setColourField] = useState(filterFieldsOf(space)[0]?.name ?? scalars[0]?.name ?? '_id')
   const [pointed, setPointed] = useState<Doc | null>(null)
   const {documents, places, share, failure} = useMap(space, vectorField)
   const colouring = useMemo(() => colouringBy(colourField, documents), [colourField, documents])
+  const hasPictures = useMemo(() => arePictures(documents.slice(0, 20), vectorField), [documents])
   if (fields.length === 0) return <p>{t('This space has no vector field.')}</p>
   return (
     <section class="card map">
@@ -52,7 +53,7 @@ export function MapView({space}: {readonly space: SpaceInfo}) {
         <ul class="legend" aria-label={colourField}>
           {colouring.legend.map(({label, colour}) => (
             <li key={label} style={{'--colour': colour}}>
-              {valueText(label)}
+              {label.length > labelMax ? `${label.slice(0, labelMax)}…` : label}
             </li>
           ))}
         </ul>
@@ -64,12 +65,12 @@ export function MapView({space}: {readonly space: SpaceInfo}) {
       <div class="scatter">
         <Scatter documents={documents} places={places} colouring={colouring} onPoint={setPointed} space={space} />
         {pointed !== null && (
-          <div class="pointed">
-            <VectorPicture vector={pointed[vectorField]} id={pointed._id} />
+          <div class={hasPictures ? 'pointed' : 'pointed wide'}>
+            {hasPictures && <VectorPicture vector={pointed[vectorField] as number[]} id={pointed._id} />}
             <b>{pointed._id}</b>
             {scalars.map(({name}) => (
               <small key={name}>
-                {name} {valueText(pointed[name])}
+                <b>{name}</b> {valueText(pointed[name])}
               </small>
             ))}
           </div>
@@ -82,7 +83,7 @@ export function MapView({space}: {readonly space: SpaceInfo}) {
 function caption(count: number, share: number): string {
   if (share < 1) return t('Laying out the vectors…')
   if (count === 0) return t('This space has no documents yet.')
-  return t('{count} random documents. Near ones are similar; the axes mean nothing.', {count: number(count)})
+  return t('{count} random document(s). Near ones are similar; the axes mean nothing.', {count: number(count)})
 }
 
 interface Mapped {
@@ -164,7 +165,7 @@ function Scatter({space, documents, places, colouring, onPoint}: ScatterProps) {
       width={side}
       height={side}
       role="img"
-      aria-label={t('A map of {count} documents', {count: documents.length})}
+      aria-label={t('A map of {count} document(s)', {count: documents.length})}
       onPointerMove={(event) => onPoint(nearest(event))}
       onClick={(event) => {
         const document = nearest(event)

@@ -1,43 +1,88 @@
-import type {SpaceInfo} from '../../src/entity/report.js'
-import {Command, ScrollArea} from '../parts.js'
-import {t} from '../words.js'
-import {indexesOf, nameOf} from './fields.js'
+/** The fields of a space with their indexes, and what it takes. */
+import type {FieldSpec} from '../../src/entity/field.js'
+import type {PartitionInfo, SpaceInfo} from '../../src/entity/report.js'
+import {quoted} from '../code.js'
+import {Command, Figure, Table} from '../parts.js'
+import {bytes, number, t} from '../words.js'
+import {type FieldIndex, indexesOf, titleOf, vectorFieldsOf} from './fields.js'
+
+const partitionsMax = 100
 
 export function SchemaView({space}: {readonly space: SpaceInfo}) {
+  const partitions = space.partitions ?? []
   const indexes = indexesOf(space)
+  const vectors = vectorFieldsOf(space)
+  const sum = (figure: (partition: PartitionInfo) => number) => partitions.reduce((all, each) => all + figure(each), 0)
+  const fieldRow = (field: FieldSpec) => {
+    const own = indexes.filter(({fields}) => fields.includes(field.name))
+    const vector = vectors.find(({name}) => name === field.name)
+    const analyser = own.find(({type}) => type.toUpperCase() === 'FTS')
+    const bytesEach = (field.dimension ?? 0) * (vector?.metric === 'Hamming' ? 1 / 8 : 4)
+    return [
+      field.name,
+      <>
+        {field.type}
+        <small>{['nullable', 'dynamic'].filter((key) => field[key] === true).join(', ')}</small>
+        <small>{vector?.model}</small>
+      </>,
+      own.length > 0 && own.map((index) => <Index key={index.name} index={index} />),
+      vector && (vector.metric === 'InnerProduct' && field.format?.startsWith('normal') ? 'Cosine' : vector.metric),
+      analyser && String(analyser.params?.analyzer ?? 'basic'),
+      field.type === 'vector' && (
+        <>
+          {t('{count} dimension(s)', {count: number(field.dimension ?? 0)})}
+          <small>{t('{bytes} a vector', {bytes: bytes(bytesEach)})}</small>
+        </>
+      ),
+    ]
+  }
+  const hasVectors = vectors.length > 0
   return (
-    <section class="card">
-      <ScrollArea label={t('Schema')}>
-        <table>
-          <thead>
-            <tr>
-              <th scope="col">{t('Field')}</th>
-              <th scope="col">{t('Type')}</th>
-              <th scope="col">{t('Dimension')}</th>
-              <th scope="col">{t('Index')}</th>
-            </tr>
-          </thead>
-          <tbody>
-            {(space.schema?.fields ?? []).map(({name, type, dimension}) => (
-              <tr key={name}>
-                <th scope="row">{name}</th>
-                <td>{type}</td>
-                <td>{dimension ?? ''}</td>
-                <td>
-                  {indexes
-                    .filter(({fields}) => fields.includes(name))
-                    .map((index) => (
-                      <span key={index.name} class="chip" title={JSON.stringify(index.params ?? {})}>
-                        {index.type}
-                      </span>
-                    ))}
-                </td>
-              </tr>
-            ))}
-          </tbody>
-        </table>
-      </ScrollArea>
-      <Command text={`vearchctl space show ${space.db_name}/${nameOf(space)}`} />
-    </section>
+    <>
+      <dl class="figures card">
+        <Figure word="Documents" value={number(space.doc_num)} />
+        {hasVectors && <Figure word="In the vector index" value={number(sum(({index_num}) => index_num))} />}
+        <Figure word="On disk, one replica" value={bytes(sum(({size = 0}) => size))} />
+        <Figure word="Partitions" value={number(partitions.length)} />
+        <Figure word="Replicas" value={number(space.replica_num)} />
+      </dl>
+      <section class="card">
+        <h2>{t('Fields')}</h2>
+        <Table
+          label={t('Fields')}
+          columns={[t('Field'), t('Type'), t('Index'), t('Metric'), t('Analyser'), t('Size')]}
+          rows={(space.schema?.fields ?? []).map(fieldRow)}
+        />
+      </section>
+      <section class="card">
+        <h2>{t('Partitions')}</h2>
+        <Table
+          label={t('Partitions')}
+          columns={[t('Partition'), t('Documents'), ...(hasVectors ? [t('In the vector index')] : []), t('Size')]}
+          rows={partitions
+            .slice(0, partitionsMax)
+            .map(({pid, doc_num, index_num, size = 0, error}) => [
+              String(pid),
+              error ? <span class="failure">{error}</span> : number(doc_num),
+              ...(hasVectors ? [number(index_num)] : []),
+              bytes(size),
+            ])}
+        />
+        {partitions.length > partitionsMax && (
+          <p class="fine">{t('and {count} more', {count: number(partitions.length - partitionsMax)})}</p>
+        )}
+        <Command text={`vearchctl space show ${quoted(titleOf(space))}`} />
+      </section>
+    </>
+  )
+}
+
+function Index({index: {type, params = {}}}: {readonly index: FieldIndex}) {
+  const shown = Object.entries(params ?? {}).filter(([name]) => name !== 'metric_type' && name !== 'analyzer')
+  return (
+    <>
+      <span class="origin">{type}</span>{' '}
+      {shown.length > 0 && <small>{shown.map(([name, value]) => `${name} ${JSON.stringify(value)}`).join(', ')}</small>}
+    </>
   )
 }

@@ -1,13 +1,12 @@
 /** The spaces of the cluster, and the views of the chosen one. */
-import type {SpaceInfo} from '../../src/entity/report.js'
-import {ask} from '../api.js'
 import {Command, Failure, useLoaded} from '../parts.js'
+import {SearchView} from '../search/search-view.js'
 import {number, t, type Word} from '../words.js'
+import {loadSpaces} from './documents.js'
 import {DocumentsView} from './documents-view.js'
-import {addressOf, nameOf} from './fields.js'
+import {addressOf, nameOf, titleOf} from './fields.js'
 import {MapView} from './map-view.js'
 import {SchemaView} from './schema-view.js'
-import {SearchView} from './search-view.js'
 
 const views = [
   ['search', 'Search', SearchView],
@@ -32,16 +31,16 @@ export function SpacesView({path: [db, space, view = 'search']}: {readonly path:
   const [, , View] = views.find(([name]) => name === view) ?? views[0]
   const address = addressOf(chosen)
   return (
-    <div class="data">
+    <div class={spaces.length > 1 ? 'data' : 'data single'}>
       <nav aria-label={t('Spaces')} class="spaces">
         <h2>{t('Spaces')}</h2>
         <ul>
           {spaces.map((each) => (
             <li key={addressOf(each)}>
               <a href={`#/data/${addressOf(each)}/${view}`} aria-current={each === chosen ? 'true' : undefined}>
-                <b>{`${each.db_name}/${nameOf(each)}`}</b>
+                <b>{titleOf(each)}</b>
                 <small>
-                  {t('{docs} documents, {partitions} partitions', {
+                  {t('{docs} document(s), {partitions} partition(s)', {
                     docs: number(each.doc_num),
                     partitions: number(each.partition_num),
                   })}
@@ -52,24 +51,18 @@ export function SpacesView({path: [db, space, view = 'search']}: {readonly path:
         </ul>
       </nav>
       <div class="space" key={address}>
-        <h1>{`${chosen.db_name}/${nameOf(chosen)}`}</h1>
-        <nav class="tabs" aria-label={`${chosen.db_name}/${nameOf(chosen)}`}>
-          {views.map(([name, word]) => (
-            <a key={name} href={`#/data/${address}/${name}`} aria-current={name === view ? 'page' : undefined}>
-              {t(word)}
-            </a>
-          ))}
-        </nav>
+        <div class="title">
+          <h1>{titleOf(chosen)}</h1>
+          <nav class="tabs" aria-label={titleOf(chosen)}>
+            {views.map(([name, word]) => (
+              <a key={name} href={`#/data/${address}/${name}`} aria-current={name === view ? 'page' : undefined}>
+                {t(word)}
+              </a>
+            ))}
+          </nav>
+        </div>
         <View space={chosen} />
       </div>
     </div>
   )
-}
-
-async function loadSpaces(signal: AbortSignal): Promise<readonly SpaceInfo[]> {
-  const dbs = await ask<readonly {readonly name: string}[] | null>('dbs', {signal})
-  const lists = await Promise.all(
-    (dbs ?? []).map(({name}) => ask<readonly SpaceInfo[] | null>(`dbs/${encodeURIComponent(name)}/spaces`, {signal})),
-  )
-  return lists.flatMap((list) => list ?? [])
 }

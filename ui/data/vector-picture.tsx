@@ -1,22 +1,37 @@
-/**
- * A vector as a small picture with a square for each of its numbers. Similar vectors look alike, and the vector of an
- * image of grey values is that image.
- */
+/** A vector that is a square image of grey values, drawn as that image. */
 import {useEffect, useRef} from 'preact/hooks'
 import {t} from '../words.js'
+import type {Doc} from './documents.js'
 
-export function VectorPicture({vector, id}: {readonly vector: unknown; readonly id: string}) {
+const sideMin = 8
+
+/**
+ * In an image, a value is near the one above it. In an embedding, which would be drawn as noise, the two differ as any two
+ * values do: by twice the variance, in the mean of their squares.
+ */
+export function arePictures(documents: readonly Doc[], field: string): boolean {
+  let [steps, variance] = [0, 0]
+  for (const vector of documents.map((document) => document[field] as number[] | undefined)) {
+    if (!Array.isArray(vector)) continue
+    const side = Math.sqrt(vector.length)
+    if (!Number.isInteger(side) || side < sideMin) return false
+    const mean = vector.reduce((sum, value) => sum + value) / vector.length
+    for (const [at, value] of vector.entries()) {
+      steps += (value - (vector.at(at - side) ?? 0)) ** 2
+      variance += (value - mean) ** 2
+    }
+  }
+  return steps < 1.3 * variance
+}
+
+export function VectorPicture({vector, id}: {readonly vector: readonly number[]; readonly id: string}) {
   const canvas = useRef<HTMLCanvasElement>(null)
-  const numbers = Array.isArray(vector) && vector.every((each) => typeof each === 'number') ? vector : null
   useEffect(() => {
-    if (canvas.current === null || numbers === null) return undefined
-    const element = canvas.current
-    const draw = () => drawVector(element, numbers)
+    const draw = () => canvas.current !== null && drawVector(canvas.current, vector)
     draw()
     addEventListener('colours', draw)
     return () => removeEventListener('colours', draw)
-  }, [numbers])
-  if (numbers === null) return <div class="vector" />
+  }, [vector])
   return <canvas class="vector" ref={canvas} role="img" aria-label={t('The vector of {id}', {id})} />
 }
 

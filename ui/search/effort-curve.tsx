@@ -1,9 +1,11 @@
 /** What a higher effort costs and brings, measured with random documents of the space. */
 import {useEffect, useRef, useState} from 'preact/hooks'
 import type {SpaceInfo} from '../../src/entity/report.js'
+import {type Doc, randomDocument, readDocuments} from '../data/documents.js'
+import type {VectorField} from '../data/fields.js'
 import {Failure} from '../parts.js'
 import {number, t} from '../words.js'
-import {type Doc, randomDocument, type SearchSettings, searchAround, trueNeighbours} from './documents.js'
+import {find, missedHits, type Search} from './search.js'
 
 const efforts = [1, 4, 16, 32, 64, 128, 256, 512]
 const documentCount = 15
@@ -16,12 +18,12 @@ interface Point {
   readonly ms: number
 }
 
-interface Props {
+interface Props extends Pick<Search, 'filters' | 'limit'> {
   readonly space: SpaceInfo
-  readonly settings: SearchSettings
+  readonly field: VectorField
 }
 
-export function EffortCurve({space, settings}: Props) {
+export function EffortCurve(props: Props) {
   const [points, setPoints] = useState<readonly Point[]>([])
   const [isMeasuring, setIsMeasuring] = useState(false)
   const [failure, setFailure] = useState<unknown>(null)
@@ -32,7 +34,7 @@ export function EffortCurve({space, settings}: Props) {
     setIsMeasuring(true)
     setFailure(null)
     try {
-      await measured(space, settings, stopping.current.signal, (point) => setPoints((known) => [...known, point]))
+      await measured(props, stopping.current.signal, (point) => setPoints((known) => [...known, point]))
     } catch (thrown) {
       setFailure(thrown)
     }
@@ -59,26 +61,25 @@ export function EffortCurve({space, settings}: Props) {
 }
 
 async function measured(
-  space: SpaceInfo,
-  settings: SearchSettings,
+  {space, field, filters, limit}: Props,
   signal: AbortSignal,
   onPoint: (point: Point) => void,
 ): Promise<void> {
-  const {field} = settings
-  const queries: {readonly query: Doc; readonly exact: readonly Doc[]}[] = []
+  const queries: {readonly search: Search; readonly exact: readonly Doc[]}[] = []
   for (let at = 0; at < documentCount; at++) {
-    const query = await randomDocument(space, signal)
-    if (query === null) continue
-    const {documents} = await searchAround(space, query, {...settings, effort: null}, signal)
-    queries.push({query, exact: documents})
+    const id = (await randomDocument(space, signal))?._id ?? ''
+    const [document] = await readDocuments(space, id === '' ? [] : [id], signal)
+    if (!Array.isArray(document?.[field.name])) continue
+    const search = {text: '', textFields: [], near: {field, id}, filters, limit, effort: null}
+    queries.push({search, exact: (await find(space, search, signal)).documents})
   }
   for (const effort of efforts) {
     const times: number[] = []
     let [trueOnes, all] = [0, 0]
-    for (const {query, exact} of queries) {
-      const {documents, ms} = await searchAround(space, query, {...settings, effort}, signal)
+    for (const {search, exact} of queries) {
+      const {documents, ms} = await find(space, {...search, effort}, signal)
       times.push(ms)
-      trueOnes += trueNeighbours(documents, exact, field.metric)
+      trueOnes += exact.length - missedHits(search, documents, exact).length
       all += exact.length
     }
     times.sort((a, b) => a - b)

@@ -1,0 +1,146 @@
+/**
+ * The most frequent values of fields, which narrow a search when they are picked. A hit has one of the picked values of each
+ * field. So the counts of a field follow the picks of all other fields, and not its own.
+ */
+import type {SpaceInfo} from '../../src/entity/report.js'
+import {ask, exactInteger} from '../api.js'
+import {spaceIn} from '../data/documents.js'
+import type {FilterField} from '../data/fields.js'
+import {allOf, type Condition, type Filter} from '../data/filter-editor.js'
+import {Failure, useLoaded} from '../parts.js'
+import {number, t} from '../words.js'
+import {bestIds, fusedRanks, type Search} from './search.js'
+
+type Value = string | number | boolean
+export type Picks = ReadonlyMap<string, readonly Value[]>
+
+interface Facet {
+  readonly field: string
+  readonly values: readonly {readonly value: Value; readonly count: number}[]
+}
+
+export function pickedConditions(picks: Picks, fields: readonly FilterField[]): readonly Condition[] {
+  return fields.flatMap(({name, kind}) => {
+    const value = (picks.get(name) ?? []).map((each) =>
+      kind === 'number' && typeof each === 'string' ? exactInteger(each) : each,
+    )
+    return value.length === 0 ? [] : [{field: name, operator: 'ONE OF', value}]
+  })
+}
+
+interface Props {
+  readonly space: SpaceInfo
+  readonly fields: readonly FilterField[]
+  /** Both are without the picks. */
+  readonly search: Search | null
+  readonly filters: Filter | undefined
+  readonly picks: Picks
+  readonly onChange: (picks: Picks) => void
+}
+
+const facetsMax = 6
+const valuesMax = 10
+const triedMax = 16
+
+export function Facets({space, fields: all, search: whole, filters, picks, onChange}: Props) {
+  // Every document is a neighbour of a document or a vector, so only a text limits what is counted.
+  const search = whole === null || whole.text === '' ? null : {...whole, limit: fusedRanks}
+  const useful = useLoaded('fields', (signal) => usefulFields(space, all, signal))
+  const fields = useful.value ?? []
+  const counted = useLoaded(JSON.stringify([fields, search, filters, [...picks]]), async (signal) => {
+    if (fields.length === 0) return []
+    const scope = search === null ? undefined : await scopeOf(space, search, signal)
+    if (scope === null) return fields.map((field) => ({field, values: []}))
+    const picked = pickedConditions(picks, all)
+    const facets = fields.map((field) =>
+      count(
+        space,
+        [field],
+        valuesMax,
+        allOf([filters, scope, ...picked.filter((each) => each.field !== field)]),
+        signal,
+      ),
+    )
+    return (await Promise.all(facets)).flat()
+  })
+  const failure = useful.failure ?? counted.failure
+  const toggle = (field: string, value: Value) => {
+    const picked = picks.get(field) ?? []
+    onChange(
+      new Map(picks).set(field, picked.includes(value) ? picked.filter((each) => each !== value) : [...picked, value]),
+    )
+  }
+  return (
+    <>
+      {failure !== null && <Failure reason={failure} />}
+      {(counted.value ?? []).map(({field, values}) => {
+        const picked = picks.get(field) ?? []
+        const unlisted = picked.filter((value) => !values.some((each) => each.value === value))
+        const rows = [...values, ...unlisted.map((value) => ({value, count: null}))]
+        if (rows.every(({value}) => typeof value === 'number')) rows.sort((a, b) => Number(a.value) - Number(b.value))
+        return (
+          rows.length > 0 && (
+            <fieldset key={field} class="facet">
+              <legend>{field}</legend>
+              {rows.map(({value, count}) => (
+                <label key={JSON.stringify(value)} title={String(value)}>
+                  <input type="checkbox" checked={picked.includes(value)} onChange={() => toggle(field, value)} />
+                  <span>{value === '' ? t('(empty)') : String(value)}</span>{' '}
+                  <small>{count === null ? '' : number(count)}</small>
+                </label>
+              ))}
+            </fieldset>
+          )
+        )
+      })}
+      {counted.value?.some(({values}) => values.length > 0) && (
+        <p class="fine">
+          {search === null
+            ? t('Counts are of all documents.')
+            : search.near === null
+              ? t('Counts are of all documents with these words.')
+              : t('Counts are of the best {count} hits.', {count: fusedRanks})}
+        </p>
+      )}
+    </>
+  )
+}
+
+/** The documents that a text finds; null if there are none. */
+async function scopeOf(space: SpaceInfo, search: Search, signal: AbortSignal): Promise<Filter | Condition | null> {
+  const {text: value, textFields, near} = search
+  if (near === null)
+    return {operator: 'OR', conditions: textFields.map((field) => ({field, operator: 'HAS ANY WORD', value}))}
+  const ids = await bestIds(space, search, signal)
+  return ids.length === 0 ? null : {field: '_id', operator: 'ONE OF', value: ids}
+}
+
+/** The fields that divide the documents into groups: not those of ids, of prose, of measurements, or with one value. */
+async function usefulFields(
+  space: SpaceInfo,
+  fields: readonly FilterField[],
+  signal: AbortSignal,
+): Promise<readonly string[]> {
+  const names = fields.filter(({kind}) => kind !== 'date').map(({name}) => name)
+  if (names.length === 0) return []
+  const facets = await count(space, names.slice(0, triedMax), valuesMax + 1, undefined, signal)
+  const isUseful = ({values}: Facet) =>
+    values.length > 1 &&
+    values.every(({value}) => String(value).length <= 120) &&
+    (values.length <= valuesMax || values.some(({value, count}) => typeof value === 'string' && count > 1))
+  return facets
+    .filter(isUseful)
+    .map(({field}) => field)
+    .slice(0, facetsMax)
+}
+
+async function count(
+  space: SpaceInfo,
+  fields: readonly string[],
+  limit: number,
+  filters: Filter | undefined,
+  signal: AbortSignal,
+) {
+  const body = {...spaceIn(space), filters, facets: fields.map((field) => ({field, limit}))}
+  return (await ask<{readonly facets: readonly Facet[]}>('document/count', {body, signal})).facets
+}

@@ -1,0 +1,176 @@
+/**
+ * The search of a space: by words, by their meaning, by a document or by a vector. Filters and effort apply at once, and
+ * each result of a vector index is compared with that of an exact search.
+ *
+ * Reading order: `query.ts` (what is looked for), `search.ts` (the requests), `results.tsx`, `facets.tsx`.
+ */
+import {useEffect, useState} from 'preact/hooks'
+import type {SpaceInfo} from '../../src/entity/report.js'
+import {setParameters, useAddress} from '../address.js'
+import {quoted} from '../code.js'
+import {type Doc, randomDocument, readDocuments, readPage} from '../data/documents.js'
+import {filterFieldsOf, searchAddress, textFieldsOf, titleOf, vectorFieldsOf} from '../data/fields.js'
+import {allOf, FilterEditor, filterOf, noFilter} from '../data/filter-editor.js'
+import {arePictures} from '../data/vector-picture.js'
+import {Command, Failure, useLoaded} from '../parts.js'
+import {t} from '../words.js'
+import {EffortCurve} from './effort-curve.js'
+import {Facets, type Picks, pickedConditions} from './facets.js'
+import {Hit} from './hit.js'
+import {canEmbed, queryOf, sides} from './query.js'
+import {FirstDocuments, Results} from './results.js'
+import {SearchBox} from './search-box.js'
+
+/** The documents that tell whether vectors are pictures, and which paths JSON fields have. */
+const sampleCount = 20
+
+export function SearchView({space}: {readonly space: SpaceInfo}) {
+  const {value, failure} = useLoaded('sample', async (signal) => {
+    const hasModel = vectorFieldsOf(space).some(({model}) => model !== null)
+    const [{documents}, embeds] = await Promise.all([
+      readPage(space, {limit: sampleCount, vector_value: true}, signal),
+      hasModel && canEmbed(space, signal),
+    ])
+    return {sample: documents, embeds}
+  })
+  // Without them the search still works, and says by itself what is wrong with the space.
+  if (value === null && failure === null) return <p class="waiting">…</p>
+  return <Explorer space={space} {...(value ?? {sample: [], embeds: false})} />
+}
+
+interface Props {
+  readonly space: SpaceInfo
+  readonly sample: readonly Doc[]
+  readonly embeds: boolean
+}
+
+function Explorer({space, sample, embeds}: Props) {
+  const {parameters} = useAddress()
+  const [typed, id] = [parameters.get('q')?.trim() ?? '', parameters.get('id') ?? '']
+  const side = sides.find((each) => each === parameters.get('by')) ?? 'both'
+  const fields = vectorFieldsOf(space)
+  const [field, setField] = useState(fields.find(({model}) => model !== null) ?? fields[0])
+  const [limit, setLimit] = useState(12)
+  const [chosenEffort, setEffort] = useState<number | null>(null)
+  const [filter, setFilter] = useState(noFilter)
+  const [picks, setPicks] = useState<Picks>(new Map())
+  const [isWide] = useState(matchMedia('(min-width: 60.01rem)').matches)
+
+  const hasWords = textFieldsOf(space).length > 0
+  const hasMeaning = embeds && field?.model != null
+  const takesText = hasWords || hasMeaning
+  const pictured = field !== undefined && arePictures(sample, field.name) ? field.name : null
+  const question = {typed, id, side, field, hasMeaning}
+  const query = useLoaded(JSON.stringify(question), (signal) => queryOf(space, question, signal))
+  const like = useLoaded(id, async (signal) => (id === '' ? [] : readDocuments(space, [id], signal)))
+  const [liked] = like.value ?? []
+  const effort = chosenEffort ?? field?.effort?.usual ?? 1
+  const filterFields = filterFieldsOf(space, sample)
+  const typedFilter = filterOf(filter, filterFields)
+  const filters = allOf([typedFilter, ...pickedConditions(picks, filterFields)])
+  const search = query.value === null ? null : {...query.value, filters, limit, effort}
+  const random = useRandomDocument(space, !takesText && field?.model === null && typed === '' && id === '')
+  const failure = query.failure ?? random.failure
+
+  return (
+    <div class="search">
+      <div class="question">
+        <SearchBox
+          {...{typed, takesText, hasMeaning}}
+          side={hasMeaning && hasWords && id === '' ? side : null}
+          onRandom={field === undefined || takesText ? null : random.choose}
+        />
+        {field?.model != null && !embeds && (
+          <p class="fine">
+            {t('To search by meaning, open the page with this command, which runs the model for your queries:')}{' '}
+            <Command text={`vearchctl documents search ${quoted(titleOf(space))} --page`} />
+          </p>
+        )}
+      </div>
+      <details class="narrowing" open={isWide}>
+        <summary>
+          {t('Filters and settings')} {filters !== undefined && <span class="origin">{filters.conditions.length}</span>}
+        </summary>
+        <Facets
+          {...{space, picks}}
+          fields={filterFields}
+          search={search && {...search, filters: typedFilter}}
+          filters={typedFilter}
+          onChange={setPicks}
+        />
+        <FilterEditor fields={filterFields} state={filter} onChange={setFilter} />
+        {fields.length > 1 && (
+          <label>
+            {t('Vector field')}
+            <select value={field?.name} onChange={({currentTarget}) => setField(fields[currentTarget.selectedIndex])}>
+              {fields.map(({name}) => (
+                <option key={name}>{name}</option>
+              ))}
+            </select>
+          </label>
+        )}
+        <label>
+          {t('Hits')} <b>{limit}</b>
+          <input
+            type="range"
+            min="1"
+            max="50"
+            value={limit}
+            onInput={({currentTarget: {value}}) => setLimit(Number(value))}
+          />
+        </label>
+        {search?.near?.field.effort != null && (
+          <label>
+            {t('Effort ({name})', {name: search.near.field.effort.parameter})} <b>{effort}</b>
+            <input
+              type="range"
+              min="0"
+              max="10"
+              step="0.25"
+              value={Math.log2(effort)}
+              aria-valuetext={String(effort)}
+              onInput={({currentTarget: {value}}) => setEffort(Math.round(2 ** Number(value)))}
+            />
+          </label>
+        )}
+      </details>
+      <div class="found" aria-busy={query.isLoading}>
+        {liked !== undefined && (
+          <section class="liked" aria-label={t('Similar to')}>
+            <div class="title">
+              <h2>{t('Similar to')}</h2>
+              {takesText && (
+                <button type="button" class="quiet" onClick={() => setParameters({id: ''})}>
+                  × {t('Remove')}
+                </button>
+              )}
+            </div>
+            <Hit key={id} space={space} document={liked} vector={pictured && liked[pictured]} isQuery />
+          </section>
+        )}
+        {failure !== null ? (
+          <Failure reason={failure} />
+        ) : id !== '' && liked === undefined && !like.isLoading && like.failure === null ? (
+          <p role="alert">{t('The document {id} does not exist.', {id})}</p>
+        ) : search !== null ? (
+          <Results {...{space, search, pictured}} />
+        ) : (
+          !query.isLoading && !random.isLoading && <FirstDocuments {...{space, filters, limit}} />
+        )}
+        {search?.near?.field.effort != null && <EffortCurve {...{space, filters, limit}} field={search.near.field} />}
+      </div>
+    </div>
+  )
+}
+
+/** Goes to the neighbours of a random document when asked to, and by itself where there is nothing else to show. */
+function useRandomDocument(space: SpaceInfo, isNeeded: boolean) {
+  const [asked, setAsked] = useState(0)
+  const {value, failure, isLoading} = useLoaded(`${asked}`, async (signal) =>
+    asked === 0 && !isNeeded ? null : randomDocument(space, signal),
+  )
+  useEffect(() => {
+    if (value !== null) location[asked === 0 ? 'replace' : 'assign'](searchAddress(space, value._id))
+  }, [value])
+  return {failure, isLoading, choose: () => setAsked(asked + 1)}
+}
