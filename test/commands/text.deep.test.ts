@@ -47,6 +47,7 @@ test('a folder is searched by its words', async () => {
     'notes/.hidden/x.md': 'cat',
     'notes/picture.png': '',
   })
+  await mkdir(path('notes/empty.md'))
   await symlink('..', path('notes/deep/up'))
   const run = await runCli(words('import', path('notes'), '--into', 't/notes', '--create', '--yes'))
   expect([run.code, run.stdout, run.stderr]).toEqual([

@@ -20,6 +20,9 @@ type Match = readonly [from: number, to: number]
 const passageCharacters = 300
 /** Before the first match of a passage. */
 const leadCharacters = 40
+const wordCharactersMax = 20
+/** Such a word says too little to choose the passage. */
+const shortWord = /^[a-z]{1,3}$/i
 const valueCharactersMax = 60
 const widthMax = 120
 const indent = '    '
@@ -72,7 +75,7 @@ export async function hitsText(
   return blocks.join('\n')
 }
 
-/** One line of at most `length` characters, where the matches are longest: short words say little. */
+/** One line of at most `length` characters, where the most matches are. */
 function passage(
   text: string,
   matches: readonly Match[],
@@ -81,23 +84,20 @@ function passage(
 ): string {
   const characters = [...text]
   const span = length ?? characters.length
-  const weightFrom = (start: number) =>
-    matches.reduce((sum, [from, to]) => (from >= start && to <= start + span ? sum + (to - from) ** 2 : sum), 0)
+  const telling = matches.filter(([from, to]) => !shortWord.test(characters.slice(from, to).join('')))
+  const countFrom = (start: number) => telling.filter(([from, to]) => from >= start && to <= start + span).length
   let start = 0
-  for (const [from] of matches) if (weightFrom(from - leadCharacters) > weightFrom(start)) start = from - leadCharacters
+  for (const [from] of telling) if (countFrom(from - leadCharacters) > countFrom(start)) start = from - leadCharacters
   start = Math.max(0, Math.min(start, characters.length - span))
   let end = Math.min(characters.length, start + span)
   // Words stay whole, in scripts that have spaces.
-  const isSpace = (character: string) => /\s/.test(character)
-  if (start > 0) start += Math.max(0, characters.slice(start - 1, start + leadCharacters / 2).findIndex(isSpace))
-  if (end < characters.length)
-    end -= Math.max(
+  const toSpace = (some: string[]) =>
+    Math.max(
       0,
-      characters
-        .slice(end - leadCharacters / 2, end + 1)
-        .reverse()
-        .findIndex(isSpace),
+      some.findIndex((character) => /\s/.test(character)),
     )
+  if (start > 0) start += toSpace(characters.slice(start - 1, start + wordCharactersMax))
+  if (end < characters.length) end -= toSpace(characters.slice(end - wordCharactersMax, end + 1).reverse())
   const part = (from: number, to: number) => inert(characters.slice(from, to).join('').replace(/\s+/g, ' '))
   let [shown, done] = [start > 0 ? '… ' : '', start]
   for (const [from, to] of matches) {

@@ -8,6 +8,8 @@ import type {EmbeddingModel, ModelOptions, ModelResult} from './model.js'
 const packageName = '@huggingface/transformers'
 /** A load that takes longer is mostly a download. */
 const quietMs = 3_000
+/** Threads that spin while they wait double the processor time on a busy machine. */
+const loadOptions = {dtype: 'fp32', session_options: {extra: {session: {intra_op: {allow_spinning: '0'}}}}}
 
 interface Extractor {
   (text: string, options: {pooling: string}): Promise<{data: Float32Array}>
@@ -16,7 +18,7 @@ interface Extractor {
 
 interface Transformers {
   readonly env: {remoteHost: string}
-  pipeline(task: 'feature-extraction', model: string, options: {dtype: string}): Promise<Extractor>
+  pipeline(task: 'feature-extraction', model: string, options: typeof loadOptions): Promise<Extractor>
 }
 
 /** Errors: NOT_FOUND without the package or the model. */
@@ -45,7 +47,7 @@ async function loaded(model: string, {env, environment, onNote}: ModelOptions): 
   try {
     const library = load()
     if (environment.HF_ENDPOINT) library.env.remoteHost = environment.HF_ENDPOINT
-    return await library.pipeline('feature-extraction', model, {dtype: 'fp32'})
+    return await library.pipeline('feature-extraction', model, loadOptions)
   } catch (cause) {
     throw new CodedError('NOT_FOUND', sentence`cannot load the model ${model}: ${(cause as Error).message}`, {
       cause,

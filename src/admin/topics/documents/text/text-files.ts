@@ -75,14 +75,14 @@ export async function isTextPath(disk: Disk, path: string, isTable: () => Promis
   return plainTextName.test(path) && !(await isTable())
 }
 
-async function isFolder(disk: Disk, path: string): Promise<boolean> {
-  return (await namesIn(disk, path)).length > 0
+function isFolder(disk: Disk, path: string): Promise<boolean> {
+  return disk.exists(`${path}/.`).catch((cause: Error) => {
+    throw unreadable(path, cause)
+  })
 }
 
-function namesIn(disk: Disk, path: string): Promise<string[]> {
-  return disk.list(path).catch((cause: Error) => {
-    throw new CodedError('NOT_FOUND', sentence`cannot read ${path}: ${cause.message}`, {cause})
-  })
+function unreadable(path: string, cause: Error): CodedError {
+  return new CodedError('NOT_FOUND', sentence`cannot read ${path}: ${cause.message}`, {cause})
 }
 
 /** `format` decides instead of the name of a file. Errors: NOT_FOUND; USAGE, also if a folder has no text files. */
@@ -91,6 +91,8 @@ export async function readTextFiles(
   paths: readonly string[],
   {encoding, format}: {readonly encoding: string | null; readonly format: string | null},
 ): Promise<TextFiles> {
+  if (paths.includes('-'))
+    throw new CodedError('USAGE', sentence`chunks need the name of their file, and the standard input has none`)
   const pathBySource = new Map<string, string>()
   const roots: string[] = []
   const others: string[] = []
@@ -142,8 +144,10 @@ function sourceName(path: string, isFile: boolean): string {
 
 /** Follows links, except back to one of the folders `above`. Leaves out hidden names and `node_modules`. */
 async function* filesBelow(disk: Disk, path: string, above: readonly string[]): AsyncGenerator<string> {
-  const names = await namesIn(disk, path)
-  if (names.length === 0) return yield path
+  if (!(await isFolder(disk, path))) return yield path
+  const names = await disk.list(path).catch((cause: Error) => {
+    throw unreadable(path, cause)
+  })
   const {inode = ''} = (await disk.stat(path)) ?? {}
   if (above.includes(inode)) return
   for (const name of names) {
