@@ -26,7 +26,7 @@ export default class DocumentsExport extends DocumentsCommand<typeof DocumentsEx
     fields: list({description: 'fields to export; all by default'}),
     vectors: string({description: 'write the vectors to this file: .npy, .fvecs or .ivecs', helpValue: 'FILE'}),
     format: string({
-      options: [...fileFormats],
+      options: fileFormats.filter((format) => format !== 'xlsx' && format !== 'npz'),
       description: 'format, if the name of the file does not tell',
       helpValue: 'FORMAT',
     }),

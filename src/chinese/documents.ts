@@ -35,8 +35,6 @@ export const documentsChinese = {
   'a list': '列表',
   'a quote is not closed, or stands inside a cell': '引号未闭合，或位于单元格中间',
   'a snapshot or an old revision has no documents': '快照或旧版本中没有文档',
-  'a workbook of Excel': 'Excel 工作簿',
-  'a workbook or a ZIP archive': '工作簿或 ZIP 压缩包',
   'all of the first {} rows of {} were refused, the last one because {}':
     '{1} 的前 {0} 行全部被拒绝，最后一行的原因：{2}',
   'an import of {} was interrupted after {} rows': '{0} 的导入在 {1} 行之后中断',
@@ -91,9 +89,6 @@ export const documentsChinese = {
   'packed with bzip2': '用 bzip2 压缩的文件',
   'packed with xz': '用 xz 压缩的文件',
   'packed with zstd': '用 zstd 压缩的文件',
-  'save it as CSV': '请另存为 CSV',
-  'save it as CSV, or unpack it first': '请另存为 CSV，或先解压',
-  "save it in NumPy with array.astype('float32')": "在 NumPy 中用 array.astype('float32') 保存",
   'save it in NumPy with numpy.ascontiguousarray(array.reshape(len(array), -1))':
     '在 NumPy 中用 numpy.ascontiguousarray(array.reshape(len(array), -1)) 保存',
   'space {} does not exist': '空间 {0} 不存在',

@@ -3,21 +3,16 @@
  * semicolons where the comma is the decimal sign, and people put a title above the header. Pure.
  */
 import papa from 'papaparse'
-import {sentence} from '../entity/sentence.js'
-import {CodedError} from '../errors/coded-error.js'
 import {unguarded} from './formula-guard.js'
+import {filled, type TableHeader, tableHeader} from './table-header.js'
 
-export interface CsvDialect {
+export interface CsvDialect extends TableHeader {
   readonly delimiter: string
   /** CR LF is read as LF. */
   readonly newline: '\n' | '\r'
   /** Whether spaces behind a separator are not part of the cell. */
   readonly isPadded: boolean
   readonly hasFormulaGuard: boolean
-  /** Rows up to and including the header. */
-  readonly rowsAbove: number
-  /** Empty for a column without a name. */
-  readonly columns: readonly string[]
 }
 
 export interface DialectWishes {
@@ -29,12 +24,14 @@ export interface DialectWishes {
 
 /** In this order of preference. */
 const delimiters = [',', ';', '\t', '|'] as const
+/** For a file with one column. */
+const noDelimiter = '\u001f'
 const rowsMax = 200
 const paddingSampleMax = 64 * 1024
 
 /** `sample` is the beginning of the file. Errors: USAGE if it has no rows. */
 export function csvDialect(beginning: string, wishes: DialectWishes): CsvDialect {
-  const {path, delimiter: wanted, names, hasFormulaGuard} = wishes
+  const {delimiter: wanted, hasFormulaGuard} = wishes
   const newline = newlineOf(beginning)
   const sample = beginning.replaceAll('\r\n', newline)
   // Excel writes and reads this line.
@@ -43,15 +40,10 @@ export function csvDialect(beginning: string, wishes: DialectWishes): CsvDialect
   const isPadded = hasPadding(sample, delimiter, newline)
   const layout = {delimiter, newline, isPadded, hasFormulaGuard}
   const rows = rowsOf(isPadded ? withoutPadding(sample, delimiter) : sample, delimiter, newline)
-  const width = usualWidth(rows)
-  if (width === 0) throw new CodedError('USAGE', sentence`${path} has no rows`)
-  if (names !== null) {
-    if (names.length === width) return {...layout, rowsAbove: declared === undefined ? 0 : 1, columns: names}
-    throw new CodedError('USAGE', sentence`--names has ${names.length} names, and ${path} has ${width} columns`)
-  }
-  const header = rows.findIndex((row) => row.length >= width && filled(row) * 2 > width)
-  const cells = rows[header] ?? []
-  return {...layout, rowsAbove: header + 1, columns: distinct(hasFormulaGuard ? cells.map(unguarded) : cells)}
+  const skipped = declared === undefined ? 0 : 1
+  const table = rows.slice(skipped).map((row) => (hasFormulaGuard ? row.map(unguarded) : row))
+  const {rowsAbove, columns} = tableHeader(table, usualWidth(table), wishes)
+  return {...layout, rowsAbove: skipped + rowsAbove, columns}
 }
 
 /** Line ends within quotes belong to their cells, and tell nothing about the file. */
@@ -63,15 +55,20 @@ function newlineOf(text: string): CsvDialect['newline'] {
 
 /** The one with which most rows have the same number of cells. */
 function bestDelimiter(sample: string, newline: CsvDialect['newline']): string {
+  // as numpy.savetxt writes a matrix
+  if (/^-?\d\.\d+(?:e[-+]\d+)?(?: -?\d\.\d+(?:e[-+]\d+)?)+\n/.test(sample)) return ' '
+  // Below a single name, the signs are parts of texts unless nearly every row has them.
+  const hasOneName = /^"?[\p{L}\p{N}_]+"?[\r\n][^\r\n]/u.test(sample)
   let best = {delimiter: ',' as string, share: 0}
   for (const delimiter of delimiters) {
     const rows = rowsOf(sample, delimiter, newline).filter((row) => filled(row) > 0)
     const width = usualWidth(rows)
     if (width < 2) continue
-    const share = rows.filter(({length}) => length === width).length / rows.length
-    if (share > best.share) best = {delimiter, share}
+    const fitting = rows.filter(({length}) => length === width).length
+    const share = fitting / rows.length
+    if (share > best.share && !(hasOneName && fitting < Math.max(2, (rows.length - 1) * 0.9))) best = {delimiter, share}
   }
-  return best.delimiter
+  return best.share > 0 || !hasOneName ? best.delimiter : noDelimiter
 }
 
 /** Where a space follows every separator, the same sign without a space is part of a cell, as in `lamp, 30,5`. */
@@ -139,19 +136,4 @@ function usualWidth(rows: readonly (readonly string[])[]): number {
   const counts = new Map<number, number>()
   for (const row of rows) if (filled(row) > 0) counts.set(row.length, (counts.get(row.length) ?? 0) + 1)
   return [...counts].toSorted(([a, times], [b, often]) => often - times || b - a)[0]?.[0] ?? 0
-}
-
-function filled(row: readonly string[]): number {
-  return row.filter((cell) => cell.trim() !== '').length
-}
-
-/** A second column of the same name gets a number, so that each can be named. */
-function distinct(header: readonly string[]): string[] {
-  const seen = new Map<string, number>()
-  return header.map((cell) => {
-    const name = cell.trim()
-    const times = (seen.get(name) ?? 0) + 1
-    seen.set(name, times)
-    return times === 1 || name === '' ? name : `${name} (${times})`
-  })
 }

@@ -15,6 +15,7 @@ import {
 } from './csv-dialect.js'
 import {unguarded} from './formula-guard.js'
 import type {Row} from './row-source.js'
+import {withoutTotal} from './table-header.js'
 
 /** No row is longer. Beyond that, a quote was opened and never closed. */
 const rowCharactersMax = 8 * 1024 * 1024
@@ -37,7 +38,11 @@ export async function csvRows(text: AsyncGenerator<string>, wishes: DialectWishe
   const first = await text.next()
   const sample = first.done === true ? '' : first.value
   const dialect = csvDialect(sample, wishes)
-  return {columns: dialect.columns, usesSemicolons: dialect.delimiter[0] === ';', pieces: pieces(sample, text, dialect)}
+  return {
+    columns: dialect.columns,
+    usesSemicolons: dialect.delimiter[0] === ';',
+    pieces: withoutTotal(pieces(sample, text, dialect), dialect.columns.length),
+  }
 }
 
 async function* pieces(

@@ -34,8 +34,9 @@ export class Decimal {
     return this.text
   }
 
-  toJSON(): string {
-    return this.text
+  /** A text keeps the digits that a number of JSON would lose. */
+  toJSON(): number | string {
+    return this.fitsDouble && Math.abs(Number(this.text)) <= Number.MAX_SAFE_INTEGER ? Number(this.text) : this.text
   }
 }
 

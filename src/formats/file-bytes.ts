@@ -28,11 +28,7 @@ export async function openBytes(
   input: AsyncIterable<Uint8Array> | null = null,
 ): Promise<FileBytes> {
   const file = input === null ? await openForReading(disk, path) : null
-  let isOpen = true
-  const close = async () => {
-    if (isOpen) await file?.close()
-    isOpen = false
-  }
+  const close = closer(file)
   try {
     const bytes = {total: file === null ? null : await file.size(), read: 0}
     const raw = counted(file === null ? (input ?? []) : fileChunks(file, path), bytes)
@@ -45,6 +41,15 @@ export async function openBytes(
   } catch (thrown) {
     await close()
     throw thrown
+  }
+}
+
+/** The function is idempotent. */
+export function closer(file: DiskFile | null): () => Promise<void> {
+  let closed: Promise<void> | undefined
+  return async () => {
+    closed ??= file?.close()
+    await closed
   }
 }
 
@@ -84,7 +89,9 @@ async function* counted(
 }
 
 /** Reads the first bytes, and returns an iteration that still begins with them. */
-async function withHead(chunks: AsyncGenerator<Buffer>): Promise<{head: Buffer; chunks: AsyncGenerator<Buffer>}> {
+export async function withHead(
+  chunks: AsyncGenerator<Buffer>,
+): Promise<{head: Buffer; chunks: AsyncGenerator<Buffer>}> {
   const first: Buffer[] = []
   let length = 0
   while (length < chunkBytes) {
@@ -129,8 +136,11 @@ async function* unpacked(chunks: AsyncIterable<Buffer>, path: string): AsyncGene
 }
 
 const foreign: readonly (readonly [start: string, what: Text, hint: Text])[] = [
-  ['504b0304', sentence`a workbook or a ZIP archive`, sentence`save it as CSV, or unpack it first`],
-  ['d0cf11e0', sentence`a workbook of Excel`, sentence`save it as CSV`],
+  [
+    'd0cf11e0',
+    sentence`a workbook of Excel 97, or one with a password`,
+    sentence`save it as .xlsx without a password, or as CSV`,
+  ],
   ['28b52ffd', sentence`packed with zstd`, sentence`unpack it in a pipe: zstd -dc FILE | vearchctl documents import -`],
   ['425a68', sentence`packed with bzip2`, sentence`unpack it in a pipe: bzip2 -dc FILE | vearchctl documents import -`],
   ['fd377a58', sentence`packed with xz`, sentence`unpack it in a pipe: xz -dc FILE | vearchctl documents import -`],

@@ -38,13 +38,16 @@ async function encoderOf(
   state: Buffer | null,
   guardsFormulas: boolean,
 ): Promise<FileEncoder> {
+  const types = new Map(columns.map(({name, type}) => [name, type]))
+  const objectOf = (document: EncodedDocument) =>
+    `{${Object.entries(document).map(([name, value]) => `${JSON.stringify(name)}:${jsonOf(value, types.get(name))}`)}}`
   switch (format) {
     case 'jsonl':
-      return new TextEncoding({begin: '', document: (document) => `${stringifyJson(document)}\n`, end: ''})
+      return new TextEncoding({begin: '', document: (document) => `${objectOf(document)}\n`, end: ''})
     case 'json': {
       let before = state === null ? '' : ',\n'
       const document = (each: EncodedDocument) => {
-        const text = `${before}${stringifyJson(each)}`
+        const text = `${before}${objectOf(each)}`
         before = ',\n'
         return text
       }
@@ -55,8 +58,13 @@ async function encoderOf(
     case 'csv':
     case 'tsv': {
       const sign = format === 'csv' ? ',' : '\t'
-      const cell = (value: unknown) =>
-        cellOf(guardsFormulas && typeof value === 'string' ? guarded(value) : value, sign)
+      const cell = (value: unknown, at: number) => {
+        if (value === null) return ''
+        return cellOf(
+          typeof value !== 'string' ? jsonOf(value, columns[at]?.type) : guardsFormulas ? guarded(value) : value,
+          sign,
+        )
+      }
       const line = (values: readonly unknown[]) => `${values.map(cell).join(sign)}\n`
       const document = (each: EncodedDocument) => line(columns.map((column) => tableValue(each, column)))
       return new TextEncoding({begin: line(columns.map(({name}) => name)), document, end: ''})
@@ -65,6 +73,11 @@ async function encoderOf(
       const {ParquetEncoder} = await import('./parquet-encoder.js')
       return new ParquetEncoder(columns, state)
     }
+    case 'xlsx':
+    case 'npz':
+      throw new CodedError('USAGE', sentence`${format} can be imported, but not exported`, {
+        hint: sentence`write .csv or .parquet`,
+      })
     default:
       throw new CodedError('USAGE', sentence`${format} has only vectors, without the ids and fields of the documents`, {
         hint: sentence`write them beside the other fields: --to FILE.csv --vectors FILE.${format}`,
@@ -124,10 +137,19 @@ function packed(bytes: Uint8Array): Uint8Array {
   return bytes.length === 0 ? bytes : gzipSync(bytes)
 }
 
-/** As in PostgreSQL, null is an empty cell, and an empty text has quotes. */
-function cellOf(value: unknown, sign: string): string {
-  if (value === undefined || value === null) return ''
-  const cell = typeof value === 'string' ? value : stringifyJson(value)
+/**
+ * Other programs take the type of a column from its first values. Where those look like integers, DuckDB rounds the later ones, and
+ * pyarrow refuses digits beyond 64 bits.
+ */
+function jsonOf(value: unknown, type: EncodedColumn['type'] | undefined): string {
+  const isHuge = (number: unknown) => typeof number === 'bigint' || Math.abs(Number(number)) > Number.MAX_SAFE_INTEGER
+  const text = (number: unknown) => (isHuge(number) ? Number(number).toExponential() : String(number))
+  if (value !== null && (type === 'float' || type === 'double')) return text(value).replace(/^-?\d+$/, '$&.0')
+  return type === 'vector' && Array.isArray(value) && value.some(isHuge) ? `[${value.map(text)}]` : stringifyJson(value)
+}
+
+/** As in PostgreSQL, an empty text has quotes, and null is an empty cell. */
+function cellOf(cell: string, sign: string): string {
   const isPlain = !cell.includes(sign) && !/["\n\r]|^\s|\s$|^$/.test(cell)
   return isPlain ? cell : `"${cell.replaceAll('"', '""')}"`
 }

@@ -36,6 +36,10 @@ export class JsonCutter {
     return this.#pending.length
   }
 
+  get hasList(): boolean {
+    return this.#place === 'in a list' || this.#place === 'behind the list'
+  }
+
   get line(): number {
     return this.#line
   }

@@ -1,29 +1,45 @@
-/** Reads JSON Lines, and JSON with a list of objects. The names in the objects are the columns; a list of numbers is a vector. */
+/**
+ * Reads JSON Lines, JSON with a list of objects, and the tables of `json-tables.ts`. The names in the objects are the columns; a list of
+ * numbers is a vector.
+ */
 
-import {isObject, parseJson} from '../entity/json.js'
+import {isObject, parseJson, stringifyJson} from '../entity/json.js'
 import {sentence} from '../entity/sentence.js'
 import {CodedError} from '../errors/coded-error.js'
 import {Decimal} from './decimal.js'
 import {type Element, JsonCutter, membersOf} from './json-elements.js'
+import {embeddingRows, isFailedRequest, tableRows} from './json-tables.js'
 import {matrixColumn} from './matrix-rows.js'
 import type {Row} from './row-source.js'
 
 /** No document is larger, so a bracket or a quote is missing. */
 const objectCharactersMax = 64 * 1024 * 1024
+/** A table that is one object is read as a whole. */
+const tableCharactersMax = 256 * 1024 * 1024
+
+type Names = readonly string[] | null
 
 export interface JsonRows {
+  /** Known once there are rows. */
+  readonly hasLines: boolean
   readonly columns: readonly string[]
   readonly pieces: AsyncIterable<readonly Row[]>
 }
 
-export function jsonLineRows(text: AsyncIterable<string>, path: string): JsonRows {
-  const reader = new ObjectReader()
-  return {columns: reader.columns, pieces: linePieces(text, reader, path)}
+export function jsonLineRows(text: AsyncIterable<string>, path: string, names: Names): JsonRows {
+  const reader = new ObjectReader(names)
+  return {hasLines: true, columns: reader.columns, pieces: linePieces(text, reader, path)}
 }
 
-export function jsonListRows(text: AsyncIterable<string>, path: string): JsonRows {
-  const reader = new ObjectReader()
-  return {columns: reader.columns, pieces: listPieces(text, reader, path)}
+export function jsonListRows(text: AsyncIterable<string>, path: string, names: Names): JsonRows {
+  const reader = new ObjectReader(names)
+  return {
+    get hasLines() {
+      return !reader.isTable
+    },
+    columns: reader.columns,
+    pieces: listPieces(text, reader, path),
+  }
 }
 
 async function* linePieces(
@@ -34,7 +50,7 @@ async function* linePieces(
   let [pending, line] = ['', 1]
   const rowsOf = (lines: readonly string[]) => {
     const elements = lines.map((each): Element => ({text: each, line: line++}))
-    return elements.filter((each) => each.text.trim() !== '').map((each) => reader.row(each))
+    return elements.filter((each) => each.text.trim() !== '').flatMap((each) => reader.rows(each))
   }
   for await (const more of text) {
     const lines = more.split('\n')
@@ -52,11 +68,35 @@ async function* listPieces(
   path: string,
 ): AsyncGenerator<readonly Row[]> {
   const cutter = new JsonCutter(path)
-  for await (const more of text) {
-    yield cutter.push(more).map((element) => reader.row(element))
-    if (cutter.pendingCharacters > objectCharactersMax) throw endless(path, cutter.line)
+  /** The first object outside a list waits until it is known to be the only one or not. */
+  let [held, count, waiting]: [Element[], number, string] = [[], 0, '']
+  const rowsOfWaiting = () => {
+    const found = cutter.push(waiting)
+    waiting = ''
+    count += found.length
+    held = [...held, ...found]
+    return count === 1 && !cutter.hasList ? [] : held.splice(0).flatMap((element) => reader.rows(element))
   }
+  for await (const more of text) {
+    waiting += more
+    // Each push copies what is pending.
+    if (waiting.length * 4 < cutter.pendingCharacters) continue
+    yield rowsOfWaiting()
+    const isTable = count === 0 && !cutter.hasList
+    if (!isTable && cutter.pendingCharacters > objectCharactersMax) throw endless(path, cutter.line)
+    if (cutter.pendingCharacters > tableCharactersMax) {
+      throw new CodedError(
+        'USAGE',
+        sentence`${path} is one object of more than 256 MiB, which has to be read as a whole`,
+        {
+          hint: sentence`write a line for each row, for example in pandas: to_json(…, orient='records', lines=True)`,
+        },
+      )
+    }
+  }
+  yield rowsOfWaiting()
   cutter.end()
+  for (const element of held) yield reader.rows(element, path)
 }
 
 function endless(path: string, line: number): CodedError {
@@ -67,21 +107,55 @@ function numberAt(text: string, position: number): Decimal {
   return new Decimal(/[^\s,}]+/.exec(text.slice(position))?.[0] ?? '')
 }
 
+/** Python writes `NaN` for a missing number, and `Infinity`, which stays a word. People leave a comma behind the last member. */
+function strictJson(text: string): string {
+  return text.replace(/"[^"\\]*(?:\\.[^"\\]*)*"|NaN|-?Infinity|,(?=\s*(?:[\]}]|$))/g, (found) =>
+    found[0] === '"' ? found : found === 'NaN' ? 'null' : found === ',' ? ' ' : `"${found}"`,
+  )
+}
+
 class ObjectReader {
   readonly columns: string[] = []
+  isTable = false
   readonly #positions = new Map<string, number>()
 
-  row({text, line}: Element): Row {
+  constructor(private readonly names: Names) {}
+
+  /** `path` is given if the element is all that its file has. Errors: USAGE. */
+  rows(element: Element, path: string | null = null): Row[] {
+    const {line} = element
+    let {text} = element
     let value: unknown
     try {
-      value = parseJson(text)
+      try {
+        value = parseJson(text)
+      } catch {
+        text = strictJson(text)
+        value = parseJson(text)
+      }
     } catch (thrown) {
-      return {place: line, cells: [text], fault: sentence`it is not JSON: ${(thrown as Error).message.slice(0, 200)}`}
+      const fault = sentence`it is not JSON: ${(thrown as Error).message.slice(0, 200)}`
+      return [{place: line, cells: [element.text], fault}]
     }
-    if (Array.isArray(value) && typeof value[0] === 'number') value = {[matrixColumn]: value}
-    if (!isObject(value)) return {place: line, cells: [text], fault: sentence`it is not an object`}
+    const rows = isObject(value) ? (embeddingRows(value) ?? (path === null ? null : tableRows(value, path))) : null
+    if (isFailedRequest(value))
+      return [{place: line, cells: [text], fault: sentence`it is a request of a batch that failed`}]
+    if (rows === null) return [this.#row(value, line, text)]
+    this.isTable = path !== null
+    return rows.map((row, at) => this.#row(row, path === null ? line : at + 1, null))
+  }
+
+  /** `text` is how the value was written, if it was written by itself. */
+  #row(given: unknown, line: number, text: string | null): Row {
+    const value = Array.isArray(given) ? this.#named(given) : given
+    if (!isObject(value)) {
+      const fault = Array.isArray(value)
+        ? sentence`it is a list of ${value.length} values; name them with --names`
+        : sentence`it is not an object`
+      return {place: line, cells: [text ?? stringifyJson(value)], fault}
+    }
     const names = Object.keys(value)
-    const members = membersOf(text)
+    const members = text === null || value !== given ? [] : membersOf(text)
     // Of two objects that have lost the braces between them, the parser would keep the second.
     if (members.length > names.length) {
       const seen = new Set<string>()
@@ -93,9 +167,16 @@ class ObjectReader {
       const cell = value[name]
       const isRounded = typeof cell === 'number' && Math.abs(cell) > Number.MAX_SAFE_INTEGER
       const member = isRounded ? members.find((each) => JSON.parse(each.name) === name) : undefined
-      cells[this.#position(name)] = member === undefined ? cell : numberAt(text, member.valueAt)
+      cells[this.#position(name)] = member === undefined ? cell : numberAt(text ?? '', member.valueAt)
     }
     return {place: line, cells}
+  }
+
+  #named(list: readonly unknown[]): unknown {
+    if (this.names?.length === list.length) return Object.fromEntries(this.names.map((name, at) => [name, list[at]]))
+    return typeof list[0] === 'number' && !list.some((item) => typeof item === 'string' || Array.isArray(item))
+      ? {[matrixColumn]: list}
+      : list
   }
 
   #position(name: string): number {

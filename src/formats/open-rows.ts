@@ -3,15 +3,15 @@
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {sentence} from '../entity/sentence.js'
-import type {Disk} from '../env/disk.js'
+import type {Disk, DiskFile} from '../env/disk.js'
 import type {Env} from '../env/env.js'
 import type {Random} from '../env/random.js'
 import {CodedError} from '../errors/coded-error.js'
 import {csvRows} from './csv-rows.js'
-import {type FileBytes, openBytes, openForReading} from './file-bytes.js'
+import {closer, type FileBytes, openBytes, openForReading} from './file-bytes.js'
 import {textOfFile} from './file-text.js'
 import {jsonLineRows, jsonListRows} from './json-rows.js'
-import {npyColumns, npyHeader, npyRows, vecsRows} from './matrix-rows.js'
+import {matrixHeader, matrixRows, npyCells, npyColumns, vecsVectors} from './matrix-rows.js'
 import {type FileFormat, fileFormats, type ReadingOptions, type RowSource} from './row-source.js'
 
 type OutsideWorld = Pick<Env, 'disk' | 'random'>
@@ -39,7 +39,11 @@ async function rowsOf(
   isInput: boolean,
 ): Promise<RowSource> {
   const {bytes, path, close} = file
-  const format = options.format ?? formatNamed(path) ?? formatOf(file)
+  // Programs and people give a workbook the name of a CSV file, and the other way round.
+  const named = options.format ?? formatNamed(path)
+  const isZip = file.head.toString('latin1', 0, 4) === 'PK\x03\x04'
+  const format = isZip ? 'xlsx' : named === null || named === 'xlsx' ? formatOf(file) : named
+  const start = file.head.toString('latin1', 0, 4_096).replaceAll('\0', '')
   const text = () => textOfFile(file, options.encoding)
   // A format that is not read from beginning to end needs a file that is unpacked.
   const fromFile = async <T>(open: (path: string) => Promise<T>): Promise<T> => {
@@ -50,28 +54,66 @@ async function rowsOf(
   switch (format) {
     case 'csv':
     case 'tsv': {
-      const delimiter = options.delimiter ?? (format === 'tsv' ? '\t' : null)
+      const delimiter =
+        options.delimiter ?? (format === 'tsv' && (file.head.includes('\t') || !/^.*[,;]/.test(start)) ? '\t' : null)
       return {format, bytes, close, hasLines: true, ...(await csvRows(text(), {...options, path, delimiter}))}
     }
     case 'json':
-      return {format, bytes, close, hasLines: true, ...jsonListRows(text(), path)}
-    case 'jsonl':
-      return {format, bytes, close, hasLines: true, ...jsonLineRows(text(), path)}
+    case 'jsonl': {
+      // The name is also given to a list of objects, and to lines that end with CR alone.
+      const areLines = format === 'jsonl' && !/^[^[{]{0,3}\[\s*\{|^[^\n]*\}\r\{/.test(start)
+      return Object.assign((areLines ? jsonLineRows : jsonListRows)(text(), path, options.names), {
+        format,
+        bytes,
+        close,
+      })
+    }
     case 'npy': {
-      const header = npyHeader(file)
-      if (!header.isByColumns) return {format, bytes, close, hasLines: false, ...npyRows(file, header)}
+      const header = matrixHeader(file)
+      if (!header.isByColumns) return {format, bytes, close, hasLines: false, ...matrixRows(npyCells(file, header))}
       const whole = await fromFile((name) => openForReading(disk, name))
-      return {format, bytes, hasLines: false, ...npyColumns(whole, file, header)}
+      const onRows = (rows: number) => (bytes.read = Math.round(((bytes.total ?? 0) * rows) / (header.shape[0] ?? 1)))
+      return {
+        format,
+        bytes,
+        close: closer(whole),
+        hasLines: false,
+        ...matrixRows(npyColumns(whole, path, header), onRows),
+      }
     }
     case 'fvecs':
     case 'ivecs':
-      return {format, bytes, close, hasLines: false, ...vecsRows(file, format)}
+      return {format, bytes, close, hasLines: false, ...matrixRows(vecsVectors(file, format))}
+    case 'xlsx':
+    case 'npz': {
+      const whole = await fromFile((name) => openForReading(disk, name))
+      const closeWhole = closer(whole)
+      try {
+        return {bytes, close: closeWhole, hasLines: false, ...(await archiveRows(whole, file, options))}
+      } catch (thrown) {
+        await closeWhole()
+        throw thrown
+      }
+    }
     case 'parquet': {
       const {parquetRows} = await import('./parquet-rows.js')
       const rows = await fromFile((name) => parquetRows(disk, name, bytes))
       return {format, bytes, hasLines: false, ...rows}
     }
   }
+}
+
+async function archiveRows(whole: DiskFile, file: FileBytes, options: ReadingOptions) {
+  const entries = await (await import('./zip-entries.js')).zipEntries(whole, file.path)
+  if (entries.has('xl/workbook.xml')) {
+    return {format: 'xlsx', ...(await (await import('./xlsx-rows.js')).xlsxRows(entries, file, options))} as const
+  }
+  if ([...entries.keys()].every((name) => name.endsWith('.npy'))) {
+    return {format: 'npz', ...(await (await import('./npz-rows.js')).npzRows(entries, file, options))} as const
+  }
+  throw new CodedError('USAGE', sentence`${file.path} is a ZIP archive, but neither .xlsx nor .npz`, {
+    hint: sentence`save it as .xlsx or CSV, or unpack it first`,
+  })
 }
 
 /** The format that a name ends with, also before `.gz`. */
@@ -98,10 +140,12 @@ function formatOf({head, path}: FileBytes): FileFormat {
   return 'csv'
 }
 
+/** A single line may be a whole table. */
 function isLineOfJson(head: Buffer): boolean {
+  const [first = '', second] = head.toString('utf8').trim().split('\n', 2)
   try {
-    JSON.parse(head.toString('utf8').trimStart().split('\n')[0] ?? '')
-    return true
+    JSON.parse(first)
+    return second !== undefined
   } catch {
     return false
   }

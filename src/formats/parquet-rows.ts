@@ -2,7 +2,6 @@
  * Reads Parquet with hyparquet, one row group at a time: that is the smallest part of such a file that can be unpacked, unless it has
  * an index of its pages.
  */
-import {isUtf8} from 'node:buffer'
 import {
   type AsyncBuffer,
   type Compressors,
@@ -17,15 +16,18 @@ import {isObject, parseJson} from '../entity/json.js'
 import {sentence} from '../entity/sentence.js'
 import type {Disk, DiskFile} from '../env/disk.js'
 import {CodedError} from '../errors/coded-error.js'
-import {openForReading} from './file-bytes.js'
+import {closer, openForReading} from './file-bytes.js'
 import {damagedColumn} from './parquet-checksums.js'
-import {decimalColumns, withDecimals} from './parquet-decimals.js'
+import {parquetValues} from './parquet-values.js'
 import type {Row, RowSource} from './row-source.js'
+import {distinct, indexName} from './table-header.js'
 
 /** Rows that are unpacked at a time if the file has an index of its pages. */
 const rowsAtOnce = 10_000
 /** A larger row group would not fit the memory of the process. */
 const groupBytesMax = 1024 ** 3
+
+const unnamedIndex = '__index_level_0__'
 
 export interface ParquetRows {
   readonly columns: readonly string[]
@@ -44,11 +46,21 @@ export async function parquetRows(disk: Disk, path: string, bytes: RowSource['by
     const columns = parquetSchema(metadata).children.map(({element}) => element.name)
     const range = rangeIndexOf(metadata)
     const index = range === null || columns.includes(range.name) ? null : range
-    return {
-      columns: index === null ? columns : [...columns, index.name],
-      pieces: pieces({path, buffer, metadata, columns, index, bytes}),
-      close: () => file.close(),
+    const rest = pieces({path, buffer, metadata, columns, index, bytes})
+    const {value: first = []} = await rest.next()
+    const names = (index === null ? columns : [...columns, index.name]).map((name, at) =>
+      name === unnamedIndex
+        ? indexName(
+            columns,
+            first.map(({cells}) => cells[at]),
+          )
+        : name,
+    )
+    const all = async function* () {
+      yield first.splice(0)
+      yield* rest
     }
+    return {columns: distinct(names), pieces: all(), close: closer(file)}
   } catch (thrown) {
     await file.close()
     throw thrown
@@ -72,8 +84,8 @@ async function* pieces({
   columns,
   index,
   bytes,
-}: Opened): AsyncGenerator<readonly Row[]> {
-  const {metadata, scales} = decimalColumns(stored)
+}: Opened): AsyncGenerator<Row[], undefined> {
+  const {metadata, cellsOf} = parquetValues(stored)
   const rowsOfFile = Number(metadata.num_rows)
   let groupStart = 0
   for (const group of metadata.row_groups) {
@@ -100,9 +112,12 @@ async function* pieces({
         throw damaged(path, cause)
       })
       bytes.read = Math.round(((bytes.total ?? 0) * rowEnd) / rowsOfFile)
-      yield found.map((cells, at) =>
-        rowOf(rowStart + at + 1, index === null ? cells : [...cells, index.valueAt(rowStart + at)], scales),
-      )
+      yield found.map((read, at): Row => {
+        const {cells, isWhole} = cellsOf(read)
+        if (index !== null) cells.push(index.valueAt(rowStart + at))
+        const place = rowStart + at + 1
+        return isWhole ? {place, cells} : {place, cells, fault: sentence`it has a text that is not UTF-8`}
+      })
     }
     groupStart = groupEnd
   }
@@ -118,37 +133,11 @@ const compressors: Compressors = Object.fromEntries(
 
 /** Dates become text with all their digits. The library's own would be rounded to milliseconds. */
 const parsers = {
-  stringFromBytes: (bytes: Uint8Array | undefined) => bytes && exactText(bytes),
-  jsonFromBytes: (bytes: Uint8Array | undefined) => bytes && parseJson(utf8.decode(bytes)),
+  jsonFromBytes: (bytes: Uint8Array | undefined) => bytes && parseJson(new TextDecoder().decode(bytes)),
   timestampFromMilliseconds: (millis: bigint) => renderDate(millis * 1_000_000n),
   timestampFromMicroseconds: (micros: bigint) => renderDate(micros * 1_000n),
   timestampFromNanoseconds: (nanos: bigint) => renderDate(nanos),
   dateFromDays: (days: number) => renderDate(BigInt(days) * 86_400_000_000_000n),
-}
-
-const utf8 = new TextDecoder('utf-8', {ignoreBOM: true})
-
-/** Bytes in a column of texts that are not UTF-8. */
-class InvalidText {
-  constructor(readonly shown: string) {}
-}
-
-/** The library would drop a leading U+FEFF, and replace invalid bytes. */
-function exactText(bytes: Uint8Array): string | InvalidText {
-  const text = utf8.decode(bytes)
-  return text.includes('\ufffd') && !isUtf8(bytes) ? new InvalidText(text) : text
-}
-
-function rowOf(place: number, read: readonly unknown[], scales: readonly (number | null)[]): Row {
-  const isInvalid = (value: unknown) => value instanceof InvalidText
-  const cells = read.map((cell, at) => {
-    const scale = scales[at] ?? null
-    if (isInvalid(cell)) return cell.shown
-    // The library reads a list that is null as undefined.
-    return (scale === null ? cell : withDecimals(cell, scale)) ?? null
-  })
-  const isWhole = !read.some((cell) => isInvalid(cell) || (Array.isArray(cell) && cell.some(isInvalid)))
-  return isWhole ? {place, cells} : {place, cells, fault: sentence`it has a text that is not UTF-8`}
 }
 
 function bufferOf(file: DiskFile, byteLength: number): AsyncBuffer {
@@ -185,15 +174,17 @@ export interface RangeIndex {
   valueAt(row: number): bigint
 }
 
-/** Null unless the file has such an index with a name. pandas, too, ignores a note that does not fit the number of rows. */
+/** Null unless the file has such an index, other than the row numbers. pandas, too, ignores a note that does not fit the number of rows. */
 function rangeIndexOf({key_value_metadata: notes = [], num_rows: rows}: FileMetaData): RangeIndex | null {
   try {
     const note = parseJson(notes.find(({key}) => key === 'pandas')?.value ?? 'null')
     const index: unknown = isObject(note) && Array.isArray(note.index_columns) ? note.index_columns[0] : null
-    if (!isObject(index) || index.kind !== 'range' || typeof index.name !== 'string') return null
+    if (!isObject(index) || index.kind !== 'range') return null
     const [start = 0n, stop = 0n, step = 1n] = [index.start, index.stop, index.step].map((each) => BigInt(String(each)))
     const length = (stop - start + step - (step > 0n ? 1n : -1n)) / step
-    return length === rows ? {name: index.name, valueAt: (row) => start + BigInt(row) * step} : null
+    const name = typeof index.name === 'string' ? index.name : unnamedIndex
+    const isPlain = name === unnamedIndex && start === 0n && step === 1n
+    return length === rows && !isPlain ? {name, valueAt: (row) => start + BigInt(row) * step} : null
   } catch {
     // It is the note of another program.
     return null

@@ -1,5 +1,5 @@
 /**
- * Data files that people import and export: CSV, TSV, JSON, JSON Lines, Parquet, NumPy's `.npy`, and the `.fvecs` and `.ivecs` of
+ * Data files that people import and export: CSV, TSV, JSON, JSON Lines, Parquet, workbooks, NumPy's `.npy` and `.npz`, and the `.fvecs` and `.ivecs` of
  * vector benchmarks.
  *
  * Every format is read as rows of cells, in pieces, so that memory does not grow with the file. A cell is what the file has: a
@@ -11,7 +11,7 @@
  */
 import type {Text} from '../entity/sentence.js'
 
-export const fileFormats = ['csv', 'tsv', 'json', 'jsonl', 'parquet', 'npy', 'fvecs', 'ivecs'] as const
+export const fileFormats = ['csv', 'tsv', 'json', 'jsonl', 'parquet', 'xlsx', 'npy', 'npz', 'fvecs', 'ivecs'] as const
 export type FileFormat = (typeof fileFormats)[number]
 
 export interface Row {
@@ -45,8 +45,10 @@ export interface ReadingOptions {
   /** A label that `TextDecoder` knows. */
   readonly encoding: string | null
   readonly delimiter: string | null
-  /** Names of the columns, for a CSV file without a header. */
+  /** Names of the columns, for a table without a header. */
   readonly names: readonly string[] | null
+  /** The sheet of a workbook, or the array of an `.npz` file. */
+  readonly sheet?: string | undefined
   /** Whether an apostrophe before a formula in CSV is the guard of `formula-guard.ts`, and no part of the text. */
   readonly hasFormulaGuard: boolean
 }

@@ -44,6 +44,8 @@ async function written(
   return Buffer.concat([...bytes, await encoder.end()])
 }
 
+const digitsOf = (cell: unknown) => (Array.isArray(cell) ? cell.map(String) : cell && String(cell))
+
 describe('Parquet', () => {
   const wide = [12345678901234567891n, -9007199254740993n, 1999n]
   const decimal = {converted_type: 'DECIMAL', scale: 2, precision: 9, repetition_type: 'OPTIONAL'} as const
@@ -72,7 +74,10 @@ describe('Parquet', () => {
         {name: 'many', data: [...unscaled.map((each) => [each, each]), null], encoding},
       ]
       const {cells} = await read('a.parquet', new Uint8Array(parquetWriteBuffer({schema, columnData})))
-      expect(JSON.stringify(cells)).toBe(JSON.stringify([...texts.map((text) => [text, [text, text]]), [null, null]]))
+      expect(cells.map((row) => row.map(digitsOf))).toEqual([
+        ...texts.map((text) => [text, [text, text]]),
+        [null, null],
+      ])
     }
   })
 
@@ -85,7 +90,7 @@ describe('Parquet', () => {
         ['b', 104n],
       ],
     ],
-    [null, 107, [['a'], ['b']]],
+    [null, 107, [['a', 101n], ['b', 104n]]],
     ['id', 200, [['a'], ['b']]],
   ])('the index %s from 101 to %i, which pandas keeps as a note', async (name, stop, cells) => {
     const value = JSON.stringify({index_columns: [{kind: 'range', name, start: 101, stop, step: 3}]})

@@ -124,7 +124,7 @@ describe('CSV', () => {
   test.each<[string, string | Uint8Array, RegExp, Partial<ReadingOptions>?]>([
     ['e.csv', Buffer.from('id,name\n1,K\xfcche\n', 'latin1'), /e.csv is not UTF-8: byte 0xfc at offset 11, line 2/],
     ['f.csv', '', /f.csv has no rows/],
-    ['g.csv', 'PK\x03\x04…', /g.csv is a workbook or a ZIP archive/],
+    ['g.csv', 'PK\x03\x04…', /g.csv is damaged or cut off: the archive has no directory/],
     ['h.csv', gzipSync(plain).subarray(0, 30), /h.csv is damaged or cut off/],
     ['i.csv', plain, /--encoding utf-9 is not a known encoding/, {encoding: 'utf-9'}],
     ['j.csv', '1,2\n3,4\n', /--names has 3 names, and .*j.csv has 2 columns/, {names: ['a', 'b', 'c']}],

@@ -14,7 +14,7 @@ import type {Conventions} from './conventions.js'
 import {CellFault, type DocumentField} from './document-schema.js'
 import {type VectorWriter, vectorArray} from './vector-writer.js'
 import {writtenDate} from './written-date.js'
-import {isShortened, writtenList, writtenStructure, writtenVector} from './written-list.js'
+import {isShortened, withNumbers, writtenList, writtenStructure, writtenVector} from './written-list.js'
 import {type DecimalSign, writtenNumber} from './written-number.js'
 
 const {max: stringBytesMax} = limits.string
@@ -23,6 +23,16 @@ const nothing = /^(?:null|none|nil|na|n\/a|#n\/a|nan|nat|-+|\\n|\?)$/i
 
 export function standsForNothing(cell: unknown): boolean {
   return typeof cell === 'string' && nothing.test(cell.trim())
+}
+
+/** A number that its field would take if it had a wider type. */
+export class NarrowField extends CellFault {
+  constructor(
+    reason: Text,
+    readonly wider: 'long' | 'double',
+  ) {
+    super(reason)
+  }
 }
 
 export type CellReader = (cell: unknown) => string | null
@@ -36,7 +46,9 @@ export function cellReader(
 ): CellReader {
   if (field.type === FieldType.json) return (cell) => jsonIn(cell, isTable)
   const read =
-    field.type === FieldType.vector ? vectorReader(field.dimension, writeVector) : typedReader(field, conventions)
+    field.type === FieldType.vector
+      ? vectorReader(field.dimension, writeVector)
+      : typedReader(field, conventions, isTable)
   return (cell) => {
     const isGap = field.type === FieldType.vector && (Number.isNaN(cell) || standsForNothing(cell))
     if (cell === null || isGap) return field.isNullable === true ? 'null' : null
@@ -44,7 +56,7 @@ export function cellReader(
   }
 }
 
-function typedReader(field: DocumentField, conventions: Conventions): CellReader {
+function typedReader(field: DocumentField, conventions: Conventions, isTable: boolean): CellReader {
   const bytesMax = field.hasOwnIndex ? indexedStringBytesMax : stringBytesMax
   switch (field.type) {
     case FieldType.string:
@@ -54,7 +66,7 @@ function typedReader(field: DocumentField, conventions: Conventions): CellReader
     case FieldType.bool:
       return truthIn
     case FieldType.date:
-      return (cell) => dateIn(cell, conventions)
+      return (cell) => dateIn(cell, conventions, isTable)
     default:
       return (cell) => numberIn(cell, field.type, conventions)
   }
@@ -115,12 +127,13 @@ function textsOf(cell: unknown): string[] {
   return separator === undefined ? [text] : text.split(separator).map((part) => part.trim())
 }
 
-function dateIn(written: unknown, {dates}: Conventions): string | null {
+function dateIn(written: unknown, {dates}: Conventions, isTable: boolean): string | null {
   if (standsForNothing(written)) return null
   const cell = written instanceof Decimal ? written.whole : written
   const isWhole = typeof cell === 'bigint' || (typeof cell === 'number' && Number.isInteger(cell))
-  // A small number is what the server reads, too: seconds since 1970.
-  if (isWhole && Math.abs(Number(cell)) < 1e9) return String(cell)
+  // A small number is what the server reads, too: seconds since 1970. In a spreadsheet, it may be a year or a count of days.
+  const mayBeDays = isTable && typeof cell === 'number' && cell > 0 && cell < 100_000
+  if (isWhole && Math.abs(Number(cell)) < 1e9 && !mayBeDays) return String(cell)
   const text = isWhole ? String(cell) : typeof cell === 'string' ? cell : null
   const date = text === null ? null : writtenDate(text, dates)
   if (date === null) throw new CellFault(sentence`it is not a date, such as 2024-04-01 or 2024-04-01T08:00:00Z`)
@@ -132,14 +145,16 @@ function numberIn(cell: unknown, type: FieldType, {decimal}: Conventions): strin
     if (cell.trim() === '' || standsForNothing(cell)) return null
     const text = writtenNumber(cell, decimal)
     if (text === null) throw new CellFault(sentence`it is not a number`)
-    return checked(() => numberText(text, type, /^-?\d+$/.test(text)))
+    return checked(text, type, () => numberText(text, type, /^-?\d+$/.test(text)))
   }
   if (!isNumberCell(cell)) throw new CellFault(sentence`it is ${kindOf(cell)}, not a number`)
   // how Parquet and NumPy write that there is none
   if (Number.isNaN(cell)) return null
-  if (typeof cell !== 'number') return checked(() => numberText(String(cell), type, true))
+  if (typeof cell !== 'number') return checked(String(cell), type, () => numberText(String(cell), type, true))
   // A large double is printed with zeros in the place of its last digits.
-  return checked(() => (type === FieldType.long ? String(readLong(cell)) : numberText(String(cell), type, false)))
+  return checked(String(cell), type, () =>
+    type === FieldType.long ? String(readLong(cell)) : numberText(String(cell), type, false),
+  )
 }
 
 /**
@@ -158,12 +173,16 @@ function numberText(text: string, type: FieldType, isExact: boolean): string {
   return text
 }
 
-function checked(read: () => string): string {
+function checked(text: string, type: FieldType, read: () => string): string {
   try {
     return read()
   } catch (thrown) {
-    if (thrown instanceof RangeError) throw new CellFault(thrown.message)
-    throw thrown
+    if (!(thrown instanceof RangeError)) throw thrown
+    const {whole, fitsDouble} = new Decimal(text)
+    const isInteger = (type === FieldType.int || type === FieldType.long) && Number.isFinite(Number(text))
+    if (isInteger && whole === null && fitsDouble) throw new NarrowField(thrown.message, 'double')
+    if (isInteger && whole !== null && BigInt.asIntN(64, whole) === whole) throw new NarrowField(thrown.message, 'long')
+    throw new CellFault(thrown.message)
   }
 }
 
@@ -177,9 +196,8 @@ function numbersIn(cell: unknown): ArrayLike<unknown> {
     if (isShortened(cell)) throw new CellFault(sentence`it was shortened with "..." when it was written`)
     return writtenVector(cell)
   }
-  if (Array.isArray(cell) && cell[0] instanceof Decimal)
-    return cell.map((item) => (item instanceof Decimal ? Number(item.text) : item))
-  if (Array.isArray(cell) || ArrayBuffer.isView(cell)) return cell as unknown as ArrayLike<unknown>
+  if (Array.isArray(cell)) return withNumbers(cell)
+  if (ArrayBuffer.isView(cell)) return cell as unknown as ArrayLike<unknown>
   throw new CellFault(sentence`it is ${kindOf(cell)}, not a vector`)
 }
 

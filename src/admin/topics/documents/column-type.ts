@@ -106,7 +106,9 @@ function isCode(cell: unknown): boolean {
 
 function isDate(cell: unknown): boolean {
   if (typeof cell !== 'string' || !/\d\D/.test(cell.trim())) return false
-  return (writtenDate(cell, 'dmy') ?? writtenDate(cell, 'mdy')) !== null
+  const date = writtenDate(cell, 'dmy') ?? writtenDate(cell, 'mdy')
+  // what a field of dates holds
+  return date !== null && date >= '1678' && date < '2262'
 }
 
 function isNumber(cell: unknown): boolean {

@@ -2,9 +2,10 @@
 import {FieldType} from '../../../entity/field.js'
 import {parseJson} from '../../../entity/json.js'
 import {sentence, type Text} from '../../../entity/sentence.js'
+import {shellWord} from '../../../entity/shell-word.js'
 import {CodedError} from '../../../errors/coded-error.js'
 import type {Row} from '../../../formats/row-source.js'
-import {type CellReader, cellReader, elementIn, idOfCell} from './cell-value.js'
+import {type CellReader, cellReader, elementIn, idOfCell, NarrowField} from './cell-value.js'
 import {type ColumnMatch, matchColumns, withPaths} from './column-match.js'
 import {conventionsOf, type WrittenCell} from './conventions.js'
 import {CellFault, type DocumentField, type DocumentSchema, documentKey} from './document-schema.js'
@@ -18,6 +19,8 @@ export interface RowFault {
   readonly field: string | null
   readonly value: unknown
   readonly reason: Text
+  /** The field and the type with which it would take the value. */
+  readonly widening?: {readonly field: string; readonly type: NarrowField['wider']}
 }
 
 export interface BuiltDocument {
@@ -113,7 +116,12 @@ export function builderFor(
       }
     } catch (thrown) {
       if (!(thrown instanceof CellFault)) throw thrown
-      return {place, field: columns[at] ?? vectorField?.name ?? null, value: cells[at] ?? null, reason: thrown.reason}
+      const fault = {place, field: columns[at] ?? vectorField?.name ?? null, value: cells[at] ?? null}
+      const use = match(columns[at] ?? '')
+      if (!(thrown instanceof NarrowField) || use?.type !== 'field') return {...fault, reason: thrown.reason}
+      const words = [`${schema.db}/${schema.space}`, use.field.name, thrown.wider].map(shellWord).join(' ')
+      const reason = sentence`${thrown.reason}; to widen the field: vearchctl space fields widen ${words}`
+      return {...fault, reason, widening: {field: use.field.name, type: thrown.wider}}
     }
     return {place, id, key: documentKey(schema, id, date), fields, json: `{"_id":${JSON.stringify(id)}${text}}`}
   }

@@ -11,7 +11,7 @@ import {elementIn, isNumberCell, standsForNothing} from './cell-value.js'
 import {fieldNames, numbered, withPaths} from './column-match.js'
 import {columnType, provedSign, type SampledColumn} from './column-type.js'
 import type {ImportOptions} from './import-options.js'
-import {isShortened, writtenVector} from './written-list.js'
+import {isShortened, withNumbers, writtenVector} from './written-list.js'
 
 interface ProposedIndex {
   readonly name?: string
@@ -37,6 +37,8 @@ export interface ProposedSpace {
 }
 
 export interface ProposalInput extends Pick<ImportOptions, 'map' | 'skip' | 'decimal'> {
+  /** Fields that are texts with a full-text index, whatever they have. */
+  readonly searched?: readonly string[]
   readonly space: string
   readonly path: string
   readonly format?: FileFormat
@@ -52,6 +54,7 @@ const filteredCharactersMax = 200
 const replicasMax = 3
 /** Unless their name says so, fewer numbers than this are not a second vector, and fewer numbered columns are none at all. */
 const unnamedDimensionMin = 32
+const integerColumnsMin = 128
 const vectorName = /vec|(?<![a-z])emb|embed|^(?:v|values|features)$/i
 const elementName = /^(?:[defx]|dim|feat|feature|)$/i
 /** Up to here, a 32-bit float holds every integer. */
@@ -60,9 +63,13 @@ const lengthTolerance = 0.01
 /** In English prose, about a fifth of the words are among these. */
 const english = {words: /^(?:the|of|and|to|is|that|for|with|it|you|are|this|on|how|can)$/i, shareMin: 0.08}
 
-/** Errors: USAGE if the file has neither vectors nor texts, or if its vectors were shortened. */
+/** Errors: USAGE if the file has no good row, neither vectors nor texts, or if its vectors were shortened. */
 export function proposeSpace(input: ProposalInput): ProposedSpace {
   const {space, path, vectors, servers} = input
+  const [first] = input.rows
+  if (first?.fault !== undefined && input.rows.every(({fault}) => fault !== undefined)) {
+    throw new CodedError('USAGE', sentence`no row of ${path} can be read; of the first: ${first.fault}`)
+  }
   const {columns, spread} = sampledColumns(input)
   const lists = columns.map((column) => vectorsIn(column, path))
   const others = [...spread, ...(vectors === null ? [] : [vectorField(vectors.field, vectors.sample)])]
@@ -76,14 +83,15 @@ export function proposeSpace(input: ProposalInput): ProposedSpace {
     if (length > 0 && (vectorName.test(name) || length >= Math.min(longest, unnamedDimensionMin))) {
       return {...vectorField(name, list), ...(hasGaps ? {nullable: true} : {})}
     }
+    const isSearched = input.searched?.includes(name) === true
     // A later gap would otherwise be stored as 0, or as a date in 1970.
-    const field = {name, type: columnType(column, decimal), nullable: true} as const
+    const field = {name, type: isSearched ? 'string' : columnType(column, decimal), nullable: true} as const
     if (!field.type.startsWith('string'))
       return {...field, index: {type: field.type === 'bool' ? 'BITMAP' : 'INVERTED'}}
     const isList = field.type === 'string_array'
     const isLong = !isList && cells.some((cell) => String(cell).length > filteredCharactersMax)
     if (!isLong) indexes.push({name: `${name}_filter`, type: isList ? 'BITMAP' : 'INVERTED', field_name: name})
-    return isLong || (!isList && isProse(cells)) ? {...field, index: textIndex(cells)} : field
+    return isLong || isSearched || (!isList && isProse(cells)) ? {...field, index: textIndex(cells)} : field
   })
   fields.push(...others)
   if (!fields.some(({type, index}) => type === 'vector' || index?.type === 'FTS')) {
@@ -152,6 +160,7 @@ function sampledColumns({columns: own, rows: all, map, skip, format = 'csv'}: Pr
       mapped.has(stem) ||
       ((vectorName.test(stem) || elementName.test(stem)) && parts.length >= (stem.length === 1 ? 4 : 2))
     if (whole.length * 2 <= sample.length || parts.length < (isNamed ? 2 : unnamedDimensionMin)) return []
+    if (!isNamed && !isMatrix(whole, integerColumnsMin)) return []
     for (const part of parts) elements.add(part)
     return [vectorField(mapped.get(stem) ?? (fieldNames([stem || 'vector'])[0] as string), whole)]
   })
@@ -191,10 +200,14 @@ function vectorsIn({name, column, cells: all}: SampledColumn & {column: string},
   const dimension = usualLength(lists)
   const usual = lists.filter(({length}) => length === dimension)
   if (lists.length * 2 <= cells.length || dimension < 2) return null
-  if (isNamed || lists.some((list) => !list.every(Number.isInteger))) return usual
-  // Integers are ids or tokens unless they look like one matrix.
-  const fits = (list: readonly number[]) => list.every((number) => Math.abs(number) <= floatIntegerMax)
-  return usual.length === lists.length && usual.every(fits) ? usual : null
+  const isRagged = usual.length < lists.length && lists.every((list) => list.every(Number.isInteger))
+  return isNamed || (!isRagged && isMatrix(usual, 2)) ? usual : null
+}
+
+/** Integers may be ids, which 32-bit floats would round, or the answers of a survey. */
+function isMatrix(rows: readonly (readonly number[])[], integersMin: number): boolean {
+  if (rows.some((row) => !row.every(Number.isInteger))) return true
+  return rows.every((row) => row.length >= integersMin && row.every((number) => Math.abs(number) <= floatIntegerMax))
 }
 
 /** Numbers without brackets are a vector only where the name of the column says so. */
@@ -202,7 +215,7 @@ function numbersIn(cell: unknown, isNamed: boolean): readonly number[] | null {
   if (ArrayBuffer.isView(cell)) return Array.from(cell as unknown as ArrayLike<number>, Number)
   const isList =
     typeof cell === 'string' && (/^\s*(?:\w*[[(]|\{)/.test(cell) || (isNamed && /[\s,;].*[\s,;]/.test(cell)))
-  const list = isList ? writtenVector(cell) : cell
+  const list = isList ? writtenVector(cell) : isNamed && Array.isArray(cell) ? withNumbers(cell) : cell
   return Array.isArray(list) && list.length > 0 && list.every(isNumberCell) ? list.map(Number) : null
 }
 
@@ -229,14 +242,14 @@ function isProse(cells: readonly unknown[]): boolean {
 }
 
 function textIndex(cells: readonly unknown[]): ProposedIndex {
-  const words = cells.flatMap(
-    (cell) =>
-      String(cell)
-        .slice(0, 1_000)
-        .match(/\p{L}+/gu) ?? [],
-  )
-  const isEnglish = words.filter((word) => english.words.test(word)).length > words.length * english.shareMin
-  return {type: 'FTS', params: {analyzer: isEnglish ? 'english' : 'standard'}}
+  return {type: 'FTS', params: {analyzer: analyserFor(cells.map(String))}}
+}
+
+export function analyserFor(texts: readonly string[]): 'english' | 'standard' {
+  const words = texts.flatMap((text) => text.slice(0, 1_000).match(/\p{L}+/gu) ?? [])
+  return words.filter((word) => english.words.test(word)).length > words.length * english.shareMin
+    ? 'english'
+    : 'standard'
 }
 
 function isAbsent(cell: unknown): boolean {

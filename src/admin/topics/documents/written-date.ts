@@ -10,7 +10,7 @@ export type DateOrder = 'dmy' | 'mdy'
 const months = ['jan', 'feb', 'mar', 'apr', 'may', 'jun', 'jul', 'aug', 'sep', 'oct', 'nov', 'dec']
 
 const time =
-  '(?:[T ,]+(?<hour>\\d{1,2}):(?<minute>\\d{2})(?::(?<second>\\d{2})(?:[.,](?<fraction>\\d{1,9}))?)? ?(?<half>[AaPp]\\.?[Mm]\\.?)?)?(?: ?(?<zone>Z|UTC|GMT|[+-]\\d{2}:?\\d{2}))?'
+  '(?:[T ,]+(?<hour>\\d{1,2}):(?<minute>\\d{2})(?::(?<second>\\d{2})(?:[.,](?<fraction>\\d{1,9}))?)? ?(?<half>[AaPp]\\.?[Mm]\\.?)?)?(?: ?(?<zone>Z|UTC|GMT|[+-]\\d{2}(?::?\\d{2})?))?'
 const withTime = (date: string) => new RegExp(`^${date}${time}$`, 'u')
 
 const yearFirst = [
@@ -44,14 +44,16 @@ export function writtenDate(written: string, order: DateOrder | null): string | 
   const text = written.trim()
   if (/^-?\d{9,19}$/.test(text)) return sinceEpoch(text)
   const nanos = parseDate(text)
-  if (nanos !== null) return renderDate(nanos)
+  // A server takes the name of any zone for UTC.
+  if (nanos !== null) return /:\d\d(?:[.,]\d+)? (?!UTC|GMT)[A-Z]{3,4}\b/.test(text) ? null : renderDate(nanos)
   for (const pattern of [...yearFirst, ...named, dayFirst]) {
     const parts = pattern.exec(text)?.groups
     if (parts !== undefined) return dateOf(parts, parts.month ?? monthNamed(parts.name), parts.day)
   }
   const parts = eitherFirst.exec(text)?.groups
-  if (parts === undefined || order === null) return null
+  if (parts === undefined) return null
   const {first, second_: second} = parts
+  if (order === null && Number(first) !== Number(second)) return null
   return order === 'dmy' ? dateOf(parts, second, first) : dateOf(parts, first, second)
 }
 
@@ -70,9 +72,11 @@ function monthNamed(name = ''): string | undefined {
 
 function dateOf(parts: Parts, month = '', day = ''): string | null {
   const {year, hour = '0', minute = '00', second = '00', fraction, half, zone = ''} = parts
+  // 2024-04-01-12 is a name, not a day in a zone.
+  if (parts.hour === undefined && /^[+-]\d\d$/.test(zone)) return null
   const hours = half === undefined ? Number(hour) : (Number(hour) % 12) + (/^p/i.test(half) ? 12 : 0)
   const two = (part: string | number) => String(part).padStart(2, '0')
-  const offset = zone === '' || /^[ZUG]/.test(zone) ? 'Z' : zone
+  const offset = zone === '' || /^[ZUG]/.test(zone) ? 'Z' : zone.padEnd(5, '0')
   const rest = fraction === undefined ? '' : `.${fraction}`
   const text = `${year}-${two(month)}-${two(day)}T${two(hours)}:${minute}:${second}${rest}${offset}`
   const nanos = parseDate(text)

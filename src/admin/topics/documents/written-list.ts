@@ -7,6 +7,7 @@
  *     PostgreSQL  {a,"b, c"}      {0.5,1}
  */
 import {parseJson} from '../../../entity/json.js'
+import {Decimal} from '../../../formats/decimal.js'
 import {jsonOrNull} from '../../session/loose-json.js'
 
 const number = /^[-+]?(?:\d+\.?\d*|\.\d+)(?:e[-+]?\d+)?$/i
@@ -14,7 +15,7 @@ const number = /^[-+]?(?:\d+\.?\d*|\.\d+)(?:e[-+]?\d+)?$/i
 /** The elements of a vector: numbers, and the text of whatever is none. */
 export function writtenVector(text: string): readonly unknown[] {
   const json = text.startsWith('[') ? jsonOrNull(text) : null
-  if (Array.isArray(json)) return json
+  if (Array.isArray(json) && typeof json[0] !== 'string') return withNumbers(json)
   const elements = text
     .replace(/^\s*(?:array|tensor)\((\[[^)]*\])[\s\S]*\)\s*$/, '$1')
     .replaceAll(/\b(?:np|numpy)\.\w+\(([^)]*)\)/g, '$1')
@@ -24,6 +25,15 @@ export function writtenVector(text: string): readonly unknown[] {
   // Between semicolons, a comma is the decimal sign.
   const parts = (elements.includes(';') ? elements.replaceAll(',', '.') : elements).split(/\s*[,;\s]\s*/)
   return parts.map((part) => (number.test(part) ? Number(part) : part || null))
+}
+
+/** Some programs put quotes around every number. Others write one vector as a matrix with one row. */
+export function withNumbers(list: readonly unknown[]): readonly unknown[] {
+  if (list.length === 1 && Array.isArray(list[0])) return list[0]
+  if (typeof list[0] !== 'string' && !(list[0] instanceof Decimal)) return list
+  return list.map((item) =>
+    typeof item !== 'boolean' && !Array.isArray(item) && number.test(String(item)) ? Number(String(item)) : item,
+  )
 }
 
 /** NumPy and PyTorch print only both ends of a long array. */
@@ -36,7 +46,7 @@ const postgresList = new RegExp(`^\\{(?:${postgresItem}(?:,${postgresItem})*)?\\
 
 /** The items of a list, of which those without quotes stay texts. Null if the text is no list. */
 export function writtenList(text: string): readonly unknown[] | null {
-  if (postgresList.test(text)) {
+  if (postgresList.test(text.trim())) {
     return (text.match(new RegExp(postgresItem, 'gs')) ?? []).map((item) =>
       item[0] === '"' ? item.slice(1, -1).replaceAll(/\\(.)/gs, '$1') : item === 'NULL' ? null : item,
     )

@@ -5,6 +5,9 @@
  */
 export type DecimalSign = '.' | ','
 
+/** A longer text is not looked at as a number that people wrote. */
+const charactersMax = 100
+
 /** What a text proves about the decimal sign; `either` if both readings are possible, and null if it has neither sign. */
 export function decimalSignIn(written: string, isInteger: boolean): DecimalSign | 'either' | 'likely .' | null {
   const text = bare(written)
@@ -40,8 +43,9 @@ export function writtenNumber(written: string, decimal: DecimalSign): string | n
 
 /** Without spaces and apostrophes between groups, without a currency sign, and with plain digits and signs. */
 function bare(written: string): string {
+  if (written.length > charactersMax) return written
   return written
     .normalize('NFKC')
-    .replace(/[\s'’_]|\p{Sc}/gu, '')
+    .replace(/(?<=^\D*\d{1,3}(?:[\s'’_]\d{3})*)[\s'’_](?=\d{3}(?!\d))|(?<!\d\s*)\s|\s(?!\s*\d)|\p{Sc}/gu, '')
     .replace(/^[−–]/u, '-')
 }

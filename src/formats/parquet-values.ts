@@ -1,0 +1,130 @@
+/**
+ * The values of Parquet that the library would round, or leave as numbers and bytes without their meaning: decimals, texts, times of
+ * day, intervals and binary data, at any depth.
+ */
+import {Buffer, isUtf8} from 'node:buffer'
+import {type FileMetaData, parquetSchema, type SchemaElement, type SchemaTree} from 'hyparquet'
+import {isListLike, isMapLike} from 'hyparquet/src/schema.js'
+import {isObject} from '../entity/json.js'
+import {Decimal} from './decimal.js'
+
+type Conversion = (value: unknown) => unknown
+
+export interface ParquetValues {
+  /** With it, the library returns such values as they are stored. */
+  readonly metadata: FileMetaData
+  /** Converts the cells that the library read. `isWhole` unless one has a text that is not UTF-8. */
+  cellsOf(read: readonly unknown[]): {readonly cells: unknown[]; readonly isWhole: boolean}
+}
+
+const unitsPerSecond = {MILLIS: 1_000, MICROS: 1_000_000, NANOS: 1_000_000_000}
+
+export function parquetValues(metadata: FileMetaData): ParquetValues {
+  const stored = new Set<SchemaElement>()
+  let isWhole = true
+  const text = (value: unknown) => {
+    const bytes = bufferOf(value)
+    const decoded = bytes.toString()
+    if (decoded.includes('\ufffd') && !isUtf8(bytes)) isWhole = false
+    return decoded
+  }
+
+  /** Null if nothing in the tree needs one. */
+  const conversionOf = (tree: SchemaTree): Conversion | null => {
+    const {element, children} = tree
+    const [group] = children
+    if (group === undefined) {
+      const leaf = isText(element) ? text : leafConversion(element, tree.path.length > 1)
+      if (leaf !== null) stored.add(element)
+      return leaf && inLists(leaf)
+    }
+    if (element.logical_type?.type === 'VARIANT') return null
+    if (isListLike(tree)) return conversionOf(group.children.length === 1 ? (group.children[0] ?? group) : group)
+    const isMap = isMapLike(tree)
+    const members = (isMap ? group.children.slice(1) : children).map(
+      (child) => [child.element.name, conversionOf(child)] as const,
+    )
+    if (members.every(([, convert]) => convert === null)) return null
+    const byName = new Map(members)
+    const member = ([name, value]: [string, unknown]) => [
+      name,
+      (isMap ? members[0]?.[1] : byName.get(name))?.(value) ?? value ?? null,
+    ]
+    return inLists((value) => (isObject(value) ? Object.fromEntries(Object.entries(value).map(member)) : value))
+  }
+
+  const conversions = parquetSchema(metadata).children.map(conversionOf)
+  return {
+    metadata: {
+      ...metadata,
+      schema: metadata.schema.map((element) => (stored.has(element) ? asStored(element) : element)),
+    },
+    cellsOf(read) {
+      isWhole = true
+      // The library reads a list that is null as undefined.
+      const cells = read.map((cell, at) => conversions[at]?.(cell) ?? cell ?? null)
+      return {cells, isWhole}
+    },
+  }
+}
+
+function inLists(convert: Conversion): Conversion {
+  const all: Conversion = (value) =>
+    Array.isArray(value) ? value.map(all) : value === null || value === undefined ? null : convert(value)
+  return all
+}
+
+function isText({converted_type, logical_type}: SchemaElement): boolean {
+  return converted_type === 'UTF8' || logical_type?.type === 'STRING'
+}
+
+/** Bytes of a fixed length in a column of their own stay bytes, as a binary vector is. */
+function leafConversion(
+  {type, converted_type: old, logical_type: logical, scale = 0}: SchemaElement,
+  isNested: boolean,
+): Conversion | null {
+  if (logical?.type === 'DECIMAL' || old === 'DECIMAL') {
+    return (value) => Decimal.scaled(integerOf(value), logical?.type === 'DECIMAL' ? logical.scale : scale)
+  }
+  if (logical?.type === 'TIME' || old === 'TIME_MILLIS' || old === 'TIME_MICROS') {
+    const unit = logical?.type === 'TIME' ? logical.unit : old === 'TIME_MILLIS' ? 'MILLIS' : 'MICROS'
+    return (value) => timeOfDay(Number(value), unitsPerSecond[unit])
+  }
+  if (old === 'INTERVAL') {
+    return (value) => {
+      const [months, days, ms = 0] = [0, 4, 8].map((at) => bufferOf(value).readUInt32LE(at))
+      return `P${months}M${days}DT${ms / 1_000}S`
+    }
+  }
+  const isBinary = type === 'BYTE_ARRAY' || (isNested && type === 'FIXED_LEN_BYTE_ARRAY')
+  if (!isBinary || (old !== undefined && old !== 'BSON') || (logical !== undefined && logical.type !== 'BSON'))
+    return null
+  // Older programs do not mark their texts.
+  return (value) => {
+    const bytes = bufferOf(value)
+    return isUtf8(bytes) ? bytes.toString() : `data:application/octet-stream;base64,${bytes.toString('base64')}`
+  }
+}
+
+/** Bytes are a two's complement, with the highest byte first. */
+function integerOf(value: unknown): bigint {
+  if (!(value instanceof Uint8Array)) return BigInt(value as number | bigint)
+  return BigInt.asIntN(value.length * 8, BigInt(`0x0${bufferOf(value).toString('hex')}`))
+}
+
+function timeOfDay(units: number, perSecond: number): string {
+  const fraction = String(perSecond + (units % perSecond))
+    .slice(1)
+    .replace(/0+$/, '')
+  return new Date(Math.floor(units / perSecond) * 1_000).toISOString().slice(11, 19) + (fraction && `.${fraction}`)
+}
+
+function bufferOf(value: unknown): Buffer {
+  const {buffer, byteOffset, length} = value as Uint8Array
+  return Buffer.from(buffer, byteOffset, length)
+}
+
+/** The library takes a plain BYTE_ARRAY for text. It decodes pages by the type in the row group, which stays. */
+function asStored({converted_type: _, logical_type: __, ...element}: SchemaElement): SchemaElement {
+  return element.type === 'BYTE_ARRAY' ? {...element, type: 'FIXED_LEN_BYTE_ARRAY'} : element
+}

@@ -1,0 +1,298 @@
+/** Files of other programs, from their bytes to the documents of the space that is proposed for them. */
+import {mkdtemp, readFile, rm, writeFile} from 'node:fs/promises'
+import {tmpdir} from 'node:os'
+import {join} from 'node:path'
+import {afterAll, describe, expect, test} from 'vitest'
+import {builderFor} from '../../../src/admin/topics/documents/document-builder.js'
+import {documentFields} from '../../../src/admin/topics/documents/document-schema.js'
+import type {ImportOptions} from '../../../src/admin/topics/documents/import-options.js'
+import {openFile} from '../../../src/admin/topics/documents/opened-file.js'
+import {proposalLines, proposeSpace, spaceForVearch} from '../../../src/admin/topics/documents/space-proposal.js'
+import {widerTypes} from '../../../src/admin/topics/documents/widening.js'
+import {parseJson} from '../../../src/entity/json.js'
+import {systemDisk} from '../../../src/env/disk.js'
+import type {Env} from '../../../src/env/env.js'
+import {systemRandom} from '../../../src/env/random.js'
+import {fileEncoder} from '../../../src/formats/file-encoder.js'
+import {plainReading, type ReadingOptions} from '../../../src/formats/row-source.js'
+
+const directory = await mkdtemp(join(tmpdir(), 'ordinary-'))
+afterAll(() => rm(directory, {recursive: true, force: true}))
+
+const sample = (name: string) => readFile(new URL(`../../formats/samples/${name}`, import.meta.url))
+
+interface Flags extends Partial<ReadingOptions> {
+  readonly map?: Readonly<Record<string, string>>
+  /** Of a space that exists. */
+  readonly fields?: readonly object[]
+}
+
+/** A row that is refused is its reason. Null values are left out. */
+async function imported(name: string, content: string | Uint8Array, {map = {}, fields, ...reading}: Flags = {}) {
+  const path = join(directory, name)
+  await writeFile(path, content)
+  const options: ImportOptions = {
+    ...{reading: {...plainReading, ...reading}, map: new Map(Object.entries(map)), skip: [], vectors: null},
+    ...{decimal: null, dates: null, usesRowNumbers: false, rowsMax: null, resume: false, startsAgain: false},
+  }
+  const file = await openFile({disk: systemDisk, random: systemRandom} as Env, path, options.reading, null)
+  await file.close()
+  const space = proposeSpace({...options, ...file.source, space: 'items', path, rows: file.head, vectors: null, servers: 1})
+  const schema = {
+    db: 'shop',
+    space: 'items',
+    documents: 0,
+    fields: documentFields(fields ?? space.fields, space.indexes),
+  }
+  const build = builderFor(file, schema, options)
+  const documents = file.head.map((row) => {
+    const built = build(row, '', null)
+    if ('reason' in built) return String(built.reason)
+    const entries = Object.entries(parseJson(built.json) as object)
+    return Object.fromEntries(entries.filter(([key, value]) => value !== null && !(key === '_id' && value === '')))
+  })
+  return {space, documents, wider: Object.fromEntries(widerTypes({file, schema, options}))}
+}
+
+const documentsOf = async (...of: Parameters<typeof imported>) => (await imported(...of)).documents
+
+describe('the same documents', () => {
+  const [a, b] = ['"text":"x y","n":1.5,"v":[1,2]', '"text":"z","n":null,"v":[3,4]']
+  const csv = (first: string, second: string) => `id,text,n,v\na,x y,1.5,"${first}"\nb,z,n/a,"${second}"\n`
+
+  test.each([
+    [
+      'columns.json',
+      '{"id":{"0":"a","1":"b"},"text":{"0":"x y","1":"z"},"n":{"0":1.5,"1":null},"v":{"0":[1,2],"1":[3,4]}}',
+    ],
+    ['labels.json', '{"text":{"a":"x y","b":"z"},"n":{"a":1.5,"b":null},"v":{"a":[1,2],"b":[3,4]}}'],
+    ['index.json', `{"a":{${a}},"b":{${b}}}`],
+    ['split.json', '{"columns":["text","n","v"],"index":["a","b"],"data":[["x y",1.5,[1,2]],["z",null,[3,4]]]}'],
+    ['table.json', `{"schema":{"primaryKey":["index"]},"data":[{"index":0,"id":"a",${a}},{"index":1,"id":"b",${b}}]}`],
+    ['lists', '{"id":["a","b"],"text":["x y","z"],"n":[1.5,NaN],"v":[[1,2],[3,4]]}\n'],
+    ['answer.json', `{"vectors":[{"id":"a",${a}},{"id":"b",${b}}],"namespace":""}`],
+    ['nan.jsonl', `{"id":"a",${a},}\n{"id":"b",${b.replace('null', 'NaN')}}`],
+    ['list.jsonl', `[\n{"id":"a",${a}},\n{"id":"b",${b}}\n]`],
+    ['returns.jsonl', `{"id":"a",${a}}\r{"id":"b",${b}}\r`],
+    ['tuples.csv', csv('(1.0, 2.0)', '(3.0, 4.0)')],
+    ['scalars.csv', csv('[np.float32(1.0), np.float32(2.0)]', '[np.float32(3.0), np.float32(4.0)]')],
+    ['arrays.csv', csv('array([1., 2.], dtype=float32)', '[[3.\n 4.]]')],
+    ['postgres.tsv', csv('{1,2}', '{3,4}')],
+    ['labels.csv', ',text,n,v\na,x y,1.5,[1 2]\nb,z,,[3 4]\n'],
+    ['filtered.csv', ',id,text,n,v\n4,a,x y,1.5,[1 2]\n9,b,z,,[3 4]\n'],
+  ])('%s', async (name, content) => {
+    expect(await documentsOf(name, content)).toEqual([
+      {_id: 'a', text: 'x y', n: 1.5, v: [1, 2]},
+      {_id: 'b', text: 'z', v: [3, 4]},
+    ])
+  })
+
+  test.each(['pandas.xlsx', 'pandas.parquet'])('%s', async (name) => {
+    expect(await documentsOf(name, await sample(name))).toEqual([
+      {_id: 'a', title: 'Desk lamp', price: 9.99, ok: true, made: '2024-03-14T08:30:00Z', embedding: [0.5, -1]},
+      {_id: 'b', title: '厨房 <&>', ok: false, made: '2024-01-02T00:00:00Z', embedding: [3, 0.125]},
+    ])
+  })
+})
+
+const answer = (embedding: unknown) => ({
+  object: 'list',
+  data: [
+    {index: 1, embedding: [3, 4]},
+    {index: 0, embedding},
+  ],
+})
+
+test.each<[string, string, readonly unknown[], Flags?]>([
+  ['wide.csv', 'id,0,1\na,0.5,2\n', [{_id: 'a', vector: [0.5, 2]}]],
+  ['savetxt.txt', '5.0e-01 2.0e+00\n1.0e+00 3.0e+00\n', [{vector: [0.5, 2]}, {vector: [1, 3]}]],
+  ['quarters.csv', 'name,q1,q2,q3,q4\na,1,2,3,4\n', [{name: 'a', q1: 1, q2: 2, q3: 3, q4: 4}]],
+  ['one.csv', 'text\na; b\nc; d\n"e, f"\ng\n', ['a; b', 'c; d', 'e, f', 'g'].map((text) => ({text}))],
+  ['numbers.csv', ',text\n0,a\n1,b\n', [{text: 'a'}, {text: 'b'}]],
+  [
+    'index.csv',
+    ',text\n101,a\n205,b\n',
+    [
+      {index: 101, text: 'a'},
+      {index: 205, text: 'b'},
+    ],
+  ],
+  ['names.csv', '2024,a b,a_b,\nw,x,y,z\n', [{f_2024: 'w', a_b_2: 'x', a_b: 'y', column_4: 'z'}]],
+  [
+    'codes.csv',
+    'version,room,cost\n1.10,12 34,$5\n2.3,5,€5\n',
+    [
+      {version: '1.10', room: '12 34', cost: '$5'},
+      {version: '2.3', room: '5', cost: '€5'},
+    ],
+  ],
+  [
+    'zones.csv',
+    't,a,b,c\nx,2024-04-01 08:00:00+02,2024-04-01 08:00:00 EST,05/05/2024\n',
+    [{t: 'x', a: '2024-04-01T06:00:00Z', b: '2024-04-01 08:00:00 EST', c: '2024-05-05T00:00:00Z'}],
+  ],
+  [
+    'total.csv',
+    't,u,n\nTotal,,1\nb,c,2\nTotal,,3\n',
+    [{t: 'Total', n: 1}, {t: 'b', u: 'c', n: 2}, 'it is the sum of the rows above it'],
+  ],
+  [
+    'typed.jsonl',
+    '{"t":"12","at":[52.520008,13.404954],"v":[1,2,3]}',
+    [{t: '12', at: [52.520008, 13.404954], v: [1, 2, 3]}],
+  ],
+  [
+    'document.json',
+    '{"title":"a","authors":[{"n":1},{"n":2}],"v":[1,2]}',
+    [{title: 'a', authors: [{n: 1}, {n: 2}], v: [1, 2]}],
+  ],
+  ['values.json', '[["a",[1,2]]]', [{_id: 'a', v: [1, 2]}], {names: ['id', 'v']}],
+  [
+    'dict.csv',
+    `t,m\na,"{'s': ""it's"", 'ok': True, 'l': [1, None]}"\nb,{'s': a.md}\n`,
+    [
+      {t: 'a', m: {s: "it's", ok: true, l: [1, null]}},
+      {t: 'b', m: {s: 'a.md'}},
+    ],
+  ],
+  [
+    'pinecone.jsonl',
+    '{"id":"a","values":[1,2],"metadata":{"page":3}}',
+    [{_id: 'a', values: [1, 2], page: 3, metadata: {page: 3}}],
+    {map: {page: 'metadata.page'}},
+  ],
+  [
+    'chroma.json',
+    '{"ids":["a"],"embeddings":[[1,2]],"documents":["x"],"metadatas":[{"n":1}],"uris":null,"included":["documents","metadatas"]}',
+    [{_id: 'a', embedding: [1, 2], document: 'x', metadata: {n: 1}}],
+  ],
+  ['openai.json', JSON.stringify(answer('AACAPwAAAEA=')), [{embedding: [1, 2]}, {embedding: [3, 4]}]],
+  [
+    'batch.jsonl',
+    `${JSON.stringify({custom_id: 'a', response: {body: answer([1, 2])}})}\n{"custom_id":"b","response":null,"error":{}}`,
+    [{_id: 'a-0', embedding: [1, 2]}, {_id: 'a-1', embedding: [3, 4]}, 'it is a request of a batch that failed'],
+  ],
+])('%s', async (name, content, documents, flags) => {
+  expect(await documentsOf(name, content, flags)).toEqual(documents)
+})
+
+test.each([`['red' 'light, blue']`, `[red, 'light, blue']`, '{red,"light, blue"}', `[np.str_('red'), "light, blue"]`])(
+  'the list %s',
+  async (list) => {
+    const documents = await documentsOf('list.csv', `t,tags\na,"${list.replaceAll('"', '""')}"\n`)
+    expect(documents).toEqual([{t: 'a', tags: ['red', 'light, blue']}])
+  },
+)
+
+test.each<[string, readonly unknown[], Flags?]>([
+  [
+    'arrays.npz',
+    [
+      {_id: 'a', page: 1, embedding: [0.5, -1], model: 'm'},
+      {_id: '厨😀', page: 2, embedding: [3, 0.125], model: 'm'},
+    ],
+  ],
+  ['split.npz', [{vector: [0.5, -1]}, {vector: [3, 0.125]}], {sheet: 'train'}],
+  ['split.npz', [{vector: [0.5, -1]}], {sheet: 'test'}],
+  [
+    'sheets.xlsx',
+    [
+      {title: 'a b', zip: '01067', day: '2024-02-29T00:00:00Z', time: '08:30:00', spent: '30:00:00', share: 0.15},
+      expect.stringContaining('a formula without a result'),
+    ],
+    {sheet: 'Sheet'},
+  ],
+  [
+    'duckdb.parquet',
+    [
+      {
+        title: 'a b',
+        at: '08:30:01.5',
+        span: 'P0M3DT0S',
+        rates: {k: 0.35},
+        item: {price: 1.5, sums: ['12345678901234567.89'], image: 'data:application/octet-stream;base64,/w=='},
+      },
+    ],
+  ],
+])('%s', async (name, documents, flags) => {
+  expect(await documentsOf(name, await sample(name), flags)).toEqual(documents)
+})
+
+test.each<[string, string | null, RegExp, string]>([
+  ['short.csv', 'id,v\na,[ 0.1 -0.2 ... 0.3\t0.4]\n', /NumPy shortened the vectors in column v/, '--skip v'],
+  ['bare.csv', 'a,x,"[1, 2]"\n', /has no header/, '--names'],
+  ['open.json', '{"a":{"x":"1"},"b":{"x":"2"}}', /whether a, b are its rows or its columns/, "orient='records'"],
+  ['sheets.xlsx', null, /has rows in the sheets Sheet, Notes/, '--sheet'],
+  ['split.npz', null, /not the columns of one table: train, test/, '--sheet'],
+])('%s is refused with its cause', async (name, content, cause, hint) => {
+  await expect(imported(name, content ?? (await sample(name)))).rejects.toMatchObject({
+    message: expect.stringMatching(cause),
+    hint: expect.stringContaining(hint),
+  })
+})
+
+test.each(['pandas.xlsx', 'arrays.npz'])(
+  '%s with a changed byte is refused, or gives the same documents',
+  async (name) => {
+    const whole = await sample(name)
+    const documents = await documentsOf(name, whole)
+    for (let at = 60; at < whole.indexOf('PK\x01\x02'); at += 97) {
+      const changed = whole.map((byte, index) => (index === at ? byte ^ 0x10 : byte))
+      const found = await documentsOf(name, changed).catch((thrown: Error) => thrown.message)
+      expect(found).toEqual(typeof found === 'string' ? expect.stringContaining('is damaged') : documents)
+    }
+  },
+)
+
+test('prose gets a full-text index, and no index limits the length of a text', async () => {
+  const {space} = await imported('faq.csv', 'question,topic,price,page\nHow do I reset the password?,login,30,1\n')
+  expect(proposalLines(space)).toEqual([
+    '  question  string  nullable  index INVERTED  index FTS  english',
+    '  topic  string  nullable  index INVERTED',
+    '  price  double  nullable  index INVERTED',
+    '  page  long  nullable  index INVERTED',
+  ])
+  const long = 'x'.repeat(2_000)
+  const second = await documentsOf('faq2.csv', `question,topic,price\n${long},${long},9.99\n`, {fields: space.fields})
+  expect(second).toEqual([{question: long, topic: long, price: 9.99}])
+})
+
+test('a space for Vearch has only what Vearch has', async () => {
+  const {space} = await imported('v.csv', 'title,ok,v\nDesk lamp,true,[1 2]\n')
+  expect(proposalLines(spaceForVearch(space))).toEqual([
+    '  title  string  index INVERTED',
+    '  ok  string  index BITMAP',
+    '  v  vector  2  index HNSW  L2',
+  ])
+})
+
+test('a field that is too narrow is widened, unless that would round its other numbers', async () => {
+  const fields = Object.entries({t: 'string', a: 'integer', b: 'long', c: 'long'}).map(([name, type]) => ({name, type}))
+  const rows = 't,a,b,c\nx,5000000000,1,1\nx,1,9.99,1\nx,1,1,0.5\nx,1,1,9007199254740993\n'
+  const {wider, documents} = await imported('narrow.csv', rows, {fields})
+  expect(wider).toEqual({a: 'long', b: 'double'})
+  expect(documents[1]).toBe(
+    'it is not an integer; to widen the field: vearchctl space fields widen shop/items b double',
+  )
+})
+
+test.each([
+  ['a.jsonl', '{"n":30,"x":30.0,"v":[3e+20,1]}\n{"n":1,"x":3e+20,"v":[1,2]}\n'],
+  ['a.csv', '30,30.0,"[3e+20,1]"\n1,3e+20,"[1,2]"\n'],
+])('in the export %s, no other program takes a double for an integer', async (path, text) => {
+  const columns = [
+    {name: 'n', type: 'long'},
+    {name: 'x', type: 'double'},
+    {name: 'v', type: 'vector'},
+  ] as const
+  const encoder = await fileEncoder({path, format: null, guardsFormulas: true}, columns, null)
+  const huge = 3n * 10n ** 20n
+  expect(
+    String(
+      await encoder.add([
+        {n: 30, x: 30, v: [huge, 1]},
+        {n: 1, x: huge, v: [1, 2]},
+      ]),
+    ),
+  ).toBe(text)
+})
