@@ -90,7 +90,14 @@ describe('Parquet', () => {
         ['b', 104n],
       ],
     ],
-    [null, 107, [['a', 101n], ['b', 104n]]],
+    [
+      null,
+      107,
+      [
+        ['a', 101n],
+        ['b', 104n],
+      ],
+    ],
     ['id', 200, [['a'], ['b']]],
   ])('the index %s from 101 to %i, which pandas keeps as a note', async (name, stop, cells) => {
     const value = JSON.stringify({index_columns: [{kind: 'range', name, start: 101, stop, step: 3}]})

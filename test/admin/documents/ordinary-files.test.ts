@@ -8,7 +8,7 @@ import {documentFields} from '../../../src/admin/topics/documents/document-schem
 import type {ImportOptions} from '../../../src/admin/topics/documents/import-options.js'
 import {openFile} from '../../../src/admin/topics/documents/opened-file.js'
 import {proposalLines, proposeSpace, spaceForVearch} from '../../../src/admin/topics/documents/space-proposal.js'
-import {widerTypes} from '../../../src/admin/topics/documents/widening.js'
+import {neededTypes} from '../../../src/admin/topics/documents/widening.js'
 import {parseJson} from '../../../src/entity/json.js'
 import {systemDisk} from '../../../src/env/disk.js'
 import type {Env} from '../../../src/env/env.js'
@@ -37,7 +37,15 @@ async function imported(name: string, content: string | Uint8Array, {map = {}, f
   }
   const file = await openFile({disk: systemDisk, random: systemRandom} as Env, path, options.reading, null)
   await file.close()
-  const space = proposeSpace({...options, ...file.source, space: 'items', path, rows: file.head, vectors: null, servers: 1})
+  const space = proposeSpace({
+    ...options,
+    ...file.source,
+    space: 'items',
+    path,
+    rows: file.head,
+    vectors: null,
+    servers: 1,
+  })
   const schema = {
     db: 'shop',
     space: 'items',
@@ -51,7 +59,7 @@ async function imported(name: string, content: string | Uint8Array, {map = {}, f
     const entries = Object.entries(parseJson(built.json) as object)
     return Object.fromEntries(entries.filter(([key, value]) => value !== null && !(key === '_id' && value === '')))
   })
-  return {space, documents, wider: Object.fromEntries(widerTypes({file, schema, options}))}
+  return {space, documents, wider: Object.fromEntries(neededTypes({file, schema, options}))}
 }
 
 const documentsOf = async (...of: Parameters<typeof imported>) => (await imported(...of)).documents

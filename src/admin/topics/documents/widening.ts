@@ -10,7 +10,7 @@ import type {FileImport} from './import-file.js'
 type FileForSpace = Pick<FileImport, 'file' | 'schema' | 'options'>
 
 /** The types by field. A column with long integers gets none: its fraction is a mistake, and a double would round the others. */
-export function widerTypes({file, schema, options}: FileForSpace): ReadonlyMap<string, string> {
+export function neededTypes({file, schema, options}: FileForSpace): ReadonlyMap<string, string> {
   const build = builderFor(file, schema, options)
   const rows = file.head.slice(0, options.rowsMax ?? undefined)
   const types = new Map<string, string>()
@@ -31,14 +31,18 @@ export async function offerWidening(
   job: FileForSpace,
   carryOut: (requests: readonly MasterRequest[]) => Promise<unknown>,
 ): Promise<boolean> {
-  const types = widerTypes(job)
+  const types = neededTypes(job)
   if (types.size === 0) return false
   try {
     const {rows} = await showSpace(await session.reading(), `${job.schema.db}/${job.schema.space}`)
     await carryOut(rows.flatMap((row) => [...types].map(([field, type]) => widenField(row, field, type))))
     return true
   } catch (thrown) {
-    if (thrown instanceof CodedError && ['UNCONFIRMED', 'GUARD_FAILED', 'AUTHENTICATION_FAILED'].includes(thrown.errorName)) return false
+    if (
+      thrown instanceof CodedError &&
+      ['UNCONFIRMED', 'GUARD_FAILED', 'AUTHENTICATION_FAILED'].includes(thrown.errorName)
+    )
+      return false
     throw thrown
   }
 }
