@@ -27,6 +27,7 @@ import {
   isTextPath,
   readTextFiles,
 } from '../../src/admin/topics/documents/text/text-files.js'
+import {offerWidening} from '../../src/admin/topics/documents/widening.js'
 import {type MasterRequest, requestPlan, sendRequests} from '../../src/admin/topics/entities/master-request.js'
 import {addField} from '../../src/admin/topics/entities/schema-requests.js'
 import {type SpaceName, spaceNamed} from '../../src/admin/topics/entities/space-row.js'
@@ -46,7 +47,19 @@ import {CodedError} from '../../src/errors/coded-error.js'
 import {fileFormats} from '../../src/formats/row-source.js'
 
 const textFormats = ['markdown', 'text']
-const tableFlags = ['map', 'skip', 'vectors', 'row-ids', 'resume', 'limit', 'delimiter', 'names', 'decimal', 'dates']
+const tableFlags = [
+  'map',
+  'skip',
+  'vectors',
+  'row-ids',
+  'resume',
+  'limit',
+  'delimiter',
+  'names',
+  'sheet',
+  'decimal',
+  'dates',
+]
 
 interface Job {
   readonly into: SpaceName
@@ -67,7 +80,7 @@ export default class DocumentsImport extends BaseCommand<typeof DocumentsImport>
   static override strict = false
   static override summary = 'Write the rows of files as documents into a space.'
   static override description =
-    `Reads CSV, TSV, JSON, JSON Lines, Parquet, .npy, .fvecs and .ivecs, also gzipped; - is the standard input. Columns go to the fields of the same name, and a column id or _id to the id of the document. --create proposes a space for the file, and creates it after a confirmation.
+    `Reads CSV, TSV, JSON, JSON Lines, Parquet, .xlsx, .npy, .npz, .fvecs and .ivecs, also gzipped; - is the standard input. Columns go to the fields of the same name, and a column id or _id to the id of the document. --create proposes a space for the file, and creates it after a confirmation. If a number does not fit a field of integers, the import offers to widen the field.
 
 A folder, and files of Markdown or plain text, are cut into chunks with the fields source, heading, line and text. Importing them again removes the chunks that are gone.
 
@@ -91,7 +104,10 @@ A row that cannot be written does not stop the others: it is reported, and kept 
   static override flags = {
     into: text({description: 'space that gets the documents', helpValue: 'DB/SPACE'}),
     create: boolean({description: 'create the space, with fields for the columns of the first file'}),
-    map: list({description: 'columns that have another name than their field', helpValue: 'FIELD=COLUMN,…'}),
+    map: list({
+      description: 'columns that have another name than their field, or paths such as meta.page',
+      helpValue: 'FIELD=COLUMN,…',
+    }),
     skip: list({description: "columns to leave out; '*' for all that are no fields", helpValue: 'COLUMN,…'}),
     vectors: text({description: 'file with one vector for each row', helpValue: '[FIELD=]FILE'}),
     embed: list({description: 'text fields to make a vector of', helpValue: 'FIELD,…'}),
@@ -109,7 +125,8 @@ A row that cannot be written does not stop the others: it is reported, and kept 
     }),
     encoding: text({description: 'encoding, if it is neither UTF-8 nor UTF-16: gbk, windows-1252', helpValue: 'NAME'}),
     delimiter: text({description: 'sign between the columns of a CSV file', helpValue: 'SIGN'}),
-    names: list({description: 'names of the columns, for a CSV file without a header', helpValue: 'A,B,…'}),
+    sheet: text({description: 'sheet of a workbook, or array of an .npz file', helpValue: 'NAME'}),
+    names: list({description: 'names of the columns, for a table without a header', helpValue: 'A,B,…'}),
     decimal: text({options: ['.', ','], description: 'decimal sign of numbers such as 1,234', helpValue: '.|,'}),
     dates: text({
       options: ['dmy', 'mdy'],
@@ -161,7 +178,11 @@ A row that cannot be written does not stop the others: it is reported, and kept 
         target = prepared
         // refuses a read-only context, and is null on a dry run
         if ((await this.session.writer()) === null) return await this.#preview(file, target.schema, options)
-        const work = () => importFile(this.session, {...job, ...prepared, file, options, isFirst: index === 0})
+        if (await offerWidening(this.session, {file, schema: target.schema, options}, (all) => this.#send(all))) {
+          target = {...target, schema: await documentSchema(job.calls, job.into)}
+        }
+        const fileImport = {...job, ...target, file, options, isFirst: index === 0}
+        const work = () => importFile(this.session, fileImport)
         imported.push(await this.#withoutDefaultTimeout(work))
       } finally {
         await file.close()
@@ -260,7 +281,14 @@ A row that cannot be written does not stop the others: it is reported, and kept 
     const isRepeated = resume || isChunks || embed !== undefined || existing?.documents === 0
     let requests: readonly MasterRequest[]
     if (existing === null || (create && !isRepeated)) {
-      const creation = await creationFor(session, calls, {file, into, options, isChunks, embedded})
+      const creation = await creationFor(session, calls, {
+        file,
+        into,
+        options,
+        isChunks,
+        embedded,
+        searched: embed ?? [],
+      })
       for (const line of proposalLines(creation.space)) notify(line)
       requests = creation.requests
     } else {
@@ -268,9 +296,7 @@ A row that cannot be written does not stop the others: it is reported, and kept 
       requests = field === null ? [] : [addField({db: into.db, name: into.space}, field)]
     }
     if (requests.length > 0) {
-      const changed = await this.carryOut(requestPlan(requests), async (writer) =>
-        shown(await sendRequests(session, writer, requests), importView as never),
-      )
+      const changed = await this.#send(requests)
       if (this.globals['dry-run']) return changed
     }
     const schema = await documentSchema(calls, into)
@@ -278,6 +304,12 @@ A row that cannot be written does not stop the others: it is reported, and kept 
       schema,
       embedding: embeddedFields(schema).length === 0 ? null : new DocumentEmbedding(calls, schema, url, how),
     }
+  }
+
+  #send(requests: readonly MasterRequest[]): Promise<Result<unknown>> {
+    return this.carryOut(requestPlan(requests), async (writer) =>
+      shown(await sendRequests(this.session, writer, requests), importView as never),
+    )
   }
 
   #note({watcher}: Job, ...notes: Text[]): void {
@@ -321,6 +353,7 @@ A row that cannot be written does not stop the others: it is reported, and kept 
         encoding: encoding ?? null,
         delimiter: delimiter === undefined ? null : delimiter.replace(/^(?:\\t|tab)$/, '\t'),
         names: names ?? null,
+        sheet: this.flags.sheet,
         hasFormulaGuard: !this.globals['no-formula-guard'],
       },
       map: new Map(map.map(fieldAndColumn)),

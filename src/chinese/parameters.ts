@@ -337,7 +337,8 @@ export const parametersChinese = {
   // of documents
   'space that gets the documents': '接收文档的空间',
   'create the space, with fields for the columns of the first file': '创建空间，字段对应第一个文件的列',
-  'columns that have another name than their field': '与字段名称不同的列',
+  'columns that have another name than their field, or paths such as meta.page':
+    '与字段名称不同的列，或 meta.page 这样的路径',
   "columns to leave out; '*' for all that are no fields": "要忽略的列；'*' 表示所有不是字段的列",
   'file with one vector for each row': '每行一个向量的文件',
   'use the number of each row, from 0, as the id of its document': '用每行的序号（从 0 开始）作为文档编号',
@@ -346,7 +347,8 @@ export const parametersChinese = {
   'encoding, if it is neither UTF-8 nor UTF-16: gbk, windows-1252':
     '编码，用于既非 UTF-8 也非 UTF-16 时：gbk, windows-1252',
   'sign between the columns of a CSV file': 'CSV 文件的列分隔符',
-  'names of the columns, for a CSV file without a header': '列名，用于没有表头的 CSV 文件',
+  'names of the columns, for a table without a header': '列名，用于没有表头的表格',
+  'sheet of a workbook, or array of an .npz file': '工作簿中的工作表，或 .npz 文件中的数组',
   'decimal sign of numbers such as 1,234': '1,234 这类数字的小数点',
   'order of day and month in dates such as 01/02/2024': '01/02/2024 这类日期中日和月的顺序',
   'only documents that match, for example: price < 50 && tag in ["a", "b"]':

@@ -276,3 +276,17 @@ test('--limit imports only the first rows, and flags that would choose nothing a
     [2, '--limit does not choose what this command changes'],
   ])
 })
+
+test('a field that is too narrow for a later file is widened after a confirmation, and only then', async () => {
+  await writeFile(path('whole.csv'), 'id,topic,stock\na,lamps,1\n')
+  await writeFile(path('half.csv'), `id,topic,stock\nb,${'x'.repeat(5_000)},2.5\n`)
+  const command = [path('half.csv'), '--into', 'shop/narrow']
+  expect((await importing(path('whole.csv'), '--into', 'shop/narrow', '--create')).code).toBe(0)
+  const asked = await runCli(words(...command))
+  expect([asked.code, asked.stderr]).toEqual([
+    8,
+    expect.stringContaining('space fields widen shop/narrow stock double'),
+  ])
+  expect((await importing(...command)).code).toBe(0)
+  expect(await documentsOf('narrow', ['a', 'b'])).toMatchObject([{stock: 1}, {stock: 2.5, topic: 'x'.repeat(5_000)}])
+})

@@ -30,6 +30,8 @@ export interface CreationWish {
   readonly options: ImportOptions
   /** Whether the rows are the chunks of text files. */
   readonly isChunks: boolean
+  /** The fields that `--embed` names. */
+  readonly searched: readonly string[]
   /** The field for the vectors of `--embed`; null without it. */
   embedded(fields: readonly DocumentField[]): Promise<ProposedField | null>
 }
@@ -38,13 +40,14 @@ export interface CreationWish {
 export async function creationFor(
   session: Session,
   calls: MasterCalls,
-  {file, into, options, isChunks, embedded}: CreationWish,
+  {file, into, options, isChunks, searched, embedded}: CreationWish,
 ): Promise<{readonly space: ProposedSpace; readonly requests: readonly MasterRequest[]}> {
   const {map, skip, decimal} = options
   const {data} = await calls.get('/servers')
   const servers = objectsAmong(isObject(data) ? data.servers : [])
   const ofRows = proposeSpace({
     ...{space: into.space, path: file.path, columns: file.source.columns, rows: file.head, map, skip, decimal},
+    searched,
     format: file.source.format,
     vectors: await vectorSample(session, options),
     servers: Math.max(1, servers.length),
