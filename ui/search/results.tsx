@@ -14,9 +14,11 @@ interface Props {
   readonly search: Search
   /** The field whose vectors are pictures. */
   readonly pictured: string | null
+  /** Called when a search has been timed, so that other requests cannot spoil its time. */
+  readonly onFound: (search: Search) => void
 }
 
-export function Results({space, search: wanted, pictured}: Props) {
+export function Results({space, search: wanted, pictured, onFound}: Props) {
   const [showsCode, setShowsCode] = useState(false)
   const withVectors = {vector_value: pictured !== null}
   const exactKey = (search: Search) => JSON.stringify({...search, effort: null})
@@ -26,9 +28,10 @@ export function Results({space, search: wanted, pictured}: Props) {
     isLoading,
   } = useLoaded(JSON.stringify(wanted), async (signal) => {
     const answer = await find(space, wanted, signal, withVectors)
+    onFound(wanted)
     return {...answer, search: wanted, ranks: await ranksOf(space, wanted, answer.documents, signal)}
   })
-  // It begins after the search, whose time it would spoil, and is not repeated for another effort.
+  // It follows the search, and is not repeated for another effort.
   const compared = useLoaded(found === null ? '' : exactKey(found.search), async (signal) => {
     if (found?.search.near?.field.effort == null) return null
     return {...(await find(space, {...found.search, effort: null}, signal, withVectors)), key: exactKey(found.search)}

@@ -19,6 +19,7 @@ import {Facets, type Picks, pickedConditions} from './facets.js'
 import {Hit} from './hit.js'
 import {canEmbed, queryOf, sides} from './query.js'
 import {FirstDocuments, Results} from './results.js'
+import type {Search} from './search.js'
 import {SearchBox} from './search-box.js'
 
 /** The documents that tell whether vectors are pictures, and which paths JSON fields have. */
@@ -54,6 +55,7 @@ function Explorer({space, sample, embeds}: Props) {
   const [chosenEffort, setEffort] = useState<number | null>(null)
   const [filter, setFilter] = useState(noFilter)
   const [picks, setPicks] = useState<Picks>(new Map())
+  const [found, setFound] = useState<Search | null>(null)
   const [isWide] = useState(matchMedia('(min-width: 60.01rem)').matches)
 
   const hasWords = textFieldsOf(space).length > 0
@@ -94,7 +96,7 @@ function Explorer({space, sample, embeds}: Props) {
         <Facets
           {...{space, picks}}
           fields={filterFields}
-          search={search && {...search, filters: typedFilter}}
+          search={search && found && {...found, filters: typedFilter}}
           filters={typedFilter}
           onChange={setPicks}
         />
@@ -153,7 +155,7 @@ function Explorer({space, sample, embeds}: Props) {
         ) : id !== '' && liked === undefined && !like.isLoading && like.failure === null ? (
           <p role="alert">{t('The document {id} does not exist.', {id})}</p>
         ) : search !== null ? (
-          <Results {...{space, search, pictured}} />
+          <Results {...{space, search, pictured}} onFound={setFound} />
         ) : (
           !query.isLoading && !random.isLoading && <FirstDocuments {...{space, filters, limit}} />
         )}
