@@ -20,6 +20,8 @@ export const migrationChinese = {
   'not all partitions of {} in the source answer': '源集群中 {0} 的部分分区没有响应',
   'only {} of the {} partitions of {} in the source have a leader that answers':
     '源集群中 {2} 的 {1} 个分区里只有 {0} 个的主副本有响应',
+  'only {} of the {} partitions of {} in the target have a leader that answers':
+    '目标集群中 {2} 的 {1} 个分区里只有 {0} 个的主副本有响应',
   '{} was written during the comparison: stop its writers, and migrate again':
     '比较期间 {0} 有写入：请停止写入后再次迁移',
   '{}: the source has {} ids in more than one partition, and the target one document for each':

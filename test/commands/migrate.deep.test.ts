@@ -108,6 +108,15 @@ test('a second run writes nothing', async () => {
   ])
 })
 
+test('a space is not read while neither side is written, and a write to the target is undone', async () => {
+  // At this rate, reading it would outlast the test.
+  expect((await migrate('shop', '--rate', '1')).body.data).toMatchObject([{documents: items, verdict: 'equal'}])
+  await upsert(target, 'shop/items', [{_id: 'I5', title: 'other'}, item(items)])
+  await target.ask('POST', '/document/delete', {db_name: 'shop', space_name: 'items', document_ids: ['I6']})
+  expect((await migrate('shop')).body.data).toMatchObject([{written: 2, deleted: 1, verdict: 'equal'}])
+  await expectSameDocuments()
+})
+
 test('changes and deletions follow, and the accounts of the target stay', async () => {
   await upsert(source, 'shop/items', [{_id: 'I7', big: 1}, {_id: 'I8', v: vector()}, item(items)])
   await source.ask('POST', '/document/delete', {db_name: 'shop', space_name: 'items', document_ids: ['I2', 'I2999']})
@@ -154,12 +163,16 @@ test('an id that the source has in two partitions is reported', async () => {
   const documents = [{...item(0), _id: 'twice'}]
   for (const {pid} of partitions)
     await source.ask('POST', '/document/upsert', {db_name: 'shop', space_name: 'items', partitions: [pid], documents})
-  const {code, body} = await migrate('shop')
-  expect([code, body.data?.[0]?.verdict, body.warnings?.[0]]).toEqual([
-    8,
-    'different',
-    expect.stringContaining('1 ids in more than one partition'),
-  ])
+  // With this document, both sides have as many.
+  await upsert(target, 'shop/items', [{...item(0), _id: 'extra'}])
+  for (const deleted of [1, 0]) {
+    const {code, body} = await migrate('shop')
+    expect([code, body.data, body.warnings?.[0]]).toMatchObject([
+      8,
+      [{deleted, verdict: 'different'}],
+      expect.stringContaining('1 ids in more than one partition'),
+    ])
+  }
 })
 
 test('a space that is gone from the source is deleted', async () => {

@@ -6,10 +6,10 @@
  * Positions differ between replicas. The leader answers, so a partition must have the same leader at its end as at its beginning.
  */
 import {filterTest} from '../../../engine/filter/evaluate.js'
+import {numberReaders} from '../../../engine/filter/number-readers.js'
 import {type ClientFilter, parseFilter} from '../../../engine/filter/parse.js'
 import type {FieldValue} from '../../../entity/document.js'
 import {FieldType} from '../../../entity/field.js'
-import {readDate, readDouble, readFloat, readLong} from '../../../entity/field-number.js'
 import {isObject} from '../../../entity/json.js'
 import {sentence} from '../../../entity/sentence.js'
 import type {Space} from '../../../entity/space.js'
@@ -121,16 +121,9 @@ function filterOf(space: Space, filters: unknown): (document: DocumentRecord) =>
     })
 }
 
-const numberReaders: Partial<Record<FieldType, (value: unknown) => number | bigint>> = {
-  [FieldType.long]: readLong,
-  [FieldType.float]: readFloat,
-  [FieldType.double]: readDouble,
-  [FieldType.date]: readDate,
-}
-
 /** What a scalar in an answer stands for. Clusters may write the same number or instant in different ways. */
 export function storedValue(value: unknown, type: FieldType): FieldValue {
-  return value == null ? null : (numberReaders[type]?.(value) ?? (value as FieldValue))
+  return value == null ? null : (numberReaders.get(type)?.read(value) ?? (value as FieldValue))
 }
 
 function projectionOf({space_properties: properties}: Space, {fields, hasVectors}: Selection) {

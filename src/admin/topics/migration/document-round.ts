@@ -1,7 +1,7 @@
 /**
  * One round over the documents of a space, in two passes. The first reads the source and looks its documents up in the target; the second
- * reads the ids of the target and looks them up in the source. With a writer, the round removes the differences that it finds; without
- * one, it is the comparison.
+ * reads the ids of the target and looks them up in the source. With a writer, the round removes the differences that it finds and reads
+ * back what it has changed; without one, it only compares. A `KeyTally` spares the source the look-up of ids that the first pass has seen.
  *
  * Only one page is in memory, and the next one. All of a round's state is its `RoundProgress`, and a page can be repeated.
  */
@@ -23,15 +23,20 @@ import {
   type Selection,
 } from '../documents/read-documents.js'
 import type {SentDocument, UpsertCalls} from '../documents/upsert-calls.js'
+import {KeyTally} from './key-tally.js'
 import {sameDocuments} from './same-documents.js'
+
+/** In the target: documents that are absent, that have other values, and that the source does not have. */
+export type DifferenceCounts = Record<'missing' | 'differing' | 'extra', number>
 
 export interface RoundProgress {
   pass: 'source' | 'target' | 'done'
   cursor: string | null
   /** The documents that each pass has read. */
   readonly read: {source: number; target: number}
-  /** In the target: documents that were absent, that had other values, and that the source does not have. */
-  readonly found: {missing: number; differing: number; extra: number}
+  readonly found: DifferenceCounts
+  /** Those that the round has not removed. */
+  readonly left: DifferenceCounts
   /** The ids of the first of these. */
   readonly examples: string[]
   /** Why the target has refused the first document that it did refuse, and how many it has refused. */
@@ -40,8 +45,9 @@ export interface RoundProgress {
 }
 
 export function newRound(): RoundProgress {
-  const found = {missing: 0, differing: 0, extra: 0}
-  return {pass: 'source', cursor: null, read: {source: 0, target: 0}, found, examples: [], refusal: null, refused: 0}
+  const none = {missing: 0, differing: 0, extra: 0}
+  const counts = {read: {source: 0, target: 0}, found: {...none}, left: {...none}}
+  return {pass: 'source', cursor: null, ...counts, examples: [], refusal: null, refused: 0}
 }
 
 export interface RoundParts {
@@ -51,24 +57,27 @@ export interface RoundParts {
   readonly space: Space
   /** Null for a comparison. */
   readonly upserts: UpsertCalls<SentDocument> | null
-  /** Whether the target was created just now, so that nothing needs to be looked up in it. */
+  /** Whether the target was created just now, so that the round only writes, and compares nothing. */
   readonly isEmpty: boolean
   /** Repeats a request while its cluster is unavailable. */
   patiently<T>(request: () => Promise<T>): Promise<T>
   /** Errors: SERVICE_UNAVAILABLE unless all partitions of the source answer. */
   requireWholeSource(): Promise<unknown>
-  /** Called after each page with the number of its documents. The round waits for it. */
+  /** Called after each page with the number of documents that the source was asked for. The round waits for it. */
   onPage(documents: number): Promise<void>
 }
 
 const whole: Selection = {filters: null, fields: null, hasVectors: true, isCurrent: true}
 const examplesMax = 5
+const keysPerPage = 5_000
 /** How often a round begins again because its position has lost its meaning, as when a partition of Vearch gets another leader. */
 const restartsMax = 3
 
 export class DocumentRound {
   readonly #isSame: ReturnType<typeof sameDocuments>
   readonly #keys: Selection
+  /** Null unless this process has made the first pass from its beginning, and once. */
+  #tally: KeyTally | null
   #isEmpty: boolean
 
   constructor(
@@ -78,6 +87,7 @@ export class DocumentRound {
     const {ranges} = parts.target.schema
     this.#isSame = sameDocuments(parts.space)
     this.#keys = {...whole, fields: ranges === undefined ? ['_id'] : ['_id', ranges.field], hasVectors: false}
+    this.#tally = progress.pass === 'source' && progress.cursor === null ? new KeyTally() : null
     this.#isEmpty = parts.isEmpty
   }
 
@@ -86,12 +96,14 @@ export class DocumentRound {
     for (let restarts = 0; progress.pass !== 'done'; ) {
       const {pass} = progress
       try {
-        if (pass === 'source') await this.#pass(pass, whole, (documents) => this.#lookUpInTarget(documents))
-        else await this.#pass(pass, this.#keys, (documents) => this.#lookUpInSource(documents))
+        if (pass === 'source') await this.#pass(pass, (documents) => this.#lookUpInTarget(documents))
+        else if (this.#isEmpty || (await this.#hasSameKeys())) progress.pass = 'done'
+        else await this.#pass(pass, (documents) => this.#lookUpInSource(documents))
       } catch (thrown) {
         const isLost =
           thrown instanceof CodedError && (thrown.errorName === 'GUARD_FAILED' || /cursor/.test(thrown.detail))
         if (!isLost || restarts++ === restartsMax) throw thrown
+        this.#tally = null
         this.#isEmpty = false
         // What a writer has found is done. A comparison would count it twice.
         Object.assign(
@@ -102,53 +114,75 @@ export class DocumentRound {
     }
   }
 
-  async #pass(
-    side: 'source' | 'target',
-    selection: Selection,
-    handle: (documents: readonly DocumentRecord[]) => Promise<void>,
-  ) {
+  /** `handle` returns the number of documents that the source was asked for. */
+  async #pass(side: 'source' | 'target', handle: (documents: readonly DocumentRecord[]) => Promise<number>) {
     const {progress, parts} = this
-    const {calls, schema} = parts[side]
-    const pageAt = (cursor: string | null) =>
-      parts.patiently(() => documentPage(calls, schema, selection, {cursor, limit: idsAtOnce}))
-    for (let next: Promise<DocumentPage> | null = pageAt(progress.cursor); next !== null; ) {
-      const {documents, cursor}: DocumentPage = await next
-      next = cursor === null ? null : pageAt(cursor)
-      // A failure is thrown when the page is awaited.
-      next?.catch(() => {})
-      await handle(documents)
+    for await (const {documents, cursor} of this.#pages(side, progress.cursor)) {
+      const asked = await handle(documents)
       progress.read[side] += documents.length
       progress.cursor = cursor
       if (cursor === null) progress.pass = side === 'source' ? 'target' : 'done'
-      await parts.onPage(documents.length)
+      await parts.onPage(asked)
     }
   }
 
-  async #lookUpInTarget(documents: readonly DocumentRecord[]): Promise<void> {
-    const {target, upserts} = this.parts
-    const present = this.#isEmpty ? new Map<string, DocumentRecord>() : await this.#lookUp(target, documents, whole)
+  async *#pages(side: 'source' | 'target', first: string | null): AsyncGenerator<DocumentPage> {
+    const {calls, schema} = this.parts[side]
+    const [selection, limit] = side === 'source' ? [whole, idsAtOnce] : [this.#keys, keysPerPage]
+    const pageAt = (cursor: string | null) =>
+      this.parts.patiently(() => documentPage(calls, schema, selection, {cursor, limit}))
+    for (let next: Promise<DocumentPage> | null = pageAt(first); next !== null; ) {
+      const page: DocumentPage = await next
+      next = page.cursor === null ? null : pageAt(page.cursor)
+      // A failure is thrown when the page is awaited.
+      next?.catch(() => {})
+      yield page
+    }
+  }
+
+  async #hasSameKeys(): Promise<boolean> {
+    const tally = this.#tally
+    if (tally === null) return false
+    for await (const {documents} of this.#pages('target', null))
+      for (const document of documents) tally.add(this.#keyOf(document), -1n)
+    if (tally.isBalanced) this.progress.read.target = this.progress.read.source
+    return tally.isBalanced
+  }
+
+  async #lookUpInTarget(documents: readonly DocumentRecord[]): Promise<number> {
+    const [{upserts}, isEmpty] = [this.parts, this.#isEmpty]
+    for (const document of documents) this.#tally?.add(this.#keyOf(document), 1n)
+    const found = isEmpty ? {missing: documents, differing: []} : await this.#compare(documents)
+    const changed = [...found.missing, ...found.differing]
+    if (upserts !== null) await this.#write(upserts, changed)
+    const left = upserts === null ? found : await this.#compare(isEmpty ? [] : changed)
+    for (const kind of ['missing', 'differing'] as const) this.#count(kind, found[kind], left[kind])
+    return documents.length
+  }
+
+  async #compare(documents: readonly DocumentRecord[]) {
+    const present = await this.#lookUp(this.parts.target, documents, whole)
     const [missing, differing]: [DocumentRecord[], DocumentRecord[]] = [[], []]
     for (const document of documents) {
       const other = present.get(this.#keyOf(document))
       if (other === undefined) missing.push(document)
       else if (!this.#isSame(document, other)) differing.push(document)
     }
-    if (upserts !== null) await this.#write(upserts, [...missing, ...differing])
-    this.#count('missing', missing)
-    this.#count('differing', differing)
+    return {missing, differing}
   }
 
-  async #lookUpInSource(documents: readonly DocumentRecord[]): Promise<void> {
+  async #lookUpInSource(documents: readonly DocumentRecord[]): Promise<number> {
     const {source, target, space, upserts, patiently, requireWholeSource} = this.parts
-    const absentOf = async (some: readonly DocumentRecord[]) => {
-      const present = await this.#lookUp(source, some, this.#keys)
-      return some.filter((document) => !present.has(this.#keyOf(document)))
+    const among = async (side: OpenSpace, some: readonly DocumentRecord[], isPresent: boolean) => {
+      const present = await this.#lookUp(side, some, this.#keys)
+      return some.filter((document) => present.has(this.#keyOf(document)) === isPresent)
     }
-    let extra = await absentOf(documents)
-    if (extra.length === 0) return
+    const doubtful = documents.filter((document) => this.#tally?.mayDiffer(this.#keyOf(document)) ?? true)
+    let extra = await among(source, doubtful, false)
+    if (extra.length === 0) return doubtful.length
     // Vearch leaves out the documents of a partition that does not answer, without a word.
     await patiently(requireWholeSource)
-    extra = await absentOf(extra)
+    extra = await among(source, extra, false)
     if (upserts !== null) {
       const {ranges} = target.schema
       const rangeName = (document: DocumentRecord) =>
@@ -158,7 +192,8 @@ export class DocumentRound {
         await patiently(() => deleteByIds(target.calls, target.schema, ids, range))
       }
     }
-    this.#count('extra', extra)
+    this.#count('extra', extra, upserts === null ? extra : await among(target, extra, true))
+    return doubtful.length
   }
 
   async #lookUp({calls, schema}: OpenSpace, documents: readonly DocumentRecord[], selection: Selection) {
@@ -194,10 +229,11 @@ export class DocumentRound {
     }
   }
 
-  #count(kind: keyof RoundProgress['found'], documents: readonly DocumentRecord[]): void {
-    const {found, examples} = this.progress
-    found[kind] += documents.length
-    examples.push(...documents.slice(0, examplesMax - examples.length).map(idOf))
+  #count(kind: keyof DifferenceCounts, found: readonly DocumentRecord[], left: readonly DocumentRecord[]): void {
+    const {progress} = this
+    progress.found[kind] += found.length
+    progress.left[kind] += left.length
+    progress.examples.push(...left.slice(0, examplesMax - progress.examples.length).map(idOf))
   }
 
   #keyOf(document: DocumentRecord): string {

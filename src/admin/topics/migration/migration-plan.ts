@@ -41,6 +41,8 @@ export interface MigratedSpace extends SpaceName {
   readonly record: Space
   /** Whether this run creates it. */
   readonly isNew: boolean
+  /** When its partitions were last registered, which tells them from those of a cluster that was set up again in the same way. */
+  readonly registered: string
 }
 
 export interface MigrationChoices {
@@ -151,7 +153,8 @@ function planSpace(
   // A master removes a space whose creation was interrupted, and the request for a new one fails until then.
   const isKept =
     present !== undefined && !isBeingCreated(present.record) && shapeOf(present.record) === shapeOf(definition)
-  plan.spaces.push({...name, record, isNew: !isKept})
+  const registered = record.partitions.map(({id}) => source.partitions.get(id)?.value.update_time).join()
+  plan.spaces.push({...name, record, isNew: !isKept, registered})
   if (isKept)
     return void changes.push(...newIndexes(name, definition, present), ...newRanges(definition, present, target))
   if (present !== undefined) {

@@ -105,16 +105,16 @@ async function migrate(
 ): Promise<Listing<MigrationRow>> {
   const {target} = sessions
   for (const {db, space, isNew} of plan.spaces) {
-    if (isNew) delete state.progress[`${db}/${space}`]
+    if (isNew) for (const kept of [state.progress, state.equalAt]) delete kept[`${db}/${space}`]
     else state.owned[`space ${db}/${space}`] = null
   }
   for (const change of plan.changes) await makeChange(target, writer, change, state)
   await noteOwned(target, state)
   const spaces: SpaceMigration[] = []
   for (const space of plan.spaces) {
-    const migration = await SpaceMigration.open(sessions, space, options)
+    const migration = await SpaceMigration.open(sessions, space, state, options)
     const request = `copy the documents of ${space.db}/${space.space} from ${plan.source.place}`
-    await writer.request({action: 'migrate', request}, () => migration.copy(state))
+    await writer.request({action: 'migrate', request}, () => migration.copy())
     spaces.push(migration)
   }
   const [rows, warnings]: [MigrationRow[], Text[]] = [[], []]

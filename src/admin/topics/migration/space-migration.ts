@@ -1,4 +1,11 @@
-/** Copies the documents of one space, and compares both sides. */
+/**
+ * Copies the documents of one space, and compares both sides. `equal` rests on one of these, and on logs of the source that stood still from
+ * its beginning until after the searches:
+ *
+ * - a round that only compares, after a first or a resumed copy;
+ * - the round of a later copy, which compares every document and reads back what it changes;
+ * - a round of an earlier run that found no difference, if the logs of both sides have stood still since it began.
+ */
 import {isObject, stringifyJson} from '../../../entity/json.js'
 import {sentence, type Text} from '../../../entity/sentence.js'
 import {CodedError} from '../../../errors/coded-error.js'
@@ -11,12 +18,12 @@ import {routerUrls} from '../documents/router-calls.js'
 import {type SentDocument, UpsertCalls} from '../documents/upsert-calls.js'
 import {UpsertWindow} from '../documents/upsert-window.js'
 import {spacePath} from '../entities/master-request.js'
-import {DocumentRound, newRound, type RoundParts, type RoundProgress} from './document-round.js'
+import {type DifferenceCounts, DocumentRound, newRound, type RoundParts, type RoundProgress} from './document-round.js'
 import type {MigratedSpace} from './migration-plan.js'
 import type {MigrationState} from './migration-state.js'
 import {compareSearches, type SearchComparison} from './same-searches.js'
 
-export interface MigrationRow extends SearchComparison, Readonly<RoundProgress['found']> {
+export interface MigrationRow extends SearchComparison, Readonly<DifferenceCounts> {
   readonly space: string
   /** In the source. */
   readonly documents: number
@@ -41,11 +48,15 @@ export interface TransferOptions {
   onWait(reason: string): void
 }
 
-/** What the leaders of the source report. It changes with every write. */
-interface SourceState {
+/** What the leaders of one side report. */
+interface SideState {
   readonly documents: number
-  readonly commits: string
+  /** Changes with every write. */
+  readonly logs: string
 }
+
+type Side = 'source' | 'target'
+type States = Readonly<Record<Side, SideState>>
 
 const saveEveryMs = 1_000
 const retryMs = 1_000
@@ -54,13 +65,14 @@ const retriesMax = 60
 export class SpaceMigration {
   readonly #name: string
   #copied = newRound()
-  /** The state of the source before the round of `copy`, if that has read everything and has found no difference. */
-  #equalSince: SourceState | null = null
+  /** The states before `copy`, if its round is a whole comparison too. */
+  #comparedSince: States | null = null
 
   private constructor(
     private readonly sessions: {readonly source: Session; readonly target: Session},
     private readonly spaces: {readonly source: OpenSpace; readonly target: OpenSpace},
     private readonly migrated: MigratedSpace,
+    private readonly state: MigrationState,
     private readonly options: TransferOptions,
   ) {
     this.#name = `${migrated.db}/${migrated.space}`
@@ -69,64 +81,73 @@ export class SpaceMigration {
   static async open(
     sessions: SpaceMigration['sessions'],
     space: MigratedSpace,
+    state: MigrationState,
     options: TransferOptions,
   ): Promise<SpaceMigration> {
     const [source, target] = await Promise.all([openSpace(sessions.source, space), openSpace(sessions.target, space)])
-    return new SpaceMigration(sessions, {source, target}, space, options)
+    return new SpaceMigration(sessions, {source, target}, space, state, options)
   }
 
-  /** Continues where `state` says, and saves its progress there. */
-  async copy(state: MigrationState): Promise<void> {
+  /** Continues where an interrupted run has ended, and saves its own progress. */
+  async copy(): Promise<void> {
+    const {state, migrated} = this
     const {clock} = this.sessions.target.env
-    const earlier = this.migrated.isNew ? undefined : state.progress[this.#name]
-    const progress = earlier ?? newRound()
+    const before = await this.#states()
+    const earlier = state.progress[this.#name]
+    const progress = {...newRound(), ...earlier}
+    this.#copied = progress
+    if (earlier === undefined && !migrated.isNew) this.#comparedSince = before
+    if (earlier === undefined && state.equalAt[this.#name] === this.#markOf(before)) {
+      Object.assign(progress.read, {source: before.source.documents, target: before.target.documents})
+      return
+    }
     state.progress[this.#name] = progress
-    const before = await this.#patiently(() => this.#sourceState())
     let savedAtMs = clock.nowMs()
-    await this.#round('copy', progress, before, await this.#upserts(), async () => {
+    await this.#round('copy', progress, before.source, await this.#upserts(), async () => {
       if (progress.pass !== 'done' && clock.nowMs() - savedAtMs < saveEveryMs) return
       savedAtMs = clock.nowMs()
       await state.save()
     })
-    this.#copied = progress
-    if (earlier === undefined && differencesIn(progress) === 0) this.#equalSince = before
   }
 
   async compare(): Promise<{readonly row: MigrationRow; readonly warnings: readonly Text[]}> {
     const [space, copied] = [this.#name, this.#copied]
-    const before = this.#equalSince ?? (await this.#patiently(() => this.#sourceState()))
-    const compared = this.#equalSince === null ? newRound() : copied
-    await this.#round('compare', compared, before, null, async () => {})
+    const before = this.#comparedSince ?? (await this.#states())
+    const compared = this.#comparedSince === null ? newRound() : copied
+    if (compared !== copied) await this.#round('compare', compared, before.source, null, async () => {})
     const searched = await compareSearches(this.#parts, await this.sessions.source.isVearch())
-    const after = await this.#patiently(() => this.#sourceState())
-    const isBehind = after.commits !== before.commits
+    const after = await this.#states()
+    const isBehind = after.source.logs !== before.source.logs
     const faults = isBehind
       ? [sentence`${space} was written during the comparison: stop its writers, and migrate again`]
-      : this.#faults(compared, after, searched)
+      : this.#faults(compared, after.source, searched)
     const {missing, differing, extra: deleted} = copied.found
     const verdict = isBehind ? 'behind' : faults.length > 0 ? 'different' : 'equal'
+    // The log of the target does not tell this run's writes from others, so a mark from before them never matches again.
+    if (verdict === 'equal') this.state.equalAt[space] = this.#markOf(before)
+    else delete this.state.equalAt[space]
     const refusals =
       copied.refusal === null
         ? []
         : [sentence`${space}: the target has refused ${copied.refused} documents, such as ${copied.refusal}`]
     const row = {
       space,
-      documents: after.documents,
+      documents: after.source.documents,
       written: missing + differing - copied.refused,
       deleted,
-      ...compared.found,
+      ...compared.left,
       ...searched,
       verdict,
     } as const
     return {row, warnings: [...refusals, ...faults]}
   }
 
-  #faults(compared: RoundProgress, {documents}: SourceState, {searches, sameSearches}: SearchComparison): Text[] {
-    const [space, {read, found, examples}] = [this.#name, compared]
-    const repeated = read.source - found.missing - (read.target - found.extra)
+  #faults(compared: RoundProgress, {documents}: SideState, {searches, sameSearches}: SearchComparison): Text[] {
+    const [space, {read, found, left, examples}] = [this.#name, compared]
+    const repeated = read.source - left.missing - (read.target - found.extra)
+    const differences = left.missing + left.differing + left.extra
     return [
-      differencesIn(compared) > 0 &&
-        sentence`${space}: ${differencesIn(compared)} documents differ, such as ${examples.join(', ')}`,
+      differences > 0 && sentence`${space}: ${differences} documents differ, such as ${examples.join(', ')}`,
       repeated > 0 &&
         sentence`${space}: the source has ${repeated} ids in more than one partition, and the target one document for each`,
       read.source !== documents &&
@@ -146,7 +167,7 @@ export class SpaceMigration {
   #round(
     stage: MigrationProgress['stage'],
     progress: RoundProgress,
-    {documents}: SourceState,
+    {documents}: SideState,
     upserts: RoundParts['upserts'],
     afterPage: () => Promise<void>,
   ): Promise<void> {
@@ -161,23 +182,40 @@ export class SpaceMigration {
       await env.clock.sleep(Math.max(0, dueAtMs - env.clock.nowMs()), signal)
     }
     const isEmpty = upserts !== null && this.migrated.isNew
-    const requireWholeSource = () => this.#sourceState()
+    const requireWholeSource = () => this.#stateOf('source')
     return new DocumentRound({...this.#parts, upserts, isEmpty, onPage, requireWholeSource}, progress).run()
   }
 
+  #markOf({source, target}: States): string {
+    return stringifyJson([this.migrated.registered, source, target])
+  }
+
+  async #states(): Promise<States> {
+    const of = (side: Side) => this.#patiently(() => this.#stateOf(side))
+    const [source, target] = await Promise.all([of('source'), of('target')])
+    return {source, target}
+  }
+
   /** Errors: SERVICE_UNAVAILABLE unless every partition has a leader that answers. */
-  async #sourceState(): Promise<SourceState> {
+  async #stateOf(side: Side): Promise<SideState> {
     const {db, space, record} = this.migrated
-    const {data} = await this.spaces.source.calls.get(`${spacePath(db, space)}?detail=true`)
-    const reports = objectsAmong(isObject(data) ? data.partitions : [])
-    const statuses = reports.map(({raft_status: status, error}) => (isObject(status) && !error ? status : {}))
-    const led = statuses.filter(({State}) => State === 'StateLeader')
-    if (led.length < record.partitions.length) {
-      const detail = sentence`only ${led.length} of the ${record.partitions.length} partitions of ${this.#name} in the source have a leader that answers`
+    const {data} = await this.spaces[side].calls.get(`${spacePath(db, space)}?detail=true`)
+    const {partitions, partition_num} = isObject(data) ? data : {}
+    const reports = objectsAmong(partitions)
+    const logs = reports.flatMap(({pid, doc_num, raft_status: status, error}) =>
+      isObject(status) && !error && status.State === 'StateLeader'
+        ? [[pid, doc_num, status.Term, status.Commit, status.Applied]]
+        : [],
+    )
+    const all = side === 'source' ? record.partitions.length : Number(partition_num)
+    if (logs.length < all) {
+      const detail =
+        side === 'source'
+          ? sentence`only ${logs.length} of the ${all} partitions of ${this.#name} in the source have a leader that answers`
+          : sentence`only ${logs.length} of the ${all} partitions of ${this.#name} in the target have a leader that answers`
       throw new CodedError('SERVICE_UNAVAILABLE', detail)
     }
-    const documents = reports.reduce((sum, {doc_num}) => sum + Number(doc_num), 0)
-    return {documents, commits: stringifyJson(led.map(({Commit}) => Commit))}
+    return {documents: reports.reduce((sum, {doc_num}) => sum + Number(doc_num), 0), logs: stringifyJson(logs)}
   }
 
   async #upserts(): Promise<UpsertCalls<SentDocument>> {
@@ -220,8 +258,4 @@ export class SpaceMigration {
       }
     }
   }
-}
-
-function differencesIn({found: {missing, differing, extra}}: RoundProgress): number {
-  return missing + differing + extra
 }
