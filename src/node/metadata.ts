@@ -3,6 +3,7 @@ import {join} from 'node:path'
 import type {Config, MasterConfig} from '../config/config.js'
 import type {Env} from '../env/env.js'
 import type {CodedError} from '../errors/coded-error.js'
+import {platformError} from '../errors/platform-error.js'
 import {EtcdStore} from '../meta/etcd-store.js'
 import type {MetaStore} from '../meta/store.js'
 import {assertPortsFree} from '../ps/server/ports.js'
@@ -38,7 +39,9 @@ export async function openMetadata(stack: StartStack, options: MetadataOptions):
 }
 
 async function openEmbedded(stack: StartStack, {config, env, fail}: MetadataOptions, master: MasterConfig) {
-  const {EmbeddedStore} = await import('../meta/embedded/embedded-store.js')
+  const {EmbeddedStore} = await import('../meta/embedded/embedded-store.js').catch((thrown) => {
+    throw platformError(thrown) ?? thrown
+  })
   const listen = {host: listenHost(config), port: master.etcd_client_port, login: embeddedLogin(config)}
   // The port is checked before the store creates its files.
   await assertPortsFree(env.network, listen.host, [{name: portName(master, 'etcd_client_port'), port: listen.port}])
