@@ -31,6 +31,7 @@ export const filesChinese: Readonly<Record<string, string>> = {
   'a workbook of Excel 97, or one with a password': 'Excel 97 工作簿，或设有密码的工作簿',
   'save it as .xlsx without a password, or as CSV': '请另存为不带密码的 .xlsx，或另存为 CSV',
   '{} has rows in the sheets {}': '{0} 的这些工作表中有数据：{1}',
+  '--sheet is for .xlsx and .npz, and {} is neither': '--sheet 用于 .xlsx 和 .npz，而 {0} 两者都不是',
   'choose one with --sheet NAME': '请用 --sheet NAME 选择一个',
   'it has a formula without a result; open the workbook in a spreadsheet and save it':
     '其中有尚未计算的公式；请用电子表格软件打开工作簿并保存',

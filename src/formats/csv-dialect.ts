@@ -57,16 +57,18 @@ function newlineOf(text: string): CsvDialect['newline'] {
 function bestDelimiter(sample: string, newline: CsvDialect['newline']): string {
   // as numpy.savetxt writes a matrix
   if (/^-?\d\.\d+(?:e[-+]\d+)?(?: -?\d\.\d+(?:e[-+]\d+)?)+\n/.test(sample)) return ' '
-  // Below a single name, the signs are parts of texts unless nearly every row has them.
+  // Below a single name, signs with a space behind them are parts of texts, unless nearly every row has them.
   const hasOneName = /^"?[\p{L}\p{N}_]+"?[\r\n][^\r\n]/u.test(sample)
   let best = {delimiter: ',' as string, share: 0}
   for (const delimiter of delimiters) {
     const rows = rowsOf(sample, delimiter, newline).filter((row) => filled(row) > 0)
     const width = usualWidth(rows)
     if (width < 2) continue
-    const fitting = rows.filter(({length}) => length === width).length
-    const share = fitting / rows.length
-    if (share > best.share && !(hasOneName && fitting < Math.max(2, (rows.length - 1) * 0.9))) best = {delimiter, share}
+    const fitting = rows.filter(({length}) => length === width)
+    const share = fitting.length / rows.length
+    const isProse =
+      hasOneName && fitting[0]?.[1]?.startsWith(' ') && fitting.length < Math.max(2, (rows.length - 1) * 0.9)
+    if (share > best.share && !isProse) best = {delimiter, share}
   }
   return best.share > 0 || !hasOneName ? best.delimiter : noDelimiter
 }

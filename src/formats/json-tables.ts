@@ -50,7 +50,8 @@ export function tableRows(whole: JsonObject, path: string): readonly unknown[] |
     if (hasId || !hasVector || lists.some(([, list]) => Array.isArray(list[0]))) return byColumns(lists, path)
   }
   const [[name, list] = ['', []], other] = lists.filter(([, items]) => items.some((item) => typeof item === 'object'))
-  const isEnvelope = listName.test(name) || list.length > 1
+  // Texts beside a list of another name may be a document, such as a title beside its authors.
+  const isEnvelope = listName.test(name) || !values.some((value) => typeof value === 'string')
   return list.length > 0 && other === undefined && isEnvelope && !hasVector && (!hasId || name === 'embeddings')
     ? list
     : null

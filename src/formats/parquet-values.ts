@@ -42,7 +42,7 @@ export function parquetValues(metadata: FileMetaData): ParquetValues {
     if (isListLike(tree)) return conversionOf(group.children.length === 1 ? (group.children[0] ?? group) : group)
     const isMap = isMapLike(tree)
     const members = (isMap ? group.children.slice(1) : children).map(
-      (child) => [child.element.name, conversionOf(child)] as const,
+      (child) => [child.element.name, memberConversion(child)] as const,
     )
     if (members.every(([, convert]) => convert === null)) return null
     const byName = new Map(members)
@@ -53,7 +53,13 @@ export function parquetValues(metadata: FileMetaData): ParquetValues {
     return inLists((value) => (isObject(value) ? Object.fromEntries(Object.entries(value).map(member)) : value))
   }
 
-  const conversions = parquetSchema(metadata).children.map(conversionOf)
+  /** A repeated member without elements is an empty list, which the library reads as nothing. */
+  const memberConversion = (tree: SchemaTree): Conversion | null => {
+    const convert = conversionOf(tree)
+    return tree.element.repetition_type === 'REPEATED' ? (value) => convert?.(value) ?? value ?? [] : convert
+  }
+
+  const conversions = parquetSchema(metadata).children.map(memberConversion)
   return {
     metadata: {
       ...metadata,

@@ -7,6 +7,7 @@ import {sentence} from '../entity/sentence.js'
 import {CodedError} from '../errors/coded-error.js'
 import type {ReadingOptions, Row, RowSource} from './row-source.js'
 import {tableHeader, withoutTotal} from './table-header.js'
+import {attribute, runsText, type WorkbookElement, xmlElementsIn, xmlElementsOf, xmlText} from './xlsx-xml.js'
 import type {ZipEntry} from './zip-entries.js'
 
 interface Workbook {
@@ -27,50 +28,34 @@ export async function xlsxRows(
   {names, sheet: wanted}: ReadingOptions,
 ): Promise<Pick<RowSource, 'columns' | 'pieces'>> {
   const all = async (name: string, tag: string) => {
-    const found: Element[] = []
-    for await (const some of elementsOf(entries.get(name), tag)) for (const one of some) found.push(one)
+    const found: WorkbookElement[] = []
+    for await (const some of xmlElementsOf(entries.get(name), tag)) for (const one of some) found.push(one)
     return found
   }
   const relations = await all('xl/_rels/workbook.xml.rels', 'Relationship')
-  const target = (key: string, end: string) => {
-    const name =
-      attribute(
-        relations.find((each) => attribute(each, key)?.endsWith(end)),
-        'Target',
-      ) ?? ''
-    return posix.resolve('/xl', name).slice(1)
-  }
-  const styles = target('Type', '/styles')
-  const own = (await all(styles, 'numFmts')).flatMap(({content}) => elementsIn(content, 'numFmt'))
+  const target = (isWanted: (relation: WorkbookElement) => boolean | undefined) =>
+    posix.resolve('/xl', attribute(relations.find(isWanted), 'Target') ?? '').slice(1)
+  const part = (type: string) => target((relation) => attribute(relation, 'Type')?.endsWith(`/${type}`))
+  const styles = part('styles')
+  const own = (await all(styles, 'numFmts')).flatMap(({content}) => xmlElementsIn(content, 'numFmt'))
   const codes = new Map(own.map((format) => [attribute(format, 'numFmtId'), attribute(format, 'formatCode')]))
   const workbook: Workbook = {
-    texts: (await all(target('Type', '/sharedStrings'), 'si')).map(({content}) => textIn(content)),
+    texts: (await all(part('sharedStrings'), 'si')).map(({content}) => runsText(content)),
     formats: (await all(styles, 'cellXfs'))
-      .flatMap(({content}) => elementsIn(content, 'xf'))
+      .flatMap(({content}) => xmlElementsIn(content, 'xf'))
       .map((style) => codes.get(attribute(style, 'numFmtId')) ?? builtInFormat(Number(attribute(style, 'numFmtId')))),
     beginsIn1904: /^(?:1|true)$/.test(attribute((await all('xl/workbook.xml', 'workbookPr'))[0], 'date1904') ?? ''),
   }
 
   const sheets = []
   for (const element of await all('xl/workbook.xml', 'sheet')) {
-    const id = attribute(element, 'id')
-    const entry = entries.get(
-      posix
-        .resolve(
-          '/xl',
-          attribute(
-            relations.find((each) => attribute(each, 'Id') === id),
-            'Target',
-          ) ?? '',
-        )
-        .slice(1),
-    )
+    const entry = entries.get(target((relation) => attribute(relation, 'Id') === attribute(element, 'id')))
     const head: Row[] = []
-    for await (const rows of sheetRows(entry, workbook))
-      if (head.push(...rows.slice(0, sampledRows)) >= sampledRows) break
+    for await (const rows of sheetRows(entry, workbook)) {
+      if (head.push(...rows.slice(0, sampledRows - head.length)) === sampledRows) break
+    }
     const isHidden = /hidden/i.test(attribute(element, 'state') ?? '')
-    if (entry !== undefined && head.length > 0)
-      sheets.push({name: attribute(element, 'name'), isHidden, entry, head: head.slice(0, sampledRows)})
+    if (head.length > 0) sheets.push({name: attribute(element, 'name'), isHidden, entry, head})
   }
   const [sheet, other] = sheets.filter(({name, isHidden}) => (wanted === undefined ? !isHidden : name === wanted))
   if (sheets.length === 0) throw new CodedError('USAGE', sentence`${path} has no rows`)
@@ -103,36 +88,36 @@ async function* sheetRows(
   onRead?: (share: number) => void,
 ): AsyncGenerator<Row[]> {
   let place = 0
-  const rowOf = (row: Element): Row => {
+  const rowOf = (row: WorkbookElement): Row => {
     place = Number(attribute(row, 'r') ?? place + 1)
     const cells: unknown[] = []
     let [column, lacksResult] = [0, false]
-    for (const cell of elementsIn(row.content, 'c')) {
+    for (const cell of xmlElementsIn(row.content, 'c')) {
       const letters = /^[A-Z]+/.exec(attribute(cell, 'r') ?? '')?.[0]
       column =
         letters === undefined ? column + 1 : [...letters].reduce((sum, each) => sum * 26 + each.charCodeAt(0) - 64, 0)
       const value = cellValue(cell, workbook)
       if (value !== undefined && value !== '') cells[Math.min(column, columnsMax) - 1] = value
-      else lacksResult ||= attribute(cell, 't') !== 'str' && elementsIn(cell.content, 'f').length > 0
+      else lacksResult ||= attribute(cell, 't') !== 'str' && xmlElementsIn(cell.content, 'f').length > 0
     }
     const fault = sentence`it has a formula without a result; open the workbook in a spreadsheet and save it`
     return {place, cells: Array.from(cells), ...(lacksResult ? {fault} : {})}
   }
-  for await (const rows of elementsOf(entry, 'row', onRead)) {
+  for await (const rows of xmlElementsOf(entry, 'row', onRead)) {
     yield rows
       .map(rowOf)
       .filter(({cells, fault}) => fault !== undefined || cells.some((cell) => String(cell ?? '').trim()))
   }
 }
 
-function cellValue(cell: Element, {texts, formats, beginsIn1904}: Workbook): unknown {
+function cellValue(cell: WorkbookElement, {texts, formats, beginsIn1904}: Workbook): unknown {
   const type = attribute(cell, 't') ?? 'n'
-  if (type === 'inlineStr') return textIn(cell.content)
-  const stored = elementsIn(cell.content, 'v')[0]?.content ?? ''
+  if (type === 'inlineStr') return runsText(cell.content)
+  const stored = xmlElementsIn(cell.content, 'v')[0]?.content ?? ''
   if (stored === '') return undefined
   if (type === 's') return texts[Number(stored)]
   if (type === 'b') return stored === '1' || stored === 'true'
-  if (type !== 'n') return unescaped(stored)
+  if (type !== 'n') return xmlText(stored)
   // Programs write more digits of an integer than a spreadsheet would keep.
   const number = /^-?\d{16,}$/.test(stored) ? BigInt(stored) : Number(stored)
   const format = formats[Number(attribute(cell, 's') ?? 0)] ?? ''
@@ -155,76 +140,4 @@ function builtInFormat(id: number): string {
   if (id === 46) return '[h]'
   if ((id >= 18 && id <= 21) || id === 45 || id === 47 || id === 32 || id === 33) return 'h'
   return (id >= 14 && id <= 22) || (id >= 27 && id <= 36) || (id >= 50 && id <= 58) ? 'y' : ''
-}
-
-/** An element of XML. None of those that are read has one of its own name inside. */
-interface Element {
-  readonly attributes: string
-  readonly content: string
-}
-
-const patterns = new Map<string, RegExp>()
-
-function patternOf(tag: string): RegExp {
-  const name = String.raw`(?:\w+:)?${tag}`
-  const pattern =
-    patterns.get(tag) ??
-    new RegExp(String.raw`<${name}((?:\s+[\w:.-]+\s*=\s*(?:"[^"]*"|'[^']*'))*)\s*(?:/>|>([^]*?)</${name}\s*>)`, 'g')
-  patterns.set(tag, pattern)
-  return pattern
-}
-
-function elementsIn(xml: string, tag: string): Element[] {
-  return Array.from(xml.matchAll(patternOf(tag)), ([, attributes = '', content = '']) => ({attributes, content}))
-}
-
-async function* elementsOf(
-  entry: ZipEntry | undefined,
-  tag: string,
-  onRead?: (share: number) => void,
-): AsyncGenerator<Element[]> {
-  if (entry === undefined) return
-  const decoder = new TextDecoder()
-  let [pending, read] = ['', 0]
-  for await (const chunk of entry.chunks()) {
-    pending += decoder.decode(chunk, {stream: true})
-    read += chunk.length
-    onRead?.(read / entry.bytes)
-    const matches = [...pending.matchAll(patternOf(tag))]
-    const last = matches.at(-1)
-    if (last !== undefined) pending = pending.slice(last.index + last[0].length)
-    yield matches.map(([, attributes = '', content = '']) => ({attributes, content}))
-  }
-}
-
-/** Ignores the prefix of a namespace. */
-function attribute(element: Element | undefined, name: string): string | undefined {
-  for (const [, key, double, single] of element?.attributes.matchAll(/([\w.-]+)\s*=\s*(?:"([^"]*)"|'([^']*)')/g) ??
-    []) {
-    if (key === name) return unescaped(double ?? single ?? '')
-  }
-  return undefined
-}
-
-/** A text may have runs in several fonts, and hints for pronouncing it, which are no part of it. */
-function textIn(xml: string): string {
-  return elementsIn(xml.replace(patternOf('rPh'), ''), 't')
-    .map(({content}) => unescaped(content))
-    .join('')
-}
-
-const entities: Readonly<Record<string, string>> = {lt: '<', gt: '>', amp: '&', quot: '"', apos: "'"}
-
-function unescaped(xml: string): string {
-  if (!/[&_\r<]/.test(xml)) return xml
-  return xml
-    .replaceAll(/\r\n?/g, '\n')
-    .replaceAll(
-      /<!\[CDATA\[(.*?)\]\]>|&(\w+);|&#(x[\da-fA-F]{1,5}|\d{1,6});|_x([\da-fA-F]{4})_/gs,
-      (whole, data?: string, name?: string, code?: string, unit?: string) =>
-        data ??
-        (name === undefined
-          ? String.fromCodePoint(Number(code === undefined ? `0x${unit}` : `0${code}`))
-          : (entities[name] ?? whole)),
-    )
 }

@@ -7,6 +7,7 @@ import {parquetWriteBuffer} from 'hyparquet-writer'
 import {afterAll, beforeAll, describe, expect, test} from 'vitest'
 import {systemDisk} from '../../src/env/disk.js'
 import {systemRandom} from '../../src/env/random.js'
+import {elementType} from '../../src/formats/npy-header.js'
 import {openRows} from '../../src/formats/open-rows.js'
 import {plainReading, type ReadingOptions, type Row} from '../../src/formats/row-source.js'
 
@@ -227,6 +228,17 @@ describe('matrices', () => {
     expect(await refusal('c.npy', npy('<f4', '1, 2, 2', data))).toMatch(/not a matrix with one vector in each row/)
     expect(await refusal('d.npy', npy('<f4', '3, 2', data))).toMatch(/cut off after 2 of 3 vectors/)
   })
+})
+
+test.each([
+  ['|b1', '0001', [0, 1]],
+  ['>i2', 'ffff0100', [-1, 256]],
+  ['<u4', 'ffffffff02000000', [2 ** 32 - 1, 2]],
+  ['>u8', '00000000000000030000000100000000', [3, 2 ** 32]],
+  ['>f16', `bfff8${'0'.repeat(27)}4000${'0'.repeat(28)}`, [-1.5, 2]],
+])('the bytes of two elements of the type %s in .npy', (name, hex, numbers) => {
+  const {bytes = 0, read} = elementType(name) ?? {}
+  expect([0, bytes].map((at) => Number(read?.(Buffer.from(hex, 'hex'), at)))).toEqual(numbers)
 })
 
 test('Parquet, also gzipped and without an ending that tells', async () => {

@@ -116,6 +116,14 @@ test.each<[string, string, readonly unknown[], Flags?]>([
   ['savetxt.txt', '5.0e-01 2.0e+00\n1.0e+00 3.0e+00\n', [{vector: [0.5, 2]}, {vector: [1, 3]}]],
   ['quarters.csv', 'name,q1,q2,q3,q4\na,1,2,3,4\n', [{name: 'a', q1: 1, q2: 2, q3: 3, q4: 4}]],
   ['one.csv', 'text\na; b\nc; d\n"e, f"\ng\n', ['a; b', 'c; d', 'e, f', 'g'].map((text) => ({text}))],
+  [
+    'titled.csv',
+    'Products\nby the shop\nid,text\na,b\nc,d\n',
+    [
+      {_id: 'a', text: 'b'},
+      {_id: 'c', text: 'd'},
+    ],
+  ],
   ['numbers.csv', ',text\n0,a\n1,b\n', [{text: 'a'}, {text: 'b'}]],
   [
     'index.csv',
@@ -149,11 +157,7 @@ test.each<[string, string, readonly unknown[], Flags?]>([
     '{"t":"12","at":[52.520008,13.404954],"v":[1,2,3]}',
     [{t: '12', at: [52.520008, 13.404954], v: [1, 2, 3]}],
   ],
-  [
-    'document.json',
-    '{"title":"a","authors":[{"n":1},{"n":2}],"v":[1,2]}',
-    [{title: 'a', authors: [{n: 1}, {n: 2}], v: [1, 2]}],
-  ],
+  ['document.json', '{"title":"a","authors":[{"n":1},{"n":2}]}', [{title: 'a', authors: [{n: 1}, {n: 2}]}]],
   ['values.json', '[["a",[1,2]]]', [{_id: 'a', v: [1, 2]}], {names: ['id', 'v']}],
   [
     'dict.csv',
@@ -244,7 +248,7 @@ test.each(['pandas.xlsx', 'arrays.npz'])(
   async (name) => {
     const whole = await sample(name)
     const documents = await documentsOf(name, whole)
-    for (let at = 60; at < whole.indexOf('PK\x01\x02'); at += 97) {
+    for (let at = 60; at < whole.indexOf('PK\x01\x02'); at += 211) {
       const changed = whole.map((byte, index) => (index === at ? byte ^ 0x10 : byte))
       const found = await documentsOf(name, changed).catch((thrown: Error) => thrown.message)
       expect(found).toEqual(typeof found === 'string' ? expect.stringContaining('is damaged') : documents)

@@ -38,7 +38,7 @@ export function withNumbers(list: readonly unknown[]): readonly unknown[] {
 
 /** NumPy and PyTorch print only both ends of a long array. */
 export function isShortened(text: string): boolean {
-  return text.includes('...') && /^\s*(?:\w+\()?\[+(?:[-+\d.e]+,?\s+|\s)+\.\.\.,?\s[-+\d.e,\s]+\]/.test(text)
+  return text.includes('...') && /^\s*(?:\w+\()?\[+[-+\d.e,\s]+\s\.\.\.,?\s+[-+]?\d/.test(text)
 }
 
 const postgresItem = String.raw`(?:"(?:[^"\\]|\\.)*"|[^\s"',{}\\][^\s",{}\\]*)`
