@@ -178,7 +178,9 @@ A row that cannot be written does not stop the others: it is reported, and kept 
         target = prepared
         // refuses a read-only context, and is null on a dry run
         if ((await this.session.writer()) === null) return await this.#preview(file, target.schema, options)
-        if (await offerWidening(this.session, {file, schema: target.schema, options}, (all) => this.#send(all))) {
+        if (
+          await offerWidening(this.session, {...job, file, schema: target.schema, options}, (all) => this.#send(all))
+        ) {
           target = {...target, schema: await documentSchema(job.calls, job.into)}
         }
         const fileImport = {...job, ...target, file, options, isFirst: index === 0}

@@ -290,3 +290,10 @@ test('a field that is too narrow for a later file is widened after a confirmatio
   expect((await importing(...command)).code).toBe(0)
   expect(await documentsOf('narrow', ['a', 'b'])).toMatchObject([{stock: 1}, {stock: 2.5, topic: 'x'.repeat(5_000)}])
 })
+
+test('an import does not widen a field whose stored numbers that would round', async () => {
+  await writeFile(path('large.csv'), 'id,topic,stock\na,lamps,9007199254740993\n')
+  await writeFile(path('fraction.csv'), 'id,topic,stock\nb,lamps,2.5\n')
+  expect((await importing(path('large.csv'), '--into', 'shop/large', '--create')).code).toBe(0)
+  expect((await importing(path('fraction.csv'), '--into', 'shop/large')).code).toBe(8)
+})
