@@ -12,7 +12,7 @@ import {
 import {importFile, previewFile} from '../../src/admin/topics/documents/import-file.js'
 import type {ImportOptions} from '../../src/admin/topics/documents/import-options.js'
 import {type ImportedFile, importTotals} from '../../src/admin/topics/documents/import-totals.js'
-import {looksLikeTable, type OpenedFile, openFile} from '../../src/admin/topics/documents/opened-file.js'
+import {type OpenedFile, openFile} from '../../src/admin/topics/documents/opened-file.js'
 import {routerCalls, routerUrls} from '../../src/admin/topics/documents/router-calls.js'
 import {proposalLines} from '../../src/admin/topics/documents/space-proposal.js'
 import {
@@ -249,14 +249,12 @@ A row that cannot be written does not stop the others: it is reported, and kept 
   }
 
   /** Errors: USAGE if only some of the files are. */
-  async #areTexts(files: readonly string[], {schema, options}: Job): Promise<boolean> {
+  async #areTexts(files: readonly string[], {schema}: Job): Promise<boolean> {
     const {format} = this.flags
     if (format !== undefined) return textFormats.includes(format)
-    const isTable = async (path: string) =>
-      tableFlags.some((name) => this.typedFlags.has(name)) ||
-      (schema === null ? await looksLikeTable(this.env, path, options.reading) : !holdsChunks(schema))
+    const isTable = tableFlags.some((name) => this.typedFlags.has(name)) || (schema && !holdsChunks(schema))
     const texts: string[] = []
-    for (const path of files) if (await isTextPath(this.env.disk, path, () => isTable(path))) texts.push(path)
+    for (const path of files) if (await isTextPath(this.env.disk, path, isTable)) texts.push(path)
     const [[text], table] = [texts, files.find((path) => !texts.includes(path))]
     if (text === undefined || table === undefined) return text !== undefined
     throw new CodedError('USAGE', sentence`${text} is read as text, and ${table} as a table`, {

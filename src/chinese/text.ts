@@ -40,6 +40,9 @@ export const textChinese = {
   'with {}, the text has more than {} characters': '加上 {0} 后，文本超过 {1} 个字符',
   'import it in parts, one folder at a time': '请分批导入，每次一个目录',
   'chunks need the name of their file, and the standard input has none': '文本块需要其文件的名称，而标准输入没有名称',
+  'the router {} has no web page': 'router {0} 没有网页',
+  'routers of vearchctl node start have one, unless router.ui is false':
+    '用 vearchctl node start 启动的 router 都有网页，除非 router.ui 为 false',
   'texts embedded: {}': '已生成向量的文本：{0}',
   '--{} is for tables, not for Markdown or plain text': '--{0} 用于表格，不用于 Markdown 或纯文本',
   '{} lacks the fields of chunks: source, heading, line and text':

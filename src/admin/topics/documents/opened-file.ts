@@ -44,13 +44,6 @@ export async function openFile(
   }
 }
 
-/** Whether a file is read as several columns, which all of its first rows have. */
-export async function looksLikeTable(env: Env, path: string, reading: ReadingOptions): Promise<boolean> {
-  const file = await openFile(env, path, reading, null).catch(() => null)
-  await file?.close()
-  return file !== null && file.source.columns.length > 1 && file.head.every(({fault}) => fault === undefined)
-}
-
 async function* joined(first: (readonly Row[])[], rest: AsyncIterator<readonly Row[]>): AsyncGenerator<readonly Row[]> {
   for (let piece = first.shift(); piece !== undefined; piece = first.shift()) yield piece
   for (let next = await rest.next(); next.done !== true; next = await rest.next()) yield next.value

@@ -8,6 +8,7 @@ import {request as httpsRequest} from 'node:https'
 import {pipeline} from 'node:stream/promises'
 import {isObject} from '../../../../entity/json.js'
 import {limits} from '../../../../entity/limits.js'
+import {sentence} from '../../../../entity/sentence.js'
 import {CodedError, paramError, toCodedError} from '../../../../errors/coded-error.js'
 import {closeApp, createApp, listen} from '../../../../http/app.js'
 import {paramFault} from '../../../../http/envelope.js'
@@ -36,6 +37,12 @@ export async function serveSearchPage(
   const {log, clock, random} = session.env
   const {master: router} = await (await routerCalls(session, await routerUrls(session))).get('/')
   const tls = await session.connections.httpTls()
+  const {status} = await httpCall(`${router}/ui`, {method: 'GET', headers: {}, body: null, tls, signal: session.signal})
+  if (status !== 200) {
+    throw new CodedError('NOT_FOUND', sentence`the router ${router} has no web page`, {
+      hint: sentence`routers of vearchctl node start have one, unless router.ui is false`,
+    })
+  }
   // A missing model or key is reported here, where it can be mended.
   for (const embedder of embedders.values()) await embedder.vectorOf('text')
   const sites = {origins: [], withoutPasswords: {hosts: [], isOnNetwork: false}}

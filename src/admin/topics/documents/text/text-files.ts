@@ -50,6 +50,7 @@ export interface TextImportRow {
 const markdownName = /\.(?:md|markdown|mdx)$/i
 const plainTextName = /\.te?xt$/i
 const charactersMax = 256 * 1024 * 1024
+const sampledLines = 100
 const idsPerPage = 5_000
 const columns = ['_id', 'source', 'heading', 'line', 'text'] as const
 
@@ -69,10 +70,29 @@ export function holdsChunks({fields}: Pick<DocumentSchema, 'fields'>): boolean {
   return columns.slice(1).every((column) => fields.some(({name}) => name === column))
 }
 
-/** A file named like plain text may be a table too, which `isTable` decides. */
-export async function isTextPath(disk: Disk, path: string, isTable: () => Promise<boolean>): Promise<boolean> {
+/** A file named like plain text may be a table too. If `isTable` does not know, its first lines decide. */
+export async function isTextPath(disk: Disk, path: string, isTable: boolean | null): Promise<boolean> {
   if (markdownName.test(path) || (await isFolder(disk, path))) return true
-  return plainTextName.test(path) && !(await isTable())
+  if (!plainTextName.test(path) || isTable === true) return false
+  if (isTable === false) return true
+  const {head, close} = await openBytes(disk, path)
+  await close()
+  return !looksLikeTable(head.toString('latin1').replaceAll('\0', ''))
+}
+
+/** Numbers alone, or nine of ten lines with as many delimiters as the others. In prose, a space follows a comma. */
+function looksLikeTable(head: string): boolean {
+  const lines =
+    head
+      .replace(/"[^"]*"|\[[^\]]*\]/g, 'x')
+      .match(/[^\r\n]+/g)
+      ?.slice(0, sampledLines) ?? []
+  const areAlike = (delimiter: RegExp) => {
+    const counts = lines.map((line) => line.match(delimiter)?.length ?? 0).toSorted((a, b) => a - b)
+    const usual = counts[Math.floor(counts.length / 2)] ?? 0
+    return usual > 0 && counts.filter((count) => count === usual).length >= Math.max(2, 0.9 * counts.length)
+  }
+  return /^[\s[\],;.eE+-]*\d[\s\d[\],;.eE+-]*$/.test(head) || [/(?<!^)\t/g, /,(?! )/g, /;(?! )/g, /\|/g].some(areAlike)
 }
 
 function isFolder(disk: Disk, path: string): Promise<boolean> {
