@@ -71,8 +71,8 @@ try {
 
   await page.goto('about:blank')
   const style = `display: inline-block; margin: 0; padding: 20px 24px; background: #101514; color: ${palette[7]};
-    font: 14px / 1.45 'JetBrains Mono', monospace`
-  await page.setContent(`<pre style="${style}">${asHtml(await replScreen())}</pre>`)
+    font: 14px / 20px 'JetBrains Mono', monospace; font-variant-ligatures: none`
+  await page.setContent(`<body style="background: #101514"><pre style="${style}">${asHtml(await replScreen())}</pre>`)
   save('repl.png', await page.locator('pre').screenshot())
 } finally {
   for (const end of started.reverse()) await end()

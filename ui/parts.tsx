@@ -4,11 +4,15 @@ import {useEffect, useRef, useState} from 'preact/hooks'
 import {Refusal} from './api.js'
 import {t, type Word} from './words.js'
 
-/** A command with a button that copies it. */
+/** A command with a button that copies it. No line ends between the dashes of a flag. */
 export function Command({text}: {readonly text: string}) {
   return (
     <span class="command">
-      <code>{text}</code>
+      <code>
+        {text
+          .split(/( --\S+)/)
+          .map((part, at) => (at % 2 === 0 ? part : [' ', <span class="flag">{part.trim()}</span>]))}
+      </code>
       <CopyButton text={text} label={text} />
     </span>
   )

@@ -159,7 +159,7 @@ const chinese = {
   'Measuring…': '正在测量…',
   'true neighbours found': '找到的真实邻居',
   'time of a search': '搜索用时',
-  'Effort {effort}: {overlap} found, {ms} ms': '强度 {effort}：找到 {overlap}，{ms} ms',
+  'None of the random documents has this vector.': '随机选取的文档都没有此向量。',
   Map: '地图',
   'Colour by': '着色字段',
   'Laying out the vectors…': '正在布局向量…',

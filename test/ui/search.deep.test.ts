@@ -226,11 +226,31 @@ describe.skipIf(!hasBrowser)('the search of the page', () => {
     await page.getByRole('searchbox').fill('bar0')
     await page.keyboard.press('Enter')
     await texts(page, '.hits .name').toEqual(['bar1', 'bar2', 'bar3', 'bar4'])
+    await page.getByRole('button', {name: 'Measure'}).click()
+    await page.getByRole('row', {name: /^512 .*100 %/}).waitFor()
     await expectAccessible(page)
     await page.getByRole('searchbox').fill('none')
     await page.keyboard.press('Enter')
     await page.getByText('The document none does not exist.').waitFor()
     expect(faults).toEqual([])
+  })
+
+  test('shows what the index has missed, and that a partition has not answered', async () => {
+    const {page} = await open('data/db/bars/schema')
+    // An index of five vectors misses nothing, so its answer loses a hit on the way.
+    await page.route('**/document/search', async (route) => {
+      const answer = await (await route.fetch()).json()
+      if (route.request().postDataJSON().is_brute_search === undefined) {
+        answer.data.documents[0].splice(1, 1)
+        answer.data.failed_partitions = [{partition_id: 1}]
+      }
+      await route.fulfill({json: answer})
+    })
+    await page.evaluate(`location.hash = '#/data/db/bars/search?id=bar0'`)
+    await page.getByText('3 of the 4 that an exact search finds').waitFor()
+    await texts(page, '.hits li:nth-child(2).missed .name').toEqual(['bar2'])
+    await texts(page, '[role=alert]').toEqual(['Hits may be missing: 1 partition did not answer.'])
+    await expectAccessible(page)
   })
 
   test('the schema has metric, analyser and sizes', async () => {

@@ -3,7 +3,7 @@ import {useEffect, useRef, useState} from 'preact/hooks'
 import type {SpaceInfo} from '../../src/entity/report.js'
 import {type Doc, randomDocument, readDocuments} from '../data/documents.js'
 import type {VectorField} from '../data/fields.js'
-import {Failure} from '../parts.js'
+import {Failure, Table} from '../parts.js'
 import {number, t} from '../words.js'
 import {find, missedHits, type Search} from './search.js'
 
@@ -40,6 +40,12 @@ export function EffortCurve(props: Props) {
     }
     setIsMeasuring(false)
   }
+  const msMax = Math.max(...points.map(({ms}) => ms))
+  const rows = points.map(({effort, overlap, ms}) => [
+    String(effort),
+    <Bar key="found" share={overlap} text={`${Math.floor(overlap * 1_000) / 10} %`} />,
+    <Bar key="time" share={ms / msMax} text={`${number(ms)} ms`} />,
+  ])
   return (
     <section class="card curve" aria-labelledby="curve">
       <h2 id="curve">{t('How effort pays off')}</h2>
@@ -55,7 +61,13 @@ export function EffortCurve(props: Props) {
         {t(isMeasuring ? 'Measuring…' : 'Measure')}
       </button>
       {failure !== null && <Failure reason={failure} />}
-      {points.length > 1 && <Curve points={points} />}
+      {points.length > 0 && (
+        <Table
+          label={props.field.effort?.parameter ?? ''}
+          columns={[props.field.effort?.parameter ?? '', t('true neighbours found'), t('time of a search')]}
+          rows={rows}
+        />
+      )}
     </section>
   )
 }
@@ -73,6 +85,7 @@ async function measured(
     const search = {text: '', textFields: [], near: {field, id}, filters, limit, effort: null}
     queries.push({search, exact: (await find(space, search, signal)).documents})
   }
+  if (queries.length === 0) throw new Error(t('None of the random documents has this vector.'))
   for (const effort of efforts) {
     const times: number[] = []
     let [trueOnes, all] = [0, 0]
@@ -87,48 +100,10 @@ async function measured(
   }
 }
 
-const [width, height, left, bottom] = [560, 240, 46, 34]
-
-function Curve({points}: {readonly points: readonly Point[]}) {
-  const msMax = Math.max(...points.map(({ms}) => ms)) * 1.1
-  const lowest = Math.min(...points.map(({overlap}) => overlap))
-  const from = lowest > 0.9 ? 0.9 : lowest > 0.5 ? 0.5 : 0
-  const x = (ms: number) => left + (ms / msMax) * (width - left - 20)
-  const y = (overlap: number) => 12 + ((1 - overlap) / (1 - from)) * (height - bottom - 12)
-  const said = points.map(({effort, overlap, ms}) =>
-    t('Effort {effort}: {overlap} found, {ms} ms', {effort, overlap: percent(overlap), ms: number(ms)}),
-  )
+function Bar({share, text}: {readonly share: number; readonly text: string}) {
   return (
-    <svg viewBox={`0 0 ${width} ${height}`} role="img" aria-label={said.join('; ')}>
-      {[from, (1 + from) / 2, 1].map((share) => (
-        <g key={share}>
-          <line x1={left} x2={width} y1={y(share)} y2={y(share)} class="grid" />
-          <text x={left - 6} y={y(share) + 4} text-anchor="end">
-            {percent(share)}
-          </text>
-        </g>
-      ))}
-      <polyline points={points.map(({ms, overlap}) => `${x(ms)},${y(overlap)}`).join(' ')} />
-      {points.map(({effort, ms, overlap}, at) => (
-        <g key={effort}>
-          <circle cx={x(ms)} cy={y(overlap)} r="5">
-            <title>{said[at]}</title>
-          </circle>
-          <text x={x(ms)} y={y(overlap) + 20} text-anchor="middle">
-            {effort}
-          </text>
-        </g>
-      ))}
-      <text x={width} y={height - 4} text-anchor="end">
-        {t('time of a search')}: 0 – {number(msMax)} ms →
-      </text>
-      <text x={left} y={height - 4}>
-        ↑ {t('true neighbours found')}
-      </text>
-    </svg>
+    <>
+      <meter value={share} aria-label={text} /> {text}
+    </>
   )
-}
-
-function percent(share: number): string {
-  return `${Math.round(share * 100)}%`
 }

@@ -72,6 +72,7 @@ function Explorer({space, sample, embeds}: Props) {
   const filters = allOf([typedFilter, ...pickedConditions(picks, filterFields)])
   const search = query.value === null ? null : {...query.value, filters, limit, effort}
   const random = useRandomDocument(space, !takesText && field?.model === null && typed === '' && id === '')
+  useEffect(() => void scrollTo(0, 0), [id])
   const failure = query.failure ?? random.failure
 
   return (
@@ -168,11 +169,11 @@ function Explorer({space, sample, embeds}: Props) {
 /** Goes to the neighbours of a random document when asked to, and by itself where there is nothing else to show. */
 function useRandomDocument(space: SpaceInfo, isNeeded: boolean) {
   const [asked, setAsked] = useState(0)
-  const {value, failure, isLoading} = useLoaded(`${asked}`, async (signal) =>
-    asked === 0 && !isNeeded ? null : randomDocument(space, signal),
-  )
-  useEffect(() => {
-    if (value !== null) location[asked === 0 ? 'replace' : 'assign'](searchAddress(space, value._id))
-  }, [value])
-  return {failure, isLoading, choose: () => setAsked(asked + 1)}
+  const go = async (how: 'assign' | 'replace', signal: AbortSignal) => {
+    const found = await randomDocument(space, signal)
+    if (found !== null && !signal.aborted) location[how](searchAddress(space, found._id))
+  }
+  const first = useLoaded(`${isNeeded}`, async (signal) => isNeeded && go('replace', signal))
+  const another = useLoaded(`${asked}`, async (signal) => asked > 0 && go('assign', signal))
+  return {failure: first.failure ?? another.failure, isLoading: first.isLoading, choose: () => setAsked(asked + 1)}
 }
