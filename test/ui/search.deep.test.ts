@@ -85,6 +85,12 @@ describe.skipIf(!hasBrowser)('the search of the page', () => {
     expect.poll(() => page.locator(selector).allInnerTexts(), {timeout: 20_000})
   const idsOn = (page: Page) => page.locator('.hits dl div:last-child dd').allInnerTexts()
 
+  test('is at the address that the router has printed', async () => {
+    const [router] = cluster.routers
+    await router?.process.whenReady()
+    expect(router?.process.output).toContain(`page ${router?.url}/ui`)
+  })
+
   test('marks the words in the part of a text that has them, and facets narrow the hits', async () => {
     const {page, faults} = await open('data/db/notes/search')
     await page.getByRole('heading', {name: 'The first documents'}).waitFor()
