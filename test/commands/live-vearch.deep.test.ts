@@ -2,11 +2,17 @@
  * Commands on a real Vearch, if `VEARCH_BIN` names one (`../harness/real-vearch.ts`). The tests follow each other in one cluster. Advice is run as
  * it is printed. `VEARCH_ITEMS` sets the size of the space that is migrated.
  */
-import {mkdtemp, readFile, rm} from 'node:fs/promises'
+import {mkdtemp, readFile, rm, writeFile} from 'node:fs/promises'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {setTimeout as delay} from 'node:timers/promises'
-import {afterAll, beforeAll, describe, expect, test} from 'vitest'
+import {afterAll, afterEach, beforeAll, beforeEach, describe, expect, test} from 'vitest'
+import {stringifyJson} from '../../src/entity/json.js'
+import type {Space} from '../../src/entity/space.js'
+import {silentLog} from '../../src/env/log.js'
+import {systemEnv} from '../../src/env/system-env.js'
+import {EtcdStore} from '../../src/meta/etcd-store.js'
+import {Minio, minioProgram} from '../backup/minio.js'
 import {basic} from '../harness/cluster.js'
 import {RealVearch, vearchProgram} from '../harness/real-vearch.js'
 import {runCli, runJson} from '../harness/run-cli.js'
@@ -15,6 +21,7 @@ import {WholeCluster} from '../harness/whole-cluster.js'
 import {contentOf, fillSource, upsert, vector} from './migration-source.js'
 
 const items = Number(process.env.VEARCH_ITEMS ?? 3_000)
+const fields = [{name: 'v', type: 'vector', dimension: 16, index: {name: 'v', type: 'FLAT'}}]
 let directory: string
 let vearch: RealVearch
 
@@ -22,6 +29,12 @@ const command = (line: string, ...rest: string[]) => runJson([...line.split(' ')
 const rowsOf = async (line: string) => (await command(line)).body.data ?? []
 const partitionsOn = async (node: number) =>
   (await rowsOf('partitions list')).filter(({replicas}) => (replicas as number[]).includes(node))
+
+/** Changes the metadata past the guards and the journal. */
+async function inEtcd(then: Parameters<EtcdStore['transact']>[0]['then']): Promise<void> {
+  const store = new EtcdStore({endpoints: [vearch.etcd]}, systemEnv(silentLog))
+  await store.transact({then}).finally(() => store.close())
+}
 
 async function untilHealthy(): Promise<void> {
   await until('health says OK', async () => (await command('health')).code === 0, 90_000, 500)
@@ -36,6 +49,30 @@ async function adviceOf(code: string, wanted: RegExp): Promise<string> {
   }
   await until(`${code} advises ${wanted}`, isAdvised, 60_000, 500)
   return advice ?? ''
+}
+
+/** Follows the advice of every warning and critical finding until none is left. `stopped` are the servers that it, or `why`, may advise to start. */
+async function followDoctor(stopped: number[] = []): Promise<string[]> {
+  const followed: string[] = []
+  const isMended = async () => {
+    const findings = (await rowsOf('doctor')).filter(({severity}) => severity !== 'note')
+    const advised = new Set(findings.map(({next}) => String(next)))
+    for (const advice of advised) {
+      if (!advice.startsWith('vearchctl ')) {
+        for (const node of stopped.splice(0)) vearch.startAgain(`ps${node}`, advice)
+      } else {
+        const {body} = await command(advice.replace(/^vearchctl | +#.*/g, ''))
+        console.log(advice, findings.map(f=>f.code).join(), JSON.stringify(body.warnings)) //DEBUG
+        expect(body.error, advice).toBeUndefined()
+        const [start] = /vearch -conf [^"]+/.exec(stringifyJson(body.data)) ?? []
+        if (start !== undefined) advised.add(start)
+      }
+      followed.push(advice)
+    }
+    return findings.length === 0
+  }
+  await until('doctor finds nothing', isMended, 90_000, 3_000)
+  return followed
 }
 
 /** Writes to two spaces during the work, and then looks for everything that was acknowledged. */
@@ -80,6 +117,7 @@ describe.skipIf(vearchProgram === undefined)('on a real Vearch', () => {
     directory = await mkdtemp(join(tmpdir(), 'vearch-'))
     vearch = await RealVearch.start(directory, 3)
     await runCli(['context', 'create', 'old', '--conf', vearch.conf])
+    await vearch.ask('POST', '/dbs/work')
   })
   afterAll(async () => {
     await vearch?.stop()
@@ -105,6 +143,34 @@ describe.skipIf(vearchProgram === undefined)('on a real Vearch', () => {
         {written: 200},
       ])
       expect((await command('documents delete shop/items', ...filter)).body.data).toMatchObject([{deleted: 200}])
+    })
+
+    test('a space is created from what space show prints', async () => {
+      const shown = await runCli(['space', 'show', 'logs/visits', '-o', 'json', '--context', 'old'])
+      expect((await command('space create logs/twin', shown.stdout)).code).toBe(0)
+      const [twin, visits] = await Promise.all(['twin', 'visits'].map((name) => rowsOf(`space schema logs/${name}`)))
+      expect((await command('space delete logs/twin')).code).toBe(0)
+      expect([twin, twin?.length]).toEqual([visits, expect.toSatisfy((length) => length > 0)])
+    })
+
+    test.skipIf(minioProgram === undefined)('a backup is created, listed, verified and restored', async () => {
+      const minio = await Minio.start()
+      try {
+        const {endpoint, accessKey, secretKey} = minio.storage
+        const keys = join(directory, 'keys')
+        await writeFile(keys, `aws_access_key_id = ${accessKey}\naws_secret_access_key = ${secretKey}\n`, {mode: 0o600})
+        const backup = async (line: string) =>
+          (await command(`backup ${line} s3://backups --endpoint http://${endpoint} --credentials`, keys)).body
+        const before = await contentOf(vearch, 'shop/copy', 'I', 300)
+        expect(await backup('create shop/copy --to')).toMatchObject({ok: true, warnings: []})
+        expect(await backup('list --from')).toMatchObject({ok: true, data: [{product: 'Vearch'}]})
+        expect(await backup('verify --from')).toMatchObject({ok: true, warnings: [], data: [{}]})
+        await command('space delete shop/copy')
+        expect(await backup('restore shop/copy --from')).toMatchObject({ok: true, warnings: []})
+        expect([await contentOf(vearch, 'shop/copy', 'I', 300), before.length]).toEqual([before, 200])
+      } finally {
+        await minio.stop()
+      }
     })
 
     test('it is migrated, and then only what has changed', {timeout: 900_000}, async () => {
@@ -141,8 +207,6 @@ describe.skipIf(vearchProgram === undefined)('on a real Vearch', () => {
 
   describe('under a writer', () => {
     beforeAll(async () => {
-      const fields = [{name: 'v', type: 'vector', dimension: 16, index: {name: 'v', type: 'FLAT'}}]
-      await vearch.ask('POST', '/dbs/work')
       for (const [name, partition_num, replica_num] of [
         ['three', 2, 3],
         ['one', 3, 1],
@@ -173,6 +237,15 @@ describe.skipIf(vearchProgram === undefined)('on a real Vearch', () => {
         expect((await partitionsOn(1)).length).toBeGreaterThan(1)
       }))
 
+    test('a replica is added, and that of the leader removed', () =>
+      underWriter('remove', async () => {
+        const [{id, leader, replicas} = {}] = (await rowsOf('partitions list')).filter(({space}) => space === 'three')
+        const free = [1, 2, 3, 4].find((node) => !(replicas as number[]).includes(node))
+        for (const line of [`add-replica ${id} --to ${free}`, `remove-replica ${id} --from ${leader}`])
+          expect((await command(`partitions ${line}`)).body).toMatchObject({ok: true})
+        expect((await partitionsOn(Number(leader))).map((one) => one.id)).not.toContain(id)
+      }))
+
     test('a server that has died is replaced', () =>
       underWriter('replace', async () => {
         const successor = await vearch.addServer()
@@ -183,6 +256,15 @@ describe.skipIf(vearchProgram === undefined)('on a real Vearch', () => {
         await until('all partitions have leaders', async () => (await rowsOf('doctor VC101')).length === 0)
         expect((await command(`node replace 2 --to ${successor}`)).body).toMatchObject({ok: true, warnings: []})
         expect(await partitionsOn(2)).toEqual([])
+      }))
+
+    test('a server is decommissioned', () =>
+      underWriter('decommission', async () => {
+        await vearch.addServer()
+        expect((await command('node decommission 4')).body).toMatchObject({ok: true, warnings: []})
+        expect(await partitionsOn(4)).toEqual([])
+        vearch.signal('ps4', 'SIGTERM')
+        expect((await command((await adviceOf('VC111', /node forget/)).replace('vearchctl ', ''))).code).toBe(0)
       }))
   })
 
@@ -209,6 +291,91 @@ describe.skipIf(vearchProgram === undefined)('on a real Vearch', () => {
       ] as const)
         expect((await command((await adviceOf(code, advice)).replace('vearchctl ', ''))).code).toBe(0)
       await untilHealthy()
+    })
+
+    describe('in a space with two replicas', () => {
+      const content = async () => {
+        const file = join(directory, `two-${exports++}.jsonl`)
+        expect((await command('documents export work/two --to', file)).code).toBe(0)
+        return (await readFile(file, 'utf8')).split('\n').filter((row) => row.includes('"T')).sort()
+      }
+      let exports = 0
+      let partition: {id: number; leader: number; replicas: number[]}
+      let documents: string[]
+
+      async function unlistFollower(): Promise<void> {
+        const record = await vearch.ask<Space>('GET', '/cache/dbs/work/spaces/two')
+        const partitions = record.partitions.map((one) => ({...one, replicas: [partition.leader]}))
+        const value = stringifyJson({...record, partitions})
+        await inEtcd([{type: 'put', key: `/vearch/space/${record.db_id}/${record.id}`, value}])
+      }
+
+      beforeEach(async () => {
+        await vearch.ask('POST', '/dbs/work/spaces', {name: 'two', partition_num: 1, replica_num: 2, fields})
+        await upsert(
+          vearch,
+          'work/two',
+          Array.from({length: 500}, (_, n) => ({_id: `T${n}`, v: vector()})),
+        )
+        partition = Object((await rowsOf('partitions list')).find(({space}) => space === 'two'))
+        documents = await content()
+      })
+      afterEach(async () => {
+        try {
+          await untilHealthy()
+          expect([await content(), documents.length]).toEqual([documents, 500])
+          await upsert(vearch, 'work/two', [{_id: 'new', v: vector()}])
+        } finally {
+          await command('space delete work/two')
+        }
+      })
+
+      test('for a record of the space that lacks a replica', async () => {
+        await unlistFollower()
+        expect(await followDoctor()).toContain(`vearchctl repair VC104 ${partition.id}`)
+      })
+
+      test.each([false, true])('for two stopped servers; the record lacks one of them: %s', async (isUnlisted) => {
+        if (isUnlisted) await unlistFollower()
+        for (const node of partition.replicas) vearch.signal(`ps${node}`, 'SIGTERM')
+        await adviceOf('VC101', /why partition/)
+        await followDoctor([...partition.replicas])
+      })
+
+      test('for partitions that were added by hand', async () => {
+        await vearch.ask('PUT', '/dbs/work/spaces/two', {partition_num: 2})
+        await followDoctor()
+      })
+
+      test('for a replica that was added by hand, and is catching up', async () => {
+        for (let at = 0; at < 10; at++)
+          await upsert(
+            vearch,
+            'work/two',
+            Array.from({length: 2_000}, (_, n) => ({_id: `M${at}.${n}`, v: vector()})),
+          )
+        const node_id = (await rowsOf('node list')).map(({id}) => Number(id)).find((id) => !partition.replicas.includes(id))
+        const added = vearch.ask('POST', '/partitions/change_member', {
+          partition_ids: [partition.id],
+          node_id,
+          method: 0,
+        })
+        await until('the replica is listed', async () =>
+          (await partitionsOn(Number(node_id))).some(({id}) => id === partition.id),
+        )
+        await followDoctor()
+        await added
+      })
+    })
+
+    test('for partitions without a record, as a creation that fails leaves them', async () => {
+      await vearch.ask('POST', '/dbs/work/spaces', {name: 'late', partition_num: 1, replica_num: 1, fields})
+      const {id, db_id, partitions} = await vearch.ask<Space>('GET', '/cache/dbs/work/spaces/late')
+      const keys = [`/vearch/space/${db_id}/${id}`, `/vearch/partition/${partitions[0]?.id}`]
+      await inEtcd(keys.map((key) => ({type: 'delete', key})))
+      expect(await rowsOf((await adviceOf('VC109', /partitions disk/)).replace('vearchctl ', ''))).toContainEqual(
+        expect.objectContaining({verdict: 'orphan'}),
+      )
     })
   })
 })

@@ -39,6 +39,10 @@ export class RealVearch {
     return this.confOf('master')
   }
 
+  get etcd(): string {
+    return `127.0.0.1:${this.base + 1}`
+  }
+
   confOf(name: string): string {
     return join(this.directory, name, 'config.toml')
   }
@@ -55,11 +59,18 @@ export class RealVearch {
     return id
   }
 
-  /** Runs a shell command that starts the process of this name again, with `vearch` for the program and `FILE` for its configuration. */
+  /** Runs a shell command that starts the process of this name again, with `vearch` for the program and `FILE` for its configuration. It prints to `output.log`. */
   startAgain(name: string, line: string): void {
     const command = line.replace('vearch ', `exec ${vearchProgram} `).replace('FILE', this.confOf(name))
     const env = {...process.env, OMP_NUM_THREADS: '1'}
-    this.#processes.set(name, spawn('sh', ['-c', command], {cwd: join(this.directory, name), stdio: 'ignore', env}))
+    this.#processes.set(
+      name,
+      spawn('sh', ['-c', `exec >>output.log 2>&1; ${command}`], {
+        cwd: join(this.directory, name),
+        stdio: 'ignore',
+        env,
+      }),
+    )
   }
 
   signal(name: string, signal: NodeJS.Signals): void {
