@@ -66,5 +66,7 @@ export const migrationChinese = {
   'delete the parts one after the other': '请分几次删除',
   'Vearch calls the {} of {} completed, but only {} of {} partitions are':
     'Vearch 称 {1} 的 {0} 已完成，但 {3} 个分区中只有 {2} 个完成',
+  'it has no documents, and its neighbours have {average} on average: its own were lost or deleted, or it was added later, and Vearch moves no documents to a new partition':
+    '它没有文档，而相邻分区平均有 {average} 个：它的文档已丢失或被删除，或者它是后来添加的，而 Vearch 不会把文档移到新分区',
   'read the logs of its servers': '请查看它的服务器日志',
 }

@@ -242,6 +242,11 @@ describe.skipIf(!existsSync(recordings))('on a recorded Vearch', () => {
     expect((await asked('doctor VC103')).body.data).toMatchObject([{next: 'vearchctl repair VC104 6'}])
   })
 
+  test('an empty partition may have been added later', async () => {
+    await replay('after-partitions-set')
+    expect((await asked('doctor VC144')).body.data).toMatchObject([{message: {id: 'VC144.vearch'}}])
+  })
+
   test('a frozen server, of which Vearch keeps no record, has the address from the history of etcd', async () => {
     await replay('healthy')
     await replay('ps-frozen')

@@ -1,9 +1,12 @@
 import {texts} from '../../messages/message.js'
+import {isVearch} from '../../session/product/product.js'
 import {emptiedPartitions, running} from '../../snapshot/replica-facts.js'
 import {countAndExamples, degradation, doctorCheck, evidence, ofPartition} from '../finding.js'
 
 const say = texts({
   VC144: 'it has no documents, and its neighbours have {average} on average: its own were lost or deleted',
+  'VC144.vearch':
+    'it has no documents, and its neighbours have {average} on average: its own were lost or deleted, or it was added later, and Vearch moves no documents to a new partition',
   'health.emptied': '{count} {count|partition has|partitions have} lost all documents: {examples}[ and {more} more]',
 })
 
@@ -27,7 +30,8 @@ export const vc144 = doctorCheck({
       if (average === undefined) continue
       const reports = running(observed).map(({info, source}) => evidence(source, {doc_num: info.doc_num}))
       const next = `vearchctl why partition ${id}`
-      yield {subject: ofPartition(id), message: say('VC144', {average}), evidence: reports, next, health}
+      const message = say(isVearch(snapshot.metadata) ? 'VC144.vearch' : 'VC144', {average})
+      yield {subject: ofPartition(id), message, evidence: reports, next, health}
     }
   },
 })
