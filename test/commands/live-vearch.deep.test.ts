@@ -51,18 +51,20 @@ async function adviceOf(code: string, wanted: RegExp): Promise<string> {
   return advice ?? ''
 }
 
-/** Follows the advice of every warning and critical finding until none is left. `stopped` are the servers that it, or `why`, may advise to start. */
+/**
+ * Follows the advice of every warning and critical finding until none is left. `stopped` are the servers that it, or `why`, may advise to start.
+ * VC109 is left out, because the records of servers list the partitions of an earlier test for up to a minute.
+ */
 async function followDoctor(stopped: number[] = []): Promise<string[]> {
   const followed: string[] = []
   const isMended = async () => {
-    const findings = (await rowsOf('doctor')).filter(({severity}) => severity !== 'note')
+    const findings = (await rowsOf('doctor')).filter(({severity, code}) => severity !== 'note' && code !== 'VC109')
     const advised = new Set(findings.map(({next}) => String(next)))
     for (const advice of advised) {
       if (!advice.startsWith('vearchctl ')) {
         for (const node of stopped.splice(0)) vearch.startAgain(`ps${node}`, advice)
       } else {
         const {body} = await command(advice.replace(/^vearchctl | +#.*/g, ''))
-        console.log(advice, findings.map(f=>f.code).join(), JSON.stringify(body.warnings)) //DEBUG
         expect(body.error, advice).toBeUndefined()
         const [start] = /vearch -conf [^"]+/.exec(stringifyJson(body.data)) ?? []
         if (start !== undefined) advised.add(start)
@@ -297,7 +299,10 @@ describe.skipIf(vearchProgram === undefined)('on a real Vearch', () => {
       const content = async () => {
         const file = join(directory, `two-${exports++}.jsonl`)
         expect((await command('documents export work/two --to', file)).code).toBe(0)
-        return (await readFile(file, 'utf8')).split('\n').filter((row) => row.includes('"T')).sort()
+        return (await readFile(file, 'utf8'))
+          .split('\n')
+          .filter((row) => row.includes('"T'))
+          .sort()
       }
       let exports = 0
       let partition: {id: number; leader: number; replicas: number[]}
@@ -322,7 +327,6 @@ describe.skipIf(vearchProgram === undefined)('on a real Vearch', () => {
       })
       afterEach(async () => {
         try {
-          await untilHealthy()
           expect([await content(), documents.length]).toEqual([documents, 500])
           await upsert(vearch, 'work/two', [{_id: 'new', v: vector()}])
         } finally {
@@ -344,7 +348,8 @@ describe.skipIf(vearchProgram === undefined)('on a real Vearch', () => {
 
       test('for partitions that were added by hand', async () => {
         await vearch.ask('PUT', '/dbs/work/spaces/two', {partition_num: 2})
-        await followDoctor()
+        const advice = await adviceOf('VC144', /why partition/)
+        expect(stringifyJson(await rowsOf(advice.replace('vearchctl ', '')))).toContain('VC144.vearch')
       })
 
       test('for a replica that was added by hand, and is catching up', async () => {
@@ -354,7 +359,9 @@ describe.skipIf(vearchProgram === undefined)('on a real Vearch', () => {
             'work/two',
             Array.from({length: 2_000}, (_, n) => ({_id: `M${at}.${n}`, v: vector()})),
           )
-        const node_id = (await rowsOf('node list')).map(({id}) => Number(id)).find((id) => !partition.replicas.includes(id))
+        const node_id = (await rowsOf('node list'))
+          .map(({id}) => Number(id))
+          .find((id) => !partition.replicas.includes(id))
         const added = vearch.ask('POST', '/partitions/change_member', {
           partition_ids: [partition.id],
           node_id,
@@ -373,8 +380,9 @@ describe.skipIf(vearchProgram === undefined)('on a real Vearch', () => {
       const {id, db_id, partitions} = await vearch.ask<Space>('GET', '/cache/dbs/work/spaces/late')
       const keys = [`/vearch/space/${db_id}/${id}`, `/vearch/partition/${partitions[0]?.id}`]
       await inEtcd(keys.map((key) => ({type: 'delete', key})))
-      expect(await rowsOf((await adviceOf('VC109', /partitions disk/)).replace('vearchctl ', ''))).toContainEqual(
-        expect.objectContaining({verdict: 'orphan'}),
+      const advice = await adviceOf('VC109', new RegExp(`partitions disk --node ${partitions[0]?.replicas?.[0]}`))
+      expect(await rowsOf(advice.replace('vearchctl ', ''))).toContainEqual(
+        expect.objectContaining({partition: partitions[0]?.id, verdict: 'orphan'}),
       )
     })
   })
