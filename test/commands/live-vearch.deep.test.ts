@@ -361,7 +361,7 @@ describe.skipIf(vearchProgram === undefined)('on a real Vearch', () => {
           )
         const node_id = (await rowsOf('node list'))
           .map(({id}) => Number(id))
-          .find((id) => !partition.replicas.includes(id))
+          .find((id) => id > 0 && !partition.replicas.includes(id))
         const added = vearch.ask('POST', '/partitions/change_member', {
           partition_ids: [partition.id],
           node_id,
