@@ -308,9 +308,9 @@ describe.skipIf(vearchProgram === undefined)('on a real Vearch', () => {
       let partition: {id: number; leader: number; replicas: number[]}
       let documents: string[]
 
-      async function unlistFollower(): Promise<void> {
+      async function listInSpace(replicas: readonly number[]): Promise<void> {
         const record = await vearch.ask<Space>('GET', '/cache/dbs/work/spaces/two')
-        const partitions = record.partitions.map((one) => ({...one, replicas: [partition.leader]}))
+        const partitions = record.partitions.map((one) => ({...one, replicas}))
         const value = stringifyJson({...record, partitions})
         await inEtcd([{type: 'put', key: `/vearch/space/${record.db_id}/${record.id}`, value}])
       }
@@ -335,12 +335,12 @@ describe.skipIf(vearchProgram === undefined)('on a real Vearch', () => {
       })
 
       test('for a record of the space that lacks a replica', async () => {
-        await unlistFollower()
+        await listInSpace([partition.leader])
         expect(await followDoctor()).toContain(`vearchctl repair VC104 ${partition.id}`)
       })
 
       test.each([false, true])('for two stopped servers; the record lacks one of them: %s', async (isUnlisted) => {
-        if (isUnlisted) await unlistFollower()
+        if (isUnlisted) await listInSpace([partition.leader])
         for (const node of partition.replicas) vearch.signal(`ps${node}`, 'SIGTERM')
         await adviceOf('VC101', /why partition/)
         await followDoctor([...partition.replicas])
@@ -352,7 +352,7 @@ describe.skipIf(vearchProgram === undefined)('on a real Vearch', () => {
         expect(stringifyJson(await rowsOf(advice.replace('vearchctl ', '')))).toContain('VC144.vearch')
       })
 
-      test('for a replica that was added by hand, and is catching up', async () => {
+      test('for a replica that was added by hand, before the record of the space has it', async () => {
         for (let at = 0; at < 10; at++)
           await upsert(
             vearch,
@@ -362,16 +362,10 @@ describe.skipIf(vearchProgram === undefined)('on a real Vearch', () => {
         const node_id = (await rowsOf('node list'))
           .map(({id}) => Number(id))
           .find((id) => id > 0 && !partition.replicas.includes(id))
-        const added = vearch.ask('POST', '/partitions/change_member', {
-          partition_ids: [partition.id],
-          node_id,
-          method: 0,
-        })
-        await until('the replica is listed', async () =>
-          (await partitionsOn(Number(node_id))).some(({id}) => id === partition.id),
-        )
-        await followDoctor()
-        await added
+        await vearch.ask('POST', '/partitions/change_member', {partition_ids: [partition.id], node_id, method: 0})
+        await listInSpace(partition.replicas)
+        expect(await followDoctor()).toContain(`vearchctl repair VC104 ${partition.id}`)
+        expect(await rowsOf(`partitions verify ${partition.id}`)).toMatchObject([{replicas: [{}, {}, {}]}])
       })
     })
 
