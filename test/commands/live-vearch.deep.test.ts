@@ -266,7 +266,9 @@ describe.skipIf(vearchProgram === undefined)('on a real Vearch', () => {
         expect((await command('node decommission 4')).body).toMatchObject({ok: true, warnings: []})
         expect(await partitionsOn(4)).toEqual([])
         vearch.signal('ps4', 'SIGTERM')
-        expect((await command((await adviceOf('VC111', /node forget/)).replace('vearchctl ', ''))).code).toBe(0)
+        // Vearch records a failure only if the record of the server still lists a partition.
+        await until('its record is gone', async () => (await command('meta get server/4')).code !== 0, 60_000, 500)
+        await followDoctor()
       }))
   })
 
