@@ -53,12 +53,11 @@ async function adviceOf(code: string, wanted: RegExp): Promise<string> {
 
 /**
  * Follows the advice of every warning and critical finding until none is left. `stopped` are the servers that it, or `why`, may advise to start.
- * VC109 is left out, because the records of servers list the partitions of an earlier test for up to a minute.
  */
 async function followDoctor(stopped: number[] = []): Promise<string[]> {
   const followed: string[] = []
   const isMended = async () => {
-    const findings = (await rowsOf('doctor')).filter(({severity, code}) => severity !== 'note' && code !== 'VC109')
+    const findings = (await rowsOf('doctor')).filter(({severity}) => severity !== 'note')
     const advised = new Set(findings.map(({next}) => String(next)))
     for (const advice of advised) {
       if (!advice.startsWith('vearchctl ')) {

@@ -196,17 +196,21 @@ export function lostSpaces(snapshot: ClusterSnapshot): LostSpace[] {
 }
 
 /** The partitions that servers have although the metadata has no record of them. */
-export function unrecordedPartitions({partitions}: Pick<ClusterSnapshot, 'partitions'>): ObservedPartition[] {
-  return [...partitions.values()].filter((observed) => {
+export function unrecordedPartitions(snapshot: Pick<ClusterSnapshot, 'partitions' | 'nodes'>): ObservedPartition[] {
+  return [...snapshot.partitions.values()].filter((observed) => {
     const {isRemoved, record, broken, replicas, listing} = observed
     // A partition that is being created is registered when it has a leader.
     if (isRemoved || record !== null || broken !== null || (listing !== null && !isServing(observed))) return false
-    return [...replicas.values()].some(isOnServer)
+    return [...replicas.values()].some((replica) => isOnServer(replica, snapshot))
   })
 }
 
-export function isOnServer({info, inServerRecord}: ObservedReplica): boolean {
-  return info !== null || inServerRecord
+/** A server of Vearch lists a deleted partition in its record for up to a minute, so its report counts first. */
+export function isOnServer(
+  {node, info, unopened, inServerRecord}: ObservedReplica,
+  snapshot: Pick<ClusterSnapshot, 'nodes'>,
+): boolean {
+  return info !== null || (inServerRecord && (unopened !== null || !hasReport(snapshot, node)))
 }
 
 /** The loss of the records of all spaces and partitions. */

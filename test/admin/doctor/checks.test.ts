@@ -435,6 +435,16 @@ const rows: readonly Row[] = [
   ['a partition with all the load', 'VC158', called(900, 20), ['partition 1'], ['an even load', called(900, 400)]],
   ['a partition with the only load', 'VC158', called(0, 900), ['partition 2'], ['a few calls', called(0, 90)]],
   [
+    'a partition without a record that its server reports',
+    'VC109',
+    unrecorded,
+    ['node 4'],
+    [
+      'one that is left only in the record of the server',
+      (cluster) => cluster.edit(keys.server(nodeId(4)), {p_ids: [77]}),
+    ],
+  ],
+  [
     'a closed replica without any record',
     'VC109',
     (cluster) => cluster.leaveClosed(3, 77),

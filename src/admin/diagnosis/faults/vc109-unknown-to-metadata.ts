@@ -37,7 +37,7 @@ export const vc109 = doctorCheck({
     for (const {id, replicas} of unrecordedPartitions(snapshot)) {
       // That is VC153.
       if (newer.has(id)) continue
-      for (const {node} of [...replicas.values()].filter(isOnServer)) {
+      for (const {node} of [...replicas.values()].filter((replica) => isOnServer(replica, snapshot))) {
         const ids = unknown.get(node)
         if (ids === undefined) unknown.set(node, [id])
         else ids.push(id)
