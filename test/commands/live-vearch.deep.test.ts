@@ -47,7 +47,9 @@ async function adviceOf(code: string, wanted: RegExp): Promise<string> {
     advice = (await rowsOf(`doctor ${code}`)).map(({next}) => String(next)).find((next) => wanted.test(next))
     return advice !== undefined
   }
-  await until(`${code} advises ${wanted}`, isAdvised, 60_000, 500)
+  await until(`${code} advises ${wanted}`, isAdvised, 60_000, 500).catch(async (cause) => {
+    throw new Error(`doctor finds ${stringifyJson(await rowsOf('doctor'))}`, {cause})
+  })
   return advice ?? ''
 }
 

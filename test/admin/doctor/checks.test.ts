@@ -1194,6 +1194,14 @@ test('a full server passes on what others can lead, and has to give up an only r
   expect(nextFor(keepAllAlone)).toBe('vearchctl partitions move 1 --from 1')
 })
 
+test('a recorded leader without a replica is not advised a repair while nobody leads', () => {
+  const leaderless = fixture((cluster) => {
+    cluster.editPartition(1, {leader_name: 4})
+    for (const node of [1, 2, 3]) cluster.raft(node, 1, {Leader: 0, State: 'StateFollower', Replicas: {}})
+  })
+  expect(findingsOf(checkOf('VC102'), leaderless).map(({next}) => next)).toEqual(['vearchctl why partition 1'])
+})
+
 test('wrong replicas in the record of a partition lead to one repair, whatever check finds them', () => {
   const wrong = fixture((cluster) => cluster.editPartition(1, {replicas: [9]}))
   const {findings} = diagnose({...wrong, disks: []})

@@ -25,6 +25,8 @@ export const vc102 = doctorCheck({
       const elected = raft?.leader ?? null
       const isOther = elected !== null && elected !== recorded
       if (!isOther && replicas.includes(recorded)) continue
+      // The repair writes the elected leader, so it needs one.
+      const repair = elected === null ? `vearchctl why partition ${id}` : `vearchctl repair VC102 ${id}`
       yield {
         // Nothing can be written through a leader without a replica.
         severity: replicas.includes(elected ?? recorded) ? 'warning' : 'critical',
@@ -32,7 +34,7 @@ export const vc102 = doctorCheck({
         message: isOther ? say('VC102.other', {recorded, elected}) : say('VC102.foreign', {recorded, replicas}),
         evidence: [recordEvidence(record, {leader_name: recorded, replicas, term}), ...raftEvidence(raft)],
         // The leader may be right, and the replicas wrong.
-        next: (elected === recorded ? membersRepair(observed) : null) ?? `vearchctl repair VC102 ${id}`,
+        next: (elected === recorded ? membersRepair(observed) : null) ?? repair,
       }
     }
   },
