@@ -10,14 +10,14 @@
  * documents, and marks those where documents may have been deleted all the same.
  */
 
-import {both, type Filter} from '../entity/document.js'
+import type {Filter} from '../entity/document.js'
 import type {PartitionId} from '../entity/ids.js'
 import {limits} from '../entity/limits.js'
 import type {RequestContext} from '../entity/request.js'
 import type {Space} from '../entity/space.js'
 import {CodedError, paramError} from '../errors/coded-error.js'
 import {isAnswerTooLarge} from '../rpc/answer-size.js'
-import {keyFilterOf, withKeyFilter} from './key-filter.js'
+import {idsWithinKeyFilter, keyFilterOf, withKeyFilter} from './key-filter.js'
 import {isReplaced, type LayoutChanges} from './layout-changes.js'
 import {outcomesOf, type PartialFailure, partialAnswers} from './outcome.js'
 import {refusing} from './refusal.js'
@@ -116,9 +116,8 @@ export class DeleteService {
     context: RequestContext,
   ): Promise<readonly string[]> {
     if (ids.length === 0) return []
-    const own = keyFilterOf(space, context)
-    if (own !== null) {
-      const filter = both(own, {field: '_id', operator: 'IN', value: ids})
+    const filter = idsWithinKeyFilter(ids, space, context)
+    if (filter !== null) {
       const ask = (partitionId: PartitionId) => ({partitionId, filter, limit: ids.length})
       return (await this.parts.scatter.write(space, partition, 'deleteByFilter', ask, context)).deleted
     }

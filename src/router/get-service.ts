@@ -6,7 +6,7 @@
  * asks every partition for every id.)
  */
 
-import {both, type StoredDocument} from '../entity/document.js'
+import type {StoredDocument} from '../entity/document.js'
 import type {PartitionId} from '../entity/ids.js'
 import type {RequestContext} from '../entity/request.js'
 import type {Space} from '../entity/space.js'
@@ -15,7 +15,7 @@ import {AnswerSize, isAnswerTooLarge} from '../rpc/answer-size.js'
 import type {WireProjection} from '../rpc/ps-messages.js'
 import {boundedOutcomes} from './bounded-outcomes.js'
 import {type DocumentJson, DocumentView} from './document-view.js'
-import {keyFilterOf} from './key-filter.js'
+import {idsWithinKeyFilter} from './key-filter.js'
 import {isReplaced} from './layout-changes.js'
 import type {LoadBalance} from './replica-choice.js'
 import {type Routing, routingOf} from './routing.js'
@@ -152,7 +152,6 @@ export class GetService {
       }
     }
     const leader = loadBalance === 'leader'
-    const own = keyFilterOf(space, context)
     const read = (partition: PartitionId, bytesMax: number) => {
       const wanted = idsByPartition.get(partition) ?? []
       const ask = (partitionId: PartitionId, atLeast: number) => ({
@@ -163,8 +162,9 @@ export class GetService {
         atLeast,
         bytesMax,
       })
-      if (own === null) return this.scatter.read(space, partition, 'get', ask, {loadBalance, context})
-      const query = {filter: both(own, {field: '_id', operator: 'IN', value: wanted}), offset: 0, limit: wanted.length}
+      const filter = idsWithinKeyFilter(wanted, space, context)
+      if (filter === null) return this.scatter.read(space, partition, 'get', ask, {loadBalance, context})
+      const query = {filter, offset: 0, limit: wanted.length}
       const askOwn = (partitionId: PartitionId, atLeast: number) => ({...ask(partitionId, atLeast), ...query})
       return this.scatter.read(space, partition, 'query', askOwn, {loadBalance, context})
     }

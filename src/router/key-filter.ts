@@ -5,16 +5,26 @@ import {FieldType} from '../entity/field.js'
 import {stringifyJson} from '../entity/json.js'
 import type {RequestContext} from '../entity/request.js'
 import type {Space} from '../entity/space.js'
+import type {KeyFilter} from '../entity/user.js'
 import {CodedError, toCodedError} from '../errors/coded-error.js'
 import type {DocumentParser} from './document-parser.js'
 import {Refusal} from './refusal.js'
 
 const types: readonly (FieldType | undefined)[] = [FieldType.string, FieldType.int, FieldType.long]
+/** A router keeps the records of spaces and keys until they change. */
+const parsed = new WeakMap<Space, WeakMap<KeyFilter, Filter | null>>()
 
 /** Null if the account has none. Throws a Refusal if the space cannot be filtered by it. */
 export function keyFilterOf(space: Space, {account}: RequestContext): Filter | null {
   if (!account?.filter) return null
-  const conditions = Object.entries(account.filter).map(([field, value]) => ({field, operator: '=', value}))
+  const known = parsed.get(space) ?? new WeakMap<KeyFilter, Filter | null>()
+  const filter = known.get(account.filter) ?? parseKeyFilter(account.filter, space)
+  parsed.set(space, known.set(account.filter, filter))
+  return filter
+}
+
+function parseKeyFilter(values: KeyFilter, space: Space): Filter | null {
+  const conditions = Object.entries(values).map(([field, value]) => ({field, operator: '=', value}))
   try {
     const unfit = conditions.find(({field}) => !types.includes(space.space_properties[field]?.field_type))
     if (unfit !== undefined) throw new Error(`it has no field:[${unfit.field}] of type string, integer or long`)
@@ -28,6 +38,12 @@ export function keyFilterOf(space: Space, {account}: RequestContext): Filter | n
 export function withKeyFilter<F extends Filter | null>(filter: F, space: Space, context: RequestContext): F | Filter {
   const own = keyFilterOf(space, context)
   return own === null ? filter : both(filter, own)
+}
+
+/** Selects the documents of the key among those with these ids. Null if the account has no filter. */
+export function idsWithinKeyFilter(ids: readonly string[], space: Space, context: RequestContext): Filter | null {
+  const own = keyFilterOf(space, context)
+  return own && both(own, {field: '_id', operator: 'IN', value: ids})
 }
 
 /** Returns the documents with the values of the key. Throws a Refusal if one has another value. */

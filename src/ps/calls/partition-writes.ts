@@ -1,7 +1,7 @@
 /** The writes of a partition: each is proposed to its raft group, and has the same effect on every replica. */
 
 import {isDeepStrictEqual} from 'node:util'
-import type {Filter} from '../../entity/document.js'
+import {both, type Filter} from '../../entity/document.js'
 import type {IndexSpec} from '../../entity/field.js'
 import type {PartitionId} from '../../entity/ids.js'
 import type {PartitionRole} from '../../entity/partition-change.js'
@@ -17,7 +17,7 @@ import type {OpenPartition} from '../replica/partition-opening.js'
 import type {ReplicaSettings} from '../replica/replica-settings.js'
 import {type Command, encodeCommand, type WriteMarks} from '../state/command.js'
 import type {CommandResult} from '../state/partition-state-machine.js'
-import {KeepingUpserts} from './keeping-upserts.js'
+import {WriteOrder} from './write-order.js'
 
 /** The access to a replica that its components need. */
 export interface ReplicaAccess {
@@ -35,25 +35,49 @@ interface WrittenPartition extends ReplicaAccess {
   readonly deletedFile: () => string | null
 }
 
+type Propose = (payload: Uint8Array) => Promise<CommandResult>
+
 /** Limits on one log entry of an update by filter. */
 const updateMax = {bytes: 512 * 1024, documents: 500}
+const idsOnly = {fields: [], vectors: []}
+const taken = {code: 404, msg: 'this _id belongs to a document outside the filter of the key'}
 
 export class PartitionWrites {
-  readonly keeping: KeepingUpserts
+  readonly #order: WriteOrder<CommandResult>
 
   constructor(private readonly parts: WrittenPartition) {
-    this.keeping = new KeepingUpserts(parts, this)
+    this.#order = new WriteOrder(() => parts.opened().replica)
   }
 
   /**
    * `documents` is a batch from `encodeDocuments`; the results have the same order. Errors:
    * PARTITION_RESOURCE_EXHAUSTED before the disk is full; those of the replica.
    */
-  async upsert(documents: Uint8Array, marks: WriteMarks = {}): Promise<readonly ItemResult[]> {
+  upsert(documents: Uint8Array, marks: WriteMarks = {}): Promise<readonly ItemResult[]> {
+    const ids = () => decodeDocuments(documents).map(({id}) => id)
+    return this.#upsert(documents, marks, (payload) => this.#order.propose(payload, ids))
+  }
+
+  /** Leaves out documents that exist with other values in the fields `keeps`. The results are in no particular order. */
+  async upsertKeeping({documents, keeps, fieldsVersion}: PsRequest<'upsertKeeping'>): Promise<readonly ItemResult[]> {
+    const batch = decodeDocuments(documents)
+    const ids = [...new Set(batch.map(({id}) => id))]
+    return this.#order.checked(ids, async (propose) => {
+      const found = await this.parts.opened().reads.get(ids, {fields: keeps, vectors: []})
+      const stored = new Map(found.map(({id, fields}) => [id, fields]))
+      const isOwn = ({id, fields}: (typeof batch)[number]) =>
+        !stored.has(id) || keeps.every((name) => stored.get(id)?.[name] === fields[name])
+      const own = batch.filter(isOwn)
+      const results = own.length === 0 ? [] : await this.#upsert(encodeDocuments(own), {fieldsVersion}, propose)
+      return [...results, ...batch.filter((document) => !isOwn(document)).map(({id}) => ({id, ...taken}))]
+    })
+  }
+
+  async #upsert(documents: Uint8Array, marks: WriteMarks, propose: Propose): Promise<readonly ItemResult[]> {
     // No await unless a measurement is due, so that requests reach the log in arrival order.
     if (this.parts.settings.mustMeasure(documents.length)) await this.parts.settings.measureDisk()
     this.#assertRoom()
-    const {state, replica} = this.parts.opened()
+    const {state} = this.parts.opened()
     this.#assertApplying()
     if (!state.takesWrites) throw replacedError(this.parts.id)
     // Its documents would count as written before the first change, and lose the fields that were added since.
@@ -64,7 +88,7 @@ export class PartitionWrites {
     }
     const slowMs = slowdownMs(state.transfer.waiting)
     if (slowMs > 0) await this.parts.env.clock.sleep(slowMs)
-    const result = await replica.propose(state.upsertCommand(documents, marks))
+    const result = await propose(state.upsertCommand(documents, marks))
     if (result.kind === 'refused') throw replacedError(this.parts.id)
     assert(result.kind === 'upserted', 'an upsert answers for its items')
     return result.items
@@ -74,8 +98,13 @@ export class PartitionWrites {
   async delete(ids: readonly string[]): Promise<readonly string[]> {
     if (!ids.every((id) => typeof id === 'string'))
       throw new CodedError('RPC_PARAM_ERROR', 'document ids must be strings')
+    return this.#delete(ids, (payload) => this.#order.propose(payload, () => ids))
+  }
+
+  async #delete(ids: readonly string[], propose: Propose): Promise<readonly string[]> {
     if (!this.parts.opened().state.takesWrites) throw replacedError(this.parts.id)
-    const result = await this.#propose({kind: 'delete', ids})
+    this.#assertApplying()
+    const result = await propose(encodeCommand({kind: 'delete', ids}))
     if (result.kind === 'refused') throw replacedError(this.parts.id)
     assert(result.kind === 'deleted', 'a delete answers with ids')
     return result.ids
@@ -90,15 +119,12 @@ export class PartitionWrites {
     limit: number,
     bytesMax?: number,
   ): Promise<{deleted: readonly string[]; more: boolean}> {
-    const found = await (await this.#currentReads()).query({
-      filter,
-      offset: 0,
-      limit: limit + 1,
-      bytesMax,
-      projection: {fields: [], vectors: []},
-    })
-    const chosen = found.slice(0, limit).map(({id}) => id)
-    return {deleted: chosen.length === 0 ? [] : await this.delete(chosen), more: found.length > limit}
+    const {reads, index} = await this.#currentReads()
+    const found = await reads.query({filter, offset: 0, limit: limit + 1, bytesMax, projection: idsOnly})
+    const deleted = await this.#writeMatching(found.slice(0, limit), filter, index, (ids, propose) =>
+      this.#delete(ids, propose),
+    )
+    return {deleted, more: found.length > limit}
   }
 
   /** Sets fields of the next documents that match. Those that have the values already are skipped, so a repeated request gets further. */
@@ -106,12 +132,39 @@ export class PartitionWrites {
     const [{fields} = {fields: {}}] = decodeDocuments(changes)
     const limit = Math.min(updateMax.documents, Math.ceil(updateMax.bytes / changes.length))
     const projection = {fields: Object.keys(fields), vectors: []}
-    const {documents, ...position} = await (await this.#currentReads()).page({filter, from, to, limit, projection})
+    const {reads, index} = await this.#currentReads()
+    const {documents, ...position} = await reads.page({filter, from, to, limit, projection})
     const differing = documents.filter((document) => !isDeepStrictEqual(document.fields, fields))
-    if (differing.length === 0) return {updated: 0, ...position}
-    const batch = encodeDocuments(differing.map(({id}) => ({id, fields, vectors: {}})))
-    const results = await this.upsert(batch, {fieldsVersion, isUpdate: true})
+    const results = await this.#writeMatching(differing, filter, index, (ids, propose) => {
+      const batch = encodeDocuments(ids.map((id) => ({id, fields, vectors: {}})))
+      return this.#upsert(batch, {fieldsVersion, isUpdate: true}, propose)
+    })
     return {updated: results.filter(({code}) => code === 0).length, ...position}
+  }
+
+  /** Writes those of the documents that match the filter at the write's place in the log. They were found after the entry `index`. */
+  async #writeMatching<Result>(
+    found: readonly {readonly id: string}[],
+    filter: Filter,
+    index: number,
+    write: (ids: readonly string[], propose: Propose) => Promise<readonly Result[]>,
+  ): Promise<readonly Result[]> {
+    if (found.length === 0) return []
+    // Its errors say more than those of a read barrier that cannot end.
+    this.#assertApplying()
+    const ids = found.map(({id}) => id)
+    return this.#order.checked(ids, async (propose) => {
+      const {state, reads} = this.parts.opened()
+      if (state.changedIndex <= index) return write(ids, propose)
+      const own = both(filter, {field: '_id', operator: 'IN', value: ids})
+      const left = await reads.query({filter: own, offset: 0, limit: ids.length, projection: idsOnly})
+      return left.length === 0
+        ? []
+        : write(
+            left.map(({id}) => id),
+            propose,
+          )
+    })
   }
 
   async #currentReads() {
@@ -120,7 +173,7 @@ export class PartitionWrites {
     // During the log replay after a start, a filter would match stale versions of the documents.
     if (!replica.hasCaughtUp) await replica.readBarrier()
     if (!state.takesWrites) throw replacedError(this.parts.id)
-    return reads
+    return {reads, index: state.appliedIndex}
   }
 
   async updateSpace(space: Space): Promise<void> {

@@ -239,7 +239,7 @@ export class Services {
       }),
       upsertKeeping: this.#calls.record('upsertKeeping', 'write', (request, signal, running) => {
         const upsert = async (partition: PartitionReplica) => ({
-          results: await partition.writes.keeping.upsert(request),
+          results: await partition.writes.upsertKeeping(request),
           shown: partition.visibleIndex,
         })
         return write(request, signal, upsert, running)

@@ -3,6 +3,7 @@ import {afterEach, describe, expect, it} from 'vitest'
 import {nodeId} from '../../../src/entity/ids.js'
 import type {Address} from '../../../src/env/net/network.js'
 import {CodedError} from '../../../src/errors/coded-error.js'
+import {WriteOrder} from '../../../src/ps/calls/write-order.js'
 import {startTcpProxy, type TcpProxy} from '../../harness/tcp-proxy.js'
 import {until} from '../../harness/until.js'
 import {type Node, group as partition, RaftGroup} from './raft-group.js'
@@ -126,6 +127,23 @@ describe('a group of three', () => {
 })
 
 describe('a read barrier', () => {
+  it('does not let a leader write by a check that it made before another one led', async () => {
+    group = await RaftGroup.start(3)
+    const leader = await group.leader()
+    const [next = leader] = others(leader)
+    const handOver = async (from: Node, to: Node) => {
+      await group.propose(`to ${to.id}`)
+      from.replica.transfer.begin(to.id)
+      await until('the successor leads', async () => to.replica.leadership.leader === to.id)
+    }
+    const late = new WriteOrder(() => leader.replica).checked(['a'], async (propose) => {
+      await handOver(leader, next)
+      await handOver(next, leader)
+      return propose(Buffer.from('late'))
+    })
+    await expect(late).rejects.toMatchObject({errorName: 'PARTITION_NO_LEADER', outcome: 'rejected'})
+  })
+
   it('lets a read on any member see everything that was acknowledged before', async () => {
     group = await RaftGroup.start(3)
     for (let round = 0; round < 20; round++) {
