@@ -5,7 +5,6 @@
  * A body that is invalid, or has numbers in an unexpected place, is parsed as usual from the beginning, so its errors are the same.
  */
 import {Buffer} from 'node:buffer'
-import {floatsOfBase64} from '../entity/base64-vector.js'
 import {FloatList} from '../entity/float-list.js'
 import {isObject, ownField} from '../entity/json.js'
 import {parseJsonBody} from './json-body.js'
@@ -43,45 +42,36 @@ interface CutBody {
 
 /** Cuts out the vectors that are inside `depth` brackets. Null if there are none, or a list of numbers there is no vector. */
 function cutVectors(bytes: Buffer, depth: number): CutBody | null {
-  const found: {from: number; to: number; floats: Float32Array}[] = []
+  const vectors: FloatList[] = []
   let reader: FloatReader | null = null
+  // Latin-1 keeps the bytes as they are.
+  let [rest, kept] = ['', 0]
+  const cut = (from: number, to: number, floats: Float32Array) => {
+    rest += `${bytes.toString('latin1', kept, from)}[${vectors.length}]`
+    kept = to
+    vectors.push(new FloatList(floats, bytes, from, to))
+  }
   for (let at = 0, open = 0; at < bytes.length; at++) {
     const byte = bytes[at]
     const from = at
     if (byte === quote) {
       at = endOfString(bytes, at)
-      const floats = open === depth ? floatsInString(bytes, from + 1, at) : null
-      if (floats !== null) found.push({from, to: at + 1, floats})
+      if (open !== depth || at - from <= base64LengthMin || at === bytes.length) continue
+      reader ??= new FloatReader(bytes)
+      const first = reader.count
+      // If the string was meant as text, `FloatList.asWritten` returns it.
+      if (reader.readBase64(from + 1, at)) cut(from, at + 1, reader.floats(first, reader.count))
     } else if (byte === listEnd || byte === objectEnd) open--
     else if (byte === listBegin && open === depth && beginsWithNumber(bytes, at)) {
       reader ??= new FloatReader(bytes)
       const first = reader.count
       const to = reader.read(at)
       if (to < 0 || reader.count - first < dimensionMin) return null
-      found.push({from, to, floats: reader.floats(first, reader.count)})
+      cut(from, to, reader.floats(first, reader.count))
       at = to - 1
     } else if (byte === listBegin || byte === objectBegin) open++
   }
-  if (found.length === 0) return null
-  const vectors = found.map(({from, to, floats}) => new FloatList(floats, bytes, from, to))
-  // Latin-1 keeps the bytes as they are.
-  let [rest, kept] = ['', 0]
-  for (const [number, {from, to}] of found.entries()) {
-    rest += `${bytes.toString('latin1', kept, from)}[${number}]`
-    kept = to
-  }
-  return {rest: Buffer.from(rest + bytes.toString('latin1', kept), 'latin1'), vectors}
-}
-
-/** Null unless the content of the string is base64 of finite floats. If it was meant as text, `FloatList.asWritten` returns it. */
-function floatsInString(bytes: Buffer, from: number, to: number): Float32Array | null {
-  if (to - from < base64LengthMin || to === bytes.length) return null
-  const text = bytes.toString('latin1', from, to)
-  const floats = text.includes(' ') ? null : floatsOfBase64(text)
-  if (floats === null) return null
-  let sum = 0
-  for (let at = 0; at < floats.length; at++) sum += floats[at] ?? 0
-  return Number.isFinite(sum) ? floats : null
+  return vectors.length === 0 ? null : {rest: Buffer.from(rest + bytes.toString('latin1', kept), 'latin1'), vectors}
 }
 
 /** Null if the rest is invalid, or not every vector is in its place. */
