@@ -30,11 +30,39 @@ test('large requests take turns, one step in each turn of the event loop, withou
   expect(events).toEqual(['a', 'b', 'a', 'b'])
 })
 
+test('a last step goes before work that has not begun, but last steps do not starve that', async () => {
+  const {share, events, work} = thread()
+  const finish = (name: string) => share.lastStep().then(() => events.push(name))
+  await Promise.all([work('a', 1), work('b', 1), work('c', 1), finish('x'), finish('y')])
+  expect(events).toEqual(['a', 'x', 'b', 'y', 'c'])
+})
+
 test('while small requests come, a short step is followed by four times its length, and a long one by more', async () => {
   const {share, events, work} = thread()
   share.noteSmallRequest()
   await work('a', 2, 10, 20, 300, 20, 20)
   expect(events).toEqual(['a', 'pause 8', 'a', 'pause 50', 'a', 'pause 160', 'a', 'a', 'a'])
+})
+
+test('while small requests come, young garbage is collected between steps, and a slow collection does not cause the next', async () => {
+  const {share, events, work} = thread()
+  share.collectYoung = () => {
+    events.push('collect')
+    share.charge(7)
+  }
+  await work('alone', 9, 9)
+  await nextTurn(systemClock)
+  share.noteSmallRequest()
+  await work('a', 3, 3, 3, 3)
+  expect(events.filter((event) => !event.startsWith('pause'))).toEqual([
+    'alone',
+    'alone',
+    'a',
+    'a',
+    'collect',
+    'a',
+    'a',
+  ])
 })
 
 test('work that could not wait for its turn delays the next step, up to a limit', async () => {

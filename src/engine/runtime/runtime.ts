@@ -45,6 +45,17 @@ export interface TaskThread {
 export interface Task<Input, Output> {
   readonly name: string
   run(input: Input, thread: TaskThread): Awaitable<Output>
+  /** For a short task, whose input would take longer to clone than is worth it. */
+  readonly packing?: Packing<Input>
+}
+
+/** A task as a worker has it, which cannot know its input. */
+export type AnyTask = Omit<Task<never, unknown>, 'packing'> & {readonly packing?: Pick<Packing<unknown>, 'unpack'>}
+
+/** A shorter form of an input. `kept` turns plain data that many inputs have and that never changes into a number, and back. */
+export interface Packing<Input, Packed = unknown> {
+  pack(input: Input, kept: (value: object) => number): Packed
+  unpack(packed: Packed, kept: <Value>(key: number) => Value): Input
 }
 
 export interface TaskOptions {

@@ -9,7 +9,7 @@ import {joinStarter, lowerThreadPriority} from '../../env/process/threads.js'
 import {assert} from '../../errors/assert.js'
 import {attachArena, homeArena} from './arena.js'
 import {throwIfGone} from './canceled.js'
-import type {AttachedArena, Region, Task} from './runtime.js'
+import type {AnyTask, AttachedArena, Region} from './runtime.js'
 import {thrownData, type WorkerOrder, type WorkerReport, type WorkerStart} from './worker-messages.js'
 
 /** One pause in so many lets the event loop turn in any case, for the sake of its timers. */
@@ -20,12 +20,14 @@ const pausesPerTurn = 64
  */
 const [napMs, workMs] = [0.05, 0.2]
 
-export function serveTasks(tasks: readonly Task<never, unknown>[]): void {
+export function serveTasks(tasks: readonly AnyTask[]): void {
   const {start, send} = joinStarter<WorkerStart, WorkerReport, WorkerOrder>(obey)
   const tasksByName = new Map(tasks.map((task) => [task.name, task]))
   const attached = new Map<number, AttachedArena>()
   const callers = new Map<number, {aborted: boolean}>()
-  const sweep = new GarbageSweep(systemClock)
+  const kept: unknown[] = []
+  const keptValue = <Value>(key: number) => kept[key] as Value
+  const sweep = new GarbageSweep(systemClock, () => Atomics.load(start.hasSmallRequests, 0) === 1)
   let ordersReceived = 0
   let pauses = 0
   let nappedAtMs = 0
@@ -37,12 +39,13 @@ export function serveTasks(tasks: readonly Task<never, unknown>[]): void {
   function obey(order: WorkerOrder): void {
     ordersReceived = (ordersReceived + 1) | 0
     if (order[0] === 'run') void run(order[1], order[2], order[3])
+    else if (order[0] === 'keep') kept[order[1]] = order[2]
     else if (order[0] === 'cancel') cancel(order[1])
     else if (order[0] === 'add') start.arenas.set(order[1], order[2])
     else drop(order[1])
   }
 
-  async function run(id: number, name: string, input: unknown): Promise<void> {
+  async function run(id: number, name: string, sent: unknown): Promise<void> {
     const caller = {aborted: false}
     callers.set(id, caller)
     const pause = () => {
@@ -54,6 +57,7 @@ export function serveTasks(tasks: readonly Task<never, unknown>[]): void {
     try {
       const task = tasksByName.get(name)
       assert(task !== undefined, `workers know the task ${name}`)
+      const input = task.packing === undefined ? sent : task.packing.unpack(sent, keptValue)
       send(['done', id, await task.run(input as never, {disk: systemDisk, attach, pause})])
     } catch (thrown) {
       send(['failed', id, thrownData(thrown)])

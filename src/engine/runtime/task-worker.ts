@@ -6,7 +6,7 @@ import type {Clock, Timer} from '../../env/clock.js'
 import {type StartedThread, startThread, type ThreadProgram} from '../../env/process/threads.js'
 import {threadShare} from '../../env/tasks/thread-share.js'
 import {CodedError} from '../../errors/coded-error.js'
-import type {TaskOptions} from './runtime.js'
+import type {Task, TaskOptions} from './runtime.js'
 import {thrownFrom, type WorkerOrder, type WorkerReport, type WorkerStart} from './worker-messages.js'
 
 /** Callers are asked at this interval whether they still wait, so that a task needs neither a timer nor a listener. */
@@ -15,6 +15,8 @@ export const callerCheckMs = 50
 const hungMs = 60_000
 /** A worker ends after this time without a task, which returns its heap. */
 const idleMs = 30_000
+/** With so many kept values, most are of segments that are gone, so their keys are used again. */
+const keptMax = 8_192
 
 interface RunningTask {
   readonly options: TaskOptions
@@ -31,6 +33,7 @@ export class TaskWorker {
   readonly #ordersSent = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT))
   readonly #hasSmallRequests = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT))
   readonly #tasks = new Map<number, RunningTask>()
+  readonly #kept = new Map<object, number>()
   #lastId = 0
   #loadMicros = 0
   #state: 'starting' | 'ready' | 'stopped' | 'hung' = 'starting'
@@ -62,10 +65,11 @@ export class TaskWorker {
   }
 
   /** Errors: those of the task; SERVICE_UNAVAILABLE if the worker ends meanwhile. */
-  run(task: string, input: unknown, options: TaskOptions): Promise<unknown> {
+  run<Input>({name, packing}: Task<Input, unknown>, input: Input, options: TaskOptions): Promise<unknown> {
     return new Promise((resolve, reject) => {
       const id = ++this.#lastId
-      this.send(['run', id, task, input])
+      if (this.#kept.size >= keptMax) this.#kept.clear()
+      this.send(['run', id, name, packing === undefined ? input : packing.pack(input, this.#keyOf)])
       this.#tasks.set(id, {options, canceledForMs: 0, resolve, reject})
       this.#loadMicros += options.expectedMicros
       if (!this.#isChecking) this.#check()
@@ -79,6 +83,14 @@ export class TaskWorker {
 
   stop(): void {
     this.#kill('stopped')
+  }
+
+  readonly #keyOf = (value: object): number => {
+    const key = this.#kept.get(value) ?? this.#kept.size
+    if (key < this.#kept.size) return key
+    this.send(['keep', key, value])
+    this.#kept.set(value, key)
+    return key
   }
 
   #kill(state: 'stopped' | 'hung'): void {

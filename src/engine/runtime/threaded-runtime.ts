@@ -73,7 +73,7 @@ export class ThreadedRuntime implements EngineRuntime {
     const threads = 1 + searchers + flushers + this.builders
     assert(threads <= arenaThreadsMax, 'every thread has a scratch area')
 
-    this.#sweep = new GarbageSweep(clock)
+    this.#sweep = new GarbageSweep(clock, () => threadShare(clock).hasSmallRequests)
     this.#arenas = new Arenas(threads, {
       added: (id, memory) => this.#tellAll(['add', id, memory]),
       dropped: (id) => {

@@ -17,6 +17,7 @@ export interface WorkerStart {
 
 export type WorkerOrder =
   | readonly ['run', id: number, task: string, input: unknown]
+  | readonly ['keep', key: number, value: object]
   | readonly ['cancel', id: number]
   | readonly ['add', arena: number, memory: WebAssembly.Memory]
   | readonly ['drop', arena: number]

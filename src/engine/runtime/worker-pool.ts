@@ -52,7 +52,7 @@ export class WorkerPool {
   async run<Input, Output>(task: Task<Input, Output>, input: Input, options: TaskOptions): Promise<Output> {
     while (!this.#isStopped) {
       const worker = this.#choose()
-      if (worker !== null) return worker.run(task.name, input, options) as Promise<Output>
+      if (worker !== null) return worker.run(task, input, options) as Promise<Output>
       await Promise.race([...this.#workers.values()].map(({ended}) => ended))
     }
     throw workCanceled()

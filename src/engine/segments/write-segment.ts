@@ -12,7 +12,7 @@ import {writeColumns} from '../columns/write-columns.js'
 import {BlockFile} from '../files/block-file.js'
 import {type BlockFileWriter, writeBlockFile} from '../files/block-file-writer.js'
 import {damagedFile} from '../files/block-format.js'
-import type {Task, TaskPause, TaskThread} from '../runtime/runtime.js'
+import type {AnyTask, Task, TaskPause, TaskThread} from '../runtime/runtime.js'
 import {
   type RowOrigins,
   readVectors,
@@ -60,7 +60,7 @@ export const orderRows: Task<SegmentInput, MergedOrder> = {
   run: (input, thread) => withSources(input, thread, (sources) => orderOf(input, sources, thread.pause)),
 }
 
-export const segmentTasks: readonly Task<never, unknown>[] = [writeSegment, orderRows]
+export const segmentTasks: readonly AnyTask[] = [writeSegment, orderRows]
 
 async function withSources<T>(
   input: SegmentInput,

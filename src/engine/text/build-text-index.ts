@@ -5,7 +5,7 @@ import type {TextColumnSpec} from '../columns/column-spec.js'
 import {SegmentColumns} from '../columns/segment-columns.js'
 import {BlockFile} from '../files/block-file.js'
 import type {Caller} from '../read-turns.js'
-import type {EngineRuntime, Task} from '../runtime/runtime.js'
+import type {AnyTask, EngineRuntime, Task} from '../runtime/runtime.js'
 import {writeTextIndex} from './write-text-index.js'
 
 export interface TextIndexBuild {
@@ -42,7 +42,7 @@ const textIndexTask: Task<TextIndexBuild, FileSummary> = {
   },
 }
 
-export const textTasks: readonly Task<never, unknown>[] = [textIndexTask]
+export const textTasks: readonly AnyTask[] = [textIndexTask]
 
 /** Errors: DATA_CORRUPT, CANCELED, those of the disk. */
 export function buildTextIndex(

@@ -3,7 +3,7 @@ import {join} from 'node:path'
 import type {FileSummary} from '../../env/files/file-summary.js'
 import {writeBlockFile} from '../files/block-file-writer.js'
 import {regionBytesMax} from '../runtime/arena.js'
-import type {EngineRuntime, Task} from '../runtime/runtime.js'
+import type {AnyTask, EngineRuntime, Task} from '../runtime/runtime.js'
 import {isWorthAdopting} from './adopt-graph.js'
 import {buildCodes, codesTasks} from './build-codes.js'
 import {buildGraph, graphTasks} from './build-graph.js'
@@ -116,7 +116,7 @@ const writeTask: Task<{readonly index: ResidentIndex; readonly path: string}, Fi
     }),
 }
 
-export const vectorTasks: readonly Task<never, unknown>[] = [
+export const vectorTasks: readonly AnyTask[] = [
   searchTask,
   ...codesTasks,
   ...graphTasks,

@@ -1,5 +1,5 @@
 /** Fills the arrays of `lists-layout.ts`: trains the centres, groups the rows, and codes them if the index is compressed. */
-import type {EngineRuntime, Task, TaskPause} from '../runtime/runtime.js'
+import type {AnyTask, EngineRuntime, Task, TaskPause} from '../runtime/runtime.js'
 import type {CodesBuild} from './build-codes.js'
 import {headBytes, paddedDimension, type ResidentIndex} from './index-layout.js'
 import {codesOfList, listArrays} from './lists-layout.js'
@@ -97,4 +97,4 @@ const encodeTask: Task<Slice & {readonly input: ListsBuild}, void> = {
   },
 }
 
-export const listsTasks: readonly Task<never, unknown>[] = [...trainingTasks, groupTask, encodeTask]
+export const listsTasks: readonly AnyTask[] = [...trainingTasks, groupTask, encodeTask]

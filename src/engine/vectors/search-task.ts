@@ -7,15 +7,10 @@ import {scanBits} from './hamming.js'
 import {probeLists} from './lists-search.js'
 import {QuerySearch, type SearchTerms} from './query-search.js'
 import {scanCodes, scanVectors} from './scans.js'
+import {type SearchInput, searchPacking} from './search-input.js'
 import {acceptedRows, efOf, type PartPlan, plannedMicros, planSearch} from './search-plan.js'
 import type {RowDistance} from './shortlist.js'
 import {walkGraph} from './walk.js'
-
-export interface SearchInput {
-  readonly terms: SearchTerms
-  readonly plans: readonly PartPlan[]
-  readonly queries: readonly Float32Array[]
-}
 
 export interface SearchOutput {
   /** For each query: part, row and distance of each hit. Numbers reach another thread many times as fast as objects. */
@@ -33,6 +28,7 @@ const pauseMicros = 1_000
 export const searchTask: Task<SearchInput, SearchOutput> = {
   name: 'vectors.search',
   run: (input, thread) => runSteps(searchAll(input, thread), thread.pause),
+  packing: searchPacking,
 }
 
 function* searchAll({terms, plans, queries}: SearchInput, thread: TaskThread): Steps<SearchOutput> {

@@ -5,10 +5,8 @@
  * A forced collection blocks the thread until it is done. So the sweep first allocates a ballast buffer that V8 does count, and
  * never touches it, which triggers an incremental collection. It forces a collection only if that fails.
  */
-import {setFlagsFromString} from 'node:v8'
-import {runInNewContext} from 'node:vm'
 import type {Clock, Timer} from '../clock.js'
-import {threadShare} from '../tasks/thread-share.js'
+import {collectGarbage} from './v8-settings.js'
 
 /** All requests within this interval share one collection. */
 const intervalMs = 2_000
@@ -31,7 +29,10 @@ export class GarbageSweep {
     this.#attempts = this.#delays = 0
   })
 
-  constructor(private readonly clock: Clock) {}
+  constructor(
+    private readonly clock: Clock,
+    private readonly hasSmallRequests: () => boolean,
+  ) {}
 
   request(): void {
     this.#witnesses.register({}, ++this.#requested)
@@ -45,13 +46,13 @@ export class GarbageSweep {
   #sweep(): void {
     this.#timer = null
     if (this.#served === this.#requested) return
-    if (threadShare(this.clock).hasSmallRequests && this.#delays++ < delaysMax) {
+    if (this.hasSmallRequests() && this.#delays++ < delaysMax) {
       this.#timer = this.clock.after(intervalMs, () => this.#sweep())
       return
     }
     if (++this.#attempts > attemptsBeforeForce) {
       this.#served = this.#requested
-      collectNow()
+      collectGarbage('all')
       return
     }
     this.#timer = this.clock.after(intervalMs, () => this.#sweep())
@@ -61,9 +62,4 @@ export class GarbageSweep {
       // V8 has already collected all that it could before it refused the allocation.
     }
   }
-}
-
-function collectNow(): void {
-  setFlagsFromString('--expose-gc')
-  runInNewContext('gc()')
 }

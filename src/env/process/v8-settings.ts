@@ -1,4 +1,7 @@
 import {setFlagsFromString} from 'node:v8'
+import {runInNewContext} from 'node:vm'
+import {systemClock} from '../clock.js'
+import {threadShare} from '../tasks/thread-share.js'
 import {lowerThreadPriority, v8Threads} from './threads.js'
 
 /** Makes V8's compiler and garbage collector delay the requests of a server less. */
@@ -10,4 +13,15 @@ export function tuneV8ForServing(): void {
   for (const thread of v8Threads()) lowerThreadPriority(thread)
   // A parallel collection would wait for those threads.
   setFlagsFromString('--no-parallel-scavenge')
+  threadShare(systemClock).collectYoung = () => collectGarbage('young')
+}
+
+let collect: ((options?: {type: 'minor'}) => void) | undefined
+
+/** Blocks the thread until it is done. */
+export function collectGarbage(objects: 'young' | 'all'): void {
+  if (collect === undefined) setFlagsFromString('--expose-gc')
+  collect ??= runInNewContext('gc') as NonNullable<typeof collect>
+  if (objects === 'young') collect({type: 'minor'})
+  else collect()
 }

@@ -19,9 +19,16 @@ const pauseFactorMin = 4
 export const pauseFactorMax = 8
 /** Limits a pause, so that large work goes on even after a very long step, as on a machine that was frozen. */
 const pauseMsMax = 250
+/** A collection of young objects takes longer the more large work has run since the last one. So it is a step too, after this much. */
+const collectAfterMs = 6
 
 export class ThreadShare {
+  /** Null leaves all collections to V8. */
+  collectYoung: (() => void) | null = null
   readonly #waiting: (() => void)[] = []
+  readonly #finishing: (() => void)[] = []
+  #isGivingTurns = false
+  #uncollectedMs = 0
   #smallAtMs = Number.NEGATIVE_INFINITY
   #pausedUntilMs = Number.NEGATIVE_INFINITY
 
@@ -38,7 +45,19 @@ export class ThreadShare {
   /** Resolves when it is the caller's turn. The step lasts until the caller next yields to the event loop. */
   step(): Promise<void> {
     return new Promise((resolve) => {
-      if (this.#waiting.push(resolve) === 1) void this.#giveTurns()
+      this.#waiting.push(resolve)
+      void this.#giveTurns()
+    })
+  }
+
+  /**
+   * As `step`, for the last step of work that holds many objects, which each garbage collection would copy meanwhile. Such steps have
+   * every other turn to themselves.
+   */
+  lastStep(): Promise<void> {
+    return new Promise((resolve) => {
+      this.#finishing.push(resolve)
+      void this.#giveTurns()
     })
   }
 
@@ -48,18 +67,25 @@ export class ThreadShare {
    */
   charge(tookMs: number, factorMin = pauseFactorMin): void {
     if (!this.hasSmallRequests) return
+    this.#uncollectedMs += tookMs
     const nowMs = this.clock.nowMs()
     const pauseMs = tookMs * Math.min(pauseFactorMax, Math.max(factorMin, tookMs / shortStepMs))
     this.#pausedUntilMs = Math.min(Math.max(this.#pausedUntilMs, nowMs) + pauseMs, nowMs + pauseMsMax)
   }
 
   async #giveTurns(): Promise<void> {
-    for (let begin = this.#waiting[0]; begin !== undefined; begin = this.#waiting[0]) {
+    if (this.#isGivingTurns) return
+    this.#isGivingTurns = true
+    for (let isFinishing = false; this.#finishing.length + this.#waiting.length > 0; ) {
       const pauseMs = this.#pausedUntilMs - this.clock.nowMs()
       if (pauseMs >= 1) await this.clock.sleep(pauseMs)
-      this.charge(await this.#timed(begin))
-      this.#waiting.shift()
+      isFinishing = this.#finishing.length > 0 && (!isFinishing || this.#waiting.length === 0)
+      const collect = isFinishing || this.#uncollectedMs < collectAfterMs ? null : this.collectYoung
+      const begin = collect ?? (isFinishing ? this.#finishing : this.#waiting).shift()
+      if (begin !== undefined) this.charge(await this.#timed(begin))
+      if (collect !== null) this.#uncollectedMs = 0
     }
+    this.#isGivingTurns = false
   }
 
   /** Measures a step: only the continuation that `begin` resolves runs between the two callbacks. */

@@ -230,7 +230,7 @@ export class Services {
       ),
       upsert: this.#calls.record('upsert', 'write', async (request, signal, running) => {
         const thread = threadShare(this.parts.env.clock)
-        if (thread.hasSmallRequests && isLargeWrite(batchLengthOf(request.documents))) await thread.step()
+        if (thread.hasSmallRequests && isLargeWrite(batchLengthOf(request.documents))) await thread.lastStep()
         const upsert = async (partition: PartitionReplica) => ({
           results: await partition.writes.upsert(request.documents, {fieldsVersion: request.fieldsVersion}),
           shown: partition.visibleIndex,

@@ -5,7 +5,16 @@ import {threadShare} from '../../../src/env/tasks/thread-share.js'
 import {BrokenInvariant} from '../../../src/errors/assert.js'
 import {until} from '../../harness/until.js'
 import {trialRuntime} from './trial-runtime.js'
-import {countSleeps, fillRegion, goWrong, markScratch, newGate, whereAmI, workUntilOpen} from './trial-tasks.js'
+import {
+  countSleeps,
+  fillRegion,
+  goWrong,
+  markScratch,
+  newGate,
+  readKept,
+  whereAmI,
+  workUntilOpen,
+} from './trial-tasks.js'
 
 const [tiny, short, long] = [{expectedMicros: 10}, {expectedMicros: 4_000}, {expectedMicros: 60_000_000}]
 
@@ -24,6 +33,17 @@ test('a worker writes into regions from before and after its start', async () =>
     const seen = new Uint8Array(runtime.here.attach(region).buffer, region.address - 1, bytes + 2)
     expect([seen[0], seen[1], seen[bytes], seen[bytes + 1]]).toEqual([0, 9, 9, 0])
   }
+})
+
+test('a worker gets a kept value once, and the right one when its keys are used again', async () => {
+  const {runtime} = trialRuntime({cores: 1})
+  const values = Array.from({length: 9_000}, (_, n) => ({n}))
+  const read = (from: number, to?: number) => runtime.search(readKept, values.slice(from, to), long)
+  expect(await read(0, 2)).toEqual({numbers: [0, 1], seen: 0})
+  expect(await read(1, 3)).toEqual({numbers: [1, 2], seen: 1})
+  const [all, last] = await Promise.all([read(0), read(8_998)])
+  expect(all.numbers).toEqual(values.map(({n}) => n))
+  expect(last).toEqual({numbers: [8_998, 8_999], seen: 0})
 })
 
 test('long searches use all cores, and a short one does not wait for them', async () => {

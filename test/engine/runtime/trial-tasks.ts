@@ -2,7 +2,7 @@
 import {readFileSync} from 'node:fs'
 import {getPriority} from 'node:os'
 import {threadId} from 'node:worker_threads'
-import type {Region, Task} from '../../../src/engine/runtime/runtime.js'
+import type {AnyTask, Region, Task} from '../../../src/engine/runtime/runtime.js'
 import {assert} from '../../../src/errors/assert.js'
 import {CodedError} from '../../../src/errors/coded-error.js'
 
@@ -73,11 +73,23 @@ export const goWrong: Task<'coded' | 'errno' | 'assert' | 'trap' | 'unclonable' 
   },
 }
 
-export const trialTasks: readonly Task<never, unknown>[] = [
+/** Returns the numbers of its input, and how many of its objects the thread has seen before. */
+export const readKept: Task<readonly {n: number; isSeen?: true}[], {numbers: number[]; seen: number}> = {
+  name: 'readKept',
+  run(values) {
+    const seen = values.filter(({isSeen}) => isSeen).length
+    for (const value of values) value.isSeen = true
+    return {numbers: values.map(({n}) => n), seen}
+  },
+  packing: {pack: (values, kept) => values.map(kept), unpack: (keys: number[], kept) => keys.map((key) => kept(key))},
+}
+
+export const trialTasks: readonly AnyTask[] = [
   whereAmI,
   workUntilOpen,
   fillRegion,
   markScratch,
   goWrong,
   countSleeps,
+  readKept,
 ]
