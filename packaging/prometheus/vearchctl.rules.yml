@@ -119,3 +119,53 @@ groups:
         annotations:
           summary: "The replica change of partition {{ $labels.partition }} has been in the same step for {{ $value | humanizeDuration }}; the web page of a router says what it waits for"
           next: vearchctl why partition {{ $labels.partition }}
+      - alert: VearchPartitionChangeSlow
+        expr: max by (cluster, db, space) (vearch_partition_change_age_seconds) > 86400
+        labels: {severity: warning}
+        annotations:
+          summary: "The partitions of {{ $labels.db }}/{{ $labels.space }} have been changing for {{ $value | humanizeDuration }}"
+          next: vearchctl tasks list
+      - alert: VearchGracePeriodCutShort
+        expr: max by (cluster) (vearch_deletion_cut_short) == 1
+        labels: {severity: warning, check: VC165}
+        annotations:
+          summary: "A full disk has ended the grace period of a deleted space or date range in cluster {{ $labels.cluster }}"
+          next: vearchctl doctor VC165
+          explain: vearchctl doctor explain VC165
+      - alert: VearchBalancingStalled
+        expr: max by (cluster) (vearch_balance_stalled) == 1
+        labels: {severity: warning, check: VC166}
+        annotations:
+          summary: "The load of cluster {{ $labels.cluster }} is uneven, and the masters cannot even it out"
+          next: vearchctl doctor VC166
+          explain: vearchctl doctor explain VC166
+      - alert: VearchApiKeyExpires
+        expr: max by (cluster) (vearch_api_keys_expiring) > 0
+        labels: {severity: warning, check: VC185}
+        annotations:
+          summary: "API keys in use that expire within a week, or have expired: {{ $value }}"
+          next: vearchctl doctor VC185
+          explain: vearchctl doctor explain VC185
+      - alert: VearchRoleStorageNearlyUsed
+        expr: max by (cluster, role) (vearch_role_storage_ratio) >= 0.9
+        for: 5m
+        labels: {severity: warning, check: VC186}
+        annotations:
+          summary: "The spaces of role {{ $labels.role }} take {{ $value | humanizePercentage }} of its limit of storage"
+          next: vearchctl doctor VC186
+          explain: vearchctl doctor explain VC186
+      - alert: VearchRoleRateLimited
+        expr: sum by (cluster, role) (increase(vearch_role_refused_requests_total[5m])) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Requests of role {{ $labels.role }} have exceeded its rate limits for a quarter of an hour"
+          next: vearchctl role show {{ $labels.role }}
+      - alert: VearchEtcdOpen
+        expr: max by (cluster, lacks) (vearch_etcd_open) == 1
+        for: 5m
+        labels: {severity: warning, check: VC190}
+        annotations:
+          summary: "The etcd of cluster {{ $labels.cluster }} has no {{ $labels.lacks }}"
+          next: vearchctl master etcd secure
+          explain: vearchctl doctor explain VC190

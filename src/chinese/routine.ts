@@ -44,6 +44,16 @@ export const routineChinese = {
   'remove the cause, and run this command again': '请排除原因，然后再次运行此命令',
   'the order and the progress of a rolling restart': '滚动重启的顺序和进度',
   'plan {id} is being applied; written under a lease of its command': '计划 {id} 正在执行；在其命令的租约下写入',
+  'what a master has done or cannot do, for doctor and the metrics':
+    'master 已做或无法完成的事，供 doctor 和监控指标使用',
+  'a full disk ended the grace period of {desc} at {at}': '磁盘已满，{desc} 的保留期已于 {at} 提前结束',
+  'a grace period was cut short': '保留期被提前结束',
+  'A deleted space or date range was purged to make room, and can no longer be undeleted; nor can those that were deleted before it from that disk. Add disks or move partitions away. The finding stays until the grace period would have ended.':
+    '为了腾出空间，一个已删除的表空间或日期范围已被彻底清除，无法再撤销删除；该磁盘上更早删除的也是如此。请增加磁盘或迁走分区。此问题会保留到原定的保留期结束。',
+  'at {at}, masters could not even out the load: {desc}': '在 {at}，master 无法均衡负载：{desc}',
+  'balancing cannot go on': '均衡无法继续',
+  'Leaders or replicas are uneven, and the masters have made no step for twelve times auto_balance_time, an hour by default. Remove the cause, or balance by hand.':
+    'leader 或副本分布不均，而 master 在 auto_balance_time 的十二倍时间内（默认一小时）没有任何进展。请排除原因，或手动均衡。',
   'when an operator last transferred a leader; masters do not balance for a day after that':
     '运维人员上次转移主副本的时间；此后一天内 master 不做均衡',
   'rolling restart is unfinished': '滚动重启尚未完成',

@@ -38,3 +38,18 @@ export interface RunningPlan {
 export interface LastTransfer {
   readonly atMs: number
 }
+
+/**
+ * What a master has done or cannot do, for `doctor` and the metrics. Stored at `P/vearchctl/notices/<name>`: `cut-short` for the last
+ * grace period that a full disk has ended, and `balance` while the load stays uneven.
+ */
+export interface Notice {
+  readonly desc: string
+  readonly atMs: number
+  /** It counts no longer, and need not be deleted. */
+  readonly untilMs: number
+}
+
+export function isCurrent(notice: unknown, nowMs: number): notice is Notice {
+  return nowMs < Object(notice).untilMs
+}

@@ -16,3 +16,11 @@ export interface User {
   readonly last_used_ms?: number
   readonly filter?: KeyFilter
 }
+
+const weekMs = 7 * 86_400_000
+
+/** Whether it is an API key that was used in the last week, and expires in the next or has expired. */
+export function isExpiring(user: User, nowMs: number): user is User & {readonly expires_ms: number} {
+  const {expires_ms: endMs = Number.POSITIVE_INFINITY, last_used_ms: usedMs = 0} = user
+  return endMs < nowMs + weekMs && usedMs > nowMs - weekMs
+}

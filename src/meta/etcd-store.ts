@@ -176,6 +176,15 @@ export class EtcdStore implements MetaStore {
     return this.#maintenance.reports(options)
   }
 
+  async protection(options?: CallOptions): Promise<Pick<MetaStatus, 'hasLogin' | 'hasTls'>> {
+    this.#maintenance ??= new EtcdMaintenance(this.#calls.options, this.#env)
+    const [hasLogin, members] = await Promise.all([
+      this.#maintenance.asksForLogin(options),
+      this.#maintenance.members(options),
+    ])
+    return {hasLogin, hasTls: members.every(({peerUrls: [url = '']}) => url.startsWith('https:'))}
+  }
+
   async close(): Promise<void> {
     this.#closing.abort()
     this.#calls.close()

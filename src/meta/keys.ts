@@ -21,6 +21,7 @@ export type ParsedKey =
   | {readonly kind: 'requestLimit' | 'memoryLimit' | 'slowSearchIsolation'}
   | {readonly kind: 'user' | 'role' | 'alias'; readonly name: string}
   | {readonly kind: 'mute'; readonly name: string}
+  | {readonly kind: 'notice'; readonly name: string}
   | {readonly kind: 'cordon'; readonly id: NodeId}
   | {readonly kind: 'startedRouter'; readonly address: string}
   | {readonly kind: 'startedServer'; readonly id: NodeId}
@@ -152,6 +153,8 @@ export class Keys {
   get lastTransfer(): string {
     return `${this.root}/vearchctl/transfer`
   }
+  /** What a master has done or cannot do. Vearch does not have this key. */
+  notice = (name: string): string => `${this.root}/vearchctl/notices/${name}`
   /** A plan that a command is applying. Vearch does not have this key. */
   runningPlan = (id: string): string => `${this.root}/vearchctl/plans/${id}`
   /** A schedule of backups, and what has become of it for a space. Vearch does not have these keys. */
@@ -247,6 +250,7 @@ export class Keys {
         return {kind: 'alias', name: first}
       case 'vearchctl:2':
         if (first === 'mutes') return {kind: 'mute', name: second}
+        if (first === 'notices') return {kind: 'notice', name: second}
         if (first === 'plans') return {kind: 'runningPlan', id: second}
         if (first === 'routers') return {kind: 'startedRouter', address: second}
         if (innerId === null) return {kind: 'unknown'}

@@ -229,6 +229,7 @@ export class LiveView<Store extends Pick<MetaStore, 'watch'> = MetaStore> {
       case 'restart':
       case 'runningPlan':
       case 'lastTransfer':
+      case 'notice':
       case 'backupSchedule':
       case 'scheduledBackups':
         this.records.set(key, record())

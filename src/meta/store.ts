@@ -172,6 +172,8 @@ export interface MetaStore {
   status(options?: CallOptions): Promise<MetaStatus>
   /** One report for each endpoint. The embedded store has no members, and lacks this. */
   memberReports?(options?: CallOptions): Promise<readonly EtcdMemberReport[]>
+  /** Whether etcd asks for a login, and whether all members use TLS. */
+  protection?(options?: CallOptions): Promise<Pick<MetaStatus, 'hasLogin' | 'hasTls'>>
   /** Ends every watch and closes connections. Idempotent. */
   close(): Promise<void>
 }

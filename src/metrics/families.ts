@@ -148,6 +148,10 @@ export const families = {
   vearch_routers: {type: 'gauge', help: 'Registered routers; seen by each master.'},
   vearch_databases: {type: 'gauge', help: 'Databases.'},
   vearch_deletions: {type: 'gauge', help: 'Deleted spaces and date ranges that can be undeleted.', labels: []},
+  vearch_deletion_cut_short: {
+    type: 'gauge',
+    help: '1 if a full disk has ended a grace period that would still last, otherwise 0.',
+  },
   vearch_spaces: {type: 'gauge', help: 'Spaces.'},
   vearch_partitions: {
     type: 'gauge',
@@ -170,6 +174,11 @@ export const families = {
     help: 'How long the replica change that waits longest has been in its current step; 0 without one.',
     labels: ['partition'],
   },
+  vearch_partition_change_age_seconds: {
+    type: 'gauge',
+    help: 'Time since a change of the partitions of a space began.',
+    labels: ['db', 'space'],
+  },
   vearch_restart_step_age_seconds: {
     type: 'gauge',
     help: 'How long a rolling restart has been in its current step; 0 without one.',
@@ -178,6 +187,19 @@ export const families = {
     type: 'counter',
     help: 'Leaders and replicas that a master has moved to even out the load.',
     labels: ['moves'],
+  },
+  vearch_balance_stalled: {type: 'gauge', help: '1 if the load is uneven and balancing cannot go on, otherwise 0.'},
+  vearch_api_keys_expiring: {type: 'gauge', help: 'API keys in use that expire within a week, or have expired.'},
+  vearch_role_storage_ratio: {type: 'gauge', help: 'Share of its storage limit that a role uses.', labels: ['role']},
+  vearch_role_refused_requests_total: {
+    type: 'counter',
+    help: 'Requests that a router has refused for the rate limits of a role.',
+    labels: ['role'],
+  },
+  vearch_etcd_open: {
+    type: 'gauge',
+    help: '1 if the etcd of the masters lacks the login or the tls that the cluster has, otherwise 0.',
+    labels: ['lacks'],
   },
   vearch_etcd_up: {type: 'gauge', help: '1 if a member of etcd answers a master, otherwise 0.', labels: ['member']},
   vearch_etcd_response_seconds: {

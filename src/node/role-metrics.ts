@@ -1,19 +1,25 @@
 /** Where the metrics of each role come from. */
 
+import type {Config} from '../config/config.js'
 import type {ThreadedRuntime} from '../engine/runtime/threaded-runtime.js'
+import {Scope} from '../entity/account.js'
 import {backupFaultKinds, scheduleFaults} from '../entity/backup-schedule.js'
 import {isInGrace} from '../entity/deletion.js'
 import type {DbId, NodeId} from '../entity/ids.js'
-import type {RollingRestart} from '../entity/routine.js'
+import {partitionChangeUnderWay} from '../entity/partition-change.js'
+import {isCurrent, type RollingRestart} from '../entity/routine.js'
+import {isExpiring} from '../entity/user.js'
 import type {Clock} from '../env/clock.js'
 import type {Tls} from '../env/net/tls.js'
 import type {Master} from '../master/master.js'
 import type {MetaRepository} from '../meta/repository.js'
+import type {MetaStore} from '../meta/store.js'
 import type {MetricSample, MetricSource} from '../metrics/metrics.js'
 import type {PartitionServer} from '../ps/partition-server.js'
 import type {PartitionReplica} from '../ps/replica/partition-replica.js'
 import type {MachineStats} from '../ps/server/server-stats.js'
 import type {Router} from '../router/router.js'
+import {StorageUse} from '../rpc/storage-use.js'
 
 /** Short, because a scrape waits for etcd members that are down. */
 const etcdTimeoutMs = 1_000
@@ -119,6 +125,14 @@ export function masterMetrics(
     const [oldest] = running.toSorted((a, b) => a.since - b.since)
     const age = oldest === undefined ? 0 : Math.max(0, clock.wallMs() / 1_000 - oldest.since)
     sample('vearch_replica_change_step_age_seconds', age, {partition: String(oldest?.partition_id ?? '')})
+    for (const space of view.spaces.values()) {
+      const change = partitionChangeUnderWay(space)
+      const labels = {db: view.dbs.get(space.db_id)?.name ?? '', space: space.name}
+      if (change !== null) sample('vearch_partition_change_age_seconds', clock.wallMs() / 1_000 - change.began, labels)
+    }
+    const noticed = (name: string) => Number(isCurrent(view.records.get(view.keys.notice(name)), clock.wallMs()))
+    sample('vearch_deletion_cut_short', noticed('cut-short'), {})
+    sample('vearch_balance_stalled', noticed('balance'), {})
     const restart = view.records.get(view.keys.restart) as RollingRestart | undefined
     sample('vearch_restart_step_age_seconds', restart ? Math.max(0, clock.wallMs() - restart.changedMs) / 1_000 : 0, {})
     for (const [moves, count] of Object.entries(balancer.steps)) sample('vearch_balance_steps_total', count, {moves})
@@ -141,9 +155,36 @@ export function masterMetrics(
   }
 }
 
+export function accountMetrics({dependencies}: Master): MetricSource {
+  const {view, clock} = dependencies
+  const storage = new StorageUse(dependencies)
+  return async (sample) => {
+    const expiring = [...view.users.values()].filter((user) => isExpiring(user, clock.wallMs()))
+    sample('vearch_api_keys_expiring', expiring.length, {})
+    const measuring = [...view.roles.values()].map(async ({name: role, confined_to: places = [], limits}) => {
+      const limit = limits?.storage_bytes
+      if (limit) sample('vearch_role_storage_ratio', (await storage.bytesOf(role, new Scope(places))) / limit, {role})
+    })
+    await Promise.all(measuring)
+  }
+}
+
+/** For the etcd that masters run. */
+export function protectionMetrics(store: MetaStore, {global, tls}: Config): MetricSource {
+  return async (sample) => {
+    const found = await store.protection?.({timeoutMs: etcdTimeoutMs}).catch(() => undefined)
+    if (found === undefined) return
+    sample('vearch_etcd_open', Number(!found.hasLogin && !global.skip_auth), {lacks: 'login'})
+    sample('vearch_etcd_open', Number(!found.hasTls && tls !== null), {lacks: 'tls'})
+  }
+}
+
 export function routerMetrics(router: Router): MetricSource {
   return (sample) => {
     sample('vearch_metadata_revision', router.view.revision, {role: 'router'})
+    // From 0, so that the first refusal counts as an increase.
+    for (const {name: role, limits} of router.view.roles.values())
+      if (limits) sample('vearch_role_refused_requests_total', router.limiter.refused.get(role) ?? 0, {role})
     const {registrationAgeMs: age} = router
     if (age !== null) sample('vearch_registration_age_seconds', age / 1_000, {role: 'router', node: ''})
   }

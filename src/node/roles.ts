@@ -35,7 +35,7 @@ import {httpPost} from './http-post.js'
 import {listenHost} from './listen-host.js'
 import type {Monitoring} from './monitoring.js'
 import type {NodeTracing} from './node-tracing.js'
-import {masterMetrics, routerMetrics, serverMetrics} from './role-metrics.js'
+import {accountMetrics, masterMetrics, protectionMetrics, routerMetrics, serverMetrics} from './role-metrics.js'
 import type {NodeStep, StartStack} from './start-stack.js'
 
 export interface NodeParts {
@@ -70,6 +70,8 @@ export async function startMaster(parts: NodeParts, self: MasterConfig): Promise
   const app = masterApp(master, {tls: httpTls?.listenHttp, sites: allowedSites(config), process: parts.process})
   monitoring.watch(app, 'master')
   monitoring.metrics.addSource(masterMetrics(master, env.clock))
+  monitoring.metrics.addSource(accountMetrics(master))
+  if (!config.global.self_manage_etcd) monitoring.metrics.addSource(protectionMetrics(store, config))
   const host = listenHost(config)
   await stack.begin('master', 'start', {
     start: async () => {

@@ -28,6 +28,8 @@ interface Bucket {
 }
 
 export class RequestLimiter {
+  /** The numbers of requests that the limits of roles have refused, by role. */
+  readonly refused = new Map<string, number>()
   /** Of the kinds, and of users and roles with a kind. */
   readonly #buckets = new Map<string, Bucket>()
 
@@ -38,7 +40,7 @@ export class RequestLimiter {
 
   /** Throws a Refusal if the request exceeds a limit. `user` is null if users are not checked. */
   admit(kind: RequestKind, user: string | null, role?: Role): void {
-    if (role?.limits !== undefined) this.#take(kind, `role:${role.name}`, role.limits[keys[kind].ofRole], 1)
+    if (role?.limits !== undefined) this.#take(kind, `role:${role.name}`, role.limits[keys[kind].ofRole], role)
     const record = this.view.records.get(this.view.keys.requestLimit)
     const limit = isObject(record) ? {...defaultRequestLimit, ...record} : defaultRequestLimit
     if (limit.request_limit_enabled !== true) return
@@ -47,18 +49,19 @@ export class RequestLimiter {
     this.#take(kind, null, limit[keys[kind].ofAll])
   }
 
-  /** `total` is the number of requests a second at all routers. Without `burstMin`, a share below one admits nothing, as in Vearch. */
-  #take(kind: RequestKind, user: string | null, total: unknown, burstMin = 0): void {
+  /** `total` is the number of requests a second at all routers. A share below one admits nothing, as in Vearch, unless it is that of a role. */
+  #take(kind: RequestKind, user: string | null, total: unknown, role?: Role): void {
     if (typeof total !== 'number') return
     const name = user === null ? kind : `${kind} ${user}`
     const perSecond = total / Math.max(1, this.view.routers.size)
-    const burst = Math.max(burstMin, Math.floor(perSecond * burstShare))
+    const burst = Math.max(role ? 1 : 0, Math.floor(perSecond * burstShare))
     const nowMs = this.clock.nowMs()
     const {tokens, filledAtMs} = this.#buckets.get(name) ?? {tokens: burst, filledAtMs: nowMs}
     const filled = Math.min(burst, tokens + ((nowMs - filledAtMs) / 1_000) * perSecond)
     // A refused request takes nothing, or a client that keeps trying would never be admitted.
     this.#buckets.set(name, {tokens: filled >= 1 ? filled - 1 : filled, filledAtMs: nowMs})
     if (filled >= 1) return
+    if (role) this.refused.set(role.name, (this.refused.get(role.name) ?? 0) + 1)
     const whose = user === null ? '' : ` of ${user}`
     throw overLimit('overRate', `document ${kind} request${whose} too frequency, have reached limit ${burst}`)
   }

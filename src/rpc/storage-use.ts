@@ -28,10 +28,14 @@ export class StorageUse {
 
   constructor(private readonly parts: {readonly view: LiveView; readonly ps: PsCaller; readonly clock: Clock}) {}
 
+  async bytesOf(role: string, scope: Scope): Promise<number> {
+    return [...(await this.#sizes(role, scope)).values()].reduce((sum, size) => sum + size, 0)
+  }
+
   /** Throws PARAM_ERROR if the role has reached its limit. */
   async requireRoom({name, limits}: Role, scope: Scope): Promise<void> {
     const {storage_bytes: bytesMax = Number.POSITIVE_INFINITY} = limits ?? {}
-    const bytes = [...(await this.#sizes(name, scope)).values()].reduce((sum, size) => sum + size, 0)
+    const bytes = await this.bytesOf(name, scope)
     if (bytes < bytesMax) return
     throw paramError(
       `the spaces of role:${name} take ${bytes} bytes, and its limit is ${bytesMax}; delete spaces, or delete documents and call /index/forcemerge`,

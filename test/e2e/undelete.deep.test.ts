@@ -211,6 +211,11 @@ describe('a scrub', () => {
     })
     const writing = writer('wrong')
     await until('doctor tells of it', async () => JSON.stringify(await rows('doctor', 'VC170')).includes('was rebuilt'))
+    const metrics = cluster.servers.map(async ({conf}) => {
+      const port = /monitor_port = (\d+)/.exec(await readFile(conf, 'utf8'))?.[1]
+      return (await fetch(`http://127.0.0.1:${port}/metrics`)).text()
+    })
+    expect(String(await Promise.all(metrics))).toMatch(/vearch_scrub_faults\{.*"rebuilt".*\} 1/)
     await writing.stop()
     await healthy()
     expect(await isVerified(partition)).toBe(true)

@@ -18,6 +18,7 @@ import {EtcdStore} from '../../src/meta/etcd-store.js'
 import {Keys} from '../../src/meta/keys.js'
 import {putRecord} from '../../src/meta/repository.js'
 import type {LeaseId, MetaStore} from '../../src/meta/store.js'
+import {masterMetrics} from '../../src/node/role-metrics.js'
 import {decideChange, type Membership, type MembershipChange, membershipOf} from '../../src/raft/membership.js'
 import {RpcClient} from '../../src/rpc/client.js'
 import type {PsHandlers, PsMethod} from '../../src/rpc/ps-api.js'
@@ -48,6 +49,8 @@ export interface MasterOptions {
   readonly limitedReplicaNum?: boolean
   readonly autoRecoverAfterSeconds?: number
   readonly graceSeconds?: number
+  /** Leaders are balanced only with this. */
+  readonly balanceSeconds?: number
 }
 
 let clusters = 0
@@ -141,6 +144,7 @@ export class RunningMaster {
       limited_db_num: options.limitedDbNum ?? false,
       limited_replica_num: options.limitedReplicaNum ?? false,
       auto_recover_ps: options.autoRecoverAfterSeconds !== undefined,
+      ...(options.balanceSeconds && {auto_balance: 'leaders' as const, auto_balance_time: options.balanceSeconds}),
     }
     const replica_auto_recover_time = options.autoRecoverAfterSeconds ?? -1
     const master = new Master({
@@ -174,6 +178,18 @@ export class RunningMaster {
     const text = await response.text()
     const envelope = text.startsWith('{') ? JSON.parse(text) : {code: -1, msg: text}
     return {status: response.status, ...envelope}
+  }
+
+  /** The sum of the present values of a metric. */
+  async metric(wanted: string): Promise<number> {
+    let sum = 0
+    await masterMetrics(
+      this.master,
+      env.clock,
+    )((name, value) => {
+      if (name === wanted) sum += value
+    })
+    return sum
   }
 
   async stop(): Promise<void> {
@@ -370,6 +386,7 @@ export class FakeServer {
         const ids = partitionIds.length === 0 ? [...this.partitions] : partitionIds
         return {partitions: ids.filter((id) => this.partitions.has(id)).map(info)}
       },
+      stats: () => Promise.reject(new CodedError('METHOD_NOT_IMPLEMENT', 'stats')),
       setEngineConfig: async () => ({}),
       setResourceLimit: async () => ({}),
     }

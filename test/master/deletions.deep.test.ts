@@ -38,10 +38,17 @@ const idsOf = (...spaces: Space[]): PartitionId[] => spaces.flatMap(({partitions
 test('a full disk ends it, oldest first and no further than needed, and so does its time', async () => {
   const [, second, third] = [await deleted('a'), await deleted('b'), await deleted('c')]
   expect(held()).toHaveLength(6)
+  const metrics = () =>
+    Promise.all(['vearch_deletions', 'vearch_deletion_cut_short'].map((name) => harness.master.metric(name)))
+  await expect.poll(metrics).toEqual([3, 0])
   room = 4
   const key = harness.keys.deletion(third.id, third.version)
   await until('there is room', () => held().length <= room)
   expect(held()).toEqual(idsOf(second, third))
+  await expect.poll(metrics).toEqual([2, 1])
+  expect(harness.master.master.dependencies.view.records.get(harness.keys.notice('cut-short'))).toMatchObject({
+    desc: 'd/a',
+  })
   const record = decodeRecord<DeletionRecord>((await harness.master.store.get(key))?.value ?? new Uint8Array())
   await harness.master.store.transact({then: [putRecord(key, {...record, kept_until: 1})]})
   await until('the expired one is gone', () => held().length < room)

@@ -213,6 +213,8 @@ describe('more partitions', () => {
     }
     const asked = change({partition_num: 3})
     await untilState('copying')
+    const ageSeconds = await harness.master.metric('vearch_partition_change_age_seconds')
+    expect([ageSeconds > 0, ageSeconds < 600]).toEqual([true, true])
     expect(await change({partition_num: 4})).toMatchObject({code: 1, msg: expect.stringContaining('being changed')})
     const index = {indexes: [{name: 'i', type: 'SCALAR', field_name: 'k'}]}
     expect((await harness.call('POST', '/dbs/d/spaces/s/indexes', index)).msg).toContain('being changed')

@@ -133,6 +133,7 @@ describe('for any names and ids,', () => {
       .map(([kind, db, space]) => ({kind, db, space}) as const),
     word.map((address) => ({kind: 'startedRouter', address}) as const),
     fc.constantFrom({kind: 'restart'} as const, {kind: 'lastTransfer'} as const),
+    word.map((name) => ({kind: 'notice', name}) as const),
     word.map((id) => ({kind: 'runningPlan', id}) as const),
     word.map((memberId) => ({kind: 'member', memberId}) as const),
     id.map((space) => ({kind: 'deletion', id: spaceId(space), version: 2}) as const),
@@ -212,6 +213,7 @@ function built(of: Keys, what: Built): string {
     case 'runningPlan':
       return of.runningPlan(what.id)
     case 'dbId':
+    case 'notice':
     case 'user':
     case 'role':
     case 'alias':

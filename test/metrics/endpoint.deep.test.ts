@@ -6,9 +6,11 @@ import {hasEtcd} from '../harness/has-etcd.js'
 import {MonitoredCluster} from './monitored-cluster.js'
 import {hasPrometheus} from './prometheus.js'
 
-/** What a single server without TLS does not have, or one without etcd. */
+/** What a single server without TLS, schedules, roles and splits does not have, or one without etcd. */
 const isAbsent = (name: string) =>
-  name === 'vearch_raft_member_lag_entries' || /_tls_|_backup_/.test(name) || (!hasEtcd && name.includes('_etcd_'))
+  name === 'vearch_raft_member_lag_entries' ||
+  /_tls_|_backup_|_role_|_partition_change_/.test(name) ||
+  (!hasEtcd && name.includes('_etcd_'))
 
 let cluster: MonitoredCluster | undefined
 afterEach(() => cluster?.stop())

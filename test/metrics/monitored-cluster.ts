@@ -2,25 +2,27 @@
 import {mkdtemp, rm, writeFile} from 'node:fs/promises'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
-import {NodeProcess, request} from '../harness/cluster.js'
+import {basic, NodeProcess, request} from '../harness/cluster.js'
 import {freePorts} from '../harness/etcd.js'
 import {until} from '../harness/until.js'
 
 const startMs = 90_000
+const signkey = 'a key for tests'
 const names = {db_name: 'db', space_name: 'items'}
 
 export class MonitoredCluster {
   private constructor(
-    private readonly directory: string,
+    readonly directory: string,
     readonly router: number,
     readonly master: number,
     /** The first has a master and a router, and a partition server unless there are others. */
     readonly nodes: readonly NodeProcess[],
     readonly monitors: readonly number[],
+    readonly etcd: string,
   ) {}
 
   /** With `servers` above 0, these partition servers have processes of their own. */
-  static async start(servers = 0): Promise<MonitoredCluster> {
+  static async start(servers = 0, {withAuth = false} = {}): Promise<MonitoredCluster> {
     const directory = await mkdtemp(join(tmpdir(), 'metrics-test-'))
     const ports = await freePorts(6 + 4 * (servers + 1))
     const port = () => ports.pop() ?? 0
@@ -36,8 +38,8 @@ export class MonitoredCluster {
 name = "test"
 data = ["${directory}/${name}"]
 log = "${directory}/${name}-logs"
-signkey = "a key for tests"
-skip_auth = true
+signkey = "${signkey}"
+skip_auth = ${!withAuth}
 [[masters]]
 name = "m1"
 address = "127.0.0.1"
@@ -68,7 +70,7 @@ ps_heartbeat_timeout = 5
     for (let at = 1; at <= servers; at++)
       nodes.push(new NodeProcess(`ps${at}`, ['ps', '--conf', await write(`ps${at}`)]))
     for (const node of nodes) node.start()
-    const cluster = new MonitoredCluster(directory, router, api, nodes, monitors)
+    const cluster = new MonitoredCluster(directory, router, api, nodes, monitors, `127.0.0.1:${client}`)
     const isReady = (monitor: number) =>
       fetch(`http://127.0.0.1:${monitor}/ready`).then(
         ({status}) => status === 200,
@@ -88,19 +90,19 @@ ps_heartbeat_timeout = 5
   async fill(replicas: number): Promise<void> {
     const index = {name: 'v', type: 'HNSW', params: {metric_type: 'L2'}}
     const fields = [{name: 'v', type: 'vector', dimension: 2, index}]
-    await this.#ask('/dbs/db')
-    await this.#ask('/dbs/db/spaces', {name: 'items', partition_num: 1, replica_num: replicas, fields})
-    await this.#ask('/document/upsert', {...names, documents: [{_id: 'a', v: [1, 0]}]})
+    await this.ask('/dbs/db')
+    await this.ask('/dbs/db/spaces', {name: 'items', partition_num: 1, replica_num: replicas, fields})
+    await this.ask('/document/upsert', {...names, documents: [{_id: 'a', v: [1, 0]}]})
   }
 
   async search(): Promise<void> {
     const vectors = [{field: 'v', feature: [1, 0]}]
-    await this.#ask('/document/search', {...names, vectors, index_params: {efSearch: 90}, limit: 1})
+    await this.ask('/document/search', {...names, vectors, index_params: {efSearch: 90}, limit: 1})
   }
 
   /** As an operator does it. A full disk has the same effect. */
   async closeToWrites(): Promise<void> {
-    await this.#ask('/partitions/resource_limit', {...names, resource_exhausted: true})
+    await this.ask('/partitions/resource_limit', {...names, resource_exhausted: true})
   }
 
   async stop(): Promise<void> {
@@ -108,8 +110,15 @@ ps_heartbeat_timeout = 5
     await rm(this.directory, {recursive: true, force: true, maxRetries: 5})
   }
 
-  async #ask(path: string, body?: unknown): Promise<void> {
-    const {status, body: answer} = await request(`http://127.0.0.1:${this.router}`, 'POST', path, body)
+  async ask(path: string, body?: unknown): Promise<unknown> {
+    const {status, body: answer} = await request(
+      `http://127.0.0.1:${this.router}`,
+      'POST',
+      path,
+      body,
+      basic('root', signkey),
+    )
     if (status !== 200 || answer.code !== 0) throw new Error(`${path}: ${JSON.stringify(answer)}`)
+    return answer.data
   }
 }

@@ -3,6 +3,7 @@
  * carries out changes of replicas. It keeps nothing but clocks, so any master can go on.
  *
  * - It begins only when no server has come or gone, and nothing has been wrong or under way, for `auto_balance_time`.
+ * - If the load is uneven and no step succeeds for long, a notice says why.
  * - It leaves the cluster as it is for a day after an operator has placed a leader or a replica, or has cancelled a move.
  */
 import type {AutoBalance} from '../../config/config.js'
@@ -10,7 +11,7 @@ import type {BackupTask} from '../../entity/backup.js'
 import type {NodeId} from '../../entity/ids.js'
 import {isUnderWay} from '../../entity/replica-change.js'
 import type {ServerStats} from '../../entity/report.js'
-import type {LastTransfer} from '../../entity/routine.js'
+import type {LastTransfer, Notice} from '../../entity/routine.js'
 import {putRecord} from '../../meta/repository.js'
 import type {Call, Dependencies} from '../dependencies.js'
 import type {ReplicaChanges} from '../replicas/replica-changes.js'
@@ -31,6 +32,9 @@ export interface BalanceSettings {
 /** The number of rounds, and so at most of steps, in `calmMs`. */
 const roundsPerCalm = 10
 const operatorHoldMs = 86_400_000
+const heldByOperator = 'an operator has placed a leader or a replica'
+/** Balancing is stalled after this many `calmMs` without a step. */
+const calmsPerStall = 12
 const moveBytesPerSecond = 20_000_000
 
 export class Balancer {
@@ -38,6 +42,7 @@ export class Balancer {
   readonly steps = {leader: 0, replica: 0}
   readonly #rounds: RepeatedRounds<void>
   #calmSinceMs = 0
+  #unevenSinceMs = 0
   #reason: string | null = null
 
   constructor(
@@ -60,6 +65,7 @@ export class Balancer {
 
   start(): void {
     this.#wait()
+    this.#unevenSinceMs = this.#calmSinceMs
     if (this.settings.mode !== 'off') this.#rounds.start()
   }
 
@@ -80,6 +86,7 @@ export class Balancer {
     const {dependencies} = this
     const {view, repository, clock, log} = dependencies
     const unrest = this.#unrest()
+    await this.#noteStall(unrest, call)
     if (unrest !== null) return this.#wait(unrest)
     if (clock.nowMs() - this.#calmSinceMs < this.settings.calmMs) return
     // A cluster that is even by its records is not asked.
@@ -94,7 +101,10 @@ export class Balancer {
     const fault = this.#unrest() ?? faultIn(view, stats)
     if (fault !== null) return this.#wait(fault)
     const step = this.#next(stats)
-    if (step === null) return
+    if (step === null) {
+      this.#reason = 'the servers with less load have no room'
+      return
+    }
     const {moves, partition, from, to} = step
     if (moves === 'leader') await this.changes.transferLeaders([partition], to, call)
     else {
@@ -104,6 +114,28 @@ export class Balancer {
     this.steps[moves]++
     this.#reason = null
     log.info('master.balance.step', {...step})
+    await this.#endStall(call)
+  }
+
+  /** What an operator has chosen is no stall, and a move under way has its own alert. */
+  async #noteStall(unrest: string | null, call: Call): Promise<void> {
+    const {view, repository, clock} = this.dependencies
+    const stallMs = this.settings.calmMs * calmsPerStall
+    const isMoving = [...view.replicaChanges.values()].some(isUnderWay)
+    if (unrest === heldByOperator || isMoving || this.#next(new Map()) === null) return this.#endStall(call)
+    if (clock.nowMs() - this.#unevenSinceMs < stallMs) return
+    this.#unevenSinceMs = clock.nowMs()
+    if (!(await this.task.isHeldHere(call))) return
+    const desc = unrest ?? this.#reason ?? 'servers come and go'
+    const notice: Notice = {desc, atMs: clock.wallMs(), untilMs: clock.wallMs() + 2 * stallMs}
+    await repository.store.transact({then: [putRecord(view.keys.notice('balance'), notice)]}, call)
+  }
+
+  async #endStall(call: Call): Promise<void> {
+    const {view, repository, clock} = this.dependencies
+    this.#unevenSinceMs = clock.nowMs()
+    const key = view.keys.notice('balance')
+    if (view.records.has(key)) await repository.store.transact({then: [{type: 'delete', key}]}, call)
   }
 
   /** Replicas come first, because their moves change leaders. */
@@ -127,9 +159,10 @@ export class Balancer {
       (change) => !isUnderWay(change) && (change.state !== 'done' || !change.reason.startsWith('auto_')),
     )
     const transferMs = (records.get(keys.lastTransfer) as LastTransfer | undefined)?.atMs ?? Number.NEGATIVE_INFINITY
-    const lastMs = ordered.reduce((latest, {ended = 0}) => Math.max(latest, ended * 1_000), transferMs)
-    if (clock.wallMs() - lastMs < operatorHoldMs)
-      return 'an operator has placed a leader or a replica, or a move has failed'
+    const isHeld = (sinceMs: number) => clock.wallMs() - sinceMs < operatorHoldMs
+    const recent = ordered.filter(({ended = Number.NEGATIVE_INFINITY}) => isHeld(ended * 1_000))
+    if (recent.some(({state}) => state === 'failed')) return 'a move has failed in the last 24 hours'
+    if (recent.length > 0 || isHeld(transferMs)) return heldByOperator
     return unrestIn(view)
   }
 

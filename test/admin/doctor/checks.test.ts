@@ -61,6 +61,14 @@ const restarting = (agoMs: number) => (cluster: {records: Map<string, unknown>})
   cluster.records.set(keys.restart, {version: null, steps, at: 0, asked: 'a', sinceMs: 0, changedMs: nowMs - agoMs})
 }
 
+const noticed = (name: string, leftMs: number): Change => {
+  return (cluster) => cluster.records.set(keys.notice(name), {desc: 'web/img', atMs: 1, untilMs: nowMs + leftMs})
+}
+const limited = (place: string): Change => {
+  const role = {name: 'team', privileges: {}, confined_to: [place], limits: {storage_bytes: 26_000}}
+  return (cluster) => cluster.records.set(keys.role('team'), role)
+}
+
 const failing = (call: string) => ({failing_calls: [{call, count: 9, for_ms: 12_000, error: 'timeout'}]})
 const brokenLink = {node_id: nodeId(3), channel: 'replicate', for_ms: 9_000, error: 'no connection'} as const
 const repeated = (kind: IncidentKind, id: number): Change => {
@@ -458,6 +466,15 @@ const rows: readonly Row[] = [
     (cluster) => cluster.loseLease(3, 5),
     ['node 3'],
     ['one that counts as down by now', (cluster) => cluster.loseLease(3, 40)],
+  ],
+  ['a grace period cut short', 'VC165', noticed('cut-short', 1), ['cluster'], ['an old one', noticed('cut-short', 0)]],
+  ['stalled balancing', 'VC166', noticed('balance', 1), ['cluster'], ['another notice', noticed('cut-short', 1)]],
+  [
+    'a role near its storage',
+    'VC186',
+    limited('web'),
+    [`key ${keys.role('team')}`],
+    ['one of others', limited('shop')],
   ],
   ['an abandoned restart', 'VC180', restarting(3_600_000), ['cluster'], ['one that goes on', restarting(60_000)]],
   ['a partition with all the load', 'VC158', called(900, 20), ['partition 1'], ['an even load', called(900, 400)]],

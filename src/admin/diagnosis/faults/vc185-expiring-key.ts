@@ -1,10 +1,9 @@
 import {shellCommand} from '../../../entity/shell-word.js'
+import {isExpiring} from '../../../entity/user.js'
 import {texts} from '../../messages/message.js'
 import {doctorCheck, keyEvidence} from '../finding.js'
 
 const say = texts({VC185: 'the API key {name} is in use, and its last day is {day}'})
-
-const weekMs = 7 * 86_400_000
 
 export const vc185 = doctorCheck({
   code: 'VC185',
@@ -17,8 +16,8 @@ export const vc185 = doctorCheck({
   *check(snapshot) {
     const {metadata, takenAtMs} = snapshot
     for (const {key, value} of metadata.users.values()) {
-      const {name, expires_ms: endMs = Number.POSITIVE_INFINITY, last_used_ms: usedMs = 0} = value
-      if (!(endMs < takenAtMs + weekMs && usedMs > takenAtMs - weekMs)) continue
+      if (!isExpiring(value, takenAtMs)) continue
+      const {name, expires_ms: endMs} = value
       yield {
         subject: {kind: 'key', name: key},
         message: say('VC185', {name, day: new Date(endMs).toISOString().slice(0, 10)}),

@@ -46,6 +46,7 @@ const say = texts({
   'why.key.restart': 'the order and the progress of a rolling restart',
   'why.key.runningPlan': 'plan {id} is being applied; written under a lease of its command',
   'why.key.lastTransfer': 'when an operator last transferred a leader; masters do not balance for a day after that',
+  'why.key.notice': 'what a master has done or cannot do, for doctor and the metrics',
   'why.key.mute': 'a muted finding of the doctor',
   'why.key.unknown': 'no known release writes this key',
 })
@@ -272,6 +273,7 @@ const recordKinds = {
     isOwn: true,
   },
   lastTransfer: {name: 'transfers', purpose: () => say('why.key.lastTransfer'), isOwn: true},
+  notice: {name: 'notices', purpose: () => say('why.key.notice'), hasRemarks: true, isOwn: true},
   backupSchedule: {
     name: 'backup-schedules',
     prefix: ({backupsPrefix}) => backupsPrefix,

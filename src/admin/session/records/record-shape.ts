@@ -23,6 +23,7 @@ const shapes: Readonly<Partial<Record<ParsedKey['kind'], (fields: Fields) => unk
   mute: muteShape,
   scheduledBackups: aliasShape,
   cordon: cordonShape,
+  notice: ({atMs, desc}) => demand(isId(atMs) && isText(desc), 'atMs or desc is missing'),
   restart: restartShape,
   startedRouter: startedRouterShape,
   startedServer: startedServerShape,

@@ -12,6 +12,7 @@ import {byDeletionTime, type DeletionRecord, isDeletion, isInGrace} from '../../
 import type {NodeId, PartitionId, SpaceId} from '../../../entity/ids.js'
 import {everyPartition} from '../../../entity/partition-change.js'
 import type {PendingPartition, Removal} from '../../../entity/removal.js'
+import type {Notice} from '../../../entity/routine.js'
 import type {Space} from '../../../entity/space.js'
 import {type CodedError, toCodedError} from '../../../errors/coded-error.js'
 import {absent, putRecord, type Stored, unchanged} from '../../../meta/repository.js'
@@ -90,7 +91,7 @@ export class Deletions {
   }
 
   /** Ends the grace period, also of the ranges that a space had dropped. Returns false if it has ended already. */
-  async purge({id, version}: Space, reason: string, call: Call): Promise<boolean> {
+  async purge({id, version}: Space, reason: string, call: Call, also: readonly Operation[] = []): Promise<boolean> {
     const {repository, log} = this.dependencies
     const purged = await amend(
       repository.store,
@@ -102,7 +103,10 @@ export class Deletions {
         const partitions = replicas.map(({partition, nodes}) => ({id: partition, replicas: nodes}))
         const {compare, then} = await this.removal.removalOf(space, partitions, call)
         const end = {type: 'delete', key: stored.key} as const
-        return {transaction: {compare: [unchanged(stored), ...compare], then: [end, ...then]}, result: stored.value}
+        return {
+          transaction: {compare: [unchanged(stored), ...compare], then: [end, ...then, ...also]},
+          result: stored.value,
+        }
       },
       call,
     )
@@ -136,7 +140,7 @@ export class Deletions {
   /** Purges the oldest deletion that has data on a full disk. Returns false if there is none. */
   async #makeRoom(call: Call): Promise<boolean> {
     const {dependencies} = this
-    const {repository, log} = dependencies
+    const {repository, clock, log} = dependencies
     const seen = this.seen().filter(isInGrace)
     const replicas = this.#reachable(seen.flatMap(({space, changes}) => replicasOf(everyPartition(space), changes)))
     const ask = async () => {
@@ -152,8 +156,13 @@ export class Deletions {
     const going = items.flatMap(({value}) => value.pending.map(({partition}) => partition))
     const full = (await ask()).filter((ids) => !going.some((id) => ids.has(id)))
     const oldest = kept.find(({space}) => everyPartition(space).some(({id}) => full.some((ids) => ids.has(id))))
-    if (oldest === undefined || !(await this.purge(oldest.space, 'a disk is full', call))) return false
-    log.warn('master.deletion.cut-short', {space: oldest.space.name, id: oldest.space.id, range: oldest.range?.name})
+    if (oldest === undefined) return false
+    const {db_name, space, range, kept_until} = oldest
+    const desc = `${db_name}/${space.name}${range === undefined ? '' : ` (${range.name})`}`
+    const notice: Notice = {desc, atMs: clock.wallMs(), untilMs: kept_until * 1_000}
+    const noting = putRecord(repository.keys.notice('cut-short'), notice)
+    if (!(await this.purge(space, 'a disk is full', call, [noting]))) return false
+    log.warn('master.deletion.cut-short', {space: space.name, id: space.id, range: range?.name})
     return true
   }
 
