@@ -24,6 +24,7 @@ const chinese = {
   Documents: '文档',
   Partitions: '分区',
   Servers: '服务器',
+  'Your spaces in {cluster}': '你在 {cluster} 中的表空间',
   'Requests per second': '每秒请求数',
   '{count} of {of} writable': '{count}/{of} 可写',
   '{count} of {of} up': '{count}/{of} 在线',

@@ -151,6 +151,7 @@ describe('a key with all privileges, whose role is confined', () => {
         const ofAbsent = await red(...requestFor(route, db.replace('blue1', 'absent'), 'absent'), url)
         const label = `${route} at ${url === master ? 'the master' : 'the router'}: ${JSON.stringify(answer).slice(0, 300)}`
         expect(JSON.stringify(ofAbsent), label).not.toContain('blue')
+        if (route === 'GET /ui/cluster') continue
         expect(JSON.stringify(answer).replaceAll('blue1', 'absent'), label).toBe(JSON.stringify(ofAbsent))
         if (general.includes(route) || (db === 'shared' && inSharedDb.includes(route))) continue
         // Routers lack some routes of masters, and the files of the page are the same for all.

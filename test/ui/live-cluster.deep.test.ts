@@ -111,6 +111,33 @@ describe.skipIf(!hasBrowser)('the page of a router', () => {
     expect(faults).toEqual([])
   })
 
+  test('shows a confined role its own spaces, and nothing of the others', async () => {
+    const fields = [{name: 'v', type: 'vector', dimension: 2, index: {name: 'v', type: 'FLAT'}}]
+    await cluster.ask('POST', '/dbs/db/spaces?timeout=30000', {name: 'own', partition_num: 1, replica_num: 2, fields})
+    await cluster.ask('POST', '/document/upsert', {db_name: 'db', space_name: 'own', documents: [{v: [1, 2]}]})
+    const read = ['Cluster', 'DB', 'Space', 'Document'].map((name) => [`Resource${name}`, 'ReadOnly'])
+    await cluster.ask('POST', '/roles', {name: 'team', privileges: Object.fromEntries(read), confined_to: ['db/own']})
+    await cluster.ask('POST', '/users', {name: 'ann', password: 'her own', role_name: 'team'})
+    const {page, faults} = await visit(browser, url)
+    const answers: Promise<string>[] = []
+    page.on('response', (answer) => answers.push(answer.text().catch(() => '')))
+    await page.getByLabel('User').fill('ann')
+    await page.getByLabel('Password').fill('her own')
+    await page.keyboard.press('Enter')
+    await page.getByText('Your spaces in test').waitFor()
+    await page.getByText('1 of 1 writable').waitFor()
+    await page.getByText('2 of 2 up').waitFor()
+    expect(await page.getByRole('main').textContent()).not.toMatch(/doctor|Masters|127\.0\.0\.1|disk/)
+    await expectAccessible(page)
+    await page.screenshot({path: '/tmp/sig.png'}) // SHOT
+    await page.getByRole('link', {name: 'Data'}).click()
+    await page.getByRole('heading', {name: /own/}).waitFor()
+    expect(String(await Promise.all(answers))).not.toContain('"things"')
+    expect(String(await Promise.all(answers))).not.toContain('db/things')
+    expect(await cluster.ask('GET', '/ui/cluster')).toMatchObject({spaces: expect.arrayContaining(['db/things'])})
+    expect(faults).toEqual([])
+  })
+
   test('shows that a server has died, and what to do', async () => {
     const {page, faults} = await signedIn('cluster')
     await page.getByRole('heading', {name: 'Server 3'}).waitFor()

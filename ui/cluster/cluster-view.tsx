@@ -25,10 +25,10 @@ export function ClusterView() {
       <Health overview={overview} />
       <ServerOverviews overview={overview} />
       <div class="columns">
-        <Findings findings={overview.findings} />
+        {!overview.isConfined && <Findings findings={overview.findings} />}
         <div>
           <Changes changes={overview.changes} />
-          <Processes overview={overview} />
+          {!overview.isConfined && <Processes overview={overview} />}
         </div>
       </div>
     </>
@@ -76,7 +76,7 @@ const headlines: Readonly<Record<ClusterOverview['health']['word'], Word>> = {
 const reasonsMax = 4
 
 function Health({overview}: {readonly overview: ClusterOverview}) {
-  const {health, cluster, docs, nodes, partitions} = overview
+  const {health, cluster, isConfined, docs, nodes, partitions} = overview
   const {reasons, writable} = health
   const rates = nodes.flatMap(({requestsPerSecond}) => requestsPerSecond ?? [])
   const requests = rates.reduce((sum, rate) => sum + rate, 0)
@@ -84,7 +84,7 @@ function Health({overview}: {readonly overview: ClusterOverview}) {
   return (
     <section class={`health ${health.word.toLowerCase()}`} aria-labelledby="headline">
       <div class="says">
-        <p class="cluster">{cluster}</p>
+        <p class="cluster">{isConfined ? t('Your spaces in {cluster}', {cluster}) : cluster}</p>
         <h1 id="headline" aria-live="polite">
           {t(headlines[health.word])}
         </h1>
@@ -109,7 +109,7 @@ function Health({overview}: {readonly overview: ClusterOverview}) {
           value={String(nodes.length)}
           remark={t('{count} of {of} up', {count: up, of: nodes.length})}
         />
-        <Figure word="Requests per second" value={rates.length === 0 ? '–' : number(Math.round(requests * 10) / 10)} />
+        {!isConfined && <Figure word="Requests per second" value={rates.length === 0 ? '–' : number(Math.round(requests * 10) / 10)} />}
       </dl>
     </section>
   )

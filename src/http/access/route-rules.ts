@@ -45,7 +45,7 @@ function backupPlaces({params: {db_name: db, space_name: space}, body}: RuleRequ
 }
 
 const always = () => true
-/** `SpaceLookup` and `Aliases` find nothing outside the scope, and `/document/index` goes on to a master. */
+/** `SpaceLookup`, `Aliases` and the page's overview find nothing outside the scope, and `/document/index` goes on to a master. */
 const byService: RouteRule = {places: () => []}
 const inDb: RouteRule = {places: () => [], sees: true}
 const ofPath: RouteRule = {places: ({params}) => [[params.db_name, params.space_name]]}
@@ -78,6 +78,7 @@ export const routeRules: Readonly<Record<string, RouteRule>> = {
     ...documents,
     alsoFor: (['ReadOnly', 'WriteOnly'] as const).map((needed) => ({resource: 'ResourceDocument', needed})),
   },
+  'GET /ui/cluster': byService,
   'GET /dbs': {...byService, shows: ({name}: Db, scope) => scope.sees(name)},
   [`GET ${db}`]: inDb,
   [`POST ${db}`]: ofPath,

@@ -7,6 +7,7 @@
  */
 import {promisify} from 'node:util'
 import {gzip} from 'node:zlib'
+import type {Account} from '../../entity/account.js'
 import type {Router} from '../../router/router.js'
 import type {App} from '../app.js'
 import {RawReply, type RouteRequest, route} from '../route.js'
@@ -22,8 +23,8 @@ export interface ConsoleFile {
 export interface Console {
   /** Null if the page has no such file. */
   file(name: string): Promise<ConsoleFile | null>
-  /** The observed cluster as JSON, with its texts in this language. Errors: those of the metadata. */
-  overview(language: 'en' | 'zh'): Promise<string>
+  /** What the account may see of the cluster as JSON, with its texts in this language. Errors: those of the metadata. */
+  overview(language: 'en' | 'zh', account?: Account | null): Promise<string>
 }
 
 const policy = [
@@ -71,8 +72,8 @@ export function consoleRoutes(app: App, {proxy}: Pick<Router, 'proxy'>, console:
     ...open,
     auth: 'user',
     path: '/ui/cluster',
-    handler: async (request) => {
-      const data = await console.overview(request.query.lang === 'zh' ? 'zh' : 'en')
+    handler: async (request, {account}) => {
+      const data = await console.overview(request.query.lang === 'zh' ? 'zh' : 'en', account)
       return json(request, `{"code":0,"data":${data}}`)
     },
   })

@@ -1,5 +1,6 @@
 import {expect, test} from 'vitest'
-import {clusterOverview} from '../../../src/admin/topics/console/cluster-overview.js'
+import {Scope} from '../../../src/entity/account.js'
+import {clusterOverview, confinedSteps} from '../../../src/admin/topics/console/cluster-overview.js'
 import {chinese} from '../../../src/chinese/catalogue.js'
 import {partitionId} from '../../../src/entity/ids.js'
 import {type ClusterFixture, fixture, keys} from '../cluster-fixture.js'
@@ -97,4 +98,18 @@ test('texts are in the language of the reader', () => {
   expect(findings[0]?.title).toMatch(/\p{Script=Han}/u)
   expect(findings[0]?.examples[0]?.subject).toBe('分区 1')
   expect(health.reasons[0]).toBe('2 个分区处于降级状态（degraded）：1, 2')
+})
+
+test('a confined role sees the faults of its own partitions, and none of the others', () => {
+  const seenBy = (place: string) => {
+    const snapshot = fixture((cluster) => cluster.fail(2))
+    return confinedSteps(snapshot, {}, new Scope([place])).next().value
+  }
+  expect(seenBy('web/img')).toMatchObject({
+    health: {word: 'DEGRADED', reasons: ['2 partitions degraded: 1,2']},
+    nodes: ['up', 'failed', 'up'].map((state) => ({state, address: null, disk: null})),
+    ...{spaces: ['web/img'], docs: 100, findings: [], masters: []},
+  })
+  const nothing = {spaces: [], partitions: [], nodes: [], docs: null}
+  expect(seenBy('web/other')).toMatchObject({health: {word: 'OK', reasons: []}, ...nothing})
 })

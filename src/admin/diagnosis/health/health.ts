@@ -142,6 +142,12 @@ export function healthOf(snapshot: ClusterSnapshot): Health {
   }
 }
 
+/** The health that the states of the partitions alone give. Its reasons name nothing but these. */
+export function healthOfPartitions(snapshot: ClusterSnapshot): Omit<Health, 'partitions' | 'nodes'> {
+  const count = countPartitions(snapshot)
+  return {...count, word: wordOf(count, false, false)}
+}
+
 function effectsOfFindings(snapshot: ClusterSnapshot): HealthEffect[] {
   const {results} = diagnose(snapshot, {codes: healthCodes, severity: 'critical'})
   const stated = results.flatMap(({effects}) => effects)

@@ -10,6 +10,7 @@ import {join} from 'node:path'
 import {chinese} from '../../../chinese/catalogue.js'
 import type {Config} from '../../../config/config.js'
 import type {LoadedConfig} from '../../../config/loaded.js'
+import type {Account, Scope} from '../../../entity/account.js'
 import {basicAuth} from '../../../entity/basic-auth.js'
 import {isObject, stringifyJson} from '../../../entity/json.js'
 import {nextTurn} from '../../../env/clock.js'
@@ -29,7 +30,7 @@ import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
 import {collect} from '../../snapshot/collect.js'
 import {metadataSource} from '../../snapshot/metadata-source.js'
 import {routerReportIn} from '../../snapshot/reports.js'
-import {overviewSteps} from './cluster-overview.js'
+import {confinedSteps, overviewSteps} from './cluster-overview.js'
 
 export interface ConsoleParts {
   readonly config: Config
@@ -60,7 +61,8 @@ interface Taken {
   readonly snapshot: ClusterSnapshot
   readonly freshUntilMs: number
   readonly usableUntilMs: number
-  readonly texts: Map<Language, string>
+  /** By language and, for confined roles, their places. */
+  readonly texts: Map<string, string>
 }
 
 type Language = 'en' | 'zh'
@@ -90,10 +92,11 @@ export class ClusterConsole implements Console {
     return file
   }
 
-  async overview(language: Language): Promise<string> {
+  async overview(language: Language, account?: Account | null): Promise<string> {
     const {snapshot, texts} = await this.#fresh(language)
-    const text = texts.get(language) ?? (await this.#draw(snapshot, language)).text
-    texts.set(language, text)
+    const key = account?.scope ? JSON.stringify([language, account.role.confined_to]) : language
+    const text = texts.get(key) ?? (await this.#draw(snapshot, language, account?.scope)).text
+    texts.set(key, text)
     return text
   }
 
@@ -119,9 +122,10 @@ export class ClusterConsole implements Console {
   }
 
   /** Lets other work go on between the steps. */
-  async #draw(snapshot: ClusterSnapshot, language: Language): Promise<{text: string; workMs: number}> {
+  async #draw(snapshot: ClusterSnapshot, language: Language, scope?: Scope | null): Promise<{text: string; workMs: number}> {
     const {clock} = this.parts.env
-    const steps = overviewSteps(snapshot, language === 'zh' ? chinese : {})
+    const catalogue = language === 'zh' ? chinese : {}
+    const steps = scope ? confinedSteps(snapshot, catalogue, scope) : overviewSteps(snapshot, catalogue)
     let workMs = 0
     for (;;) {
       const beganAtMs = clock.nowMs()

@@ -3,15 +3,16 @@
  * small piece of JSON. The page judges nothing itself. Pure.
  */
 
+import type {Scope} from '../../../entity/account.js'
 import type {NodeId, PartitionId} from '../../../entity/ids.js'
 import {partitionChangeUnderWay} from '../../../entity/partition-change.js'
 import {shellCommand} from '../../../entity/shell-word.js'
 import {diagnose, catalogue as doctorChecks} from '../../diagnosis/diagnose.js'
 import {bySeverity, type Severity, type Subject, severities} from '../../diagnosis/finding.js'
-import type {Health} from '../../diagnosis/health/health.js'
+import {type Health, healthOfPartitions} from '../../diagnosis/health/health.js'
 import {type Catalogue, messageText, texts} from '../../messages/message.js'
 import {type Answer, masterUrlOf, routerAddressOf} from '../../snapshot/answer.js'
-import {type ClusterSnapshot, serverOf, spaceName} from '../../snapshot/cluster-snapshot.js'
+import {type ClusterSnapshot, dbNameOf, serverOf, spaceName} from '../../snapshot/cluster-snapshot.js'
 import {docsOf, type ObservedPartition} from '../../snapshot/observed-partition.js'
 import {isServing, namedNodes} from '../../snapshot/replica-facts.js'
 import {processFault} from '../../snapshot/states/conditions.js'
@@ -24,6 +25,8 @@ import {statusCard} from '../status-card.js'
 
 export interface ClusterOverview {
   readonly cluster: string
+  /** Present for a confined role, which gets only its partitions and the states of their servers. */
+  readonly isConfined?: true
   /** ISO 8601. */
   readonly takenAt: string
   readonly health: Pick<Health, 'word' | 'writable' | 'readable'> & {readonly reasons: readonly string[]}
@@ -143,12 +146,7 @@ export function* overviewSteps(
   return {
     cluster,
     takenAt,
-    health: {
-      word: health.word,
-      writable: health.writable,
-      readable: health.readable,
-      reasons: health.reasons.map((reason) => messageText(reason, catalogue)),
-    },
+    health: shownHealth(health, catalogue),
     docs,
     masters: snapshot.masters.map((answer) => {
       const url = masterUrlOf(answer)
@@ -163,6 +161,29 @@ export function* overviewSteps(
     findings,
     changes: [...shownChanges(snapshot)],
   }
+}
+
+/** As `overviewSteps`, for a confined role. It has no findings, because their texts may name any space. */
+export function* confinedSteps(whole: ClusterSnapshot, catalogue: Catalogue, scope: Scope): Generator<void, ClusterOverview, void> {
+  const {metadata} = whole
+  const spaces = new Map([...metadata.spaces].filter(([, {value}]) => scope.has(dbNameOf(metadata, value.db_id) ?? '', value.name)))
+  const own = [...whole.partitions].filter(([, {listing}]) => listing !== null && spaces.has(listing.space.value.id))
+  const snapshot = {...whole, metadata: {...metadata, spaces}, partitions: new Map(own)}
+  const partitions = yield* shownPartitions(snapshot, catalogue)
+  const used = new Set(partitions.flatMap(({replicas}) => replicas.map(([node]) => node)))
+  const hidden = {address: null, zone: null, disk: null, memory: null, requestsPerSecond: null, p99Ms: null}
+  return {
+    ...{cluster: metadata.keys.cluster, isConfined: true, takenAt: new Date(whole.takenAtMs).toISOString()},
+    ...{masters: [], routers: [], findings: [], resourceLimit: 1, partitions, changes: [...shownChanges(snapshot)]},
+    health: shownHealth(healthOfPartitions(snapshot), catalogue),
+    docs: partitions.reduce<number | null>((sum, {docs}) => (docs === null ? sum : docs + (sum ?? 0)), null),
+    nodes: [...used].sort((a, b) => a - b).map((id) => ({id, state: nodeState(id, whole), cordoned: false, ...hidden})),
+    spaces: [...spaces.values()].map(({value}) => spaceName(whole, value)),
+  }
+}
+
+function shownHealth({word, writable, readable, reasons}: Omit<Health, 'partitions' | 'nodes'>, catalogue: Catalogue) {
+  return {word, writable, readable, reasons: reasons.map((reason) => messageText(reason, catalogue))}
 }
 
 const partitionsAtOnce = 1_000
