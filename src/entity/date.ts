@@ -64,3 +64,8 @@ export function renderDate(nanos: bigint): string {
   const digits = fraction.toString().padStart(9, '0').replace(/0+$/, '')
   return digits === '' ? `${whole}Z` : `${whole}.${digits}Z`
 }
+
+/** Seconds since the epoch in the form of `toISOString`, which commands have for all times. */
+export function isoTime(seconds: number): string {
+  return new Date(seconds * 1_000).toISOString()
+}

@@ -129,7 +129,6 @@ describe.skipIf(!hasBrowser)('the page of a router', () => {
     await page.getByText('2 of 2 up').waitFor()
     expect(await page.getByRole('main').textContent()).not.toMatch(/doctor|Masters|127\.0\.0\.1|disk/)
     await expectAccessible(page)
-    await page.screenshot({path: '/tmp/sig.png'}) // SHOT
     await page.getByRole('link', {name: 'Data'}).click()
     await page.getByRole('heading', {name: /own/}).waitFor()
     expect(String(await Promise.all(answers))).not.toContain('"things"')

@@ -109,7 +109,12 @@ function Health({overview}: {readonly overview: ClusterOverview}) {
           value={String(nodes.length)}
           remark={t('{count} of {of} up', {count: up, of: nodes.length})}
         />
-        {!isConfined && <Figure word="Requests per second" value={rates.length === 0 ? '–' : number(Math.round(requests * 10) / 10)} />}
+        {!isConfined && (
+          <Figure
+            word="Requests per second"
+            value={rates.length === 0 ? '–' : number(Math.round(requests * 10) / 10)}
+          />
+        )}
       </dl>
     </section>
   )

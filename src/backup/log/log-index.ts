@@ -8,7 +8,9 @@
  *   known, and the seconds between them are a hole.
  * - The index is written after the chunks that it names (`log-chunks.ts`), and before they are removed.
  */
+
 import type {SpaceBackup} from '../../entity/backup.js'
+import {isoTime} from '../../entity/date.js'
 import {identityOf, type Space} from '../../entity/space.js'
 import {readSealedRecord, writeSealedRecord} from '../backup-catalogue.js'
 import {type BackedUpSpace, logIndexKey} from '../backup-layout.js'
@@ -86,5 +88,5 @@ export function restorablePeriods(backup: SpaceBackup, runs: readonly LogRun[]):
 }
 
 export function secondText(second: number): string {
-  return new Date(second * 1_000).toISOString().replace('.000', '')
+  return isoTime(second).replace('.000', '')
 }

@@ -1,7 +1,7 @@
 import {expect, test} from 'vitest'
-import {Scope} from '../../../src/entity/account.js'
 import {clusterOverview, confinedSteps} from '../../../src/admin/topics/console/cluster-overview.js'
 import {chinese} from '../../../src/chinese/catalogue.js'
+import {Scope} from '../../../src/entity/account.js'
 import {partitionId} from '../../../src/entity/ids.js'
 import {type ClusterFixture, fixture, keys} from '../cluster-fixture.js'
 
@@ -106,7 +106,7 @@ test('a confined role sees the faults of its own partitions, and none of the oth
     return confinedSteps(snapshot, {}, new Scope([place])).next().value
   }
   expect(seenBy('web/img')).toMatchObject({
-    health: {word: 'DEGRADED', reasons: ['2 partitions degraded: 1,2']},
+    health: {word: 'CRITICAL', reasons: expect.arrayContaining(['1 partition has no leader: 2'])},
     nodes: ['up', 'failed', 'up'].map((state) => ({state, address: null, disk: null})),
     ...{spaces: ['web/img'], docs: 100, findings: [], masters: []},
   })

@@ -1,3 +1,4 @@
+import {isoTime} from '../../../entity/date.js'
 import {texts} from '../../messages/message.js'
 import {replicasByNode} from '../../snapshot/replica-facts.js'
 import {doctorCheck, ofNode, recordEvidence} from '../finding.js'
@@ -20,7 +21,7 @@ export const vc111 = doctorCheck({
     for (const [node, record] of failServers) {
       const isBack = servers.has(node)
       if (!isBack && (held.get(node) ?? 0) > 0) continue
-      const since = new Date(record.value.time_stamp * 1000).toISOString()
+      const since = isoTime(record.value.time_stamp)
       yield {
         subject: ofNode(node),
         message: isBack ? say('VC111.back', {since}) : say('VC111', {since}),

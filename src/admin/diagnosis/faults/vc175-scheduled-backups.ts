@@ -1,4 +1,5 @@
 import {type ScheduledBackups, scheduleFaults} from '../../../entity/backup-schedule.js'
+import {isoTime} from '../../../entity/date.js'
 import {texts} from '../../messages/message.js'
 import {doctorCheck, ofSpace, recordEvidence} from '../finding.js'
 
@@ -24,8 +25,8 @@ export const vc175 = doctorCheck({
       const messages = {
         damaged: () => say('VC175.damaged', {damage}),
         failed: () => say('VC175.failed', {error}),
-        old: () => say('VC175.old', {at: timeOf(newest?.began ?? since)}),
-        log: () => say('VC175.log', {at: timeOf(log_until), error: log_error}),
+        old: () => say('VC175.old', {at: isoTime(newest?.began ?? since)}),
+        log: () => say('VC175.log', {at: isoTime(log_until), error: log_error}),
       }
       const name = `${state.db_name}/${state.space_name}`
       const [fault] = scheduleFaults(state, takenAtMs / 1_000)
@@ -39,7 +40,3 @@ export const vc175 = doctorCheck({
     }
   },
 })
-
-function timeOf(second: number): string {
-  return new Date(second * 1_000).toISOString()
-}

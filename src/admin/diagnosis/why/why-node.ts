@@ -1,3 +1,4 @@
+import {isoTime} from '../../../entity/date.js'
 import type {NodeId} from '../../../entity/ids.js'
 import {type Message, texts} from '../../messages/message.js'
 import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
@@ -181,7 +182,7 @@ function nodeStateMessage(state: LiveNodeState, snapshot: ClusterSnapshot, node:
       return say('why.node.ghost', {node})
     case 'failed': {
       const seconds = metadata.failServers.get(node)?.value.time_stamp ?? 0
-      const at = new Date(seconds * 1000).toISOString()
+      const at = isoTime(seconds)
       const isThere = ['starting', 'stuck', 'withoutLease', 'storeFull'].includes(absenceOf(node, snapshot) ?? '')
       return isThere ? say('why.node.leaseEnded', {node, at}) : say('why.node.failed', {node, at})
     }

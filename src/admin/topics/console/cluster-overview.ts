@@ -164,9 +164,15 @@ export function* overviewSteps(
 }
 
 /** As `overviewSteps`, for a confined role. It has no findings, because their texts may name any space. */
-export function* confinedSteps(whole: ClusterSnapshot, catalogue: Catalogue, scope: Scope): Generator<void, ClusterOverview, void> {
+export function* confinedSteps(
+  whole: ClusterSnapshot,
+  catalogue: Catalogue,
+  scope: Scope,
+): Generator<void, ClusterOverview, void> {
   const {metadata} = whole
-  const spaces = new Map([...metadata.spaces].filter(([, {value}]) => scope.has(dbNameOf(metadata, value.db_id) ?? '', value.name)))
+  const spaces = new Map(
+    [...metadata.spaces].filter(([, {value}]) => scope.has(dbNameOf(metadata, value.db_id) ?? '', value.name)),
+  )
   const own = [...whole.partitions].filter(([, {listing}]) => listing !== null && spaces.has(listing.space.value.id))
   const snapshot = {...whole, metadata: {...metadata, spaces}, partitions: new Map(own)}
   const partitions = yield* shownPartitions(snapshot, catalogue)

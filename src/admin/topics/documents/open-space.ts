@@ -25,18 +25,11 @@ export async function openSpace(session: Session, name: SpaceName): Promise<Open
   const calls = await routerCalls(session, routers)
   const described = documentSchema(calls, name).catch(async (thrown: unknown) => {
     // An account that may only use documents has the router's copy.
-    if (!lacksPrivilege(thrown)) throw thrown
-    const cached = await cachedSchema(calls, name).catch((second: unknown) => {
-      throw lacksPrivilege(second, 'resource: ResourceCache') ? thrown : second
-    })
-    return cached ?? Promise.reject(thrown)
+    if (!(thrown instanceof CodedError && thrown.errorName === 'AUTHENTICATION_FAILED')) throw thrown
+    return (await cachedSchema(calls, name)) ?? Promise.reject(thrown)
   })
   const schema = await withFallback(session, described, () => cachedSchema(calls, name))
   return {calls, schema, gaps: await gapsOf(calls, schema)}
-}
-
-function lacksPrivilege(thrown: unknown, what = ''): boolean {
-  return thrown instanceof CodedError && thrown.detail.includes(`don't have privilege for ${what}`)
 }
 
 /** Routers of Vearch leave out the partitions that do not answer. Ours fail, or name them. */

@@ -1,4 +1,5 @@
 /** The deleted spaces and date ranges that are in their grace period, and the requests that end it. */
+import {isoTime} from '../../../entity/date.js'
 import {byDeletionTime, type DeletionRecord, isInGrace} from '../../../entity/deletion.js'
 import {sentence} from '../../../entity/sentence.js'
 import {CodedError} from '../../../errors/coded-error.js'
@@ -22,14 +23,13 @@ export interface DeletedRow {
 /** Oldest first. */
 export async function listDeleted(meta: MetaReading, db: string | null = null): Promise<Listing<DeletedRow>> {
   const metadata = await recordsUnder(meta, [meta.keys.spacePrefix, meta.keys.deletionPrefix])
-  const time = (seconds: number) => new Date(seconds * 1_000).toISOString()
   const rows = metadata.others
     .map(({value}) => value as DeletionRecord)
     .filter((deletion) => isInGrace(deletion) && deletion.db_name === (db ?? deletion.db_name))
     .sort(byDeletionTime)
     .map(({db_name, space: {id, name, partitions}, range, time_stamp, kept_until}) => ({
       ...{id, db: db_name, name: metadata.spaces.get(id)?.value.name ?? name, range: range?.name ?? null},
-      ...{partitions: partitions.length, deleted: time(time_stamp), until: time(kept_until)},
+      ...{partitions: partitions.length, deleted: isoTime(time_stamp), until: isoTime(kept_until)},
     }))
   return {rows, source: sourceOf(meta), warnings: brokenWarnings(metadata)}
 }

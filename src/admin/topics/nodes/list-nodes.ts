@@ -7,7 +7,7 @@ import {brokenWarnings, recordsUnder} from '../../session/records/records.js'
 import {type Answer, hasEnded} from '../../snapshot/answer.js'
 import {type ClusterSnapshot, recordsAlone} from '../../snapshot/cluster-snapshot.js'
 import type {AskedState} from '../../snapshot/states/node-state.js'
-import {isoTime, type NodeLine, nodeLines} from './node-line.js'
+import {type NodeLine, nodeLines, plausibleTime} from './node-line.js'
 import {type ObservedProcess, observedProcesses} from './process-line.js'
 
 export const nodeRoles = ['master', 'router', 'ps'] as const
@@ -122,5 +122,5 @@ function serverRow(line: NodeLine, {metadata, nodes}: ClusterSnapshot): NodeRow 
 
 function goneSince(started: StartedServer | undefined): string | null {
   const ms = started?.stoppedMs ?? started?.goneMs
-  return ms === undefined ? null : isoTime(Math.floor(ms / 1_000))
+  return ms === undefined ? null : plausibleTime(Math.floor(ms / 1_000))
 }

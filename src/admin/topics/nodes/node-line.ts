@@ -1,4 +1,5 @@
 /** One line for each partition server that any source names, whether it is up or not. Pure. */
+import {isoTime} from '../../../entity/date.js'
 import type {NodeId} from '../../../entity/ids.js'
 import type {Server} from '../../../entity/server.js'
 import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
@@ -84,7 +85,7 @@ function nodeLine(id: NodeId, tally: Tally | undefined, snapshot: ClusterSnapsho
     address: hostPort(server?.ip, server?.rpc_port) ?? cordons.get(id)?.value.address ?? null,
     state: (state === 'failed' || state === 'ghost') && absenceOf(id, snapshot) === 'stuck' ? 'frozen' : state,
     leaseTtl: lease === null || !snapshot.leases.answered ? null : (snapshot.leases.value.get(lease) ?? null),
-    failedAt: live === undefined && failed !== undefined ? isoTime(failed.value.time_stamp) : null,
+    failedAt: live === undefined && failed !== undefined ? plausibleTime(failed.value.time_stamp) : null,
     version: server?.version?.build_version || null,
     zone: server?.host_zone || null,
     rack: server?.host_rack || null,
@@ -104,6 +105,6 @@ export function hostPort(host = '', port = 0): string | null {
 }
 
 /** Null if the number is no plausible time. */
-export function isoTime(seconds: number): string | null {
-  return seconds > 0 && seconds < 1e11 ? new Date(seconds * 1_000).toISOString() : null
+export function plausibleTime(seconds: number): string | null {
+  return seconds > 0 && seconds < 1e11 ? isoTime(seconds) : null
 }

@@ -1,5 +1,6 @@
 /** The partition servers and routers that are registered in the metadata, and the addresses at which they can be asked. */
 
+import {isoTime} from '../../../entity/date.js'
 import {type NodeId, nodeId} from '../../../entity/ids.js'
 import {sentence, type Text} from '../../../entity/sentence.js'
 import type {Server} from '../../../entity/server.js'
@@ -91,7 +92,7 @@ function absent(id: NodeId, metadata: Metadata): never {
     )
   }
   const {server, time_stamp: seconds} = failed
-  const since = new Date(seconds * 1_000).toISOString()
+  const since = isoTime(seconds)
   throw missing(
     sentence`node ${id} is down since ${since}; it was at ${server.ip}:${server.rpc_port}`,
     `to start it again: ${start ?? `on ${server.ip}`}; to see why it is down: vearchctl why node ${id}`,

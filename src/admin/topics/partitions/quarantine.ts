@@ -1,4 +1,5 @@
 /** `partitions quarantine`: what servers keep although nothing uses it any more, and its removal. */
+import {isoTime} from '../../../entity/date.js'
 import type {NodeId, PartitionId} from '../../../entity/ids.js'
 import type {QuarantinedData} from '../../../entity/report.js'
 import {sentence} from '../../../entity/sentence.js'
@@ -123,6 +124,6 @@ export async function deleteQuarantined(
 
 function lineOf(node: NodeId, data: QuarantinedData): QuarantineLine {
   const {partition_id, bytes, documents = null, time_stamp, reason, directory} = data
-  const since = new Date(time_stamp * 1_000).toISOString()
+  const since = isoTime(time_stamp)
   return {node, partition: partition_id, bytes, documents, since, reason, path: directory}
 }
