@@ -69,6 +69,7 @@ const nodeOptions = {
   onStep: 1,
   onWait: 1,
   onRestartAsked: 1,
+  continueRestart: 1,
 } as const
 const noSource = {named: null, flags: {}, environment: {}, inUse: null, contexts: new Map()}
 

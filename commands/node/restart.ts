@@ -1,7 +1,7 @@
 import {messageText} from '../../src/admin/messages/message.js'
 import {refused} from '../../src/admin/session/changes/proposal.js'
-import {prepareClusterRestart} from '../../src/admin/topics/nodes/restart-cluster.js'
 import {restartNodes, restartsOf} from '../../src/admin/topics/nodes/restart-nodes.js'
+import {prepareClusterRestart} from '../../src/admin/topics/restart/restart-cluster.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {notify} from '../../src/cli/output/output.js'
 import {shown} from '../../src/cli/output/view.js'
@@ -22,7 +22,7 @@ export default class NodeRestart extends BaseCommand<typeof NodeRestart> {
   static override description =
     `Each server is stopped and started in the background; the next one follows when all partitions of the server are healthy. Servers with the fewest leaders go first. A file stands for every server that was started with it, also with other data directories. --max-unavailable allows several servers to be down at once. Refused if partitions would lose their majority. To restart a server on another machine, use vearchctl node stop ID, if a supervisor there starts it again.
 
-With --all, restarts masters, partition servers and routers on all machines, one process at a time and only while the cluster is healthy. The plan says what pauses meanwhile. After an interruption, the same command continues, on any machine.`
+With --all, restarts masters, partition servers and routers on all machines, one process at a time and only while the cluster is healthy. The plan says what pauses meanwhile. If the command is interrupted, the masters continue; with --exec, the same command does, on any machine.`
   static override examples = [
     '<%= config.bin %> node restart ps1.toml ps2.toml --rolling --conf ps1.toml',
     '<%= config.bin %> node restart ps*.toml --max-unavailable 2 --conf ps1.toml',
@@ -87,6 +87,8 @@ With --all, restarts masters, partition servers and routers on all machines, one
     const {session, words} = this
     const version = this.flags.upgrade ? await this.commands.packageVersion() : null
     if (version !== null) {
+      await session.reading()
+      await session.require('serverCalls')
       const {checkUpgrade} = await import('../../src/admin/topics/upgrade/check-upgrade.js')
       const {word} = (await checkUpgrade(session, {version, directories: []})).check
       if (word === 'BLOCKED' || word === 'UNKNOWN')

@@ -36,6 +36,11 @@ export const routineChinese = {
   'the restart is unfinished, and no further process is stopped': '重启尚未完成，不会再停止其他进程',
   'to continue, run the same command on any machine; to give up: vearchctl tasks cancel restart':
     '要继续，请在任意机器上运行同一命令；要放弃：vearchctl tasks cancel restart',
+  'this command has stopped, but the masters continue the restart': '此命令已停止，但 master 会继续此次重启',
+  'to follow it, run the same command on any machine; to stop it: vearchctl tasks cancel restart':
+    '要跟踪进度，请在任意机器上运行同一命令；要停止：vearchctl tasks cancel restart',
+  'for the plans of this machine: vearchctl plan list. For one of another machine: vearchctl tasks list, or run its command again, which plans what is left':
+    '本机的计划：vearchctl plan list。其他机器的计划：vearchctl tasks list，或再次运行其命令，它会为剩余的工作制定计划',
   'another command has ended the restart': '另一个命令已结束此次重启',
   '{} has started with version {}, not {}': '{0} 以版本 {1} 启动，而不是 {2}',
   'install the package on {}, and run this command again': '请在 {0} 上安装软件包，然后再次运行此命令',
@@ -59,8 +64,8 @@ export const routineChinese = {
   'rolling restart is unfinished': '滚动重启尚未完成',
   'the rolling restart has been at step {at} of {of}[ ({name})] since {since}':
     '滚动重启自 {since} 起停留在第 {at} 步[（{name}）]，共 {of} 步',
-  'A rolling restart has made no step for a quarter of an hour: its command was interrupted, or waits for a process or for health. Masters do not balance meanwhile. Run the command again, or give it up with `vearchctl tasks cancel restart`.':
-    '滚动重启已有一刻钟没有进展：其命令被中断，或正在等待某个进程或集群恢复健康。在此期间 master 不做均衡。请再次运行该命令，或用 `vearchctl tasks cancel restart` 放弃。',
+  'A rolling restart has made no step for a quarter of an hour: it waits for a process or for health, was refused a step, or has lost its command with --exec. Masters do not balance meanwhile. Run the command again to see why, or give it up with `vearchctl tasks cancel restart`.':
+    '滚动重启已有一刻钟没有进展：它正在等待某个进程或集群恢复健康，某一步被拒绝，或带 --exec 的命令已中断。在此期间 master 不做均衡。请再次运行该命令以查看原因，或用 `vearchctl tasks cancel restart` 放弃。',
   'what masters even out by themselves: off; leaders; replicas, which is leaders and the numbers of replicas; or disk, which is leaders and the shares of the disks that replicas take':
     'master 自动均衡的对象：off 关闭；leaders 主副本；replicas 主副本和副本数量；disk 主副本和副本占用的磁盘比例',
   'seconds without a fault or a change before masters balance; a tenth of it passes between two transfers of leaders':

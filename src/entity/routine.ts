@@ -10,6 +10,8 @@ export interface RollingRestart {
   readonly at: number
   /** The instance that is to restart itself; null if a command of the operator restarts it. */
   readonly asked: string | null
+  /** The guards that the operator has overruled; null with such a command, because masters then cannot continue. */
+  readonly forced: readonly string[] | null
   readonly sinceMs: number
   readonly changedMs: number
 }

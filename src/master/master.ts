@@ -68,6 +68,8 @@ import {SpaceRemoval} from './spaces/space-removal.js'
 import {Spaces} from './spaces/spaces.js'
 import {Background} from './tasks/background.js'
 import {LeaderElectedTask} from './tasks/leader-elected-task.js'
+import type {RepeatedRounds} from './tasks/repeated-rounds.js'
+import {type ContinueRestart, restartRounds} from './tasks/restart-rounds.js'
 
 /** The part of the configuration that a master uses. */
 export interface MasterSettings {
@@ -95,6 +97,7 @@ export interface MasterOptions {
   readonly version: BuildVersion
   /** For the requests that routers serve; by default without TLS. */
   readonly askRouter?: AskRouter
+  readonly continueRestart?: ContinueRestart | undefined
 }
 
 /** The time between two attempts to complete the start while etcd is full. */
@@ -140,6 +143,7 @@ export class Master {
   readonly #taskSession: MasterSession
   readonly #runner: ReplicaChangeRunner
   readonly #partitionRunner: PartitionChangeRunner
+  readonly #restarts: RepeatedRounds<boolean> | undefined
   readonly #stopping = new AbortController()
   #entering: Promise<void> | null = null
   #refusal: CodedError | null = null
@@ -209,6 +213,7 @@ export class Master {
       calmMs: calmSeconds * 1_000,
       antiAffinity,
     })
+    this.#restarts = options.continueRestart && restartRounds(dependencies, task, options.continueRestart)
     this.#runner = new ReplicaChangeRunner({
       dependencies,
       task,
@@ -243,6 +248,7 @@ export class Master {
     this.#runner.start()
     this.#partitionRunner.start()
     this.balancer.start()
+    this.#restarts?.start()
     this.backupScheduler.rounds.start()
     log.info('master.started', {name: this.options.self.name})
   }
@@ -296,6 +302,7 @@ export class Master {
     this.#stopping.abort()
     await this.#entering
     await Promise.all([this.#runner.stop(), this.#partitionRunner.stop(), this.balancer.stop()])
+    await this.#restarts?.stop()
     await this.backupScheduler.stop()
     await this.deletions.rounds.stop()
     await this.reconciler.stop()

@@ -72,7 +72,9 @@ export interface NodeOptions {
   readonly process?: OwnProcess
   readonly environment: Readonly<Record<string, string | undefined>>
   /** Makes the web page of the router; without it, there is none. */
-  readonly console?: (parts: Pick<NodeParts, 'config' | 'env' | 'store' | 'keys' | 'rpc' | 'request'>) => Console
+  readonly console?: (parts: NodeParts) => Console
+  /** Makes the move of a rolling restart that is due; without it, the master continues none. */
+  readonly continueRestart?: (parts: NodeParts, signal: AbortSignal) => Promise<void>
   readonly onStep: (step: NodeStep) => void
   /** Called when a rolling restart asks for this process. */
   readonly onRestartAsked?: () => void
@@ -133,7 +135,7 @@ export async function startNode(given: NodeOptions): Promise<RunningNode> {
       ...{stack, monitoring, tracing, fail},
     }
     const addresses: string[] = []
-    if (master !== null) addresses.push(await startMaster(parts, master))
+    if (master !== null) addresses.push(await startMaster(parts, master, options.continueRestart?.bind(null, parts)))
     if (roles.includes('ps')) {
       const engines = await startEngines(parts)
       for (let at = 0; at < servers; at++) {

@@ -6,7 +6,8 @@ import type {MetaStore} from '../meta/store.js'
 
 /**
  * Calls `onAsked` once, when the record of a rolling restart names this instance. The next process is another instance, so a
- * record that stays cannot restart it again. Resolves then, or when the signal is aborted.
+ * record that stays cannot restart it again. Resolves then, or when the signal is aborted. The watch is its own, because
+ * partition servers have no view of the metadata.
  */
 export async function watchRestartRequest(
   {store, keys, log}: {readonly store: MetaStore; readonly keys: Keys; readonly log: Log},

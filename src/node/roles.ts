@@ -20,6 +20,7 @@ import {masterApp} from '../http/routes/master.js'
 import {routerApp} from '../http/routes/router.js'
 import {Master} from '../master/master.js'
 import {askRouter} from '../master/servers/ask-router.js'
+import type {ContinueRestart} from '../master/tasks/restart-rounds.js'
 import type {Keys} from '../meta/keys.js'
 import {MetaRepository} from '../meta/repository.js'
 import type {MetaStore} from '../meta/store.js'
@@ -62,11 +63,26 @@ export interface NodeParts {
   readonly fail: (error: CodedError) => void
 }
 
-export async function startMaster(parts: NodeParts, self: MasterConfig): Promise<string> {
+export async function startMaster(
+  parts: NodeParts,
+  self: MasterConfig,
+  continueRestart?: ContinueRestart,
+): Promise<string> {
   const {config, env, store, keys, rpc, stack, monitoring, request, httpTls} = parts
   const startedWith = parts.process?.startedWith ?? null
   const asked = askRouter(request)
-  const master = new Master({...env, store, keys, ps: rpc, config, self, startedWith, version, askRouter: asked})
+  const master = new Master({
+    ...env,
+    store,
+    keys,
+    ps: rpc,
+    config,
+    self,
+    startedWith,
+    version,
+    askRouter: asked,
+    continueRestart,
+  })
   const app = masterApp(master, {tls: httpTls?.listenHttp, sites: allowedSites(config), process: parts.process})
   monitoring.watch(app, 'master')
   monitoring.metrics.addSource(masterMetrics(master, env.clock))

@@ -1,7 +1,9 @@
 import {expect, test} from 'vitest'
-import {clusterProcesses} from '../../src/admin/topics/nodes/cluster-processes.js'
+import {clusterProcesses} from '../../src/admin/topics/restart/cluster-processes.js'
+import {nextMove} from '../../src/admin/topics/restart/restart-move.js'
 import {listTasks} from '../../src/admin/topics/tasks/list-tasks.js'
 import {nodeId} from '../../src/entity/ids.js'
+import type {RollingRestart} from '../../src/entity/routine.js'
 import {ClusterFixture, keys} from './cluster-fixture.js'
 
 test('an index is listed while a replica builds it', () => {
@@ -36,4 +38,30 @@ test('servers of one process are restarted together, and a process in the foregr
     'node 3': false,
     'node 4': true,
   })
+})
+
+test('an upgrade asks the next process when the last is back with its version, and the cluster is healthy', () => {
+  const cluster = new ClusterFixture()
+  const runs = (node: number, instance: string, version: string, command = 'node start ps --detach') => {
+    const start = {ip: '', rpc_port: 1, data: [], sinceMs: 0, instance, version, command}
+    cluster.records.set(keys.startedServer(nodeId(node)), start)
+  }
+  const steps = [1, 2].map((node) => ({name: `node ${node}`, instance: `old${node}`}))
+  const record: RollingRestart = {version: '2', steps, at: 0, asked: 'old1', forced: [], sinceMs: 0, changedMs: 0}
+  const move = (more = {}) => nextMove(record, cluster.snapshot(), {forced: [], isByCommand: false, ...more})
+  runs(1, 'old1', '1')
+  runs(2, 'old2', '1')
+  expect(move()).toMatchObject({do: 'wait', messages: [{id: 'restart.return'}]})
+  runs(1, 'new1', '1')
+  expect(move).toThrow('node 1 has started with version 1, not 2')
+  expect(move({asksAgain: true})).toMatchObject({record: {at: 0, asked: 'new1'}})
+  runs(1, 'new1', '2')
+  expect(move()).toMatchObject({record: {at: 1, asked: 'old2', forced: []}})
+  expect(move({isByCommand: true})).toMatchObject({record: {at: 1, asked: null, forced: null}})
+  runs(2, 'old2', '1', 'node start ps')
+  expect(move).toThrow('nothing may start it again')
+  runs(2, 'new2', '2')
+  expect(move()).toEqual({do: 'end'})
+  cluster.fail(3)
+  expect(move()).toMatchObject({do: 'wait'})
 })

@@ -118,6 +118,16 @@ describe.skipIf(!existsSync(recordings))('on a recorded Vearch', () => {
     'meta put partition/6 {"id":6,"space_id":3,"db_id":1,"partition_slot":0,"replicas":[1]} --force=blind',
     'meta delete space/1/3',
     'backup create shop/items --to /nowhere',
+    'backup schedule shop/items --to /nowhere',
+    'backup restore shop/items --from /nowhere --at 2020-01-01T00:00:00Z',
+    'space undelete shop/gone',
+    'space purge shop/gone',
+    'user create-key app --role defaultDocumentAdmin',
+    'role create team --grant ResourceDocument=ReadOnly --confine shop',
+    'tasks list',
+    'tasks cancel restart',
+    'node restart --all',
+    'node restart --all --upgrade',
   ])('%s is refused before any write', async (line) => {
     await replay('ps-killed')
     await expectRefusal(line)

@@ -11,7 +11,7 @@ describe('upgrade check', () => {
   })
   afterAll(() => cluster?.stop())
 
-  it('names the pause, the formats and the steps', async () => {
+  it('names the pause and the formats, and no steps for a cluster of this version', async () => {
     const [server] = cluster.servers
     const args = ['upgrade', 'check', '--conf', cluster.conf]
     const {code, body} = await runJson([...args, '--data-dir', server?.data ?? ''])
@@ -26,7 +26,7 @@ describe('upgrade check', () => {
     const text = await runCli(args)
     expect(text.code).toBe(10)
     expect(text.stdout).toMatch(/^POSSIBLE\nVERSION \S+ {3}RETURN possible\nRUNNING \S+: .*node 1/)
-    expect(text.stdout).toContain('vearchctl node stop 1 --yes --force=quorum')
+    expect(text.stdout).not.toContain('node restart')
   })
 
   it('says what cannot be read', async () => {

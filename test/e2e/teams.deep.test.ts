@@ -1,168 +1,44 @@
-/** Teams that share a live cluster. Everything of the other team has `blue` in its name or its text. */
+/** Teams that share a live cluster. `production.deep.test.ts` asks every route for what the other team has. */
 import {writeFile} from 'node:fs/promises'
 import {join} from 'node:path'
-import {afterAll, beforeAll, describe, expect, test, vi} from 'vitest'
-import {resources} from '../../src/entity/role.js'
+import {afterAll, beforeAll, describe, expect, test} from 'vitest'
 import {routeRules} from '../../src/http/access/route-rules.js'
-import {App} from '../../src/http/app.js'
-import {idleServices} from '../../src/http/openapi.js'
-import {masterApp} from '../../src/http/routes/master.js'
-import {routerApp} from '../../src/http/routes/router.js'
 import {storageParameters} from '../backup/backup-harness.js'
 import {S3Mock} from '../backup/s3-mock.js'
-import {basic, request, TestCluster} from '../harness/cluster.js'
+import {basic, TestCluster} from '../harness/cluster.js'
 import {runCli, runJson} from '../harness/run-cli.js'
 import {until} from '../harness/until.js'
+import {
+  any,
+  type Caller,
+  everything,
+  near,
+  ofMasters,
+  ofRouters,
+  schema,
+  type Teams,
+  teamsOf,
+  where,
+} from './two-teams.js'
 
 let cluster: TestCluster
 let s3: S3Mock
+let teams: Teams
 let red: Caller
-
-const everything = Object.fromEntries(resources.map((resource) => [resource, 'WriteRead']))
-const fields = [
-  {name: 'tenant', type: 'string', index: {name: 'tenant', type: 'SCALAR'}},
-  {name: 'n', type: 'integer', index: {name: 'n', type: 'SCALAR'}},
-  {name: 'text', type: 'string', index: {name: 'text', type: 'FTS'}},
-  {name: 'v', type: 'vector', dimension: 2, index: {name: 'v', type: 'FLAT', params: {metric_type: 'L2'}}},
-]
-const schema = (name: string) => ({name, partition_num: 2, replica_num: 1, fields})
-const where = (field: string, operator: string, value: unknown) => ({
-  filters: {operator: 'AND', conditions: [{field, operator, value}]},
-})
-const any = where('n', '>=', 0)
-const near = {vectors: [{field: 'v', feature: [0, 0]}]}
-
-type Caller = ReturnType<typeof caller>
-
-/** Asks the first router by default, and returns the envelope without its request id. */
-function caller(authorization: string) {
-  return async (line: string, body?: unknown, url = cluster.routers[0]?.url ?? '') => {
-    const [method = '', path = ''] = line.split(' ')
-    const answer = await request(url, method, path, method === 'GET' ? undefined : body, authorization)
-    const {code, msg, data} = answer.body
-    // biome-ignore lint/suspicious/noExplicitAny: each route has data of its own
-    return {status: answer.status, code, msg, data: data as any}
-  }
-}
-
-async function keyOf(name: string, role_name: string, api_key = {}): Promise<Caller> {
-  const {key} = await cluster.ask<{key: string}>('POST', '/users', {name, role_name, api_key})
-  return caller(`Bearer ${key}`)
-}
-
-async function fill(db_name: string, space_name: string, text: string): Promise<void> {
-  await cluster.ask('POST', `/dbs/${db_name}/spaces?timeout=30000`, schema(space_name))
-  const documents = [{_id: 'one', n: 1, text, v: [1, 1]}]
-  await cluster.ask('POST', '/document/upsert', {db_name, space_name, documents})
-}
-
-async function completed(ask: Caller, path: string): Promise<void> {
-  await until(`${path} is completed`, async () => (await ask(`GET ${path}/progress`)).data?.status === 'completed')
-}
 
 beforeAll(async () => {
   s3 = await S3Mock.start()
   const global = `backup_endpoints = ["http://${s3.storage.endpoint}/backups"]`
   cluster = await TestCluster.start({embedded: true, withAuth: true, routers: 2, global})
-  for (const db of ['red', 'blue1', 'shared']) await cluster.ask('POST', `/dbs/${db}`)
-  for (const place of ['red/items', 'shared/red', 'blue1/blue1', 'shared/blue1']) {
-    const [db = '', space = ''] = place.split('/')
-    await fill(db, space, place.includes('blue') ? 'blueprint' : 'own')
-  }
-  await cluster.ask('POST', '/alias/blue1_alias/dbs/shared/spaces/blue1')
-  const confined_to = ['red', 'red2', 'shared/red', 'shared/red_copy']
-  await cluster.ask('POST', '/roles', {name: 'red', privileges: everything, confined_to})
-  await cluster.ask('POST', '/roles', {name: 'blue1', privileges: everything, confined_to: ['blue1']})
-  await keyOf('blue1', 'blue1')
-  red = await keyOf('red', 'red')
-  for (const db of ['blue1', 'shared']) {
-    const space = `/backup/dbs/${db}/spaces/blue1`
-    await cluster.ask('POST', space, {command: 'backup', version_id: 'v1', ...storageParameters(s3.storage)})
-    await completed(caller(cluster.authorization ?? ''), `${space}/versions/v1`)
-  }
+  teams = teamsOf(cluster, s3.storage)
+  red = await teams.settle()
 })
 afterAll(async () => {
   await cluster?.stop()
   await s3?.stop()
 })
 
-/** All that an app registers, except the patterns by which routers pass requests on. */
-function routesOf(makeApp: typeof masterApp | typeof routerApp): string[] {
-  const add = vi.spyOn(App.prototype, 'add')
-  makeApp(idleServices(), {process: idleServices(), console: idleServices()})
-  const routes = add.mock.calls.map(([method, path]) => `${method} ${path}`)
-  add.mockRestore()
-  return routes.filter((route) => !route.endsWith('*'))
-}
-
-const [ofMasters, ofRouters] = [routesOf(masterApp), routesOf(routerApp)]
-
-/** A request that its route would carry out for this space. */
-function requestFor(route: string, db: string, space: string): [line: string, body: unknown] {
-  const values: Record<string, string> = {
-    ...{db, db_name: db, space, space_name: space, alias_name: `${space}_alias`, version_id: 'v1'},
-    ...{index_name: 'n', field_name: 'more', user: space, user_name: space, role: space, role_name: space},
-  }
-  const at = {db_name: db, space_name: space}
-  const storage = storageParameters(s3.storage)
-  const bodies: [RegExp, unknown][] = [
-    [/upsert/, {...at, documents: [{_id: 'two', v: [2, 2]}]}],
-    [/update/, {...at, ...any, set: {n: 5}}],
-    [/search/, {...at, ...near}],
-    [/document\/index/, {database: db, space, field: 'n', index: {name: 'n', type: 'SCALAR'}}],
-    [/document/, {...at, ...any}],
-    [/POST \/backup/, {command: 'backup', version_id: route.includes('spaces') ? 'v1' : 'v2', ...storage}],
-    [/backup/, storage],
-    [/spaces$/, schema(space)],
-    [/indexes$/, {indexes: [{name: 'n', type: 'SCALAR', field_name: 'n'}]}],
-    [/fields$/, {fields: [{name: 'more', type: 'integer'}]}],
-    [/:field_name/, {type: 'long'}],
-    [/users/, {name: space, password: 'taken over'}],
-    [/./, at],
-  ]
-  return [route.replace(/:(\w+)/g, (_, name) => values[name] ?? '1'), bodies.find(([of]) => of.test(route))?.[1]]
-}
-
 describe('a key with all privileges, whose role is confined', () => {
-  /** These have the same answer for every place, and it must not name the others. */
-  const general = ['GET /', 'GET /openapi.json', 'GET /config/slow_search_isolation', 'GET /dbs', 'GET /alias']
-  const inSharedDb = ['GET /dbs/:db_name', 'GET /dbs/:db_name/spaces']
-
-  test('gets nothing of another team from any route, and changes nothing there', async () => {
-    const theirs = () =>
-      Promise.all([
-        ...['/dbs', '/alias', '/roles', '/users/blue1'].map((path) => cluster.ask('GET', path)),
-        ...['blue1', 'shared'].flatMap((db_name) => [
-          cluster.ask('GET', `/cache/dbs/${db_name}/spaces/blue1`),
-          cluster.ask('GET', `/backup/dbs/${db_name}/spaces/blue1/versions/v1/progress`),
-          cluster.ask('POST', '/document/scroll', {db_name, space_name: 'blue1'}),
-        ]),
-      ])
-    const before = await theirs()
-    const [master, router] = [cluster.masters[0]?.url, cluster.routers[0]?.url]
-    const asked = [
-      ...ofMasters.map((route) => [route, master] as const),
-      ...[...new Set([...ofMasters, ...ofRouters])].map((route) => [route, router] as const),
-    ]
-    expect(asked.length).toBeGreaterThan(150)
-    const trying = asked.map(async ([route, url]) => {
-      for (const db of ['blue1', 'shared']) {
-        const answer = await red(...requestFor(route, db, 'blue1'), url)
-        const ofAbsent = await red(...requestFor(route, db.replace('blue1', 'absent'), 'absent'), url)
-        const label = `${route} at ${url === master ? 'the master' : 'the router'}: ${JSON.stringify(answer).slice(0, 300)}`
-        expect(JSON.stringify(ofAbsent), label).not.toContain('blue')
-        if (route === 'GET /ui/cluster') continue
-        expect(JSON.stringify(answer).replaceAll('blue1', 'absent'), label).toBe(JSON.stringify(ofAbsent))
-        if (general.includes(route) || (db === 'shared' && inSharedDb.includes(route))) continue
-        // Routers lack some routes of masters, and the files of the page are the same for all.
-        if (answer.code === -1 && (answer.status === 404 || route === 'GET /ui')) continue
-        expect(answer.msg, label).toMatch(/don't have privilege|^alias_not_exist|^auth header/)
-      }
-    })
-    await Promise.all(trying)
-    expect(await theirs()).toEqual(before)
-  })
-
   test('does not reach the others by an alias, an id, a new name or the source of a restore', async () => {
     const {id} = await cluster.ask<{id: number}>('GET', '/dbs/blue1')
     const restore = {command: 'restore', ...storageParameters(s3.storage)}
@@ -204,12 +80,12 @@ describe('a key with all privileges, whose role is confined', () => {
     const isDeletion = (route: string) => Number(route.startsWith('DELETE'))
     const between = open.filter((route) => ![...first, ...last].includes(route))
     for (const route of [...first, ...between.toSorted((a, b) => isDeletion(a) - isDeletion(b)), ...last]) {
-      const {code, msg = ''} = await red(...requestFor(route, 'red2', 'new'))
+      const {code, msg = ''} = await red(...teams.requestFor(route, 'red2', 'new'))
       if (refusedForState.includes(route) || route === 'POST /document/index') expect(msg).not.toMatch(/privilege/)
       else expect(code, `${route}: ${msg}`).toBe(0)
       if (route.startsWith('POST /backup')) {
-        const path = requestFor(version, 'red2', 'new')[0]
-        await completed(red, route.includes('spaces') ? path : path.replace('v1', 'v2'))
+        const path = teams.requestFor(version, 'red2', 'new')[0]
+        await teams.completed(red, route.includes('spaces') ? path : path.replace('v1', 'v2'))
       }
     }
     const names = async (path: string) =>
@@ -226,8 +102,8 @@ describe('a key with a filter', () => {
   const ofOther = async () => (await other('POST /document/scroll', {...at, vector_value: true})).data.documents
   beforeAll(async () => {
     await cluster.ask('POST', '/dbs/red/spaces?timeout=30000', schema('tenants'))
-    acme = await keyOf('acme', 'red', {filter: {tenant: 'acme'}})
-    other = await keyOf('other', 'defaultClusterAdmin', {filter: {tenant: 'blue'}})
+    acme = await teams.keyOf('acme', 'red', {filter: {tenant: 'acme'}})
+    other = await teams.keyOf('other', 'defaultClusterAdmin', {filter: {tenant: 'blue'}})
     await upsert(acme, {_id: 'a', n: 1, text: 'word', v: [5, 5]}, {_id: 'a2', n: 2, text: 'word', v: [6, 6]})
     await upsert(other, {_id: 'b', n: 1, text: 'word blue', v: [0, 0]})
   })
@@ -297,10 +173,10 @@ describe('a key with a filter', () => {
     const byVector = {...at, vectors: [{field: 'v', document_id: 'b'}]}
     expect((await acme('POST /document/search', byVector)).msg).toMatch(/does not exist/)
     expect((await acme('POST /document/delete', at)).code).not.toBe(0)
-    const unfit = await keyOf('unfit', 'red', {filter: {customer: 7}})
+    const unfit = await teams.keyOf('unfit', 'red', {filter: {customer: 7}})
     expect((await unfit('POST /document/count', at)).msg).toMatch(/has no field:\[customer\]/)
     const answers = await Promise.all(
-      ofMasters.map((route) => other(...requestFor(route, 'red', 'tenants'), cluster.masters[0]?.url)),
+      ofMasters.map((route) => other(...teams.requestFor(route, 'red', 'tenants'), cluster.masters[0]?.url)),
     )
     const served = ofMasters.filter((_, at) => answers[at]?.code === 0)
     expect(served).toEqual(['GET /', 'GET /config/slow_search_isolation'])
@@ -351,25 +227,25 @@ test('a key is shown once, has a last use, and ends when it expires or is revoke
 
   const count = (as: Caller, router = 0) =>
     as('POST /document/count', {db_name: 'red', space_name: 'items'}, cluster.routers[router]?.url)
-  const app = caller(`Bearer ${key}`)
+  const app = teams.caller(`Bearer ${key}`)
   expect([(await count(app)).code, (await count(app, 1)).code]).toEqual([0, 0])
-  expect((await count(caller(`Bearer ${key}x`))).status).toBe(401)
+  expect((await count(teams.caller(`Bearer ${key}x`))).status).toBe(401)
   await cluster.ask('DELETE', '/users/app')
   expect((await count(app)).status).toBe(401)
   await until('the other router refuses it', async () => (await count(app, 1)).status === 401)
-  await keyOf('app', 'reader')
+  await teams.keyOf('app', 'reader')
   expect((await count(app)).status).toBe(401)
-  const brief = await keyOf('brief', 'reader', {expires_in_seconds: 1})
+  const brief = await teams.keyOf('brief', 'reader', {expires_in_seconds: 1})
   await until('the key has expired', async () => /expired at/.test((await count(brief)).msg ?? ''))
 })
 
 test('the accounts of a role share its limits of rate and storage', async () => {
   await cluster.ask('POST', '/dbs/small')
-  await fill('small', 'items', 'own')
+  await teams.fill('small', 'items', 'own')
   await cluster.ask('POST', '/roles', {name: 'small', privileges: everything, confined_to: ['small']})
   const set = (...flags: string[]) => runJson(['role', 'set', 'small', ...flags, '-y', '--conf', cluster.conf])
   expect(await set('--reads', '2', '--storage', '100KB')).toMatchObject({code: 0})
-  const [one, two] = [await keyOf('small1', 'small'), await keyOf('small2', 'small')]
+  const [one, two] = [await teams.keyOf('small1', 'small'), await teams.keyOf('small2', 'small')]
   const at = {db_name: 'small', space_name: 'items'}
   const reads = () => Promise.all([one, two, one, two].map(async (as) => (await as('POST /document/count', at)).status))
   expect(await reads()).toEqual(expect.arrayContaining([200, 429]))
@@ -420,11 +296,11 @@ test('an account that may only start a restore reads its progress, and changes i
   await cluster.ask('POST', '/roles', {name: 'restorer', privileges, confined_to: ['blue1']})
   await cluster.ask('POST', '/users', {name: 'ann', password: 'first', role_name: 'restorer'})
   const change = {name: 'ann', password: 'second', old_password: 'first'}
-  const before = caller(basic('ann', 'first'))
+  const before = teams.caller(basic('ann', 'first'))
   expect((await before('PUT /users', {...change, old_password: 'wrong'})).msg).toMatch(/old password is invalid/)
   expect((await before('PUT /users', change)).code).toBe(0)
-  const ann = caller(basic('ann', 'second'))
+  const ann = teams.caller(basic('ann', 'second'))
   const restore = {command: 'restore', source_space_name: 'blue1', ...storageParameters(s3.storage)}
   expect((await ann('POST /backup/dbs/blue1/spaces/copy', restore)).code).toBe(0)
-  await completed(ann, '/restore/dbs/blue1/spaces/copy')
+  await teams.completed(ann, '/restore/dbs/blue1/spaces/copy')
 })

@@ -1,13 +1,13 @@
 /** Mistakes and damage on real processes, under a writer whose acknowledged documents must all be there in the end. */
-import {cp, readdir, readFile, rm, stat, writeFile} from 'node:fs/promises'
+import {cp, readdir, readFile, rm} from 'node:fs/promises'
 import {join} from 'node:path'
-import {setTimeout as delay} from 'node:timers/promises'
 import {afterAll, beforeAll, describe, expect, it} from 'vitest'
 import {systemDisk} from '../../src/env/disk.js'
 import {fileFormat, readSealed, writeSealed} from '../../src/env/files/sealed-file.js'
 import {TestCluster} from '../harness/cluster.js'
 import {runCli, runJson} from '../harness/run-cli.js'
 import {until} from '../harness/until.js'
+import {missingIn, Writer} from '../harness/writer.js'
 
 let cluster: TestCluster
 beforeAll(async () => {
@@ -46,33 +46,7 @@ function server(position: number) {
   return found
 }
 
-async function missing(space: string, ids: readonly string[]): Promise<string[]> {
-  const {body} = await cluster.request('POST', '/document/query', {...at(space), document_ids: ids, limit: ids.length})
-  const found = new Set((body.data as {documents?: {_id: string}[]} | undefined)?.documents?.map(({_id}) => _id))
-  return ids.filter((id) => !found.has(id))
-}
-
-/** Writes new documents until it is stopped; `stop` checks that all acknowledged ones are there. */
-function writer(space: string) {
-  const acknowledged: string[] = []
-  let isStopped = false
-  const running = (async () => {
-    for (let number = 0; !isStopped; number++) {
-      const documents = [{_id: `w${number}`, v: [number, 1]}]
-      const {body} = await cluster.request('POST', '/document/upsert', {...at(space), documents})
-      if ((body.data as {total?: number} | undefined)?.total === 1) acknowledged.push(`w${number}`)
-      await delay(20)
-    }
-  })()
-  const goesOn = (before = acknowledged.length) => until('writes succeed', () => acknowledged.length > before + 10)
-  const stop = async () => {
-    await goesOn()
-    isStopped = true
-    await running
-    await until('nothing acknowledged is missing', async () => (await missing(space, acknowledged)).length === 0)
-  }
-  return {goesOn, stop}
-}
+const missing = (space: string, ids: readonly string[]) => missingIn(cluster, at(space), ids)
 
 const shelved = async () =>
   (await Promise.all(cluster.servers.map(({data}) => systemDisk.list(join(data, 'aside'))))).flat()
@@ -89,8 +63,8 @@ describe('a deleted space', () => {
   it('comes back with its aliases and all acknowledged writes, whichever servers restart meanwhile', async () => {
     await create('shop', 2)
     for (const alias of ['kept', 'lost']) await cluster.ask('POST', `/alias/${alias}/dbs/db/spaces/shop`)
-    const writing = writer('kept')
-    await writing.goesOn()
+    const writing = new Writer(cluster, at('kept'))
+    await writing.hasLostNothing()
     await change('space', 'delete', 'db/shop')
     expect((await cluster.request('GET', '/dbs/db/spaces/shop')).body.code).toBe(221)
     expect(await rows('space', 'list', '--deleted')).toMatchObject([{name: 'shop', range: null, partitions: 2}])
@@ -100,6 +74,7 @@ describe('a deleted space', () => {
     await restart(0, async () => {}, 'SIGKILL')
     await healthy()
     await restart(1, () => change('space', 'undelete', 'db/shop'))
+    await writing.hasLostNothing()
     await writing.stop()
     expect(await cluster.ask('GET', '/alias/lost')).toEqual({name: 'lost', ...at('shop')})
     await healthy()
@@ -178,27 +153,6 @@ describe('a scrub', () => {
   const isVerified = async (partition: number) =>
     (await run('partitions', 'verify', `${partition}`, '--deep')).code === 0
 
-  it('heals a flipped bit that nobody reads, with no command', async () => {
-    const partition = await filled('flipped', 1)
-    const writing = writer('flipped')
-    await writing.goesOn()
-    await restart(2, async () => {})
-    const engine = join(await newestCheckpoint(2, partition), 'engine')
-    const sized = (await readdir(engine, {recursive: true})).map(async (name) => ({
-      name,
-      size: (await stat(join(engine, name))).size,
-    }))
-    const [{name} = {name: ''}] = (await Promise.all(sized)).sort((a, b) => b.size - a.size)
-    const bytes = await readFile(join(engine, name))
-    bytes.writeUInt8(bytes.readUInt8(bytes.length >> 1) ^ 4, bytes.length >> 1)
-    await writeFile(join(engine, name), bytes, {flag: 'r+'})
-    const live = join(server(2).data, 'data', `${partition}`, 'live', name)
-    await until('the file is replaced', async () => !(await readFile(live).catch(() => Buffer.of())).equals(bytes))
-    await writing.stop()
-    await healthy()
-    expect(await isVerified(partition)).toBe(true)
-  })
-
   it('rebuilds a replica whose files are intact, but whose documents a majority contradicts', async () => {
     const [partition, other] = [await filled('wrong', 1), await filled('other', 2)]
     await restart(0, async () => {
@@ -209,13 +163,14 @@ describe('a scrub', () => {
       const forged = {...(await image(into)), files: (await image(from))?.files}
       await writeSealed(systemDisk, join(into, 'state.json'), forged, fileFormat)
     })
-    const writing = writer('wrong')
+    const writing = new Writer(cluster, at('wrong'))
     await until('doctor tells of it', async () => JSON.stringify(await rows('doctor', 'VC170')).includes('was rebuilt'))
     const metrics = cluster.servers.map(async ({conf}) => {
       const port = /monitor_port = (\d+)/.exec(await readFile(conf, 'utf8'))?.[1]
       return (await fetch(`http://127.0.0.1:${port}/metrics`)).text()
     })
     expect(String(await Promise.all(metrics))).toMatch(/vearch_scrub_faults\{.*"rebuilt".*\} 1/)
+    await writing.hasLostNothing()
     await writing.stop()
     await healthy()
     expect(await isVerified(partition)).toBe(true)

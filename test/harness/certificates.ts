@@ -12,8 +12,8 @@ const ecKey = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:prime256v1', '-no
 export class Authority {
   private constructor(readonly directory: string) {}
 
-  static async make(days = 365): Promise<Authority> {
-    const authority = new Authority(await mkdtemp(join(tmpdir(), 'certificates-')))
+  static async make(days = 365, parent = tmpdir()): Promise<Authority> {
+    const authority = new Authority(await mkdtemp(join(parent, 'certificates-')))
     const {ca_file, keyOf} = authority
     await openssl(
       'req',

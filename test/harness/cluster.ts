@@ -3,10 +3,13 @@
  * loopback ports, with all files in one temporary directory. It needs the compiled program in `dist`.
  */
 import {type ChildProcess, spawn} from 'node:child_process'
-import {mkdir, mkdtemp, rm, writeFile} from 'node:fs/promises'
+import {mkdir, mkdtemp, readFile, rm, writeFile} from 'node:fs/promises'
+import {request as requestHttps} from 'node:https'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
+import {text as textOf} from 'node:stream/consumers'
 import {packageRoot} from '../../src/env/process/package-root.js'
+import {Authority} from './certificates.js'
 import {freePorts} from './etcd.js'
 import {noCloud} from './no-cloud.js'
 import {allowedMs} from './repeatable.js'
@@ -18,6 +21,9 @@ export const binary = join(packageRoot, 'bin', 'run.cjs')
 export const nodeFlags = process.env.NODE_FLAGS?.split(' ').filter(Boolean) ?? []
 
 const readyMs = 90_000
+
+/** The authorities of the clusters that serve HTTPS. */
+const trusted: Buffer[] = []
 
 export interface Envelope {
   readonly code: number
@@ -102,6 +108,8 @@ export interface ClusterShape {
   readonly psLines?: string
   /** Whether users and roles are checked. The cluster's own requests are made as root. */
   readonly withAuth?: boolean
+  /** Whether nodes use mutual TLS and serve HTTPS. */
+  readonly withTls?: boolean
   /** Whether to run without an etcd process even if there is one. The single master then has the metadata. */
   readonly embedded?: boolean
   /** The program that all nodes run at first: that of another build. */
@@ -213,6 +221,19 @@ export class TestCluster {
     })
   }
 
+  /** Of a detached cluster, in the order of `all`; null for a process that has stopped. */
+  pids(): Promise<(number | null)[]> {
+    const files = this.all.map(({process}) => join(this.directory, process.label, 'pid'))
+    return Promise.all(files.map((file) => readFile(file, 'utf8').then(Number, () => null)))
+  }
+
+  /** Stops a detached cluster. The processes that have replaced the first ones are no children of this one. */
+  async stopDetached(): Promise<void> {
+    for (const pid of await this.pids()) if (pid !== null) process.kill(pid, 'SIGTERM')
+    await until('all nodes have stopped', async () => (await this.pids()).every((pid) => pid === null), 60_000)
+    await this.stop()
+  }
+
   async stop(): Promise<void> {
     for (const group of [this.routers, this.servers, this.masters]) {
       await Promise.all(group.map(({process}) => process.end('SIGKILL')))
@@ -222,6 +243,7 @@ export class TestCluster {
 
   static async #prepare({masters = 1, ps = 1, routers = 1, ...shape}: ClusterShape): Promise<TestCluster> {
     const directory = await mkdtemp(join(tmpdir(), 'cluster-test-'))
+    const [scheme, tls] = shape.withTls === true ? ['https', await tlsTable(directory)] : ['http', '']
     const ports = await freePorts(masters * 3 + ps * 4 + routers)
     const port = () => ports.pop() ?? 0
     const masterEntries = Array.from({length: masters}, (_, index) => ({
@@ -255,7 +277,7 @@ level = "info"
 signkey = "secret"
 skip_auth = ${shape.withAuth !== true}
 ${shape.global ?? ''}
-${mastersToml}[router]
+${tls}${mastersToml}[router]
 port = ${routerPort}
 [ps]
 rpc_port = ${rpc}
@@ -273,7 +295,7 @@ ${shape.psLines ?? ''}
     const embedding = shape.embedded === true ? {VEARCH_ETCD_BIN: '/nonexistent'} : {}
     const masterNodes = await Promise.all(
       masterEntries.map(async ({name, api, client}) => ({
-        url: `http://127.0.0.1:${api}`,
+        url: `${scheme}://127.0.0.1:${api}`,
         etcd: `127.0.0.1:${client}`,
         process: new NodeProcess(
           name,
@@ -298,7 +320,7 @@ ${shape.psLines ?? ''}
         const routerPort = port()
         const conf = await write(`router${index + 1}`, routerPort, somePorts)
         return {
-          url: `http://127.0.0.1:${routerPort}`,
+          url: `${scheme}://127.0.0.1:${routerPort}`,
           process: new NodeProcess(`router${index + 1}`, ['router', '--conf', conf], {}, program),
         }
       }),
@@ -315,6 +337,25 @@ ${shape.psLines ?? ''}
   }
 }
 
+async function tlsTable(directory: string): Promise<string> {
+  const authority = await Authority.make(365, directory)
+  trusted.push(await readFile(authority.ca_file))
+  const files = Object.entries({...(await authority.sign('node')), ca_file: authority.ca_file})
+  return `[tls]\n${files.map(([key, path]) => `${key} = "${path}"\n`).join('')}mutual = true\nhttp = true\n`
+}
+
+/** `fetch` cannot be told which authorities to trust. */
+function fetchHttps(url: string, {body = '', ...init}: {method: string; headers?: object; body?: string}) {
+  const headers = {...init.headers, 'content-length': Buffer.byteLength(body)}
+  return new Promise<Pick<Response, 'status' | 'text'>>((resolve, reject) => {
+    requestHttps(url, {...init, headers, ca: trusted}, (answer) =>
+      resolve({status: answer.statusCode ?? 0, text: () => textOf(answer)}),
+    )
+      .on('error', reject)
+      .end(body)
+  })
+}
+
 /** The authorization header of a user. */
 export function basic(user: string, password: string): string {
   return `Basic ${Buffer.from(`${user}:${password}`).toString('base64')}`
@@ -327,7 +368,7 @@ export async function request(
   body?: unknown,
   authorization?: string,
 ): Promise<Answer> {
-  const response = await fetch(`${url}${path}`, {
+  const response = await (url.startsWith('https:') ? fetchHttps : fetch)(`${url}${path}`, {
     method,
     ...(authorization === undefined ? {} : {headers: {authorization}}),
     ...(body === undefined ? {} : {body: typeof body === 'string' ? body : JSON.stringify(body)}),

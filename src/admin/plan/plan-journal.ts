@@ -69,7 +69,7 @@ export class PlanJournal {
     const history = await this.find(id)
     if (history !== null) return history
     throw new CodedError('NOT_FOUND', sentence`plan ${id} does not exist in ${this.directory}`, {
-      hint: 'vearchctl plan list',
+      hint: sentence`for the plans of this machine: vearchctl plan list. For one of another machine: vearchctl tasks list, or run its command again, which plans what is left`,
     })
   }
 

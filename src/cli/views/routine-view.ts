@@ -1,4 +1,4 @@
-import type {RestartedClusterProcess} from '../../admin/topics/nodes/restart-cluster.js'
+import type {RestartedClusterProcess} from '../../admin/topics/restart/restart-cluster.js'
 import type {ClusterTask} from '../../admin/topics/tasks/list-tasks.js'
 import {fieldColumns, viewOf, wideColumns} from '../output/view.js'
 

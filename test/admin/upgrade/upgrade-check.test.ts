@@ -7,7 +7,7 @@ import {chinese} from '../../../src/chinese/catalogue.js'
 import {nodeId} from '../../../src/entity/ids.js'
 import {storedFormats} from '../../../src/ps/server/stored-formats.js'
 import {testConfig} from '../../ps/fixtures.js'
-import {ClusterFixture, keys, statsOf} from '../cluster-fixture.js'
+import {ClusterFixture, statsOf} from '../cluster-fixture.js'
 
 function processOf(node: number, changes: Partial<ServerProcess> = {}): ServerProcess {
   return {nodes: [nodeId(node)], host: `10.0.0.${node}`, roles: ['ps'], formats: storedFormats, ...changes}
@@ -23,26 +23,14 @@ function check(fixture: ClusterFixture, changes: Partial<UpgradeFacts> = {}) {
 }
 
 describe('the check of an upgrade', () => {
-  it('has the servers with the fewest leaders first, between masters and routers', () => {
+  it('advises one command, which needs another for processes that cannot restart themselves', () => {
     const {word, canReturn, steps} = check(new ClusterFixture())
     expect([word, canReturn]).toEqual(['READY', true])
-    const commands = steps.map(({command}) => command)
-    const stops = commands.filter((command) => command.startsWith('vearchctl node stop'))
-    expect(stops).toEqual([3, 4, 1, 2].map((node) => `vearchctl node stop ${node} --yes`))
-    const at = (part: string) => commands.findIndex((command) => command.includes(part))
-    expect(at('vearch@master')).toBeLessThan(at('node stop'))
-    expect(at('vearch@router')).toBeGreaterThan(commands.lastIndexOf(stops.at(-1) ?? ''))
-    expect(steps.map(({step}) => step)).toEqual(steps.map((_, index) => index + 1))
-  })
-
-  it('names the machine of routers once, and without their ports', () => {
-    const fixture = new ClusterFixture()
-    for (const address of ['10.0.0.7:9001', '10.0.0.7:9011'])
-      fixture.records.set(`${keys.routerPrefix}${address}`, address)
-    const machines = check(fixture).steps.flatMap(({command, machine}) =>
-      command.includes('@router') ? [machine] : [],
-    )
-    expect(machines.filter((machine) => machine?.startsWith('10.0.0.7'))).toEqual(['10.0.0.7'])
+    expect(steps.map(({command}) => command)).toEqual([
+      'vearchctl meta backup before-upgrade.jsonl',
+      'npm install -g ./vearchctl-9.0.0.tgz',
+      "vearchctl node restart --all --upgrade --exec 'ssh {host} sudo systemctl restart vearch@{role}'",
+    ])
   })
 
   it('names the partitions that lose their majority, and accepts the pause in the command', () => {
@@ -51,7 +39,7 @@ describe('the check of an upgrade', () => {
     const {word, texts, steps} = check(fixture)
     expect(word).not.toBe('READY')
     expect(texts).toContain('warning: 2 partitions cannot be written while this server restarts: 1, 2')
-    expect(steps.map(({command}) => command)).toContain('vearchctl node stop 2 --yes --force=quorum')
+    expect(steps.at(-1)?.command).toContain('--upgrade --force=quorum')
   })
 
   it('refuses to replace a newer version', () => {
@@ -96,9 +84,7 @@ describe('the check of an upgrade', () => {
       const fixture = new ClusterFixture()
       const infos = fixture.infos.get(2)
       for (const [id, info] of infos ?? []) infos?.set(id, {...info, doc_num: 50_000_000})
-      const commands = check(fixture, {processes: mixed}).steps.map(({command}) => command)
-      const wait = commands[commands.indexOf('vearchctl node stop 2 --yes') + 2]
-      expect(wait).toMatch(/^vearchctl health --wait ok --timeout \d{2,}m$/)
+      expect(check(fixture, {processes: mixed}).steps.at(-1)?.command).toMatch(/ --timeout \d{3,}m /)
     })
 
     it('is blocked by a disk that is too small', () => {
@@ -134,13 +120,6 @@ describe('the check of an upgrade', () => {
     const {word, texts} = check(new ClusterFixture(), {directories: [found(0, 1)]})
     expect(word).toBe('READY')
     expect(texts.join('\n')).toContain('format 0 was found')
-  })
-
-  it('restarts what shares a process once', () => {
-    const all = processOf(1, {nodes: [1, 2, 3].map(nodeId), roles: ['master', 'router', 'ps']})
-    const commands = check(new ClusterFixture(), {processes: [all]}).steps.map(({command}) => command)
-    expect(commands.filter((command) => command.startsWith('systemctl restart vearch@all'))).toHaveLength(1)
-    expect(commands.filter((command, at) => command === commands[at - 1])).toEqual([])
   })
 
   it('knows nothing if no server answered', () => {

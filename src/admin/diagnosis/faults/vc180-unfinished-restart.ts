@@ -14,7 +14,7 @@ export const vc180 = doctorCheck({
   severity: 'warning',
   title: 'rolling restart is unfinished',
   explanation:
-    'A rolling restart has made no step for a quarter of an hour: its command was interrupted, or waits for a process or for health. Masters do not balance meanwhile. Run the command again, or give it up with `vearchctl tasks cancel restart`.',
+    'A rolling restart has made no step for a quarter of an hour: it waits for a process or for health, was refused a step, or has lost its command with --exec. Masters do not balance meanwhile. Run the command again to see why, or give it up with `vearchctl tasks cancel restart`.',
   *check({metadata, takenAtMs}) {
     const record = restartIn(metadata)
     if (record === undefined || takenAtMs - record.value.changedMs < stepMsMax) return

@@ -144,6 +144,7 @@ function restartShape(fields: Fields): Fields {
   const {steps, at, changedMs} = fields
   demand(Array.isArray(steps) && steps.every((step) => isText(fieldsOf(step).name)), 'steps is not a list of processes')
   demand(Number.isInteger(at) && typeof changedMs === 'number', 'at or changedMs is not a number')
+  demand(isTexts(fields.forced ?? []), 'forced is not a list of guards')
   return fields
 }
 

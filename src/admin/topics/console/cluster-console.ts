@@ -8,42 +8,15 @@
 import {createHash} from 'node:crypto'
 import {join} from 'node:path'
 import {chinese} from '../../../chinese/catalogue.js'
-import type {Config} from '../../../config/config.js'
 import type {LoadedConfig} from '../../../config/loaded.js'
 import type {Account, Scope} from '../../../entity/account.js'
-import {basicAuth} from '../../../entity/basic-auth.js'
-import {isObject, stringifyJson} from '../../../entity/json.js'
+import {stringifyJson} from '../../../entity/json.js'
 import {nextTurn} from '../../../env/clock.js'
-import type {Env} from '../../../env/env.js'
-import type {NodeRequest} from '../../../env/net/node-request.js'
-import {CodedError} from '../../../errors/coded-error.js'
-import {errorNameOf} from '../../../errors/codes.js'
 import type {Console, ConsoleFile} from '../../../http/routes/console.js'
-import type {Keys} from '../../../meta/keys.js'
-import type {MetaStore} from '../../../meta/store.js'
-import {authorityOf} from '../../../node/etcd-spec.js'
-import {httpSend} from '../../../router/http-send.js'
-import type {PsCaller} from '../../../rpc/ps-api.js'
-import {jsonOrNull} from '../../session/loose-json.js'
-import {answered} from '../../snapshot/answer.js'
 import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
-import {collect} from '../../snapshot/collect.js'
-import {metadataSource} from '../../snapshot/metadata-source.js'
-import {routerReportIn} from '../../snapshot/reports.js'
 import {confinedSteps, overviewSteps} from './cluster-overview.js'
+import {type NodeSources, snapshotInNode} from '../../snapshot/node-snapshot.js'
 
-export interface ConsoleParts {
-  readonly config: Config
-  readonly env: Env
-  readonly store: MetaStore
-  readonly keys: Keys
-  readonly rpc: PsCaller
-  /** As the nodes of the cluster call each other. */
-  readonly request: NodeRequest
-}
-
-const nodeTimeoutMs = 3_000
-const metadataTimeoutMs = 2_000
 /** An overview is shown at least this long. */
 const freshMsMin = 1_000
 const restFactor = 9
@@ -73,7 +46,7 @@ export class ClusterConsole implements Console {
   #taking: Promise<Taken> | null = null
 
   constructor(
-    private readonly parts: ConsoleParts,
+    private readonly parts: NodeSources,
     /** The folder with the built page. */
     private readonly directory: string,
     /** The configuration file of this process; null without one. */
@@ -114,7 +87,7 @@ export class ClusterConsole implements Console {
   }
 
   async #take(language: Language): Promise<Taken> {
-    const snapshot = await this.#collect()
+    const snapshot = await snapshotInNode(this.parts, this.loaded)
     const {text, workMs} = await this.#draw(snapshot, language)
     const freshUntilMs = this.parts.env.clock.nowMs() + Math.max(freshMsMin, workMs * restFactor)
     this.#taken = {snapshot, freshUntilMs, usableUntilMs: freshUntilMs + usableMs, texts: new Map([[language, text]])}
@@ -140,46 +113,4 @@ export class ClusterConsole implements Console {
       await nextTurn(clock)
     }
   }
-
-  async #collect(): Promise<ClusterSnapshot> {
-    const {config, env, store, keys, rpc, request} = this.parts
-    const send = httpSend(request)
-    // Like the calls between nodes, these have the cluster's own key.
-    const authorization = basicAuth('root', config.global.signkey)
-    const get = async (url: string, signal: AbortSignal) => {
-      const call = {method: 'GET', headers: {authorization}, body: null, timeoutMs: nodeTimeoutMs, signal} as const
-      const answer = await send(url, call).catch((thrown: Error) => {
-        // With any other code it would count as a process that works and refuses the question.
-        throw new CodedError('SERVICE_UNAVAILABLE', thrown.message || thrown.name, {cause: thrown})
-      })
-      return dataOf(answer)
-    }
-    const scheme = config.tls?.http === true ? 'https' : 'http'
-    return collect(
-      {
-        metadata: metadataSource(store, keys, 'etcd'),
-        metadataTimeoutMs,
-        store,
-        masters: config.masters.map(({address, api_port}) => {
-          const url = `${scheme}://${authorityOf(address, api_port)}`
-          return {url, get: async (path, signal) => ({data: await get(`${url}${path}`, signal)})}
-        }),
-        nodes: rpc,
-        router: async (address, signal) => routerReportIn(await get(`${scheme}://${address}/`, signal)),
-        ...(this.loaded === null
-          ? {}
-          : {config: answered(this.loaded, {from: 'config', path: this.loaded.path, line: null})}),
-        clock: env.clock,
-      },
-      {signal: new AbortController().signal, nodeTimeoutMs},
-    )
-  }
-}
-
-function dataOf({body, status}: {readonly body: Uint8Array; readonly status: number}): unknown {
-  const envelope = jsonOrNull(body)
-  if (!isObject(envelope) || typeof envelope.code !== 'number')
-    throw new CodedError('SERVICE_UNAVAILABLE', `status ${status}, from another program`)
-  if (envelope.code === 0) return envelope.data
-  throw new CodedError(errorNameOf(envelope.code), typeof envelope.msg === 'string' ? envelope.msg : `status ${status}`)
 }

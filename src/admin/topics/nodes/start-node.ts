@@ -120,6 +120,13 @@ export async function startRoles(env: Env, request: StartRequest, hooks: StartHo
       }),
       environment: request.environment,
       console: (parts) => new ClusterConsole(parts, builtPage, request.conf === null ? null : loaded),
+      continueRestart: async (parts, signal) => {
+        const [{continueRestart}, {snapshotInNode}] = await Promise.all([
+          import('../restart/restart-move.js'),
+          import('../../snapshot/node-snapshot.js'),
+        ])
+        await continueRestart(parts.store, await snapshotInNode(parts, null, signal), signal)
+      },
       onStep,
       onWait: hooks.onWait,
       onRestartAsked: hooks.onRestartAsked,

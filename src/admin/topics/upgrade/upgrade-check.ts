@@ -114,7 +114,7 @@ export function upgradeCheck(facts: UpgradeFacts): UpgradeCheck {
     canReturn: changes.length === 0 ? null : changes.every(({effect}) => effect !== 'migrated'),
     conversions,
     findings,
-    steps: findings.some(({code}) => code === 'foreign') ? [] : upgradeSteps(snapshot, processes, version, conversions),
+    steps: findings.some(({code}) => code === 'foreign') ? [] : upgradeSteps(snapshot, version, conversions),
   }
 }
 

@@ -6,6 +6,9 @@ import type {StartedWith} from '../../../env/process/own-process.js'
 import {type ClusterSnapshot, knownRouters, machineOfRouter} from '../../snapshot/cluster-snapshot.js'
 import {leadersByNode} from '../../snapshot/replica-facts.js'
 
+/** For processes that cannot restart themselves. */
+export const execExample = "--exec 'ssh {host} sudo systemctl restart vearch@{role}'"
+
 export interface ClusterProcess extends RestartStep {
   readonly host: string
   readonly roles: readonly string[]
