@@ -41,6 +41,7 @@ export const routineChinese = {
     '要跟踪进度，请在任意机器上运行同一命令；要停止：vearchctl tasks cancel restart',
   'for the plans of this machine: vearchctl plan list. For one of another machine: vearchctl tasks list, or run its command again, which plans what is left':
     '本机的计划：vearchctl plan list。其他机器的计划：vearchctl tasks list，或再次运行其命令，它会为剩余的工作制定计划',
+  'a master runs an earlier version, which cannot do this': '有 master 运行的是较早版本，不支持此操作',
   'another command has ended the restart': '另一个命令已结束此次重启',
   '{} has started with version {}, not {}': '{0} 以版本 {1} 启动，而不是 {2}',
   'install the package on {}, and run this command again': '请在 {0} 上安装软件包，然后再次运行此命令',

@@ -154,7 +154,8 @@ export class ScheduledSpace {
   /** Returns the text of a failure, and logs it unless it is the same as before. */
   #noted(thrown: unknown, before: string | undefined): string | undefined {
     if (this.#stopping.signal.aborted) return before
-    const {message: error} = toCodedError(thrown)
+    const {message, errorName} = toCodedError(thrown)
+    const error = errorName === 'METHOD_NOT_IMPLEMENT' ? `a server runs an earlier version: ${message}` : message
     if (error !== before) this.parts.dependencies.log.warn('master.schedule.failed', {...this.#source, error})
     return error
   }

@@ -14,8 +14,8 @@ import {stringifyJson} from '../../../entity/json.js'
 import {nextTurn} from '../../../env/clock.js'
 import type {Console, ConsoleFile} from '../../../http/routes/console.js'
 import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
-import {confinedSteps, overviewSteps} from './cluster-overview.js'
 import {type NodeSources, snapshotInNode} from '../../snapshot/node-snapshot.js'
+import {confinedSteps, overviewSteps} from './cluster-overview.js'
 
 /** An overview is shown at least this long. */
 const freshMsMin = 1_000

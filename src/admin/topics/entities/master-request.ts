@@ -11,7 +11,7 @@ import type {KeyValue} from '../../../meta/store.js'
 import {messageText} from '../../messages/message.js'
 import {changedRecordMessage, recordRead} from '../../session/changes/changed-record.js'
 import type {GuardedWriter} from '../../session/changes/guarded-writer.js'
-import {type Proposal, proposal} from '../../session/changes/proposal.js'
+import {type Proposal, proposal, refused} from '../../session/changes/proposal.js'
 import type {HttpCall} from '../../session/http-call.js'
 import type {Listing} from '../../session/listing.js'
 import type {Capability} from '../../session/product/capabilities.js'
@@ -82,6 +82,7 @@ export async function sendRequests(
     const [stepwise] = await recordsAt(session, changesStepwise === undefined ? [] : [changesStepwise])
     const {txn, value} = await writer.request({action, request: requestLine(request), before}, () =>
       masters.call(method, path, body).catch(async (thrown: unknown) => {
+        refuseEarlierMaster(request, thrown)
         if (stepwise !== undefined) throw await withStepsDone(session, thrown, stepwise)
         const stored = request.isStoredFirst === true ? await masters.get(path).catch(() => null) : null
         if (!(thrown instanceof CodedError) || stored === null || !hasFields(stored.data, body)) throw thrown
@@ -95,6 +96,13 @@ export async function sendRequests(
     rows.push({done: step, master: value.master, txn, answer: value.data ?? null})
   }
   return {rows, source: null, warnings}
+}
+
+/** Masters of earlier versions know neither the routes nor the fields of later features. */
+function refuseEarlierMaster({needs = []}: MasterRequest, thrown: unknown): void {
+  if (needs.length === 0 || !(thrown instanceof CodedError) || thrown.outcome !== 'rejected') return
+  if (/status 404, not a master|json: unknown key/.test(thrown.detail))
+    throw refused(sentence`a master runs an earlier version, which cannot do this`, 'vearchctl upgrade check')
 }
 
 function unused(error: string): Text {

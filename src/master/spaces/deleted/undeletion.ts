@@ -48,7 +48,7 @@ export class Undeletion {
     if (!(await this.deletions.purge(value.space, 'on request', call))) throw notKept(named)
   }
 
-  /** Resolves when every partition serves. Errors: SPACE_NOT_EXIST, SPACE_EXIST; TIMEOUT with outcome `unknown`. */
+  /** Resolves when every partition serves. Errors: SPACE_NOT_EXIST, SPACE_EXIST, GUARD_FAILED; TIMEOUT with outcome `unknown`. */
   async undelete(named: DeletedName, newName: string | undefined, call: Call): Promise<Undeleted> {
     const {repository, log} = this.dependencies
     if (newName !== undefined && named.range !== undefined) throw paramError('a range comes back under its own name')
@@ -56,7 +56,13 @@ export class Undeletion {
       repository.store,
       async () => {
         const stored = await this.#find(named, call)
-        const {space: was, range, changes} = stored.value
+        const {space: was, range, changes, pending} = stored.value
+        const obstacle = pending.length === 0 ? null : await this.deletions.follow(was, call)
+        if (obstacle?.errorName === 'METHOD_NOT_IMPLEMENT')
+          throw new CodedError(
+            'GUARD_FAILED',
+            'one of its servers runs an earlier version, which can not undelete; update all partition servers first',
+          )
         const db = await findDb(this.dependencies, named.db, call)
         const {compare, then, space, taken} = await (range === undefined
           ? this.#space(stored.value, db, newName ?? was.name, call)
