@@ -2,7 +2,7 @@
 import type {S3Storage} from '../entity/backup.js'
 import type {S3Answer} from './s3-answer.js'
 import {childText, parseXml} from './s3-xml.js'
-import {amazonHost, isRegion} from './storage-address.js'
+import {amazonHost, isRegion, regionOf} from './storage-address.js'
 
 export interface S3Route {
   /** The URL of the bucket, without a slash at its end. */
@@ -37,8 +37,9 @@ export function redirected(storage: S3Storage, from: S3Route, path: string, answ
   if (![301, 302, 307, 308, 400].includes(status)) return null
   const error = parseXml(body)
   const named = String(headers['x-amz-bucket-region'] ?? (error && childText(error, 'Region')) ?? '')
-  const region = isRegion(named) ? named : from.region
   const moved = status === 400 ? null : movedBase(storage, from, path, headers.location)
+  const movedHost = moved === null ? '' : new URL(moved).host.replace(`${storage.bucket}.`, '')
+  const region = isRegion(named) ? named : regionOf(movedHost, from.region)
   if (region === from.region) return moved === null || moved === from.base ? null : {base: moved, region}
   if (ofAmazon.test(storage.endpoint)) return s3Route({...storage, endpoint: amazonHost('s3', region), region})
   return {base: moved ?? from.base, region}

@@ -54,9 +54,9 @@ export function amazonHost(service: 's3' | 'sts', region: string): string {
   return `${service}.${region}.amazonaws.com${region.startsWith('cn-') ? '.cn' : ''}`
 }
 
-/** The region that the host of Amazon, Huawei OBS or Volcengine TOS names, or else the usual one. */
-export function regionOf(host: string): string {
+/** The region that the host of Amazon, Huawei OBS or Volcengine TOS names, or else `fallback`. */
+export function regionOf(host: string, fallback = 'us-east-1'): string {
   const regional =
     /^(?:s3\.(?:dualstack\.)?|obs\.|tos-s3-)([\w-]+)\.(?:amazonaws|myhuaweicloud|i?volces|i?bytepluses)\./
-  return regional.exec(host)?.[1] ?? 'us-east-1'
+  return regional.exec(host)?.[1] ?? fallback
 }

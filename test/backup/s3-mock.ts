@@ -34,9 +34,12 @@ export class S3Mock {
   /** Holds up the requests that it awaits. */
   before: (request: string) => Promise<void> = async () => {}
   /** Answers in place of the storage, as a proxy may: the request then has no effect. */
-  instead: (request: string) => MockAnswer | undefined = () => undefined
+  instead: (request: string, host: string) => MockAnswer | undefined = () => undefined
   /** Keys that listings leave out, or only those with a delimiter. */
   unlisted: (key: string, hasDelimiter: boolean) => boolean = () => false
+  /** If set, the bucket has to be named in the host, before this domain. */
+  virtualHostedAt: string | null = null
+  region = 'eu-1'
   readonly #server = createServer((request, response) => void this.#answer(request, response))
 
   static async start(): Promise<S3Mock> {
@@ -52,7 +55,7 @@ export class S3Mock {
       kind: 's3',
       endpoint: `127.0.0.1:${port}`,
       isSecure: false,
-      region: 'eu-1',
+      region: this.region,
       bucket: 'backups',
       prefix: '',
       ...keys,
@@ -64,6 +67,7 @@ export class S3Mock {
     this.before = async () => {}
     this.instead = () => undefined
     this.unlisted = () => false
+    this.virtualHostedAt = null
   }
 
   async stop(): Promise<void> {
@@ -76,13 +80,14 @@ export class S3Mock {
     for await (const chunk of request) chunks.push(chunk as Buffer)
     const content = Buffer.concat(chunks)
     const {method = '', url = ''} = request
+    const {host = ''} = request.headers
     this.requests.push(`${method} ${url}`)
     await this.before(`${method} ${url}`)
     const fail = (status: number, code: string, message = code) => {
       const text = s3Error(status, code, message).body
       response.writeHead(status, {'content-type': 'application/xml'}).end(method === 'HEAD' ? undefined : text)
     }
-    const other = this.instead(`${method} ${decodeURIComponent(url)}`)
+    const other = this.instead(`${method} ${decodeURIComponent(url)}`, host)
     if (other !== undefined) {
       // The connection ends, so a body that is shorter than its announced length is noticed at once.
       return void response.writeHead(other.status, {...other.headers, connection: 'close'}).end(other.body)
@@ -93,7 +98,10 @@ export class S3Mock {
       return fail(403, 'SignatureDoesNotMatch', `for AKIDMOCK &amp; its secret mock-secret-key`)
     }
     const {pathname, searchParams} = new URL(url, 'http://mock')
-    const [, bucket, ...rest] = pathname.split('/').map(decodeURIComponent)
+    const domain = this.virtualHostedAt
+    if (domain !== null && !host.endsWith(`.${domain}`)) return fail(403, 'VirtualHostDomainRequired')
+    const path = domain === null ? pathname : `/${host.slice(0, -domain.length - 1)}${pathname}`
+    const [, bucket, ...rest] = path.split('/').map(decodeURIComponent)
     if (bucket !== this.storage.bucket) return fail(404, 'NoSuchBucket', 'The bucket does not exist')
     const key = rest.join('/')
     if (method === 'GET' && key === '') return void response.writeHead(200).end(this.#list(searchParams))
@@ -117,9 +125,9 @@ export class S3Mock {
     if (createHash('sha256').update(content).digest('hex') !== sha256) return false
     const md5 = headers['content-md5'] === undefined ? {} : {'content-md5': md5Of(content).toString('base64')}
     this.checksums += Object.keys(md5).length
-    const {accessKey: accessKeyId, secretKey: secretAccessKey, region, endpoint} = this.storage
+    const {accessKey: accessKeyId, secretKey: secretAccessKey, region} = this.storage
     const signer = new AwsV4Signer({
-      ...{method, url: `http://${endpoint}${url}`, headers: {'x-amz-content-sha256': sha256, ...md5}},
+      ...{method, url: `http://${headers.host}${url}`, headers: {'x-amz-content-sha256': sha256, ...md5}},
       ...{accessKeyId, secretAccessKey, region, service: 's3', datetime: String(headers['x-amz-date'])},
     })
     return (await signer.authHeader()) === headers.authorization

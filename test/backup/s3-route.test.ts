@@ -1,4 +1,4 @@
-/** The hosts of providers are only computed here. The requests go to a mock on loopback. */
+/** Where requests go. `s3-providers.test.ts` sends them there. */
 import {expect, test} from 'vitest'
 import {redirected, s3Route} from '../../src/backup/s3-route.js'
 import {S3Store} from '../../src/backup/s3-store.js'
