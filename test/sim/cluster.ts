@@ -22,6 +22,7 @@ import type {PartitionReplica} from '../../src/ps/replica/partition-replica.js'
 import {routingOf} from '../../src/router/routing.js'
 import type {Reply, SendRequest} from './client.js'
 import {HostClock} from './clock.js'
+import {HostDisk, mounted} from './disk.js'
 import {spaceRequest} from './document.js'
 import {keyOf, revisionOf, SimEtcd} from './etcd.js'
 import {EtcdHost} from './etcd-host.js'
@@ -50,9 +51,9 @@ const dbName = 'db'
 const clientsIp = '10.0.9.1'
 const operatorIp = '10.0.9.2'
 const idAllocatorCount = 2
-const startWallMs = Date.UTC(2026, 0, 1)
+export const startWallMs = Date.UTC(2026, 0, 1)
 const roles = {master: masterRole, router: routerRole, ps: serverRole} as const
-const ports = {master: 8817, router: 9001}
+export const ports = {master: 8817, router: 9001}
 /** When the network is reliable, a heartbeat interval is at least as long as this many mean delays. */
 const delaysPerHeartbeat = 20
 /** The creation of a space waits for the elections in its partitions. */
@@ -74,6 +75,8 @@ export class Cluster {
   readonly spaces: Space[] = []
   readonly clientClock: Clock
   readonly idAllocators: IdAllocators
+  /** The storage of backups, which every host has mounted in runs that make them. */
+  readonly sharedDisk: HostDisk
   readonly #clients: {readonly process: Process; readonly ip: string}
   readonly #http: HttpClient
   readonly #metaHistory = new MetaHistory()
@@ -87,6 +90,7 @@ export class Cluster {
     private readonly runConfig: RunConfig,
     private readonly onObservation: (observation: Observation) => void,
   ) {
+    this.sharedDisk = new HostDisk(world.random.fork('shared disk'), runConfig.disk.meanMs * 1_000, 0)
     this.links = new NetworkLinks(world, runConfig.network)
     this.network = new SimNetwork(world, this.links)
     this.transport = new RequestTransport(world, this.links, this.network)
@@ -112,7 +116,7 @@ export class Cluster {
     await this.#until(() => [...this.supervisors.values()].every(({isUp}) => isUp))
     await this.#create(`/dbs/${dbName}`, `/dbs/${dbName}`, '')
     for (const [at, {partitions, replicas}] of this.runConfig.cluster.spaces.entries()) {
-      await this.#createSpace(`space${at + 1}`, partitions, replicas)
+      await this.createSpace(`space${at + 1}`, partitions, replicas)
     }
     this.spaces.push(...this.#spaceRecords())
   }
@@ -123,6 +127,10 @@ export class Cluster {
 
   #records<T>(prefix: string): T[] {
     return this.etcd.etcd.range(prefix).kvs.map(({value}) => decodeRecord<T>(value))
+  }
+
+  get clientProcess(): Process {
+    return this.#clients.process
   }
 
   /** Sorted by id. */
@@ -318,11 +326,12 @@ export class Cluster {
     const {world, runConfig} = this
     const random = world.random.fork(`machine/${place}`)
     const drift = random.between(-runConfig.driftPermille, runConfig.driftPermille)
+    const {clockSkewMs = 1_000} = runConfig
     const shape = {
       place,
       ip: `10.0.1.${number}`,
       rate: 1 + drift / 1_000,
-      startWallMs: startWallMs + random.between(-1_000, 1_000),
+      startWallMs: startWallMs + random.between(-clockSkewMs, clockSkewMs),
       diskMeanUs: runConfig.disk.meanMs * 1_000,
       crashFaultShare: runConfig.disk.crashFaultPercent / 100,
     }
@@ -346,9 +355,10 @@ export class Cluster {
     const http = new HttpClient(this.transport, self, env.clock, (ip) => this.#listenerAt(ip))
     const kind = host.place.split('/')[0] as keyof typeof roles
     const {segmentBytes} = this.runConfig.cluster
+    const isMounted = this.runConfig.routine === 'backups'
     return roles[kind]({
       host,
-      env,
+      env: isMounted ? {...env, disk: mounted(env.disk, this.sharedDisk.of(process))} : env,
       config: this.#config(),
       store,
       keys: new Keys(clusterName),
@@ -377,9 +387,17 @@ export class Cluster {
     const {retainLogs, diffCount, heartbeatMs, segmentBytes} = this.runConfig.cluster
     const addresses = [...this.supervisors].flatMap(([place, {host}]) => (place.startsWith('master/') ? host.ip : []))
     const balance = {auto_balance: this.runConfig.cluster.balance ?? 'off', auto_balance_time: 1} as const
+    const {routine} = this.runConfig
     return {
       ...others,
-      global: {...global, name: clusterName, data: ['/data'], resource_limit_rate: 1, ...balance},
+      global: {
+        ...global,
+        name: clusterName,
+        data: ['/data'],
+        resource_limit_rate: 1,
+        skip_auth: routine !== 'keys',
+        ...balance,
+      },
       masters: addresses.flatMap((address, at) =>
         master === undefined ? [] : {...master, name: `m${at + 1}`, address},
       ),
@@ -389,6 +407,7 @@ export class Cluster {
         raft_retain_logs: retainLogs,
         raft_truncate_count: 1,
         delete_grace_time: 3,
+        scrub_interval: routine === 'scrub' ? 3 : ps.scrub_interval,
         raft_diff_count: diffCount,
         heartbeat_interval: heartbeatMs,
         flush_time_interval: Math.ceil(segmentBytes / 16_384),
@@ -410,10 +429,12 @@ export class Cluster {
    * Repeats the request until the space serves requests. If a new space does not serve in time, the masters remove it
    * again, although its record may have been visible before.
    */
-  async #createSpace(name: string, partitions: number, replicas: number): Promise<void> {
+  async createSpace(name: string, partitions: number, replicas: number): Promise<Space> {
     const body = JSON.stringify(spaceRequest(name, partitions, replicas))
     const record = () => this.#spaceRecords().find((space) => space.name === name)
-    for (let attempt = 0; record() === undefined; attempt += 1) {
+    for (let attempt = 0; ; attempt += 1) {
+      const created = record()
+      if (created !== undefined) return created
       await this.#admin('POST', `/dbs/${dbName}/spaces`, body, attempt)
       await this.#until(() => record()?.enabled !== false)
       await this.clientClock.sleep(500)

@@ -14,6 +14,20 @@ const totalBytes = 2 ** 40
 const nearlyFullFreeBytes = totalBytes / 200
 const noticeMs = 500
 
+export const sharedDirectory = '/shared'
+
+/** A host's disk, with another one mounted at `sharedDirectory`. */
+export function mounted(own: Disk, shared: Disk): Disk {
+  const calls = Object.keys(own).map((name) => {
+    const call = (...given: unknown[]) => {
+      const disk = String(given[0]).startsWith(sharedDirectory) ? shared : own
+      return Reflect.apply(Reflect.get(disk, name), disk, given)
+    }
+    return [name, call]
+  })
+  return Object.fromEntries(calls)
+}
+
 export class HostDisk {
   /** The mean delay that faults add to every call. */
   slowUs = 0
@@ -34,6 +48,11 @@ export class HostDisk {
     private readonly crashFaultShare: number,
   ) {
     this.#content = new SimDisk(random.fork('content'))
+  }
+
+  /** What is stored, without delays and faults. */
+  get content(): Disk {
+    return this.#content
   }
 
   get isFull(): boolean {
@@ -92,6 +111,11 @@ export class HostDisk {
     }
     if (candidates.length === 0) return null
     const path = this.random.pick(candidates)
+    this.flipBitsIn(path, bits)
+    return path
+  }
+
+  flipBitsIn(path: string, bits: number): void {
     this.#content.damage(path, (bytes) => {
       for (let bit = 0; bit < bits; bit++) {
         const at = this.random.below(bytes.length)
@@ -99,7 +123,6 @@ export class HostDisk {
       }
       return bytes
     })
-    return path
   }
 
   /** The disk as one process uses it. */

@@ -2,8 +2,8 @@
  * Disables real clocks, timers, randomness, threads and disks for every module that is imported after this one. A run
  * that used them could not be repeated, so code that does not use `Env` instead gets an error with a stack.
  *
- * The cores and the heap that a process reports are fixed. `scrypt`, which needs threads, is replaced by a
- * cheaper synchronous function.
+ * The cores and the heap that a process reports are fixed. `scrypt` and `subtle.digest`, which need threads, are
+ * replaced by synchronous functions.
  */
 import crypto from 'node:crypto'
 import fs from 'node:fs/promises'
@@ -65,6 +65,9 @@ Object.assign(crypto, {
     const key = crypto.createHash('sha512').update(password).update(salt).digest().subarray(0, bytes)
     queueMicrotask(() => done(null, key))
   },
+})
+Object.assign(globalThis.crypto.subtle, {
+  digest: async (name: string, content: Uint8Array) => crypto.hash(name.replace('-', ''), content, 'buffer'),
 })
 Object.assign(os, {availableParallelism: () => 4, cpus: () => []})
 Object.assign(process, {memoryUsage: () => ({heapUsed: 0, heapTotal: 0})})

@@ -25,9 +25,9 @@ export class HttpClient {
 
   readonly post: HttpPost = (url, {body, signal}) => this.request(url, {method: 'POST', body, signal})
 
-  readonly send: HttpSend = async (url, {method, body, timeoutMs, signal}) => {
+  readonly send: HttpSend = async (url, {method, body, headers, timeoutMs, signal}) => {
     const text = body === null ? '' : Buffer.from(body).toString('utf8')
-    const reply = await this.request(url, {method, body: text, signal, timeoutMs})
+    const reply = await this.request(url, {method, body: text, authorization: headers.authorization, signal, timeoutMs})
     return {status: reply.status, contentType: 'application/json', body: Buffer.from(reply.body)}
   }
 
@@ -36,13 +36,14 @@ export class HttpClient {
     options: {
       readonly method: HttpRequest['method']
       readonly body: string
+      readonly authorization?: string | undefined
       readonly signal?: AbortSignal
       readonly timeoutMs?: number
     },
   ): Promise<HttpReply> {
     const {hostname: ip, pathname, search} = new URL(url)
-    const {method, body, signal, timeoutMs = Number.POSITIVE_INFINITY} = options
-    const request = {method, url: `${pathname}${search}`, body, remoteAddress: this.self.ip}
+    const {method, body, authorization, signal, timeoutMs = Number.POSITIVE_INFINITY} = options
+    const request = {method, url: `${pathname}${search}`, body, authorization, remoteAddress: this.self.ip}
     const timeout = new AbortController()
     const timer = Number.isFinite(timeoutMs) ? this.clock.after(timeoutMs, () => timeout.abort(headersTimeout())) : null
     const either = signal === undefined ? timeout.signal : AbortSignal.any([signal, timeout.signal])

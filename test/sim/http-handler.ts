@@ -3,10 +3,12 @@
  */
 import {parseJson} from '../../src/entity/json.js'
 import type {Clock} from '../../src/env/clock.js'
+import type {App} from '../../src/http/app.js'
 import {Deadline, parseTimeout} from '../../src/http/deadline.js'
 import {faultBody, faultOf, successBody} from '../../src/http/envelope.js'
 import {HttpContext} from '../../src/http/http-context.js'
 import type {RouteSpec} from '../../src/http/route.js'
+import {serveWithApp} from './app-handler.js'
 
 export interface HttpRequest {
   readonly method: RouteSpec['method']
@@ -14,6 +16,7 @@ export interface HttpRequest {
   readonly url: string
   readonly body: string
   readonly remoteAddress: string
+  readonly authorization?: string | undefined
 }
 
 export interface HttpReply {
@@ -33,12 +36,15 @@ export class HttpHandler {
   constructor(
     specs: readonly RouteSpec[],
     private readonly clock: Clock,
+    /** Serves the requests that have credentials; null if the cluster does not check them. */
+    private readonly app: App | null,
   ) {
     this.#routes = specs.map((spec) => ({spec, pattern: patternOf(spec.path)}))
   }
 
   /** Returns null if there is no such route. */
   async serve(request: HttpRequest, callerGone: AbortSignal): Promise<HttpReply | null> {
+    if (this.app !== null && request.authorization !== undefined) return serveWithApp(this.app, request, callerGone)
     const {pathname, searchParams} = new URL(request.url, 'http://localhost')
     for (const {spec, pattern} of this.#routes) {
       const params = spec.method === request.method ? pattern.exec(pathname) : null

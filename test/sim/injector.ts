@@ -97,7 +97,7 @@ export class Injector {
         return this.#each(target, (supervisor) => takeDown(supervisor, () => supervisor.stop()))
       case 'wipe':
         return this.#each(target, (supervisor) =>
-          this.#mayDamage(supervisor.host.place) ? takeDown(supervisor, () => supervisor.wipe()) : noEffect,
+          this.mayDamage(supervisor.host.place) ? takeDown(supervisor, () => supervisor.wipe()) : noEffect,
         )
       case 'pause':
         return this.#each(target, ({host}) => {
@@ -152,7 +152,7 @@ export class Injector {
         })
       case 'bit-rot':
         return this.#each(target, ({host}) => {
-          if (!this.#mayDamage(host.place)) return noEffect
+          if (!this.mayDamage(host.place)) return noEffect
           void host.disk.flipBits(number('bits'))
           return nothingToUndo
         })
@@ -253,7 +253,7 @@ export class Injector {
   }
 
   /** Permits permanent data loss on one server only, and only if each of its groups has at least three replicas. */
-  #mayDamage(place: PlaceName): boolean {
+  mayDamage(place: PlaceName): boolean {
     const {supervisors, groups} = this.cluster
     // The target of a move votes before the record of the space lists it.
     const isHere = (group: PartitionId) =>

@@ -13,6 +13,7 @@ import {reportFigures} from '../harness/figures.js'
 import {type Plan, planFrom} from './plan.js'
 import {regressionPlanFrom, regressionPlanText, runRequestOf} from './regression-plans.js'
 import {failureText, figures, isFailure, layerFigures, noTotals} from './report.js'
+import {withRoutine} from './routines/routines.js'
 import type {RunResult} from './run.js'
 import {planOf, type RunConfig, runConfigOf} from './run-config.js'
 import {shrinkFailure} from './shrink-failure.js'
@@ -26,6 +27,8 @@ const {values} = parseArgs({
     minutes: {type: 'string'},
     seeds: {type: 'string'},
     seed: {type: 'string'},
+    /** A feature that the runs use beside their clients (`routines/`). */
+    routine: {type: 'string'},
     plan: {type: 'string'},
     /** The duration of the fault phase, in virtual seconds. */
     seconds: {type: 'string', default: '90'},
@@ -132,17 +135,17 @@ async function taskFromFile(path: string): Promise<Task> {
     return {...runRequestOf(regressionPlanFrom(path, text)), replay, isRepeated: false}
   const seed = Number(values.seed ?? 1)
   return {
-    runConfig: runConfigOf(seed, lengthMs()),
+    runConfig: withRoutine(runConfigOf(seed, lengthMs()), values.routine),
     plan: planFrom(text),
-    replay: `${replay} --seed ${seed}`,
+    replay: `${replay} --seed ${seed}${routineOption()}`,
     isRepeated: false,
   }
 }
 
 function taskOf(seed: number): Task {
-  const runConfig = runConfigOf(seed, lengthMs())
+  const runConfig = withRoutine(runConfigOf(seed, lengthMs()), values.routine)
   const seconds = values.seconds === '90' ? '' : ` --seconds ${values.seconds}`
-  const replay = `npm run sim -- --seed ${seed}${seconds}`
+  const replay = `npm run sim -- --seed ${seed}${seconds}${routineOption()}`
   return {runConfig, plan: planOf(runConfig), replay, isRepeated: seed % repeatEvery === 0}
 }
 
@@ -153,6 +156,10 @@ function range(): readonly number[] {
     throw new Error('one of these options is required: --minutes, --seeds A..B, --seed, --plan')
   // Each soak test starts at a random seed, so that it tests new ones.
   return [Math.floor(Math.random() * 2 ** 31)]
+}
+
+function routineOption(): string {
+  return values.routine === undefined ? '' : ` --routine ${values.routine}`
 }
 
 function lengthMs(): number {

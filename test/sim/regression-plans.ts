@@ -6,6 +6,7 @@ import {readdir, readFile} from 'node:fs/promises'
 import {join} from 'node:path'
 import {isObject} from '../../src/entity/json.js'
 import {type Plan, planFrom, planText} from './plan.js'
+import {withRoutine} from './routines/routines.js'
 import {runConfigOf, type WorkloadShape} from './run-config.js'
 import type {RunRequest} from './worker.js'
 
@@ -17,19 +18,26 @@ export interface RegressionPlan {
   readonly seed: number
   readonly lengthMs: number
   readonly plan: Plan
+  readonly routine?: string | undefined
   /** Replaces the workload of the seed, if a lighter one is sufficient. */
   readonly workload?: WorkloadShape
 }
 
 /** The run that belongs to the plan. */
-export function runRequestOf({seed, lengthMs, plan, workload}: RegressionPlan): RunRequest {
-  const runConfig = runConfigOf(seed, lengthMs)
+export function runRequestOf({seed, lengthMs, plan, routine, workload}: RegressionPlan): RunRequest {
+  const runConfig = withRoutine(runConfigOf(seed, lengthMs), routine)
   return {runConfig: workload === undefined ? runConfig : {...runConfig, workload}, plan}
 }
 
 /** Formats a plan as the content of its file. */
-export function regressionPlanText({why, seed, lengthMs, plan, workload}: RegressionPlan): string {
-  const head = {why, seed, seconds: lengthMs / 1_000, ...(workload === undefined ? {} : {workload})}
+export function regressionPlanText({why, seed, lengthMs, plan, routine, workload}: RegressionPlan): string {
+  const head = {
+    why,
+    seed,
+    seconds: lengthMs / 1_000,
+    ...(routine && {routine}),
+    ...(workload === undefined ? {} : {workload}),
+  }
   const lines = Object.entries(head).map(([name, value]) => `  ${JSON.stringify(name)}: ${JSON.stringify(value)},\n`)
   return `{\n${lines.join('')}  "plan": ${planText(plan).trimEnd().replaceAll('\n', '\n  ')}\n}\n`
 }
@@ -42,7 +50,7 @@ export async function readRegressionPlans(directory: string): Promise<readonly R
 
 export function regressionPlanFrom(name: string, text: string): RegressionPlan {
   const read: unknown = JSON.parse(text)
-  const {why, seed, seconds, plan, workload} = isObject(read) ? read : {}
+  const {why, seed, seconds, plan, routine, workload} = isObject(read) ? read : {}
   if (typeof why !== 'string' || typeof seed !== 'number' || typeof seconds !== 'number') {
     throw new Error(`${name} must have the fields why, seed and seconds`)
   }
@@ -52,6 +60,7 @@ export function regressionPlanFrom(name: string, text: string): RegressionPlan {
     seed,
     lengthMs: seconds * 1_000,
     plan: planFrom(JSON.stringify(plan)),
+    ...(typeof routine === 'string' && {routine}),
     ...(workload === undefined ? {} : {workload: workload as WorkloadShape}),
   }
 }

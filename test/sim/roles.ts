@@ -3,9 +3,10 @@ import type {Config} from '../../src/config/config.js'
 import type {NodeId} from '../../src/entity/ids.js'
 import type {BuildVersion} from '../../src/entity/server.js'
 import type {Env} from '../../src/env/env.js'
+import type {App} from '../../src/http/app.js'
 import type {RouteSpec} from '../../src/http/route.js'
-import {masterRoutes} from '../../src/http/routes/master.js'
-import {routerRoutes} from '../../src/http/routes/router.js'
+import {masterApp, masterRoutes} from '../../src/http/routes/master.js'
+import {routerApp, routerRoutes} from '../../src/http/routes/router.js'
 import {Master} from '../../src/master/master.js'
 import type {Keys} from '../../src/meta/keys.js'
 import {MetaRepository} from '../../src/meta/repository.js'
@@ -41,6 +42,7 @@ export class Role {
     private readonly parts: RoleParts,
     private readonly lifecycle: {start(signal: AbortSignal): Promise<void>; stop(): Promise<void>},
     private readonly routes: readonly RouteSpec[],
+    private readonly createApp: (() => App) | null,
     readonly server: PartitionServer | null = null,
   ) {}
 
@@ -50,7 +52,8 @@ export class Role {
 
   async start(): Promise<void> {
     await this.lifecycle.start(new AbortController().signal)
-    this.httpHandler = new HttpHandler(this.routes, this.parts.env.clock)
+    const app = this.parts.config.global.skip_auth ? null : (this.createApp?.() ?? null)
+    this.httpHandler = new HttpHandler(this.routes, this.parts.env.clock, app)
   }
 
   async stop(): Promise<void> {
@@ -72,7 +75,7 @@ export function masterRole(parts: RoleParts): Role {
     await master.stop()
     await rpc.stop()
   }
-  return new Role(parts, {start: (signal) => master.start(signal), stop}, masterRoutes(master))
+  return new Role(parts, {start: (signal) => master.start(signal), stop}, masterRoutes(master), () => masterApp(master))
 }
 
 export function routerRole(parts: RoleParts): Role {
@@ -87,7 +90,7 @@ export function routerRole(parts: RoleParts): Role {
     await router.stop()
     await rpc.stop()
   }
-  return new Role(parts, {start: (signal) => router.start(signal), stop}, routerRoutes(router))
+  return new Role(parts, {start: (signal) => router.start(signal), stop}, routerRoutes(router), () => routerApp(router))
 }
 
 export function serverRole(parts: RoleParts): Role {
@@ -112,5 +115,5 @@ export function serverRole(parts: RoleParts): Role {
     segmentBytes,
     onFatal: fail,
   })
-  return new Role(parts, {start: () => server.start(), stop: () => server.stop()}, [], server)
+  return new Role(parts, {start: () => server.start(), stop: () => server.stop()}, [], null, server)
 }

@@ -17,6 +17,7 @@ import {
   type TargetShape,
 } from './plan.js'
 import {Prng} from './prng.js'
+import type {RoutineName} from './routines/routines.js'
 
 export interface SpaceShape {
   readonly partitions: number
@@ -69,6 +70,9 @@ export interface RunConfig {
   readonly network: NetworkShape
   readonly disk: DiskShape
   readonly driftPermille: number
+  /** How far the wall clock of a node is off at the start, at most; a second if absent. */
+  readonly clockSkewMs?: number
+  readonly routine?: RoutineName
   /** The time that a search or a build of an engine waits at most for its thread; none if absent. */
   readonly engineMsMax?: number
   readonly workload: WorkloadShape

@@ -23,6 +23,12 @@ import {Operator} from './operator.js'
 import {faultKinds, type Plan} from './plan.js'
 import {Prng} from './prng.js'
 import {SimRecoveryCluster} from './recovery-cluster.js'
+import {Api} from './routines/api.js'
+import {BackupsRoutine} from './routines/backups.js'
+import {KeysRoutine} from './routines/keys.js'
+import type {Routine} from './routines/routine.js'
+import {routinePromises} from './routines/routines.js'
+import {ScrubRoutine} from './routines/scrub.js'
 import type {RunConfig} from './run-config.js'
 import {Workload} from './workload.js'
 import {World} from './world.js'
@@ -47,9 +53,12 @@ export interface RunResult {
   readonly lines: readonly string[]
 }
 
+const routines = {backups: BackupsRoutine, scrub: ScrubRoutine, keys: KeysRoutine}
+
 const bootMs = 300_000
 /** The limit of each step after the fault phase. It is longer than any call of a client. */
 const phaseMsMax = 120_000
+const routineMsMax = 600_000
 const idlePollMs = 100
 /** The share of the runs in which a majority must first recover without the other nodes. */
 const majorityPhaseShare = 0.5
@@ -118,11 +127,17 @@ export class Run {
   async #runPhases(): Promise<void> {
     this.#cluster.makeReliable()
     await this.#until(bootMs, this.#cluster.boot(), 'the cluster did not start')
+    const routine = this.#routine()
+    if (routine !== null) await this.#until(bootMs, routine.prepare(), 'the routine did not begin')
     this.#cluster.restoreConditions()
     const workload = this.#clients()
     const clients = workload.run()
     const operator = new Operator(this.#cluster, this.#world.random.fork('operator'), (one) => this.#observe(one))
     operator.watch().catch((thrown: unknown) => this.#world.fail(thrown))
+    let isStepping = true
+    const steps = (async () => {
+      while (routine !== null && isStepping) await routine.step()
+    })().catch((thrown: unknown) => this.#world.fail(thrown))
     this.#injector.schedule(this.plan)
     await this.#world.runUntil(this.#world.nowUs + this.runConfig.lengthMs * 1_000, () => this.#isOver)
     this.#cluster.makeReliable()
@@ -131,6 +146,7 @@ export class Run {
     await this.#until(phaseMsMax, this.#fullRecovery.checkWrites(), 'the recovery did not end')
     workload.stop()
     operator.stop()
+    isStepping = false
     await this.#until(phaseMsMax, clients, 'a call of a client did not end')
     await this.#until(
       phaseMsMax,
@@ -139,6 +155,12 @@ export class Run {
     )
     const converged = await this.#until(phaseMsMax, this.#fullRecovery.checkAgreement(), 'the recovery did not end')
     const finalReads = converged === true ? await this.#finalReads(workload) : null
+    if (routine !== null)
+      await this.#until(
+        routineMsMax,
+        steps.then(() => routine.check()),
+        'the routine did not end',
+      )
     // In the meantime, a master may have started to create a space for a request whose sender has timed out.
     await this.#until(
       phaseMsMax,
@@ -211,6 +233,19 @@ export class Run {
 
   get #isOver(): boolean {
     return this.#findings.length > 0
+  }
+
+  #routine(): Routine | null {
+    const {runConfig} = this
+    const {routine: name} = runConfig
+    if (name === undefined) return null
+    const [cluster, random] = [this.#cluster, this.#world.random.fork('routine')]
+    return new routines[name]({
+      ...{runConfig, cluster, random, injector: this.#injector, clock: cluster.clientClock, trace: this.#world.trace},
+      api: new Api(cluster, random.fork('api')),
+      history: () => this.#recorder.history(),
+      broken: (rule, detail) => void this.#findings.push({promise: routinePromises[name], rule, detail}),
+    })
   }
 
   #clients(): Workload {

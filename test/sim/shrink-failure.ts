@@ -39,7 +39,8 @@ export async function shrinkFailure(
   }
   const start = {plan, workload: runConfig.workload, lengthMs: runConfig.lengthMs}
   const {runs, isCutShort, ...smallest} = await shrink(start, fails, {runsMax})
-  const regressionPlan = {name: `seed-${runConfig.seed}`, why, seed: runConfig.seed, ...smallest}
+  const {seed, routine} = runConfig
+  const regressionPlan = {name: `seed-${seed}`, why, seed, routine, ...smallest}
   return {regressionPlan, runs, isCutShort: isCutShort || nowMs() >= endsAtMs}
 }
 

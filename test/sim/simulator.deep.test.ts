@@ -3,6 +3,7 @@ import {execFile} from 'node:child_process'
 import {join} from 'node:path'
 import {promisify} from 'node:util'
 import {expect, onTestFinished, test} from 'vitest'
+import {withRoutine} from './routines/routines.js'
 import {planOf, runConfigOf} from './run-config.js'
 import {WorkerPool} from './worker-pool.js'
 
@@ -42,6 +43,24 @@ test('masters that balance between faults break no promise', {timeout: 10 * minu
     steps += result.eventCounts['master.balance.step'] ?? 0
   }
   expect(steps).toBeGreaterThan(0)
+})
+
+test.each([
+  ['backups', 'restore.compared'],
+  ['scrub', 'partition.checkpoint.damaged'],
+  ['keys', 'key.refused'],
+])('the routine %s keeps its promise, and a seed repeats it', {timeout: 10 * minutes}, async (routine, event) => {
+  const pool = new WorkerPool(worker)
+  onTestFinished(() => pool.stop())
+  const hashes: string[] = []
+  for (const seed of [2, 2, 3]) {
+    const runConfig = withRoutine(runConfigOf(seed, 20_000), routine)
+    const {result} = await pool.run({runConfig, plan: planOf(runConfig)})
+    expect([result.findings, result.error]).toEqual([[], null])
+    expect(result.eventCounts[event]).toBeGreaterThan(0)
+    hashes.push(result.hash)
+  }
+  expect(hashes[1]).toBe(hashes[0])
 })
 
 test('no seed breaks a promise', {timeout: 30 * minutes}, async () => {

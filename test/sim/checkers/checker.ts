@@ -7,11 +7,11 @@
  * - A finding is always a bug. If a checker cannot decide, it reports nothing.
  * - A checker keeps only what it needs, and does not know the findings of others.
  *
- * P13 (SIGTERM) and P14 (earlier formats) need real processes and real files, so other tests check them.
+ * P16 and later ones are checked in `../routines`. P13 (SIGTERM) and P14 (earlier formats) need real processes and real files, so other tests check them.
  */
 import type {Observation, RunRecord} from '../observation.js'
 
-export type PromiseName = `P${1 | 2 | 3 | 4 | 5 | 6 | 7 | 8 | 9 | 10 | 11 | 12 | 15}`
+export type PromiseName = `P${1 | 2 | 3 | 4 | 5 | 6 | 7 | 8 | 9 | 10 | 11 | 12 | 15 | 16 | 17 | 18}`
 
 export interface Finding {
   readonly promise: PromiseName

@@ -16,6 +16,7 @@ import {reportFigures} from '../../harness/figures.js'
 import {testSeed} from '../../harness/random.js'
 import {readRegressionPlans, runRequestOf} from '../regression-plans.js'
 import {isFailure} from '../report.js'
+import {withRoutine} from '../routines/routines.js'
 import type {RunResult} from '../run.js'
 import {planOf, runConfigOf} from '../run-config.js'
 import type {RunRequest} from '../worker.js'
@@ -99,15 +100,15 @@ async function search(mutant: Mutant, pool: WorkerPool): Promise<number | null> 
   return null
 }
 
-function* runsFor({name, plan: planName}: Mutant): Generator<NamedRun> {
+function* runsFor({name, plan: planName, routine}: Mutant): Generator<NamedRun> {
   if (planName !== undefined) {
     const targeted = regressionPlans.get(planName)
     if (targeted === undefined) throw new Error(`${name}: the regression plan ${planName} does not exist`)
     yield {name: planName, request: runRequestOf(targeted)}
   }
   for (let seed = 1; seed <= seedsMax; seed += 1) {
-    const runConfig = runConfigOf(seed, lengthMs)
-    yield {name: `seed ${seed}`, request: {runConfig, plan: planOf(runConfig)}}
+    const runConfig = withRoutine(runConfigOf(seed, lengthMs), routine)
+    yield {name: `seed ${seed}${routine ? ` with ${routine}` : ''}`, request: {runConfig, plan: planOf(runConfig)}}
   }
 }
 

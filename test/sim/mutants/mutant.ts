@@ -10,6 +10,7 @@
  * would prove no more.
  */
 import type {PromiseName} from '../checkers/checker.js'
+import type {RoutineName} from '../routines/routines.js'
 
 /**
  * `find` must occur exactly once in the file. If the code has changed, the mutant is out of date, and a test reports
@@ -36,6 +37,8 @@ export interface Mutant {
    * The regression plan that targets the bug. It runs before any seed, because random plans reach such code too rarely.
    */
   readonly plan?: string
+  /** The routine that the seeds run with. */
+  readonly routine?: RoutineName
 }
 
 export function mutant(
@@ -44,7 +47,7 @@ export function mutant(
   file: string,
   find: string,
   replace: string,
-  more: Pick<Mutant, 'foundBy' | 'plan'> = {},
+  more: Pick<Mutant, 'foundBy' | 'plan' | 'routine'> = {},
 ): Mutant {
   return {name, promiseBroken, edits: [{file, find, replace}], ...more}
 }
