@@ -2,7 +2,7 @@
  * The etcd of three masters with authentication and TLS, and the procedures of `docs/recovery.md`. The tests continue
  * one another, while documents are written.
  */
-import {execFile} from 'node:child_process'
+import {type ChildProcess, execFile} from 'node:child_process'
 import {readFile, rm, writeFile} from 'node:fs/promises'
 import {join} from 'node:path'
 import {setTimeout as delay} from 'node:timers/promises'
@@ -73,6 +73,35 @@ describe('the etcd of three masters with [tls]', () => {
     expect(await read('https')).toEqual(Array(3).fill(expect.stringContaining('user name is empty')))
   }
 
+  /** How many members etcd lists with an encrypted peer URL. */
+  async function encryptedPeers(): Promise<number> {
+    const endpoints = cluster.masters.flatMap(({etcd}) => [`http://${etcd}`, `https://${etcd}`])
+    const lists = endpoints.map((endpoint) =>
+      promisify(execFile)('etcdctl', [
+        '--endpoints',
+        endpoint,
+        '--cacert',
+        authority.ca_file,
+        '--dial-timeout=300ms',
+        '--command-timeout=500ms',
+        'member',
+        'list',
+      ]),
+    )
+    const {stdout} = await Promise.any(lists).catch(() => ({stdout: ''}))
+    return stdout.split('\n').filter((line) => line.split(', ')[3]?.startsWith('https:')).length
+  }
+
+  /** Starts `master etcd secure`, and kills it as soon as the condition holds. */
+  async function secureUntil(condition: () => Promise<boolean>): Promise<void> {
+    let child: ChildProcess | undefined
+    const words = ['master', 'etcd', 'secure', '--yes', '--conf', cluster.conf]
+    const ended = runCli(words, {onStart: (started) => (child = started)})
+    await until('the step is reached', async () => child?.exitCode !== null || (await condition()), 90_000, 200)
+    child?.kill('SIGKILL')
+    expect(await ended).toMatchObject({code: null})
+  }
+
   /** The router knows a new space only by its watch. */
   async function expectFollowed(name: string): Promise<void> {
     const fields = [{name: 'v', type: 'vector', dimension: 2, index: {name: 'v', type: 'FLAT'}}]
@@ -118,6 +147,8 @@ describe('the etcd of three masters with [tls]', () => {
     const withPin = async () => (await runJson(['meta', 'show', 'spaces', '--conf', pinned, '--timeout', '8s'])).body.ok
     expect(await withPin()).toBe(false)
 
+    // The command is killed while the first member restarts, and when it has told the last one to.
+    for (const switched of [1, 3]) await secureUntil(async () => (await encryptedPeers()) >= switched)
     expect(await secure()).toMatchObject({data: Array(3).fill({login: true, tls: true})})
     await expectClosed()
     await expectFollowed('after_securing')
