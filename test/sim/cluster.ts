@@ -77,6 +77,8 @@ export class Cluster {
   readonly idAllocators: IdAllocators
   /** The storage of backups, which every host has mounted in runs that make them. */
   readonly sharedDisk: HostDisk
+  /** Called when a rolling restart asks for the process that runs there. */
+  onRestartAsked: (place: PlaceName) => void = () => {}
   readonly #clients: {readonly process: Process; readonly ip: string}
   readonly #http: HttpClient
   readonly #metaHistory = new MetaHistory()
@@ -356,6 +358,8 @@ export class Cluster {
     const kind = host.place.split('/')[0] as keyof typeof roles
     const {segmentBytes} = this.runConfig.cluster
     const isMounted = this.runConfig.routine === 'backups'
+    const startedWith = {command: `node start ${kind}`, unit: `vearch@${kind}`, instance: process.name}
+    const restarts = {startedWith, onAsked: () => this.onRestartAsked(host.place)}
     return roles[kind]({
       host,
       env: isMounted ? {...env, disk: mounted(env.disk, this.sharedDisk.of(process))} : env,
@@ -365,6 +369,7 @@ export class Cluster {
       http,
       segmentBytes,
       engineMsMax: this.runConfig.engineMsMax ?? 0,
+      restarts: this.runConfig.routine === 'restart' ? restarts : null,
       fail,
     })
   }

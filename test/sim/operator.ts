@@ -3,6 +3,7 @@ import {diagnose} from '../../src/admin/diagnosis/diagnose.js'
 import {findingText} from '../../src/admin/diagnosis/finding.js'
 import {healthOf} from '../../src/admin/diagnosis/health/health.js'
 import {messageText} from '../../src/admin/messages/message.js'
+import type {ClusterSnapshot} from '../../src/admin/snapshot/cluster-snapshot.js'
 import {collect, type SnapshotSources} from '../../src/admin/snapshot/collect.js'
 import {metadataSource} from '../../src/admin/snapshot/metadata-source.js'
 import {routerReportIn} from '../../src/admin/snapshot/reports.js'
@@ -10,6 +11,7 @@ import type {Config} from '../../src/config/config.js'
 import {parseJson} from '../../src/entity/json.js'
 import type {Clock} from '../../src/env/clock.js'
 import type {Network} from '../../src/env/net/network.js'
+import type {Random} from '../../src/env/random.js'
 import {CodedError} from '../../src/errors/coded-error.js'
 import {Keys} from '../../src/meta/keys.js'
 import type {MetaStore} from '../../src/meta/store.js'
@@ -39,7 +41,7 @@ const lasting = ['VC122', 'VC127', 'VC157']
 
 export class Operator {
   readonly #parts: OperatorParts
-  readonly #sources: Omit<SnapshotSources, 'metadata'>
+  readonly #snapshot: () => Promise<ClusterSnapshot>
   #isStopped = false
 
   constructor(
@@ -48,20 +50,7 @@ export class Operator {
     private readonly report: (observation: Observation) => void,
   ) {
     this.#parts = cluster.operatorParts()
-    const {clock, network, http, config, store} = this.#parts
-    const {name, signkey} = config.global
-    const get = async (url: string, signal: AbortSignal) => {
-      const {body} = await http.request(url, {method: 'GET', body: '', signal})
-      return {data: Object(parseJson(body)).data}
-    }
-    this.#sources = {
-      ...{clock, store, metadataTimeoutMs: nodeTimeoutMs},
-      nodes: withoutClocks(new RpcClient({clock, network, random}, {cluster: name, authKey: signkey})),
-      masters: config.masters
-        .map(({address, api_port}) => `http://${address}:${api_port}`)
-        .map((url) => ({url, get: (path, signal) => get(`${url}${path}`, signal)})),
-      router: async (address, signal) => routerReportIn((await get(`http://${address}/?ping=true`, signal)).data),
-    }
+    this.#snapshot = snapshotTaker(this.#parts, random)
   }
 
   /** Resolves after `stop`. */
@@ -89,10 +78,8 @@ export class Operator {
   }
 
   async #diagnose(): Promise<Verdict> {
-    const metadata = metadataSource(this.#parts.store, new Keys(this.#parts.config.global.name))
-    const limits = {signal: new AbortController().signal, nodeTimeoutMs}
     try {
-      const snapshot = await collect({...this.#sources, metadata}, limits)
+      const snapshot = await this.#snapshot()
       const {word, reasons} = healthOf(snapshot)
       const found = diagnose(snapshot, {severity: 'warning'}).findings.filter(({code}) => !lasting.includes(code))
       const lines = found.map((finding) => `${findingText(finding)}: ${messageText(finding.message)}`)
@@ -113,6 +100,27 @@ export class Operator {
     })
     this.report({atMs: this.#parts.clock.nowMs(), kind: 'diagnosis', ...verdict, replicas, isHealed})
   }
+}
+
+export function snapshotTaker(
+  {clock, network, http, config, store}: OperatorParts,
+  random: Random,
+): (signal?: AbortSignal) => Promise<ClusterSnapshot> {
+  const {name, signkey} = config.global
+  const get = async (url: string, signal: AbortSignal) => {
+    const {body} = await http.request(url, {method: 'GET', body: '', signal})
+    return {data: Object(parseJson(body)).data}
+  }
+  const sources: Omit<SnapshotSources, 'metadata'> = {
+    ...{clock, store, metadataTimeoutMs: nodeTimeoutMs},
+    nodes: withoutClocks(new RpcClient({clock, network, random}, {cluster: name, authKey: signkey})),
+    masters: config.masters
+      .map(({address, api_port}) => `http://${address}:${api_port}`)
+      .map((url) => ({url, get: (path, signal) => get(`${url}${path}`, signal)})),
+    router: async (address, signal) => routerReportIn((await get(`http://${address}/?ping=true`, signal)).data),
+  }
+  return (signal = new AbortController().signal) =>
+    collect({...sources, metadata: metadataSource(store, new Keys(name))}, {signal, nodeTimeoutMs})
 }
 
 /** A wall clock that has jumped stays wrong, and its finding would hide that others are missing. */

@@ -26,6 +26,7 @@ import {SimRecoveryCluster} from './recovery-cluster.js'
 import {Api} from './routines/api.js'
 import {BackupsRoutine} from './routines/backups.js'
 import {KeysRoutine} from './routines/keys.js'
+import {RestartRoutine} from './routines/restart.js'
 import type {Routine} from './routines/routine.js'
 import {routinePromises} from './routines/routines.js'
 import {ScrubRoutine} from './routines/scrub.js'
@@ -53,7 +54,7 @@ export interface RunResult {
   readonly lines: readonly string[]
 }
 
-const routines = {backups: BackupsRoutine, scrub: ScrubRoutine, keys: KeysRoutine}
+const routines = {backups: BackupsRoutine, scrub: ScrubRoutine, keys: KeysRoutine, restart: RestartRoutine}
 
 const bootMs = 300_000
 /** The limit of each step after the fault phase. It is longer than any call of a client. */

@@ -49,6 +49,7 @@ test.each([
   ['backups', 'restore.compared'],
   ['scrub', 'partition.checkpoint.damaged'],
   ['keys', 'key.refused'],
+  ['restart', 'node.restart.asked'],
 ])('the routine %s keeps its promise, and a seed repeats it', {timeout: 10 * minutes}, async (routine, event) => {
   const pool = new WorkerPool(worker)
   onTestFinished(() => pool.stop())

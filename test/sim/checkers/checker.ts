@@ -11,7 +11,7 @@
  */
 import type {Observation, RunRecord} from '../observation.js'
 
-export type PromiseName = `P${1 | 2 | 3 | 4 | 5 | 6 | 7 | 8 | 9 | 10 | 11 | 12 | 15 | 16 | 17 | 18}`
+export type PromiseName = `P${1 | 2 | 3 | 4 | 5 | 6 | 7 | 8 | 9 | 10 | 11 | 12 | 15 | 16 | 17 | 18 | 19}`
 
 export interface Finding {
   readonly promise: PromiseName

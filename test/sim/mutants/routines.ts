@@ -5,6 +5,8 @@ const backups = (name: string, file: string, find: string, replace: string) =>
   mutant(name, 'P16', file, find, replace, {routine: 'backups'})
 const keys = (name: string, file: string, find: string, replace: string) =>
   mutant(name, 'P18', file, find, replace, {routine: 'keys'})
+const restart = (name: string, find: string, replace: string) =>
+  mutant(name, 'P19', 'admin/topics/restart/restart-move.js', find, replace, {routine: 'restart'})
 
 export const routines: readonly Mutant[] = [
   backups('restore a second too many', 'ps/checkpoint/log-replay.js', 'second >= replay.at', 'second > replay.at'),
@@ -45,4 +47,15 @@ export const routines: readonly Mutant[] = [
   ),
   keys('ignore the rate of a role', 'router/request-limit.js', 'role?.limits !== undefined', 'false'),
   keys('ignore the storage of a role', 'rpc/storage-use.js', 'bytes < bytesMax', 'true'),
+  restart('restart although the cluster is not healthy', "word !== 'OK'", 'false'),
+  restart(
+    'restart the next process before the last one is back',
+    'current !== undefined && !hasRestarted(current, all, version)',
+    'false',
+  ),
+  restart(
+    'restart no router',
+    'const [due] = dueSteps(record, all);',
+    "const due = dueSteps(record, all).find(({process}) => process.roles[0] !== 'router');",
+  ),
 ]

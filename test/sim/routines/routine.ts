@@ -1,5 +1,6 @@
 /**
- * A routine is a feature that a run uses beside its clients, with a promise of its own: `backups.ts`, `scrub.ts`, `keys.ts`.
+ * A routine is a feature that a run uses beside its clients, with a promise of its own: `backups.ts`, `scrub.ts`, `keys.ts`,
+ * `restart.ts`.
  * A run has at most one (`routines.ts`). The faults, the clients and the checkers are those of any other run.
  */
 import type {Clock} from '../../../src/env/clock.js'

@@ -8,14 +8,15 @@ export const routinePromises = {
   backups: 'P16',
   scrub: 'P17',
   keys: 'P18',
+  restart: 'P19',
 } as const satisfies Record<string, PromiseName>
 
 export type RoutineName = keyof typeof routinePromises
 
 /** Restores and expiry go by the wall clock, and older metadata would bring back schedules and revoked keys. */
 const neverDrawn: readonly string[] = ['wall-jump', 'drift', 'etcd-rewind'] satisfies FaultKind[]
-/** Only one server may lose data, and a scrub must be able to heal it. */
-const notWithScrub: readonly string[] = ['wipe', 'bit-rot'] satisfies FaultKind[]
+/** Only one server may lose data, which a scrub must be able to heal; and a restart would wait for it for ever. */
+const losingData: readonly string[] = ['wipe', 'bit-rot'] satisfies FaultKind[]
 /** Every run has these, beside the faults that its seed draws. */
 const always = {crash: 6, kill: 4, isolate: 3, 'sync-error': 1} as const
 
@@ -26,7 +27,7 @@ export function withRoutine(drawn: RunConfig, name: string | undefined): RunConf
     throw new Error(`there is no routine '${name}', only ${Object.keys(routinePromises).join(', ')}`)
   const random = new Prng(drawn.seed).fork('routine')
   const isDrawn = ([kind]: [string, number]) =>
-    !neverDrawn.includes(kind) && !(name === 'scrub' && notWithScrub.includes(kind))
+    !neverDrawn.includes(kind) && !(['scrub', 'restart'].includes(name) && losingData.includes(kind))
   const {cluster, workload} = drawn
   return {
     ...drawn,
