@@ -2,12 +2,9 @@
  * The configuration file, key by key: what each may hold, what it is when absent, what it changes, and which role reads it.
  *
  * A default is Vearch's, and where that has none, that of the file it is shipped with. The tables of `docs/configuration-keys.md` are
- * made from these rows (`npm run docs`). The compiler holds them to `config.ts`: a key that is in one and not in the other, or
- * of another type, does not compile.
+ * made from these rows (`npm run docs`). So are the types of `config.ts`.
  */
-import type {EtcdConfig, GlobalConfig, MasterConfig, PsConfig, RouterConfig, TlsConfig, TracerConfig} from './config.js'
 import {
-  type ConfigKey,
   choiceKey,
   flagKey,
   integerKey,
@@ -22,11 +19,9 @@ import {
   textsKey,
 } from './key.js'
 
-type Rows<Section> = {readonly [K in keyof Section]: ConfigKey<Section[K]>}
-
 const upperCase = (value: unknown) => (typeof value === 'string' ? value.toUpperCase() : value)
 
-const globalRows: Rows<GlobalConfig> = {
+const globalRows = {
   name: textKey(
     {
       fallback: undefined,
@@ -78,6 +73,7 @@ const globalRows: Rows<GlobalConfig> = {
     fallback: false,
     note: 'true: masters and routers accept all requests without a password, so anyone who can connect has full access',
   }),
+  /** Vearch has no such key. */
   allow_hosts: patternsKey(
     {
       fallback: [],
@@ -98,6 +94,7 @@ const globalRows: Rows<GlobalConfig> = {
     note: 'true: when a partition server has been down for replica_auto_recover_time, masters rebuild its replicas on other servers',
     usedBy: ['master'],
   }),
+  /** Vearch has no such key. */
   auto_balance: choiceKey(
     {
       fallback: 'leaders',
@@ -106,6 +103,7 @@ const globalRows: Rows<GlobalConfig> = {
     },
     ['off', 'leaders', 'replicas', 'disk'],
   ),
+  /** Vearch has no such key. */
   auto_balance_time: integerKey(
     {
       fallback: 300,
@@ -134,6 +132,7 @@ const globalRows: Rows<GlobalConfig> = {
     note: 'maximum share of disk space and memory that may be in use; above it, partitions refuse new documents',
     usedBy: ['ps'],
   }),
+  /** Vearch has no such key. */
   backup_endpoints: patternsKey(
     {
       fallback: [],
@@ -147,14 +146,14 @@ const globalRows: Rows<GlobalConfig> = {
   ),
 }
 
-const etcdRows: Rows<EtcdConfig> = {
+const etcdRows = {
   address: textsKey({fallback: [], note: 'host names or IP addresses of the external etcd'}),
   etcd_client_port: portKey({fallback: 2379, note: 'client port of the external etcd, the same on every host'}),
   user_name: textKey({fallback: '', note: 'etcd user, for support_etcd_auth = true'}),
   password: secretKey({fallback: '', note: 'password of the etcd user'}),
 }
 
-const masterRows: Rows<MasterConfig> = {
+const masterRows = {
   name: textKey({
     fallback: '',
     note: 'name of this master and of its etcd member, unique in the file; if empty, m1, m2 and so on, in the order of the file',
@@ -192,7 +191,7 @@ const masterRows: Rows<MasterConfig> = {
   }),
 }
 
-const routerRows: Rows<RouterConfig> = {
+const routerRows = {
   port: portKey({fallback: 9001, note: 'port of the router’s HTTP API, for clients', usedBy: ['router']}),
   rpc_port: optionalPortKey({note: 'accepted but ignored: routers have no RPC service', usedBy: ['router']}),
   pprof_port: optionalPortKey({
@@ -219,6 +218,7 @@ const routerRows: Rows<RouterConfig> = {
     fallback: [],
     note: 'origins whose web pages may call the HTTP ports of all roles from a browser (CORS), such as http://localhost:3000; * allows every origin',
   }),
+  /** Vearch has no such key. */
   ui: flagKey({
     fallback: true,
     note: 'true: the router serves a web page for operators and newcomers at /ui',
@@ -226,7 +226,7 @@ const routerRows: Rows<RouterConfig> = {
   }),
 }
 
-const psRows: Rows<PsConfig> = {
+const psRows = {
   rpc_port: portKey({
     fallback: 8081,
     note: 'port for calls from routers, masters, other partition servers and vearchctl',
@@ -335,6 +335,7 @@ const psRows: Rows<PsConfig> = {
     },
     {min: 1, zeroIsDefault: true},
   ),
+  /** Vearch has no such key. */
   delete_grace_time: integerKey(
     {
       fallback: 86_400,
@@ -343,6 +344,7 @@ const psRows: Rows<PsConfig> = {
     },
     {min: 0},
   ),
+  /** Vearch has no such key. */
   scrub_interval: integerKey(
     {
       fallback: 86_400,
@@ -351,6 +353,7 @@ const psRows: Rows<PsConfig> = {
     },
     {min: 0},
   ),
+  /** Vearch has no such key. */
   quarantine_days: integerKey(
     {
       fallback: 7,
@@ -377,7 +380,7 @@ const psRows: Rows<PsConfig> = {
   ),
 }
 
-const tracerRows: Rows<TracerConfig> = {
+const tracerRows = {
   host: textKey({
     fallback: '',
     note: 'collector that gets traces by OTLP over HTTP: host, host:port or a whole address; if empty, nothing is traced. The port is 4318 if absent, and in place of those of Jaeger’s former agent (5775, 6831, 6832)',
@@ -394,6 +397,7 @@ const tracerRows: Rows<TracerConfig> = {
     fallback: 1,
     note: 'for sample_type: 0 or 1, a share from 0 to 1, or the traces per second',
   }),
+  /** Vearch has no such key. */
   headers: {
     ...patternsKey(
       {fallback: [], note: 'HTTP headers that are sent with the traces, such as the key of a service'},
@@ -404,7 +408,7 @@ const tracerRows: Rows<TracerConfig> = {
 }
 
 const pem = {pattern: /./, expects: 'the path of a PEM file'}
-const tlsRows: Rows<TlsConfig> = {
+const tlsRows = {
   cert_file: textKey({fallback: undefined, note: 'PEM file with the certificate of this node'}, pem),
   key_file: textKey({fallback: undefined, note: 'PEM file with the private key of that certificate'}, pem),
   ca_file: textKey(
