@@ -75,7 +75,7 @@ export class EtcdCalls {
   }
 
   /** For a call that may be executed twice without harm. */
-  repeatable<T>(send: Send<T>, options?: CallOptions): Promise<T> {
+  repeatable<T>(options: CallOptions | undefined, send: Send<T>): Promise<T> {
     return this.#call(send, true, options)
   }
 
@@ -83,7 +83,7 @@ export class EtcdCalls {
    * For a call that must not be executed twice. Its failure has the outcome `unknown`, unless it was certainly not
    * executed.
    */
-  once<T>(send: Send<T>, options?: CallOptions): Promise<T> {
+  once<T>(options: CallOptions | undefined, send: Send<T>): Promise<T> {
     return this.#call(send, false, options)
   }
 

@@ -48,28 +48,28 @@ export class EtcdMaintenance {
   }
 
   async members(options?: CallOptions): Promise<readonly EtcdMember[]> {
-    const {members} = await this.#all.repeatable((etcd, limits) => etcd.cluster.memberList({}, limits), options)
+    const {members} = await this.#all.repeatable(options, (etcd, limits) => etcd.cluster.memberList({}, limits))
     return members.map(memberOf)
   }
 
   /** Unlike `members`, this has every change that was committed before, and so needs a majority. */
   async currentMembers(options?: CallOptions): Promise<readonly EtcdMember[]> {
-    const {members} = await this.#all.repeatable(async (etcd, limits) => {
+    const {members} = await this.#all.repeatable(options, async (etcd, limits) => {
       await etcd.kv.range(probe, limits)
       return etcd.cluster.memberList({}, limits)
-    }, options)
+    })
     return members.map(memberOf)
   }
 
   async updateMember(id: string, peerURLs: string[], options?: CallOptions): Promise<void> {
-    await this.#all.repeatable((etcd, limits) => etcd.cluster.memberUpdate({ID: id, peerURLs}, limits), options)
+    await this.#all.repeatable(options, (etcd, limits) => etcd.cluster.memberUpdate({ID: id, peerURLs}, limits))
   }
 
   async asksForLogin(options?: CallOptions): Promise<boolean> {
     const {user: _, ...anonymous} = this.options
     const calls = new EtcdCalls({...anonymous, onlyIfAsked: false}, this.env)
     try {
-      await calls.repeatable((etcd, limits) => etcd.kv.range(probe, limits), options)
+      await calls.repeatable(options, (etcd, limits) => etcd.kv.range(probe, limits))
       return false
     } catch (thrown) {
       if (asksForLogin(String(thrown))) return true
@@ -82,7 +82,7 @@ export class EtcdMaintenance {
   /** Gives the accounts, of which one is `root`, all rights, and turns authentication on. Several masters may do it at once. */
   async requireLogin(passwords: ReadonlyMap<string, string>, options?: CallOptions): Promise<void> {
     const isNew = (send: Send<unknown>) =>
-      this.#all.repeatable(send, options).then(
+      this.#all.repeatable(options, send).then(
         () => true,
         (thrown) => (/already exists/.test(String(thrown)) ? false : Promise.reject(thrown)),
       )
@@ -91,34 +91,32 @@ export class EtcdMaintenance {
       const user = {name, password: whole.slice(0, passwordLengthMax), options: {no_password: false}}
       if (!(await isNew((etcd, limits) => etcd.auth.userAdd(user, limits))))
         await this.setPassword(name, whole, options)
-      await this.#all.repeatable((etcd, limits) => etcd.auth.userGrantRole({user: name, role: 'root'}, limits), options)
+      await this.#all.repeatable(options, (etcd, limits) => etcd.auth.userGrantRole({user: name, role: 'root'}, limits))
     }
-    await this.#all.repeatable((etcd, limits) => etcd.auth.authEnable(limits), options)
+    await this.#all.repeatable(options, (etcd, limits) => etcd.auth.authEnable(limits))
   }
 
   async dropLogin(options?: CallOptions): Promise<void> {
-    await this.#all.repeatable((etcd, limits) => etcd.auth.authDisable(limits), options)
+    await this.#all.repeatable(options, (etcd, limits) => etcd.auth.authDisable(limits))
   }
 
   async setPassword(name: string, password: string, options?: CallOptions): Promise<void> {
     const request = {name, password: password.slice(0, passwordLengthMax)}
-    await this.#all.repeatable((etcd, limits) => etcd.auth.userChangePassword(request, limits), options)
+    await this.#all.repeatable(options, (etcd, limits) => etcd.auth.userChangePassword(request, limits))
   }
 
   /** Throws META_REFUSED if etcd finds that its members could lose their majority. */
   async addMember(peerUrl: string, options?: CallOptions): Promise<EtcdMember> {
-    const {member} = await this.#all.once(
-      (etcd, limits) => etcd.cluster.memberAdd({peerURLs: [peerUrl]}, limits),
-      options,
+    const {member} = await this.#all.once(options, (etcd, limits) =>
+      etcd.cluster.memberAdd({peerURLs: [peerUrl]}, limits),
     )
     return memberOf(member)
   }
 
   /** Adds a member that counts in no majority. Etcd accepts one at a time. */
   async addLearner(peerUrl: string, options?: CallOptions): Promise<EtcdMember> {
-    const {member} = await this.#all.once(
-      (etcd, limits) => etcd.cluster.memberAdd({peerURLs: [peerUrl], isLearner: true}, limits),
-      options,
+    const {member} = await this.#all.once(options, (etcd, limits) =>
+      etcd.cluster.memberAdd({peerURLs: [peerUrl], isLearner: true}, limits),
     )
     return memberOf(member)
   }
@@ -127,30 +125,29 @@ export class EtcdMaintenance {
   async promoteMember(id: string, options?: CallOptions): Promise<void> {
     // A follower passes the request on without its user, which the leader refuses.
     const promote = (at: string) =>
-      this.#of(at).once((etcd, limits) => etcd.cluster.memberPromote({ID: id}, limits), options)
+      this.#of(at).once(options, (etcd, limits) => etcd.cluster.memberPromote({ID: id}, limits))
     await Promise.any(this.endpoints.map(promote)).catch(({errors}: AggregateError) => Promise.reject(errors[0]))
   }
 
   async removeMember(id: string, options?: CallOptions): Promise<void> {
-    await this.#all.once((etcd, limits) => etcd.cluster.memberRemove({ID: id}, limits), options)
+    await this.#all.once(options, (etcd, limits) => etcd.cluster.memberRemove({ID: id}, limits))
   }
 
   /** The status of this endpoint itself, not of any member that answers. */
   async statusOf(endpoint: string, options?: CallOptions): Promise<EtcdEndpointStatus> {
-    const status = await this.#of(endpoint).repeatable((etcd, limits) => etcd.maintenance.status(limits), options)
-    const {header, leader, version, dbSize, dbSizeInUse, raftTerm, raftIndex, raftAppliedIndex, isLearner, errors} =
-      status
+    const status = await this.#of(endpoint).repeatable(options, (etcd, limits) => etcd.maintenance.status(limits))
+    const {header, version, isLearner, errors} = status
     return {
       cluster: String(header.cluster_id),
       member: String(header.member_id),
-      leader: String(leader),
+      leader: String(status.leader),
       version,
-      dbBytes: Number(dbSize),
-      usedBytes: Number(dbSizeInUse),
+      dbBytes: Number(status.dbSize),
+      usedBytes: Number(status.dbSizeInUse),
       revision: Number(header.revision),
-      term: Number(raftTerm),
-      index: Number(raftIndex),
-      appliedIndex: Number(raftAppliedIndex),
+      term: Number(status.raftTerm),
+      index: Number(status.raftIndex),
+      appliedIndex: Number(status.raftAppliedIndex),
       isLearner,
       errors,
     }
@@ -185,18 +182,17 @@ export class EtcdMaintenance {
 
   /** The member answers no other call meanwhile. */
   async defragment(endpoint: string, options?: CallOptions): Promise<void> {
-    await this.#of(endpoint).once((etcd, limits) => etcd.maintenance.defragment(limits), options)
+    await this.#of(endpoint).once(options, (etcd, limits) => etcd.maintenance.defragment(limits))
   }
 
   /** Removes the history before `revision`, and waits until its space is free. */
   async compact(revision: number, options?: CallOptions): Promise<void> {
-    await this.#all.once((etcd, limits) => etcd.kv.compact({revision, physical: true}, limits), options)
+    await this.#all.once(options, (etcd, limits) => etcd.kv.compact({revision, physical: true}, limits))
   }
 
   async alarms(options?: CallOptions): Promise<readonly EtcdAlarm[]> {
-    const {alarms} = await this.#all.repeatable(
-      (etcd, limits) => etcd.maintenance.alarm({action: 'Get'}, limits),
-      options,
+    const {alarms} = await this.#all.repeatable(options, (etcd, limits) =>
+      etcd.maintenance.alarm({action: 'Get'}, limits),
     )
     return alarms.map(({memberID, alarm}) => ({
       member: String(memberID),
@@ -210,7 +206,7 @@ export class EtcdMaintenance {
       memberID: member,
       alarm: alarm === 'NOSPACE' ? 'Nospace' : 'Corrupt',
     } as const
-    await this.#all.repeatable((etcd, limits) => etcd.maintenance.alarm(request, limits), options)
+    await this.#all.repeatable(options, (etcd, limits) => etcd.maintenance.alarm(request, limits))
   }
 
   close(): void {

@@ -4,13 +4,13 @@ import {
   CompareTarget,
   type ICompare,
   type IKeyValue,
-  type IRangeRequest,
   type IRequestOp,
   type IResponseOp,
   type ITxnRequest,
   type ITxnResponse,
   type IWatchResponse,
 } from 'etcd3'
+import {keysWithPrefix} from './embedded/key-range.js'
 import {
   type Compare,
   type KeyValue,
@@ -33,11 +33,7 @@ export function wireBytes(text: string | Uint8Array): Buffer {
  * bytes.
  */
 export function prefixRange(prefix: string): {readonly key: Buffer; readonly range_end: Buffer} {
-  if (prefix === '') return {key: Buffer.alloc(1), range_end: Buffer.alloc(1)}
-  const key = Buffer.from(prefix)
-  const end = Buffer.from(key)
-  // UTF-8 never ends in 0xff, so the last byte can always be raised.
-  end.writeUInt8(end.readUInt8(end.length - 1) + 1, end.length - 1)
+  const {key, end} = keysWithPrefix(prefix)
   return {key, range_end: end}
 }
 
@@ -114,16 +110,6 @@ function operationResult(type: Operation['type'], reply: IResponseOp): Operation
       return {type: 'get', kv: kv === undefined ? null : keyValueOf(kv)}
     }
   }
-}
-
-export function pageRequest(key: Buffer, end: Buffer, limit: number, revision: number | undefined, keysOnly: boolean) {
-  return {
-    key,
-    range_end: end,
-    limit,
-    keys_only: keysOnly,
-    ...(revision === undefined ? {} : {revision}),
-  } satisfies IRangeRequest
 }
 
 export function watchEventsOf(response: IWatchResponse): WatchEvent[] {

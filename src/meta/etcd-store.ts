@@ -18,7 +18,6 @@ import {EtcdMaintenance} from './etcd-store-maintenance.js'
 import {EtcdWatch} from './etcd-store-watch.js'
 import {
   keyValueOf,
-  pageRequest,
   prefixRange,
   successor,
   transactionRequest,
@@ -61,7 +60,7 @@ export class EtcdStore implements MetaStore {
 
   async get(key: string, options: GetOptions = {}): Promise<KeyValue | null> {
     const request = {key: wireBytes(key), ...(options.revision === undefined ? {} : {revision: options.revision})}
-    const {kvs} = await this.#calls.repeatable((etcd, limits) => etcd.kv.range(request, limits), options)
+    const {kvs} = await this.#calls.repeatable(options, (etcd, limits) => etcd.kv.range(request, limits))
     return kvs[0] === undefined ? null : keyValueOf(kvs[0])
   }
 
@@ -81,11 +80,18 @@ export class EtcdStore implements MetaStore {
     let {revision} = options
     let {key, range_end: end} = prefixRange(prefix)
     for (;;) {
-      const request = pageRequest(key, end, pageKeysMax, revision, keysOnly)
-      const page = await this.#calls.repeatable((etcd, limits) => etcd.kv.range(request, limits), {
+      const request = {
+        key,
+        range_end: end,
+        limit: pageKeysMax,
+        keys_only: keysOnly,
+        ...(revision === undefined ? {} : {revision}),
+      }
+      const bounds = {
         ...(signal === undefined ? {} : {signal}),
         ...(endsAtMs === null ? {} : {timeoutMs: endsAtMs - this.#env.clock.nowMs()}),
-      })
+      }
+      const page = await this.#calls.repeatable(bounds, (etcd, limits) => etcd.kv.range(request, limits))
       revision ??= Number(page.header.revision)
       yield {kvs: page.kvs.map(keyValueOf), revision}
       const last = page.kvs.at(-1)
@@ -96,7 +102,7 @@ export class EtcdStore implements MetaStore {
 
   async count(prefix: string, options?: CallOptions): Promise<number> {
     const request = {...prefixRange(prefix), count_only: true}
-    const {count} = await this.#calls.repeatable((etcd, limits) => etcd.kv.range(request, limits), options)
+    const {count} = await this.#calls.repeatable(options, (etcd, limits) => etcd.kv.range(request, limits))
     return Number(count)
   }
 
@@ -106,9 +112,9 @@ export class EtcdStore implements MetaStore {
       transactionResult(transaction, await etcd.kv.txn(request, limits))
     const {then, otherwise = []} = transaction
     const writes = [...then, ...otherwise].some(({type}) => type !== 'get')
-    if (!writes) return this.#calls.repeatable(send, options)
+    if (!writes) return this.#calls.repeatable(options, send)
     await this.#env.failpoints.hit('meta.transaction.before')
-    const result = await this.#calls.once(send, options)
+    const result = await this.#calls.once(options, send)
     await this.#env.failpoints.hit('meta.transaction.after')
     return result
   }
@@ -121,16 +127,15 @@ export class EtcdStore implements MetaStore {
 
   /** This can be repeated: if a lease is granted twice, one of them has no keys and expires. */
   async grantLease(ttlSeconds: number, options?: CallOptions): Promise<Lease> {
-    const {ID, TTL} = await this.#calls.repeatable(
-      (etcd, limits) => etcd.leaseClient.leaseGrant({TTL: ttlSeconds}, limits),
-      options,
+    const {ID, TTL} = await this.#calls.repeatable(options, (etcd, limits) =>
+      etcd.leaseClient.leaseGrant({TTL: ttlSeconds}, limits),
     )
     return {id: leaseId(ID), ttlSeconds: Number(TTL)}
   }
 
   /** Each renewal has its own short stream, so there is no stream to keep alive or to reconnect. */
   renewLease(id: LeaseId, options?: CallOptions): Promise<number> {
-    return this.#calls.repeatable(async (etcd, limits) => {
+    return this.#calls.repeatable(options, async (etcd, limits) => {
       const stream = await etcd.leaseClient.leaseKeepAlive(limits)
       try {
         return await new Promise<number>((resolve, reject) => {
@@ -142,33 +147,30 @@ export class EtcdStore implements MetaStore {
       } finally {
         stream.end()
       }
-    }, options)
+    })
   }
 
   async revokeLease(id: LeaseId, options?: CallOptions): Promise<void> {
-    await this.#calls.repeatable(
-      (etcd, limits) =>
-        etcd.leaseClient.leaseRevoke({ID: id}, limits).catch((thrown: unknown) => {
-          if (!(thrown instanceof EtcdLeaseInvalidError)) throw thrown
-        }),
-      options,
+    await this.#calls.repeatable(options, (etcd, limits) =>
+      etcd.leaseClient.leaseRevoke({ID: id}, limits).catch((thrown: unknown) => {
+        if (!(thrown instanceof EtcdLeaseInvalidError)) throw thrown
+      }),
     )
   }
 
   async leaseTimeToLive(id: LeaseId, options?: CallOptions): Promise<number | null> {
-    const {TTL} = await this.#calls.repeatable(
-      (etcd, limits) => etcd.leaseClient.leaseTimeToLive({ID: id}, limits),
-      options,
+    const {TTL} = await this.#calls.repeatable(options, (etcd, limits) =>
+      etcd.leaseClient.leaseTimeToLive({ID: id}, limits),
     )
     const seconds = Number(TTL)
     return seconds < 0 ? null : seconds
   }
 
   status(options?: CallOptions): Promise<MetaStatus> {
-    return this.#calls.repeatable(async (etcd, limits, endpoint) => {
+    return this.#calls.repeatable(options, async (etcd, limits, endpoint) => {
       const {version, dbSize, header, errors} = await etcd.maintenance.status(limits)
       return {backend: 'etcd', version, dbBytes: Number(dbSize), revision: Number(header.revision), endpoint, errors}
-    }, options)
+    })
   }
 
   async memberReports(options?: CallOptions): Promise<readonly EtcdMemberReport[]> {

@@ -37,19 +37,20 @@ export type ParsedKey =
   | {readonly kind: 'backupSchedule' | 'scheduledBackups'; readonly db: string; readonly space: string}
   | {readonly kind: 'unknown'}
 
-/** The keys of one cluster. Names that end in `Prefix` are for ranges and watches; the others are whole keys. */
-export class Keys {
+/** A base class, because the fields of `Keys` are made from these before its own constructor could run. */
+class ClusterRoot {
   /** `/` and the cluster's name. A name that starts with `/` is used as it is. */
   readonly root: string
 
   constructor(readonly cluster: string) {
     this.root = cluster.startsWith('/') ? cluster : `/${cluster}`
   }
+}
 
+/** The keys of one cluster. Names that end in `Prefix` are for ranges and watches; the others are whole keys. */
+export class Keys extends ClusterRoot {
   /** The prefix of all keys of this cluster. It does not match a cluster whose name merely begins with this one's. */
-  get all(): string {
-    return `${this.root}/`
-  }
+  readonly all = `${this.root}/`
 
   sequence = (name: SequenceName): string => `${this.root}/id/${name}`
 
@@ -58,101 +59,61 @@ export class Keys {
   /** Holds the database's id. */
   dbId = (name: string): string => `${this.root}/db/name/${name}`
   db = (id: DbId): string => `${this.root}/db/body/${id}`
-  get dbPrefix(): string {
-    return `${this.root}/db/body/`
-  }
+  readonly dbPrefix = `${this.root}/db/body/`
 
   space = (db: DbId, id: SpaceId): string => `${this.root}/space/${db}/${id}`
   spacesOf = (db: DbId): string => `${this.root}/space/${db}/`
-  get spacePrefix(): string {
-    return `${this.root}/space/`
-  }
+  readonly spacePrefix = `${this.root}/space/`
   spaceConfig = (db: DbId, id: SpaceId): string => `${this.root}/space_config/${db}/${id}`
-  get spaceConfigPrefix(): string {
-    return `${this.root}/space_config/`
-  }
+  readonly spaceConfigPrefix = `${this.root}/space_config/`
 
   partition = (id: PartitionId): string => `${this.root}/partition/${id}`
-  get partitionPrefix(): string {
-    return `${this.root}/partition/`
-  }
+  readonly partitionPrefix = `${this.root}/partition/`
 
   server = (id: NodeId): string => `${this.root}/server/${id}`
-  get serverPrefix(): string {
-    return `${this.root}/server/`
-  }
+  readonly serverPrefix = `${this.root}/server/`
   failServer = (id: NodeId): string => `${this.root}/fail/server/${id}`
-  get failServerPrefix(): string {
-    return `${this.root}/fail/server/`
-  }
+  readonly failServerPrefix = `${this.root}/fail/server/`
 
   /** A router is named by `ip:port`; one of Vearch, or of version 0.2 or older, by its IP alone. */
   router = (name: string): string => `${this.routerPrefix}${name}`
-  get routerPrefix(): string {
-    return `${this.root}/router/${this.cluster}/`
-  }
-  get requestLimit(): string {
-    return `${this.root}/router/request_limit_config`
-  }
-  get memoryLimit(): string {
-    return `${this.root}/router/memory_limit_config`
-  }
-  get slowSearchIsolation(): string {
-    return `${this.root}/router/slow_search_isolation`
-  }
+  readonly routerPrefix = `${this.root}/router/${this.cluster}/`
+  readonly requestLimit = `${this.root}/router/request_limit_config`
+  readonly memoryLimit = `${this.root}/router/memory_limit_config`
+  readonly slowSearchIsolation = `${this.root}/router/slow_search_isolation`
 
   user = (name: string): string => `${this.root}/user/${name}`
-  get userPrefix(): string {
-    return `${this.root}/user/`
-  }
+  readonly userPrefix = `${this.root}/user/`
   role = (name: string): string => `${this.root}/role/${name}`
-  get rolePrefix(): string {
-    return `${this.root}/role/`
-  }
+  readonly rolePrefix = `${this.root}/role/`
   alias = (name: string): string => `${this.root}/alias/${name}`
-  get aliasPrefix(): string {
-    return `${this.root}/alias/`
-  }
+  readonly aliasPrefix = `${this.root}/alias/`
 
   /** A finding of `doctor` that is muted for a while. Vearch does not have this key. */
   mute = (name: string): string => `${this.mutePrefix}${encodeURIComponent(name)}`
-  get mutePrefix(): string {
-    return `${this.root}/vearchctl/mutes/`
-  }
+  readonly mutePrefix = `${this.root}/vearchctl/mutes/`
 
   /** A server that gets no new replicas, with the reason. Vearch does not have this key. */
   cordon = (id: NodeId): string => `${this.cordonPrefix}${id}`
-  get cordonPrefix(): string {
-    return `${this.root}/vearchctl/cordons/`
-  }
+  readonly cordonPrefix = `${this.root}/vearchctl/cordons/`
 
   /** A router, by `ip:port`, from its start until it is stopped. Vearch does not have this key. */
   startedRouter = (address: string): string => `${this.startedRouterPrefix}${address}`
-  get startedRouterPrefix(): string {
-    return `${this.root}/vearchctl/routers/`
-  }
+  readonly startedRouterPrefix = `${this.root}/vearchctl/routers/`
 
   /** What is known of a partition server that may be stopped. Vearch does not have this key. */
   startedServer = (id: NodeId): string => `${this.startedServerPrefix}${id}`
-  get startedServerPrefix(): string {
-    return `${this.root}/vearchctl/servers/`
-  }
+  readonly startedServerPrefix = `${this.root}/vearchctl/servers/`
 
   /** The last backup of a space, or the last restore to it. Vearch does not have this key. */
   backupTask = (task: BackupTaskKind, db: string, space: string): string =>
     `${this.backupTaskPrefix}${task}/${db}/${space}`
-  get backupTaskPrefix(): string {
-    return `${this.root}/vearchctl/tasks/`
-  }
+  readonly backupTaskPrefix = `${this.root}/vearchctl/tasks/`
 
   /** The rolling restart that is under way. Vearch does not have this key. */
-  get restart(): string {
-    return `${this.root}/vearchctl/restart`
-  }
+  readonly restart = `${this.root}/vearchctl/restart`
   /** When an operator last transferred a leader. Vearch does not have this key. */
-  get lastTransfer(): string {
-    return `${this.root}/vearchctl/transfer`
-  }
+  readonly lastTransfer = `${this.root}/vearchctl/transfer`
   /** What a master has done or cannot do. Vearch does not have this key. */
   notice = (name: string): string => `${this.root}/vearchctl/notices/${name}`
   /** A plan that a command is applying. Vearch does not have this key. */
@@ -160,46 +121,30 @@ export class Keys {
   /** A schedule of backups, and what has become of it for a space. Vearch does not have these keys. */
   backupSchedule = (db: string, space: string): string => `${this.backupsPrefix}schedules/${db}/${space}`
   scheduledBackups = (db: string, space: string): string => `${this.scheduledBackupsPrefix}${db}/${space}`
-  get scheduledBackupsPrefix(): string {
-    return `${this.backupsPrefix}spaces/`
-  }
-  get backupsPrefix(): string {
-    return `${this.root}/vearchctl/backups/`
-  }
+  readonly backupsPrefix = `${this.root}/vearchctl/backups/`
+  readonly scheduledBackupsPrefix = `${this.backupsPrefix}spaces/`
 
   member = (etcdMemberId: string): string => `${this.root}/member/${etcdMemberId}`
-  get memberPrefix(): string {
-    return `${this.root}/member/`
-  }
+  readonly memberPrefix = `${this.root}/member/`
   /** Vearch names its locks by keys that already have the prefix, so the prefix appears twice. */
   lock = (name: string): string => `${this.root}/lock/${this.root}/lock/${name}`
-  get lockPrefix(): string {
-    return `${this.root}/lock/`
-  }
+  readonly lockPrefix = `${this.root}/lock/`
 
   /** A deleted space or range in its grace period, by the version that the space had. Vearch does not have this key. */
   deletion = (id: SpaceId, version: number): string => `${this.deletionPrefix}${id}/${version}`
-  get deletionPrefix(): string {
-    return `${this.root}/deleted/`
-  }
+  readonly deletionPrefix = `${this.root}/deleted/`
 
   /** What is left to delete after a space was removed. Vearch does not have this key. */
   removal = (id: SpaceId): string => `${this.removalPrefix}${id}`
-  get removalPrefix(): string {
-    return `${this.root}/removed/space/`
-  }
+  readonly removalPrefix = `${this.root}/removed/space/`
 
   /** The change of a partition's members that is under way, or the last one. Vearch does not have this key. */
   replicaChange = (id: PartitionId): string => `${this.replicaChangePrefix}${id}`
-  get replicaChangePrefix(): string {
-    return `${this.root}/replica_change/`
-  }
+  readonly replicaChangePrefix = `${this.root}/replica_change/`
 
   /** The master that holds a leader-elected task. Vearch does not have this key. */
   duty = (name: string): string => `${this.dutyPrefix}${name}`
-  get dutyPrefix(): string {
-    return `${this.root}/duty/`
-  }
+  readonly dutyPrefix = `${this.root}/duty/`
 
   parse(key: string): ParsedKey {
     if (!key.startsWith(this.all)) return {kind: 'unknown'}

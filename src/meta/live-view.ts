@@ -141,24 +141,11 @@ export class LiveView<Store extends Pick<MetaStore, 'watch'> = MetaStore> {
     for (const listener of this.#listeners) listener(changes)
   }
 
+  /** Empties every public map and set, and the indexes of names. */
   #clear(): void {
-    for (const map of [
-      this.dbs,
-      this.spaces,
-      this.partitions,
-      this.replicaChanges,
-      this.servers,
-      this.failServers,
-      this.cordoned,
-      this.users,
-      this.roles,
-      this.aliases,
-      this.routers,
-      this.records,
-      this.#dbIdByName,
-      this.#spaceIdByName,
-    ])
-      map.clear()
+    for (const held of [...Object.values(this), this.#dbIdByName, this.#spaceIdByName]) {
+      if (held instanceof Map || held instanceof Set) held.clear()
+    }
   }
 
   #put(key: string, value: Uint8Array): ViewChange {
@@ -193,29 +180,8 @@ export class LiveView<Store extends Pick<MetaStore, 'watch'> = MetaStore> {
         this.#spaceIdByName.set(`${parsed.dbId}/${space.name}`, parsed.id)
         return
       }
-      case 'partition':
-        this.partitions.set(parsed.id, record())
-        return
-      case 'replicaChange':
-        this.replicaChanges.set(parsed.id, record())
-        return
-      case 'server':
-        this.servers.set(parsed.id, record())
-        return
-      case 'failServer':
-        this.failServers.set(parsed.id, record())
-        return
       case 'cordon':
         this.cordoned.add(parsed.id)
-        return
-      case 'user':
-        this.users.set(parsed.name, record())
-        return
-      case 'role':
-        this.roles.set(parsed.name, record())
-        return
-      case 'alias':
-        this.aliases.set(parsed.name, record())
         return
       case 'router':
         this.routers.add(parsed.ip)
@@ -233,7 +199,22 @@ export class LiveView<Store extends Pick<MetaStore, 'watch'> = MetaStore> {
       case 'backupSchedule':
       case 'scheduledBackups':
         this.records.set(key, record())
+        return
     }
+    const [map, id] = this.#plainHome(parsed) ?? []
+    map?.set(id, record())
+  }
+
+  /** For records that are kept as they are: their map, and their key in it. */
+  #plainHome(parsed: ParsedKey): readonly [Map<unknown, unknown>, unknown] | null {
+    const {kind} = parsed
+    if (kind === 'partition') return [this.partitions, parsed.id]
+    if (kind === 'replicaChange') return [this.replicaChanges, parsed.id]
+    if (kind === 'server') return [this.servers, parsed.id]
+    if (kind === 'failServer') return [this.failServers, parsed.id]
+    if (kind === 'user') return [this.users, parsed.name]
+    if (kind === 'role') return [this.roles, parsed.name]
+    return kind === 'alias' ? [this.aliases, parsed.name] : null
   }
 
   #delete(key: string): ViewChange {
@@ -247,35 +228,16 @@ export class LiveView<Store extends Pick<MetaStore, 'watch'> = MetaStore> {
         this.#forgetSpaceName(parsed.dbId, parsed.id)
         this.spaces.delete(parsed.id)
         break
-      case 'partition':
-        this.partitions.delete(parsed.id)
-        break
       case 'cordon':
         this.cordoned.delete(parsed.id)
-        break
-      case 'replicaChange':
-        this.replicaChanges.delete(parsed.id)
-        break
-      case 'server':
-        this.servers.delete(parsed.id)
-        break
-      case 'failServer':
-        this.failServers.delete(parsed.id)
-        break
-      case 'user':
-        this.users.delete(parsed.name)
-        break
-      case 'role':
-        this.roles.delete(parsed.name)
-        break
-      case 'alias':
-        this.aliases.delete(parsed.name)
         break
       case 'router':
         this.routers.delete(parsed.ip)
         break
-      default:
-        this.records.delete(key)
+      default: {
+        const [map, id] = this.#plainHome(parsed) ?? [this.records, key]
+        map.delete(id)
+      }
     }
     return {key, parsed, type: 'delete'}
   }

@@ -53,29 +53,27 @@ export class MetaRepository {
     readonly keys: Keys,
   ) {}
 
-  db = (id: DbId, options?: CallOptions) => this.#get<Db>(this.keys.db(id), options)
+  db = (id: DbId, options?: CallOptions) => this.record<Db>(this.keys.db(id), options)
   dbs = (options?: RangeOptions) => this.list<Db>(this.keys.dbPrefix, options)
-  space = (db: DbId, id: SpaceId, options?: CallOptions) => this.#get<Space>(this.keys.space(db, id), options)
+  space = (db: DbId, id: SpaceId, options?: CallOptions) => this.record<Space>(this.keys.space(db, id), options)
   spaces = (options?: RangeOptions) => this.list<Space>(this.keys.spacePrefix, options)
   spacesOf = (db: DbId, options?: RangeOptions) => this.list<Space>(this.keys.spacesOf(db), options)
   spaceConfig = (db: DbId, id: SpaceId, options?: CallOptions) =>
-    this.#get<SpaceConfig>(this.keys.spaceConfig(db, id), options)
-  partition = (id: PartitionId, options?: CallOptions) => this.#get<Partition>(this.keys.partition(id), options)
+    this.record<SpaceConfig>(this.keys.spaceConfig(db, id), options)
+  partition = (id: PartitionId, options?: CallOptions) => this.record<Partition>(this.keys.partition(id), options)
   partitions = (options?: RangeOptions) => this.list<Partition>(this.keys.partitionPrefix, options)
   replicaChange = (id: PartitionId, options?: CallOptions) =>
-    this.#get<ReplicaChange>(this.keys.replicaChange(id), options)
+    this.record<ReplicaChange>(this.keys.replicaChange(id), options)
   replicaChanges = (options?: RangeOptions) => this.list<ReplicaChange>(this.keys.replicaChangePrefix, options)
-  server = (id: NodeId, options?: CallOptions) => this.#get<Server>(this.keys.server(id), options)
+  server = (id: NodeId, options?: CallOptions) => this.record<Server>(this.keys.server(id), options)
   servers = (options?: RangeOptions) => this.list<Server>(this.keys.serverPrefix, options)
   failServers = (options?: RangeOptions) => this.list<FailServer>(this.keys.failServerPrefix, options)
-  user = (name: string, options?: CallOptions) => this.#get<User>(this.keys.user(name), options)
+  user = (name: string, options?: CallOptions) => this.record<User>(this.keys.user(name), options)
   users = (options?: RangeOptions) => this.list<User>(this.keys.userPrefix, options)
-  role = (name: string, options?: CallOptions) => this.#get<Role>(this.keys.role(name), options)
+  role = (name: string, options?: CallOptions) => this.record<Role>(this.keys.role(name), options)
   roles = (options?: RangeOptions) => this.list<Role>(this.keys.rolePrefix, options)
-  alias = (name: string, options?: CallOptions) => this.#get<Alias>(this.keys.alias(name), options)
+  alias = (name: string, options?: CallOptions) => this.record<Alias>(this.keys.alias(name), options)
   aliases = (options?: RangeOptions) => this.list<Alias>(this.keys.aliasPrefix, options)
-  /** A record of a key that has no method of its own here, such as the cluster-wide limits. */
-  record = <T>(key: string, options?: CallOptions) => this.#get<T>(key, options)
 
   /** Finds a database through the key that its name has. */
   async dbByName(name: string, options?: CallOptions): Promise<Stored<Db> | null> {
@@ -109,7 +107,8 @@ export class MetaRepository {
     return {items, broken, revision}
   }
 
-  async #get<T>(key: string, options?: CallOptions): Promise<Stored<T> | null> {
+  /** The record of any key, also of those that have no method of their own, such as the cluster-wide limits. */
+  async record<T>(key: string, options?: CallOptions): Promise<Stored<T> | null> {
     const kv = await this.store.get(key, options)
     return kv === null ? null : stored<T>(kv)
   }

@@ -7,7 +7,7 @@ import type {DeleteRangeRequest, EtcdOperation, PutRequest, RangeRequest, TxnReq
 const keyBytesMax = 1_900
 const operationsMax = 128
 
-export function checkRange({range}: RangeRequest): void {
+export function checkRange({range}: RangeRequest | DeleteRangeRequest): void {
   checkKey(range.key)
 }
 
@@ -16,10 +16,6 @@ export function checkPut(request: PutRequest): void {
   if (request.key.length > keyBytesMax) throw new EtcdFault('keyTooLong')
   if (request.ignoreValue && request.value.length > 0) throw new EtcdFault('valueProvided')
   if (request.ignoreLease && request.lease !== 0n) throw new EtcdFault('leaseProvided')
-}
-
-export function checkDelete(request: DeleteRangeRequest): void {
-  checkKey(request.range.key)
 }
 
 export function checkTxn(request: TxnRequest): void {
@@ -60,22 +56,10 @@ function checkOperations({compare, success, failure}: TxnRequest, countMax: numb
 }
 
 function checkOperation(operation: EtcdOperation, nestedCountMax: number): void {
-  switch (operation.type) {
-    case 'range':
-      checkRange(operation)
-      break
-    case 'put':
-      checkPut(operation)
-      break
-    case 'delete':
-      checkDelete(operation)
-      break
-    case 'txn':
-      checkOperations(operation, nestedCountMax)
-      break
-    case 'empty':
-      throw new EtcdFault('keyNotFound')
-  }
+  if (operation.type === 'empty') throw new EtcdFault('keyNotFound')
+  if (operation.type === 'txn') checkOperations(operation, nestedCountMax)
+  else if (operation.type === 'put') checkPut(operation)
+  else checkRange(operation)
 }
 
 interface Writes {

@@ -6,7 +6,7 @@
  */
 import type {Env} from '../../env/env.js'
 import {ChangeFeed} from './change-feed.js'
-import {checkDelete, checkPut, checkRange, checkSize, checkTxn} from './check.js'
+import {checkPut, checkRange, checkSize, checkTxn} from './check.js'
 import {CommitQueue} from './commit-queue.js'
 import {Compactor, type Retention} from './compactor.js'
 import type {Draft} from './draft.js'
@@ -139,7 +139,7 @@ export class MvccStore {
   }
 
   async delete(request: DeleteRangeRequest): Promise<DeleteRangeReply> {
-    checkDelete(request)
+    checkRange(request)
     return this.#queue.submit((draft) => executeDelete(draft, request))
   }
 

@@ -25,52 +25,33 @@ const prefixBytes = 5
 const replyBytesMax = 2_000_000_000
 
 /** Errors: GrpcFault; those of the connection; the signal's reason. */
-export function grpcCall(session: ClientHttp2Session, {path, message, metadata, signal}: GrpcCall): Promise<Buffer> {
+export function grpcCall(session: ClientHttp2Session, call: GrpcCall): Promise<Buffer> {
   return new Promise((resolve, reject) => {
-    const headers = {':method': 'POST', ':path': path, 'content-type': 'application/grpc', te: 'trailers', ...metadata}
-    const stream = session.request(headers, {signal})
+    const {stream, fault} = begun(session, call)
     const pieces: Buffer[] = []
     let bytes = 0
-    let end: IncomingHttpHeaders = {}
-    const note = (received: IncomingHttpHeaders) => {
-      end = {...end, ...received}
-    }
-    stream.on('response', note)
-    stream.on('trailers', note)
     stream.on('data', (piece: Buffer) => {
       pieces.push(piece)
       bytes += piece.length
       if (bytes > replyBytesMax) stream.destroy(new Error(`the response is larger than ${replyBytesMax} bytes`))
     })
     stream.on('end', () => {
-      const fault = faultIn(end)
+      const failure = fault()
       const reply = Buffer.concat(pieces)
-      if (fault !== null) reject(fault)
+      if (failure !== null) reject(failure)
       else if (reply.length < prefixBytes) reject(new Error('the response is empty'))
       else resolve(reply.subarray(prefixBytes, prefixBytes + reply.readUInt32BE(1)))
     })
     // The reason for a failed connection is more useful than the fact that the call was cancelled.
-    stream.on('error', (error: Error) => reject(signal.aborted ? signal.reason : (error.cause ?? error)))
+    stream.on('error', (error: Error) => reject(call.signal.aborted ? call.signal.reason : (error.cause ?? error)))
     // If a stream is reset without an error, this is its only event.
     stream.on('close', () => reject(new Error('the connection was closed')))
-    stream.end(framed(message))
   })
 }
 
 /** The messages of a call that has many answers, as they arrive. Errors: those of `grpcCall`. */
-export async function* grpcMessages(
-  session: ClientHttp2Session,
-  {path, message, metadata, signal}: GrpcCall,
-): AsyncGenerator<Buffer> {
-  const headers = {':method': 'POST', ':path': path, 'content-type': 'application/grpc', te: 'trailers', ...metadata}
-  const stream = session.request(headers, {signal})
-  let end: IncomingHttpHeaders = {}
-  const note = (received: IncomingHttpHeaders) => {
-    end = {...end, ...received}
-  }
-  stream.on('response', note)
-  stream.on('trailers', note)
-  stream.end(framed(message))
+export async function* grpcMessages(session: ClientHttp2Session, call: GrpcCall): AsyncGenerator<Buffer> {
+  const {stream, fault} = begun(session, call)
   let waiting = Buffer.alloc(0)
   for await (const piece of stream as AsyncIterable<Buffer>) {
     waiting = Buffer.concat([waiting, piece])
@@ -79,8 +60,18 @@ export async function* grpcMessages(
       yield message
     }
   }
-  const fault = faultIn(end)
-  if (fault !== null) throw fault
+  const failure = fault()
+  if (failure !== null) throw failure
+}
+
+/** Sends the request. Once the stream has ended, `fault` gives what its headers and trailers report. */
+function begun(session: ClientHttp2Session, {path, message, metadata, signal}: GrpcCall) {
+  const headers = {':method': 'POST', ':path': path, 'content-type': 'application/grpc', te: 'trailers', ...metadata}
+  const stream = session.request(headers, {signal})
+  const received: IncomingHttpHeaders = {}
+  for (const event of ['response', 'trailers']) stream.on(event, (more) => Object.assign(received, more))
+  stream.end(framed(message))
+  return {stream, fault: () => faultIn(received)}
 }
 
 function firstIn(bytes: Buffer): Buffer | null {

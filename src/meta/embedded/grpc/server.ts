@@ -16,6 +16,7 @@ import type {Clock} from '../../../env/clock.js'
 import {CodedError} from '../../../errors/coded-error.js'
 import {EtcdFault} from '../faults.js'
 import {type MvccStore, servedEtcdVersion} from '../mvcc-store.js'
+import type {Reply} from '../requests.js'
 import {Access, type Login} from './access.js'
 import {type ServiceName, serviceDefinition, unservedMethods} from './messages.js'
 import {WatchStream} from './watch-stream.js'
@@ -110,23 +111,12 @@ export class GrpcServer {
 
   #kv(): UntypedServiceImplementation {
     const {mvcc} = this
+    const answer = (reply: Reply) => replyMessage(reply, this.#header(reply.revision))
     return {
-      Range: unary((message) => {
-        const reply = mvcc.range(rangeRequestOf(message))
-        return replyMessage(reply, this.#header(reply.revision))
-      }),
-      Put: unary(async (message) => {
-        const reply = await mvcc.put(putRequestOf(message))
-        return replyMessage(reply, this.#header(reply.revision))
-      }),
-      DeleteRange: unary(async (message) => {
-        const reply = await mvcc.delete(deleteRequestOf(message))
-        return replyMessage(reply, this.#header(reply.revision))
-      }),
-      Txn: unary(async (message) => {
-        const reply = await mvcc.txn(txnRequestOf(message))
-        return replyMessage(reply, this.#header(reply.revision))
-      }),
+      Range: unary((message) => answer(mvcc.range(rangeRequestOf(message)))),
+      Put: unary((message) => mvcc.put(putRequestOf(message)).then(answer)),
+      DeleteRange: unary((message) => mvcc.delete(deleteRequestOf(message)).then(answer)),
+      Txn: unary((message) => mvcc.txn(txnRequestOf(message)).then(answer)),
       Compact: unary<{revision: string; physical: boolean}>(async ({revision, physical}) => {
         const reply = await mvcc.compact(Number(revision), {physical})
         return {header: this.#header(reply.revision)}

@@ -11,8 +11,6 @@ import {
   type PutRequest,
   type RangeRequest,
   type Reply,
-  type SortOrder,
-  type SortTarget,
   sortOrders,
   sortTargets,
   type TxnRequest,
@@ -21,39 +19,16 @@ import {
 /** A 64-bit integer in decimal. */
 type Long = string
 
-interface WireRange {
-  readonly key: Buffer
-  readonly end: Buffer
-  readonly limit: Long
-  readonly revision: Long
-  readonly sortOrder: SortOrder
-  readonly sortTarget: SortTarget
-  readonly keysOnly: boolean
-  readonly countOnly: boolean
-  readonly minModRevision: Long
-  readonly maxModRevision: Long
-  readonly minCreateRevision: Long
-  readonly maxCreateRevision: Long
-}
+/** The fields of a request as the decoder gives them. */
+type Wire<Fields> = {readonly [Name in keyof Fields]: Fields[Name] extends number | bigint ? Long : Fields[Name]}
 
-interface WirePut {
-  readonly key: Buffer
-  readonly value: Buffer
-  readonly lease: Long
-  readonly wantsPrevious: boolean
-  readonly ignoreValue: boolean
-  readonly ignoreLease: boolean
-}
+type WireRange = KeyRange & Wire<Omit<RangeRequest, 'type' | 'range'>>
 
-interface WireDelete {
-  readonly key: Buffer
-  readonly end: Buffer
-  readonly wantsPrevious: boolean
-}
+type WirePut = Wire<Omit<PutRequest, 'type'>>
 
-interface WireCompare {
-  readonly key: Buffer
-  readonly end: Buffer
+type WireDelete = KeyRange & Pick<DeleteRangeRequest, 'wantsPrevious'>
+
+interface WireCompare extends KeyRange {
   readonly result: CompareResult
   readonly target: EtcdCompare['target']
   readonly version?: Long
@@ -78,9 +53,7 @@ interface WireTxn {
   readonly failure: readonly WireOperation[]
 }
 
-export interface WireWatchCreate {
-  readonly key: Buffer
-  readonly end: Buffer
+export interface WireWatchCreate extends KeyRange {
   readonly startRevision: Long
   readonly progressNotify: boolean
   readonly filters: readonly ('noPut' | 'noDelete')[]
