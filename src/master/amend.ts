@@ -1,6 +1,6 @@
 /** Optimistic concurrency for the master's records: read, decide, and write with a compare-and-swap. */
 import {CodedError} from '../errors/coded-error.js'
-import {type Stored, unchanged} from '../meta/repository.js'
+import {absent, putRecord, type Stored, unchanged} from '../meta/repository.js'
 import type {CallOptions, MetaStore, Transaction} from '../meta/store.js'
 
 /** After this many conflicts, the cause is something other than concurrent writers. */
@@ -19,8 +19,8 @@ export interface Amendment<T> {
  */
 export async function amend<T>(
   store: MetaStore,
+  options: CallOptions,
   decide: () => Promise<Amendment<T>>,
-  options: CallOptions = {},
 ): Promise<T> {
   for (let attempt = 1; attempt <= attemptsMax; attempt++) {
     options.signal?.throwIfAborted()
@@ -36,5 +36,10 @@ export async function amend<T>(
 
 /** The compare-and-swap condition that a record is unchanged since it was read, or is still absent. */
 export function asRead<T>(key: string, stored: Stored<T> | null): NonNullable<Transaction['compare']> {
-  return stored === null ? [{key, target: 'version', equals: 0}] : [unchanged(stored)]
+  return stored === null ? [absent(key)] : [unchanged(stored)]
+}
+
+/** The amendment that replaces a record, unless it has changed since it was read. Its result is the new value. */
+export function replacing<T>(stored: Stored<T>, value: T): Amendment<T> {
+  return {transaction: {compare: [unchanged(stored)], then: [putRecord(stored.key, value)]}, result: value}
 }

@@ -98,3 +98,8 @@ export function liveServer({view}: Dependencies, node: NodeId): Server {
   if (server === undefined) throw new CodedError('PARTITION_SERVER_NOT_EXIST', `node:[${node}]`, {retryable: true})
   return server
 }
+
+/** Read from the store, which the view may lag behind. */
+export async function liveServers({repository}: Dependencies, call: Call): Promise<Server[]> {
+  return (await repository.servers(call)).items.map(({value}) => value)
+}

@@ -1,4 +1,4 @@
-import type {KeyValue} from '../meta/store.js'
+import {unchanged} from '../meta/repository.js'
 import type {Call, Dependencies} from './dependencies.js'
 import {onEach} from './servers/partition-servers.js'
 
@@ -10,17 +10,12 @@ export async function cleanLocks({repository}: Dependencies, call: Call): Promis
   const {store, keys} = repository
   const {kvs} = await store.range(keys.lockPrefix, {signal: call.signal})
   const outcomes = await onEach(kvs, async (lock) => {
-    if (await isHeld(lock)) return false
-    const compare = [{key: lock.key, target: 'modRevision', equals: lock.modRevision} as const]
-    return (await store.transact({compare, then: [{type: 'delete', key: lock.key}]}, call)).succeeded
+    if (lock.lease !== null && (await store.leaseTimeToLive(lock.lease, {signal: call.signal})) !== null) return null
+    const {succeeded} = await store.transact(
+      {compare: [unchanged(lock)], then: [{type: 'delete', key: lock.key}]},
+      call,
+    )
+    return succeeded ? lock.key : null
   })
-  return kvs.filter((_, position) => isDeleted(outcomes[position])).map(({key}) => key)
-
-  async function isHeld({lease}: KeyValue): Promise<boolean> {
-    return lease !== null && (await store.leaseTimeToLive(lease, {signal: call.signal})) !== null
-  }
-}
-
-function isDeleted(outcome: {readonly ok: boolean; readonly value?: boolean} | undefined): boolean {
-  return outcome?.ok === true && outcome.value === true
+  return outcomes.flatMap((outcome) => (outcome.ok ? (outcome.value ?? []) : []))
 }

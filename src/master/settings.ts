@@ -85,15 +85,11 @@ export class Settings {
     const {value: space} = await findSpace(this.dependencies, db, spaceName, call)
     const {id, db_id} = space
     const key = repository.keys.spaceConfig(db_id, id)
-    const merged = await amend(
-      repository.store,
-      async () => {
-        const stored = await repository.spaceConfig(db_id, id, call)
-        const result: SpaceConfig = {...stored?.value, ...config, id, db_id}
-        return {transaction: {compare: asRead(key, stored), then: [putRecord(key, result)]}, result}
-      },
-      call,
-    )
+    const merged = await amend(repository.store, call, async () => {
+      const stored = await repository.spaceConfig(db_id, id, call)
+      const result: SpaceConfig = {...stored?.value, ...config, id, db_id}
+      return {transaction: {compare: asRead(key, stored), then: [putRecord(key, result)]}, result}
+    })
     const {failures} = await this.#onReplicas([space], (partitionId, server) =>
       callServer(
         this.dependencies,

@@ -74,6 +74,6 @@ export class PlanListing {
       const record: RunningPlan = {action: plan.action, place: hostname(), ...progress, sinceMs: this.#sinceMs}
       return {transaction: {compare: asRead(key, known), then: [putRecord(key, record, lease)]}, result: false}
     }
-    return amend(store, decide, limits)
+    return amend(store, limits, decide)
   }
 }

@@ -59,14 +59,10 @@ export async function deleteWithinOwn<T>(
     const [result] = (await repository.store.transact({then}, call)).results
     return result?.type === 'delete' && result.deleted > 0
   }
-  return amend(
-    repository.store,
-    async () => {
-      const stored = await read()
-      if (stored === null) return {transaction: null, result: false}
-      await check(stored.value)
-      return {transaction: {compare: asRead(key, stored), then}, result: true}
-    },
-    call,
-  )
+  return amend(repository.store, call, async () => {
+    const stored = await read()
+    if (stored === null) return {transaction: null, result: false}
+    await check(stored.value)
+    return {transaction: {compare: asRead(key, stored), then}, result: true}
+  })
 }

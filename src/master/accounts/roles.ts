@@ -45,18 +45,14 @@ export class Roles {
     const created = bounded({name: role.name, privileges: checked(role.privileges)}, role)
     await this.#requireNoStronger(created, 'create', requester, call)
     const key = repository.keys.role(role.name)
-    return amend(
-      repository.store,
-      async () => {
-        const stored = await repository.role(role.name, call)
-        if (stored !== null || builtInRoles.has(role.name)) throw new CodedError('ROLE_EXIST', `role:[${role.name}]`)
-        return {
-          transaction: {compare: asRead(key, stored), then: [putRecord(key, storedRole(created))]},
-          result: created,
-        }
-      },
-      call,
-    )
+    return amend(repository.store, call, async () => {
+      const stored = await repository.role(role.name, call)
+      if (stored !== null || builtInRoles.has(role.name)) throw new CodedError('ROLE_EXIST', `role:[${role.name}]`)
+      return {
+        transaction: {compare: asRead(key, stored), then: [putRecord(key, storedRole(created))]},
+        result: created,
+      }
+    })
   }
 
   async change({name, operator, privileges, ...bounds}: RoleChange, requester: Requester, call: Call): Promise<Role> {
@@ -66,18 +62,14 @@ export class Roles {
     if (!['', 'Grant', 'Revoke'].includes(operator))
       throw paramError(`operator:[${operator}] should be Grant or Revoke`)
     const key = repository.keys.role(name)
-    return amend(
-      repository.store,
-      async () => {
-        const stored = await repository.role(name, call)
-        if (stored === null) throw new CodedError('ROLE_NOT_EXIST', `role:[${name}]`)
-        const before = shownRole(stored.value)
-        const role = bounded({...before, name, privileges: changed(before.privileges ?? {}, operator, changes)}, bounds)
-        await this.#requireNoStronger(operator === 'Grant' ? role : stored.value, 'change', requester, call)
-        return {transaction: {compare: asRead(key, stored), then: [putRecord(key, storedRole(role))]}, result: role}
-      },
-      call,
-    )
+    return amend(repository.store, call, async () => {
+      const stored = await repository.role(name, call)
+      if (stored === null) throw new CodedError('ROLE_NOT_EXIST', `role:[${name}]`)
+      const before = shownRole(stored.value)
+      const role = bounded({...before, name, privileges: changed(before.privileges ?? {}, operator, changes)}, bounds)
+      await this.#requireNoStronger(operator === 'Grant' ? role : stored.value, 'change', requester, call)
+      return {transaction: {compare: asRead(key, stored), then: [putRecord(key, storedRole(role))]}, result: role}
+    })
   }
 
   async get(name: string, call: Call): Promise<Role> {

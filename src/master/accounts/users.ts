@@ -8,7 +8,7 @@ import {builtInRoles, type Role, rootRoleName, shownRole} from '../../entity/rol
 import type {User} from '../../entity/user.js'
 import {CodedError, paramError} from '../../errors/coded-error.js'
 import {type MetaRepository, putRecord, type Stored} from '../../meta/repository.js'
-import {type Amendment, amend, asRead} from '../amend.js'
+import {type Amendment, amend, asRead, replacing} from '../amend.js'
 import type {Call, Dependencies} from '../dependencies.js'
 import {type KeyRequest, newApiKey} from './api-keys.js'
 import {deleteWithinOwn, findRole, type Requester, requireWithinOwn} from './grantor.js'
@@ -72,15 +72,11 @@ export class Users {
     const user: User = {name, ...(made?.stored ?? {password: await this.hasher.hash(password)}), role_name: roleName}
     const result = made === null ? {name} : {name, key: made.key}
     const key = repository.keys.user(name)
-    return amend(
-      repository.store,
-      async () => {
-        const stored = await repository.user(name, call)
-        if (stored !== null) throw new CodedError('USER_EXIST', `user:[${name}]`)
-        return {transaction: {compare: asRead(key, stored), then: [putRecord(key, user)]}, result}
-      },
-      call,
-    )
+    return amend(repository.store, call, async () => {
+      const stored = await repository.user(name, call)
+      if (stored !== null) throw new CodedError('USER_EXIST', `user:[${name}]`)
+      return {transaction: {compare: asRead(key, stored), then: [putRecord(key, user)]}, result}
+    })
   }
 
   /** Changes either the role or the password. The result has no password. */
@@ -93,17 +89,13 @@ export class Users {
       if (change.password || change.old_password) throw paramError("don't update role or password at the same time")
       await this.#requireGrantable(roleName, requester, call)
     }
-    return amend(
-      repository.store,
-      async () => {
-        const stored = await repository.user(name, call)
-        if (stored === null) throw new CodedError('USER_NOT_EXIST', `user:[${name}]`)
-        if (!roleName) return this.#withPassword(stored, change, requester)
-        await this.#requireNoStronger(stored.value, 'change', requester, call)
-        return this.#withRole(stored, roleName)
-      },
-      call,
-    )
+    return amend(repository.store, call, async () => {
+      const stored = await repository.user(name, call)
+      if (stored === null) throw new CodedError('USER_NOT_EXIST', `user:[${name}]`)
+      if (!roleName) return this.#withPassword(stored, change, requester)
+      await this.#requireNoStronger(stored.value, 'change', requester, call)
+      return this.#withRole(stored, roleName)
+    })
   }
 
   async get(name: string, call: Call): Promise<UserRole> {
@@ -134,11 +126,7 @@ export class Users {
 
   #withRole(stored: Stored<User>, roleName: string): Amendment<Omit<User, 'password'>> {
     if (isRoot(stored.value.name) && !isRoot(roleName)) throw paramError(`the role of ${rootUserName} can't be changed`)
-    const user: User = {...stored.value, role_name: roleName}
-    return {
-      transaction: {compare: asRead(stored.key, stored), then: [putRecord(stored.key, withoutOldPassword(user))]},
-      result: withoutPassword(user),
-    }
+    return replacingUser(stored, {role_name: roleName})
   }
 
   /** Root may set the password of any other user. Everyone else, and root for itself, has to give the old password. */
@@ -163,11 +151,7 @@ export class Users {
     if (current !== '' && (await this.hasher.verify(password, current))) {
       throw paramError('password is same with old password')
     }
-    const user: User = {...stored.value, password: await this.hasher.hash(password)}
-    return {
-      transaction: {compare: asRead(stored.key, stored), then: [putRecord(stored.key, withoutOldPassword(user))]},
-      result: withoutPassword(user),
-    }
+    return replacingUser(stored, {password: await this.hasher.hash(password)})
   }
 
   async #requireGrantable(name: string, requester: Requester, call: Call): Promise<void> {
@@ -182,16 +166,18 @@ export class Users {
   }
 }
 
+function replacingUser(stored: Stored<User>, change: Partial<User>): Amendment<Omit<User, 'password'>> {
+  const user = withoutOldPassword({...stored.value, ...change})
+  const {password: _, secret_hash: __, ...result} = user
+  return {...replacing(stored, user), result}
+}
+
 function isRoot(name: string): boolean {
   return name.toLowerCase() === rootUserName
 }
 
 function listed({name, secret_hash, password: _, role_name: __, ...key}: User, role: Role | null): UserRole {
   return secret_hash === undefined ? {name, role} : {name, role, api_key: key}
-}
-
-function withoutPassword({password: _, secret_hash: __, ...user}: User): Omit<User, 'password'> {
-  return withoutOldPassword(user)
 }
 
 /** Vearch leaves the old password in the record after a change. The next change here removes it. */

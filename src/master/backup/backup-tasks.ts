@@ -66,30 +66,26 @@ export class BackupTasks {
     const claim = `${repository.keys.lock('backup')}/${lease}-${++this.#claims}`
     const options = {signal: call.signal}
     const excluding = kind === 'backup' ? [this.#removalKey(subject.db_name, subject.space_name)] : []
-    await amend(
-      repository.store,
-      async () => {
-        const known = await repository.record<BackupTask>(key, options)
-        if (known !== null && (await this.#isRunning(known.value, call))) {
-          const {version_id, completed_tasks, total_tasks} = known.value
-          throw paramError(
-            `a ${kind} of db:[${subject.db_name}] space:[${subject.space_name}] is running: version ${version_id}, ${completed_tasks} of ${total_tasks} tasks are done`,
-            {retryable: true},
-          )
-        }
-        for (const lock of excluding) {
-          if ((await repository.store.get(lock, options)) !== null)
-            throw beingRemoved(subject.db_name, subject.space_name)
-        }
-        const now = this.#seconds()
-        const progress = {status: 'running', total_tasks: 0, completed_tasks: 0, began: now, changed: now} as const
-        const task: BackupTask = {...subject, ...progress, claim, completed: known?.value.completed ?? []}
-        const claimed = {type: 'put', key: claim, value: `${subject.db_name}/${subject.space_name}`, lease} as const
-        const compare = [...asRead(key, known), ...excluding.map(absent)]
-        return {transaction: {compare, then: [putRecord(key, task), claimed]}, result: undefined}
-      },
-      options,
-    )
+    await amend(repository.store, options, async () => {
+      const known = await repository.record<BackupTask>(key, options)
+      if (known !== null && (await this.#isRunning(known.value, call))) {
+        const {version_id, completed_tasks, total_tasks} = known.value
+        throw paramError(
+          `a ${kind} of db:[${subject.db_name}] space:[${subject.space_name}] is running: version ${version_id}, ${completed_tasks} of ${total_tasks} tasks are done`,
+          {retryable: true},
+        )
+      }
+      for (const lock of excluding) {
+        if ((await repository.store.get(lock, options)) !== null)
+          throw beingRemoved(subject.db_name, subject.space_name)
+      }
+      const now = this.#seconds()
+      const progress = {status: 'running', total_tasks: 0, completed_tasks: 0, began: now, changed: now} as const
+      const task: BackupTask = {...subject, ...progress, claim, completed: known?.value.completed ?? []}
+      const claimed = {type: 'put', key: claim, value: `${subject.db_name}/${subject.space_name}`, lease} as const
+      const compare = [...asRead(key, known), ...excluding.map(absent)]
+      return {transaction: {compare, then: [putRecord(key, task), claimed]}, result: undefined}
+    })
     return new RunningTask(this.dependencies, this.background, key, claim)
   }
 
@@ -136,19 +132,15 @@ export class BackupTasks {
     const lease = this.session.leaseId
     const value = `${lease}-${++this.#claims}`
     try {
-      const last = await amend(
-        repository.store,
-        async () => {
-          const known = await repository.record<BackupTask>(taskKey, options)
-          if (known !== null && (await this.#isRunning(known.value, call))) {
-            throw paramError(`a backup of db:[${db}] space:[${space}] is running`, {retryable: true})
-          }
-          if ((await repository.store.get(key, options)) !== null) throw beingRemoved(db, space)
-          const compare = [...asRead(taskKey, known), absent(key)]
-          return {transaction: {compare, then: [{type: 'put', key, value, lease}]}, result: known}
-        },
-        options,
-      )
+      const last = await amend(repository.store, options, async () => {
+        const known = await repository.record<BackupTask>(taskKey, options)
+        if (known !== null && (await this.#isRunning(known.value, call))) {
+          throw paramError(`a backup of db:[${db}] space:[${space}] is running`, {retryable: true})
+        }
+        if ((await repository.store.get(key, options)) !== null) throw beingRemoved(db, space)
+        const compare = [...asRead(taskKey, known), absent(key)]
+        return {transaction: {compare, then: [{type: 'put', key, value, lease}]}, result: known}
+      })
       const assertHeld = async () => {
         const held = await repository.store.get(key, writing)
         // Masters of earlier releases do not know the lock, but they too write the record before they store anything.
@@ -166,21 +158,17 @@ export class BackupTasks {
   async forget(db: string, space: string, version: string): Promise<void> {
     const {repository} = this.dependencies
     const key = repository.keys.backupTask('backup', db, space)
-    await amend(
-      repository.store,
-      async () => {
-        const stored = await repository.record<BackupTask>(key, writing)
-        if (stored === null) return {transaction: null, result: undefined}
-        const {value: task} = stored
-        const completed = task.completed.filter((one) => one !== version)
-        const operation =
-          task.version_id === version && completed.length === 0
-            ? ({type: 'delete', key} as const)
-            : putRecord(key, {...task, completed})
-        return {transaction: {compare: [unchanged(stored)], then: [operation]}, result: undefined}
-      },
-      writing,
-    )
+    await amend(repository.store, writing, async () => {
+      const stored = await repository.record<BackupTask>(key, writing)
+      if (stored === null) return {transaction: null, result: undefined}
+      const {value: task} = stored
+      const completed = task.completed.filter((one) => one !== version)
+      const operation =
+        task.version_id === version && completed.length === 0
+          ? ({type: 'delete', key} as const)
+          : putRecord(key, {...task, completed})
+      return {transaction: {compare: [unchanged(stored)], then: [operation]}, result: undefined}
+    })
   }
 
   /** `isLost`: the task was running, and its master is gone. */
@@ -325,18 +313,14 @@ export class RunningTask {
   async #change(change: (task: BackupTask) => BackupTask, more: readonly Operation[] = []): Promise<void> {
     const {repository, clock} = this.dependencies
     const changed = Math.floor(clock.wallMs() / 1_000)
-    await amend(
-      repository.store,
-      async () => {
-        const stored = await repository.record<BackupTask>(this.key, writing)
-        if (stored === null || stored.value.claim !== this.claim) return {transaction: null, result: undefined}
-        const task = change({...stored.value, ...this.#progress, changed})
-        return {
-          transaction: {compare: [unchanged(stored)], then: [putRecord(this.key, task), ...more]},
-          result: undefined,
-        }
-      },
-      writing,
-    )
+    await amend(repository.store, writing, async () => {
+      const stored = await repository.record<BackupTask>(this.key, writing)
+      if (stored === null || stored.value.claim !== this.claim) return {transaction: null, result: undefined}
+      const task = change({...stored.value, ...this.#progress, changed})
+      return {
+        transaction: {compare: [unchanged(stored)], then: [putRecord(this.key, task), ...more]},
+        result: undefined,
+      }
+    })
   }
 }

@@ -10,7 +10,7 @@ import {isUnderWay} from '../../entity/replica-change.js'
 import type {PartitionInfo, ServerStats} from '../../entity/report.js'
 import {isBeingCreated} from '../../entity/space.js'
 import type {LiveView} from '../../meta/live-view.js'
-import {type AntiAffinity, labelsOf, placeOne} from '../spaces/placement.js'
+import {type AntiAffinity, eligibilityOf, labelsOf, placeOne} from '../spaces/placement.js'
 
 export type BalanceView = Pick<
   LiveView,
@@ -123,8 +123,7 @@ export function replicaStep(
         loadOf(from) - loadOf(name) >= Math.max(diskGapMin, weight(bytes, from) + weight(bytes, name)) &&
         hasRoom(stats.get(name), bytes),
     )
-    const pool = {resourceName: space.resource_name, dbServers: view.dbs.get(space.db_id)?.ps ?? []}
-    const to = placeOne(takers, load, {...pool, cordoned: view.cordoned, holders: replicas, leaves: from, labelOf})
+    const to = placeOne(takers, load, {...eligibilityOf(view, space), holders: replicas, leaves: from, labelOf})
     if (to !== null) return {moves: 'replica', partition: id, from, to}
   }
   return null

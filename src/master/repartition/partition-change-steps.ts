@@ -38,7 +38,7 @@ import type {ErrorName} from '../../errors/codes.js'
 import {putRecord, type Stored, unchanged} from '../../meta/repository.js'
 import type {Operation, Transaction} from '../../meta/store.js'
 import {addressOf, type Call, type Dependencies, liveServer} from '../dependencies.js'
-import {type CallOutcome, callLeader, callServer, onEach} from '../servers/partition-servers.js'
+import {type CallOutcome, callLeader, callServer, onEach, requireValues} from '../servers/partition-servers.js'
 import type {SpaceRemoval} from '../spaces/space-removal.js'
 import {tellPartitions} from '../spaces/tell-partitions.js'
 
@@ -112,10 +112,9 @@ export class PartitionChangeSteps {
     const leaderless = () => change.partitions.filter(({id}) => !dependencies.view.partitions.get(id)?.leader_name)
     const replicas = leaderless().flatMap(({id, replicas: nodes = []}) => nodes.map((node) => ({id, node})))
     const space = complete(stored.value)
-    const created = await onEach(replicas, ({id: partitionId, node}) => {
-      const request = {partitionId, space}
-      return callServer(dependencies, liveServer(dependencies, node), 'createPartition', request, call, createTimeoutMs)
-    })
+    const created = await onEach(replicas, ({id: partitionId, node}) =>
+      callServer(dependencies, node, 'createPartition', {partitionId, space}, call, createTimeoutMs),
+    )
     valuesOf(created)
     const waiting = leaderless().map(({id}) => id)
     if (waiting.length > 0) {
@@ -333,10 +332,8 @@ function assertRole(partition: PartitionId, role: PartitionRole, expected: Parti
 
 /** Throws a permanent failure if there is one, or else the first. */
 function valuesOf<T>(outcomes: readonly CallOutcome<T>[]): readonly T[] {
-  const errors = outcomes.flatMap((outcome) => (outcome.ok ? [] : [outcome.error]))
-  const error = errors.find(staysFailed) ?? errors[0]
-  if (error !== undefined) throw error
-  return outcomes.flatMap((outcome) => (outcome.ok ? [outcome.value] : []))
+  const failed = outcomes.filter((outcome) => !outcome.ok && staysFailed(outcome.error))
+  return requireValues([...failed, ...outcomes])
 }
 
 /** Permanent errors, unless they are marked as retryable. */

@@ -22,10 +22,10 @@ import {CodedError, paramError} from '../../errors/coded-error.js'
 import {errorCodes, errorNameOf} from '../../errors/codes.js'
 import {putRecord, type Stored, unchanged} from '../../meta/repository.js'
 import {waitForView} from '../../meta/view-wait.js'
-import {type Amendment, amend} from '../amend.js'
+import {type Amendment, amend, replacing} from '../amend.js'
 import {type Call, type Dependencies, findDb, findSpace} from '../dependencies.js'
 import {nextIds} from '../sequences.js'
-import {type Ability, requireAbility} from '../servers/server-abilities.js'
+import {type Ability, requireAbility, serversOf} from '../servers/server-abilities.js'
 import type {Deletions} from '../spaces/deleted/deletions.js'
 import {assignNodes, liveCandidates} from '../spaces/new-partitions.js'
 import type {AntiAffinity} from '../spaces/placement.js'
@@ -105,21 +105,17 @@ export class PartitionChanges {
 
   /** Throws GUARD_FAILED if there is nothing to cancel, or the new partitions have begun to serve. */
   cancel(dbName: string, name: string, call: Call): Promise<Space> {
-    return amend(
-      this.dependencies.repository.store,
-      async () => {
-        const stored = await this.#find(dbName, name, call)
-        const change = partitionChangeUnderWay(stored.value)
-        if (change === null || change.state === 'switching') {
-          throw new CodedError('GUARD_FAILED', `no change of the partitions of space:[${name}] can be cancelled`)
-        }
-        const error = {code: errorCodes.CANCELED.code, msg: 'cancelled on request'}
-        const cancelled: PartitionChange = {...change, state: 'undoing', error}
-        const space = {...stored.value, partition_change: cancelled, version: stored.value.version + 1}
-        return {transaction: {compare: [unchanged(stored)], then: [putRecord(stored.key, space)]}, result: space}
-      },
-      call,
-    )
+    return amend(this.dependencies.repository.store, call, async () => {
+      const stored = await this.#find(dbName, name, call)
+      const change = partitionChangeUnderWay(stored.value)
+      if (change === null || change.state === 'switching') {
+        throw new CodedError('GUARD_FAILED', `no change of the partitions of space:[${name}] can be cancelled`)
+      }
+      const error = {code: errorCodes.CANCELED.code, msg: 'cancelled on request'}
+      const cancelled: PartitionChange = {...change, state: 'undoing', error}
+      const space = {...stored.value, partition_change: cancelled, version: stored.value.version + 1}
+      return replacing(stored, space)
+    })
   }
 
   /** Replaces all partitions by new ones, which divide the slots evenly. A retried request waits for the change that is already running. */
@@ -128,65 +124,56 @@ export class PartitionChanges {
     const running = partitionChangeUnderWay(space)
     if (running?.partition_num === wanted && wanted > space.partition_num && running.state !== 'undoing')
       return this.#whenEnded(space, call)
-    const begun = await amend(
-      this.dependencies.repository.store,
-      async () => {
-        const stored = await this.#findSettled(dbName, name, call)
-        const {partition_num: before, partition_rule: rule, partitions} = stored.value
-        if (wanted <= before) {
-          throw paramError(`partition_num:[${wanted}] should be greater than the current number [${before}]`)
-        }
-        const ranges = rule?.ranges ?? [{name: ''}]
-        const total = wanted * ranges.length
-        if (wanted > partitionNumMax) throw paramError(`partition_num:[${wanted}] should not exceed ${partitionNumMax}`)
-        if (total > partitionsTotalMax)
-          throw paramError(`partitions:[${total}] should not exceed ${partitionsTotalMax}`)
-        const layout = {
-          names: ranges.flatMap((range) => Array.from({length: wanted}, () => range.name)),
-          replaces: partitions.map(({id}) => id),
-          partition_num: wanted,
-          ...(rule === undefined ? {} : {partition_rule: rule}),
-        }
-        return this.#begin(dbName, stored, layout, call)
-      },
-      call,
-    )
+    const begun = await amend(this.dependencies.repository.store, call, async () => {
+      const stored = await this.#findSettled(dbName, name, call)
+      const {partition_num: before, partition_rule: rule, partitions} = stored.value
+      if (wanted <= before) {
+        throw paramError(`partition_num:[${wanted}] should be greater than the current number [${before}]`)
+      }
+      const ranges = rule?.ranges ?? [{name: ''}]
+      const total = wanted * ranges.length
+      if (wanted > partitionNumMax) throw paramError(`partition_num:[${wanted}] should not exceed ${partitionNumMax}`)
+      if (total > partitionsTotalMax) throw paramError(`partitions:[${total}] should not exceed ${partitionsTotalMax}`)
+      const layout = {
+        names: ranges.flatMap((range) => Array.from({length: wanted}, () => range.name)),
+        replaces: partitions.map(({id}) => id),
+        partition_num: wanted,
+        ...(rule === undefined ? {} : {partition_rule: rule}),
+      }
+      return this.#begin(dbName, stored, layout, call)
+    })
     return this.#whenEnded(begun, call)
   }
 
   async #dropRange(dbName: string, name: string, range: string, isPurge: boolean, call: Call): Promise<Space> {
     const {repository, log} = this.dependencies
     const isKept = !isPurge && this.deletions.graceSeconds > 0
-    const {changed, kept} = await amend(
-      repository.store,
-      async () => {
-        const {stored, rule} = await this.#findRuled(dbName, name, call)
-        const space = stored.value
-        const ranges = rule.ranges.filter((one) => one.name !== range)
-        const going = rule.ranges.find((one) => one.name === range)
-        if (going === undefined) {
-          const names = rule.ranges.map((one) => one.name).join(' ')
-          throw paramError(`partition name [${range}] not in space partition rule, which has [${names}]`)
-        }
-        if (ranges.length === 0) {
-          throw paramError(`partition name [${range}] is the only range left; to remove it, delete the space`)
-        }
-        const dropped = space.partitions.filter((one) => one.name === range)
-        const left = space.partitions.filter((one) => one.name !== range)
-        const after = {...withPartitions(space, left, {...rule, ranges}), version: space.version + 1}
-        const kept = {...space, partitions: dropped}
-        const {value: db} = await findDb(this.dependencies, dbName, call)
-        const removal = isKept
-          ? {compare: [], then: [await this.deletions.keeping(db, kept, {range: going, aliases: []}, call)]}
-          : await this.removal.removalOf(space, dropped, call)
-        const transaction = {
-          compare: [unchanged(stored), ...removal.compare],
-          then: [putRecord(stored.key, after), ...removal.then],
-        }
-        return {transaction, result: {changed: after, kept}}
-      },
-      call,
-    )
+    const {changed, kept} = await amend(repository.store, call, async () => {
+      const {stored, rule} = await this.#findRuled(dbName, name, call)
+      const space = stored.value
+      const ranges = rule.ranges.filter((one) => one.name !== range)
+      const going = rule.ranges.find((one) => one.name === range)
+      if (going === undefined) {
+        const names = rule.ranges.map((one) => one.name).join(' ')
+        throw paramError(`partition name [${range}] not in space partition rule, which has [${names}]`)
+      }
+      if (ranges.length === 0) {
+        throw paramError(`partition name [${range}] is the only range left; to remove it, delete the space`)
+      }
+      const dropped = space.partitions.filter((one) => one.name === range)
+      const left = space.partitions.filter((one) => one.name !== range)
+      const after = {...withPartitions(space, left, {...rule, ranges}), version: space.version + 1}
+      const kept = {...space, partitions: dropped}
+      const {value: db} = await findDb(this.dependencies, dbName, call)
+      const removal = isKept
+        ? {compare: [], then: [await this.deletions.keeping(db, kept, {range: going, aliases: []}, call)]}
+        : await this.removal.removalOf(space, dropped, call)
+      const transaction = {
+        compare: [unchanged(stored), ...removal.compare],
+        then: [putRecord(stored.key, after), ...removal.then],
+      }
+      return {transaction, result: {changed: after, kept}}
+    })
     log.info('master.range.dropped', {space: name, id: changed.id, range})
     // What cannot be done now is done in the masters' rounds.
     await (isKept ? this.deletions.follow(kept, call) : this.removal.workOff(changed.id, call)).catch(() => {})
@@ -196,17 +183,13 @@ export class PartitionChanges {
   async #addRanges(dbName: string, name: string, sent: unknown, call: Call): Promise<Space> {
     const {dependencies} = this
     const ranges = (sent as Partial<PartitionRule> | null | undefined)?.ranges
-    const begun = await amend(
-      dependencies.repository.store,
-      async () => {
-        const {stored, rule} = await this.#findRuled(dbName, name, call)
-        const added = inOrder(ranges)
-        const fault = newRangesFault(rule, added, stored.value.partition_num)
-        if (fault !== null) throw paramError(fault)
-        return this.#begin(dbName, stored, layoutWithRanges(stored.value, rule, added), call)
-      },
-      call,
-    )
+    const begun = await amend(dependencies.repository.store, call, async () => {
+      const {stored, rule} = await this.#findRuled(dbName, name, call)
+      const added = inOrder(ranges)
+      const fault = newRangesFault(rule, added, stored.value.partition_num)
+      if (fault !== null) throw paramError(fault)
+      return this.#begin(dbName, stored, layoutWithRanges(stored.value, rule, added), call)
+    })
     return this.#whenEnded(begun, call)
   }
 
@@ -255,8 +238,7 @@ export class PartitionChanges {
 
   /** A server of an earlier version would take writes for a replaced partition, or copy documents to the wrong range. */
   async #requireCurrentServers(partitions: readonly Partition[], needs: Ability, call: Call): Promise<void> {
-    const nodes = [...new Set(partitions.flatMap(({replicas = []}) => replicas))]
-    await requireAbility(this.dependencies, nodes, {needs, action: 'change partitions'}, call)
+    await requireAbility(this.dependencies, serversOf({partitions}), {needs, action: 'change partitions'}, call)
   }
 
   async #find(dbName: string, name: string, call: Call): Promise<Stored<Space>> {

@@ -148,26 +148,12 @@ export class ReplicaChangeRunner {
       case 'promote':
       case 'remove': {
         const request = {partitionId, owner, from: next.from, changes: next.changes}
-        await callServer(
-          dependencies,
-          liveServer(dependencies, next.leader),
-          'changeMembers',
-          request,
-          call,
-          stepTimeoutMs,
-        )
+        await callServer(dependencies, next.leader, 'changeMembers', request, call, stepTimeoutMs)
         return
       }
       case 'transfer': {
         const request = {partitionId, owner, to: next.to}
-        await callServer(
-          dependencies,
-          liveServer(dependencies, next.leader),
-          'transferLeadership',
-          request,
-          call,
-          stepTimeoutMs,
-        )
+        await callServer(dependencies, next.leader, 'transferLeadership', request, call, stepTimeoutMs)
         return
       }
       case 'record':
@@ -175,14 +161,7 @@ export class ReplicaChangeRunner {
       case 'retire': {
         const reason = `replica change ${change.id} (${change.reason}) removed the partition from node ${next.node}`
         const request = {partitionId, owner, change: change.id, reason}
-        await callServer(
-          dependencies,
-          liveServer(dependencies, next.node),
-          'retireReplica',
-          request,
-          call,
-          joinTimeoutMs,
-        )
+        await callServer(dependencies, next.node, 'retireReplica', request, call, joinTimeoutMs)
       }
     }
   }
@@ -207,33 +186,29 @@ export class ReplicaChangeRunner {
     }
     if (isLearner) return
     const request = {partitionId, owner: identityOf(space), from, changes: [{action: 'add-learner', node} as const]}
-    await callServer(dependencies, liveServer(dependencies, leader), 'changeMembers', request, call, stepTimeoutMs)
+    await callServer(dependencies, leader, 'changeMembers', request, call, stepTimeoutMs)
   }
 
   /** Writes the members to all records in one transaction; then the group's own copy of the space is updated. */
   async #record(change: ReplicaChange, voters: readonly NodeId[], call: Call): Promise<void> {
     const {repository, clock} = this.parts.dependencies
     const {partition_id: id} = change
-    const space = await amend(
-      repository.store,
-      async () => {
-        const stored = await repository.space(change.db_id, change.space_id, call)
-        if (stored === null) return {transaction: null, result: null}
-        const registered = await repository.partition(id, call)
-        const changed = withReplicas(stored.value, change, voters)
-        const space: Space = {...changed, version: stored.value.version + 1}
-        const compare = [unchanged(stored)]
-        const then = [putRecord(stored.key, space)]
-        if (registered !== null) {
-          const replicas = space.partitions.find((partition) => partition.id === id)?.replicas ?? []
-          const update_time = laterThan(registered.value.update_time, clock)
-          compare.push(unchanged(registered))
-          then.push(putRecord(registered.key, {...registered.value, replicas, update_time}))
-        }
-        return {transaction: {compare, then}, result: space}
-      },
-      call,
-    )
+    const space = await amend(repository.store, call, async () => {
+      const stored = await repository.space(change.db_id, change.space_id, call)
+      if (stored === null) return {transaction: null, result: null}
+      const registered = await repository.partition(id, call)
+      const changed = withReplicas(stored.value, change, voters)
+      const space: Space = {...changed, version: stored.value.version + 1}
+      const compare = [unchanged(stored)]
+      const then = [putRecord(stored.key, space)]
+      if (registered !== null) {
+        const replicas = space.partitions.find((partition) => partition.id === id)?.replicas ?? []
+        const update_time = laterThan(registered.value.update_time, clock)
+        compare.push(unchanged(registered))
+        then.push(putRecord(registered.key, {...registered.value, replicas, update_time}))
+      }
+      return {transaction: {compare, then}, result: space}
+    })
     const partition = space?.partitions.find((one) => one.id === id)
     if (space === null || partition === undefined) return
     await callLeader(this.parts.dependencies, partition, 'updatePartition', {partitionId: id, space}, call)
@@ -278,18 +253,14 @@ export class ReplicaChangeRunner {
   /** Has no effect if the record now belongs to another change, or if the change has ended. */
   async #write(change: ReplicaChange, update: Partial<ReplicaChange>, call: Call): Promise<void> {
     const {repository} = this.parts.dependencies
-    await amend(
-      repository.store,
-      async () => {
-        const stored = await repository.replicaChange(change.partition_id, call)
-        if (stored === null || stored.value.id !== change.id || !isUnderWay(stored.value)) {
-          return {transaction: null, result: undefined}
-        }
-        const then = [putRecord(stored.key, {...stored.value, ...update})]
-        return {transaction: {compare: [unchanged(stored)], then}, result: undefined}
-      },
-      call,
-    )
+    await amend(repository.store, call, async () => {
+      const stored = await repository.replicaChange(change.partition_id, call)
+      if (stored === null || stored.value.id !== change.id || !isUnderWay(stored.value)) {
+        return {transaction: null, result: undefined}
+      }
+      const then = [putRecord(stored.key, {...stored.value, ...update})]
+      return {transaction: {compare: [unchanged(stored)], then}, result: undefined}
+    })
   }
 }
 

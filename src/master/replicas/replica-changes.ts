@@ -11,10 +11,10 @@ import {CodedError, paramError, toCodedError} from '../../errors/coded-error.js'
 import {errorCodes, errorNameOf} from '../../errors/codes.js'
 import {putRecord, type Stored, unchanged} from '../../meta/repository.js'
 import {waitForView} from '../../meta/view-wait.js'
-import {amend, asRead} from '../amend.js'
+import {amend, asRead, replacing} from '../amend.js'
 import {type Call, type Dependencies, whenServersSeen} from '../dependencies.js'
-import {type CallOutcome, callLeader, onEach} from '../servers/partition-servers.js'
-import {type AntiAffinity, labelsOf} from '../spaces/placement.js'
+import {callLeader, onEach, requireValues} from '../servers/partition-servers.js'
+import {type AntiAffinity, eligibilityOf, labelsOf} from '../spaces/placement.js'
 import {observeGroup} from './observe-group.js'
 import {changeFault, type WantedChange} from './replica-guards.js'
 
@@ -62,8 +62,8 @@ export class ReplicaChanges {
     if (new Set(wanted.map(({partition}) => partition)).size < wanted.length)
       throw paramError('the same partition is listed twice')
     await whenServersSeen(this.dependencies, call)
-    valuesOf(await onEach(wanted, (change) => this.#check(change, call)))
-    return valuesOf(await onEach(wanted, (change) => this.#begin(change, more, call)))
+    requireValues(await onEach(wanted, (change) => this.#check(change, call)))
+    return requireValues(await onEach(wanted, (change) => this.#begin(change, more, call)))
   }
 
   /**
@@ -109,24 +109,22 @@ export class ReplicaChanges {
    */
   async cancel(partition: PartitionId, call: Call): Promise<ReplicaChange> {
     const {repository} = this.dependencies
-    return amend(
-      repository.store,
-      async () => {
-        const stored = await repository.replicaChange(partition, call)
-        if (stored === null || !isUnderWay(stored.value)) {
-          throw new CodedError('GUARD_FAILED', `no replica change of partition:[${partition}] is running`)
-        }
-        const error = {code: errorCodes.CANCELED.code, msg: 'cancelled on request'}
-        const change: ReplicaChange = {...stored.value, state: 'cancelling', error}
-        return {transaction: {compare: [unchanged(stored)], then: [putRecord(stored.key, change)]}, result: change}
-      },
-      call,
-    )
+    return amend(repository.store, call, async () => {
+      const stored = await repository.replicaChange(partition, call)
+      if (stored === null || !isUnderWay(stored.value)) {
+        throw new CodedError('GUARD_FAILED', `no replica change of partition:[${partition}] is running`)
+      }
+      const error = {code: errorCodes.CANCELED.code, msg: 'cancelled on request'}
+      const change: ReplicaChange = {...stored.value, state: 'cancelling', error}
+      return replacing(stored, change)
+    })
   }
 
   /** Transfers leadership of the partitions to the node or, if that is null, to the voter with the longest log. */
   async transferLeaders(ids: readonly PartitionId[], to: NodeId | null, call: Call): Promise<readonly MovedLeader[]> {
-    return valuesOf(await onEach(ids, async (id) => ({partition_id: id, leader: await this.#transfer(id, to, call)})))
+    return requireValues(
+      await onEach(ids, async (id) => ({partition_id: id, leader: await this.#transfer(id, to, call)})),
+    )
   }
 
   /** Raft abandons a transfer after one election timeout without telling the caller, so it is retried. */
@@ -184,11 +182,7 @@ export class ReplicaChanges {
       holdings,
       known: (await repository.replicaChange(wanted.partition, call))?.value ?? null,
       labelOf: labelsOf(view, this.antiAffinity),
-      pool: {
-        resourceName: space.value.resource_name,
-        dbServers: view.dbs.get(space.value.db_id)?.ps ?? [],
-        cordoned: view.cordoned,
-      },
+      pool: eligibilityOf(view, space.value),
     })
     if (fault !== null) throw fault
   }
@@ -200,41 +194,37 @@ export class ReplicaChanges {
     call: Call,
   ): Promise<ReplicaChange> {
     const {repository, clock, log} = this.dependencies
-    return amend(
-      repository.store,
-      async () => {
-        const {space} = await this.#find(id, call)
-        const known = await repository.replicaChange(id, call)
-        if (known !== null && isUnderWay(known.value)) {
-          throw new CodedError(
-            'GUARD_FAILED',
-            `a replica change of partition:[${id}] is already running (${known.value.reason})`,
-          )
-        }
-        const began = Math.floor(clock.wallMs() / 1_000)
-        const change: ReplicaChange = {
-          id: (known?.value.id ?? 0) + 1,
-          partition_id: id,
-          space_id: space.value.id,
-          db_id: space.value.db_id,
-          ...(add === undefined ? {} : {add}),
-          ...(remove === undefined ? {} : {remove}),
-          ...(replica_num === undefined ? {} : {replica_num}),
-          ...(bytesPerSecond === undefined ? {} : {bytes_per_second: bytesPerSecond}),
-          reason,
-          state: 'running',
-          step: 'begin',
-          waits_for: '',
-          since: began,
-          began,
-        }
-        log.info('master.change.begun', {partition: id, change: change.id, add, remove, reason})
-        const key = repository.keys.replicaChange(id)
-        const compare = [...asRead(key, known), unchanged(space)]
-        return {transaction: {compare, then: [putRecord(key, change)]}, result: change}
-      },
-      call,
-    )
+    return amend(repository.store, call, async () => {
+      const {space} = await this.#find(id, call)
+      const known = await repository.replicaChange(id, call)
+      if (known !== null && isUnderWay(known.value)) {
+        throw new CodedError(
+          'GUARD_FAILED',
+          `a replica change of partition:[${id}] is already running (${known.value.reason})`,
+        )
+      }
+      const began = Math.floor(clock.wallMs() / 1_000)
+      const change: ReplicaChange = {
+        id: (known?.value.id ?? 0) + 1,
+        partition_id: id,
+        space_id: space.value.id,
+        db_id: space.value.db_id,
+        ...(add === undefined ? {} : {add}),
+        ...(remove === undefined ? {} : {remove}),
+        ...(replica_num === undefined ? {} : {replica_num}),
+        ...(bytesPerSecond === undefined ? {} : {bytes_per_second: bytesPerSecond}),
+        reason,
+        state: 'running',
+        step: 'begin',
+        waits_for: '',
+        since: began,
+        began,
+      }
+      log.info('master.change.begun', {partition: id, change: change.id, add, remove, reason})
+      const key = repository.keys.replicaChange(id)
+      const compare = [...asRead(key, known), unchanged(space)]
+      return {transaction: {compare, then: [putRecord(key, change)]}, result: change}
+    })
   }
 
   /** Finds the stored space of a partition. Throws PARTITION_NOT_EXIST if no space has the partition. */
@@ -252,14 +242,6 @@ export class ReplicaChanges {
 
 function cancelled(msg: string): Pick<ReplicaChange, 'state' | 'error'> {
   return {state: 'cancelled', error: {code: errorCodes.CANCELED.code, msg}}
-}
-
-/** Throws the first failure. */
-function valuesOf<T>(outcomes: readonly CallOutcome<T>[]): readonly T[] {
-  return outcomes.map((outcome) => {
-    if (!outcome.ok) throw outcome.error
-    return outcome.value
-  })
 }
 
 function stillUnderWay({partition_id, step, waits_for}: ReplicaChange, count: number): CodedError {

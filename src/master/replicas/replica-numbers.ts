@@ -85,24 +85,20 @@ export class ReplicaNumbers {
    */
   async #recordNumber({id, db_id, name}: Space, goal: number, call: Call): Promise<void> {
     const {repository} = this.dependencies
-    await amend(
-      repository.store,
-      async () => {
-        const stored = await repository.space(db_id, id, call)
-        if (stored === null) throw new CodedError('SPACE_NOT_EXIST', `space:[${name}]`)
-        if (stored.value.replica_num === goal) return {transaction: null, result: undefined}
-        const others = stored.value.partitions.filter(({replicas = []}) => replicas.length !== goal)
-        if (others.length > 0) {
-          const ids = others.map((partition) => partition.id)
-          throw new CodedError(
-            'GUARD_FAILED',
-            `partitions [${ids}] do not have ${goal} replicas yet; send the request again`,
-          )
-        }
-        const space: Space = {...stored.value, replica_num: goal, version: stored.value.version + 1}
-        return {transaction: {compare: [unchanged(stored)], then: [putRecord(stored.key, space)]}, result: undefined}
-      },
-      call,
-    )
+    await amend(repository.store, call, async () => {
+      const stored = await repository.space(db_id, id, call)
+      if (stored === null) throw new CodedError('SPACE_NOT_EXIST', `space:[${name}]`)
+      if (stored.value.replica_num === goal) return {transaction: null, result: undefined}
+      const others = stored.value.partitions.filter(({replicas = []}) => replicas.length !== goal)
+      if (others.length > 0) {
+        const ids = others.map((partition) => partition.id)
+        throw new CodedError(
+          'GUARD_FAILED',
+          `partitions [${ids}] do not have ${goal} replicas yet; send the request again`,
+        )
+      }
+      const space: Space = {...stored.value, replica_num: goal, version: stored.value.version + 1}
+      return {transaction: {compare: [unchanged(stored)], then: [putRecord(stored.key, space)]}, result: undefined}
+    })
   }
 }

@@ -15,7 +15,7 @@ import {CodedError, paramError, toCodedError} from '../../errors/coded-error.js'
 import {absent, unchanged} from '../../meta/repository.js'
 import {type Call, type Dependencies, whenServersSeen} from '../dependencies.js'
 import type {FailServers} from '../servers/fail-servers.js'
-import {type AntiAffinity, labelsOf, placeOne, replicasPerServer} from '../spaces/placement.js'
+import {type AntiAffinity, eligibilityOf, labelsOf, placeOne, replicasPerServer} from '../spaces/placement.js'
 import type {ReplicaChanges} from './replica-changes.js'
 import type {WantedChange} from './replica-guards.js'
 
@@ -167,9 +167,7 @@ export class ServerRecovery {
   #place(space: Space, {replicas: holders = []}: Partition, leaves: NodeId, load: Map<NodeId, number>): NodeId | null {
     const {view} = this.dependencies
     const node = placeOne([...view.servers.values()], load, {
-      resourceName: space.resource_name,
-      dbServers: view.dbs.get(space.db_id)?.ps ?? [],
-      cordoned: view.cordoned,
+      ...eligibilityOf(view, space),
       holders,
       leaves,
       labelOf: labelsOf(view, this.settings.antiAffinity),

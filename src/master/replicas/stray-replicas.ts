@@ -13,7 +13,7 @@ import {isUnderWay} from '../../entity/replica-change.js'
 import {identityOf} from '../../entity/space.js'
 import {toCodedError} from '../../errors/coded-error.js'
 import {members} from '../../raft/membership.js'
-import {type Call, type Dependencies, liveServer} from '../dependencies.js'
+import type {Call, Dependencies} from '../dependencies.js'
 import {callServer, onEach} from '../servers/partition-servers.js'
 import {observeGroup} from './observe-group.js'
 
@@ -70,7 +70,6 @@ export class StrayReplicas {
     if (leader === null || members(leader.membership).includes(node)) return null
     const reason = `since replica change ${change.id} (${change.reason}), the replicas of the partition are on nodes ${leader.membership.voters.join(', ')}`
     const request = {partitionId, owner: identityOf(space.value), change: change.id, reason}
-    const server = liveServer(dependencies, node)
-    return (await callServer(dependencies, server, 'retireReplica', request, call, retireTimeoutMs)).directory
+    return (await callServer(dependencies, node, 'retireReplica', request, call, retireTimeoutMs)).directory
   }
 }

@@ -55,6 +55,11 @@ export async function onAll<Item, T>(
     })
   })
   if (failed.signal.aborted) throw failed.signal.reason
+  return requireValues(outcomes)
+}
+
+/** Throws the first failure. */
+export function requireValues<T>(outcomes: readonly CallOutcome<T>[]): readonly T[] {
   return outcomes.map((outcome) => {
     if (!outcome.ok) throw outcome.error
     return outcome.value
@@ -68,13 +73,14 @@ export function firstFailure(outcomes: readonly CallOutcome<unknown>[]): CodedEr
 
 export function callServer<M extends PsMethod>(
   dependencies: Dependencies,
-  server: Server,
+  server: Server | NodeId,
   method: M,
   request: PsRequest<M>,
   call: Call,
   timeoutMs = Number.POSITIVE_INFINITY,
 ): Promise<PsResponse<M>> {
-  return dependencies.ps.call(addressOf(server), method, request, {
+  const place = addressOf(typeof server === 'number' ? liveServer(dependencies, server) : server)
+  return dependencies.ps.call(place, method, request, {
     timeoutMs: Math.min(timeoutMs, call.remainingMs()),
     signal: call.signal,
   })
@@ -91,7 +97,7 @@ export async function callLeader<M extends PsMethod>(
   let node = leaderOf(dependencies, partition)
   for (let hop = 1; ; hop++) {
     try {
-      return await callServer(dependencies, liveServer(dependencies, node), method, request, call)
+      return await callServer(dependencies, node, method, request, call)
     } catch (thrown) {
       const hinted = thrown instanceof CodedError && thrown.errorName === 'PARTITION_NOT_LEADER' && thrown.facts.leader
       if (typeof hinted !== 'number' || hop === leaderHopsMax) throw thrown

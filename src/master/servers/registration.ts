@@ -74,26 +74,22 @@ export class RegistrationService {
   async partition({space_uuid: uuid, ...reported}: LeaderReport, call: Call): Promise<void> {
     const {repository, clock, log} = this.dependencies
     const key = repository.keys.partition(reported.id)
-    const written = await amend(
-      repository.store,
-      async () => {
-        const space = await this.#spaceOf(reported, uuid, call)
-        const stored = await repository.partition(reported.id, call)
-        if (!supersedes(reported, stored?.value)) return {transaction: null, result: null}
-        const member = everyPartition(space.value).find(({id}) => id === reported.id)
-        const partition: Partition = {
-          ...member,
-          ...reported,
-          replicas: reported.replicas ?? member?.replicas ?? [],
-          update_time: laterThan(stored?.value.update_time, clock),
-        }
-        if (stored !== null && isSameReport(partition, stored.value)) return {transaction: null, result: null}
-        // The space is compared too, so that a partition's record cannot come back after its space was removed.
-        const compare: Compare[] = [...asRead(key, stored), unchanged(space)]
-        return {transaction: {compare, then: [putRecord(key, partition)]}, result: partition}
-      },
-      call,
-    )
+    const written = await amend(repository.store, call, async () => {
+      const space = await this.#spaceOf(reported, uuid, call)
+      const stored = await repository.partition(reported.id, call)
+      if (!supersedes(reported, stored?.value)) return {transaction: null, result: null}
+      const member = everyPartition(space.value).find(({id}) => id === reported.id)
+      const partition: Partition = {
+        ...member,
+        ...reported,
+        replicas: reported.replicas ?? member?.replicas ?? [],
+        update_time: laterThan(stored?.value.update_time, clock),
+      }
+      if (stored !== null && isSameReport(partition, stored.value)) return {transaction: null, result: null}
+      // The space is compared too, so that a partition's record cannot come back after its space was removed.
+      const compare: Compare[] = [...asRead(key, stored), unchanged(space)]
+      return {transaction: {compare, then: [putRecord(key, partition)]}, result: partition}
+    })
     if (written === null) return
     log.info('master.partition.led', {partition: written.id, leader: written.leader_name, term: written.term})
   }

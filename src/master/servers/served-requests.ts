@@ -7,7 +7,7 @@
 import type {RequestRates, RequestRecord, ServedBy} from '../../entity/request-record.js'
 import type {Server} from '../../entity/server.js'
 import type {PsMethod, PsRequest, PsResponse} from '../../rpc/ps-api.js'
-import type {Call, Dependencies} from '../dependencies.js'
+import {type Call, type Dependencies, liveServers} from '../dependencies.js'
 import type {AskRouter, RouterQuestion} from './ask-router.js'
 import {callServer, onEach, reportTimeoutMs} from './partition-servers.js'
 
@@ -100,7 +100,7 @@ export class ServedRequests {
   ): Promise<Answers<T>> {
     const [routers, servers] = await Promise.all([
       role === 'ps' ? [] : this.#routers(call),
-      role === 'router' ? [] : this.#servers(call),
+      role === 'router' ? [] : liveServers(this.dependencies, call),
     ])
     const asked = [
       ...routers.map((address) => ({role: 'router' as const, node: address, ask: () => askRouter(address)})),
@@ -121,11 +121,6 @@ export class ServedRequests {
     const {store, keys} = this.dependencies.repository
     const {kvs} = await store.range(keys.routerPrefix, call)
     return kvs.map(({value}) => new TextDecoder().decode(value))
-  }
-
-  async #servers(call: Call): Promise<Server[]> {
-    const {items} = await this.dependencies.repository.servers(call)
-    return items.map(({value}) => value)
   }
 
   /** A partition server knows neither the name of the database nor the client. */

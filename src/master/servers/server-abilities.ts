@@ -6,7 +6,7 @@ import {isCosine} from '../../entity/index-rules.js'
 import type {Space} from '../../entity/space.js'
 import type {SpacePlan} from '../../entity/space-request.js'
 import {CodedError} from '../../errors/coded-error.js'
-import {type Call, type Dependencies, liveServer} from '../dependencies.js'
+import type {Call, Dependencies} from '../dependencies.js'
 import {callServer, onEach, reportTimeoutMs} from './partition-servers.js'
 
 type Schema = Pick<SpacePlan, 'indexes' | 'space_properties'>
@@ -25,9 +25,7 @@ export async function requireAbility(
   call: Call,
 ): Promise<void> {
   const live = nodes.filter((node) => dependencies.view.servers.has(node))
-  const pings = await onEach(live, (node) =>
-    callServer(dependencies, liveServer(dependencies, node), 'ping', {}, call, reportTimeoutMs),
-  )
+  const pings = await onEach(live, (node) => callServer(dependencies, node, 'ping', {}, call, reportTimeoutMs))
   const old = live.filter((_, position) => {
     const ping = pings[position]
     return ping?.ok === true && ping.value[needs] !== true
@@ -38,7 +36,7 @@ export async function requireAbility(
   })
 }
 
-export function serversOf({partitions}: Space): NodeId[] {
+export function serversOf({partitions}: Pick<Space, 'partitions'>): NodeId[] {
   return [...new Set(partitions.flatMap(({replicas = []}) => replicas))]
 }
 

@@ -2,7 +2,7 @@ import type {NodeId} from '../../entity/ids.js'
 import type {Partition} from '../../entity/partition.js'
 import type {PartitionInfo, QuarantinedReplica, ServerStats} from '../../entity/report.js'
 import type {Server} from '../../entity/server.js'
-import type {Call, Dependencies} from '../dependencies.js'
+import {type Call, type Dependencies, liveServers} from '../dependencies.js'
 import {callServer, onEach, reportTimeoutMs} from './partition-servers.js'
 
 export interface ServerReport {
@@ -29,7 +29,7 @@ export class Servers {
 
   /** Lists all live servers, or those of `ids`. */
   async list(ids: readonly number[], call: Call): Promise<ServerList> {
-    const live = await this.#live(call)
+    const live = await liveServers(this.dependencies, call)
     const wanted = ids.length === 0 ? live : live.filter(({name}) => ids.includes(name))
     const outcomes = await onEach(wanted, (server) =>
       callServer(this.dependencies, server, 'partitionInfo', {partitionIds: [], detail: false}, call, reportTimeoutMs),
@@ -44,7 +44,7 @@ export class Servers {
 
   /** Lists the replicas that live servers have quarantined instead of deleting them. */
   async quarantined(call: Call): Promise<QuarantineList> {
-    const live = await this.#live(call)
+    const live = await liveServers(this.dependencies, call)
     const outcomes = await onEach(live, (server) =>
       callServer(this.dependencies, server, 'asideReplicas', {}, call, reportTimeoutMs),
     )
@@ -61,7 +61,7 @@ export class Servers {
 
   /** A server that does not answer is listed with status 500 and its error. */
   async stats(call: Call): Promise<ServerStats[]> {
-    const live = await this.#live(call)
+    const live = await liveServers(this.dependencies, call)
     const outcomes = await onEach(live, (server) =>
       callServer(this.dependencies, server, 'stats', {}, call, reportTimeoutMs),
     )
@@ -96,11 +96,6 @@ export class Servers {
     const {store, keys} = this.dependencies.repository
     const {kvs} = await store.range(keys.routerPrefix, {signal})
     return [...new Set(kvs.map(({value}) => new TextDecoder().decode(value).split(':')[0] ?? ''))]
-  }
-
-  async #live(call: Call): Promise<Server[]> {
-    const {items} = await this.dependencies.repository.servers(call)
-    return items.map(({value}) => value)
   }
 }
 

@@ -54,18 +54,14 @@ export class Aliases {
 
   async delete(name: string, call: AccountCall): Promise<void> {
     const {repository} = this.dependencies
-    await amend(
-      repository.store,
-      async () => {
-        const stored = await repository.alias(name, call)
-        if (stored === null || !isSeen(stored, call)) throw new CodedError('ALIAS_NOT_EXIST', `alias:[${name}]`)
-        return {
-          transaction: {compare: asRead(stored.key, stored), then: [{type: 'delete', key: stored.key}]},
-          result: undefined,
-        }
-      },
-      call,
-    )
+    await amend(repository.store, call, async () => {
+      const stored = await repository.alias(name, call)
+      if (stored === null || !isSeen(stored, call)) throw new CodedError('ALIAS_NOT_EXIST', `alias:[${name}]`)
+      return {
+        transaction: {compare: asRead(stored.key, stored), then: [{type: 'delete', key: stored.key}]},
+        result: undefined,
+      }
+    })
   }
 
   /** Returns the conditions and operations that update a space's aliases, for the transaction that renames the space. */
@@ -125,24 +121,20 @@ export class Aliases {
   async #put(wanted: Alias, call: Call, check: (existing: Stored<Alias> | null) => void): Promise<Alias> {
     const {repository} = this.dependencies
     const key = repository.keys.alias(wanted.name)
-    return amend(
-      repository.store,
-      async () => {
-        const db = await findDb(this.dependencies, wanted.db_name, call)
-        const space = await findSpace(this.dependencies, db, wanted.space_name, call)
-        // The request may name the db by its id.
-        const alias = {...wanted, db_name: db.value.name}
-        const stored = await repository.alias(alias.name, call)
-        check(stored)
-        // A creation relies on its record staying unchanged, and the space cannot be renamed or deleted until the creation has ended.
-        const again = isBeingCreated(space.value) ? [] : [putRecord(space.key, space.value)]
-        return {
-          transaction: {compare: [unchanged(space), ...asRead(key, stored)], then: [putRecord(key, alias), ...again]},
-          result: alias,
-        }
-      },
-      call,
-    )
+    return amend(repository.store, call, async () => {
+      const db = await findDb(this.dependencies, wanted.db_name, call)
+      const space = await findSpace(this.dependencies, db, wanted.space_name, call)
+      // The request may name the db by its id.
+      const alias = {...wanted, db_name: db.value.name}
+      const stored = await repository.alias(alias.name, call)
+      check(stored)
+      // A creation relies on its record staying unchanged, and the space cannot be renamed or deleted until the creation has ended.
+      const again = isBeingCreated(space.value) ? [] : [putRecord(space.key, space.value)]
+      return {
+        transaction: {compare: [unchanged(space), ...asRead(key, stored)], then: [putRecord(key, alias), ...again]},
+        result: alias,
+      }
+    })
   }
 }
 

@@ -3,7 +3,7 @@ import {dbId} from '../../entity/ids.js'
 import {nameFault} from '../../entity/names.js'
 import {CodedError, paramError} from '../../errors/coded-error.js'
 import {absent, putRecord, unchanged} from '../../meta/repository.js'
-import {amend, asRead} from '../amend.js'
+import {amend, replacing} from '../amend.js'
 import {type Call, type Dependencies, findDb} from '../dependencies.js'
 import {askServers, nextIds} from '../sequences.js'
 
@@ -31,32 +31,28 @@ export class Databases {
     const {repository} = this.dependencies
     const {keys, store} = repository
     const {highest: held} = await askServers(this.dependencies, call)
-    return amend(
-      store,
-      async () => {
-        const ids = await nextIds(this.dependencies, 'db', {count: 1, held}, {signal})
-        if ((await store.get(keys.dbId(name), {signal})) !== null) {
-          throw new CodedError('DB_EXIST', `dbname ${name} already exists`)
-        }
-        if (this.limits.limitedDbNum && (await store.count(keys.dbPrefix, {signal})) > 0) {
-          throw paramError('this cluster can have only one database, because limited_db_num is set')
-        }
-        const db: Db = {id: dbId(ids.first), name}
-        return {
-          transaction: {
-            compare: [...ids.compare, absent(keys.dbId(name))],
-            then: [
-              ids.put,
-              {type: 'put', key: keys.dbName(db.id), value: name},
-              {type: 'put', key: keys.dbId(name), value: String(db.id)},
-              putRecord(keys.db(db.id), db),
-            ],
-          },
-          result: db,
-        }
-      },
-      {signal},
-    )
+    return amend(store, {signal}, async () => {
+      const ids = await nextIds(this.dependencies, 'db', {count: 1, held}, {signal})
+      if ((await store.get(keys.dbId(name), {signal})) !== null) {
+        throw new CodedError('DB_EXIST', `dbname ${name} already exists`)
+      }
+      if (this.limits.limitedDbNum && (await store.count(keys.dbPrefix, {signal})) > 0) {
+        throw paramError('this cluster can have only one database, because limited_db_num is set')
+      }
+      const db: Db = {id: dbId(ids.first), name}
+      return {
+        transaction: {
+          compare: [...ids.compare, absent(keys.dbId(name))],
+          then: [
+            ids.put,
+            {type: 'put', key: keys.dbName(db.id), value: name},
+            {type: 'put', key: keys.dbId(name), value: String(db.id)},
+            putRecord(keys.db(db.id), db),
+          ],
+        },
+        result: db,
+      }
+    })
   }
 
   async get(nameOrId: string, {signal}: Call): Promise<Db> {
@@ -75,24 +71,20 @@ export class Databases {
   async delete(nameOrId: string, {signal}: Call): Promise<void> {
     const {repository} = this.dependencies
     const {keys, store} = repository
-    await amend(
-      store,
-      async () => {
-        const db = await findDb(this.dependencies, nameOrId, {signal})
-        const {id, name} = db.value
-        if ((await store.count(keys.spacesOf(id), {signal})) > 0) {
-          throw new CodedError('DB_NOT_EMPTY', `db:[${name}] has spaces`)
-        }
-        return {
-          transaction: {
-            compare: [unchanged(db)],
-            then: [keys.db(id), keys.dbId(name), keys.dbName(id)].map((key) => ({type: 'delete' as const, key})),
-          },
-          result: undefined,
-        }
-      },
-      {signal},
-    )
+    await amend(store, {signal}, async () => {
+      const db = await findDb(this.dependencies, nameOrId, {signal})
+      const {id, name} = db.value
+      if ((await store.count(keys.spacesOf(id), {signal})) > 0) {
+        throw new CodedError('DB_NOT_EMPTY', `db:[${name}] has spaces`)
+      }
+      return {
+        transaction: {
+          compare: [unchanged(db)],
+          then: [keys.db(id), keys.dbId(name), keys.dbName(id)].map((key) => ({type: 'delete' as const, key})),
+        },
+        result: undefined,
+      }
+    })
   }
 
   /** Adds a server to those that the db is confined to, or removes it from them. */
@@ -100,20 +92,13 @@ export class Databases {
     const {repository} = this.dependencies
     if (change.ip_addr === '') throw paramError('ip_addr can not be empty')
     if (change.method !== 0 && change.method !== 1) throw paramError(`method:[${change.method}] should be 0 or 1`)
-    return amend(
-      repository.store,
-      async () => {
-        const stored = await findDb(this.dependencies, change.db_name, {signal})
-        const others = (stored.value.ps ?? []).filter((ip) => ip !== change.ip_addr)
-        const ps = change.method === 0 ? [...others, change.ip_addr] : others
-        const {ps: _, ...plain} = stored.value
-        const db: Db = ps.length === 0 ? plain : {...plain, ps}
-        return {
-          transaction: {compare: asRead(stored.key, stored), then: [putRecord(stored.key, db)]},
-          result: db,
-        }
-      },
-      {signal},
-    )
+    return amend(repository.store, {signal}, async () => {
+      const stored = await findDb(this.dependencies, change.db_name, {signal})
+      const others = (stored.value.ps ?? []).filter((ip) => ip !== change.ip_addr)
+      const ps = change.method === 0 ? [...others, change.ip_addr] : others
+      const {ps: _, ...plain} = stored.value
+      const db: Db = ps.length === 0 ? plain : {...plain, ps}
+      return replacing(stored, db)
+    })
   }
 }

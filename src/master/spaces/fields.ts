@@ -6,8 +6,7 @@
  */
 import type {Space} from '../../entity/space.js'
 import {paramError} from '../../errors/coded-error.js'
-import {putRecord, unchanged} from '../../meta/repository.js'
-import {amend} from '../amend.js'
+import {amend, replacing} from '../amend.js'
 import {type Call, type Dependencies, findDb, findSpace} from '../dependencies.js'
 import {requireAbility, serversOf} from '../servers/server-abilities.js'
 import {requireSettled} from './indexes.js'
@@ -25,9 +24,9 @@ export class SpaceFields {
       const space = change(stored.value)
       if (typeof space === 'string') throw paramError(space)
       await requireAbility(dependencies, serversOf(space), {needs: 'hasSegments', action: 'change fields'}, call)
-      return {transaction: {compare: [unchanged(stored)], then: [putRecord(stored.key, space)]}, result: space}
+      return replacing(stored, space)
     }
-    const space = await amend(dependencies.repository.store, decide, call)
+    const space = await amend(dependencies.repository.store, call, decide)
     await tellPartitions(dependencies, space, call)
     return space
   }

@@ -13,7 +13,7 @@ import {isBeingCreated, type Space} from '../../entity/space.js'
 import {spaceProperties} from '../../entity/space-request.js'
 import {CodedError, paramError} from '../../errors/coded-error.js'
 import {putRecord, type Stored, unchanged} from '../../meta/repository.js'
-import {type Call, type Dependencies, findDb, findSpace, liveServer} from '../dependencies.js'
+import {type Call, type Dependencies, findDb, findSpace} from '../dependencies.js'
 import {callLeader, callServer, firstFailure, onEach, reportTimeoutMs} from '../servers/partition-servers.js'
 import {requireServersFor, serversOf} from '../servers/server-abilities.js'
 
@@ -121,14 +121,7 @@ export class Indexes {
     const replicas = space.partitions.flatMap(({id, replicas: nodes = []}) => nodes.map((node) => ({id, node})))
     const outcomes = await onEach(replicas, ({id, node}) => {
       const request = {partitionIds: [id], detail: false}
-      return callServer(
-        this.dependencies,
-        liveServer(this.dependencies, node),
-        'partitionInfo',
-        request,
-        call,
-        reportTimeoutMs,
-      )
+      return callServer(this.dependencies, node, 'partitionInfo', request, call, reportTimeoutMs)
     })
     const states = new Map(space.partitions.map(({id}): [PartitionId, ReplicaBuildState[]] => [id, []]))
     for (const [position, {id, node}] of replicas.entries()) {

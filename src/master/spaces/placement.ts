@@ -10,6 +10,7 @@ import type {NodeId} from '../../entity/ids.js'
 import {everyPartition} from '../../entity/partition-change.js'
 import {isUnderWay} from '../../entity/replica-change.js'
 import type {Server} from '../../entity/server.js'
+import type {Space} from '../../entity/space.js'
 import type {LiveView} from '../../meta/live-view.js'
 
 /** Vearch's `replica_anti_affinity_strategy`: none, by host, by rack, by zone. */
@@ -147,4 +148,9 @@ export function labelsOf(
 /** Servers with the same label must not share a partition. An empty label conflicts with none. */
 function labelOf(server: Server, strategy: AntiAffinity): string {
   return [undefined, server.host_ip, server.host_rack, server.host_zone][strategy] ?? ''
+}
+
+/** Which servers may take a replica of a space that exists. */
+export function eligibilityOf({dbs, cordoned}: Pick<LiveView, 'dbs' | 'cordoned'>, space: Space): Eligibility {
+  return {resourceName: space.resource_name, dbServers: dbs.get(space.db_id)?.ps ?? [], cordoned}
 }

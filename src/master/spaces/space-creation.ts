@@ -79,9 +79,9 @@ export class SpaceCreation {
     try {
       const {store} = this.dependencies.repository
       reserved = await this.#reservations.run(() =>
-        amend(store, () => this.#reserve(dbName, plan, {...candidates, claim, slots: content?.slots}, call), {
-          signal: call.signal,
-        }),
+        amend(store, {signal: call.signal}, () =>
+          this.#reserve(dbName, plan, {...candidates, claim, slots: content?.slots}, call),
+        ),
       )
       return await this.#build(reserved, claim.key, content, call)
     } catch (thrown) {

@@ -17,7 +17,7 @@ import type {Space} from '../../entity/space.js'
 import {decodeRecord, putRecord, type Stored, unchanged} from '../../meta/repository.js'
 import type {KeyValue, Operation, Transaction} from '../../meta/store.js'
 import {amend, asRead} from '../amend.js'
-import {type Call, type Dependencies, liveServer} from '../dependencies.js'
+import type {Call, Dependencies} from '../dependencies.js'
 import {callServer, onEach} from '../servers/partition-servers.js'
 import type {Claim} from '../session.js'
 import type {Background} from '../tasks/background.js'
@@ -117,21 +117,17 @@ export class SpaceRemoval {
       await this.#deleteRecords(id, gone, call)
     }
     const done = await this.#deleteReplicas(stored.value, call)
-    const left = await amend(
-      store,
-      async () => {
-        const current = await repository.record<Removal>(keys.removal(id), {signal: call.signal})
-        if (current === null) return {transaction: null, result: []}
-        const rest = withoutReplicas(current.value.pending, done)
-        if (rest.length > 0 && done.length === 0) return {transaction: null, result: rest}
-        const then: Operation[] =
-          rest.length === 0
-            ? [{type: 'delete', key: current.key}]
-            : [putRecord(current.key, {...current.value, pending: rest})]
-        return {transaction: {compare: [unchanged(current)], then}, result: rest}
-      },
-      {signal: call.signal},
-    )
+    const left = await amend(store, {signal: call.signal}, async () => {
+      const current = await repository.record<Removal>(keys.removal(id), {signal: call.signal})
+      if (current === null) return {transaction: null, result: []}
+      const rest = withoutReplicas(current.value.pending, done)
+      if (rest.length > 0 && done.length === 0) return {transaction: null, result: rest}
+      const then: Operation[] =
+        rest.length === 0
+          ? [{type: 'delete', key: current.key}]
+          : [putRecord(current.key, {...current.value, pending: rest})]
+      return {transaction: {compare: [unchanged(current)], then}, result: rest}
+    })
     if (left.length > 0) log.info('master.space.removal.waits', {space: name, id, replicas: left})
   }
 
@@ -169,17 +165,13 @@ export class SpaceRemoval {
   /** Deletes the records of partitions, except those that name another space. */
   async #deleteRecords(space: SpaceId, keys: readonly string[], call: Call): Promise<void> {
     const {store} = this.dependencies.repository
-    await amend(
-      store,
-      async () => {
-        const {results} = await store.transact({then: keys.map((key) => ({type: 'get', key}))}, call)
-        const found = results.flatMap((result) => (result.type === 'get' && result.kv) || [])
-        const own = found.filter((kv) => (spaceNamedIn(kv) ?? space) === space)
-        const then = own.map(({key}): Operation => ({type: 'delete', key}))
-        return {transaction: own.length === 0 ? null : {compare: own.map(unchanged), then}, result: undefined}
-      },
-      call,
-    )
+    await amend(store, call, async () => {
+      const {results} = await store.transact({then: keys.map((key) => ({type: 'get', key}))}, call)
+      const found = results.flatMap((result) => (result.type === 'get' && result.kv) || [])
+      const own = found.filter((kv) => (spaceNamedIn(kv) ?? space) === space)
+      const then = own.map(({key}): Operation => ({type: 'delete', key}))
+      return {transaction: own.length === 0 ? null : {compare: own.map(unchanged), then}, result: undefined}
+    })
   }
 
   /** Deletes the replicas on every live node, and returns those that the nodes no longer have. */
@@ -196,14 +188,7 @@ export class SpaceRemoval {
     // Uses at most half of the remaining time, so that a slow server does not fail the request: its replicas can be deleted later.
     const timeoutMs = Math.min(deleteTimeoutMs, Math.ceil(call.remainingMs() / 2))
     const outcomes = await onEach(reachable, ({partition: partitionId, node, isUnused}) =>
-      callServer(
-        this.dependencies,
-        liveServer(this.dependencies, node),
-        'deletePartition',
-        {partitionId, isUnused, ...named},
-        call,
-        timeoutMs,
-      ),
+      callServer(this.dependencies, node, 'deletePartition', {partitionId, isUnused, ...named}, call, timeoutMs),
     )
     const done: Replica[] = []
     for (const [position, {partition, node}] of reachable.entries()) {
@@ -221,20 +206,16 @@ export class SpaceRemoval {
     const {repository} = this.dependencies
     const {items} = await repository.list<Removal>(repository.keys.removalPrefix, {signal: call.signal})
     for (const {key} of items) {
-      await amend(
-        repository.store,
-        async () => {
-          const current = await repository.record<Removal>(key, {signal: call.signal})
-          if (current === null) return {transaction: null, result: undefined}
-          const pending = current.value.pending.map((left) => ({
-            ...left,
-            nodes: left.nodes.filter((other) => other !== node),
-          }))
-          const then = [putRecord(key, {...current.value, pending})]
-          return {transaction: {compare: [unchanged(current)], then}, result: undefined}
-        },
-        {signal: call.signal},
-      )
+      await amend(repository.store, {signal: call.signal}, async () => {
+        const current = await repository.record<Removal>(key, {signal: call.signal})
+        if (current === null) return {transaction: null, result: undefined}
+        const pending = current.value.pending.map((left) => ({
+          ...left,
+          nodes: left.nodes.filter((other) => other !== node),
+        }))
+        const then = [putRecord(key, {...current.value, pending})]
+        return {transaction: {compare: [unchanged(current)], then}, result: undefined}
+      })
     }
   }
 }

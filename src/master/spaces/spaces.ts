@@ -96,36 +96,32 @@ export class Spaces {
       throw paramError('one request can not both rename a space and change its partitions; send one for each')
     }
     const {repository} = this.dependencies
-    const space = await amend(
-      repository.store,
-      async () => {
-        const db = await findDb(this.dependencies, dbName, call)
-        const stored = await findSpace(this.dependencies, db, name, call)
-        if (isBeingCreated(stored.value)) throw paramError(`space:[${name}] is being created`, {retryable: true})
-        const fault = updateFault(stored.value, update)
-        if (fault !== null) throw paramError(fault)
-        const newName = update.name ?? name
-        if (newName !== name && (await spaceOrNull(this.dependencies, db.value, newName, call)) !== null) {
-          throw new CodedError('SPACE_EXIST', `db:[${db.value.name}] space:[${newName}] already exists`)
-        }
-        const space: Space = {
-          ...stored.value,
-          name: newName,
-          enabled: update.enabled ?? stored.value.enabled,
-          version: stored.value.version + 1,
-        }
-        const aliases = newName === name ? null : await this.#aliases.renaming(db.value, stored.value, newName, call)
-        // Every creation and renaming compares the db's record, so two spaces of a db cannot take the same name.
-        return {
-          transaction: {
-            compare: [unchanged(stored), unchanged(db), ...(aliases?.compare ?? [])],
-            then: [putRecord(stored.key, space), putRecord(db.key, db.value), ...(aliases?.then ?? [])],
-          },
-          result: space,
-        }
-      },
-      call,
-    )
+    const space = await amend(repository.store, call, async () => {
+      const db = await findDb(this.dependencies, dbName, call)
+      const stored = await findSpace(this.dependencies, db, name, call)
+      if (isBeingCreated(stored.value)) throw paramError(`space:[${name}] is being created`, {retryable: true})
+      const fault = updateFault(stored.value, update)
+      if (fault !== null) throw paramError(fault)
+      const newName = update.name ?? name
+      if (newName !== name && (await spaceOrNull(this.dependencies, db.value, newName, call)) !== null) {
+        throw new CodedError('SPACE_EXIST', `db:[${db.value.name}] space:[${newName}] already exists`)
+      }
+      const space: Space = {
+        ...stored.value,
+        name: newName,
+        enabled: update.enabled ?? stored.value.enabled,
+        version: stored.value.version + 1,
+      }
+      const aliases = newName === name ? null : await this.#aliases.renaming(db.value, stored.value, newName, call)
+      // Every creation and renaming compares the db's record, so two spaces of a db cannot take the same name.
+      return {
+        transaction: {
+          compare: [unchanged(stored), unchanged(db), ...(aliases?.compare ?? [])],
+          then: [putRecord(stored.key, space), putRecord(db.key, db.value), ...(aliases?.then ?? [])],
+        },
+        result: space,
+      }
+    })
     await tellPartitions(this.dependencies, space, call)
     return space
   }

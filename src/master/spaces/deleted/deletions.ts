@@ -18,7 +18,7 @@ import {type CodedError, toCodedError} from '../../../errors/coded-error.js'
 import {absent, putRecord, type Stored, unchanged} from '../../../meta/repository.js'
 import type {Operation} from '../../../meta/store.js'
 import {amend} from '../../amend.js'
-import {type Call, type Dependencies, liveServer} from '../../dependencies.js'
+import type {Call, Dependencies} from '../../dependencies.js'
 import {callLeader, callServer, firstFailure, onEach, reportTimeoutMs} from '../../servers/partition-servers.js'
 import {RepeatedRounds} from '../../tasks/repeated-rounds.js'
 import {replicasOf, type SpaceRemoval, withoutReplicas} from '../space-removal.js'
@@ -93,23 +93,16 @@ export class Deletions {
   /** Ends the grace period, also of the ranges that a space had dropped. Returns false if it has ended already. */
   async purge({id, version}: Space, reason: string, call: Call, also: readonly Operation[] = []): Promise<boolean> {
     const {repository, log} = this.dependencies
-    const purged = await amend(
-      repository.store,
-      async () => {
-        const stored = await repository.record<DeletionRecord>(repository.keys.deletion(id, version), call)
-        if (stored === null || !isInGrace(stored.value)) return {transaction: null, result: null}
-        const {space, changes} = stored.value
-        const replicas = await this.#onKnownServers(replicasOf(everyPartition(space), changes), call)
-        const partitions = replicas.map(({partition, nodes}) => ({id: partition, replicas: nodes}))
-        const {compare, then} = await this.removal.removalOf(space, partitions, call)
-        const end = {type: 'delete', key: stored.key} as const
-        return {
-          transaction: {compare: [unchanged(stored), ...compare], then: [end, ...then, ...also]},
-          result: stored.value,
-        }
-      },
-      call,
-    )
+    const purged = await amend(repository.store, call, async () => {
+      const stored = await repository.record<DeletionRecord>(repository.keys.deletion(id, version), call)
+      if (stored === null || !isInGrace(stored.value)) return {transaction: null, result: null}
+      const {space, changes} = stored.value
+      const replicas = await this.#onKnownServers(replicasOf(everyPartition(space), changes), call)
+      const partitions = replicas.map(({partition, nodes}) => ({id: partition, replicas: nodes}))
+      const {compare, then} = await this.removal.removalOf(space, partitions, call)
+      const end = {type: 'delete', key: stored.key} as const
+      return {transaction: {compare: [unchanged(stored), ...compare], then: [end, ...then, ...also]}, result: stored.value}
+    })
     if (purged === null) return false
     log.info('master.deletion.purged', {space: purged.space.name, id, range: purged.range?.name, reason})
     if (purged.range === undefined) await this.purgeRanges(id, call)
@@ -145,7 +138,7 @@ export class Deletions {
     const replicas = this.#reachable(seen.flatMap(({space, changes}) => replicasOf(everyPartition(space), changes)))
     const ask = async () => {
       const answers = await onEach([...new Set(replicas.map(({node}) => node))], (node) =>
-        callServer(dependencies, liveServer(dependencies, node), 'onFullDisks', {}, call, reportTimeoutMs),
+        callServer(dependencies, node, 'onFullDisks', {}, call, reportTimeoutMs),
       )
       return answers.flatMap((answer) => (answer.ok ? [new Set(answer.value.partitionIds)] : []))
     }
@@ -222,14 +215,7 @@ export class Deletions {
     // A slow server must not fail the request.
     const timeoutMs = Math.min(tellTimeoutMs, Math.ceil(call.remainingMs() / 2))
     const outcomes = await onEach(reachable, ({partition: partitionId, node}) =>
-      callServer(
-        dependencies,
-        liveServer(dependencies, node),
-        'shelveReplica',
-        {partitionId, ...request},
-        call,
-        timeoutMs,
-      ),
+      callServer(dependencies, node, 'shelveReplica', {partitionId, ...request}, call, timeoutMs),
     )
     const done = reachable.filter((_, at) => outcomes[at]?.ok)
     return {left: withoutReplicas(pending, done), obstacle: firstFailure(outcomes)}

@@ -52,34 +52,30 @@ export class Undeletion {
   async undelete(named: DeletedName, newName: string | undefined, call: Call): Promise<Undeleted> {
     const {repository, log} = this.dependencies
     if (newName !== undefined && named.range !== undefined) throw paramError('a range comes back under its own name')
-    const {deletion, space, taken} = await amend(
-      repository.store,
-      async () => {
-        const stored = await this.#find(named, call)
-        const {space: was, range, changes, pending} = stored.value
-        const obstacle = pending.length === 0 ? null : await this.deletions.follow(was, call)
-        if (obstacle?.errorName === 'METHOD_NOT_IMPLEMENT')
-          throw new CodedError(
-            'GUARD_FAILED',
-            'one of its servers runs an earlier version, which can not undelete; update all partition servers first',
-          )
-        const db = await findDb(this.dependencies, named.db, call)
-        const {compare, then, space, taken} = await (range === undefined
-          ? this.#space(stored.value, db, newName ?? was.name, call)
-          : this.#range(was, range, await findSpace(this.dependencies, db, named.space, call)))
-        const {id: db_id} = db.value
-        const deletion: DeletionRecord = {
-          ...stored.value,
-          space: {...was, db_id},
-          changes: changes.map((change) => ({...change, db_id})),
-          pending: replicasOf(everyPartition(was), changes),
-          returning: was.partitions.map(({id}) => id),
-        }
-        const transaction = {compare: [unchanged(stored), ...compare], then: [putRecord(stored.key, deletion), ...then]}
-        return {transaction, result: {deletion, space, taken}}
-      },
-      call,
-    )
+    const {deletion, space, taken} = await amend(repository.store, call, async () => {
+      const stored = await this.#find(named, call)
+      const {space: was, range, changes, pending} = stored.value
+      const obstacle = pending.length === 0 ? null : await this.deletions.follow(was, call)
+      if (obstacle?.errorName === 'METHOD_NOT_IMPLEMENT')
+        throw new CodedError(
+          'GUARD_FAILED',
+          'one of its servers runs an earlier version, which can not undelete; update all partition servers first',
+        )
+      const db = await findDb(this.dependencies, named.db, call)
+      const {compare, then, space, taken} = await (range === undefined
+        ? this.#space(stored.value, db, newName ?? was.name, call)
+        : this.#range(was, range, await findSpace(this.dependencies, db, named.space, call)))
+      const {id: db_id} = db.value
+      const deletion: DeletionRecord = {
+        ...stored.value,
+        space: {...was, db_id},
+        changes: changes.map((change) => ({...change, db_id})),
+        pending: replicasOf(everyPartition(was), changes),
+        returning: was.partitions.map(({id}) => id),
+      }
+      const transaction = {compare: [unchanged(stored), ...compare], then: [putRecord(stored.key, deletion), ...then]}
+      return {transaction, result: {deletion, space, taken}}
+    })
     log.info('master.deletion.undone', {space: space.name, id: space.id, range: named.range})
     await this.#whenServing(deletion.space, call)
     return {space_name: space.name, partitions: deletion.returning ?? [], aliases_taken: taken}
