@@ -1,27 +1,11 @@
 /** One cluster in `contexts.toml`. The keys have the names of the flags that they stand for. */
-export interface Context {
-  readonly conf?: string
-  readonly cluster?: string
-  readonly etcd?: readonly string[]
-  readonly 'etcd-user'?: string
-  readonly 'etcd-password-file'?: string
-  readonly master?: readonly string[]
-  readonly router?: readonly string[]
-  readonly user?: string
-  readonly 'password-file'?: string
-  readonly cacert?: string
-  readonly cert?: string
-  readonly key?: string
-  readonly 'insecure-skip-verify'?: boolean
-  /** A destructive change must be confirmed by typing the cluster's name. */
-  readonly protected?: boolean
-  readonly 'read-only'?: boolean
-  readonly lang?: string
-}
+export type Context = {readonly [Key in keyof typeof contextKeys]?: ValueOfKind[(typeof contextKeys)[Key]]}
 
-export type ContextKeyKind = 'text' | 'list' | 'switch'
+type ValueOfKind = {text: string; list: readonly string[]; switch: boolean}
 
-export const contextKeys: Readonly<Record<keyof Context, ContextKeyKind>> = {
+export type ContextKeyKind = keyof ValueOfKind
+
+export const contextKeys = {
   conf: 'text',
   cluster: 'text',
   etcd: 'list',
@@ -35,10 +19,11 @@ export const contextKeys: Readonly<Record<keyof Context, ContextKeyKind>> = {
   cert: 'text',
   key: 'text',
   'insecure-skip-verify': 'switch',
+  /** A destructive change must be confirmed by typing the cluster's name. */
   protected: 'switch',
   'read-only': 'switch',
   lang: 'text',
-}
+} as const satisfies Record<string, ContextKeyKind>
 
 /** The keys whose value is a path. */
 export const contextFiles = ['conf', 'etcd-password-file', 'password-file', 'cacert', 'cert', 'key'] as const

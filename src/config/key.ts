@@ -102,6 +102,11 @@ export function integerKey(
   )
 }
 
+/** At least 1. As in Vearch, 0 and less select the default. */
+export function positiveKey(basics: Basics<number> & Pick<Bounds, 'isWide'>): ConfigKey<number> {
+  return integerKey(basics, {min: 1, zeroIsDefault: true, isWide: basics.isWide === true})
+}
+
 /** No count comes near the largest number that a double holds exactly. */
 function nearestSafe(value: bigint): number {
   return value > 0n ? Number.MAX_SAFE_INTEGER : Number.MIN_SAFE_INTEGER

@@ -13,6 +13,7 @@ import {
   optionalPortKey,
   patternsKey,
   portKey,
+  positiveKey,
   ratioKey,
   secretKey,
   textKey,
@@ -53,14 +54,8 @@ const globalRows = {
     ['TRACE', 'DEBUG', 'INFO', 'WARN', 'ERROR', 'PANIC', 'FATAL'],
     upperCase,
   ),
-  log_file_num: integerKey(
-    {fallback: 5, note: 'number of rotated log files to keep, besides the current one'},
-    {min: 1, zeroIsDefault: true},
-  ),
-  log_file_size: integerKey(
-    {fallback: 1024, note: 'size in MiB at which the log file is rotated'},
-    {min: 1, zeroIsDefault: true},
-  ),
+  log_file_num: positiveKey({fallback: 5, note: 'number of rotated log files to keep, besides the current one'}),
+  log_file_size: positiveKey({fallback: 1024, note: 'size in MiB at which the log file is rotated'}),
   signkey: secretKey({
     fallback: '',
     note: 'secret with which nodes authenticate to each other, and the initial password of the user root; required unless skip_auth = true',
@@ -202,18 +197,15 @@ const routerRows = {
     note: 'port for Prometheus (/metrics) and probes (/live, /ready)',
     usedBy: ['router'],
   }),
-  concurrent_num: integerKey(
-    {fallback: 2000, note: 'maximum number of simultaneous calls from one process to one partition server'},
-    {min: 1, zeroIsDefault: true},
-  ),
-  rpc_timeout: integerKey(
-    {
-      fallback: 10_000,
-      note: 'time limit of a request that names no timeout, in milliseconds',
-      usedBy: ['router'],
-    },
-    {min: 1, zeroIsDefault: true},
-  ),
+  concurrent_num: positiveKey({
+    fallback: 2000,
+    note: 'maximum number of simultaneous calls from one process to one partition server',
+  }),
+  rpc_timeout: positiveKey({
+    fallback: 10_000,
+    note: 'time limit of a request that names no timeout, in milliseconds',
+    usedBy: ['router'],
+  }),
   allow_origins: textsKey({
     fallback: [],
     note: 'origins whose web pages may call the HTTP ports of all roles from a browser (CORS), such as http://localhost:3000; * allows every origin',
@@ -232,14 +224,11 @@ const psRows = {
     note: 'port for calls from routers, masters, other partition servers and vearchctl',
     usedBy: ['ps'],
   }),
-  ps_heartbeat_timeout: integerKey(
-    {
-      fallback: 5,
-      note: 'seconds without a heartbeat after which the server counts as down (time to live of its lease in the metadata)',
-      usedBy: ['ps'],
-    },
-    {min: 1, zeroIsDefault: true},
-  ),
+  ps_heartbeat_timeout: positiveKey({
+    fallback: 5,
+    note: 'seconds without a heartbeat after which the server counts as down (time to live of its lease in the metadata)',
+    usedBy: ['ps'],
+  }),
   raft_heartbeat_port: portKey({fallback: 8898, note: 'port for raft heartbeats and votes', usedBy: ['ps']}),
   raft_replicate_port: portKey({fallback: 8899, note: 'port for raft log entries', usedBy: ['ps']}),
   heartbeat_interval: integerKey(
@@ -250,50 +239,40 @@ const psRows = {
     },
     {min: 10, max: 60_000, zeroIsDefault: true, takesNearest: true},
   ),
-  raft_retain_logs: integerKey(
-    {
-      fallback: 20_000,
-      note: 'number of raft log entries kept for replicas that lag behind; a replica that needs older entries gets a checkpoint instead',
-      usedBy: ['ps'],
-    },
-    {min: 1, zeroIsDefault: true, isWide: true},
-  ),
-  raft_replica_concurrency: integerKey(
-    {
-      fallback: 5,
-      note: 'maximum number of simultaneous reads of the raft log for replicas that lag behind',
-      usedBy: ['ps'],
-    },
-    {min: 1, zeroIsDefault: true},
-  ),
-  raft_snap_concurrency: integerKey(
-    {
-      fallback: 10,
-      note: 'maximum number of checkpoints that are sent to or fetched from other servers at the same time',
-      usedBy: ['ps'],
-    },
-    {min: 1, zeroIsDefault: true},
-  ),
-  raft_truncate_count: integerKey(
-    {fallback: 100_000, note: 'minimum number of entries that are deleted from the raft log at a time', usedBy: ['ps']},
-    {min: 1, zeroIsDefault: true, isWide: true},
-  ),
-  raft_diff_count: integerKey(
-    {
-      fallback: 10_000,
-      note: 'maximum number of entries that a replica may lag behind its leader and still serve reads; a new replica becomes a member once it lags by less',
-      usedBy: ['ps'],
-    },
-    {min: 1, zeroIsDefault: true, isWide: true},
-  ),
-  replica_auto_recover_time: integerKey(
-    {
-      fallback: 1800,
-      note: 'seconds that a server must be down before its replicas are rebuilt on other servers, if auto_recover_ps = true',
-      usedBy: ['master'],
-    },
-    {min: 1, zeroIsDefault: true, isWide: true},
-  ),
+  raft_retain_logs: positiveKey({
+    fallback: 20_000,
+    note: 'number of raft log entries kept for replicas that lag behind; a replica that needs older entries gets a checkpoint instead',
+    usedBy: ['ps'],
+    isWide: true,
+  }),
+  raft_replica_concurrency: positiveKey({
+    fallback: 5,
+    note: 'maximum number of simultaneous reads of the raft log for replicas that lag behind',
+    usedBy: ['ps'],
+  }),
+  raft_snap_concurrency: positiveKey({
+    fallback: 10,
+    note: 'maximum number of checkpoints that are sent to or fetched from other servers at the same time',
+    usedBy: ['ps'],
+  }),
+  raft_truncate_count: positiveKey({
+    fallback: 100_000,
+    note: 'minimum number of entries that are deleted from the raft log at a time',
+    usedBy: ['ps'],
+    isWide: true,
+  }),
+  raft_diff_count: positiveKey({
+    fallback: 10_000,
+    note: 'maximum number of entries that a replica may lag behind its leader and still serve reads; a new replica becomes a member once it lags by less',
+    usedBy: ['ps'],
+    isWide: true,
+  }),
+  replica_auto_recover_time: positiveKey({
+    fallback: 1800,
+    note: 'seconds that a server must be down before its replicas are rebuilt on other servers, if auto_recover_ps = true',
+    usedBy: ['master'],
+    isWide: true,
+  }),
   replica_anti_affinity_strategy: lenientChoiceKey(
     {
       fallback: 0,
@@ -319,22 +298,16 @@ const psRows = {
     note: 'true: the server only gets spaces of databases that list its address',
     usedBy: ['ps'],
   }),
-  flush_time_interval: integerKey(
-    {
-      fallback: 600,
-      note: 'seconds after which a changed partition writes a checkpoint; if its log has grown a lot, it writes one earlier',
-      usedBy: ['ps'],
-    },
-    {min: 1, zeroIsDefault: true},
-  ),
-  flush_count_threshold: integerKey(
-    {
-      fallback: 200_000,
-      note: 'accepted but ignored: checkpoints depend on time and on the size of the log',
-      usedBy: ['ps'],
-    },
-    {min: 1, zeroIsDefault: true},
-  ),
+  flush_time_interval: positiveKey({
+    fallback: 600,
+    note: 'seconds after which a changed partition writes a checkpoint; if its log has grown a lot, it writes one earlier',
+    usedBy: ['ps'],
+  }),
+  flush_count_threshold: positiveKey({
+    fallback: 200_000,
+    note: 'accepted but ignored: checkpoints depend on time and on the size of the log',
+    usedBy: ['ps'],
+  }),
   /** Vearch has no such key. */
   delete_grace_time: integerKey(
     {
@@ -362,22 +335,16 @@ const psRows = {
     },
     {min: 0},
   ),
-  concurrent_num: integerKey(
-    {
-      fallback: 256,
-      note: 'maximum number of simultaneous reads, and of simultaneous writes; slow searches may use a quarter of it',
-      usedBy: ['ps'],
-    },
-    {min: 1, zeroIsDefault: true},
-  ),
-  rpc_timeout: integerKey(
-    {
-      fallback: 10,
-      note: 'accepted but ignored, because callers set the timeout; in seconds, unlike rpc_timeout in [router], which is in milliseconds',
-      usedBy: ['ps'],
-    },
-    {min: 1, zeroIsDefault: true},
-  ),
+  concurrent_num: positiveKey({
+    fallback: 256,
+    note: 'maximum number of simultaneous reads, and of simultaneous writes; slow searches may use a quarter of it',
+    usedBy: ['ps'],
+  }),
+  rpc_timeout: positiveKey({
+    fallback: 10,
+    note: 'accepted but ignored, because callers set the timeout; in seconds, unlike rpc_timeout in [router], which is in milliseconds',
+    usedBy: ['ps'],
+  }),
 }
 
 const tracerRows = {
