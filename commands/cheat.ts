@@ -1,6 +1,6 @@
 import {BaseCommand} from '../src/cli/command/base-command.js'
-import {type CheatLine, cheatSheet, cheatView} from '../src/cli/help/cheat-sheet.js'
-import {type Result, shown} from '../src/cli/output/view.js'
+import {cheatSheet, cheatView} from '../src/cli/help/cheat-sheet.js'
+import {shownRows} from '../src/cli/output/view.js'
 import {string} from '../src/cli/parameters/args.js'
 
 export default class Cheat extends BaseCommand<typeof Cheat> {
@@ -13,8 +13,8 @@ export default class Cheat extends BaseCommand<typeof Cheat> {
     }),
   }
 
-  async run(): Promise<Result<CheatLine>> {
+  async run() {
     const rows = cheatSheet.filter(({about}) => this.args.about === undefined || about === this.args.about)
-    return shown({rows, source: null, warnings: []}, cheatView(this.words))
+    return shownRows(rows, cheatView(this.words))
   }
 }

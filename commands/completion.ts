@@ -1,7 +1,6 @@
 import {BaseCommand} from '../src/cli/command/base-command.js'
 import {shellScripts, shells} from '../src/cli/completion/shell-scripts.js'
 import {write} from '../src/cli/output/output.js'
-import type {Result} from '../src/cli/output/view.js'
 import {string} from '../src/cli/parameters/args.js'
 import {resultOf} from '../src/cli/repl/rows-view.js'
 import {CodedError} from '../src/errors/coded-error.js'
@@ -18,7 +17,7 @@ pwsh: in $PROFILE, vearchctl completion pwsh | Out-String | Invoke-Expression`
   static override examples = ['<%= config.bin %> completion bash', 'source <(<%= config.bin %> completion bash)']
   static override args = {shell: string({description: 'shell to complete in', options: [...shells], required: true})}
 
-  async run(): Promise<Result<unknown>> {
+  async run() {
     const shell = shells.find((name) => name === this.args.shell)
     if (shell === undefined) throw new CodedError('USAGE', `${this.args.shell} is not a supported shell`)
     const script = shellScripts[shell]

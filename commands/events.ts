@@ -1,8 +1,7 @@
-import {type ClusterEvent, type EventKind, eventKinds} from '../src/admin/snapshot/cluster-event.js'
+import {type EventKind, eventKinds} from '../src/admin/snapshot/cluster-event.js'
 import type {EventsSince} from '../src/admin/topics/events/events.js'
 import {BaseCommand} from '../src/cli/command/base-command.js'
 import {parseDurationMs} from '../src/cli/flags/value-flags.js'
-import type {Result} from '../src/cli/output/view.js'
 import {custom} from '../src/cli/parameters/flags.js'
 import {clusterEventView} from '../src/cli/views/event-view.js'
 import {sentence} from '../src/entity/sentence.js'
@@ -45,7 +44,7 @@ After a lost connection no event is missing. If etcd has already compacted that 
     })(),
   }
 
-  async run(): Promise<Result<ClusterEvent>> {
+  async run() {
     const {clusterEvents} = await import('../src/admin/topics/events/events.js')
     const {kind: kinds = [], since = null} = this.flags
     const {catalogue} = this.words

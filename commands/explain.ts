@@ -1,6 +1,6 @@
-import {type Explanation, explain} from '../src/admin/topics/explain.js'
+import {explain} from '../src/admin/topics/explain.js'
 import {BaseCommand} from '../src/cli/command/base-command.js'
-import {type Result, shown} from '../src/cli/output/view.js'
+import {shownRows} from '../src/cli/output/view.js'
 import {string} from '../src/cli/parameters/args.js'
 import {explanationText, explanationView} from '../src/cli/views/explanation-view.js'
 
@@ -17,10 +17,10 @@ export default class Explain extends BaseCommand<typeof Explain> {
     field: string({description: 'word to explain, as it appears in the configuration file, the output or a record'}),
   }
 
-  async run(): Promise<Result<Explanation>> {
+  async run() {
     const {field = null} = this.args
     const rows = explain(field, this.words.catalogue)
-    const result = shown({rows, source: null, warnings: []}, explanationView)
+    const result = shownRows(rows, explanationView)
     return field === null ? result : {...result, text: explanationText(rows)}
   }
 }

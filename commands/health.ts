@@ -2,7 +2,7 @@ import {type Health, healthExit, healthOf} from '../src/admin/diagnosis/health/h
 import {collectSnapshot} from '../src/admin/snapshot/collect-snapshot.js'
 import type {StatusCard} from '../src/admin/topics/status-card.js'
 import {BaseCommand} from '../src/cli/command/base-command.js'
-import type {Result} from '../src/cli/output/view.js'
+import {type Result, shownRows} from '../src/cli/output/view.js'
 import {boolean, string} from '../src/cli/parameters/flags.js'
 import {explainedHealth, healthView, statusText, statusView} from '../src/cli/views/health-view.js'
 import {exitNameOf} from '../src/errors/codes.js'
@@ -36,7 +36,7 @@ All servers are asked at the same time, each for at most --node-timeout, so a se
     prometheus: boolean({description: 'print metrics in the Prometheus text format; exit code 0'}),
   }
 
-  run(): Promise<Result<Health> | Result<StatusCard>> {
+  run() {
     return this.flags.summary || this.id === 'status' ? this.#summary() : this.#health()
   }
 
@@ -44,14 +44,7 @@ All servers are asked at the same time, each for at most --node-timeout, so a se
     const {readStatusCard} = await import('../src/admin/topics/status-card.js')
     const card = await readStatusCard(this.session)
     const text = statusText(card, this.words.catalogue)
-    return {
-      rows: [card],
-      source: null,
-      warnings: [],
-      view: statusView,
-      text,
-      exit: exitNameOf(healthExit[card.health.word]),
-    }
+    return {...shownRows([card], statusView), text, exit: exitNameOf(healthExit[card.health.word])}
   }
 
   async #health(): Promise<Result<Health>> {
@@ -64,7 +57,7 @@ All servers are asked at the same time, each for at most --node-timeout, so a se
         wait === undefined
           ? healthOf(await collectSnapshot(session, {canUseRemembered: true}))
           : await (await import('../src/admin/diagnosis/health/wait-healthy.js')).waitHealthy(session, atLeast(wait))
-      const result = {rows: [health], source: null, warnings: [], view: healthView}
+      const result = shownRows([health], healthView)
       if (nagios !== null) {
         const text = `${nagios.nagiosText(health, catalogue)}\n`
         return {...result, text, exit: exitNameOf(nagios.nagiosExit[health.word])}
@@ -79,7 +72,7 @@ All servers are asked at the same time, each for at most --node-timeout, so a se
       if (nagios === null) throw thrown
       // Nagios treats any other exit code as a fault of the plugin
       const text = `${nagios.nagiosUnknown(this.session.signal.aborted ? this.session.signal.reason : thrown)}\n`
-      return {rows: [], source: null, warnings: [], view: healthView, text, exit: exitNameOf(nagios.nagiosExit.UNKNOWN)}
+      return {...shownRows([], healthView), text, exit: exitNameOf(nagios.nagiosExit.UNKNOWN)}
     }
   }
 }

@@ -2,7 +2,7 @@ import type {MigrationProgress, MigrationRow} from '../src/admin/topics/migratio
 import {BaseCommand} from '../src/cli/command/base-command.js'
 import {notify} from '../src/cli/output/output.js'
 import {TransferLine} from '../src/cli/output/transfer-line.js'
-import {type Result, shown} from '../src/cli/output/view.js'
+import {shown} from '../src/cli/output/view.js'
 import {string as word} from '../src/cli/parameters/args.js'
 import {boolean, integer, string} from '../src/cli/parameters/flags.js'
 import {migrationView} from '../src/cli/views/documents-view.js'
@@ -38,7 +38,7 @@ Run it again to continue after an interruption, or to copy what has changed, del
     return this.flags.to
   }
 
-  async run(): Promise<Result<unknown>> {
+  async run() {
     const {prepareClusterMigration} = await import('../src/admin/topics/migration/migration.js')
     const {from, rate = null, replicas = null, 'skip-accounts': skipsAccounts} = this.flags
     const {session: target, words} = this

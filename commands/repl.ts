@@ -1,7 +1,6 @@
 import {stateDirectory} from '../src/admin/session/changes/journal.js'
 import {BaseCommand} from '../src/cli/command/base-command.js'
 import {carriedFlags} from '../src/cli/flags/carried-flags.js'
-import type {Result} from '../src/cli/output/view.js'
 import {string} from '../src/cli/parameters/flags.js'
 import {startRepl} from '../src/cli/repl/repl.js'
 import {linesOf} from '../src/cli/repl/script.js'
@@ -35,7 +34,7 @@ Tab completes commands, flags, ids and names. Ctrl-C stops the running command, 
     }),
   }
 
-  async run(): Promise<Result<unknown>> {
+  async run() {
     const {execute, file} = this.flags
     return startRepl({
       lines: file === undefined ? (execute ?? null) : await linesOf(file, this.env.disk),

@@ -1,6 +1,5 @@
 import {BaseCommand} from '../src/cli/command/base-command.js'
 import {carriedFlags} from '../src/cli/flags/carried-flags.js'
-import type {Result} from '../src/cli/output/view.js'
 import {string} from '../src/cli/parameters/args.js'
 import {boolean} from '../src/cli/parameters/flags.js'
 import {linesOf, runScript} from '../src/cli/repl/script.js'
@@ -19,7 +18,7 @@ set -e in the file, or the flag -e, stops at the first line that fails.`
   static override args = {file: string({description: 'file with commands, or - for stdin', required: true})}
   static override flags = {'stop-at-errors': boolean({char: 'e', description: 'stop at the first line that fails'})}
 
-  async run(): Promise<Result<unknown>> {
+  async run() {
     return runScript(await linesOf(this.args.file, this.env.disk), {
       commands: this.commands,
       environment: this.environment,

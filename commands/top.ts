@@ -3,7 +3,7 @@ import {knownRouterFigures} from '../src/admin/topics/requests/rate-figures.js'
 import {BaseCommand} from '../src/cli/command/base-command.js'
 import type {OutputFormat} from '../src/cli/flags/global-flags.js'
 import {hasColors} from '../src/cli/output/output.js'
-import type {Result} from '../src/cli/output/view.js'
+import {shownRows} from '../src/cli/output/view.js'
 import {boolean} from '../src/cli/parameters/flags.js'
 import {runTop, type TopReading} from '../src/cli/top/top.js'
 import {paneRows, paneView} from '../src/cli/top/top-views.js'
@@ -30,7 +30,7 @@ STATE silent: the server has a lease but does not respond. ghost: partitions lis
     masters: boolean({description: 'show the masters first', exclusive: ['partitions', 'routers']}),
   }
 
-  async run(): Promise<Result<unknown>> {
+  async run() {
     const pane = (['partitions', 'routers', 'masters'] as const).find((name) => this.flags[name]) ?? 'nodes'
     if (!this.#isLive) {
       const {snapshot, routers} = await this.#read()
@@ -48,7 +48,7 @@ STATE silent: the server has a lease but does not respond. ghost: partitions lis
       colors: hasColors(process.stdout, color),
       catalogue: this.words.catalogue,
     })
-    return {rows: [], view: paneView(pane), source: null, warnings: [], isShown: true}
+    return {...shownRows([], paneView(pane)), isShown: true}
   }
 
   protected override get watchesItself(): boolean {

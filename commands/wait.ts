@@ -69,7 +69,7 @@ export default class Wait extends BaseCommand<typeof Wait> {
     gone: boolean({description: 'wait until no matching object exists'}),
   }
 
-  async run(): Promise<Result<unknown>> {
+  async run() {
     const {waitFor} = await import('../src/cli/command/wait.js')
     const {for: condition, state, gone} = this.flags
     const {timeout = timeoutMsDefault} = this.globals

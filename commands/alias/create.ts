@@ -1,7 +1,6 @@
 import {createAlias} from '../../src/admin/topics/entities/requests.js'
 import {spaceNamed} from '../../src/admin/topics/entities/space-row.js'
 import {RequestCommand} from '../../src/cli/command/request-command.js'
-import type {Result} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 
 export default class AliasCreate extends RequestCommand<typeof AliasCreate> {
@@ -12,7 +11,7 @@ export default class AliasCreate extends RequestCommand<typeof AliasCreate> {
     space: string({description: 'DB/SPACE', required: true}),
   }
 
-  async run(): Promise<Result<unknown>> {
+  async run() {
     return this.ask(createAlias(this.args.name, spaceNamed(this.args.space)))
   }
 }

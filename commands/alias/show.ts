@@ -1,6 +1,6 @@
-import {type AliasRow, listAliases} from '../../src/admin/topics/entities/account-row.js'
+import {listAliases} from '../../src/admin/topics/entities/account-row.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
-import {type Result, shown} from '../../src/cli/output/view.js'
+import {shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {aliasView} from '../../src/cli/views/entity-view.js'
 
@@ -10,7 +10,7 @@ export default class AliasShow extends BaseCommand<typeof AliasShow> {
   static override examples = ['<%= config.bin %> alias show pics']
   static override args = {name: string({description: 'alias', required: true})}
 
-  async run(): Promise<Result<AliasRow>> {
+  async run() {
     return shown(await listAliases(await this.session.reading(), this.args.name), aliasView)
   }
 }

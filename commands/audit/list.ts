@@ -1,6 +1,6 @@
-import {type AuditRow, listAudit} from '../../src/admin/session/changes/audit.js'
+import {listAudit} from '../../src/admin/session/changes/audit.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
-import {type Result, shown} from '../../src/cli/output/view.js'
+import {shown} from '../../src/cli/output/view.js'
 import {auditView} from '../../src/cli/views/audit-view.js'
 
 export default class AuditList extends BaseCommand<typeof AuditList> {
@@ -12,7 +12,7 @@ export default class AuditList extends BaseCommand<typeof AuditList> {
     '<%= config.bin %> audit list --filter \'outcome != "done"\'',
   ]
 
-  async run(): Promise<Result<AuditRow>> {
+  async run() {
     return shown(await listAudit(await this.session.journal(), this.env.disk), auditView)
   }
 }

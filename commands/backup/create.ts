@@ -7,7 +7,7 @@ import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {storageFlags} from '../../src/cli/flags/storage-flags.js'
 import {byteSize} from '../../src/cli/flags/value-flags.js'
 import {taskProgress} from '../../src/cli/output/task-progress.js'
-import type {Result} from '../../src/cli/output/view.js'
+import {shownRows} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {boolean, string as text} from '../../src/cli/parameters/flags.js'
 import {backupTaskView} from '../../src/cli/views/document-backup-view.js'
@@ -33,7 +33,7 @@ A directory must be shared by all masters and partition servers, at the same pat
 
   protected override timeoutMs = 60_000
 
-  async run(): Promise<Result<unknown>> {
+  async run() {
     const storage = await namedStorage(this.flags.to, this.flags, this.env, this.environment)
     const {requestPlan} = await import('../../src/admin/topics/entities/master-request.js')
     const spaces = await this.#spaces()
@@ -46,7 +46,7 @@ A directory must be shared by all masters and partition servers, at the same pat
         const request = backupRequest(space, storage, {...how, version: rows[0]?.version})
         rows.push(await carryOutTask(this.session, writer, {space, request, storage}, taskProgress))
       }
-      return {rows, source: storage.store.place, warnings: [], view: backupTaskView}
+      return shownRows(rows, backupTaskView, storage.store.place)
     })
   }
 

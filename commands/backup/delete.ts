@@ -4,7 +4,6 @@ import {requireStored} from '../../src/admin/topics/backup/vearch-tasks.js'
 import {spaceNamed} from '../../src/admin/topics/entities/space-row.js'
 import {RequestCommand} from '../../src/cli/command/request-command.js'
 import {storageFlags} from '../../src/cli/flags/storage-flags.js'
-import type {Result} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {string as text} from '../../src/cli/parameters/flags.js'
 
@@ -22,7 +21,7 @@ export default class BackupDelete extends RequestCommand<typeof BackupDelete> {
 
   protected override timeoutMs = 600_000
 
-  async run(): Promise<Result<unknown>> {
+  async run() {
     const storage = await namedStorage(this.flags.from, this.flags, this.env, this.environment)
     const [space, {version}] = [spaceNamed(this.args.name), this.args]
     const isVearch = await this.session.isVearch()

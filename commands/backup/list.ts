@@ -2,7 +2,7 @@ import {listDocumentBackups, wantedBackups} from '../../src/admin/topics/backup/
 import {namedStorage} from '../../src/admin/topics/backup/storage.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {storageFlags} from '../../src/cli/flags/storage-flags.js'
-import {type Result, shown} from '../../src/cli/output/view.js'
+import {shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {string as text} from '../../src/cli/parameters/flags.js'
 import {documentBackupView} from '../../src/cli/views/document-backup-view.js'
@@ -22,7 +22,7 @@ export default class BackupList extends BaseCommand<typeof BackupList> {
     'of-cluster': text({description: 'only backups of this cluster', helpValue: 'NAME'}),
   }
 
-  async run(): Promise<Result<unknown>> {
+  async run() {
     const {from, 'of-cluster': cluster = null} = this.flags
     const {store} = await namedStorage(from, this.flags, this.env, this.environment)
     const wanted = {cluster, version: null, ...wantedBackups(this.args.name)}

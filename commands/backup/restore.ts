@@ -10,7 +10,6 @@ import {listSpaces, type SpaceName, spaceNamed} from '../../src/admin/topics/ent
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {storageFlags} from '../../src/cli/flags/storage-flags.js'
 import {taskProgress} from '../../src/cli/output/task-progress.js'
-import type {Result} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {integer, string as text} from '../../src/cli/parameters/flags.js'
 import {backupTaskView} from '../../src/cli/views/document-backup-view.js'
@@ -43,7 +42,7 @@ For a backup of another cluster, name that cluster with --of-cluster.`
 
   protected override timeoutMs = 60_000
 
-  async run(): Promise<Result<unknown>> {
+  async run() {
     const {from, 'of-cluster': cluster = null, 'backup-version': version = null, replicas = null} = this.flags
     const storage = await namedStorage(from, this.flags, this.env, this.environment)
     const {store} = storage

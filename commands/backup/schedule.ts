@@ -4,7 +4,7 @@ import {namedStorage} from '../../src/admin/topics/backup/storage.js'
 import {RequestCommand} from '../../src/cli/command/request-command.js'
 import {storageFlags} from '../../src/cli/flags/storage-flags.js'
 import {byteSize, duration} from '../../src/cli/flags/value-flags.js'
-import {type Result, shown} from '../../src/cli/output/view.js'
+import {shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {boolean, string as text} from '../../src/cli/parameters/flags.js'
 import {backupScheduleView} from '../../src/cli/views/document-backup-view.js'
@@ -41,7 +41,7 @@ No keys are stored: for S3, each master and partition server uses its own creden
     remove: boolean({description: 'end the schedule; its backups stay'}),
   }
 
-  async run(): Promise<Result<unknown>> {
+  async run() {
     const {to, remove, every, keep, 'log-every': logEvery, 'no-log': noLog, rate} = this.flags
     const {db, space} = wantedBackups(this.args.name)
     if (to === undefined && !remove) {

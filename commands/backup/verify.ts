@@ -2,7 +2,7 @@ import {verifyBackups, wantedBackups} from '../../src/admin/topics/backup/list-b
 import {namedStorage} from '../../src/admin/topics/backup/storage.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {storageFlags} from '../../src/cli/flags/storage-flags.js'
-import {type Result, shown} from '../../src/cli/output/view.js'
+import {shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {string as text} from '../../src/cli/parameters/flags.js'
 import {backupVerdictView} from '../../src/cli/views/document-backup-view.js'
@@ -23,7 +23,7 @@ export default class BackupVerify extends BaseCommand<typeof BackupVerify> {
     'backup-version': text({description: 'only this version', helpValue: 'VERSION'}),
   }
 
-  async run(): Promise<Result<unknown>> {
+  async run() {
     const {from, 'of-cluster': cluster = null, 'backup-version': version = null} = this.flags
     const {store} = await namedStorage(from, this.flags, this.env, this.environment)
     const wanted = {cluster, version, ...wantedBackups(this.args.name)}

@@ -1,7 +1,7 @@
-import {type ConfigDifference, configDifference} from '../../src/admin/session/config/config-difference.js'
+import {configDifference} from '../../src/admin/session/config/config-difference.js'
 
 import {BaseCommand} from '../../src/cli/command/base-command.js'
-import {type Result, shown} from '../../src/cli/output/view.js'
+import {shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {configDifferenceView} from '../../src/cli/views/config-view.js'
 
@@ -19,7 +19,7 @@ export default class ConfigDiff extends BaseCommand<typeof ConfigDiff> {
     after: string({description: 'configuration file or server id to compare with', required: true}),
   }
 
-  async run(): Promise<Result<ConfigDifference>> {
+  async run() {
     const sources = {env: this.env, session: () => this.session}
     return shown(await configDifference(sources, this.args.before, this.args.after), configDifferenceView)
   }

@@ -1,9 +1,7 @@
 import {checkConfig} from '../../src/admin/session/config/show-config.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
-import type {Result} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {findingResult} from '../../src/cli/views/config-view.js'
-import type {EnglishFinding} from '../../src/config/loaded.js'
 
 export default class ConfigLint extends BaseCommand<typeof ConfigLint> {
   static override summary = 'Check a configuration file for errors, unknown keys, port conflicts and risky values.'
@@ -13,7 +11,7 @@ export default class ConfigLint extends BaseCommand<typeof ConfigLint> {
   static override examples = ['<%= config.bin %> config lint config.toml']
   static override args = {file: string({description: 'configuration file; default: --conf'})}
 
-  async run(): Promise<Result<EnglishFinding>> {
+  async run() {
     const findings = await checkConfig(this.env, this.args.file ?? this.globals.conf ?? null)
     return findingResult(findings, this.words.translate)
   }

@@ -1,6 +1,6 @@
-import {type ConfigChange, setConfigValue} from '../../src/admin/session/config/change-config.js'
+import {setConfigValue} from '../../src/admin/session/config/change-config.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
-import {type Result, shown} from '../../src/cli/output/view.js'
+import {shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {configChangeView} from '../../src/cli/views/config-view.js'
 import {sentence} from '../../src/entity/sentence.js'
@@ -19,7 +19,7 @@ export default class ConfigSet extends BaseCommand<typeof ConfigSet> {
     value: string({description: 'value in TOML syntax; strings need no quotes', required: true}),
   }
 
-  async run(): Promise<Result<ConfigChange>> {
+  async run() {
     const {conf: file, 'dry-run': isDryRun, 'read-only': isReadOnly} = this.globals
     if (file === undefined)
       throw new CodedError('USAGE', sentence`--conf is missing`, {hint: sentence`example: --conf config.toml`})

@@ -1,6 +1,6 @@
-import {type ConfigRow, showConfig} from '../../src/admin/session/config/show-config.js'
+import {showConfig} from '../../src/admin/session/config/show-config.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
-import {type Result, shown} from '../../src/cli/output/view.js'
+import {shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {configView} from '../../src/cli/views/config-view.js'
 
@@ -14,7 +14,7 @@ export default class ConfigShow extends BaseCommand<typeof ConfigShow> {
   ]
   static override args = {part: string({description: 'table or key, for example ps or ps.rpc_port'})}
 
-  async run(): Promise<Result<ConfigRow>> {
+  async run() {
     return shown(await showConfig(this.env, this.globals.conf ?? null, this.args.part ?? null), configView)
   }
 }

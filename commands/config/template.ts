@@ -1,5 +1,5 @@
 import {BaseCommand} from '../../src/cli/command/base-command.js'
-import {type Result, shown} from '../../src/cli/output/view.js'
+import {shownRows} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {lineView} from '../../src/cli/views/config-view.js'
 import {everyRole} from '../../src/config/key.js'
@@ -10,13 +10,13 @@ export default class ConfigTemplate extends BaseCommand<typeof ConfigTemplate> {
   static override examples = ['<%= config.bin %> config template ps > config.toml']
   static override args = {role: string({description: 'role; default: all', options: [...everyRole]})}
 
-  async run(): Promise<Result<{readonly line: string}>> {
+  async run() {
     const {configTemplate} = await import('../../src/config/template.js')
     const text = configTemplate(everyRole.find((role) => role === this.args.role) ?? null)
     const rows = text
       .trimEnd()
       .split('\n')
       .map((line) => ({line}))
-    return {...shown({rows, source: null, warnings: []}, lineView), text}
+    return {...shownRows(rows, lineView), text}
   }
 }

@@ -1,6 +1,5 @@
-import type {ContextField} from '../../src/admin/session/contexts/contexts.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
-import {type Result, shown} from '../../src/cli/output/view.js'
+import {shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {boolean} from '../../src/cli/parameters/flags.js'
 import {contextFieldView} from '../../src/cli/views/context-view.js'
@@ -19,7 +18,7 @@ export default class ContextCreate extends BaseCommand<typeof ContextCreate> {
     protected: boolean({description: 'destructive changes require typing the cluster name'}),
   }
 
-  async run(): Promise<Result<ContextField>> {
+  async run() {
     const {name} = this.args
     await this.contexts.create(name, {...this.typedContext(), ...(this.flags.protected ? {protected: true} : {})})
     this.announceDryRun()

@@ -1,6 +1,5 @@
-import type {ContextRow} from '../../src/admin/session/contexts/contexts.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
-import {type Result, shown} from '../../src/cli/output/view.js'
+import {shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {contextView} from '../../src/cli/views/context-view.js'
 
@@ -9,7 +8,7 @@ export default class ContextDelete extends BaseCommand<typeof ContextDelete> {
   static override examples = ['<%= config.bin %> context delete dev']
   static override args = {name: string({description: 'name of the context', required: true})}
 
-  async run(): Promise<Result<ContextRow>> {
+  async run() {
     await this.contexts.delete(this.args.name)
     this.announceDryRun()
     return shown(await this.contexts.list(), contextView)

@@ -1,6 +1,5 @@
-import type {ContextField} from '../../src/admin/session/contexts/contexts.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
-import {type Result, shown} from '../../src/cli/output/view.js'
+import {shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {contextFieldView} from '../../src/cli/views/context-view.js'
 
@@ -9,7 +8,7 @@ export default class ContextShow extends BaseCommand<typeof ContextShow> {
   static override examples = ['<%= config.bin %> context show', '<%= config.bin %> context show prod -o yaml']
   static override args = {name: string({description: 'name of the context'})}
 
-  async run(): Promise<Result<ContextField>> {
+  async run() {
     return shown(await this.contexts.show(this.args.name ?? null), contextFieldView)
   }
 }

@@ -1,6 +1,5 @@
-import type {TestedPart} from '../../src/admin/session/contexts/test-target.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
-import {type Result, shown} from '../../src/cli/output/view.js'
+import {shown} from '../../src/cli/output/view.js'
 import {testedView} from '../../src/cli/views/context-view.js'
 
 export default class ContextTest extends BaseCommand<typeof ContextTest> {
@@ -11,7 +10,7 @@ export default class ContextTest extends BaseCommand<typeof ContextTest> {
     '<%= config.bin %> context test --etcd 10.0.0.1:2370 --cluster vearch --master 10.0.0.1:8817',
   ]
 
-  async run(): Promise<Result<TestedPart>> {
+  async run() {
     const {testTarget} = await import('../../src/admin/session/contexts/test-target.js')
     return shown(await testTarget(this.session), testedView)
   }

@@ -1,6 +1,5 @@
-import type {ContextRow} from '../../src/admin/session/contexts/contexts.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
-import {type Result, shown} from '../../src/cli/output/view.js'
+import {shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {contextView} from '../../src/cli/views/context-view.js'
 
@@ -9,7 +8,7 @@ export default class ContextUse extends BaseCommand<typeof ContextUse> {
   static override examples = ['<%= config.bin %> context use prod', '<%= config.bin %> context use -']
   static override args = {name: string({description: 'name of the context, or - for the previous one', required: true})}
 
-  async run(): Promise<Result<ContextRow>> {
+  async run() {
     const name = await this.contexts.use(this.args.name)
     this.announceDryRun()
     const {rows, ...rest} = await this.contexts.list()

@@ -1,6 +1,5 @@
 import {deleteDb} from '../../src/admin/topics/entities/requests.js'
 import {RequestCommand} from '../../src/cli/command/request-command.js'
-import type {Result} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 
 export default class DbDelete extends RequestCommand<typeof DbDelete> {
@@ -8,7 +7,7 @@ export default class DbDelete extends RequestCommand<typeof DbDelete> {
   static override examples = ['<%= config.bin %> db delete web --dry-run']
   static override args = {name: string({description: 'name of the db', required: true})}
 
-  async run(): Promise<Result<unknown>> {
+  async run() {
     return this.ask(deleteDb(this.args.name))
   }
 }

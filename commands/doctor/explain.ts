@@ -1,7 +1,6 @@
 import {checkOf} from '../../src/admin/diagnosis/diagnose.js'
-import type {Check} from '../../src/admin/diagnosis/finding.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
-import type {Result} from '../../src/cli/output/view.js'
+import {shownRows} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {checkView, explainedCheck} from '../../src/cli/views/finding-view.js'
 
@@ -10,10 +9,10 @@ export default class DoctorExplain extends BaseCommand<typeof DoctorExplain> {
   static override examples = ['<%= config.bin %> doctor explain VC104']
   static override args = {code: string({description: 'code of the check, for example VC103', required: true})}
 
-  async run(): Promise<Result<Check>> {
+  async run() {
     const {catalogue} = this.words
     const check = checkOf(this.args.code)
     const text = explainedCheck(check, catalogue)
-    return {rows: [check], source: null, warnings: [], view: checkView(catalogue), text}
+    return {...shownRows([check], checkView(catalogue)), text}
   }
 }

@@ -72,21 +72,15 @@ Exit code 0: no problems, or notes only; 10: warnings; 11: critical problems; 8:
     if (file !== undefined) await this.#writeFixes(file, snapshot, findings)
     const {catalogue} = this.words
     const text = reportText(output?.report ?? null, diagnosis, catalogue)
-    const gone =
-      baseline === null || baseline.gone.length === 0
-        ? []
-        : [sentence`fixed since that plan: ${baseline.gone.join(', ')}`]
+    const {gone = []} = baseline ?? {}
+    const [skipped, all] = [unchecked.length, diagnosis.results.length]
     return {
       rows: findings,
       source: originOf(snapshot),
       warnings: [
         ...gapLines(diagnosis, {isComplete: this.globals.verbose || this.presentation.format !== 'table'}),
-        ...gone,
-        ...(unchecked.length === 0
-          ? []
-          : [
-              sentence`not checked: ${unchecked.length} of ${diagnosis.results.length} checks, so there may be more problems`,
-            ]),
+        ...(gone.length === 0 ? [] : [sentence`fixed since that plan: ${gone.join(', ')}`]),
+        ...(skipped === 0 ? [] : [sentence`not checked: ${skipped} of ${all} checks, so there may be more problems`]),
       ],
       view: findingView(catalogue),
       exit: exitNameOf(diagnosisExit(diagnosis)),

@@ -1,7 +1,6 @@
 import {catalogue as checks} from '../../src/admin/diagnosis/diagnose.js'
-import type {Check} from '../../src/admin/diagnosis/finding.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
-import {type Result, shown} from '../../src/cli/output/view.js'
+import {shownRows} from '../../src/cli/output/view.js'
 import {checkView} from '../../src/cli/views/finding-view.js'
 
 export default class DoctorList extends BaseCommand<typeof DoctorList> {
@@ -9,7 +8,7 @@ export default class DoctorList extends BaseCommand<typeof DoctorList> {
   static override description = 'REPAIR yes: vearchctl repair can fix what the check finds.'
   static override examples = ['<%= config.bin %> doctor list', '<%= config.bin %> doctor list -o wide']
 
-  async run(): Promise<Result<Check>> {
-    return shown({rows: checks, source: null, warnings: []}, checkView(this.words.catalogue))
+  async run() {
+    return shownRows(checks, checkView(this.words.catalogue))
   }
 }

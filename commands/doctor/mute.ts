@@ -1,7 +1,7 @@
 import {muteFinding} from '../../src/admin/diagnosis/doctor/mute-finding.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {parseDurationMs} from '../../src/cli/flags/value-flags.js'
-import {shown} from '../../src/cli/output/view.js'
+import {shownRows} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {custom, string as text} from '../../src/cli/parameters/flags.js'
 import {muteView} from '../../src/cli/views/finding-view.js'
@@ -46,7 +46,7 @@ export default class DoctorMute extends BaseCommand<typeof DoctorMute> {
     )
     return this.carryOut(change.plan, async (writer) => {
       await change.apply(writer)
-      return shown({rows: [change.row], source: null, warnings: []}, muteView)
+      return shownRows([change.row], muteView)
     })
   }
 }

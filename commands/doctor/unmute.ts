@@ -1,6 +1,6 @@
 import {unmuteFinding} from '../../src/admin/diagnosis/doctor/mute-finding.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
-import {shown} from '../../src/cli/output/view.js'
+import {shownRows} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {muteView} from '../../src/cli/views/finding-view.js'
 
@@ -17,7 +17,7 @@ export default class DoctorUnmute extends BaseCommand<typeof DoctorUnmute> {
     const change = await unmuteFinding(await this.session.reading(), code, subject)
     return this.carryOut(change.plan, async (writer) => {
       await change.apply(writer)
-      return shown({rows: [change.row], source: null, warnings: []}, muteView)
+      return shownRows([change.row], muteView)
     })
   }
 }

@@ -1,12 +1,9 @@
 import {countDocuments} from '../../src/admin/topics/documents/document-pages.js'
 import {DocumentsCommand, filterFlag, spaceArg} from '../../src/cli/command/documents-command.js'
-import type {Result} from '../../src/cli/output/view.js'
 import {documentCountView} from '../../src/cli/views/documents-view.js'
 
-const countTimeoutMs = 600_000
-
 export default class DocumentsCount extends DocumentsCommand<typeof DocumentsCount> {
-  protected override readonly timeoutMs = countTimeoutMs
+  protected override readonly timeoutMs = 600_000
   static override summary = 'Count the documents of a space, or those that match a filter.'
   static override examples = [
     '<%= config.bin %> documents count shop/products',
@@ -15,7 +12,7 @@ export default class DocumentsCount extends DocumentsCommand<typeof DocumentsCou
   static override args = {space: spaceArg}
   static override flags = {filter: filterFlag}
 
-  async run(): Promise<Result<unknown>> {
+  async run() {
     const {calls, schema, gaps} = await this.open(this.args.space)
     const {filters} = await this.selection(schema, this.flags)
     const reported = gaps.length > 0 ? schema.reported?.documents : schema.documents

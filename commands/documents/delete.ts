@@ -4,17 +4,15 @@ import {deleteByFilter, deleteByIds} from '../../src/admin/topics/documents/chan
 import {countDocuments} from '../../src/admin/topics/documents/document-pages.js'
 import {getDocuments} from '../../src/admin/topics/documents/read-documents.js'
 import {DocumentsCommand, filterFlag, refuseFlags, spaceArg} from '../../src/cli/command/documents-command.js'
-import {type Result, shown} from '../../src/cli/output/view.js'
+import {shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {deletedView} from '../../src/cli/views/documents-view.js'
 import {sentence} from '../../src/entity/sentence.js'
 import {shellWord} from '../../src/entity/shell-word.js'
 import {CodedError} from '../../src/errors/coded-error.js'
 
-const deleteTimeoutMs = 600_000
-
 export default class DocumentsDelete extends DocumentsCommand<typeof DocumentsDelete> {
-  protected override readonly timeoutMs = deleteTimeoutMs
+  protected override readonly timeoutMs = 600_000
   static override strict = false
   static override summary = 'Delete documents by their ids, or all that match a filter.'
   static override description =
@@ -26,7 +24,7 @@ export default class DocumentsDelete extends DocumentsCommand<typeof DocumentsDe
   static override args = {space: spaceArg, document: string({description: 'ids of documents'})}
   static override flags = {filter: filterFlag}
 
-  async run(): Promise<Result<unknown>> {
+  async run() {
     refuseFlags(this.typedFlags, ['limit'])
     const {space} = this.args
     const ids = this.argvWords.slice(1)

@@ -1,8 +1,8 @@
-import {type ExportRow, exportFile} from '../../src/admin/topics/documents/export-file.js'
+import {exportFile} from '../../src/admin/topics/documents/export-file.js'
 import {DocumentsCommand, filterFlag, spaceArg} from '../../src/cli/command/documents-command.js'
 import {list} from '../../src/cli/flags/global-flags.js'
 import {TransferLine} from '../../src/cli/output/transfer-line.js'
-import {type Result, shown} from '../../src/cli/output/view.js'
+import {shownRows} from '../../src/cli/output/view.js'
 import {boolean, string} from '../../src/cli/parameters/flags.js'
 import {exportView} from '../../src/cli/views/documents-view.js'
 import {sentence} from '../../src/entity/sentence.js'
@@ -33,7 +33,7 @@ export default class DocumentsExport extends DocumentsCommand<typeof DocumentsEx
     resume: boolean({description: 'continue an export that was interrupted'}),
   }
 
-  async run(): Promise<Result<ExportRow>> {
+  async run() {
     const {space} = this.args
     const {to: path, format = null, vectors: vectorsPath = null, fields = null, resume} = this.flags
     if (path === undefined) {
@@ -59,7 +59,7 @@ export default class DocumentsExport extends DocumentsCommand<typeof DocumentsEx
     }
     try {
       const row = await this.withoutDefaultTimeout(() => exportFile(this.session, calls, schema, options))
-      return shown({rows: [row], source: null, warnings: []}, exportView)
+      return shownRows([row], exportView)
     } finally {
       line.end()
     }

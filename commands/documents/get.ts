@@ -1,6 +1,5 @@
 import {getDocuments} from '../../src/admin/topics/documents/read-documents.js'
 import {DocumentsCommand, fieldFlags, spaceArg} from '../../src/cli/command/documents-command.js'
-import type {Result} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {sentence} from '../../src/entity/sentence.js'
 import {shellWord} from '../../src/entity/shell-word.js'
@@ -17,7 +16,7 @@ export default class DocumentsGet extends DocumentsCommand<typeof DocumentsGet> 
   static override args = {space: spaceArg, document: string({description: 'ids of documents', required: true})}
   static override flags = fieldFlags
 
-  async run(): Promise<Result<unknown>> {
+  async run() {
     const {calls, schema, gaps} = await this.open(this.args.space)
     const ids = this.argvWords.slice(1)
     const found = await getDocuments(calls, schema, ids, await this.selection(schema, this.flags))

@@ -133,7 +133,7 @@ A row that cannot be written does not stop the others: it is reported, and kept 
     }),
   }
 
-  async run(): Promise<Result<unknown>> {
+  async run() {
     refuseFlags(this.typedFlags, ['filter'])
     const files = this.argvWords
     const into = this.#into(files)

@@ -1,13 +1,11 @@
 import {sampleDocuments} from '../../src/admin/topics/documents/document-pages.js'
 import {DocumentsCommand, fieldFlags, filterFlag, spaceArg} from '../../src/cli/command/documents-command.js'
-import type {Result} from '../../src/cli/output/view.js'
 import {integer} from '../../src/cli/parameters/flags.js'
 
 const limitDefault = 5
-const sampleTimeoutMs = 600_000
 
 export default class DocumentsSample extends DocumentsCommand<typeof DocumentsSample> {
-  protected override readonly timeoutMs = sampleTimeoutMs
+  protected override readonly timeoutMs = 600_000
   static override summary = 'Show some documents, chosen at random.'
   static override examples = [
     '<%= config.bin %> documents sample shop/products',
@@ -20,7 +18,7 @@ export default class DocumentsSample extends DocumentsCommand<typeof DocumentsSa
     limit: integer({min: 1, default: limitDefault, helpValue: 'N', description: 'maximum number of documents'}),
   }
 
-  async run(): Promise<Result<unknown>> {
+  async run() {
     const {calls, schema} = await this.open(this.args.space)
     const {limit: count = limitDefault} = this.flags
     const selection = await this.selection(schema, this.flags)

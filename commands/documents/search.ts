@@ -68,7 +68,7 @@ _SCORE is the squared distance for the metric L2 and the number of differing bit
     explain: boolean({description: 'show how each partition searched, instead of the documents'}),
   }
 
-  async run(): Promise<Result<unknown>> {
+  async run() {
     const {like, limit = limitDefault, exact: isExact, explain: isExplained, page} = this.flags
     const {calls, schema, gaps} = await this.open(this.args.space)
     if (page) return this.#servePage(schema)

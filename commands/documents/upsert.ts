@@ -3,7 +3,7 @@ import {proposal} from '../../src/admin/session/changes/proposal.js'
 import {upsertDocuments} from '../../src/admin/topics/documents/change-documents.js'
 import {DocumentsCommand, refuseFlags, spaceArg} from '../../src/cli/command/documents-command.js'
 import {textOf} from '../../src/cli/input/content.js'
-import {type Result, shown} from '../../src/cli/output/view.js'
+import {shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {writtenView} from '../../src/cli/views/documents-view.js'
 import {isObject, parseJson} from '../../src/entity/json.js'
@@ -24,7 +24,7 @@ export default class DocumentsUpsert extends DocumentsCommand<typeof DocumentsUp
     json: string({description: 'a document or a list of documents as JSON, @FILE, or - for stdin', default: '-'}),
   }
 
-  async run(): Promise<Result<unknown>> {
+  async run() {
     refuseFlags(this.typedFlags, ['filter', 'limit'])
     const text = await this.session.whileAsking(() => textOf(this.args.json ?? '-', this.env.disk))
     const documents = documentsIn(text)

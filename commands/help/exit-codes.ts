@@ -1,12 +1,12 @@
 import {BaseCommand} from '../../src/cli/command/base-command.js'
-import {type Result, shown} from '../../src/cli/output/view.js'
-import {type ExitRow, exitRows, exitView} from '../../src/cli/views/exit-view.js'
+import {shownRows} from '../../src/cli/output/view.js'
+import {exitRows, exitView} from '../../src/cli/views/exit-view.js'
 
 export default class HelpExitCodes extends BaseCommand<typeof HelpExitCodes> {
   static override summary = 'Show the meaning of each exit code.'
   static override examples = ['<%= config.bin %> help exit-codes']
 
-  async run(): Promise<Result<ExitRow>> {
-    return shown({rows: exitRows(this.words), source: null, warnings: []}, exitView)
+  async run() {
+    return shownRows(exitRows(this.words), exitView)
   }
 }

@@ -1,6 +1,5 @@
 import {prepareBump} from '../../src/admin/topics/meta/sequence-ids.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
-import {type Result, shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {integer} from '../../src/cli/parameters/flags.js'
 import {changedView} from '../../src/cli/views/audit-view.js'
@@ -17,10 +16,8 @@ export default class IdsBump extends BaseCommand<typeof IdsBump> {
     to: integer({description: 'never assign ids up to this one', min: 1, required: true, helpValue: 'ID'}),
   }
 
-  async run(): Promise<Result<unknown>> {
+  async run() {
     const sequence = sequences.find((name) => name === this.args.sequence) ?? 'node'
-    const {applyChange} = await import('../../src/admin/topics/meta/record-change.js')
-    const prepared = await prepareBump(await this.session.reading(), sequence, this.flags.to)
-    return this.carryOut(prepared.plan, async (writer) => shown(await applyChange(writer, prepared), changedView))
+    return this.change(await prepareBump(await this.session.reading(), sequence, this.flags.to), changedView)
   }
 }

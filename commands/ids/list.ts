@@ -1,6 +1,6 @@
-import {peekSequences, type SequenceRow} from '../../src/admin/topics/meta/sequence-ids.js'
+import {peekSequences} from '../../src/admin/topics/meta/sequence-ids.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
-import {type Result, shown} from '../../src/cli/output/view.js'
+import {shown} from '../../src/cli/output/view.js'
 import {sequenceDetailView} from '../../src/cli/views/sequence-view.js'
 import {sequences} from '../../src/meta/keys.js'
 
@@ -11,7 +11,7 @@ export default class IdsList extends BaseCommand<typeof IdsList> {
     '<%= config.bin %> ids list --filter \'status != "ok"\' --json',
   ]
 
-  async run(): Promise<Result<SequenceRow>> {
+  async run() {
     return shown(await peekSequences(await this.session.existing(), sequences), sequenceDetailView)
   }
 }

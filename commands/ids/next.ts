@@ -1,7 +1,7 @@
 import {allocateIds, allocationPlan, peekSequences} from '../../src/admin/topics/meta/sequence-ids.js'
 import {idsOfServers} from '../../src/admin/topics/nodes/ids-of-servers.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
-import {type Result, shown} from '../../src/cli/output/view.js'
+import {shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {boolean, integer} from '../../src/cli/parameters/flags.js'
 import {allocatedView, sequenceView} from '../../src/cli/views/sequence-view.js'
@@ -22,7 +22,7 @@ export default class IdsNext extends BaseCommand<typeof IdsNext> {
     count: integer({char: 'n', description: 'how many ids to take', min: 1, max: 10_000, dependsOn: ['allocate']}),
   }
 
-  async run(): Promise<Result<unknown>> {
+  async run() {
     const asked = sequences.find((name) => name === this.args.sequence)
     const {allocate, count = 1} = this.flags
     if (!allocate) {

@@ -1,6 +1,6 @@
-import {type LockRow, listLocks} from '../../src/admin/topics/meta/lock-list.js'
+import {listLocks} from '../../src/admin/topics/meta/lock-list.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
-import {type Result, shown} from '../../src/cli/output/view.js'
+import {shown} from '../../src/cli/output/view.js'
 import {lockView} from '../../src/cli/views/meta-view.js'
 
 export default class LocksList extends BaseCommand<typeof LocksList> {
@@ -12,7 +12,7 @@ export default class LocksList extends BaseCommand<typeof LocksList> {
     '<%= config.bin %> locks list --filter \'state != "held"\' -q',
   ]
 
-  async run(): Promise<Result<LockRow>> {
+  async run() {
     const meta = await this.session.reading()
     const store = this.session.isLive ? await this.session.observed() : null
     return shown(await listLocks(meta, store), lockView)

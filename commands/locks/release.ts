@@ -1,6 +1,5 @@
 import {prepareRelease} from '../../src/admin/topics/meta/lock-list.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
-import {type Result, shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {changedView} from '../../src/cli/views/audit-view.js'
 
@@ -12,10 +11,8 @@ export default class LocksRelease extends BaseCommand<typeof LocksRelease> {
     key: string({description: 'key of the lock, as shown by vearchctl locks list', required: true}),
   }
 
-  async run(): Promise<Result<unknown>> {
-    const {applyChange} = await import('../../src/admin/topics/meta/record-change.js')
+  async run() {
     const store = this.session.isLive ? await this.session.observed() : null
-    const prepared = await prepareRelease(await this.session.reading(), this.args.key, store)
-    return this.carryOut(prepared.plan, async (writer) => shown(await applyChange(writer, prepared), changedView))
+    return this.change(await prepareRelease(await this.session.reading(), this.args.key, store), changedView)
   }
 }

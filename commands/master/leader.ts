@@ -1,6 +1,6 @@
-import {type MasterLine, mastersOnDuty} from '../../src/admin/topics/masters/master-line.js'
+import {mastersOnDuty} from '../../src/admin/topics/masters/master-line.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
-import {type Result, shown} from '../../src/cli/output/view.js'
+import {shownRows} from '../../src/cli/output/view.js'
 import {masterDutyView} from '../../src/cli/views/process-view.js'
 import {sourceOf} from '../../src/meta/reading.js'
 
@@ -10,9 +10,9 @@ export default class MasterLeader extends BaseCommand<typeof MasterLeader> {
     'Every master answers requests, but background tasks run on only one master at a time. Original Vearch masters do not record which one it is.'
   static override examples = ['<%= config.bin %> master leader']
 
-  async run(): Promise<Result<MasterLine>> {
+  async run() {
     const meta = await this.session.reading()
     const rows = await mastersOnDuty(meta)
-    return shown({rows, source: sourceOf(meta), warnings: []}, masterDutyView)
+    return shownRows(rows, masterDutyView, sourceOf(meta))
   }
 }

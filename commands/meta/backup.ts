@@ -1,6 +1,5 @@
-import type {BackupRow} from '../../src/admin/topics/meta/backup.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
-import {type Result, shown} from '../../src/cli/output/view.js'
+import {shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {boolean, string as text} from '../../src/cli/parameters/flags.js'
 import {backupView} from '../../src/cli/views/backup-view.js'
@@ -27,7 +26,7 @@ export default class MetaBackup extends BaseCommand<typeof MetaBackup> {
     'encrypt-to': text({description: 'encrypt the backup with the passphrase in this file', helpValue: 'FILE'}),
   }
 
-  async run(): Promise<Result<BackupRow>> {
+  async run() {
     const [{backUp, takeEtcd, takeRecords}, {noteBackup}] = await Promise.all([
       import('../../src/admin/topics/meta/backup.js'),
       import('../../src/admin/snapshot/backup-log.js'),

@@ -1,6 +1,5 @@
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {notify} from '../../src/cli/output/output.js'
-import {type Result, shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {boolean, integer} from '../../src/cli/parameters/flags.js'
 import {changedView} from '../../src/cli/views/audit-view.js'
@@ -26,12 +25,12 @@ export default class MetaDelete extends BaseCommand<typeof MetaDelete> {
     }),
   }
 
-  async run(): Promise<Result<unknown>> {
-    const {prepareDelete, applyChange} = await import('../../src/admin/topics/meta/record-change.js')
+  async run() {
+    const {prepareDelete} = await import('../../src/admin/topics/meta/record-change.js')
     const {'expect-count': count} = this.flags
     const prepared = await prepareDelete(await this.session.reading(), this.args.key, count ?? null)
     const translated = this.words.translate
     for (const need of prepared.needs) notify(translated(need))
-    return this.carryOut(prepared.plan, async (writer) => shown(await applyChange(writer, prepared), changedView))
+    return this.change(prepared, changedView)
   }
 }

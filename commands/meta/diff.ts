@@ -31,7 +31,7 @@ Exit code 12 if there are differences, 0 if not.`
     format: text({description: 'output format of the differences', options: ['table', 'patch'], default: 'table'}),
   }
 
-  async run(): Promise<Result<unknown>> {
+  async run() {
     const [{pointInTimeNamed}, {metaDifference}] = await Promise.all([
       import('../../src/admin/topics/meta/point-in-time.js'),
       import('../../src/admin/topics/meta/difference.js'),

@@ -2,7 +2,7 @@ import type {EditableRecord} from '../../src/admin/topics/meta/record-edit.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {editText} from '../../src/cli/input/editor.js'
 import {notify} from '../../src/cli/output/output.js'
-import {type Result, shown} from '../../src/cli/output/view.js'
+import {type Result, shownRows} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {changedView} from '../../src/cli/views/audit-view.js'
 import {CodedError} from '../../src/errors/coded-error.js'
@@ -22,7 +22,7 @@ export default class MetaEdit extends BaseCommand<typeof MetaEdit> {
     key: string({description: 'key; without a leading / it is relative to the cluster', required: true}),
   }
 
-  async run(): Promise<Result<unknown>> {
+  async run() {
     const {draftPath, editable, keepingText} = await import('../../src/admin/topics/meta/record-edit.js')
     const record = await editable(await this.session.reading(), this.args.key)
     const path = draftPath(this.session, record)
@@ -32,13 +32,10 @@ export default class MetaEdit extends BaseCommand<typeof MetaEdit> {
 
   async #write(record: EditableRecord, text: string, path: string, edits = 1): Promise<Result<unknown>> {
     const {editable, editedMeanwhile, prepareEdit} = await import('../../src/admin/topics/meta/record-edit.js')
-    const {applyChange} = await import('../../src/admin/topics/meta/record-change.js')
     const prepared = prepareEdit(record, text)
-    if (prepared === null) return shown({rows: [], source: record.source, warnings: []}, changedView)
+    if (prepared === null) return shownRows([], changedView, record.source)
     try {
-      return await this.carryOut(prepared.plan, async (writer) =>
-        shown(await applyChange(writer, prepared), changedView),
-      )
+      return await this.change(prepared, changedView)
     } catch (thrown) {
       if (!isChangedMeanwhile(thrown) || edits === editsMax) throw thrown
       const now = await editable(await this.session.readAnew(), this.args.key)

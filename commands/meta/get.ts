@@ -1,6 +1,6 @@
-import {decodings, getMeta, type MetaRecord} from '../../src/admin/topics/meta/show-meta.js'
+import {decodings, getMeta} from '../../src/admin/topics/meta/show-meta.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
-import {type Result, shown} from '../../src/cli/output/view.js'
+import {shown} from '../../src/cli/output/view.js'
 import {string as word} from '../../src/cli/parameters/args.js'
 import {boolean, string} from '../../src/cli/parameters/flags.js'
 import {keyView, storedText} from '../../src/cli/views/meta-view.js'
@@ -30,7 +30,7 @@ export default class MetaGet extends BaseCommand<typeof MetaGet> {
     }),
   }
 
-  async run(): Promise<Result<MetaRecord>> {
+  async run() {
     const {raw, hex, decode} = this.flags
     const known = decodings.find((name) => name === decode) ?? 'auto'
     const as = hex ? 'hex' : raw ? 'text' : known

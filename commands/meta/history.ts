@@ -1,6 +1,5 @@
-import type {HistoryRow} from '../../src/admin/topics/meta/history.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
-import {type Result, shown} from '../../src/cli/output/view.js'
+import {shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {integer} from '../../src/cli/parameters/flags.js'
 import {historyView} from '../../src/cli/views/difference-view.js'
@@ -30,7 +29,7 @@ export default class MetaHistory extends BaseCommand<typeof MetaHistory> {
     }),
   }
 
-  async run(): Promise<Result<HistoryRow>> {
+  async run() {
     const {keyNamed, recordHistory} = await import('../../src/admin/topics/meta/history.js')
     const meta = await this.session.reading()
     const key = await keyNamed(meta, this.args.key, this.args.id ?? null)

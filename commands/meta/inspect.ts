@@ -1,6 +1,5 @@
-import type {InspectedCluster} from '../../src/admin/topics/meta/inspection.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
-import {type Result, shown} from '../../src/cli/output/view.js'
+import {shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {inspectionView} from '../../src/cli/views/backup-view.js'
 
@@ -13,7 +12,7 @@ export default class MetaInspect extends BaseCommand<typeof MetaInspect> {
   ]
   static override args = {file: string({description: 'backup or etcd snapshot', required: true})}
 
-  async run(): Promise<Result<InspectedCluster>> {
+  async run() {
     const {inspectFile} = await import('../../src/admin/topics/meta/inspection.js')
     return shown(await inspectFile(this.session, this.args.file), inspectionView)
   }

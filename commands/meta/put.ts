@@ -1,7 +1,6 @@
 import type {ExpectedRecord} from '../../src/admin/topics/meta/record-change.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {contentOf} from '../../src/cli/input/content.js'
-import {type Result, shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {boolean, integer, string as text} from '../../src/cli/parameters/flags.js'
 import {changedView} from '../../src/cli/views/audit-view.js'
@@ -34,8 +33,8 @@ export default class MetaPut extends BaseCommand<typeof MetaPut> {
     lease: text({description: 'attach the key to this lease; by default it keeps its current lease', helpValue: 'ID'}),
   }
 
-  async run(): Promise<Result<unknown>> {
-    const {preparePut, applyChange} = await import('../../src/admin/topics/meta/record-change.js')
+  async run() {
+    const {preparePut} = await import('../../src/admin/topics/meta/record-change.js')
     const {key, value = '-'} = this.args
     const {lease} = this.flags
     const prepared = await preparePut(await this.session.reading(), {
@@ -44,7 +43,7 @@ export default class MetaPut extends BaseCommand<typeof MetaPut> {
       expectation: await this.#expectation(),
       lease: lease === undefined ? null : leaseId(lease),
     })
-    return this.carryOut(prepared.plan, async (writer) => shown(await applyChange(writer, prepared), changedView))
+    return this.change(prepared, changedView)
   }
 
   async #expectation(): Promise<ExpectedRecord | null> {

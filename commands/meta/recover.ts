@@ -1,5 +1,4 @@
 import {BaseCommand} from '../../src/cli/command/base-command.js'
-import {type Result, shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {changedView} from '../../src/cli/views/audit-view.js'
 
@@ -15,16 +14,10 @@ export default class MetaRecover extends BaseCommand<typeof MetaRecover> {
     key: string({description: 'key; without a leading / it is relative to the cluster', required: true}),
   }
 
-  protected override get createsRecords(): boolean {
-    return true
-  }
+  protected override readonly createsRecords = true
 
-  async run(): Promise<Result<unknown>> {
-    const [{prepareRecovery}, {applyChange}] = await Promise.all([
-      import('../../src/admin/topics/meta/recover-record.js'),
-      import('../../src/admin/topics/meta/record-change.js'),
-    ])
-    const prepared = await prepareRecovery(this.session, this.args.key ?? '')
-    return this.carryOut(prepared.plan, async (writer) => shown(await applyChange(writer, prepared), changedView))
+  async run() {
+    const {prepareRecovery} = await import('../../src/admin/topics/meta/recover-record.js')
+    return this.change(await prepareRecovery(this.session, this.args.key ?? ''), changedView)
   }
 }

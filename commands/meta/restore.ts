@@ -1,7 +1,7 @@
 import {metaKinds} from '../../src/admin/session/records/record-kinds.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {notify} from '../../src/cli/output/output.js'
-import {type Result, shown} from '../../src/cli/output/view.js'
+import {shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {boolean, string as text} from '../../src/cli/parameters/flags.js'
 import {changedView} from '../../src/cli/views/audit-view.js'
@@ -27,13 +27,11 @@ Servers, routers, members and locks are not changed, and id sequences are never 
     }),
   }
 
-  protected override get createsRecords(): boolean {
-    return true
-  }
+  protected override readonly createsRecords = true
 
-  async run(): Promise<Result<unknown>> {
+  async run() {
     const {simulateRestore} = await import('../../src/admin/topics/meta/consequences.js')
-    const {restoreFrom, restoreRecords} = await import('../../src/admin/topics/meta/restoration.js')
+    const {restoreFrom} = await import('../../src/admin/topics/meta/restoration.js')
     const only = metaKinds.filter((kind) => this.flags.only?.includes(kind))
     const prepared = await restoreFrom(this.session, this.args.file, {
       only: only.length === 0 ? null : only,
@@ -45,6 +43,6 @@ Servers, routers, members and locks are not changed, and id sequences are never 
       const where = node === null ? '' : ` on node ${node}`
       notify(`after the restore, ${job} will ${does}: ${subject}${where}${isLastCopy ? ' (last copy)' : ''}`)
     }
-    return this.carryOut(prepared.plan, async (writer) => shown(await restoreRecords(writer, prepared), changedView))
+    return this.change(prepared, changedView)
   }
 }

@@ -1,7 +1,7 @@
 import {metaKinds} from '../../src/admin/session/records/record-kinds.js'
 import {listMeta, summarizeMeta} from '../../src/admin/topics/meta/show-meta.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
-import {type Result, shown, withColumns} from '../../src/cli/output/view.js'
+import {shown, withColumns} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {boolean} from '../../src/cli/parameters/flags.js'
 import {recordView, summaryView} from '../../src/cli/views/meta-view.js'
@@ -31,7 +31,7 @@ export default class MetaShow extends BaseCommand<typeof MetaShow> {
     'with-key': boolean({description: 'also show the full keys'}),
   }
 
-  async run(): Promise<Result<unknown>> {
+  async run() {
     const {raw: isRaw, 'with-revision': withRevision, 'with-key': withKey} = this.flags
     const kind = metaKinds.find((name) => name === this.args.kind)
     const meta = await this.session.reading()

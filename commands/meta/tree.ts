@@ -1,6 +1,6 @@
-import {type MetaBranch, metaTree} from '../../src/admin/topics/meta/meta-tree.js'
+import {metaTree} from '../../src/admin/topics/meta/meta-tree.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
-import {type Result, shown} from '../../src/cli/output/view.js'
+import {shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {boolean, integer} from '../../src/cli/parameters/flags.js'
 import {treeView} from '../../src/cli/views/meta-view.js'
@@ -28,7 +28,7 @@ export default class MetaTree extends BaseCommand<typeof MetaTree> {
     }),
   }
 
-  async run(): Promise<Result<MetaBranch>> {
+  async run() {
     const {depth, sizes, top = null} = this.flags
     const options = {prefix: this.args.prefix ?? '', depth, top, isBySize: sizes || top !== null}
     return shown(await metaTree(await this.session.reading(), options), treeView)

@@ -1,5 +1,4 @@
 import {BaseCommand} from '../../src/cli/command/base-command.js'
-import {type Result, shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {changedView} from '../../src/cli/views/audit-view.js'
 
@@ -11,19 +10,12 @@ export default class MetaUndo extends BaseCommand<typeof MetaUndo> {
   static override examples = ['<%= config.bin %> meta undo', '<%= config.bin %> meta undo 5f0c3a9b2e11 --dry-run']
   static override args = {txn: string({description: 'change id from vearchctl audit list; default: the last change'})}
 
-  protected override get createsRecords(): boolean {
-    return true
-  }
+  protected override readonly createsRecords = true
 
-  async run(): Promise<Result<unknown>> {
-    const [{prepareUndo}, {applyChange}] = await Promise.all([
-      import('../../src/admin/topics/meta/undo.js'),
-      import('../../src/admin/topics/meta/record-change.js'),
-    ])
+  async run() {
+    const {prepareUndo} = await import('../../src/admin/topics/meta/undo.js')
     const [meta, journal] = await Promise.all([this.session.reading(), this.session.journal()])
     const prepared = await prepareUndo(meta, await journal.changes(this.env.disk), this.args.txn ?? null)
-    return this.carryOut(prepared.plan, async (writer) =>
-      shown({...(await applyChange(writer, prepared)), warnings: prepared.warnings}, changedView),
-    )
+    return this.change(prepared, changedView)
   }
 }

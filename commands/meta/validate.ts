@@ -1,7 +1,6 @@
 import {type Schema, schemas} from '../../src/admin/topics/meta/known-fields.js'
-import type {RecordFault} from '../../src/admin/topics/meta/validation.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
-import {type Result, shown} from '../../src/cli/output/view.js'
+import {shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/flags.js'
 import {faultView} from '../../src/cli/views/meta-view.js'
 
@@ -22,7 +21,7 @@ export default class MetaValidate extends BaseCommand<typeof MetaValidate> {
     }),
   }
 
-  async run(): Promise<Result<RecordFault>> {
+  async run() {
     const schema: Schema = schemas.find((name) => name === this.flags.schema) ?? 'vearchctl'
     const {validateMeta} = await import('../../src/admin/topics/meta/validation.js')
     return shown(await validateMeta(await this.session.reading(), schema), faultView)

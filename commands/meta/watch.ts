@@ -1,7 +1,5 @@
 import {metaKinds} from '../../src/admin/session/records/record-kinds.js'
-import type {MetaEvent} from '../../src/admin/topics/meta/watching.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
-import type {Result} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {integer} from '../../src/cli/parameters/flags.js'
 import {eventView} from '../../src/cli/views/difference-view.js'
@@ -25,7 +23,7 @@ export default class MetaWatch extends BaseCommand<typeof MetaWatch> {
     }),
   }
 
-  async run(): Promise<Result<MetaEvent>> {
+  async run() {
     const {metaEvents} = await import('../../src/admin/topics/meta/watching.js')
     const kind = metaKinds.find((name) => name === this.args.kind) ?? null
     const [store, cluster] = await Promise.all([this.session.watched(), this.session.cluster()])

@@ -1,6 +1,5 @@
 import {cordon} from '../../src/admin/topics/nodes/cordon.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
-import {shown} from '../../src/cli/output/view.js'
 import {integer} from '../../src/cli/parameters/args.js'
 import {string} from '../../src/cli/parameters/flags.js'
 import {cordonView} from '../../src/cli/views/node-card-view.js'
@@ -20,6 +19,6 @@ export default class NodeCordon extends BaseCommand<typeof NodeCordon> {
     const change = await cordon(await this.session.reading(), nodeId(this.args.id), this.flags.reason, nowMs)
     if ((await this.session.product())?.name === 'Vearch')
       this.session.warn(sentence`the masters of Vearch ignore a cordon: they go on placing new replicas on this server`)
-    return this.carryOut(change.plan, async (writer) => shown(await change.apply(writer), cordonView))
+    return this.change(change, cordonView)
   }
 }

@@ -1,12 +1,11 @@
 import {listedSnapshot} from '../../src/admin/diagnosis/listed-snapshot.js'
 import {askedStates} from '../../src/admin/snapshot/states/node-state.js'
-import type {AskedNode} from '../../src/admin/topics/nodes/list-asked-nodes.js'
-import {type NodeRow, nodeListing, nodeRoles, nodeStates} from '../../src/admin/topics/nodes/list-nodes.js'
+import {nodeListing, nodeRoles, nodeStates} from '../../src/admin/topics/nodes/list-nodes.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import type {OutputFormat} from '../../src/cli/flags/global-flags.js'
-import {type Result, shown, withColumns} from '../../src/cli/output/view.js'
+import {shown, withColumns} from '../../src/cli/output/view.js'
 import {boolean, string} from '../../src/cli/parameters/flags.js'
-import {nodeView} from '../../src/cli/views/node-view.js'
+import {askedNodeView, nodeView} from '../../src/cli/views/node-view.js'
 import {sentence} from '../../src/entity/sentence.js'
 import {CodedError} from '../../src/errors/coded-error.js'
 
@@ -37,14 +36,11 @@ export default class NodeList extends BaseCommand<typeof NodeList> {
     return this.flags.wide ? 'wide' : super.formatDefault
   }
 
-  async run(): Promise<Result<NodeRow> | Result<AskedNode>> {
+  async run() {
     const {zone, live} = this.flags
     const role = nodeRoles.find((name) => name === this.flags.role)
     if (live) {
-      const [{listAskedNodes}, {askedNodeView}] = await Promise.all([
-        import('../../src/admin/topics/nodes/list-asked-nodes.js'),
-        import('../../src/cli/views/node-view.js'),
-      ])
+      const {listAskedNodes} = await import('../../src/admin/topics/nodes/list-asked-nodes.js')
       return shown(await listAskedNodes(this.session, {role, zone, state: this.#state(askedStates)}), askedNodeView)
     }
     const filter = {role, zone, state: this.#state(nodeStates)}

@@ -1,6 +1,6 @@
 import {prepareLogLevel, processOf} from '../../src/admin/topics/nodes/operate-node.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
-import {type Result, shown} from '../../src/cli/output/view.js'
+import {shownRows} from '../../src/cli/output/view.js'
 import {integer, string} from '../../src/cli/parameters/args.js'
 import {nodeProcessView} from '../../src/cli/views/node-card-view.js'
 import {nodeId} from '../../src/entity/ids.js'
@@ -16,12 +16,10 @@ export default class NodeLogLevel extends BaseCommand<typeof NodeLogLevel> {
     level: string({description: 'new log level: this level or worse is logged', options: [...logLevels]}),
   }
 
-  async run(): Promise<Result<unknown>> {
+  async run() {
     const id = nodeId(this.args.id)
     const level = logLevels.find((name) => name === this.args.level)
-    if (level === undefined)
-      return shown({rows: [await processOf(this.session, id)], source: null, warnings: []}, nodeProcessView)
-    const {plan, apply} = prepareLogLevel(this.session, id, level)
-    return this.carryOut(plan, async (writer) => shown(await apply(writer), nodeProcessView))
+    if (level === undefined) return shownRows([await processOf(this.session, id)], nodeProcessView)
+    return this.change(prepareLogLevel(this.session, id, level), nodeProcessView)
   }
 }

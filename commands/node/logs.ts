@@ -1,16 +1,9 @@
 import {bundledLogs} from '../../src/admin/topics/debug/bundle-logs.js'
-import {
-  followLogs,
-  type LoggedLine,
-  type LogSource,
-  localLogs,
-  nodeLogs,
-  readLogs,
-} from '../../src/admin/topics/nodes/read-logs.js'
+import {followLogs, type LogSource, localLogs, nodeLogs, readLogs} from '../../src/admin/topics/nodes/read-logs.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {duration, idOrName, wordIds} from '../../src/cli/flags/value-flags.js'
 import {notify} from '../../src/cli/output/output.js'
-import {type Result, shown} from '../../src/cli/output/view.js'
+import {shown} from '../../src/cli/output/view.js'
 import {string as word} from '../../src/cli/parameters/args.js'
 import {boolean, integer, string} from '../../src/cli/parameters/flags.js'
 import {logView} from '../../src/cli/views/node-view.js'
@@ -49,7 +42,7 @@ export default class NodeLogs extends BaseCommand<typeof NodeLogs> {
     follow: boolean({char: 'f', description: 'keep showing new lines until interrupted or --timeout'}),
   }
 
-  async run(): Promise<Result<LoggedLine>> {
+  async run() {
     const {grep, lines: linesMax, follow} = this.flags
     const choice = {pattern: grep === undefined ? null : expression(grep), linesMax}
     const sources = await this.#sources()

@@ -1,7 +1,7 @@
 import {collectSnapshot} from '../../src/admin/snapshot/collect-snapshot.js'
 import {type PreflightLine, preflight} from '../../src/admin/topics/nodes/preflight.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
-import type {Result} from '../../src/cli/output/view.js'
+import {type Result, shownRows} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/flags.js'
 import {preflightView} from '../../src/cli/views/node-card-view.js'
 
@@ -26,6 +26,6 @@ export default class NodePreflight extends BaseCommand<typeof NodePreflight> {
     const rows = preflight(await collectSnapshot(this.session, {dataDirectories: [directories]}))
     const has = (verdict: PreflightLine['verdict']) => rows.some((row) => row.verdict === verdict)
     const exit = has('harm') ? 'critical' : has('refused') ? 'guardFailed' : 'ok'
-    return {rows, source: null, warnings: [], view: preflightView, exit}
+    return {...shownRows(rows, preflightView), exit}
   }
 }

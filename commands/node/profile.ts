@@ -1,7 +1,6 @@
 import {prepareProfile} from '../../src/admin/topics/nodes/operate-node.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {duration} from '../../src/cli/flags/value-flags.js'
-import {shown} from '../../src/cli/output/view.js'
 import {integer} from '../../src/cli/parameters/args.js'
 import {profileView} from '../../src/cli/views/node-card-view.js'
 import {nodeId} from '../../src/entity/ids.js'
@@ -9,10 +8,9 @@ import {sentence} from '../../src/entity/sentence.js'
 import {CodedError} from '../../src/errors/coded-error.js'
 
 const profileMsMax = 60_000
-const timeoutMs = 90_000
 
 export default class NodeProfile extends BaseCommand<typeof NodeProfile> {
-  protected override readonly timeoutMs = timeoutMs
+  protected override readonly timeoutMs = 90_000
   static override summary = 'Profile the CPU time or memory of a running partition server.'
   static override description =
     'Prints the name of the profile, which is written next to the log on the machine of the server. Open it with Chrome or an editor. Memory is sampled from allocations, because a full heap snapshot would stop the server for longer than its lease. Requires vearchctl servers; original Vearch servers do not support it.'
@@ -34,7 +32,9 @@ export default class NodeProfile extends BaseCommand<typeof NodeProfile> {
         hint: sentence`examples: --cpu 10s, --heap 10s`,
       })
     }
-    const {plan, apply} = prepareProfile(this.session, nodeId(this.args.id), cpu === undefined ? 'heap' : 'cpu', ms)
-    return this.carryOut(plan, async (writer) => shown(await apply(writer), profileView))
+    return this.change(
+      prepareProfile(this.session, nodeId(this.args.id), cpu === undefined ? 'heap' : 'cpu', ms),
+      profileView,
+    )
   }
 }

@@ -19,6 +19,8 @@ const serverFlags = [
   'raft-replicate-port',
 ] as const
 
+const ownPort = portFlag({description: 'port, overriding the configuration; refused if another server uses it'})
+
 export default class NodeRegister extends BaseCommand<typeof NodeRegister> {
   static override summary = 'Register the partition server of this machine without starting it.'
   static override description =
@@ -38,13 +40,9 @@ With --role router, only checks whether this machine would be accepted as a rout
       description: 'data directory of the server; default: the first one of the configuration',
       helpValue: 'DIR',
     }),
-    'rpc-port': portFlag({description: 'port, overriding the configuration; refused if another server uses it'}),
-    'raft-heartbeat-port': portFlag({
-      description: 'port, overriding the configuration; refused if another server uses it',
-    }),
-    'raft-replicate-port': portFlag({
-      description: 'port, overriding the configuration; refused if another server uses it',
-    }),
+    'rpc-port': ownPort,
+    'raft-heartbeat-port': ownPort,
+    'raft-replicate-port': ownPort,
     'node-id': integer({
       description: 'node id for a new partition server, higher than all assigned ids; default: the next one',
       min: 1,
@@ -57,7 +55,7 @@ With --role router, only checks whether this machine would be accepted as a rout
     once: boolean({description: 'register and exit (always the case)'}),
   }
 
-  async run(): Promise<Result<unknown>> {
+  async run() {
     return this.flags.role === 'router' ? this.#router() : this.#server()
   }
 

@@ -1,9 +1,9 @@
 import {collectSnapshot} from '../../src/admin/snapshot/collect-snapshot.js'
-import {type NodeCard, nodeCard} from '../../src/admin/topics/nodes/node-card.js'
-import {type ProcessCard, processCard} from '../../src/admin/topics/nodes/process-card.js'
+import {nodeCard} from '../../src/admin/topics/nodes/node-card.js'
+import {processCard} from '../../src/admin/topics/nodes/process-card.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {idOrName} from '../../src/cli/flags/value-flags.js'
-import type {Result} from '../../src/cli/output/view.js'
+import {shownRows} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {nodeCardText, nodeCardView, processCardText, processCardView} from '../../src/cli/views/node-card-view.js'
 import {nodeId} from '../../src/entity/ids.js'
@@ -18,16 +18,16 @@ export default class NodeShow extends BaseCommand<typeof NodeShow> {
     }),
   }
 
-  async run(): Promise<Result<NodeCard> | Result<ProcessCard>> {
+  async run() {
     const id = idOrName(this.args.id, 'ID')
     const snapshot = await collectSnapshot(this.session, {canUseRemembered: true})
     if (typeof id === 'string') {
       const card = processCard(snapshot, id)
       const text = processCardText(card, this.words.catalogue)
-      return {rows: [card], source: snapshot.metadata.place, warnings: [], view: processCardView, text}
+      return {...shownRows([card], processCardView, snapshot.metadata.place), text}
     }
     const card = nodeCard(snapshot, nodeId(id))
     const text = nodeCardText(card, this.words.catalogue)
-    return {rows: [card], source: snapshot.metadata.place, warnings: [], view: nodeCardView, text}
+    return {...shownRows([card], nodeCardView, snapshot.metadata.place), text}
   }
 }

@@ -115,7 +115,7 @@ A partition server keeps the node id of its data directory; a new server gets th
     }),
   }
 
-  async run(): Promise<Result<ReadyNode>> {
+  async run() {
     const roles = this.#roles()
     const who = {roles, nodeId: this.#namedId(roles), servers: this.#servers(roles)}
     if (this.flags.preflight !== undefined && roles.includes('ps')) await this.#preflight()

@@ -1,5 +1,5 @@
 import {collectSnapshot} from '../../src/admin/snapshot/collect-snapshot.js'
-import {type NodeStats, nodeStats} from '../../src/admin/topics/nodes/node-stats.js'
+import {nodeStats} from '../../src/admin/topics/nodes/node-stats.js'
 import type {RouterFigures} from '../../src/admin/topics/requests/rate-figures.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {wordIds} from '../../src/cli/flags/value-flags.js'
@@ -28,7 +28,7 @@ export default class NodeStatsCommand extends BaseCommand<typeof NodeStatsComman
     id: integer({description: 'node ids of the servers; default: all registered servers', min: 1}),
   }
 
-  async run(): Promise<Result<NodeStats> | Result<RouterFigures>> {
+  async run() {
     if (this.flags.role === 'router') return this.#routers()
     const {rows, warnings} = nodeStats(await collectSnapshot(this.session), wordIds(this.argvWords))
     return {rows, source: null, warnings, view: nodeStatsView}

@@ -12,7 +12,7 @@ import {
 } from '../../src/admin/topics/nodes/stop-node.js'
 import {PlanCommand} from '../../src/cli/command/plan-command.js'
 import {duration} from '../../src/cli/flags/value-flags.js'
-import {shown} from '../../src/cli/output/view.js'
+import {shownRows} from '../../src/cli/output/view.js'
 import {integer} from '../../src/cli/parameters/args.js'
 import {boolean, string} from '../../src/cli/parameters/flags.js'
 import {stoppedView} from '../../src/cli/views/node-card-view.js'
@@ -99,7 +99,7 @@ The server first transfers its leaders and finishes running requests. A supervis
 
   async #stop(writer: Parameters<typeof stopNode>[1], running: NodeProcess) {
     const rows = await stopNode(this.session, writer, running, this.flags.graceful ?? null)
-    return shown({rows, source: null, warnings: []}, stoppedView)
+    return shownRows(rows, stoppedView)
   }
 }
 

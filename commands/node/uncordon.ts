@@ -1,6 +1,5 @@
 import {uncordon} from '../../src/admin/topics/nodes/cordon.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
-import {shown} from '../../src/cli/output/view.js'
 import {integer} from '../../src/cli/parameters/args.js'
 import {cordonView} from '../../src/cli/views/node-card-view.js'
 import {nodeId} from '../../src/entity/ids.js'
@@ -11,7 +10,6 @@ export default class NodeUncordon extends BaseCommand<typeof NodeUncordon> {
   static override args = {id: integer({description: 'node id of the server', required: true, min: 1})}
 
   async run() {
-    const change = await uncordon(await this.session.reading(), nodeId(this.args.id))
-    return this.carryOut(change.plan, async (writer) => shown(await change.apply(writer), cordonView))
+    return this.change(await uncordon(await this.session.reading(), nodeId(this.args.id)), cordonView)
   }
 }

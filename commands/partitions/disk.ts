@@ -28,7 +28,7 @@ export default class PartitionsDisk extends BaseCommand<typeof PartitionsDisk> {
     verify: boolean({description: 'check the files of a stopped server against their checksums', exclusive: ['node']}),
   }
 
-  async run(): Promise<Result<DiskUsageLine> | Result<VerifiedFile>> {
+  async run() {
     return this.flags.verify ? this.#verify() : this.#list()
   }
 

@@ -2,14 +2,11 @@ import {listedSnapshot} from '../../src/admin/diagnosis/listed-snapshot.js'
 import {partitionStates} from '../../src/admin/snapshot/states/partition-health.js'
 import {nodeNamed, requireNode} from '../../src/admin/topics/nodes/registered.js'
 import {partitionListing} from '../../src/admin/topics/partitions/list-partitions.js'
-import type {PartitionLine} from '../../src/admin/topics/partitions/partition-line.js'
-import type {PartitionRow} from '../../src/admin/topics/partitions/partition-row.js'
-import type {ReplicaLine} from '../../src/admin/topics/partitions/replica-line.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {nodeFlag} from '../../src/cli/flags/value-flags.js'
-import {type Result, shown} from '../../src/cli/output/view.js'
+import {shown} from '../../src/cli/output/view.js'
 import {boolean, string} from '../../src/cli/parameters/flags.js'
-import {partitionView} from '../../src/cli/views/partition-view.js'
+import {livePartitionView, partitionView} from '../../src/cli/views/partition-view.js'
 
 export default class PartitionsList extends BaseCommand<typeof PartitionsList> {
   static override summary = 'List partitions, their replicas and their state.'
@@ -42,7 +39,7 @@ export default class PartitionsList extends BaseCommand<typeof PartitionsList> {
     sources: boolean({description: 'list each replica with what every source says about it'}),
   }
 
-  async run(): Promise<Result<PartitionRow> | Result<PartitionLine> | Result<ReplicaLine>> {
+  async run() {
     const {node, db, space, state, role, unhealthy, live, sources} = this.flags
     const filter = {
       nodeId: (await nodeNamed(this.session, node)) ?? undefined,
@@ -60,10 +57,7 @@ export default class PartitionsList extends BaseCommand<typeof PartitionsList> {
       return shown(await listSources(this.session, filter), sourcesView)
     }
     if (live) {
-      const [{listLive}, {livePartitionView}] = await Promise.all([
-        import('../../src/admin/topics/partitions/partition-line.js'),
-        import('../../src/cli/views/partition-view.js'),
-      ])
+      const {listLive} = await import('../../src/admin/topics/partitions/partition-line.js')
       return shown(await listLive(this.session, filter), livePartitionView(this.words.catalogue))
     }
     const listing = partitionListing(await listedSnapshot(this.session, this.words.catalogue), filter)

@@ -2,9 +2,9 @@ import {spaceToExplain} from '../../src/admin/diagnosis/why/why-space.js'
 import {collectSnapshot} from '../../src/admin/snapshot/collect-snapshot.js'
 import {locate} from '../../src/admin/topics/partitions/location.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
-import {type Result, shown} from '../../src/cli/output/view.js'
+import {shownRows} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/flags.js'
-import {type LocatedRow, locatedView} from '../../src/cli/views/partition-view.js'
+import {locatedView} from '../../src/cli/views/partition-view.js'
 
 export default class PartitionsLocate extends BaseCommand<typeof PartitionsLocate> {
   static override summary = 'Find the partition and the leader for a document.'
@@ -16,11 +16,11 @@ export default class PartitionsLocate extends BaseCommand<typeof PartitionsLocat
     key: string({description: '_id of the document', required: true, helpValue: 'ID'}),
   }
 
-  async run(): Promise<Result<LocatedRow>> {
+  async run() {
     const {space, key} = this.flags
     const snapshot = await collectSnapshot(this.session)
     const {slot, partitions} = locate(snapshot, spaceToExplain(snapshot, space).value, key)
     const rows = partitions.map((partition) => ({slot, ...partition}))
-    return shown({rows, source: snapshot.metadata.place, warnings: []}, locatedView)
+    return shownRows(rows, locatedView, snapshot.metadata.place)
   }
 }

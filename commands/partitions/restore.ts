@@ -2,7 +2,6 @@ import {nodeNamed} from '../../src/admin/topics/nodes/registered.js'
 import {preparePartitionRestore, restoreMs} from '../../src/admin/topics/partitions/restore-partition.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {nodeFlag} from '../../src/cli/flags/value-flags.js'
-import {type Result, shown} from '../../src/cli/output/view.js'
 import {integer} from '../../src/cli/parameters/args.js'
 import {boolean} from '../../src/cli/parameters/flags.js'
 import {restoredView} from '../../src/cli/views/quarantine-view.js'
@@ -24,14 +23,13 @@ export default class PartitionsRestore extends BaseCommand<typeof PartitionsRest
   }
   protected override readonly timeoutMs = 2 * restoreMs
 
-  async run(): Promise<Result<unknown>> {
+  async run() {
     const {node, empty} = this.flags
     const choice = {
       partition: partitionId(this.args.id),
       node: await nodeNamed(this.session, node),
       isEmpty: empty === true,
     }
-    const {plan, apply} = await preparePartitionRestore(this.session, choice)
-    return this.carryOut(plan, async (writer) => shown(await apply(writer), restoredView))
+    return this.change(await preparePartitionRestore(this.session, choice), restoredView)
   }
 }

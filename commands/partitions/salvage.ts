@@ -1,6 +1,5 @@
 import {prepareSalvage, salvageMs} from '../../src/admin/topics/partitions/salvage.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
-import {type Result, shown} from '../../src/cli/output/view.js'
 import {integer} from '../../src/cli/parameters/args.js'
 import {salvageView} from '../../src/cli/views/quarantine-view.js'
 import {partitionId} from '../../src/entity/ids.js'
@@ -16,11 +15,10 @@ export default class PartitionsSalvage extends BaseCommand<typeof PartitionsSalv
   static override args = {id: integer({description: 'partition id', required: true, min: 1})}
   protected override readonly timeoutMs = 2 * salvageMs
 
-  async run(): Promise<Result<unknown>> {
+  async run() {
     const id = partitionId(this.args.id)
     await this.session.reading()
     await this.session.require('restorePartition')
-    const {plan, apply} = await prepareSalvage(this.session, id)
-    return this.carryOut(plan, async (writer) => shown(await apply(writer), salvageView))
+    return this.change(await prepareSalvage(this.session, id), salvageView)
   }
 }

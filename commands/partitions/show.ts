@@ -1,8 +1,7 @@
 import {collectSnapshot} from '../../src/admin/snapshot/collect-snapshot.js'
 import {partitionCard} from '../../src/admin/topics/partitions/partition-card.js'
-import type {ReplicaLine} from '../../src/admin/topics/partitions/replica-line.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
-import {type Result, shown} from '../../src/cli/output/view.js'
+import {shown} from '../../src/cli/output/view.js'
 import {integer} from '../../src/cli/parameters/args.js'
 import {replicaView} from '../../src/cli/views/replica-view.js'
 import {partitionId} from '../../src/entity/ids.js'
@@ -14,7 +13,7 @@ export default class PartitionsShow extends BaseCommand<typeof PartitionsShow> {
   static override examples = ['<%= config.bin %> partitions show 3', '<%= config.bin %> partitions show 3 -o wide']
   static override args = {id: integer({description: 'partition id', required: true, min: 1})}
 
-  async run(): Promise<Result<ReplicaLine>> {
+  async run() {
     const snapshot = await collectSnapshot(this.session, {canUseRemembered: true})
     return shown(partitionCard(snapshot, partitionId(this.args.id), this.words.catalogue), replicaView)
   }

@@ -11,7 +11,7 @@ import {
 } from '../../src/admin/topics/partitions/verification.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {wordIds} from '../../src/cli/flags/value-flags.js'
-import {type Result, shown} from '../../src/cli/output/view.js'
+import {shown} from '../../src/cli/output/view.js'
 import {integer} from '../../src/cli/parameters/args.js'
 import {boolean} from '../../src/cli/parameters/flags.js'
 import {verificationView} from '../../src/cli/views/replica-view.js'
@@ -33,7 +33,7 @@ export default class PartitionsVerify extends BaseCommand<typeof PartitionsVerif
 
   static override flags = {deep: boolean({description: 'compare the documents themselves, not only their number'})}
 
-  async run(): Promise<Result<Verification>> {
+  async run() {
     const snapshot = await collectSnapshot(this.session)
     const ids = wordIds(this.argvWords)
     const partitions =

@@ -1,5 +1,5 @@
 import {BaseCommand} from '../../src/cli/command/base-command.js'
-import {type Result, shown} from '../../src/cli/output/view.js'
+import {shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {runningView} from '../../src/cli/views/request-view.js'
 
@@ -10,7 +10,7 @@ export default class RequestsKill extends BaseCommand<typeof RequestsKill> {
   static override examples = ['<%= config.bin %> requests kill 5f0c3a-1k']
   static override args = {id: string({description: 'id from vearchctl requests list', required: true})}
 
-  async run(): Promise<Result<unknown>> {
+  async run() {
     const {prepareKill, killRequest} = await import('../../src/admin/topics/requests/kill-request.js')
     const {id} = this.args
     return this.carryOut(await prepareKill(this.session, id), async (writer) =>

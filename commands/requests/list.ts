@@ -1,5 +1,5 @@
 import {BaseCommand} from '../../src/cli/command/base-command.js'
-import {type Result, shown} from '../../src/cli/output/view.js'
+import {shown} from '../../src/cli/output/view.js'
 import {runningView} from '../../src/cli/views/request-view.js'
 
 export default class RequestsList extends BaseCommand<typeof RequestsList> {
@@ -11,7 +11,7 @@ export default class RequestsList extends BaseCommand<typeof RequestsList> {
     '<%= config.bin %> requests list --filter \'ms > 1000 && role == "router"\'',
   ]
 
-  async run(): Promise<Result<unknown>> {
+  async run() {
     const {listRunning} = await import('../../src/admin/topics/requests/list-requests.js')
     return shown(await listRunning(this.session), runningView)
   }

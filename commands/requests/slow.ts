@@ -1,5 +1,5 @@
 import {BaseCommand} from '../../src/cli/command/base-command.js'
-import {type Result, shown} from '../../src/cli/output/view.js'
+import {shown} from '../../src/cli/output/view.js'
 import {slowView} from '../../src/cli/views/request-view.js'
 
 export default class RequestsSlow extends BaseCommand<typeof RequestsSlow> {
@@ -13,7 +13,7 @@ PHASES, in ms, at a router: receive (until the whole request was there), partiti
     '<%= config.bin %> requests slow --filter \'space == "web/images"\' --sort ms:desc --limit 10',
   ]
 
-  async run(): Promise<Result<unknown>> {
+  async run() {
     const {listSlow} = await import('../../src/admin/topics/requests/list-requests.js')
     return shown(await listSlow(this.session), slowView)
   }

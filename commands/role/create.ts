@@ -1,7 +1,6 @@
 import {assignments, createRole} from '../../src/admin/topics/entities/requests.js'
 import {RequestCommand} from '../../src/cli/command/request-command.js'
 import {roleFlags, roleSettings} from '../../src/cli/flags/role-flags.js'
-import type {Result} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {string as text} from '../../src/cli/parameters/flags.js'
 
@@ -18,7 +17,7 @@ export default class RoleCreate extends RequestCommand<typeof RoleCreate> {
     ...roleFlags,
   }
 
-  async run(): Promise<Result<unknown>> {
+  async run() {
     const granted = Object.entries(assignments(this.flags.grant)).map(([resource, privilege]) => [
       resource,
       String(privilege),

@@ -1,6 +1,5 @@
 import {assignments, changePrivileges} from '../../src/admin/topics/entities/requests.js'
 import {RequestCommand} from '../../src/cli/command/request-command.js'
-import type {Result} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 
 export default class RoleGrant extends RequestCommand<typeof RoleGrant> {
@@ -14,7 +13,7 @@ export default class RoleGrant extends RequestCommand<typeof RoleGrant> {
     privilege: string({description: 'one or more of RESOURCE=WriteRead, ReadOnly or WriteOnly', required: true}),
   }
 
-  async run(): Promise<Result<unknown>> {
+  async run() {
     const [, ...words] = this.argvWords
     return this.ask(changePrivileges(this.args.name, 'Grant', assignments(words)))
   }

@@ -1,6 +1,5 @@
 import {changePrivileges} from '../../src/admin/topics/entities/requests.js'
 import {RequestCommand} from '../../src/cli/command/request-command.js'
-import type {Result} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 
 export default class RoleRevoke extends RequestCommand<typeof RoleRevoke> {
@@ -13,7 +12,7 @@ export default class RoleRevoke extends RequestCommand<typeof RoleRevoke> {
     resource: string({description: 'one or more resources; see vearchctl role show', required: true}),
   }
 
-  async run(): Promise<Result<unknown>> {
+  async run() {
     const [, ...resources] = this.argvWords
     // Masters want a privilege for each resource, and ignore it.
     const privileges = Object.fromEntries(resources.map((resource) => [resource, 'WriteRead']))

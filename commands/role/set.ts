@@ -1,7 +1,6 @@
 import {setRole} from '../../src/admin/topics/entities/requests.js'
 import {RequestCommand} from '../../src/cli/command/request-command.js'
 import {roleFlags, roleSettings} from '../../src/cli/flags/role-flags.js'
-import type {Result} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {sentence} from '../../src/entity/sentence.js'
 import {CodedError} from '../../src/errors/coded-error.js'
@@ -13,7 +12,7 @@ export default class RoleSet extends RequestCommand<typeof RoleSet> {
   static override args = {name: string({description: 'name of the role', required: true})}
   static override flags = roleFlags
 
-  async run(): Promise<Result<unknown>> {
+  async run() {
     const settings = roleSettings(this.flags)
     if (Object.keys(settings).length > 0) return this.ask(setRole(this.args.name, settings))
     throw new CodedError('USAGE', sentence`name what to change: --confine, --reads, --writes or --storage`)

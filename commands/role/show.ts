@@ -1,6 +1,6 @@
-import {listRoles, type RoleRow} from '../../src/admin/topics/entities/account-row.js'
+import {listRoles} from '../../src/admin/topics/entities/account-row.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
-import {type Result, shown} from '../../src/cli/output/view.js'
+import {shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {roleView} from '../../src/cli/views/entity-view.js'
 
@@ -9,7 +9,7 @@ export default class RoleShow extends BaseCommand<typeof RoleShow> {
   static override examples = ['<%= config.bin %> role show defaultSpaceAdmin']
   static override args = {name: string({description: 'name of the role', required: true})}
 
-  async run(): Promise<Result<RoleRow>> {
+  async run() {
     return shown(await listRoles(await this.session.reading(), this.args.name), roleView)
   }
 }

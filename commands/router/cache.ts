@@ -1,6 +1,6 @@
-import {type CachedSpace, routerCache} from '../../src/admin/topics/nodes/router-cache.js'
+import {routerCache} from '../../src/admin/topics/nodes/router-cache.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
-import {type Result, shown} from '../../src/cli/output/view.js'
+import {shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {routerCacheView} from '../../src/cli/views/node-view.js'
 import {sentence} from '../../src/entity/sentence.js'
@@ -14,7 +14,7 @@ export default class RouterCache extends BaseCommand<typeof RouterCache> {
   static override examples = ['<%= config.bin %> router cache web/images --router 10.0.0.8:9001,10.0.0.9:9001']
   static override args = {space: string({description: 'DB/SPACE', required: true})}
 
-  async run(): Promise<Result<CachedSpace>> {
+  async run() {
     const [, db, space] = /^([^/]+)\/([^/]+)$/.exec(this.args.space) ?? []
     if (db === undefined || space === undefined) {
       throw new CodedError('USAGE', sentence`${this.args.space} is not a space name`, {

@@ -1,6 +1,5 @@
 import {forgetRouter} from '../../src/admin/topics/nodes/forget-router.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
-import {shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {forgottenRouterView} from '../../src/cli/views/process-view.js'
 
@@ -12,7 +11,6 @@ export default class RouterForget extends BaseCommand<typeof RouterForget> {
   static override args = {address: string({description: 'IP:PORT, as in vearchctl router list', required: true})}
 
   async run() {
-    const removal = await forgetRouter(await this.session.reading(), this.args.address)
-    return this.carryOut(removal.plan, async (writer) => shown(await removal.apply(writer), forgottenRouterView))
+    return this.change(await forgetRouter(await this.session.reading(), this.args.address), forgottenRouterView)
   }
 }

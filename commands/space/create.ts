@@ -29,7 +29,7 @@ export default class SpaceCreate extends RequestCommand<typeof SpaceCreate> {
     schema: string({description: 'schema as JSON, @FILE to read a file, or - for stdin', default: '-'}),
   }
 
-  async run(): Promise<Result<unknown>> {
+  async run() {
     const {space, schema = '-'} = this.args
     const text = await this.session.whileAsking(() => textOf(schema, this.env.disk))
     const body = text.startsWith('apiVersion: ') ? await jsonOfYaml(text) : text

@@ -1,6 +1,6 @@
-import {type LimitRow, spaceLimits} from '../../src/admin/topics/entities/space-row.js'
+import {spaceLimits} from '../../src/admin/topics/entities/space-row.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
-import {type Result, shown} from '../../src/cli/output/view.js'
+import {shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {limitView} from '../../src/cli/views/entity-view.js'
 
@@ -9,7 +9,7 @@ export default class SpaceLimits extends BaseCommand<typeof SpaceLimits> {
   static override examples = ['<%= config.bin %> space limits web/images']
   static override args = {space: string({description: 'DB/SPACE', required: true})}
 
-  async run(): Promise<Result<LimitRow>> {
+  async run() {
     return shown(await spaceLimits(await this.session.reading(), this.args.space), limitView)
   }
 }

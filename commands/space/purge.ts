@@ -1,6 +1,5 @@
 import {endGrace} from '../../src/admin/topics/entities/deleted-spaces.js'
 import {RequestCommand} from '../../src/cli/command/request-command.js'
-import type {Result} from '../../src/cli/output/view.js'
 import {string as word} from '../../src/cli/parameters/args.js'
 import {integer, string} from '../../src/cli/parameters/flags.js'
 
@@ -14,7 +13,7 @@ export default class SpacePurge extends RequestCommand<typeof SpacePurge> {
     id: integer({description: 'which of the deleted spaces of this name; default: the last'}),
   }
 
-  async run(): Promise<Result<unknown>> {
+  async run() {
     const meta = await this.session.reading()
     await this.session.require('undelete')
     return this.ask(await endGrace(meta, 'purge', this.args.space, this.flags))

@@ -1,6 +1,6 @@
-import {type FieldRow, showSchema} from '../../src/admin/topics/entities/space-row.js'
+import {showSchema} from '../../src/admin/topics/entities/space-row.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
-import {type Result, shown} from '../../src/cli/output/view.js'
+import {shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {fieldView} from '../../src/cli/views/entity-view.js'
 
@@ -10,7 +10,7 @@ export default class SpaceSchema extends BaseCommand<typeof SpaceSchema> {
   static override examples = ['<%= config.bin %> space schema web/images']
   static override args = {space: string({description: 'DB/SPACE', required: true})}
 
-  async run(): Promise<Result<FieldRow>> {
+  async run() {
     return shown(await showSchema(await this.session.reading(), this.args.space), fieldView)
   }
 }

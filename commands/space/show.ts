@@ -1,6 +1,6 @@
-import {type SpaceRow, showSpace} from '../../src/admin/topics/entities/space-row.js'
+import {showSpace} from '../../src/admin/topics/entities/space-row.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
-import {type Result, shown} from '../../src/cli/output/view.js'
+import {shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {spaceView} from '../../src/cli/views/entity-view.js'
 
@@ -10,7 +10,7 @@ export default class SpaceShow extends BaseCommand<typeof SpaceShow> {
   static override examples = ['<%= config.bin %> space show web/images -o yaml']
   static override args = {space: string({description: 'DB/SPACE', required: true})}
 
-  async run(): Promise<Result<SpaceRow>> {
+  async run() {
     return shown(await showSpace(await this.session.reading(), this.args.space), spaceView)
   }
 }

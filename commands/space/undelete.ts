@@ -1,6 +1,5 @@
 import {endGrace} from '../../src/admin/topics/entities/deleted-spaces.js'
 import {RequestCommand} from '../../src/cli/command/request-command.js'
-import type {Result} from '../../src/cli/output/view.js'
 import {string as word} from '../../src/cli/parameters/args.js'
 import {integer, string} from '../../src/cli/parameters/flags.js'
 
@@ -18,7 +17,7 @@ export default class SpaceUndelete extends RequestCommand<typeof SpaceUndelete> 
     as: string({description: 'another name for the space', helpValue: 'NAME', exclusive: ['range']}),
   }
 
-  async run(): Promise<Result<unknown>> {
+  async run() {
     const meta = await this.session.reading()
     await this.session.require('undelete')
     return this.ask(await endGrace(meta, 'undelete', this.args.space, this.flags))

@@ -1,6 +1,5 @@
 import {prepareCancel} from '../../src/admin/topics/tasks/cancel-task.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
-import {shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {clusterTaskView} from '../../src/cli/views/routine-view.js'
 
@@ -15,7 +14,6 @@ export default class TasksCancel extends BaseCommand<typeof TasksCancel> {
   static override args = {task: string({description: 'task id, from vearchctl tasks list', required: true})}
 
   async run() {
-    const {plan, apply} = await prepareCancel(this.session, this.args.task)
-    return this.carryOut(plan, async (writer) => shown(await apply(writer), clusterTaskView))
+    return this.change(await prepareCancel(this.session, this.args.task), clusterTaskView)
   }
 }

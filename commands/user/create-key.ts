@@ -1,7 +1,7 @@
 import {assignments, createKey} from '../../src/admin/topics/entities/requests.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {duration} from '../../src/cli/flags/value-flags.js'
-import {fieldColumns, type Result, shown, viewOf} from '../../src/cli/output/view.js'
+import {fieldColumns, shown, viewOf} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {string as text} from '../../src/cli/parameters/flags.js'
 
@@ -24,7 +24,7 @@ export default class UserCreateKey extends BaseCommand<typeof UserCreateKey> {
     only: text({description: 'the key reads and writes only documents with FIELD=VALUE', multiple: true}),
   }
 
-  async run(): Promise<Result<unknown>> {
+  async run() {
     const {requestPlan, sendRequests} = await import('../../src/admin/topics/entities/master-request.js')
     const {role, expires, only} = this.flags
     const request = createKey(this.args.name, role, {

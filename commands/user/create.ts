@@ -1,7 +1,6 @@
 import {createUser} from '../../src/admin/topics/entities/requests.js'
 import {RequestCommand} from '../../src/cli/command/request-command.js'
 import {newPassword} from '../../src/cli/input/new-password.js'
-import type {Result} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {string as text} from '../../src/cli/parameters/flags.js'
 
@@ -16,7 +15,7 @@ export default class UserCreate extends RequestCommand<typeof UserCreate> {
     'new-password-file': text({description: 'file with the password of the new user', helpValue: 'FILE'}),
   }
 
-  async run(): Promise<Result<unknown>> {
+  async run() {
     const {role, 'new-password-file': file = null} = this.flags
     const {name} = this.args
     const password = await this.session.whileAsking(() =>

@@ -1,7 +1,6 @@
 import {keysOf} from '../../src/admin/topics/entities/master-request.js'
 import {deleteNamed} from '../../src/admin/topics/entities/requests.js'
 import {RequestCommand} from '../../src/cli/command/request-command.js'
-import type {Result} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 
 export default class UserDelete extends RequestCommand<typeof UserDelete> {
@@ -9,7 +8,7 @@ export default class UserDelete extends RequestCommand<typeof UserDelete> {
   static override examples = ['<%= config.bin %> user delete NAME']
   static override args = {name: string({description: 'name of the user', required: true})}
 
-  async run(): Promise<Result<unknown>> {
+  async run() {
     return this.ask(deleteNamed('user', this.args.name, await keysOf(this.session)))
   }
 }

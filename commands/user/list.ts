@@ -1,6 +1,6 @@
-import {listUsers, type UserRow} from '../../src/admin/topics/entities/account-row.js'
+import {listUsers} from '../../src/admin/topics/entities/account-row.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
-import {type Result, shown} from '../../src/cli/output/view.js'
+import {shown} from '../../src/cli/output/view.js'
 import {userView} from '../../src/cli/views/entity-view.js'
 
 export default class UserList extends BaseCommand<typeof UserList> {
@@ -9,7 +9,7 @@ export default class UserList extends BaseCommand<typeof UserList> {
     'PASSWORD plain: original Vearch stores the password unencrypted; vearchctl masters store a hash.'
   static override examples = ['<%= config.bin %> user list']
 
-  async run(): Promise<Result<UserRow>> {
+  async run() {
     return shown(await listUsers(await this.session.reading()), userView)
   }
 }

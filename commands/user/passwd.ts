@@ -1,7 +1,6 @@
 import {changePassword} from '../../src/admin/topics/entities/requests.js'
 import {RequestCommand} from '../../src/cli/command/request-command.js'
 import {newPassword} from '../../src/cli/input/new-password.js'
-import type {Result} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {string as text} from '../../src/cli/parameters/flags.js'
 
@@ -18,7 +17,7 @@ export default class UserPasswd extends RequestCommand<typeof UserPasswd> {
     'new-password-file': text({description: 'file with the new password', helpValue: 'FILE'}),
   }
 
-  async run(): Promise<Result<unknown>> {
+  async run() {
     const {'new-password-file': file = null} = this.flags
     const {name} = this.args
     const [requester, password] = await this.session.whileAsking(async () => [

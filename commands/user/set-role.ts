@@ -1,6 +1,5 @@
 import {changeRole} from '../../src/admin/topics/entities/requests.js'
 import {RequestCommand} from '../../src/cli/command/request-command.js'
-import type {Result} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 
 export default class UserSetRole extends RequestCommand<typeof UserSetRole> {
@@ -12,7 +11,7 @@ export default class UserSetRole extends RequestCommand<typeof UserSetRole> {
     role: string({description: 'new role; see vearchctl role list', required: true}),
   }
 
-  async run(): Promise<Result<unknown>> {
+  async run() {
     return this.ask(changeRole(this.args.name, this.args.role))
   }
 }

@@ -1,6 +1,6 @@
-import {listUsers, type UserRow} from '../../src/admin/topics/entities/account-row.js'
+import {listUsers} from '../../src/admin/topics/entities/account-row.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
-import {type Result, shown} from '../../src/cli/output/view.js'
+import {shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {userView} from '../../src/cli/views/entity-view.js'
 
@@ -9,7 +9,7 @@ export default class UserShow extends BaseCommand<typeof UserShow> {
   static override examples = ['<%= config.bin %> user show ann']
   static override args = {name: string({description: 'name of the user', required: true})}
 
-  async run(): Promise<Result<UserRow>> {
+  async run() {
     return shown(await listUsers(await this.session.reading(), this.args.name), userView)
   }
 }

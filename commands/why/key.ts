@@ -1,9 +1,7 @@
-import type {Cause} from '../../src/admin/diagnosis/finding.js'
 import {whyKey} from '../../src/admin/diagnosis/why/why-key.js'
 import {collectSnapshot} from '../../src/admin/snapshot/collect-snapshot.js'
 import {wholeKey} from '../../src/admin/topics/meta/show-meta.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
-import type {Result} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {causeResult} from '../../src/cli/views/cause-view.js'
 
@@ -14,12 +12,9 @@ export default class WhyKey extends BaseCommand<typeof WhyKey> {
     key: string({description: 'key; without a leading / it is relative to the cluster', required: true}),
   }
 
-  async run(): Promise<Result<Cause>> {
+  async run() {
     const snapshot = await collectSnapshot(this.session, {isPatient: true})
-    return causeResult(
-      whyKey(snapshot, wholeKey(snapshot.metadata.keys, this.args.key)),
-      this.words.catalogue,
-      snapshot.metadata.place,
-    )
+    const found = whyKey(snapshot, wholeKey(snapshot.metadata.keys, this.args.key))
+    return causeResult(found, this.words.catalogue, snapshot.metadata.place)
   }
 }

@@ -1,10 +1,8 @@
-import type {Cause} from '../../src/admin/diagnosis/finding.js'
 import {whyNode} from '../../src/admin/diagnosis/why/why-node.js'
 import {collectSnapshot} from '../../src/admin/snapshot/collect-snapshot.js'
 import {whyProcess} from '../../src/admin/topics/nodes/process-card.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {idOrName} from '../../src/cli/flags/value-flags.js'
-import type {Result} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {causeResult} from '../../src/cli/views/cause-view.js'
 import {nodeId} from '../../src/entity/ids.js'
@@ -19,7 +17,7 @@ export default class WhyNode extends BaseCommand<typeof WhyNode> {
     }),
   }
 
-  async run(): Promise<Result<Cause>> {
+  async run() {
     const id = idOrName(this.args.id, 'ID')
     const snapshot = await collectSnapshot(this.session, {canUseRemembered: true, isPatient: true})
     const found = typeof id === 'string' ? whyProcess(snapshot, id) : whyNode(snapshot, nodeId(id))

@@ -1,9 +1,8 @@
-import type {Cause} from '../../src/admin/diagnosis/finding.js'
 import {hasSpace, spaceToExplain, whyLostSpace, whySpace} from '../../src/admin/diagnosis/why/why-space.js'
 import {collectSnapshot} from '../../src/admin/snapshot/collect-snapshot.js'
-import {type SpaceHealthRow, spaceHealth} from '../../src/admin/topics/entities/space-health.js'
+import {spaceHealth} from '../../src/admin/topics/entities/space-health.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
-import {type Result, shown} from '../../src/cli/output/view.js'
+import {shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {boolean} from '../../src/cli/parameters/flags.js'
 import {causeResult} from '../../src/cli/views/cause-view.js'
@@ -18,7 +17,7 @@ export default class WhySpace extends BaseCommand<typeof WhySpace> {
     masters: boolean({description: 'show the health that the masters report; exit code 0: green, 10: yellow, 11: red'}),
   }
 
-  async run(): Promise<Result<Cause> | Result<SpaceHealthRow>> {
+  async run() {
     if (this.flags.masters || this.id === 'space:health')
       return shown(await spaceHealth(this.session, this.args.space), spaceHealthView)
     const snapshot = await collectSnapshot(this.session, {canUseRemembered: true, isPatient: true})

@@ -76,3 +76,11 @@ export function toCodedError(thrown: unknown): CodedError {
 export function paramError(detail: Text, options: CodedErrorOptions = {}): CodedError {
   return new CodedError('PARAM_ERROR', detail, options)
 }
+
+/** For `catch`: gives `value` in place of the error of this name, and throws all others. */
+export function tolerating<const T>(errorName: ErrorName, value: T): (thrown: unknown) => T {
+  return (thrown) => {
+    if (thrown instanceof CodedError && thrown.errorName === errorName) return value
+    throw thrown
+  }
+}

@@ -1,10 +1,10 @@
 import {hasServerLogs} from '../../../src/admin/topics/debug/bundle-logs.js'
-import {type WrittenBundle, writeBundle} from '../../../src/admin/topics/debug/write-bundle.js'
+import {writeBundle} from '../../../src/admin/topics/debug/write-bundle.js'
 import {BaseCommand} from '../../../src/cli/command/base-command.js'
 import {list} from '../../../src/cli/flags/global-flags.js'
 import {redactFlag, redactionOf} from '../../../src/cli/flags/redact-flag.js'
 import {byteSize, duration, wordIds} from '../../../src/cli/flags/value-flags.js'
-import {type Result, shown} from '../../../src/cli/output/view.js'
+import {shownRows} from '../../../src/cli/output/view.js'
 import {string} from '../../../src/cli/parameters/args.js'
 import {boolean} from '../../../src/cli/parameters/flags.js'
 import {bundleView} from '../../../src/cli/views/capture-view.js'
@@ -34,7 +34,7 @@ Commands that only read can use the file instead of the cluster: --snapshot FILE
   }
   static override args = {file: string({description: 'file to write; default: a name with the current time'})}
 
-  async run(): Promise<Result<WrittenBundle>> {
+  async run() {
     const {nodes, 'exclude-nodes': excluded = [], 'size-limit': sizeMax = null, since} = this.flags
     const [only, without] = [nodes === undefined ? null : new Set(wordIds(nodes)), new Set(wordIds(excluded))]
     const isAsked = (node: number) => (only?.has(node) ?? true) && !without.has(node)
@@ -45,6 +45,6 @@ Commands that only read can use the file instead of the cluster: --snapshot FILE
       logsForMs: this.flags['no-logs'] ? null : (since ?? (hasServerLogs(this.session) ? logsForMsDefault : null)),
       redaction: redactionOf(this.flags.redact),
     })
-    return shown({rows: [row], source: null, warnings: []}, bundleView)
+    return shownRows([row], bundleView)
   }
 }

@@ -1,6 +1,6 @@
-import {type CapturedSnapshot, capturedSnapshots} from '../../../src/admin/topics/debug/capture/captured-timeline.js'
+import {capturedSnapshots} from '../../../src/admin/topics/debug/capture/captured-timeline.js'
 import {BaseCommand} from '../../../src/cli/command/base-command.js'
-import {type Result, shown} from '../../../src/cli/output/view.js'
+import {shownRows} from '../../../src/cli/output/view.js'
 import {string} from '../../../src/cli/parameters/args.js'
 import {capturedSnapshotView} from '../../../src/cli/views/capture-view.js'
 
@@ -14,8 +14,8 @@ export default class DebugCaptureShow extends BaseCommand<typeof DebugCaptureSho
   ]
   static override args = {file: string({description: 'bundle written by a capture', required: true})}
 
-  async run(): Promise<Result<CapturedSnapshot>> {
+  async run() {
     const rows = await capturedSnapshots(this.session, this.args.file)
-    return shown({rows, source: this.args.file, warnings: []}, capturedSnapshotView(this.words.catalogue))
+    return shownRows(rows, capturedSnapshotView(this.words.catalogue), this.args.file)
   }
 }

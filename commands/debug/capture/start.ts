@@ -3,7 +3,7 @@ import {BaseCommand} from '../../../src/cli/command/base-command.js'
 import {StopSignals} from '../../../src/cli/command/stop-signals.js'
 import {redactFlag, redactionOf} from '../../../src/cli/flags/redact-flag.js'
 import {byteSize, duration} from '../../../src/cli/flags/value-flags.js'
-import {type Result, shown} from '../../../src/cli/output/view.js'
+import {shownRows} from '../../../src/cli/output/view.js'
 import {string} from '../../../src/cli/parameters/args.js'
 import {boolean} from '../../../src/cli/parameters/flags.js'
 import {captureView} from '../../../src/cli/views/capture-view.js'
@@ -40,7 +40,7 @@ Commands that only read can use the bundle: --snapshot FILE shows the cluster at
   }
   static override args = {file: string({description: 'file to write; default: a name with the current time'})}
 
-  async run(): Promise<Result<CaptureRow>> {
+  async run() {
     const {
       every: everyMs = everyMsDefault,
       for: forMs = forMsDefault,
@@ -52,9 +52,9 @@ Commands that only read can use the bundle: --snapshot FILE shows the cluster at
       })
     }
     this.announceDryRun()
-    if (this.globals['dry-run']) return shown({rows: [], source: null, warnings: []}, captureView)
+    if (this.globals['dry-run']) return shownRows([], captureView)
     const row = this.flags.foreground ? await this.#capture({everyMs, forMs, sizeMax}) : await this.#startInBackground()
-    return shown({rows: [row], source: null, warnings: []}, captureView)
+    return shownRows([row], captureView)
   }
 
   async #capture(bounds: {everyMs: number; forMs: number; sizeMax: number}): Promise<CaptureRow> {

@@ -1,6 +1,6 @@
-import {type CaptureRow, listCaptures} from '../../../src/admin/topics/debug/capture/captures.js'
+import {listCaptures} from '../../../src/admin/topics/debug/capture/captures.js'
 import {BaseCommand} from '../../../src/cli/command/base-command.js'
-import {type Result, shown} from '../../../src/cli/output/view.js'
+import {shownRows} from '../../../src/cli/output/view.js'
 import {captureView} from '../../../src/cli/views/capture-view.js'
 
 export default class DebugCaptureStatus extends BaseCommand<typeof DebugCaptureStatus> {
@@ -9,8 +9,8 @@ export default class DebugCaptureStatus extends BaseCommand<typeof DebugCaptureS
     'STATE cut off: the process was killed before it wrote its bundle. To write the bundle now, run vearchctl debug capture stop.'
   static override examples = ['<%= config.bin %> debug capture status']
 
-  async run(): Promise<Result<CaptureRow>> {
+  async run() {
     const rows = await listCaptures(this.session)
-    return shown({rows, source: null, warnings: []}, captureView)
+    return shownRows(rows, captureView)
   }
 }

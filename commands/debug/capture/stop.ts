@@ -1,7 +1,7 @@
-import {type CaptureRow, captureRow} from '../../../src/admin/topics/debug/capture/captures.js'
+import {captureRow} from '../../../src/admin/topics/debug/capture/captures.js'
 import {captureToStop, stopCapture} from '../../../src/admin/topics/debug/capture/stop-capture.js'
 import {BaseCommand} from '../../../src/cli/command/base-command.js'
-import {type Result, shown} from '../../../src/cli/output/view.js'
+import {shownRows} from '../../../src/cli/output/view.js'
 import {string} from '../../../src/cli/parameters/args.js'
 import {captureView} from '../../../src/cli/views/capture-view.js'
 
@@ -12,12 +12,12 @@ export default class DebugCaptureStop extends BaseCommand<typeof DebugCaptureSto
   static override examples = ['<%= config.bin %> debug capture stop', '<%= config.bin %> debug capture stop c1a2b3c4']
   static override args = {id: string({description: 'id of the capture; default: the only running one'})}
 
-  async run(): Promise<Result<CaptureRow>> {
+  async run() {
     this.announceDryRun()
     const capture = await captureToStop(this.session, this.args.id ?? null)
     const row = this.globals['dry-run']
       ? await captureRow(this.env.disk, capture)
       : await stopCapture(this.session, capture)
-    return shown({rows: [row], source: null, warnings: []}, captureView)
+    return shownRows([row], captureView)
   }
 }

@@ -1,5 +1,6 @@
 import {prepareDisarm} from '../../../src/admin/topics/masters/etcd-space.js'
 import {BaseCommand} from '../../../src/cli/command/base-command.js'
+import {shownRows} from '../../../src/cli/output/view.js'
 import {boolean} from '../../../src/cli/parameters/flags.js'
 import {alarmView} from '../../../src/cli/views/etcd-view.js'
 
@@ -21,7 +22,7 @@ export default class MasterEtcdAlarm extends BaseCommand<typeof MasterEtcdAlarm>
     const {plan, apply} = prepareDisarm(etcd, alarms, options)
     return this.carryOut(plan, async (writer) => {
       await apply(writer)
-      return {rows: alarms, source, warnings: [], view: alarmView}
+      return shownRows(alarms, alarmView, source)
     })
   }
 }

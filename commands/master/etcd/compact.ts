@@ -1,6 +1,5 @@
 import {defragTimeoutMs, prepareCompact, prepareReclaim} from '../../../src/admin/topics/masters/etcd-space.js'
 import {BaseCommand} from '../../../src/cli/command/base-command.js'
-import {shown} from '../../../src/cli/output/view.js'
 import {integer} from '../../../src/cli/parameters/args.js'
 import {boolean} from '../../../src/cli/parameters/flags.js'
 import {compactedView, defragmentedView} from '../../../src/cli/views/etcd-view.js'
@@ -23,10 +22,8 @@ export default class MasterEtcdCompact extends BaseCommand<typeof MasterEtcdComp
     const {signal} = this.session
     const revision = this.args.revision ?? (await (await this.session.observed()).status({signal})).revision
     if (!this.flags.reclaim) {
-      const {plan, apply} = prepareCompact(etcd, revision, signal)
-      return this.carryOut(plan, async (writer) => shown(await apply(writer), compactedView))
+      return this.change(prepareCompact(etcd, revision, signal), compactedView)
     }
-    const {plan, apply} = await prepareReclaim(etcd, revision, signal)
-    return this.carryOut(plan, async (writer) => shown(await apply(writer), defragmentedView))
+    return this.change(await prepareReclaim(etcd, revision, signal), defragmentedView)
   }
 }

@@ -1,6 +1,5 @@
 import {defragTimeoutMs, prepareDefrag} from '../../../src/admin/topics/masters/etcd-space.js'
 import {BaseCommand} from '../../../src/cli/command/base-command.js'
-import {shown} from '../../../src/cli/output/view.js'
 import {string} from '../../../src/cli/parameters/args.js'
 import {defragmentedView} from '../../../src/cli/views/etcd-view.js'
 
@@ -19,7 +18,6 @@ export default class MasterEtcdDefrag extends BaseCommand<typeof MasterEtcdDefra
   async run() {
     const etcd = await this.session.maintenance()
     const endpoints = this.argvWords.length > 0 ? this.argvWords : etcd.endpoints
-    const {plan, apply} = prepareDefrag(etcd, endpoints, this.session.signal)
-    return this.carryOut(plan, async (writer) => shown(await apply(writer), defragmentedView))
+    return this.change(prepareDefrag(etcd, endpoints, this.session.signal), defragmentedView)
   }
 }

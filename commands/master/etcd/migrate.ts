@@ -1,10 +1,7 @@
 import {prepareMigration} from '../../../src/admin/topics/masters/migrate-metadata.js'
 import {BaseCommand} from '../../../src/cli/command/base-command.js'
-import {shown} from '../../../src/cli/output/view.js'
 import {string} from '../../../src/cli/parameters/args.js'
 import {migratedView} from '../../../src/cli/views/etcd-view.js'
-
-const migrationTimeoutMs = 600_000
 
 export default class MasterEtcdMigrate extends BaseCommand<typeof MasterEtcdMigrate> {
   static override summary = 'Move the embedded metadata of a master to an etcd that it runs.'
@@ -16,13 +13,12 @@ If the move fails or is interrupted, the master starts as before. Afterwards the
   static override args = {
     name: string({description: 'the [[masters]] entry; default: the one with an address of this machine'}),
   }
-  protected override readonly timeoutMs = migrationTimeoutMs
+  protected override readonly timeoutMs = 600_000
 
   async run() {
     const {signal} = this.session
     const config = await this.session.config()
     const migration = {config, name: this.args.name, environment: this.environment, signal}
-    const {plan, apply} = prepareMigration(this.env, migration)
-    return this.carryOut(plan, async (writer) => shown(await apply(writer), migratedView))
+    return this.change(prepareMigration(this.env, migration), migratedView)
   }
 }

@@ -1,10 +1,7 @@
 import {prepareEtcdRecovery} from '../../../src/admin/topics/masters/migrate-metadata.js'
 import {BaseCommand} from '../../../src/cli/command/base-command.js'
-import {shown} from '../../../src/cli/output/view.js'
 import {string} from '../../../src/cli/parameters/args.js'
 import {migratedView} from '../../../src/cli/views/etcd-view.js'
-
-const recoveryTimeoutMs = 600_000
 
 export default class MasterEtcdRecover extends BaseCommand<typeof MasterEtcdRecover> {
   static override summary = 'Go on with the etcd of one master, after most masters have lost their data.'
@@ -14,13 +11,12 @@ export default class MasterEtcdRecover extends BaseCommand<typeof MasterEtcdReco
   static override args = {
     name: string({description: 'the [[masters]] entry; default: the one with an address of this machine'}),
   }
-  protected override readonly timeoutMs = recoveryTimeoutMs
+  protected override readonly timeoutMs = 600_000
 
   async run() {
     const {signal} = this.session
     const config = await this.session.config()
     const recovery = {config, name: this.args.name, environment: this.environment, signal}
-    const {plan, apply} = prepareEtcdRecovery(this.env, recovery)
-    return this.carryOut(plan, async (writer) => shown(await apply(writer), migratedView))
+    return this.change(prepareEtcdRecovery(this.env, recovery), migratedView)
   }
 }

@@ -1,10 +1,7 @@
 import {prepareSecuring} from '../../../src/admin/topics/masters/secure-etcd.js'
 import {BaseCommand} from '../../../src/cli/command/base-command.js'
-import {shown} from '../../../src/cli/output/view.js'
 import {boolean} from '../../../src/cli/parameters/flags.js'
 import {securedView} from '../../../src/cli/views/etcd-view.js'
-
-const securingTimeoutMs = 600_000
 
 export default class MasterEtcdSecure extends BaseCommand<typeof MasterEtcdSecure> {
   static override summary = 'Turn on authentication and encryption in the etcd that masters run.'
@@ -12,10 +9,9 @@ export default class MasterEtcdSecure extends BaseCommand<typeof MasterEtcdSecur
     'Upgrade all nodes first. With [tls], the members are restarted one after the other, and then use TLS. Unless skip_auth is true, etcd then asks for the user root with the signkey. Nodes keep running, and follow by themselves. After an interruption, run it again.'
   static override examples = ['<%= config.bin %> master etcd secure']
   static override flags = {undo: boolean({description: 'turn both off, before a downgrade or the removal of [tls]'})}
-  protected override readonly timeoutMs = securingTimeoutMs
+  protected override readonly timeoutMs = 600_000
 
   async run() {
-    const {plan, apply} = await prepareSecuring(this.session, !this.flags.undo)
-    return this.carryOut(plan, async (writer) => shown(await apply(writer), securedView))
+    return this.change(await prepareSecuring(this.session, !this.flags.undo), securedView)
   }
 }

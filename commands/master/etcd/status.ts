@@ -2,7 +2,7 @@ import {collectSnapshot} from '../../../src/admin/snapshot/collect-snapshot.js'
 import {type EtcdLine, etcdStatus} from '../../../src/admin/topics/masters/etcd-status.js'
 import {type StoreFacts, storeFacts} from '../../../src/admin/topics/masters/store-facts.js'
 import {BaseCommand} from '../../../src/cli/command/base-command.js'
-import {type Result, shown} from '../../../src/cli/output/view.js'
+import {type Result, shown, shownRows} from '../../../src/cli/output/view.js'
 import {boolean} from '../../../src/cli/parameters/flags.js'
 import {etcdView} from '../../../src/cli/views/etcd-view.js'
 import {storeView} from '../../../src/cli/views/process-view.js'
@@ -22,13 +22,7 @@ export default class MasterEtcdStatus extends BaseCommand<typeof MasterEtcdStatu
   async run(): Promise<Result<EtcdLine> | Result<StoreFacts>> {
     if (this.flags.summary || this.id === 'master:etcd') {
       const facts = storeFacts(await collectSnapshot(this.session))
-      return {
-        rows: [facts],
-        source: null,
-        warnings: [],
-        view: storeView,
-        exit: facts.errors.length > 0 ? 'degraded' : 'ok',
-      }
+      return {...shownRows([facts], storeView), exit: facts.errors.length > 0 ? 'degraded' : 'ok'}
     }
     const {signal, options} = this.session
     return shown(

@@ -1,7 +1,7 @@
 import {collectSnapshot} from '../../../src/admin/snapshot/collect-snapshot.js'
-import {type ProcessLine, processLines} from '../../../src/admin/topics/nodes/process-line.js'
+import {processLines} from '../../../src/admin/topics/nodes/process-line.js'
 import {BaseCommand} from '../../../src/cli/command/base-command.js'
-import {type Result, shown} from '../../../src/cli/output/view.js'
+import {shownRows} from '../../../src/cli/output/view.js'
 import {processView} from '../../../src/cli/views/process-view.js'
 
 export default class MasterMembers extends BaseCommand<typeof MasterMembers> {
@@ -11,9 +11,9 @@ export default class MasterMembers extends BaseCommand<typeof MasterMembers> {
   static override aliases = ['master:members:list', 'master:list']
   static override examples = ['<%= config.bin %> master members']
 
-  async run(): Promise<Result<ProcessLine>> {
+  async run() {
     const snapshot = await collectSnapshot(this.session)
     const rows = processLines(snapshot).filter(({role}) => role === 'master')
-    return shown({rows, source: snapshot.metadata.place, warnings: []}, processView)
+    return shownRows(rows, processView, snapshot.metadata.place)
   }
 }

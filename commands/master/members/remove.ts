@@ -1,6 +1,5 @@
 import {changeTimeoutMs, prepareRemoval} from '../../../src/admin/topics/masters/etcd-members.js'
 import {BaseCommand} from '../../../src/cli/command/base-command.js'
-import {shown} from '../../../src/cli/output/view.js'
 import {string} from '../../../src/cli/parameters/args.js'
 import {memberView} from '../../../src/cli/views/etcd-view.js'
 
@@ -15,7 +14,9 @@ export default class MasterMembersRemove extends BaseCommand<typeof MasterMember
   async run() {
     const [etcd, meta] = await Promise.all([this.session.maintenance(), this.session.reading()])
     const {signal, options} = this.session
-    const {plan, apply} = await prepareRemoval(etcd, meta, this.args.member, {signal, timeoutMs: options.nodeTimeoutMs})
-    return this.carryOut(plan, async (writer) => shown(await apply(writer), memberView))
+    return this.change(
+      await prepareRemoval(etcd, meta, this.args.member, {signal, timeoutMs: options.nodeTimeoutMs}),
+      memberView,
+    )
   }
 }

@@ -1,7 +1,7 @@
 import {proposal} from '../../../src/admin/session/changes/proposal.js'
 import {changesLeaving} from '../../../src/admin/topics/nodes/decommission-status.js'
 import {BaseCommand} from '../../../src/cli/command/base-command.js'
-import {shown} from '../../../src/cli/output/view.js'
+import {shownRows} from '../../../src/cli/output/view.js'
 import {integer} from '../../../src/cli/parameters/args.js'
 import {cancelledView} from '../../../src/cli/views/leaving-view.js'
 import {nodeId} from '../../../src/entity/ids.js'
@@ -28,7 +28,10 @@ export default class NodeDecommissionCancel extends BaseCommand<typeof NodeDecom
       for (const id of partitions) {
         await writer.request({action, request: `DELETE ${pathOf(id)}`}, () => masters.call('DELETE', pathOf(id)))
       }
-      return shown({rows: partitions.map((partition) => ({partition})), source: null, warnings: []}, cancelledView)
+      return shownRows(
+        partitions.map((partition) => ({partition})),
+        cancelledView,
+      )
     })
   }
 }

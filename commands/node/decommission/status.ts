@@ -1,6 +1,6 @@
-import {decommissionStatus, type LeavingReplica} from '../../../src/admin/topics/nodes/decommission-status.js'
+import {decommissionStatus} from '../../../src/admin/topics/nodes/decommission-status.js'
 import {BaseCommand} from '../../../src/cli/command/base-command.js'
-import {type Result, shown} from '../../../src/cli/output/view.js'
+import {shownRows} from '../../../src/cli/output/view.js'
 import {integer} from '../../../src/cli/parameters/args.js'
 import {leavingView} from '../../../src/cli/views/leaving-view.js'
 import {nodeId} from '../../../src/entity/ids.js'
@@ -12,8 +12,8 @@ export default class NodeDecommissionStatus extends BaseCommand<typeof NodeDecom
   static override examples = ['<%= config.bin %> node decommission status 4 --watch']
   static override args = {id: integer({description: 'node id of the server', required: true, min: 1})}
 
-  async run(): Promise<Result<LeavingReplica>> {
+  async run() {
     const rows = await decommissionStatus(this.session, nodeId(this.args.id))
-    return shown({rows, source: null, warnings: []}, leavingView)
+    return shownRows(rows, leavingView)
   }
 }

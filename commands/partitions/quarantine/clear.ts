@@ -8,7 +8,7 @@ import {
 } from '../../../src/admin/topics/partitions/quarantine.js'
 import {BaseCommand} from '../../../src/cli/command/base-command.js'
 import {nodeFlag} from '../../../src/cli/flags/value-flags.js'
-import {type Result, shown} from '../../../src/cli/output/view.js'
+import {shown} from '../../../src/cli/output/view.js'
 import {integer} from '../../../src/cli/parameters/flags.js'
 import {quarantineView} from '../../../src/cli/views/quarantine-view.js'
 import {partitionId} from '../../../src/entity/ids.js'
@@ -26,7 +26,7 @@ export default class PartitionsQuarantineClear extends BaseCommand<typeof Partit
     partition: integer({description: 'only this partition', min: 1, helpValue: 'ID'}),
   }
 
-  async run(): Promise<Result<unknown>> {
+  async run() {
     const {node, partition} = this.flags
     const chosen = partition === undefined ? null : partitionId(partition)
     await this.session.reading()

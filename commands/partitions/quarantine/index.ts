@@ -1,9 +1,8 @@
-import type {QuarantineLine} from '../../../src/admin/snapshot/quarantined-copies.js'
 import {nodeNamed} from '../../../src/admin/topics/nodes/registered.js'
 import {listQuarantine} from '../../../src/admin/topics/partitions/quarantine.js'
 import {BaseCommand} from '../../../src/cli/command/base-command.js'
 import {nodeFlag} from '../../../src/cli/flags/value-flags.js'
-import {type Result, shown} from '../../../src/cli/output/view.js'
+import {shown} from '../../../src/cli/output/view.js'
 import {integer} from '../../../src/cli/parameters/flags.js'
 import {quarantineView} from '../../../src/cli/views/quarantine-view.js'
 import {partitionId} from '../../../src/entity/ids.js'
@@ -19,7 +18,7 @@ export default class PartitionsQuarantine extends BaseCommand<typeof PartitionsQ
     partition: integer({description: 'only this partition', min: 1, helpValue: 'ID'}),
   }
 
-  async run(): Promise<Result<QuarantineLine>> {
+  async run() {
     const {node, partition} = this.flags
     const choice = {
       node: await nodeNamed(this.session, node),

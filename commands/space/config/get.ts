@@ -1,6 +1,6 @@
 import {getSpaceConfig} from '../../../src/admin/topics/entities/space-row.js'
 import {BaseCommand} from '../../../src/cli/command/base-command.js'
-import {type Result, shown} from '../../../src/cli/output/view.js'
+import {shown} from '../../../src/cli/output/view.js'
 import {string} from '../../../src/cli/parameters/args.js'
 import {settingView} from '../../../src/cli/views/entity-view.js'
 
@@ -9,7 +9,7 @@ export default class SpaceConfigGet extends BaseCommand<typeof SpaceConfigGet> {
   static override examples = ['<%= config.bin %> space config get web/images']
   static override args = {space: string({description: 'DB/SPACE', required: true})}
 
-  async run(): Promise<Result<unknown>> {
+  async run() {
     return shown(await getSpaceConfig(await this.session.reading(), this.args.space), settingView)
   }
 }

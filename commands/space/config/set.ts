@@ -1,7 +1,6 @@
 import {assignments, setSpaceConfig} from '../../../src/admin/topics/entities/requests.js'
 import {spaceNamed} from '../../../src/admin/topics/entities/space-row.js'
 import {RequestCommand} from '../../../src/cli/command/request-command.js'
-import type {Result} from '../../../src/cli/output/view.js'
 import {string} from '../../../src/cli/parameters/args.js'
 
 export default class SpaceConfigSet extends RequestCommand<typeof SpaceConfigSet> {
@@ -17,7 +16,7 @@ export default class SpaceConfigSet extends RequestCommand<typeof SpaceConfigSet
     value: string({description: 'one or more KEY=VALUE settings', required: true}),
   }
 
-  async run(): Promise<Result<unknown>> {
+  async run() {
     const [, ...values] = this.argvWords
     return this.ask(setSpaceConfig(spaceNamed(this.args.space), assignments(values)))
   }

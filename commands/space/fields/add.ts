@@ -2,7 +2,6 @@ import {assignments} from '../../../src/admin/topics/entities/requests.js'
 import {addField} from '../../../src/admin/topics/entities/schema-requests.js'
 import {showSpace} from '../../../src/admin/topics/entities/space-row.js'
 import {RequestCommand} from '../../../src/cli/command/request-command.js'
-import type {Result} from '../../../src/cli/output/view.js'
 import {string as word} from '../../../src/cli/parameters/args.js'
 import {boolean, integer, string} from '../../../src/cli/parameters/flags.js'
 import {sentence} from '../../../src/entity/sentence.js'
@@ -33,7 +32,7 @@ export default class SpaceFieldsAdd extends RequestCommand<typeof SpaceFieldsAdd
     dynamic: boolean({description: 'put the unknown keys of documents into this json field'}),
   }
 
-  async run(): Promise<Result<unknown>> {
+  async run() {
     const {rows} = await showSpace(await this.session.reading(), this.args.space)
     const {dimension, index: indexType, nullable, dynamic} = this.flags
     const params = assignments(this.argvWords.slice(3))

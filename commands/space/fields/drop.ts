@@ -1,7 +1,5 @@
 import {dropField} from '../../../src/admin/topics/entities/schema-requests.js'
-import {showSpace} from '../../../src/admin/topics/entities/space-row.js'
 import {RequestCommand} from '../../../src/cli/command/request-command.js'
-import type {Result} from '../../../src/cli/output/view.js'
 import {string as word} from '../../../src/cli/parameters/args.js'
 
 export default class SpaceFieldsDrop extends RequestCommand<typeof SpaceFieldsDrop> {
@@ -13,8 +11,7 @@ export default class SpaceFieldsDrop extends RequestCommand<typeof SpaceFieldsDr
     field: word({description: 'name of the field', required: true}),
   }
 
-  async run(): Promise<Result<unknown>> {
-    const {rows} = await showSpace(await this.session.reading(), this.args.space)
-    return this.ask(...rows.map((row) => dropField(row, this.args.field)))
+  async run() {
+    return this.askAbout(this.args.space, (row) => dropField(row, this.args.field))
   }
 }

@@ -1,7 +1,5 @@
 import {widenField} from '../../../src/admin/topics/entities/schema-requests.js'
-import {showSpace} from '../../../src/admin/topics/entities/space-row.js'
 import {RequestCommand} from '../../../src/cli/command/request-command.js'
-import type {Result} from '../../../src/cli/output/view.js'
 import {string as word} from '../../../src/cli/parameters/args.js'
 
 export default class SpaceFieldsWiden extends RequestCommand<typeof SpaceFieldsWiden> {
@@ -15,11 +13,10 @@ export default class SpaceFieldsWiden extends RequestCommand<typeof SpaceFieldsW
     type: word({description: 'long or double', required: true}),
   }
 
-  async run(): Promise<Result<unknown>> {
-    const {rows} = await showSpace(await this.session.reading(), this.args.space)
+  async run() {
     const {field, type} = this.args
-    return this.ask(
-      ...rows.map((row) => widenField(row, field, type, row.record.fields.find(({name}) => name === field)?.type)),
+    return this.askAbout(this.args.space, (row) =>
+      widenField(row, field, type, row.record.fields.find(({name}) => name === field)?.type),
     )
   }
 }

@@ -2,7 +2,6 @@ import {assignments} from '../../../src/admin/topics/entities/requests.js'
 import {addIndex} from '../../../src/admin/topics/entities/schema-requests.js'
 import {showSpace} from '../../../src/admin/topics/entities/space-row.js'
 import {RequestCommand} from '../../../src/cli/command/request-command.js'
-import type {Result} from '../../../src/cli/output/view.js'
 import {string as word} from '../../../src/cli/parameters/args.js'
 import {string} from '../../../src/cli/parameters/flags.js'
 
@@ -24,7 +23,7 @@ export default class SpaceIndexAdd extends RequestCommand<typeof SpaceIndexAdd> 
     name: string({description: 'name of the index; default: from its field and type', helpValue: 'NAME'}),
   }
 
-  async run(): Promise<Result<unknown>> {
+  async run() {
     const {rows} = await showSpace(await this.session.reading(), this.args.space)
     const {field, type} = this.args
     const params = assignments(this.argvWords.slice(3))

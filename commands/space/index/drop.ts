@@ -1,7 +1,5 @@
 import {dropIndex} from '../../../src/admin/topics/entities/schema-requests.js'
-import {showSpace} from '../../../src/admin/topics/entities/space-row.js'
 import {RequestCommand} from '../../../src/cli/command/request-command.js'
-import type {Result} from '../../../src/cli/output/view.js'
 import {string as word} from '../../../src/cli/parameters/args.js'
 
 export default class SpaceIndexDrop extends RequestCommand<typeof SpaceIndexDrop> {
@@ -13,8 +11,7 @@ export default class SpaceIndexDrop extends RequestCommand<typeof SpaceIndexDrop
     index: word({description: 'name of the index', required: true}),
   }
 
-  async run(): Promise<Result<unknown>> {
-    const {rows} = await showSpace(await this.session.reading(), this.args.space)
-    return this.ask(...rows.map((row) => dropIndex(row, this.args.index)))
+  async run() {
+    return this.askAbout(this.args.space, (row) => dropIndex(row, this.args.index))
   }
 }

@@ -1,7 +1,7 @@
-import {type IndexRow, indexRows} from '../../../src/admin/topics/entities/schema-requests.js'
+import {indexRows} from '../../../src/admin/topics/entities/schema-requests.js'
 import {showSpace} from '../../../src/admin/topics/entities/space-row.js'
 import {BaseCommand} from '../../../src/cli/command/base-command.js'
-import {type Result, shown} from '../../../src/cli/output/view.js'
+import {shown} from '../../../src/cli/output/view.js'
 import {string} from '../../../src/cli/parameters/args.js'
 import {indexView} from '../../../src/cli/views/entity-view.js'
 
@@ -10,7 +10,7 @@ export default class SpaceIndexList extends BaseCommand<typeof SpaceIndexList> {
   static override examples = ['<%= config.bin %> space index list web/images']
   static override args = {space: string({description: 'DB/SPACE', required: true})}
 
-  async run(): Promise<Result<IndexRow>> {
+  async run() {
     const listing = await showSpace(await this.session.reading(), this.args.space)
     return shown({...listing, rows: listing.rows.flatMap(indexRows)}, indexView)
   }

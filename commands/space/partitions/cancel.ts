@@ -1,7 +1,5 @@
 import {cancelPartitions} from '../../../src/admin/topics/entities/partition-requests.js'
-import {showSpace} from '../../../src/admin/topics/entities/space-row.js'
 import {RequestCommand} from '../../../src/cli/command/request-command.js'
-import type {Result} from '../../../src/cli/output/view.js'
 import {string} from '../../../src/cli/parameters/args.js'
 
 export default class SpacePartitionsCancel extends RequestCommand<typeof SpacePartitionsCancel> {
@@ -10,8 +8,7 @@ export default class SpacePartitionsCancel extends RequestCommand<typeof SpacePa
   static override examples = ['<%= config.bin %> space partitions cancel web/images']
   static override args = {space: string({description: 'DB/SPACE', required: true})}
 
-  async run(): Promise<Result<unknown>> {
-    const {rows} = await showSpace(await this.session.reading(), this.args.space)
-    return this.ask(...rows.map(cancelPartitions))
+  async run() {
+    return this.askAbout(this.args.space, cancelPartitions)
   }
 }

@@ -1,7 +1,5 @@
 import {setPartitions} from '../../../src/admin/topics/entities/partition-requests.js'
-import {showSpace} from '../../../src/admin/topics/entities/space-row.js'
 import {RequestCommand} from '../../../src/cli/command/request-command.js'
-import type {Result} from '../../../src/cli/output/view.js'
 import {integer, string} from '../../../src/cli/parameters/args.js'
 
 export default class SpacePartitionsSet extends RequestCommand<typeof SpacePartitionsSet> {
@@ -17,8 +15,7 @@ export default class SpacePartitionsSet extends RequestCommand<typeof SpaceParti
   /** Documents are copied meanwhile. */
   protected override timeoutMs = 600_000
 
-  async run(): Promise<Result<unknown>> {
-    const {rows} = await showSpace(await this.session.reading(), this.args.space)
-    return this.ask(...rows.map((row) => setPartitions(row, this.args.count)))
+  async run() {
+    return this.askAbout(this.args.space, (row) => setPartitions(row, this.args.count))
   }
 }

@@ -1,7 +1,5 @@
 import {addRange} from '../../../src/admin/topics/entities/partition-requests.js'
-import {showSpace} from '../../../src/admin/topics/entities/space-row.js'
 import {RequestCommand} from '../../../src/cli/command/request-command.js'
-import type {Result} from '../../../src/cli/output/view.js'
 import {string} from '../../../src/cli/parameters/args.js'
 
 export default class SpaceRangesAdd extends RequestCommand<typeof SpaceRangesAdd> {
@@ -18,9 +16,8 @@ export default class SpaceRangesAdd extends RequestCommand<typeof SpaceRangesAdd
   /** Documents may be copied meanwhile. */
   protected override timeoutMs = 600_000
 
-  async run(): Promise<Result<unknown>> {
+  async run() {
     const {space, range, until} = this.args
-    const {rows} = await showSpace(await this.session.reading(), space)
-    return this.ask(...rows.map((row) => addRange(row, range, until)))
+    return this.askAbout(space, (row) => addRange(row, range, until))
   }
 }

@@ -6,11 +6,10 @@
  * The result is the last revision at which no record is dated later than the given time. It may include a change
  * without a date that was made after that time, which commands point out.
  */
-import {isObject} from '../../entity/json.js'
 import {CodedError} from '../../errors/coded-error.js'
 import type {MetaReading} from '../../meta/reading.js'
-import {decodeRecord} from '../../meta/repository.js'
 import type {JournalledChange} from './changes/journal.js'
+import {fieldsIn} from './records/records.js'
 
 export interface RevisionSearch {
   /** Wall-clock milliseconds. */
@@ -113,20 +112,11 @@ async function latestDate(meta: MetaReading): Promise<number | null> {
 }
 
 function datesIn(value: Uint8Array): number[] {
-  const {update_time: ns, since, time_stamp: failed, sinceMs} = objectIn(value)
+  const {update_time: ns, since, time_stamp: failed, sinceMs} = fieldsIn(value)
   const dates = [scaled(ns, 1e-6), scaled(since, 1_000), scaled(failed, 1_000), scaled(sinceMs, 1)]
   return dates.filter((ms) => ms > 0)
 }
 
 function scaled(value: unknown, toMs: number): number {
   return typeof value === 'number' || typeof value === 'bigint' ? Number(value) * toMs : 0
-}
-
-function objectIn(value: Uint8Array): Readonly<Record<string, unknown>> {
-  try {
-    const record = decodeRecord(value)
-    return isObject(record) ? record : {}
-  } catch {
-    return {}
-  }
 }

@@ -21,6 +21,7 @@ import {Connections} from '../../admin/session/connections.js'
 import {Contexts} from '../../admin/session/contexts/contexts.js'
 import {chooseTarget} from '../../admin/session/contexts/target.js'
 import {Session} from '../../admin/session/session.js'
+import type {PreparedAction} from '../../admin/topics/nodes/prepared-action.js'
 import type {Context} from '../../config/context.js'
 import type {Env} from '../../env/env.js'
 import {type Log, type LogFields, silentLog} from '../../env/log.js'
@@ -34,7 +35,7 @@ import {approve, passwordPrompt} from '../input/approve.js'
 import {failureOf, wantsJson, withChanges} from '../output/failure.js'
 import {jsonText, notify} from '../output/output.js'
 import type {PresentOptions} from '../output/present.js'
-import {type Result, shown, type View} from '../output/view.js'
+import {type Result, shown, shownRows, type View} from '../output/view.js'
 import {parse} from '../parameters/parse.js'
 import type {Parameters} from '../parameters/usual-line.js'
 import {planView} from '../views/plan-view.js'
@@ -148,9 +149,7 @@ export abstract class BaseCommand<C extends Parameters> {
   }
 
   /** Whether the command may write to a cluster that has no records, because it brings them back. */
-  protected get createsRecords(): boolean {
-    return false
-  }
+  protected readonly createsRecords: boolean = false
 
   /** Output format without `--output`. */
   protected get formatDefault(): OutputFormat {
@@ -191,6 +190,11 @@ export abstract class BaseCommand<C extends Parameters> {
     return act(writer)
   }
 
+  /** `carryOut` for an action that knows how to apply itself. */
+  protected change<Row>({plan, apply}: PreparedAction<Row>, view: View<Row>) {
+    return this.carryOut(plan, async (writer) => shown(await apply(writer), view))
+  }
+
   /** Shows the plan and asks for a confirmation. Errors: UNCONFIRMED. */
   protected async agree(plan: Proposal): Promise<void> {
     const {isProtected, context} = this.session.target
@@ -210,7 +214,7 @@ export abstract class BaseCommand<C extends Parameters> {
     const source = await this.session.connections.place()
     const options = {presentation: this.presentation, clock: this.env.clock, source, interrupt: this.#host.interrupt}
     await this.session.whileAsking(() => streamRows(rows, view, {...options, forMs: timeout}))
-    return {rows: [], source: null, warnings: [], view, isShown: true}
+    return {...shownRows([], view), isShown: true}
   }
 
   async #prepare(): Promise<void> {

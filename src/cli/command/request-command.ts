@@ -1,6 +1,7 @@
 import type {ProposedStep} from '../../admin/session/changes/proposal.js'
 import type {MasterRequest, RequestRow} from '../../admin/topics/entities/master-request.js'
-import {fieldColumns, type Result, shown, type View} from '../output/view.js'
+import type {SpaceRow} from '../../admin/topics/entities/space-row.js'
+import {fieldColumns, type Result, shown, viewOf, wideColumns} from '../output/view.js'
 import type {Parameters} from '../parameters/usual-line.js'
 import {BaseCommand} from './base-command.js'
 
@@ -13,12 +14,13 @@ export abstract class RequestCommand<C extends Parameters> extends BaseCommand<C
       shown(await sendRequests(this.session, writer, requests), requestView),
     )
   }
+
+  /** `ask` for the requests that are made from the record of a space, which is named as DB/SPACE. */
+  protected async askAbout(space: string, requests: (row: SpaceRow) => MasterRequest | readonly MasterRequest[]) {
+    const {showSpace} = await import('../../admin/topics/entities/space-row.js')
+    const {rows} = await showSpace(await this.session.reading(), space)
+    return this.ask(...rows.flatMap((row) => requests(row)))
+  }
 }
 
-const requestView: View<RequestRow> = {
-  name: ({txn}) => txn,
-  columns: {
-    ...fieldColumns('done', 'master', 'txn'),
-    answer: {get: ({answer}) => answer, wide: true},
-  },
-}
+const requestView = viewOf<RequestRow>('txn', {...fieldColumns('done', 'master', 'txn'), ...wideColumns('answer')})

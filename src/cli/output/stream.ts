@@ -7,7 +7,7 @@ import type {Clock} from '../../env/clock.js'
 import {CodedError} from '../../errors/coded-error.js'
 import {write} from './output.js'
 import {chosenRows, type PresentOptions, resultText} from './present.js'
-import type {View} from './view.js'
+import {shownRows, type View} from './view.js'
 
 export interface StreamOptions {
   readonly presentation: PresentOptions
@@ -35,7 +35,7 @@ export async function streamRows<Row>(
   let count = 0
   try {
     for await (const row of rows(signal)) {
-      const one = {rows: [row], source: null, warnings: [], view}
+      const one = shownRows([row], view)
       const chosen = chosenRows(one, {...presentation, sort: null, limit: null})
       if (chosen.rows.length === 0) continue
       const headers = presentation.headers && count === 0

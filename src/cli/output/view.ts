@@ -47,6 +47,11 @@ export function shown<Row>(listing: Listing<Row>, view: View<Row>): Result<Row> 
   return {...listing, view}
 }
 
+/** Like `shown`, for rows about which there is nothing to warn. */
+export function shownRows<Row>(rows: readonly Row[], view: View<Row>, source: string | null = null): Result<Row> {
+  return {rows, source, warnings: [], view}
+}
+
 /** `name` is the field that names a row, or a function of the row. */
 export function viewOf<Row>(
   name: NoInfer<(keyof Row & string) | ((row: Row) => string)>,

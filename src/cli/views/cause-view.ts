@@ -1,7 +1,7 @@
 import {evidenceText} from '../../admin/diagnosis/doctor/sarif.js'
 import type {Cause} from '../../admin/diagnosis/finding.js'
 import {type Catalogue, messageText} from '../../admin/messages/message.js'
-import {fieldColumns, type Result, type View, viewOf} from '../output/view.js'
+import {fieldColumns, type Result, shownRows, type View, viewOf} from '../output/view.js'
 
 function causeView(catalogue: Catalogue): View<Cause> {
   return viewOf(({message}) => message.id, {
@@ -15,7 +15,7 @@ function causeView(catalogue: Catalogue): View<Cause> {
 export function causeResult(cause: Cause, catalogue: Catalogue, source: string | null): Result<Cause> {
   const text = `${linesOf(cause, catalogue, '').join('\n')}\n`
   const exit = cause.message.id.endsWith('.nowhere') ? 'notFound' : 'ok'
-  return {rows: [cause], source, warnings: [], view: causeView(catalogue), text, exit}
+  return {...shownRows([cause], causeView(catalogue), source), text, exit}
 }
 
 function linesOf({message, evidence, because, next}: Cause, catalogue: Catalogue, indent: string): string[] {

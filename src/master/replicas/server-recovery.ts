@@ -11,7 +11,7 @@ import type {Partition} from '../../entity/partition.js'
 import {isUnderWay} from '../../entity/replica-change.js'
 import type {Server} from '../../entity/server.js'
 import type {Space} from '../../entity/space.js'
-import {CodedError, paramError, toCodedError} from '../../errors/coded-error.js'
+import {CodedError, paramError, toCodedError, tolerating} from '../../errors/coded-error.js'
 import {absent, unchanged} from '../../meta/repository.js'
 import {type Call, type Dependencies, whenServersSeen} from '../dependencies.js'
 import type {FailServers} from '../servers/fail-servers.js'
@@ -83,7 +83,8 @@ export class ServerRecovery {
       remove: leaving.name,
     }))
     await this.#carryOut(wanted, 'remove_server', call)
-    if (view.failServers.has(leaving.name)) await this.failServers.delete(leaving.name, call).catch(ifGone)
+    if (view.failServers.has(leaving.name))
+      await this.failServers.delete(leaving.name, call).catch(tolerating('PARTITION_SERVER_NOT_EXIST', null))
     return leaving
   }
 
@@ -203,9 +204,4 @@ function named({id, address}: ServerName, what: string, servers: readonly Server
   throw paramError(
     `${what}:[${reference}] is ambiguous: nodes ${found.map(({name}) => name).join(', ')}; use the id of one of them`,
   )
-}
-
-/** The record may have been deleted in the meantime. */
-function ifGone(thrown: unknown): void {
-  if (!(thrown instanceof CodedError) || thrown.errorName !== 'PARTITION_SERVER_NOT_EXIST') throw thrown
 }

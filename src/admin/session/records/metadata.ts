@@ -13,15 +13,11 @@ import type {FailServer, Server, StartedRouter, StartedServer} from '../../../en
 import type {Space} from '../../../entity/space.js'
 import type {User} from '../../../entity/user.js'
 import type {Keys, SequenceName} from '../../../meta/keys.js'
-import type {LeaseId} from '../../../meta/store.js'
+import type {Stored} from '../../../meta/repository.js'
 
 /** A record of the metadata as it was read. */
-export interface StoredRecord<T> {
-  readonly value: T
-  readonly key: string
+export interface StoredRecord<T> extends Stored<T> {
   readonly createRevision: number
-  readonly modRevision: number
-  readonly lease: LeaseId | null
 }
 
 /**

@@ -5,7 +5,7 @@
 import {secondText} from '../../../backup/log/log-index.js'
 import {isObject} from '../../../entity/json.js'
 import {sentence} from '../../../entity/sentence.js'
-import {CodedError, toCodedError} from '../../../errors/coded-error.js'
+import {CodedError, toCodedError, tolerating} from '../../../errors/coded-error.js'
 import type {GuardedWriter} from '../../session/changes/guarded-writer.js'
 import type {Session} from '../../session/session.js'
 import {type MasterRequest, requestLine, spacePath} from '../entities/master-request.js'
@@ -180,10 +180,7 @@ interface SeenTask {
 async function ended(session: Session, read: () => Promise<SeenTask>, onProgress: OnTaskProgress): Promise<SeenTask> {
   for (let shown = ''; ; ) {
     session.signal.throwIfAborted()
-    const seen = await read().catch((thrown: unknown) => {
-      if (thrown instanceof CodedError && thrown.errorName === 'SERVICE_UNAVAILABLE') return null
-      throw thrown
-    })
+    const seen = await read().catch(tolerating('SERVICE_UNAVAILABLE', null))
     if (seen !== null) {
       const {row, waitsFor} = seen
       const tenths = Math.floor(((row.bytes ?? 0) / (row.ofBytes || 1)) * 10)

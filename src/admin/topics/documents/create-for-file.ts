@@ -1,6 +1,6 @@
 import {isObject, stringifyJson} from '../../../entity/json.js'
 import {joined, sentence} from '../../../entity/sentence.js'
-import {CodedError} from '../../../errors/coded-error.js'
+import {CodedError, tolerating} from '../../../errors/coded-error.js'
 import {objectsAmong} from '../../session/loose-json.js'
 import type {MasterCalls} from '../../session/master-calls.js'
 import {productOfBuild} from '../../session/product/product.js'
@@ -59,13 +59,7 @@ export async function creationFor(
   const space = isVearch ? spaceForVearch(proposed) : proposed
   checkRows(file, {...into, fields: documentFields(space.fields, space.indexes), documents: 0}, options)
   if (file.isFile) await session.onItsOwnTime(() => checkLengths(session.env, file.path, options))
-  const hasDb = await calls.get(dbPath(into.db)).then(
-    () => true,
-    (thrown: unknown) => {
-      if (thrown instanceof CodedError && thrown.errorName === 'DB_NOT_EXIST') return false
-      throw thrown
-    },
-  )
+  const hasDb = await calls.get(dbPath(into.db)).then(() => true, tolerating('DB_NOT_EXIST', false))
   const requests = [...(hasDb ? [] : [createDb(into.db)]), createSpace(into, stringifyJson(space))]
   return {space, requests}
 }

@@ -4,9 +4,9 @@
  */
 import {isObject, stringifyJson} from '../../../entity/json.js'
 import type {Keys} from '../../../meta/keys.js'
-import {decodeRecord} from '../../../meta/repository.js'
 import {type FieldChange, fieldChanges, recordChanges} from '../../session/changes/field-change.js'
 import {kindOf} from '../../session/records/record-kinds.js'
+import {fieldsIn} from '../../session/records/records.js'
 import type {ClusterEvent} from '../../snapshot/cluster-event.js'
 import type {KeyChange} from '../meta/watching.js'
 
@@ -156,13 +156,7 @@ function subjectOf(keys: Keys, {key, before, after}: KeyChange): string {
 }
 
 function recordIn(value: Uint8Array | null): Fields | null {
-  if (value === null) return null
-  try {
-    const record = decodeRecord(value)
-    return isObject(record) ? record : {}
-  } catch {
-    return {}
-  }
+  return value === null ? null : fieldsIn(value)
 }
 
 function textIn(value: Uint8Array): string {

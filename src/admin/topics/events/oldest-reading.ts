@@ -1,4 +1,4 @@
-import {CodedError} from '../../../errors/coded-error.js'
+import {tolerating} from '../../../errors/coded-error.js'
 import type {MetaReading} from '../../../meta/reading.js'
 
 /**
@@ -21,11 +21,5 @@ export async function oldestReading(
 }
 
 async function isThere(reading: MetaReading): Promise<boolean> {
-  try {
-    await reading.get(reading.keys.sequence('node'))
-    return true
-  } catch (thrown) {
-    if (thrown instanceof CodedError && thrown.errorName === 'META_COMPACTED') return false
-    throw thrown
-  }
+  return reading.get(reading.keys.sequence('node')).then(() => true, tolerating('META_COMPACTED', false))
 }

@@ -2,7 +2,8 @@
  * Frees space in the metadata store in three steps: remove history (compact), release free space (defrag), and clear
  * the alarm that a full store has raised (alarm). Every change is journalled.
  */
-import {toCodedError} from '../../../errors/coded-error.js'
+
+import {tolerating} from '../../../errors/coded-error.js'
 import type {EtcdAlarm, EtcdMaintenance} from '../../../meta/etcd-store-maintenance.js'
 import type {CallOptions} from '../../../meta/store.js'
 import type {GuardedWriter} from '../../session/changes/guarded-writer.js'
@@ -41,11 +42,9 @@ export function prepareCompact(etcd: EtcdMaintenance, revision: number, signal: 
   const action = 'master etcd compact'
   const step = `delete the history before revision ${revision}; --at, meta history and events cannot read it any more`
   const apply = async (writer: GuardedWriter): Promise<Listing<{readonly revision: number}>> => {
+    // If the history before this revision is gone already, nothing is left to do.
     await writer.request({action, request: `Compact ${revision}`}, () =>
-      etcd.compact(revision, {signal, timeoutMs: defragTimeoutMs}).catch((thrown: unknown) => {
-        // The history before this revision is gone already.
-        if (toCodedError(thrown).errorName !== 'META_COMPACTED') throw thrown
-      }),
+      etcd.compact(revision, {signal, timeoutMs: defragTimeoutMs}).catch(tolerating('META_COMPACTED', null)),
     )
     return {rows: [{revision}], source: null, warnings: []}
   }

@@ -22,6 +22,7 @@ import type {Capability} from '../../session/product/capabilities.js'
 import {asWritten, requireOwnKey, valueFault} from '../../session/records/metadata-reader.js'
 import {recordsUnder} from '../../session/records/records.js'
 import {recordsAlone} from '../../snapshot/cluster-snapshot.js'
+import type {PreparedAction} from '../nodes/prepared-action.js'
 import {shownValue, wholeKey} from './show-meta.js'
 
 /** What the operator expects to find at the key. */
@@ -31,8 +32,7 @@ export type ExpectedRecord =
   | {readonly is: 'absent'}
 
 /** A proposal with the changes of keys that carry it out. */
-export interface PreparedChange {
-  readonly plan: Proposal
+export interface PreparedChange extends PreparedAction<ChangedKey> {
   readonly changes: readonly Change[]
 }
 
@@ -125,7 +125,8 @@ async function needs(meta: MetaReading, found: readonly KeyValue[]): Promise<rea
 
 export async function applyChange(
   writer: GuardedWriter,
-  {plan: {action}, changes}: PreparedChange,
+  action: string,
+  changes: readonly Change[],
 ): Promise<Listing<ChangedKey>> {
   const {txn, value: revision} = await writer.apply(action, changes)
   const rows = changes.map(
@@ -142,7 +143,8 @@ export function preparedChange(
   rest: Partial<Proposal> = {},
 ): PreparedChange {
   const steps = changes.map((change) => stepOf(meta, change))
-  return {plan: proposal(action, steps, {needs: needsOf(meta.keys, changes), ...rest}), changes}
+  const plan = proposal(action, steps, {needs: needsOf(meta.keys, changes), ...rest})
+  return {plan, changes, apply: (writer) => applyChange(writer, action, changes)}
 }
 
 /** What the cluster must be able to do, so that these changes by hand cost no data. */

@@ -5,7 +5,7 @@
  * command on this machine kept. Records under a lease are left alone, because their process writes them itself.
  */
 import {shellWord} from '../../../entity/shell-word.js'
-import {CodedError} from '../../../errors/coded-error.js'
+import {CodedError, tolerating} from '../../../errors/coded-error.js'
 import type {MetaReading} from '../../../meta/reading.js'
 import type {KeyValue} from '../../../meta/store.js'
 import {proposal} from '../../session/changes/proposal.js'
@@ -13,7 +13,7 @@ import {valueFault} from '../../session/records/metadata-reader.js'
 import type {Session} from '../../session/session.js'
 import {wholeMetadata} from '../../snapshot/remembered-metadata.js'
 import {oldestReading} from '../events/oldest-reading.js'
-import {ownKey, type PreparedChange, stepOf} from './record-change.js'
+import {ownKey, type PreparedChange, preparedChange, stepOf} from './record-change.js'
 
 /** Errors: NOT_FOUND if no valid value is known; GUARD_FAILED if the record is valid; USAGE for a foreign key. */
 export async function prepareRecovery(session: Session, word: string): Promise<PreparedChange> {
@@ -25,7 +25,7 @@ export async function prepareRecovery(session: Session, word: string): Promise<P
       hint: `to undo a change: vearchctl meta history ${shellWord(key)}`,
     })
   }
-  const fromHistory = await lastInHistory(session, meta, key, now)
+  const fromHistory = await lastInHistory(session, meta, key, now).catch(tolerating('META_COMPACTED', null))
   const last = fromHistory ?? (await remembered(session, meta, key))
   if (last === null) {
     throw new CodedError('NOT_FOUND', `no valid value of ${key} is known`, {
@@ -37,7 +37,7 @@ export async function prepareRecovery(session: Session, word: string): Promise<P
   const source =
     fromHistory === null ? 'the copy that the last command on this machine kept' : `the history of ${meta.place}`
   const from = `${step} with its value at revision ${last.modRevision}, from ${source}`
-  return {plan: proposal('meta recover', [{step: from, ...shown}]), changes: [change]}
+  return {...preparedChange('meta recover', meta, [change]), plan: proposal('meta recover', [{step: from, ...shown}])}
 }
 
 /** Returns null if the key was never valid in the history that etcd still has. */
@@ -49,16 +49,11 @@ async function lastInHistory(
 ): Promise<KeyValue | null> {
   const readingAt = (revision: number) => session.readingAt(revision)
   const isValid = (kv: KeyValue) => kv.lease === null && valueFault(meta.keys, kv) === null
-  try {
-    let kv = now ?? (await lastBeforeDeletion(readingAt, meta, key))
-    while (kv !== null && !isValid(kv)) {
-      kv = kv.version === 1 ? null : await (await readingAt(kv.modRevision - 1)).get(key)
-    }
-    return kv
-  } catch (thrown) {
-    if (thrown instanceof CodedError && thrown.errorName === 'META_COMPACTED') return null
-    throw thrown
+  let kv = now ?? (await lastBeforeDeletion(readingAt, meta, key))
+  while (kv !== null && !isValid(kv)) {
+    kv = kv.version === 1 ? null : await (await readingAt(kv.modRevision - 1)).get(key)
   }
+  return kv
 }
 
 /**

@@ -85,17 +85,15 @@ export async function prepareRestore(
   for (const [key, after] of wanted) puts.push({key, before: null, after})
   const reason = `${aliveServers} partition servers are up and may delete data after the restore; stop them first`
   const objections = aliveServers === 0 ? [] : [{guard: 'online', reason}]
-  return preparedChange('meta restore', live, [...puts, ...deletes], {isDestructive: true, objections})
+  const prepared = preparedChange('meta restore', live, [...puts, ...deletes], {isDestructive: true, objections})
+  return {...prepared, apply: (writer) => restoreRecords(writer, prepared)}
 }
 
 /** Errors: GUARD_FAILED if a key has changed meanwhile; the transactions before it remain. */
-export async function restoreRecords(
-  writer: GuardedWriter,
-  {plan, changes}: PreparedChange,
-): Promise<Listing<ChangedKey>> {
+async function restoreRecords(writer: GuardedWriter, {plan, changes}: PreparedChange): Promise<Listing<ChangedKey>> {
   const rows: ChangedKey[] = []
   for (let at = 0; at < changes.length; at += keysMax) {
-    const part = await applyChange(writer, {plan, changes: changes.slice(at, at + keysMax)})
+    const part = await applyChange(writer, plan.action, changes.slice(at, at + keysMax))
     rows.push(...part.rows)
   }
   return {rows, source: null, warnings: []}

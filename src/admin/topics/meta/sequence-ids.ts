@@ -5,7 +5,7 @@ import {type Keys, type SequenceName, sequences} from '../../../meta/keys.js'
 import {type MetaReading, sourceOf} from '../../../meta/reading.js'
 import {lastIdIn} from '../../../meta/sequence.js'
 import type {GuardedWriter} from '../../session/changes/guarded-writer.js'
-import {type Proposal, proposal} from '../../session/changes/proposal.js'
+import {type Proposal, proposal, refused} from '../../session/changes/proposal.js'
 import type {Listing} from '../../session/listing.js'
 import {type PreparedChange, preparedChange} from './record-change.js'
 
@@ -85,7 +85,7 @@ export async function prepareBump(meta: MetaReading, sequence: SequenceName, to:
   const floor = Math.max(lastIdIn(before) ?? 0, (await highestInUse(meta))[sequence])
   if (to < floor) {
     const detail = `sequence ${sequence} is already at ${floor}; lowering it to ${to} would assign ids twice`
-    throw new CodedError('GUARD_FAILED', detail, {hint: `vearchctl ids bump ${sequence} --to ${floor}`})
+    throw refused(detail, `vearchctl ids bump ${sequence} --to ${floor}`)
   }
   return preparedChange('ids bump', meta, [{key, before, after: String(to)}])
 }

@@ -16,6 +16,7 @@ import {decodeRecord} from '../../../meta/repository.js'
 import type {KeyValue} from '../../../meta/store.js'
 import {noMetadata} from '../../session/absent-cluster.js'
 import type {Listing} from '../../session/listing.js'
+import {asWritten} from '../../session/records/metadata-reader.js'
 import {isJsonKind, kindOf, type MetaKind, prefixOf} from '../../session/records/record-kinds.js'
 
 export interface KindSummary {
@@ -170,8 +171,7 @@ function metaRecord(kv: KeyValue, kind: string): MetaRecord {
 
 /** The part of a value at `key` that may be shown to the user. */
 export function shownValue(keys: Keys, key: string, value: Uint8Array): unknown {
-  const kv = {key, value, createRevision: 0, modRevision: 0, version: 0, lease: null}
-  const record = metaRecord(kv, kindOf(keys.parse(key)))
+  const record = metaRecord(asWritten(key, value), kindOf(keys.parse(key)))
   return record.broken === null ? record.value : (record.raw ?? '(hidden)')
 }
 

@@ -7,7 +7,7 @@
  */
 
 import {Buffer} from 'node:buffer'
-import {sentence, type Text} from '../../../entity/sentence.js'
+import {sentence} from '../../../entity/sentence.js'
 import {shellWord} from '../../../entity/shell-word.js'
 import {CodedError} from '../../../errors/coded-error.js'
 import type {MetaReading} from '../../../meta/reading.js'
@@ -16,14 +16,10 @@ import {subjectText} from '../../diagnosis/finding.js'
 import {messageText} from '../../messages/message.js'
 import type {Change} from '../../session/changes/guarded-writer.js'
 import {type JournalledChange, type JournalValue, journalledBytes, undoPrefix} from '../../session/changes/journal.js'
+import {refused} from '../../session/changes/proposal.js'
 import {asWritten, metadataOf} from '../../session/records/metadata-reader.js'
 import {type PreparedChange, preparedChange} from './record-change.js'
 import {recordFindings} from './validation.js'
-
-export interface PreparedUndo extends PreparedChange {
-  /** Says so if the change was only a part of what its command did. */
-  readonly warnings: readonly Text[]
-}
 
 /**
  * Undoes the named change, or the last one that has not been undone. Repeated calls go further back, but never past a
@@ -33,7 +29,7 @@ export async function prepareUndo(
   meta: MetaReading,
   journal: readonly JournalledChange[],
   txn: string | null,
-): Promise<PreparedUndo> {
+): Promise<PreparedChange> {
   const change = txn === null ? lastChange(journal) : namedChange(journal, txn)
   const {begun} = change
   const revisions = change.end?.phase === 'done' ? revisionsOf([change, ...journal.filter(isUndoing)]) : null
@@ -57,11 +53,12 @@ export async function prepareUndo(
     const reason = sentence`change ${begun.txn} was made at ${begun.place}, which may hold another cluster of this name`
     objections.push({guard: 'place', reason})
   }
-  const {plan} = preparedChange(`${undoPrefix}${begun.txn}`, meta, changes, {objections})
+  const {plan, apply} = preparedChange(`${undoPrefix}${begun.txn}`, meta, changes, {objections})
   const steps = plan.steps.map((each) => ({...each, step: `${each.step} (undoes ${begun.action} of ${begun.at})`}))
   const rest = openChanges(journal).filter((other) => other !== change && firstOf(other) === firstOf(change))
   const more = sentence`${begun.action} made ${rest.length} more changes before this one; to go on, run vearchctl meta undo again`
-  return {plan: {...plan, steps}, changes, warnings: txn === null && rest.length > 0 ? [more] : []}
+  const warnings = txn === null && rest.length > 0 ? [more] : []
+  return {plan: {...plan, steps}, changes, apply: async (writer) => ({...(await apply(writer)), warnings})}
 }
 
 /** Identifies the command that made a change. */
@@ -162,7 +159,7 @@ function namedChange(journal: readonly JournalledChange[], txn: string): Journal
   if (!mayHaveHappened(named)) throw new CodedError('GUARD_FAILED', `change ${txn} was never applied`)
   if (isOfKeys(named)) return named
   const detail = `change ${txn} was made by a master (${named.begun.request}) and cannot be undone here`
-  throw new CodedError('GUARD_FAILED', detail, {hint: `to see what it changed: vearchctl audit show ${txn}`})
+  throw refused(detail, `to see what it changed: vearchctl audit show ${txn}`)
 }
 
 /**

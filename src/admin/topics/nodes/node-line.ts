@@ -53,11 +53,9 @@ export function nodeLines(snapshot: ClusterSnapshot): NodeLine[] {
 function tallyOf(snapshot: ClusterSnapshot): ReadonlyMap<NodeId, Tally> {
   const tallies = new Map<NodeId, Tally>()
   const tally = (node: NodeId): Tally => {
-    const known = tallies.get(node)
-    if (known !== undefined) return known
-    const fresh = {partitions: 0, leaders: 0, lag: null}
-    tallies.set(node, fresh)
-    return fresh
+    const known = tallies.get(node) ?? {partitions: 0, leaders: 0, lag: null}
+    tallies.set(node, known)
+    return known
   }
   for (const observed of snapshot.partitions.values()) {
     for (const node of intendedReplicas(observed)) tally(node).partitions++

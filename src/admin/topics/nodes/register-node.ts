@@ -25,7 +25,7 @@ import {addressSeen, register} from '../../../ps/server/registration.js'
 import {addressChanged} from '../../diagnosis/faults/vc113-address-changed.js'
 import {messageText} from '../../messages/message.js'
 import type {GuardedWriter} from '../../session/changes/guarded-writer.js'
-import {type Objection, type Proposal, proposal} from '../../session/changes/proposal.js'
+import {type Objection, type Proposal, proposal, refused} from '../../session/changes/proposal.js'
 import type {Listing} from '../../session/listing.js'
 import {readableRecord} from '../../session/records/records.js'
 import type {Session} from '../../session/session.js'
@@ -134,7 +134,7 @@ export async function registerRouter(
 ): Promise<Listing<RegisteredNode>> {
   const {ip, master} = await addressAtMaster(session)
   const [different] = differentAddress(expected, ip, master)
-  if (different !== undefined) throw new CodedError('GUARD_FAILED', different.reason, {hint: addressHint})
+  if (different !== undefined) throw refused(different.reason, addressHint)
   const meta = await session.reading()
   const record = await registrationOf(meta, `${ip}:${port}`)
   const row = {role: 'router' as const, node: null, isNew: false, ip, port, master, partitions: null}

@@ -15,7 +15,7 @@ import {askToStop, directoriesOf, findHolder, holderOf} from '../../../env/proce
 import {CodedError} from '../../../errors/coded-error.js'
 import {stopObjections} from '../../diagnosis/remedies/stop-objections.js'
 import type {GuardedWriter} from '../../session/changes/guarded-writer.js'
-import {type Objection, type Proposal, proposal} from '../../session/changes/proposal.js'
+import {type Objection, type Proposal, proposal, refused} from '../../session/changes/proposal.js'
 import type {NodeAddress, NodeAnswer} from '../../session/node-calls.js'
 import type {Session} from '../../session/session.js'
 import {readText} from '../../session/text-file.js'
@@ -62,7 +62,7 @@ export async function runningNode(
   if (!isCertain) {
     const hint = sentence`nothing was stopped; to stop the server, give its node id: vearchctl node stop ID`
     const detail = sentence`${directory} may be a copy of the directory that process ${pid} uses`
-    throw new CodedError('GUARD_FAILED', detail, {hint})
+    throw refused(detail, hint)
   }
   return localProcess(session, {pid, directories: [directory, ...(await directoriesOf(pid))]}, snapshot)
 }
@@ -96,7 +96,7 @@ async function localProcess(
     if (identity === null) continue
     if (identity.cluster !== cluster) {
       const detail = sentence`process ${pid} is node ${identity.node} of cluster ${identity.cluster}, not of ${cluster}`
-      throw new CodedError('GUARD_FAILED', detail, {hint: 'select its cluster with --conf, --context or --cluster'})
+      throw refused(detail, 'select its cluster with --conf, --context or --cluster')
     }
     nodes.add(identity.node)
   }

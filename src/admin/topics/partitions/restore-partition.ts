@@ -16,7 +16,7 @@ import type {KeyValue} from '../../../meta/store.js'
 import {Candidates} from '../../diagnosis/placement/candidates.js'
 import {startCommand} from '../../diagnosis/remedies/server-commands.js'
 import type {GuardedWriter} from '../../session/changes/guarded-writer.js'
-import {type Objection, proposal} from '../../session/changes/proposal.js'
+import {type Objection, proposal, refused} from '../../session/changes/proposal.js'
 import type {Listing} from '../../session/listing.js'
 import type {Session} from '../../session/session.js'
 import {type ClusterSnapshot, isAlive, isUnreachable} from '../../snapshot/cluster-snapshot.js'
@@ -97,7 +97,7 @@ function lostPartition(snapshot: ClusterSnapshot, id: PartitionId): ListedPartit
   if (observed === undefined || observed.listing === null)
     throw new CodedError('PARTITION_NOT_EXIST', sentence`partition ${id} belongs to no space`, {hint})
   if (observed.change !== null && !hasLostMajority(observed, awayFrom(snapshot, observed)))
-    throw new CodedError('GUARD_FAILED', sentence`the replicas of partition ${id} are being changed`, {hint})
+    throw refused(sentence`the replicas of partition ${id} are being changed`, hint)
   return observed as ListedPartition
 }
 
@@ -128,7 +128,7 @@ export function survivor(
   const left = holders.find((replica) => !replica.info.error && (node === null || replica.node === node))
   if (left !== undefined && !isEmpty && hasLostMajority(observed, away)) return left
   const detail = sentence`partition ${observed.id} is not lost: node ${first.node} has ${first.info.doc_num} documents`
-  throw new CodedError('GUARD_FAILED', detail, {hint: `vearchctl why partition ${observed.id}`})
+  throw refused(detail, `vearchctl why partition ${observed.id}`)
 }
 
 function awayFrom(snapshot: ClusterSnapshot, observed: ObservedPartition): NodeId[] {

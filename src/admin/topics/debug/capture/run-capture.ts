@@ -12,6 +12,7 @@ import {CodedError, toCodedError} from '../../../../errors/coded-error.js'
 import {Differences} from '../../../../meta/offline/samples.js'
 import type {KeyValue} from '../../../../meta/store.js'
 import type {Catalogue} from '../../../messages/message.js'
+import {refused} from '../../../session/changes/proposal.js'
 import {Session} from '../../../session/session.js'
 import type {Redaction} from '../../../snapshot/bundle/redaction.js'
 import {type CapturedSample, type CaptureEnd, nothingChanged, partsOf} from '../../../snapshot/bundle/snapshot-parts.js'
@@ -72,7 +73,7 @@ async function takeSamples(session: Session, capture: Capture, options: CaptureO
       if (bundleBytes > sizeMax) {
         if (written > 0) return 'size'
         const detail = `a bundle with one sample has ${bundleBytes} bytes, more than the limit of ${sizeMax}`
-        throw new CodedError('GUARD_FAILED', detail, {hint: 'nothing was written; raise the limit with --size-limit'})
+        throw refused(detail, 'nothing was written; raise the limit with --size-limit')
       }
       await appendSample(capture, line)
       // Events are followed from the revision of the first sample, so that none is missed in between.

@@ -11,6 +11,7 @@
  */
 import {sentence, type Text} from '../../../../entity/sentence.js'
 import {CodedError} from '../../../../errors/coded-error.js'
+import {refused} from '../../../session/changes/proposal.js'
 import type {EmbeddingSpec} from '../document-schema.js'
 import {endpointModel} from './endpoint-model.js'
 import {localModel} from './local-model.js'
@@ -48,7 +49,7 @@ export class Embedder {
     const {model} = this.spec
     if (numbers.length !== (this.dimension ?? numbers.length)) {
       const detail = sentence`${model} gave a vector of ${numbers.length} numbers, and the field has ${this.dimension ?? 0} dimensions`
-      throw new CodedError('GUARD_FAILED', detail, {hint: sentence`it is not the model that the space was made with`})
+      throw refused(detail, sentence`it is not the model that the space was made with`)
     }
     const length = Math.hypot(...numbers)
     if (length > 0 && Number.isFinite(length)) return Float32Array.from(numbers, (number) => number / length)
