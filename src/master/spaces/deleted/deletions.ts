@@ -101,7 +101,10 @@ export class Deletions {
       const partitions = replicas.map(({partition, nodes}) => ({id: partition, replicas: nodes}))
       const {compare, then} = await this.removal.removalOf(space, partitions, call)
       const end = {type: 'delete', key: stored.key} as const
-      return {transaction: {compare: [unchanged(stored), ...compare], then: [end, ...then, ...also]}, result: stored.value}
+      return {
+        transaction: {compare: [unchanged(stored), ...compare], then: [end, ...then, ...also]},
+        result: stored.value,
+      }
     })
     if (purged === null) return false
     log.info('master.deletion.purged', {space: purged.space.name, id, range: purged.range?.name, reason})
