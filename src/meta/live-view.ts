@@ -6,6 +6,7 @@
  * record is left. The router uses the view for every request, the master to choose and to wait, and the admin tool for
  * its prompt and completion.
  */
+import {setMaxListeners} from 'node:events'
 import type {Alias} from '../entity/alias.js'
 import type {Db} from '../entity/db.js'
 import type {DbId, NodeId, PartitionId, SpaceId} from '../entity/ids.js'
@@ -64,6 +65,8 @@ export class LiveView<Store extends Pick<MetaStore, 'watch'> = MetaStore> {
 
   /** Resolves when the first snapshot is loaded. */
   async start(signal?: AbortSignal): Promise<void> {
+    // Any number of requests may wait for a revision.
+    setMaxListeners(0, this.#stopping.signal)
     this.#running ??= this.#follow()
     await this.whenAtLeast(1, signal)
   }
