@@ -54,6 +54,8 @@ const marginMsMax = 200
 
 /** How long a read waits for a server that is not in the view: such a server is either late or dead. */
 const serverAppearsMs = 1_000
+/** For this long after a read has found no server, the next one does not wait: it would delay the answers of all other partitions. */
+const staysAbsentMs = 5_000
 
 const unreached: readonly ErrorName[] = ['CREATE_RPCCLIENT_FAILED', 'CALL_RPCCLIENT_FAILED']
 /** The server answers but does not take the call: it does not have the partition, is not ready, or is overloaded. */
@@ -73,6 +75,7 @@ export class Scatter {
   readonly #waiting: WaitingReads
   /** A server that starts again has a new record. */
   readonly #withSegments = new WeakSet<Server>()
+  readonly #absentAtMs = new Map<PartitionId, number>()
 
   constructor(private readonly parts: ScatterParts) {
     this.#waiting = new WaitingReads(parts.view)
@@ -89,7 +92,7 @@ export class Scatter {
     if (loadBalance === 'leader') return this.write(space, partition, method, request, context)
     const find = () => this.parts.replicas.forRead(this.#partition(space, partition), loadBalance)
     let servers = find()
-    if (servers.length === 0) servers = await this.#awaitServers(find, context)
+    if (servers.length === 0) servers = await this.#awaitServers(partition, find, context)
     let last: CodedError | null = null
     let wasServerLost = false
     for (const server of servers) {
@@ -200,15 +203,22 @@ export class Scatter {
     await waitForView({view, clock: env.clock}, changed, {timeoutMs: retryAfterMs, signal: context.stop})
   }
 
-  async #awaitServers(find: () => readonly Server[], context: RequestContext): Promise<readonly Server[]> {
+  async #awaitServers(
+    partition: PartitionId,
+    find: () => readonly Server[],
+    context: RequestContext,
+  ): Promise<readonly Server[]> {
     const some = () => {
       const servers = find()
       return servers.length > 0 ? servers : undefined
     }
     const {view, env} = this.parts
     const timeoutMs = Math.min(serverAppearsMs, this.#deadlineMs(context))
-    const options = {timeoutMs, signal: context.stop}
-    return (await waitForView({view, clock: env.clock}, some, options)) ?? []
+    const {clock} = env
+    const isAbsent = clock.nowMs() - (this.#absentAtMs.get(partition) ?? -Infinity) < staysAbsentMs
+    const found = isAbsent ? undefined : await waitForView({view, clock}, some, {timeoutMs, signal: context.stop})
+    if (found === undefined) this.#absentAtMs.set(partition, clock.nowMs())
+    return found ?? []
   }
 
   async #ask<M extends PsMethod>(

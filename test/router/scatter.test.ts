@@ -490,6 +490,17 @@ describe('a read', () => {
     expect(within.remainingMs()).toBeGreaterThan(5_000)
   })
 
+  test('does not wait again for a server that an earlier read has waited for in vain, and uses it when it is back', async () => {
+    await bench.partition([one], one)
+    const scatter = bench.scatter()
+    await failure(read(scatter, 'random'))
+    const second = failure(read(scatter, 'random'))
+    await bench.node(one)
+    expect((await second).errorName).toBe('ROUTER_NO_PS_CLIENT')
+    await bench.partition([one], one)
+    expect(await read(scatter, 'random')).toBe(1)
+  })
+
   test.each([
     ['', 'random'],
     ['leader', 'leader'],
