@@ -22,7 +22,7 @@ export class FloatReader {
 
   constructor(private readonly bytes: Buffer) {
     this.#words = new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
-    // A float has 5⅓ characters in base64, and more as most numbers.
+    // A float takes 16/3 characters in base64, and usually more as a number.
     this.#floats = unfilledFloats(Math.ceil((bytes.length * 3) / 16))
   }
 

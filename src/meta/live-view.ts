@@ -144,11 +144,24 @@ export class LiveView<Store extends Pick<MetaStore, 'watch'> = MetaStore> {
     for (const listener of this.#listeners) listener(changes)
   }
 
-  /** Empties every public map and set, and the indexes of names. */
   #clear(): void {
-    for (const held of [...Object.values(this), this.#dbIdByName, this.#spaceIdByName]) {
-      if (held instanceof Map || held instanceof Set) held.clear()
-    }
+    for (const map of [
+      this.dbs,
+      this.spaces,
+      this.partitions,
+      this.replicaChanges,
+      this.servers,
+      this.failServers,
+      this.cordoned,
+      this.users,
+      this.roles,
+      this.aliases,
+      this.routers,
+      this.records,
+      this.#dbIdByName,
+      this.#spaceIdByName,
+    ])
+      map.clear()
   }
 
   #put(key: string, value: Uint8Array): ViewChange {

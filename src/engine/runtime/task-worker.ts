@@ -15,7 +15,7 @@ export const callerCheckMs = 50
 const hungMs = 60_000
 /** A worker ends after this time without a task, which returns its heap. */
 const idleMs = 30_000
-/** With so many kept values, most are of segments that are gone, so their keys are used again. */
+/** The worker's cache of values (`Packing`) is emptied at this size, because most of them then describe segments that are gone. */
 const keptMax = 8_192
 
 interface RunningTask {

@@ -19,7 +19,7 @@ const pauseFactorMin = 4
 export const pauseFactorMax = 8
 /** Limits a pause, so that large work goes on even after a very long step, as on a machine that was frozen. */
 const pauseMsMax = 250
-/** A collection of young objects takes longer the more large work has run since the last one. So it is a step too, after this much. */
+/** After this much large work, a minor garbage collection runs as a step of its own, while it is still short. */
 const collectAfterMs = 6
 
 export class ThreadShare {

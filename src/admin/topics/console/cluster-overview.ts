@@ -179,8 +179,15 @@ export function* confinedSteps(
   const used = new Set(partitions.flatMap(({replicas}) => replicas.map(([node]) => node)))
   const hidden = {address: null, zone: null, disk: null, memory: null, requestsPerSecond: null, p99Ms: null}
   return {
-    ...{cluster: metadata.keys.cluster, isConfined: true, takenAt: new Date(whole.takenAtMs).toISOString()},
-    ...{masters: [], routers: [], findings: [], resourceLimit: 1, partitions, changes: [...shownChanges(snapshot)]},
+    cluster: metadata.keys.cluster,
+    isConfined: true,
+    takenAt: new Date(whole.takenAtMs).toISOString(),
+    masters: [],
+    routers: [],
+    findings: [],
+    resourceLimit: 1,
+    partitions,
+    changes: [...shownChanges(snapshot)],
     health: shownHealth(healthOfPartitions(snapshot), catalogue),
     docs: partitions.reduce<number | null>((sum, {docs}) => (docs === null ? sum : docs + (sum ?? 0)), null),
     nodes: [...used].sort((a, b) => a - b).map((id) => ({id, state: nodeState(id, whole), cordoned: false, ...hidden})),
