@@ -4,7 +4,7 @@
  */
 import {type ChildProcess, spawn} from 'node:child_process'
 import {mkdir, mkdtemp, readFile, rm, writeFile} from 'node:fs/promises'
-import {request as requestHttps} from 'node:https'
+import {Agent, request as requestHttps} from 'node:https'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {text as textOf} from 'node:stream/consumers'
@@ -24,6 +24,8 @@ const readyMs = 90_000
 
 /** The authorities of the clusters that serve HTTPS. */
 const trusted: Buffer[] = []
+/** Hundreds of handshakes at once take seconds on a busy machine. */
+const agent = new Agent({keepAlive: true, timeout: 5_000, maxSockets: 16})
 
 export interface Envelope {
   readonly code: number
@@ -348,10 +350,10 @@ async function tlsTable(directory: string): Promise<string> {
 function fetchHttps(url: string, {body = '', ...init}: {method: string; headers?: object; body?: string}) {
   const headers = {...init.headers, 'content-length': Buffer.byteLength(body)}
   return new Promise<Pick<Response, 'status' | 'text'>>((resolve, reject) => {
-    requestHttps(url, {...init, headers, ca: trusted}, (answer) =>
+    requestHttps(url, {...init, headers, ca: trusted, agent}, (answer) =>
       resolve({status: answer.statusCode ?? 0, text: () => textOf(answer)}),
     )
-      .on('error', reject)
+      .on('error', (cause) => reject(new Error(`${init.method} ${url}: ${cause.message}`, {cause})))
       .end(body)
   })
 }

@@ -34,6 +34,8 @@ export interface TlsPolicy {
 
 /** Timeout for the TLS handshake of a peer that is not authenticated yet. */
 const handshakeTimeoutMs = 5_000
+/** A client of HTTP may open hundreds of connections at once, and does not try again. It has as long for its headers. */
+const httpHandshakeTimeoutMs = 60_000
 
 /** Throws for an invalid certificate or key, and for a key that does not belong to the certificate. */
 export function tlsOf(certificates: Certificates, {mutual, httpMutual = false, verifyHost}: TlsPolicy): Tls {
@@ -48,13 +50,12 @@ export function tlsOf(certificates: Certificates, {mutual, httpMutual = false, v
     ...context,
     requestCert: asksClients,
     rejectUnauthorized: asksClients,
-    handshakeTimeout: handshakeTimeoutMs,
     onRenewed,
   })
   return {
     dial,
-    listen: {...listenWith(mutual), minVersion: 'TLSv1.3'},
-    listenHttp: {...listenWith(httpMutual), minVersion: 'TLSv1.2'},
+    listen: {...listenWith(mutual), minVersion: 'TLSv1.3', handshakeTimeout: handshakeTimeoutMs},
+    listenHttp: {...listenWith(httpMutual), minVersion: 'TLSv1.2', handshakeTimeout: httpHandshakeTimeoutMs},
     expiresAtMs: () => expiresAtMs,
     renew(renewed) {
       const next = checkedContext(renewed)

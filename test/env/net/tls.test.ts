@@ -2,6 +2,7 @@
  * Connections between nodes over TLS: which certificates are accepted, and what happens with invalid certificate files.
  */
 import {readFile} from 'node:fs/promises'
+import {createServer} from 'node:http'
 import {join} from 'node:path'
 import {afterAll, afterEach, beforeAll, describe, expect, it} from 'vitest'
 import {silentLog} from '../../../src/env/log.js'
@@ -101,6 +102,11 @@ describe('two nodes', () => {
   it.each(cases)('%s', async (_, ends, expected) => {
     expect(await connects(...ends())).toBe(expected)
   })
+})
+
+it('gives a client of HTTP as long for its handshake as for its headers', () => {
+  const {listenHttp} = tlsOf(node, {mutual: true, verifyHost: true})
+  expect(listenHttp).toMatchObject({handshakeTimeout: createServer().headersTimeout})
 })
 
 describe('the expiry of a certificate', () => {
