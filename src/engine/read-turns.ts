@@ -44,10 +44,6 @@ export class ReadTurns {
 
   constructor(private readonly limits: TurnLimits) {}
 
-  get running(): number {
-    return this.#running
-  }
-
   /** Errors, both before `read` began: SERVICE_UNAVAILABLE if too many reads wait; CANCELED if the caller has gone. */
   async run<T>(reader: EngineReader, read: () => Promise<T>): Promise<T> {
     if (reader.caller?.aborted) throw gone()

@@ -19,6 +19,7 @@ const creditMsMax = 20
 const refillShare = 0.03
 
 export class InlineBudget {
+  readonly #msMax: number
   #overlappedAtMs = Number.NEGATIVE_INFINITY
   #isTurnOpen = false
   #creditMs = creditMsMax
@@ -28,6 +29,7 @@ export class InlineBudget {
     private readonly clock: Pick<Clock, 'nowMs' | 'soon'>,
     private readonly cores: number,
   ) {
+    this.#msMax = cores <= 2 ? shortMsOnTwoCores : shortMs
     this.#refilledAtMs = clock.nowMs()
   }
 
@@ -35,19 +37,22 @@ export class InlineBudget {
     return expectedMs <= shortMs
   }
 
+  /** Whether the search may hold up the calling thread at all. */
+  fits(expectedMs: number): boolean {
+    return expectedMs <= this.#msMax && (this.#creditMs > 0 || this.#refill() > 0)
+  }
+
   /** `isAlone`: no search runs on another thread. */
   allows(expectedMs: number, isAlone: boolean): boolean {
-    if (this.#creditMs <= 0 && this.#refill() <= 0) return false
-    if (expectedMs <= trivialMs) return true
-    const {cores} = this
-    if (cores === 1 && this.isShort(expectedMs)) return true
+    if (!this.fits(expectedMs)) return false
+    if (expectedMs <= (this.cores === 1 ? shortMs : trivialMs)) return true
     const nowMs = this.clock.nowMs()
     if (!isAlone || this.#isTurnOpen) this.#overlappedAtMs = nowMs
-    return nowMs - this.#overlappedAtMs > crowdedMs && expectedMs <= (cores <= 2 ? shortMsOnTwoCores : shortMs)
+    return nowMs - this.#overlappedAtMs > crowdedMs
   }
 
   spend(expectedMs: number, tookMs: number): void {
-    const excessMs = tookMs - Math.max(shortMs, 2 * expectedMs)
+    const excessMs = tookMs - Math.max(this.#msMax, 2 * expectedMs)
     if (excessMs > 0) this.#creditMs = Math.max(-creditMsMax, this.#refill() - excessMs)
     if (this.#isTurnOpen) return
     this.#isTurnOpen = true

@@ -6,6 +6,7 @@
  */
 import type {Disk} from '../../env/disk.js'
 import type {Caller} from '../read-turns.js'
+import type {Slot} from './mailbox.js'
 
 export type Awaitable<T> = T | Promise<T>
 
@@ -45,17 +46,20 @@ export interface TaskThread {
 export interface Task<Input, Output> {
   readonly name: string
   run(input: Input, thread: TaskThread): Awaitable<Output>
-  /** For a short task, whose input would take longer to clone than is worth it. */
-  readonly packing?: Packing<Input>
+  /** Lets a short task reach a worker through its mailbox. */
+  readonly packing?: Packing<Input, Output>
 }
 
 /** A task as a worker has it, which cannot know its input. */
-export type AnyTask = Omit<Task<never, unknown>, 'packing'> & {readonly packing?: Pick<Packing<unknown>, 'unpack'>}
+export type AnyTask = Omit<Task<never, unknown>, 'packing'> & {readonly packing?: Packing<unknown, unknown>}
 
-/** A shorter form of an input. `kept` turns plain data that many inputs have and that never changes into a number, and back. */
-export interface Packing<Input, Packed = unknown> {
-  pack(input: Input, kept: (value: object) => number): Packed
-  unpack(packed: Packed, kept: <Value>(key: number) => Value): Input
+/** Input and output as numbers. `keyOf` stands for plain data that never changes: a worker gets it once, and finds it with `kept`. */
+export interface Packing<Input, Output> {
+  putInput(input: Input, slot: Slot, keyOf: (value: object) => number): void
+  nextInput(slot: Slot, kept: <Value>(key: number) => Value): Input
+  /** It overwrites the input. */
+  putOutput(output: Output, slot: Slot): void
+  nextOutput(slot: Slot): Output
 }
 
 export interface TaskOptions {

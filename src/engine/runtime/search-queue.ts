@@ -3,6 +3,7 @@
  * long one: it shares a worker with it, if no other is free.
  */
 import {type Caller, type EngineReader, ReadTurns} from '../read-turns.js'
+import {slots} from './mailbox.js'
 import type {TaskOptions} from './runtime.js'
 
 const waitingMax = 10_000
@@ -10,21 +11,29 @@ const waitingMax = 10_000
 const shortPerWorker = 4
 const longMicrosMin = 5_000
 
+/** Whether it is a short search of a small request. */
+export function isForMailbox({expectedMicros, caller}: TaskOptions): boolean {
+  return expectedMicros < longMicrosMin && caller?.share === undefined
+}
+
 export class SearchQueue {
+  readonly #posted: ReadTurns
   readonly #short: ReadTurns
   readonly #long: ReadTurns
   /** While small requests keep coming, the searches of large ones wait here first, and take half of the workers at most. */
   readonly #givingWay: ReadTurns
   readonly #readers = new WeakMap<Caller, EngineReader>()
 
-  constructor(workers: number) {
+  constructor(workers: number, mailboxes: number) {
+    this.#posted = new ReadTurns({running: mailboxes * slots, waiting: waitingMax})
     this.#short = new ReadTurns({running: workers * shortPerWorker, waiting: waitingMax})
     this.#long = new ReadTurns({running: workers, waiting: waitingMax})
     this.#givingWay = new ReadTurns({running: Math.ceil(workers / 2), waiting: waitingMax})
   }
 
-  get isEmpty(): boolean {
-    return this.#short.running + this.#long.running === 0
+  /** As `run`, for a search of which `isForMailbox` holds. */
+  post<T>({caller = null}: TaskOptions, search: () => Promise<T>): Promise<T> {
+    return this.#posted.run({caller, turns: 0}, search)
   }
 
   /** Errors: those of `search` and of `ReadTurns.run`. */

@@ -9,11 +9,14 @@ import {joinStarter, lowerThreadPriority} from '../../env/process/threads.js'
 import {assert} from '../../errors/assert.js'
 import {attachArena, homeArena} from './arena.js'
 import {throwIfGone} from './canceled.js'
+import {Mailbox, runtimeSide, type Slot, workerSide} from './mailbox.js'
 import type {AnyTask, AttachedArena, Region} from './runtime.js'
 import {thrownData, type WorkerOrder, type WorkerReport, type WorkerStart} from './worker-messages.js'
 
 /** One pause in so many lets the event loop turn in any case, for the sake of its timers. */
 const pausesPerTurn = 64
+/** Tasks that have paused get their turn after so many from the mailbox. */
+const postedPerTurn = 8
 /**
  * While the server gets small requests, a build sleeps this long after each such time of work. A low priority is not enough: a thread
  * that waits for the core may get it only at the kernel's next tick, up to 4 ms later.
@@ -25,8 +28,9 @@ export function serveTasks(tasks: readonly AnyTask[]): void {
   const tasksByName = new Map(tasks.map((task) => [task.name, task]))
   const attached = new Map<number, AttachedArena>()
   const callers = new Map<number, {aborted: boolean}>()
-  const kept: unknown[] = []
-  const keptValue = <Value>(key: number) => kept[key] as Value
+  const mailbox = new Mailbox(start.mailbox)
+  const kept = new Map<number, unknown>()
+  const keptValue = <Value>(key: number) => kept.get(key) as Value
   const sweep = new GarbageSweep(systemClock, () => Atomics.load(start.hasSmallRequests, 0) === 1)
   let ordersReceived = 0
   let pauses = 0
@@ -34,31 +38,62 @@ export function serveTasks(tasks: readonly AnyTask[]): void {
 
   assert(tasksByName.size === tasks.length, 'every task has a name of its own')
   if (start.work === 'builds') lowerThreadPriority()
+  mailbox.setAsleep(workerSide, true)
   send(['ready'])
 
   function obey(order: WorkerOrder): void {
     ordersReceived = (ordersReceived + 1) | 0
-    if (order[0] === 'run') void run(order[1], order[2], order[3])
-    else if (order[0] === 'keep') kept[order[1]] = order[2]
+    if (order[0] === 'run') void run(order[1], order[2], order[3], null)
+    else if (order[0] === 'keep') kept.set(order[1], order[2])
+    else if (order[0] === 'forget') forget(order[1])
     else if (order[0] === 'cancel') cancel(order[1])
     else if (order[0] === 'add') start.arenas.set(order[1], order[2])
-    else drop(order[1])
+    else if (order[0] === 'drop') drop(order[1])
+    emptyMailbox()
   }
 
-  async function run(id: number, name: string, sent: unknown): Promise<void> {
+  function emptyMailbox(): void {
+    for (let tasks = 0; tasks < postedPerTurn || callers.size === 0; tasks++) {
+      let id = mailbox.firstWaiting()
+      if (id === 0) {
+        mailbox.setAsleep(workerSide, true)
+        id = mailbox.firstWaiting()
+        if (id === 0) return
+        mailbox.setAsleep(workerSide, false)
+      }
+      // The task may need what those orders bring, and each of them leads here again.
+      if (hasOrders()) return
+      const slot = mailbox.take(id)
+      if (slot !== undefined) void run(id, keptValue(slot.rewind().nextInteger()), null, slot)
+    }
+    systemClock.soon(emptyMailbox)
+  }
+
+  function hasOrders(): boolean {
+    return ((Atomics.load(start.ordersSent, 0) - ordersReceived) | 0) > 0
+  }
+
+  async function run(id: number, name: string, sent: unknown, slot: Slot | null): Promise<void> {
     const caller = {aborted: false}
     callers.set(id, caller)
     const pause = () => {
       throwIfGone(caller)
       if (start.work !== 'searches') giveWay()
-      const isAlone = callers.size === 1 && Atomics.load(start.ordersSent, 0) === ordersReceived
+      const isAlone = callers.size === 1 && !hasOrders() && mailbox.firstWaiting() === 0
       return isAlone && ++pauses % pausesPerTurn !== 0 ? undefined : nextTurn(systemClock)
     }
     try {
       const task = tasksByName.get(name)
       assert(task !== undefined, `workers know the task ${name}`)
-      const input = task.packing === undefined ? sent : task.packing.unpack(sent, keptValue)
-      send(['done', id, await task.run(input as never, {disk: systemDisk, attach, pause})])
+      const input = slot === null ? sent : task.packing?.nextInput(slot, keptValue)
+      const running = task.run(input as never, {disk: systemDisk, attach, pause})
+      const output = running instanceof Promise ? await running : running
+      if (slot !== null) task.packing?.putOutput(output, slot.rewind())
+      if (slot === null || slot.hasOverflowed) send(['done', id, output])
+      else {
+        mailbox.answer(slot)
+        if (mailbox.setAsleep(runtimeSide, false)) send(['wake'])
+      }
     } catch (thrown) {
       send(['failed', id, thrownData(thrown)])
     }
@@ -72,6 +107,11 @@ export function serveTasks(tasks: readonly AnyTask[]): void {
     // It returns at once unless the element is 1.
     Atomics.wait(start.hasSmallRequests, 0, 1, napMs)
     nappedAtMs = systemClock.nowMs()
+  }
+
+  function forget(key: number): void {
+    if (ArrayBuffer.isView(kept.get(key))) sweep.request()
+    kept.delete(key)
   }
 
   function cancel(id: number): void {

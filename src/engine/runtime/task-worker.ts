@@ -6,7 +6,8 @@ import type {Clock, Timer} from '../../env/clock.js'
 import {type StartedThread, startThread, type ThreadProgram} from '../../env/process/threads.js'
 import {threadShare} from '../../env/tasks/thread-share.js'
 import {CodedError} from '../../errors/coded-error.js'
-import type {Task, TaskOptions} from './runtime.js'
+import {Mailbox, runtimeSide, type Slot, workerSide} from './mailbox.js'
+import type {Awaitable, Task, TaskOptions} from './runtime.js'
 import {thrownFrom, type WorkerOrder, type WorkerReport, type WorkerStart} from './worker-messages.js'
 
 /** Callers are asked at this interval whether they still wait, so that a task needs neither a timer nor a listener. */
@@ -15,15 +16,28 @@ export const callerCheckMs = 50
 const hungMs = 60_000
 /** A worker ends after this time without a task, which returns its heap. */
 const idleMs = 30_000
-/** The worker's cache of values (`Packing`) is emptied at this size, because most of them then describe segments that are gone. */
-const keptMax = 8_192
+/** A worker keeps this many tasks for itself, so that it has work while the calling thread helps. */
+const tasksInStock = 2
+const idMax = 2 ** 31 - 1
+
+/** The calling thread, as one that runs tasks. */
+export interface Helper {
+  mayRun(options: TaskOptions): boolean
+  run<Input, Output>(task: Task<Input, Output>, input: Input, options: TaskOptions): Awaitable<Output>
+}
 
 interface RunningTask {
+  readonly id: number
+  readonly task: Task<unknown, unknown>
+  /** It keeps the worker's copies of its values alive. */
+  readonly input: unknown
   readonly options: TaskOptions
+  /** Null if the task was sent as a message. */
+  readonly slot: Slot | null
   /** Counted in checks, so that the time in which the whole process stood still does not count. */
   canceledForMs: number
   resolve(output: unknown): void
-  reject(error: Error): void
+  reject(error: unknown): void
 }
 
 export class TaskWorker {
@@ -33,7 +47,13 @@ export class TaskWorker {
   readonly #ordersSent = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT))
   readonly #hasSmallRequests = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT))
   readonly #tasks = new Map<number, RunningTask>()
-  readonly #kept = new Map<object, number>()
+  readonly #mailbox = new Mailbox()
+  readonly #freeSlots = [...this.#mailbox.slots]
+  readonly #keys = new WeakMap<object, number>()
+  readonly #unused = new FinalizationRegistry<number>((key) => this.send(['forget', key]))
+  #lastKey = 0
+  #isLooking = false
+  #hasPosted = false
   #lastId = 0
   #loadMicros = 0
   #state: 'starting' | 'ready' | 'stopped' | 'hung' = 'starting'
@@ -43,9 +63,15 @@ export class TaskWorker {
   constructor(
     private readonly clock: Clock,
     program: ThreadProgram,
-    start: Omit<WorkerStart, 'ordersSent' | 'hasSmallRequests'>,
+    start: Omit<WorkerStart, 'mailbox' | 'ordersSent' | 'hasSmallRequests'>,
+    private readonly helper: Helper,
   ) {
-    const whole: WorkerStart = {ordersSent: this.#ordersSent, hasSmallRequests: this.#hasSmallRequests, ...start}
+    const shared = {
+      mailbox: this.#mailbox.memory,
+      ordersSent: this.#ordersSent,
+      hasSmallRequests: this.#hasSmallRequests,
+    }
+    const whole: WorkerStart = {...shared, ...start}
     this.#thread = startThread(program, whole, (report: WorkerReport) => this.#receive(report))
     this.ended = this.#thread.ended.then((cause) => this.#end(cause))
     this.#check()
@@ -65,15 +91,29 @@ export class TaskWorker {
   }
 
   /** Errors: those of the task; SERVICE_UNAVAILABLE if the worker ends meanwhile. */
-  run<Input>({name, packing}: Task<Input, unknown>, input: Input, options: TaskOptions): Promise<unknown> {
-    return new Promise((resolve, reject) => {
-      const id = ++this.#lastId
-      if (this.#kept.size >= keptMax) this.#kept.clear()
-      this.send(['run', id, name, packing === undefined ? input : packing.pack(input, this.#keyOf)])
-      this.#tasks.set(id, {options, canceledForMs: 0, resolve, reject})
-      this.#loadMicros += options.expectedMicros
-      if (!this.#isChecking) this.#check()
-    })
+  run<Input>(task: Task<Input, unknown>, input: Input, options: TaskOptions): Promise<unknown> {
+    const id = this.#nextId()
+    this.send(['run', id, task.name, input])
+    return this.#add(id, task, input, options, null)
+  }
+
+  /**
+   * As `run`, through the mailbox. If this thread runs out of work while the worker has more than enough, it may run the task itself.
+   * Returns null if the mailbox has no room for it.
+   */
+  post<Input>(task: Task<Input, unknown>, input: Input, options: TaskOptions): Promise<unknown> | null {
+    const slot = this.#freeSlots.at(-1)
+    if (slot === undefined || task.packing === undefined) return null
+    slot.rewind().put(this.#keyOf(task, task.name))
+    task.packing.putInput(input, slot, this.#keyOf)
+    if (slot.hasOverflowed) return null
+    this.#freeSlots.pop()
+    const id = this.#nextId()
+    this.#mailbox.post(slot, id)
+    if (this.#mailbox.setAsleep(workerSide, false)) this.send(['wake'])
+    this.#hasPosted = true
+    this.#lookSoon()
+    return this.#add(id, task, input, options, slot)
   }
 
   send(order: WorkerOrder): void {
@@ -85,12 +125,78 @@ export class TaskWorker {
     this.#kill('stopped')
   }
 
-  readonly #keyOf = (value: object): number => {
-    const key = this.#kept.get(value) ?? this.#kept.size
-    if (key < this.#kept.size) return key
+  #nextId(): number {
+    this.#lastId = (this.#lastId % idMax) + 1
+    return this.#lastId
+  }
+
+  #add(id: number, task: Task<unknown, unknown>, input: unknown, options: TaskOptions, slot: Slot | null) {
+    return new Promise((resolve, reject) => {
+      this.#tasks.set(id, {id, task, input, options, slot, canceledForMs: 0, resolve, reject})
+      this.#loadMicros += options.expectedMicros
+      if (!this.#isChecking) this.#check()
+    })
+  }
+
+  #remove(id: number): RunningTask | undefined {
+    const running = this.#tasks.get(id)
+    if (running === undefined) return undefined
+    this.#tasks.delete(id)
+    this.#loadMicros = this.#tasks.size === 0 ? 0 : this.#loadMicros - running.options.expectedMicros
+    if (running.slot !== null) this.#freeSlots.push(running.slot)
+    return running
+  }
+
+  readonly #keyOf = (object: object, value: unknown = object): number => {
+    const known = this.#keys.get(object)
+    if (known !== undefined) return known
+    const key = ++this.#lastKey
     this.send(['keep', key, value])
-    this.#kept.set(value, key)
+    this.#keys.set(object, key)
+    this.#unused.register(object, key)
     return key
+  }
+
+  #lookSoon(): void {
+    if (this.#isLooking) return
+    this.#isLooking = true
+    this.#mailbox.setAsleep(runtimeSide, false)
+    this.clock.soon(this.#look)
+  }
+
+  /** Runs at the end of each turn of the event loop, for as long as those turns bring work. */
+  readonly #look = (): void => {
+    let isBusy = this.#collect() || this.#hasPosted || this.#takeBack()
+    this.#hasPosted = this.#isLooking = false
+    if (!isBusy) {
+      this.#mailbox.setAsleep(runtimeSide, true)
+      isBusy = this.#collect()
+    }
+    if (isBusy && this.#freeSlots.length < this.#mailbox.slots.length) this.#lookSoon()
+  }
+
+  /** Returns whether the mailbox had an output. */
+  #collect(): boolean {
+    const before = this.#tasks.size
+    for (const {id, task, slot} of this.#tasks.values()) {
+      if (slot !== null && this.#mailbox.isAnswered(slot))
+        this.#remove(id)?.resolve(task.packing?.nextOutput(slot.rewind()))
+    }
+    return this.#tasks.size < before
+  }
+
+  /** Returns whether a task was waiting. */
+  #takeBack(): boolean {
+    const running = this.#tasks.size > tasksInStock ? this.#tasks.get(this.#mailbox.firstWaiting()) : undefined
+    if (running === undefined || !this.helper.mayRun(running.options)) return false
+    if (this.#mailbox.take(running.id) === undefined) return true
+    this.#remove(running.id)
+    try {
+      running.resolve(this.helper.run(running.task, running.input, running.options))
+    } catch (thrown) {
+      running.reject(thrown)
+    }
+    return true
   }
 
   #kill(state: 'stopped' | 'hung'): void {
@@ -105,12 +211,11 @@ export class TaskWorker {
       if (this.#state === 'starting') this.#state = 'ready'
       return
     }
-    const task = this.#tasks.get(report[1])
-    if (task === undefined) return
-    this.#tasks.delete(report[1])
-    this.#loadMicros = this.#tasks.size === 0 ? 0 : this.#loadMicros - task.options.expectedMicros
-    if (report[0] === 'done') task.resolve(report[2])
-    else task.reject(thrownFrom(report[2]))
+    if (report[0] === 'wake') {
+      this.#collect()
+      if (this.#freeSlots.length < this.#mailbox.slots.length) this.#lookSoon()
+    } else if (report[0] === 'done') this.#remove(report[1])?.resolve(report[2])
+    else this.#remove(report[1])?.reject(thrownFrom(report[2]))
   }
 
   #check(): void {

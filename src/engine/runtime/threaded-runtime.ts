@@ -2,16 +2,17 @@
  * The runtime of a server. Work that is too long for the thread that answers requests goes to one of three pools:
  *
  * ```
- *             short enough?           waits in         runs on
- * search  ->  InlineBudget       ->   SearchQueue  ->  a worker for each core
- * build   ->  by its estimate    ->   BuildQueue   ->  urgent: workers of their own
- *                                                      others: a worker for each core, with a low priority
+ *             short enough?        waits in          runs on
+ * search  ->  InlineBudget     ->  SearchQueue   ->  short: by a Mailbox, a worker or the calling thread
+ *                                                    others: a worker for each core
+ * build   ->  by its estimate  ->  BuildQueue    ->  urgent: workers of their own
+ *                                                    others: a worker for each core, with a low priority
  * ```
  *
  * Every worker knows every arena, so a task carries addresses and no data. A server with little to do has no worker.
  *
- * Reading order: `runtime.ts`, `arena.ts`, `arenas.ts`, this file, `worker-pool.ts`, `task-worker.ts`, and for the other side
- * `serve-tasks.ts`.
+ * Reading order: `runtime.ts`, `arena.ts`, `arenas.ts`, this file, `worker-pool.ts`, `task-worker.ts`, `mailbox.ts`, and for the
+ * other side `serve-tasks.ts`.
  */
 import {availableParallelism} from 'node:os'
 import {join} from 'node:path'
@@ -30,7 +31,8 @@ import {BuildQueue} from './build-queue.js'
 import {throwIfGone} from './canceled.js'
 import {InlineBudget} from './inline-budget.js'
 import type {Awaitable, EngineRuntime, Region, Task, TaskOptions, TaskPause, TaskThread} from './runtime.js'
-import {SearchQueue} from './search-queue.js'
+import {isForMailbox, SearchQueue} from './search-queue.js'
+import type {Helper} from './task-worker.js'
 import {timedPause} from './timed-pause.js'
 import type {WorkerOrder, WorkerStart} from './worker-messages.js'
 import {WorkerPool} from './worker-pool.js'
@@ -55,8 +57,24 @@ export class ThreadedRuntime implements EngineRuntime {
   readonly #pools: Readonly<Record<WorkerStart['work'], WorkerPool>>
   readonly #inline: InlineBudget
   readonly #searches: SearchQueue
+  /** How many workers get searches by their mailboxes. The calling thread helps with those, and needs a core for that. */
+  readonly #mailboxes: number
   readonly #builds: Readonly<Record<'urgent' | 'short' | 'givingWay' | 'long', BuildQueue>>
   readonly #sweep: GarbageSweep
+  readonly #helper: Helper = {
+    mayRun: ({expectedMicros}) => this.#inline.fits(expectedMicros / 1_000),
+    run: (task, input, {expectedMicros, caller}) => {
+      throwIfGone(caller)
+      const beganMs = this.env.clock.nowMs()
+      try {
+        return task.run(input, this.#threadFor(caller))
+      } finally {
+        const tookMs = this.env.clock.nowMs() - beganMs
+        this.#inline.spend(expectedMicros / 1_000, tookMs)
+        caller?.share?.charge(tookMs)
+      }
+    },
+  }
 
   constructor(
     private readonly env: Pick<Env, 'clock' | 'disk' | 'log'>,
@@ -82,14 +100,15 @@ export class ThreadedRuntime implements EngineRuntime {
       },
     })
     const pool = (work: WorkerStart['work'], firstNumber: number, size: number) =>
-      new WorkerPool({env, program, arenas: this.#arenas, work, firstNumber, size})
+      new WorkerPool({env, program, arenas: this.#arenas, work, firstNumber, size, helper: this.#helper})
     this.#pools = {
       searches: pool('searches', 1, searchers),
       'urgent builds': pool('urgent builds', 1 + searchers, flushers),
       builds: pool('builds', 1 + searchers + flushers, this.builders),
     }
     this.#inline = new InlineBudget(clock, cores)
-    this.#searches = new SearchQueue(searchers)
+    this.#mailboxes = Math.max(1, searchers - 1)
+    this.#searches = new SearchQueue(searchers, this.#mailboxes)
     this.#builds = {
       // An urgent build waits for the disk much of its time.
       urgent: new BuildQueue(clock, 2 * flushers),
@@ -127,20 +146,16 @@ export class ThreadedRuntime implements EngineRuntime {
     throwIfGone(options.caller)
     const pool = this.#pools.searches
     const expectedMs = options.expectedMicros / 1_000
-    if (!this.#inline.allows(expectedMs, this.#searches.isEmpty)) {
-      if (pool.hasReadyWorker || !this.#inline.isShort(expectedMs))
-        return this.#searches.run(options, () => pool.run(task, input, options))
-      // A short search does not wait for the start of a thread.
+    if (this.#inline.allows(expectedMs, pool.isIdle)) return this.#helper.run(task, input, options)
+    if (task.packing === undefined || !isForMailbox(options))
+      return this.#searches.run(options, () => pool.run(task, input, options))
+    // A short search does not wait for the start of a thread.
+    if (!pool.hasReadyWorker && this.#inline.isShort(expectedMs) && this.#inline.fits(expectedMs)) {
       pool.prepare()
+      return this.#helper.run(task, input, options)
     }
-    const beganMs = this.env.clock.nowMs()
-    try {
-      return task.run(input, this.#threadFor(options.caller))
-    } finally {
-      const tookMs = this.env.clock.nowMs() - beganMs
-      this.#inline.spend(expectedMs, tookMs)
-      options.caller?.share?.charge(tookMs)
-    }
+    const post = () => pool.post(task, input, options, this.#mailboxes) ?? pool.run(task, input, options)
+    return this.#searches.post(options, post)
   }
 
   build<Input, Output>(

@@ -9,6 +9,8 @@ export interface WorkerStart {
   readonly work: 'searches' | 'urgent builds' | 'builds'
   readonly kernels: WebAssembly.Module
   readonly arenas: Map<number, WebAssembly.Memory>
+  /** The memory of its `Mailbox`. */
+  readonly mailbox: SharedArrayBuffer
   /** One shared element that counts the orders sent, from which a busy worker sees that one waits. */
   readonly ordersSent: Int32Array
   /** One shared element that is 1 while the server gets small requests. */
@@ -17,13 +19,16 @@ export interface WorkerStart {
 
 export type WorkerOrder =
   | readonly ['run', id: number, task: string, input: unknown]
-  | readonly ['keep', key: number, value: object]
+  | readonly ['keep', key: number, value: unknown]
+  | readonly ['forget', key: number]
+  | readonly ['wake']
   | readonly ['cancel', id: number]
   | readonly ['add', arena: number, memory: WebAssembly.Memory]
   | readonly ['drop', arena: number]
 
 export type WorkerReport =
   | readonly ['ready']
+  | readonly ['wake']
   | readonly ['done', id: number, output: unknown]
   | readonly ['failed', id: number, thrown: ThrownData]
 

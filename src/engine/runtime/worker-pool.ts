@@ -5,15 +5,13 @@ import type {ThreadProgram} from '../../env/process/threads.js'
 import type {Arenas} from './arenas.js'
 import {workCanceled} from './canceled.js'
 import type {Task, TaskOptions} from './runtime.js'
-import {TaskWorker} from './task-worker.js'
+import {type Helper, TaskWorker} from './task-worker.js'
 import type {WorkerOrder, WorkerStart} from './worker-messages.js'
 
 /** A worker that is not ready yet counts as having this much work. */
 const startMicros = 30_000
 /** To wake a worker costs both threads time, so one that is awake gets a task unless it has this much work. */
 const wakeMicros = 200
-/** With a search worker on every core, the thread that answers requests waits for one. So the last gets work only after this much. */
-const lastSearcherMicros = 1_000
 
 export interface WorkerPoolParts {
   readonly env: Pick<Env, 'clock' | 'log'>
@@ -23,6 +21,7 @@ export interface WorkerPoolParts {
   /** The workers have the thread numbers from this one on. */
   readonly firstNumber: number
   readonly size: number
+  readonly helper: Helper
 }
 
 export class WorkerPool {
@@ -38,9 +37,24 @@ export class WorkerPool {
     return this.#losses
   }
 
+  get isIdle(): boolean {
+    for (const {tasks} of this.#workers.values()) if (tasks > 0) return false
+    return true
+  }
+
   get hasReadyWorker(): boolean {
     for (const {state} of this.#workers.values()) if (state === 'ready') return true
     return false
+  }
+
+  /** Errors: those of `TaskWorker.run`; CANCELED after `stop`. */
+  async run<Input, Output>(task: Task<Input, Output>, input: Input, options: TaskOptions): Promise<Output> {
+    while (!this.#isStopped) {
+      const worker = this.#choose(this.parts.size)
+      if (worker !== null) return worker.run(task, input, options) as Promise<Output>
+      await Promise.race([...this.#workers.values()].map(({ended}) => ended))
+    }
+    throw workCanceled()
   }
 
   /** Starts the first worker ahead of its tasks. */
@@ -48,14 +62,10 @@ export class WorkerPool {
     if (this.#workers.size === 0 && !this.#isStopped) this.#start()
   }
 
-  /** Errors: those of `TaskWorker.run`; CANCELED after `stop`. */
-  async run<Input, Output>(task: Task<Input, Output>, input: Input, options: TaskOptions): Promise<Output> {
-    while (!this.#isStopped) {
-      const worker = this.#choose()
-      if (worker !== null) return worker.run(task, input, options) as Promise<Output>
-      await Promise.race([...this.#workers.values()].map(({ended}) => ended))
-    }
-    throw workCanceled()
+  /** As `TaskWorker.post`, to one of the first `workers`. Returns null if that is not ready or has no room. */
+  post<Input, Output>(task: Task<Input, Output>, input: Input, options: TaskOptions, workers: number) {
+    const worker = this.#isStopped ? null : this.#choose(workers)
+    return worker?.state === 'ready' ? (worker.post(task, input, options) as Promise<Output> | null) : null
   }
 
   tellAll(order: WorkerOrder): void {
@@ -68,40 +78,35 @@ export class WorkerPool {
     await Promise.all([...this.#workers.values()].map(({ended}) => ended))
   }
 
-  /** Returns null if all workers are about to end. */
-  #choose(): TaskWorker | null {
+  /** Chooses among the first `count` workers. Returns null if all of them are about to end. */
+  #choose(count: number): TaskWorker | null {
     let best: TaskWorker | null = null
     let leastMicros = Infinity
-    const started = this.#workers.size
-    let isAnotherNeeded = started < this.parts.size
+    let isAnotherNeeded = this.#freeNumber() < this.parts.firstNumber + count
     for (const [number, worker] of this.#workers) {
       const {state, tasks, loadMicros} = worker
-      if (state !== 'ready' && state !== 'starting') continue
+      if ((state !== 'ready' && state !== 'starting') || number >= this.parts.firstNumber + count) continue
       const delayMicros = state === 'starting' ? startMicros : tasks === 0 ? wakeMicros : 0
-      const micros = loadMicros + delayMicros + this.#reserveMicros(number - this.parts.firstNumber)
+      const micros = loadMicros + delayMicros
       if (micros < leastMicros) [best, leastMicros] = [worker, micros]
-      if (loadMicros < wakeMicros + this.#reserveMicros(started)) isAnotherNeeded = false
+      if (loadMicros < wakeMicros) isAnotherNeeded = false
     }
     if (!isAnotherNeeded) return best
     const another = this.#start()
     return startMicros < leastMicros ? another : best
   }
 
-  #reserveMicros(place: number): number {
-    const {work, size} = this.parts
-    return work === 'searches' && place > 0 && place === size - 1 ? lastSearcherMicros : 0
+  #freeNumber(): number {
+    let number = this.parts.firstNumber
+    while (this.#workers.has(number)) number++
+    return number
   }
 
   #start(): TaskWorker {
-    const {env, program, arenas, work, firstNumber} = this.parts
-    let number = firstNumber
-    while (this.#workers.has(number)) number++
-    const worker = new TaskWorker(env.clock, program, {
-      number,
-      work,
-      kernels: kernelModule(),
-      arenas: arenas.memories(),
-    })
+    const {env, program, arenas, work, helper} = this.parts
+    const number = this.#freeNumber()
+    const start = {number, work, kernels: kernelModule(), arenas: arenas.memories()}
+    const worker = new TaskWorker(env.clock, program, start, helper)
     // The names of these events and their fields are from releases whose engines had processes of their own.
     const fields = {enginePid: process.pid, group: work}
     if (this.#workers.size === 0) env.log.info('engine.process.started', fields)

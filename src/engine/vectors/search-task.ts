@@ -7,19 +7,10 @@ import {scanBits} from './hamming.js'
 import {probeLists} from './lists-search.js'
 import {QuerySearch, type SearchTerms} from './query-search.js'
 import {scanCodes, scanVectors} from './scans.js'
-import {type SearchInput, searchPacking} from './search-input.js'
+import {type SearchInput, type SearchOutput, searchPacking} from './search-packing.js'
 import {acceptedRows, efOf, type PartPlan, plannedMicros, planSearch} from './search-plan.js'
 import type {RowDistance} from './shortlist.js'
 import {walkGraph} from './walk.js'
-
-export interface SearchOutput {
-  /** For each query: part, row and distance of each hit. Numbers reach another thread many times as fast as objects. */
-  readonly hits: Float64Array[]
-  /** Whether all accepted rows of some part were compared. */
-  isScanned: boolean
-  /** The most candidates among which a graph or lists chose; 0 if none was used. */
-  candidates: number
-}
 
 /** A search within a bound on the score often has few hits rightly. It is repeated exactly only up to so many rows. */
 const recheckedRowsMax = 50_000
@@ -77,14 +68,9 @@ function* searchPart(search: QuerySearch, plan: PartPlan): Steps<number | null> 
   return null
 }
 
-function packed(hits: readonly RowDistance[]): Float64Array {
-  const numbers = new Float64Array(3 * hits.length)
-  let at = 0
-  for (const {part, row, distance} of hits) {
-    numbers[at++] = part
-    numbers[at++] = row
-    numbers[at++] = distance
-  }
+function packed(hits: readonly RowDistance[]): number[] {
+  const numbers: number[] = []
+  for (const {part, row, distance} of hits) numbers.push(part, row, distance)
   return numbers
 }
 

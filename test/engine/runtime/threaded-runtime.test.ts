@@ -5,16 +5,7 @@ import {threadShare} from '../../../src/env/tasks/thread-share.js'
 import {BrokenInvariant} from '../../../src/errors/assert.js'
 import {until} from '../../harness/until.js'
 import {trialRuntime} from './trial-runtime.js'
-import {
-  countSleeps,
-  fillRegion,
-  goWrong,
-  markScratch,
-  newGate,
-  readKept,
-  whereAmI,
-  workUntilOpen,
-} from './trial-tasks.js'
+import {countSleeps, fillRegion, goWrong, markScratch, newGate, whereAmI, workUntilOpen} from './trial-tasks.js'
 
 const [tiny, short, long] = [{expectedMicros: 10}, {expectedMicros: 4_000}, {expectedMicros: 60_000_000}]
 
@@ -35,17 +26,6 @@ test('a worker writes into regions from before and after its start', async () =>
   }
 })
 
-test('a worker gets a kept value once, and the right one when its keys are used again', async () => {
-  const {runtime} = trialRuntime({cores: 1})
-  const values = Array.from({length: 9_000}, (_, n) => ({n}))
-  const read = (from: number, to?: number) => runtime.search(readKept, values.slice(from, to), long)
-  expect(await read(0, 2)).toEqual({numbers: [0, 1], seen: 0})
-  expect(await read(1, 3)).toEqual({numbers: [1, 2], seen: 1})
-  const [all, last] = await Promise.all([read(0), read(8_998)])
-  expect(all.numbers).toEqual(values.map(({n}) => n))
-  expect(last).toEqual({numbers: [8_998, 8_999], seen: 0})
-})
-
 test('long searches use all cores, and a short one does not wait for them', async () => {
   const {runtime} = trialRuntime()
   const {cells, begun, open} = newGate()
@@ -55,13 +35,6 @@ test('long searches use all cores, and a short one does not wait for them', asyn
   expect(begun()).toBe(2)
   open()
   expect(new Set(await Promise.all(searches)).size).toBe(2)
-})
-
-test('short searches that overlap share one worker, so that two cores have one left for requests', async () => {
-  const {runtime} = trialRuntime()
-  const {threadId: first} = await runtime.search(whereAmI, null, long)
-  const places = await Promise.all([1, 2, 3, 4].map(() => runtime.search(whereAmI, null, {expectedMicros: 100})))
-  expect(places.slice(1).map((place) => place.threadId)).toEqual([first, first, first])
 })
 
 test('urgent and short builds do not wait for long ones, which have a lower priority', async () => {

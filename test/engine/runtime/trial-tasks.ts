@@ -73,15 +73,46 @@ export const goWrong: Task<'coded' | 'errno' | 'assert' | 'trap' | 'unclonable' 
   },
 }
 
-/** Returns the numbers of its input, and how many of its objects the thread has seen before. */
-export const readKept: Task<readonly {n: number; isSeen?: true}[], {numbers: number[]; seen: number}> = {
-  name: 'readKept',
-  run(values) {
-    const seen = values.filter(({isSeen}) => isSeen).length
-    for (const value of values) value.isSeen = true
-    return {numbers: values.map(({n}) => n), seen}
+interface Posted {
+  /** Plain data that a worker keeps. */
+  readonly kept: {readonly n: number}
+  readonly words: Uint32Array
+  /** How many numbers to return beside the sum; a negative count throws. */
+  readonly padding?: number
+  /** How often to pause. */
+  readonly pauses?: number
+}
+
+/** Adds up the numbers of its input. */
+export const addUp: Task<Posted, {sum: number; threadId: number; padding: number[]}> = {
+  name: 'addUp',
+  async run({kept, words, padding = 0, pauses = 0}, {pause}) {
+    for (let left = pauses; left > 0; left--) await pause()
+    if (padding < 0) throw new CodedError('PARAM_ERROR', 'as asked')
+    return {sum: words.reduce((total, word) => total + word, kept.n), threadId, padding: new Array(padding).fill(1)}
   },
-  packing: {pack: (values, kept) => values.map(kept), unpack: (keys: number[], kept) => keys.map((key) => kept(key))},
+  packing: {
+    putInput({kept, words, padding = 0, pauses = 0}, slot, keyOf) {
+      slot.put(keyOf(kept))
+      slot.putArray(words)
+      slot.put(padding)
+      slot.put(pauses)
+    },
+    nextInput: (slot, kept) => ({
+      kept: kept(slot.next()),
+      words: slot.nextWords(),
+      padding: slot.next(),
+      pauses: slot.next(),
+    }),
+    putOutput({sum, threadId, padding}, slot) {
+      for (const number of [sum, threadId, padding.length, ...padding]) slot.put(number)
+    },
+    nextOutput: (slot) => ({
+      sum: slot.next(),
+      threadId: slot.next(),
+      padding: Array.from({length: slot.next()}, () => slot.next()),
+    }),
+  },
 }
 
 export const trialTasks: readonly AnyTask[] = [
@@ -91,5 +122,5 @@ export const trialTasks: readonly AnyTask[] = [
   markScratch,
   goWrong,
   countSleeps,
-  readKept,
+  addUp,
 ]

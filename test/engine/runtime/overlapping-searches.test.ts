@@ -1,0 +1,61 @@
+import {mkdtemp, rm} from 'node:fs/promises'
+import {tmpdir} from 'node:os'
+import {join} from 'node:path'
+import {expect, onTestFinished, test, vi} from 'vitest'
+import type {VectorSearch} from '../../../src/engine/engine.js'
+import {ThreadedRuntime} from '../../../src/engine/runtime/threaded-runtime.js'
+import {segmentEngines} from '../../../src/engine/segment-engine.js'
+import {searchPacking} from '../../../src/engine/vectors/search-packing.js'
+import {systemClock} from '../../../src/env/clock.js'
+import {systemDisk} from '../../../src/env/disk.js'
+import {silentLog} from '../../../src/env/log.js'
+import {SeededRandom, testSeed} from '../../harness/random.js'
+import {indexed, spaceOf, vectorField} from '../spaces.js'
+
+const dimension = 96
+
+test('searches that overlap find what each finds alone, while a tail grows and rows are replaced', async () => {
+  const directory = await mkdtemp(join(tmpdir(), 'overlapping-'))
+  const runtime = new ThreadedRuntime({clock: systemClock, disk: systemDisk, log: silentLog}, {cores: 3})
+  const field = vectorField(dimension, 'HNSW')
+  const engine = await segmentEngines(runtime)(directory, spaceOf([field, indexed('n', 'integer')]))
+  const answeredByWorker = vi.spyOn(searchPacking, 'nextOutput')
+  const here = vi.spyOn(runtime, 'search')
+  onTestFinished(async () => {
+    answeredByWorker.mockRestore()
+    await engine.close()
+    await runtime.stop()
+    await rm(directory, {recursive: true})
+  })
+  const random = new SeededRandom(testSeed())
+  const vector = () => Float32Array.from({length: dimension}, () => random.below(1_000))
+  let docid = 0
+  const write = async (count: number) => {
+    await engine.prepareWrite()
+    const document = () => ({id: `${random.below(3_000)}`, docid: docid++, fields: {n: random.below(10)}})
+    engine.upsert(Array.from({length: count}, () => ({...document(), vectors: {[field.name]: vector()}})))
+  }
+  const search = (): VectorSearch => ({
+    field: field.name,
+    queries: Array.from({length: 1 + random.below(2)}, vector),
+    topK: 5 + random.below(20),
+    filter:
+      random.below(2) === 0
+        ? null
+        : {operator: 'AND', conditions: [{field: 'n', operator: '<', value: random.below(10)}]},
+    exact: random.below(3) === 0,
+    params: {efSearch: 10 + random.below(50)},
+    projection: {fields: 'all', vectors: []},
+  })
+  for (let batch = 0; batch < 30; batch++) await write(100)
+  await engine.buildIndex()
+
+  for (let round = 0; round < 10 || answeredByWorker.mock.calls.length < 200; round++) {
+    await write(5)
+    const searches = Array.from({length: 40}, search)
+    const together = await Promise.all(searches.map((one) => engine.search(one)))
+    here.mockImplementation((task, input) => task.run(input, runtime.here))
+    for (const [at, one] of searches.entries()) expect(together[at]).toEqual(await engine.search(one))
+    here.mockReset()
+  }
+})
