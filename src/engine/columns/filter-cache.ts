@@ -19,11 +19,14 @@ const keys = new WeakMap<Filter, string>()
 export class FilterCache {
   /** The entry that was used longest ago comes first. A filter that was met once has no rows. */
   readonly #entries = new Map<string, RowSet | undefined>()
+  #lastKey = ''
 
   get(filter: Filter): RowSet | undefined {
     const key = keyOf(filter)
     const rows = this.#entries.get(key)
-    if (rows !== undefined && this.#entries.delete(key)) this.#entries.set(key, rows)
+    if (rows === undefined || key === this.#lastKey) return rows
+    this.#entries.delete(key)
+    this.#set(key, rows)
     return rows
   }
 
@@ -38,8 +41,13 @@ export class FilterCache {
       if (this.#entries.size + 1 <= capacity) break
       this.#entries.delete(key)
     }
-    this.#entries.set(keyOf(filter), isRepeated ? rows : undefined)
+    this.#set(keyOf(filter), isRepeated ? rows : undefined)
     return rows
+  }
+
+  #set(key: string, rows: RowSet | undefined): void {
+    this.#entries.set(key, rows)
+    this.#lastKey = key
   }
 }
 

@@ -99,16 +99,23 @@ export class BlockFile {
 }
 
 let threadBuffer = Buffer.alloc(0)
+/** Views of a block and its checksum. A search reads a dozen blocks of one size, and a view costs a tenth of such a read. */
+let single = {stored: threadBuffer, content: threadBuffer}
 
 /** Fills `target` with the content of the section from `offset` on. It blocks the thread. */
 export function readSection(disk: Disk, section: FileSection, offset: number, target: Uint8Array): void {
   if (!(offset >= 0 && offset + target.length <= section.bytes)) {
     throw damagedFile(section.path, `a section has no bytes ${offset} to ${offset + target.length}`)
   }
-  const step = blocksWithin(section, readBytes) * section.blockBytes
+  const {blockBytes} = section
+  if (target.length === blockBytes && offset % blockBytes === 0 && blockBytes <= readBytes) {
+    readBlock(disk, section, section.position + (offset / blockBytes) * (blockBytes + blockChecksumBytes), target)
+    return
+  }
+  const step = blocksWithin(section, readBytes) * blockBytes
   for (let done = 0; done < target.length; ) {
     const from = offset + done
-    const count = Math.min(target.length - done, step - (from % section.blockBytes))
+    const count = Math.min(target.length - done, step - (from % blockBytes))
     const {position, bytes} = storedRange(section, from, count)
     if (threadBuffer.length < bytes) threadBuffer = Buffer.allocUnsafe(Math.max(bytes, 2 * readBytes))
     const read = disk.readNow(section.descriptor, threadBuffer.subarray(0, bytes), position)
@@ -116,6 +123,24 @@ export function readSection(disk: Disk, section: FileSection, offset: number, ta
     unpack(section, threadBuffer, from, count === target.length ? target : target.subarray(done, done + count))
     done += count
   }
+}
+
+function readBlock(disk: Disk, section: FileSection, position: number, target: Uint8Array): void {
+  if (single.content.length !== target.length) {
+    if (threadBuffer.length === 0) threadBuffer = Buffer.allocUnsafe(2 * readBytes)
+    const stored = threadBuffer.subarray(0, target.length + blockChecksumBytes)
+    single = {stored, content: stored.subarray(0, target.length)}
+  }
+  const {stored, content} = single
+  if (disk.readNow(section.descriptor, stored, position) !== stored.length)
+    throw damagedFile(section.path, 'it is too short')
+  verify(section, content, stored.readUInt32LE(content.length), position)
+  target.set(content)
+}
+
+function verify(section: FileSection, block: Uint8Array, checksum: number, position: number): void {
+  if (checksum === blockChecksum(block, position)) return
+  throw damagedFile(section.path, `the block at byte ${position} has changed since it was written`)
 }
 
 function blocksWithin({blockBytes}: SectionPlace, bytes: number): number {
@@ -139,9 +164,7 @@ function unpack(section: FileSection, stored: Buffer, offset: number, target: Ui
   let skipped = offset % blockBytes
   for (let at = 0, done = 0; done < target.length; at += blockBytes + blockChecksumBytes) {
     const block = stored.subarray(at, at + Math.min(blockBytes, section.bytes - (offset + done - skipped)))
-    if (stored.readUInt32LE(at + block.length) !== blockChecksum(block, position + at)) {
-      throw damagedFile(section.path, `the block at byte ${position + at} has changed since it was written`)
-    }
+    verify(section, block, stored.readUInt32LE(at + block.length), position + at)
     const count = Math.min(block.length - skipped, target.length - done)
     target.set(count === block.length ? block : block.subarray(skipped, skipped + count), done)
     done += count

@@ -23,7 +23,8 @@ import type {EngineRuntime, TaskPause} from '../runtime/runtime.js'
 import {sortedOrder} from '../runtime/sorted-order.js'
 import {runSteps} from '../runtime/steps.js'
 import {findTexts} from '../text/find-texts.js'
-import {nearestRows} from '../vectors/nearest.js'
+import {type FoundRow, nearestRows, type VectorPart} from '../vectors/nearest.js'
+import type {VectorField} from '../vectors/vector-field.js'
 import {DocidWalk} from './docid-walk.js'
 import {documentReader} from './document-reader.js'
 import {facetOf} from './facets.js'
@@ -87,24 +88,34 @@ export class EngineSnapshot {
     if (search.topK === 0 || this.views.length === 0) return search.queries.map(() => [])
     const pause = this.runtime.pauseFor(search.caller)
     const filter = own.isNullable ? both(search.filter, {field: own.name, operator: 'IS NOT NULL'}) : search.filter
-    const accepted = await this.#accepted(filter, pause)
-    const parts = this.views.map(({part, count}, at) => ({
-      vectors: part.vectors(own, count),
-      index: field === own ? part.vectorIndex(own) : null,
-      accepted: accepted[at] ?? null,
-    }))
+    const accepted = filter === null ? null : await passingRows(this.views, filter, this.schema, pause)
+    const parts: VectorPart[] = []
+    for (const {part, count, live} of this.views) {
+      const index = field === own ? part.vectorIndex(own) : null
+      parts.push({vectors: part.vectors(own, count), index, accepted: accepted?.[parts.length] ?? live})
+    }
+    const read = documentReader(this.runtime.here.disk, this.schema, search.projection)
     const hits: Hit[][] = []
     for (const found of await nearestRows(this.runtime, field, parts, search)) {
-      const placed = found.map(({part, row, score}) => ({part: this.#part(part), row, score, id: null}))
-      const order = (a: ScoredRow, b: ScoredRow) =>
-        compareScores(field.metric, a.score, b.score) || (idOf(a) < idOf(b) ? -1 : 1)
-      const sorted = placed.length <= sortedAtOnceMax ? placed.sort(order) : await sortedInSteps(placed, order, pause)
-      const best = sorted.slice(0, search.topK)
-      const documents = await this.#documents(best, search.projection, pause)
-      hits.push(documents.map((document, at) => ({document, score: best[at]?.score ?? 0})))
-      if (search.queries.length > 1) await pause()
+      const best: Hit[] = []
+      for (const {part, row, score} of hasTies(found) ? await this.#tiesById(found, field.metric, pause) : found) {
+        if (best.push({document: read(this.#part(part), row), score}) === search.topK) break
+        if (best.length % documentsBetweenPauses === 0) await pause()
+      }
+      if (hits.push(best) < search.queries.length) await pause()
     }
     return hits
+  }
+
+  async #tiesById(found: readonly FoundRow[], metric: VectorField['metric'], pause: TaskPause): Promise<FoundRow[]> {
+    const ids: string[] = new Array(found.length)
+    const rowAt = (at: number) => found[at] as FoundRow
+    // Only hits with equal scores are compared by their ids.
+    const idAt = (at: number) => (ids[at] ??= this.#part(rowAt(at).part).id(rowAt(at).row))
+    const order = (a: number, b: number) =>
+      compareScores(metric, rowAt(a).score, rowAt(b).score) || (idAt(a) < idAt(b) ? -1 : 1)
+    if (found.length <= sortedAtOnceMax) return Array.from(found.keys()).sort(order).map(rowAt)
+    return Array.from(await sortedOrder(found.length, (a, b) => order(a, b) < 0, pause), rowAt)
   }
 
   /** Errors: PARAM_ERROR; SEARCH_ENGINE_ERR if the index is not built yet. */
@@ -153,20 +164,9 @@ export class EngineSnapshot {
   }
 }
 
-interface ScoredRow extends PlacedRow {
-  readonly score: number
-  id: string | null
-}
-
-async function sortedInSteps<T>(items: readonly T[], order: (a: T, b: T) => number, pause: TaskPause): Promise<T[]> {
-  const itemAt = (at: number) => items[at] as T
-  return Array.from(await sortedOrder(items.length, (a, b) => order(itemAt(a), itemAt(b)) < 0, pause), itemAt)
-}
-
-/** Only hits with equal scores are compared by their ids. */
-function idOf(hit: ScoredRow): string {
-  hit.id ??= hit.part.id(hit.row)
-  return hit.id
+function hasTies(found: readonly FoundRow[]): boolean {
+  for (let at = 1; at < found.length; at++) if (found[at]?.score === found[at - 1]?.score) return true
+  return false
 }
 
 function* takeRows(walk: DocidWalk, limit: number, to: number): Generator<PlacedRow> {

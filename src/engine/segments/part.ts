@@ -92,8 +92,12 @@ export class PartView {
   }
 
   /** Returns the live rows that pass the filter. */
-  async matching(filter: Filter, pause: TaskPause): Promise<RowSet> {
-    const matches = await this.part.matching(filter, this.count, pause)
+  matching(filter: Filter, pause: TaskPause): Awaitable<RowSet> {
+    const matches = this.part.matching(filter, this.count, pause)
+    return matches instanceof Promise ? matches.then((found) => this.#liveAmong(found)) : this.#liveAmong(matches)
+  }
+
+  #liveAmong(matches: RowSet): RowSet {
     if (this.live === null) return matches
     const both = this.#liveMatches.get(matches) ?? rowSetOf(rowsInBoth(matches.bitmap, this.live.bitmap))
     this.#liveMatches.set(matches, both)

@@ -34,7 +34,8 @@ export async function passingRows(
   const isOfColumns = conditions.every(isOfColumn)
   const accepted: RowSet[] = []
   for (const view of views) {
-    accepted.push(await (isOfColumns ? view.matching(filter, pause) : mixedRows(view, filter, schema, pause)))
+    const rows = isOfColumns ? view.matching(filter, pause) : mixedRows(view, filter, schema, pause)
+    accepted.push(rows instanceof Promise ? await rows : rows)
   }
   return accepted
 }

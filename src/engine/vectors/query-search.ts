@@ -55,6 +55,8 @@ export class QuerySearch {
   /** Where the query is since the last pause. */
   #codesInUse: Codes | null = null
   #scoringScratch: VectorScratch | null = null
+  /** The part of its `vectors` that the last read has filled. */
+  #read: Uint8Array | null = null
 
   constructor(
     readonly thread: TaskThread,
@@ -136,7 +138,9 @@ export class QuerySearch {
     const stored = terms.parts[part]?.vectors
     assert(stored !== undefined, 'the part exists')
     const {kernels, query, vectors, distances: scores} = this.#scoring()
-    readVectors(this.thread.disk, stored, terms, firstRow, vectors.subarray(0, count * storedVectorBytes(terms)))
+    const bytes = count * storedVectorBytes(terms)
+    if (this.#read?.length !== bytes) this.#read = vectors.subarray(0, bytes)
+    readVectors(this.thread.disk, stored, terms, firstRow, this.#read)
     const kernel = kernels[scoreKernels[terms.metric]]
     kernel(query.byteOffset, vectors.byteOffset, count, terms.length, scores.byteOffset)
     for (let at = 0; at < count; at++) shortlist.add(part, firstRow + at, distanceOf(terms, scores[at] ?? 0))

@@ -25,11 +25,14 @@ export function efOf({effort}: SearchTerms): number | null {
 
 /** Returns the plans of the parts that have accepted rows. The largest is first, because its hits spare the others work. */
 export function planSearch(terms: SearchTerms): PartPlan[] {
-  return terms.parts
-    .map((searched, part) => ({searched, part, rows: acceptedRows(searched)}))
-    .filter(({rows}) => rows > 0)
-    .sort((a, b) => b.rows - a.rows)
-    .map(({searched, part, rows}) => planPart(terms, searched, part, rows))
+  const plans: PartPlan[] = []
+  const {parts} = terms
+  for (let part = 0; part < parts.length; part++) {
+    const searched = parts[part] as SearchedPart
+    if (acceptedRows(searched) > 0) plans.push(planPart(terms, searched, part, acceptedRows(searched)))
+  }
+  const rowsOf = ({part}: PartPlan) => acceptedRows(parts[part] as SearchedPart)
+  return plans.length < 2 ? plans : plans.sort((a, b) => rowsOf(b) - rowsOf(a))
 }
 
 /** The time of one query, with the reading of its hits. */

@@ -23,6 +23,7 @@ export interface RowDistance {
 export const tiesMax = 16_384
 /** So many rows beyond twice the hits may gather before they are sorted out. */
 const spareRows = 4_096
+const insertedRowsMax = 48
 
 export class Shortlist {
   /** No hit is farther away. */
@@ -58,9 +59,10 @@ export class Shortlist {
 
   /** Removes the proposed rows and returns them, most promising first, for the caller to score while they are within `limit`. */
   takeProposed(): readonly RowDistance[] {
-    const proposed = this.#proposed.filter(({distance}) => distance <= this.limit)
+    const proposed: RowDistance[] = []
+    for (const row of this.#proposed) if (row.distance <= this.limit) proposed.push(row)
     this.#proposed = []
-    return proposed.sort(nearestFirst)
+    return sorted(proposed)
   }
 
   /** Adds a row with its exact distance. */
@@ -78,19 +80,35 @@ export class Shortlist {
     const last = this.#exact.last
     const rowsMax = Math.max(this.topK, tiesMax)
     const counts: number[] = []
-    return this.#scored.sort(nearestFirst).filter(({part, row, distance}, at, all) => {
+    const hits: RowDistance[] = []
+    let former: RowDistance | null = null
+    for (const hit of sorted(this.#scored)) {
+      if (hit.distance > last) break
       // Only a damaged graph leads to a row twice.
-      if (at > 0 && all[at - 1]?.row === row && all[at - 1]?.part === part) return false
-      const count = (counts[part] ?? 0) + 1
-      counts[part] = count
-      return distance <= last && count <= rowsMax
-    })
+      if (former?.row === hit.row && former.part === hit.part) continue
+      former = hit
+      if (this.#scored.length > rowsMax) counts[hit.part] = (counts[hit.part] ?? 0) + 1
+      if ((counts[hit.part] ?? 0) <= rowsMax) hits.push(hit)
+    }
+    return hits
   }
 
   #lower(best: Smallest, distance: number): void {
     best.add(distance)
     this.limit = Math.min(this.limit, best.last)
   }
+}
+
+/** Sorts in place. The usual list is short and nearly in order, so that insertion takes a fraction of the time of `sort`. */
+function sorted(rows: RowDistance[]): RowDistance[] {
+  if (rows.length > insertedRowsMax) return rows.sort(nearestFirst)
+  for (let next = 1; next < rows.length; next++) {
+    const row = rows[next] as RowDistance
+    let at = next
+    for (; at > 0 && nearestFirst(rows[at - 1] as RowDistance, row) > 0; at--) rows[at] = rows[at - 1] as RowDistance
+    rows[at] = row
+  }
+  return rows
 }
 
 function nearestFirst(a: RowDistance, b: RowDistance): number {

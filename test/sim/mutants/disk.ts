@@ -140,8 +140,8 @@ export const disk: readonly Mutant[] = [
     'serve a block with a bad checksum',
     'P9',
     'engine/files/block-file.js',
-    '!== blockChecksum(block, position + at)',
-    '=== -1',
+    'checksum === blockChecksum(block, position)',
+    'true',
     {foundBy: 'test/engine/segments/faults.test.ts'},
   ),
   mutant(
