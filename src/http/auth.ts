@@ -78,6 +78,17 @@ export class Authenticator {
     return user
   }
 
+  /** As `requireAccount`, for a header that its connection has proved before; null if that would have to wait. */
+  knownAccount(header: string | undefined, connection: ClientSocket): Account | null {
+    const {view} = this.accounts
+    const last = this.#proofs.get(connection)
+    if (view === undefined || last === undefined || last.header !== header) return null
+    const user = view.users.get(last.credentials.user)
+    if (user === undefined || last.stored !== secretOf(user)) return null
+    const role = builtInRoles.get(user.role_name ?? '') ?? view.roles.get(user.role_name ?? '')
+    return role === undefined ? null : accountOf(this.#used(user), role)
+  }
+
   /** As `requireUser`, with the user's role. */
   async requireAccount(header: string | undefined, connection: ClientSocket): Promise<Account> {
     const user = await this.requireUser(header, connection)
@@ -172,6 +183,8 @@ function unauthorized(text: string): HttpFault {
 
 /** Looks up users and roles: the master reads the store, the router its live view. */
 export interface Accounts {
+  /** Absent if they are not in memory. */
+  readonly view?: {readonly users: ReadonlyMap<string, User>; readonly roles: ReadonlyMap<string, Role>}
   user(name: string): Promise<User | null>
   /** The user as it is stored now. Absent if `user` is never behind. */
   latestUser?(name: string): Promise<User | null>

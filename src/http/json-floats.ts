@@ -1,4 +1,4 @@
-/** Reads vectors from the bytes of JSON into 32-bit floats: numbers as `Math.fround` after `JSON.parse` would, and base64. */
+/** Reads lists of numbers from the bytes of JSON into 32-bit floats, as `Math.fround` after `JSON.parse` would. */
 import {Buffer} from 'node:buffer'
 import {comma, listEnd} from './json-depth.js'
 
@@ -9,12 +9,6 @@ const exactDigits = 15
 /** Each further digit may add two rounding errors of 2^-53. With `digitsMax` of them, the sum is far below `error`. */
 const [digitsMax, error] = [40, 2 ** -44]
 
-const alphabet = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/'
-/** The six bits of each character of base64; -1 for all other bytes. */
-const sextets = Int8Array.from({length: 256}, (_, byte) => alphabet.indexOf(String.fromCharCode(byte)))
-const padding = 0x3d
-const floatBytes = Float32Array.BYTES_PER_ELEMENT
-
 export class FloatReader {
   readonly #words: DataView
   #floats: Float32Array
@@ -22,8 +16,8 @@ export class FloatReader {
 
   constructor(private readonly bytes: Buffer) {
     this.#words = new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
-    // A float takes 16/3 characters in base64, and usually more as a number.
-    this.#floats = unfilledFloats(Math.ceil((bytes.length * 3) / 16))
+    // A float usually takes more characters than this.
+    this.#floats = unfilledFloats(Math.ceil(bytes.length / 9))
   }
 
   /** The number of floats that were read, in all lists. */
@@ -85,7 +79,8 @@ export class FloatReader {
       const isRight =
         (digits <= exactDigits && !hasExponent) ||
         (digits <= digitsMax && Math.fround(value * (1 - error)) === Math.fround(value * (1 + error)))
-      const float = Math.fround(isRight ? (isNegative ? -value : value) : Number(bytes.toString('latin1', first, at)))
+      let float = Math.fround(isNegative ? -value : value)
+      if (!isRight) float = Math.fround(Number(bytes.toString('latin1', first, at)))
       if (!Number.isFinite(float)) return -1
       if (count === floats.length) floats = this.#grow()
       floats[count++] = float
@@ -93,24 +88,6 @@ export class FloatReader {
     } while (byte === comma)
     this.#count = count
     return byte === listEnd ? at + 1 : -1
-  }
-
-  /** Reads what `floatsOfBase64` takes, without making a string. Returns false for anything else, and unless all floats are finite. */
-  readBase64(from: number, end: number): boolean {
-    const {bytes} = this
-    const isPadded = (end - from) % 4 === 0 && bytes[end - 1] === padding
-    const to = end - (isPadded ? (bytes[end - 2] === padding ? 2 : 1) : 0)
-    const count = Math.floor(((to - from) * 3) / 4) / floatBytes
-    if (!Number.isInteger(count) || (to - from) % 4 === 1) return false
-    while (this.#count + count > this.#floats.length) this.#grow()
-    const floats = this.#floats
-    const target = new Uint8Array(floats.buffer, floats.byteOffset + this.#count * floatBytes, count * floatBytes)
-    if (!decodeBase64(bytes, from, to, target)) return false
-    let sum = 0
-    for (let at = this.#count; at < this.#count + count; at++) sum += floats[at] ?? 0
-    if (!Number.isFinite(sum)) return false
-    this.#count += count
-    return true
   }
 
   #grow(): Float32Array {
@@ -127,30 +104,6 @@ function fourDigits(word: number): number {
   const digits = word & 0x0f0f0f0f
   const pairs = (Math.imul(digits, 10) + (digits >>> 8)) & 0x00ff00ff
   return (pairs & 0xff) * 100 + (pairs >>> 16)
-}
-
-/** Fills `target`. Returns false if a character is not of base64, or if the bits after the last byte are not zero. */
-function decodeBase64(bytes: Uint8Array, from: number, to: number, target: Uint8Array): boolean {
-  let [at, written, all] = [from, 0, 0]
-  for (; at + 4 <= to; at += 4) {
-    const bits =
-      (sextetAt(bytes, at) << 18) |
-      (sextetAt(bytes, at + 1) << 12) |
-      (sextetAt(bytes, at + 2) << 6) |
-      sextetAt(bytes, at + 3)
-    all |= bits
-    target[written++] = bits >> 16
-    target[written++] = bits >> 8
-    target[written++] = bits
-  }
-  let rest = 0
-  for (let shift = 18; at < to; shift -= 6) rest |= sextetAt(bytes, at++) << shift
-  for (; written < target.length && rest >= 0; rest = (rest << 8) & 0xffffff) target[written++] = rest >> 16
-  return all >= 0 && rest === 0
-}
-
-function sextetAt(bytes: Uint8Array, at: number): number {
-  return sextets[bytes[at] ?? 0] ?? -1
 }
 
 /** A small array comes from Node's pool, which is aligned and costs much less than a buffer of its own. */

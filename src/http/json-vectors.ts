@@ -5,6 +5,7 @@
  * A body that is invalid, or has numbers in an unexpected place, is parsed as usual from the beginning, so its errors are the same.
  */
 import {Buffer} from 'node:buffer'
+import {floatsOfBase64} from '../entity/base64-vector.js'
 import {FloatList} from '../entity/float-list.js'
 import {isObject, ownField} from '../entity/json.js'
 import {parseJsonBody} from './json-body.js'
@@ -14,6 +15,7 @@ import {beginsWithNumber, FloatReader} from './json-floats.js'
 /** `JSON.parse` is as fast for shorter lists and strings. */
 const dimensionMin = 8
 const base64LengthMin = 256
+const [templatesMax, templateBytesMax] = [128, 2_048]
 
 /** Where a body has its vectors: in the objects of a list. */
 export interface VectorPlace {
@@ -31,12 +33,40 @@ export function parseWithVectors(bytes: Buffer, place: VectorPlace): unknown {
 /** Null unless the body is valid, has vectors in that place, and has at most `restBytesMax` beside them. */
 export function parseMostlyVectors(bytes: Buffer, place: VectorPlace, restBytesMax: number): unknown {
   const cut = cutVectors(bytes, place.list === undefined ? 2 : 3)
-  return cut === null || cut.rest.length > restBytesMax ? null : assembled(cut, place)
+  return cut === null || cut.rest.length > restBytesMax ? null : assembled(cut.rest, cut.vectors, place)
+}
+
+/** Stands for the vector in a template. */
+export const anyVector = Symbol('any vector')
+
+/** Bodies that differ only in their one vector, as the searches of a program do, are parsed once. Nobody changes such a template. */
+export class BodyTemplates {
+  readonly #byText = new Map<string, unknown>()
+
+  constructor(private readonly place: Required<VectorPlace>) {}
+
+  /** As `parseWithVectors`. If it returns a `vector`, the body is a template. */
+  parse(bytes: Buffer): {body: unknown; pieces: null; vector: FloatList | undefined} {
+    const cut = cutVectors(bytes, 3)
+    const vector = cut?.vectors.length === 1 ? cut.vectors[0] : undefined
+    const body =
+      cut && (vector === undefined ? assembled(cut.rest, cut.vectors, this.place) : this.#templateOf(cut.rest))
+    return {body: body ?? parseJsonBody(bytes), pieces: null, vector: body === null ? undefined : vector}
+  }
+
+  #templateOf(text: string): unknown {
+    const known = this.#byText.get(text)
+    if (known !== undefined) return known
+    const template = assembled(text, [anyVector], this.place)
+    if (this.#byText.size === templatesMax) this.#byText.clear()
+    if (text.length <= templateBytesMax) this.#byText.set(text, template)
+    return template
+  }
 }
 
 interface CutBody {
   /** The body with `[n]` for vector number n. Each list at that depth that begins with a number is such a mark. */
-  readonly rest: Buffer
+  readonly rest: string
   readonly vectors: readonly FloatList[]
 }
 
@@ -45,7 +75,8 @@ function cutVectors(bytes: Buffer, depth: number): CutBody | null {
   const vectors: FloatList[] = []
   let reader: FloatReader | null = null
   // Latin-1 keeps the bytes as they are.
-  let [rest, kept] = ['', 0]
+  let rest = ''
+  let kept = 0
   const cut = (from: number, to: number, floats: Float32Array) => {
     rest += `${bytes.toString('latin1', kept, from)}[${vectors.length}]`
     kept = to
@@ -57,10 +88,9 @@ function cutVectors(bytes: Buffer, depth: number): CutBody | null {
     if (byte === quote) {
       at = endOfString(bytes, at)
       if (open !== depth || at - from <= base64LengthMin || at === bytes.length) continue
-      reader ??= new FloatReader(bytes)
-      const first = reader.count
+      const floats = floatsOfBase64(bytes.toString('latin1', from + 1, at))
       // If the string was meant as text, `FloatList.asWritten` returns it.
-      if (reader.readBase64(from + 1, at)) cut(from, at + 1, reader.floats(first, reader.count))
+      if (floats !== null && areFinite(floats)) cut(from, at + 1, floats)
     } else if (byte === listEnd || byte === objectEnd) open--
     else if (byte === listBegin && open === depth && beginsWithNumber(bytes, at)) {
       reader ??= new FloatReader(bytes)
@@ -71,14 +101,20 @@ function cutVectors(bytes: Buffer, depth: number): CutBody | null {
       at = to - 1
     } else if (byte === listBegin || byte === objectBegin) open++
   }
-  return vectors.length === 0 ? null : {rest: Buffer.from(rest + bytes.toString('latin1', kept), 'latin1'), vectors}
+  return vectors.length === 0 ? null : {rest: rest + bytes.toString('latin1', kept), vectors}
+}
+
+function areFinite(floats: Float32Array): boolean {
+  let sum = 0
+  for (let at = 0; at < floats.length; at++) sum += floats[at] ?? 0
+  return Number.isFinite(sum)
 }
 
 /** Null if the rest is invalid, or not every vector is in its place. */
-function assembled({rest, vectors}: CutBody, {list, key}: VectorPlace): unknown {
+function assembled(rest: string, vectors: readonly unknown[], {list, key}: VectorPlace): unknown {
   let body: unknown
   try {
-    body = parseJsonBody(rest)
+    body = parseJsonBody(Buffer.from(rest, 'latin1'))
   } catch {
     return null
   }

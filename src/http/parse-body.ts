@@ -1,12 +1,13 @@
 /** Parses a body as its route asks: a small one at once, a large one in steps between which others are answered. */
 import type {Buffer} from 'node:buffer'
+import type {FloatList} from '../entity/float-list.js'
 import type {StopSignal} from '../entity/stop-signal.js'
 import type {Clock} from '../env/clock.js'
 import {threadShare} from '../env/tasks/thread-share.js'
 import {bindFault} from './envelope.js'
 import {parseJsonBody} from './json-body.js'
 import {parseInSteps, stepBytes} from './json-steps.js'
-import {parseMostlyVectors, parseWithVectors, type VectorPlace} from './json-vectors.js'
+import {type BodyTemplates, parseMostlyVectors, parseWithVectors, type VectorPlace} from './json-vectors.js'
 import {BodyPieces, wholeBytesMax} from './list-cutter.js'
 
 export interface BodySpec {
@@ -20,6 +21,8 @@ export interface BodySpec {
   readonly list?: string
   /** Lists of numbers and base64 strings in this place may reach the handler as a `FloatList`. */
   readonly vectors?: VectorPlace
+  /** Set if many bodies differ only in their one vector. */
+  readonly templates?: BodyTemplates
 }
 
 export interface ParsedBody {
@@ -27,8 +30,11 @@ export interface ParsedBody {
   readonly body: unknown
   /** The elements of the route's `list`, if the body is so large that they are not in `body`; otherwise null. */
   readonly pieces: AsyncIterable<readonly unknown[]> | null
+  /** Set if `body` is one of the route's `templates`. */
+  readonly vector?: FloatList | undefined
 }
 
+const noBody = {body: undefined, pieces: null}
 /** This many bytes of vectors are read in one step of about 4 ms. */
 const vectorBytesMax = 1024 * 1024
 
@@ -59,21 +65,25 @@ export async function parseLargeBody(
     return {body, pieces: null}
   }
   await turn()
-  if (bytes.length <= wholeBytesMax) return {body: parseBody(bytes, spec), pieces: null}
+  if (bytes.length <= wholeBytesMax) return parseBody(bytes, spec)
   const pieces = await BodyPieces.of(bytes, spec.list, turn)
   return {body: pieces.rest, pieces}
 }
 
-export function parseBody(body: Buffer, spec: BodySpec): unknown {
-  if (spec.body === 'raw') return undefined
-  if (body.length === 0) {
+export function parseBody(bytes: Buffer, spec: BodySpec): ParsedBody {
+  if (spec.body === 'raw') return noBody
+  if (bytes.length === 0) {
     const required =
       spec.body === 'required' || (spec.body === undefined && (spec.method === 'POST' || spec.method === 'PUT'))
     if (required) throw bindFault('EOF')
-    return undefined
+    return noBody
   }
   try {
-    return spec.vectors === undefined ? parseJsonBody(body) : parseWithVectors(body, spec.vectors)
+    if (spec.templates !== undefined) return spec.templates.parse(bytes)
+    return {
+      body: spec.vectors === undefined ? parseJsonBody(bytes) : parseWithVectors(bytes, spec.vectors),
+      pieces: null,
+    }
   } catch (thrown) {
     throw bindFault((thrown as Error).message)
   }

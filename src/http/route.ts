@@ -9,7 +9,7 @@ import {errorCodes} from '../errors/codes.js'
 import type {RunningRequest} from '../requests/running-request.js'
 import {RouteAccess} from './access/route-access.js'
 import type {App, AppOptions} from './app.js'
-import {type Authenticator, claimedUser, clientAddress} from './auth.js'
+import {claimedUser, clientAddress} from './auth.js'
 import {bodyMemory} from './body-memory.js'
 import {Deadline, parseTimeout} from './deadline.js'
 import {type ErrorStatus, faultOf, HttpFault, successBody} from './envelope.js'
@@ -135,13 +135,14 @@ class RouteCall {
   async serve(): Promise<void> {
     const {spec, options, access, bounds, isChange} = this.route
     const {request, target, id, url} = this.exchange
-    const {authenticator, clock} = options
+    const {clock} = options
     // If the user could not be looked up, the status is 500, whatever status the route has for its own errors.
     let errorStatus: ErrorStatus = 500
     try {
       const deadline = this.#begin()
       const running = this.#running
-      const account = await deadline.within(() => this.#authenticate(authenticator))
+      // This also lets a small body arrive.
+      const account = await this.#authenticate(deadline)
       if (account !== null) access.admit(account)
       errorStatus = spec.errorStatus
       if (running !== null) running.user = account?.name ?? null
@@ -152,14 +153,24 @@ class RouteCall {
       this.#isReceiving = false
 
       running?.workBegins()
-      const {body, pieces} = isLargeBody(rawBody, spec)
+      const {body, pieces, vector} = isLargeBody(rawBody, spec)
         ? await deadline.within(() => parseLargeBody(rawBody, spec, clock, deadline.stop))
-        : {body: parseBody(rawBody, spec), pieces: null}
+        : parseBody(rawBody, spec)
       if (isObject(body) && typeof body.name === 'string') this.#name = body.name
       this.#destination = spec.destination?.(body) ?? null
 
       const {params, query} = target
-      const asked = {params, query, body, pieces, rawBody, url, headers: request.headers, remoteAddress: this.#client}
+      const asked = {
+        params,
+        query,
+        body,
+        pieces,
+        vector,
+        rawBody,
+        url,
+        headers: request.headers,
+        remoteAddress: this.#client,
+      }
       const checking = account === null ? null : access.check(account, asked)
       if (checking !== null) await checking
       const context = new HttpContext(id, deadline, account, running)
@@ -196,12 +207,17 @@ class RouteCall {
     return deadline
   }
 
-  #authenticate(authenticator: Authenticator | null): Promise<Account | null> | null {
-    const {spec} = this.route
+  #authenticate(deadline: Deadline): Promise<Account | null> | Account | null {
+    const {spec, options} = this.route
+    const {authenticator} = options
     const {headers, socket} = this.exchange.request
+    const {authorization} = headers
+    deadline.stop.throwIfAborted()
     if (authenticator === null || spec.auth === 'none') return null
-    if (spec.auth === 'user') return authenticator.requireAccount(headers.authorization, socket)
-    return authenticator.requireSignkey(headers.authorization, socket).then(() => null)
+    if (spec.auth === 'internal')
+      return deadline.within(() => authenticator.requireSignkey(authorization, socket).then(() => null))
+    const known = authenticator.knownAccount(authorization, socket)
+    return known ?? deadline.within(() => authenticator.requireAccount(authorization, socket))
   }
 
   #answer(result: unknown): void {

@@ -15,9 +15,16 @@ interface Series {
   sum: number
 }
 
+/** The series are found by one label after the other, which makes no string. */
+interface Branch {
+  readonly next: Map<string, Branch>
+  series: Series | null
+}
+
 export class Durations {
   readonly type = 'histogram'
-  readonly #series = new Map<string, Series>()
+  readonly #series: Series[] = []
+  readonly #root: Branch = {next: new Map(), series: null}
 
   constructor(
     readonly name: string,
@@ -26,12 +33,17 @@ export class Durations {
 
   /** The labels must have the same order in each call. */
   observe(labels: Labels, seconds: number): void {
-    const key = Object.values(labels).join(' ')
-    let series = this.#series.get(key)
-    if (series === undefined) {
-      series = {labels, counts: new Float64Array(bounds.length + 1), sum: 0}
-      this.#series.set(key, series)
+    let branch = this.#root
+    for (const name in labels) {
+      const value = labels[name] ?? ''
+      if (!branch.next.has(value)) branch.next.set(value, {next: new Map(), series: null})
+      branch = branch.next.get(value) as Branch
     }
+    if (branch.series === null) {
+      branch.series = {labels, counts: new Float64Array(bounds.length + 1), sum: 0}
+      this.#series.push(branch.series)
+    }
+    const {series} = branch
     let bucket = 0
     while (seconds > (bounds[bucket] ?? Infinity)) bucket++
     series.counts[bucket] = (series.counts[bucket] ?? 0) + 1
@@ -40,7 +52,7 @@ export class Durations {
 
   get() {
     const {name, help, type} = this
-    const values = [...this.#series.values()].flatMap(({labels: sharedLabels, counts, sum}) => {
+    const values = this.#series.flatMap(({labels: sharedLabels, counts, sum}) => {
       const sample = (ending: string, value: number, labels = {}) => ({
         metricName: `${name}_${ending}`,
         value,

@@ -2,6 +2,7 @@
 
 import type {Document} from '../entity/document.js'
 import type {PartitionId} from '../entity/ids.js'
+import {toCodedError} from '../errors/coded-error.js'
 import {type AnswerSize, answerTooLarge, isAnswerTooLarge} from '../rpc/answer-size.js'
 import {type ItemOutcome, outcomesOf} from './outcome.js'
 
@@ -16,6 +17,17 @@ export async function boundedOutcomes<T>(
   ask: (partition: PartitionId, bytesMax: number) => Promise<T>,
   documentsOf: (answer: T) => readonly Document[],
 ): Promise<readonly ItemOutcome<T>[]> {
+  const only = partitions[0]
+  if (only !== undefined && partitions.length === 1) {
+    try {
+      const answer = await ask(only, size.bytesLeft)
+      size.add(documentsOf(answer))
+      return [{partition: only, answer}]
+    } catch (thrown) {
+      if (isAnswerTooLarge(thrown)) throw answerTooLarge(size.bytesMax)
+      return [{partition: only, error: toCodedError(thrown)}]
+    }
+  }
   const round = async (asked: readonly PartitionId[]) => {
     const share = Math.floor(size.bytesLeft / asked.length)
     const outcomes = await outcomesOf(asked, (partition) => ask(partition, share))

@@ -37,15 +37,14 @@ export class DocumentView {
     return rendered
   }
 
-  /** `extra` follows directly after `_id`: a score or a docid. */
-  render(document: StoredDocument, extra: DocumentJson = {}): DocumentJson {
-    const json: DocumentJson = {_id: document.id, ...extra}
-    for (const [name, value] of Object.entries(document.fields)) {
+  /** Adds the values to `json`, which has `_id` and what follows directly after it: a score or a docid. */
+  render({id, fields, vectors}: StoredDocument, json: DocumentJson = {_id: id}): DocumentJson {
+    for (const name in fields) {
       const type = this.space.space_properties[name]?.field_type
       // A partition may have a field that was dropped a moment ago.
-      if (type !== undefined) json[name] = renderScalar(value, type)
+      if (type !== undefined) json[name] = renderScalar(fields[name] ?? null, type)
     }
-    for (const [name, vector] of Object.entries(document.vectors)) json[name] = Array.from(vector, shortest)
+    for (const name in vectors) json[name] = Array.from(vectors[name] ?? [], shortest)
     return json
   }
 }

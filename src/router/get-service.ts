@@ -106,7 +106,7 @@ export class GetService {
         if (docid instanceof CodedError) return missed(id, docid)
         const document: StoredDocument | CodedError | null = answers.next().value ?? null
         if (document === null || document instanceof CodedError) return missed(id, document ?? undefined)
-        return view.render(document, next ? {_docid: String(document.docid)} : {})
+        return view.render(document, next ? {_id: document.id, _docid: String(document.docid)} : undefined)
       }),
     )
   }

@@ -1,5 +1,4 @@
 /** Reads the `vectors` of a search: the query vectors for each field. */
-import {Buffer} from 'node:buffer'
 import {type VectorField, vectorFields} from '../engine/vectors/vector-field.js'
 import {floatsOfBase64} from '../entity/base64-vector.js'
 import {FloatList} from '../entity/float-list.js'
@@ -77,8 +76,9 @@ function readVectorQuery(space: Space, query: VectorQuery) {
   if (!formats.includes(format)) throw paramError(`unknow vector process format:[${format}]`)
   const isReady = query.feature instanceof FloatList && isTakenAsRead(vector)
   const {buffer, byteOffset, byteLength} = isReady ? query.feature.floats : readFeatures(vector, values)
-  const features = Buffer.from(buffer, byteOffset, byteLength)
-  return {field, count, dimension, values: values.length, wire: {field, features, ...bounds(query)}}
+  const wire = {field, features: new Uint8Array(buffer, byteOffset, byteLength)}
+  const isBounded = (query.value ?? query.minScore ?? query.maxScore) !== undefined
+  return {field, count, dimension, values: values.length, wire: isBounded ? {...wire, ...bounds(query)} : wire}
 }
 
 function featureOf({feature}: VectorQuery): ArrayLike<unknown> {

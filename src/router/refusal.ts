@@ -27,15 +27,16 @@ export class Refusal extends Error {
 
 /** Runs a step, which may be asynchronous, and gives its coded errors this kind. An error that already has a kind keeps it. */
 export function refusing<T>(kind: RefusalKind, step: () => T): T {
-  const refuse = (thrown: unknown): never => {
-    throw thrown instanceof CodedError ? new Refusal(kind, thrown) : thrown
-  }
   try {
     const result = step()
-    return result instanceof Promise ? (result.catch(refuse) as T) : result
+    return result instanceof Promise ? (result.catch((thrown: unknown) => refuse(kind, thrown)) as T) : result
   } catch (thrown) {
-    return refuse(thrown)
+    return refuse(kind, thrown)
   }
+}
+
+export function refuse(kind: RefusalKind, thrown: unknown): never {
+  throw thrown instanceof CodedError ? new Refusal(kind, thrown) : thrown
 }
 
 /** An error with code 1 whose message is the plain text. */

@@ -26,6 +26,7 @@ const busyFrom = 10
 
 /** An unknown or empty name means `random`. */
 export function readLoadBalance(name: string): LoadBalance {
+  if (name === '') return 'random'
   return loadBalances.find((known) => known === name) ?? 'random'
 }
 
@@ -42,11 +43,11 @@ export class ReplicaChoice {
 
   /** The live servers that hold the partition, in the order in which to ask them. */
   forRead(partition: Partition, loadBalance: LoadBalance): readonly Server[] {
-    const leader = partition.leader_name
-    const servers = this.#live(partition).filter(({name}) => {
-      if (loadBalance === 'leader') return name === leader
-      return (loadBalance !== 'not_leader' || name !== leader) && this.#mayServe(partition, name)
-    })
+    const servers: Server[] = []
+    for (const node of partition.replicas ?? []) {
+      const server = this.view.servers.get(node)
+      if (server !== undefined && this.#mayRead(partition, node, loadBalance)) servers.push(server)
+    }
     return servers.length < 2 ? servers : this.#faultyLast(this.#ordered(servers, loadBalance))
   }
 
@@ -89,7 +90,9 @@ export class ReplicaChoice {
     return replicas.map((node) => this.view.servers.get(node)).filter((server) => server !== undefined)
   }
 
-  #mayServe({status}: Partition, node: NodeId): boolean {
+  #mayRead({leader_name: leader, status}: Partition, node: NodeId, loadBalance: LoadBalance): boolean {
+    if (loadBalance === 'leader') return node === leader
+    if (loadBalance === 'not_leader' && node === leader) return false
     return !this.options.raftConsistent || status?.[node] !== ReplicaState.notReady
   }
 

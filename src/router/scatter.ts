@@ -29,7 +29,7 @@ import type {ErrorName} from '../errors/codes.js'
 import type {LiveView} from '../meta/live-view.js'
 import {waitForView} from '../meta/view-wait.js'
 import {isLargeRead, type ReadSize} from '../rpc/call-cost.js'
-import type {PsCaller, PsCallOptions, PsMethod, PsRequest, PsResponse} from '../rpc/ps-api.js'
+import type {Asked, Owned, PsCaller, PsCallOptions, PsMethod, PsRequest, PsResponse} from '../rpc/ps-api.js'
 import {isReplaced} from './layout-changes.js'
 import type {ItemOutcome} from './outcome.js'
 import type {ReadWatermark} from './read-watermark.js'
@@ -70,6 +70,8 @@ const declined: readonly ErrorName[] = [
 
 /** Makes a new request for a partition. For a read, `atLeast` says how much of the log the answer must include. */
 type Call<M extends PsMethod> = (partition: PartitionId, atLeast: number) => PsRequest<M>
+
+type Writable<T> = {-readonly [Key in keyof T]: T[Key]}
 
 export class Scatter {
   readonly #waiting: WaitingReads
@@ -231,13 +233,16 @@ export class Scatter {
   ): Promise<PsResponse<M>> {
     const {watermark, replicas, rpc, env} = this.parts
     const {notes = null} = context
-    const wire = Object.assign(request(partition, watermark?.of(partition) ?? 0), {
-      owner: identityOf(space),
-      fieldsVersion: fieldsVersionOf(space),
-    })
-    if (notes !== null) Object.assign(wire, {partOf: notes.id, slowMs: notes.slowMs})
+    const wire = request(partition, watermark?.of(partition) ?? 0)
+    const asked: Writable<Asked & Owned> = wire
+    asked.owner = identityOf(space)
+    asked.fieldsVersion = fieldsVersionOf(space)
+    if (notes !== null) {
+      asked.partOf = notes.id
+      asked.slowMs = notes.slowMs
+    }
     const traced = notes?.trace?.call(method, callAttributes(server, partition))
-    if (traced !== undefined) Object.assign(wire, {traceparent: traced.traceparent})
+    if (traced !== undefined) asked.traceparent = traced.traceparent
     const thread = threadShare(env.clock)
     const isRead = 'projection' in wire
     const isLarge = isRead && isLargeRead(wire as ReadSize)
@@ -250,12 +255,14 @@ export class Scatter {
     try {
       const {filter} = wire as ReadSize
       if (filter && !isForAnyServer(filter)) await this.#requireSegments(server, place, options)
-      answer = await rpc.call(place, method, wire, options).catch(async (thrown: unknown) => {
+      try {
+        answer = await rpc.call(place, method, wire, options)
+      } catch (thrown) {
         if (toCodedError(thrown).facts.lacksFields !== true) throw thrown
         // A follower declines this, and so the next replica is asked.
         await rpc.call(place, 'updatePartition', {partitionId: partition, space}, options)
-        return rpc.call(place, method, wire, options)
-      })
+        answer = await rpc.call(place, method, wire, options)
+      }
     } catch (thrown) {
       const error = toCodedError(thrown)
       traced?.end(error.message)

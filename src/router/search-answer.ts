@@ -17,7 +17,10 @@ export function renderHits(
 ): DocumentJson[][] {
   const view = new DocumentView(space)
   return hits.map((list) =>
-    list.map(({document, score}) => view.render(document, {_score: score, ...more?.(document)})),
+    list.map(({document, score}) => {
+      const head = {_id: document.id, _score: score}
+      return view.render(document, more === undefined ? head : {...head, ...more(document)})
+    }),
   )
 }
 

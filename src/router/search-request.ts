@@ -78,11 +78,18 @@ export function partitionsOf(
   throw paramError(`partition_id ${own} is in none of partition_names`)
 }
 
+/** Searches that differ only in their vector share their filter, and the record of a space stays until the space changes. */
+const parsedFilters = new WeakMap<ClientFilter, {readonly space: Space; readonly parsed: Filter | null}>()
+
 /** Throws the errors of the filter. */
 export function filterOf(space: Space, {filter}: Pick<SearchRequest, 'filter'>): Filter | null {
   if (filter === undefined) return null
+  const known = parsedFilters.get(filter)
+  if (known?.space === space) return known.parsed
   try {
-    return parseFilter(filter, space)
+    const parsed = parseFilter(filter, space)
+    parsedFilters.set(filter, {space, parsed})
+    return parsed
   } catch (thrown) {
     throw withCondition(thrown, filter, space)
   }

@@ -28,7 +28,7 @@ import {allFailures, type ItemOutcome, type PartialFailure, partialAnswers} from
 import {isDeep, PageDocuments} from './page-documents.js'
 import {type QueryVectors, readQueryVectors} from './query-vectors.js'
 import {ignoredKeys, type RankedLists, rankedLists} from './ranked-lists.js'
-import {refusing} from './refusal.js'
+import {refuse, refusing} from './refusal.js'
 import {readLoadBalance} from './replica-choice.js'
 import {routingOf} from './routing.js'
 import type {Scatter} from './scatter.js'
@@ -91,32 +91,25 @@ export class SearchService {
 
   /** Returns the reply; for a search with many vectors, as pieces of JSON. */
   async search(given: SearchRequest, context: RequestContext): Promise<SearchReply | AsyncGenerator<string>> {
-    const space = await refusing('failed', () => this.parts.spaces.find(given, context))
+    const {spaces} = this.parts
+    const space = spaces.known(given, context) ?? (await refusing('failed', () => spaces.find(given, context)))
     const hasIds = given.vectors.some(({documentId}) => documentId !== undefined)
     const request = hasIds ? await refusing('invalid', () => this.#withStoredVectors(given, space, context)) : given
     const search = refusing('invalid', () => this.#checked(request, space, context))
-    return await refusing('failed', () => {
-      const {query, explanation} = search
+    try {
       if (request.texts.length === 0 && request.vectors.length === 0) {
         throw new CodedError('SEARCH_INVALID_PARAMS_SHOULD_HAVE_VECTOR_FIELD')
       }
-      const explain = () => {
-        if (explanation === null) return {}
-        const ignored = ignoredKeys(request, search.lists)
-        return {explain: explanation.read(), ...(ignored.length === 0 ? {} : {ignored})}
+      if (search.isLarge) {
+        const answer = (query: QueryVectors) => this.#answer({...search, query})
+        const {to} = windowOf(request.page)
+        return await searchPieces(search.query, to, threadShare(this.parts.clock), answer, () => explained(search))
       }
-      const {to} = windowOf(request.page)
-      if (search.isLarge)
-        return searchPieces(
-          query,
-          to,
-          threadShare(this.parts.clock),
-          (query) => this.#answer({...search, query}),
-          explain,
-        )
-      const answer = this.#answer(search)
-      return explanation === null ? answer : answer.then((reply) => ({...reply, ...explain()}))
-    })
+      const reply = await this.#answer(search)
+      return search.explanation === null ? reply : {...reply, ...explained(search)}
+    } catch (thrown) {
+      return refuse('failed', thrown)
+    }
   }
 
   async #withStoredVectors(request: SearchRequest, space: Space, context: RequestContext): Promise<SearchRequest> {
@@ -157,7 +150,8 @@ export class SearchService {
     }
     if (request.highlight && texts.length === 0) throw paramError('highlight needs texts')
     // A document is no hit for its own vector.
-    const examples = vectors.flatMap(({documentId}) => documentId ?? [])
+    const examples: string[] = []
+    for (const {documentId} of vectors) if (documentId !== undefined) examples.push(documentId)
     const needsTexts = request.highlight && projection.fields !== 'all'
     return {
       request,
@@ -207,7 +201,9 @@ export class SearchService {
     const {merged, hasSelected, failure} = await this.#best(search, diversity?.candidates ?? to)
     const choice = {limit: to, areRanked: search.lists !== null, step: this.#step}
     const ordered = diversity === null ? merged : [await diversified(merged[0] ?? [], diversity, choice)]
-    const reply = await this.#reply(search, from === 0 ? ordered : ordered.map((hits) => hits.slice(from)), [failure])
+    const hits = from === 0 ? ordered : ordered.map((hits) => hits.slice(from))
+    const isComplete = search.page === null && !request.highlight && failure.failed_partitions === undefined
+    const reply = isComplete ? {documents: renderHits(search.space, hits)} : await this.#reply(search, hits, [failure])
     return hasSelected ? reply : {...reply, documents: []}
   }
 
@@ -320,6 +316,12 @@ export class SearchService {
     const timed = explanation?.timing(ask) ?? ask
     return boundedOutcomes(partitions, size, page?.noting(timed, documentsOf) ?? timed, documentsOf)
   }
+}
+
+function explained({request, lists, explanation}: Search): Pick<SearchReply, 'explain' | 'ignored'> {
+  if (explanation === null) return {}
+  const ignored = ignoredKeys(request, lists)
+  return {explain: explanation.read(), ...(ignored.length === 0 ? {} : {ignored})}
 }
 
 function documentsOf({hits}: {readonly hits: readonly HitList[]}): StoredDocument[] {

@@ -34,15 +34,21 @@ export class SpaceLookup {
     private readonly clock: Clock,
   ) {}
 
+  /** As `find`, without waiting: null if the view does not have the space. */
+  known(names: SpaceNames, context: RequestContext): Space | null {
+    const found = this.#lookup(names, context.account?.scope ?? null)
+    if (typeof found === 'string' || isBeingCreated(found)) return null
+    context.notes?.concerns(found)
+    return found
+  }
+
   /** Throws PARAM_ERROR if the space is being created or, with Vearch's text, if it or its database does not exist. */
   async find(names: SpaceNames, context: RequestContext): Promise<Space> {
+    const known = this.known(names, context)
+    if (known !== null) return known
     const {account} = context
-    const scope = account?.scope ?? null
-    let found = this.#lookup(names, scope)
-    if (typeof found === 'string' || isBeingCreated(found)) {
-      await catchUp(this.view, this.clock, context.signal)
-      found = this.#lookup(names, scope)
-    }
+    await catchUp(this.view, this.clock, context.signal)
+    const found = this.#lookup(names, account?.scope ?? null)
     if (typeof found === 'string') {
       if (account?.scope?.has(names.dbName, names.spaceName) === false) {
         throw new Refusal(

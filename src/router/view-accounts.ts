@@ -10,7 +10,7 @@ export class ViewAccounts {
   #next: Promise<void> | null = null
 
   constructor(
-    private readonly view: LiveView,
+    readonly view: LiveView,
     private readonly clock: Clock,
   ) {}
 

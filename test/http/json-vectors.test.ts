@@ -1,7 +1,7 @@
 import {Buffer} from 'node:buffer'
 import fc from 'fast-check'
 import {describe, expect, test} from 'vitest'
-import {base64OfFloats, floatsOfBase64} from '../../src/entity/base64-vector.js'
+import {base64OfFloats} from '../../src/entity/base64-vector.js'
 import {FloatList} from '../../src/entity/float-list.js'
 import {systemRandom} from '../../src/env/random.js'
 import {parseJsonBody} from '../../src/http/json-body.js'
@@ -61,25 +61,6 @@ test.each(['01', '1.', '.5', '+1', '-', '1e', '1e+', '1,', '1 2', '1,"2"', '1,[2
 
 test.each(['1.234/', '1.23:4', '1.2\xf945', '1.\xff234', '1.12345678.9'])('%j is no number', (text) =>
   expect(new FloatReader(Buffer.from(`[${text},1,2]`, 'latin1')).read(0)).toBe(-1),
-)
-
-property(
-  'base64 is read from bytes as from a string, also where it is damaged',
-  [
-    fc.float32Array({minLength: 1, maxLength: 9}),
-    fc.array(fc.tuple(fc.nat(12), fc.nat(2), fc.constantFrom('', '=', 'A', 'B', 'Q', '/', '-', ' ', 'é')), {
-      maxLength: 2,
-    }),
-  ],
-  (floats, edits) => {
-    const characters = [...base64OfFloats(floats)]
-    for (const [fromEnd, removed, added] of edits) characters.splice(-1 - fromEnd, removed, added)
-    const text = characters.join('')
-    const wanted = floatsOfBase64(text)
-    const reader = new FloatReader(Buffer.from(`"${text}"`, 'latin1'))
-    const read = reader.readBase64(1, text.length + 1) ? [...reader.floats(0, reader.count)] : []
-    expect(read).toEqual(wanted?.every(Number.isFinite) ? [...wanted] : [])
-  },
 )
 
 test('a list may have spaces, and more numbers than its length suggests', () => {

@@ -26,7 +26,7 @@ test('a document is shown as JSON', () => {
       fields: {l: 5n, f: Math.fround(0.1), d: 0.1, t: 1_711_929_600_500_000_000n, tags: ['x', 'y']},
       vectors: {v: Float32Array.of(0.1, -2.5)},
     },
-    {_score: 73.2},
+    {_id: 'a', _score: 73.2},
   )
   expect(stringifyJson(json)).toBe(
     '{"_id":"a","_score":73.2,"l":5,"f":0.1,"d":0.1,"t":"2024-04-01T00:00:00.5Z","tags":["x","y"],"v":[0.1,-2.5]}',

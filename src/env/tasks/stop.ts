@@ -10,6 +10,8 @@ export class Stop implements StopSignal {
   #aborted = false
   #reason: unknown = undefined
   #listeners: Set<() => void> | null = null
+  /** Mostly there is only this one, which came before those of the set. */
+  #first: (() => void) | null = null
   #platform: AbortController | null = null
 
   get aborted(): boolean {
@@ -26,6 +28,9 @@ export class Stop implements StopSignal {
     this.#aborted = true
     this.#reason = reason
     this.#platform?.abort(reason)
+    const first = this.#first
+    this.#first = null
+    first?.()
     if (this.#listeners !== null) for (const listener of this.#listeners) listener()
     this.#listeners = null
   }
@@ -35,12 +40,15 @@ export class Stop implements StopSignal {
   }
 
   addEventListener(_type: 'abort', listener: () => void): void {
+    if (this.#listeners === null) this.#first ??= listener
+    if (this.#first === listener) return
     this.#listeners ??= new Set()
     this.#listeners.add(listener)
   }
 
   removeEventListener(_type: 'abort', listener: () => void): void {
-    this.#listeners?.delete(listener)
+    if (this.#first === listener) this.#first = null
+    else this.#listeners?.delete(listener)
   }
 
   /** A real AbortSignal, for Node's own functions. */

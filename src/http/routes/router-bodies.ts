@@ -3,6 +3,7 @@
 import type {ClientCondition} from '../../engine/filter/further-conditions.js'
 import type {ClientFilter} from '../../engine/filter/parse.js'
 import {tooManyConditions} from '../../engine/filter/size.js'
+import type {FloatList} from '../../entity/float-list.js'
 import {isObject} from '../../entity/json.js'
 import {limits} from '../../entity/limits.js'
 import {errorCodes} from '../../errors/codes.js'
@@ -17,6 +18,7 @@ import type {UpdateRequest} from '../../router/update-service.js'
 import type {UpsertRequest} from '../../router/upsert-service.js'
 import {bindFault, HttpFault} from '../envelope.js'
 import {JsonReader, jsonType, readWhole, withSpelling} from '../json-reader.js'
+import {anyVector} from '../json-vectors.js'
 import {indexParams} from './index-params.js'
 
 const limitDefault = 50
@@ -55,6 +57,20 @@ export function searchRequest(body: unknown): SearchRequest {
     })
   }
   return readWhole(body, 'SearchDocumentRequest', read, {ignored: ignoredInSearches})
+}
+
+const searchesByTemplate = new WeakMap<object, SearchRequest>()
+
+/** As `searchRequest`, for a body that is one of `BodyTemplates`. */
+export function searchWith(template: object, feature: FloatList): SearchRequest {
+  let known = searchesByTemplate.get(template)
+  if (known === undefined) {
+    known = searchRequest(template)
+    searchesByTemplate.set(template, known)
+  }
+  const request = {...known}
+  request.vectors = known.vectors.map((query) => (query.feature === anyVector ? {...query, feature} : query))
+  return request
 }
 
 function ignoredIn(search: JsonReader): string[] {

@@ -14,11 +14,13 @@ import type {Master} from '../../master/master.js'
 import {MetaRepository} from '../../meta/repository.js'
 import type {RequestKind} from '../../router/request-limit.js'
 import type {Router} from '../../router/router.js'
+import type {SearchReply} from '../../router/search-service.js'
 import {StorageUse} from '../../rpc/storage-use.js'
 import {KeyUses} from '../access/key-uses.js'
 import {type App, createApp} from '../app.js'
 import {Authenticator} from '../auth.js'
 import {faultOf, HttpFault} from '../envelope.js'
+import {BodyTemplates} from '../json-vectors.js'
 import {idleServices, openApi} from '../openapi.js'
 import {readBody} from '../read-body.js'
 import {bodyBounds, type Handler, RawReply, type RouteSpec, route, StreamedData} from '../route.js'
@@ -110,13 +112,20 @@ function documentRoutes(router: Router): RouteSpec[] {
       pageReply(await scrolls.scroll(onlyId(query.queryOnlyId, read.scrollRequest(body)), context), options.env.clock),
     ),
     {
-      ...document('search', 'read', async ({body, query}, context) => {
-        const reply = await searches.search(onlyId(query.queryOnlyId, read.searchRequest(body)), context)
-        return 'documents' in reply ? reply : StreamedData.of(reply)
+      ...document('search', 'read', ({body, vector, query}, context) => {
+        const request = vector === undefined ? read.searchRequest(body) : read.searchWith(body as object, vector)
+        return searches.search(onlyId(query.queryOnlyId, request), context).then(searchReply)
       }),
-      vectors: {list: 'vectors', key: 'feature'},
+      vectors: queryVectors,
+      templates: new BodyTemplates(queryVectors),
     },
   ]
+}
+
+const queryVectors = {list: 'vectors', key: 'feature'}
+
+function searchReply(reply: SearchReply | AsyncGenerator<string>): unknown {
+  return 'documents' in reply ? reply : StreamedData.of(reply)
 }
 
 function withIgnored<Reply>({ignored = []}: {readonly ignored?: readonly string[]}, reply: Reply): Reply {

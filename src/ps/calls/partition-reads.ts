@@ -101,24 +101,31 @@ export class PartitionReads {
    * An IVF index that is not trained yet is an error in Vearch but not here: the engine scans documents without an
    * index exactly.
    */
-  async search(search: WireSearch & Bounded, notes?: readonly SearchNotes[]): Promise<readonly (readonly Hit[])[]> {
-    const {projection, bytesMax = limits.answer.max} = search
-    if (this.#mayExceed(search.queries * search.topK, projection, bytesMax)) {
-      await this.#measure((await this.#search({...search, projection: nothing})).flat(), projection, bytesMax)
+  async search(search: WireSearch & Bounded, notes?: readonly SearchNotes[]): Promise<{hits: (readonly Hit[])[]}> {
+    const {projection, bytesMax = limits.answer.max, offset} = search
+    try {
+      if (this.#mayExceed(search.queries * search.topK, projection, bytesMax)) {
+        const ids = await this.#search({...search, projection: nothing})
+        await this.#measure(
+          ids.flatMap((ofQuery) => ofQuery.slice(offset)),
+          projection,
+          bytesMax,
+        )
+      }
+      const found = await this.#search(search, notes)
+      const hits = offset === 0 ? found : found.map((ofQuery) => ofQuery.slice(offset))
+      const size = new AnswerSize(bytesMax)
+      for (const ofQuery of hits) this.#count(size, projection, ofQuery.map(documentOf))
+      return {hits}
+    } catch (thrown) {
+      throw codedAs('SEARCH_ENGINE_ERR', thrown)
     }
-    const hits = await this.#search(search, notes)
-    const size = new AnswerSize(bytesMax)
-    for (const ofQuery of hits)
-      this.#count(
-        size,
-        projection,
-        ofQuery.map(({document}) => document),
-      )
-    return hits
   }
 
-  async #search(search: WireSearch, notes?: readonly SearchNotes[]): Promise<readonly (readonly Hit[])[]> {
-    const [first, ...others] = search.vectors
+  /** Returns the hits before the offset too. */
+  #search(search: WireSearch, notes?: readonly SearchNotes[]): Promise<(readonly Hit[])[]> {
+    const first = search.vectors[0]
+    const others = search.vectors.slice(1)
     if (first === undefined) throw paramError('search without a vector')
     if (search.weights.length !== search.vectors.length && others.length > 0) {
       throw paramError(`${search.weights.length} weights for ${search.vectors.length} vectors`)
@@ -127,13 +134,10 @@ export class PartitionReads {
     if (search.topK > hitsMax) throw limitTooHigh()
     inRange('limit', search.topK, 1, hitsMax)
     inRange('offset', search.offset, 0, hitsMax - search.topK)
-    const hits = await coded('SEARCH_ENGINE_ERR', () => {
-      const ofFirst = this.#searchField(search, first, search.projection, notes?.[0])
-      if (others.length === 0) return ofFirst
-      const ofOthers = others.map(async (vector, at) => this.#searchField(search, vector, nothing, notes?.[at + 1]))
-      return Promise.all([ofFirst, ...ofOthers]).then((lists) => this.#intersect(search, lists))
-    })
-    return hits.map((ofQuery) => ofQuery.slice(search.offset, search.offset + search.topK))
+    const ofFirst = this.#searchField(search, first, search.projection, notes?.[0])
+    if (others.length === 0) return ofFirst
+    const ofOthers = others.map(async (vector, at) => this.#searchField(search, vector, nothing, notes?.[at + 1]))
+    return Promise.all([ofFirst, ...ofOthers]).then((lists) => this.#intersect(search, lists))
   }
 
   counts(): Pick<EngineStatus, 'documents' | 'indexed'> {
@@ -153,11 +157,7 @@ export class PartitionReads {
       await this.#measure((await find({...search, projection: nothing, notes: undefined})).hits, projection, bytesMax)
     }
     const found = await find(search)
-    this.#count(
-      new AnswerSize(bytesMax),
-      projection,
-      found.hits.map(({document}) => document),
-    )
+    this.#count(new AnswerSize(bytesMax), projection, found.hits.map(documentOf))
     return found
   }
 
@@ -176,7 +176,8 @@ export class PartitionReads {
 
   /** Throws `answerTooLarge`. */
   #count(size: AnswerSize, projection: Projection, documents: readonly StoredDocument[]): void {
-    if (!this.#sizes.measure(projection, documents).every((bytes) => size.admit(bytes)))
+    if (isOnlyIds(projection)) size.add(documents)
+    else if (!this.#sizes.measure(projection, documents).every((bytes) => size.admit(bytes)))
       throw answerTooLarge(size.bytesMax)
   }
 
@@ -273,7 +274,7 @@ export class PartitionReads {
       coded('QUERY_ENGINE_ERR', () => this.#engine.sorted({...query, projection}))
     if (this.#mayExceed(limit, projection, bytesMax)) await this.#measure(await find(nothing), projection, bytesMax)
     const found = await find(projection)
-    const documents = found.map(({document}) => document)
+    const documents = found.map(documentOf)
     this.#count(new AnswerSize(bytesMax), projection, documents)
     return {documents, values: stringifyJson(found.map(({values}) => values))}
   }
@@ -379,6 +380,10 @@ export class PartitionReads {
   }
 }
 
+function documentOf({document}: Pick<Hit, 'document'>): StoredDocument {
+  return document
+}
+
 function isOnlyIds({fields, vectors}: Projection): boolean {
   return fields.length === 0 && vectors.length === 0
 }
@@ -404,15 +409,16 @@ export function declinedIfDamaged(thrown: unknown): unknown {
   return new CodedError('PARTITION_IS_INVALID', (thrown as Error).message, {retryable: true, cause: thrown})
 }
 
-/**
- * Converts an engine's exception into an error for the client; a read has written nothing, so its outcome is
- * `rejected`.
- */
 async function coded<T>(errorName: ErrorName, read: () => Promise<T>): Promise<T> {
   try {
     return await read()
   } catch (thrown) {
-    if (thrown instanceof CodedError) throw declinedIfDamaged(thrown)
-    throw new CodedError(errorName, thrown instanceof Error ? thrown.message : String(thrown), {cause: thrown})
+    throw codedAs(errorName, thrown)
   }
+}
+
+/** Converts an engine's exception into an error for the client; a read has written nothing, so its outcome is `rejected`. */
+function codedAs(errorName: ErrorName, thrown: unknown): unknown {
+  if (thrown instanceof CodedError) return declinedIfDamaged(thrown)
+  return new CodedError(errorName, thrown instanceof Error ? thrown.message : String(thrown), {cause: thrown})
 }

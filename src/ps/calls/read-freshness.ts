@@ -15,11 +15,11 @@ export class ReadFreshness {
   ) {}
 
   /**
-   * Resolves when the replica may answer, and its state includes the log up to `atLeast`. Errors: PARTITION_NO_LEADER until
+   * Returns null if the replica may answer, or a promise if its state does not include the log up to `atLeast` yet. Errors: PARTITION_NO_LEADER until
    * the replica has applied everything that was acknowledged before its start, and with `raft_consistent` also while it
    * knows no leader; PARTITION_IS_INVALID while it is more than `raft_diff_count` entries behind or is stalled.
    */
-  async require(open: ReadReplica, atLeast: number): Promise<void> {
+  require(open: ReadReplica, atLeast: number): Promise<unknown> | null {
     const {replica, state} = open
     const {ps, global} = this.host.config
     const lacksLeader = global.raft_consistent && replica.leadership.leader === null
@@ -35,7 +35,7 @@ export class ReadFreshness {
       })
     }
     // Whatever another replica has returned to a client is committed, so the current leader has it.
-    if (state.appliedIndex < atLeast) await replica.readBarrier()
+    return state.appliedIndex < atLeast ? replica.readBarrier() : null
   }
 
   /**

@@ -280,12 +280,24 @@ export class Services {
     ) =>
       pool.run(async () => {
         running.workBegins()
-        const partition = await this.#readable(request, running)
+        running.callBegins()
+        let partition: PartitionReplica
+        try {
+          partition = this.#replica(request)
+          const waiting = whenReadable(partition, request)
+          if (waiting !== null) await waiting
+          partition.assertServing()
+          withFields(partition, request)
+        } finally {
+          running.callEnds()
+        }
         const caller = this.#callerOf(request, signal)
         const answer = await task(partition.reads.of(caller))
         // The answer is encoded in this step.
         if (caller.share?.hasSmallRequests) await caller.share.step()
-        return {shown: partition.visibleIndex, ...answer}
+        const shown = answer as T & {shown: number}
+        shown.shown = partition.visibleIndex
+        return shown
       }, signal)
     return {
       get: this.#calls.record('get', 'read', (request, signal, running) =>
@@ -324,9 +336,7 @@ export class Services {
         const pool = request.topK + request.offset >= slowFrom ? this.#slowReads : this.#reads
         const fields = request.vectors.map(({field}) => field)
         const search = (reads: PartitionReads) =>
-          withReport(request, fields, reads, this.parts, async (notes) => ({
-            hits: await reads.search(request, notes),
-          }))
+          withReport(request, fields, reads, this.parts, (notes) => reads.search(request, notes))
         return read(request, signal, running, search, pool)
       }),
       searchText: this.#calls.record('searchText', 'read', (request, signal, running) =>
@@ -405,26 +415,6 @@ export class Services {
     }
   }
 
-  /**
-   * A read from the leader sees everything that was acknowledged before, so the leader must first confirm that it still
-   * leads.
-   */
-  async #readable(request: Addressed & ReadMode, running: RunningRequest): Promise<PartitionReplica> {
-    const {leader, atLeast = 0} = request
-    running.callBegins()
-    try {
-      const partition = this.#replica(request)
-      if (leader) {
-        partition.assertLeader()
-        await partition.readBarrier(atLeast)
-      } else await partition.freshEnough(atLeast)
-      partition.assertServing()
-      return withFields(partition, request)
-    } finally {
-      running.callEnds()
-    }
-  }
-
   #replica({partitionId, space, owner}: Addressed): PartitionReplica {
     return this.parts.partitions.get(partitionId, space ?? owner)
   }
@@ -455,6 +445,13 @@ export class Services {
 }
 
 type Addressed = {readonly partitionId: PartitionId; readonly space?: Space; readonly fieldsVersion?: number} & Owned
+
+/** A read from the leader sees everything that was acknowledged before, so the leader must first confirm that it still leads. */
+function whenReadable(partition: PartitionReplica, {leader, atLeast = 0}: ReadMode): Promise<unknown> | null {
+  if (!leader) return partition.freshEnough(atLeast)
+  partition.assertLeader()
+  return partition.readBarrier(atLeast)
+}
 
 /** A partition that has missed a change of its fields gets the record from the first router that knows it. */
 function withFields(partition: PartitionReplica, {partitionId, fieldsVersion = 0}: Addressed): PartitionReplica {

@@ -320,7 +320,7 @@ export class PartitionReplica {
   }
 
   /** As `ReadFreshness.require`. */
-  freshEnough(atLeast: number): Promise<void> {
+  freshEnough(atLeast: number): Promise<unknown> | null {
     return this.#freshness.require(this.#opened(), atLeast)
   }
 

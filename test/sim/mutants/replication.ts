@@ -88,8 +88,8 @@ export const replication: readonly Mutant[] = [
     'read at a leader that does not confirm its leadership',
     'P2',
     'ps/calls/services.js',
-    'await partition.readBarrier(atLeast);',
-    '',
+    'return partition.readBarrier(atLeast);',
+    'return null;',
     {
       plan: 'paused-leader-answers-reads.json',
     },
