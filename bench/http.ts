@@ -1,16 +1,27 @@
 /**
  * A load generator that uses little processor time, because it runs on the same machine as the servers. It writes
- * HTTP/1.1 directly to sockets that stay open, which takes 60 µs a request. The pool of undici took 130 µs.
+ * HTTP/1.1 directly to sockets that stay open, and reads into one buffer without a stream.
  */
 import {once} from 'node:events'
 import {connect, type Socket} from 'node:net'
 
 const lineEnd = Buffer.from('\r\n')
-const headEnd = Buffer.from('\r\n\r\n')
+const headEnd = '\r\n\r\n'
+const headBytesMax = 4_096
+const readBuffer = Buffer.allocUnsafe(64 * 1024)
 
 export interface Answer {
   readonly status: number
   readonly body: string
+}
+
+/** `receive` gets a view of a buffer that the next read overwrites. */
+export function connectLean(host: string, port: number, receive: (bytes: Buffer) => void): Socket {
+  const callback = (count: number) => {
+    receive(readBuffer.subarray(0, count))
+    return true
+  }
+  return connect({host, port, noDelay: true, onread: {buffer: readBuffer, callback}})
 }
 
 /** Lends connections, each to one request at a time. */
@@ -38,21 +49,34 @@ export class Lanes<Lane> {
 export class Connections {
   readonly #all: Connection[]
   readonly #lanes: Lanes<Connection>
+  readonly #headers: string
 
   constructor(url: string, connections: number, headers: Readonly<Record<string, string>> = {}) {
-    const lines = Object.entries(headers).map(([name, value]) => `${name}: ${value}\r\n`)
-    this.#all = Array.from({length: connections}, () => new Connection(new URL(url), lines.join('')))
+    const lines = Object.entries({Host: new URL(url).host, ...headers}).map(([name, value]) => `${name}: ${value}\r\n`)
+    this.#headers = lines.join('')
+    this.#all = Array.from({length: connections}, () => new Connection(new URL(url)))
     this.#lanes = new Lanes(this.#all)
   }
 
   send(method: string, path: string, body: string | Buffer): Promise<Answer> {
-    return this.#lanes.use((connection) =>
-      connection.send(method, path, typeof body === 'string' ? Buffer.from(body) : body),
-    )
+    const parts = this.#encoded(method, path, body)
+    return this.#lanes.use((connection) => connection.send(parts))
+  }
+
+  /** Encodes the request once. The function sends it. */
+  prepare(method: string, path: string, body: string): () => Promise<Answer> {
+    const parts = [Buffer.concat(this.#encoded(method, path, body))]
+    const send = (connection: Connection) => connection.send(parts)
+    return () => this.#lanes.use(send)
   }
 
   async close(): Promise<void> {
     await Promise.all(this.#all.map((connection) => connection.close()))
+  }
+
+  #encoded(method: string, path: string, body: string | Buffer): Buffer[] {
+    const bytes = typeof body === 'string' ? Buffer.from(body) : body
+    return [Buffer.from(`${method} ${path} HTTP/1.1\r\nContent-Length: ${bytes.length}\r\n${this.#headers}\r\n`), bytes]
   }
 }
 
@@ -84,24 +108,18 @@ export class Client {
 
 class Connection {
   #socket: Socket | null = null
-  #received: Buffer = Buffer.alloc(0)
+  #received: Buffer | null = null
   #answer: {resolve(answer: Answer): void; reject(error: Error): void} | null = null
 
-  constructor(
-    private readonly url: URL,
-    private readonly headers: string,
-  ) {}
+  constructor(private readonly url: URL) {}
 
-  send(method: string, path: string, body: Buffer): Promise<Answer> {
+  send(parts: readonly Buffer[]): Promise<Answer> {
     const socket = this.#open()
     return new Promise((resolve, reject) => {
       this.#answer = {resolve, reject}
-      socket.cork()
-      socket.write(
-        `${method} ${path} HTTP/1.1\r\nHost: ${this.url.host}\r\nContent-Length: ${body.length}\r\n${this.headers}\r\n`,
-      )
-      socket.write(body)
-      socket.uncork()
+      if (parts.length > 1) socket.cork()
+      for (const part of parts) socket.write(part)
+      if (parts.length > 1) socket.uncork()
     })
   }
 
@@ -114,37 +132,38 @@ class Connection {
 
   #open(): Socket {
     if (this.#socket !== null && !this.#socket.destroyed) return this.#socket
-    const socket = connect(Number(this.url.port), this.url.hostname).setNoDelay(true)
-    socket.on('data', (chunk: Buffer) => this.#receive(chunk))
+    const socket = connectLean(this.url.hostname, Number(this.url.port), (chunk) => this.#receive(chunk))
     socket.on('error', (error) => this.#answer?.reject(error))
-    socket.on('close', () => this.#answer?.reject(new Error('the server closed the connection')))
+    socket.on('close', () => {
+      if (this.#socket === socket) this.#answer?.reject(new Error(`${this.url.host} closed the connection`))
+    })
     this.#socket = socket
-    this.#received = Buffer.alloc(0)
+    this.#received = null
     return socket
   }
 
   #receive(chunk: Buffer): void {
-    this.#received = this.#received.length === 0 ? chunk : Buffer.concat([this.#received, chunk])
-    const end = this.#received.indexOf(headEnd)
-    if (end < 0) return
-    const head = this.#received.toString('latin1', 0, end)
-    const body = bodyIn(this.#received.subarray(end + headEnd.length), head)
-    if (body === null) return
-    this.#received = Buffer.alloc(0)
+    const bytes = this.#received === null ? chunk : Buffer.concat([this.#received, chunk])
+    const head = bytes.toString('latin1', 0, headBytesMax)
+    const end = head.indexOf(headEnd)
+    const body = end < 0 ? null : bodyIn(bytes, end + headEnd.length, head.slice(0, end))
+    if (body === null) {
+      this.#received = bytes === chunk ? Buffer.from(chunk) : bytes
+      return
+    }
     const answer = this.#answer
-    this.#answer = null
-    answer?.resolve({status: Number(head.split(' ', 2)[1]), body})
+    this.#received = this.#answer = null
+    answer?.resolve({status: Number(head.slice(9, 12)), body})
   }
 }
 
 /** Null until the body is complete. */
-function bodyIn(bytes: Buffer, head: string): string | null {
-  if (!/^transfer-encoding: *chunked/im.test(head)) {
-    const length = Number(/^content-length: *(\d+)/im.exec(head)?.[1] ?? 0)
-    return bytes.length < length ? null : bytes.toString()
-  }
+function bodyIn(bytes: Buffer, begin: number, head: string): string | null {
+  const length = /\ncontent-length: *(\d+)/i.exec(head)?.[1]
+  if (length !== undefined) return bytes.length < begin + Number(length) ? null : bytes.toString('utf8', begin)
+  if (!/\ntransfer-encoding: *chunked/i.test(head)) return ''
   const chunks: Buffer[] = []
-  for (let at = 0, end = bytes.indexOf(lineEnd); end >= 0; end = bytes.indexOf(lineEnd, at)) {
+  for (let at = begin, end = bytes.indexOf(lineEnd, at); end >= 0; end = bytes.indexOf(lineEnd, at)) {
     const length = Number.parseInt(bytes.toString('latin1', at, end), 16)
     const from = end + lineEnd.length
     at = from + length + lineEnd.length

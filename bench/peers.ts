@@ -35,6 +35,7 @@ const started: Readonly<Record<string, (() => Promise<Peer>) | null>> = {
   'one-core': () => onOneCore('one core', binary),
   apart: () => apart('router apart', binary),
   partitions: () => together('8 partitions', binary, 8),
+  'least-partitions': () => least('least server, 8 partitions', 8),
 }
 
 export async function peersBench(settings: Settings, addresses: PeerAddresses): Promise<Row[]> {
@@ -87,15 +88,15 @@ async function replicaRows(set: DataSet): Promise<Row[]> {
 }
 
 async function searchRows(peers: ReadonlyMap<string, Peer>, set: DataSet, share: Share): Promise<Row[]> {
-  progress(`${set.name}: searching ${share} %`)
   const figures = await compare([...peers.values()], set, share)
+  for (const [{name}, each] of figures) progress(`${set.name}, ${share} %: ${name}: ${figuresText(each)}`)
   const of = (name: string) => figures.get(peers.get(name) as Peer)
   const rivals = otherNames.flatMap((name) => of(name) ?? []).filter(({recall}) => recall >= recallWanted)
   const best = (figure: keyof SearchFigures, choose: typeof Math.max) =>
     rivals.length === 0 ? undefined : choose(...rivals.map((rival) => rival[figure]))
-  const costRow = (name: string, goal: {must: number; aim: number}) => {
-    const times = (of(name)?.cpuMs ?? Number.NaN) / (of('least')?.cpuMs ?? Number.NaN)
-    return Number.isNaN(times) ? [] : [goalRow(`processor time: ${name} / least`, times.toFixed(2), times, goal)]
+  const costRow = (name: string, goal: {must: number; aim: number}, least = 'least') => {
+    const times = (of(name)?.cpuMs ?? Number.NaN) / (of(least)?.cpuMs ?? Number.NaN)
+    return Number.isNaN(times) ? [] : [goalRow(`processor time: ${name} / ${least}`, times.toFixed(2), times, goal)]
   }
   const rows = [
     ...[...figures].map(([{name}, each]) => ({what: name, figure: figuresText(each)})),
@@ -105,6 +106,7 @@ async function searchRows(peers: ReadonlyMap<string, Peer>, set: DataSet, share:
     ...ratioRow('all cores / one core', withoutLoad(of('own')), fullRate(of('one-core')), 1.6),
     ...costRow('own', {must: 2, aim: 1.3}),
     ...costRow('apart', {must: 3, aim: 2}),
+    ...costRow('partitions', {must: 2, aim: 1.3}, 'least-partitions'),
   ]
   return rows.map((row) => ({...row, what: `${share} %: ${row.what}`}))
 }

@@ -3,6 +3,7 @@
  * of the nearest documents.
  */
 import {setTimeout as delay} from 'node:timers/promises'
+import {setFlagsFromString} from 'node:v8'
 import type {DataSet} from '../engine/data-set.js'
 import {leastEffort, recallAmong} from '../engine/recall.js'
 import {throughput} from '../http.js'
@@ -15,10 +16,11 @@ const batch = 100
 const recallSearches = 200
 /** pgvector takes no larger one. */
 const effortMax = 1_000
-const [rounds, roundMs] = [3, 1_000]
-const pacedMs = 2_000
-/** Before its first measurement, a server answers so many searches unless that takes too long, and compiles its code. */
-const warmUp = {searches: 6_000, ms: 4_000}
+/** Figures are the medians of many short rounds, because the speed of a virtual machine changes within seconds. */
+const [rounds, roundMs] = [7, 400]
+const [pacedRounds, pacedMs] = [5, 600]
+/** In these, a server compiles the code for this kind of search. */
+const [firstWarmUpRounds, warmUpRounds, warmUpMs] = [6, 2, 1_000]
 
 /** The share of the documents that a search may find, in percent. */
 export const shares = [100, 50, 10, 1] as const
@@ -70,42 +72,43 @@ export async function compare(peers: readonly Peer[], set: DataSet, share: Share
     }
     const effort = Math.min(await leastEffort(recallWanted, recallAt), effortMax)
     const [recall, searches] = [await recallAt(effort), await prepared(effort, set.queries.length)]
-    await saturate(searches, share === shares[0] ? warmUp : {ms: roundMs / 2})
-    runs.push({peer, effort, recall, searches, rates: [] as number[], costs: [] as number[], loads: [] as number[]})
+    const none = (): number[] => []
+    runs.push({peer, effort, recall, searches, rates: none(), costs: none(), loads: none(), tails: none()})
+  }
+  for (let left = share === shares[0] ? firstWarmUpRounds : warmUpRounds; left > 0; left--) {
+    for (const {searches} of runs) await saturate(searches, warmUpMs)
   }
   for (let round = 0; round < rounds; round++) {
     for (const {peer, searches, rates, costs, loads} of runs) {
       const before = await cpuSeconds(peer)
       const loadBefore = process.cpuUsage()
-      const {count, perSecond} = await saturate(searches, {ms: roundMs})
+      const {count, perSecond} = await saturate(searches, roundMs)
       const {user, system} = process.cpuUsage(loadBefore)
       loads.push((user + system) / 1_000 / count)
       rates.push(perSecond)
       costs.push((((await cpuSeconds(peer)) - before) * 1_000) / count)
     }
   }
-  const figures = new Map<Peer, SearchFigures>()
-  for (const {peer, effort, recall, searches, rates, costs, loads} of runs) {
-    const perSecond = median(rates)
-    figures.set(peer, {
-      effort,
-      recall,
-      perSecond,
-      cpuMs: median(costs),
-      loadMs: median(loads),
-      p99Ms: await p99At(searches, perSecond / 2),
-    })
+  // A compiler thread of this process would hold a core for milliseconds.
+  setFlagsFromString('--no-turbofan')
+  for (let round = 0; round < pacedRounds; round++) {
+    for (const {searches, rates, tails} of runs) tails.push(await p99At(searches, median(rates) / 2))
   }
-  return figures
+  setFlagsFromString('--turbofan')
+  return new Map(
+    runs.map(({peer, effort, recall, rates, costs, loads, tails}) => [
+      peer,
+      {effort, recall, perSecond: median(rates), cpuMs: median(costs), loadMs: median(loads), p99Ms: median(tails)},
+    ]),
+  )
 }
 
 /** Each client sends its next search when it has the answer. */
-async function saturate(searches: Searches, until: {readonly ms: number; readonly searches?: number}) {
+async function saturate(searches: Searches, ms: number) {
   const startedAt = performance.now()
   let count = 0
   const client = async () => {
-    while (performance.now() - startedAt < until.ms && count < (until.searches ?? Infinity))
-      await searches[count++ % searches.length]?.()
+    while (performance.now() - startedAt < ms) await searches[count++ % searches.length]?.()
   }
   await Promise.all(Array.from({length: clients}, client))
   return {count, perSecond: (count * 1_000) / (performance.now() - startedAt)}

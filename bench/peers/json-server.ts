@@ -17,9 +17,9 @@ export class JsonServer {
   }
 
   prepare<T>(method: string, path: string, body?: unknown): Prepared<T> {
-    const bytes = Buffer.from(body === undefined ? '' : JSON.stringify(body))
+    const send = this.#connections.prepare(method, path, body === undefined ? '' : JSON.stringify(body))
     return async () => {
-      const answer = await this.#connections.send(method, path, bytes)
+      const answer = await send()
       if (answer.status >= 300) throw new Error(`${method} ${path}: ${answer.status} ${answer.body.slice(0, 300)}`)
       return (answer.body === '' ? null : JSON.parse(answer.body)) as T
     }

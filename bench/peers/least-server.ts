@@ -4,7 +4,9 @@
  */
 import {createServer} from 'node:http'
 import type {AddressInfo} from 'node:net'
-import type {ReplicaEngine} from '../../src/engine/engine.js'
+import {join} from 'node:path'
+import {crc32} from 'node:zlib'
+import type {Hit, ReplicaEngine} from '../../src/engine/engine.js'
 import {inlineRuntime} from '../../src/engine/runtime/inline-runtime.js'
 import {segmentEngines} from '../../src/engine/segment-engine.js'
 import {floatsOfBase64} from '../../src/entity/base64-vector.js'
@@ -16,6 +18,7 @@ import {spaceOf} from '../../test/engine/spaces.js'
 
 interface Body {
   readonly fields?: FieldSpec[]
+  readonly partition_num: number
   readonly documents: {_id: string; g: number; v: string}[]
   readonly vectors: {feature: number[]}[]
   readonly limit: number
@@ -26,31 +29,29 @@ interface Body {
 const accounts = new Set([`Basic ${btoa('root:secret')}`])
 const open = segmentEngines(inlineRuntime({clock: systemClock, disk: systemDisk}))
 const projection = {fields: [], vectors: []}
-let engine: ReplicaEngine
+const engines: ReplicaEngine[] = []
 
 async function search({vectors, limit: topK, filters: filter, index_params: params}: Body): Promise<string> {
   const queries = vectors.map(({feature}) => new Float32Array(feature))
-  const [hits = []] = await engine.search({
-    field: 'v',
-    queries,
-    topK,
-    filter: filter ?? null,
-    exact: false,
-    params,
-    projection,
-  })
+  const wanted = {field: 'v', queries, topK, filter: filter ?? null, exact: false, params, projection}
+  let hits: Hit[] = []
+  for (const engine of engines) hits.push(...((await engine.search(wanted))[0] ?? []))
+  if (engines.length > 1) hits = hits.sort((a, b) => b.score - a.score).slice(0, topK)
   return `{"documents":[[${hits.map(({document}) => `{"_id":"${document.id}"}`)}]]}`
 }
 
-async function load(url: string, {fields, documents}: Body): Promise<string> {
-  if (fields !== undefined) engine = await open(process.argv[2] ?? '', spaceOf(fields))
-  if (url.startsWith('/index/forcemerge')) await engine.buildIndex()
-  if (url.startsWith('/document/upsert')) {
+async function load(url: string, {fields, partition_num: count, documents}: Body): Promise<string> {
+  while (fields !== undefined && engines.length < count)
+    engines.push(await open(join(process.argv[2] ?? '', `${engines.length}`), spaceOf(fields)))
+  const vectorOf = (text: string) => floatsOfBase64(text) ?? new Float32Array()
+  for (const [at, engine] of engines.entries()) {
+    if (url.startsWith('/index/forcemerge')) await engine.buildIndex()
+    if (!url.startsWith('/document/upsert')) continue
     await engine.prepareWrite()
-    const vectorOf = (text: string) => floatsOfBase64(text) ?? new Float32Array()
-    engine.upsert(documents.map(({_id: id, g, v}) => ({id, docid: Number(id), fields: {g}, vectors: {v: vectorOf(v)}})))
+    const own = documents.filter(({_id: id}) => crc32(id) % engines.length === at)
+    engine.upsert(own.map(({_id: id, g, v}) => ({id, docid: Number(id), fields: {g}, vectors: {v: vectorOf(v)}})))
   }
-  const partitions = [{index_num: engine?.status().indexed}]
+  const partitions = engines.map((engine) => ({index_num: engine.status().indexed}))
   return JSON.stringify({vector_formats: ['base64'], total: documents?.length, partitions})
 }
 
@@ -65,5 +66,7 @@ const server = createServer((request, response) => {
     response.writeHead(200, {'content-type': 'application/json', 'content-length': text.length}).end(text)
   })
 })
+// By default, it would close a connection while the other servers have their turns.
+server.keepAliveTimeout = 0
 server.listen(0, '127.0.0.1', () => process.send?.((server.address() as AddressInfo).port))
 process.on('disconnect', () => process.exit())

@@ -37,7 +37,7 @@ export async function apart(name: string, program: string, replicas = 1): Promis
   return vearch(cluster.routers[0]?.url ?? '', {name, replicas, otherPorts, stop: () => cluster.stop()})
 }
 
-export async function least(name: string): Promise<Peer> {
+export async function least(name: string, partitions = 1): Promise<Peer> {
   const directory = await mkdtemp(join(tmpdir(), 'bench-least-'))
   const child = fork(join(import.meta.dirname, 'least-server.js'), [directory])
   const [port] = await once(child, 'message')
@@ -45,5 +45,5 @@ export async function least(name: string): Promise<Peer> {
     if (child.kill('SIGKILL')) await once(child, 'exit')
     await rm(directory, {recursive: true, force: true})
   }
-  return vearch(`http://127.0.0.1:${port}`, {name, stop})
+  return vearch(`http://127.0.0.1:${port}`, {name, partitions, stop})
 }

@@ -37,7 +37,7 @@ export interface Peer {
 }
 
 /** The connections to each peer, each with one request at a time. */
-export const clients = 4
+export const clients = Number(process.env.BENCH_CLIENTS ?? 4)
 
 /** All peers get an HNSW graph of the same shape. */
 export const graph = {links: 16, efConstruction: 100}

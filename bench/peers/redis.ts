@@ -1,6 +1,5 @@
-import {connect} from 'node:net'
 import {topK} from '../engine/recall.js'
-import {Lanes} from '../http.js'
+import {connectLean, Lanes} from '../http.js'
 import {clients, collection, type Document, graph, type Peer, type Prepared, type Search} from './peer.js'
 
 type Word = string | number | Float32Array
@@ -59,11 +58,8 @@ class RedisConnection {
   #waiting: {replies: number; resolve(values: string[]): void; reject(error: unknown): void} | null = null
 
   constructor(host: string, port: number) {
-    this.socket = connect(port, host).setNoDelay(true).setEncoding('latin1')
-    this.socket.on('error', (error) => this.#waiting?.reject(error))
-    this.socket.on('close', () => this.#waiting?.reject(new Error('Redis closed the connection')))
-    this.socket.on('data', (text: string) => {
-      this.#received += text
+    this.socket = connectLean(host, port, (bytes) => {
+      this.#received += bytes.toString('latin1')
       try {
         const values = valuesIn(this.#received, this.#waiting?.replies ?? 0)
         if (values !== null) this.#waiting?.resolve(values)
@@ -71,6 +67,8 @@ class RedisConnection {
         this.#waiting?.reject(thrown)
       }
     })
+    this.socket.on('error', (error) => this.#waiting?.reject(error))
+    this.socket.on('close', () => this.#waiting?.reject(new Error('Redis closed the connection')))
   }
 
   /** Returns the values of all replies, those of lists one after the other. */
