@@ -21,7 +21,7 @@ const tasksInStock = 2
 const idMax = 2 ** 31 - 1
 
 /** The calling thread, as one that runs tasks. */
-export interface Helper {
+export interface CallingThread {
   mayRun(options: TaskOptions): boolean
   run<Input, Output>(task: Task<Input, Output>, input: Input, options: TaskOptions): Awaitable<Output>
 }
@@ -64,7 +64,7 @@ export class TaskWorker {
     private readonly clock: Clock,
     program: ThreadProgram,
     start: Omit<WorkerStart, 'mailbox' | 'ordersSent' | 'hasSmallRequests'>,
-    private readonly helper: Helper,
+    private readonly callingThread: CallingThread,
   ) {
     const shared = {
       mailbox: this.#mailbox.memory,
@@ -188,11 +188,11 @@ export class TaskWorker {
   /** Returns whether a task was waiting. */
   #takeBack(): boolean {
     const running = this.#tasks.size > tasksInStock ? this.#tasks.get(this.#mailbox.firstWaiting()) : undefined
-    if (running === undefined || !this.helper.mayRun(running.options)) return false
+    if (running === undefined || !this.callingThread.mayRun(running.options)) return false
     if (this.#mailbox.take(running.id) === undefined) return true
     this.#remove(running.id)
     try {
-      running.resolve(this.helper.run(running.task, running.input, running.options))
+      running.resolve(this.callingThread.run(running.task, running.input, running.options))
     } catch (thrown) {
       running.reject(thrown)
     }

@@ -32,7 +32,7 @@ import {throwIfGone} from './canceled.js'
 import {InlineBudget} from './inline-budget.js'
 import type {Awaitable, EngineRuntime, Region, Task, TaskOptions, TaskPause, TaskThread} from './runtime.js'
 import {isForMailbox, SearchQueue} from './search-queue.js'
-import type {Helper} from './task-worker.js'
+import type {CallingThread} from './task-worker.js'
 import {timedPause} from './timed-pause.js'
 import type {WorkerOrder, WorkerStart} from './worker-messages.js'
 import {WorkerPool} from './worker-pool.js'
@@ -61,7 +61,7 @@ export class ThreadedRuntime implements EngineRuntime {
   readonly #mailboxes: number
   readonly #builds: Readonly<Record<'urgent' | 'short' | 'givingWay' | 'long', BuildQueue>>
   readonly #sweep: GarbageSweep
-  readonly #helper: Helper = {
+  readonly #callingThread: CallingThread = {
     mayRun: ({expectedMicros}) => this.#inline.fits(expectedMicros / 1_000),
     run: (task, input, {expectedMicros, caller}) => {
       throwIfGone(caller)
@@ -100,7 +100,7 @@ export class ThreadedRuntime implements EngineRuntime {
       },
     })
     const pool = (work: WorkerStart['work'], firstNumber: number, size: number) =>
-      new WorkerPool({env, program, arenas: this.#arenas, work, firstNumber, size, helper: this.#helper})
+      new WorkerPool({env, program, arenas: this.#arenas, work, firstNumber, size, callingThread: this.#callingThread})
     this.#pools = {
       searches: pool('searches', 1, searchers),
       'urgent builds': pool('urgent builds', 1 + searchers, flushers),
@@ -146,13 +146,13 @@ export class ThreadedRuntime implements EngineRuntime {
     throwIfGone(options.caller)
     const pool = this.#pools.searches
     const expectedMs = options.expectedMicros / 1_000
-    if (this.#inline.allows(expectedMs, pool.isIdle)) return this.#helper.run(task, input, options)
+    if (this.#inline.allows(expectedMs, pool.isIdle)) return this.#callingThread.run(task, input, options)
     if (task.packing === undefined || !isForMailbox(options))
       return this.#searches.run(options, () => pool.run(task, input, options))
     // A short search does not wait for the start of a thread.
     if (!pool.hasReadyWorker && this.#inline.isShort(expectedMs) && this.#inline.fits(expectedMs)) {
       pool.prepare()
-      return this.#helper.run(task, input, options)
+      return this.#callingThread.run(task, input, options)
     }
     const post = () => pool.post(task, input, options, this.#mailboxes) ?? pool.run(task, input, options)
     return this.#searches.post(options, post)

@@ -5,7 +5,7 @@ import type {ThreadProgram} from '../../env/process/threads.js'
 import type {Arenas} from './arenas.js'
 import {workCanceled} from './canceled.js'
 import type {Task, TaskOptions} from './runtime.js'
-import {type Helper, TaskWorker} from './task-worker.js'
+import {type CallingThread, TaskWorker} from './task-worker.js'
 import type {WorkerOrder, WorkerStart} from './worker-messages.js'
 
 /** A worker that is not ready yet counts as having this much work. */
@@ -21,7 +21,7 @@ export interface WorkerPoolParts {
   /** The workers have the thread numbers from this one on. */
   readonly firstNumber: number
   readonly size: number
-  readonly helper: Helper
+  readonly callingThread: CallingThread
 }
 
 export class WorkerPool {
@@ -103,10 +103,10 @@ export class WorkerPool {
   }
 
   #start(): TaskWorker {
-    const {env, program, arenas, work, helper} = this.parts
+    const {env, program, arenas, work, callingThread} = this.parts
     const number = this.#freeNumber()
     const start = {number, work, kernels: kernelModule(), arenas: arenas.memories()}
-    const worker = new TaskWorker(env.clock, program, start, helper)
+    const worker = new TaskWorker(env.clock, program, start, callingThread)
     // The names of these events and their fields are from releases whose engines had processes of their own.
     const fields = {enginePid: process.pid, group: work}
     if (this.#workers.size === 0) env.log.info('engine.process.started', fields)
