@@ -141,7 +141,7 @@ class RouteCall {
     try {
       const deadline = this.#begin()
       const running = this.#running
-      // This also lets a small body arrive.
+      // Awaited even if the account is known: meanwhile, Node parses the body that came with the headers.
       const account = await this.#authenticate(deadline)
       if (account !== null) access.admit(account)
       errorStatus = spec.errorStatus

@@ -26,7 +26,6 @@ const busyFrom = 10
 
 /** An unknown or empty name means `random`. */
 export function readLoadBalance(name: string): LoadBalance {
-  if (name === '') return 'random'
   return loadBalances.find((known) => known === name) ?? 'random'
 }
 

@@ -103,7 +103,7 @@ export class SearchService {
       if (search.isLarge) {
         const answer = (query: QueryVectors) => this.#answer({...search, query})
         const {to} = windowOf(request.page)
-        return await searchPieces(search.query, to, threadShare(this.parts.clock), answer, () => explained(search))
+        return searchPieces(search.query, to, threadShare(this.parts.clock), answer, () => explained(search))
       }
       const reply = await this.#answer(search)
       return search.explanation === null ? reply : {...reply, ...explained(search)}

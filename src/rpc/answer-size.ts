@@ -30,17 +30,7 @@ function valueBytes(value: FieldValue): number {
 }
 
 function textBytes(text: string): number {
-  return isPlain(text) ? text.length + 2 : Buffer.byteLength(JSON.stringify(text))
-}
-
-/** A loop is faster than the pattern for a text as short as most ids. */
-function isPlain(text: string): boolean {
-  if (text.length > 24) return !notPlain.test(text)
-  for (let at = 0; at < text.length; at++) {
-    const unit = text.charCodeAt(at)
-    if (unit < 0x20 || unit > 0x7e || unit === 0x22 || unit === 0x5c) return false
-  }
-  return true
+  return notPlain.test(text) ? Buffer.byteLength(JSON.stringify(text)) : text.length + 2
 }
 
 /** Counts the documents of one answer. A single document always fits, so that whatever is stored can be read. */

@@ -99,7 +99,7 @@ export class BlockFile {
 }
 
 let threadBuffer = Buffer.alloc(0)
-/** Views of a block and its checksum. A search reads a dozen blocks of one size, and a view costs a tenth of such a read. */
+/** Views of `threadBuffer` for one block, with and without its checksum. They are reused, because a search reads many blocks of one size. */
 let single = {stored: threadBuffer, content: threadBuffer}
 
 /** Fills `target` with the content of the section from `offset` on. It blocks the thread. */

@@ -3,7 +3,7 @@
  *
  * ```
  *             short enough?        waits in          runs on
- * search  ->  InlineBudget     ->  SearchQueue   ->  short: by a Mailbox, a worker or the calling thread
+ * search  ->  InlineBudget     ->  SearchQueue   ->  short: a worker, through its Mailbox, or the calling thread
  *                                                    others: a worker for each core
  * build   ->  by its estimate  ->  BuildQueue    ->  urgent: workers of their own
  *                                                    others: a worker for each core, with a low priority

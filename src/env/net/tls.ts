@@ -34,7 +34,7 @@ export interface TlsPolicy {
 
 /** Timeout for the TLS handshake of a peer that is not authenticated yet. */
 const handshakeTimeoutMs = 5_000
-/** A client of HTTP may open hundreds of connections at once, and does not try again. It has as long for its headers. */
+/** An HTTP client may open hundreds of connections at once, and does not retry. This equals Node's timeout for headers. */
 const httpHandshakeTimeoutMs = 60_000
 
 /** Throws for an invalid certificate or key, and for a key that does not belong to the certificate. */

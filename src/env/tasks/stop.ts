@@ -10,7 +10,7 @@ export class Stop implements StopSignal {
   #aborted = false
   #reason: unknown = undefined
   #listeners: Set<() => void> | null = null
-  /** Mostly there is only this one, which came before those of the set. */
+  /** The oldest listener. Usually it is the only one, and no set is allocated. */
   #first: (() => void) | null = null
   #platform: AbortController | null = null
 
