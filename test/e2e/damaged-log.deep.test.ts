@@ -3,7 +3,7 @@ import {rm} from 'node:fs/promises'
 import {join} from 'node:path'
 import {afterAll, beforeAll, describe, expect, it} from 'vitest'
 import {TestCluster} from '../harness/cluster.js'
-import {damageRecord} from '../harness/damaged-record.js'
+import {damageRecord, withoutBuilds} from '../harness/damaged-record.js'
 import {runCli, runJson} from '../harness/run-cli.js'
 import {until} from '../harness/until.js'
 
@@ -16,7 +16,7 @@ describe('a server whose log has one damaged record', () => {
   let hit = 0
   beforeAll(async () => {
     cluster = await TestCluster.start({masters: 1, ps: 1, routers: 1, embedded: true})
-    await cluster.createSpace({name: 'space', partition_num: 2, replica_num: 1, dimension: 2})
+    await cluster.createSpace({name: 'space', partition_num: 2, replica_num: 1, dimension: 2, ...withoutBuilds})
   })
   afterAll(() => cluster?.stop())
 

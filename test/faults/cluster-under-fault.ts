@@ -3,7 +3,7 @@
  * operator would.
  */
 import {readFile} from 'node:fs/promises'
-import {type ClusterShape, TestCluster} from '../harness/cluster.js'
+import {type ClusterShape, TestCluster, type TestSpace} from '../harness/cluster.js'
 import type {CliRun} from '../harness/run-cli.js'
 import {Operator} from './operator.js'
 
@@ -16,11 +16,11 @@ export class ClusterUnderFault {
   ) {}
 
   /** Starts a cluster in which `health` says OK. Its space has two partitions with up to three replicas. */
-  static async start(shape: ClusterShape = {}): Promise<ClusterUnderFault> {
+  static async start(shape: ClusterShape = {}, space: Partial<TestSpace> = {}): Promise<ClusterUnderFault> {
     const cluster = await TestCluster.start({ps: 3, ...shape})
     const under = new ClusterUnderFault(cluster, await Operator.with(cluster.conf))
     const replica_num = Math.min(3, cluster.servers.length)
-    await cluster.createSpace({name: 'items', partition_num: 2, replica_num, dimension: 2})
+    await cluster.createSpace({name: 'items', partition_num: 2, replica_num, dimension: 2, ...space})
     const documents = Array.from({length: count}, (_, at) => ({_id: `d${at}`, v: [at, 1]}))
     await cluster.ask('POST', '/document/upsert', {db_name: 'db', space_name: 'items', documents})
     await under.operator.says(['health'], /OK/)

@@ -2,7 +2,7 @@ import {rm} from 'node:fs/promises'
 import {join} from 'node:path'
 import {afterAll, beforeAll, expect} from 'vitest'
 import {NodeProcess} from '../harness/cluster.js'
-import {damageRecord} from '../harness/damaged-record.js'
+import {damageRecord, withoutBuilds} from '../harness/damaged-record.js'
 import {etcdClient} from '../harness/etcd-client.js'
 import {until} from '../harness/until.js'
 import {describe, test} from '../harness/with-etcd.js'
@@ -11,7 +11,7 @@ import {ClusterUnderFault} from './cluster-under-fault.js'
 describe('the data of a replica', () => {
   let under: ClusterUnderFault
   beforeAll(async () => {
-    under = await ClusterUnderFault.start({ps: 2})
+    under = await ClusterUnderFault.start({ps: 2}, withoutBuilds)
   })
   afterAll(() => under?.stop())
 

@@ -1,6 +1,6 @@
 /** Faults of a server that answers every command, and whose cause no check knows. */
 import {afterEach, expect} from 'vitest'
-import {forgeRecord} from '../harness/damaged-record.js'
+import {forgeRecord, withoutBuilds} from '../harness/damaged-record.js'
 import {until} from '../harness/until.js'
 import {test} from '../harness/with-etcd.js'
 import {ClusterUnderFault} from './cluster-under-fault.js'
@@ -75,7 +75,7 @@ test('a partition takes all the load', async () => {
 })
 
 test('a replica differs from the others, and a partition keeps electing leaders', async () => {
-  under = await ClusterUnderFault.start()
+  under = await ClusterUnderFault.start({}, withoutBuilds)
   const {cluster, operator} = under
   // The first of two writes of one id gets another id in the log of one server, which then has a document more.
   for (const v of [1, 2])

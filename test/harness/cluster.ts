@@ -127,6 +127,7 @@ export interface TestSpace {
   /** The dimension of the vectors, whose field is `v`. */
   readonly dimension: number
   readonly index?: 'FLAT' | 'HNSW'
+  readonly refresh_interval?: number
   /** Further fields. */
   readonly fields?: readonly object[]
 }

@@ -5,6 +5,9 @@ import {type FoundRecord, RecordKind, recordHeaderBytes} from '../../src/raftsto
 import {scanRecords} from '../../src/raftstore/wal/scan.js'
 import {decodeHeader, segmentHeaderBytes} from '../../src/raftstore/wal/segment.js'
 
+/** For the space of a damaged write. A checkpoint follows each index build, and the writes that it covers are not replayed. */
+export const withoutBuilds = {refresh_interval: -1}
+
 /**
  * Flips a bit in the log of a server that is down: in the payload of the first write that contains `text`. Returns the
  * partition of that write. `data` is the server's data directory.
