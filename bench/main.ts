@@ -6,6 +6,7 @@
  * load.
  */
 import {parseArgs} from 'node:util'
+import {lowerThreadPriority, v8Threads} from '../src/env/process/threads.js'
 import {atRest} from './at-rest.js'
 import {cliBench} from './cli.js'
 import {coldStart} from './cold-start.js'
@@ -58,6 +59,8 @@ if (unknown.length > 0) {
   process.stderr.write(`no benchmark called ${unknown.join(', ')}; there are ${Object.keys(named).join(', ')}\n`)
   process.exit(2)
 }
+// The compiler of this process would take cores from the servers that it measures.
+for (const thread of v8Threads()) lowerThreadPriority(thread)
 for (const [name, run] of Object.entries(chosen.length === 0 ? benches : named)) {
   if (chosen.length === 0 || chosen.some((word) => isCalled(name, word))) print(name, await run())
 }

@@ -15,8 +15,8 @@ import {
   type SectionPlace,
 } from './block-format.js'
 
-/** Bytes are collected up to this size for one write. */
-const writeBytes = 1024 * 1024
+/** Bytes are collected up to this size for one write, during which a request may wait for the core. */
+const writeBytes = 256 * 1024
 /** For sections that are read whole. */
 const largeBlockBytes = 64 * 1024
 

@@ -29,12 +29,14 @@ const centreTask: Task<CodesBuild, void> = {
   },
 }
 
+const encodedRowsPerPause = 64
+
 const encodeTask: Task<Slice & {readonly input: CodesBuild}, void> = {
   name: 'vectors.encode',
   async run({from, to, input: {index, vectors, shape, fingerprints}}, thread) {
     const scratch = scratchOf(thread.attach(index.region))
     const vectorBytes = storedVectorBytes(shape)
-    const step = Math.min(512, Math.floor(scratch.vectors.length / vectorBytes))
+    const step = Math.min(encodedRowsPerPause, Math.floor(scratch.vectors.length / vectorBytes))
     for (let row = from; row < to; row += step) {
       const count = Math.min(step, to - row)
       readVectors(thread.disk, vectors, shape, row, scratch.vectors.subarray(0, count * vectorBytes))
