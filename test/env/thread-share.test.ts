@@ -50,10 +50,10 @@ test('while small requests come, young garbage is collected between steps, and a
     events.push('collect')
     share.charge(7)
   }
-  await work('alone', 9, 9)
+  await work('alone', 36, 36)
   await nextTurn(systemClock)
   share.noteSmallRequest()
-  await work('a', 3, 3, 3, 3)
+  await work('a', 12, 12, 12, 12)
   expect(events.filter((event) => !event.startsWith('pause'))).toEqual([
     'alone',
     'alone',

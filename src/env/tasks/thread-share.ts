@@ -16,11 +16,11 @@ const recentMs = 250
  */
 const shortStepMs = 2
 const pauseFactorMin = 4
-export const pauseFactorMax = 8
+const pauseFactorMax = 8
 /** Limits a pause, so that large work goes on even after a very long step, as on a machine that was frozen. */
 const pauseMsMax = 250
 /** After this much large work, a minor garbage collection runs as a step of its own, while it is still short. */
-const collectAfterMs = 6
+const collectAfterMs = 24
 
 export class ThreadShare {
   /** Null leaves all collections to V8. */
@@ -62,15 +62,14 @@ export class ThreadShare {
   }
 
   /**
-   * Accounts for large work that cannot wait for its turn. The next step is delayed as if that work had been a step, by at least
-   * `factorMin` times its duration.
+   * Accounts for large work that cannot wait for its turn. The next step is delayed as if that work had been a step, or by
+   * `factor` times its duration.
    */
-  charge(tookMs: number, factorMin = pauseFactorMin): void {
+  charge(tookMs: number, factor = Math.min(pauseFactorMax, Math.max(pauseFactorMin, tookMs / shortStepMs))): void {
     if (!this.hasSmallRequests) return
     this.#uncollectedMs += tookMs
     const nowMs = this.clock.nowMs()
-    const pauseMs = tookMs * Math.min(pauseFactorMax, Math.max(factorMin, tookMs / shortStepMs))
-    this.#pausedUntilMs = Math.min(Math.max(this.#pausedUntilMs, nowMs) + pauseMs, nowMs + pauseMsMax)
+    this.#pausedUntilMs = Math.min(Math.max(this.#pausedUntilMs, nowMs) + tookMs * factor, nowMs + pauseMsMax)
   }
 
   async #giveTurns(): Promise<void> {

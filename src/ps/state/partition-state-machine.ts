@@ -17,7 +17,7 @@ import type {PartitionId} from '../../entity/ids.js'
 import {fieldsVersionOf, type Space} from '../../entity/space.js'
 import {nextTurn} from '../../env/clock.js'
 import type {Env} from '../../env/env.js'
-import {pauseFactorMax, threadShare} from '../../env/tasks/thread-share.js'
+import {threadShare} from '../../env/tasks/thread-share.js'
 import {Turns} from '../../env/tasks/turns.js'
 import {assert} from '../../errors/assert.js'
 import {CodedError} from '../../errors/coded-error.js'
@@ -31,6 +31,9 @@ import {type Behind, TransferAccount, type TransferImage} from '../repartition/t
 import {type Command, decodeCommand, encodeCommand, type WriteMarks} from './command.js'
 import {DocumentShape, type LoggedDocument, updated} from './document-shape.js'
 import {writeParts} from './write-parts.js'
+
+/** The WAL write, the flush and the garbage collection take several times as long as applying, on cores that small requests need. */
+const writePauseFactor = 20
 
 export type CommandResult =
   /** One result for each document, in the order of the batch. */
@@ -408,8 +411,7 @@ export class PartitionStateMachine implements StateMachine<CommandResult> {
     const {clock} = this.env
     const startedAtMs = clock.nowMs()
     const result = work()
-    // The WAL write, the flush and the garbage collection take several times as long, on threads that share the cores with requests.
-    threadShare(clock).charge(clock.nowMs() - startedAtMs, pauseFactorMax)
+    threadShare(clock).charge(clock.nowMs() - startedAtMs, writePauseFactor)
     return result
   }
 }
