@@ -21,7 +21,7 @@ const reads = {
   'a search': (server: BenchServer, turn: number) => server.search(server.set.vector(turn % server.set.documents)),
 }
 
-type Waits = Record<'atRest' | 'busy', number[][]>
+type Waits = Record<'atRest' | 'busy', number[][]> & {writtenPerSecond: number}
 
 export async function waitingSection(settings: Settings): Promise<Row[]> {
   const set = await setOfSize(settings)
@@ -42,6 +42,8 @@ export async function waitingSection(settings: Settings): Promise<Row[]> {
       const figure = `${p99(before).toFixed(1)} ms, ${p99(during).toFixed(1)} ms: ${ratio.toFixed(1)} times; ${longest}`
       rows.push(goalRow(`${name}, ${read}: p99 at rest, during a load`, figure, ratio, judged))
     }
+    const rates = measured.map(({writtenPerSecond}) => writtenPerSecond.toFixed(0))
+    rows.push({what: `${name}: documents written a second meanwhile`, figure: rates.join(', ')})
   }
   return rows
 }
@@ -59,17 +61,21 @@ async function waitsOf(server: BenchServer, count: number): Promise<Waits> {
   const work = loadAndMerge(server, batches).finally(() => {
     isBusy = false
   })
-  const [busy] = await Promise.all([timesOf(server, () => isBusy), work])
-  return {atRest, busy}
+  const [busy, writingMs] = await Promise.all([timesOf(server, () => isBusy), work])
+  return {atRest, busy, writtenPerSecond: ((documents - half) * 1_000) / writingMs}
 }
 
-async function loadAndMerge(server: BenchServer, batches: Batches): Promise<void> {
+/** Returns the milliseconds that the writes took. */
+async function loadAndMerge(server: BenchServer, batches: Batches): Promise<number> {
+  const startedAt = performance.now()
   const part = Math.ceil(batches.length / checkpoints)
   for (let first = 0; first < batches.length; first += part) {
     await Promise.all([server.write(batches.slice(first, first + part)), server.checkpoint()])
   }
+  const writingMs = performance.now() - startedAt
   await server.merge()
   await server.untilIndexed()
+  return writingMs
 }
 
 /** The milliseconds that each kind of read took. */
