@@ -63,7 +63,7 @@ class Story {
 
 describe('while small requests come, large work pauses after', () => {
   it.each([
-    ['a large batch that this replica has proposed', 50, true, [16]],
+    ['a large batch that this replica has proposed', 50, true, [40]],
     ['no small batch', 49, true, []],
     ['no batch of another leader', 50, false, []],
   ])('%s', async (_, count, isOwn, expected) => {
