@@ -4,6 +4,7 @@
  */
 import {once} from 'node:events'
 import {connect, type Socket} from 'node:net'
+import type {UpsertReply} from '../src/router/upsert-service.js'
 
 const lineEnd = Buffer.from('\r\n')
 const headEnd = '\r\n\r\n'
@@ -88,7 +89,7 @@ export class Client {
     this.#connections = new Connections(url, connections, headers)
   }
 
-  /** Returns the `data` of the response body. Throws unless the code is 0. */
+  /** Returns the `data` of the response body. Throws unless the code is 0, and if a document was not written. */
   post<T>(path: string, body: string | Buffer): Promise<T> {
     return this.ask('POST', path, body)
   }
@@ -98,6 +99,9 @@ export class Client {
     const answer = await this.#connections.send(method, path, body)
     const envelope = JSON.parse(answer.body) as {code: number; msg?: string; data: T}
     if (envelope.code !== 0) throw new Error(`${path}: ${envelope.code} ${envelope.msg}`)
+    const items = path.startsWith('/document/upsert') ? (envelope.data as UpsertReply).document_ids : []
+    const failed = items.find(({code = 0}) => code !== 0)
+    if (failed !== undefined) throw new Error(`${path}: document ${failed._id}: ${failed.msg}`)
     return envelope.data
   }
 
