@@ -11,7 +11,7 @@ export function tuneV8ForServing(): void {
   setFlagsFromString('--heap-growing-percent=200')
   // Each new thread and each new kind of load makes V8 compile for a second or more, on several cores at once.
   for (const thread of v8Threads()) lowerThreadPriority(thread)
-  // A quarter of the default halves that time, and requests are no slower.
+  // Less inlining than the default of 920 bytes halves the compile time, and requests are no slower.
   setFlagsFromString('--max-inlined-bytecode-size-cumulative=250')
   // A parallel collection would wait for those threads.
   setFlagsFromString('--no-parallel-scavenge')
