@@ -1,128 +1,88 @@
-/** Reads lists of numbers from the bytes of JSON into 32-bit floats, as `Math.fround` after `JSON.parse` would. */
+/**
+ * Reads lists of numbers from the bytes of JSON into 32-bit floats, as `Math.fround` after `JSON.parse` would. A kernel reads them
+ * (`engine/kernels/json-floats.ts`), and `JSON.parse` those that the kernel declines.
+ */
 import {Buffer} from 'node:buffer'
+import {kernelModule} from '../env/process/kernel-module.js'
 import {comma, listEnd} from './json-depth.js'
 
-const [plus, minus, point, zero, lowerE, upperE] = [0x2b, 0x2d, 0x2e, 0x30, 0x65, 0x45]
-const powersOfTen = Float64Array.from({length: 64}, (_, power) => Number(`1e${power}`))
-/** Up to this many digits are exact in a double, and so is the power of ten by which they are divided. */
-const exactDigits = 15
-/** Each further digit may add two rounding errors of 2^-53. With `digitsMax` of them, the sum is far below `error`. */
-const [digitsMax, error] = [40, 2 ** -44]
+const floatBytes = Float32Array.BYTES_PER_ELEMENT
+/** A longer list is read in pieces. The kernel's memory has one piece at address 0, and its floats after a gap. */
+const pieceBytesMax = 20 * 1024
+const floatsAddress = pieceBytesMax + 64
 
-export class FloatReader {
-  readonly #words: DataView
-  #floats: Float32Array
-  #count = 0
+type PieceReader = (piece: Buffer) => Float32Array | null
 
-  constructor(private readonly bytes: Buffer) {
-    this.#words = new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
-    // A float usually takes more characters than this.
-    this.#floats = unfilledFloats(Math.ceil(bytes.length / 9))
+let readByKernel: PieceReader | undefined
+
+/**
+ * Reads the list that begins at `begin`; `end` is the position after it. Null if it is not valid, or has anything but numbers that are
+ * finite in 32 bits.
+ */
+export function readFloats(bytes: Buffer, begin: number): {floats: Float32Array; end: number} | null {
+  readByKernel ??= kernelReader()
+  const last = bytes.indexOf(listEnd, begin)
+  if (last < 0) return null
+  const pieces: Buffer[] = []
+  for (let from = begin + 1, to = begin; to < last; from = to + 1) {
+    to = last - from <= pieceBytesMax ? last : bytes.lastIndexOf(comma, from + pieceBytesMax)
+    if (to <= from) return null
+    const piece = bytes.subarray(from, to)
+    const floats = readByKernel(piece) ?? parsed(piece)
+    if (floats === null) return null
+    pieces.push(copied(floats))
   }
+  const {buffer, byteOffset, length} = (pieces.length === 1 && pieces[0]) || Buffer.concat(pieces)
+  return {floats: new Float32Array(buffer, byteOffset, length / floatBytes), end: last + 1}
+}
 
-  /** The number of floats that were read, in all lists. */
-  get count(): number {
-    return this.#count
+/** What it returns is valid until its next call. */
+function kernelReader(): PieceReader {
+  let memory: WebAssembly.Memory
+  try {
+    memory = new WebAssembly.Memory({initial: 1, maximum: 1, shared: true})
+  } catch {
+    // The memory reserves gigabytes of address space, and a router also runs where those are refused.
+    return () => null
   }
-
-  floats(from: number, to: number): Float32Array {
-    return this.#floats.subarray(from, to)
-  }
-
-  /**
-   * Reads the list that begins at `begin`, and returns the position after it. Returns -1 if it is not valid, or has anything but
-   * numbers that are finite in 32 bits.
-   */
-  read(begin: number): number {
-    const {bytes} = this
-    const words = this.#words
-    const lastWord = bytes.length - 4
-    let floats = this.#floats
-    let count = this.#count
-    let at = begin
-    let byte = 0
-    do {
-      do byte = bytes[++at] ?? 0
-      while (isSpace(byte))
-      const first = at
-      const isNegative = byte === minus
-      if (isNegative) byte = bytes[++at] ?? 0
-      const whole = at
-      let value = 0
-      for (; isDigit(byte); byte = bytes[++at] ?? 0) value = value * 10 + (byte - zero)
-      let digits = at - whole
-      if (digits === 0 || (digits > 1 && bytes[whole] === zero)) return -1
-      let power = 0
-      if (byte === point) {
-        const fraction = ++at
-        for (; at <= lastWord; at += 4) {
-          const four = fourDigits(words.getInt32(at, true))
-          if (four < 0) break
-          value = value * 10_000 + four
-        }
-        for (byte = bytes[at] ?? 0; isDigit(byte); byte = bytes[++at] ?? 0) value = value * 10 + (byte - zero)
-        if (at === fraction) return -1
-        digits += at - fraction
-        power = fraction - at
-      }
-      const hasExponent = byte === lowerE || byte === upperE
-      if (hasExponent) {
-        byte = bytes[++at] ?? 0
-        const sign = byte === minus ? -1 : 1
-        if (byte === minus || byte === plus) byte = bytes[++at] ?? 0
-        if (!isDigit(byte)) return -1
-        let exponent = 0
-        for (; isDigit(byte); byte = bytes[++at] ?? 0) exponent = exponent * 10 + (byte - zero)
-        power += sign * exponent
-      }
-      value = power < 0 ? value / (powersOfTen[-power] ?? NaN) : value * (powersOfTen[power] ?? NaN)
-      const isRight =
-        (digits <= exactDigits && !hasExponent) ||
-        (digits <= digitsMax && Math.fround(value * (1 - error)) === Math.fround(value * (1 + error)))
-      let float = Math.fround(isNegative ? -value : value)
-      if (!isRight) float = Math.fround(Number(bytes.toString('latin1', first, at)))
-      if (!Number.isFinite(float)) return -1
-      if (count === floats.length) floats = this.#grow()
-      floats[count++] = float
-      while (isSpace(byte)) byte = bytes[++at] ?? 0
-    } while (byte === comma)
-    this.#count = count
-    return byte === listEnd ? at + 1 : -1
-  }
-
-  #grow(): Float32Array {
-    const larger = unfilledFloats(2 * this.#floats.length)
-    larger.set(this.#floats)
-    this.#floats = larger
-    return larger
+  const {exports} = new WebAssembly.Instance(kernelModule(), {env: {memory}})
+  const read = exports.readFloats as (text: number, end: number, floats: number) => number
+  const text = Buffer.from(memory.buffer)
+  const floats = new Float32Array(memory.buffer, floatsAddress)
+  return (piece) => {
+    // `set` would copy to shared memory byte by byte.
+    text.fill(piece, 0, piece.length)
+    text[piece.length] = 0
+    const count = read(0, piece.length, floatsAddress)
+    return count === 0 ? null : floats.subarray(0, count)
   }
 }
 
-/** The number that four bytes of text spell; -1 unless all are digits. */
-function fourDigits(word: number): number {
-  if (((word & 0xf0f0f0f0) | (((word + 0x06060606) & 0xf0f0f0f0) >>> 4)) !== 0x33333333) return -1
-  const digits = word & 0x0f0f0f0f
-  const pairs = (Math.imul(digits, 10) + (digits >>> 8)) & 0x00ff00ff
-  return (pairs & 0xff) * 100 + (pairs >>> 16)
+function parsed(piece: Buffer): Float32Array | null {
+  try {
+    const values: unknown[] = JSON.parse(`[${piece.toString('latin1')}]`)
+    const floats = Float32Array.from(values, (value) => (typeof value === 'number' ? value : Number.NaN))
+    return floats.length > 0 && floats.every(Number.isFinite) ? floats : null
+  } catch {
+    return null
+  }
 }
 
-/** A small array comes from Node's pool, which is aligned and costs much less than a buffer of its own. */
-function unfilledFloats(count: number): Float32Array {
-  const {buffer, byteOffset} = Buffer.allocUnsafe(count * Float32Array.BYTES_PER_ELEMENT)
-  return new Float32Array(buffer, byteOffset, count)
+/** A small buffer comes from Node's pool, which is aligned and costs much less than one of its own. */
+function copied(floats: Float32Array): Buffer {
+  const copy = Buffer.allocUnsafe(floats.byteLength)
+  new Float32Array(copy.buffer, copy.byteOffset, floats.length).set(floats)
+  return copy
 }
 
 /** Whether the list that begins at `begin` has a number first. */
 export function beginsWithNumber(bytes: Uint8Array, begin: number): boolean {
   let at = begin + 1
   while (isSpace(bytes[at] ?? 0)) at++
-  return bytes[at] === minus || isDigit(bytes[at] ?? 0)
-}
-
-function isDigit(byte: number): boolean {
-  return (byte - zero) >>> 0 < 10
+  const first = bytes[at] ?? 0
+  return first === 0x2d || (first >= 0x30 && first <= 0x39)
 }
 
 function isSpace(byte: number): boolean {
-  return byte <= 0x20 && (byte === 0x20 || byte === 0x0a || byte === 0x0d || byte === 0x09)
+  return byte === 0x20 || byte === 0x0a || byte === 0x0d || byte === 0x09
 }

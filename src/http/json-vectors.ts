@@ -10,7 +10,7 @@ import {FloatList} from '../entity/float-list.js'
 import {isObject, ownField} from '../entity/json.js'
 import {parseJsonBody} from './json-body.js'
 import {endOfString, listBegin, listEnd, objectBegin, objectEnd, quote} from './json-depth.js'
-import {beginsWithNumber, FloatReader} from './json-floats.js'
+import {beginsWithNumber, readFloats} from './json-floats.js'
 
 /** `JSON.parse` is as fast for shorter lists and strings. */
 const dimensionMin = 8
@@ -73,7 +73,6 @@ interface CutBody {
 /** Cuts out the vectors that are inside `depth` brackets. Null if there are none, or a list of numbers there is no vector. */
 function cutVectors(bytes: Buffer, depth: number): CutBody | null {
   const vectors: FloatList[] = []
-  let reader: FloatReader | null = null
   // Latin-1 keeps the bytes as they are.
   let rest = ''
   let kept = 0
@@ -93,12 +92,10 @@ function cutVectors(bytes: Buffer, depth: number): CutBody | null {
       if (floats !== null && areFinite(floats)) cut(from, at + 1, floats)
     } else if (byte === listEnd || byte === objectEnd) open--
     else if (byte === listBegin && open === depth && beginsWithNumber(bytes, at)) {
-      reader ??= new FloatReader(bytes)
-      const first = reader.count
-      const to = reader.read(at)
-      if (to < 0 || reader.count - first < dimensionMin) return null
-      cut(from, to, reader.floats(first, reader.count))
-      at = to - 1
+      const list = readFloats(bytes, at)
+      if (list === null || list.floats.length < dimensionMin) return null
+      cut(from, list.end, list.floats)
+      at = list.end - 1
     } else if (byte === listBegin || byte === objectBegin) open++
   }
   return vectors.length === 0 ? null : {rest: rest + bytes.toString('latin1', kept), vectors}

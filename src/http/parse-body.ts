@@ -35,7 +35,7 @@ export interface ParsedBody {
 }
 
 const noBody = {body: undefined, pieces: null}
-/** This many bytes of vectors are read in one step of about 4 ms. */
+/** This many bytes of vectors are read in one step of about 2 ms. */
 const vectorBytesMax = 1024 * 1024
 
 /** Whether the body is one for `parseLargeBody`. */

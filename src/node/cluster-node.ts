@@ -18,6 +18,7 @@ import {serverConfig} from '../config/own-servers.js'
 import type {NodeId} from '../entity/ids.js'
 import type {Env} from '../env/env.js'
 import {nodeRequest} from '../env/net/node-request.js'
+import {readKernels} from '../env/process/kernel-module.js'
 import {MemoryRelease} from '../env/process/memory-release.js'
 import type {OwnProcess} from '../env/process/own-process.js'
 import {tuneV8ForServing} from '../env/process/v8-settings.js'
@@ -147,6 +148,7 @@ export async function startNode(given: NodeOptions): Promise<RunningNode> {
       addresses.push(...(await startRouter(parts, {console: options.console?.(parts) ?? null, shared: options.shared})))
     if (process !== undefined) {
       tuneV8ForServing()
+      readKernels()
       const release = new MemoryRelease(env)
       release.start()
       stack.push('memory', async () => release.stop())

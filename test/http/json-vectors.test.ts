@@ -1,12 +1,12 @@
 import {Buffer} from 'node:buffer'
 import fc from 'fast-check'
-import {describe, expect, test} from 'vitest'
+import {describe, expect, onTestFinished, test, vi} from 'vitest'
 import {base64OfFloats} from '../../src/entity/base64-vector.js'
 import {FloatList} from '../../src/entity/float-list.js'
 import {systemRandom} from '../../src/env/random.js'
 import {parseJsonBody} from '../../src/http/json-body.js'
 import {endOfString} from '../../src/http/json-depth.js'
-import {FloatReader} from '../../src/http/json-floats.js'
+import {readFloats} from '../../src/http/json-floats.js'
 import {parseWithVectors} from '../../src/http/json-vectors.js'
 import {DocumentParser} from '../../src/router/document-parser.js'
 import {withNumbers} from '../harness/float-lists.js'
@@ -19,13 +19,16 @@ const base64 = (last: number) =>
   `"${base64OfFloats(Float32Array.from({length: 64}, (_, at) => (at < 63 ? at : last)))}"`
 
 function floatsOf(list: string): number[] | null {
-  const reader = new FloatReader(Buffer.from(list))
-  return reader.read(0) === list.length ? [...reader.floats(0, reader.count)] : null
+  const read = readFloats(Buffer.from(list, 'latin1'), 0)
+  return read?.end === list.length ? [...read.floats] : null
 }
 
 function expectAsJson(numbers: readonly string[]): void {
   const wanted = numbers.map((text) => Math.fround(JSON.parse(text)))
   expect(floatsOf(`[${numbers}]`)).toEqual(wanted.every(Number.isFinite) ? wanted : null)
+  // One number that the kernel declines would hide its answers for the others.
+  for (const [at, text] of numbers.entries())
+    expect(floatsOf(`[${text}]`), text).toEqual(Number.isFinite(wanted[at]) ? [wanted[at]] : null)
 }
 
 function outcome(read: () => unknown): unknown {
@@ -59,13 +62,44 @@ test.each(['01', '1.', '.5', '+1', '-', '1e', '1e+', '1,', '1 2', '1,"2"', '1,[2
   (text) => expect(floatsOf(`[0,${text}]`)).toBeNull(),
 )
 
-test.each(['1.234/', '1.23:4', '1.2\xf945', '1.\xff234', '1.12345678.9'])('%j is no number', (text) =>
-  expect(new FloatReader(Buffer.from(`[${text},1,2]`, 'latin1')).read(0)).toBe(-1),
+test.each(['1.234/', '1.23:4', '1.2\xf945', '1.\xff234', '1.12345678.9', '1\0', '1E\0', ''])(
+  '%j is no number',
+  (text) => expect(floatsOf(`[${text},1,2]`)).toBeNull(),
 )
 
-test('a list may have spaces, and more numbers than its length suggests', () => {
-  expect(floatsOf('[ 1 ,\r\n\t2 ]')).toEqual([1, 2])
-  expect(floatsOf(`[${Array(1_000).fill(7)}]`)).toEqual(Array(1_000).fill(7))
+property(
+  'a text is read as a list only if JSON.parse reads it so',
+  [fc.array(fc.constantFrom(...'0012-+..eE, ', '0123456789012345'), {maxLength: 7})],
+  (parts) => {
+    const list = `[1,${parts.join('')}]`
+    const wanted = outcome(() => JSON.parse(list).map(Math.fround))
+    expect(floatsOf(list)).toEqual(Array.isArray(wanted) && wanted.every(Number.isFinite) ? wanted : null)
+  },
+)
+
+test('a list may have spaces', () => expect(floatsOf('[ 1 ,\r\n\t2 ]')).toEqual([1, 2]))
+
+test('the usual forms of numbers need no JSON.parse', () => {
+  const parse = vi.spyOn(JSON, 'parse')
+  onTestFinished(() => parse.mockRestore())
+  expect(floatsOf('[0, -0.25, 118.0, 0.012345678918063641, 1.5e-05, 2.0E+3]')).toHaveLength(6)
+  expect(parse).not.toHaveBeenCalled()
+})
+
+test('a list is also read where the kernel gets no memory', async () => {
+  const memory = vi.spyOn(WebAssembly, 'Memory').mockThrow(new RangeError('could not allocate memory'))
+  onTestFinished(() => memory.mockRestore())
+  vi.resetModules()
+  const fresh = await import('../../src/http/json-floats.js')
+  expect(fresh.readFloats(Buffer.from('[1,-2.5]'), 0)).toEqual({floats: Float32Array.of(1, -2.5), end: 8})
+  expect(memory).toHaveBeenCalledOnce()
+})
+
+test.each([10_240, 10_241, 10_242, 50_000])('a list of %i numbers is read whole, or not at all', (length) => {
+  const digits = Array.from({length}, (_, at) => at % 10)
+  expect(floatsOf(`[${digits}]`)).toEqual(digits)
+  expect(floatsOf(`[${digits},16777217]`)).toEqual([...digits, 16_777_216])
+  for (const end of [',', ', ', ',,1', ',null']) expect(floatsOf(`[${digits}${end}]`)).toBeNull()
 })
 
 property(

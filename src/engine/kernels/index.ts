@@ -1,6 +1,7 @@
 /**
  * The kernels of the vector search, in AssemblyScript. `vectors/kernels.ts` declares them for their callers, and
- * `test/engine/kernels` has their twins in plain TypeScript. Read `codes.ts` first.
+ * `test/engine/kernels` has their twins in plain TypeScript. Read `codes.ts` first. `readFloats` alone serves the REST layer, and its
+ * twin is `JSON.parse`.
  */
 export {useCodes} from './codes'
 export {encodeRows} from './encode'
@@ -9,6 +10,7 @@ export {boundByCodes, estimateByCodes, estimateBySigns, screenBySigns, touched} 
 export {innerProducts, squaredDistances} from './exact'
 export {useGraph} from './graph'
 export {hammingDistances, screenByBits} from './hamming'
+export {readFloats} from './json-floats'
 export {adoptLinks, invertHeads, linkRow, useLinking} from './link'
 export {nearestCentre} from './lists'
 export {useQuery, useRowAsQuery} from './query'

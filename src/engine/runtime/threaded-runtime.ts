@@ -19,7 +19,6 @@ import {join} from 'node:path'
 import {nextTurn} from '../../env/clock.js'
 import type {Env} from '../../env/env.js'
 import {GarbageSweep} from '../../env/process/garbage-sweep.js'
-import {readKernels} from '../../env/process/kernel-module.js'
 import {packageRoot} from '../../env/process/package-root.js'
 import {hasThreadPriorities, readThreadProgram} from '../../env/process/threads.js'
 import {threadShare} from '../../env/tasks/thread-share.js'
@@ -83,7 +82,6 @@ export class ThreadedRuntime implements EngineRuntime {
     const {clock} = env
     const {cores = availableParallelism()} = options
     const program = readThreadProgram(options.program ?? join(packageRoot, 'dist', 'engine-worker.cjs'))
-    readKernels()
     const half = Math.ceil(cores / 2)
     const searchers = Math.min(workersMax.searches, cores)
     const flushers = Math.min(workersMax['urgent builds'], half)

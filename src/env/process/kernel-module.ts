@@ -5,7 +5,7 @@ import {packageRoot} from './package-root.js'
 let binary: Uint8Array | undefined
 let compiled: WebAssembly.Module | undefined
 
-/** The engine's kernels, which `bin/kernels.js` has built. A server reads them at its start, for the reason in `threads.ts`. */
+/** The kernels, which `bin/kernels.js` has built. A server reads them at its start, for the reason in `threads.ts`. */
 export function readKernels(): Uint8Array {
   binary ??= readFileSync(join(packageRoot, 'dist', 'kernels.wasm'))
   return binary
