@@ -32,7 +32,7 @@ export function nextRow(bitmap: Bitmap, from: number): number {
   let word = (bitmap[at] ?? 0) & (-1 << (from & 31))
   while (word === 0) {
     if (++at >= bitmap.length) return -1
-    word = bitmap[at] ?? 0
+    word = (bitmap[at] ?? 0) | 0
   }
   return at * 32 + 31 - Math.clz32(word & -word)
 }

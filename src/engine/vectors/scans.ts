@@ -71,7 +71,8 @@ export class RowCursor {
       while (row < rows && count < wanted) target[count++] = row++
     } else {
       for (; row < rows && count < wanted; row += 32) {
-        for (let word = bitmap[row >>> 5] ?? 0; word !== 0; word &= word - 1) {
+        // Without the sign, V8 keeps a word as a double, and this takes twice as long.
+        for (let word = (bitmap[row >>> 5] ?? 0) | 0; word !== 0; word &= word - 1) {
           target[count++] = row + 31 - Math.clz32(word & -word)
         }
       }
