@@ -4,6 +4,7 @@
  * own while there are few arenas. An arena is dropped with its last region, except the home arena, in which tasks without a region
  * work.
  */
+import {preferHugePages} from '../../env/process/huge-pages.js'
 import {kernelModule} from '../../env/process/kernel-module.js'
 import {assert} from '../../errors/assert.js'
 import {attachArena, clearMemory, createArena, homeArena, regionAlignment, regionsAddress} from './arena.js'
@@ -12,6 +13,8 @@ import type {AttachedArena, Region} from './runtime.js'
 
 export const smallRegionBytesMax = 1024 * 1024
 export const largeRegionBytesMin = 16 * 1024 * 1024
+/** Such a region covers a huge page wherever it begins. */
+const hugeRegionBytesMin = 4 * 1024 * 1024
 const fewArenasMax = 32
 const sharedArenaBytes = 256 * 1024 * 1024
 
@@ -96,6 +99,7 @@ export class Arenas {
   #add(bytes: number, isShared: boolean): Arena {
     const memory = createArena(this.threads, bytes)
     const unusedFrom = regionsAddress(this.threads)
+    if (!isShared && bytes >= hugeRegionBytesMin) preferHugePages(new Uint8Array(memory.buffer, unusedFrom, bytes))
     const free = new FreeRanges(unusedFrom, bytes)
     const arena = {id: this.#nextId++, memory, free, isShared, unusedFrom, attached: null}
     this.#arenas.set(arena.id, arena)

@@ -4,6 +4,7 @@
  */
 import type {Timer} from '../clock.js'
 import type {Env} from '../env.js'
+import {libcFunction} from './libc.js'
 
 const intervalMs = 10_000
 /** Above this share of a core, the process counts as busy: it would soon need the memory again. */
@@ -14,7 +15,7 @@ const growthBytesMin = 32 * 1024 * 1024
 export class MemoryRelease {
   readonly #startBytes = process.memoryUsage.rss()
   #timer: Timer | null = null
-  #trim: Promise<() => Promise<void>> | null = null
+  #trim: ReturnType<typeof libcFunction> | null = null
 
   constructor(private readonly env: Pick<Env, 'clock' | 'log'>) {}
 
@@ -25,7 +26,7 @@ export class MemoryRelease {
       const {user, system} = process.cpuUsage(before)
       const isIdle = (user + system) / 1_000 < intervalMs * busyShare
       this.start()
-      if (isIdle && process.memoryUsage.rss() - this.#startBytes >= growthBytesMin) void this.#release()
+      if (isIdle && process.memoryUsage.rss() - this.#startBytes >= growthBytesMin) this.#release()
     })
   }
 
@@ -33,20 +34,14 @@ export class MemoryRelease {
     this.#timer?.cancel()
   }
 
-  async #release(): Promise<void> {
+  #release(): void {
     try {
-      this.#trim ??= loadTrim()
-      await (await this.#trim)()
+      this.#trim ??= libcFunction('int malloc_trim(size_t)')
+      // On another thread.
+      this.#trim.async(0, () => {})
     } catch (thrown) {
       this.stop()
       this.env.log.info('memory.release.unavailable', {error: String(thrown)})
     }
   }
-}
-
-/** Rejects if the optional package is missing, or the C library is not glibc. The call runs on another thread. */
-async function loadTrim(): Promise<() => Promise<void>> {
-  const {default: koffi} = await import('koffi')
-  const trim = koffi.load('libc.so.6').func('int malloc_trim(size_t)')
-  return () => new Promise((resolve) => trim.async(0, () => resolve()))
 }
