@@ -1,4 +1,5 @@
 import {Buffer} from 'node:buffer'
+import {execFileSync} from 'node:child_process'
 import fc from 'fast-check'
 import {describe, expect, onTestFinished, test, vi} from 'vitest'
 import {base64OfFloats} from '../../src/entity/base64-vector.js'
@@ -86,13 +87,11 @@ test('the usual forms of numbers need no JSON.parse', () => {
   expect(parse).not.toHaveBeenCalled()
 })
 
-test('a list is also read where the kernel gets no memory', async () => {
-  const memory = vi.spyOn(WebAssembly, 'Memory').mockThrow(new RangeError('could not allocate memory'))
-  onTestFinished(() => memory.mockRestore())
-  vi.resetModules()
-  const fresh = await import('../../src/http/json-floats.js')
-  expect(fresh.readFloats(Buffer.from('[1,-2.5]'), 0)).toEqual({floats: Float32Array.of(1, -2.5), end: 8})
-  expect(memory).toHaveBeenCalledOnce()
+test.runIf(process.platform === 'linux')('a list is also read under a limit on virtual memory', () => {
+  const module = new URL('../../dist/src/http/json-floats.js', import.meta.url)
+  const program = `import('${module}').then((m) => console.log(m.readFloats(Buffer.from('[1,-2.5]'), 0).floats.join()))`
+  const limited = ['-c', 'ulimit -v 8000000 && exec "$@"', 'sh', process.execPath, '-e', program]
+  expect(execFileSync('sh', limited, {encoding: 'utf8'})).toBe('1,-2.5\n')
 })
 
 test.each([10_240, 10_241, 10_242, 50_000])('a list of %i numbers is read whole, or not at all', (length) => {
