@@ -143,8 +143,8 @@ export class BenchServer {
     return Math.min(...looks)
   }
 
-  rest(): Promise<void> {
-    return delay(restMs)
+  rest(ms = restMs): Promise<void> {
+    return delay(ms)
   }
 
   /** Makes an incremental backup, and returns the bytes that all backups take. */
