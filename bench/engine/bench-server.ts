@@ -34,8 +34,11 @@ const writers = 4
 /** Longer than any load, build or backup should take. */
 const patienceMs = 4 * 3_600_000
 const pollMs = 100
-/** After this time without writes, a server has removed its older checkpoint and given back the memory of its builds. */
-const restMs = 20_000
+/**
+ * After this time without writes, a server has removed its older checkpoint and given back the memory of its builds. That takes a whole
+ * idle interval of `memory-release.ts`, after the last merge.
+ */
+const restMs = 40_000
 const spacePath = `/dbs/${at.db_name}/spaces/${at.space_name}`
 const headers = {authorization: basic('root', 'secret')}
 
@@ -143,8 +146,8 @@ export class BenchServer {
     return Math.min(...looks)
   }
 
-  rest(ms = restMs): Promise<void> {
-    return delay(ms)
+  rest(): Promise<void> {
+    return delay(restMs)
   }
 
   /** Makes an incremental backup, and returns the bytes that all backups take. */

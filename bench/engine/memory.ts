@@ -21,8 +21,6 @@ const goals: Readonly<Record<string, Goal>> = {
 }
 /** The exact neighbours among many documents take long to compute, so their sections take this share of the queries. */
 const manyQueryShare = 0.2
-/** A server returns freed memory after a whole idle interval of 10 s (`memory-release.ts`), and its last merges may delay that. */
-const releaseMs = 40_000
 
 export function queriesAmongMany({queries}: Settings): number {
   return Math.ceil(queries * manyQueryShare)
@@ -43,7 +41,7 @@ export async function typeSection(settings: Settings): Promise<Row[]> {
       if (type.startsWith('DISKANN')) await server.merge()
       await server.untilIndexed()
       await server.checkpoint()
-      await server.rest(releaseMs)
+      await server.rest()
       const recall = recallOf(await server.searchAll(queries))
       const micros = (await server.microsOf(() => server.searchAll(queries))) / queries.length
       const onDisk = Math.round((await server.bytesOnDisk()) / set.documents)
