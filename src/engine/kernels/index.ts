@@ -1,7 +1,8 @@
 /**
  * The kernels of the vector search, in AssemblyScript. `vectors/kernels.ts` declares them for their callers, and
- * `test/engine/kernels` has their twins in plain TypeScript. Read `codes.ts` first. `readFloats` alone serves the REST layer, and its
- * twin is `JSON.parse`.
+ * `test/engine/kernels` has their twins in plain TypeScript. Read `codes.ts` first.
+ *
+ * `readFloats` is for the REST layer instead, and is tested against `JSON.parse`.
  */
 export {useCodes} from './codes'
 export {encodeRows} from './encode'

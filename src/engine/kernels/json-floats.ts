@@ -1,4 +1,7 @@
-/** Reads the numbers of a JSON list for `http/json-floats.ts`. The sign and the length of a fraction cost no branch, since they are random. */
+/**
+ * Reads the numbers of a JSON list for `http/json-floats.ts`. Signs and the lengths of fractions are read without branches, which the
+ * processor could not predict.
+ */
 
 /** With these limits, the rounding errors of a value add up to far less than `error`, which is 2^-44. */
 const wholeDigitsMax: usize = 32
@@ -6,7 +9,7 @@ const exponentMax: u32 = 64
 const error: f64 = 5.684341886080802e-14
 
 /**
- * Reads numbers that commas separate, up to a zero byte at `end`, and returns their number. Returns 0 if there is anything else, if
+ * Reads comma-separated numbers up to a zero byte at `end`, and returns their count. Returns 0 if there is anything else, if
  * a float is infinite, or if it takes more precision to tell which float is nearest. Reads up to 16 bytes beyond `end`.
  */
 export function readFloats(text: usize, end: usize, floats: usize): usize {
@@ -65,7 +68,7 @@ function digitCount(at: usize): u32 {
   return ctz<u32>(~i8x16.bitmask(i8x16.le_u(values, i8x16.splat(9))))
 }
 
-/** The integer that `count` digits spell if zeros follow them up to 16. */
+/** The `count` digits at `at` as an integer, padded on the right with zeros to 16 digits. */
 @inline
 function sixteenDigits(at: usize, count: u32): f64 {
   const isDigit = i8x16.gt_s(i8x16.splat(i8(count)), i8x16(0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15))

@@ -71,7 +71,7 @@ export class RowCursor {
       while (row < rows && count < wanted) target[count++] = row++
     } else {
       for (; row < rows && count < wanted; row += 32) {
-        // Without the sign, V8 keeps a word as a double, and this takes twice as long.
+        // `| 0` makes the word an int32. V8 would keep a uint32 as a double, which halves the speed of this loop.
         for (let word = (bitmap[row >>> 5] ?? 0) | 0; word !== 0; word &= word - 1) {
           target[count++] = row + 31 - Math.clz32(word & -word)
         }
