@@ -25,7 +25,9 @@ export function nextTurn(clock: Pick<Clock, 'soon'>): Promise<void> {
 /** Timers this long are mostly deadlines that are cancelled almost at once, so their Node.js timers are armed only after `deferralMs`. */
 const deferredFromMs = 1_000
 const deferralMs = 100
+/** Cancelled timers are dropped whenever this list has about doubled, so that garbage collections need not copy them. */
 let deferred: SystemTimer[] = []
+let deferredMax = 0
 
 class SystemTimer implements Timer {
   readonly #dueMs: number
@@ -35,13 +37,20 @@ class SystemTimer implements Timer {
   constructor(ms: number, callback: () => void) {
     this.#dueMs = performance.now() + ms
     this.#callback = callback
-    if (!(ms >= deferredFromMs)) this.#arm(ms)
-    else if (deferred.push(this) === 1) setTimeout(SystemTimer.#armDeferred, deferralMs).unref()
+    if (ms >= deferredFromMs) this.#defer()
+    else this.#arm(ms)
   }
 
   cancel(): void {
     this.#callback = null
     if (this.#timeout !== null) clearTimeout(this.#timeout)
+  }
+
+  #defer(): void {
+    if (deferred.push(this) === 1) setTimeout(SystemTimer.#armDeferred, deferralMs).unref()
+    if (deferred.length <= deferredMax) return
+    deferred = deferred.filter((timer) => timer.#callback !== null)
+    deferredMax = 2 * deferred.length + 32
   }
 
   static #armDeferred(): void {

@@ -12,10 +12,12 @@
  *
  * Reading order: `entity/request-record.ts` (what is told), this file, `running-request.ts`, `recent-rates.ts`.
  */
+
 import {Buffer} from 'node:buffer'
 import type {PartitionId} from '../entity/ids.js'
 import type {RequestRates, RequestRecord} from '../entity/request-record.js'
 import type {Env} from '../env/env.js'
+import {InFlight} from '../env/tasks/in-flight.js'
 import {CodedError} from '../errors/coded-error.js'
 import {RecentRates} from './recent-rates.js'
 import {RunningTrace} from './request-trace.js'
@@ -53,7 +55,7 @@ export interface RequestLogOptions {
 export class RequestLog implements RequestKeeper {
   readonly rates: RecentRates
   readonly #partitionRates = new Map<PartitionId, RecentRates>()
-  readonly #running = new Set<RunningRequest>()
+  readonly #running = new InFlight<RunningRequest>()
   /** A ring: `#slowCount` says where the next one goes. */
   readonly #slow: RequestRecord[] = []
   #slowCount = 0
@@ -73,12 +75,12 @@ export class RequestLog implements RequestKeeper {
     const {tracing} = this.options
     const trace = tracing === undefined || tracing === null ? null : traceOf(tracing, start)
     const request = new RunningRequest(this, ++this.#lastNumber, this.clock.nowMs(), start, trace)
-    this.#running.add(request)
+    this.#running.add(request.number, request)
     return request
   }
 
   end(request: RunningRequest, isFailed: boolean): void {
-    if (!this.#running.delete(request)) return
+    if (this.#running.take(request.number) === undefined) return
     const nowMs = this.clock.nowMs()
     const ms = nowMs - request.startedAtMs
     this.rates.add(ms, isFailed, nowMs)
@@ -136,12 +138,8 @@ export class RequestLog implements RequestKeeper {
   /** The oldest first. */
   running(): RequestRecord[] {
     const nowMs = this.clock.nowMs()
-    const listed: RequestRecord[] = []
-    for (const request of this.#running) {
-      if (listed.length === listedMax) break
-      listed.push(this.#recordOf(request, nowMs))
-    }
-    return listed
+    const oldest = this.#running.values().slice(0, listedMax)
+    return oldest.map((request) => this.#recordOf(request, nowMs))
   }
 
   /** The newest first. */
@@ -152,7 +150,7 @@ export class RequestLog implements RequestKeeper {
 
   /** Ends a request at once, and returns it; nothing if it does not run here. */
   cancel(id: string): RequestRecord[] {
-    for (const request of this.#running) {
+    for (const request of this.#running.values()) {
       if (request.id !== id) continue
       const record = this.#recordOf(request, this.clock.nowMs())
       this.options.env.log.warn('request.cancelled', {id, route: record.route, ms: record.ms})

@@ -49,7 +49,7 @@ export class RunningRequest implements RequestNotes {
 
   constructor(
     private readonly log: RequestKeeper,
-    private readonly number: number,
+    readonly number: number,
     readonly startedAtMs: number,
     readonly start: RequestStart,
     readonly trace: RunningTrace | null,

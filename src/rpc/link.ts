@@ -1,4 +1,5 @@
 /** The calling end of one authenticated connection. It sends requests, and matches each answer with its request by id. */
+
 import {sentence} from '../entity/sentence.js'
 import type {Clock, Timer} from '../env/clock.js'
 import {type Connection, type ConnectionEvents, outgoingBytesMax} from '../env/net/connection.js'
@@ -6,6 +7,7 @@ import {type DialEnv, type DialOptions, dial, notSent} from '../env/net/dial.js'
 import {type Frame, FrameKind, frameBytesMax, frameHeaderBytes} from '../env/net/frame.js'
 import {assertMeant, type NodePlace} from '../env/net/introduction.js'
 import type {Address} from '../env/net/network.js'
+import {InFlight} from '../env/tasks/in-flight.js'
 import {CodedError, toCodedError} from '../errors/coded-error.js'
 import {decodeBody, decodeError, encodeRequest} from './message.js'
 import type {PsCallOptions, PsResponse} from './ps-api.js'
@@ -21,7 +23,7 @@ const requestIdMax = 0xffffffff
 const noBytes = new Uint8Array(0)
 
 export class Link implements ConnectionEvents {
-  readonly #calls = new Map<number, OpenCall>()
+  readonly #calls = new InFlight<OpenCall>()
   #connection: Connection | null = null
   #lastId = 0
   #closed = false
@@ -64,11 +66,11 @@ export class Link implements ConnectionEvents {
       const timer: Timer = this.clock.after(timeoutMs, () => abandon(timedOut(method, timeoutMs, 'unknown')))
       signal?.addEventListener('abort', onAbort, {once: true})
       const forget = (): void => {
-        this.#calls.delete(id)
+        this.#calls.take(id)
         timer.cancel()
         signal?.removeEventListener('abort', onAbort)
       }
-      this.#calls.set(id, {
+      this.#calls.add(id, {
         resolve: (answer) => {
           forget()
           resolve(answer)
@@ -101,7 +103,7 @@ export class Link implements ConnectionEvents {
   closed(cause: Error | null): void {
     this.#closed = true
     const why = cause?.message ?? 'the server closed the connection'
-    for (const call of [...this.#calls.values()]) call.reject(lost(this.address, why))
+    for (const call of this.#calls.values()) call.reject(lost(this.address, why))
     this.onClosed(this)
   }
 
@@ -121,7 +123,7 @@ export class Link implements ConnectionEvents {
   #newId(): number {
     do {
       this.#lastId = this.#lastId === requestIdMax ? 1 : this.#lastId + 1
-    } while (this.#calls.has(this.#lastId))
+    } while (this.#calls.get(this.#lastId) !== undefined)
     return this.#lastId
   }
 }

@@ -1,8 +1,10 @@
 /** The answering end of one connection. Its requests run concurrently. */
+
 import type {StopSignal} from '../entity/stop-signal.js'
 import type {Env} from '../env/env.js'
 import {type Connection, type ConnectionEvents, outgoingBytesMax} from '../env/net/connection.js'
 import {type Frame, FrameKind, frameBytesMax, frameHeaderBytes} from '../env/net/frame.js'
+import {InFlight} from '../env/tasks/in-flight.js'
 import {CodedError, toCodedError} from '../errors/coded-error.js'
 import {answerToWire} from './answer-codec.js'
 import {CallContext} from './call-context.js'
@@ -23,7 +25,7 @@ export interface SessionHost {
 }
 
 export class RpcSession implements ConnectionEvents {
-  readonly #calls = new Map<number, CallContext>()
+  readonly #calls = new InFlight<CallContext>()
 
   constructor(
     private readonly connection: Connection,
@@ -55,7 +57,7 @@ export class RpcSession implements ConnectionEvents {
     try {
       const request = decodeRequest(payload)
       context = new CallContext(this.host.env.clock, request.timeoutMs)
-      this.#calls.set(id, context)
+      this.#calls.add(id, context)
       const answer = encodeBody(answerToWire(request.method, await this.#handle(request, context)))
       if (answer.length + frameHeaderBytes > frameBytesMax) throw answerTooLong(request.method, answer.length)
       this.connection.send(id, FrameKind.response, answer)
@@ -64,7 +66,7 @@ export class RpcSession implements ConnectionEvents {
       this.#fail(id, toCodedError(thrown))
     } finally {
       context?.finish()
-      this.#calls.delete(id)
+      this.#calls.take(id)
       this.host.release()
     }
   }
@@ -77,7 +79,7 @@ export class RpcSession implements ConnectionEvents {
   }
 
   #refusal(id: number): string | null {
-    if (this.#calls.has(id)) return `request id ${id} is already in use`
+    if (this.#calls.get(id) !== undefined) return `request id ${id} is already in use`
     if (this.#calls.size >= this.host.inFlightMax)
       return `too many calls: ${this.#calls.size} of this connection are already running`
     return this.connection.outgoingBytes > outgoingBytesMax ? 'the client does not read its responses' : null

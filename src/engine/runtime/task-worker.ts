@@ -2,8 +2,10 @@
  * One worker, as the runtime sees it. A task settles only when the worker has reported its end or has ended itself, so that its
  * caller may then release its memory and files. The worker keeps the process alive only while it has tasks.
  */
+
 import type {Clock, Timer} from '../../env/clock.js'
 import {type StartedThread, startThread, type ThreadProgram} from '../../env/process/threads.js'
+import {InFlight} from '../../env/tasks/in-flight.js'
 import {threadShare} from '../../env/tasks/thread-share.js'
 import {CodedError} from '../../errors/coded-error.js'
 import {Mailbox, runtimeSide, type Slot, workerSide} from './mailbox.js'
@@ -46,7 +48,7 @@ export class TaskWorker {
   readonly #thread: StartedThread<WorkerOrder>
   readonly #ordersSent = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT))
   readonly #hasSmallRequests = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT))
-  readonly #tasks = new Map<number, RunningTask>()
+  readonly #tasks = new InFlight<RunningTask>()
   readonly #mailbox = new Mailbox()
   readonly #freeSlots = [...this.#mailbox.slots]
   readonly #keys = new WeakMap<object, number>()
@@ -132,16 +134,15 @@ export class TaskWorker {
 
   #add(id: number, task: Task<unknown, unknown>, input: unknown, options: TaskOptions, slot: Slot | null) {
     return new Promise((resolve, reject) => {
-      this.#tasks.set(id, {id, task, input, options, slot, canceledForMs: 0, resolve, reject})
+      this.#tasks.add(id, {id, task, input, options, slot, canceledForMs: 0, resolve, reject})
       this.#loadMicros += options.expectedMicros
       if (!this.#isChecking) this.#check()
     })
   }
 
   #remove(id: number): RunningTask | undefined {
-    const running = this.#tasks.get(id)
+    const running = this.#tasks.take(id)
     if (running === undefined) return undefined
-    this.#tasks.delete(id)
     this.#loadMicros = this.#tasks.size === 0 ? 0 : this.#loadMicros - running.options.expectedMicros
     if (running.slot !== null) this.#freeSlots.push(running.slot)
     return running
@@ -230,9 +231,9 @@ export class TaskWorker {
 
   #cancelAbandoned(): void {
     this.#check()
-    for (const [id, task] of this.#tasks) {
+    for (const task of this.#tasks.values()) {
       if (!task.options.caller?.aborted) continue
-      if (task.canceledForMs === 0) this.send(['cancel', id])
+      if (task.canceledForMs === 0) this.send(['cancel', task.id])
       task.canceledForMs += callerCheckMs
       if (task.canceledForMs > hungMs) this.#kill('hung')
     }
@@ -244,9 +245,8 @@ export class TaskWorker {
     this.#state = 'stopped'
     this.#timer?.cancel()
     const detail = `a thread of the engine has ended: ${cause ?? 'the server stops'}`
-    for (const {reject} of this.#tasks.values())
+    for (const {reject} of this.#tasks.takeAll())
       reject(new CodedError('SERVICE_UNAVAILABLE', detail, {retryable: true}))
-    this.#tasks.clear()
     return cause
   }
 }

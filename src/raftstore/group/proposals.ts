@@ -1,5 +1,7 @@
 /** A leader's proposals that are in the log and have no result yet. */
+
 import type {NodeId} from '../../entity/ids.js'
+import {InFlight} from '../../env/tasks/in-flight.js'
 import {CodedError} from '../../errors/coded-error.js'
 import type {Entry} from '../../raft/entry.js'
 import type {ChangeProposalRefusal, ProposalRefusal} from '../../raft/proposal.js'
@@ -11,7 +13,7 @@ interface Proposal<Result> {
 }
 
 export class Proposals<Result> {
-  readonly #byIndex = new Map<number, Proposal<Result>>()
+  readonly #byIndex = new InFlight<Proposal<Result>>()
 
   get size(): number {
     return this.#byIndex.size
@@ -23,16 +25,15 @@ export class Proposals<Result> {
    */
   wait(position: {readonly index: number; readonly term: number}): Promise<Result> {
     return new Promise((resolve, reject) => {
-      this.#byIndex.set(position.index, {term: position.term, resolve, reject})
+      this.#byIndex.add(position.index, {term: position.term, resolve, reject})
     })
   }
 
   /** The entry that is applied at a proposal's index is that proposal only if it has the same term. */
   settle(entries: readonly Entry[], results: readonly Result[]): void {
     for (const [at, {index, term}] of entries.entries()) {
-      const proposal = this.#byIndex.get(index)
+      const proposal = this.#byIndex.take(index)
       if (proposal === undefined) continue
-      this.#byIndex.delete(index)
       if (proposal.term === term) proposal.resolve(results[at] as Result)
       else
         proposal.reject(
@@ -43,8 +44,7 @@ export class Proposals<Result> {
 
   /** Rejects all proposals, because another leader decides whether their entries are committed. */
   abandon(error: CodedError): void {
-    for (const {reject} of this.#byIndex.values()) reject(error)
-    this.#byIndex.clear()
+    for (const {reject} of this.#byIndex.takeAll()) reject(error)
   }
 }
 
