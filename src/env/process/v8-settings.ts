@@ -15,6 +15,9 @@ export function tuneV8ForServing(): void {
   setFlagsFromString('--max-inlined-bytecode-size-cumulative=250')
   // A parallel collection would wait for those threads.
   setFlagsFromString('--no-parallel-scavenge')
+  // V8 would allocate in the old generation wherever objects have once lived long, as in a burst. Those of later requests would then keep
+  // all that they refer to alive, and make each collection of young garbage take 4 ms instead of 0.5.
+  setFlagsFromString('--no-allocation-site-pretenuring')
   threadShare(systemClock).collectYoung = () => collectGarbage('young')
 }
 
