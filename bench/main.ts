@@ -6,6 +6,7 @@
  * load.
  */
 import {parseArgs} from 'node:util'
+import {setFlagsFromString} from 'node:v8'
 import {lowerThreadPriority, v8Threads} from '../src/env/process/threads.js'
 import {atRest} from './at-rest.js'
 import {cliBench} from './cli.js'
@@ -61,6 +62,9 @@ if (unknown.length > 0) {
 }
 // The compiler of this process would take cores from the servers that it measures.
 for (const thread of v8Threads()) lowerThreadPriority(thread)
+// As in a server, these keep its garbage collections short, which would count as the latency of whatever it measures.
+setFlagsFromString('--no-allocation-site-pretenuring')
+setFlagsFromString('--no-parallel-scavenge')
 for (const [name, run] of Object.entries(chosen.length === 0 ? benches : named)) {
   if (chosen.length === 0 || chosen.some((word) => isCalled(name, word))) print(name, await run())
 }

@@ -9,9 +9,9 @@ import {comparedBuilds} from './builds.js'
 import {type DataSet, dataSets} from './engine/data-set.js'
 import {progress, type Settings} from './engine/settings.js'
 import {chroma} from './peers/chroma.js'
-import {compare, recallWanted, type SearchFigures, type Share, shares, write} from './peers/comparison.js'
+import {compare, type Rate, recallWanted, type SearchFigures, type Share, shares, write} from './peers/comparison.js'
 import {apart, least, onOneCore, together} from './peers/own.js'
-import type {Peer} from './peers/peer.js'
+import {fewClients, type Peer} from './peers/peer.js'
 import {pgvector} from './peers/pgvector.js'
 import {redis} from './peers/redis.js'
 import {vearch} from './peers/vearch.js'
@@ -92,7 +92,7 @@ async function searchRows(peers: ReadonlyMap<string, Peer>, set: DataSet, share:
   for (const [{name}, each] of figures) progress(`${set.name}, ${share} %: ${name}: ${figuresText(each)}`)
   const of = (name: string) => figures.get(peers.get(name) as Peer)
   const rivals = otherNames.flatMap((name) => of(name) ?? []).filter(({recall}) => recall >= recallWanted)
-  const best = (figure: keyof SearchFigures, choose: typeof Math.max) =>
+  const best = (figure: 'perSecond' | 'p99Ms', choose: typeof Math.max) =>
     rivals.length === 0 ? undefined : choose(...rivals.map((rival) => rival[figure]))
   const costRow = (name: string, goal: {must: number; aim: number}, least = 'least') => {
     const times = (of(name)?.cpuMs ?? Number.NaN) / (of(least)?.cpuMs ?? Number.NaN)
@@ -103,7 +103,7 @@ async function searchRows(peers: ReadonlyMap<string, Peer>, set: DataSet, share:
     ...ratioRow('searches / baseline', of('own')?.perSecond, of('baseline')?.perSecond, 2.5),
     ...ratioRow('searches / best other', of('own')?.perSecond, best('perSecond', Math.max), 1),
     ...ratioRow('best other p99 / own', best('p99Ms', Math.min), of('own')?.p99Ms, 1),
-    ...ratioRow('all cores / one core', withoutLoad(of('own')), fullRate(of('one-core')), 1.6),
+    ...coreRows(of('own'), of('one-core')),
     ...costRow('own', {must: 2, aim: 1.3}),
     ...costRow('apart', {must: 3, aim: 2}),
     ...costRow('partitions', {must: 2, aim: 1.3}, 'least-partitions'),
@@ -111,20 +111,26 @@ async function searchRows(peers: ReadonlyMap<string, Peer>, set: DataSet, share:
   return rows.map((row) => ({...row, what: `${share} %: ${row.what}`}))
 }
 
-/** The rate if the server had the share of the cores too that the load takes. */
-function withoutLoad(figures: SearchFigures | undefined): number | undefined {
+/** What all cores serve, with the share that the load takes, over what one would serve if it never waited for a request. */
+function gainOfCores(all: Rate, one: Rate): number {
   const cores = availableParallelism()
-  return figures && (figures.perSecond * cores) / (cores - (figures.perSecond * figures.loadMs) / 1_000)
+  const withoutLoad = (all.perSecond * cores) / (cores - (all.perSecond * all.loadMs) / 1_000)
+  return withoutLoad / Math.max(one.perSecond, 1_000 / one.cpuMs)
 }
 
-/** The rate of a server on one core if it never waited for a request. */
-function fullRate(figures: SearchFigures | undefined): number | undefined {
-  return figures && Math.max(figures.perSecond, 1_000 / figures.cpuMs)
+function coreRows(all: SearchFigures | undefined, one: SearchFigures | undefined): Row[] {
+  if (all === undefined || one === undefined) return []
+  const withFew = gainOfCores(all.withFewClients, one.withFewClients)
+  return [
+    atLeast('all cores / one core', gainOfCores(all, one), 1.6),
+    {what: `the same with ${fewClients} clients`, figure: withFew.toFixed(2)},
+  ]
 }
 
-function figuresText({effort, recall, perSecond, p99Ms, cpuMs}: SearchFigures): string {
+function figuresText({effort, recall, perSecond, p99Ms, cpuMs, withFewClients}: SearchFigures): string {
+  const rates = `${Math.round(perSecond)}/s (${fewClients} clients: ${Math.round(withFewClients.perSecond)})`
   const cpu = Number.isNaN(cpuMs) ? '' : `, ${cpuMs.toFixed(2)} ms of processor`
-  return `${Math.round(perSecond)}/s${cpu}, p99 ${p99Ms.toFixed(1)} ms, recall ${recall.toFixed(3)} (ef ${effort})`
+  return `${rates}${cpu}, p99 ${p99Ms.toFixed(1)} ms, recall ${recall.toFixed(3)} (ef ${effort})`
 }
 
 /** No row unless both were measured. */

@@ -37,7 +37,9 @@ export interface Peer {
 }
 
 /** The connections to each peer, each with one request at a time. */
-export const clients = Number(process.env.BENCH_CLIENTS ?? 4)
+export const clients = Number(process.env.BENCH_CLIENTS ?? 16)
+/** So many write, and also search in rounds of their own. They leave the cores of a fast server idle for some of the time. */
+export const fewClients = Math.min(4, clients)
 
 /** All peers get an HNSW graph of the same shape. */
 export const graph = {links: 16, efConstruction: 100}

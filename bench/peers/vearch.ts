@@ -44,9 +44,13 @@ export async function vearch(url: string, shape: VearchShape = {name: 'Vearch'})
   }
   const {version, vector_formats: formats = []} = await prepare<Described>('GET', '/')()
   const written = formats.includes('base64') ? base64OfFloats : numbersOf
+  const serverPorts = async () => {
+    const {servers} = await prepare<{servers: {server: {rpc_port: number}}[]}>('GET', '/servers')()
+    return servers.map(({server}) => server.rpc_port)
+  }
   return {
     name: `${shape.name} ${version?.build_version ?? ''}`.trim(),
-    ports: [server.port, ...(shape.otherPorts ?? [])],
+    ports: [server.port, ...(shape.stop === undefined ? await serverPorts() : (shape.otherPorts ?? []))],
     async create(dimension: number) {
       await remove()
       await prepare('POST', dbPath)()

@@ -1,3 +1,5 @@
+import {connect} from 'node:http2'
+import {grpcCall} from '../../src/meta/etcd-reader/grpc-call.js'
 import {until} from '../../test/harness/until.js'
 import {topK} from '../engine/recall.js'
 import {JsonServer} from './json-server.js'
@@ -12,22 +14,21 @@ interface Written {
   readonly result?: {readonly errors?: unknown}
 }
 
-interface Found {
-  readonly data?: {readonly Get: Readonly<Record<string, readonly {readonly _additional: {readonly id: string}}[]>>}
-  readonly errors?: unknown
-}
-
 interface Nodes {
   readonly nodes: readonly {readonly shards: readonly {readonly vectorQueueLength: number}[]}[]
 }
 
 /** An id must be a UUID. */
-const uuidOf = (id: number) => `00000000-0000-4000-8000-${String(id).padStart(12, '0')}`
+const uuidBegin = '00000000-0000-4000-8000-'
+const uuidOf = (id: number) => uuidBegin + String(id).padStart(12, '0')
+const uuids = new RegExp(`${uuidBegin}(\\d{12})`, 'g')
+const grpcPort = 50_051
 
-/** By REST and GraphQL. Weaviate's own clients use gRPC, which is faster. */
+/** With 8-bit rotational quantisation, which its manual recommends. Searches go by gRPC, as those of its own clients do. */
 export async function weaviate(url: string): Promise<Peer> {
   const server = new JsonServer(url)
   const {version} = await server.ask<{version: string}>('GET', '/v1/meta')
+  const session = connect(`http://${new URL(url).hostname}:${grpcPort}`)
   const remove = () => server.ask('DELETE', schemaPath)
   return {
     name: `Weaviate ${version}`,
@@ -38,7 +39,12 @@ export async function weaviate(url: string): Promise<Peer> {
         class: name,
         vectorizer: 'none',
         properties: [{name: 'g', dataType: ['int'], indexRangeFilters: true}],
-        vectorIndexConfig: {distance: 'dot', maxConnections: graph.links, efConstruction: graph.efConstruction},
+        vectorIndexConfig: {
+          distance: 'dot',
+          maxConnections: graph.links,
+          efConstruction: graph.efConstruction,
+          rq: {enabled: true, bits: 8},
+        },
       })
     },
     add(documents: readonly Document[]) {
@@ -66,19 +72,45 @@ export async function weaviate(url: string): Promise<Peer> {
       const schema = await server.ask<{vectorIndexConfig: object}>('GET', schemaPath)
       await server.ask('PUT', schemaPath, {...schema, vectorIndexConfig: {...schema.vectorIndexConfig, ef: effort}})
     },
-    search({vector, below}: Search) {
-      const where = below === null ? '' : `, where: {path: ["g"], operator: LessThan, valueInt: ${below}}`
-      const query = `{Get {${name}(limit: ${topK}, nearVector: {vector: [${numbersOf(vector)}]}${where}) {_additional {id}}}}`
-      const send = server.prepare<Found>('POST', '/v1/graphql', {query})
+    search(search: Search) {
+      const call = {path: '/weaviate.v1.Weaviate/Search', message: searchMessage(search), metadata: {}}
       return async () => {
-        const {data, errors} = await send()
-        if (errors !== undefined) throw new Error(`Weaviate refused a search: ${JSON.stringify(errors)}`)
-        return (data?.Get[name] ?? []).map(({_additional: {id}}) => Number(id.slice(-12)))
+        const reply = await grpcCall(session, {...call, signal: new AbortController().signal})
+        return Array.from(reply.toString('latin1').matchAll(uuids), ([, id]) => Number(id))
       }
     },
     async close() {
       await remove()
       await server.close()
+      session.close()
     },
   }
+}
+
+/** A `SearchRequest` for the ids alone. */
+function searchMessage({vector, below}: Search): Buffer {
+  const [ofClass, properties, metadata, limit, filters, nearVector, uses127Api] = [1, 20, 21, 30, 40, 43, 102]
+  const lessThan = (value: number) => [integer(1, 5), integer(5, value), nested(20, nested(1, Buffer.from('g')))]
+  return Buffer.concat([
+    nested(ofClass, Buffer.from(name)),
+    nested(properties),
+    nested(metadata, integer(1, 1)),
+    integer(limit, topK),
+    ...(below === null ? [] : [nested(filters, ...lessThan(below))]),
+    nested(nearVector, nested(4, Buffer.from(vector.buffer, vector.byteOffset, vector.byteLength))),
+    integer(uses127Api, 1),
+  ])
+}
+
+function integer(field: number, value: number): Buffer {
+  return Buffer.from([...varint(field << 3), ...varint(value)])
+}
+
+function nested(field: number, ...parts: Buffer[]): Buffer {
+  const content = Buffer.concat(parts)
+  return Buffer.concat([Buffer.from([...varint((field << 3) | 2), ...varint(content.length)]), content])
+}
+
+function varint(value: number): number[] {
+  return value < 0x80 ? [value] : [(value & 0x7f) | 0x80, ...varint(value >>> 7)]
 }
