@@ -18,7 +18,7 @@ test('what was taken does not survive a collection of young garbage, even if the
   collectGarbage('all')
   const before = process.memoryUsage().heapUsed
   for (let id = 0; id < 500; id++) {
-    // 80 KB each, of which a `Map` keeps more than half.
+    // 40 MB in all, of which a `Map` keeps about a quarter.
     calls.add(id, new Array(10_000).fill(id))
     calls.take(id - 3)
   }
