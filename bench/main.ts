@@ -6,8 +6,8 @@
  * load.
  */
 import {parseArgs} from 'node:util'
-import {setFlagsFromString} from 'node:v8'
 import {lowerThreadPriority, v8Threads} from '../src/env/process/threads.js'
+import {shortenGcPauses} from '../src/env/process/v8-settings.js'
 import {atRest} from './at-rest.js'
 import {cliBench} from './cli.js'
 import {coldStart} from './cold-start.js'
@@ -62,9 +62,8 @@ if (unknown.length > 0) {
 }
 // The compiler of this process would take cores from the servers that it measures.
 for (const thread of v8Threads()) lowerThreadPriority(thread)
-// As in a server, these keep its garbage collections short, which would count as the latency of whatever it measures.
-setFlagsFromString('--no-allocation-site-pretenuring')
-setFlagsFromString('--no-parallel-scavenge')
+// Its garbage collections count as latency of those servers.
+shortenGcPauses()
 for (const [name, run] of Object.entries(chosen.length === 0 ? benches : named)) {
   if (chosen.length === 0 || chosen.some((word) => isCalled(name, word))) print(name, await run())
 }

@@ -111,7 +111,7 @@ async function searchRows(peers: ReadonlyMap<string, Peer>, set: DataSet, share:
   return rows.map((row) => ({...row, what: `${share} %: ${row.what}`}))
 }
 
-/** What all cores serve, with the share that the load takes, over what one would serve if it never waited for a request. */
+/** The rate on all cores if the clients took no processor time, divided by that on one core if it never waited for a request. */
 function gainOfCores(all: Rate, one: Rate): number {
   const cores = availableParallelism()
   const withoutLoad = (all.perSecond * cores) / (cores - (all.perSecond * all.loadMs) / 1_000)

@@ -4,7 +4,7 @@
  */
 import {setFlagsFromString} from 'node:v8'
 import type {DataSet} from '../engine/data-set.js'
-import {leastEffort, recallAmong, topK} from '../engine/recall.js'
+import {leastEffort, type RecallOf, recallAmong, topK} from '../engine/recall.js'
 import {throughput} from '../http.js'
 import {median} from '../table.js'
 import {clients, type Document, fewClients, type Peer, type Prepared} from './peer.js'
@@ -64,10 +64,11 @@ export async function write(peer: Peer, set: DataSet): Promise<number> {
 
 /** Searches among one share of the documents. The peers take turns, so that other work on the machine slows all alike. */
 export async function compare(peers: readonly Peer[], set: DataSet, share: Share): Promise<Map<Peer, SearchFigures>> {
+  const recallOf = await recallAmong(set, recallSearches, `below-${share}`, (_, row) => groupOf(row) < share)
   const runs = []
   for (const peer of peers) {
     const measured = {few: [] as Rate[], all: [] as Rate[], tails: [] as number[]}
-    runs.push({peer, ...(await searchesAtRecall(peer, set, share)), ...measured})
+    runs.push({peer, ...(await searchesAtRecall(peer, set, share, recallOf)), ...measured})
   }
   for (let left = share === shares[0] ? firstWarmUpRounds : warmUpRounds; left > 0; left--) {
     for (const {searches} of runs) await saturate(searches, fewClients, warmUpMs)
@@ -97,9 +98,8 @@ export async function compare(peers: readonly Peer[], set: DataSet, share: Share
   )
 }
 
-async function searchesAtRecall(peer: Peer, set: DataSet, share: Share) {
+async function searchesAtRecall(peer: Peer, set: DataSet, share: Share, recallOf: RecallOf) {
   const below = share === 100 ? null : share
-  const recallOf = await recallAmong(set, recallSearches, `below-${share}`, (_, row) => groupOf(row) < share)
   const prepared = async (effort: number, count: number): Promise<Searches> => {
     await peer.useEffort?.(effort)
     return set.queries.slice(0, count).map((vector) => peer.search({vector, below, effort}))

@@ -38,7 +38,7 @@ export interface Peer {
 
 /** The connections to each peer, each with one request at a time. */
 export const clients = Number(process.env.BENCH_CLIENTS ?? 16)
-/** So many write, and also search in rounds of their own. They leave the cores of a fast server idle for some of the time. */
+/** The clients that write. Searches are measured with this number too, which does not saturate a fast server. */
 export const fewClients = Math.min(4, clients)
 
 /** All peers get an HNSW graph of the same shape. */

@@ -1,5 +1,6 @@
 import {connect} from 'node:http2'
 import {grpcCall} from '../../src/meta/etcd-reader/grpc-call.js'
+import {encodeMessage} from '../../src/meta/protobuf.js'
 import {until} from '../../test/harness/until.js'
 import {topK} from '../engine/recall.js'
 import {JsonServer} from './json-server.js'
@@ -87,30 +88,30 @@ export async function weaviate(url: string): Promise<Peer> {
   }
 }
 
-/** A `SearchRequest` for the ids alone. */
+/** A `SearchRequest` of `weaviate.v1` for the ids alone. */
 function searchMessage({vector, below}: Search): Buffer {
-  const [ofClass, properties, metadata, limit, filters, nearVector, uses127Api] = [1, 20, 21, 30, 40, 43, 102]
-  const lessThan = (value: number) => [integer(1, 5), integer(5, value), nested(20, nested(1, Buffer.from('g')))]
-  return Buffer.concat([
-    nested(ofClass, Buffer.from(name)),
-    nested(properties),
-    nested(metadata, integer(1, 1)),
-    integer(limit, topK),
-    ...(below === null ? [] : [nested(filters, ...lessThan(below))]),
-    nested(nearVector, nested(4, Buffer.from(vector.buffer, vector.byteOffset, vector.byteLength))),
-    integer(uses127Api, 1),
+  const request = {collection: 1, properties: 20, metadata: 21, limit: 30, filters: 40, nearVector: 43, uses127Api: 102}
+  const [uuid, vectorBytes] = [1, 4]
+  // `return_all_nonref_properties = false`. An empty message would be omitted, and Weaviate would return all properties.
+  const noProperties = Buffer.from([11 << 3, 0])
+  const floats = Buffer.from(vector.buffer, vector.byteOffset, vector.byteLength)
+  return encodeMessage([
+    [request.collection, Buffer.from(name)],
+    [request.properties, noProperties],
+    [request.metadata, encodeMessage([[uuid, true]])],
+    [request.limit, topK],
+    [request.filters, below === null ? Buffer.alloc(0) : filterMessage(below)],
+    [request.nearVector, encodeMessage([[vectorBytes, floats]])],
+    [request.uses127Api, true],
   ])
 }
 
-function integer(field: number, value: number): Buffer {
-  return Buffer.from([...varint(field << 3), ...varint(value)])
-}
-
-function nested(field: number, ...parts: Buffer[]): Buffer {
-  const content = Buffer.concat(parts)
-  return Buffer.concat([Buffer.from([...varint((field << 3) | 2), ...varint(content.length)]), content])
-}
-
-function varint(value: number): number[] {
-  return value < 0x80 ? [value] : [(value & 0x7f) | 0x80, ...varint(value >>> 7)]
+function filterMessage(below: number): Buffer {
+  const filter = {operator: 1, valueInt: 5, target: 20}
+  const [lessThan, property] = [5, 1]
+  return encodeMessage([
+    [filter.operator, lessThan],
+    [filter.valueInt, below],
+    [filter.target, encodeMessage([[property, Buffer.from('g')]])],
+  ])
 }

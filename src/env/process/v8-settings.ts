@@ -13,12 +13,17 @@ export function tuneV8ForServing(): void {
   for (const thread of v8Threads()) lowerThreadPriority(thread)
   // Less inlining than the default of 920 bytes halves the compile time, and requests are no slower.
   setFlagsFromString('--max-inlined-bytecode-size-cumulative=250')
+  shortenGcPauses()
+  threadShare(systemClock).collectYoung = () => collectGarbage('young')
+}
+
+/** For a process whose V8 threads have a low priority. */
+export function shortenGcPauses(): void {
   // A parallel collection would wait for those threads.
   setFlagsFromString('--no-parallel-scavenge')
-  // V8 would allocate in the old generation wherever objects have once lived long, as in a burst. Those of later requests would then keep
-  // all that they refer to alive, and make each collection of young garbage take 4 ms instead of 0.5.
+  // After a burst, V8 would allocate some objects of every request in the old generation. They would keep ended requests alive until a
+  // full collection, and a minor one would take 4 ms instead of 0.5.
   setFlagsFromString('--no-allocation-site-pretenuring')
-  threadShare(systemClock).collectYoung = () => collectGarbage('young')
 }
 
 let collect: ((options?: {type: 'minor'}) => void) | undefined
