@@ -3,6 +3,7 @@
  * of the nearest documents.
  */
 import {setFlagsFromString} from 'node:v8'
+import {collectGarbage} from '../../src/env/process/v8-settings.js'
 import type {DataSet} from '../engine/data-set.js'
 import {leastEffort, type RecallOf, recallAmong, topK} from '../engine/recall.js'
 import {throughput} from '../http.js'
@@ -75,7 +76,7 @@ export async function compare(peers: readonly Peer[], set: DataSet, share: Share
   }
   for (let round = 0; round < rounds; round++) {
     for (const {peer, searches, few, all} of runs) {
-      await saturate(searches, fewClients, leadInMs)
+      await beginTurn(() => saturate(searches, fewClients, leadInMs))
       few.push(await rateOf(peer, searches, fewClients))
       all.push(await rateOf(peer, searches, clients))
     }
@@ -83,7 +84,7 @@ export async function compare(peers: readonly Peer[], set: DataSet, share: Share
   for (let round = 0; round < pacedRounds; round++) {
     for (const {searches, few, all, tails} of runs) {
       const perSecond = highest(few, all).perSecond / 2
-      await p99At(searches, perSecond, leadInMs)
+      await beginTurn(() => p99At(searches, perSecond, leadInMs))
       // A compiler thread of this process would hold a core for milliseconds.
       setFlagsFromString('--no-turbofan')
       tails.push(await p99At(searches, perSecond, pacedMs))
@@ -96,6 +97,12 @@ export async function compare(peers: readonly Peer[], set: DataSet, share: Share
       {effort, recall, ...highest(few, all), p99Ms: median(tails), withFewClients: medianRate(few)},
     ]),
   )
+}
+
+/** The garbage of the turn before would count against this peer: after a turn of gRPC calls, a minor collection takes 10 ms. */
+function beginTurn(leadIn: () => Promise<unknown>): Promise<unknown> {
+  collectGarbage('all')
+  return leadIn()
 }
 
 async function searchesAtRecall(peer: Peer, set: DataSet, share: Share, recallOf: RecallOf) {
