@@ -2,6 +2,7 @@
  * Loads the same documents into every database, then searches them in turns, each with the least effort that finds 95 %
  * of the nearest documents.
  */
+import {setTimeout as sleep} from 'node:timers/promises'
 import {setFlagsFromString} from 'node:v8'
 import {collectGarbage} from '../../src/env/process/v8-settings.js'
 import type {DataSet} from '../engine/data-set.js'
@@ -60,6 +61,8 @@ export async function write(peer: Peer, set: DataSet): Promise<number> {
   const batches = Array.from({length: Math.ceil(documents.length / batch)}, (_, at) =>
     peer.add(documents.slice(at * batch, (at + 1) * batch)),
   )
+  // Encoding has blocked this thread for seconds. It must see which idle connections the peer has closed meanwhile.
+  await sleep(100)
   return ((await throughput(fewClients, batches, (send) => send())) * documents.length) / batches.length
 }
 
