@@ -42,10 +42,9 @@ export function completeWords(words: readonly string[], typed: string, completab
 
 /** Stands for the command while none is named: it has no arguments, and only the flags that every command has. */
 function withGlobalFlags(commands: readonly ManifestCommand[]): ManifestCommand {
-  const flags = commands
-    .flatMap(({flags}) => Object.entries(flags))
-    .filter(([, {helpGroup}]) => helpGroup !== undefined)
-  const ofAll = [...new Map(flags)].filter(([name]) => commands.every((command) => name in command.flags))
+  const ofAll = Object.entries(commands[0]?.flags ?? {}).filter(
+    ([name, {helpGroup}]) => helpGroup !== undefined && commands.every(({flags}) => name in flags),
+  )
   return {id: '', flags: Object.fromEntries(ofAll), args: {}}
 }
 
