@@ -15,6 +15,7 @@ import {
   damagedFile,
   type SectionPlace,
 } from './block-format.js'
+import {copyShared} from './copy-shared.js'
 
 /** A section of an open file, as plain data that any thread can read with. */
 export interface FileSection extends SectionPlace {
@@ -166,7 +167,7 @@ function unpack(section: FileSection, stored: Buffer, offset: number, target: Ui
     const block = stored.subarray(at, at + Math.min(blockBytes, section.bytes - (offset + done - skipped)))
     verify(section, block, stored.readUInt32LE(at + block.length), position + at)
     const count = Math.min(block.length - skipped, target.length - done)
-    target.set(count === block.length ? block : block.subarray(skipped, skipped + count), done)
+    copyShared(count === block.length ? block : block.subarray(skipped, skipped + count), target, done)
     done += count
     skipped = 0
   }

@@ -7,6 +7,7 @@ import {FieldType} from '../../entity/field.js'
 import {assert} from '../../errors/assert.js'
 import type {RowSet} from '../bitmap.js'
 import {type ColumnSpec, defaultValueOf, type TextColumnSpec} from '../columns/column-spec.js'
+import {copyShared} from '../files/copy-shared.js'
 import {widened} from '../filter/bound.js'
 import {filteredValue} from '../filter/json-terms.js'
 import type {TaskPause} from '../runtime/runtime.js'
@@ -199,7 +200,7 @@ export class Tail extends Part {
       memory = larger
       this.#vectors.set(field.name, memory)
     }
-    if (vector !== undefined) memory.set(encodeVector(field, vector), row * bytes)
+    if (vector !== undefined) copyShared(encodeVector(field, vector), memory, row * bytes)
     this.bytes += bytes
   }
 }

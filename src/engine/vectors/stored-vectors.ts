@@ -1,9 +1,9 @@
 /** The full vectors of one field, row after row: in the file of a segment, in the memory of a tail, or in the sources of a merge. */
-import {Buffer} from 'node:buffer'
 import type {Disk} from '../../env/disk.js'
 import {assert} from '../../errors/assert.js'
 import {type FileSection, readSection} from '../files/block-file.js'
 import {bytesOfArray} from '../files/block-format.js'
+import {copyShared} from '../files/copy-shared.js'
 
 export interface VectorShape {
   /** The number of elements: floats, or bytes for Hamming distances. */
@@ -49,12 +49,6 @@ export function readVectors(
   else if ('memory' in vectors) copyShared(vectors.memory.subarray(offset, offset + target.length), target)
   else if ('isAbsent' in vectors) target.fill(0)
   else gatherVectors(disk, vectors.sources, vectors.origins, shape, row, target)
-}
-
-/** V8 copies shared memory word by word. `fill` is a memcpy, which is twice as fast, but its call costs as much as some kilobytes. */
-function copyShared(source: Uint8Array, target: Uint8Array): void {
-  if (source.length < 8_192) target.set(source)
-  else Buffer.from(target.buffer, target.byteOffset, source.length).fill(source)
 }
 
 /** Reads consecutive rows of a source at once. */
