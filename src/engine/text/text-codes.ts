@@ -86,6 +86,8 @@ export class TextCodeReader {
     let next = this.at | 0
     this.at = next + ((count * width + 7) >> 3)
     if (width >>> 0 > packedBitsMax || this.at > this.end) throw this.damaged('packed numbers have no end')
+    // The usual width of frequencies: no text of the block repeats the word.
+    if (width === 0) return void target.fill(0, 0, count)
     const mask = (1 << width) - 1
     for (let at = 0, pending = 0, bits = 0; at < count; at++) {
       for (; bits < width; bits += 8) pending |= (bytes[next++] ?? 0) << bits
