@@ -88,7 +88,8 @@ async function replicaRows(set: DataSet): Promise<Row[]> {
 }
 
 async function searchRows(peers: ReadonlyMap<string, Peer>, set: DataSet, share: Share): Promise<Row[]> {
-  const figures = await compare([...peers.values()], set, share)
+  const sides = {own: peers.get('own'), rivals: otherNames.flatMap((name) => peers.get(name) ?? [])}
+  const figures = await compare([...peers.values()], sides, set, share)
   for (const [{name}, each] of figures) progress(`${set.name}, ${share} %: ${name}: ${figuresText(each)}`)
   const of = (name: string) => figures.get(peers.get(name) as Peer)
   const rivals = otherNames.flatMap((name) => of(name) ?? []).filter(({recall}) => recall >= recallWanted)
@@ -103,6 +104,7 @@ async function searchRows(peers: ReadonlyMap<string, Peer>, set: DataSet, share:
     ...ratioRow('searches / baseline', of('own')?.perSecond, of('baseline')?.perSecond, 2.5),
     ...ratioRow('searches / best other', of('own')?.perSecond, best('perSecond', Math.max), 1),
     ...ratioRow('best other p99 / own', best('p99Ms', Math.min), of('own')?.p99Ms, 1),
+    ...ratioRow('the same at the load of the fastest other', best('p99Ms', Math.min), of('own')?.p99AtRivalsLoadMs, 1),
     ...coreRows(of('own'), of('one-core')),
     ...costRow('own', {must: 2, aim: 1.3}),
     ...costRow('apart', {must: 3, aim: 2}),
@@ -127,10 +129,24 @@ function coreRows(all: SearchFigures | undefined, one: SearchFigures | undefined
   ]
 }
 
-function figuresText({effort, recall, perSecond, p99Ms, cpuMs, withFewClients}: SearchFigures): string {
+function figuresText({
+  effort,
+  recall,
+  perSecond,
+  p99Ms,
+  p99AtRivalsLoadMs,
+  cpuMs,
+  withFewClients,
+}: SearchFigures): string {
   const rates = `${Math.round(perSecond)}/s (${fewClients} clients: ${Math.round(withFewClients.perSecond)})`
-  const cpu = Number.isNaN(cpuMs) ? '' : `, ${cpuMs.toFixed(2)} ms of processor`
-  return `${rates}${cpu}, p99 ${p99Ms.toFixed(1)} ms, recall ${recall.toFixed(3)} (ef ${effort})`
+  const times = Object.entries({
+    'of processor': cpuMs,
+    p99: p99Ms,
+    "p99 at the fastest other's load": p99AtRivalsLoadMs,
+  })
+    .filter(([, ms]) => !Number.isNaN(ms))
+    .map(([what, ms]) => `${ms.toFixed(2)} ms ${what}`)
+  return [rates, ...times, `recall ${recall.toFixed(3)} (ef ${effort})`].join(', ')
 }
 
 /** No row unless both were measured. */

@@ -19,7 +19,7 @@ const recallSearches = 500
 const effortMax = 1_000
 /** Figures are the medians of many short rounds, because the speed of a virtual machine changes within seconds. */
 const [rounds, roundMs] = [7, 300]
-const [pacedRounds, pacedMs] = [11, 600]
+const [pacedRounds, pacedMs] = [21, 600]
 /** In these, a server compiles the code for this kind of search. */
 const [firstWarmUpRounds, warmUpRounds, warmUpMs] = [5, 2, 1_000]
 /** A server has been idle while the others had their turns, so this much of its own turn is not measured. */
@@ -41,9 +41,17 @@ export interface Rate {
 export interface SearchFigures extends Rate {
   readonly effort: number
   readonly recall: number
-  /** At half of that rate. */
+  /** At half of that rate; NaN for a contender that is neither `own` nor a rival. */
   readonly p99Ms: number
+  /** Of `own` alone, at half of the rate of the fastest rival. */
+  readonly p99AtRivalsLoadMs: number
   readonly withFewClients: Rate
+}
+
+/** Whose p99 is measured. */
+interface Sides {
+  readonly own: Peer | undefined
+  readonly rivals: readonly Peer[]
 }
 
 type Searches = readonly Prepared<readonly number[]>[]
@@ -67,11 +75,16 @@ export async function write(peer: Peer, set: DataSet): Promise<number> {
 }
 
 /** Searches among one share of the documents. The peers take turns, so that other work on the machine slows all alike. */
-export async function compare(peers: readonly Peer[], set: DataSet, share: Share): Promise<Map<Peer, SearchFigures>> {
+export async function compare(
+  peers: readonly Peer[],
+  {own, rivals}: Sides,
+  set: DataSet,
+  share: Share,
+): Promise<Map<Peer, SearchFigures>> {
   const recallOf = await recallAmong(set, recallSearches, `below-${share}`, (_, row) => groupOf(row) < share)
   const runs = []
   for (const peer of peers) {
-    const measured = {few: [] as Rate[], all: [] as Rate[], tails: [] as number[]}
+    const measured = {few: [] as Rate[], all: [] as Rate[], tails: [] as number[], tailsAtRivals: [] as number[]}
     runs.push({peer, ...(await searchesAtRecall(peer, set, share, recallOf)), ...measured})
   }
   for (let left = share === shares[0] ? firstWarmUpRounds : warmUpRounds; left > 0; left--) {
@@ -84,20 +97,24 @@ export async function compare(peers: readonly Peer[], set: DataSet, share: Share
       all.push(await rateOf(peer, searches, clients))
     }
   }
+  const rivalRates = runs.filter(({peer}) => rivals.includes(peer)).map(({few, all}) => highest(few, all).perSecond)
   for (let round = 0; round < pacedRounds; round++) {
-    for (const {searches, few, all, tails} of runs) {
-      const perSecond = highest(few, all).perSecond / 2
-      await beginTurn(() => p99At(searches, perSecond, leadInMs))
-      // A compiler thread of this process would hold a core for milliseconds.
-      setFlagsFromString('--no-turbofan')
-      tails.push(await p99At(searches, perSecond, pacedMs))
-      setFlagsFromString('--turbofan')
+    for (const {peer, searches, few, all, tails, tailsAtRivals} of runs) {
+      if (peer === own || rivals.includes(peer)) tails.push(await pacedTurn(searches, highest(few, all).perSecond / 2))
+      if (peer === own && rivals.length > 0) tailsAtRivals.push(await pacedTurn(searches, Math.max(...rivalRates) / 2))
     }
   }
   return new Map(
-    runs.map(({peer, effort, recall, few, all, tails}) => [
+    runs.map(({peer, effort, recall, few, all, tails, tailsAtRivals}) => [
       peer,
-      {effort, recall, ...highest(few, all), p99Ms: median(tails), withFewClients: medianRate(few)},
+      {
+        effort,
+        recall,
+        ...highest(few, all),
+        p99Ms: median(tails),
+        p99AtRivalsLoadMs: median(tailsAtRivals),
+        withFewClients: medianRate(few),
+      },
     ]),
   )
 }
@@ -106,6 +123,13 @@ export async function compare(peers: readonly Peer[], set: DataSet, share: Share
 function beginTurn(leadIn: () => Promise<unknown>): Promise<unknown> {
   collectGarbage('all')
   return leadIn()
+}
+
+async function pacedTurn(searches: Searches, perSecond: number): Promise<number> {
+  await beginTurn(() => p99At(searches, perSecond, leadInMs))
+  // A compiler thread of this process would hold a core for milliseconds.
+  setFlagsFromString('--no-turbofan')
+  return p99At(searches, perSecond, pacedMs).finally(() => setFlagsFromString('--turbofan'))
 }
 
 async function searchesAtRecall(peer: Peer, set: DataSet, share: Share, recallOf: RecallOf) {
@@ -141,11 +165,11 @@ function highest(...series: readonly (readonly Rate[])[]): Rate {
 }
 
 async function rateOf(peer: Peer, searches: Searches, atOnce: number): Promise<Rate> {
-  const before = await cpuSeconds(peer)
+  const before = await serverSeconds(peer.ports)
   const loadBefore = process.cpuUsage()
   const {count, perSecond} = await saturate(searches, atOnce, roundMs)
   const {user, system} = process.cpuUsage(loadBefore)
-  const cpuMs = (((await cpuSeconds(peer)) - before) * 1_000) / count
+  const cpuMs = (((await serverSeconds(peer.ports)) - before) * 1_000) / count
   return {perSecond, cpuMs, loadMs: (user + system) / 1_000 / count}
 }
 
@@ -180,8 +204,4 @@ function p99At(searches: Searches, perSecond: number, ms: number): Promise<numbe
       if (sent === times.length) clearInterval(timer)
     }, 1)
   })
-}
-
-async function cpuSeconds({ports}: Peer): Promise<number> {
-  return (await Promise.all(ports.map(serverSeconds))).reduce((sum, each) => sum + each, 0)
 }

@@ -1,25 +1,26 @@
-/** The processor time of a server on this machine, with all of its child processes, found by its port. */
+/** The processor time of a server on this machine, with all of its child processes, found by its ports. */
 import {readdir, readFile, readlink} from 'node:fs/promises'
 import {type Process, processIn, ticksPerSecond} from '../process-figures.js'
 
 /** The state of a listening socket in /proc/net/tcp. */
 const listening = '0A'
 
-/** NaN if no process on this machine listens there, or if it belongs to another user. */
-export async function serverSeconds(port: number): Promise<number> {
+/** A process that has several of the ports counts once. NaN if no process of this machine and user listens at one of them. */
+export async function serverSeconds(ports: readonly number[]): Promise<number> {
   const pids = await numbersIn('/proc')
-  const root = await listenerOf(port, pids)
-  if (root === null) return Number.NaN
+  const roots = await Promise.all(ports.map((port) => listenerOf(port, pids)))
+  if (roots.includes(null)) return Number.NaN
   const processes = new Map<number, Process>()
   for (const pid of pids) {
     const found = await processOf(pid)
     if (found !== null) processes.set(pid, found)
   }
-  const isOfServer = (pid: number): boolean => pid === root || (pid > 1 && isOfServer(processes.get(pid)?.parent ?? 0))
-  let ticks = processes.get(root)?.endedTicks ?? 0
+  const isOfServer = (pid: number): boolean =>
+    roots.includes(pid) || (pid > 1 && isOfServer(processes.get(pid)?.parent ?? 0))
+  let ticks = 0
   for (const [pid, process] of processes) {
-    if (!isOfServer(pid)) continue
-    ticks += process.ticks
+    if (isOfServer(pid)) ticks += process.ticks
+    if (roots.includes(pid)) ticks += process.endedTicks
   }
   return ticks / ticksPerSecond
 }
