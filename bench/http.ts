@@ -9,6 +9,8 @@ import type {UpsertReply} from '../src/router/upsert-service.js'
 const lineEnd = Buffer.from('\r\n')
 const headEnd = '\r\n\r\n'
 const headBytesMax = 4_096
+/** A router closes a connection after 72 s without a request, and one that is sent at that moment would be lost. */
+const idleMsMax = 60_000
 const readBuffer = Buffer.allocUnsafe(64 * 1024)
 
 export interface Answer {
@@ -112,6 +114,7 @@ export class Client {
 
 class Connection {
   #socket: Socket | null = null
+  #usedAtMs = 0
   #received: Buffer | null = null
   #answer: {resolve(answer: Answer): void; reject(error: Error): void} | null = null
 
@@ -135,6 +138,9 @@ class Connection {
   }
 
   #open(): Socket {
+    const nowMs = performance.now()
+    if (nowMs - this.#usedAtMs > idleMsMax) this.#socket?.destroy()
+    this.#usedAtMs = nowMs
     if (this.#socket !== null && !this.#socket.destroyed) return this.#socket
     const socket = connectLean(this.url.hostname, Number(this.url.port), (chunk) => this.#receive(chunk))
     socket.on('error', (error) => this.#answer?.reject(error))
