@@ -92,7 +92,7 @@ async function searchRows(peers: ReadonlyMap<string, Peer>, set: DataSet, share:
   const figures = await compare([...peers.values()], sides, set, share)
   for (const [{name}, each] of figures) progress(`${set.name}, ${share} %: ${name}: ${figuresText(each)}`)
   const of = (name: string) => figures.get(peers.get(name) as Peer)
-  const rivals = otherNames.flatMap((name) => of(name) ?? []).filter(({recall}) => recall >= recallWanted)
+  const rivals = sides.rivals.flatMap((peer) => figures.get(peer) ?? []).filter(({recall}) => recall >= recallWanted)
   const best = (figure: 'perSecond' | 'p99Ms', choose: typeof Math.max) =>
     rivals.length === 0 ? undefined : choose(...rivals.map((rival) => rival[figure]))
   const costRow = (name: string, goal: {must: number; aim: number}, least = 'least') => {
