@@ -10,16 +10,16 @@ import {leastEffort, type RecallOf, recallAmong, topK} from '../engine/recall.js
 import {throughput} from '../http.js'
 import {median} from '../table.js'
 import {clients, type Document, fewClients, type Peer, type Prepared} from './peer.js'
-import {serverSeconds} from './server-seconds.js'
+import {serverClock} from './server-seconds.js'
 
 export const recallWanted = 0.95
 const batch = 100
-const recallSearches = 500
+/** A slow server's recall is that of the searches that it answers in this time. */
+const [recallSearches, recallMsMax] = [500, 8_000]
 /** pgvector takes no larger one. */
 const effortMax = 1_000
 /** Figures are the medians of many short rounds, because the speed of a virtual machine changes within seconds. */
-const [rounds, roundMs] = [7, 300]
-const [pacedRounds, pacedMs] = [21, 600]
+const [rounds, rateMs, pacedMs] = [15, 250, 600]
 /** In these, a server compiles the code for this kind of search. */
 const [firstWarmUpRounds, warmUpRounds, warmUpMs] = [5, 2, 1_000]
 /** A server has been idle while the others had their turns, so this much of its own turn is not measured. */
@@ -41,7 +41,7 @@ export interface Rate {
 export interface SearchFigures extends Rate {
   readonly effort: number
   readonly recall: number
-  /** At half of that rate; NaN for a contender that is neither `own` nor a rival. */
+  /** At half of the rate that it has reached just before; NaN for a contender that is neither `own` nor a rival. */
   readonly p99Ms: number
   /** Of `own` alone, at half of the rate of the fastest rival. */
   readonly p99AtRivalsLoadMs: number
@@ -85,24 +85,25 @@ export async function compare(
   const runs = []
   for (const peer of peers) {
     const measured = {few: [] as Rate[], all: [] as Rate[], tails: [] as number[], tailsAtRivals: [] as number[]}
-    runs.push({peer, ...(await searchesAtRecall(peer, set, share, recallOf)), ...measured})
+    const seconds = await serverClock(peer.ports)
+    runs.push({peer, seconds, ...(await searchesAtRecall(peer, set, share, recallOf)), ...measured})
   }
   for (let left = share === shares[0] ? firstWarmUpRounds : warmUpRounds; left > 0; left--) {
     for (const {searches} of runs) await saturate(searches, fewClients, warmUpMs)
   }
+  const ownRun = runs.find(({peer}) => peer === own)
   for (let round = 0; round < rounds; round++) {
-    for (const {peer, searches, few, all} of runs) {
+    const rivalLoads = []
+    for (const {peer, seconds, searches, few, all, tails} of runs) {
       await beginTurn(() => saturate(searches, fewClients, leadInMs))
-      few.push(await rateOf(peer, searches, fewClients))
-      all.push(await rateOf(peer, searches, clients))
+      few.push(await rateOf(seconds, searches, fewClients))
+      all.push(await rateOf(seconds, searches, clients))
+      // Half of a rate of some minutes ago could be all that the machine can do now.
+      const load = (higher(few, all).at(-1)?.perSecond ?? 0) / 2
+      if (peer === own || rivals.includes(peer)) tails.push(await pacedTurn(searches, load))
+      if (rivals.includes(peer)) rivalLoads.push(load)
     }
-  }
-  const rivalRates = runs.filter(({peer}) => rivals.includes(peer)).map(({few, all}) => highest(few, all).perSecond)
-  for (let round = 0; round < pacedRounds; round++) {
-    for (const {peer, searches, few, all, tails, tailsAtRivals} of runs) {
-      if (peer === own || rivals.includes(peer)) tails.push(await pacedTurn(searches, highest(few, all).perSecond / 2))
-      if (peer === own && rivals.length > 0) tailsAtRivals.push(await pacedTurn(searches, Math.max(...rivalRates) / 2))
-    }
+    if (rivals.length > 0) ownRun?.tailsAtRivals.push(await pacedTurn(ownRun.searches, Math.max(...rivalLoads)))
   }
   return new Map(
     runs.map(({peer, effort, recall, few, all, tails, tailsAtRivals}) => [
@@ -110,7 +111,7 @@ export async function compare(
       {
         effort,
         recall,
-        ...highest(few, all),
+        ...medianRate(higher(few, all)),
         p99Ms: median(tails),
         p99AtRivalsLoadMs: median(tailsAtRivals),
         withFewClients: medianRate(few),
@@ -141,8 +142,7 @@ async function searchesAtRecall(peer: Peer, set: DataSet, share: Share, recallOf
   const recalls = new Map<number, number>()
   const recallAt = async (wanted: number) => {
     const effort = bounded(wanted)
-    const ask = async () => Promise.all((await prepared(effort, recallSearches)).map((search) => search()))
-    const recall = recalls.get(effort) ?? recallOf(await ask())
+    const recall = recalls.get(effort) ?? recallOf(await answersTo(await prepared(effort, recallSearches)))
     recalls.set(effort, recall)
     return recall
   }
@@ -160,17 +160,27 @@ function medianRate(rates: readonly Rate[]): Rate {
   return {perSecond: of('perSecond'), cpuMs: of('cpuMs'), loadMs: of('loadMs')}
 }
 
-function highest(...series: readonly (readonly Rate[])[]): Rate {
-  return series.map(medianRate).reduce((best, rate) => (rate.perSecond > best.perSecond ? rate : best))
+function higher(one: readonly Rate[], other: readonly Rate[]): readonly Rate[] {
+  return medianRate(other).perSecond > medianRate(one).perSecond ? other : one
 }
 
-async function rateOf(peer: Peer, searches: Searches, atOnce: number): Promise<Rate> {
-  const before = await serverSeconds(peer.ports)
+async function rateOf(seconds: () => Promise<number>, searches: Searches, atOnce: number): Promise<Rate> {
+  const before = await seconds()
   const loadBefore = process.cpuUsage()
-  const {count, perSecond} = await saturate(searches, atOnce, roundMs)
+  const {count, perSecond} = await saturate(searches, atOnce, rateMs)
   const {user, system} = process.cpuUsage(loadBefore)
-  const cpuMs = (((await serverSeconds(peer.ports)) - before) * 1_000) / count
+  const cpuMs = (((await seconds()) - before) * 1_000) / count
   return {perSecond, cpuMs, loadMs: (user + system) / 1_000 / count}
+}
+
+/** In their order, as many as are answered within `recallMsMax`. */
+async function answersTo(searches: Searches): Promise<(readonly number[])[]> {
+  const [answers, startedAt] = [[] as (readonly number[])[], performance.now()]
+  while (answers.length < searches.length && performance.now() - startedAt < recallMsMax) {
+    const next = searches.slice(answers.length, answers.length + batch)
+    answers.push(...(await Promise.all(next.map((search) => search()))))
+  }
+  return answers
 }
 
 /** Each client sends its next search when it has the answer. */

@@ -5,13 +5,17 @@ import {type Process, processIn, ticksPerSecond} from '../process-figures.js'
 /** The state of a listening socket in /proc/net/tcp. */
 const listening = '0A'
 
-/** A process that has several of the ports counts once. NaN if no process of this machine and user listens at one of them. */
-export async function serverSeconds(ports: readonly number[]): Promise<number> {
+/** The function gives the seconds so far; NaN if no process of this machine and user listens at one of the ports. */
+export async function serverClock(ports: readonly number[]): Promise<() => Promise<number>> {
   const pids = await numbersIn('/proc')
   const roots = await Promise.all(ports.map((port) => listenerOf(port, pids)))
-  if (roots.includes(null)) return Number.NaN
+  return async () => (roots.includes(null) ? Number.NaN : secondsOf(roots))
+}
+
+/** A process that has several of the ports counts once. */
+async function secondsOf(roots: readonly (number | null)[]): Promise<number> {
   const processes = new Map<number, Process>()
-  for (const pid of pids) {
+  for (const pid of await numbersIn('/proc')) {
     const found = await processOf(pid)
     if (found !== null) processes.set(pid, found)
   }
