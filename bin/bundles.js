@@ -1,20 +1,23 @@
 #!/usr/bin/env node
 /**
- * Puts what the most frequent commands load into a few files for each, in `dist/bundles`, as part of every build. Node.js
- * needs about a millisecond for each file that it loads: a server has some 700 of them, and `health` 200. The program of
+ * Puts a server and the help into a few files each, and the other commands into one, in `dist/bundles`, in every build. Node.js
+ * needs about a millisecond for each file that it loads: a server has some 700 of them, and a command 100 to 200. The program of
  * the engine's workers becomes one file too, in the form that `src/env/process/threads.ts` runs, and so does `vearchctl/database`.
  *
  * Packages are not included: they stay as npm installed them, so that `npm audit` sees them.
  */
-import {rmSync} from 'node:fs'
+import {readFileSync, rmSync, writeFileSync} from 'node:fs'
 import {dirname, join, relative} from 'node:path'
 import {fileURLToPath} from 'node:url'
+import {compileFunction} from 'node:vm'
 import {build} from 'esbuild'
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..')
 const dist = join(root, 'dist')
 const bundles = join(dist, 'bundles')
-const commands = [['node', 'start'], ['node', 'list'], ['partitions', 'list'], ['health']]
+const {commands} = JSON.parse(readFileSync(join(dist, 'command-names.json'), 'utf8'))
+/** The REPL can start a server, so it is in no bundle. */
+const {'node:start': server, repl: _, ...others} = commands
 rmSync(bundles, {recursive: true, force: true})
 const options = {
   bundle: true,
@@ -27,35 +30,51 @@ const options = {
   legalComments: 'none',
   logLevel: 'warning',
 }
+const commonJs = {format: 'cjs', define: {'import.meta.url': 'programUrl'}, supported: {'dynamic-import': false}}
 await Promise.all([
-  ...commands.map(bundle),
+  bundleInChunks('node-start', {'node:start': server}),
+  bundleInChunks('help', {}),
+  bundleCommands(),
   bundleDatabase(),
   build({
     ...options,
+    ...commonJs,
     entryPoints: [join(root, 'src', 'engine', 'runtime', 'worker-main.ts')],
     outfile: join(dist, 'engine-worker.cjs'),
-    format: 'cjs',
     sourcemap: false,
-    define: {'import.meta.url': 'programUrl'},
-    supported: {'dynamic-import': false},
   }),
 ])
 
-function bundle(words) {
-  return build({
-    stdin: {
-      contents: `
-        export {runCommandLine} from './src/cli/run.js'
-        export const loaded = {'${words.join(':')}': () => import('./commands/${words.join('/')}.js')}
-      `,
-      resolveDir: root,
-      sourcefile: 'main.js',
-    },
-    outdir: join(bundles, words.join('-')),
-    entryNames: 'main',
-    splitting: true,
-    ...options,
-  })
+/** `files` are those of the commands, by id. */
+function entryOf(files) {
+  const loaders = Object.entries(files).map(([id, file]) => `'${id}': () => import('./commands/${file}')`)
+  const contents = `export {runCommandLine} from './src/cli/run.js'; export const loaded = {${loaders}}`
+  return {contents, resolveDir: root, sourcefile: 'main.js'}
+}
+
+function bundleInChunks(name, files) {
+  return build({...options, stdin: entryOf(files), outdir: join(bundles, name), entryNames: 'main', splitting: true})
+}
+
+/** A module of this file runs when it is first needed. With a code cache, V8 does not even parse the others: see `bin/run.cjs`. */
+async function bundleCommands() {
+  const outfile = join(bundles, 'commands.cjs')
+  const banner = {js: `'use strict'; const programUrl = require('node:url').pathToFileURL(__filename).href;`}
+  const plugins = [{name: 'imports', setup: keepDefaultExports}]
+  await build({...options, ...commonJs, stdin: entryOf(others), outfile, banner, plugins})
+  const caching = {filename: 'commands.cjs', produceCachedData: true}
+  const {cachedData} = compileFunction(readFileSync(outfile, 'utf8'), ['module', 'require', '__filename'], caching)
+  writeFileSync(join(bundles, 'commands.cache'), cachedData)
+}
+
+/** For the sources, esbuild takes every required package for CommonJS, which is wrong for the default export of an ES module. */
+function keepDefaultExports({onResolve, onLoad}) {
+  const namespace = 'package'
+  onResolve({filter: /^[^.]/}, ({path, kind}) => (kind === 'dynamic-import' ? {path, namespace} : null))
+  onLoad({filter: /./, namespace}, ({path}) => ({
+    contents: `export * from '${path}'; export {default} from '${path}'`,
+    resolveDir: root,
+  }))
 }
 
 /** The modules of `vearchctl/client` stay outside, so that a program has one `Client` and one `CodedError` for `instanceof`. */

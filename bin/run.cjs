@@ -5,12 +5,14 @@
  *
  * It is CommonJS, because the loader of ES modules already uses the threads whose number is set here.
  */
-const {existsSync, readdirSync, readFileSync} = require('node:fs')
+const {existsSync, readFileSync} = require('node:fs')
 const {enableCompileCache} = require('node:module')
 const {availableParallelism} = require('node:os')
 const {join} = require('node:path')
+const {compileFunction} = require('node:vm')
 
 const root = join(__dirname, '..')
+const bundles = join(root, 'dist', 'bundles')
 const argv = process.argv.slice(2)
 const threadsMin = 16
 const threadsPerCore = 4
@@ -36,10 +38,31 @@ if (argv.length === 1 && ['--version', '-V', 'version'].includes(argv[0])) {
 } else {
   // Node 22.8 and later can keep compiled code between runs.
   enableCompileCache?.()
-  // What some commands load is in a few files of their own (`bin/bundles.js`).
-  const bundles = readdirSync(join(root, 'dist', 'bundles'))
-  const bundle = bundles.find((name) => name.split('-').every((word, at) => word === argv[at]))
-  import(bundle === undefined ? '../dist/src/cli/run.js' : `../dist/bundles/${bundle}/main.js`).then(
-    ({runCommandLine, loaded}) => runCommandLine(argv, root, loaded),
+  loadCommandLine().then(({runCommandLine, loaded}) => runCommandLine(argv, root, loaded))
+}
+
+/** The compiled modules can run every line, and the bundles of `bin/bundles.js` load faster. */
+async function loadCommandLine() {
+  const modules = () => import('../dist/src/cli/run.js')
+  if (!existsSync(bundles)) return modules()
+  if (argv.includes('--help') && !argv.includes('--')) return import('../dist/bundles/help/main.js')
+  if (argv[0] === 'node' && argv[1] === 'start') return import('../dist/bundles/node-start/main.js')
+  if (argv.length === 0 || argv.includes('repl') || argv.includes('start')) return modules()
+  // Some packages are ES modules, which Node.js 21 to 22.11 cannot require.
+  return process.features.require_module ? loadCommands() : modules()
+}
+
+/** All but `node start` and the REPL. */
+function loadCommands() {
+  const filename = join(bundles, 'commands.cjs')
+  if (enableCompileCache !== undefined) return require(filename)
+  // Node.js 20 gets the code cache of the build, which V8 ignores if another version has made it.
+  const cachedData = readFileSync(join(bundles, 'commands.cache'))
+  const [text, bundle] = [readFileSync(filename, 'utf8'), {}]
+  compileFunction(text, ['module', 'require', '__filename'], {filename: 'commands.cjs', cachedData})(
+    bundle,
+    require,
+    filename,
   )
+  return bundle.exports
 }

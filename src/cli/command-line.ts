@@ -1,5 +1,5 @@
 /** Parses the words of a command line before any command is loaded. Pure. */
-import {distance} from 'fastest-levenshtein'
+import {distance} from '../config/nearest.js'
 import {globalFlags, globalSwitches, watchDefault} from './flags/global-flags.js'
 import {topicNamed} from './topic-name.js'
 

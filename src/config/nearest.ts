@@ -1,4 +1,13 @@
-import {distance} from 'fastest-levenshtein'
+import {createRequire} from 'node:module'
+import type * as Levenshtein from 'fastest-levenshtein'
+
+let library: typeof Levenshtein | undefined
+
+/** The edit distance. Every command has this module, and only a mistyped one needs the library. */
+export function distance(a: string, b: string): number {
+  library ??= createRequire(import.meta.url)('fastest-levenshtein') as typeof Levenshtein
+  return library.distance(a, b)
+}
 
 /** Returns the name in `known` that is most similar to a mistyped one, or null if none is similar. */
 export function nearestName(name: string, known: readonly string[]): string | null {

@@ -8,7 +8,7 @@ import {copyFile, cp, link, open, readdir, readFile, rename, rm, stat, statfs} f
 import {join, relative} from 'node:path'
 import {makeDirectory} from './files/make-directory.js'
 import {syncPath} from './files/sync-path.js'
-import {type DirectoryLock, lockDirectory} from './process/directory-lock.js'
+import type {DirectoryLock} from './process/directory-lock.js'
 
 export interface DiskFile {
   /** The file descriptor for `Disk.readNow`, on any thread. */
@@ -154,7 +154,7 @@ export const systemDisk: Disk = {
       return null
     }
   },
-  lock: lockDirectory,
+  lock: async (directory) => (await import('./process/directory-lock.js')).lockDirectory(directory),
 }
 
 async function syncTree(directory: string): Promise<void> {

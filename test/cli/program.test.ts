@@ -67,7 +67,7 @@ describe('only needed modules are loaded:', () => {
     '%j shows help and loads no commands',
     async (line) => {
       const {packages, modules} = await packagesOf(line.split(' ').filter((word) => word !== ''))
-      expect([...packages]).toEqual(['fastest-levenshtein'])
+      expect([...packages]).toEqual([])
       expect(modules).toBeLessThan(50)
     },
   )
@@ -95,11 +95,20 @@ describe('only needed modules are loaded:', () => {
     const {packages, modules} = await packagesOf(args)
     expect(heavy.filter((name) => packages.has(name)).toSorted()).toEqual(needed)
     expect(packages.has('@oclif/core')).toBe(false)
-    expect(modules).toBeLessThan(180)
+    expect(modules).toBeLessThan(50)
   })
 })
 
 describe('the program', () => {
+  test.each([
+    [['--lang', 'en', 'nodes', 'start', '--nonsense']],
+    [['--lang', 'en', 'repl', '-e', 'node start --nonsense']],
+  ])('finds the commands that its bundle lacks in %j', async (args) => {
+    const {code, stderr} = await runCli(args)
+    expect(stderr).toContain('nonexistent flag: --nonsense')
+    expect(code).toBe(2)
+  })
+
   test.each<[string, number, RegExp]>([
     ['frobnicate', 2, /^error: unknown command: frobnicate\nhint: for help, run vearchctl --help\n$/],
     ['node cordon', 2, /^error: missing 1 required arg: id\nhint: for help, run vearchctl node cordon --help\n$/],

@@ -24,7 +24,6 @@ async function packaged(bug: string): Promise<void> {
   await mkdir(copy, {recursive: true})
   await plant(join(root, 'dist'), join(copy, 'dist'), mutant)
   // Without bundles, the program loads the modules that have the bug.
-  await mkdir(join(copy, 'dist', 'bundles'))
   const built = ['command-names.json', 'commands', 'manifest.json', 'kernels.wasm', 'engine-worker.cjs', 'ui']
   for (const part of ['package.json', 'bin', ...built.map((name) => `dist/${name}`)]) {
     await cp(join(root, part), join(copy, part), {recursive: true})

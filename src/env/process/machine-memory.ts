@@ -5,7 +5,6 @@
  * demand. `process.availableMemory()` counts it as used in a control group, and on macOS, where the libuv of Node.js 20 reports
  * only completely unused pages.
  */
-import {execFile} from 'node:child_process'
 import {readFileSync} from 'node:fs'
 import {freemem, totalmem} from 'node:os'
 import {childEnvironment} from './child-environment.js'
@@ -77,11 +76,11 @@ export const systemMemory: MachineMemory = memoryFrom({
       return ''
     }
   },
-  vmStat: () =>
-    new Promise((resolve) => {
-      const options = {timeout: vmStatTimeoutMs, env: childEnvironment()}
-      execFile('/usr/bin/vm_stat', options, (_, output) => resolve(output))
-    }),
+  async vmStat() {
+    const {execFile} = await import('node:child_process')
+    const options = {timeout: vmStatTimeoutMs, env: childEnvironment()}
+    return new Promise((resolve) => execFile('/usr/bin/vm_stat', options, (_, output) => resolve(output)))
+  },
   totalBytes: totalmem,
   freeBytes: freemem,
   residentBytes: () => process.memoryUsage.rss(),
