@@ -16,7 +16,7 @@ import {pgvector} from './peers/pgvector.js'
 import {redis} from './peers/redis.js'
 import {vearch} from './peers/vearch.js'
 import {weaviate} from './peers/weaviate.js'
-import {atLeast, goalRow, type Row} from './table.js'
+import {atLeast, goalRow, median, type Row} from './table.js'
 
 const others = {redis, pgvector, chroma, weaviate, vearch}
 type OtherName = keyof typeof others
@@ -27,6 +27,7 @@ export const peerFlags = Object.fromEntries(otherNames.map((name) => [name, {typ
 >
 export type PeerAddresses = Readonly<Partial<Record<OtherName, string>>>
 
+const replicaRounds = 3
 const baseline = comparedBuilds().get('baseline')
 const started: Readonly<Record<string, (() => Promise<Peer>) | null>> = {
   own: () => together('vearchctl', binary),
@@ -74,17 +75,24 @@ async function loadRows(peers: ReadonlyMap<string, Peer>, set: DataSet): Promise
   return [...rows, ...ratioRow('writes / baseline', rates.get('own'), rates.get('baseline'), 2)]
 }
 
+/** The builds take turns, each time with a new cluster. */
 async function replicaRows(set: DataSet): Promise<Row[]> {
-  const rows: Row[] = []
-  const rates: number[] = []
-  for (const [name, program] of comparedBuilds()) {
-    progress(`${set.name}: three replicas of ${name}`)
-    const peer = await apart(name, program, 3)
-    const perSecond = await write(peer, set).finally(() => peer.close())
-    rates.push(perSecond)
-    rows.push({what: `three replicas: ${peer.name}`, figure: `${Math.round(perSecond)}/s`})
+  const builds = [...comparedBuilds()].map(([name, program]) => ({name, program, rates: [] as number[]}))
+  for (let round = 0; round < replicaRounds; round++) {
+    for (const {name, program, rates} of builds) {
+      progress(`${set.name}: three replicas of ${name}`)
+      const peer = await apart(name, program, 3)
+      rates.push(Math.round(await write(peer, set).finally(() => peer.close())))
+    }
   }
-  return [...rows, ...ratioRow('three replicas: writes / baseline', rates[0], rates[1], 1.5)]
+  const [own, other] = builds.map(({rates}) => median(rates))
+  return [
+    ...builds.map(({name, rates}) => ({
+      what: `three replicas: ${name}`,
+      figure: `${median(rates)}/s (${rates.join(', ')})`,
+    })),
+    ...ratioRow('three replicas: writes / baseline', own, other, 1.5),
+  ]
 }
 
 async function searchRows(peers: ReadonlyMap<string, Peer>, set: DataSet, share: Share): Promise<Row[]> {
