@@ -16,8 +16,8 @@ const root = join(dirname(fileURLToPath(import.meta.url)), '..')
 const dist = join(root, 'dist')
 const bundles = join(dist, 'bundles')
 const {commands} = JSON.parse(readFileSync(join(dist, 'command-names.json'), 'utf8'))
-/** The REPL can start a server, so it is in no bundle. */
-const {'node:start': server, repl: _, ...others} = commands
+/** `repl` and `run` can run every command, also a server, so they are in no bundle. */
+const {'node:start': server, repl: _repl, run: _run, ...others} = commands
 rmSync(bundles, {recursive: true, force: true})
 const options = {
   bundle: true,

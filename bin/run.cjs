@@ -47,12 +47,12 @@ async function loadCommandLine() {
   if (!existsSync(bundles)) return modules()
   if (argv.includes('--help') && !argv.includes('--')) return import('../dist/bundles/help/main.js')
   if (argv[0] === 'node' && argv[1] === 'start') return import('../dist/bundles/node-start/main.js')
-  if (argv.length === 0 || argv.includes('repl') || argv.includes('start')) return modules()
+  if (argv.length === 0 || argv.some((word) => ['start', 'repl', 'run'].includes(word))) return modules()
   // Some packages are ES modules, which Node.js 21 to 22.11 cannot require.
   return process.features.require_module ? loadCommands() : modules()
 }
 
-/** All but `node start` and the REPL. */
+/** All but `node start`, `repl` and `run`. */
 function loadCommands() {
   const filename = join(bundles, 'commands.cjs')
   if (enableCompileCache !== undefined) return require(filename)

@@ -57,6 +57,7 @@ test.each<[string, string[], number, string]>([
   ['config show router.port -q\n$nobody\n', [], 3, 'router.port\n'],
   ["config show 'router", [], 2, ''],
   ['repl', [], 2, ''],
+  ['node start --nonsense', [], 2, ''],
 ])('a script %j with flags %j exits with %d', async (text, flags, exit, output) => {
   const {code, stdout} = await script(text, ...flags)
   expect([code, stdout]).toEqual([exit, output])
