@@ -67,7 +67,10 @@ async function bundleCommands() {
   writeFileSync(join(bundles, 'commands.cache'), cachedData)
 }
 
-/** For the sources, esbuild takes every required package for CommonJS, which is wrong for the default export of an ES module. */
+/**
+ * In a `"type": "module"` package, esbuild turns `import('p')` into a `require` whose whole result is the default export. That is
+ * wrong if `p` is an ES module, so `p` is imported through a module outside the package, where esbuild checks `__esModule`.
+ */
 function keepDefaultExports({onResolve, onLoad}) {
   const namespace = 'package'
   onResolve({filter: /^[^.]/}, ({path, kind}) => (kind === 'dynamic-import' ? {path, namespace} : null))

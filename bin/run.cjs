@@ -47,6 +47,7 @@ async function loadCommandLine() {
   if (!existsSync(bundles)) return modules()
   if (argv.includes('--help') && !argv.includes('--')) return import('../dist/bundles/help/main.js')
   if (argv[0] === 'node' && argv[1] === 'start') return import('../dist/bundles/node-start/main.js')
+  // The line may name a command that `loadCommands` lacks; an empty one starts the REPL.
   if (argv.length === 0 || argv.some((word) => ['start', 'repl', 'run'].includes(word))) return modules()
   // Some packages are ES modules, which Node.js 21 to 22.11 cannot require.
   return process.features.require_module ? loadCommands() : modules()

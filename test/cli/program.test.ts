@@ -104,7 +104,8 @@ describe('the program', () => {
     [['--lang', 'en', 'nodes', 'start', '--nonsense']],
     [['--lang', 'en', 'repl', '-e', 'node start --nonsense']],
   ])('finds the commands that its bundle lacks in %j', async (args) => {
-    const {code, stderr} = await runCli(args)
+    // With an input, it runs as a process, and so through the executable that chooses the bundle.
+    const {code, stderr} = await runCli(args, {input: ''})
     expect(stderr).toContain('nonexistent flag: --nonsense')
     expect(code).toBe(2)
   })

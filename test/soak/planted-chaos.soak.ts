@@ -23,7 +23,7 @@ async function packaged(bug: string): Promise<void> {
   await rm(copy, {recursive: true, force: true})
   await mkdir(copy, {recursive: true})
   await plant(join(root, 'dist'), join(copy, 'dist'), mutant)
-  // Without bundles, the program loads the modules that have the bug.
+  // The bundles are not copied, so the program loads the modules that have the bug.
   const built = ['command-names.json', 'commands', 'manifest.json', 'kernels.wasm', 'engine-worker.cjs', 'ui']
   for (const part of ['package.json', 'bin', ...built.map((name) => `dist/${name}`)]) {
     await cp(join(root, part), join(copy, part), {recursive: true})
