@@ -5,7 +5,8 @@
  * the documents alone, not on the order of writing, the segments or the limit.
  *
  * Read in this order: `analysers.ts` and `text-score.ts` (what is computed), `text-format.ts` (what is stored),
- * `write-text-index.ts`, `text-index.ts` and `tail-texts.ts` (the two kinds of parts), `max-score.ts` (the search).
+ * `write-text-index.ts`, `text-index.ts` and `tail-texts.ts` (the two kinds of parts), `max-score.ts` and `term.ts`
+ * (the search).
  */
 import type {WordCondition} from '../../entity/document.js'
 import type {AnalyserName} from '../../entity/field.js'

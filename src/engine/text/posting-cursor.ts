@@ -7,18 +7,19 @@ export const afterLastRow = 0x3fff_ffff
 export class PostingCursor {
   /** The row of the current posting: -1 at first, and `afterLastRow` at the end. */
   row = -1
-  readonly #postings = new PostingBlock()
+  /** The current posting is number `at` of these. */
+  readonly block = new PostingBlock()
+  at = 0
   readonly #lastRows: readonly number[]
-  #block = -1
+  #blockIndex = -1
   #lastRow = -1
-  #at = 0
 
   constructor(private readonly list: PostingList) {
     this.#lastRows = list.lastRows
   }
 
   get frequency(): number {
-    return this.#postings.frequencies[this.#at] ?? 0
+    return this.block.frequencies[this.at] ?? 0
   }
 
   /** Whether `seek` gets to this row without reading a block. */
@@ -30,19 +31,24 @@ export class PostingCursor {
   seek(target: number): number {
     if (target <= this.row) return this.row
     if (target > this.#lastRow) this.#enterBlock(target)
-    const {rows} = this.#postings
-    let at = this.#at
+    const {rows} = this.block
+    let at = this.at
     while ((rows[at] ?? afterLastRow) < target) at++
-    this.#at = at
-    this.row = rows[at] ?? afterLastRow
+    this.moveTo(at)
     return this.row
   }
 
+  /** Moves within the current block. */
+  moveTo(at: number): void {
+    this.at = at
+    this.row = this.block.rows[at] ?? afterLastRow
+  }
+
   #enterBlock(target: number): void {
-    do this.#lastRow = this.#lastRows[++this.#block] ?? afterLastRow
+    do this.#lastRow = this.#lastRows[++this.#blockIndex] ?? afterLastRow
     while (this.#lastRow < target)
-    this.#at = 0
-    if (this.#lastRow === afterLastRow) this.#postings.rows[0] = afterLastRow
-    else this.list.read(this.#block, this.#postings)
+    this.at = 0
+    if (this.#lastRow === afterLastRow) this.block.rows[0] = afterLastRow
+    else this.list.read(this.#blockIndex, this.block)
   }
 }

@@ -91,6 +91,8 @@ export class PostingsEncoder {
 }
 
 const shortList = new PostingBlock()
+/** So much of a list is read together with its skips, which saves most lists a second read. */
+const blocksBytesWithSkips = 16 * 1024
 
 /** Reads a list of one block whole, and of a longer one the skips. `lengths` has all rows. Errors: DATA_CORRUPT. */
 export function readPostings(pages: WordPages, place: PostingsPlace, lengths: Uint32Array): PostingList {
@@ -113,10 +115,10 @@ class StoredPostings implements PostingList {
   readonly #impacts: number[] = []
   readonly #impactStarts = [0]
 
-  constructor(pages: WordPages, {count, position, skipsBytes}: PostingsPlace, rows: number) {
+  constructor(pages: WordPages, {count, position, skipsBytes, blocksBytes}: PostingsPlace, rows: number) {
     this.count = count
     this.#pages = pages.fork()
-    const skips = pages.read(position, skipsBytes)
+    const skips = this.#pages.read(position, skipsBytes + Math.min(blocksBytes, blocksBytesWithSkips))
     let lastRow = -1
     let end = position + skipsBytes
     this.#positions.push(end)
@@ -125,7 +127,7 @@ class StoredPostings implements PostingList {
       lastRow += step
       if (step === 0 || lastRow >= rows) throw skips.damaged('a word is in a row that does not exist')
       end += skips.number()
-      this.lastRows.push(lastRow)
+      this.lastRows.push(lastRow | 0)
       this.#positions.push(end)
       for (let left = 2 * skips.number(); left > 0; left--) this.#impacts.push(skips.number())
       this.#impactStarts.push(this.#impacts.length)
@@ -153,14 +155,8 @@ class StoredPostings implements PostingList {
 /** Returns the last row, which the caller must check: if that is in range, all are. */
 function decodeBlock(reader: TextCodeReader, count: number, rowBefore: number, target: PostingBlock): number {
   const {rows, frequencies} = target
-  reader.packed(rows, count)
+  reader.packed(rows, count, rowBefore)
   reader.packed(frequencies, count)
   target.count = count
-  let distance = 0
-  for (let at = 0; at < count; at++) {
-    distance += (rows[at] ?? 0) + 1
-    rows[at] = rowBefore + distance
-    frequencies[at] = (frequencies[at] ?? 0) + 1
-  }
-  return rowBefore + distance
+  return count === 0 ? rowBefore : (rows[count - 1] ?? 0) >>> 0
 }

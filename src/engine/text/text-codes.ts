@@ -80,20 +80,33 @@ export class TextCodeReader {
     return byte
   }
 
-  packed(target: Int32Array, count: number): void {
+  /**
+   * Reads packed numbers and adds 1 to each. With `sumBefore`, each is added to the one before it too; such a sum may exceed 31 bits.
+   * The length of `target` is a multiple of 4.
+   */
+  packed(target: Int32Array, count: number, sumBefore?: number): void {
     const {bytes} = this
     const width = this.number() | 0
-    let next = this.at | 0
-    this.at = next + ((count * width + 7) >> 3)
+    const first = this.at | 0
+    this.at = first + ((count * width + 7) >> 3)
     if (width >>> 0 > packedBitsMax || this.at > this.end) throw this.damaged('packed numbers have no end')
     // The usual width of frequencies: no text of the block repeats the word.
-    if (width === 0) return void target.fill(0, 0, count)
+    if (width === 0 && sumBefore === undefined) return void target.fill(1, 0, count)
     const mask = (1 << width) - 1
-    for (let at = 0, pending = 0, bits = 0; at < count; at++) {
-      for (; bits < width; bits += 8) pending |= (bytes[next++] ?? 0) << bits
-      target[at] = pending & mask
-      pending >>= width
-      bits -= width
+    const kept = sumBefore === undefined ? 0 : -1
+    let value = (sumBefore ?? 0) | 0
+    if (4 * width > packedBitsMax) {
+      for (let at = 0; at < count; at++)
+        target[at] = value = ((value & kept) + (bitsFrom(bytes, first, at * width) & mask) + 1) | 0
+      return
+    }
+    // Frequent words have narrow numbers, and four at a time take a third of the time.
+    for (let at = 0; at < count; at += 4) {
+      const bits = bitsFrom(bytes, first, at * width)
+      target[at] = value = ((value & kept) + (bits & mask) + 1) | 0
+      target[at + 1] = value = ((value & kept) + ((bits >> width) & mask) + 1) | 0
+      target[at + 2] = value = ((value & kept) + ((bits >> (2 * width)) & mask) + 1) | 0
+      target[at + 3] = value = ((value & kept) + ((bits >> (3 * width)) & mask) + 1) | 0
     }
   }
 
@@ -116,4 +129,11 @@ export class TextCodeReader {
     }
     throw this.damaged('a number has no end')
   }
+}
+
+/** At least `packedBitsMax` bits, from bit number `bit` after the byte `first` on. */
+function bitsFrom(bytes: Uint8Array, first: number, bit: number): number {
+  const at = first + (bit >> 3)
+  const low = (bytes[at] ?? 0) | ((bytes[at + 1] ?? 0) << 8)
+  return (low | ((bytes[at + 2] ?? 0) << 16) | ((bytes[at + 3] ?? 0) << 24)) >> (bit & 7)
 }

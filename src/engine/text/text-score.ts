@@ -37,6 +37,13 @@ export class WordWeight {
     const norm = saturation * (1 - lengthWeight + (lengthWeight * length) / this.#averageLength)
     return (this.#rarity * frequency * (saturation + 1)) / (frequency + norm)
   }
+
+  /** A longer text that has the word once gets less than `score`. It is a small integer, for the sake of the caller's loop. */
+  lengthMax(score: number): number {
+    const norm = score > 0 ? (this.#rarity * (saturation + 1)) / score - 1 : Number.POSITIVE_INFINITY
+    const length = ((norm / saturation - 1 + lengthWeight) * this.#averageLength) / lengthWeight
+    return Math.max(0, Math.min(2 ** 30 - 1, length + 1)) | 0
+  }
 }
 
 /** Returns the statistics that one index with the documents of all would have, exactly. */

@@ -7,7 +7,7 @@ import type {BlockFileWriter} from '../files/block-file-writer.js'
 import type {PostingList} from './posting-list.js'
 import {type EncodedPostings, type PostingsPlace, readPostings} from './stored-postings.js'
 import {TextCodeReader, TextCodeWriter} from './text-codes.js'
-import {groupWords, textSections, wordsPageBytes} from './text-format.js'
+import {blockPostings, groupWords, textSections, wordsPageBytes} from './text-format.js'
 import {WordPages} from './word-pages.js'
 
 export interface WordPostings {
@@ -62,6 +62,9 @@ export class WordDictionaryWriter {
   }
 }
 
+/** The places of so many words with more than one block are kept, because most queries have some of them. */
+const frequentWordsMax = 1_024
+
 interface Group {
   readonly firstWord: string
   /** Of its dictionary. */
@@ -75,6 +78,8 @@ interface Entry extends PostingsPlace {
 
 /** Every function throws DATA_CORRUPT for a file that makes no sense. */
 export class WordDictionary {
+  readonly #frequent = new Map<string, PostingsPlace>()
+
   private constructor(
     private readonly groups: readonly Group[],
     private readonly pages: WordPages,
@@ -91,6 +96,8 @@ export class WordDictionary {
 
   /** Returns null if no text has the word. */
   find(word: string): PostingsPlace | null {
+    const known = this.#frequent.get(word)
+    if (known !== undefined) return known
     let [low, high] = [0, this.groups.length]
     while (low < high) {
       const middle = (low + high) >>> 1
@@ -99,7 +106,13 @@ export class WordDictionary {
     }
     const group = low === 0 ? undefined : this.groups[low - 1]
     if (group === undefined) return null
-    for (const entry of this.#entries(group, this.pages)) if (entry.word === word) return entry
+    for (const entry of this.#entries(group, this.pages)) {
+      if (entry.word < word) continue
+      if (entry.word > word) break
+      if (this.#frequent.size === frequentWordsMax) this.#frequent.clear()
+      if (entry.count > blockPostings) this.#frequent.set(entry.word, entry)
+      return entry
+    }
     return null
   }
 

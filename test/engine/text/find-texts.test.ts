@@ -1,7 +1,7 @@
 import {describe, expect, test} from 'vitest'
 import {SearchNotes} from '../../../src/engine/search-notes.js'
 import {findTexts, type TextPart} from '../../../src/engine/text/find-texts.js'
-import {sumStatistics, textMatch, textScorer} from '../../../src/engine/text/text-score.js'
+import {sumStatistics, textMatch, textScorer, WordWeight} from '../../../src/engine/text/text-score.js'
 import {SeededRandom, testSeed} from '../../harness/random.js'
 import {compareRandomSearches} from './random-searches.js'
 import {bruteForce, noPause, type Row, randomRows, randomText, rowsWhere, segmentOf, tailOf} from './text-parts.js'
@@ -69,6 +69,15 @@ describe(`a text search, seed ${seed}`, () => {
     expect(found).toEqual(parts.map((part) => bruteForce([part], [rows], search)))
   })
 
+  test('gives searches that take turns the hits that each has alone', async () => {
+    const random = new SeededRandom(seed)
+    const rows = randomRows(random, 9_000, () => randomText(random, 30, 30))
+    const parts = [await segmentOf(rows)]
+    const searches = Array.from({length: 4}, () => ({text: `word1 я2 w3 ${randomText(random, 30, 20)}`, topK: 900}))
+    const found = await Promise.all(searches.map((search) => findTexts(parts, search, noPause)))
+    expect(found).toEqual(searches.map((search) => bruteForce(parts, [rows], search)))
+  })
+
   test('ends when its pause throws', async () => {
     const parts = [await segmentOf(rowsOf(10, () => 'fox'))]
     const pause = () => Promise.reject(new Error('gone'))
@@ -90,6 +99,17 @@ describe('BM25', () => {
     const scoreOf = textScorer([{documents: 3, averageLength: 20 / 3, words, containing: [1, 1]}])
     expect(scoreOf(words, textMatch(words, 'a lamp'))).toBeCloseTo(1.0227, 4)
     expect(scoreOf(words, textMatch(words, 'a table'))).toBeCloseTo(0.9612, 4)
+  })
+
+  test('knows the length beyond which one occurrence gives less than a score', () => {
+    const random = new SeededRandom(seed)
+    for (let round = 0; round < 2_000; round++) {
+      const statistics = {documents: 1e7, averageLength: 1e4 ** random.next(), words: ['fox']}
+      const weight = new WordWeight({...statistics, containing: [Math.ceil(1e7 ** random.next())]}, 'fox')
+      const length = Math.floor(1e7 ** random.next())
+      expect([length, length + 1]).toContain(weight.lengthMax(weight.score(1, length)))
+      expect(weight.lengthMax(-random.next())).toBe(2 ** 30 - 1)
+    }
   })
 
   test('adds the statistics of partitions to those of the whole, to the last bit', async () => {

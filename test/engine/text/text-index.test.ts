@@ -3,6 +3,7 @@ import {describe, expect, test} from 'vitest'
 import {BlockFile} from '../../../src/engine/files/block-file.js'
 import {writeBlockFile} from '../../../src/engine/files/block-file-writer.js'
 import {findTexts} from '../../../src/engine/text/find-texts.js'
+import {TextCodeReader, TextCodeWriter} from '../../../src/engine/text/text-codes.js'
 import {textFormat, textFormatNote, textSections} from '../../../src/engine/text/text-format.js'
 import {TextIndex} from '../../../src/engine/text/text-index.js'
 import {textWords} from '../../../src/engine/text/text-words.js'
@@ -86,6 +87,25 @@ describe(`reading a text index, seed ${seed}`, () => {
     const text = ['a', 'm', 'z', ...many.map((_, n) => `m${n}`)].join(' ')
     const {statistics} = await findTexts([await segmentOf(many)], {text, topK: 0}, noPause)
     expect(statistics.containing).toEqual([0, 0, 0, ...many.map((_, n) => 1 - (n % 2))])
+  })
+
+  test('reads packed numbers of every width and count, as they are and as sums', () => {
+    for (let width = 0; width <= 24; width++) {
+      for (const count of [1, 2, 3, 4, 5, 127, 128]) {
+        const values = Int32Array.from({length: count}, (_, at) => ~Math.imul(at, 0x9e37_79b1) & (2 ** width - 1))
+        const writer = new TextCodeWriter()
+        for (const _ of ['alone', 'summed']) writer.packed(values, count)
+        const reader = new TextCodeReader('index.text', writer.take())
+        const read = (sumBefore?: number) => {
+          const target = new Int32Array(128)
+          reader.packed(target, count, sumBefore)
+          return Array.from(target.subarray(0, count), (value) => value >>> 0)
+        }
+        const sums: number[] = []
+        for (const value of values) sums.push((sums.at(-1) ?? 2 ** 24) + value + 1)
+        expect([read(), read(2 ** 24), reader.isDone]).toEqual([Array.from(values, (value) => value + 1), sums, true])
+      }
+    }
   })
 
   test('finds nothing in a segment without words', async () => {
