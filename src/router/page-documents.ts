@@ -2,7 +2,7 @@
  * Reads the documents of a page that lies deep in the result of a search. For most pages, partitions send their best
  * documents at once. For a deep one each of them would send all that is skipped, so they send only ids and scores, and
  * the documents of the page are read afterwards. The same is done if the best documents of all partitions together are
- * more than an answer may have.
+ * more than an answer may have, and for a small page of a hybrid search, which is chosen from long lists.
  *
  * Documents that were deleted meanwhile, or that the filter no longer selects, are left out.
  */
@@ -15,6 +15,7 @@ import type {Space} from '../entity/space.js'
 import {AnswerSize} from '../rpc/answer-size.js'
 import type {Shown, WireProjection} from '../rpc/ps-messages.js'
 import {boundedOutcomes} from './bounded-outcomes.js'
+import {fusedRanks} from './fuse-hits.js'
 import type {HitList, Window} from './merge.js'
 import {type PartialFailure, partialAnswers} from './outcome.js'
 import type {LoadBalance} from './replica-choice.js'
@@ -29,6 +30,11 @@ export function isDeep({from, to}: Window): boolean {
   return from >= Math.max(skippedMin, to - from)
 }
 
+/** Whether a hybrid search would read the values of many more documents than it returns. */
+export function isFewOfFused({to}: Window, {fields, vectors}: WireProjection): boolean {
+  return 2 * to <= fusedRanks && (fields === 'all' || fields.length + vectors.length > 0)
+}
+
 interface Selection {
   readonly space: Space
   readonly filter: Filter | null
@@ -38,6 +44,8 @@ interface Selection {
 }
 
 export class PageDocuments {
+  /** Whether `read` has not found some document. */
+  hasLeftOut = false
   readonly #answers: {
     readonly partition: PartitionId
     readonly shown: number
@@ -88,6 +96,7 @@ export class PageDocuments {
     }
     const outcomes = await boundedOutcomes([...byPartition.keys()], size, ask, (documents) => documents)
     const {failure} = outcomes.length === 0 ? {failure: {}} : partialAnswers(outcomes, 'reads')
+    this.hasLeftOut = found.size < wanted.size
     const whole = ({document, score}: HitList[number]) => {
       const read = found.get(document)
       return read === undefined ? [] : [{document: read, score}]

@@ -25,7 +25,7 @@ import {searchHybrid} from './hybrid-search.js'
 import {refuseWithKeyFilter, withKeyFilter} from './key-filter.js'
 import {type HitList, mergeHits, windowOf} from './merge.js'
 import {allFailures, type ItemOutcome, type PartialFailure, partialAnswers} from './outcome.js'
-import {isDeep, PageDocuments} from './page-documents.js'
+import {isDeep, isFewOfFused, PageDocuments} from './page-documents.js'
 import {type QueryVectors, readQueryVectors} from './query-vectors.js'
 import {ignoredKeys, type RankedLists, rankedLists} from './ranked-lists.js'
 import {refuse, refusing} from './refusal.js'
@@ -175,8 +175,14 @@ export class SearchService {
   }
 
   async #answer(search: Search): Promise<SearchReply> {
-    const {request, space, filter, projection, context, grouping, diversity} = search
-    if (grouping === null && diversity === null && !isDeep(windowOf(request.page))) {
+    const window = windowOf(search.request.page)
+    if (search.grouping === null && search.diversity === null && !isDeep(window)) {
+      if (search.lists !== null && isFewOfFused(window, search.projection)) {
+        const paged = this.#paged(search)
+        const reply = await this.#run(paged)
+        // The next best must take the place of a document that has gone meanwhile.
+        if (!paged.page.hasLeftOut) return reply
+      }
       try {
         return await this.#run(search)
       } catch (thrown) {
@@ -184,13 +190,19 @@ export class SearchService {
         if (!isAnswerTooLarge(thrown)) throw thrown
       }
     }
+    return this.#run(this.#paged(search))
+  }
+
+  /** The search for only what it takes to choose the page, whose documents are read afterwards. */
+  #paged(search: Search): Search & {readonly page: PageDocuments} {
+    const {request, space, filter, projection, context, grouping, diversity} = search
     const loadBalance = readLoadBalance(request.loadBalance)
     const page = new PageDocuments(this.parts.scatter, {space, filter, projection, loadBalance, context})
     const needed = {
       fields: grouping === null ? [] : [grouping.place.field],
       vectors: diversity === null ? [] : [diversity.field],
     }
-    return this.#run({...search, page, projection: needed})
+    return {...search, page, projection: needed}
   }
 
   async #run(search: Search): Promise<SearchReply> {

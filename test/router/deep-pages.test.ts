@@ -1,5 +1,6 @@
 /** Pages far behind the first have the documents that the whole answer has there, although partitions send only ids. */
-import {afterAll, beforeAll, expect} from 'vitest'
+import {afterAll, beforeAll, expect, onTestFinished, vi} from 'vitest'
+import {Scatter} from '../../src/router/scatter.js'
 import {startEtcd, type TestEtcd} from '../harness/etcd.js'
 import {describe, test} from '../harness/with-etcd.js'
 import {RouterCluster} from './cluster.js'
@@ -70,5 +71,39 @@ describe('small pages', () => {
     const pages: object[] = []
     for (let offset = 0; offset < 270; offset += 45) pages.push(...(await ask({limit: 45, offset})))
     expect(pages).toEqual((await ask({limit: documents})).slice(0, 270))
+  })
+})
+
+describe('the first page of a hybrid search', () => {
+  const body = {...at, texts: [{field: 's', text: 'word'}], vectors: near(120), filters}
+  const ask = async (limit: number) => (await cluster.post('/document/search', {...body, limit})).data.documents[0]
+
+  /** Returns the values of `n` that partitions have sent. */
+  function watchReads(beforeGet: () => Promise<unknown>): unknown[] {
+    const {read} = Scatter.prototype
+    const values: unknown[] = []
+    const spy = vi.spyOn(Scatter.prototype, 'read').mockImplementation(async function (this: Scatter, ...call) {
+      if (call[2] === 'get') await beforeGet()
+      const answer = await read.apply(this, call)
+      values.push(...(JSON.stringify(answer).match(/"n":\d+/g) ?? []))
+      return answer
+    })
+    onTestFinished(() => spy.mockRestore())
+    return values
+  }
+
+  test('reads the fields of its own documents alone', async () => {
+    const whole = await ask(documents)
+    const values = watchReads(async () => {})
+    expect(await ask(10)).toEqual(whole.slice(0, 10))
+    expect(values).toHaveLength(10)
+  })
+
+  test('is full although one of its documents is deleted before it is read', async () => {
+    const [{_id: id}] = await ask(10)
+    watchReads(() => cluster.post('/document/delete', {...at, document_ids: [id]}))
+    const page = await ask(10)
+    expect(page).toEqual((await ask(documents)).slice(0, 10))
+    expect(page).not.toContainEqual(expect.objectContaining({_id: id}))
   })
 })
