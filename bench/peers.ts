@@ -29,32 +29,48 @@ export type PeerAddresses = Readonly<Partial<Record<OtherName, string>>>
 
 const replicaRounds = 3
 const baseline = comparedBuilds().get('baseline')
-const started: Readonly<Record<string, (() => Promise<Peer>) | null>> = {
-  own: () => together('vearchctl', binary),
-  baseline: baseline === undefined ? null : () => together('baseline', baseline),
-  least: () => least('least server'),
-  'one-core': () => onOneCore('one core', binary),
-  apart: () => apart('router apart', binary),
-  partitions: () => together('8 partitions', binary, 8),
-  'least-partitions': () => least('least server, 8 partitions', 8),
+type Starts = Readonly<Record<string, (() => Promise<Peer>) | null>>
+
+/** Idle servers take processor time too, so each comparison has only `own` and the servers that it needs. */
+const comparisons: Readonly<Record<string, Starts>> = {
+  cores: {'one-core': () => onOneCore('one core', binary)},
+  costs: {
+    baseline: baseline === undefined ? null : () => together('baseline', baseline),
+    least: () => least('least server'),
+    apart: () => apart('router apart', binary),
+    partitions: () => together('8 partitions', binary, 8),
+    'least-partitions': () => least('least server, 8 partitions', 8),
+  },
 }
 
 export async function peersBench(settings: Settings, addresses: PeerAddresses): Promise<Row[]> {
+  const isChosen = (name: string) => settings.contenders?.includes(name) ?? true
+  const chosen = (starts: Starts) =>
+    Object.entries(starts).flatMap(([name, start]) => (start !== null && isChosen(name) ? [{name, start}] : []))
+  const own = chosen({own: () => together('vearchctl', binary)})
+  const rivals = otherNames.flatMap((name) => {
+    const address = addresses[name]
+    return address === undefined ? [] : [{name, start: () => others[name](address)}]
+  })
+  const groups = [
+    ...Object.entries(comparisons).map(([title, starts]) => ({title, servers: chosen(starts)})),
+    {title: 'other databases', servers: rivals},
+  ].filter(({servers}) => servers.length > 0)
+  if (groups.length === 0 && own.length > 0) groups.push({title: 'alone', servers: []})
+
   const rows: Row[] = []
   for (const set of (await dataSets(settings)).filter(({isEmbedding}) => isEmbedding)) {
-    const peers = new Map<string, Peer>()
-    try {
-      for (const [name, start] of Object.entries(started)) {
-        if (start !== null && (settings.contenders?.includes(name) ?? true)) peers.set(name, await start())
+    for (const {title, servers} of groups) {
+      const peers = new Map<string, Peer>()
+      try {
+        for (const {name, start} of [...own, ...servers]) peers.set(name, await start())
+        rows.push({what: `${set.name}: ${title}`, figure: ''}, ...(await loadRows(peers, set)))
+        for (const share of shares) rows.push(...(await searchRows(peers, set, share)))
+      } finally {
+        for (const peer of peers.values()) await peer.close()
       }
-      for (const name of otherNames)
-        if (addresses[name] !== undefined) peers.set(name, await others[name](addresses[name]))
-      rows.push({what: set.name, figure: ''}, ...(await loadRows(peers, set)))
-      for (const share of shares) rows.push(...(await searchRows(peers, set, share)))
-    } finally {
-      for (const peer of peers.values()) await peer.close()
     }
-    if (settings.contenders?.includes('replicas') ?? true) rows.push(...(await replicaRows(set)))
+    if (isChosen('replicas')) rows.push(...(await replicaRows(set)))
   }
   if (rows.length === 0) throw new Error('none of the data sets has embeddings')
   return rows
