@@ -9,7 +9,7 @@ import time
 
 import tantivy
 
-ROUNDS = 5
+ROUNDS = 9
 
 work = json.load(sys.stdin)
 builder = tantivy.SchemaBuilder()

@@ -23,7 +23,7 @@ import {microsDuring} from '../process-figures.js'
 import {at, indexAll} from '../space.js'
 import {median, type Row} from '../table.js'
 
-const rounds = 5
+const rounds = 9
 const batch = 500
 const clients = 4
 const textField = {name: 'text', type: 'string', index: {name: 'text', type: 'FTS'}} as const
@@ -120,16 +120,20 @@ async function requestRows(
       vector: byVector,
       sentence: byText,
       hybrid: (query: number) => ({...byText(query), ...byVector(query)}),
+      'hybrid, with all fields': (query: number) => ({...byText(query), ...byVector(query), fields: undefined}),
     }
     const rows: Row[] = []
     for (const [kind, search] of Object.entries(kinds)) {
       const bodies = queries.map((_, query) =>
         Buffer.from(JSON.stringify({...at, limit: topK, fields: ['_id'], ...search(query)})),
       )
-      const searchAll = () => throughput(clients, bodies, (body) => client.post('/document/search', body))
-      const micros: number[] = []
+      const [micros, rates] = [[] as number[], [] as number[]]
+      const searchAll = async () => {
+        rates.push(await throughput(clients, bodies, (body) => client.post('/document/search', body)))
+      }
       for (let round = 0; round < rounds; round++) micros.push(await microsDuring(cluster.process.pid, searchAll))
-      rows.push({what: `a request, ${kind}`, figure: `${Math.round(median(micros) / bodies.length)} µs`})
+      const figure = `${Math.round(median(micros) / bodies.length)} µs, ${Math.round(median(rates))}/s`
+      rows.push({what: `a request, ${kind}`, figure})
     }
     return rows
   } finally {

@@ -55,6 +55,11 @@ export class Slot {
     if (!this.hasOverflowed) (array instanceof Uint32Array ? this.#words : this.#floats).set(array, from)
   }
 
+  putList<Item>(items: readonly Item[], putItem: (item: Item) => void): void {
+    this.put(items.length)
+    for (const item of items) putItem(item)
+  }
+
   next(): number {
     return this.#numbers[this.#at++] ?? 0
   }
@@ -62,6 +67,12 @@ export class Slot {
   /** As `next`, in the form in which V8 keeps small integers. */
   nextInteger(): number {
     return this.next() | 0
+  }
+
+  nextList<Item>(nextItem: () => Item): Item[] {
+    const items: Item[] = []
+    for (let left = this.next(); left > 0; left--) items.push(nextItem())
+    return items
   }
 
   /** A view of the slot, as is that of `nextFloats`. */

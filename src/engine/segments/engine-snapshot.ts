@@ -129,7 +129,7 @@ export class EngineSnapshot {
       ...textPartOf(view, this.schema, field),
       accepted: accepted[at] ?? null,
     }))
-    const {hits, statistics} = await findTexts(parts, {...search, analyser: column.analyser}, pause)
+    const {hits, statistics} = await findTexts(parts, {...search, analyser: column.analyser}, pause, this.runtime)
     const rows = hits.map(({part, row}) => ({part: this.#part(part), row}))
     const documents = await this.#documents(rows, projection, pause)
     return {

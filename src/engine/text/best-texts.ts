@@ -1,4 +1,4 @@
-import type {SearchedTexts} from './searched-texts.js'
+import type {RankedTexts} from './searched-texts.js'
 import type {TextMatch} from './text-score.js'
 
 export interface ScoredText extends TextMatch {
@@ -12,7 +12,7 @@ export class BestTexts {
 
   /** `threshold` is the score below which no row is wanted. It rises once there are `countMax` rows. */
   constructor(
-    private readonly texts: SearchedTexts,
+    private readonly texts: RankedTexts,
     private readonly countMax: number,
     public threshold: number,
   ) {}

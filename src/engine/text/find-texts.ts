@@ -5,23 +5,30 @@
  * the documents alone, not on the order of writing, the segments or the limit.
  *
  * Read in this order: `analysers.ts` and `text-score.ts` (what is computed), `text-format.ts` (what is stored),
- * `write-text-index.ts`, `text-index.ts` and `tail-texts.ts` (the two kinds of parts), `max-score.ts` and `term.ts`
- * (the search).
+ * `write-text-index.ts`, `text-index.ts` and `tail-texts.ts` (the two kinds of parts), `rank-texts.ts`,
+ * `max-score.ts` and `term.ts` (the search).
  */
 import type {WordCondition} from '../../entity/document.js'
 import type {AnalyserName} from '../../entity/field.js'
 import {paramError} from '../../errors/coded-error.js'
 import {addRow, type Bitmap, emptyBitmap, type RowSet, rowsInBoth} from '../bitmap.js'
 import {type TextSearch, textHitsMax} from '../engine.js'
-import type {TaskPause} from '../runtime/runtime.js'
+import type {EngineRuntime, TaskPause} from '../runtime/runtime.js'
 import {analyserNamed} from './analysers.js'
-import {BestTexts, type ScoredText} from './best-texts.js'
-import {MaxScore} from './max-score.js'
+import type {ScoredText} from './best-texts.js'
 import {PostingBlock} from './posting-list.js'
+import {
+  type BestOfParts,
+  type PartToRank,
+  rankingMicros,
+  rankSegments,
+  rankTexts,
+  type SegmentToRank,
+} from './rank-texts.js'
 import type {SearchedTexts, TextRowsAtInstant} from './searched-texts.js'
 import type {TailTexts} from './tail-texts.js'
 import type {TextIndex} from './text-index.js'
-import {sumStatistics, type TextMatch, type TextStatistics, WordWeight} from './text-score.js'
+import {sumStatistics, type TextMatch, type TextStatistics} from './text-score.js'
 
 /** Limit on the different words of a query. */
 const wordsMax = 256
@@ -38,10 +45,9 @@ export interface FoundText extends TextMatch {
   readonly row: number
 }
 
-interface SearchedPart {
+interface SearchedPart extends SearchedTexts {
   readonly at: number
   readonly part: TextPart
-  readonly texts: SearchedTexts
 }
 
 interface Ranked {
@@ -51,37 +57,57 @@ interface Ranked {
   id: string | null
 }
 
-/** Returns the hits, best first, and the statistics of these parts. Errors: PARAM_ERROR, DATA_CORRUPT, CANCELED. */
+/**
+ * Returns the hits, best first, and the statistics of these parts. Without a runtime, segments are searched on this thread, as tails
+ * always are. Errors: PARAM_ERROR, DATA_CORRUPT, and those of `EngineRuntime.search`.
+ */
 export async function findTexts(
   parts: readonly TextPart[],
-  search: Pick<TextSearch, 'text' | 'topK' | 'statistics' | 'notes'> & {readonly analyser?: AnalyserName},
+  search: Pick<TextSearch, 'text' | 'topK' | 'statistics' | 'notes' | 'caller'> & {readonly analyser?: AnalyserName},
   pause: TaskPause,
+  runtime: Pick<EngineRuntime, 'search'> | null = null,
 ): Promise<{readonly hits: readonly FoundText[]; readonly statistics: TextStatistics}> {
   const {topK} = search
   if (topK > textHitsMax) throw paramError(`a text search returns at most ${textHitsMax} documents`)
   const words = searchedWords(search.text, search.analyser)
   const searched: SearchedPart[] = []
-  for (const [at, part] of parts.entries())
-    searched.push({at, part, texts: await part.index.lookUp(words, part, pause)})
+  for (const [at, part] of parts.entries()) searched.push({at, part, ...(await part.index.lookUp(words, part, pause))})
   const statistics = await statisticsOf(words, searched)
   if (topK === 0 || words.length === 0) return {hits: [], statistics}
 
-  const chosenBy = sumStatistics([search.statistics ?? statistics])
-  const maxScore = new MaxScore(
-    words.map((word) => new WordWeight(chosenBy, word)),
-    pause,
-  )
+  const {documents, averageLength, ...chosenBy} = sumStatistics([search.statistics ?? statistics])
+  const containing = words.map((word) => chosenBy.containing[chosenBy.words.indexOf(word)] ?? 0)
+  const ranking = {documents, averageLength, containing, topK, scoreMin: 0}
+  const {segments, others} = byThread(searched, runtime !== null)
   let ranked: readonly Ranked[] = []
-  // The largest part gives the highest threshold for the others.
-  for (const {at, part, texts} of searched.sort((a, b) => b.part.rows - a.part.rows)) {
-    const best = new BestTexts(texts, topK, ranked[topK - 1]?.text.score ?? 0)
-    await maxScore.collect(texts, part.rows, part.accepted?.bitmap ?? null, best)
-    const found = best.sorted().map((text) => ({part: at, text, id: null}))
-    ranked = await mergeRanked(ranked, found, parts, topK, pause)
+  let scored = 0
+  const merge = async (from: readonly {readonly at: number}[], best: BestOfParts) => {
+    scored += best.scored
+    for (const [index, {at}] of from.entries()) {
+      const found = (best.found[index] ?? []).map((text) => ({part: at, text, id: null}))
+      ranked = await mergeRanked(ranked, found, parts, topK, pause)
+    }
   }
-  search.notes?.indexed(maxScore.scored)
+  if (runtime !== null && segments.length > 0) {
+    const input = {ranking, segments}
+    const options = {expectedMicros: rankingMicros(input), caller: search.caller}
+    await merge(segments, await runtime.search(rankSegments, input, options))
+  }
+  await merge(others, await rankTexts(others, {...ranking, scoreMin: ranked[topK - 1]?.text.score ?? 0}, pause))
+  search.notes?.indexed(scored)
   const hits = ranked.map(({part, text: {row, frequencies, length}}) => ({part, row, frequencies, length}))
   return {hits, statistics}
+}
+
+/** Separates the parts that another thread may search. The largest come first. */
+function byThread(searched: readonly SearchedPart[], hasThreads: boolean) {
+  const [segments, others] = [[] as (SegmentToRank & {at: number})[], [] as (PartToRank & {at: number})[]]
+  for (const {at, part, texts, stored} of searched.toSorted((a, b) => b.part.rows - a.part.rows)) {
+    const accepted = part.accepted?.bitmap ?? null
+    if (stored !== null && hasThreads) segments.push({at, stored, accepted})
+    else others.push({at, texts, rows: part.rows, accepted})
+  }
+  return {segments, others}
 }
 
 function searchedWords(text: string, analyser: AnalyserName = 'basic'): readonly string[] {
@@ -97,7 +123,7 @@ export async function rowsWithWords(
   pause: TaskPause,
 ): Promise<Bitmap> {
   const words = searchedWords(value, analyser)
-  const texts = await part.index.lookUp(words, part, pause)
+  const {texts} = await part.index.lookUp(words, part, pause)
   const block = new PostingBlock()
   let found = emptyBitmap(part.rows)
   for (const word of words.keys()) {
@@ -115,8 +141,9 @@ export async function rowsWithWords(
 
 async function statisticsOf(words: readonly string[], parts: readonly SearchedPart[]): Promise<TextStatistics> {
   let [documents, totalLength, containing] = [0, 0, words.map(() => 0)]
-  for (const {part, texts} of parts) {
-    const counts = await texts.counts()
+  for (const searched of parts) {
+    const {part} = searched
+    const counts = await searched.counts()
     documents += part.live?.count ?? part.rows
     totalLength += counts.totalLength
     containing = containing.map((count, word) => count + (counts.containing[word] ?? 0))

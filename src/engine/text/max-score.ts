@@ -15,14 +15,16 @@ import type {Bitmap} from '../bitmap.js'
 import type {TaskPause} from '../runtime/runtime.js'
 import type {BestTexts} from './best-texts.js'
 import {afterLastRow} from './posting-cursor.js'
-import {type SearchedTexts, windowRows} from './searched-texts.js'
+import {type RankedTexts, windowRows} from './searched-texts.js'
 import {candidates, nextAccepted, Term} from './term.js'
 import type {WordWeight} from './text-score.js'
 
 /** Far more than the rounding errors of a sum of a query's words. */
 const margin = 1 + 1e-9
 /** Bounds of words and postings between two pauses. */
-const stepsBetweenPauses = 8192
+const stepsBetweenPauses = 16_384
+/** A list begins with a read of the disk. */
+const stepsOfList = 1_024
 
 /** One search. It is used for one part after the other. */
 export class MaxScore {
@@ -37,22 +39,28 @@ export class MaxScore {
   ) {}
 
   /** Adds the accepted rows to `best` that it wants; null accepts all. */
-  async collect(texts: SearchedTexts, rows: number, accepted: Bitmap | null, best: BestTexts): Promise<void> {
+  async collect(texts: RankedTexts, rows: number, accepted: Bitmap | null, best: BestTexts): Promise<void> {
     const {lengths} = texts
     const terms: Term[] = []
     for (const [word, weight] of this.weights.entries()) {
       const list = texts.postings(word)
       if (list === null) continue
       terms.push(new Term(word, weight, list, lengths))
-      await this.pause()
+      this.#steps += stepsOfList + list.lastRows.length
+      if (this.#isPauseDue()) await this.pause()
     }
+    await this.pause()
     const part = {terms, byBound: [...terms], lengths, accepted, best}
     for (let from = nextWindow(part, 0); from < rows; from = nextWindow(part, from + windowRows)) {
       this.#searchWindow(part, from)
-      if (this.#steps < stepsBetweenPauses) continue
-      this.#steps = 0
-      await this.pause()
+      if (this.#isPauseDue()) await this.pause()
     }
+  }
+
+  #isPauseDue(): boolean {
+    const isDue = this.#steps >= stepsBetweenPauses
+    if (isDue) this.#steps = 0
+    return isDue
   }
 
   #searchWindow(part: Part, from: number): void {

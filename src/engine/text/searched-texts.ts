@@ -1,5 +1,7 @@
 import type {RowSet} from '../bitmap.js'
+import type {FileSection} from '../files/block-file.js'
 import type {PostingList} from './posting-list.js'
+import type {PostingsPlace} from './stored-postings.js'
 
 /** A search scores or skips so many rows at a time. Windows begin at multiples of it. */
 export const windowRows = 1024
@@ -19,14 +21,31 @@ export interface TextCounts {
   readonly containing: readonly number[]
 }
 
-/** What one search sees of a segment or a tail. Lists and lengths include deleted rows. */
-export interface SearchedTexts {
+/** What it takes to rank the rows of a segment or a tail for one query. Lists and lengths include deleted rows. */
+export interface RankedTexts {
   /** The length of the text of each row. */
   readonly lengths: Uint32Array
-  counts(): Promise<TextCounts>
   /** Returns the list of a word of the query, by its place there; null if no text has it. */
   postings(word: number): PostingList | null
   hasLowerId(row: number, other: number): boolean
   /** Whether some row of the window that begins at `from` may have a lower id than `row`. */
   mayHaveLowerId(from: number, row: number): boolean
+}
+
+/** The same of a segment, as plain data that any thread can search. */
+export interface StoredTexts {
+  readonly words: FileSection
+  readonly rows: number
+  /** In shared memory: the length of each row, the rank of each row's id, and the lowest such rank in each window. */
+  readonly resident: Uint32Array
+  /** For each word of the query. */
+  readonly places: readonly (PostingsPlace | null)[]
+}
+
+/** What one search sees of a segment or a tail. */
+export interface SearchedTexts {
+  readonly texts: RankedTexts
+  /** Null for a tail. */
+  readonly stored: StoredTexts | null
+  counts(): Promise<TextCounts>
 }

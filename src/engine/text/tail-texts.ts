@@ -38,7 +38,13 @@ export class TailTexts {
       return count === 0 ? null : new PlainPostings(pairs, count, lengths)
     })
     return {
-      lengths,
+      texts: {
+        lengths,
+        postings: (word) => lists[word] ?? null,
+        hasLowerId: (row, other) => part.id(row) < part.id(other),
+        mayHaveLowerId: () => true,
+      },
+      stored: null,
       async counts() {
         const containing: number[] = []
         for (const list of lists) {
@@ -46,9 +52,6 @@ export class TailTexts {
         }
         return {totalLength: liveLength(lengths, rows, live), containing}
       },
-      postings: (word) => lists[word] ?? null,
-      hasLowerId: (row, other) => part.id(row) < part.id(other),
-      mayHaveLowerId: () => true,
     }
   }
 

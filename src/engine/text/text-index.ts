@@ -4,28 +4,31 @@ import {damagedFile} from '../files/block-format.js'
 import type {TaskPause} from '../runtime/runtime.js'
 import {LiveCounts, liveLength} from './live-counts.js'
 import type {PostingList} from './posting-list.js'
-import {type SearchedTexts, type TextRowsAtInstant, windowRows} from './searched-texts.js'
-import type {PostingsPlace} from './stored-postings.js'
+import {
+  type RankedTexts,
+  type SearchedTexts,
+  type StoredTexts,
+  type TextRowsAtInstant,
+  windowRows,
+} from './searched-texts.js'
+import {type PostingsPlace, readPostings} from './stored-postings.js'
 import {textFormat, textFormatNote, textSections} from './text-format.js'
 import {WordDictionary} from './word-dictionary.js'
+import type {WordPages} from './word-pages.js'
 
 const wordsBetweenPauses = 16
 
 /** The text index of a segment, in the file of `text-format.ts`. The file must stay open while it is searched. */
 export class TextIndex {
   readonly #totalLength: number
-  /** The lowest rank of an id in each window. */
-  readonly #lowestRanks: Uint32Array
   #liveCounts: LiveCounts | null = null
 
   private constructor(
-    private readonly path: string,
     private readonly dictionary: WordDictionary,
     private readonly lengths: Uint32Array,
-    private readonly idRanks: Uint32Array,
+    private readonly resident: StoredTexts['resident'],
   ) {
     this.#totalLength = liveLength(lengths, lengths.length, null)
-    this.#lowestRanks = lowestInWindows(idRanks)
   }
 
   /** Errors: DATA_CORRUPT, DATA_TOO_NEW. */
@@ -34,43 +37,66 @@ export class TextIndex {
     if (typeof format !== 'number') throw damagedFile(file.path, 'it is not a text index')
     if (format > textFormat) throw tooNew(file.path, format, textFormat)
     const rows = Math.floor(file.section(textSections.lengths).bytes / Uint32Array.BYTES_PER_ELEMENT)
-    const [lengths, idRanks] = [new Uint32Array(rows), new Uint32Array(rows)]
+    const bytes = (2 * rows + Math.ceil(rows / windowRows)) * Uint32Array.BYTES_PER_ELEMENT
+    const resident = new Uint32Array(new SharedArrayBuffer(bytes))
+    const [lengths, idRanks] = [resident.subarray(0, rows), resident.subarray(rows, 2 * rows)]
     await file.loadInto(textSections.lengths, lengths)
     await file.loadInto(textSections.idRanks, idRanks)
-    return new TextIndex(file.path, await WordDictionary.open(file, lengths), lengths, idRanks)
+    resident.set(lowestInWindows(idRanks), 2 * rows)
+    return new TextIndex(await WordDictionary.open(file, lengths), lengths, resident)
   }
 
   /** Looks up the words of a query. Errors, also of the result's functions: DATA_CORRUPT. */
   async lookUp(words: readonly string[], {rows, live}: TextRowsAtInstant, pause: TaskPause): Promise<SearchedTexts> {
-    const {dictionary, lengths, idRanks} = this
-    if (rows !== lengths.length) throw damagedFile(this.path, `it has ${lengths.length} rows instead of ${rows}`)
+    const {dictionary, lengths, resident} = this
+    const {pages} = dictionary
+    const {section} = pages
+    if (rows !== lengths.length) throw damagedFile(section.path, `it has ${lengths.length} rows instead of ${rows}`)
     const places: (PostingsPlace | null)[] = []
     for (const word of words) if (places.push(dictionary.find(word)) % wordsBetweenPauses === 0) await pause()
-    const lists: PostingList[] = []
-    const listOf = (word: number, place: PostingsPlace) => {
-      lists[word] ??= dictionary.postings(place)
-      return lists[word]
-    }
+    const stored = {words: section, rows, resident, places}
     return {
-      lengths,
+      texts: new SegmentTexts(pages, stored),
+      stored,
       counts: async () => {
         if (live === null) return {totalLength: this.#totalLength, containing: places.map((place) => place?.count ?? 0)}
         this.#liveCounts ??= new LiveCounts(lengths, this.#totalLength)
         const containing = words.map(() => 0)
         for (const [at, place] of places.entries()) {
           if (place === null) continue
-          containing[at] = await this.#liveCounts.containing(words[at] ?? '', () => listOf(at, place), live, pause)
+          const postings = () => dictionary.postings(place)
+          containing[at] = await this.#liveCounts.containing(words[at] ?? '', postings, live, pause)
           await pause()
         }
         return {totalLength: this.#liveCounts.totalLength(live), containing}
       },
-      postings(word) {
-        const place = places[word] ?? null
-        return place === null ? null : listOf(word, place)
-      },
-      hasLowerId: (row, other) => (idRanks[row] ?? 0) < (idRanks[other] ?? 0),
-      mayHaveLowerId: (from, row) => (this.#lowestRanks[from / windowRows] ?? 0) < (idRanks[row] ?? 0),
     }
+  }
+}
+
+export class SegmentTexts implements RankedTexts {
+  readonly lengths: Uint32Array
+
+  constructor(
+    private readonly pages: WordPages,
+    private readonly stored: StoredTexts,
+  ) {
+    this.lengths = stored.resident.subarray(0, stored.rows)
+  }
+
+  postings(word: number): PostingList | null {
+    const place = this.stored.places[word] ?? null
+    return place === null ? null : readPostings(this.pages, place, this.lengths)
+  }
+
+  hasLowerId(row: number, other: number): boolean {
+    const {resident, rows} = this.stored
+    return (resident[rows + row] ?? 0) < (resident[rows + other] ?? 0)
+  }
+
+  mayHaveLowerId(from: number, row: number): boolean {
+    const {resident, rows} = this.stored
+    return (resident[2 * rows + from / windowRows] ?? 0) < (resident[rows + row] ?? 0)
   }
 }
 

@@ -27,8 +27,9 @@ export class WordWeight {
   readonly #rarity: number
   readonly #averageLength: number
 
-  constructor({documents, averageLength, words, containing}: TextStatistics, word: string) {
-    const count = Math.min(documents, containing[words.indexOf(word)] ?? 0)
+  /** `containing` is the number of documents that have the word. */
+  constructor({documents, averageLength}: Pick<TextStatistics, 'documents' | 'averageLength'>, containing: number) {
+    const count = Math.min(documents, containing)
     this.#rarity = Math.log(1 + (documents - count + 0.5) / (count + 0.5))
     this.#averageLength = Math.max(1, averageLength)
   }
@@ -68,12 +69,12 @@ export function textScorer(
   statistics: readonly TextStatistics[],
 ): (words: readonly string[], match: TextMatch) => number {
   const sum = sumStatistics(statistics)
-  const weights = new Map(sum.words.map((word) => [word, new WordWeight(sum, word)]))
+  const weights = new Map(sum.words.map((word, at) => [word, new WordWeight(sum, sum.containing[at] ?? 0)]))
   return (words, {frequencies, length}) =>
     words.reduce((score, word, at) => {
       const frequency = frequencies[at] ?? 0
       if (frequency === 0) return score
-      return score + (weights.get(word) ?? new WordWeight(sum, word)).score(frequency, length)
+      return score + (weights.get(word) ?? new WordWeight(sum, 0)).score(frequency, length)
     }, 0)
 }
 

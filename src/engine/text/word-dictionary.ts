@@ -82,7 +82,7 @@ export class WordDictionary {
 
   private constructor(
     private readonly groups: readonly Group[],
-    private readonly pages: WordPages,
+    readonly pages: WordPages,
     private readonly lengths: Uint32Array,
   ) {}
 

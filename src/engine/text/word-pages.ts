@@ -9,18 +9,18 @@ export class WordPages {
 
   constructor(
     private readonly disk: Disk,
-    section: FileSection,
+    readonly section: FileSection,
   ) {
     this.#reader = new SectionReader(disk, section)
   }
 
   fork(): WordPages {
-    return new WordPages(this.disk, this.#reader.section)
+    return new WordPages(this.disk, this.section)
   }
 
   /** The result is valid until the next call. Errors: DATA_CORRUPT. */
   read(position: number, bytes: number): TextCodeReader {
-    const {path} = this.#reader.section
+    const {path} = this.section
     return this.#reader.read(
       position,
       position + bytes,

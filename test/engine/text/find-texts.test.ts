@@ -104,8 +104,8 @@ describe('BM25', () => {
   test('knows the length beyond which one occurrence gives less than a score', () => {
     const random = new SeededRandom(seed)
     for (let round = 0; round < 2_000; round++) {
-      const statistics = {documents: 1e7, averageLength: 1e4 ** random.next(), words: ['fox']}
-      const weight = new WordWeight({...statistics, containing: [Math.ceil(1e7 ** random.next())]}, 'fox')
+      const statistics = {documents: 1e7, averageLength: 1e4 ** random.next()}
+      const weight = new WordWeight(statistics, Math.ceil(1e7 ** random.next()))
       const length = Math.floor(1e7 ** random.next())
       expect([length, length + 1]).toContain(weight.lengthMax(weight.score(1, length)))
       expect(weight.lengthMax(-random.next())).toBe(2 ** 30 - 1)
