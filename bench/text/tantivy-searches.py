@@ -1,4 +1,7 @@
-"""Indexes texts with tantivy, and prints the processor time of a search in microseconds. `text.ts` writes its input.
+"""Searches texts with tantivy, in turns with `text.ts`.
+
+The first line of the input has the texts. Each further line has queries, and is answered with the processor time of one
+in microseconds.
 
     pip install tantivy
 """
@@ -9,9 +12,7 @@ import time
 
 import tantivy
 
-ROUNDS = 9
-
-work = json.load(sys.stdin)
+work = json.loads(sys.stdin.readline())
 builder = tantivy.SchemaBuilder()
 builder.add_text_field("text", index_option="freq")
 schema = builder.build()
@@ -24,15 +25,10 @@ writer.wait_merging_threads()
 index.reload()
 searcher = index.searcher()
 
-figures = []
-for texts in work["queries"]:
-    queries = [index.parse_query(text, ["text"]) for text in texts]
-    rounds = []
-    for _ in range(ROUNDS):
-        before = time.process_time()
-        for query in queries:
-            # Without a count, tantivy may skip blocks.
-            searcher.search(query, work["topK"], count=False)
-        rounds.append((time.process_time() - before) * 1e6 / len(queries))
-    figures.append(sorted(rounds)[ROUNDS // 2])
-print(json.dumps(figures))
+for line in sys.stdin:
+    queries = [index.parse_query(text, ["text"]) for text in json.loads(line)]
+    before = time.process_time()
+    for query in queries:
+        # Without a count, tantivy may skip blocks.
+        searcher.search(query, work["topK"], count=False)
+    print((time.process_time() - before) * 1e6 / len(queries), flush=True)

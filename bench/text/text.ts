@@ -2,10 +2,11 @@
  * Searches for text among the sentences of `engine/embeddings.py`: the engine beside tantivy, both without a server, and then
  * whole requests for text, for a vector and for both.
  */
-import {execFileSync} from 'node:child_process'
+import {spawn} from 'node:child_process'
 import {mkdtemp, readFile, rm} from 'node:fs/promises'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
+import {createInterface} from 'node:readline'
 import {inlineRuntime} from '../../src/engine/runtime/inline-runtime.js'
 import {segmentEngines} from '../../src/engine/segment-engine.js'
 import {base64OfFloats} from '../../src/entity/base64-vector.js'
@@ -40,28 +41,38 @@ export async function textBench({folder, python}: Settings): Promise<Row[]> {
   }
   const directory = await mkdtemp(join(tmpdir(), 'bench-text-'))
   try {
-    const queries = Object.values(kinds)
-    const own = await engineMicros(join(directory, 'engine'), texts, queries)
-    const script = join(packageRoot, 'bench', 'text', 'tantivy-searches.py')
-    const other: number[] = JSON.parse(
-      String(execFileSync(python, [script], {input: JSON.stringify({texts, queries, topK})})),
-    )
-    const compared = Object.keys(kinds).map((kind, index) => {
-      const [ownMicros = NaN, otherMicros = NaN] = [own[index], other[index]]
-      const figure = `${Math.round(ownMicros)} µs; ${Math.round(otherMicros)} µs; ${(ownMicros / otherMicros).toFixed(2)}`
-      return {what: `${kind}: this engine; tantivy; their ratio`, figure}
-    })
+    const compared = await engineRows(join(directory, 'engine'), python, texts, kinds)
     return [...compared, ...(await requestRows(directory, set, texts, kinds.sentence))]
   } finally {
     await rm(directory, {recursive: true, force: true, maxRetries: 5})
   }
 }
 
-async function engineMicros(
+function startTantivy(python: string, texts: readonly string[]) {
+  const child = spawn(python, [join(packageRoot, 'bench', 'text', 'tantivy-searches.py')], {
+    stdio: ['pipe', 'pipe', 'inherit'],
+  })
+  const lines = createInterface(child.stdout)[Symbol.asyncIterator]()
+  // If it has ended, the next answer is missing.
+  child.stdin.on('error', () => {}).write(`${JSON.stringify({texts, topK})}\n`)
+  return {
+    async micros(queries: readonly string[]): Promise<number> {
+      child.stdin.write(`${JSON.stringify(queries)}\n`)
+      const {done, value} = await lines.next()
+      if (done) throw new Error(`${python} has not answered; it needs: pip install tantivy`)
+      return Number(value)
+    },
+    stop: () => child.stdin.end(),
+  }
+}
+
+/** The two take turns, because the speed of a virtual machine changes within seconds. */
+async function engineRows(
   directory: string,
+  python: string,
   texts: readonly string[],
-  kinds: readonly string[][],
-): Promise<number[]> {
+  kinds: Readonly<Record<string, readonly string[]>>,
+): Promise<Row[]> {
   const engine = await segmentEngines(inlineRuntime({clock: systemClock, disk: systemDisk}))(
     directory,
     spaceOf([textField]),
@@ -71,20 +82,24 @@ async function engineMicros(
     engine.upsert([{id: String(docid), docid, fields: {text}, vectors: {}}])
   }
   await engine.buildIndex()
-  const figures: number[] = []
-  for (const queries of kinds) {
-    const micros: number[] = []
+  const tantivy = startTantivy(python, texts)
+  const rows: Row[] = []
+  for (const [kind, queries] of Object.entries(kinds)) {
+    const [own, other] = [[] as number[], [] as number[]]
     for (let round = 0; round < rounds; round++) {
+      other.push(await tantivy.micros(queries))
       const before = process.cpuUsage()
       for (const text of queries)
         await engine.searchText({field: 'text', text, topK, filter: null, projection: {fields: [], vectors: []}})
       const {user, system} = process.cpuUsage(before)
-      micros.push((user + system) / queries.length)
+      own.push((user + system) / queries.length)
     }
-    figures.push(median(micros))
+    const figure = `${Math.round(median(own))} µs; ${Math.round(median(other))} µs; ${(median(own) / median(other)).toFixed(2)}`
+    rows.push({what: `${kind}: this engine; tantivy; their ratio`, figure})
   }
+  tantivy.stop()
   await engine.close()
-  return figures
+  return rows
 }
 
 async function requestRows(
