@@ -91,8 +91,8 @@ export class PostingsEncoder {
 }
 
 const shortList = new PostingBlock()
-/** So much of a list is read together with its skips, which saves most lists a second read. */
-const blocksBytesWithSkips = 16 * 1024
+/** So much of a list is read ahead, which gives most lists their skips and blocks in one read of the disk. */
+const aheadBytesMax = 16 * 1024
 
 /** Reads a list of one block whole, and of a longer one the skips. `lengths` has all rows. Errors: DATA_CORRUPT. */
 export function readPostings(pages: WordPages, place: PostingsPlace, lengths: Uint32Array): PostingList {
@@ -118,7 +118,8 @@ class StoredPostings implements PostingList {
   constructor(pages: WordPages, {count, position, skipsBytes, blocksBytes}: PostingsPlace, rows: number) {
     this.count = count
     this.#pages = pages.fork()
-    const skips = this.#pages.read(position, skipsBytes + Math.min(blocksBytes, blocksBytesWithSkips))
+    this.#pages.read(position, Math.min(skipsBytes + blocksBytes, aheadBytesMax))
+    const skips = this.#pages.read(position, skipsBytes)
     let lastRow = -1
     let end = position + skipsBytes
     this.#positions.push(end)
@@ -127,6 +128,7 @@ class StoredPostings implements PostingList {
       lastRow += step
       if (step === 0 || lastRow >= rows) throw skips.damaged('a word is in a row that does not exist')
       end += skips.number()
+      // V8 then keeps the array as one of integers.
       this.lastRows.push(lastRow | 0)
       this.#positions.push(end)
       for (let left = 2 * skips.number(); left > 0; left--) this.#impacts.push(skips.number())
