@@ -18,10 +18,7 @@ class Candidates {
   list(): number {
     const {proposed, rows} = this
     let count = 0
-    for (let at = 0; at < proposed.length; at++) {
-      for (let bits = (proposed[at] ?? 0) | 0; bits !== 0; bits &= bits - 1)
-        rows[count++] = at * 32 + 31 - Math.clz32(bits & -bits)
-    }
+    for (let row = nextRow(proposed, 0); row >= 0; row = nextRow(proposed, row + 1)) rows[count++] = row
     this.count = count
     return count
   }

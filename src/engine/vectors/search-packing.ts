@@ -43,8 +43,7 @@ export const searchPacking: Packing<SearchInput, SearchOutput> = {
     slot.put(terms.far)
     slot.put(Number(terms.effort !== null))
     if (terms.effort !== null) for (const key of effortKeys) slot.put(terms.effort[key] ?? Number.NaN)
-    slot.put(queries.length)
-    for (const query of queries) slot.putArray(query)
+    slot.putList(queries, (query) => slot.putArray(query))
   },
 
   nextInput(slot, kept) {
@@ -74,28 +73,18 @@ export const searchPacking: Packing<SearchInput, SearchOutput> = {
       const value = slot.next()
       if (!Number.isNaN(value)) terms.effort[effortKeys[at] ?? ''] = value
     }
-    const queries: Float32Array[] = []
-    for (let left = slot.next(); left > 0; left--) queries.push(slot.nextFloats())
+    const queries = slot.nextList(() => slot.nextFloats())
     return {terms, plans: planSearch(terms), queries}
   },
 
   putOutput({hits, isScanned, candidates}, slot) {
-    slot.put(hits.length)
-    for (const numbers of hits) {
-      slot.put(numbers.length)
-      for (const number of numbers) slot.put(number)
-    }
+    slot.putList(hits, (numbers) => slot.putList(numbers, (number) => slot.put(number)))
     slot.put(Number(isScanned))
     slot.put(candidates)
   },
 
   nextOutput(slot) {
-    const hits: number[][] = []
-    for (let queries = slot.next(); queries > 0; queries--) {
-      const numbers: number[] = []
-      for (let left = slot.next(); left > 0; left--) numbers.push(slot.next())
-      hits.push(numbers)
-    }
+    const hits = slot.nextList(() => slot.nextList(() => slot.next()))
     return {hits, isScanned: slot.next() === 1, candidates: slot.next()}
   },
 }

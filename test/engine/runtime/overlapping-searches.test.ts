@@ -3,32 +3,41 @@ import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {expect, onTestFinished, test, vi} from 'vitest'
 import type {TextSearch, VectorSearch} from '../../../src/engine/engine.js'
+import type {Packing} from '../../../src/engine/runtime/runtime.js'
 import {ThreadedRuntime} from '../../../src/engine/runtime/threaded-runtime.js'
 import {segmentEngines} from '../../../src/engine/segment-engine.js'
 import {rankSegments} from '../../../src/engine/text/rank-texts.js'
 import {searchPacking} from '../../../src/engine/vectors/search-packing.js'
+import type {FieldSpec} from '../../../src/entity/field.js'
 import {systemClock} from '../../../src/env/clock.js'
 import {systemDisk} from '../../../src/env/disk.js'
 import {silentLog} from '../../../src/env/log.js'
+import {assert} from '../../../src/errors/assert.js'
 import {SeededRandom, testSeed} from '../../harness/random.js'
 import {indexed, spaceOf, vectorField} from '../spaces.js'
 import {randomText} from '../text/text-parts.js'
 
 const dimension = 96
 
-test('searches that overlap find what each finds alone, while a tail grows and rows are replaced', async () => {
+/** An engine with three cores, and spies on the outputs that come through a mailbox and on the runtime's searches. */
+async function watchedEngine(field: FieldSpec, packing: Pick<Packing<unknown, unknown>, 'nextOutput'> | undefined) {
+  assert(packing !== undefined, 'the task can go through a mailbox')
   const directory = await mkdtemp(join(tmpdir(), 'overlapping-'))
   const runtime = new ThreadedRuntime({clock: systemClock, disk: systemDisk, log: silentLog}, {cores: 3})
-  const field = vectorField(dimension, 'HNSW')
   const engine = await segmentEngines(runtime)(directory, spaceOf([field, indexed('n', 'integer')]))
-  const answeredByWorker = vi.spyOn(searchPacking, 'nextOutput')
-  const here = vi.spyOn(runtime, 'search')
+  const answeredByWorker = vi.spyOn(packing, 'nextOutput')
   onTestFinished(async () => {
     answeredByWorker.mockRestore()
     await engine.close()
     await runtime.stop()
     await rm(directory, {recursive: true})
   })
+  return {runtime, engine, answeredByWorker, here: vi.spyOn(runtime, 'search')}
+}
+
+test('searches that overlap find what each finds alone, while a tail grows and rows are replaced', async () => {
+  const field = vectorField(dimension, 'HNSW')
+  const {runtime, engine, answeredByWorker, here} = await watchedEngine(field, searchPacking)
   const random = new SeededRandom(testSeed())
   const vector = () => Float32Array.from({length: dimension}, () => random.below(1_000))
   let docid = 0
@@ -63,18 +72,8 @@ test('searches that overlap find what each finds alone, while a tail grows and r
 })
 
 test('text searches on other threads find what the calling thread finds, while rows are replaced', async () => {
-  const directory = await mkdtemp(join(tmpdir(), 'overlapping-'))
-  const runtime = new ThreadedRuntime({clock: systemClock, disk: systemDisk, log: silentLog}, {cores: 3})
   const field = {name: 'text', type: 'string', index: {name: 'text', type: 'FTS'}} as const
-  const engine = await segmentEngines(runtime)(directory, spaceOf([field, indexed('n', 'integer')]))
-  const answeredByWorker = vi.spyOn(rankSegments.packing as NonNullable<typeof rankSegments.packing>, 'nextOutput')
-  const here = vi.spyOn(runtime, 'search')
-  onTestFinished(async () => {
-    answeredByWorker.mockRestore()
-    await engine.close()
-    await runtime.stop()
-    await rm(directory, {recursive: true})
-  })
+  const {runtime, engine, answeredByWorker, here} = await watchedEngine(field, rankSegments.packing)
   const random = new SeededRandom(testSeed())
   let docid = 0
   const write = async (count: number) => {
