@@ -1,4 +1,4 @@
-/** Finds the best rows of several parts. Those of segments are a task, so that text searches use all cores. */
+/** Finds the best rows of several parts. Segments are ranked in a task of the runtime, so that text searches use all cores. */
 import type {Bitmap} from '../bitmap.js'
 import type {Packing, Task, TaskPause} from '../runtime/runtime.js'
 import {BestTexts, type ScoredText} from './best-texts.js'
@@ -50,6 +50,7 @@ export async function rankTexts(
     pause,
   )
   const found: ScoredText[][] = []
+  // The best scores of the parts so far.
   let ascending = new Float64Array()
   for (const {texts, rows, accepted} of parts) {
     const best = new BestTexts(texts, topK, ascending.at(-topK) ?? scoreMin)

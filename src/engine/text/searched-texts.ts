@@ -32,7 +32,7 @@ export interface RankedTexts {
   mayHaveLowerId(from: number, row: number): boolean
 }
 
-/** The same of a segment, as plain data that any thread can search. */
+/** The `RankedTexts` of a segment, as plain data that any thread can search. */
 export interface StoredTexts {
   readonly words: FileSection
   readonly rows: number

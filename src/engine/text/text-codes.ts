@@ -93,6 +93,7 @@ export class TextCodeReader {
     // The usual width of frequencies: no text of the block repeats the word.
     if (width === 0 && sumBefore === undefined) return void target.fill(1, 0, count)
     const mask = (1 << width) - 1
+    // All ones if each number is added to the one before it.
     const kept = sumBefore === undefined ? 0 : -1
     let value = (sumBefore ?? 0) | 0
     if (4 * width > packedBitsMax) {

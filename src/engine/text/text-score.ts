@@ -39,7 +39,7 @@ export class WordWeight {
     return (this.#rarity * frequency * (saturation + 1)) / (frequency + norm)
   }
 
-  /** A longer text that has the word once gets less than `score`. It is a small integer, for the sake of the caller's loop. */
+  /** Returns the length above which a text that has the word once gets less than `score`. It fits into 30 bits, which V8 compares fastest. */
   lengthMax(score: number): number {
     const norm = score > 0 ? (this.#rarity * (saturation + 1)) / score - 1 : Number.POSITIVE_INFINITY
     const length = ((norm / saturation - 1 + lengthWeight) * this.#averageLength) / lengthWeight

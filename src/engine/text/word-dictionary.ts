@@ -1,6 +1,6 @@
 /**
  * Writes and reads the sorted words of a text index with their postings: the sections `words` and `groups` of
- * `text-format.ts`. Only the first word of each group is in memory, so that finding a word costs one read.
+ * `text-format.ts`. Only the first word of each group is in memory, so that finding a word costs one read at most.
  */
 import type {BlockFile} from '../files/block-file.js'
 import type {BlockFileWriter} from '../files/block-file-writer.js'
