@@ -131,10 +131,15 @@ describe('the ranges of a space', () => {
 
   test('a range whose partitions cannot be made leaves the space as it was', async () => {
     await withMonths()
+    let finishDeleting = () => {}
+    const deleting = new Promise<void>((resolve) => {
+      finishDeleting = resolve
+    })
     for (const server of harness.servers) {
       server.behaviour.createPartition = async () => {
         throw new CodedError('PARTITION_EXIST', 'left-over data')
       }
+      server.behaviour.deletePartition = () => deleting.then(() => ({}))
     }
     expect(await add({name: 'august', value: '2024-09-01'})).toMatchObject({
       code: 140,
@@ -142,7 +147,10 @@ describe('the ranges of a space', () => {
     })
     const {data} = await harness.call('GET', '/dbs/d/spaces/s')
     expect(data).toMatchObject({status: 'green', partition_num: 6})
-    expect(await harness.keysUnder(harness.keys.removalPrefix)).toEqual([])
+    // The answer does not wait for the servers to delete the new replicas.
+    expect(await harness.keysUnder(harness.keys.removalPrefix)).toHaveLength(1)
+    finishDeleting()
+    await until('the removal has ended', async () => (await harness.keysUnder(harness.keys.removalPrefix)).length === 0)
     for (const server of harness.servers) delete server.behaviour.createPartition
     expect(await add({name: 'august', value: '2024-09-01'})).toMatchObject({code: 0})
   })
