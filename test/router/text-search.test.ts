@@ -1,6 +1,5 @@
 /** The router's two calls for a text, with the real search of texts in partitions that may fail or be of an earlier version. */
 import {describe, expect, test} from 'vitest'
-import {findTexts} from '../../src/engine/text/find-texts.js'
 import type {PartitionId} from '../../src/entity/ids.js'
 import type {RequestContext} from '../../src/entity/request.js'
 import {CodedError, paramError} from '../../src/errors/coded-error.js'
@@ -10,7 +9,7 @@ import {SearchExplanation} from '../../src/router/search-explanation.js'
 import {searchTexts} from '../../src/router/text-search.js'
 import {AnswerSize} from '../../src/rpc/answer-size.js'
 import type {PsRequest} from '../../src/rpc/ps-api.js'
-import {noPause, type Row, randomRows, randomText, tailOf} from '../engine/text/text-parts.js'
+import {find, type Row, randomRows, randomText, tailOf} from '../engine/text/text-parts.js'
 import {SeededRandom, testSeed} from '../harness/random.js'
 import {makeSpace, pid} from './spaces.js'
 
@@ -43,7 +42,7 @@ async function search(partitions: readonly (readonly Row[])[], topK: number, ser
     if (request.topK === 0) throw paramError('limit 0 is out of range')
     const current = {...request, topK: request.onlyStatistics ? 0 : request.topK}
     const asked = server === 'earlier' ? {text: request.text, topK: request.topK} : current
-    const {hits, statistics} = await findTexts([tailOf(rows)], asked, noPause)
+    const {hits, statistics} = await find([tailOf(rows)], asked)
     const documents = hits.map(({row}) => ({id: rows[row]?.id, docid: row, fields: {}, vectors: {}}))
     return {documents, matches: hits, statistics, shown: 0}
   }

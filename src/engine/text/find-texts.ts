@@ -57,15 +57,12 @@ interface Ranked {
   id: string | null
 }
 
-/**
- * Returns the hits, best first, and the statistics of these parts. Without a runtime, segments are searched on this thread, as tails
- * always are. Errors: PARAM_ERROR, DATA_CORRUPT, and those of `EngineRuntime.search`.
- */
+/** Returns the hits, best first, and the statistics of these parts. Errors: PARAM_ERROR, DATA_CORRUPT, and those of `runtime`. */
 export async function findTexts(
   parts: readonly TextPart[],
   search: Pick<TextSearch, 'text' | 'topK' | 'statistics' | 'notes' | 'caller'> & {readonly analyser?: AnalyserName},
   pause: TaskPause,
-  runtime: Pick<EngineRuntime, 'search'> | null = null,
+  runtime: Pick<EngineRuntime, 'search'>,
 ): Promise<{readonly hits: readonly FoundText[]; readonly statistics: TextStatistics}> {
   const {topK} = search
   if (topK > textHitsMax) throw paramError(`a text search returns at most ${textHitsMax} documents`)
@@ -78,7 +75,7 @@ export async function findTexts(
   const {documents, averageLength, ...chosenBy} = sumStatistics([search.statistics ?? statistics])
   const containing = words.map((word) => chosenBy.containing[chosenBy.words.indexOf(word)] ?? 0)
   const ranking = {documents, averageLength, containing, topK, scoreMin: 0}
-  const {segments, others} = byThread(searched, runtime !== null)
+  const {segments, tails} = byThread(searched)
   let ranked: readonly Ranked[] = []
   let scored = 0
   const merge = async (from: readonly {readonly at: number}[], best: BestOfParts) => {
@@ -88,26 +85,26 @@ export async function findTexts(
       ranked = await mergeRanked(ranked, found, parts, topK, pause)
     }
   }
-  if (runtime !== null && segments.length > 0) {
+  if (segments.length > 0) {
     const input = {ranking, segments}
     const options = {expectedMicros: rankingMicros(input), caller: search.caller}
     await merge(segments, await runtime.search(rankSegments, input, options))
   }
-  await merge(others, await rankTexts(others, {...ranking, scoreMin: ranked[topK - 1]?.text.score ?? 0}, pause))
+  await merge(tails, await rankTexts(tails, {...ranking, scoreMin: ranked[topK - 1]?.text.score ?? 0}, pause))
   search.notes?.indexed(scored)
   const hits = ranked.map(({part, text: {row, frequencies, length}}) => ({part, row, frequencies, length}))
   return {hits, statistics}
 }
 
-/** Separates the parts that another thread may search. The largest come first. */
-function byThread(searched: readonly SearchedPart[], hasThreads: boolean) {
-  const [segments, others] = [[] as (SegmentToRank & {at: number})[], [] as (PartToRank & {at: number})[]]
+/** Separates the segments, which another thread may search, from the tails. The largest come first. */
+function byThread(searched: readonly SearchedPart[]) {
+  const [segments, tails] = [[] as (SegmentToRank & {at: number})[], [] as (PartToRank & {at: number})[]]
   for (const {at, part, texts, stored} of searched.toSorted((a, b) => b.part.rows - a.part.rows)) {
     const accepted = part.accepted?.bitmap ?? null
-    if (stored !== null && hasThreads) segments.push({at, stored, accepted})
-    else others.push({at, texts, rows: part.rows, accepted})
+    if (stored !== null) segments.push({at, stored, accepted})
+    else tails.push({at, texts, rows: part.rows, accepted})
   }
-  return {segments, others}
+  return {segments, tails}
 }
 
 function searchedWords(text: string, analyser: AnalyserName = 'basic'): readonly string[] {

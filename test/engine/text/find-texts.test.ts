@@ -1,10 +1,10 @@
 import {describe, expect, test} from 'vitest'
 import {SearchNotes} from '../../../src/engine/search-notes.js'
-import {findTexts, type TextPart} from '../../../src/engine/text/find-texts.js'
+import type {TextPart} from '../../../src/engine/text/find-texts.js'
 import {sumStatistics, textMatch, textScorer, WordWeight} from '../../../src/engine/text/text-score.js'
 import {SeededRandom, testSeed} from '../../harness/random.js'
 import {compareRandomSearches} from './random-searches.js'
-import {bruteForce, noPause, type Row, randomRows, randomText, rowsWhere, segmentOf, tailOf} from './text-parts.js'
+import {bruteForce, find, type Row, randomRows, randomText, rowsWhere, segmentOf, tailOf} from './text-parts.js'
 
 const seed = testSeed()
 
@@ -14,7 +14,7 @@ function rowsOf(count: number, text: (row: number) => string): Row[] {
 
 async function scoredRows(part: TextPart, rows: readonly Row[], text: string, topK: number) {
   const search = {text, topK, notes: new SearchNotes()}
-  expect(await findTexts([part], search, noPause)).toEqual(bruteForce([part], [rows], search))
+  expect(await find([part], search)).toEqual(bruteForce([part], [rows], search))
   return search.notes.candidates
 }
 
@@ -34,7 +34,7 @@ describe(`a text search, seed ${seed}`, () => {
   ])('finds a slightly better row %s', async (_, text, good, better) => {
     const others = ['oak pad pad pad', 'oak elm pad pad', 'elm pad pad pad']
     const rows = rowsOf(2_000, (row) => (row === 5 ? good : row === 1_900 ? better : (others[row % 3] ?? '')))
-    const {hits} = await findTexts([await segmentOf(rows)], {text, topK: 1}, noPause)
+    const {hits} = await find([await segmentOf(rows)], {text, topK: 1})
     expect(hits.map(({row}) => row)).toEqual([1_900])
   })
 
@@ -56,7 +56,7 @@ describe(`a text search, seed ${seed}`, () => {
     for (const instant of [1, 3, 1, 0, 2, 3, 4, 3]) {
       const parts = [{...part, live: lives[instant] ?? null}]
       const search = {text: 'fox dog', topK: 0}
-      expect(await findTexts(parts, search, noPause)).toEqual(bruteForce(parts, [rows], search))
+      expect(await find(parts, search)).toEqual(bruteForce(parts, [rows], search))
     }
   })
 
@@ -65,7 +65,7 @@ describe(`a text search, seed ${seed}`, () => {
     const whole = tailOf(rows)
     const parts = [{...whole, rows: 300}, whole, {...whole, rows: 1}]
     const search = {text: 'fox long', topK: 1_000}
-    const found = await Promise.all(parts.map((part) => findTexts([part], search, noPause)))
+    const found = await Promise.all(parts.map((part) => find([part], search)))
     expect(found).toEqual(parts.map((part) => bruteForce([part], [rows], search)))
   })
 
@@ -74,22 +74,33 @@ describe(`a text search, seed ${seed}`, () => {
     const rows = randomRows(random, 9_000, () => randomText(random, 30, 30))
     const parts = [await segmentOf(rows)]
     const searches = Array.from({length: 4}, () => ({text: `word1 я2 w3 ${randomText(random, 30, 20)}`, topK: 900}))
-    const found = await Promise.all(searches.map((search) => findTexts(parts, search, noPause)))
+    const found = await Promise.all(searches.map((search) => find(parts, search)))
     expect(found).toEqual(searches.map((search) => bruteForce(parts, [rows], search)))
   })
 
-  test('ends when its pause throws', async () => {
+  test('ends in a segment when its caller has gone meanwhile', async () => {
     const parts = [await segmentOf(rowsOf(10, () => 'fox'))]
+    let checks = 0
+    const caller = {
+      get aborted() {
+        return ++checks > 1
+      },
+    }
+    await expect(find(parts, {text: 'fox', topK: 1, caller})).rejects.toMatchObject({errorName: 'CANCELED'})
+  })
+
+  test('ends in a tail when its pause throws', async () => {
+    const parts = [tailOf(rowsOf(10, () => 'fox'))]
     const pause = () => Promise.reject(new Error('gone'))
-    await expect(findTexts(parts, {text: 'fox', topK: 1}, pause)).rejects.toThrow('gone')
+    await expect(find(parts, {text: 'fox', topK: 1}, pause)).rejects.toThrow('gone')
   })
 
   test('refuses too many words and too many hits', async () => {
     const parts = [tailOf(rowsOf(1, () => 'w1'))]
     const words = (count: number) => Array.from({length: count}, (_, n) => `w${n} w${n}`).join(' ')
-    expect((await findTexts(parts, {text: words(256), topK: 10_000}, noPause)).hits).toHaveLength(1)
-    await expect(findTexts(parts, {text: words(257), topK: 1}, noPause)).rejects.toThrow(/at most 256/)
-    await expect(findTexts(parts, {text: 'w1', topK: 10_001}, noPause)).rejects.toThrow(/at most 10000/)
+    expect((await find(parts, {text: words(256), topK: 10_000})).hits).toHaveLength(1)
+    await expect(find(parts, {text: words(257), topK: 1})).rejects.toThrow(/at most 256/)
+    await expect(find(parts, {text: 'w1', topK: 10_001})).rejects.toThrow(/at most 10000/)
   })
 })
 
@@ -114,8 +125,7 @@ describe('BM25', () => {
 
   test('adds the statistics of partitions to those of the whole, to the last bit', async () => {
     const random = new SeededRandom(seed)
-    const statisticsOf = async (parts: readonly TextPart[]) =>
-      (await findTexts(parts, {text: 'я2 w3', topK: 0}, noPause)).statistics
+    const statisticsOf = async (parts: readonly TextPart[]) => (await find(parts, {text: 'я2 w3', topK: 0})).statistics
     for (let round = 0; round < 50; round++) {
       const parts = [0, 1, 2].map(() => tailOf(randomRows(random, random.below(60), () => randomText(random, 9, 5))))
       const each = await Promise.all(parts.map((part) => statisticsOf([part])))

@@ -1,8 +1,8 @@
 import {expect} from 'vitest'
-import {findTexts, type TextPart} from '../../../src/engine/text/find-texts.js'
+import type {TextPart} from '../../../src/engine/text/find-texts.js'
 import {sumStatistics} from '../../../src/engine/text/text-score.js'
 import {SeededRandom} from '../../harness/random.js'
-import {bruteForce, isIn, noPause, randomRows, randomText, rowsWhere, segmentOf, tailOf} from './text-parts.js'
+import {bruteForce, find, isIn, randomRows, randomText, rowsWhere, segmentOf, tailOf} from './text-parts.js'
 
 /** Makes random segments and a tail, and compares searches with brute force while rows are deleted. */
 export async function compareRandomSearches(seed: number, rowsMax: number, searches: number): Promise<void> {
@@ -30,7 +30,7 @@ export async function compareRandomSearches(seed: number, rowsMax: number, searc
       return {...part, accepted: passedShare === 1 ? part.live : rowsWhere(part.rows, isAccepted)}
     })
     const own = {text: randomText(random, vocabulary, random.pick([2, 4, 20])), topK: random.pick([0, 1, 3, 10, 300])}
-    const {words} = (await findTexts([], own, noPause)).statistics
+    const {words} = (await find([], own)).statistics
     const others = {
       documents: 9_000,
       averageLength: random.below(500),
@@ -38,7 +38,7 @@ export async function compareRandomSearches(seed: number, rowsMax: number, searc
       containing: words.map(() => random.below(9_000)),
     }
     const search = random.below(3) === 0 ? {...own, statistics: sumStatistics([others])} : own
-    const found = await findTexts(searched, search, noPause)
+    const found = await find(searched, search)
     expect(found, `seed ${seed}, search ${step}`).toEqual(bruteForce(searched, rows, search))
   }
 }

@@ -2,20 +2,24 @@
 import {describe, expect, test} from 'vitest'
 import {BlockFile} from '../../../src/engine/files/block-file.js'
 import {writeBlockFile} from '../../../src/engine/files/block-file-writer.js'
-import {findTexts} from '../../../src/engine/text/find-texts.js'
+import {readPostings} from '../../../src/engine/text/stored-postings.js'
 import {TextCodeReader, TextCodeWriter} from '../../../src/engine/text/text-codes.js'
 import {textFormat, textFormatNote, textSections} from '../../../src/engine/text/text-format.js'
-import {TextIndex} from '../../../src/engine/text/text-index.js'
+import type {TextIndex} from '../../../src/engine/text/text-index.js'
 import {textWords} from '../../../src/engine/text/text-words.js'
+import {WordPages} from '../../../src/engine/text/word-pages.js'
 import {SeededRandom, testSeed} from '../../harness/random.js'
 import {
   emptyDisk,
+  find,
   folder,
   noPause,
+  openIndex,
   partOf,
   randomRows,
   randomText,
   rowsWhere,
+  searchedDisk,
   segmentOf,
   writeIndex,
 } from './text-parts.js'
@@ -34,13 +38,13 @@ async function sectionsOf(some: typeof rows): Promise<Record<string, Uint8Array>
 }
 
 /** The checksums are right, whatever the content is. */
-async function indexOf(sections: Record<string, Uint8Array>, format: unknown = textFormat): Promise<TextIndex> {
-  const disk = await emptyDisk()
-  const summary = await writeBlockFile(disk, `${folder}/forged`, async (writer) => {
-    writer.note(textFormatNote, format)
-    for (const [name, bytes] of Object.entries(sections)) await writer.section(name, bytes, 256)
-  })
-  return TextIndex.open(await BlockFile.open(disk, folder, summary))
+function indexOf(sections: Record<string, Uint8Array>, format: unknown = textFormat): Promise<TextIndex> {
+  return openIndex((disk) =>
+    writeBlockFile(disk, `${folder}/forged`, async (writer) => {
+      writer.note(textFormatNote, format)
+      for (const [name, bytes] of Object.entries(sections)) await writer.section(name, bytes, 256)
+    }),
+  )
 }
 
 describe(`writing a text index, seed ${seed}`, () => {
@@ -85,7 +89,7 @@ describe(`reading a text index, seed ${seed}`, () => {
   test('finds every word of many groups, and no other', async () => {
     const many = Array.from({length: 200}, (_, row) => ({id: `${row}`, text: `m${2 * row}`}))
     const text = ['a', 'm', 'z', ...many.map((_, n) => `m${n}`)].join(' ')
-    const {statistics} = await findTexts([await segmentOf(many)], {text, topK: 0}, noPause)
+    const {statistics} = await find([await segmentOf(many)], {text, topK: 0})
     expect(statistics.containing).toEqual([0, 0, 0, ...many.map((_, n) => 1 - (n % 2))])
   })
 
@@ -110,7 +114,7 @@ describe(`reading a text index, seed ${seed}`, () => {
 
   test('finds nothing in a segment without words', async () => {
     const part = await segmentOf([{id: 'a', text: '?'}])
-    expect((await findTexts([part], {text: 'a', topK: 1}, noPause)).hits).toEqual([])
+    expect((await find([part], {text: 'a', topK: 1})).hits).toEqual([])
   })
 
   test('refuses a later format, another kind of file, and the index of another segment', async () => {
@@ -118,7 +122,18 @@ describe(`reading a text index, seed ${seed}`, () => {
     await expect(indexOf(sections, textFormat + 1)).rejects.toMatchObject({errorName: 'DATA_TOO_NEW'})
     await expect(indexOf(sections, null)).rejects.toMatchObject({errorName: 'DATA_CORRUPT'})
     const part = partOf(await indexOf(sections), rows.slice(1))
-    await expect(findTexts([part], {text: 'a', topK: 1}, noPause)).rejects.toMatchObject({errorName: 'DATA_CORRUPT'})
+    await expect(find([part], {text: 'a', topK: 1})).rejects.toMatchObject({errorName: 'DATA_CORRUPT'})
+  })
+
+  test('refuses skips that run past their recorded size', async () => {
+    const part = await segmentOf(randomRows(random, 300, () => 'a'))
+    const {stored} = await part.index.lookUp(['a'], part, noPause)
+    const [place] = stored?.places ?? []
+    if (stored === null || !place) throw new Error('the segment has the word')
+    const read = (skipsBytes: number) =>
+      readPostings(new WordPages(searchedDisk, stored.words), {...place, skipsBytes}, new Uint32Array(part.rows))
+    expect(read(place.skipsBytes).lastRows).toHaveLength(3)
+    expect(() => read(place.skipsBytes - 1)).toThrow(expect.objectContaining({errorName: 'DATA_CORRUPT'}))
   })
 
   test('throws DATA_CORRUPT or returns rows that exist, whatever the sections contain', async () => {
@@ -138,7 +153,7 @@ describe(`reading a text index, seed ${seed}`, () => {
       }
       try {
         const part = partOf(await indexOf({...sections, [name]: bytes}), rows)
-        const {hits} = await findTexts([round % 2 === 0 ? part : {...part, live}], {text, topK: 5}, noPause)
+        const {hits} = await find([round % 2 === 0 ? part : {...part, live}], {text, topK: 5})
         for (const {row} of hits) expect(rows[row]).toBeDefined()
       } catch (thrown) {
         expect(thrown, `round ${round}`).toMatchObject({errorName: 'DATA_CORRUPT'})

@@ -1,12 +1,17 @@
 /** Parts of a text search on a simulated disk, and BM25 by looking at every document. */
 import {addRow, emptyBitmap, hasRow, type RowSet, rowSetOf} from '../../../src/engine/bitmap.js'
 import {BlockFile} from '../../../src/engine/files/block-file.js'
-import type {TextPart} from '../../../src/engine/text/find-texts.js'
+import {inlineRuntime} from '../../../src/engine/runtime/inline-runtime.js'
+import type {TaskPause} from '../../../src/engine/runtime/runtime.js'
+import {findTexts, type TextPart} from '../../../src/engine/text/find-texts.js'
 import {TailTexts} from '../../../src/engine/text/tail-texts.js'
 import {TextIndex} from '../../../src/engine/text/text-index.js'
 import type {TextStatistics} from '../../../src/engine/text/text-score.js'
 import {textWords} from '../../../src/engine/text/text-words.js'
 import {type RunLimits, writeTextIndex} from '../../../src/engine/text/write-text-index.js'
+import {systemClock} from '../../../src/env/clock.js'
+import type {FileSummary} from '../../../src/env/files/file-summary.js'
+import {Turns} from '../../../src/env/tasks/turns.js'
 import {SeededRandom} from '../../harness/random.js'
 import {SimDisk} from '../../harness/sim-disk.js'
 
@@ -24,6 +29,15 @@ export async function emptyDisk(): Promise<SimDisk> {
   return disk
 }
 
+/** A task reads a segment by its descriptor, so all segments are on the disk of this runtime. */
+export const searchedDisk = await emptyDisk()
+const runtime = inlineRuntime({disk: searchedDisk, clock: systemClock})
+const writing = new Turns()
+
+export function find(parts: readonly TextPart[], search: Parameters<typeof findTexts>[1], pause: TaskPause = noPause) {
+  return findTexts(parts, search, pause, runtime)
+}
+
 export function writeIndex(disk: SimDisk, rows: readonly Row[], limits?: RunLimits, pause = noPause) {
   const texts = {
     count: rows.length,
@@ -37,9 +51,18 @@ export function partOf(index: TextPart['index'], rows: readonly Row[]): TextPart
   return {index, rows: rows.length, live: null, accepted: null, id: (row) => rows[row]?.id ?? ''}
 }
 
+/** Opens the file that `write` makes, for `find`. */
+export async function openIndex(write: (disk: SimDisk) => Promise<FileSummary>): Promise<TextIndex> {
+  const file = await writing.run(async () => {
+    const opened = await BlockFile.open(searchedDisk, folder, await write(searchedDisk))
+    await searchedDisk.remove(opened.path)
+    return opened
+  })
+  return TextIndex.open(file)
+}
+
 export async function segmentOf(rows: readonly Row[]): Promise<TextPart> {
-  const disk = await emptyDisk()
-  return partOf(await TextIndex.open(await BlockFile.open(disk, folder, await writeIndex(disk, rows))), rows)
+  return partOf(await openIndex((disk) => writeIndex(disk, rows)), rows)
 }
 
 export function tailOf(rows: readonly Row[]): TextPart {
