@@ -27,7 +27,7 @@ export const peerFlags = Object.fromEntries(otherNames.map((name) => [name, {typ
 >
 export type PeerAddresses = Readonly<Partial<Record<OtherName, string>>>
 
-const replicaRounds = 3
+const writeRounds = 3
 const baseline = comparedBuilds().get('baseline')
 type Starts = Readonly<Record<string, (() => Promise<Peer>) | null>>
 
@@ -41,6 +41,12 @@ const comparisons: Readonly<Record<string, Starts>> = {
     partitions: () => together('8 partitions', binary, 8),
     'least-partitions': () => least('least server, 8 partitions', 8),
   },
+}
+
+/** One load takes seconds, and its rate varies widely. So the builds take turns, each time with a new cluster. */
+const writeComparisons = {
+  writes: {title: 'one replica', start: together, wanted: 2},
+  replicas: {title: 'three replicas', start: (name: string, program: string) => apart(name, program, 3), wanted: 1.5},
 }
 
 export async function peersBench(settings: Settings, addresses: PeerAddresses): Promise<Row[]> {
@@ -70,7 +76,9 @@ export async function peersBench(settings: Settings, addresses: PeerAddresses): 
         for (const peer of peers.values()) await peer.close()
       }
     }
-    if (isChosen('replicas')) rows.push(...(await replicaRows(set)))
+    for (const [name, comparison] of Object.entries(writeComparisons)) {
+      if (isChosen(name)) rows.push(...(await writeRows(comparison, set)))
+    }
   }
   if (rows.length === 0) throw new Error('none of the data sets has embeddings')
   return rows
@@ -78,36 +86,33 @@ export async function peersBench(settings: Settings, addresses: PeerAddresses): 
 
 async function loadRows(peers: ReadonlyMap<string, Peer>, set: DataSet): Promise<Row[]> {
   const rows: Row[] = []
-  const rates = new Map<string, number>()
-  for (const [name, peer] of peers) {
+  for (const peer of peers.values()) {
     progress(`${set.name}: loading ${peer.name}`)
     const perSecond = await write(peer, set)
     const writtenAt = performance.now()
     await peer.index(set.documents)
     const seconds = set.documents / perSecond + (performance.now() - writtenAt) / 1_000
-    rates.set(name, perSecond)
     rows.push({what: `load: ${peer.name}`, figure: `${Math.round(perSecond)}/s, indexed after ${seconds.toFixed(1)} s`})
   }
-  return [...rows, ...ratioRow('writes / baseline', rates.get('own'), rates.get('baseline'), 2)]
+  return rows
 }
 
-/** The builds take turns, each time with a new cluster. */
-async function replicaRows(set: DataSet): Promise<Row[]> {
+async function writeRows({title, start, wanted}: typeof writeComparisons.replicas, set: DataSet): Promise<Row[]> {
   const builds = [...comparedBuilds()].map(([name, program]) => ({name, program, rates: [] as number[]}))
-  for (let round = 0; round < replicaRounds; round++) {
+  for (let round = 0; round < writeRounds; round++) {
     for (const {name, program, rates} of builds) {
-      progress(`${set.name}: three replicas of ${name}`)
-      const peer = await apart(name, program, 3)
+      progress(`${set.name}: ${title} of ${name}`)
+      const peer = await start(name, program)
       rates.push(Math.round(await write(peer, set).finally(() => peer.close())))
     }
   }
   const [own, other] = builds.map(({rates}) => median(rates))
   return [
     ...builds.map(({name, rates}) => ({
-      what: `three replicas: ${name}`,
+      what: `${title}: ${name}`,
       figure: `${median(rates)}/s (${rates.join(', ')})`,
     })),
-    ...ratioRow('three replicas: writes / baseline', own, other, 1.5),
+    ...ratioRow(`${title}: writes / baseline`, own, other, wanted),
   ]
 }
 
