@@ -9,8 +9,7 @@ function machine(files: Files, more: Partial<MemorySources> = {}) {
   const all: Files = {'/proc/meminfo': `MemFree: ${100 * 1024} kB\nMemAvailable:   ${12_000 * 1024} kB\n`, ...files}
   return memoryFrom({
     platform: 'linux',
-    read: async (path) => all[path] ?? '',
-    readNow: (path) => all[path] ?? '',
+    read: (path) => all[path] ?? '',
     vmStat: async () => '',
     totalBytes: () => 16_000 * MiB,
     freeBytes: () => 100 * MiB,
@@ -111,10 +110,16 @@ test.each<[name: string, files: Files, total: number, free: number]>([
   expect(memory.totalBytes()).toBe(total * MiB)
 })
 
-test('the room is read without blocking the thread', async () => {
-  const readNow = (path: string) => expect.unreachable(`${path} was read synchronously`)
-  const memory = machine({...v2('/'), ...group('/cg', {max: 4_000, current: 4_000}, cached)}, {readNow})
-  expect(await memory.room()).toEqual({total: 4_000 * MiB, free: 3_600 * MiB})
+test('other work runs between any two files that are read for the room', async () => {
+  const files = {...v2('/'), ...group('/cg', {max: 4_000, current: 4_000}, cached)}
+  const events: string[] = []
+  const read = (path: string) => {
+    events.push('read')
+    setImmediate(() => events.push('other'))
+    return files[path] ?? ''
+  }
+  expect((await machine({}, {read}).room()).total).toBe(4_000 * MiB)
+  expect(events.join(' ')).toMatch(/^(?:read other )+read$/)
 })
 
 test('macOS counts programs, the kernel and the compressor, or only this process if vm_stat fails', async () => {

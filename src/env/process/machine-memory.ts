@@ -6,8 +6,8 @@
  * only completely unused pages.
  */
 import {readFileSync} from 'node:fs'
-import {readFile} from 'node:fs/promises'
 import {freemem, totalmem} from 'node:os'
+import {setImmediate as nextTurn} from 'node:timers/promises'
 import {childEnvironment} from './child-environment.js'
 import {groupRooms, type Room} from './control-groups.js'
 
@@ -23,9 +23,8 @@ export interface MachineMemory {
 /** The operating system's sources of memory figures. */
 export interface MemorySources {
   readonly platform: NodeJS.Platform
-  /** Both return an empty text if the file cannot be read. */
-  read(path: string): Promise<string>
-  readNow(path: string): string
+  /** Returns an empty text if the file cannot be read. */
+  read(path: string): string
   /** The output of `vm_stat` on macOS; empty if it fails. */
   vmStat(): Promise<string>
   /** As Node.js reports them. */
@@ -35,29 +34,29 @@ export interface MemorySources {
 }
 
 export function memoryFrom(sources: MemorySources): MachineMemory {
-  const {platform, read, readNow} = sources
+  const {platform, read} = sources
   const lowestLimit = (groups: readonly Room[]) => Math.min(sources.totalBytes(), ...groups.map(({total}) => total))
   const machineFree = async () => {
-    if (platform !== 'darwin') return kibibytes(await read('/proc/meminfo'), 'MemAvailable') ?? sources.freeBytes()
+    if (platform !== 'darwin') return kibibytes(read('/proc/meminfo'), 'MemAvailable') ?? sources.freeBytes()
     return sources.totalBytes() - (usedOnMacOs(await sources.vmStat()) ?? sources.residentBytes())
   }
   return {
     totalBytes() {
       const reading = groupRooms()
       let step = reading.next()
-      while (!step.done) step = reading.next(readNow(step.value))
+      while (!step.done) step = reading.next(read(step.value))
       return lowestLimit(step.value)
     },
-    // A server asks every few seconds, and reading all these files at once would hold up its requests for milliseconds.
     async room() {
       const reading = groupRooms()
       let step = reading.next()
-      while (!step.done) step = reading.next(await read(step.value))
+      // A server asks every few seconds, and all these files in one turn would hold up its requests for milliseconds.
+      for (; !step.done; await nextTurn()) step = reading.next(read(step.value))
       const groups = step.value
       const total = lowestLimit(groups)
       return {total, free: Math.max(0, Math.min(total, await machineFree(), ...groups.map(({free}) => free)))}
     },
-    ownBytes: () => sources.residentBytes() - (kibibytes(readNow('/proc/self/status'), 'RssFile') ?? 0),
+    ownBytes: () => sources.residentBytes() - (kibibytes(read('/proc/self/status'), 'RssFile') ?? 0),
   }
 }
 
@@ -80,9 +79,8 @@ const vmStatTimeoutMs = 2_000
 
 export const systemMemory: MachineMemory = memoryFrom({
   platform: process.platform,
-  read: (path) => readFile(path, 'utf8').catch(() => ''),
   // These files are in the kernel's memory, so reading them does not wait for a disk.
-  readNow(path) {
+  read(path) {
     try {
       return readFileSync(path, 'utf8')
     } catch {
