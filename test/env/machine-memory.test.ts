@@ -110,18 +110,6 @@ test.each<[name: string, files: Files, total: number, free: number]>([
   expect(memory.totalBytes()).toBe(total * MiB)
 })
 
-test('other work runs between any two files that are read for the room', async () => {
-  const files = {...v2('/'), ...group('/cg', {max: 4_000, current: 4_000}, cached)}
-  const events: string[] = []
-  const read = (path: string) => {
-    events.push('read')
-    setImmediate(() => events.push('other'))
-    return files[path] ?? ''
-  }
-  expect((await machine({}, {read}).room()).total).toBe(4_000 * MiB)
-  expect(events.join(' ')).toMatch(/^(?:read other )+read$/)
-})
-
 test('macOS counts programs, the kernel and the compressor, or only this process if vm_stat fails', async () => {
   const pages = (mebibytes: number) => `${mebibytes * 64}.`
   const vmStat = `Mach Virtual Memory Statistics: (page size of 16384 bytes)

@@ -10,63 +10,52 @@ export interface Room {
   readonly free: number
 }
 
-/** Yields the path of each file that it needs, and gets its text, or an empty one if the file cannot be read. */
-export type Reading<Result> = Generator<string, Result, string>
+/** Returns an empty text if the file cannot be read. */
+export type ReadText = (path: string) => string
 
 /** Version 1 writes "no limit" as a number near 2^63. */
 const limitBytesMax = 2 ** 62
 
 /** The limit of each group that has one, and what is left of it if the page cache is reclaimed. */
-export function* groupRooms(): Reading<readonly Room[]> {
-  const groups = yield '/proc/self/cgroup'
+export function groupRooms(read: ReadText): readonly Room[] {
+  const groups = read('/proc/self/cgroup')
   // If both versions are mounted, the memory controller belongs to v1 if v1 lists it.
   const [, ofFirst] = /^\d+:(?:[^:\n]*,)?memory(?:,[^:\n]*)?:(.*)$/m.exec(groups) ?? []
   const [, ofSecond] = /^0::(.*)$/m.exec(groups) ?? []
   const [version, group] = ofFirst === undefined ? [second, ofSecond] : [first, ofFirst]
   if (group === undefined) return []
-  const rooms: Room[] = []
-  for (const directory of directoriesOf(group, version, yield '/proc/self/mountinfo')) {
-    const file = (name: string) => posix.join(directory, `memory.${name}`)
-    const limits = yield* version.limits(file)
-    const total = Math.min(...limits.filter((limit) => limit > 0 && limit < limitBytesMax))
-    if (Number.isFinite(total)) rooms.push({total, free: total - (yield* version.usedBytes(file))})
-  }
-  return rooms
+  return directoriesOf(group, version, read('/proc/self/mountinfo')).flatMap((directory) => {
+    const file = (name: string) => read(posix.join(directory, `memory.${name}`))
+    const total = Math.min(...version.limits(file).filter((limit) => limit > 0 && limit < limitBytesMax))
+    return Number.isFinite(total) ? [{total, free: total - version.usedBytes(file)}] : []
+  })
 }
-
-/** Returns the path of a file of the group, whose name is given without `memory.`. */
-type GroupFile = (name: string) => string
 
 interface Version {
   /** Matches what follows the separator in a line of `mountinfo`: type, source and options. */
   readonly mount: RegExp
-  limits(file: GroupFile): Reading<readonly number[]>
-  usedBytes(file: GroupFile): Reading<number>
+  /** `file` reads a file of the group, whose name is given without `memory.`. */
+  limits(file: ReadText): readonly number[]
+  usedBytes(file: ReadText): number
 }
 
 const first: Version = {
   mount: /^cgroup \S+ (?:\S*,)?memory(?:,|$)/,
-  *limits(file) {
-    // The second value includes the limits of ancestor cgroups, which a container cannot see.
-    return [Number(yield file('limit_in_bytes')), sum(yield file('stat'), ['hierarchical_memory_limit'])]
-  },
-  *usedBytes(file) {
-    const used = sum(yield file('stat'), ['total_active_anon', 'total_inactive_anon', 'total_unevictable'])
-    // `usage_in_bytes` includes kernel caches, whose size v1 does not report, so it is only the fallback.
-    return used || Number(yield file('usage_in_bytes'))
-  },
+  // The second value includes the limits of ancestor cgroups, which a container cannot see.
+  limits: (file) => [Number(file('limit_in_bytes')), sum(file('stat'), ['hierarchical_memory_limit'])],
+  // `usage_in_bytes` includes kernel caches, whose size v1 does not report, so it is only the fallback.
+  usedBytes: (file) =>
+    sum(file('stat'), ['total_active_anon', 'total_inactive_anon', 'total_unevictable']) ||
+    Number(file('usage_in_bytes')),
 }
 
 const second: Version = {
   mount: /^cgroup2 /,
-  *limits(file) {
-    // Above `high`, the kernel throttles the process severely.
-    return [Number(yield file('max')), Number(yield file('high'))]
-  },
-  *usedBytes(file) {
-    // The figure `file` is not used, because it includes tmpfs and shared memory, which cannot be reclaimed.
-    return Number(yield file('current')) - sum(yield file('stat'), ['active_file', 'inactive_file', 'slab_reclaimable'])
-  },
+  // Above `high`, the kernel throttles the process severely.
+  limits: (file) => [Number(file('max')), Number(file('high'))],
+  // The figure `file` is not used, because it includes tmpfs and shared memory, which cannot be reclaimed.
+  usedBytes: (file) =>
+    Number(file('current')) - sum(file('stat'), ['active_file', 'inactive_file', 'slab_reclaimable']),
 }
 
 function sum(stat: string, names: readonly string[]): number {

@@ -7,9 +7,8 @@
  */
 import {readFileSync} from 'node:fs'
 import {freemem, totalmem} from 'node:os'
-import {setImmediate as nextTurn} from 'node:timers/promises'
 import {childEnvironment} from './child-environment.js'
-import {groupRooms, type Room} from './control-groups.js'
+import {groupRooms, type ReadText, type Room} from './control-groups.js'
 
 export interface MachineMemory {
   /** The memory of the machine, or the lowest limit of the control groups that the process is in. */
@@ -23,8 +22,7 @@ export interface MachineMemory {
 /** The operating system's sources of memory figures. */
 export interface MemorySources {
   readonly platform: NodeJS.Platform
-  /** Returns an empty text if the file cannot be read. */
-  read(path: string): string
+  readonly read: ReadText
   /** The output of `vm_stat` on macOS; empty if it fails. */
   vmStat(): Promise<string>
   /** As Node.js reports them. */
@@ -41,18 +39,9 @@ export function memoryFrom(sources: MemorySources): MachineMemory {
     return sources.totalBytes() - (usedOnMacOs(await sources.vmStat()) ?? sources.residentBytes())
   }
   return {
-    totalBytes() {
-      const reading = groupRooms()
-      let step = reading.next()
-      while (!step.done) step = reading.next(read(step.value))
-      return lowestLimit(step.value)
-    },
+    totalBytes: () => lowestLimit(groupRooms(read)),
     async room() {
-      const reading = groupRooms()
-      let step = reading.next()
-      // A server asks every few seconds, and all these files in one turn would hold up its requests for milliseconds.
-      for (; !step.done; await nextTurn()) step = reading.next(read(step.value))
-      const groups = step.value
+      const groups = groupRooms(read)
       const total = lowestLimit(groups)
       return {total, free: Math.max(0, Math.min(total, await machineFree(), ...groups.map(({free}) => free)))}
     },
