@@ -51,7 +51,7 @@ export function partOf(index: TextPart['index'], rows: readonly Row[]): TextPart
   return {index, rows: rows.length, live: null, accepted: null, id: (row) => rows[row]?.id ?? ''}
 }
 
-/** Opens the file that `write` makes, for `find`. */
+/** Opens the file that `write` makes, for `find`. Callers reuse file names, so they write one at a time, and each file is unlinked once open. */
 export async function openIndex(write: (disk: SimDisk) => Promise<FileSummary>): Promise<TextIndex> {
   const file = await writing.run(async () => {
     const opened = await BlockFile.open(searchedDisk, folder, await write(searchedDisk))
