@@ -7,7 +7,7 @@ import type {Steps} from '../runtime/steps.js'
 /** Must not keep `bytes`, which the next read overwrites. */
 export type ValueDecoder<Value> = (bytes: Buffer, from: number, to: number) => Value
 
-const windowBytesMax = 32 * 1024
+export const windowBytesMax = 32 * 1024
 const loadStepBytes = 256 * 1024
 /** Node allocates no larger array. */
 const loadBytesMax = 2 ** 32 - 1

@@ -2,7 +2,8 @@
  * The kernels of the vector search, in AssemblyScript. `vectors/kernels.ts` declares them for their callers, and
  * `test/engine/kernels` has their twins in plain TypeScript. Read `codes.ts` first.
  *
- * `readFloats` is for the REST layer instead, and is tested against `JSON.parse`.
+ * `postings.ts` is for the text search instead, and is tested against brute force. `readFloats` is for the REST layer, and is
+ * tested against `JSON.parse`.
  */
 export {useCodes} from './codes'
 export {encodeRows} from './encode'
@@ -14,6 +15,7 @@ export {hammingDistances, screenByBits} from './hamming'
 export {readFloats} from './json-floats'
 export {adoptLinks, invertHeads, linkRow, useLinking} from './link'
 export {nearestCentre} from './lists'
+export {addWord, beginWindow, needsWords, proposedRows, prune, useTextArrays} from './postings'
 export {useQuery, useRowAsQuery} from './query'
 export {rotate} from './rotation'
 export {nearestEntries, useEffort, useMargin, walk, walkReach} from './walk'

@@ -125,11 +125,8 @@ export class EngineSnapshot {
     const column = this.schema.texts.find((column) => column.field === field)
     if (column === undefined) throw notBuiltYet(field)
     const accepted = await this.#accepted(search.topK === 0 ? null : filter, pause)
-    const parts = this.views.map((view, at) => ({
-      ...textPartOf(view, this.schema, field),
-      accepted: accepted[at] ?? null,
-    }))
-    const {hits, statistics} = await findTexts(parts, {...search, analyser: column.analyser}, pause, this.runtime)
+    const parts = this.views.map((view, at) => textPartOf(view, this.schema, field, accepted[at]))
+    const {hits, statistics} = await findTexts(parts, search, pause, this.runtime, column.analyser)
     const rows = hits.map(({part, row}) => ({part: this.#part(part), row}))
     const documents = await this.#documents(rows, projection, pause)
     return {

@@ -33,6 +33,7 @@ export class OpenSegment extends Part {
   readonly #columns: SegmentColumns
   /** What searches need of each field, so that they do not look it up again. */
   readonly #byField = new WeakMap<VectorField, {vectors: StoredVectors; index: VectorIndex | null}>()
+  readonly #byText = new WeakMap<TextColumnSpec, TextIndex | null>()
 
   /** Takes over one reference to each of the files. */
   constructor(
@@ -118,8 +119,13 @@ export class OpenSegment extends Part {
   }
 
   textIndex(column: TextColumnSpec): TextIndex | null {
-    const reader = this.indexFor(textIndexKey(column))?.held?.reader
-    return reader instanceof TextIndex ? reader : null
+    let found = this.#byText.get(column)
+    if (found === undefined) {
+      const reader = this.indexFor(textIndexKey(column))?.held?.reader
+      found = reader instanceof TextIndex ? reader : null
+      this.#byText.set(column, found)
+    }
+    return found
   }
 
   protected free(): void {
@@ -145,10 +151,9 @@ export function openDocuments(folder: EngineFolder, summary: FileSummary, {colum
 export async function openIndex(folder: EngineFolder, record: IndexRecord): Promise<SegmentIndex> {
   const {file} = record
   if (file === null) return {record, held: null}
-  const openVectors = (opened: BlockFile) => VectorIndex.open(folder.runtime, opened)
-  const held = file.path.endsWith('.text')
-    ? await folder.open(file, TextIndex.open)
-    : await folder.open(file, openVectors, (index) => index.release())
+  const kind = file.path.endsWith('.text') ? TextIndex : VectorIndex
+  const open = (opened: BlockFile): Promise<TextIndex | VectorIndex> => kind.open(folder.runtime, opened)
+  const held = await folder.open(file, open, (index) => index.release())
   return {record, held}
 }
 

@@ -84,10 +84,11 @@ export function textPartOf(
   {part, count, live}: PartView,
   schema: EngineSchema,
   field: string,
-): Omit<TextPart, 'accepted'> {
+  accepted: RowSet | null = null,
+): TextPart {
   const column = schema.texts.find((column) => column.field === field)
   const index = column === undefined ? null : part.textIndex(column)
-  if (index !== null) return {index, rows: count, live, id: (row) => part.id(row)}
+  if (index !== null) return {index, rows: count, live, accepted, id: (row) => part.id(row)}
   throw notBuiltYet(field)
 }
 

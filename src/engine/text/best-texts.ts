@@ -13,7 +13,7 @@ export class BestTexts {
   /** `threshold` is the score below which no row is wanted. It rises once there are `countMax` rows. */
   constructor(
     private readonly texts: RankedTexts,
-    private readonly countMax: number,
+    readonly countMax: number,
     public threshold: number,
   ) {}
 
@@ -23,7 +23,7 @@ export class BestTexts {
     return worst === undefined || this.texts.hasLowerId(row, worst.row)
   }
 
-  /** Whether a row of the window at `from` may be wanted, if none there has more than `scoreMax`. */
+  /** Whether a row of the stretch at `from` may be wanted, if none there has more than `scoreMax`. */
   mayWant(from: number, scoreMax: number): boolean {
     if (scoreMax !== this.threshold) return scoreMax > this.threshold
     const worst = this.#replaced()

@@ -13,25 +13,18 @@ import type {AnalyserName} from '../../entity/field.js'
 import {paramError} from '../../errors/coded-error.js'
 import {addRow, type Bitmap, emptyBitmap, type RowSet, rowsInBoth} from '../bitmap.js'
 import {type TextSearch, textHitsMax} from '../engine.js'
-import type {EngineRuntime, TaskPause} from '../runtime/runtime.js'
+import type {EngineRuntime, TaskPause, TaskThread} from '../runtime/runtime.js'
 import {analyserNamed} from './analysers.js'
 import type {ScoredText} from './best-texts.js'
+import type {RankedPart} from './max-score.js'
 import {PostingBlock} from './posting-list.js'
-import {
-  type BestOfParts,
-  type PartToRank,
-  rankingMicros,
-  rankSegments,
-  rankTexts,
-  type SegmentToRank,
-} from './rank-texts.js'
-import type {SearchedTexts, TextRowsAtInstant} from './searched-texts.js'
+import {type BestOfParts, rankingMicros, rankSegments, rankTexts, type SegmentToRank} from './rank-texts.js'
+import {type SearchedTexts, type TextRowsAtInstant, wordsMax} from './searched-texts.js'
 import type {TailTexts} from './tail-texts.js'
 import type {TextIndex} from './text-index.js'
 import {sumStatistics, type TextMatch, type TextStatistics} from './text-score.js'
+import {textScratchOf} from './text-scratch.js'
 
-/** Limit on the different words of a query. */
-const wordsMax = 256
 const hitsBetweenPauses = 128
 
 export interface TextPart extends TextRowsAtInstant {
@@ -45,7 +38,7 @@ export interface FoundText extends TextMatch {
   readonly row: number
 }
 
-interface SearchedPart extends SearchedTexts {
+interface SearchedPart extends Omit<SearchedTexts, 'postings'> {
   readonly at: number
   readonly part: TextPart
 }
@@ -60,22 +53,26 @@ interface Ranked {
 /** Returns the hits, best first, and the statistics of these parts. Errors: PARAM_ERROR, DATA_CORRUPT, and those of `runtime`. */
 export async function findTexts(
   parts: readonly TextPart[],
-  search: Pick<TextSearch, 'text' | 'topK' | 'statistics' | 'notes' | 'caller'> & {readonly analyser?: AnalyserName},
+  search: Pick<TextSearch, 'text' | 'topK' | 'statistics' | 'notes' | 'caller'>,
   pause: TaskPause,
-  runtime: Pick<EngineRuntime, 'search'>,
+  runtime: Pick<EngineRuntime, 'search' | 'here'>,
+  analyser?: AnalyserName,
 ): Promise<{readonly hits: readonly FoundText[]; readonly statistics: TextStatistics}> {
   const {topK} = search
   if (topK > textHitsMax) throw paramError(`a text search returns at most ${textHitsMax} documents`)
-  const words = searchedWords(search.text, search.analyser)
+  const words = searchedWords(search.text, analyser)
   const searched: SearchedPart[] = []
-  for (const [at, part] of parts.entries()) searched.push({at, part, ...(await part.index.lookUp(words, part, pause))})
+  for (const [at, part] of parts.entries()) {
+    const {texts, counts} = await part.index.lookUp(words, part, pause)
+    searched.push({at, part, texts, counts})
+  }
   const statistics = await statisticsOf(words, searched)
   if (topK === 0 || words.length === 0) return {hits: [], statistics}
 
-  const {documents, averageLength, ...chosenBy} = sumStatistics([search.statistics ?? statistics])
+  const chosenBy = search.statistics === undefined ? statistics : sumStatistics([search.statistics])
   const containing = words.map((word) => chosenBy.containing[chosenBy.words.indexOf(word)] ?? 0)
-  const ranking = {documents, averageLength, containing, topK, scoreMin: 0}
-  const {segments, tails} = byThread(searched)
+  const ranking = {documents: chosenBy.documents, averageLength: chosenBy.averageLength, containing, topK, scoreMin: 0}
+  const {segments, tails} = byThread(searched, runtime.here)
   let ranked: readonly Ranked[] = []
   let scored = 0
   const merge = async (from: readonly {readonly at: number}[], best: BestOfParts) => {
@@ -90,19 +87,21 @@ export async function findTexts(
     const options = {expectedMicros: rankingMicros(input), caller: search.caller}
     await merge(segments, await runtime.search(rankSegments, input, options))
   }
-  await merge(tails, await rankTexts(tails, {...ranking, scoreMin: ranked[topK - 1]?.text.score ?? 0}, pause))
+  if (tails.length > 0) {
+    await merge(tails, await rankTexts(tails, {...ranking, scoreMin: ranked[topK - 1]?.text.score ?? 0}, pause))
+  }
   search.notes?.indexed(scored)
   const hits = ranked.map(({part, text: {row, frequencies, length}}) => ({part, row, frequencies, length}))
   return {hits, statistics}
 }
 
 /** Separates the segments, which another thread may search, from the tails. The largest come first. */
-function byThread(searched: readonly SearchedPart[]) {
-  const [segments, tails] = [[] as (SegmentToRank & {at: number})[], [] as (PartToRank & {at: number})[]]
-  for (const {at, part, texts, stored} of searched.toSorted((a, b) => b.part.rows - a.part.rows)) {
+function byThread(searched: readonly SearchedPart[], here: TaskThread) {
+  const [segments, tails] = [[] as (SegmentToRank & {at: number})[], [] as (RankedPart & {at: number})[]]
+  for (const {at, part, texts} of searched.toSorted((a, b) => b.part.rows - a.part.rows)) {
     const accepted = part.accepted?.bitmap ?? null
-    if (stored !== null) segments.push({at, stored, accepted})
-    else tails.push({at, texts, rows: part.rows, accepted})
+    if ('places' in texts) segments.push({at, stored: texts, accepted})
+    else tails.push({at, texts, rows: part.rows, accepted, scratch: textScratchOf(here.attach())})
   }
   return {segments, tails}
 }
@@ -120,12 +119,12 @@ export async function rowsWithWords(
   pause: TaskPause,
 ): Promise<Bitmap> {
   const words = searchedWords(value, analyser)
-  const {texts} = await part.index.lookUp(words, part, pause)
+  const {postings} = await part.index.lookUp(words, part, pause)
   const block = new PostingBlock()
   let found = emptyBitmap(part.rows)
   for (const word of words.keys()) {
     const rows = operator === 'HAS ANY WORD' || word === 0 ? found : emptyBitmap(part.rows)
-    const list = texts.postings(word)
+    const list = postings(word)
     for (let at = 0; list !== null && at < list.lastRows.length; at++) {
       list.read(at, block)
       for (let posting = 0; posting < block.count; posting++) addRow(rows, block.rows[posting] ?? 0)
@@ -157,6 +156,7 @@ async function mergeRanked(
   pause: TaskPause,
 ): Promise<readonly Ranked[]> {
   if (right.length === 0) return left
+  if (left.length === 0) return right
   const idOf = (hit: Ranked) => {
     hit.id ??= parts[hit.part]?.id(hit.text.row) ?? ''
     return hit.id

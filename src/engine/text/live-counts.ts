@@ -6,8 +6,7 @@
  */
 import {fullBitmap, hasRow, type RowSet} from '../bitmap.js'
 import type {TaskPause} from '../runtime/runtime.js'
-import {PostingCursor} from './posting-cursor.js'
-import {PostingBlock, type PostingList} from './posting-list.js'
+import {firstAtLeast, PostingBlock, type PostingList} from './posting-list.js'
 import {blockPostings} from './text-format.js'
 
 /** Limit on the words whose counts are kept; the one that was counted first gives way. */
@@ -59,10 +58,14 @@ export class LiveCounts {
   /** Returns the postings that were deleted between two places of the log; negative if `to` is the earlier one. */
   async #deletedBetween(from: number, to: number, list: PostingList, pause: TaskPause): Promise<number> {
     const rows = Int32Array.from(this.#log.slice(Math.min(from, to), Math.max(from, to))).sort()
-    const cursor = new PostingCursor(list)
-    let found = 0
+    const postings = new PostingBlock()
+    let [found, read] = [0, -1]
     for (const [at, row] of rows.entries()) {
-      if (cursor.seek(row) === row) found++
+      const block = firstAtLeast(list.lastRows, row)
+      if (block === list.lastRows.length) break
+      if (block !== read) list.read(block, postings)
+      read = block
+      if (postings.rows[firstAtLeast(postings.rows, row, postings.count)] === row) found++
       if ((at + 1) % blocksBetweenPauses === 0) await pause()
     }
     return to < from ? -found : found

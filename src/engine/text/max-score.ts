@@ -1,143 +1,145 @@
 /**
  * Finds the best rows of one part by block-max MaxScore (Turtle and Flood's algorithm, with a bound for each block of
- * postings), in windows of rows. In each window, the words are sorted by the best score that they can have there:
+ * postings), in windows of rows. In a window, kernels add up the scores one word at a time, the weightiest first:
  *
- *     bounds    the 0.1   of 0.2   chair 1.9 │ teak 4.0          threshold 3.1
- *               └─────── optional ─────────┘ └ essential
+ *     bounds    teak 4.0 │ chair 1.9   of 0.2   the 0.1          threshold 3.1
+ *              proposes ┘ └──── only add to candidates ──┘
  *
- * A row with only optional words cannot reach the threshold. So the essential words propose candidates, and the postings of
- * the others are read only for those that can still get there. Without an essential word, the window is skipped.
+ * The threshold is the score that `topK` rows are known to reach, and rises while words are added. A block proposes its
+ * rows as candidates only if they can reach it with the words that follow. Other blocks are unpacked only if they may have
+ * a candidate, and candidates are dropped as soon as they cannot get there.
  *
- * The result is exact. A score is the sum over the words in the order of the query, and the bound of a window is added in
- * the same order, so rounding cannot lift a score above it. Sums in any other order get a margin.
+ * The result is exact. The kernels keep a margin for rounding, and the few rows that survive are scored again here, as the sum
+ * over the words in the order of the query. The bound of a window is added in that order too, so no score is above it.
  */
-import type {Bitmap} from '../bitmap.js'
+import {type Bitmap, nextRow} from '../bitmap.js'
+import {damagedFile} from '../files/block-format.js'
 import type {TaskPause} from '../runtime/runtime.js'
 import type {BestTexts} from './best-texts.js'
-import {afterLastRow} from './posting-cursor.js'
-import {type RankedTexts, windowRows} from './searched-texts.js'
-import {candidates, nextAccepted, Term} from './term.js'
+import {type RankedTexts, stretchRows} from './searched-texts.js'
+import {Term} from './term.js'
 import type {WordWeight} from './text-score.js'
+import {type TextScratch, windowPostingsMax, windowRowsMax} from './text-scratch.js'
 
-/** Far more than the rounding errors of a sum of a query's words. */
-const margin = 1 + 1e-9
-/** Bounds of words and postings between two pauses. */
-const stepsBetweenPauses = 16_384
-/** A list begins with a read of the disk. */
-const stepsOfList = 1_024
+export interface RankedPart {
+  readonly texts: RankedTexts
+  readonly rows: number
+  /** Null accepts all rows. */
+  readonly accepted: Bitmap | null
+  /** Of the arena that has the lengths, if one has. */
+  readonly scratch: TextScratch
+}
 
-/** One search. It is used for one part after the other. */
+/** A list begins with a read of the disk, which costs about as much as so many postings. */
+const postingsOfList = 4_096
+
 export class MaxScore {
   /** The number of rows that got a score, or a part of one. */
   scored = 0
-  #steps = 0
+  /** In the order of the query. */
+  readonly #terms: Term[] = []
 
   /** `weights` has one for each word of the query. */
   constructor(
+    private readonly part: RankedPart,
     private readonly weights: readonly WordWeight[],
-    private readonly pause: TaskPause,
+    private readonly best: BestTexts,
   ) {}
 
-  /** Adds the accepted rows to `best` that it wants; null accepts all. */
-  async collect(texts: RankedTexts, rows: number, accepted: Bitmap | null, best: BestTexts): Promise<void> {
-    const {lengths} = texts
-    const terms: Term[] = []
+  /** Adds the accepted rows to `best` that it wants. Errors: DATA_CORRUPT, those of `pause`. */
+  async collect(pause: TaskPause): Promise<void> {
+    const {texts, rows} = this.part
+    let work = 0
     for (const [word, weight] of this.weights.entries()) {
       const list = texts.postings(word)
       if (list === null) continue
-      terms.push(new Term(word, weight, list, lengths))
-      this.#steps += stepsOfList + list.lastRows.length
-      if (this.#isPauseDue()) await this.pause()
+      this.#terms.push(new Term(word, weight, list))
+      work += postingsOfList + list.count / 8
+      if (work < windowPostingsMax) continue
+      work = 0
+      await pause()
     }
-    await this.pause()
-    const part = {terms, byBound: [...terms], lengths, accepted, best}
-    for (let from = nextWindow(part, 0); from < rows; from = nextWindow(part, from + windowRows)) {
-      this.#searchWindow(part, from)
-      if (this.#isPauseDue()) await this.pause()
+    for (let from = this.#startFrom(0), size = windowRowsMax; from < rows; size = Math.min(windowRowsMax, 2 * size)) {
+      while (this.#enter(from, from + size) > windowPostingsMax && size > stretchRows) size /= 2
+      await pause()
+      from = this.#startFrom(this.#search(from, Math.min(rows, from + size)))
     }
   }
 
-  #isPauseDue(): boolean {
-    const isDue = this.#steps >= stepsBetweenPauses
-    if (isDue) this.#steps = 0
-    return isDue
+  /** Returns the start of the first stretch from `from` on that has an accepted row. */
+  #startFrom(from: number): number {
+    const {accepted, rows} = this.part
+    const row = accepted === null ? from : nextRow(accepted, from)
+    return row < 0 || row >= rows ? rows : row - (row % stretchRows)
   }
 
-  #searchWindow(part: Part, from: number): void {
-    const {terms, byBound, accepted, best} = part
+  /** Returns the work of this window, in postings. */
+  #enter(from: number, to: number): number {
+    let work = Math.min(to - from, this.best.countMax) * this.#terms.length
+    for (const term of this.#terms) {
+      term.enter(from, to)
+      work += term.postings
+    }
+    return work
+  }
+
+  /** Searches the first run of stretches in the entered window that may have a wanted row, and returns its end. */
+  #search(start: number, end: number): number {
     let bound = 0
-    for (const term of terms) bound += term.enter(from)
-    this.#steps += terms.length
-    if (bound === 0 || !best.mayWant(from, bound)) return
-    sortByBound(byBound)
-    candidates.proposed.fill(0)
-    const wanted = best.threshold / margin
-    let optional = 0
-    let sum = 0
-    for (const term of byBound) {
-      sum += term.bound
-      term.boundWithLower = sum
-      if (term.bound === 0 || sum < wanted) optional++
-      else this.#steps += term.propose(from, accepted, wanted - (bound - term.bound))
-    }
-    this.scored += candidates.list()
-    // The weightiest first, because it leaves the fewest.
-    while (optional > 0 && candidates.count > 0) {
-      const term = byBound[--optional]
-      if (term === undefined || term.bound === 0) break
-      this.#steps += candidates.count
-      term.narrow(from, wanted - term.boundWithLower)
-    }
-    for (let index = 0; index < candidates.count; index++) {
-      const at = candidates.rows[index] ?? 0
-      if ((candidates.scores[at] ?? 0) * margin >= best.threshold) this.#offer(part, from, at)
+    for (const term of this.#terms) bound += term.bound
+    if (bound === 0) return end
+    let from = start
+    while (from < end && !this.best.mayWant(from, bound)) from += stretchRows
+    if (from >= end) return end
+    let to = from
+    while (to < end && this.best.mayWant(to, bound)) to += stretchRows
+    to = Math.min(to, end)
+    if (from > start || to < end) this.#enter(from, to)
+    this.#beginWindow(from, to)
+    this.#addWords(from)
+    const {kernels, candidateRows} = this.part.scratch
+    for (const candidate of candidateRows.subarray(0, kernels.prune(0)).sort()) this.#offer(from, candidate)
+    this.scored += kernels.proposedRows()
+    return to
+  }
+
+  #beginWindow(from: number, to: number): void {
+    const {texts, accepted, scratch} = this.part
+    const [firstWord, endWord] = [from / 32, Math.ceil(to / 32)]
+    if (accepted === null) scratch.accepted.fill(0xffff_ffff, 0, endWord - firstWord)
+    else scratch.accepted.set(accepted.subarray(firstWord, endWord))
+    if (!texts.isInArena) scratch.lengths.set(texts.lengths.subarray(from, to))
+    const lengths = texts.isInArena ? texts.lengths.byteOffset + 4 * from : scratch.lengths.byteOffset
+    scratch.kernels.beginWindow(to - from, lengths, this.best.countMax, this.best.threshold)
+  }
+
+  #addWords(from: number): void {
+    const {texts, scratch} = this.part
+    const terms = this.#terms.filter(({bound}) => bound > 0).sort((a, b) => b.bound - a.bound)
+    terms.reduceRight((rest, term) => {
+      term.rest = rest
+      return rest + term.bound
+    }, 0)
+    let matches = 0
+    for (const term of terms) {
+      if (!scratch.kernels.needsWords(term.bound + term.rest, term.postings)) return
+      matches = term.add(scratch, from, matches)
+      if (matches < 0) throw damagedFile(texts.path, 'a block of postings does not end where its skip says')
     }
   }
 
-  #offer({terms, lengths, best}: Part, from: number, at: number): void {
-    const row = from + at
-    const length = lengths[row] ?? 0
+  #offer(from: number, candidate: number): void {
+    const {texts, scratch} = this.part
+    const row = from + candidate
+    const length = texts.lengths[row] ?? 0
     let score = 0
-    for (const term of terms) {
-      const frequency = term.frequencyAt(at)
+    for (const term of this.#terms) {
+      const frequency = term.frequencyAt(candidate, scratch.matches)
       if (frequency > 0) score += term.weight.score(frequency, length)
     }
-    this.#steps += terms.length
-    if (!best.wants(row, score)) return
+    if (!this.best.wants(row, score)) return
     const frequencies = this.weights.map(() => 0)
-    for (const term of terms) frequencies[term.word] = term.frequencyAt(at)
-    best.add({row, score, frequencies, length})
-  }
-}
-
-interface Part {
-  /** In the order of the query. */
-  readonly terms: readonly Term[]
-  /** The same, with the lowest bound first. */
-  readonly byBound: Term[]
-  readonly lengths: Uint32Array
-  readonly accepted: Bitmap | null
-  readonly best: BestTexts
-}
-
-/** Returns the start of the first window from `from` on that may have an accepted row with a word. */
-function nextWindow({terms, accepted}: Part, from: number): number {
-  let row = afterLastRow
-  for (const {cursor} of terms) row = Math.min(row, Math.max(from, cursor.row))
-  if (accepted !== null) row = nextAccepted(accepted, row)
-  return row - (row % windowRows)
-}
-
-/** By insertion, because the order changes little from one window to the next. */
-function sortByBound(terms: Term[]): void {
-  let end = 0
-  for (const term of terms) {
-    let at = end++
-    for (; at > 0; at--) {
-      const before = terms[at - 1]
-      if (before === undefined || before.bound <= term.bound) break
-      terms[at] = before
-    }
-    terms[at] = term
+    for (const term of this.#terms) frequencies[term.word] = term.frequencyAt(candidate, scratch.matches)
+    this.best.add({row, score, frequencies, length})
   }
 }

@@ -1,4 +1,4 @@
-import {blockPostings} from './text-format.js'
+import {blockPostings, packedBitsMax} from './text-format.js'
 import type {WordWeight} from './text-score.js'
 
 /**
@@ -10,6 +10,8 @@ export interface PostingList {
   /** The last row of each block. */
   readonly lastRows: readonly number[]
   read(block: number, target: PostingBlock): void
+  /** Writes the blocks from `first` up to `end` as a file has them, and returns their size. */
+  pack(first: number, end: number, target: Uint8Array): number
   /** Returns the best score of the word in a block. */
   bestScore(block: number, weight: WordWeight): number
 }
@@ -22,6 +24,17 @@ export class PostingBlock {
 
 export function postingsInBlock(count: number, block: number): number {
   return Math.min(blockPostings, count - block * blockPostings)
+}
+
+/** Returns the place of the first of `count` ascending rows that is `wanted` or later; `count` if there is none. */
+export function firstAtLeast(rows: ArrayLike<number>, wanted: number, count = rows.length): number {
+  let low = 0
+  for (let high = count; low < high; ) {
+    const middle = (low + high) >>> 1
+    if ((rows[middle] ?? 0) >= wanted) high = middle
+    else low = middle + 1
+  }
+  return low
 }
 
 /** The first `count` postings of an array in memory, which has pairs of row and frequency. */
@@ -47,6 +60,21 @@ export class PlainPostings implements PostingList {
     }
   }
 
+  pack(first: number, end: number, target: Uint8Array): number {
+    const {pairs} = this
+    let size = 0
+    for (let block = first; block < end; block++) {
+      const from = 2 * blockPostings * block
+      const to = from + 2 * postingsInBlock(this.count, block)
+      target[size++] = packedBitsMax
+      for (let at = from, before = from === 0 ? -1 : (pairs[from - 2] ?? 0); at < to; before = pairs[at] ?? 0, at += 2)
+        size = putWidest(target, size, (pairs[at] ?? 0) - before - 1)
+      target[size++] = packedBitsMax
+      for (let at = from; at < to; at += 2) size = putWidest(target, size, (pairs[at + 1] ?? 0) - 1)
+    }
+    return size
+  }
+
   bestScore(block: number, weight: WordWeight): number {
     const first = 2 * blockPostings * block
     const end = first + 2 * postingsInBlock(this.count, block)
@@ -63,4 +91,12 @@ export class PlainPostings implements PostingList {
     }
     return best
   }
+}
+
+/** Writes a number of `packedBitsMax` bits, and returns the position after it. */
+function putWidest(target: Uint8Array, at: number, value: number): number {
+  target[at] = value
+  target[at + 1] = value >> 8
+  target[at + 2] = value >> 16
+  return at + 3
 }

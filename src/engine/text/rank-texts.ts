@@ -1,11 +1,11 @@
 /** Finds the best rows of several parts. Segments are ranked in a task of the runtime, so that text searches use all cores. */
-import type {Bitmap} from '../bitmap.js'
 import type {Packing, Task, TaskPause} from '../runtime/runtime.js'
 import {BestTexts, type ScoredText} from './best-texts.js'
-import {MaxScore} from './max-score.js'
-import type {RankedTexts, StoredTexts} from './searched-texts.js'
+import {MaxScore, type RankedPart} from './max-score.js'
+import type {StoredTexts} from './searched-texts.js'
 import {SegmentTexts} from './text-index.js'
 import {type TextStatistics, WordWeight} from './text-score.js'
+import {textScratchOf} from './text-scratch.js'
 import {WordPages} from './word-pages.js'
 
 /** `containing` is in the order of the query. */
@@ -15,14 +15,7 @@ interface TextRanking extends Omit<TextStatistics, 'words'> {
   readonly scoreMin: number
 }
 
-export interface PartToRank {
-  readonly texts: RankedTexts
-  readonly rows: number
-  /** Null accepts all rows. */
-  readonly accepted: Bitmap | null
-}
-
-export interface SegmentToRank extends Pick<PartToRank, 'accepted'> {
+export interface SegmentToRank extends Pick<RankedPart, 'accepted'> {
   readonly stored: StoredTexts
 }
 
@@ -40,26 +33,26 @@ interface SegmentsInput {
 
 /** The largest part should be the first, because it gives the highest threshold for the others. */
 export async function rankTexts(
-  parts: readonly PartToRank[],
+  parts: readonly RankedPart[],
   ranking: TextRanking,
   pause: TaskPause,
 ): Promise<BestOfParts> {
   const {containing, topK, scoreMin} = ranking
-  const maxScore = new MaxScore(
-    containing.map((count) => new WordWeight(ranking, count)),
-    pause,
-  )
+  const weights = containing.map((count) => new WordWeight(ranking, count))
+  let scored = 0
   const found: ScoredText[][] = []
   // The best scores of the parts so far.
   let ascending = new Float64Array()
-  for (const {texts, rows, accepted} of parts) {
-    const best = new BestTexts(texts, topK, ascending.at(-topK) ?? scoreMin)
-    await maxScore.collect(texts, rows, accepted, best)
+  for (const part of parts) {
+    const best = new BestTexts(part.texts, topK, ascending.at(-topK) ?? scoreMin)
+    const maxScore = new MaxScore(part, weights, best)
+    await maxScore.collect(pause)
+    scored += maxScore.scored
     const sorted = best.sorted()
     if (found.push(sorted) < parts.length && sorted.length > 0)
       ascending = Float64Array.from([...ascending.subarray(-topK), ...sorted.map(({score}) => score)]).sort()
   }
-  return {found, scored: maxScore.scored}
+  return {found, scored}
 }
 
 const [listMicros, postingMicros, hitMicros] = [10, 0.005, 5]
@@ -137,9 +130,11 @@ const packing: Packing<SegmentsInput, BestOfParts> = {
 export const rankSegments: Task<SegmentsInput, BestOfParts> = {
   name: 'rank texts',
   packing,
-  run({ranking, segments}, {disk, pause}) {
+  run({ranking, segments}, {disk, attach, pause}) {
     const parts = segments.map(({stored, accepted}) => {
-      return {texts: new SegmentTexts(new WordPages(disk, stored.words), stored), rows: stored.rows, accepted}
+      const arena = attach(stored.resident)
+      const texts = new SegmentTexts(new WordPages(disk, stored.words), stored, arena.buffer)
+      return {texts, rows: stored.rows, accepted, scratch: textScratchOf(arena)}
     })
     return rankTexts(parts, ranking, pause)
   },

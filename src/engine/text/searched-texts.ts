@@ -1,10 +1,13 @@
 import type {RowSet} from '../bitmap.js'
 import type {FileSection} from '../files/block-file.js'
+import type {Region} from '../runtime/runtime.js'
 import type {PostingList} from './posting-list.js'
 import type {PostingsPlace} from './stored-postings.js'
 
-/** A search scores or skips so many rows at a time. Windows begin at multiples of it. */
-export const windowRows = 1024
+/** Limit on the different words of a query. */
+export const wordsMax = 256
+/** The windows of a search are made of whole stretches, which begin at multiples of so many rows. */
+export const stretchRows = 1024
 
 /** The rows of a segment or a tail at the instant of a search. */
 export interface TextRowsAtInstant {
@@ -23,12 +26,16 @@ export interface TextCounts {
 
 /** What it takes to rank the rows of a segment or a tail for one query. Lists and lengths include deleted rows. */
 export interface RankedTexts {
+  /** What an error calls it. */
+  readonly path: string
   /** The length of the text of each row. */
   readonly lengths: Uint32Array
+  /** Whether kernels can read `lengths` where it is. */
+  readonly isInArena: boolean
   /** Returns the list of a word of the query, by its place there; null if no text has it. */
   postings(word: number): PostingList | null
   hasLowerId(row: number, other: number): boolean
-  /** Whether some row of the window that begins at `from` may have a lower id than `row`. */
+  /** Whether some row of the stretch that begins at `from` may have a lower id than `row`. */
   mayHaveLowerId(from: number, row: number): boolean
 }
 
@@ -36,16 +43,15 @@ export interface RankedTexts {
 export interface StoredTexts {
   readonly words: FileSection
   readonly rows: number
-  /** In shared memory: the length of each row, the rank of each row's id, and the lowest such rank in each window. */
-  readonly resident: Uint32Array
+  /** u32: the length of each row, the rank of each row's id, and the lowest such rank in each stretch. */
+  readonly resident: Region
   /** For each word of the query. */
   readonly places: readonly (PostingsPlace | null)[]
 }
 
 /** What one search sees of a segment or a tail. */
-export interface SearchedTexts {
-  readonly texts: RankedTexts
-  /** Null for a tail. */
-  readonly stored: StoredTexts | null
+export interface SearchedTexts extends Pick<RankedTexts, 'postings'> {
+  /** Those of a segment are stored. */
+  readonly texts: RankedTexts | StoredTexts
   counts(): Promise<TextCounts>
 }

@@ -1,7 +1,7 @@
 /** Writes and reads the postings of one word; `text-format.ts` has the layout. */
 import {PlainPostings, PostingBlock, type PostingList, postingsInBlock} from './posting-list.js'
 import {type TextCodeReader, TextCodeWriter} from './text-codes.js'
-import {blockPostings} from './text-format.js'
+import {blockBytesMax, blockPostings} from './text-format.js'
 import type {WordWeight} from './text-score.js'
 import type {WordPages} from './word-pages.js'
 
@@ -127,7 +127,9 @@ class StoredPostings implements PostingList {
       const step = skips.number()
       lastRow += step
       if (step === 0 || lastRow >= rows) throw skips.damaged('a word is in a row that does not exist')
-      end += skips.number()
+      const bytes = skips.number()
+      if (bytes > blockBytesMax) throw skips.damaged('a block of postings is too large')
+      end += bytes
       // V8 then keeps the array as one of integers.
       this.lastRows.push(lastRow | 0)
       this.#positions.push(end)
@@ -142,6 +144,11 @@ class StoredPostings implements PostingList {
     const count = postingsInBlock(this.count, block)
     const lastRow = decodeBlock(reader, count, block === 0 ? -1 : (this.lastRows[block - 1] ?? 0), target)
     if (lastRow !== this.lastRows[block]) throw reader.damaged('a block of postings does not end where its skip says')
+  }
+
+  pack(first: number, end: number, target: Uint8Array): number {
+    const position = this.#positions[first] ?? 0
+    return this.#pages.read(position, (this.#positions[end] ?? 0) - position).copyTo(target)
   }
 
   bestScore(block: number, weight: WordWeight): number {

@@ -37,14 +37,17 @@ export class TailTexts {
       while (count > 0 && (pairs[2 * count - 2] ?? 0) >= rows) count--
       return count === 0 ? null : new PlainPostings(pairs, count, lengths)
     })
+    const postings = (word: number) => lists[word] ?? null
     return {
       texts: {
+        path: 'the newest documents',
         lengths,
-        postings: (word) => lists[word] ?? null,
+        isInArena: false,
+        postings,
         hasLowerId: (row, other) => part.id(row) < part.id(other),
         mayHaveLowerId: () => true,
       },
-      stored: null,
+      postings,
       async counts() {
         const containing: number[] = []
         for (const list of lists) {

@@ -1,131 +1,76 @@
-/** The loops of a text search over postings; `max-score.ts` decides which of them run. */
-import {addRow, type Bitmap, emptyBitmap, hasRow, nextRow} from '../bitmap.js'
-import {afterLastRow, PostingCursor} from './posting-cursor.js'
-import type {PostingList} from './posting-list.js'
-import {windowRows} from './searched-texts.js'
+import {firstAtLeast, type PostingList} from './posting-list.js'
+import {blockPostings} from './text-format.js'
 import type {WordWeight} from './text-score.js'
-
-/** The rows of a window that may be among the best. They are counted from the start of the window. */
-class Candidates {
-  /** By row: what its words add up to so far. */
-  readonly scores = new Float64Array(windowRows)
-  readonly proposed = emptyBitmap(windowRows)
-  /** The first `count` of them ascend. */
-  readonly rows = new Int32Array(windowRows)
-  count = 0
-
-  /** Puts the proposed rows into `rows`, and returns their count. */
-  list(): number {
-    const {proposed, rows} = this
-    let count = 0
-    for (let row = nextRow(proposed, 0); row >= 0; row = nextRow(proposed, row + 1)) rows[count++] = row
-    this.count = count
-    return count
-  }
-}
-
-/** No search pauses within a window, so all share these. */
-export const candidates = new Candidates()
-const frequenciesByWord: Int32Array[] = []
+import type {TextScratch} from './text-scratch.js'
 
 /** A word of the query that the part has, and its state in the current window. */
 export class Term {
-  readonly cursor: PostingCursor
+  /** The best score that it can give to a row. */
   bound = 0
-  /** The sum of its bound and the lower ones. */
-  boundWithLower = 0
-  /** By candidate. */
-  readonly #frequencies: Int32Array
-  /** The first block that may reach into the window. */
-  #block = 0
-  #scoredBlock = -1
-  #blockScore = 0
+  /** The sum of the bounds of the words that are added after it. */
+  rest = 0
+  /** In the blocks that reach into the window. */
+  postings = 0
+  readonly #blockBounds: number[] = []
+  #firstBlock = 0
+  #endBlock = 0
+  /** Its part of the kernels' `matches` that has not been asked for yet. */
+  #match = 0
+  #matchesEnd = 0
 
   constructor(
     /** Its place in the query. */
     readonly word: number,
     readonly weight: WordWeight,
     private readonly list: PostingList,
-    private readonly lengths: Uint32Array,
   ) {
-    this.cursor = new PostingCursor(list)
-    frequenciesByWord[word] ??= new Int32Array(windowRows)
-    this.#frequencies = frequenciesByWord[word]
+    for (let block = 0; block < list.lastRows.length; block++) this.#blockBounds.push(list.bestScore(block, weight))
   }
 
-  /** Sets and returns the bound for the window that begins at `from`. */
-  enter(from: number): number {
-    const {cursor, list} = this
-    const {lastRows} = list
-    const last = from + windowRows - 1
-    this.bound = 0
-    if (cursor.isNear(from)) cursor.seek(from)
-    if (cursor.row > last) return 0
-    while ((lastRows[this.#block] ?? afterLastRow) < from) this.#block++
-    for (let block = this.#block; block < lastRows.length; block++) {
-      if (block !== this.#scoredBlock) this.#blockScore = list.bestScore(block, this.weight)
-      this.#scoredBlock = block
-      this.bound = Math.max(this.bound, this.#blockScore)
-      if ((lastRows[block] ?? afterLastRow) >= last) break
+  /** Makes the rows from `from` up to `to` the current window. */
+  enter(from: number, to: number): void {
+    const {lastRows, count} = this.list
+    const first = firstAtLeast(lastRows, from)
+    const end = Math.min(lastRows.length, firstAtLeast(lastRows, to - 1) + 1)
+    let bound = 0
+    for (let block = first; block < end; block++) bound = Math.max(bound, this.#blockBounds[block] ?? 0)
+    this.bound = bound
+    this.postings = Math.max(0, Math.min(count, end * blockPostings) - first * blockPostings)
+    this.#firstBlock = first
+    this.#endBlock = end
+    this.#match = this.#matchesEnd = 0
+  }
+
+  /** Has the kernels add it to the window that begins at `from`. Returns the number of their matches, or -1 if the list is damaged. */
+  add({kernels, skips, blocks}: TextScratch, from: number, matchesBefore: number): number {
+    const {list, weight} = this
+    const first = this.#firstBlock
+    const bytes = list.pack(first, this.#endBlock, blocks)
+    for (let block = first; block < this.#endBlock; block++) {
+      skips[2 * (block - first)] = (list.lastRows[block] ?? 0) - from
+      skips[2 * (block - first) + 1] = this.#blockBounds[block] ?? 0
     }
-    return this.bound
+    this.#match = matchesBefore
+    this.#matchesEnd = kernels.addWord(
+      blocks.byteOffset,
+      blocks.byteOffset + bytes,
+      skips.byteOffset,
+      this.postings,
+      (first === 0 ? -1 : (list.lastRows[first - 1] ?? 0)) - from,
+      this.rest,
+      weight.scale,
+      weight.normBase,
+      weight.normSlope,
+    )
+    return this.#matchesEnd
   }
 
-  /** Proposes the accepted rows to which this word may give `scoreMin` or more. Returns the number of postings that it has seen. */
-  propose(from: number, accepted: Bitmap | null, scoreMin: number): number {
-    const {cursor, weight, lengths} = this
-    const found = this.#frequencies
-    const {scores, proposed} = candidates
-    const end = from + windowRows
-    const lengthMax = weight.lengthMax(scoreMin)
-    let steps = 0
-    found.fill(0)
-    for (let next = from; ; ) {
-      if (accepted !== null) next = nextAccepted(accepted, next)
-      if (next >= end || cursor.seek(next) >= end) return steps
-      const {rows, frequencies, count} = cursor.block
-      let index = cursor.at
-      for (; index < count; index++) {
-        const row = rows[index] ?? 0
-        if (row >= end) break
-        const frequency = frequencies[index] ?? 0
-        const length = lengths[row] ?? 0
-        if ((frequency === 1 && length > lengthMax) || (accepted !== null && !hasRow(accepted, row))) continue
-        const at = row - from
-        found[at] = frequency
-        scores[at] = (hasRow(proposed, at) ? (scores[at] ?? 0) : 0) + weight.score(frequency, length)
-        addRow(proposed, at)
-      }
-      steps += index - cursor.at
-      cursor.moveTo(index - 1)
-      next = cursor.row + 1
-    }
+  /** Of a surviving candidate, counted from the start of the window. They must be asked for in ascending order. */
+  frequencyAt(candidate: number, matches: Int32Array): number {
+    const end = this.#matchesEnd
+    let match = this.#match
+    while (match < end && (matches[2 * match] ?? 0) < candidate) match++
+    this.#match = match
+    return match < end && matches[2 * match] === candidate ? (matches[2 * match + 1] ?? 0) : 0
   }
-
-  /** Drops the candidates with less than `scoreMin`, and adds this word to the others. */
-  narrow(from: number, scoreMin: number): void {
-    const {cursor, weight, lengths} = this
-    const {scores, rows, count} = candidates
-    let kept = 0
-    for (let index = 0; index < count; index++) {
-      const at = rows[index] ?? 0
-      const score = scores[at] ?? 0
-      if (score < scoreMin) continue
-      const row = from + at
-      const frequency = cursor.seek(row) === row ? cursor.frequency : 0
-      if (frequency > 0) scores[at] = score + weight.score(frequency, lengths[row] ?? 0)
-      this.#frequencies[at] = frequency
-      rows[kept++] = at
-    }
-    candidates.count = kept
-  }
-
-  frequencyAt(candidate: number): number {
-    return this.bound === 0 ? 0 : (this.#frequencies[candidate] ?? 0)
-  }
-}
-
-export function nextAccepted(accepted: Bitmap, from: number): number {
-  const row = nextRow(accepted, from)
-  return row < 0 ? afterLastRow : row
 }

@@ -5,11 +5,11 @@
 import {assert} from '../../errors/assert.js'
 import type {CodedError} from '../../errors/coded-error.js'
 import {damagedFile} from '../files/block-format.js'
+import {copyShared} from '../files/copy-shared.js'
+import {packedBitsMax} from './text-format.js'
 
 /** 49 bits, so that every number is exact. */
 const varintBytesMax = 7
-/** With the 7 bits that may be left of a byte, a packed number fits into a 32-bit integer. */
-const packedBitsMax = 24
 
 export class TextCodeWriter {
   length = 0
@@ -109,6 +109,12 @@ export class TextCodeReader {
       target[at + 2] = value = ((value & kept) + ((bits >> (2 * width)) & mask) + 1) | 0
       target[at + 3] = value = ((value & kept) + ((bits >> (3 * width)) & mask) + 1) | 0
     }
+  }
+
+  /** Copies all that is left, and returns its size. */
+  copyTo(target: Uint8Array): number {
+    copyShared(this.bytes.subarray(this.at, this.end), target)
+    return this.end - this.at
   }
 
   word(before: string): string {

@@ -30,5 +30,8 @@ export const textSections = {lengths: 'lengths', idRanks: 'idRanks', words: 'wor
 
 export const groupWords = 32
 export const blockPostings = 128
+/** With the 7 bits that may be left of a byte, a packed number fits into a 32-bit integer. */
+export const packedBitsMax = 24
+export const blockBytesMax = 2 * (1 + (blockPostings * packedBitsMax) / 8)
 /** The size of the checksummed blocks of the section `words`. */
 export const wordsPageBytes = 2048

@@ -24,6 +24,10 @@ const lengthWeight = 0.75
 
 /** What one word adds to the score of a document. It rises with the frequency and falls with the length. */
 export class WordWeight {
+  /** Up to rounding, a score is scale × frequency / (frequency + normBase + normSlope × length). */
+  readonly scale: number
+  readonly normBase = saturation * (1 - lengthWeight)
+  readonly normSlope: number
   readonly #rarity: number
   readonly #averageLength: number
 
@@ -32,18 +36,13 @@ export class WordWeight {
     const count = Math.min(documents, containing)
     this.#rarity = Math.log(1 + (documents - count + 0.5) / (count + 0.5))
     this.#averageLength = Math.max(1, averageLength)
+    this.scale = this.#rarity * (saturation + 1)
+    this.normSlope = (saturation * lengthWeight) / this.#averageLength
   }
 
   score(frequency: number, length: number): number {
     const norm = saturation * (1 - lengthWeight + (lengthWeight * length) / this.#averageLength)
     return (this.#rarity * frequency * (saturation + 1)) / (frequency + norm)
-  }
-
-  /** Returns the length above which a text that has the word once gets less than `score`. It fits into 30 bits, which V8 compares fastest. */
-  lengthMax(score: number): number {
-    const norm = score > 0 ? (this.#rarity * (saturation + 1)) / score - 1 : Number.POSITIVE_INFINITY
-    const length = ((norm / saturation - 1 + lengthWeight) * this.#averageLength) / lengthWeight
-    return Math.max(0, Math.min(2 ** 30 - 1, length + 1)) | 0
   }
 }
 

@@ -5,6 +5,7 @@
 import type {BlockFile} from '../files/block-file.js'
 import type {BlockFileWriter} from '../files/block-file-writer.js'
 import type {PostingList} from './posting-list.js'
+import {recentPostings} from './recent-postings.js'
 import {type EncodedPostings, type PostingsPlace, readPostings} from './stored-postings.js'
 import {TextCodeReader, TextCodeWriter} from './text-codes.js'
 import {blockPostings, groupWords, textSections, wordsPageBytes} from './text-format.js'
@@ -117,14 +118,15 @@ export class WordDictionary {
   }
 
   postings(place: PostingsPlace): PostingList {
-    return readPostings(this.pages, place, this.lengths)
+    return recentPostings(this.pages, place, this.lengths)
   }
 
   /** In ascending order. */
   *all(): Generator<WordPostings, undefined> {
     const dictionaries = this.pages.fork()
     for (const group of this.groups) {
-      for (const entry of this.#entries(group, dictionaries)) yield {word: entry.word, postings: this.postings(entry)}
+      for (const entry of this.#entries(group, dictionaries))
+        yield {word: entry.word, postings: readPostings(this.pages, entry, this.lengths)}
     }
   }
 

@@ -2,6 +2,7 @@ import {describe, expect, test} from 'vitest'
 import {SearchNotes} from '../../../src/engine/search-notes.js'
 import type {TextPart} from '../../../src/engine/text/find-texts.js'
 import {sumStatistics, textMatch, textScorer, WordWeight} from '../../../src/engine/text/text-score.js'
+import {windowRowsMax} from '../../../src/engine/text/text-scratch.js'
 import {SeededRandom, testSeed} from '../../harness/random.js'
 import {compareRandomSearches} from './random-searches.js'
 import {bruteForce, find, type Row, randomRows, randomText, rowsWhere, segmentOf, tailOf} from './text-parts.js'
@@ -25,11 +26,11 @@ describe(`a text search, seed ${seed}`, () => {
 
   test('scores only the rows with a rare word once a frequent one cannot reach the best', async () => {
     const rows = rowsOf(10_000, (row) => (row % 100 === 0 ? 'teak chair' : 'steel chair'))
-    expect(await scoredRows(await segmentOf(rows), rows, 'chair teak', 5)).toBeLessThan(1_200)
+    expect(await scoredRows(await segmentOf(rows), rows, 'chair teak', 5)).toBe(100)
   })
 
   test.each([
-    ['in a late block of its window', 'oak', 'oak oak pad pad', 'oak oak oak pad'],
+    ['in a late block', 'oak', 'oak oak pad pad', 'oak oak oak pad'],
     ['that needs all its frequent words', 'teak oak elm', 'teak elm elm pad', 'teak oak elm pad'],
   ])('finds a slightly better row %s', async (_, text, good, better) => {
     const others = ['oak pad pad pad', 'oak elm pad pad', 'elm pad pad pad']
@@ -39,9 +40,38 @@ describe(`a text search, seed ${seed}`, () => {
   })
 
   test('skips equal scores whose ids come too late, and reads no id within a segment', async () => {
-    const rows = rowsOf(10_000, () => 'copper pipe').sort((a, b) => (a.id < b.id ? -1 : 1))
+    const text = 'a b c d e f g h'
+    const rows = rowsOf(10_000, () => text).sort((a, b) => (a.id < b.id ? -1 : 1))
     const part = {...(await segmentOf(rows)), id: () => expect.unreachable()}
-    expect(await scoredRows(part, rows, 'pipe copper', 10)).toBe(1_024)
+    expect(await scoredRows(part, rows, text, 10)).toBe(4_096)
+  })
+
+  test.each([
+    ['segment', segmentOf],
+    ['tail', tailOf],
+  ])('finds what brute force finds in a %s of many windows, with the most words and hits', async (_, partOf) => {
+    const random = new SeededRandom(seed)
+    const words = Array.from({length: 256}, (_, word) => `w${word}`)
+    const rows = randomRows(random, 2_500, () => words.filter((_, word) => random.below(word + 8) < 8).join(' '))
+    const accepted = rowsWhere(rows.length, (row) => row >= 1_100 && row % 3 > 0)
+    const whole = await partOf(rows)
+    for (const [part, topK] of [
+      [whole, 10_000],
+      [whole, 3],
+      [{...whole, accepted}, 40],
+    ] as const) {
+      const search = {text: words.join(' '), topK}
+      expect(await find([part], search)).toEqual(bruteForce([part], [rows], search))
+    }
+  })
+
+  test('finds the rows on both sides of the end of the largest window', async () => {
+    const edges = [0, windowRowsMax - 1, windowRowsMax, windowRowsMax + 199]
+    const textOf = (row: number) => (edges.includes(row) ? 'oak teak' : row % 300 === 7 ? 'oak pad pad' : '')
+    const rows = rowsOf(windowRowsMax + 200, textOf)
+    const {hits} = await find([await segmentOf(rows)], {text: 'teak oak', topK: 4})
+    expect(hits.map(({row}) => row).sort((a, b) => a - b)).toEqual(edges)
+    expect(hits.map(({frequencies}) => frequencies)).toEqual(edges.map(() => [1, 1]))
   })
 
   test('orders equal scores by long ids that differ only at their ends', async () => {
@@ -112,14 +142,14 @@ describe('BM25', () => {
     expect(scoreOf(words, textMatch(words, 'a table'))).toBeCloseTo(0.9612, 4)
   })
 
-  test('knows the length beyond which one occurrence gives less than a score', () => {
+  test('gives kernels the numbers for the same score, up to rounding', () => {
     const random = new SeededRandom(seed)
+    const upTo = (most: number) => Math.ceil(most ** random.next())
     for (let round = 0; round < 2_000; round++) {
-      const statistics = {documents: 1e7, averageLength: 1e4 ** random.next()}
-      const weight = new WordWeight(statistics, Math.ceil(1e7 ** random.next()))
-      const length = Math.floor(1e7 ** random.next())
-      expect([length, length + 1]).toContain(weight.lengthMax(weight.score(1, length)))
-      expect(weight.lengthMax(-random.next())).toBe(2 ** 30 - 1)
+      const weight = new WordWeight({documents: 1e7, averageLength: 1e4 ** random.next()}, upTo(1e7))
+      const [frequency, length] = [upTo(1e6), upTo(1e7)]
+      const score = (weight.scale * frequency) / (frequency + weight.normBase + weight.normSlope * length)
+      expect(score / weight.score(frequency, length)).toBeCloseTo(1, 14)
     }
   })
 

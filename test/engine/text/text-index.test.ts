@@ -127,9 +127,9 @@ describe(`reading a text index, seed ${seed}`, () => {
 
   test('refuses skips that run past their recorded size', async () => {
     const part = await segmentOf(randomRows(random, 300, () => 'a'))
-    const {stored} = await part.index.lookUp(['a'], part, noPause)
-    const [place] = stored?.places ?? []
-    if (stored === null || !place) throw new Error('the segment has the word')
+    const {texts: stored} = await part.index.lookUp(['a'], part, noPause)
+    const [place] = 'places' in stored ? stored.places : []
+    if (!('places' in stored && place)) throw new Error('the segment has the word')
     const read = (skipsBytes: number) =>
       readPostings(new WordPages(searchedDisk, stored.words), {...place, skipsBytes}, new Uint32Array(part.rows))
     expect(read(place.skipsBytes).lastRows).toHaveLength(3)

@@ -58,7 +58,7 @@ export async function openIndex(write: (disk: SimDisk) => Promise<FileSummary>):
     await searchedDisk.remove(opened.path)
     return opened
   })
-  return TextIndex.open(file)
+  return TextIndex.open(runtime, file)
 }
 
 export async function segmentOf(rows: readonly Row[]): Promise<TextPart> {
