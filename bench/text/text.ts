@@ -24,7 +24,8 @@ import {microsDuring} from '../process-figures.js'
 import {at, indexAll} from '../space.js'
 import {median, type Row} from '../table.js'
 
-const rounds = 9
+/** In the first rounds of the engines, V8 compiles this one, and that is not counted. */
+const [rounds, warmUpRounds] = [9, 8]
 const batch = 500
 const clients = 4
 const textField = {name: 'text', type: 'string', index: {name: 'text', type: 'FTS'}} as const
@@ -86,12 +87,14 @@ async function engineRows(
   const rows: Row[] = []
   for (const [kind, queries] of Object.entries(kinds)) {
     const [own, other] = [[] as number[], [] as number[]]
-    for (let round = 0; round < rounds; round++) {
-      other.push(await tantivy.micros(queries))
+    for (let round = -warmUpRounds; round < rounds; round++) {
+      const otherMicros = await tantivy.micros(queries)
       const before = process.cpuUsage()
       for (const text of queries)
         await engine.searchText({field: 'text', text, topK, filter: null, projection: {fields: [], vectors: []}})
       const {user, system} = process.cpuUsage(before)
+      if (round < 0) continue
+      other.push(otherMicros)
       own.push((user + system) / queries.length)
     }
     const figure = `${Math.round(median(own))} µs; ${Math.round(median(other))} µs; ${(median(own) / median(other)).toFixed(2)}`

@@ -6,7 +6,7 @@
  *
  * Read in this order: `analysers.ts` and `text-score.ts` (what is computed), `text-format.ts` (what is stored),
  * `write-text-index.ts`, `text-index.ts` and `tail-texts.ts` (the two kinds of parts), `rank-texts.ts`,
- * `max-score.ts` and `term.ts` (the search).
+ * `max-score.ts`, `term.ts` and `kernels/postings.ts` (the search).
  */
 import type {WordCondition} from '../../entity/document.js'
 import type {AnalyserName} from '../../entity/field.js'
@@ -114,7 +114,7 @@ function searchedWords(text: string, analyser: AnalyserName = 'basic'): readonly
 
 /** Returns the rows that have any of the words, or all of them. An index does not know their order. */
 export async function rowsWithWords(
-  part: Omit<TextPart, 'accepted'>,
+  part: TextPart,
   {operator, value, analyser}: WordCondition,
   pause: TaskPause,
 ): Promise<Bitmap> {

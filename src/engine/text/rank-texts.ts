@@ -55,7 +55,7 @@ export async function rankTexts(
   return {found, scored}
 }
 
-const [listMicros, postingMicros, hitMicros] = [10, 0.005, 5]
+const [listMicros, postingMicros, hitMicros] = [6, 0.003, 2]
 
 /** A rough estimate of the processor time of `rankSegments`. */
 export function rankingMicros({ranking, segments}: SegmentsInput): number {
