@@ -136,6 +136,18 @@ describe(`reading a text index, seed ${seed}`, () => {
     expect(() => read(place.skipsBytes - 1)).toThrow(expect.objectContaining({errorName: 'DATA_CORRUPT'}))
   })
 
+  test.each([
+    ['a last row', 0, [128, 1], [255, 0]],
+    ['a size', 13, [2], [3]],
+  ])('refuses a skip with %s that its block does not have', async (_, at, written, forged) => {
+    const equal = Array.from({length: 300}, (_, row) => ({id: `${row}`, text: 'a'}))
+    const {words = new Uint8Array(), ...others} = await sectionsOf(equal)
+    expect([...words.subarray(at, at + written.length)]).toEqual(written)
+    words.set(forged, at)
+    const part = partOf(await indexOf({...others, words}), equal)
+    await expect(find([part], {text: 'a', topK: 1})).rejects.toThrow(/does not end where its skip says/)
+  })
+
   test('throws DATA_CORRUPT or returns rows that exist, whatever the sections contain', async () => {
     const sections = await sectionsOf(rows)
     const text = [...new Set(rows.flatMap((row) => textWords(row.text ?? '')))].join(' ')
