@@ -96,7 +96,7 @@ export const families = {
   },
   vearch_engine_resident_memory_bytes: {
     type: 'gauge',
-    help: 'Memory of the vector indexes and of their builds. It is part of the memory of the process.',
+    help: 'Memory of the vector and text indexes, and of the builds of vector indexes. It is part of the memory of the process.',
     labels: [],
   },
   vearch_quarantined_bytes: {type: 'gauge', help: 'Bytes in quarantine at a partition server.', labels: ['node']},

@@ -106,8 +106,8 @@ export class MaxScore {
   #beginWindow(from: number, to: number): void {
     const {texts, accepted, scratch} = this.part
     const [firstWord, endWord] = [from / 32, Math.ceil(to / 32)]
-    if (accepted === null) scratch.accepted.fill(0xffff_ffff, 0, endWord - firstWord)
-    else scratch.accepted.set(accepted.subarray(firstWord, endWord))
+    scratch.accepted.fill(accepted === null ? 0xffff_ffff : 0, 0, endWord - firstWord)
+    if (accepted !== null) scratch.accepted.set(accepted.subarray(firstWord, endWord))
     if (!texts.isInArena) scratch.lengths.set(texts.lengths.subarray(from, to))
     const lengths = texts.isInArena ? texts.lengths.byteOffset + 4 * from : scratch.lengths.byteOffset
     scratch.kernels.beginWindow(to - from, lengths, this.best.countMax, this.best.threshold)

@@ -73,7 +73,9 @@ function divided(arena: AttachedArena): TextScratch {
   }
   const [accepted, candidates] = [take(Uint32Array, windowRowsMax / 32), take(Uint32Array, windowRowsMax / 32)]
   const [sums, heap] = [take(Float64Array, windowRowsMax), take(Float64Array, textHitsMax + 1)]
+  // Kernels write one row beyond the candidates, and the next array must be aligned.
   const [lengths, candidateRows] = [take(Uint32Array, windowRowsMax), take(Int32Array, windowRowsMax + 2)]
+  // A window of one stretch may have each word in each row, and a damaged block may repeat rows before it is refused.
   const matches = take(Int32Array, 2 * Math.max(windowPostingsMax, (wordsMax + 1) * stretchRows))
   const [skips, blocks] = [take(Float64Array, 2 * windowBlocksMax), take(Uint8Array, windowBlocksMax * blockBytesMax)]
   const kernels = arena.kernels as unknown as TextKernels
