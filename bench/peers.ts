@@ -117,7 +117,11 @@ async function writeRows({title, start, wanted}: typeof writeComparisons.replica
 }
 
 async function searchRows(peers: ReadonlyMap<string, Peer>, set: DataSet, share: Share): Promise<Row[]> {
-  const sides = {own: peers.get('own'), rivals: otherNames.flatMap((name) => peers.get(name) ?? [])}
+  const sides = {
+    own: peers.get('own'),
+    rivals: otherNames.flatMap((name) => peers.get(name) ?? []),
+    twin: peers.get('one-core'),
+  }
   const figures = await compare([...peers.values()], sides, set, share)
   for (const [{name}, each] of figures) progress(`${set.name}, ${share} %: ${name}: ${figuresText(each)}`)
   const of = (name: string) => figures.get(peers.get(name) as Peer)

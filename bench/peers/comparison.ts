@@ -48,10 +48,12 @@ export interface SearchFigures extends Rate {
   readonly withFewClients: Rate
 }
 
-/** Whose p99 is measured. */
 interface Sides {
+  /** Comes first. Its p99 is measured, and that of the rivals. */
   readonly own: Peer | undefined
   readonly rivals: readonly Peer[]
+  /** The same server on fewer cores. It gets the effort of `own`: two builds of one graph can need efforts that are a fifth apart. */
+  readonly twin: Peer | undefined
 }
 
 type Searches = readonly Prepared<readonly number[]>[]
@@ -77,16 +79,19 @@ export async function write(peer: Peer, set: DataSet): Promise<number> {
 /** Searches among one share of the documents. The peers take turns, so that other work on the machine slows all alike. */
 export async function compare(
   peers: readonly Peer[],
-  {own, rivals}: Sides,
+  {own, rivals, twin}: Sides,
   set: DataSet,
   share: Share,
 ): Promise<Map<Peer, SearchFigures>> {
   const recallOf = await recallAmong(set, recallSearches, `below-${share}`, (_, row) => groupOf(row) < share)
   const runs = []
+  let ownEffort: number | undefined
   for (const peer of peers) {
     const measured = {few: [] as Rate[], all: [] as Rate[], tails: [] as number[], tailsAtRivals: [] as number[]}
     const seconds = await serverClock(peer.ports)
-    runs.push({peer, seconds, ...(await searchesAtRecall(peer, set, share, recallOf)), ...measured})
+    const found = await searchesAtRecall(peer, set, share, recallOf, peer === twin ? ownEffort : undefined)
+    if (peer === own) ownEffort = found.effort
+    runs.push({peer, seconds, ...found, ...measured})
   }
   for (let left = share === shares[0] ? firstWarmUpRounds : warmUpRounds; left > 0; left--) {
     for (const {searches} of runs) await saturate(searches, fewClients, warmUpMs)
@@ -133,7 +138,7 @@ async function pacedTurn(searches: Searches, perSecond: number): Promise<number>
   return p99At(searches, perSecond, pacedMs).finally(() => setFlagsFromString('--turbofan'))
 }
 
-async function searchesAtRecall(peer: Peer, set: DataSet, share: Share, recallOf: RecallOf) {
+async function searchesAtRecall(peer: Peer, set: DataSet, share: Share, recallOf: RecallOf, givenEffort?: number) {
   const below = share === 100 ? null : share
   const prepared = async (effort: number, count: number): Promise<Searches> => {
     await peer.useEffort?.(effort)
@@ -146,7 +151,7 @@ async function searchesAtRecall(peer: Peer, set: DataSet, share: Share, recallOf
     recalls.set(effort, recall)
     return recall
   }
-  const effort = bounded(await leastEffort(recallWanted, recallAt))
+  const effort = givenEffort ?? bounded(await leastEffort(recallWanted, recallAt))
   return {effort, recall: await recallAt(effort), searches: await prepared(effort, set.queries.length)}
 }
 
