@@ -1,5 +1,5 @@
 /**
- * All partitions of this node: creates, recovers, maintains and removes them.
+ * All partitions of this node: creates, recovers and removes them. `server/upkeep.ts` maintains them meanwhile.
  *
  * - The operations on one partition run one after the other (`replica/replica-lifecycle.ts`); different partitions do not wait
  *   for each other.
@@ -13,13 +13,7 @@
 import {availableParallelism} from 'node:os'
 import {type PartitionId, partitionId} from '../entity/ids.js'
 import {everyPartition} from '../entity/partition-change.js'
-import type {
-  PartitionBytes,
-  PartitionInfo,
-  QuarantinedData,
-  QuarantinedReplica,
-  UnopenedReplica,
-} from '../entity/report.js'
+import type {PartitionBytes, PartitionInfo, QuarantinedReplica, UnopenedReplica} from '../entity/report.js'
 import type {Registration} from '../entity/server.js'
 import {isSameSpace, type Space, type SpaceIdentity} from '../entity/space.js'
 import {CodedError, toCodedError} from '../errors/coded-error.js'
@@ -27,10 +21,7 @@ import type {HighestIds} from '../meta/highest-ids.js'
 import type {PsRequest} from '../rpc/ps-api.js'
 import type {LogLoss} from '../rpc/ps-messages.js'
 import {stateFrom} from './checkpoint/partition-backup.js'
-import {Scrubber} from './checkpoint/scrubber.js'
 import {finishQuarantine, listQuarantined} from './recovery/quarantine.js'
-import {bySpace, clearQuarantine, expired, quarantinedData} from './recovery/quarantined-data.js'
-import {compareReplicas} from './recovery/replica-comparison.js'
 import {PartitionFiles, partitionsOnDisk} from './replica/partition-files.js'
 import {invalidInfo} from './replica/partition-info.js'
 import type {PartitionHost} from './replica/partition-opening.js'
@@ -40,21 +31,8 @@ import {ownedByAnother} from './replica/replica-owner.js'
 import {removeReplica} from './replica/replica-removal.js'
 import {diskUsage} from './server/disk-usage.js'
 import {HeldIds} from './server/held-ids.js'
-import {Incidents} from './server/incidents.js'
-import {LogReserve} from './server/log-reserve.js'
 import {OwnFiles} from './server/own-files.js'
-import {isOutOfResources} from './server/resources.js'
-
-const tickMs = 1_000
-/** How many times per tick a partition under bulk load is checked for a pause in writes. */
-const looksPerTick = 20
-/** Vearch measures every minute. A measurement costs microseconds, and a disk can fill up within a minute. */
-const measureMs = 5_000
-const checkWaitMs = 200
-/** How often old data is removed from quarantine. */
-const expiryMs = 3_600_000
-/** Limits on the concurrent background work of a node. They are separate, so that long builds do not starve checkpoints. */
-const runningMax = {checkpoints: 4, builds: 2}
+import {Upkeep} from './server/upkeep.js'
 
 export interface Orphan {
   readonly id: PartitionId
@@ -66,35 +44,26 @@ export type PartitionListener = (partition: PartitionReplica) => void
 type Task<T> = (lifecycle: ReplicaLifecycle) => Promise<T>
 
 export class Partitions {
-  readonly incidents: Incidents
-  readonly scrubber: Scrubber
+  readonly upkeep: Upkeep
   readonly #lifecycles = new Map<PartitionId, ReplicaLifecycle>()
   readonly #leadershipListeners = new Set<PartitionListener>()
   readonly #changeListeners = new Set<() => void>()
   readonly #stop = new AbortController()
   #orphans: readonly Orphan[] = []
   #loop: Promise<void> = Promise.resolve()
-  readonly #running = {checkpoints: 0, builds: 0}
-  #measuredAt = -Infinity
-  #checkingDisk: Promise<void> | null = null
   readonly #heldIds: HeldIds
   readonly #ownFiles: OwnFiles
-  readonly #reserve: LogReserve
-  readonly #voteReserve: LogReserve
-  #expiredAt = -Infinity
 
   constructor(private readonly host: PartitionHost) {
-    this.incidents = new Incidents(host.env.clock)
     this.#heldIds = new HeldIds(host.nodeId)
-    this.scrubber = new Scrubber(
-      host.env,
-      () => this.opened(),
-      host.config.ps.scrub_interval * 1_000,
-      (partition, signal) => compareReplicas(host, partition, signal),
-    )
     this.#ownFiles = new OwnFiles(host, () => this.#changed())
-    this.#reserve = new LogReserve(host.env, host.config.global.data[0] ?? '', 'reserve')
-    this.#voteReserve = new LogReserve(host.env, host.config.global.data[0] ?? '', 'reserve-votes')
+    this.upkeep = new Upkeep(host, {
+      lifecycles: this.#lifecycles,
+      ownFiles: this.#ownFiles,
+      opened: () => this.opened(),
+      reopen: (id) => this.#reopen(id),
+      stopping: this.#stop.signal,
+    })
   }
 
   /** Opens every partition that the master lists for this node; resolves when each one was opened or has failed. */
@@ -126,7 +95,7 @@ export class Partitions {
 
   /** Begins retries, maintenance and measurements. */
   start(): void {
-    this.#loop = this.#tickUntilStopped()
+    this.#loop = this.upkeep.run()
   }
 
   /** Transfers the leadership of every partition that has other voters, until the signal is aborted. */
@@ -215,7 +184,7 @@ export class Partitions {
 
   /** Like `PartitionReplica.changeMembers`, but also works on a full disk, because replicas are moved off it by membership changes. */
   async changeMembers({partitionId: id, owner, from, changes}: PsRequest<'changeMembers'>): Promise<void> {
-    await this.#reserve.release().catch(() => {})
+    await this.upkeep.reserve.release().catch(() => {})
     await this.get(id, owner).changeMembers(from, changes)
   }
 
@@ -288,19 +257,6 @@ export class Partitions {
     return listQuarantined(this.host.env.disk, this.host.config.global.data)
   }
 
-  quarantinedData(): Promise<QuarantinedData[]> {
-    const {env, config} = this.host
-    return quarantinedData(env.disk, config.global.data, env.clock.wallMs())
-  }
-
-  /** Errors: PARAM_ERROR if a directory is not in quarantine. */
-  async clearQuarantine(directories: readonly string[]): Promise<QuarantinedData[]> {
-    const {env, config} = this.host
-    const cleared = await clearQuarantine(env.disk, config.global.data, directories)
-    for (const data of cleared) env.log.warn('ps.quarantine.cleared', {...data})
-    return cleared
-  }
-
   diskUsage(): Promise<PartitionBytes[]> {
     const {env, config, sharedLog} = this.host
     return diskUsage(env.disk, config.global.data, (id) => sharedLog.group(id).bytes)
@@ -339,117 +295,6 @@ export class Partitions {
         return invalidInfo(id, this.host.nodeId, toCodedError(thrown).message)
       }
     })
-  }
-
-  /** Measures the resources immediately instead of at the next interval. */
-  async measure(): Promise<void> {
-    const {env, config} = this.host
-    this.#measuredAt = env.clock.nowMs()
-    const byRoot = new Map<string, boolean>()
-    for (const partition of this.opened()) {
-      const {root} = PartitionFiles.of(env.disk, config.global.data, partition.id)
-      const exhausted = byRoot.get(root) ?? (await isOutOfResources(this.host, root))
-      byRoot.set(root, exhausted)
-      partition.settings.measured(exhausted)
-      if (exhausted) partition.resign('disk or memory is full')
-    }
-  }
-
-  /** Checks for deleted files before a report to an operator, and waits at most `checkWaitMs` for the disk. */
-  async checkFiles(): Promise<void> {
-    await Promise.race([this.#checkDisk(), this.host.env.clock.sleep(checkWaitMs)])
-  }
-
-  async #tickUntilStopped(): Promise<void> {
-    const {env} = this.host
-    while (!this.#stop.signal.aborted) {
-      const now = env.clock.nowMs()
-      if (now - this.#measuredAt >= measureMs) {
-        await this.measure().catch((thrown) => env.log.warn('ps.measure.failed', {error: String(thrown)}))
-        void this.#checkDisk()
-      }
-      void this.scrubber.tick(this.#stop.signal)
-      const pinning = new Set(this.host.sharedLog.pinned().map(({group}) => group))
-      for (const [id, lifecycle] of [...this.#lifecycles]) this.#tick(id, lifecycle, {now, isPinning: pinning.has(id)})
-      const opened = this.opened()
-      this.incidents.noteSilent(new Set(opened.flatMap(({silentMembers}) => silentMembers)))
-      this.incidents.noteTerms(new Map(opened.map(({id, term}) => [id, term])))
-      this.incidents.noteThreadsLost(this.host.threadsLost?.() ?? 0)
-      await this.#untilNextTick()
-    }
-  }
-
-  /** Sleeps for a tick, and meanwhile polls the partitions that are being loaded, so that a build begins soon after the last write. */
-  async #untilNextTick(): Promise<void> {
-    const loading = [...this.#lifecycles.values()].filter(({partition}) => partition?.awaitsPause)
-    const looks = loading.length === 0 ? 1 : looksPerTick
-    for (let look = 0; look < looks && !this.#stop.signal.aborted; look++) {
-      for (const lifecycle of loading.filter((one) => this.#lifecycles.get(one.id) === one)) this.#build(lifecycle)
-      await this.host.env.clock.sleep(tickMs / looks, this.#stop.signal).catch(() => {})
-    }
-  }
-
-  /** Runs concurrently with the tick loop, because a disk may have thousands of partitions, or may hang. */
-  #checkDisk(): Promise<void> {
-    const check = async () => {
-      await this.#ownFiles.check()
-      for (const partition of this.opened()) await partition.checkFiles(this.deletedFile)
-      await this.#removeExpired()
-      // The blocked membership change may be the one that moves a replica off this server.
-      if (this.opened().some(({isHoldingChange}) => isHoldingChange)) await this.#reserve.release()
-      else await this.#reserve.keep()
-      if (this.opened().some(({isHoldingVote}) => isHoldingVote)) await this.#voteReserve.release()
-      else await this.#voteReserve.keep()
-    }
-    this.#checkingDisk ??= check()
-      .catch((thrown) => this.host.env.log.warn('ps.disk.unchecked', {error: String(thrown)}))
-      .finally(() => {
-        this.#checkingDisk = null
-      })
-    return this.#checkingDisk
-  }
-
-  async #removeExpired(): Promise<void> {
-    const {env, config, damage} = this.host
-    const now = env.clock.nowMs()
-    if (now - this.#expiredAt < expiryMs) return
-    this.#expiredAt = now
-    const limits = {
-      nowMs: env.clock.wallMs(),
-      days: config.ps.quarantine_days,
-      isLogWhole: damage?.isHealed ?? true,
-    }
-    const old = (await bySpace(env.disk, await this.quarantinedData())).flatMap((data) => expired(data, limits))
-    if (old.length > 0) await this.clearQuarantine(old.map(({directory}) => directory))
-  }
-
-  #tick(
-    id: PartitionId,
-    lifecycle: ReplicaLifecycle,
-    {now, isPinning}: {readonly now: number; readonly isPinning: boolean},
-  ): void {
-    const {partition} = lifecycle
-    if (partition?.ownFailure != null) this.incidents.noteFailure(id, partition.ownFailure)
-    if (lifecycle.isDue(now)) void this.#reopen(id)
-    else if (partition !== null) {
-      partition.tick()
-      this.#maintain(lifecycle, 'checkpoints', () => partition.checkpointIfDue(isPinning))
-      this.#build(lifecycle)
-    }
-  }
-
-  #build(lifecycle: ReplicaLifecycle): void {
-    this.#maintain(lifecycle, 'builds', () => lifecycle.partition?.buildIfDue() ?? null)
-  }
-
-  #maintain(lifecycle: ReplicaLifecycle, kind: keyof typeof runningMax, beginDue: () => Promise<void> | null): void {
-    const work = this.#running[kind] < runningMax[kind] ? beginDue() : null
-    if (work === null) return
-    this.#running[kind]++
-    // Round robin: a partition that was served moves to the end, so that a busy one does not delay the others.
-    this.#lifecycles.delete(lifecycle.id)
-    this.#lifecycles.set(lifecycle.id, lifecycle)
-    void work.finally(() => this.#running[kind]--)
   }
 
   #reopen(id: PartitionId): Promise<void> {
