@@ -3,8 +3,8 @@
  *
  * Reading order: `state/command.ts` (the content of the log), `state/partition-state-machine.ts` (its effects), `checkpoint/checkpoints.ts`
  * and `recovery/restore.ts` (how the state survives a restart), `checkpoint/partition-checkpointing.ts` (when checkpoints are made),
- * `replica/partition-replica.ts` and `partitions.ts` (one partition and all of them), `calls/services.ts` (the requests), and this
- * file: the order in which a server starts and stops.
+ * `replica/partition-replica.ts` and `partitions.ts` (one partition and all of them), `server/upkeep.ts` (their background work),
+ * `calls/services.ts` (the requests), and this file: the order in which a server starts and stops.
  *
  * Invariants of the start:
  * - Nothing on disk changes before it is certain that this node may use it: the ports are free, the cluster is the
