@@ -135,6 +135,7 @@ function addBlock(
     const isKnown = rowBit(candidates, row)
     let sum = (scale * f64(frequency)) / (f64(frequency) + normBase + normSlope * f64(u32At(lengths, row)))
     if (isKnown) sum += f64At(sums, row)
+    // Such a row is not among the best, so it does no harm if it is found later without this word.
     if (sum + rest < threshold) continue
     setF64(sums, row, sum)
     setU32(candidates, row >> 5, u32At(candidates, row >> 5) | (1 << row))

@@ -59,7 +59,10 @@ export class MaxScore {
       work = 0
       await pause()
     }
-    for (let from = this.#startFrom(0), size = windowRowsMax; from < rows; size = Math.min(windowRowsMax, 2 * size)) {
+    if (this.#terms.length === 0) return
+    // Equal scores all survive their window. After a small one, most stretches of such rows are skipped for their ids.
+    let size = this.#terms.every((term) => term.hasManyTies) ? stretchRows : windowRowsMax
+    for (let from = this.#startFrom(0); from < rows; size = Math.min(windowRowsMax, 2 * size)) {
       while (this.#enter(from, from + size) > windowPostingsMax && size > stretchRows) size /= 2
       await pause()
       from = this.#startFrom(this.#search(from, Math.min(rows, from + size)))
@@ -98,7 +101,8 @@ export class MaxScore {
     this.#beginWindow(from, to)
     this.#addWords(from)
     const {kernels, candidateRows} = this.part.scratch
-    for (const candidate of candidateRows.subarray(0, kernels.prune(0)).sort()) this.#offer(from, candidate)
+    const survivors = candidateRows.subarray(0, kernels.prune(0)).sort()
+    for (let at = 0; at < survivors.length; at++) this.#offer(from, survivors[at] ?? 0)
     this.scored += kernels.proposedRows()
     return to
   }
@@ -116,10 +120,11 @@ export class MaxScore {
   #addWords(from: number): void {
     const {texts, scratch} = this.part
     const terms = this.#terms.filter(({bound}) => bound > 0).sort((a, b) => b.bound - a.bound)
-    terms.reduceRight((rest, term) => {
+    let rest = 0
+    for (const term of terms.toReversed()) {
       term.rest = rest
-      return rest + term.bound
-    }, 0)
+      rest += term.bound
+    }
     let matches = 0
     for (const term of terms) {
       if (!scratch.kernels.needsWords(term.bound + term.rest, term.postings)) return

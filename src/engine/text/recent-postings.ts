@@ -2,7 +2,6 @@
  * The lists of frequent words that this thread has read. Most queries have some of them, and reading one and its skips takes
  * longer than searching it. A file never changes, so no entry becomes wrong.
  */
-
 import {windowBytesMax} from '../columns/section-reader.js'
 import type {FileSection} from '../files/block-file.js'
 import type {PostingList} from './posting-list.js'

@@ -3,6 +3,8 @@ import {blockPostings} from './text-format.js'
 import type {WordWeight} from './text-score.js'
 import type {TextScratch} from './text-scratch.js'
 
+const tiedBlocksMin = 8
+
 /** A word of the query that the part has, and its state in the current window. */
 export class Term {
   /** The best score that it can give to a row. */
@@ -25,6 +27,16 @@ export class Term {
     private readonly list: PostingList,
   ) {
     for (let block = 0; block < list.lastRows.length; block++) this.#blockBounds.push(list.bestScore(block, weight))
+  }
+
+  /** Whether many blocks have its very best score. */
+  get hasManyTies(): boolean {
+    let [best, blocks] = [0, 0]
+    for (const bound of this.#blockBounds) {
+      if (bound >= best) blocks = bound === best ? blocks + 1 : 1
+      best = Math.max(best, bound)
+    }
+    return blocks >= tiedBlocksMin
   }
 
   /** Makes the rows from `from` up to `to` the current window. */

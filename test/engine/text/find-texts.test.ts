@@ -40,10 +40,9 @@ describe(`a text search, seed ${seed}`, () => {
   })
 
   test('skips equal scores whose ids come too late, and reads no id within a segment', async () => {
-    const text = 'a b c d e f g h'
-    const rows = rowsOf(10_000, () => text).sort((a, b) => (a.id < b.id ? -1 : 1))
+    const rows = rowsOf(10_000, () => 'copper pipe').sort((a, b) => (a.id < b.id ? -1 : 1))
     const part = {...(await segmentOf(rows)), id: () => expect.unreachable()}
-    expect(await scoredRows(part, rows, text, 10)).toBe(4_096)
+    expect(await scoredRows(part, rows, 'pipe copper', 10)).toBe(1_024)
   })
 
   test.each([
