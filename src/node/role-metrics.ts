@@ -47,10 +47,10 @@ export function serverMetrics(
       if (!replica.stopped) replicaMetrics(replica, dbNames.get(replica.space.db_id) ?? '', nodeId, sample)
     }
     sample('vearch_replicas_not_open', (await partitions.unopened()).length, {node})
-    const quarantined = await partitions.upkeep.quarantinedData()
+    const quarantined = await partitions.maintenance.quarantinedData()
     const bytes = quarantined.reduce((sum, each) => sum + each.bytes, 0)
     sample('vearch_quarantined_bytes', bytes, {node})
-    const faults = partitions.upkeep.scrubber.faults()
+    const faults = partitions.maintenance.scrubber.faults()
     for (const kind of ['file', 'rebuilt', 'differs'])
       sample('vearch_scrub_faults', faults.filter((fault) => fault.kind === kind).length, {node, kind})
     const {fs} = await machine.read('')

@@ -3,7 +3,7 @@
  *
  * Reading order: `state/command.ts` (the content of the log), `state/partition-state-machine.ts` (its effects), `checkpoint/checkpoints.ts`
  * and `recovery/restore.ts` (how the state survives a restart), `checkpoint/partition-checkpointing.ts` (when checkpoints are made),
- * `replica/partition-replica.ts` and `partitions.ts` (one partition and all of them), `server/upkeep.ts` (their background work),
+ * `replica/partition-replica.ts` and `partitions.ts` (one partition and all of them), `server/maintenance.ts` (their background work),
  * `calls/services.ts` (the requests), and this file: the order in which a server starts and stops.
  *
  * Invariants of the start:

@@ -1,5 +1,5 @@
 /**
- * All partitions of this node: creates, recovers and removes them. `server/upkeep.ts` maintains them meanwhile.
+ * All partitions of this node: creates, recovers and removes them. `server/maintenance.ts` does their background work.
  *
  * - The operations on one partition run one after the other (`replica/replica-lifecycle.ts`); different partitions do not wait
  *   for each other.
@@ -31,8 +31,8 @@ import {ownedByAnother} from './replica/replica-owner.js'
 import {removeReplica} from './replica/replica-removal.js'
 import {diskUsage} from './server/disk-usage.js'
 import {HeldIds} from './server/held-ids.js'
+import {Maintenance} from './server/maintenance.js'
 import {OwnFiles} from './server/own-files.js'
-import {Upkeep} from './server/upkeep.js'
 
 export interface Orphan {
   readonly id: PartitionId
@@ -44,7 +44,7 @@ export type PartitionListener = (partition: PartitionReplica) => void
 type Task<T> = (lifecycle: ReplicaLifecycle) => Promise<T>
 
 export class Partitions {
-  readonly upkeep: Upkeep
+  readonly maintenance: Maintenance
   readonly #lifecycles = new Map<PartitionId, ReplicaLifecycle>()
   readonly #leadershipListeners = new Set<PartitionListener>()
   readonly #changeListeners = new Set<() => void>()
@@ -57,7 +57,7 @@ export class Partitions {
   constructor(private readonly host: PartitionHost) {
     this.#heldIds = new HeldIds(host.nodeId)
     this.#ownFiles = new OwnFiles(host, () => this.#changed())
-    this.upkeep = new Upkeep(host, {
+    this.maintenance = new Maintenance(host, {
       lifecycles: this.#lifecycles,
       ownFiles: this.#ownFiles,
       opened: () => this.opened(),
@@ -95,7 +95,7 @@ export class Partitions {
 
   /** Begins retries, maintenance and measurements. */
   start(): void {
-    this.#loop = this.upkeep.run()
+    this.#loop = this.maintenance.run()
   }
 
   /** Transfers the leadership of every partition that has other voters, until the signal is aborted. */
@@ -184,7 +184,7 @@ export class Partitions {
 
   /** Like `PartitionReplica.changeMembers`, but also works on a full disk, because replicas are moved off it by membership changes. */
   async changeMembers({partitionId: id, owner, from, changes}: PsRequest<'changeMembers'>): Promise<void> {
-    await this.upkeep.reserve.release().catch(() => {})
+    await this.maintenance.reserve.release().catch(() => {})
     await this.get(id, owner).changeMembers(from, changes)
   }
 

@@ -400,19 +400,19 @@ describe('a replica that has left its group', () => {
     await rm(join(directory ?? '', 'data/1/checkpoints/3'), {recursive: true})
     const there = await Node.start(directory ?? '', [one])
     expect(await there.ids()).toEqual(named(0, 30))
-    const [data] = await before.partitions.upkeep.quarantinedData()
+    const [data] = await before.partitions.maintenance.quarantinedData()
     expect(data).toMatchObject({partition_id: 1, directory, bytes: expect.any(Number)})
     expect(await before.partitions.diskUsage()).toEqual([
       {partition_id: 1, engine_bytes: 0, checkpoint_bytes: 0, log_bytes: 0, quarantined_bytes: expect.any(Number)},
     ])
     await writeFile(join(directory ?? '', 'aside.json'), 'damaged')
-    expect(await before.partitions.upkeep.quarantinedData()).toMatchObject([
+    expect(await before.partitions.maintenance.quarantinedData()).toMatchObject([
       {partition_id: 1, reason: 'its note is damaged'},
     ])
-    await expect(before.partitions.upkeep.clearQuarantine([before.root])).rejects.toMatchObject({
+    await expect(before.partitions.maintenance.clearQuarantine([before.root])).rejects.toMatchObject({
       errorName: 'PARAM_ERROR',
     })
-    expect(await before.partitions.upkeep.clearQuarantine([directory ?? ''])).toHaveLength(1)
+    expect(await before.partitions.maintenance.clearQuarantine([directory ?? ''])).toHaveLength(1)
     expect(await before.files('aside')).toEqual([])
   })
 
@@ -594,6 +594,6 @@ describe('a lack of memory while a partition opens', () => {
     await until('the partition is open', () => node.partitions.opened().length === 1)
     expect(await node.ids()).toEqual(named(0, 5))
     expect(await node.files(join('data', '1', 'checkpoints'))).toEqual(checkpoints)
-    expect(await node.partitions.upkeep.quarantinedData()).toEqual([])
+    expect(await node.partitions.maintenance.quarantinedData()).toEqual([])
   })
 })

@@ -34,7 +34,7 @@ async function restart(options: OneServerOptions = {}): Promise<void> {
   server = await serverOn(root, testEnv.disk, options)
 }
 
-const copies = async () => (await server.partitions.upkeep.quarantinedData()).map(({documents}) => documents)
+const copies = async () => (await server.partitions.maintenance.quarantinedData()).map(({documents}) => documents)
 const retire = (owner: Space) => server.partitions.retire({partitionId: one, owner, change: 9, reason: 'it moved'})
 
 const calls: Record<string, (partitions: Partitions, space: Space) => Promise<unknown>> = {
@@ -96,7 +96,7 @@ describe('a copy in quarantine', () => {
       await server.partitions.create(one, twin)
       await retire(twin)
     }
-    const groups = await bySpace(testEnv.disk, await server.partitions.upkeep.quarantinedData())
+    const groups = await bySpace(testEnv.disk, await server.partitions.maintenance.quarantinedData())
     expect(groups.map((group) => group.length).sort()).toEqual([1, 2])
     await expect(server.partitions.beginAnew({partitionId: one, space: twin, directory, term: 1})).rejects.toThrow(
       'belong to another space',

@@ -107,15 +107,15 @@ export class Services {
         partitionIds: await onFullDisks(this.parts.env.disk, config.global),
       })),
       partitionInfo: this.#calls.serve('partitionInfo', async ({partitionIds, detail, withSymptoms}) => {
-        if (partitionIds.length === 0 && detail) await partitions.upkeep.checkFiles()
+        if (partitionIds.length === 0 && detail) await partitions.maintenance.checkFiles()
         if (partitionIds.length > 0) return {partitions: partitions.info(partitionIds, detail)}
         const infos = partitions.info([], detail)
         const unopened = await partitions.unopened()
         if (withSymptoms !== true) return {partitions: infos, unopened}
         const symptoms = {
           broken_links: raft.brokenLinks(),
-          repeated: partitions.upkeep.incidents.repeated(),
-          scrubbed: partitions.upkeep.scrubber.faults(),
+          repeated: partitions.maintenance.incidents.repeated(),
+          scrubbed: partitions.maintenance.scrubber.faults(),
         }
         return {partitions: infos.map((info) => this.#calls.withCalls(info)), unopened, symptoms}
       }),
@@ -139,7 +139,7 @@ export class Services {
       setResourceLimit: this.#calls.serve('setResourceLimit', async ({partitionIds, exhausted}) => {
         const named = partitions.opened().filter(({id}) => partitionIds.length === 0 || partitionIds.includes(id))
         await Promise.all(named.map((partition) => partition.settings.setExhausted(exhausted ?? false)))
-        if (exhausted === null) await partitions.upkeep.measure()
+        if (exhausted === null) await partitions.maintenance.measure()
         return {}
       }),
     }
@@ -193,9 +193,9 @@ export class Services {
         done(this.#leading(request).writes.takeDocuments(request)),
       ),
       asideReplicas: this.#calls.serve('asideReplicas', async () => ({replicas: await partitions.quarantined()})),
-      quarantine: this.#calls.serve('quarantine', async () => ({data: await partitions.upkeep.quarantinedData()})),
+      quarantine: this.#calls.serve('quarantine', async () => ({data: await partitions.maintenance.quarantinedData()})),
       clearQuarantine: this.#calls.serve('clearQuarantine', async ({directories}) => ({
-        data: await partitions.upkeep.clearQuarantine(directories),
+        data: await partitions.maintenance.clearQuarantine(directories),
       })),
       beginAnew: this.#calls.serve('beginAnew', async (request) => ({documents: await partitions.beginAnew(request)})),
       leadAlone: this.#calls.serve('leadAlone', async (request) => ({documents: await partitions.leadAlone(request)})),

@@ -28,7 +28,7 @@ const expiryMs = 3_600_000
 const runningMax = {checkpoints: 4, builds: 2}
 
 interface KeptPartitions {
-  /** They are served in this order, which `Upkeep` changes. */
+  /** They are served in this order, which `Maintenance` changes. */
   readonly lifecycles: Map<PartitionId, ReplicaLifecycle>
   readonly ownFiles: OwnFiles
   opened(): PartitionReplica[]
@@ -36,7 +36,7 @@ interface KeptPartitions {
   readonly stopping: AbortSignal
 }
 
-export class Upkeep {
+export class Maintenance {
   readonly incidents: Incidents
   readonly scrubber: Scrubber
   readonly reserve: LogReserve
