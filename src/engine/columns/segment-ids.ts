@@ -3,6 +3,7 @@ import {assert} from '../../errors/assert.js'
 import type {BlockFile} from '../files/block-file.js'
 import type {BlockFileWriter} from '../files/block-file-writer.js'
 import {damagedFile} from '../files/block-format.js'
+import {firstAtLeast} from '../first-at-least.js'
 import type {TaskPause} from '../runtime/runtime.js'
 import {narrowestArray, sectionOfItems} from './column-format.js'
 import type {DocumentRows} from './column-spec.js'
@@ -78,13 +79,7 @@ export class SegmentIds {
   }
 
   firstRowFrom(docid: number): number {
-    let low = 0
-    for (let high = this.count; low < high; ) {
-      const middle = (low + high) >>> 1
-      if (this.docid(middle) >= docid) high = middle
-      else low = middle + 1
-    }
-    return low
+    return firstAtLeast(this.docids, docid)
   }
 }
 

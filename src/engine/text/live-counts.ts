@@ -5,8 +5,9 @@
  * counts are kept, together with a log of the deleted rows, and a search looks up only those that were deleted since.
  */
 import {fullBitmap, hasRow, type RowSet} from '../bitmap.js'
+import {firstAtLeast} from '../first-at-least.js'
 import type {TaskPause} from '../runtime/runtime.js'
-import {firstAtLeast, PostingBlock, type PostingList} from './posting-list.js'
+import {PostingBlock, type PostingList} from './posting-list.js'
 import {blockPostings} from './text-format.js'
 
 /** Limit on the words whose counts are kept; the one that was counted first gives way. */

@@ -1,6 +1,6 @@
 /**
  * Finds the best rows of one part by block-max MaxScore (Turtle and Flood's algorithm, with a bound for each block of
- * postings), in windows of rows. In a window, kernels add up the scores one word at a time, the weightiest first:
+ * postings), in windows of rows. In a window, kernels add up the scores one word at a time, from the highest bound down:
  *
  *     bounds    teak 4.0 │ chair 1.9   of 0.2   the 0.1          threshold 3.1
  *              proposes ┘ └──── only add to candidates ──┘
@@ -60,7 +60,8 @@ export class MaxScore {
       await pause()
     }
     if (this.#terms.length === 0) return
-    // Equal scores all survive their window. After a small one, most stretches of such rows are skipped for their ids.
+    // The kernels cannot drop rows that tie, because ids decide between them. A small first window gives `best` some ids early,
+    // so that it can skip the stretches whose ids are all higher.
     let size = this.#terms.every((term) => term.hasManyTies) ? stretchRows : windowRowsMax
     for (let from = this.#startFrom(0); from < rows; size = Math.min(windowRowsMax, 2 * size)) {
       while (this.#enter(from, from + size) > windowPostingsMax && size > stretchRows) size /= 2

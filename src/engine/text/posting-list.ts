@@ -26,17 +26,6 @@ export function postingsInBlock(count: number, block: number): number {
   return Math.min(blockPostings, count - block * blockPostings)
 }
 
-/** Returns the place of the first of `count` ascending rows that is `wanted` or later; `count` if there is none. */
-export function firstAtLeast(rows: ArrayLike<number>, wanted: number, count = rows.length): number {
-  let low = 0
-  for (let high = count; low < high; ) {
-    const middle = (low + high) >>> 1
-    if ((rows[middle] ?? 0) >= wanted) high = middle
-    else low = middle + 1
-  }
-  return low
-}
-
 /** The first `count` postings of an array in memory, which has pairs of row and frequency. */
 export class PlainPostings implements PostingList {
   readonly lastRows: number[] = []

@@ -6,7 +6,7 @@ import type {PostingsPlace} from './stored-postings.js'
 
 /** Limit on the different words of a query. */
 export const wordsMax = 256
-/** The windows of a search are made of whole stretches, which begin at multiples of so many rows. */
+/** A stretch is the unit in which a search skips rows: so many, from a multiple of this number on. A window is one or more of them. */
 export const stretchRows = 1024
 
 /** The rows of a segment or a tail at the instant of a search. */

@@ -1,4 +1,5 @@
-import {firstAtLeast, type PostingList} from './posting-list.js'
+import {firstAtLeast} from '../first-at-least.js'
+import type {PostingList} from './posting-list.js'
 import {blockPostings} from './text-format.js'
 import type {WordWeight} from './text-score.js'
 import type {TextScratch} from './text-scratch.js'
@@ -53,7 +54,7 @@ export class Term {
     this.#match = this.#matchesEnd = 0
   }
 
-  /** Has the kernels add it to the window that begins at `from`. Returns the number of their matches, or -1 if the list is damaged. */
+  /** Adds its scores to the window that begins at `from`. Returns the count of `matches` so far, or -1 if the list is damaged. */
   add({kernels, skips, blocks}: TextScratch, from: number, matchesBefore: number): number {
     const {list, weight} = this
     const first = this.#firstBlock
@@ -77,7 +78,7 @@ export class Term {
     return this.#matchesEnd
   }
 
-  /** Of a surviving candidate, counted from the start of the window. They must be asked for in ascending order. */
+  /** How often a candidate has the word. `candidate` is a row counted from the start of the window, and must not decrease between calls. */
   frequencyAt(candidate: number, matches: Int32Array): number {
     const end = this.#matchesEnd
     let match = this.#match

@@ -1,6 +1,6 @@
 /** What the kernels of `kernels/postings.ts` work on, in a thread's scratch area. Nothing in it outlives an `await`. */
 import {textHitsMax} from '../engine.js'
-import type {AttachedArena} from '../runtime/runtime.js'
+import {type AttachedArena, oncePerArena} from '../runtime/runtime.js'
 import {scratchOf} from '../vectors/scratch.js'
 import {stretchRows, wordsMax} from './searched-texts.js'
 import {blockBytesMax} from './text-format.js'
@@ -49,16 +49,7 @@ export interface TextScratch {
   readonly matches: Int32Array
 }
 
-const known = new WeakMap<AttachedArena, TextScratch>()
-
-export function textScratchOf(arena: AttachedArena): TextScratch {
-  let scratch = known.get(arena)
-  if (scratch === undefined) {
-    scratch = divided(arena)
-    known.set(arena, scratch)
-  }
-  return scratch
-}
+export const textScratchOf = oncePerArena(divided)
 
 function divided(arena: AttachedArena): TextScratch {
   const {buffer} = arena

@@ -3,7 +3,7 @@
  * outlives an `await`, and neither do the kernels' globals.
  */
 import {limits} from '../../entity/limits.js'
-import type {AttachedArena} from '../runtime/runtime.js'
+import {type AttachedArena, oncePerArena} from '../runtime/runtime.js'
 import type {VectorKernels} from './kernels.js'
 
 /** The most rows that a walk keeps, and the most that one call of a kernel gets. */
@@ -25,16 +25,7 @@ export interface VectorScratch {
   readonly end: number
 }
 
-const known = new WeakMap<AttachedArena, VectorScratch>()
-
-export function scratchOf(arena: AttachedArena): VectorScratch {
-  let scratch = known.get(arena)
-  if (scratch === undefined) {
-    scratch = divided(arena)
-    known.set(arena, scratch)
-  }
-  return scratch
-}
+export const scratchOf = oncePerArena(divided)
 
 function divided({buffer, kernels: exported, scratch}: AttachedArena): VectorScratch {
   const kernels = exported as unknown as VectorKernels
