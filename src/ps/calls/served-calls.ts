@@ -176,3 +176,8 @@ function beforeAbort<T>(
     work.then(settle(resolve), settle(reject))
   })
 }
+
+/** The answer of a call that has no result. */
+export function done(work: Promise<unknown>): Promise<Record<string, never>> {
+  return work.then(() => ({}))
+}

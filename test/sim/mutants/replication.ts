@@ -87,7 +87,7 @@ export const replication: readonly Mutant[] = [
   mutant(
     'read at a leader that does not confirm its leadership',
     'P2',
-    'ps/calls/services.js',
+    'ps/calls/document-calls.js',
     'return partition.readBarrier(atLeast);',
     'return null;',
     {
