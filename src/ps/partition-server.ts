@@ -17,16 +17,12 @@
 import type {Config} from '../config/config.js'
 import type {OldEngine} from '../conversion/old-engine.js'
 import type {OpenReplicaEngine} from '../engine/engine.js'
-import {type NodeId, type PartitionId, partitionId} from '../entity/ids.js'
-import type {Removal} from '../entity/removal.js'
-import {isUnderWay} from '../entity/replica-change.js'
+import {type NodeId, partitionId} from '../entity/ids.js'
 import type {Sentence} from '../entity/sentence.js'
 import type {BuildVersion, Registration, Server} from '../entity/server.js'
-import type {Space, SpaceConfig} from '../entity/space.js'
 import type {Env} from '../env/env.js'
 import type {Tls} from '../env/net/tls.js'
 import type {OwnProcess} from '../env/process/own-process.js'
-import {BackOff} from '../env/tasks/back-off.js'
 import {Pool} from '../env/tasks/pool.js'
 import {CodedError, toCodedError} from '../errors/coded-error.js'
 import type {MetaRepository} from '../meta/repository.js'
@@ -49,6 +45,7 @@ import {formerServerWarning} from './server/former-server.js'
 import {ServerHeartbeat} from './server/heartbeat.js'
 import {LeaderAnnouncer} from './server/leader-announcer.js'
 import {type HttpPost, MasterClient} from './server/master-client.js'
+import {metadataLookups} from './server/metadata-lookups.js'
 import {assertIdentity, raftDirectory, readIdentity, takeIdentity} from './server/node-identity.js'
 import {whenIdIsFree} from './server/own-record.js'
 import {PeerDirectory} from './server/peer-directory.js'
@@ -111,8 +108,6 @@ const stopMs = 10_000
 const drainMs = 3_000
 /** The part of `stopMs` in which other servers can take over leadership; transfers that take longer are given up. */
 const leadershipTransferMs = 2_000
-/** Timeout for reading the transfer rate of a checkpoint. */
-const rateTimeoutMs = 5_000
 /** How long a start waits for log replay: in total for all partitions, and at least for each one. */
 const replayWaitMs = {all: 3_000, each: 500}
 /** Queue limit, larger than the number of partitions that a server may have. */
@@ -379,19 +374,7 @@ export class PartitionServer {
       raft,
       peers: this.#peers,
       rpc: this.#client,
-      membersOf: async (id) => {
-        const record = await this.parts.repository.partition(id, {signal: this.#stopping.signal})
-        return record?.value.replicas ?? []
-      },
-      isRemoved: async (space, id) => {
-        const {repository} = this.parts
-        const removal = await repository.record<Removal>(repository.keys.removal(space), {
-          signal: this.#stopping.signal,
-        })
-        return removal?.value.pending.some(({partition}) => partition === id) ?? false
-      },
-      rateOf: (id) => this.#rateOf(id, nodeId),
-      settingsOf: (space) => this.#settingsOf(space),
+      ...metadataLookups(this.parts, nodeId, this.#stopping.signal),
       transfers: new Pool('checkpoints', {running: config.ps.raft_snap_concurrency, waiting: waitingMax}),
       catchingUp: new Pool('reads of the log', {running: config.ps.raft_replica_concurrency, waiting: waitingMax}),
       openEngine,
@@ -404,36 +387,6 @@ export class PartitionServer {
     this.#partitions = partitions
     await partitions.recover(registration)
     return {partitions, damage}
-  }
-
-  async #settingsOf({db_id, id}: Space): Promise<SpaceConfig | null> {
-    const {repository, env} = this.parts
-    const {signal} = this.#stopping
-    const backOff = new BackOff(env, {firstMs: 1_000, mostMs: 60_000})
-    while (!signal.aborted) {
-      try {
-        return (await repository.spaceConfig(db_id, id, {signal, timeoutMs: rateTimeoutMs}))?.value ?? null
-      } catch {
-        await backOff.wait(signal).catch(() => {})
-      }
-    }
-    return null
-  }
-
-  /**
-   * Returns the transfer rate that applies to checkpoints of the partition. If the metadata cannot be reached, there is
-   * no limit, because a replica must be able to catch up anyway.
-   */
-  async #rateOf(id: PartitionId, nodeId: NodeId): Promise<number | null> {
-    const {repository, env} = this.parts
-    try {
-      const change = await repository.replicaChange(id, {signal: this.#stopping.signal, timeoutMs: rateTimeoutMs})
-      const isToUs = change !== null && isUnderWay(change.value) && change.value.add === nodeId
-      return isToUs ? (change.value.bytes_per_second ?? null) : null
-    } catch (thrown) {
-      env.log.warn('ps.rate.unknown', {partition: id, error: toCodedError(thrown).message})
-      return null
-    }
   }
 
   async #announceLeaders(partitions: Partitions) {

@@ -16,25 +16,24 @@ import type {
   TextFindings,
   TextSearch,
 } from '../../engine/engine.js'
-import {compareScores, metricOf} from '../../engine/metric.js'
 import type {Caller} from '../../engine/read-turns.js'
 import type {SearchNotes} from '../../engine/search-notes.js'
 import {SearchTotals} from '../../engine/search-totals.js'
-import {hasVectorIndexOn, textFieldsOf} from '../../engine/space-indexes.js'
+import {textFieldsOf} from '../../engine/space-indexes.js'
 import type {TextStatistics} from '../../engine/text/text-score.js'
 import type {StoredDocument} from '../../entity/document.js'
 import {parseJson, stringifyJson} from '../../entity/json.js'
 import {limits} from '../../entity/limits.js'
 import {type Clock, nextTurn} from '../../env/clock.js'
-import {isDamage} from '../../env/files/sealed-file.js'
 import {CodedError, paramError} from '../../errors/coded-error.js'
-import type {ErrorName} from '../../errors/codes.js'
 import {AnswerSize, answerTooLarge} from '../../rpc/answer-size.js'
 import type {PsRequest} from '../../rpc/ps-api.js'
 import type {RangeDigest, WireSearch} from '../../rpc/ps-messages.js'
 import type {PartitionStateMachine} from '../state/partition-state-machine.js'
 import {DocumentDigest} from './document-digest.js'
 import {DocumentSizes} from './document-sizes.js'
+import {coded, codedAs, hitsMax, inRange, limitTooHigh} from './read-errors.js'
+import {nothing, searchVectors} from './vector-search.js'
 
 /** An engine fetches documents on the event loop, so they are fetched a few at a time. */
 const fetchChunk = 64
@@ -45,13 +44,9 @@ const pageChunkWithVectors = 200
 const pageChunkOfIds = 10_000
 /** A search measures its hits in a first pass only if their expected size exceeds this. */
 const measuredBytesMin = 16 * 1024 * 1024
-/** Limit on the hits per query that one search may request, offset included. */
-const {max: hitsMax} = limits.hits
 /** Limit on the docids of one digest, because no entry is applied while it is computed. */
 const digestDocidsMax = 1_024
-const nothing: Projection = {fields: [], vectors: []}
 
-type Searched = WireSearch['vectors'][number]
 type PageRequest = Pick<PsRequest<'scroll'>, 'filter' | 'from' | 'to' | 'limit' | 'projection'>
 
 interface Bounded {
@@ -105,14 +100,14 @@ export class PartitionReads {
     const {projection, bytesMax = limits.answer.max, offset} = search
     try {
       if (this.#mayExceed(search.queries * search.topK, projection, bytesMax)) {
-        const ids = await this.#search({...search, projection: nothing})
+        const ids = await searchVectors(this.#engine, this.state, {...search, projection: nothing}, this.caller)
         await this.#measure(
           ids.flatMap((ofQuery) => ofQuery.slice(offset)),
           projection,
           bytesMax,
         )
       }
-      const found = await this.#search(search, notes)
+      const found = await searchVectors(this.#engine, this.state, search, this.caller, notes)
       const hits = offset === 0 ? found : found.map((ofQuery) => ofQuery.slice(offset))
       const size = new AnswerSize(bytesMax)
       for (const ofQuery of hits) this.#count(size, projection, ofQuery.map(documentOf))
@@ -120,24 +115,6 @@ export class PartitionReads {
     } catch (thrown) {
       throw codedAs('SEARCH_ENGINE_ERR', thrown)
     }
-  }
-
-  /** Returns the hits before the offset too. */
-  #search(search: WireSearch, notes?: readonly SearchNotes[]): Promise<(readonly Hit[])[]> {
-    const first = search.vectors[0]
-    const others = search.vectors.slice(1)
-    if (first === undefined) throw paramError('search without a vector')
-    if (search.weights.length !== search.vectors.length && others.length > 0) {
-      throw paramError(`${search.weights.length} weights for ${search.vectors.length} vectors`)
-    }
-    inRange('queries', search.queries, 1, hitsMax)
-    if (search.topK > hitsMax) throw limitTooHigh()
-    inRange('limit', search.topK, 1, hitsMax)
-    inRange('offset', search.offset, 0, hitsMax - search.topK)
-    const ofFirst = this.#searchField(search, first, search.projection, notes?.[0])
-    if (others.length === 0) return ofFirst
-    const ofOthers = others.map(async (vector, at) => this.#searchField(search, vector, nothing, notes?.[at + 1]))
-    return Promise.all([ofFirst, ...ofOthers]).then((lists) => this.#intersect(search, lists))
   }
 
   counts(): Pick<EngineStatus, 'documents' | 'indexed'> {
@@ -179,66 +156,6 @@ export class PartitionReads {
     if (isOnlyIds(projection)) size.add(documents)
     else if (!this.#sizes.measure(projection, documents).every((bytes) => size.admit(bytes)))
       throw answerTooLarge(size.bytesMax)
-  }
-
-  #searchField(
-    search: WireSearch,
-    vector: Searched,
-    projection: Projection,
-    notes: SearchNotes | undefined,
-  ): Promise<(readonly Hit[])[]> {
-    const queries = this.#queries(vector, search.queries)
-    if (!hasVectorIndexOn(this.state.space, vector.field)) {
-      const reason = `No index type specified for vector query ${vector.field}: the field has no index, add one first`
-      throw new CodedError('SEARCH_ENGINE_ERR', reason)
-    }
-    return this.#engine.search({
-      field: vector.field,
-      queries,
-      topK: search.topK + search.offset,
-      filter: search.filter,
-      minScore: vector.minScore ?? -Infinity,
-      maxScore: vector.maxScore ?? Infinity,
-      exact: search.exact,
-      params: search.params,
-      projection,
-      notes,
-      caller: this.caller,
-    })
-  }
-
-  #queries({field, features}: Searched, count: number): Float32Array[] {
-    const dimension = this.state.shape.dimensionOf(field)
-    if (dimension === undefined) throw paramError(`field:[${field}] is not vector type`)
-    const bytes = dimension * Float32Array.BYTES_PER_ELEMENT
-    if (features.length !== count * bytes) {
-      throw paramError(
-        `vector embedding length [${features.length / 4}] err, dimension is [${dimension}], queries [${count}]`,
-      )
-    }
-    // Bytes from the wire may not be aligned for floats.
-    const isAligned = features.byteOffset % Float32Array.BYTES_PER_ELEMENT === 0
-    const {buffer, byteOffset} = isAligned ? features : new Uint8Array(features)
-    const queries: Float32Array[] = []
-    for (let index = 0; index < count; index++) {
-      queries.push(new Float32Array(buffer, byteOffset + index * bytes, dimension))
-    }
-    return queries
-  }
-
-  #intersect(search: WireSearch, lists: readonly (readonly (readonly Hit[])[])[]): (readonly Hit[])[] {
-    const [first = [], ...others] = lists
-    const metric = metricOf(this.state.space, search.vectors[0]?.field ?? '', search.params)
-    return first.map((hits, query) => {
-      const scores = others.map((list) => new Map(list[query]?.map(({document, score}) => [document.docid, score])))
-      const combined: Hit[] = []
-      for (const {document, score} of hits) {
-        const all = [score, ...scores.map((byDocid) => byDocid.get(document.docid))]
-        const sum = all.reduce<number>((total, part, index) => total + (part ?? NaN) * (search.weights[index] ?? 0), 0)
-        if (!all.includes(undefined)) combined.push({document, score: sum})
-      }
-      return combined.sort((a, b) => compareScores(metric, a.score, b.score))
-    })
   }
 
   async query({bytesMax, ...query}: Omit<FilterQuery, 'caller'> & Bounded): Promise<StoredDocument[]> {
@@ -388,37 +305,7 @@ function isOnlyIds({fields, vectors}: Projection): boolean {
   return fields.length === 0 && vectors.length === 0
 }
 
-function limitTooHigh(): CodedError {
-  return paramError(
-    `limit is out of range: a request reaches at most ${hitsMax} documents; read more with /document/scroll, or repeat a delete while its answer has "more"`,
-  )
-}
-
 function checkStatistics({documents, averageLength, containing}: TextStatistics): void {
   const isCount = (value: number) => value >= 0 && value <= Number.MAX_SAFE_INTEGER
   if (![documents, averageLength, ...containing].every(isCount)) throw paramError('statistics are out of range')
-}
-
-function inRange(name: string, value: number, from: number, to: number): void {
-  if (!Number.isSafeInteger(value) || value < from || value > to) throw paramError(`${name} ${value} is out of range`)
-}
-
-/** A replica that has met a damaged file declines the call, so that the caller asks another one. */
-export function declinedIfDamaged(thrown: unknown): unknown {
-  if (!isDamage(thrown)) return thrown
-  return new CodedError('PARTITION_IS_INVALID', (thrown as Error).message, {retryable: true, cause: thrown})
-}
-
-async function coded<T>(errorName: ErrorName, read: () => Promise<T>): Promise<T> {
-  try {
-    return await read()
-  } catch (thrown) {
-    throw codedAs(errorName, thrown)
-  }
-}
-
-/** Converts an engine's exception into an error for the client; a read has written nothing, so its outcome is `rejected`. */
-function codedAs(errorName: ErrorName, thrown: unknown): unknown {
-  if (thrown instanceof CodedError) return declinedIfDamaged(thrown)
-  return new CodedError(errorName, thrown instanceof Error ? thrown.message : String(thrown), {cause: thrown})
 }
