@@ -8,6 +8,7 @@ import {homedir} from 'node:os'
 import {join} from 'node:path'
 import {request} from 'undici'
 import type {Env} from '../env/env.js'
+import {withTimeout} from '../env/tasks/with-timeout.js'
 import {paramError} from '../errors/coded-error.js'
 import {childrenOf, childText, parseXml} from './s3-xml.js'
 import {amazonHost} from './storage-address.js'
@@ -182,16 +183,12 @@ async function ask(
   call: {readonly method: 'GET' | 'PUT' | 'POST'; readonly headers: Record<string, string>; readonly body?: string},
   timeoutMs = serviceTimeoutMs,
 ): Promise<string> {
-  const late = new AbortController()
-  const timer = clock.after(timeoutMs, () => late.abort(new Error(`no answer within ${timeoutMs} ms`)))
-  try {
-    const {statusCode, body} = await request(url, {...call, signal: late.signal})
+  return withTimeout({clock}, timeoutMs, async (signal) => {
+    const {statusCode, body} = await request(url, {...call, signal})
     const text = await body.text()
     if (statusCode === 200) return text
     throw new Error(`status ${statusCode} ${/<Code>(\w+)</.exec(text)?.[1] ?? ''}`.trim())
-  } catch (cause) {
-    throw new Error(`no credentials from ${url}: ${(cause as Error).message}`, {cause})
-  } finally {
-    timer.cancel()
-  }
+  }).catch((cause: Error) => {
+    throw new Error(`no credentials from ${url}: ${cause.message}`, {cause})
+  })
 }

@@ -4,6 +4,7 @@ import {isObject, parseJson, stringifyJson} from '../entity/json.js'
 import {systemClock} from '../env/clock.js'
 import {systemRandom} from '../env/random.js'
 import {BackOff} from '../env/tasks/back-off.js'
+import {withTimeout} from '../env/tasks/with-timeout.js'
 import {CodedError, paramError} from '../errors/coded-error.js'
 import {errorNameOf} from '../errors/codes.js'
 import {neverSent} from '../errors/never-sent.js'
@@ -101,21 +102,16 @@ export class RouterRequests {
   async #send<T>(method: Method, path: string, body: string | undefined, leftMs: number) {
     const {signal} = this.options
     const router = (this.routers[this.#turn % this.routers.length] ?? '').replace(/\/+$/, '')
-    const late = new AbortController()
-    // The router answers by itself when the time is up. This is for one that does not answer at all.
-    const timer = env.clock.after(leftMs + 1_000, () => late.abort(new Error('no answer in time')))
-    try {
-      const response = await fetch(`${router}${path}?timeout=${leftMs}`, {
-        ...{
-          method,
-          headers: this.#headers,
-          signal: signal === undefined ? late.signal : AbortSignal.any([signal, late.signal]),
-        },
-        ...(body === undefined ? {} : {body}),
-      })
+    const send = async (signal: AbortSignal) => {
+      const request = {method, headers: this.#headers, signal, ...(body === undefined ? {} : {body})}
+      const response = await fetch(`${router}${path}?timeout=${leftMs}`, request)
       const waitSeconds = Number(response.headers.get('retry-after') ?? Number.NaN)
       const waitMs = Number.isFinite(waitSeconds) ? waitSeconds * 1_000 : null
       return answerIn<T>(response.status, await response.text(), waitMs)
+    }
+    try {
+      // The router answers by itself when the time is up. This is for one that does not answer at all.
+      return await withTimeout({clock: env.clock, signal}, leftMs + 1_000, send)
     } catch (thrown) {
       signal?.throwIfAborted()
       this.#turn++
@@ -124,8 +120,6 @@ export class RouterRequests {
       const outcome = isHarmless || method === 'GET' ? 'rejected' : 'unknown'
       const error = new CodedError('SERVICE_UNAVAILABLE', `${router}: ${message}`, {outcome, cause: thrown})
       return {error, isHarmless, isPassing: true, waitMs: null}
-    } finally {
-      timer.cancel()
     }
   }
 }

@@ -3,6 +3,7 @@ import {get} from 'node:http'
 import {get as getSecurely} from 'node:https'
 import {text} from 'node:stream/consumers'
 import type {Clock} from '../env/clock.js'
+import {withTimeout} from '../env/tasks/with-timeout.js'
 import {type EtcdTls, etcdAuthority, etcdTlsOptions, speaksNoTls} from './etcd-tls.js'
 
 const timeoutMsMax = 1_000
@@ -28,20 +29,16 @@ export async function etcdPage(
   clock: Pick<Clock, 'after'>,
   {signal: given, timeoutMs = timeoutMsMax, tls}: PageOptions,
 ): Promise<string | null> {
-  // Node may collect a signal of `AbortSignal.timeout` that only `AbortSignal.any` refers to, and it never fires then.
-  const late = new AbortController()
-  const timer = clock.after(Math.min(timeoutMs, timeoutMsMax), () => late.abort())
-  const signal = given === undefined ? late.signal : AbortSignal.any([given, late.signal])
-  const ask = (isSecure: boolean) =>
+  const ask = (isSecure: boolean, signal: AbortSignal) =>
     new Promise<string>((resolve, reject) => {
       const url = `${isSecure ? 'https' : 'http'}://${etcdAuthority(endpoint)}${path}`
       const options = {signal, agent: false, ...etcdTlsOptions(endpoint, tls)}
       ;(isSecure ? getSecurely : get)(url, options, (answer) => resolve(text(answer))).on('error', reject)
     })
-  return ask(tls !== undefined || endpoint.startsWith('https:'))
-    .catch((thrown) => (tls?.isOptional && speaksNoTls(thrown) ? ask(false) : null))
-    .catch(() => null)
-    .finally(() => timer.cancel())
+  const isSecure = tls !== undefined || endpoint.startsWith('https:')
+  return withTimeout({clock, signal: given}, Math.min(timeoutMs, timeoutMsMax), (signal) =>
+    ask(isSecure, signal).catch((thrown) => (tls?.isOptional && speaksNoTls(thrown) ? ask(false, signal) : null)),
+  ).catch(() => null)
 }
 
 /** `metrics` is in the text format of Prometheus. */

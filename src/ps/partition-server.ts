@@ -24,6 +24,7 @@ import type {Env} from '../env/env.js'
 import type {Tls} from '../env/net/tls.js'
 import type {OwnProcess} from '../env/process/own-process.js'
 import {Pool} from '../env/tasks/pool.js'
+import {withTimeout} from '../env/tasks/with-timeout.js'
 import {CodedError, toCodedError} from '../errors/coded-error.js'
 import type {MetaRepository} from '../meta/repository.js'
 import {RaftHost} from '../raftstore/raft-host.js'
@@ -204,21 +205,21 @@ export class PartitionServer {
 
   async #stop(): Promise<void> {
     const {clock, log} = this.parts.env
-    const deadline = new AbortController()
-    const timer = clock.after(stopMs, () => deadline.abort())
-    const timedOut = new Promise<void>((resolve) => deadline.signal.addEventListener('abort', () => resolve()))
-    await Promise.race([this.#closeAll(), timedOut])
-    timer.cancel()
-    if (deadline.signal.aborted) log.error('ps.stop.late', {stopMs})
+    const isLate = await withTimeout({clock}, stopMs, async (late) => {
+      await Promise.race([this.#closeAll(), new Promise((resolve) => late.addEventListener('abort', resolve))])
+      return late.aborted
+    })
+    if (isLate) log.error('ps.stop.late', {stopMs})
     else log.info('ps.stopped', {nodeId: this.#nodeId})
   }
 
   /** Reverses the start, except that the node id stays registered until the data is closed. */
   async #closeAll(): Promise<void> {
+    const {env} = this.parts
     await this.#attempt('leaders', () => this.#announcer?.stop())
-    await this.#attempt('services', () => this.#within(drainMs, (signal) => this.#services?.drain(signal)))
+    await this.#attempt('services', () => withTimeout(env, drainMs, (signal) => this.#services?.drain(signal)))
     await this.#attempt('leadership', () =>
-      this.#within(leadershipTransferMs, (signal) => this.#partitions?.stepDown(signal)),
+      withTimeout(env, leadershipTransferMs, (signal) => this.#partitions?.stepDown(signal)),
     )
     await this.#attempt('partitions', () => this.#partitions?.stop())
     await this.#attempt('raft', () => this.#raft?.stop())
@@ -228,16 +229,6 @@ export class PartitionServer {
     await this.#attempt('client', () => this.#client.stop())
     await this.#attempt('peers', () => this.#peers.stop())
     await this.#attempt('directories', () => this.#directories.release())
-  }
-
-  async #within(ms: number, task: (signal: AbortSignal) => Promise<void> | undefined): Promise<void> {
-    const deadline = new AbortController()
-    const timer = this.parts.env.clock.after(ms, () => deadline.abort())
-    try {
-      await task(deadline.signal)
-    } finally {
-      timer.cancel()
-    }
   }
 
   async #attempt(what: string, close: () => Promise<void> | undefined): Promise<void> {

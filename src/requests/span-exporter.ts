@@ -3,6 +3,7 @@
  * is a batch that cannot be delivered.
  */
 import type {Env} from '../env/env.js'
+import {withTimeout} from '../env/tasks/with-timeout.js'
 import {otlpBody, type Span} from './span.js'
 
 export interface SpanExporterOptions {
@@ -84,16 +85,13 @@ export class SpanExporter {
   /** Returns why the batch was not delivered; null if it was. */
   async #send(batch: readonly Span[]): Promise<string | null> {
     const {env, send, resource, version} = this.options
-    const limit = new AbortController()
-    const timer = env.clock.after(sendTimeoutMs, () => limit.abort(new Error(`no answer within ${sendTimeoutMs} ms`)))
     try {
-      const signal = AbortSignal.any([limit.signal, this.#abort.signal])
-      const status = await send(otlpBody(batch, resource, version), signal)
+      const status = await withTimeout({clock: env.clock, signal: this.#abort.signal}, sendTimeoutMs, (signal) =>
+        send(otlpBody(batch, resource, version), signal),
+      )
       return status < 300 ? null : `the collector answered with status ${status}`
     } catch (thrown) {
       return thrown instanceof Error ? thrown.message : String(thrown)
-    } finally {
-      timer.cancel()
     }
   }
 

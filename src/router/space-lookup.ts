@@ -16,6 +16,7 @@ import {standsFor} from '../entity/alias.js'
 import type {RequestContext} from '../entity/request.js'
 import {isBeingCreated, type Space} from '../entity/space.js'
 import type {Clock} from '../env/clock.js'
+import {withTimeout} from '../env/tasks/with-timeout.js'
 import {CodedError, paramError} from '../errors/coded-error.js'
 import type {LiveView} from '../meta/live-view.js'
 import {Refusal} from './refusal.js'
@@ -89,18 +90,11 @@ export class SpaceLookup {
  * store cannot be reached, the view stays as it is. Rejects only with the reason of `signal`.
  */
 export async function catchUp(view: LiveView, clock: Clock, signal?: AbortSignal): Promise<void> {
-  const tooLate = new AbortController()
-  const timer = clock.after(catchUpMs, () => tooLate.abort())
-  const either = signal === undefined ? tooLate.signal : AbortSignal.any([signal, tooLate.signal])
-  try {
+  await withTimeout({clock, signal}, catchUpMs, async (either) => {
     const {revision} = await view.store.transact(
       {then: [{type: 'get', key: view.keys.sequence('space')}]},
       {signal: either, timeoutMs: catchUpMs},
     )
     await view.whenAtLeast(revision, either)
-  } catch {
-    signal?.throwIfAborted()
-  } finally {
-    timer.cancel()
-  }
+  }).catch(() => signal?.throwIfAborted())
 }

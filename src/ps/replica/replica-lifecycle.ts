@@ -17,6 +17,7 @@ import {sentence} from '../../entity/sentence.js'
 import {identityOf, type Space} from '../../entity/space.js'
 import {isDamage} from '../../env/files/sealed-file.js'
 import {Turns} from '../../env/tasks/turns.js'
+import {withTimeout} from '../../env/tasks/with-timeout.js'
 import {CodedError, toCodedError} from '../../errors/coded-error.js'
 import {type Membership, membershipOf} from '../../raft/membership.js'
 import type {PsRequest} from '../../rpc/ps-api.js'
@@ -283,9 +284,7 @@ export class ReplicaLifecycle {
       owner: identityOf(partition.space),
       host: {...host, membersOf: async () => donors},
     }
-    const late = new AbortController()
-    const timer = host.env.clock.after(stepDownMs, () => late.abort())
-    await partition.stepDown(late.signal).finally(() => timer.cancel())
+    await withTimeout(host.env, stepDownMs, (late) => partition.stepDown(late))
     await this.#close()
     try {
       // None of the own checkpoints may be newer than the one that is fetched, or the start would prefer it.

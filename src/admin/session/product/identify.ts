@@ -1,5 +1,6 @@
 /** Finds out which product a session talks to, from the sources that its command uses anyway. */
 import {isObject} from '../../../entity/json.js'
+import {withTimeout} from '../../../env/tasks/with-timeout.js'
 import type {MetaReading} from '../../../meta/reading.js'
 import {recordsUnder} from '../records/records.js'
 import type {Session} from '../session.js'
@@ -21,11 +22,7 @@ export async function identify(session: Session, meta: MetaReading | null): Prom
 
 /** Null if no master answers within `--node-timeout`. */
 async function ofMastersWithinTimeout(session: Session): Promise<Product | null> {
-  const timeout = new AbortController()
-  const timer = session.env.clock.after(session.options.nodeTimeoutMs, () => timeout.abort())
-  return ofMasters(session, timeout.signal)
-    .catch(() => null)
-    .finally(() => timer.cancel())
+  return withTimeout(session.env, session.options.nodeTimeoutMs, (until) => ofMasters(session, until)).catch(() => null)
 }
 
 async function ofMasters(session: Session, until?: AbortSignal): Promise<Product | null> {

@@ -3,6 +3,7 @@ import {Buffer} from 'node:buffer'
 import {isObject} from '../../../../entity/json.js'
 import {sentence, type Text} from '../../../../entity/sentence.js'
 import {BackOff} from '../../../../env/tasks/back-off.js'
+import {withTimeout} from '../../../../env/tasks/with-timeout.js'
 import {CodedError} from '../../../../errors/coded-error.js'
 import {objectOrNull, objectsAmong} from '../../../session/loose-json.js'
 import type {EmbeddingModel, ModelOptions, ModelResult} from './model.js'
@@ -45,25 +46,19 @@ export function endpointModel(model: string, address: string, options: ModelOpti
   const key = ownKey !== '' && isKeyFor() ? ownKey : null
   const headers = {'content-type': 'application/json', ...(key === null ? {} : {authorization: `Bearer ${key}`})}
 
-  const ask = async (input: readonly string[]): Promise<Answer> => {
-    const late = new AbortController()
-    const timer = env.clock.after(answerTimeoutMs, () => late.abort(new Error('timeout')))
-    try {
+  const ask = (input: readonly string[]): Promise<Answer> =>
+    withTimeout({clock: env.clock, signal}, answerTimeoutMs, async (until) => {
       const body = JSON.stringify({model, input, encoding_format: 'float'})
-      const until = AbortSignal.any([signal, late.signal])
       const reply = await fetch(`${url}/embeddings`, {method: 'POST', headers, body, redirect: 'manual', signal: until})
       const retryAfterMs = Number(
         reply.headers.get('retry-after-ms') ?? Number(reply.headers.get('retry-after')) * 1_000,
       )
       return {status: reply.status, body: await reply.text(), retryAfterMs}
-    } catch (thrown) {
+    }).catch((thrown: unknown) => {
       signal.throwIfAborted()
       const {message, code} = ((thrown as Error).cause ?? thrown) as NodeJS.ErrnoException
       return {status: 0, body: message || String(code), retryAfterMs: 0}
-    } finally {
-      timer.cancel()
-    }
-  }
+    })
 
   const reasonOf = ({status, body}: Answer): Text => {
     const {error} = objectOrNull(body) ?? {}
