@@ -17,6 +17,7 @@ import type {RequestContext} from '../entity/request.js'
 import type {Space} from '../entity/space.js'
 import {CodedError, paramError} from '../errors/coded-error.js'
 import {isAnswerTooLarge} from '../rpc/answer-size.js'
+import {onlyIds} from '../rpc/ps-messages.js'
 import {idsWithinKeyFilter, keyFilterOf, withKeyFilter} from './key-filter.js'
 import {isReplaced, type LayoutChanges} from './layout-changes.js'
 import {outcomesOf, type PartialFailure, partialAnswers} from './outcome.js'
@@ -34,7 +35,6 @@ export interface DeleteReply extends PartialFailure {
   readonly more?: true
 }
 
-const idsOnly = {fields: [], vectors: []}
 /** In one partition and round. Ids may be long. */
 const deletedAtOnce = 1_000
 
@@ -104,7 +104,7 @@ export class DeleteService {
   ): Promise<readonly string[]> {
     const ids = wanted.filter((id) => !own.includes(id))
     if (ids.length === 0) return []
-    const ask = (partitionId: PartitionId) => ({partitionId, ids, projection: idsOnly, leader: true})
+    const ask = (partitionId: PartitionId) => ({partitionId, ids, projection: onlyIds, leader: true})
     const {documents} = await this.parts.scatter.write(space, partition, 'get', ask, context)
     return documents.map(({id}) => id)
   }

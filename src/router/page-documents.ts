@@ -24,8 +24,6 @@ import type {Scatter} from './scatter.js'
 /** A page after fewer documents is read at once. */
 const skippedMin = 200
 
-export const onlyIds: WireProjection = {fields: [], vectors: []}
-
 export function isDeep({from, to}: Window): boolean {
   return from >= Math.max(skippedMin, to - from)
 }

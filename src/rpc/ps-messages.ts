@@ -9,6 +9,8 @@ export interface WireProjection {
   readonly vectors: readonly string[]
 }
 
+export const onlyIds: WireProjection = {fields: [], vectors: []}
+
 /** The result for one document of a batch; `code` 0 is success. */
 export interface ItemResult {
   readonly id: string

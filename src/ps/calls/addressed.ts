@@ -19,11 +19,14 @@ export function replicaFor(partitions: Partitions, {partitionId, space, owner}: 
 export function leaderFor(partitions: Partitions, request: Addressed): PartitionReplica {
   const partition = replicaFor(partitions, request)
   partition.assertLeader()
-  return withFields(partition, request)
+  return withCurrentFields(partition, request)
 }
 
 /** A partition that has missed a change of its fields gets the record from the first router that knows it. */
-export function withFields(partition: PartitionReplica, {partitionId, fieldsVersion = 0}: Addressed): PartitionReplica {
+export function withCurrentFields(
+  partition: PartitionReplica,
+  {partitionId, fieldsVersion = 0}: Addressed,
+): PartitionReplica {
   if (fieldsVersion === 0 || fieldsVersion <= fieldsVersionOf(partition.space)) return partition
   const detail = `partition ${partitionId} does not have the newest fields of its space yet`
   throw new CodedError('PARTITION_IS_INVALID', detail, {retryable: true, facts: {lacksFields: true}})

@@ -28,12 +28,12 @@ import {type Clock, nextTurn} from '../../env/clock.js'
 import {CodedError, paramError} from '../../errors/coded-error.js'
 import {AnswerSize, answerTooLarge} from '../../rpc/answer-size.js'
 import type {PsRequest} from '../../rpc/ps-api.js'
-import type {RangeDigest, WireSearch} from '../../rpc/ps-messages.js'
+import {onlyIds, type RangeDigest, type WireSearch} from '../../rpc/ps-messages.js'
 import type {PartitionStateMachine} from '../state/partition-state-machine.js'
 import {DocumentDigest} from './document-digest.js'
 import {DocumentSizes} from './document-sizes.js'
 import {coded, codedAs, hitsMax, inRange, limitTooHigh} from './read-errors.js'
-import {nothing, searchVectors} from './vector-search.js'
+import {searchVectors} from './vector-search.js'
 
 /** An engine fetches documents on the event loop, so they are fetched a few at a time. */
 const fetchChunk = 64
@@ -100,7 +100,7 @@ export class PartitionReads {
     const {projection, bytesMax = limits.answer.max, offset} = search
     try {
       if (this.#mayExceed(search.queries * search.topK, projection, bytesMax)) {
-        const ids = await searchVectors(this.#engine, this.state, {...search, projection: nothing}, this.caller)
+        const ids = await searchVectors(this.#engine, this.state, {...search, projection: onlyIds}, this.caller)
         await this.#measure(
           ids.flatMap((ofQuery) => ofQuery.slice(offset)),
           projection,
@@ -131,7 +131,7 @@ export class PartitionReads {
     const find = (wanted: TextSearch) =>
       coded('SEARCH_ENGINE_ERR', () => this.#engine.searchText({...wanted, caller: this.caller}))
     if (this.#mayExceed(search.topK, projection, bytesMax)) {
-      await this.#measure((await find({...search, projection: nothing, notes: undefined})).hits, projection, bytesMax)
+      await this.#measure((await find({...search, projection: onlyIds, notes: undefined})).hits, projection, bytesMax)
     }
     const found = await find(search)
     this.#count(new AnswerSize(bytesMax), projection, found.hits.map(documentOf))
@@ -173,7 +173,7 @@ export class PartitionReads {
       return documents
     }
     const to = this.state.nextDocid
-    const from = offset === 0 ? 0 : ((await ask({filter, offset, limit: 1, projection: nothing}))[0]?.docid ?? to)
+    const from = offset === 0 ? 0 : ((await ask({filter, offset, limit: 1, projection: onlyIds}))[0]?.docid ?? to)
     const {documents, next} = await this.#read({filter, from, to, limit, projection}, size)
     if (next !== null && documents.length < limit) throw answerTooLarge(size.bytesMax)
     return documents
@@ -189,7 +189,7 @@ export class PartitionReads {
     const query = {filter, keys, limit, after: parseJson(after) as SortedQuery['after'], caller: this.caller}
     const find = (projection: Projection) =>
       coded('QUERY_ENGINE_ERR', () => this.#engine.sorted({...query, projection}))
-    if (this.#mayExceed(limit, projection, bytesMax)) await this.#measure(await find(nothing), projection, bytesMax)
+    if (this.#mayExceed(limit, projection, bytesMax)) await this.#measure(await find(onlyIds), projection, bytesMax)
     const found = await find(projection)
     const documents = found.map(documentOf)
     this.#count(new AnswerSize(bytesMax), projection, documents)

@@ -11,7 +11,7 @@ import {assert} from '../../errors/assert.js'
 import {CodedError, paramError} from '../../errors/coded-error.js'
 import {decodeDocuments, encodeDocuments} from '../../rpc/document-codec.js'
 import type {PsRequest} from '../../rpc/ps-api.js'
-import type {ItemResult} from '../../rpc/ps-messages.js'
+import {type ItemResult, onlyIds} from '../../rpc/ps-messages.js'
 import {slowdownMs} from '../repartition/transfer-account.js'
 import type {OpenPartition} from '../replica/partition-opening.js'
 import type {ReplicaSettings} from '../replica/replica-settings.js'
@@ -39,7 +39,6 @@ type Propose = (payload: Uint8Array) => Promise<CommandResult>
 
 /** Limits on one log entry of an update by filter. */
 const updateMax = {bytes: 512 * 1024, documents: 500}
-const idsOnly = {fields: [], vectors: []}
 const taken = {code: 404, msg: 'this _id belongs to a document outside the filter of the key'}
 
 export class PartitionWrites {
@@ -120,7 +119,7 @@ export class PartitionWrites {
     bytesMax?: number,
   ): Promise<{deleted: readonly string[]; more: boolean}> {
     const {reads, index} = await this.#currentReads()
-    const found = await reads.query({filter, offset: 0, limit: limit + 1, bytesMax, projection: idsOnly})
+    const found = await reads.query({filter, offset: 0, limit: limit + 1, bytesMax, projection: onlyIds})
     const deleted = await this.#writeMatching(found.slice(0, limit), filter, index, (ids, propose) =>
       this.#delete(ids, propose),
     )
@@ -157,7 +156,7 @@ export class PartitionWrites {
       const {state, reads} = this.parts.opened()
       if (state.changedIndex <= index) return write(ids, propose)
       const own = both(filter, {field: '_id', operator: 'IN', value: ids})
-      const left = await reads.query({filter: own, offset: 0, limit: ids.length, projection: idsOnly})
+      const left = await reads.query({filter: own, offset: 0, limit: ids.length, projection: onlyIds})
       return left.length === 0
         ? []
         : write(

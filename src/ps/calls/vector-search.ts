@@ -6,11 +6,9 @@ import type {SearchNotes} from '../../engine/search-notes.js'
 import {hasVectorIndexOn} from '../../engine/space-indexes.js'
 import type {Space} from '../../entity/space.js'
 import {CodedError, paramError} from '../../errors/coded-error.js'
-import type {WireSearch} from '../../rpc/ps-messages.js'
+import {onlyIds, type WireSearch} from '../../rpc/ps-messages.js'
 import type {PartitionStateMachine} from '../state/partition-state-machine.js'
 import {hitsMax, inRange, limitTooHigh} from './read-errors.js'
-
-export const nothing: Projection = {fields: [], vectors: []}
 
 type Searched = WireSearch['vectors'][number]
 type HitLists = (readonly Hit[])[]
@@ -55,7 +53,7 @@ export function searchVectors(
   }
   const ofFirst = searchField(first, search.projection, notes?.[0])
   if (others.length === 0) return ofFirst
-  const ofOthers = others.map(async (vector, at) => searchField(vector, nothing, notes?.[at + 1]))
+  const ofOthers = others.map(async (vector, at) => searchField(vector, onlyIds, notes?.[at + 1]))
   return Promise.all([ofFirst, ...ofOthers]).then((lists) => intersect(state.space, search, lists))
 }
 
