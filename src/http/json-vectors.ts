@@ -101,10 +101,12 @@ function cutVectors(bytes: Buffer, depth: number): CutBody | null {
   return vectors.length === 0 ? null : {rest: rest + bytes.toString('latin1', kept), vectors}
 }
 
-function areFinite(floats: Float32Array): boolean {
-  let sum = 0
-  for (let at = 0; at < floats.length; at++) sum += floats[at] ?? 0
-  return Number.isFinite(sum)
+/** The exponent of NaN and of infinity has all bits set, so only then does adding 1 to it carry into the sign. */
+function areFinite({buffer, byteOffset, length}: Float32Array): boolean {
+  const floats = new Int32Array(buffer, byteOffset, length)
+  let carries = 0
+  for (let at = 0; at < length; at++) carries |= ((floats[at] ?? 0) & 0x7f800000) + 0x00800000
+  return carries >= 0
 }
 
 /** Null if the rest is invalid, or not every vector is in its place. */

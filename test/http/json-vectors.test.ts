@@ -151,6 +151,14 @@ describe('a body', () => {
     )
   })
 
+  test.each([3.4e38, -3.4e38, 1e-45, -0, Infinity, -Infinity, Number.NaN])(
+    'has base64 with %d as floats if that is finite',
+    (last) => {
+      const vector = Number.isFinite(last) ? expect.any(FloatList) : expect.any(String)
+      expect(parseWithVectors(Buffer.from(`[{"v":${base64(last)}}]`), {})).toEqual([{v: vector}])
+    },
+  )
+
   test('has floats only under the key that is named', () => {
     const parse = (key: string) => parseWithVectors(Buffer.from(`[{"${key}":${eight}}]`), {key: 'feature'})
     expect(parse('feature')).toEqual([{feature: expect.any(FloatList)}])
