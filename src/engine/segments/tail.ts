@@ -17,6 +17,7 @@ import type {VectorField} from '../vectors/vector-field.js'
 import {Deletes, type DocidOrder, Part} from './part.js'
 import {type EngineSchema, textIndexKey} from './schema.js'
 import {matchingTailRows} from './tail-filter.js'
+import {returnTailMemory, takeTailMemory} from './tail-memory.js'
 
 /** A search compares every vector of a tail, and a flush hands its values to another thread. These limit both. */
 const tailRowsMax = 8_192
@@ -176,6 +177,7 @@ export class Tail extends Part {
   }
 
   protected free(): void {
+    for (const memory of this.#vectors.values()) returnTailMemory(memory)
     this.#onFree()
   }
 
@@ -195,12 +197,14 @@ export class Tail extends Part {
     const bytes = storedVectorBytes(field)
     let memory = this.#vectors.get(field.name) ?? new Uint8Array()
     if (memory.length < (row + 1) * bytes) {
-      const larger = new Uint8Array(new SharedArrayBuffer(roomAfter(row, bytes) * bytes))
-      larger.set(memory)
+      const larger = takeTailMemory(roomAfter(row, bytes) * bytes)
+      // Rows from before the field was added have no vector.
+      larger.fill(0, memory.length, row * bytes).set(memory)
       memory = larger
       this.#vectors.set(field.name, memory)
     }
-    if (vector !== undefined) copyShared(encodeVector(field, vector), memory, row * bytes)
+    if (vector === undefined) memory.fill(0, row * bytes, (row + 1) * bytes)
+    else copyShared(encodeVector(field, vector), memory, row * bytes)
     this.bytes += bytes
   }
 }
