@@ -7,12 +7,14 @@ import {IndexPolicy} from '../../engine/index-policy.js'
 import type {Clock} from '../../env/clock.js'
 import type {Log} from '../../env/log.js'
 import {Turns} from '../../env/tasks/turns.js'
+import type {GroupLog} from '../../raftstore/log.js'
 import type {Checkpoints} from '../checkpoint/checkpoints.js'
 import type {PartitionStateMachine} from '../state/partition-state-machine.js'
 import {Upkeep} from './upkeep.js'
 
 export interface IndexingParts {
   readonly state: PartitionStateMachine
+  readonly log: Pick<GroupLog, 'lastIndex'>
   readonly checkpoints: Pick<Checkpoints, 'assertRoom'>
   /** Takes a checkpoint even if no document has changed. */
   readonly renew: () => Promise<void>
@@ -64,11 +66,13 @@ export class PartitionIndexing {
   }
 
   #wanted(refreshIntervalMs: number): BuildOptions | null {
-    const {state, clock} = this.parts
-    const {space, changedAtMs} = state
+    const {state, log, clock} = this.parts
     const {documents, indexed, isOutdated} = state.engine.status()
     if (isOutdated) return {onlyStructure: true}
-    const figures = {space, refreshIntervalMs, changedAtMs, documents, indexed, nowMs: clock.nowMs()}
+    const nowMs = clock.nowMs()
+    // Writing has not paused while a write waits for an fsync, a quorum or a flush.
+    const changedAtMs = log.lastIndex > state.appliedIndex ? nowMs : state.changedAtMs
+    const figures = {space: state.space, refreshIntervalMs, changedAtMs, documents, indexed, nowMs}
     const automatic = this.#policy.allowed(figures)
     return automatic === null ? null : {automatic}
   }
