@@ -17,6 +17,8 @@ export interface IndexingFigures {
   readonly refreshIntervalMs: number
   /** The time of the last write. */
   readonly changedAtMs: number
+  /** A follower cannot tell a short pause from a leader that is held up, so it waits for the whole refresh interval. */
+  readonly isLeader: boolean
   readonly documents: number
   /** The number of documents that a build has covered. */
   readonly indexed: number
@@ -45,8 +47,8 @@ export class IndexPolicy {
 
   /** Returns the kind of automatic build that may begin, once in a refresh interval and at an awaited pause; otherwise null. */
   allowed(figures: IndexingFigures): NonNullable<BuildOptions['automatic']> | null {
-    const {space, refreshIntervalMs, changedAtMs, documents, indexed, nowMs} = figures
-    const hasPaused = nowMs >= changedAtMs + refreshIntervalMs * pauseShare
+    const {space, refreshIntervalMs, changedAtMs, isLeader, documents, indexed, nowMs} = figures
+    const hasPaused = nowMs >= changedAtMs + refreshIntervalMs * (isLeader ? pauseShare : 1)
     const isDue = nowMs - this.#checkedAtMs >= refreshIntervalMs || (this.#awaitsPause && hasPaused)
     if (!isDue) return null
     this.#checkedAtMs = nowMs

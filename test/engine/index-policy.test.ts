@@ -6,6 +6,7 @@ const figures: IndexingFigures = {
   space: spaceOf([vectorField(4, 'HNSW')]),
   refreshIntervalMs: 1_000,
   changedAtMs: 0,
+  isLeader: true,
   documents: 1_000,
   indexed: 999,
   nowMs: 0,
@@ -60,4 +61,11 @@ it.each([
   const policy = new IndexPolicy()
   policy.noteQuietBuild(-buildMs, 0)
   expect(answers(Array(10).fill({indexed}), policy).indexOf('quiet')).toBe(seconds)
+})
+
+it.each([
+  [200, 'writing'],
+  [1_000, 'quiet'],
+])('a follower that got nothing of a load for %d ms allows a build as %s', (nowMs, expected) => {
+  expect(new IndexPolicy().allowed({...figures, isLeader: false, indexed: 0, nowMs})).toBe(expected)
 })

@@ -16,6 +16,7 @@ test.each([
   const indexing = new PartitionIndexing({
     state: state as unknown as PartitionStateMachine,
     log: {lastIndex},
+    isLeader: () => true,
     checkpoints: {assertRoom: async () => {}},
     renew: async () => {},
     clock: {...testEnv.clock, nowMs: () => 60_000},

@@ -14,6 +14,7 @@ import {Upkeep} from './upkeep.js'
 
 export interface IndexingParts {
   readonly state: PartitionStateMachine
+  readonly isLeader: () => boolean
   readonly log: Pick<GroupLog, 'lastIndex'>
   readonly checkpoints: Pick<Checkpoints, 'assertRoom'>
   /** Takes a checkpoint even if no document has changed. */
@@ -66,13 +67,21 @@ export class PartitionIndexing {
   }
 
   #wanted(refreshIntervalMs: number): BuildOptions | null {
-    const {state, log, clock} = this.parts
+    const {state, log, isLeader, clock} = this.parts
     const {documents, indexed, isOutdated} = state.engine.status()
     if (isOutdated) return {onlyStructure: true}
     const nowMs = clock.nowMs()
     // Writing has not paused while a write waits for an fsync, a quorum or a flush.
     const changedAtMs = log.lastIndex > state.appliedIndex ? nowMs : state.changedAtMs
-    const figures = {space: state.space, refreshIntervalMs, changedAtMs, documents, indexed, nowMs}
+    const figures = {
+      space: state.space,
+      refreshIntervalMs,
+      changedAtMs,
+      isLeader: isLeader(),
+      documents,
+      indexed,
+      nowMs,
+    }
     const automatic = this.#policy.allowed(figures)
     return automatic === null ? null : {automatic}
   }

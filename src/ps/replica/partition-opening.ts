@@ -208,7 +208,15 @@ export async function openPartition(
   })
   const reads = new PartitionReads(state, env.clock)
   const {clock} = env
-  const indexing = new PartitionIndexing({state, log, checkpoints, renew: () => checkpointing.renew(), clock, events})
+  const indexing = new PartitionIndexing({
+    state,
+    log,
+    isLeader: () => replica.leadership.leader === host.nodeId,
+    checkpoints,
+    renew: () => checkpointing.renew(),
+    clock,
+    events,
+  })
   const copying = new DocumentCopying({id, state, clock, rpc: host.rpc, propose: (command) => replica.propose(command)})
   const confirmation = new WriteConfirmation()
   const open = {state, room, reads, checkpointing, indexing, replica, snapshots, shipping, copying, confirmation}
