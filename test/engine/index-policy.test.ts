@@ -66,6 +66,6 @@ it.each([
 it.each([
   [200, 'writing'],
   [1_000, 'quiet'],
-])('a follower that got nothing of a load for %d ms allows a build as %s', (nowMs, expected) => {
+])('on a follower, %d ms without an entry count as %s', (nowMs, expected) => {
   expect(new IndexPolicy().allowed({...figures, isLeader: false, indexed: 0, nowMs})).toBe(expected)
 })

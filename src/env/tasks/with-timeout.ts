@@ -1,7 +1,8 @@
 import type {Clock} from '../clock.js'
 
 /**
- * Runs a task with a signal that is aborted after `ms`, or together with `signal`. The task must end by itself then.
+ * Runs a task with a signal that is aborted after `ms`, or when `signal` is. It still waits for the task, so a task that
+ * ignores its signal has no timeout.
  *
  * `AbortSignal.timeout` would ignore the clock, and Node.js may collect it before it fires if only `AbortSignal.any` refers to it.
  */

@@ -19,15 +19,13 @@ export function replicaFor(partitions: Partitions, {partitionId, space, owner}: 
 export function leaderFor(partitions: Partitions, request: Addressed): PartitionReplica {
   const partition = replicaFor(partitions, request)
   partition.assertLeader()
-  return withCurrentFields(partition, request)
+  assertCurrentFields(partition, request)
+  return partition
 }
 
-/** A partition that has missed a change of its fields gets the record from the first router that knows it. */
-export function withCurrentFields(
-  partition: PartitionReplica,
-  {partitionId, fieldsVersion = 0}: Addressed,
-): PartitionReplica {
-  if (fieldsVersion === 0 || fieldsVersion <= fieldsVersionOf(partition.space)) return partition
+/** Throws if the partition has missed a change of its fields. It then gets the record from the first router that knows it. */
+export function assertCurrentFields(partition: PartitionReplica, {partitionId, fieldsVersion = 0}: Addressed): void {
+  if (fieldsVersion === 0 || fieldsVersion <= fieldsVersionOf(partition.space)) return
   const detail = `partition ${partitionId} does not have the newest fields of its space yet`
   throw new CodedError('PARTITION_IS_INVALID', detail, {retryable: true, facts: {lacksFields: true}})
 }

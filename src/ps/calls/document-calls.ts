@@ -16,7 +16,7 @@ import {isLargeRead, isLargeWrite, type ReadSize} from '../../rpc/call-cost.js'
 import {batchLengthOf} from '../../rpc/document-codec.js'
 import type {ReadMode} from '../../rpc/ps-messages.js'
 import type {PartitionReplica} from '../replica/partition-replica.js'
-import {type Addressed, leaderFor, replicaFor, withCurrentFields} from './addressed.js'
+import {type Addressed, assertCurrentFields, leaderFor, replicaFor} from './addressed.js'
 import type {PartitionReads} from './partition-reads.js'
 import {withReport} from './search-report.js'
 import {type CallParts, done, type ServedCalls} from './served-calls.js'
@@ -129,7 +129,7 @@ export class DocumentCalls {
           const waiting = whenReadable(partition, request)
           if (waiting !== null) await waiting
           partition.assertServing()
-          withCurrentFields(partition, request)
+          assertCurrentFields(partition, request)
         } finally {
           running.callEnds()
         }
