@@ -62,11 +62,15 @@ async function flipBit(): Promise<void> {
   const {data} = cluster.servers.find((server) => existsSync(liveIn(server.data))) ?? expect.unreachable()
   const isFound = async () => /damaged/.test(await readFile(join(data, '..', 'logs', 'PS.INFO.log'), 'utf8'))
   expect(await isFound()).toBe(false)
+  // While writes go on, a follower may have all its documents in memory, and a flush concerns the leader alone.
+  await cluster.ask('POST', '/index/forcemerge', orders)
+  const segment = async () => (await readdir(liveIn(data)).catch(() => [])).find((one) => one.endsWith('.segment'))
   // A merge may replace the file before a scrub has read it.
   for (let attempt = 1; !(await isFound()); attempt++) {
     expect(attempt).toBeLessThan(10)
-    await cluster.ask('POST', '/index/flush', orders)
-    const name = (await readdir(liveIn(data))).find((one) => one.endsWith('.segment')) ?? expect.unreachable()
+    await until('the replica has a segment', async () => (await segment()) !== undefined)
+    const name = await segment()
+    if (name === undefined) continue
     const path = join(liveIn(data), name)
     const read = () => readFile(path).catch(() => Buffer.of())
     const bytes = await read()
