@@ -6,6 +6,7 @@ const figures: IndexingFigures = {
   space: spaceOf([vectorField(4, 'HNSW')]),
   refreshIntervalMs: 1_000,
   changedAtMs: 0,
+  changes: 0,
   isLeader: true,
   documents: 1_000,
   indexed: 999,
@@ -40,6 +41,21 @@ it.each([
   ['does not if few are new', 901, 999, 'writing'],
 ])('a short pause %s', (_, indexed, nowMs, expected) => {
   expect(answers([{indexed, nowMs}])).toEqual([expected])
+})
+
+it.each([
+  ['a trickle after a load ends writing', [50_000, 10, 10, 10, 10], 3],
+  ['so does a hundredth of the waiting documents in each interval', [50_000, 500, 500, 500, 500], 3],
+  ['more does not', [50_000, 501, 501, 501, 501], -1],
+  ['nor does a load that is slow for a moment', [40_000, 10, 10, 9_000, 10, 10], -1],
+  ['nor a write that is held up', [50_000, 0, 0, 0, 0], -1],
+])('without a pause, %s', (_, changesEachSecond, second) => {
+  let changes = 0
+  const calls = changesEachSecond.map((more, at) => {
+    changes += more
+    return {changes, changedAtMs: at * 1_000, documents: 50_000, indexed: 0}
+  })
+  expect(answers(calls).indexOf('quiet')).toBe(second)
 })
 
 it('the pause after a load is noticed before the next refresh interval, and once', () => {

@@ -77,6 +77,7 @@ export class PartitionIndexing {
       space: state.space,
       refreshIntervalMs,
       changedAtMs,
+      changes: state.appliedDocuments,
       isLeader: isLeader(),
       documents,
       indexed,
