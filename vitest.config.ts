@@ -127,6 +127,8 @@ export default defineConfig({
     testTimeout: 300_000,
     hookTimeout: 300_000,
     expect: {poll: {timeout: 120_000}},
+    // The dial timeout includes the login, whose bcrypt takes seconds on a busy machine.
+    env: {ETCDCTL_DIAL_TIMEOUT: '30s', ETCDCTL_COMMAND_TIMEOUT: '30s'},
     reporters: ['./test/harness/progress-reporter.ts', './test/harness/figures-reporter.ts'],
     pool: 'forks',
     execArgv: NODE_FLAGS.split(' '),

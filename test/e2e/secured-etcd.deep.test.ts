@@ -48,6 +48,8 @@ describe('the etcd of three masters with [tls]', () => {
 
   const run = (...words: string[]) => runJson([...words, '--conf', cluster.conf])
   const findings = async (code: string) => (await run('doctor', code)).body.data ?? []
+  const etcdctl = (endpoint: string, words: string[], signal?: AbortSignal) =>
+    promisify(execFile)('etcdctl', ['--endpoints', endpoint, '--cacert', authority.ca_file, ...words], {signal})
   const confOf = (label: string) => join(cluster.directory, label, 'config.toml')
   const loseDisks = async (masters: TestCluster['masters']) => {
     await Promise.all(masters.map(({process}) => process.end('SIGKILL')))
@@ -57,10 +59,9 @@ describe('the etcd of three masters with [tls]', () => {
 
   /** What etcdctl says at each member: `ok`, or its last line. */
   function read(scheme: string, ...flags: string[]): Promise<string[]> {
-    const options = ['--cacert', authority.ca_file, '--dial-timeout=1s', '--command-timeout=3s', ...flags]
     return Promise.all(
       cluster.masters.map(({etcd}) =>
-        promisify(execFile)('etcdctl', ['--endpoints', `${scheme}://${etcd}`, ...options, 'get', '/test/']).then(
+        etcdctl(`${scheme}://${etcd}`, [...flags, 'get', '/test/']).then(
           () => 'ok',
           ({stderr}) => String(stderr).trim().split('\n').at(-1) ?? '',
         ),
@@ -76,19 +77,11 @@ describe('the etcd of three masters with [tls]', () => {
   /** How many members etcd lists with an encrypted peer URL. */
   async function encryptedPeers(): Promise<number> {
     const endpoints = cluster.masters.flatMap(({etcd}) => [`http://${etcd}`, `https://${etcd}`])
-    const lists = endpoints.map((endpoint) =>
-      promisify(execFile)('etcdctl', [
-        '--endpoints',
-        endpoint,
-        '--cacert',
-        authority.ca_file,
-        '--dial-timeout=300ms',
-        '--command-timeout=500ms',
-        'member',
-        'list',
-      ]),
-    )
+    // Those with the wrong scheme would try until their timeout.
+    const others = new AbortController()
+    const lists = endpoints.map((endpoint) => etcdctl(endpoint, ['member', 'list'], others.signal))
     const {stdout} = await Promise.any(lists).catch(() => ({stdout: ''}))
+    others.abort()
     return stdout.split('\n').filter((line) => line.split(', ')[3]?.startsWith('https:')).length
   }
 
@@ -179,9 +172,7 @@ describe('the etcd of three masters with [tls]', () => {
     isWriting = false
     await writer
     const snapshot = join(cluster.directory, 'etcd.db')
-    const login = ['--cacert', authority.ca_file, '--user', 'root:secret']
-    const endpoint = `https://${cluster.masters[0]?.etcd}`
-    await promisify(execFile)('etcdctl', ['--endpoints', endpoint, ...login, 'snapshot', 'save', snapshot])
+    await etcdctl(`https://${cluster.masters[0]?.etcd}`, ['--user', 'root:secret', 'snapshot', 'save', snapshot])
     await loseDisks(cluster.masters)
     for (const {process} of cluster.masters) process.start()
     for (const {process} of cluster.masters) await process.whenReady()
