@@ -40,12 +40,12 @@ export function factionsOf(answers: readonly Digests[]): NodeId[][] {
 
 /** Returns null if this node does not lead, or no difference was found. */
 export async function compareReplicas(
-  {env: {clock, log}, nodeId, peers, rpc}: PartitionHost,
+  {env: {clock, log}, peers, rpc}: PartitionHost,
   partition: PartitionReplica,
   signal: AbortSignal,
 ): Promise<Pick<ScrubFault, 'kind' | 'detail'> | null> {
   const {voters} = partition.report().membership
-  if (partition.leadership.leader !== nodeId || voters.length < 2) return null
+  if (!partition.isLeader || voters.length < 2) return null
   const named = {partitionId: partition.id, owner: identityOf(partition.space)}
   const call = async <M extends 'digestDocuments' | 'rebuildReplica'>(
     node: NodeId,

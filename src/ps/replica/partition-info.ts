@@ -16,7 +16,6 @@ export function partitionInfo(
   const {replicas, status} = replicaStates(report, diffMax)
   const raftStatus = replica.status()
   const applying = state.visibleIndex !== Number(raftStatus.Applied)
-  const leads = replica.leadership.leader === report.id
   const {leaderlessMs} = replica
   const unreachable = report.members.filter(({isSilent}) => isSilent).map(({node}) => node)
   const notes = Object.entries(indexes).flatMap(([name, {note}]) => (note === undefined ? [] : [[name, note]]))
@@ -26,10 +25,10 @@ export function partitionInfo(
     doc_num: documents,
     size: bytesOnDisk,
     replica_num: replicas.length,
-    ...(leads ? {replica_status: replicaStatus(status)} : {}),
+    ...(replica.isLeader ? {replica_status: replicaStatus(status)} : {}),
     ...(unreachable.length === 0 ? {} : {unreachable}),
     ...(detailPath === null ? {} : {path: detailPath, raft_status: raftStatus}),
-    status: leads ? PartitionStatus.readwrite : PartitionStatus.readonly,
+    status: replica.isLeader ? PartitionStatus.readwrite : PartitionStatus.readonly,
     color: 'green',
     node_id: report.id,
     index_status: indexStatus,

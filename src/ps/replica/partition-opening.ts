@@ -211,7 +211,7 @@ export async function openPartition(
   const indexing = new PartitionIndexing({
     state,
     log,
-    isLeader: () => replica.leadership.leader === host.nodeId,
+    isLeader: () => replica.isLeader,
     checkpoints,
     renew: () => checkpointing.renew(),
     clock,

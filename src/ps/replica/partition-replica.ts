@@ -244,6 +244,10 @@ export class PartitionReplica {
     return this.#opened().replica.leadership
   }
 
+  get isLeader(): boolean {
+    return this.#opened().replica.isLeader
+  }
+
   /**
    * Transfers leadership if this node leads. Resolves when another member leads, if no other could, or when the signal
    * is aborted.
@@ -251,8 +255,7 @@ export class PartitionReplica {
   async stepDown(signal: AbortSignal): Promise<void> {
     const {replica} = this.#opened()
     const target = replica.transfer.target()
-    if (replica.leadership.leader === this.host.nodeId && target !== null)
-      await replica.transfer.complete(target, signal)
+    if (replica.isLeader && target !== null) await replica.transfer.complete(target, signal)
   }
 
   /**
@@ -328,7 +331,7 @@ export class PartitionReplica {
   resign(reason: string): void {
     const now = this.host.env.clock.nowMs()
     if (this.failure !== null || now - this.#resignedAt < resignEveryMs) return
-    if (this.leadership.leader !== this.host.nodeId) return
+    if (!this.isLeader) return
     this.#resignedAt = now
     this.#events.info('partition.leader.resigned', {reason})
     this.#opened().replica.resign()
@@ -448,7 +451,7 @@ export class PartitionReplica {
    */
   record(): PartitionRecord | null {
     const listed = this.space.partitions.find(({id}) => id === this.id)
-    if (listed === undefined || this.leadership.leader !== this.host.nodeId) return null
+    if (listed === undefined || !this.isLeader) return null
     return leaderRecord(listed, this.#opened().replica.report(), this.host.config, this.settings.exhausted)
   }
 

@@ -104,7 +104,7 @@ export class RaftReplica<Result> {
       barriers: this.#barriers,
       memberships: this.#memberships,
       applier: this.#applier,
-      ledTerm: () => (this.leadership.leader === parts.node ? this.leadership.term : null),
+      ledTerm: () => (this.isLeader ? this.leadership.term : null),
       enter: (change) => this.#enter(change),
       leadershipChanged: (state) => this.#leadershipChanged(state),
       unreadable: (thrown) => this.#fail('replica.log.unreadable', thrown),
@@ -185,6 +185,10 @@ export class RaftReplica<Result> {
 
   get leadership(): Leadership {
     return this.#leadership.current
+  }
+
+  get isLeader(): boolean {
+    return this.leadership.leader === this.parts.node
   }
 
   /** For how long no leader has been known; null if one is known. */
@@ -403,9 +407,7 @@ export class RaftReplica<Result> {
   }
 
   #leadershipChanged({role, leader, term}: SoftState): void {
-    const {node} = this.parts
-    if (this.leadership.leader === node && role !== 'leader')
-      this.#proposals.abandon(leadershipLost(this.#name, leader))
+    if (this.isLeader && role !== 'leader') this.#proposals.abandon(leadershipLost(this.#name, leader))
     if (this.leadership.leader !== null) this.#leaderlessSinceMs = this.parts.env.clock.nowMs()
     this.#leadership.publish({term, leader})
     if (role === this.#role) return
