@@ -1,6 +1,6 @@
 /** Two servers on small file systems of their own. Skipped unless this process may mount them. */
 import {execFileSync} from 'node:child_process'
-import {mkdir, rename, rm, writeFile} from 'node:fs/promises'
+import {mkdir, rename, rm, statfs, writeFile} from 'node:fs/promises'
 import {join} from 'node:path'
 import {setTimeout as delay} from 'node:timers/promises'
 import {afterAll, beforeAll, beforeEach, expect, test} from 'vitest'
@@ -100,10 +100,12 @@ test('a disk without a free byte ends the grace period of the oldest deleted spa
   }
   const deleted = async () => (await run('space list --deleted')).map(({name}) => name).sort()
   expect(await deleted()).toEqual(['a', 'b', 'c', 'd'])
+  // A purge may begin before the disk is full, and the ballast must not take the room that it makes.
   for (const mount of mounts) {
-    await expect(writeFile(join(mount, 'ballast'), new Uint8Array(largerDiskBytes))).rejects.toMatchObject({
-      code: 'ENOSPC',
-    })
+    const {bavail, bsize} = await statfs(mount)
+    await writeFile(join(mount, 'ballast'), new Uint8Array(bavail * bsize)).catch(({code}) =>
+      expect(code).toBe('ENOSPC'),
+    )
   }
   const write = async () => {
     const documents = [{_id: 'one', v: Array(dimension).fill(1)}]
