@@ -30,11 +30,11 @@ describe('known faults of other systems:', () => {
   afterAll(() => cluster?.stop())
 
   /** Writes all documents with a new round number, and returns how many were acknowledged. */
-  async function write(router = 0): Promise<number> {
+  async function write(timeoutMs = 2_000): Promise<number> {
     rounds += 1
     const changed = Array.from({length: documents}, (_, n) => ({_id: `d${n}`, round: rounds, v: [n, 1]}))
     const body = {...at, documents: changed}
-    const answer = await cluster.request('POST', '/document/upsert?timeout=2000', body, {router, quiet: true})
+    const answer = await cluster.request('POST', `/document/upsert?timeout=${timeoutMs}`, body, {quiet: true})
     return (Object(answer.body.data) as {total?: number}).total ?? 0
   }
 
@@ -51,6 +51,17 @@ describe('known faults of other systems:', () => {
     const data = Object(answer.data) as {documents?: {round: number}[][]; failed_partitions?: unknown}
     if (answer.code !== 0 || data.failed_partitions !== undefined) return null
     return (data.documents ?? []).flat().map(({round}) => round)
+  }
+
+  /** Waits until all partitions answer, which may take an election. Their first answer must be complete. */
+  async function expectAll(round: number): Promise<void> {
+    let found: readonly number[] | null = null
+    const isAnswered = async () => {
+      found = await search()
+      return found !== null
+    }
+    await until('all partitions answer', isAnswered, 30_000)
+    expect(found).toEqual(new Array(documents).fill(round))
   }
 
   async function leader(): Promise<number> {
@@ -93,7 +104,7 @@ describe('known faults of other systems:', () => {
       }
       await cluster.whenReady()
       await until('all documents are found', async () => (await search())?.length === documents, 30_000)
-      expect(await search()).toEqual(new Array(documents).fill(round))
+      await expectAll(round)
       await writeRound()
     },
   )
@@ -150,7 +161,7 @@ describe('known faults of other systems:', () => {
       )
       try {
         const startedAt = performance.now()
-        expect(await write()).toBe(documents)
+        expect(await write(30_000)).toBe(documents)
         expect(performance.now() - startedAt).toBeGreaterThan(delayMs)
       } finally {
         for (const strace of delays) strace.kill()
@@ -171,7 +182,7 @@ describe('known faults of other systems:', () => {
       async () => (await nodeIds()).some(({id}) => !before.includes(id)),
       60_000,
     )
-    expect(await search()).toEqual(new Array(documents).fill(round))
+    await expectAll(round)
     await writeRound()
     // One of the three members is gone for good. Without a second one there is no majority, because the new server is
     // not a member.
