@@ -217,7 +217,7 @@ export class Cluster {
 
   /** Of the replicas that consider themselves leaders, the one with the newest term. Null if there is none. */
   leader(group: PartitionId): Member | null {
-    const leading = this.members(group).filter(({node, partition}) => partition.leadership.leader === node)
+    const leading = this.members(group).filter(({partition}) => partition.isLeader)
     return leading.sort((a, b) => b.partition.leadership.term - a.partition.leadership.term)[0] ?? null
   }
 

@@ -68,7 +68,7 @@ export class SimRecoveryCluster implements RecoveryCluster {
       const partition = members.find((member) => member.node === node)?.partition
       if (partition === undefined) return {place, applied: null, commit: 0, isLeader: false}
       const {Commit: commit = 0} = partition.info(true).raft_status ?? {}
-      return {place, applied: partition.appliedIndex, commit, isLeader: partition.leadership.leader === node}
+      return {place, applied: partition.appliedIndex, commit, isLeader: partition.isLeader}
     })
   }
 

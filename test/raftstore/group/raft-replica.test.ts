@@ -115,7 +115,7 @@ describe('a group of three', () => {
     const leader = await group.leader()
     const [next] = others(leader)
     leader.replica.transfer.begin(next?.id ?? leader.id)
-    await until('the successor leads', async () => next?.replica.leadership.leader === next?.id)
+    await until('the successor leads', async () => next?.replica.isLeader === true)
     await group.propose('under the new one')
     expect(await group.agree()).toEqual([...texts(5), 'under the new one'])
     const refused = leader.replica.changeMembership({
@@ -134,7 +134,7 @@ describe('a read barrier', () => {
     const handOver = async (from: Node, to: Node) => {
       await group.propose(`to ${to.id}`)
       from.replica.transfer.begin(to.id)
-      await until('the successor leads', async () => to.replica.leadership.leader === to.id)
+      await until('the successor leads', async () => to.replica.isLeader)
     }
     const late = new WriteOrder(() => leader.replica).checked(['a'], async (propose) => {
       await handOver(leader, next)
