@@ -458,7 +458,7 @@ describe('the cluster', () => {
     expect(msg).toMatch(/^method_not_implement:.{20}/)
   })
 
-  test('lists 10,000 partitions in less than a second', async () => {
+  test('lists 10,000 partitions, and leaves out a broken record', async () => {
     const {store} = harness.master
     const before = (await call('GET', '/partitions')).data.length
     const ids = Array.from({length: 10_000}, (_, n) => partitionId(100_000 + n))

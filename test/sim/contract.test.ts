@@ -1,4 +1,5 @@
 /** Runs the contract suite of metadata stores on the simulated etcd. Virtual time is as fast as real time here. */
+import {setTimeout as delay} from 'node:timers/promises'
 import {metaStoreContract} from '../contract/meta-store.js'
 import {HostClock} from './clock.js'
 import {SimEtcd} from './etcd.js'
@@ -28,7 +29,7 @@ metaStoreContract('the simulated etcd', async () => {
   const pace = async () => {
     while (isOpen) {
       await world.runUntil((performance.now() - beganMs) * 1_000)
-      await runRealCallbacks()
+      await delay(1)
     }
   }
   const paced = pace()
