@@ -10,7 +10,7 @@ describe('a task with a timeout', () => {
     const clock = new VirtualClock()
     const reason = withTimeout({clock}, 50, reasonOf)
     await clock.sleep(60)
-    expect(await reason).toEqual(new Error('no answer within 50 ms'))
+    expect(await reason).toEqual(new Error('no response within 50 ms'))
   })
 
   test('is aborted with the reason of its caller', async () => {

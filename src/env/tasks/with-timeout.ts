@@ -12,7 +12,7 @@ export async function withTimeout<T>(
   task: (signal: AbortSignal) => Promise<T> | T,
 ): Promise<T> {
   const late = new AbortController()
-  const timer = clock.after(ms, () => late.abort(new Error(`no answer within ${ms} ms`)))
+  const timer = clock.after(ms, () => late.abort(new Error(`no response within ${ms} ms`)))
   try {
     return await task(signal === undefined ? late.signal : AbortSignal.any([signal, late.signal]))
   } finally {

@@ -9,6 +9,7 @@
 import {Buffer} from 'node:buffer'
 import {type ClientHttp2Session, connect} from 'node:http2'
 import type {Env} from '../../env/env.js'
+import {withTimeout} from '../../env/tasks/with-timeout.js'
 import {CodedError} from '../../errors/coded-error.js'
 import {type KeyRange, keysWithPrefix, singleKey} from '../embedded/key-range.js'
 import {asksForLogin, etcdRefusal, isDenial, isStaleToken, refusesLogin, withEitherPassword} from '../etcd-refusal.js'
@@ -202,19 +203,12 @@ export class EtcdReader implements ReadStore, Pick<MetaStore, 'status' | 'leaseT
     }
   }
 
-  async #attempt(endpoint: string, method: string, message: Buffer, signal: AbortSignal | undefined): Promise<Buffer> {
-    const late = new AbortController()
-    const timer = this.env.clock.after(attemptTimeoutMs, () => {
-      late.abort(new Error(`no response within ${attemptTimeoutMs} ms`))
-    })
-    const either = signal === undefined ? late.signal : AbortSignal.any([signal, late.signal])
-    try {
+  #attempt(endpoint: string, method: string, message: Buffer, signal: AbortSignal | undefined): Promise<Buffer> {
+    return withTimeout({clock: this.env.clock, signal}, attemptTimeoutMs, async (either) => {
       const session = this.#session(endpoint)
       const metadata = await this.#metadata(session, either)
-      return await grpcCall(session, {path: `/etcdserverpb.${method}`, message, metadata, signal: either})
-    } finally {
-      timer.cancel()
-    }
+      return grpcCall(session, {path: `/etcdserverpb.${method}`, message, metadata, signal: either})
+    })
   }
 
   #endpoint(): string {

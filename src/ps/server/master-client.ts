@@ -7,6 +7,7 @@ import type {MasterConfig} from '../../config/config.js'
 import {basicAuth} from '../../entity/basic-auth.js'
 import {parseJson, stringifyJson} from '../../entity/json.js'
 import type {Clock} from '../../env/clock.js'
+import {withTimeout} from '../../env/tasks/with-timeout.js'
 import {CodedError} from '../../errors/coded-error.js'
 
 export interface HttpRequest {
@@ -97,15 +98,10 @@ export class MasterClient {
 
   /** Returns the answer, or a text that says why there is none. */
   async #ask(master: string, path: string, body: unknown, signal: AbortSignal): Promise<MasterAnswer | string> {
-    const timeout = new AbortController()
-    const timer = this.clock.after(callTimeoutMs, () =>
-      timeout.abort(new Error(`no response within ${callTimeoutMs} ms`)),
+    const headers = {authorization: this.#authorization, 'content-type': 'application/json'}
+    const {status, body: text} = await withTimeout({clock: this.clock, signal}, callTimeoutMs, (either) =>
+      this.post(`http://${master}${path}`, {headers, body: stringifyJson(body), signal: either}),
     )
-    const {status, body: text} = await this.post(`http://${master}${path}`, {
-      headers: {authorization: this.#authorization, 'content-type': 'application/json'},
-      body: stringifyJson(body),
-      signal: AbortSignal.any([signal, timeout.signal]),
-    }).finally(() => timer.cancel())
     const envelope = readEnvelope(text)
     if (envelope === null) return `HTTP status ${status}, not a response of a master`
     const {code, msg, data} = envelope

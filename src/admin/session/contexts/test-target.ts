@@ -4,6 +4,7 @@
  */
 
 import {isObject} from '../../../entity/json.js'
+import {withTimeout} from '../../../env/tasks/with-timeout.js'
 import {toCodedError} from '../../../errors/coded-error.js'
 import type {HttpReply} from '../http-call.js'
 import type {Listing} from '../listing.js'
@@ -60,10 +61,11 @@ async function masterParts(session: Session): Promise<TestedPart[]> {
   ])
   const masters = await Promise.all(
     urls.map((url) =>
-      tested(session, 'master', url, async () => {
-        const signal = AbortSignal.any([session.signal, timeoutSignal(session)])
-        return describeMaster(await httpCall(`${url}/`, {method: 'GET', headers: {}, body: null, tls, signal}))
-      }),
+      tested(session, 'master', url, () =>
+        withTimeout({clock: session.env.clock, signal: session.signal}, partTimeoutMs, async (signal) =>
+          describeMaster(await httpCall(`${url}/`, {method: 'GET', headers: {}, body: null, tls, signal})),
+        ),
+      ),
     ),
   )
   if (masters.every(({state}) => state !== 'ok')) return masters
@@ -83,12 +85,6 @@ function describeMaster({status, body}: HttpReply): string {
   if (typeof name !== 'string') return `HTTP status ${status}, not a response of a master`
   const build = isObject(version) ? version.build_version : undefined
   return typeof build === 'string' && build !== '' ? `cluster ${name}, version ${build}` : `cluster ${name}`
-}
-
-function timeoutSignal({env}: Session): AbortSignal {
-  const timeout = new AbortController()
-  env.clock.after(partTimeoutMs, () => timeout.abort(new Error(`no response within ${partTimeoutMs} ms`)))
-  return timeout.signal
 }
 
 async function tested(
