@@ -23,7 +23,7 @@ import {type CallParts, done, type ServedCalls} from './served-calls.js'
 
 /** The queue length for each slot of a pool. */
 const waitingPerRunning = 16
-/** Searches and scrolls for at least this many documents use the pool for slow searches. */
+/** Searches, sorted queries and scrolls for at least this many documents use the pool for slow searches. */
 const slowFrom = 500
 
 export class DocumentCalls {
@@ -118,9 +118,9 @@ export class DocumentCalls {
       signal: StopSignal,
       running: RunningRequest,
       task: (reads: PartitionReads) => Promise<T>,
-      pool = this.#reads,
+      hits = 0,
     ) =>
-      pool.run(async () => {
+      (hits >= slowFrom ? this.#slowReads : this.#reads).run(async () => {
         running.workBegins()
         running.callBegins()
         let partition: PartitionReplica
@@ -165,27 +165,24 @@ export class DocumentCalls {
       count: this.calls.record('count', 'read', (request, signal, running) =>
         read(request, signal, running, (reads) => reads.count(request)),
       ),
-      sorted: this.calls.record('sorted', 'read', (request, signal, running) => {
-        const pool = request.limit >= slowFrom ? this.#slowReads : this.#reads
-        return read(request, signal, running, (reads) => reads.sorted(request), pool)
-      }),
+      sorted: this.calls.record('sorted', 'read', (request, signal, running) =>
+        read(request, signal, running, (reads) => reads.sorted(request), request.limit),
+      ),
       scroll: this.calls.record('scroll', 'read', (request, signal, running) => {
-        const pool = request.limit >= slowFrom ? this.#slowReads : this.#reads
         const page = async (reads: PartitionReads) => {
           const {documents, next, to} = await reads.page(request)
           return {documents, next, to}
         }
-        return read(request, signal, running, page, pool)
+        return read(request, signal, running, page, request.limit)
       }),
       search: this.calls.record('search', 'read', (request, signal, running) => {
-        const pool = request.topK + request.offset >= slowFrom ? this.#slowReads : this.#reads
         const fields = request.vectors.map(({field}) => field)
         const search = (reads: PartitionReads) =>
           withReport(request, fields, reads, this.parts, (notes) => reads.search(request, notes))
-        return read(request, signal, running, search, pool)
+        return read(request, signal, running, search, request.topK + request.offset)
       }),
-      searchText: this.calls.record('searchText', 'read', (request, signal, running) =>
-        read(request, signal, running, (reads) => {
+      searchText: this.calls.record('searchText', 'read', (request, signal, running) => {
+        const find = (reads: PartitionReads) => {
           const search = async (wanted: TextSearch) => {
             const {hits, statistics} = await reads.searchText(wanted)
             return {
@@ -197,8 +194,9 @@ export class DocumentCalls {
           // The first of a router's two calls does not count as a search.
           if (request.onlyStatistics === true) return search({...request, topK: 0})
           return withReport(request, [request.field], reads, this.parts, ([notes]) => search({...request, notes}))
-        }),
-      ),
+        }
+        return read(request, signal, running, find, request.topK)
+      }),
     }
   }
 
