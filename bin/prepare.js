@@ -2,14 +2,15 @@
 /**
  * Makes a clone ready to run its programs: installs dependencies, compiles the sources and writes the manifest of the
  * commands. It is plain JavaScript without imports from the project, because it runs before any of these exist. Each
- * step is skipped if its result exists already.
+ * step is skipped if its result exists already. Runs in the same clone wait for each other.
  *
  * It is also the package's `prepare` script. npm runs that after an installation in the clone, and it is the only
  * script that npm runs for a package installed from a git URL. In both cases npm installs the dependencies.
  */
 import {spawnSync} from 'node:child_process'
-import {existsSync, lstatSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync} from 'node:fs'
+import {existsSync, lstatSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync} from 'node:fs'
 import {dirname, join} from 'node:path'
+import {setTimeout as delay} from 'node:timers/promises'
 import {fileURLToPath} from 'node:url'
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..')
@@ -27,13 +28,16 @@ if (isCalledByNpm && isGlobal === 'true' && isFromGit !== undefined) {
   process.exit(1)
 }
 
-if (!isCalledByNpm && !isInstalled() && !isLink('node_modules'))
-  run('npm', ['ci', '--include=dev', '--no-audit', '--no-fund', '--loglevel=error'])
-
 const built = join('dist', '.built')
 const tests = ['chaos', 'check', 'faults', 'fuzz', 'harness', 'sim'].map((name) => join('test', name))
 const sources = ['src', 'bin', 'commands', 'ui', 'demo', 'bench', ...tests, 'tsconfig.json', 'package.json']
-if (changedAt(built) < Math.max(...sources.map(changedAt))) {
+const lacksPackages = () => !isCalledByNpm && !isInstalled() && !isLink('node_modules')
+const isOutdated = () => changedAt(built) < Math.max(...sources.map(changedAt))
+
+if (!lacksPackages() && !isOutdated()) process.exit()
+await lock()
+if (lacksPackages()) run('npm', ['ci', '--include=dev', '--no-audit', '--no-fund', '--loglevel=error'])
+if (isOutdated()) {
   if (isCalledByNpm && !existsSync(join(root, 'node_modules', 'typescript'))) {
     process.stderr.write('vearchctl is not compiled, for want of devDependencies: node bin/prepare.js does both\n')
     process.exit()
@@ -41,6 +45,46 @@ if (changedAt(built) < Math.max(...sources.map(changedAt))) {
   rmSync(join(root, 'dist'), {recursive: true, force: true})
   run('npm', ['run', '--silent', 'build'])
   writeFileSync(join(root, built), '')
+}
+
+/** Waits until no other process prepares this clone: each would remove the files that the other writes. */
+async function lock() {
+  // `npm ci` runs this script again, under the lock of its caller.
+  if (process.env.VEARCHCTL_LOCKED_CLONE === root) return
+  const file = join(root, '.cache', 'prepare.lock')
+  mkdirSync(dirname(file), {recursive: true})
+  for (let hasTold = false; !isCreated(file); await delay(200)) {
+    const holder = runningHolder(file)
+    if (holder === null) rmSync(file, {force: true})
+    else if (!hasTold) {
+      process.stderr.write(
+        `> waiting for process ${holder}, which prepares this clone. If it does not, delete ${file}\n`,
+      )
+      hasTold = true
+    }
+  }
+  process.env.VEARCHCTL_LOCKED_CLONE = root
+  process.on('exit', () => rmSync(file, {force: true}))
+}
+
+function isCreated(file) {
+  try {
+    writeFileSync(file, String(process.pid), {flag: 'wx'})
+    return true
+  } catch (thrown) {
+    if (thrown.code === 'EEXIST') return false
+    throw thrown
+  }
+}
+
+/** Returns null if the lock is gone, or was left by a process that was interrupted. */
+function runningHolder(file) {
+  try {
+    const pid = Number(readFileSync(file, 'utf8'))
+    return pid !== process.pid && process.kill(pid, 0) ? pid : null
+  } catch {
+    return null
+  }
 }
 
 /**
