@@ -49,7 +49,7 @@ const layers = {
     // Many of the files wait for processes and timers, and few start a cluster.
     workers: Math.min(cores + 1, 4),
     settings: {
-      ...{EXPLORER_STATES: 12_000, FUZZ_SEQUENCES: 8, FUZZ_OPERATIONS: 500},
+      ...{PROPERTY_RUNS: 200, EXPLORER_STATES: 12_000, FUZZ_SEQUENCES: 8, FUZZ_OPERATIONS: 500},
       ...{FILTERS: 10, HISTORIES: 100, RAFT_SEEDS: 5, NODE_FLAGS, REPEATABLE: 1},
     },
   },

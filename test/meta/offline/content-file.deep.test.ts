@@ -16,7 +16,7 @@ import {env, openStore} from '../stores.js'
 
 const seed = testSeed()
 const random = new SeededRandom(seed)
-const replay = `SEED=${seed} npx vitest run test/meta/offline/content-file.test.ts`
+const replay = `SEED=${seed} npm run test:deep -- test/meta/offline/content-file`
 
 const all = async (reading: MetaReading, prefix: string): Promise<KeyValue[]> => {
   const found: KeyValue[] = []
