@@ -53,12 +53,12 @@ async function lock() {
   if (process.env.VEARCHCTL_LOCKED_CLONE === root) return
   const file = join(root, '.cache', 'prepare.lock')
   mkdirSync(dirname(file), {recursive: true})
-  for (let hasTold = false; !isCreated(file); await delay(200)) {
+  for (let hasTold = false; !tryLock(file); await delay(200)) {
     const holder = runningHolder(file)
     if (holder === null) rmSync(file, {force: true})
     else if (!hasTold) {
       process.stderr.write(
-        `> waiting for process ${holder}, which prepares this clone. If it does not, delete ${file}\n`,
+        `> waiting for process ${holder}, which is building this clone. If no build is running, delete ${file}\n`,
       )
       hasTold = true
     }
@@ -67,7 +67,7 @@ async function lock() {
   process.on('exit', () => rmSync(file, {force: true}))
 }
 
-function isCreated(file) {
+function tryLock(file) {
   try {
     writeFileSync(file, String(process.pid), {flag: 'wx'})
     return true
