@@ -1,5 +1,5 @@
-/** A replica that begins with the newest fields gets from the log what one gets that has followed every change. */
-import {expect, test} from 'vitest'
+/** Writes that were made for earlier fields of a space: in the log, and from a router that has missed a change. */
+import {expect, onTestFinished, test} from 'vitest'
 import {inlineRuntime} from '../../src/engine/runtime/inline-runtime.js'
 import {segmentEngines} from '../../src/engine/segment-engine.js'
 import type {Document} from '../../src/entity/document.js'
@@ -10,7 +10,9 @@ import {type Command, encodeCommand} from '../../src/ps/state/command.js'
 import {PartitionStateMachine} from '../../src/ps/state/partition-state-machine.js'
 import {encodeDocuments} from '../../src/rpc/document-codec.js'
 import {emptyDisk} from '../engine/columns/segments.js'
-import {testEnv} from './fixtures.js'
+import {until} from '../harness/until.js'
+import {part, testEnv, testSpace, whole} from './fixtures.js'
+import {idsIn, serverOn} from './one-server.js'
 
 const fields = [
   {name: 'n', type: 'integer'},
@@ -71,4 +73,24 @@ test.each([
     ['c', {n: 5n, s: null}],
   ])
   await engine.close()
+})
+
+test.each([
+  {name: 's', type: 'string'},
+  {name: 'v', type: 'vector', dimension: 2},
+])('a write to a $type field that was dropped and added again behind its router is refused', async (field) => {
+  const server = await serverOn('/data', emptyDisk())
+  onTestFinished(() => server.stop())
+  await until('the replica leads', () => server.partition().isLeader)
+  const {writes} = server.partition()
+  const upsert = (fieldsVersion: number, ...batch: Document[]) => writes.upsert(encodeDocuments(batch), {fieldsVersion})
+  await upsert(0, whole('a', 1))
+  await writes.updateSpace(withFields(withoutField(testSpace(), field.name) as Space, [field]) as Space)
+  await expect(upsert(0, part('a', {n: 2}), whole('lost', 3))).rejects.toMatchObject({
+    detail: `field:[${field.name}] was dropped and added again, which the router did not know yet; repeat the write`,
+    outcome: 'rejected',
+  })
+  expect(await upsert(0, part('a', {n: 4}))).toEqual([{id: 'a', code: 0}])
+  expect(await upsert(2, whole('b', 5))).toEqual([{id: 'b', code: 0}])
+  expect(await idsIn(server.partition())).toEqual(['a', 'b'])
 })

@@ -5,7 +5,7 @@ import {both, type Filter} from '../../entity/document.js'
 import type {IndexSpec} from '../../entity/field.js'
 import type {PartitionId} from '../../entity/ids.js'
 import type {PartitionRole} from '../../entity/partition-change.js'
-import {fieldsVersionOf, type Space} from '../../entity/space.js'
+import {fieldSince, fieldsVersionOf, type Space} from '../../entity/space.js'
 import type {Env} from '../../env/env.js'
 import {assert} from '../../errors/assert.js'
 import {CodedError, paramError} from '../../errors/coded-error.js'
@@ -79,12 +79,7 @@ export class PartitionWrites {
     const {state} = this.parts.opened()
     this.#assertApplying()
     if (!state.takesWrites) throw replacedError(this.parts.id)
-    // Its documents would count as written before the first change, and lose the fields that were added since.
-    if (marks.fieldsVersion === undefined && fieldsVersionOf(state.space) > 0) {
-      throw paramError(
-        'the fields of this space were changed, which this router does not know how to follow; update it',
-      )
-    }
+    assertSameFields(state.space, documents, marks)
     const slowMs = slowdownMs(state.transfer.waiting)
     if (slowMs > 0) await this.parts.env.clock.sleep(slowMs)
     const result = await propose(state.upsertCommand(documents, marks))
@@ -252,4 +247,17 @@ export function replacedError(id: PartitionId): CodedError {
     retryable: true,
     facts: {replaced: true},
   })
+}
+
+/** A write counts as made before the changes that its router has missed, so it would lose its values of fields that were added since. */
+function assertSameFields(space: Space, documents: Uint8Array, {fieldsVersion}: WriteMarks): void {
+  if ((fieldsVersion ?? 0) === fieldsVersionOf(space)) return
+  if (fieldsVersion === undefined)
+    throw paramError('the fields of this space were changed, which this router does not know how to follow; update it')
+  const names = decodeDocuments(documents).flatMap(({fields, vectors}) => Object.keys({...fields, ...vectors}))
+  const added = names.find((name) => fieldSince(space, name) > fieldsVersion)
+  if (added !== undefined)
+    throw paramError(
+      `field:[${added}] was dropped and added again, which the router did not know yet; repeat the write`,
+    )
 }
