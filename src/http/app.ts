@@ -118,6 +118,7 @@ export class App {
   #receive(request: IncomingMessage, response: ServerResponse, target: RequestTarget, endpoint: HttpEndpoint): void {
     const {clock, random} = this.options
     const exchange = new Exchange(request, response, requestId(request.headers['x-request-id'], random), target, clock)
+    if (response.socket === null) closeWithConnection(request, response)
     const {onAnswer} = this
     if (onAnswer !== null) {
       const beganAtMs = clock.nowMs()
@@ -178,6 +179,13 @@ export async function closeApp(app: App): Promise<void> {
   const timer = app.options.clock.after(closeGraceMs, () => app.server.closeAllConnections())
   await new Promise((resolve) => app.server.close(resolve))
   timer.cancel()
+}
+
+/** Node does not emit `close` for the response to a pipelined request if the connection closes before its turn. */
+function closeWithConnection({socket}: IncomingMessage, response: ServerResponse): void {
+  const close = () => response.emit('close')
+  socket.setMaxListeners(0).once('close', close)
+  response.once('socket', () => socket.off('close', close))
 }
 
 function tlsServer(tls: TlsListenOptions): Server {

@@ -52,14 +52,7 @@ export class BodyMemory {
     const {'content-length': length, 'transfer-encoding': encoding} = request.headers
     if (encoding === undefined && !(Number(length) >= countedFrom)) return
     this.#reservations.set(request, {bytes: 0, slowFromMs: 0})
-    const {socket} = request
-    const release = () => {
-      socket.off('close', release)
-      this.release(request)
-    }
-    response.once('close', release)
-    // The answer to a pipelined request does not learn that the connection has closed while it waits for its turn.
-    if (response.socket === null) socket.once('close', release)
+    response.once('close', () => this.release(request))
     response.setTimeout(unreadMs, () => {
       if (response.writableLength > 0) response.destroy()
     })

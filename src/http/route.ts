@@ -203,7 +203,7 @@ class RouteCall {
         },
       })
     }
-    response.on('close', () => this.#end(deadline))
+    response.once('close', () => this.#end(deadline))
     return deadline
   }
 

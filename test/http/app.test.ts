@@ -5,6 +5,7 @@ import {silentLog} from '../../src/env/log.js'
 import {systemRandom} from '../../src/env/random.js'
 import {CodedError, paramError} from '../../src/errors/coded-error.js'
 import {type App, type AuditedRequest, closeApp, createApp, listen} from '../../src/http/app.js'
+import {bodyMemory} from '../../src/http/body-memory.js'
 import {statusByCode} from '../../src/http/envelope.js'
 import {RawReply, type RouteSpec, route, StreamedData} from '../../src/http/route.js'
 import {until} from '../harness/until.js'
@@ -356,6 +357,34 @@ test('reads the first value of a query parameter, and pipelined small bodies eac
   let answers = ''
   for await (const chunk of socket) answers += chunk
   expect(answers).toMatch(/^HTTP\/1.1 200 .*\["b c",1].*HTTP\/1.1 400 .*HTTP\/1.1 200 .*\["b c",33]}$/s)
+})
+
+test('ends the pipelined requests of a client that goes, whether they are answered, streamed or still running', async () => {
+  const changes: AuditedRequest[] = []
+  const signals: AbortSignal[] = []
+  async function* endless(): AsyncGenerator<string> {
+    for (;;) yield ' '.repeat(1_000)
+  }
+  const {port} = await serve(
+    [
+      {path: '/hangs', auth: 'user', handler: (_, {signal}) => new Promise(() => signals.push(signal))},
+      {path: '/answers', auth: 'user', handler: echo},
+      {path: '/streams', auth: 'user', handler: () => StreamedData.of(endless())},
+    ],
+    {onChange: (change) => changes.push(change)},
+  )
+  const paths = ['/hangs', '/answers', '/streams', '/hangs']
+  const body = '1'.padEnd(100_000)
+  const post = (path: string) => `POST ${path} HTTP/1.1\r\nHost: x\r\nContent-Length: ${body.length}\r\n\r\n${body}`
+  const socket = createConnection(port, '127.0.0.1')
+  socket.write(paths.map(post).join(''))
+  await until('all have begun', () => signals.length === 2)
+  expect(bodyMemory.reserved).toBeGreaterThan(0)
+  socket.resetAndDestroy()
+  await until('all have ended', () => changes.length === paths.length)
+  expect(changes.map(({path, status}) => [path, status])).toEqual(paths.map((path) => [path, null]))
+  expect(signals.map(({aborted}) => aborted)).toEqual([true, true])
+  expect(bodyMemory.reserved).toBe(0)
 })
 
 test('tells of each request that may change something, with its user, name and end', async () => {

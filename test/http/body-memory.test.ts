@@ -13,11 +13,9 @@ import {until} from '../harness/until.js'
 const mib = 2 ** 20
 
 /** A request whose body has this many MiB. */
-function upload(memory: BodyMemory, announced: number, {isPipelined = false} = {}) {
-  const socket = new EventEmitter()
-  const request = {headers: {'content-length': String(announced * mib)}, socket} as never
+function upload(memory: BodyMemory, announced: number) {
+  const request = {headers: {'content-length': String(announced * mib)}} as never
   const response = Object.assign(new EventEmitter(), {
-    socket: isPipelined ? null : socket,
     writableLength: 0,
     setTimeout: (_: number, listener: () => void) => response.on('timeout', listener),
     destroy: () => response.emit('close'),
@@ -36,7 +34,7 @@ function upload(memory: BodyMemory, announced: number, {isPipelined = false} = {
       refuse(thrown as Error)
     }
   }
-  return {socket, response, refusals, send, complete: () => memory.complete(request)}
+  return {response, refusals, send, complete: () => memory.complete(request)}
 }
 
 describe('memory for bodies', () => {
@@ -81,12 +79,12 @@ describe('memory for bodies', () => {
     expect(memory.reserved).toBe(16 * mib)
   })
 
-  test('is freed if the client of a pipelined request goes, or a client does not read its answer', () => {
+  test('is freed if a client goes, or does not read its answer', () => {
     const memory = new BodyMemory(10 * mib)
-    const [pipelined, unread] = [upload(memory, 1, {isPipelined: true}), upload(memory, 2)]
-    pipelined.send(1)
+    const [gone, unread] = [upload(memory, 1), upload(memory, 2)]
+    gone.send(1)
     unread.send(2)
-    pipelined.socket.emit('close')
+    gone.response.emit('close')
     unread.response.emit('timeout')
     expect(memory.reserved).toBe(2 * mib)
     unread.response.writableLength = 1
