@@ -1,5 +1,6 @@
 /** The `_id` of a document: as the client wrote it, or a new one. */
 import {Buffer} from 'node:buffer'
+import {stringifyJson} from '../entity/json.js'
 import {limits} from '../entity/limits.js'
 import type {Random} from '../env/random.js'
 import {paramError} from '../errors/coded-error.js'
@@ -17,7 +18,7 @@ export function readDocumentId(value: unknown): string | null {
   }
   if (typeof value === 'number') return plainDecimal(value)
   if (typeof value === 'boolean' || typeof value === 'bigint') return String(value)
-  throw paramError(`field[_id] value mismatch, value:[${JSON.stringify(value)}] type:[STRING]`)
+  throw paramError(`field[_id] value mismatch, value:[${stringifyJson(value)}] type:[STRING]`)
 }
 
 /**

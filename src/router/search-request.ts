@@ -6,7 +6,7 @@ import type {SortKey} from '../engine/sort-keys.js'
 import type {Filter} from '../entity/document.js'
 import {FieldType} from '../entity/field.js'
 import type {PartitionId} from '../entity/ids.js'
-import {isObject} from '../entity/json.js'
+import {isObject, stringifyJson} from '../entity/json.js'
 import {limits} from '../entity/limits.js'
 import type {Space} from '../entity/space.js'
 import {paramError} from '../errors/coded-error.js'
@@ -158,5 +158,5 @@ function hasField(space: Space, field: string): boolean {
 export function readIndexParams(params: unknown): Readonly<Record<string, unknown>> {
   if (params === undefined) return {}
   if (isObject(params)) return params
-  throw paramError(`unmarshal err:[it is not an object] , searchReq.IndexParams:[${JSON.stringify(params)}]`)
+  throw paramError(`unmarshal err:[it is not an object] , searchReq.IndexParams:[${stringifyJson(params)}]`)
 }

@@ -1,5 +1,6 @@
 import type {Db} from '../../entity/db.js'
 import type {FieldSpec} from '../../entity/field.js'
+import {stringifyJson} from '../../entity/json.js'
 import {nameFault} from '../../entity/names.js'
 import type {SpaceInfo} from '../../entity/report.js'
 import {isBeingCreated, type Space} from '../../entity/space.js'
@@ -146,7 +147,7 @@ function fieldsChangeFault(current: readonly FieldSpec[], sent: unknown): string
     if (field.type !== before.type || (field.dimension ?? 0) !== (before.dimension ?? 0)) {
       return `field:[${before.name}] can not change its type or dimension`
     }
-    if (JSON.stringify(field.index) !== JSON.stringify(before.index)) {
+    if (stringifyJson(field.index) !== stringifyJson(before.index)) {
       return `field:[${before.name}] index can not be changed here, use the indexes API`
     }
   }
