@@ -39,6 +39,7 @@ interface Selection {
   readonly projection: WireProjection
   readonly loadBalance: LoadBalance
   readonly context: RequestContext
+  readonly isLarge?: boolean
 }
 
 export class PageDocuments {
@@ -108,7 +109,7 @@ export class PageDocuments {
     shown: number,
     bytesMax: number,
   ): Promise<ReadonlyMap<string, StoredDocument>> {
-    const {space, filter, projection, loadBalance, context} = this.selection
+    const {space, filter, projection, loadBalance, context, isLarge} = this.selection
     const {fields, vectors} = projection
     const isVector = (field: string) => space.space_properties[field]?.field_type === FieldType.vector
     const used = [...new Set(filter === null ? [] : conditionsOf(filter).map(({field}) => field))]
@@ -123,6 +124,7 @@ export class PageDocuments {
         vectors: [...vectors, ...tested.filter(isVector)],
       },
       leader: loadBalance === 'leader',
+      ...(isLarge && {isPiece: true}),
     }
     const {documents} = await this.scatter.read(
       space,

@@ -24,7 +24,7 @@ export interface VectorQuery {
   readonly format: string
 }
 
-export interface QueryVectors extends Pick<WireSearch, 'isPiece'> {
+export interface QueryVectors {
   readonly vectors: WireSearch['vectors']
   readonly weights: readonly number[]
   /** The number of queries in each of the vectors. */

@@ -39,7 +39,7 @@ function* piecesOf(query: QueryVectors, sizeOf: () => number): Generator<QueryVe
       const bytes = features.length / queries
       return {...vector, features: features.subarray(from * bytes, to * bytes)}
     }
-    yield {...query, isPiece: true, queries: to - from, vectors: vectors.map(part)}
+    yield {...query, queries: to - from, vectors: vectors.map(part)}
     from = to
   }
 }

@@ -17,6 +17,7 @@ import type {Clock} from '../env/clock.js'
 import {threadShare} from '../env/tasks/thread-share.js'
 import {CodedError, paramError} from '../errors/coded-error.js'
 import {AnswerSize, isAnswerTooLarge} from '../rpc/answer-size.js'
+import {isLargeRead} from '../rpc/call-cost.js'
 import type {WireProjection, WireSearch} from '../rpc/ps-messages.js'
 import {boundedOutcomes} from './bounded-outcomes.js'
 import {type DocumentJson, renderFacetValue} from './document-view.js'
@@ -59,6 +60,8 @@ interface Search {
   readonly filter: WireSearch['filter']
   readonly query: QueryVectors
   /** Whether it is made in pieces. */
+  readonly hasPieces: boolean
+  /** Whether all its calls give way to small reads, however little each of them asks for. */
   readonly isLarge: boolean
   readonly texts: readonly SearchedText[]
   /** Null unless several lists are ranked together. */
@@ -100,7 +103,7 @@ export class SearchService {
       if (request.texts.length === 0 && request.vectors.length === 0) {
         throw new CodedError('SEARCH_INVALID_PARAMS_SHOULD_HAVE_VECTOR_FIELD')
       }
-      if (search.isLarge) {
+      if (search.hasPieces) {
         const answer = (query: QueryVectors) => this.#answer({...search, query})
         const {to} = windowOf(request.page)
         return searchPieces(search.query, to, threadShare(this.parts.clock), answer, () => explained(search))
@@ -162,7 +165,8 @@ export class SearchService {
         ? {...projection, fields: [...projection.fields, ...texts.map(({field}) => field)]}
         : projection,
       query,
-      isLarge: hasPieces(query, to),
+      hasPieces: hasPieces(query, to),
+      isLarge: isLargeRead({queries: query.queries || 1, topK: to, filter}),
       texts,
       lists: rankedLists(request, query, texts),
       grouping: groupBy === undefined ? null : readGrouping(space, groupBy, to),
@@ -195,9 +199,9 @@ export class SearchService {
 
   /** The search for only what it takes to choose the page, whose documents are read afterwards. */
   #paged(search: Search): Search & {readonly page: PageDocuments} {
-    const {request, space, filter, projection, context, grouping, diversity} = search
+    const {request, space, filter, projection, context, grouping, diversity, isLarge} = search
     const loadBalance = readLoadBalance(request.loadBalance)
-    const page = new PageDocuments(this.parts.scatter, {space, filter, projection, loadBalance, context})
+    const page = new PageDocuments(this.parts.scatter, {space, filter, projection, loadBalance, context, isLarge})
     const needed = {
       fields: grouping === null ? [] : [grouping.place.field],
       vectors: diversity === null ? [] : [diversity.field],
@@ -297,12 +301,12 @@ export class SearchService {
   }
 
   #ask(
-    {request, space, partitions, projection, filter, query, params, context, explanation, page}: Search,
+    {request, space, partitions, projection, filter, query, params, context, explanation, page, isLarge}: Search,
     topK: number,
     size: AnswerSize,
   ): Promise<readonly ItemOutcome<{hits: readonly HitList[]}>[]> {
     const loadBalance = readLoadBalance(request.loadBalance)
-    const {vectors, weights, queries, isPiece = false} = query
+    const {vectors, weights, queries} = query
     const how = {loadBalance, context}
     const ask = (partition: PartitionId, bytesMax: number) => {
       const call = (partitionId: PartitionId, atLeast: number) => ({
@@ -320,7 +324,7 @@ export class SearchService {
         vectors,
         weights,
         queries,
-        isPiece,
+        isPiece: isLarge,
         explain: explanation !== null,
       })
       return this.parts.scatter.read(space, partition, 'search', call, how)

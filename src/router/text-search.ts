@@ -35,6 +35,7 @@ export interface SearchedSpace {
   readonly context: RequestContext
   readonly explanation: SearchExplanation | null
   readonly page: PageDocuments | null
+  readonly isLarge?: boolean
 }
 
 /** Servers of earlier versions refuse a `topK` of 0. */
@@ -49,7 +50,7 @@ export async function searchTexts(
 ): Promise<{readonly hits: HitList; readonly failure: PartialFailure}> {
   if (topK > textHitsMax) throw paramError(`a search with texts reaches ${textHitsMax} documents, offset included`)
   const loadBalance = readLoadBalance(search.loadBalance)
-  const query = {field, text, leader: loadBalance === 'leader'}
+  const query = {field, text, leader: loadBalance === 'leader', isPiece: search.isLarge === true}
   const inHalfTime = withHalfTime(context)
   const askStatistics = (partition: PartitionId) =>
     scatter.read(

@@ -23,6 +23,8 @@ export interface ReadMode {
   readonly leader: boolean
   /** Any other replica must have applied the log at least up to this index before it answers. */
   readonly atLeast?: number
+  /** Set if the call is part of a large search, so that it does not count as a small read. */
+  readonly isPiece?: boolean
 }
 
 export interface Shown {
@@ -107,8 +109,6 @@ export interface WireSearch {
   }[]
   readonly weights: readonly number[]
   readonly queries: number
-  /** Set if these are some of the vectors of a larger search. */
-  readonly isPiece?: boolean
   readonly topK: number
   readonly offset: number
   readonly filter: Filter | null

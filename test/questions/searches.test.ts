@@ -1,7 +1,8 @@
 /** Searches, types and refusals on a database inside the test, through the client where it has the request. */
-import {afterAll, beforeAll, describe, expect, test} from 'vitest'
+import {afterAll, beforeAll, describe, expect, onTestFinished, test, vi} from 'vitest'
 import type {DocumentSearch, SpaceClient} from '../../src/client/client.js'
 import {type Database, startDatabase} from '../../src/database.js'
+import {ThreadShare} from '../../src/env/tasks/thread-share.js'
 import {ask} from './ask.js'
 
 interface Note {
@@ -50,6 +51,20 @@ describe('a search', () => {
     const hits = await notes.search({vectors: {a: Float32Array.of(9, 0)}, fields: ['big']})
     expect(hits.map(({_score}) => _score.toFixed(2))).toEqual(['1.00', '1.00', '0.71', '0.00'])
     expect(hits[0]?.big).toBe(2n ** 62n + 1n)
+  })
+
+  test.each<[string, DocumentSearch<Note>]>([
+    ['a vector', {vectors: {a: [1, 0]}}],
+    ['a text', {texts: {text: 'restore'}}],
+    ['both', {vectors: {a: [1, 0]}, texts: {text: 'restore'}}],
+    ['the groups of a vector', {vectors: {a: [1, 0]}, groupBy: {field: 'source'}}],
+  ])('for many hits of %s makes no call that counts as a small read, to which it would give way', async (_, search) => {
+    const noted = vi.spyOn(ThreadShare.prototype, 'noteSmallRequest')
+    onTestFinished(() => noted.mockRestore())
+    expect(await found({...search, limit: 500})).toContain('east')
+    expect(noted).not.toHaveBeenCalled()
+    await found({...search, limit: 5})
+    expect(noted).toHaveBeenCalled()
   })
 
   test.each<[string, DocumentSearch<Note>, string[]]>([
