@@ -3,9 +3,12 @@
  * change.
  */
 import {afterAll, afterEach, beforeAll, expect} from 'vitest'
+import type {Space} from '../../src/entity/space.js'
+import {paramError} from '../../src/errors/coded-error.js'
 import type {TestEtcd} from '../harness/etcd.js'
+import {until} from '../harness/until.js'
 import {test} from '../harness/with-etcd.js'
-import {MasterHarness, spaceBody, startEtcd} from './cluster-harness.js'
+import {MasterHarness, type Reply, spaceBody, startEtcd} from './cluster-harness.js'
 
 let etcd: TestEtcd
 let harness: MasterHarness
@@ -80,14 +83,52 @@ test('simultaneous changes of one alias, role or db are all kept', async () => {
   expect((await change('10.0.0.2')).data.ps).toEqual(['10.0.0.1', '10.0.0.2'])
 })
 
-test('an index change fails if another request changes the space, and is undone on the servers', async () => {
+/** Creates a space. Its partitions keep the names of the indexes that they were sent last, and refuse one named `refused`. */
+async function spaceWithIndexes() {
   await start()
   const {data} = await harness.call('POST', '/dbs/d/spaces', spaceBody('s'))
-  before(harness.keys.space(data.db_id, data.id), async () => {
-    expect((await harness.call('PUT', '/dbs/d/spaces/s', {enabled: false})).code).toBe(0)
-  })
-  const index = {name: 'i', type: 'SCALAR', field_name: 'k'}
-  const refused = await harness.call('POST', '/dbs/d/spaces/s/indexes', {indexes: [index]})
-  expect(refused).toMatchObject({status: 500, code: 1})
-  expect(harness.servers[0]?.calls.filter((name) => name === 'changeIndexes')).toHaveLength(4)
+  const namesIn = ({indexes = []}: Pick<Space, 'indexes'>) => indexes.map(({name}) => name)
+  const sent = new Map<number, string[]>()
+  for (const {behaviour} of harness.servers) {
+    behaviour.changeIndexes = async ({partitionId, space}) => {
+      sent.set(partitionId, namesIn(space))
+      if (namesIn(space).includes('refused')) throw paramError('no')
+      return {}
+    }
+  }
+  return {
+    key: harness.keys.space(data.db_id, data.id),
+    add: (name: string, type: string) =>
+      harness.call('POST', '/dbs/d/spaces/s/indexes', {indexes: [{name, type, field_name: 'k'}]}),
+    /** The added indexes in the record, and on each of the two partitions. */
+    added: async () =>
+      [namesIn((await harness.call('GET', '/dbs/d/spaces/s/indexes')).data), ...sent.values()].map((names) =>
+        names.filter((name) => !namesIn(data).includes(name)),
+      ),
+  }
+}
+
+test.each<[string, [name: string, type: string], number[], string[]]>([
+  ['another one', ['other', 'FTS'], [0, 0], ['other', 'own']],
+  ['the same one', ['own', 'SCALAR'], [0, 6], ['own']],
+  ['one that the partitions refuse', ['refused', 'FTS'], [6, 0], ['own']],
+])(
+  'partitions have the listed indexes if a request adds %s just before an index is recorded',
+  async (_, other, codes, names) => {
+    const {key, add, added} = await spaceWithIndexes()
+    const answers: Reply[] = []
+    before(key, async () => answers.push(await add(...other)))
+    answers.push(await add('own', 'SCALAR'))
+    expect(answers.map(({code}) => code)).toEqual(codes)
+    expect(await added()).toEqual([names, names, names])
+  },
+)
+
+test('an index change is undone on the servers if its request times out', async () => {
+  const {key, added} = await spaceWithIndexes()
+  before(key, () => answer)
+  const body = {indexes: [{name: 'late', type: 'SCALAR', field_name: 'k'}]}
+  const answer = harness.call('POST', '/dbs/d/spaces/s/indexes?timeout=1000', body)
+  expect((await answer).status).toBe(504)
+  await until('it is undone', async () => (await added()).flat().length === 0)
 })

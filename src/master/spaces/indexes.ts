@@ -1,19 +1,21 @@
 /**
  * Scalar and vector indexes of an existing space.
  *
- * A change is applied to every partition first. Then the space's record is written, by compare-and-swap. If either fails, the
- * change is reverted on the partitions. A partition that missed a change reads the record when it opens.
+ * A change is applied to every partition first. Then the space's record is written, by compare-and-swap; on a conflict, both
+ * are repeated. If the change fails, the partitions get the current record, which is then written again unchanged. So whoever
+ * has sent indexes to the partitions makes every concurrent change repeat its own, and the last to send them writes the record.
  */
 import {type FieldSpec, type IndexSpec, isNormalised} from '../../entity/field.js'
 import type {NodeId, PartitionId} from '../../entity/ids.js'
 import {indexesFault, isCosine, mergedIndexes, withoutIndex} from '../../entity/index-rules.js'
 import {partitionChangeUnderWay} from '../../entity/partition-change.js'
 import type {PartitionInfo} from '../../entity/report.js'
-import {isBeingCreated, type Space} from '../../entity/space.js'
+import {isBeingCreated, isSameSpace, type Space} from '../../entity/space.js'
 import {spaceProperties} from '../../entity/space-request.js'
 import {CodedError, paramError} from '../../errors/coded-error.js'
-import {putRecord, type Stored, unchanged} from '../../meta/repository.js'
-import {type Call, type Dependencies, findDb, findSpace} from '../dependencies.js'
+import type {Stored} from '../../meta/repository.js'
+import {amend, replacing} from '../amend.js'
+import {type Call, type Dependencies, findDb, findSpace, ownCall} from '../dependencies.js'
 import {callLeader, callServer, firstFailure, onEach, reportTimeoutMs} from '../servers/partition-servers.js'
 import {requireServersFor, serversOf} from '../servers/server-abilities.js'
 
@@ -43,6 +45,8 @@ interface Change {
   readonly add: readonly IndexSpec[]
   readonly remove: readonly IndexSpec[]
 }
+
+const revertTimeoutMs = 10_000
 
 const binaryIsFixed =
   'an index BINARYIVF can not be added or removed, because it decides whether its field holds bits or floats; create another space'
@@ -91,22 +95,38 @@ export class Indexes {
   }
 
   async #change(dbName: string, spaceName: string, call: Call, decide: (space: Space) => Change): Promise<Space> {
-    const stored = await this.#find(dbName, spaceName, call)
-    requireSettled(stored.value)
-    const change = decide(stored.value)
-    if ([...change.add, ...change.remove].some(({type}) => type === 'BINARYIVF')) throw paramError(binaryIsFixed)
-    await requireServersFor(this.dependencies, serversOf(stored.value), {...stored.value, indexes: change.add}, call)
-    const failure = await this.#applyToPartitions(change, call)
-    if (failure === null) {
-      const transaction = {compare: [unchanged(stored)], then: [putRecord(stored.key, change.after)]}
-      const {succeeded} = await this.dependencies.repository.store.transact(transaction, call)
-      if (succeeded) return change.after
+    let sent: Change | undefined
+    const attempt = async () => {
+      const stored = await this.#find(dbName, spaceName, call)
+      requireSettled(stored.value)
+      const change = decide(stored.value)
+      if ([...change.add, ...change.remove].some(({type}) => type === 'BINARYIVF')) throw paramError(binaryIsFixed)
+      await requireServersFor(this.dependencies, serversOf(stored.value), {...stored.value, indexes: change.add}, call)
+      if (sent !== undefined && !isSameSpace(sent.after, stored.value))
+        throw new CodedError('META_REFUSED', `space:[${spaceName}] was replaced by another one`, {retryable: true})
+      sent = change
+      const failure = await this.#applyToPartitions(change, call)
+      if (failure !== null) throw failure
+      return replacing(stored, change.after)
     }
-    await this.#applyToPartitions({after: stored.value, add: change.remove, remove: change.add}, call)
-    throw (
-      failure ??
-      new CodedError('META_REFUSED', `space:[${spaceName}] was changed by another request`, {retryable: true})
-    )
+    return amend(this.dependencies.repository.store, call, attempt).catch(async (thrown: unknown) => {
+      if (sent !== undefined) await this.#revert(sent)
+      throw thrown
+    })
+  }
+
+  /** Has a timeout of its own, because that of the request may be the reason for it. */
+  async #revert({after: {db_id, id}, add, remove}: Change): Promise<void> {
+    const {repository, clock} = this.dependencies
+    const call = ownCall(clock, new AbortController().signal, revertTimeoutMs)
+    await amend(repository.store, call, async () => {
+      const stored = await repository.space(db_id, id, call)
+      if (stored === null) return {transaction: null, result: null}
+      const isListed = ({name}: IndexSpec) => stored.value.indexes?.some((index) => index.name === name)
+      const inverse = {add: remove.filter(isListed), remove: add.filter((index) => !isListed(index))}
+      await this.#applyToPartitions({after: stored.value, ...inverse}, call)
+      return replacing(stored, stored.value)
+    })
   }
 
   async #applyToPartitions({after, add, remove}: Change, call: Call): Promise<CodedError | null> {
