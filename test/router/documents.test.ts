@@ -4,7 +4,6 @@ import {slotOf} from '../../src/entity/slot.js'
 import {systemClock} from '../../src/env/clock.js'
 import {putRecord} from '../../src/meta/repository.js'
 import {MemoryGuard} from '../../src/router/memory-guard.js'
-import {catchUp} from '../../src/router/space-lookup.js'
 import {startEtcd, type TestEtcd} from '../harness/etcd.js'
 import {until} from '../harness/until.js'
 import {describe, test} from '../harness/with-etcd.js'
@@ -801,7 +800,6 @@ describe('an alias', () => {
       expect((await upsert([{_id, v: [0, 1]}], {space_name})).data.total).toBe(1)
     }
     const served = async () => {
-      await catchUp(front.router.view, systemClock)
       const {data, msg} = await query({space_name: 'app', document_ids: ['first', 'second', 'third']})
       return msg ?? idsOf(data.documents)
     }

@@ -276,8 +276,8 @@ function proxy(app: App, router: Router, {method, path, auth}: Pick<RouteSpec, '
         .catch((thrown: unknown) => {
           throw new HttpFault(500, errorCodes.INTERNAL_ERROR.code, toCodedError(thrown).detail)
         })
-      // A key that was revoked through this router does not work for one more request.
-      if (method !== 'GET' && /^\/(?:users|roles)/.test(path)) await router.accounts.catchUp()
+      // A change through this router, such as a revoked key or a moved alias, applies to its next request.
+      if (method !== 'GET') await router.accounts.catchUp()
       exchange.send(answer.contentType.includes('json') ? 200 : answer.status, answer.contentType, answer.body)
     } catch (thrown) {
       const fault = faultOf(thrown, 500)
