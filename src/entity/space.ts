@@ -70,6 +70,12 @@ export function fieldSince({field_changes: changes}: Pick<Space, 'field_changes'
   return changes !== undefined && Object.hasOwn(changes.added, field) ? (changes.added[field] ?? 0) : 0
 }
 
+/** Whether a name may stand for another field than at that version: some later change has added none, and one after it has. */
+export function mayHaveReusedName({field_changes: changes}: Pick<Space, 'field_changes'>, version: number): boolean {
+  const additions = new Set(Object.values(changes?.added ?? {}).filter((since) => since > version))
+  return Math.max(version, ...additions) > version + additions.size
+}
+
 /** A set of documents with one schema. Stored at `P/space/<dbId>/<spaceId>`. */
 export interface Space {
   readonly id: SpaceId

@@ -1,6 +1,6 @@
 /**
  * Requests that meet partitions which others have replaced. The record of the space names the new ones, and arrives
- * within moments; the request is then made again, to all of them.
+ * within moments; the request is then made again, to all of them. The same holds for fields that others have replaced.
  */
 import type {RequestContext} from '../entity/request.js'
 import type {Clock} from '../env/clock.js'
@@ -12,7 +12,7 @@ import {Refusal} from './refusal.js'
 /** A request is made again after this time, or as soon as the view changes. */
 const againMs = 100
 
-/** Whether the partition has refused because others take its place. It has then changed nothing. */
+/** Whether the partition has refused because others take its place, or that of a field. It has then changed nothing. */
 export function isReplaced(error: CodedError): boolean {
   return error.facts.replaced === true
 }

@@ -9,8 +9,8 @@
 import type {Document} from '../entity/document.js'
 import type {PartitionId} from '../entity/ids.js'
 import type {RequestContext} from '../entity/request.js'
-import type {Space} from '../entity/space.js'
-import {type CodedError, toCodedError} from '../errors/coded-error.js'
+import {fieldsVersionOf, isSameSpace, type Space} from '../entity/space.js'
+import {type CodedError, paramError, toCodedError} from '../errors/coded-error.js'
 import {batchLengthOf, decodeDocuments, encodeDocuments} from '../rpc/document-codec.js'
 import type {ItemResult} from '../rpc/ps-messages.js'
 import type {DocumentParsers} from './document-parser.js'
@@ -144,6 +144,9 @@ export class UpsertService {
     if (!(await layouts.wait(context, revision))) return placeError(items, again, refusal)
     try {
       const current = await spaces.find(request, context)
+      // The documents were parsed for the fields that the space had before.
+      if (!isSameSpace(current, space) || fieldsVersionOf(current) !== fieldsVersionOf(space))
+        throw paramError(`space:[${request.spaceName}] was changed during this write; repeat it`)
       const left = override.filter((id) => routingOf(current).has(id))
       await this.#write({request, space: current, override: left, batch: again, items}, context)
     } catch (thrown) {

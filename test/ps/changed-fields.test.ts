@@ -4,7 +4,7 @@ import {inlineRuntime} from '../../src/engine/runtime/inline-runtime.js'
 import {segmentEngines} from '../../src/engine/segment-engine.js'
 import type {Document} from '../../src/entity/document.js'
 import {withFields, withoutField, withWiderField} from '../../src/entity/field-changes.js'
-import {fieldsVersionOf, type Space} from '../../src/entity/space.js'
+import {fieldsVersionOf, mayHaveReusedName, type Space} from '../../src/entity/space.js'
 import {spaceProperties} from '../../src/entity/space-request.js'
 import {type Command, encodeCommand} from '../../src/ps/state/command.js'
 import {PartitionStateMachine} from '../../src/ps/state/partition-state-machine.js'
@@ -93,4 +93,20 @@ test.each([
   expect(await upsert(0, part('a', {n: 4}))).toEqual([{id: 'a', code: 0}])
   expect(await upsert(2, whole('b', 5))).toEqual([{id: 'b', code: 0}])
   expect(await idsIn(server.partition())).toEqual(['a', 'b'])
+})
+
+test('a name may be reused only if a field was added after another kind of change', () => {
+  const add = (space: Space, name: string) => withFields(space, [{name, type: 'long'}]) as Space
+  expect([first, add(add(first, 'a'), 'b'), withoutText].map((space) => mayHaveReusedName(space, 0))).toEqual([
+    false,
+    false,
+    false,
+  ])
+  expect([0, 1, 2, 3, 4].map((version) => mayHaveReusedName(newest, version))).toEqual([
+    true,
+    true,
+    false,
+    false,
+    false,
+  ])
 })

@@ -3,8 +3,8 @@ import type {Call, Dependencies} from '../dependencies.js'
 import {callLeader, onEach} from '../servers/partition-servers.js'
 
 /**
- * Sends a changed space to its partitions. The stored record is authoritative and is read at every start, so a server that cannot
- * be reached now catches up later.
+ * Sends a changed space to its partitions. One that cannot be reached now gets newer fields from the first router that calls it
+ * (`router/scatter.ts`).
  */
 export async function tellPartitions(dependencies: Dependencies, space: Space, call: Call): Promise<void> {
   const outcomes = await onEach(space.partitions, (partition) =>

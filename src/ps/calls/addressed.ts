@@ -1,6 +1,6 @@
 /** Finds the replica that a call is meant for. */
 import type {PartitionId} from '../../entity/ids.js'
-import {fieldsVersionOf, type Space} from '../../entity/space.js'
+import {fieldsVersionOf, mayHaveReusedName, type Space} from '../../entity/space.js'
 import {CodedError} from '../../errors/coded-error.js'
 import type {Owned} from '../../rpc/ps-api.js'
 import type {Partitions} from '../partitions.js'
@@ -23,9 +23,18 @@ export function leaderFor(partitions: Partitions, request: Addressed): Partition
   return partition
 }
 
-/** Throws if the partition has missed a change of its fields. It then gets the record from the first router that knows it. */
-export function assertCurrentFields(partition: PartitionReplica, {partitionId, fieldsVersion = 0}: Addressed): void {
-  if (fieldsVersion === 0 || fieldsVersion <= fieldsVersionOf(partition.space)) return
-  const detail = `partition ${partitionId} does not have the newest fields of its space yet`
-  throw new CodedError('PARTITION_IS_INVALID', detail, {retryable: true, facts: {lacksFields: true}})
+/**
+ * Throws if the partition has missed a change of its fields; the router then sends it the record. Throws too if the router may
+ * mean another field by a name; it then repeats the request when it knows more. Upserts are checked by `PartitionWrites`.
+ */
+export function assertCurrentFields({space}: PartitionReplica, request: Addressed): void {
+  const {partitionId, fieldsVersion} = request
+  if (fieldsVersion === undefined || fieldsVersion === fieldsVersionOf(space)) return
+  if (fieldsVersion > fieldsVersionOf(space)) {
+    const detail = `partition ${partitionId} does not have the newest fields of its space yet`
+    throw new CodedError('PARTITION_IS_INVALID', detail, {retryable: true, facts: {lacksFields: true}})
+  }
+  if ('documents' in request || !mayHaveReusedName(space, fieldsVersion)) return
+  const detail = `the router does not have the newest fields of space:[${space.name}] yet`
+  throw new CodedError('PARTITION_IS_INVALID', detail, {retryable: true, facts: {replaced: true}})
 }

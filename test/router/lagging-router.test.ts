@@ -1,0 +1,78 @@
+/** A router that begins a request with a record of the space which is out of date, and has the current one soon after. */
+import {afterAll, beforeAll, expect, vi} from 'vitest'
+import {startEtcd, type TestEtcd} from '../harness/etcd.js'
+import {test} from '../harness/with-etcd.js'
+import {RouterCluster} from './cluster.js'
+
+let etcd: TestEtcd
+let cluster: RouterCluster
+let spaces = 0
+beforeAll(async () => {
+  etcd = await startEtcd()
+  cluster = await RouterCluster.start(etcd, 1)
+  await cluster.front.call('POST', '/dbs/db')
+})
+afterAll(async () => {
+  await cluster?.stop()
+  await etcd?.stop()
+})
+
+const v = {name: 'v', type: 'vector', dimension: 2, index: {type: 'FLAT'}}
+const f = (type: string) => ({name: 'f', type, index: {type: 'INVERTED'}})
+
+/** Creates a space whose field `f` is an integer. `late` makes a request that begins with this first record. */
+async function newSpace() {
+  const {front} = cluster
+  const name = `s${++spaces}`
+  const {data} = await front.call('POST', '/dbs/db/spaces', {name, replica_num: 1, fields: [v, f('integer')]})
+  const ask = (verb: string, body: object) =>
+    cluster.post(`/document/${verb}`, {db_name: 'db', space_name: name, ...body})
+  await ask('count', {})
+  const first = front.router.view.spaceByName(data.db_id, name)
+  const change = async (method: string, path: string, body?: object) =>
+    expect(await front.call(method, `/dbs/db/spaces/${name}${path}?timeout=60000`, body)).toMatchObject({code: 0})
+  const makeDate = async () => {
+    await change('DELETE', '/fields/f')
+    await change('POST', '/fields', {fields: [f('date')]})
+  }
+  const late = (verb: string, body: object) => {
+    const lookup = vi.spyOn(front.router.view, 'spaceByName').mockReturnValueOnce(first)
+    return ask(verb, body).finally(() => lookup.mockRestore())
+  }
+  return {ask, change, makeDate, late}
+}
+
+const after2030 = {filters: {operator: 'AND', conditions: [{field: 'f', operator: '>', value: 1_900_000_000}]}}
+
+test.each<[string, object, object]>([
+  ['count', after2030, {total: 0}],
+  ['delete', after2030, {total: 0}],
+  ['update', {...after2030, set: {f: 1}}, {total: 0}],
+  ['scroll', {}, {documents: [{f: expect.stringMatching(/^2020-06-/)}]}],
+])('a %s does not take a field for the one that had its name before', async (verb, body, data) => {
+  const {ask, makeDate, late} = await newSpace()
+  await makeDate()
+  expect((await ask('upsert', {documents: [{_id: 'a', v: [0, 0], f: '2020-06-15'}]})).data.total).toBe(1)
+  expect(await late(verb, body)).toMatchObject({code: 0, data})
+})
+
+test('an upsert fails only if it has a value for such a field', async () => {
+  const {makeDate, late} = await newSpace()
+  await makeDate()
+  expect((await late('upsert', {documents: [{_id: 'a', v: [0, 0]}]})).data.total).toBe(1)
+  expect((await late('upsert', {documents: [{_id: 'a', f: 1}]})).data).toMatchObject({
+    total: 0,
+    document_ids: [{msg: expect.stringContaining('was dropped and added again')}],
+  })
+})
+
+test('an upsert does not follow its partitions to new ones that have other fields', async () => {
+  const {ask, change, makeDate, late} = await newSpace()
+  await change('PUT', '', {partition_num: 2})
+  await makeDate()
+  expect((await late('upsert', {documents: [{_id: 'a', v: [0, 0], f: 1}]})).data).toMatchObject({
+    total: 0,
+    document_ids: [{msg: expect.stringContaining('was changed during this write')}],
+  })
+  expect((await ask('count', {})).data.total).toBe(0)
+})
