@@ -1,6 +1,6 @@
 /**
  * The payloads of frames: msgpack, in which a `Uint8Array` is sent as raw bytes (and received as a view of the frame,
- * not as a copy), a bigint as a 64-bit integer, and a number never becomes a bigint.
+ * not as a copy), a bigint as a 64-bit integer or, if it is larger, as an extension, and a number never becomes a bigint.
  */
 import {Packr} from 'msgpackr'
 import {CodedError} from '../errors/coded-error.js'
@@ -14,7 +14,7 @@ export interface RequestMessage {
 }
 
 /** Without records, a message can be decoded independently of earlier ones. */
-const packr = new Packr({useRecords: false, int64AsType: 'bigint', copyBuffers: false})
+const packr = new Packr({useRecords: false, int64AsType: 'bigint', useBigIntExtension: true, copyBuffers: false})
 
 /** After a longer message, the buffer in which the library writes it is replaced: it would keep that for ever. */
 const keptBytesMax = 1024 * 1024

@@ -53,6 +53,7 @@ describe('a request', () => {
       fc.string(),
       fc.maxSafeInteger(),
       fc.bigInt({min: 2n ** 53n, max: 2n ** 63n - 1n}),
+      fc.bigInt({min: -(2n ** 200n), max: 2n ** 200n}),
       fc.array(fc.nat(), {maxLength: 3}),
     ),
     {noNullPrototype: true, maxKeys: 4},
