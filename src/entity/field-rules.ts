@@ -2,7 +2,7 @@
 import {type FieldSpec, FieldType, fieldTypeByName, fieldTypeOf, type IndexSpec, isScalarIndexType} from './field.js'
 import {indexFitFault} from './index-fit.js'
 import {indexFault, textFault} from './index-rules.js'
-import {isObject} from './json.js'
+import {isObject, textOf} from './json.js'
 import {limits} from './limits.js'
 
 const {max: dimensionMax} = limits.dimension
@@ -40,7 +40,7 @@ export function fieldsFault(fields: unknown): string | null {
     if (names.has(name)) return `field name [${name}] can not be duplicate`
     names.add(name)
     // Indexes without a name are named later, so any number of them is allowed.
-    if (index === undefined || index.name === undefined || index.name === '') continue
+    if (!index?.name) continue
     if (indexNames.has(index.name)) return `index name can not be duplicate: ${index.name}`
     indexNames.add(index.name)
   }
@@ -70,7 +70,7 @@ function fieldFault(field: Readonly<Record<string, unknown>>, position: number):
   const fault = fieldType === FieldType.vector ? vectorFault(field, name) : scalarFault(field, name, fieldType)
   if (fault !== null || index === undefined || index === null) return fault
   if (!isObject(index)) return `field [${name}] index should be an object`
-  const indexType = String(index.type)
+  const indexType = textOf(index.type)
   return (
     indexFault(index) ??
     inlineIndexFault(name, fieldType, indexType) ??
@@ -98,12 +98,12 @@ function vectorFault(field: Readonly<Record<string, unknown>>, name: string): st
   }
   if (dimension > dimensionMax)
     return `vector field [${name}] dimension:[${dimension}] should not exceed ${dimensionMax}`
-  if (isGiven(store_type) && !storeTypes.includes(String(store_type))) {
-    return `vector field [${name}] store_type:[${store_type}] should be RocksDB or MemoryOnly`
+  if (isGiven(store_type) && !storeTypes.includes(textOf(store_type))) {
+    return `vector field [${name}] store_type:[${textOf(store_type)}] should be RocksDB or MemoryOnly`
   }
   if (isGiven(store_param) && !isObject(store_param)) return `vector field [${name}] store_param should be an object`
-  if (isGiven(format) && !vectorFormats.includes(String(format))) {
-    return `vector field [${name}] format:[${format}] should be normalization, normal or no`
+  if (isGiven(format) && !vectorFormats.includes(textOf(format))) {
+    return `vector field [${name}] format:[${textOf(format)}] should be normalization, normal or no`
   }
   return null
 }

@@ -16,7 +16,7 @@ const mark = '\\u0000'
 /** Throws SyntaxError. */
 export function parseJson(text: string): unknown {
   if (!longInteger.test(text)) return JSON.parse(text)
-  return parsedWithMarks(text) ?? parse(text, undefined, {parseNumber})
+  return parsedWithMarks(text) ?? parse(text, undefined, {parseNumber, onDuplicateKey: ({newValue}) => newValue})
 }
 
 /**
@@ -52,6 +52,11 @@ export function stringifyJson(value: unknown): string {
     if (!(thrown instanceof TypeError)) throw thrown
     return stringify(value) ?? 'null'
   }
+}
+
+/** As `String`, for a value from outside: a list does not pass for its element, and an object may have a key `toString`. */
+export function textOf(value: unknown): string {
+  return typeof value === 'object' ? stringifyJson(value) : String(value)
 }
 
 /** Reads a field only if the object itself has it: names come from outside, and every object inherits a `constructor`. */

@@ -1,6 +1,6 @@
 /** The `_id` of a document: as the client wrote it, or a new one. */
 import {Buffer} from 'node:buffer'
-import {stringifyJson} from '../entity/json.js'
+import {textOf} from '../entity/json.js'
 import {limits} from '../entity/limits.js'
 import type {Random} from '../env/random.js'
 import {paramError} from '../errors/coded-error.js'
@@ -16,9 +16,9 @@ export function readDocumentId(value: unknown): string | null {
     }
     return value
   }
-  if (typeof value === 'number') return plainDecimal(value)
+  if (typeof value === 'number' && Number.isFinite(value)) return plainDecimal(value)
   if (typeof value === 'boolean' || typeof value === 'bigint') return String(value)
-  throw paramError(`field[_id] value mismatch, value:[${stringifyJson(value)}] type:[STRING]`)
+  throw paramError(`field[_id] value mismatch, value:[${textOf(value)}] type:[STRING]`)
 }
 
 /**

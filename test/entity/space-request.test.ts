@@ -494,3 +494,16 @@ describe('planSpace', () => {
     expect(planSpace(request({fields})).fields).toBe(fields)
   })
 })
+
+test.each<[string, (value: unknown) => SpaceRequest]>([
+  ['store_type', (store_type) => withVector({store_type})],
+  ['format', (format) => withVector({format})],
+  ['the type of an index', (type) => withIndex({name: 'g', type})],
+  ['metric_type', (metric_type) => params('FLAT', {metric_type})],
+  ['analyzer', (analyzer) => withFields({...k, index: {type: 'FTS', params: {analyzer}}})],
+  ['field_name', (field_name) => withIndexes({name: 'i', type: 'SCALAR', field_name})],
+  ['field_names', (name) => withIndexes({name: 'i', type: 'COMPOSITE', field_names: ['k', name]})],
+  ['the field of a rule', (field) => withRule({type: 'RANGE', field})],
+])('an object as %s is shown as it was sent', (_, requestWith) => {
+  expect(spaceFault(requestWith({toString: 1}), limits)).toContain('{"toString":1}')
+})

@@ -218,6 +218,9 @@ test.each([
     'can not be compared with {}',
   ],
   ['query', {sort: ['source'], cursor: 'x'}, 'begin without a cursor'],
+  ['query', {sort: [{source: {order: ['desc']}}]}, 'invalid sort'],
+  ['query', {sort: [{source: {order: {toString: 1}}}]}, 'invalid sort'],
+  ['search', {vectors: [{field: 'a', feature: [1, 0]}], index_params: 2n ** 70n}, 'it is not an object'],
   ['query', {sort: ['a']}, 'a vector can not be sorted by'],
   ['query', {sort: ['source'], group_by: {field: 'source'}}, 'unknown key "group_by"'],
   ['delete', {sort: ['source']}, 'sort has no effect here'],
@@ -232,7 +235,7 @@ test.each([
   ['search', {vectors: [{field: 'a', document_id: 'none'}]}, 'does not exist'],
   ['search', {texts: [{field: 'text', text: 'x'}], mmr: {}}, 'mmr takes one vector field'],
   ['upsert', {documents: [{_id: 'east', meta: {x: 1}, x: 2}]}, 'takes the unknown keys'],
-])('%s refuses %j', async (verb, body, message) => {
+])('%s refuses %o', async (verb, body, message) => {
   await expect(post(verb, body)).rejects.toThrow(message)
 })
 
@@ -257,6 +260,36 @@ test('the schema is changed through the client, which says what cannot be', asyn
   await database.client.setAlias('current', 'db', 'notes')
   await database.client.setAlias('current', 'db', 'texts')
   expect(await database.client.aliases()).toMatchObject([{space_name: 'texts'}])
+})
+
+test('null in a schema counts as absent, and its unused keys may have integers of any size', async () => {
+  const path = '/dbs/db/spaces/odd'
+  const call = (method: string, to: string, body?: object) => ask(database.url, method, to, body)
+  const plain = (name: string) => ({name, type: 'string', index: null, desc: 2n ** 70n})
+  const index = {type: 'HNSW', field_name: null, field_names: null, params: {efSearch: {toString: 1}}}
+  const composite = (name: string, ...field_names: string[]) => ({
+    name,
+    type: 'COMPOSITE',
+    field_name: null,
+    field_names,
+  })
+  await call('POST', '/dbs/db/spaces', {
+    name: 'odd',
+    replica_num: 1,
+    fields: [plain('a'), {name: 'v', type: 'vector', dimension: 1, index}],
+  })
+  await call('POST', `${path}/fields`, {fields: [plain('b'), plain('c')]})
+  const indexes = [
+    composite('ab', 'a', 'b'),
+    composite('bc', 'b', 'c'),
+    {name: 'c', type: 'SCALAR', field_name: 'c', field_names: null},
+  ]
+  await call('POST', `${path}/indexes`, {indexes})
+  await post('upsert', {space_name: 'odd', documents: [{_id: 'one', a: 'x', b: 'y', c: 'z', v: [1]}]})
+  const filters = {operator: 'AND', conditions: [{field: 'c', operator: 'IN', value: ['z']}]}
+  const search = {space_name: 'odd', vectors: [{field: 'v', feature: [1]}], filters}
+  expect((await post('search', search)).documents).toMatchObject([[{_id: 'one', b: 'y'}]])
+  expect((await call('GET', path)).schema.fields[0]).toEqual({name: 'a', type: 'string', desc: 2n ** 70n})
 })
 
 test('the compiler checks fields and filters', async () => {

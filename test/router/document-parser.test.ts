@@ -258,6 +258,7 @@ describe('the document id', () => {
   test.each([
     ['{"a":1}', 'field[_id] value mismatch, value:[{"a":1}] type:[STRING]'],
     ['[12345678901234567890]', 'field[_id] value mismatch, value:[[12345678901234567890]] type:[STRING]'],
+    ['1e400', 'field[_id] value mismatch, value:[Infinity] type:[STRING]'],
     ['["a"]', 'field[_id] value mismatch, value:[["a"]] type:[STRING]'],
     [`"${long(65_536)}"`, 'string field _id length should less than 65535'],
   ])('is refused: %.40s', (json, message) => expect(refusal(`{"_id":${json}}`)).toContain(message))

@@ -99,6 +99,6 @@ function rerankOf(request: Params, index: Params): Effort {
 
 /** Clients may send numbers as strings. Anything but a positive integer means the default. */
 function positive(parameter: unknown): number | undefined {
-  const value = Number(parameter)
+  const value = typeof parameter === 'object' ? Number.NaN : Number(parameter)
   return Number.isInteger(value) && value > 0 ? value : undefined
 }

@@ -69,9 +69,8 @@ function fieldSpecs(fields: unknown): unknown {
   return fields.map((field, position) => {
     const place = `fields[${position}]`
     const spelt = withSpelling(field, place, fieldKeys)
-    return isObject(spelt) && isObject(spelt.index)
-      ? {...spelt, index: indexSpec(spelt.index, `${place}.index`)}
-      : spelt
+    if (!isObject(spelt)) return spelt
+    return withoutUndefined({...spelt, index: indexSpec(spelt.index ?? undefined, `${place}.index`)})
   })
 }
 
@@ -82,9 +81,9 @@ function indexSpecs(indexes: unknown): unknown {
 
 function indexSpec(index: unknown, place: string): unknown {
   const spelt = withSpelling(index, place, indexKeys)
-  return isObject(spelt) && isObject(spelt.params)
-    ? {...spelt, params: indexParams(spelt.params, `${place}.params`)}
-    : spelt
+  if (!isObject(spelt)) return spelt
+  const targets = {field_name: spelt.field_name ?? undefined, field_names: spelt.field_names ?? undefined}
+  return withoutUndefined({...spelt, ...targets, params: indexParams(spelt.params, `${place}.params`)})
 }
 
 export function spaceUpdate(body: unknown): SpaceUpdate {

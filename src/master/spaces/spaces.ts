@@ -1,6 +1,6 @@
 import type {Db} from '../../entity/db.js'
 import type {FieldSpec} from '../../entity/field.js'
-import {stringifyJson} from '../../entity/json.js'
+import {stringifyJson, textOf} from '../../entity/json.js'
 import {nameFault} from '../../entity/names.js'
 import type {SpaceInfo} from '../../entity/report.js'
 import {isBeingCreated, type Space} from '../../entity/space.js'
@@ -142,12 +142,13 @@ function fieldsChangeFault(current: readonly FieldSpec[], sent: unknown): string
   const byName = new Map(current.map((field) => [field.name, field]))
   for (const field of sent as Partial<FieldSpec>[]) {
     const before = byName.get(field?.name ?? '')
-    if (before === undefined) return `field addition not supported for field:[${field?.name}] here; use POST …/fields`
+    if (before === undefined)
+      return `field addition not supported for field:[${textOf(field?.name)}] here; use POST …/fields`
     byName.delete(before.name)
     if (field.type !== before.type || (field.dimension ?? 0) !== (before.dimension ?? 0)) {
       return `field:[${before.name}] can not change its type or dimension`
     }
-    if (stringifyJson(field.index) !== stringifyJson(before.index)) {
+    if (stringifyJson(field.index ?? undefined) !== stringifyJson(before.index)) {
       return `field:[${before.name}] index can not be changed here, use the indexes API`
     }
   }
