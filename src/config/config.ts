@@ -30,4 +30,3 @@ export type TracerConfig = Table<typeof schema.tracer>
 export type TlsConfig = Table<typeof schema.tls>
 
 export type AutoBalance = GlobalConfig['auto_balance']
-export type ConfiguredLogLevel = GlobalConfig['level']

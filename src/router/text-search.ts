@@ -15,7 +15,7 @@ import type {RequestContext} from '../entity/request.js'
 import type {Space} from '../entity/space.js'
 import {paramError} from '../errors/coded-error.js'
 import type {AnswerSize} from '../rpc/answer-size.js'
-import type {PsResponse} from '../rpc/ps-api.js'
+import type {PsRequest, PsResponse} from '../rpc/ps-api.js'
 import {onlyIds, type WireProjection, type WireSearch} from '../rpc/ps-messages.js'
 import {boundedOutcomes} from './bounded-outcomes.js'
 import {type HitList, mergeHits} from './merge.js'
@@ -38,6 +38,8 @@ export interface SearchedSpace {
   readonly isLarge?: boolean
 }
 
+type TextCall = Omit<PsRequest<'searchText'>, 'partitionId' | 'field' | 'text' | 'leader'>
+
 /** Servers of earlier versions refuse a `topK` of 0. */
 const statisticsCall = {onlyStatistics: true, topK: 1, filter: null, projection: onlyIds}
 
@@ -51,35 +53,21 @@ export async function searchTexts(
   if (topK > textHitsMax) throw paramError(`a search with texts reaches ${textHitsMax} documents, offset included`)
   const loadBalance = readLoadBalance(search.loadBalance)
   const query = {field, text, leader: loadBalance === 'leader', isPiece: search.isLarge === true}
+  const read = (partition: PartitionId, call: TextCall, within: RequestContext) => {
+    const request = (partitionId: PartitionId, atLeast: number) => ({partitionId, atLeast, ...query, ...call})
+    return scatter.read(space, partition, 'searchText', request, {loadBalance, context: within})
+  }
   const inHalfTime = withHalfTime(context)
-  const askStatistics = (partition: PartitionId) =>
-    scatter.read(
-      space,
-      partition,
-      'searchText',
-      (partitionId, atLeast) => ({partitionId, atLeast, ...query, ...statisticsCall}),
-      {loadBalance, context: inHalfTime},
-    )
+  const askStatistics = (partition: PartitionId) => read(partition, statisticsCall, inHalfTime)
   const known = statisticsByPartition(partitions.length > 1 ? await outcomesOf(partitions, askStatistics) : [])
   const wire = {
     topK,
     filter: condition === null ? filter : both(filter, condition),
     projection,
-    ...query,
     ...(known.size === 0 ? {} : {statistics: sumStatistics([...known.values()])}),
     ...(explanation === null ? {} : {explain: true}),
   }
-  const ask = (partition: PartitionId, bytesMax: number) =>
-    scatter.read(
-      space,
-      partition,
-      'searchText',
-      (partitionId, atLeast) => ({partitionId, atLeast, bytesMax, ...wire}),
-      {
-        loadBalance,
-        context,
-      },
-    )
+  const ask = (partition: PartitionId, bytesMax: number) => read(partition, {bytesMax, ...wire}, context)
   const timed = explanation?.timing(ask) ?? ask
   const documentsOf = ({documents}: PsResponse<'searchText'>) => documents
   const outcomes = await boundedOutcomes(partitions, size, page?.noting(timed, documentsOf) ?? timed, documentsOf)

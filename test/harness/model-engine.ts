@@ -27,7 +27,7 @@ import {compareScores, metricOf, scoreOf} from '../../src/engine/metric.js'
 import {indexStates} from '../../src/engine/segments/engine-status.js'
 import {manifestName} from '../../src/engine/segments/manifest.js'
 import {byFrequency, comparePositions, sortValue} from '../../src/engine/sort-keys.js'
-import {textMatch, textScorer} from '../../src/engine/text/text-score.js'
+import {type TextMatch, textScorer} from '../../src/engine/text/text-score.js'
 import {textWords} from '../../src/engine/text/text-words.js'
 import type {Condition, FieldValue, Filter, StoredDocument} from '../../src/entity/document.js'
 import {stringifyJson} from '../../src/entity/json.js'
@@ -308,4 +308,10 @@ function conditionHolds(value: FieldValue | undefined, condition: Condition): bo
 /** Compares a bigint and a number by value. */
 function compare(left: number | bigint, right: number | bigint): number {
   return left < right ? -1 : left > right ? 1 : 0
+}
+
+/** Returns how a text matches, without an index. `text` has single spaces between its words. */
+export function textMatch(words: readonly string[], text: string): TextMatch {
+  const found = text.split(' ')
+  return {frequencies: words.map((word) => found.filter((one) => one === word).length), length: text.length}
 }

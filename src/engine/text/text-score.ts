@@ -76,9 +76,3 @@ export function textScorer(
       return score + (weights.get(word) ?? new WordWeight(sum, 0)).score(frequency, length)
     }, 0)
 }
-
-/** Returns how a text matches, without an index. `text` has single spaces between its words. */
-export function textMatch(words: readonly string[], text: string): TextMatch {
-  const found = text.split(' ')
-  return {frequencies: words.map((word) => found.filter((one) => one === word).length), length: text.length}
-}

@@ -1,9 +1,10 @@
 import {expect, test} from 'vitest'
-import {clusterOverview, confinedSteps} from '../../../src/admin/topics/console/cluster-overview.js'
+import {confinedSteps} from '../../../src/admin/topics/console/cluster-overview.js'
 import {chinese} from '../../../src/chinese/catalogue.js'
 import {Scope} from '../../../src/entity/account.js'
 import {partitionId} from '../../../src/entity/ids.js'
 import {type ClusterFixture, fixture, keys} from '../cluster-fixture.js'
+import {clusterOverview} from './whole-overview.js'
 
 const overviewOf = (...changes: readonly ((cluster: ClusterFixture) => void)[]) =>
   clusterOverview(fixture(...changes), {})

@@ -128,13 +128,6 @@ const say = texts({
   'subject.config': 'configuration {name}',
 })
 
-export function clusterOverview(snapshot: ClusterSnapshot, catalogue: Catalogue): ClusterOverview {
-  const steps = overviewSteps(snapshot, catalogue)
-  let step = steps.next()
-  while (step.done !== true) step = steps.next()
-  return step.value
-}
-
 /** Yields often, so that a router can serve requests while it makes the overview of a large cluster. */
 export function* overviewSteps(
   snapshot: ClusterSnapshot,
