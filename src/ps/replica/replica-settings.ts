@@ -7,6 +7,7 @@ import type {Config} from '../../config/config.js'
 import type {Space, SpaceConfig} from '../../entity/space.js'
 import type {Disk} from '../../env/disk.js'
 import type {Log} from '../../env/log.js'
+import {Turns} from '../../env/tasks/turns.js'
 import {diskRoom, isExhausted} from '../server/resources.js'
 import type {PartitionFiles, PartitionSettings} from './partition-files.js'
 
@@ -20,6 +21,8 @@ export class ReplicaSettings {
   /** The last result of the resource measurements. */
   #outOfResources = false
   #unmeasuredBytes = 0
+  /** Two writers would lose each other's change, and mix their bytes in the temporary file. */
+  readonly #turns = new Turns()
 
   constructor(
     private readonly files: PartitionFiles,
@@ -46,9 +49,8 @@ export class ReplicaSettings {
     return this.#stored.config.refresh_interval ?? space.refresh_interval ?? refreshIntervalDefaultMs
   }
 
-  async configure(changes: SpaceConfig): Promise<void> {
-    const {path: _, ...config} = changes
-    await this.#store({...this.#stored, config: {...this.#stored.config, ...config}})
+  configure(changes: SpaceConfig): Promise<void> {
+    return this.#turns.run(() => this.#storeConfig(changes))
   }
 
   /** Adopts the space's current settings from `read`, unless the master sends newer ones meanwhile. Never rejects. */
@@ -56,10 +58,12 @@ export class ReplicaSettings {
     const {config} = this.#stored
     try {
       const current = await read()
-      if (current === null || this.#stored.config !== config || isDeepStrictEqual({...config, ...current}, config))
-        return
-      await this.configure(current)
-      this.events.info('partition.settings', {...current})
+      if (current === null || isDeepStrictEqual({...config, ...current}, config)) return
+      await this.#turns.run(async () => {
+        if (this.#stored.config !== config) return
+        await this.#storeConfig(current)
+        this.events.info('partition.settings', {...current})
+      })
     } catch (thrown) {
       this.events.warn('partition.settings.unsaved', {error: String(thrown)})
     }
@@ -71,7 +75,7 @@ export class ReplicaSettings {
 
   /** An operator's setting: `true` closes the partition to upserts, even after a restart; `false` reopens it. */
   async setExhausted(exhausted: boolean): Promise<void> {
-    await this.#store({...this.#stored, exhausted})
+    await this.#turns.run(() => this.#store({...this.#stored, exhausted}))
     if (!exhausted) this.#outOfResources = false
   }
 
@@ -92,6 +96,10 @@ export class ReplicaSettings {
     const {env, config} = this.host
     const room = await diskRoom(env.disk, this.files.root)
     if (isExhausted([room], config.global.resource_limit_rate)) this.measured(true)
+  }
+
+  #storeConfig({path: _, ...config}: SpaceConfig): Promise<void> {
+    return this.#store({...this.#stored, config: {...this.#stored.config, ...config}})
   }
 
   async #store(settings: PartitionSettings): Promise<void> {

@@ -1,0 +1,20 @@
+import {expect, test} from 'vitest'
+import {emptyDisk} from '../engine/columns/segments.js'
+import {serverOn} from './one-server.js'
+
+test('simultaneous changes of the settings of a replica are all in force, also after a restart', async () => {
+  const disk = emptyDisk()
+  const first = await serverOn('/data', disk)
+  const {settings} = first.partition()
+  await Promise.all([
+    settings.configure({refresh_interval: 1_234_567}),
+    settings.setExhausted(true),
+    settings.configure({slow_search_time: 5}),
+    settings.follow(async () => ({refresh_interval: 1})),
+  ])
+  await first.stop()
+  const second = await serverOn('/data', disk)
+  expect(second.partition().config).toMatchObject({refresh_interval: 1_234_567, slow_search_time: 5})
+  expect([settings.exhausted, second.partition().settings.exhausted]).toEqual([true, true])
+  await second.stop()
+})
