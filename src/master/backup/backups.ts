@@ -13,11 +13,12 @@ import {openObjectStore} from '../../backup/object-store.js'
 import {addToIndex} from '../../backup/version-index.js'
 import type {BackupStorage, PartitionSummary, SpaceBackup} from '../../entity/backup.js'
 import {stringifyJson} from '../../entity/json.js'
-import {identityOf, isBeingCreated, type Space} from '../../entity/space.js'
+import {fieldsVersionOf, identityOf, isBeingCreated, type Space} from '../../entity/space.js'
 import type {Env} from '../../env/env.js'
 import {type CodedError, paramError, toCodedError} from '../../errors/coded-error.js'
 import {type Call, type Dependencies, findDb, findSpace} from '../dependencies.js'
 import {callLeader, onAll} from '../servers/partition-servers.js'
+import {tellPartitions} from '../spaces/tell-partitions.js'
 import {persistently} from '../tasks/persistently.js'
 import {BackedUpBytes} from './backed-up-bytes.js'
 import type {BackupProgress, BackupTasks, RunningTask} from './backup-tasks.js'
@@ -179,7 +180,9 @@ export class Backups {
         schemas.set(stringifyJson([found.fields, found.indexes, found.field_changes]), found)
       }
       const [schema] = schemas.values()
-      if (schema === undefined || schemas.size > 1) continue
+      const hasMissedFields = [...schemas.values()].some((one) => fieldsVersionOf(one) < fieldsVersionOf(space))
+      if (hasMissedFields) await tellPartitions(this.dependencies, space, call)
+      if (schema === undefined || schemas.size > 1 || hasMissedFields) continue
       if (slotsIn(await this.#space(name, call)) !== slotsIn(space)) continue
       const {fields, space_properties, indexes = [], field_changes = noFieldChanges} = schema
       const hasChanges = (schema.field_changes ?? space.field_changes) !== undefined
