@@ -2,14 +2,14 @@
 import {type FieldSpec, FieldType, fieldTypeByName, fieldTypeOf, type IndexSpec, isScalarIndexType} from './field.js'
 import {indexFitFault} from './index-fit.js'
 import {indexFault, textFault} from './index-rules.js'
-import {isObject, textOf} from './json.js'
+import {asText, isObject} from './json.js'
 import {limits} from './limits.js'
 
 const {max: dimensionMax} = limits.dimension
 /** Each vector field has a file of its own in every segment. */
 const vectorFieldsMax = 64
 const scalarFieldsMax = 1_022
-const reservedNames = ['_id', '_score']
+const reservedNames = ['_id', '_score', '__proto__']
 const vectorFormats = ['normalization', 'normal', 'no']
 const storeTypes = ['RocksDB', 'MemoryOnly']
 
@@ -70,7 +70,7 @@ function fieldFault(field: Readonly<Record<string, unknown>>, position: number):
   const fault = fieldType === FieldType.vector ? vectorFault(field, name) : scalarFault(field, name, fieldType)
   if (fault !== null || index === undefined || index === null) return fault
   if (!isObject(index)) return `field [${name}] index should be an object`
-  const indexType = textOf(index.type)
+  const indexType = asText(index.type)
   return (
     indexFault(index) ??
     inlineIndexFault(name, fieldType, indexType) ??
@@ -98,12 +98,12 @@ function vectorFault(field: Readonly<Record<string, unknown>>, name: string): st
   }
   if (dimension > dimensionMax)
     return `vector field [${name}] dimension:[${dimension}] should not exceed ${dimensionMax}`
-  if (isGiven(store_type) && !storeTypes.includes(textOf(store_type))) {
-    return `vector field [${name}] store_type:[${textOf(store_type)}] should be RocksDB or MemoryOnly`
+  if (isGiven(store_type) && !storeTypes.includes(asText(store_type))) {
+    return `vector field [${name}] store_type:[${asText(store_type)}] should be RocksDB or MemoryOnly`
   }
   if (isGiven(store_param) && !isObject(store_param)) return `vector field [${name}] store_param should be an object`
-  if (isGiven(format) && !vectorFormats.includes(textOf(format))) {
-    return `vector field [${name}] format:[${textOf(format)}] should be normalization, normal or no`
+  if (isGiven(format) && !vectorFormats.includes(asText(format))) {
+    return `vector field [${name}] format:[${asText(format)}] should be normalization, normal or no`
   }
   return null
 }

@@ -3,7 +3,7 @@
  * and whether the index fits the dimension and the `store_type` of its field.
  */
 import type {FieldSpec, IndexSpec} from './field.js'
-import {isObject, textOf} from './json.js'
+import {asText, isObject} from './json.js'
 
 type Params = Readonly<Record<string, unknown>>
 
@@ -77,7 +77,7 @@ function outside(params: Params, key: string, min: number, max: number): string 
   if (value === undefined || value === null) return null
   return isWhole(value) && value >= min && value <= max
     ? null
-    : `invalid ${key} =${textOf(value)} should be integer in [${min}, ${max}]`
+    : `invalid ${key} =${asText(value)} should be integer in [${min}, ${max}]`
 }
 
 /** -1, 0 and an absent value mean the default. */
@@ -85,7 +85,7 @@ function belowDefault(params: Params, keys: readonly string[]): string | null {
   for (const key of keys) {
     const value = params[key]
     if (value === undefined || value === null) continue
-    if (!isWhole(value) || value < -1) return `invalid ${key} =${textOf(value)} should be a positive integer`
+    if (!isWhole(value) || value < -1) return `invalid ${key} =${asText(value)} should be a positive integer`
   }
   return null
 }

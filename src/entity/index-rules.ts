@@ -10,7 +10,7 @@ import {
   scalarIndexTypes,
 } from './field.js'
 import {indexFitFault} from './index-fit.js'
-import {isObject, textOf} from './json.js'
+import {asText, isObject} from './json.js'
 import {limits} from './limits.js'
 
 /**
@@ -33,7 +33,7 @@ export function indexFault(index: Readonly<Record<string, unknown>>): string | n
   if (name !== undefined && typeof name !== 'string') return 'index name should be a string'
   if (type === undefined || type === null || type === '') return 'index type is null'
   if (typeof type !== 'string' || ![...vectorIndexTypes, ...scalarIndexTypes].includes(type)) {
-    return `index type not support: ${textOf(type)}`
+    return `index type not support: ${asText(type)}`
   }
   if (params === undefined || params === null) return null
   if (!isObject(params)) return 'index params should be an object'
@@ -43,10 +43,10 @@ export function indexFault(index: Readonly<Record<string, unknown>>): string | n
 function paramsFault(type: string, params: Params): string | null {
   const metric = params.metric_type ?? ''
   if (typeof metric !== 'string' || !metrics.includes(metric)) {
-    return `index params metric_type not support: ${textOf(metric)}, should be L2 or InnerProduct or Cosine`
+    return `index params metric_type not support: ${asText(metric)}, should be L2 or InnerProduct or Cosine`
   }
   if (type === 'FTS' && !analyserNames.some((name) => name === (params.analyzer ?? 'basic'))) {
-    return `index params analyzer not support: ${textOf(params.analyzer)}, should be one of ${analyserNames.join(', ')}`
+    return `index params analyzer not support: ${asText(params.analyzer)}, should be one of ${analyserNames.join(', ')}`
   }
   if (type === 'HNSW') {
     return rangeFault(params, 'nlinks', 8, 96) ?? rangeFault(params, 'efConstruction', 16, 1024)
@@ -150,7 +150,7 @@ function targetFault(
   if (!named) return 'requires field_name to be set'
   if (listed) return 'field_name and field_names can not be set together'
   const field = typeof field_name === 'string' ? fieldByName.get(field_name) : undefined
-  if (field === undefined) return `field[${textOf(field_name)}] not found in fields`
+  if (field === undefined) return `field[${asText(field_name)}] not found in fields`
   const isVector = fieldTypeOf(field) === FieldType.vector
   if (isVector && isScalarIndexType(String(type))) {
     return `field[${field.name}] is a vector field, scalar index types are not allowed`
@@ -184,7 +184,7 @@ function compositeFault(names: unknown, fieldByName: ReadonlyMap<string, FieldSp
     if (seen.has(name)) return `duplicate field[${name}] in field_names`
     seen.add(name)
     const field = typeof name === 'string' ? fieldByName.get(name) : undefined
-    if (field === undefined) return `field[${textOf(name)}] not found in fields`
+    if (field === undefined) return `field[${asText(name)}] not found in fields`
     if (fieldTypeOf(field) === FieldType.vector) {
       return `field[${name}] is a vector field, composite index only supports scalar fields`
     }

@@ -55,7 +55,7 @@ export function stringifyJson(value: unknown): string {
 }
 
 /** As `String`, for a value from outside: a list does not pass for its element, and an object may have a key `toString`. */
-export function textOf(value: unknown): string {
+export function asText(value: unknown): string {
   return typeof value === 'object' ? stringifyJson(value) : String(value)
 }
 

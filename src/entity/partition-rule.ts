@@ -1,7 +1,7 @@
 /** Checks `partition_rule` of a space (`docs/spaces.md`). */
 import {parseTimestamp} from './date.js'
 import {type FieldSpec, FieldType, fieldTypeOf} from './field.js'
-import {isObject, textOf} from './json.js'
+import {asText, isObject} from './json.js'
 import type {PartitionRange, PartitionRule} from './space.js'
 
 export const rangesMax = 1_024
@@ -15,7 +15,7 @@ export function partitionRuleFault(rule: unknown, fields: readonly FieldSpec[], 
   if (!isObject(rule)) return 'partition_rule should be an object'
   if (rule.type !== 'RANGE') return 'now only support partition type of RANGE'
   const field = fields.find(({name}) => name === rule.field)
-  if (field === undefined) return `partition field [${textOf(rule.field ?? '')}] not in space fields`
+  if (field === undefined) return `partition field [${asText(rule.field ?? '')}] not in space fields`
   if (fieldTypeOf(field) !== FieldType.date) {
     return 'currently only partition field with DATE data type are supported'
   }
@@ -33,7 +33,7 @@ export function newRangesFault(
 ): string | null {
   if (ranges.length === 0) return 'partition_rule ranges can not be empty'
   const known = new Set(rule.ranges.map(({name}) => name))
-  const taken = ranges.find((range) => isObject(range) && known.has(textOf(range.name)))
+  const taken = ranges.find((range) => isObject(range) && known.has(asText(range.name)))
   if (taken !== undefined) return `range partition name [${taken.name}] already exists`
   const fault = rangesFault(ranges) ?? rangesFault(inOrder([...rule.ranges, ...ranges]))
   if (fault !== null) return fault
@@ -54,7 +54,7 @@ export function rangeParts(name: string, before: PartitionRule, {ranges}: Partit
 /** Ranges by the time of their end, as far as they have one. They are not checked yet. */
 export function inOrder(ranges: unknown): readonly PartitionRange[] {
   if (!Array.isArray(ranges)) return []
-  const endOf = (range: unknown) => (isObject(range) ? parseTimestamp(textOf(range.value)) : null) ?? 0n
+  const endOf = (range: unknown) => (isObject(range) ? parseTimestamp(asText(range.value)) : null) ?? 0n
   return (ranges as readonly PartitionRange[]).toSorted((a, b) => (endOf(a) < endOf(b) ? -1 : 1))
 }
 

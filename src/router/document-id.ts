@@ -1,6 +1,6 @@
 /** The `_id` of a document: as the client wrote it, or a new one. */
 import {Buffer} from 'node:buffer'
-import {textOf} from '../entity/json.js'
+import {asText} from '../entity/json.js'
 import {limits} from '../entity/limits.js'
 import type {Random} from '../env/random.js'
 import {paramError} from '../errors/coded-error.js'
@@ -18,7 +18,7 @@ export function readDocumentId(value: unknown): string | null {
   }
   if (typeof value === 'number' && Number.isFinite(value)) return plainDecimal(value)
   if (typeof value === 'boolean' || typeof value === 'bigint') return String(value)
-  throw paramError(`field[_id] value mismatch, value:[${textOf(value)}] type:[STRING]`)
+  throw paramError(`field[_id] value mismatch, value:[${asText(value)}] type:[STRING]`)
 }
 
 /**

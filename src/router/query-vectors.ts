@@ -2,7 +2,7 @@
 import {type VectorField, vectorFields} from '../engine/vectors/vector-field.js'
 import {floatsOfBase64} from '../entity/base64-vector.js'
 import {FloatList} from '../entity/float-list.js'
-import {isObject, textOf} from '../entity/json.js'
+import {asText, isObject} from '../entity/json.js'
 import {limits} from '../entity/limits.js'
 import type {Space} from '../entity/space.js'
 import {paramError} from '../errors/coded-error.js'
@@ -138,7 +138,7 @@ function weightsOf(count: number, ranker: unknown, texts: number): readonly numb
   if (count < 2 || ranker === undefined || isUnion(ranker)) return equal
   const {type, params} = isObject(ranker) ? ranker : {}
   if (type !== 'WeightedRanker') {
-    throw paramError(`unsupport ranker type: ${textOf(type ?? '')}, now only support WeightedRanker and RRFRanker`)
+    throw paramError(`unsupport ranker type: ${asText(type ?? '')}, now only support WeightedRanker and RRFRanker`)
   }
   if (params === undefined || params === null) return equal
   const weights: readonly unknown[] = Array.isArray(params) ? params : [params]

@@ -1,5 +1,5 @@
 /** Decides which lists of a search are ranked together, and how much each of them counts. Pure. */
-import {isObject, textOf} from '../entity/json.js'
+import {asText, isObject} from '../entity/json.js'
 import {paramError} from '../errors/coded-error.js'
 import {isUnion, type QueryVectors} from './query-vectors.js'
 import type {SearchRequest} from './search-request.js'
@@ -45,7 +45,7 @@ function weightsIn(ranker: unknown, vectors: number, texts: number): readonly nu
   if (ranker === undefined) return []
   const {type, params} = isObject(ranker) ? ranker : {}
   if (type !== 'WeightedRanker' && type !== 'RRFRanker') {
-    throw paramError(`unsupport ranker type: ${textOf(type ?? '')}, now only support WeightedRanker and RRFRanker`)
+    throw paramError(`unsupport ranker type: ${asText(type ?? '')}, now only support WeightedRanker and RRFRanker`)
   }
   if (params === undefined || params === null) return []
   if (Array.isArray(params) && params.every(Number.isFinite) && [vectors, vectors + texts].includes(params.length))

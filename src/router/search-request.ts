@@ -6,7 +6,7 @@ import type {SortKey} from '../engine/sort-keys.js'
 import type {Filter} from '../entity/document.js'
 import {FieldType} from '../entity/field.js'
 import type {PartitionId} from '../entity/ids.js'
-import {isObject, stringifyJson, textOf} from '../entity/json.js'
+import {asText, isObject, stringifyJson} from '../entity/json.js'
 import {limits} from '../entity/limits.js'
 import type {Space} from '../entity/space.js'
 import {paramError} from '../errors/coded-error.js'
@@ -136,7 +136,7 @@ function sortItem(item: unknown): [name: string, options: Readonly<Record<string
   if (entry === undefined || others.length > 0) throw paramError('invalid sort')
   const options = isObject(entry[1]) ? entry[1] : {order: entry[1]}
   const isAllowed = ([key, allowed]: [string, string[]]) =>
-    options[key] === undefined || allowed.includes(textOf(options[key]))
+    options[key] === undefined || allowed.includes(asText(options[key]))
   if (!Object.entries(sortOptions).every(isAllowed)) throw paramError('invalid sort')
   return [entry[0], options]
 }

@@ -134,6 +134,7 @@ describe('spaceFault refuses', () => {
     ['a field without a name', withFields({type: 'string'}), 'fields[0] name can not be empty'],
     ['a field named by a number', withFields({name: 1, type: 'string'}), 'fields[0] name can not be empty'],
     ['the field _id', withFields({name: '_id', type: 'string'}), 'field name [_id] is reserved'],
+    ['the field __proto__', withFields({name: '__proto__', type: 'string'}), 'field name [__proto__] is reserved'],
     ['the field _score', withFields({name: '_score', type: 'string'}), 'field name [_score] is reserved'],
     ['a field name with half a surrogate pair', withFields({name: '\ud800', type: 'string'}), 'is not valid text'],
     ['two fields of the same name', withFields(k, k), 'field name [k] can not be duplicate'],

@@ -1,6 +1,6 @@
 import type {Db} from '../../entity/db.js'
 import type {FieldSpec} from '../../entity/field.js'
-import {stringifyJson, textOf} from '../../entity/json.js'
+import {stringifyJson, asText} from '../../entity/json.js'
 import {nameFault} from '../../entity/names.js'
 import type {SpaceInfo} from '../../entity/report.js'
 import {isBeingCreated, type Space} from '../../entity/space.js'
@@ -143,7 +143,7 @@ function fieldsChangeFault(current: readonly FieldSpec[], sent: unknown): string
   for (const field of sent as Partial<FieldSpec>[]) {
     const before = byName.get(field?.name ?? '')
     if (before === undefined)
-      return `field addition not supported for field:[${textOf(field?.name)}] here; use POST …/fields`
+      return `field addition not supported for field:[${asText(field?.name)}] here; use POST …/fields`
     byName.delete(before.name)
     if (field.type !== before.type || (field.dimension ?? 0) !== (before.dimension ?? 0)) {
       return `field:[${before.name}] can not change its type or dimension`
