@@ -11,7 +11,7 @@ import type {NodeId, PartitionId} from '../entity/ids.js'
 import type {Server} from '../entity/server.js'
 import {identityOf, type Space, type SpaceConfig} from '../entity/space.js'
 import {CodedError, paramError} from '../errors/coded-error.js'
-import {putRecord} from '../meta/repository.js'
+import {putRecord, unchanged} from '../meta/repository.js'
 import {amend, asRead} from './amend.js'
 import {type Call, type Dependencies, findDb, findSpace, liveServer} from './dependencies.js'
 import {callServer, onEach} from './servers/partition-servers.js'
@@ -82,24 +82,19 @@ export class Settings {
   ): Promise<Applied<SpaceConfig>> {
     const {repository} = this.dependencies
     const db = await findDb(this.dependencies, dbName, call)
-    const {value: space} = await findSpace(this.dependencies, db, spaceName, call)
-    const {id, db_id} = space
-    const key = repository.keys.spaceConfig(db_id, id)
-    const merged = await amend(repository.store, call, async () => {
-      const stored = await repository.spaceConfig(db_id, id, call)
-      const result: SpaceConfig = {...stored?.value, ...config, id, db_id}
-      return {transaction: {compare: asRead(key, stored), then: [putRecord(key, result)]}, result}
+    const {space, merged} = await amend(repository.store, call, async () => {
+      const found = await findSpace(this.dependencies, db, spaceName, call)
+      const {id, db_id} = found.value
+      const [key, stored] = [repository.keys.spaceConfig(db_id, id), await repository.spaceConfig(db_id, id, call)]
+      const merged: SpaceConfig = {...stored?.value, ...config, id, db_id}
+      const transaction = {compare: [unchanged(found), ...asRead(key, stored)], then: [putRecord(key, merged)]}
+      return {transaction, result: {space: found.value, merged}}
     })
+    const request = {owner: identityOf(space), config: merged}
     const {failures} = await this.#onReplicas([space], (partitionId, server) =>
-      callServer(
-        this.dependencies,
-        server,
-        'setEngineConfig',
-        {partitionId, owner: identityOf(space), config: merged},
-        call,
-      ),
+      callServer(this.dependencies, server, 'setEngineConfig', {partitionId, ...request}, call),
     )
-    return withFailures({...config, id, db_id}, failures)
+    return withFailures({...config, id: space.id, db_id: space.db_id}, failures)
   }
 
   /** Errors: the first server's error if no server could be updated, in which case nothing has changed. */

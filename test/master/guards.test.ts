@@ -3,12 +3,14 @@
  * change.
  */
 import {afterAll, afterEach, beforeAll, expect} from 'vitest'
+import type {DeletionRecord} from '../../src/entity/deletion.js'
 import type {Space} from '../../src/entity/space.js'
 import {paramError} from '../../src/errors/coded-error.js'
+import {decodeRecord} from '../../src/meta/repository.js'
 import type {TestEtcd} from '../harness/etcd.js'
 import {until} from '../harness/until.js'
 import {test} from '../harness/with-etcd.js'
-import {MasterHarness, type Reply, spaceBody, startEtcd} from './cluster-harness.js'
+import {MasterHarness, type MasterOptions, type Reply, spaceBody, startEtcd} from './cluster-harness.js'
 
 let etcd: TestEtcd
 let harness: MasterHarness
@@ -31,8 +33,8 @@ function before(key: string, first: () => Promise<unknown>): void {
   }
 }
 
-async function start(): Promise<void> {
-  harness = await MasterHarness.start(etcd, 1)
+async function start(options: MasterOptions = {}): Promise<void> {
+  harness = await MasterHarness.start(etcd, 1, options)
   expect((await harness.call('POST', '/dbs/d')).code).toBe(0)
 }
 
@@ -131,4 +133,25 @@ test('an index change is undone on the servers if its request times out', async 
   const answer = harness.call('POST', '/dbs/d/spaces/s/indexes?timeout=1000', body)
   expect((await answer).status).toBe(504)
   await until('it is undone', async () => (await added()).flat().length === 0)
+})
+
+test('settings that are made just before a space is deleted are kept with it', async () => {
+  await start({graceSeconds: 600})
+  const {data} = await harness.call('POST', '/dbs/d/spaces', spaceBody('s'))
+  before(harness.keys.space(data.db_id, data.id), async () => {
+    expect((await harness.call('POST', '/config/d/s', {refresh_interval: 777})).code).toBe(0)
+  })
+  expect((await harness.call('DELETE', '/dbs/d/spaces/s')).code).toBe(0)
+  const kept = await harness.master.store.get(harness.keys.deletion(data.id, data.version))
+  expect(decodeRecord<DeletionRecord>(kept?.value ?? new Uint8Array())).toMatchObject({config: {refresh_interval: 777}})
+})
+
+test('settings are refused if their space is deleted just before', async () => {
+  await start()
+  const {data} = await harness.call('POST', '/dbs/d/spaces', spaceBody('s'))
+  before(harness.keys.spaceConfig(data.db_id, data.id), async () => {
+    expect((await harness.call('DELETE', '/dbs/d/spaces/s')).code).toBe(0)
+  })
+  expect((await harness.call('POST', '/config/d/s', {refresh_interval: 777})).msg).toContain('space_not_exist')
+  expect(await harness.keysUnder(harness.keys.spaceConfigPrefix)).toEqual([])
 })

@@ -1,12 +1,12 @@
 import type {Db} from '../../entity/db.js'
 import type {FieldSpec} from '../../entity/field.js'
-import {stringifyJson, asText} from '../../entity/json.js'
+import {asText, stringifyJson} from '../../entity/json.js'
 import {nameFault} from '../../entity/names.js'
 import type {SpaceInfo} from '../../entity/report.js'
 import {isBeingCreated, type Space} from '../../entity/space.js'
 import {CodedError, paramError} from '../../errors/coded-error.js'
 import {putRecord, type Stored, unchanged} from '../../meta/repository.js'
-import {amend} from '../amend.js'
+import {amend, asRead} from '../amend.js'
 import {type Call, type Dependencies, findDb, findSpace, spaceOrNull} from '../dependencies.js'
 import {changesPartitions, type PartitionChanges, type PartitionUpdate} from '../repartition/partition-changes.js'
 import {Aliases} from './aliases.js'
@@ -79,8 +79,10 @@ export class Spaces {
       {aliases, ...(config && {config: config.value})},
       call,
     )
-    const gone = [stored.key, repository.keys.spaceConfig(db.id, id)].map((key) => ({type: 'delete', key}) as const)
-    const {succeeded} = await repository.store.transact({compare: [unchanged(stored)], then: [...gone, keeping]}, call)
+    const configKey = repository.keys.spaceConfig(db.id, id)
+    const gone = [stored.key, configKey].map((key) => ({type: 'delete', key}) as const)
+    const compare = [unchanged(stored), ...asRead(configKey, config)]
+    const {succeeded} = await repository.store.transact({compare, then: [...gone, keeping]}, call)
     if (!succeeded) return false
     log.info('master.space.deleted', {space: name, id, graceSeconds: this.deletions.graceSeconds})
     await this.deletions.follow(stored.value, call)
