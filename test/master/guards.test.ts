@@ -99,6 +99,7 @@ async function spaceWithIndexes() {
     }
   }
   return {
+    sent,
     key: harness.keys.space(data.db_id, data.id),
     add: (name: string, type: string) =>
       harness.call('POST', '/dbs/d/spaces/s/indexes', {indexes: [{name, type, field_name: 'k'}]}),
@@ -125,6 +126,13 @@ test.each<[string, [name: string, type: string], number[], string[]]>([
     expect(await added()).toEqual([names, names, names])
   },
 )
+
+test('an index change is undone on the servers if its space is deleted just before', async () => {
+  const {key, add, sent} = await spaceWithIndexes()
+  before(key, async () => expect((await harness.call('DELETE', '/dbs/d/spaces/s')).code).toBe(0))
+  expect((await add('late', 'SCALAR')).msg).toContain('space_not_exist')
+  expect([...sent.values()].map((names) => names.includes('late'))).toEqual([false, false])
+})
 
 test('an index change is undone on the servers if its request times out', async () => {
   const {key, added} = await spaceWithIndexes()

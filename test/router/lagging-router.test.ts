@@ -49,7 +49,7 @@ test.each<[string, object, object]>([
   ['delete', after2030, {total: 0}],
   ['update', {...after2030, set: {f: 1}}, {total: 0}],
   ['scroll', {}, {documents: [{f: expect.stringMatching(/^2020-06-/)}]}],
-])('a %s does not take a field for the one that had its name before', async (verb, body, data) => {
+])('%s does not take a field for the one that had its name before', async (verb, body, data) => {
   const {ask, makeDate, late} = await newSpace()
   await makeDate()
   expect((await ask('upsert', {documents: [{_id: 'a', v: [0, 0], f: '2020-06-15'}]})).data.total).toBe(1)

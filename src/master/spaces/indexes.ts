@@ -95,37 +95,38 @@ export class Indexes {
   }
 
   async #change(dbName: string, spaceName: string, call: Call, decide: (space: Space) => Change): Promise<Space> {
-    let sent: Change | undefined
+    let sent: {readonly before: Space; readonly change: Change} | undefined
     const attempt = async () => {
       const stored = await this.#find(dbName, spaceName, call)
       requireSettled(stored.value)
       const change = decide(stored.value)
       if ([...change.add, ...change.remove].some(({type}) => type === 'BINARYIVF')) throw paramError(binaryIsFixed)
       await requireServersFor(this.dependencies, serversOf(stored.value), {...stored.value, indexes: change.add}, call)
-      if (sent !== undefined && !isSameSpace(sent.after, stored.value))
+      if (sent !== undefined && !isSameSpace(sent.before, stored.value))
         throw new CodedError('META_REFUSED', `space:[${spaceName}] was replaced by another one`, {retryable: true})
-      sent = change
+      sent = {before: stored.value, change}
       const failure = await this.#applyToPartitions(change, call)
       if (failure !== null) throw failure
       return replacing(stored, change.after)
     }
     return amend(this.dependencies.repository.store, call, attempt).catch(async (thrown: unknown) => {
-      if (sent !== undefined) await this.#revert(sent)
+      if (sent !== undefined) await this.#revert(sent.before, sent.change)
       throw thrown
     })
   }
 
   /** Has a timeout of its own, because that of the request may be the reason for it. */
-  async #revert({after: {db_id, id}, add, remove}: Change): Promise<void> {
+  async #revert(before: Space, {add, remove}: Change): Promise<void> {
     const {repository, clock} = this.dependencies
     const call = ownCall(clock, new AbortController().signal, revertTimeoutMs)
     await amend(repository.store, call, async () => {
-      const stored = await repository.space(db_id, id, call)
-      if (stored === null) return {transaction: null, result: null}
-      const isListed = ({name}: IndexSpec) => stored.value.indexes?.some((index) => index.name === name)
+      const stored = await repository.space(before.db_id, before.id, call)
+      // A space that was deleted meanwhile may be undeleted.
+      const after = stored?.value ?? before
+      const isListed = ({name}: IndexSpec) => after.indexes?.some((index) => index.name === name)
       const inverse = {add: remove.filter(isListed), remove: add.filter((index) => !isListed(index))}
-      await this.#applyToPartitions({after: stored.value, ...inverse}, call)
-      return replacing(stored, stored.value)
+      await this.#applyToPartitions({after, ...inverse}, call)
+      return stored === null ? {transaction: null, result: after} : replacing(stored, after)
     })
   }
 
