@@ -131,15 +131,19 @@ export function isUnion(ranker: unknown): boolean {
   return isObject(ranker) && ranker.type === 'RRFRanker'
 }
 
+/** Returns the `params` of a ranker, unchecked. Throws PARAM_ERROR if its type is unknown. */
+export function rankerParams(ranker: unknown): unknown {
+  const {type, params} = isObject(ranker) ? ranker : {}
+  if (type === 'WeightedRanker' || type === 'RRFRanker') return params
+  throw paramError(`unsupport ranker type: ${asText(type ?? '')}, now only support WeightedRanker and RRFRanker`)
+}
+
 /** The weights in a sum of several vectors' scores are equal unless a WeightedRanker sets them. */
 function weightsOf(count: number, ranker: unknown, texts: number): readonly number[] {
   if (count === 1) return onlyWeight
   const equal = Array.from({length: count}, () => 1 / count)
   if (count < 2 || ranker === undefined || isUnion(ranker)) return equal
-  const {type, params} = isObject(ranker) ? ranker : {}
-  if (type !== 'WeightedRanker') {
-    throw paramError(`unsupport ranker type: ${asText(type ?? '')}, now only support WeightedRanker and RRFRanker`)
-  }
+  const params = rankerParams(ranker)
   if (params === undefined || params === null) return equal
   const weights: readonly unknown[] = Array.isArray(params) ? params : [params]
   if (weights.length !== count && weights.length !== count + texts)

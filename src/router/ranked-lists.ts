@@ -1,7 +1,6 @@
 /** Decides which lists of a search are ranked together, and how much each of them counts. Pure. */
-import {asText, isObject} from '../entity/json.js'
 import {paramError} from '../errors/coded-error.js'
-import {isUnion, type QueryVectors} from './query-vectors.js'
+import {isUnion, type QueryVectors, rankerParams} from './query-vectors.js'
 import type {SearchRequest} from './search-request.js'
 import type {SearchedText} from './text-queries.js'
 
@@ -43,10 +42,7 @@ export function rankedLists(
 
 function weightsIn(ranker: unknown, vectors: number, texts: number): readonly number[] {
   if (ranker === undefined) return []
-  const {type, params} = isObject(ranker) ? ranker : {}
-  if (type !== 'WeightedRanker' && type !== 'RRFRanker') {
-    throw paramError(`unsupport ranker type: ${asText(type ?? '')}, now only support WeightedRanker and RRFRanker`)
-  }
+  const params = rankerParams(ranker)
   if (params === undefined || params === null) return []
   if (Array.isArray(params) && params.every(Number.isFinite) && [vectors, vectors + texts].includes(params.length))
     return params
