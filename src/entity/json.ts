@@ -54,7 +54,7 @@ export function stringifyJson(value: unknown): string {
   }
 }
 
-/** As `String`, for a value from outside: a list does not pass for its element, and an object may have a key `toString`. */
+/** Converts unchecked input to text. `String` would turn `['a']` into `a`, and throws for an object with a key `toString`. */
 export function asText(value: unknown): string {
   return typeof value === 'object' ? stringifyJson(value) : String(value)
 }

@@ -70,7 +70,10 @@ export function fieldSince({field_changes: changes}: Pick<Space, 'field_changes'
   return changes !== undefined && Object.hasOwn(changes.added, field) ? (changes.added[field] ?? 0) : 0
 }
 
-/** Whether a name may stand for another field than at that version: some later change has added none, and one after it has. */
+/**
+ * Whether a field may have been dropped and added again since `version`. Drops are not recorded, so this looks for a gap in the
+ * versions that added fields: a change of another kind, followed by an addition.
+ */
 export function mayHaveReusedName({field_changes: changes}: Pick<Space, 'field_changes'>, version: number): boolean {
   const additions = new Set(Object.values(changes?.added ?? {}).filter((since) => since > version))
   return Math.max(version, ...additions) > version + additions.size

@@ -1,6 +1,7 @@
 /**
  * Requests that meet partitions which others have replaced. The record of the space names the new ones, and arrives
- * within moments; the request is then made again, to all of them. The same holds for fields that others have replaced.
+ * within moments; the request is then made again, to all of them.
+ * A request whose router has missed that a field was dropped and added again is retried in the same way.
  */
 import type {RequestContext} from '../entity/request.js'
 import type {Clock} from '../env/clock.js'
@@ -12,7 +13,7 @@ import {Refusal} from './refusal.js'
 /** A request is made again after this time, or as soon as the view changes. */
 const againMs = 100
 
-/** Whether the partition has refused because others take its place, or that of a field. It has then changed nothing. */
+/** Whether the partition has refused because it or one of its fields was replaced. It has then changed nothing. */
 export function isReplaced(error: CodedError): boolean {
   return error.facts.replaced === true
 }

@@ -359,7 +359,7 @@ test('reads the first value of a query parameter, and pipelined small bodies eac
   expect(answers).toMatch(/^HTTP\/1.1 200 .*\["b c",1].*HTTP\/1.1 400 .*HTTP\/1.1 200 .*\["b c",33]}$/s)
 })
 
-test('ends the pipelined requests of a client that goes, whether they are answered, streamed or still running', async () => {
+test('ends the pipelined requests of a client that disconnects, whether they are answered, streamed or still running', async () => {
   const changes: AuditedRequest[] = []
   const signals: AbortSignal[] = []
   async function* endless(): AsyncGenerator<string> {

@@ -78,7 +78,7 @@ test.each([
 test.each([
   {name: 's', type: 'string'},
   {name: 'v', type: 'vector', dimension: 2},
-])('a write to a $type field that was dropped and added again behind its router is refused', async (field) => {
+])('a lagging router cannot write a $type field that was dropped and added again', async (field) => {
   const server = await serverOn('/data', emptyDisk())
   onTestFinished(() => server.stop())
   await until('the replica leads', () => server.partition().isLeader)

@@ -2,8 +2,8 @@
  * Scalar and vector indexes of an existing space.
  *
  * A change is applied to every partition first. Then the space's record is written, by compare-and-swap; on a conflict, both
- * are repeated. If the change fails, the partitions get the current record, which is then written again unchanged. So whoever
- * has sent indexes to the partitions makes every concurrent change repeat its own, and the last to send them writes the record.
+ * are repeated. A failed change is reverted in the same way: the partitions get the current record, which is then rewritten
+ * unchanged. That write makes a concurrent change retry, because the revert may have overwritten its indexes.
  */
 import {type FieldSpec, type IndexSpec, isNormalised} from '../../entity/field.js'
 import type {NodeId, PartitionId} from '../../entity/ids.js'
@@ -115,7 +115,7 @@ export class Indexes {
     })
   }
 
-  /** Has a timeout of its own, because that of the request may be the reason for it. */
+  /** Has its own timeout, because the request may have timed out already. */
   async #revert(before: Space, {add, remove}: Change): Promise<void> {
     const {repository, clock} = this.dependencies
     const call = ownCall(clock, new AbortController().signal, revertTimeoutMs)

@@ -68,7 +68,7 @@ export class Spaces {
     throw new CodedError('META_REFUSED', `space:[${name}] was changed by other requests; try again`, {retryable: true})
   }
 
-  /** Returns false if the space has changed. */
+  /** Returns false if the space or its settings have changed. */
   async #keep(db: Db, stored: Stored<Space>, aliases: readonly {name: string}[], call: Call): Promise<boolean> {
     const {repository, log} = this.dependencies
     const {id, name} = stored.value

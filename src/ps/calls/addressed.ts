@@ -24,8 +24,9 @@ export function leaderFor(partitions: Partitions, request: Addressed): Partition
 }
 
 /**
- * Throws if the partition has missed a change of its fields; the router then sends it the record. Throws too if the router may
- * mean another field by a name; it then repeats the request when it knows more. Upserts are checked by `PartitionWrites`.
+ * Throws if the schemas of router and partition conflict. If the partition's is older, the router sends it the record. If the
+ * router may have missed that a field was dropped and added again, it retries when its view is current. Upserts are exempt
+ * from the second check: `PartitionWrites` refuses only those that write such a field.
  */
 export function assertCurrentFields({space}: PartitionReplica, request: Addressed): void {
   const {partitionId, fieldsVersion} = request

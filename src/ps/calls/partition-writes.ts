@@ -249,7 +249,10 @@ export function replacedError(id: PartitionId): CodedError {
   })
 }
 
-/** A write counts as made before the changes that its router has missed, so it would lose its values of fields that were added since. */
+/**
+ * A log entry is applied without the fields that were added after its `fieldsVersion` (`DocumentShape.current`). So a write from
+ * a lagging router is refused if it has a value for one of them.
+ */
 function assertSameFields(space: Space, documents: Uint8Array, {fieldsVersion}: WriteMarks): void {
   if ((fieldsVersion ?? 0) === fieldsVersionOf(space)) return
   if (fieldsVersion === undefined)
