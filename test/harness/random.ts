@@ -23,6 +23,10 @@ export class SeededRandom {
     return Math.floor(this.next() * bound)
   }
 
+  bytes(count: number): Uint8Array {
+    return Uint8Array.from({length: count}, () => this.below(256))
+  }
+
   pick<T>(items: readonly T[]): T {
     const item = items[this.below(items.length)]
     if (item === undefined) throw new Error('cannot pick from nothing')

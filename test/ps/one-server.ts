@@ -17,6 +17,7 @@ import {openSharedLog} from '../../src/raftstore/wal/open-shared-log.js'
 import type {WriteAheadLog} from '../../src/raftstore/wal/write-ahead-log.js'
 import type {PsCaller} from '../../src/rpc/ps-api.js'
 import {inlineEngines} from '../harness/engines.js'
+import {SeededRandom, testSeed} from '../harness/random.js'
 import {alone, here, testConfig, testEnv, testSpace} from './fixtures.js'
 
 const id = partitionId(1)
@@ -50,7 +51,9 @@ export interface OneServerOptions {
 
 /** Opens the partition, or creates it if the disk has none. */
 export async function serverOn(root: string, disk: Disk, options: OneServerOptions = {}): Promise<OneServer> {
-  const env = {...testEnv, disk, clock: options.clock ?? testEnv.clock, log: options.events ?? testEnv.log}
+  // The salts of the log are part of the bytes that tests damage, so they are seeded too.
+  const random = new SeededRandom(testSeed())
+  const env = {...testEnv, disk, random, clock: options.clock ?? testEnv.clock, log: options.events ?? testEnv.log}
   const {log, damage} = await openSharedLog(env, {
     directory: join(root, 'raft'),
     segmentBytes: 64 * 1024,

@@ -167,10 +167,15 @@ describe('a replica whose log has lost entries', () => {
   const segmentOf = async (disk: SimDisk) =>
     `${root}/raft/${(await disk.list(`${root}/raft`)).findLast((name) => name.endsWith('.wal'))}`
 
-  /** The disk after a loss of power, with a log that another member continues, and one part of it overwritten. */
-  async function overwritten(disk: SimDisk, word: string): Promise<SimDisk> {
+  /** The disk after a loss of power, with a log that another member continues, and one id in it overwritten. */
+  async function overwritten(disk: SimDisk, id: string): Promise<SimDisk> {
     const left = disk.fork()
-    left.damage(await segmentOf(left), (bytes) => bytes.fill(255, bytes.indexOf(word), bytes.indexOf(word) + 2))
+    left.damage(await segmentOf(left), (bytes) => {
+      // The id's length precedes it. Two letters alone can also occur in a salt or a checksum.
+      const at = bytes.indexOf(Buffer.of(id.length, 0, 0, 0, ...Buffer.from(id)))
+      expect(at).toBeGreaterThan(0)
+      return bytes.fill(255, at + 4, at + 4 + id.length)
+    })
     return left
   }
 
@@ -241,6 +246,7 @@ describe('a replica whose log has lost entries', () => {
     await donor.partition().flush()
     await write(donor, 10, 12)
     const after = await started(await overwritten(disk, 'd4'), {others: [silentNode]})
+    expect(await idsIn(after.partition())).toEqual(documents(12))
     expect(after.damage.isHealed).toBe(true)
     expect(after.log.group(one).firstIndex).toBeGreaterThan(1)
   })

@@ -14,11 +14,7 @@ const seed = testSeed()
 const operations = Number(process.env.WAL_SWEEP_OPERATIONS ?? 120)
 
 async function openOn(disk: SimDisk): Promise<WriteAheadLog> {
-  const salts = new SeededRandom(seed + disk.calls)
-  const random = {
-    below: () => 0,
-    bytes: (count: number) => Buffer.from(Array.from({length: count}, () => salts.below(256))),
-  }
+  const random = new SeededRandom(seed + disk.calls)
   const env = {...systemEnv(silentLog), clock: immediateClock, disk, random}
   const log = new WriteAheadLog(env, {directory, segmentBytes: 4_096})
   await log.start()

@@ -23,11 +23,7 @@ async function openOn(
   onFatal: (error: Error) => void = () => {},
   clock = systemClock,
 ): Promise<WriteAheadLog> {
-  const salts = new SeededRandom(disk.calls)
-  const random = {
-    below: () => 0,
-    bytes: (count: number) => Buffer.from(Array.from({length: count}, () => salts.below(256))),
-  }
+  const random = new SeededRandom(disk.calls)
   const log = new WriteAheadLog(
     {...systemEnv(silentLog), clock, disk, random},
     {directory, segmentBytes: 4_096, segmentsMax: 1, onFatal},

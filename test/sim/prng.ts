@@ -37,8 +37,4 @@ export class Prng extends SeededRandom {
       .sort((a, b) => a.rank - b.rank)
       .map(({item}) => item)
   }
-
-  bytes(count: number): Uint8Array {
-    return Uint8Array.from({length: count}, () => this.below(256))
-  }
 }

@@ -72,14 +72,10 @@ export class ServerLife {
     private readonly faults: LifeFaults,
   ) {
     this.#random = new SeededRandom(seed)
-    const random = new SeededRandom(seed + 1)
     this.#env = {
       ...systemEnv(silentLog),
       clock: this.#clock,
-      random: {
-        below: (bound) => random.below(bound),
-        bytes: (count) => Buffer.from(Array.from({length: count}, () => random.below(256))),
-      },
+      random: new SeededRandom(seed + 1),
       disk,
       failpoints: faults.failpoints,
     }

@@ -16,11 +16,7 @@ const directory = '/data/raft'
 const groups = [1, 2, 3].map(partitionId)
 
 function open(disk: SimDisk, segmentBytes = 1024 * 1024): Promise<OpenSharedLog> {
-  const salts = new SeededRandom(disk.calls + 1)
-  const random = {
-    below: () => 0,
-    bytes: (count: number) => Buffer.from(Array.from({length: count}, () => salts.below(256))),
-  }
+  const random = new SeededRandom(disk.calls + 1)
   const env = {...systemEnv(silentLog), disk, random}
   return openSharedLog(env, {directory, segmentBytes, segmentsMax: 100, partitions: async () => groups})
 }

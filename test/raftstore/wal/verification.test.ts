@@ -18,7 +18,8 @@ const markerBytes = recordHeaderBytes + 8
 
 async function closedLog(): Promise<SimDisk> {
   const disk = new SimDisk(new SeededRandom(1))
-  const log = new WriteAheadLog({...systemEnv(silentLog), disk}, {directory, segmentBytes})
+  const env = {...systemEnv(silentLog), disk, random: new SeededRandom(1)}
+  const log = new WriteAheadLog(env, {directory, segmentBytes})
   await log.start()
   for (let index = 1; index <= 40; index++) {
     const group = log.group(partitionId(1 + (index % 2)))
