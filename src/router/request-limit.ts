@@ -40,27 +40,30 @@ export class RequestLimiter {
 
   /** Throws a Refusal if the request exceeds a limit. `user` is null if users are not checked. */
   admit(kind: RequestKind, user: string | null, role?: Role): void {
-    if (role?.limits !== undefined) this.#take(kind, `role:${role.name}`, role.limits[keys[kind].ofRole], role)
     const record = this.view.records.get(this.view.keys.requestLimit)
     const limit = isObject(record) ? {...defaultRequestLimit, ...record} : defaultRequestLimit
-    if (limit.request_limit_enabled !== true) return
-    // A user who is over the limit takes nothing from the others.
-    if (user !== null) this.#take(kind, user, limit[keys[kind].ofUser])
-    this.#take(kind, null, limit[keys[kind].ofAll])
+    const isOn = limit.request_limit_enabled === true
+    const ofRole = role?.limits && this.#withToken(kind, `role:${role.name}`, role.limits[keys[kind].ofRole], role)
+    const ofUser = isOn && user !== null ? this.#withToken(kind, user, limit[keys[kind].ofUser]) : null
+    const ofAll = isOn ? this.#withToken(kind, null, limit[keys[kind].ofAll]) : null
+    // A refused request takes nothing from any bucket, or a client that keeps trying would lock out itself and others.
+    for (const bucket of [ofRole, ofUser, ofAll]) if (bucket) bucket.tokens -= 1
   }
 
-  /** `total` is the number of requests a second at all routers. A share below one admits nothing, as in Vearch, unless it is that of a role. */
-  #take(kind: RequestKind, user: string | null, total: unknown, role?: Role): void {
-    if (typeof total !== 'number') return
+  /**
+   * Returns the bucket, or null without a limit. Throws a Refusal if it is empty. `total` is the number of requests a second
+   * at all routers. A share below one admits nothing, as in Vearch, unless it is that of a role.
+   */
+  #withToken(kind: RequestKind, user: string | null, total: unknown, role?: Role): Bucket | null {
+    if (typeof total !== 'number') return null
     const name = user === null ? kind : `${kind} ${user}`
     const perSecond = total / Math.max(1, this.view.routers.size)
     const burst = Math.max(role ? 1 : 0, Math.floor(perSecond * burstShare))
     const nowMs = this.clock.nowMs()
     const {tokens, filledAtMs} = this.#buckets.get(name) ?? {tokens: burst, filledAtMs: nowMs}
-    const filled = Math.min(burst, tokens + ((nowMs - filledAtMs) / 1_000) * perSecond)
-    // A refused request takes nothing, or a client that keeps trying would never be admitted.
-    this.#buckets.set(name, {tokens: filled >= 1 ? filled - 1 : filled, filledAtMs: nowMs})
-    if (filled >= 1) return
+    const bucket = {tokens: Math.min(burst, tokens + ((nowMs - filledAtMs) / 1_000) * perSecond), filledAtMs: nowMs}
+    this.#buckets.set(name, bucket)
+    if (bucket.tokens >= 1) return bucket
     if (role) this.refused.set(role.name, (this.refused.get(role.name) ?? 0) + 1)
     const whose = user === null ? '' : ` of ${user}`
     throw overLimit('overRate', `document ${kind} request${whose} too frequency, have reached limit ${burst}`)

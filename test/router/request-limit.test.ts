@@ -45,3 +45,29 @@ test('the accounts of a role get its rate, even if they keep trying and a router
   }
   expect(admittedAtMs).toEqual([0, 2_000, 4_000])
 })
+
+test.each([
+  {narrowest: 'user', ofUser: 10, ofRole: 30, ofAll: 30},
+  {narrowest: 'role', ofUser: 30, ofRole: 10, ofAll: 30},
+  {narrowest: 'cluster', ofUser: 30, ofRole: 30, ofAll: 10},
+])('a request that the limit of the $narrowest refuses takes nothing from the other limits', (rates) => {
+  const limit = {request_limit_enabled: true, read_request_limit_count: 0, user_read_request_limit_count: 0}
+  const view = {keys: {requestLimit: 'limit'}, records: new Map([['limit', limit]]), routers: new Set(['one'])}
+  const limiter = new RequestLimiter(view as unknown as LiveView, new VirtualClock())
+  const admitted = ({ofUser, ofRole, ofAll}: {ofUser?: number; ofRole?: number; ofAll?: number}) => {
+    Object.assign(limit, {read_request_limit_count: ofAll, user_read_request_limit_count: ofUser})
+    const role = {name: 'team', privileges: {}, limits: ofRole === undefined ? {} : {reads_per_second: ofRole}}
+    return Array.from({length: 100}).filter(() => {
+      try {
+        limiter.admit('read', 'ann', role)
+        return true
+      } catch (thrown) {
+        expect(thrown).toMatchObject({kind: 'overRate'})
+        return false
+      }
+    }).length
+  }
+  expect(admitted(rates)).toBe(11)
+  // Without the narrowest limit, the others admit the rest of their 33.
+  expect(admitted(Object.fromEntries(Object.entries(rates).filter(([, rate]) => rate === 30)))).toBe(22)
+})

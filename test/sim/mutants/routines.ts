@@ -45,7 +45,7 @@ export const routines: readonly Mutant[] = [
     'own === null ? filter : both(filter, own)',
     'filter',
   ),
-  keys('ignore the rate of a role', 'router/request-limit.js', 'role?.limits !== undefined', 'false'),
+  keys('ignore the rate of a role', 'router/request-limit.js', 'role?.limits &&', 'false &&'),
   keys('ignore the storage of a role', 'rpc/storage-use.js', 'bytes < bytesMax', 'true'),
   restart('restart although the cluster is not healthy', "word !== 'OK'", 'false'),
   restart(
