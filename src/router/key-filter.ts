@@ -28,6 +28,9 @@ function parseKeyFilter(values: KeyFilter, space: Space): Filter | null {
   try {
     const unfit = conditions.find(({field}) => !types.includes(space.space_properties[field]?.field_type))
     if (unfit !== undefined) throw new Error(`it has no field:[${unfit.field}] of type string, integer or long`)
+    const isText = (field: string) => space.space_properties[field]?.field_type === FieldType.string
+    const other = conditions.find(({field, value}) => isText(field) && typeof value !== 'string')
+    if (other !== undefined) throw new Error(`field:[${other.field}] is a string, but the key has a number for it`)
     return parseFilter({operator: 'AND', conditions}, space)
   } catch (thrown) {
     throw refusal(`space:[${space.name}]: ${toCodedError(thrown).detail}`)

@@ -175,6 +175,10 @@ describe('a key with a filter', () => {
     expect((await acme('POST /document/delete', at)).code).not.toBe(0)
     const unfit = await teams.keyOf('unfit', 'red', {filter: {customer: 7}})
     expect((await unfit('POST /document/count', at)).msg).toMatch(/has no field:\[customer\]/)
+    const numeric = await teams.keyOf('numeric', 'red', {filter: {tenant: 42}})
+    expect((await numeric('POST /document/count', at)).msg).toMatch(
+      /field:\[tenant\] is a string, but the key has a number/,
+    )
     const answers = await Promise.all(
       ofMasters.map((route) => other(...teams.requestFor(route, 'red', 'tenants'), cluster.masters[0]?.url)),
     )
