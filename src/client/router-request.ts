@@ -8,7 +8,7 @@ import {withTimeout} from '../env/tasks/with-timeout.js'
 import {CodedError, paramError} from '../errors/coded-error.js'
 import {errorNameOf} from '../errors/codes.js'
 import {neverSent} from '../errors/never-sent.js'
-import {passingErrors} from '../errors/passing-errors.js'
+import {killedByOperator, passingErrors} from '../errors/passing-errors.js'
 
 export interface RequestOptions {
   /** The time for a request with all its repetitions; 30,000 ms if absent. */
@@ -77,6 +77,7 @@ export class RouterRequests {
       const result = await attempt(Math.max(1, Math.ceil(endsAtMs - env.clock.nowMs())))
       if (!isFailure(result)) return result
       const {error, isPassing, waitMs} = result
+      if (error.detail.includes(killedByOperator)) throw error
       if (!isPassing || env.clock.nowMs() + (waitMs ?? 0) >= endsAtMs) throw error
       if (waitMs === null) await backOff.wait(signal)
       else await env.clock.sleep(waitMs, signal)

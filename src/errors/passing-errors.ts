@@ -7,3 +7,6 @@ export const passingErrors: ReadonlySet<string> = new Set<ErrorName>([
   ...(['PARTITION_SERVER_MEMORYEXCEED', 'PARTITION_NOT_LEADER', 'PARTITION_NO_LEADER', 'PARTITION_IS_CLOSED'] as const),
   ...(['PARTITION_IS_INVALID', 'PARTITION_RESOURCE_EXHAUSTED', 'PARTITION_NOT_EXIST'] as const),
 ])
+
+/** In the message of a request that `requests kill` has ended. To repeat that request would undo the kill. */
+export const killedByOperator = 'was cancelled by an operator'

@@ -19,6 +19,7 @@ import type {RequestRates, RequestRecord} from '../entity/request-record.js'
 import type {Env} from '../env/env.js'
 import {InFlight} from '../env/tasks/in-flight.js'
 import {CodedError} from '../errors/coded-error.js'
+import {killedByOperator} from '../errors/passing-errors.js'
 import {RecentRates} from './recent-rates.js'
 import {RunningTrace} from './request-trace.js'
 import type {RequestTracing} from './role-tracing.js'
@@ -188,7 +189,7 @@ function traceOf(tracing: RequestTracing, start: RequestStart): RunningTrace | n
 }
 
 function cancelled({id, start, mayHaveActed}: RunningRequest): CodedError {
-  const what = `request ${id} was cancelled by an operator`
+  const what = `request ${id} ${killedByOperator}`
   if (!start.isWrite) return new CodedError('CANCELED', what)
   if (!mayHaveActed) return new CodedError('CANCELED', `${what} before anything was written`)
   return new CodedError('CANCELED', `${what}; what it writes may have been written, or may still be`, {

@@ -88,6 +88,19 @@ test('a mistake is not repeated', async () => {
   expect(sent).toHaveLength(1)
 })
 
+test('a request that an operator has killed is not repeated', async () => {
+  const msg = 'canceled:request 5f0c3a-1k was cancelled by an operator'
+  const whole = await router({status: 500, json: {code: 8, msg}}, found)
+  await expect(new Client(whole.url).space('db', 'space').search({vectors})).rejects.toMatchObject({
+    errorName: 'CANCELED',
+  })
+  const part = await router({json: {code: 0, data: {document_ids: [{_id: 'a'}, {code: 404, msg, outcome: 'unknown'}]}}})
+  await expect(new Client(part.url).space('db', 'space').upsert([{_id: 'a'}, {_id: 'b'}])).rejects.toMatchObject({
+    facts: {refused: [{id: 'b', msg, outcome: 'unknown'}]},
+  })
+  expect([whole.sent.length, part.sent.length]).toEqual([1, 1])
+})
+
 test('an upsert repeats only the documents that were delayed, under the same ids', async () => {
   const items = (...document_ids: readonly object[]) => ({json: {code: 0, data: {document_ids}}})
   const delayed = {code: 404, msg: 'partition_no_leader:partition 2'}

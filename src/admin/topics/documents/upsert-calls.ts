@@ -10,7 +10,7 @@ import {sentence, type Text} from '../../../entity/sentence.js'
 import type {Clock} from '../../../env/clock.js'
 import {CodedError} from '../../../errors/coded-error.js'
 import {errorNameOf} from '../../../errors/codes.js'
-import {passingErrors} from '../../../errors/passing-errors.js'
+import {killedByOperator, passingErrors} from '../../../errors/passing-errors.js'
 import {type HttpReply, httpCall} from '../../session/http-call.js'
 import {objectsAmong} from '../../session/loose-json.js'
 import {envelopeIn, type MasterCallsOptions, refusedAccount} from '../../session/master-calls.js'
@@ -61,7 +61,7 @@ export class UpsertCalls<D extends SentDocument = BuiltDocument> {
     this.#takenAtMs = clock.nowMs()
   }
 
-  /** Resolves when every document was written or refused. No id may occur twice. Errors: SERVICE_UNAVAILABLE, AUTHENTICATION_FAILED, NOT_FOUND. */
+  /** Resolves when every document was written or refused. No id may occur twice. Errors: SERVICE_UNAVAILABLE, AUTHENTICATION_FAILED, NOT_FOUND, CANCELED. */
   async upsert(documents: readonly D[]): Promise<RefusedDocument<D>[]> {
     let left = documents
     const refused: RefusedDocument<D>[] = []
@@ -91,6 +91,7 @@ export class UpsertCalls<D extends SentDocument = BuiltDocument> {
 
   async #wait(ms: number, reason: string): Promise<void> {
     const {clock, signal, window, onWait} = this.options
+    if (reason.includes(killedByOperator)) throw new CodedError('CANCELED', reason.replace(/^canceled:/, ''))
     window.slowDown()
     if (clock.nowMs() - this.#takenAtMs > stallMsMax) {
       throw new CodedError(

@@ -10,7 +10,7 @@ import {isObject, stringifyJson} from '../../../entity/json.js'
 import {sentence, type Text} from '../../../entity/sentence.js'
 import {CodedError} from '../../../errors/coded-error.js'
 import {exitCode} from '../../../errors/codes.js'
-import {passingErrors} from '../../../errors/passing-errors.js'
+import {killedByOperator, passingErrors} from '../../../errors/passing-errors.js'
 import {objectsAmong} from '../../session/loose-json.js'
 import type {Session} from '../../session/session.js'
 import {type OpenSpace, openSpace} from '../documents/open-space.js'
@@ -252,7 +252,8 @@ export class SpaceMigration {
           (thrown.exitCode === exitCode.unreachable ||
             passingErrors.has(thrown.errorName) ||
             thrown.errorName === 'INTERNAL_ERROR')
-        if (!mayPass || retries === retriesMax || signal.aborted) throw thrown
+        if (!mayPass || retries === retriesMax || signal.aborted || thrown.detail.includes(killedByOperator))
+          throw thrown
         if (retries % 10 === 0) this.options.onWait(thrown.detail)
         await env.clock.sleep(retryMs, signal)
       }
