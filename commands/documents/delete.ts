@@ -27,7 +27,7 @@ export default class DocumentsDelete extends DocumentsCommand<typeof DocumentsDe
   async run() {
     refuseFlags(this.typedFlags, ['limit'])
     const {space} = this.args
-    const ids = this.argvWords.slice(1)
+    const ids = [...new Set(this.argvWords.slice(1))]
     if ((ids.length === 0) === (this.flags.filter === undefined)) {
       throw new CodedError('USAGE', sentence`give either ids or --filter`, {
         hint: sentence`to delete the space with all documents: vearchctl space delete ${shellWord(space)}`,

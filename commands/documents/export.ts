@@ -44,9 +44,10 @@ export default class DocumentsExport extends DocumentsCommand<typeof DocumentsEx
     const {calls, schema} = await this.open(space)
     const {filters} = await this.selection(schema, {filter: this.flags.filter})
     const line = new TransferLine(this.env.clock)
-    const total = filters === null ? schema.documents : null
+    const {limit} = this.globals
+    const total = filters === null ? (limit ?? schema.documents) : null
     const options = {
-      ...{path, vectorsPath, filters, fields, resume, format: format as FileFormat | null},
+      ...{path, vectorsPath, filters, fields, resume, format: format as FileFormat | null, limit},
       guardsFormulas: !this.globals['no-formula-guard'],
       startsAgain: (this.globals.force ?? []).includes('unfinished'),
       onProgress: (documents: number) =>

@@ -16,10 +16,14 @@ export default class DocumentsGet extends DocumentsCommand<typeof DocumentsGet> 
   static override args = {space: spaceArg, document: string({description: 'ids of documents', required: true})}
   static override flags = fieldFlags
 
+  /** The ids choose the documents, so `--filter` and `--limit` apply to the output. */
+  protected override readonly selectsInCluster = false
+
   async run() {
     const {calls, schema, gaps} = await this.open(this.args.space)
     const ids = this.argvWords.slice(1)
-    const found = await getDocuments(calls, schema, ids, await this.selection(schema, this.flags))
+    const selection = await this.selection(schema, {...this.flags, filter: undefined})
+    const found = await getDocuments(calls, schema, ids, selection)
     const missing = ids.filter((id) => !found.some((document) => document._id === id))
     if (missing.length > 0 && gaps.length > 0)
       return this.documents(found, [...missing.map((id) => sentence`document ${id} was not found`), ...gaps])

@@ -100,6 +100,14 @@ test.each(['csv', 'jsonl.gz', 'parquet'])('%s gives the same documents again', a
   await expectSame(file)
 })
 
+test.each([0, 5, 1_000, 1_001])('--limit %i exports at most so many documents', async (limit) => {
+  const file = path(`first-${limit}.jsonl`)
+  const {body} = await command('export', 'db/from', '--to', file, '--limit', `${limit}`)
+  const expected = Math.min(limit, documents.length)
+  expect(body.data).toMatchObject([{documents: expected}])
+  expect((await readFile(file, 'utf8')).split('\n')).toHaveLength(expected + 1)
+})
+
 test.each(['npy', 'npy.gz', 'fvecs.gz'])('vectors can have a file of their own: %s', async (ending) => {
   const [rest, flags] = [path(`rest-${ending}.csv`), ['--vectors', path(`v.${ending}`)]]
   expect((await command('export', 'db/from', '--to', rest, ...flags)).code).toBe(0)

@@ -68,6 +68,7 @@ test('get shows documents, and names those that do not exist', async () => {
   expect([some.code, ids(some.body.data), some.body.warnings]).toEqual([8, ['d7', 'd3'], ['document x does not exist']])
   const none = await command('get', 'x')
   expect([none.code, none.body.error?.message]).toEqual([3, 'document x does not exist in db/items'])
+  expect(ids((await command('get', 'd7', 'd3', 'd9', '--filter', 'n > 3', '--limit', '1')).body.data)).toEqual(['d7'])
 })
 
 test('count and sample look at the whole space or at a filter', async () => {
@@ -98,6 +99,8 @@ test('delete says how many documents match, and asks before it deletes them', as
   expect((await command('delete', '--filter', 'n >= 200', '--yes')).body.data).toEqual([
     {space: 'db/items', deleted: 100},
   ])
+  const repeated = await runCli(['documents', 'delete', 'db/items', 'd1', 'd1', 'd2', '--conf', cluster.conf])
+  expect(repeated.stderr).toMatch(/^- delete 2 documents of db\/items\n/)
   expect((await command('delete', 'd1', 'd2', 'x', '--yes')).body.data).toEqual([{space: 'db/items', deleted: 2}])
   expect((await command('delete', 'x')).body.data).toEqual([{space: 'db/items', deleted: 0}])
   expect((await command('count')).body.data).toEqual([{space: 'db/items', documents: 198}])

@@ -35,8 +35,10 @@ export function refuseFlags(typed: ReadonlySet<string>, names: readonly ('filter
 
 /** A command that works on the documents of one space. The cluster applies its `--filter` and `--limit`, not the output. */
 export abstract class DocumentsCommand<C extends Parameters> extends BaseCommand<C> {
+  protected readonly selectsInCluster: boolean = true
+
   protected override get presentation(): PresentOptions {
-    return {...super.presentation, filter: null, limit: null}
+    return this.selectsInCluster ? {...super.presentation, filter: null, limit: null} : super.presentation
   }
 
   protected async open(space: string): Promise<OpenSpace> {

@@ -31,6 +31,8 @@ export interface ExportOptions extends EncodedFile {
   readonly vectorsPath: string | null
   readonly filters: unknown
   readonly fields: readonly string[] | null
+  /** The maximum number of documents in the file. */
+  readonly limit?: number | undefined
   readonly resume: boolean
   readonly startsAgain: boolean
   onProgress(documents: number): void
@@ -83,7 +85,7 @@ export async function exportFile(
   const selection: Selection = {filters, fields: ['_id', ...fields.map(({name}) => name)], hasVectors: true}
   const digest = createHash('sha256')
     .update(stringifyJson([schema.db, schema.space, selection, vectorsPath, options.format]))
-    .update(hasFormulaGuard(options) ? 'guarded' : '')
+    .update(`${hasFormulaGuard(options) ? 'guarded' : ''}${options.limit ?? ''}`)
     .digest('hex')
   const start = await startingState(env.disk, statePath, digest, options)
   const encoderState = start.encoder === null ? null : Buffer.from(start.encoder, 'base64')
@@ -97,7 +99,7 @@ export async function exportFile(
   try {
     await save(start)
     const run = {file, encoder, vectors, pageAt, save, clock: env.clock}
-    const documents = await writePages(run, start, options.onProgress)
+    const documents = await writePages(run, start, options)
     await file.complete()
     await vectors?.file.complete()
     await env.disk.remove(statePath)
@@ -131,7 +133,8 @@ interface ExportRun {
 }
 
 /** Returns the number of documents in the file. */
-async function writePages(run: ExportRun, start: ExportState, onProgress: (count: number) => void): Promise<number> {
+async function writePages(run: ExportRun, start: ExportState, options: ExportOptions): Promise<number> {
+  const {limit = Number.POSITIVE_INFINITY, onProgress} = options
   const {file, encoder, vectors, clock, pageAt, save} = run
   let {documents} = start
   if (start.bytes === 0) {
@@ -142,11 +145,12 @@ async function writePages(run: ExportRun, start: ExportState, onProgress: (count
   let next: Promise<DocumentPage> | null = pageAt(start.cursor)
   while (next !== null) {
     const page: DocumentPage = await next
-    next = page.cursor === null ? null : pageAt(page.cursor)
+    const taken = page.documents.slice(0, limit - documents)
+    documents += taken.length
+    next = page.cursor === null || documents === limit ? null : pageAt(page.cursor)
     // a failure is thrown when the page is awaited
     next?.catch(() => {})
-    await writePage(run, page.documents)
-    documents += page.documents.length
+    await writePage(run, taken)
     onProgress(documents)
     if (next === null || clock.nowMs() - savedAtMs < saveEveryMs) continue
     savedAtMs = clock.nowMs()
