@@ -134,6 +134,7 @@ export class JsonReader {
     const value = this.any(key)
     if (value === undefined) return undefined
     if (isOfType(value)) return value as T
+    if (type === 'float64' && typeof value === 'bigint' && isOfType(Number(value))) return Number(value) as T
     const got = typeof value === 'number' || typeof value === 'bigint' ? `number ${value}` : jsonType(value)
     throw bindFault(`json: cannot unmarshal ${got} into Go struct field ${this.struct}.${key} of type ${type}`)
   }

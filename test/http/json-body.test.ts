@@ -40,6 +40,12 @@ describe('keys', () => {
     expect(new JsonReader({}, 'Struct').any('constructor')).toBeUndefined()
   })
 
+  test('of type double take an integer beyond 2^53, unless it is infinite as a double', () => {
+    const reader = new JsonReader({wide: -(10n ** 22n), infinite: 10n ** 400n}, 'Struct')
+    expect(reader.number('wide')).toBe(-1e22)
+    expect(() => reader.number('infinite')).toThrow('of type float64')
+  })
+
   test('that nobody knows have no effect if they ask for nothing', () => {
     expect(read({db_name: 'a', documents: [], vectors: null})).toEqual(['a', undefined])
     for (const value of [0, '', false, {}, [0]]) expect(() => read({filter: value})).toThrow('unknown key "filter"')
