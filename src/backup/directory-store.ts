@@ -1,6 +1,7 @@
 import {Buffer} from 'node:buffer'
 import {dirname, join} from 'node:path'
 import type {DirectoryStorage} from '../entity/backup.js'
+import {writeSynced} from '../env/disk.js'
 import type {Env} from '../env/env.js'
 import {CodedError, paramError} from '../errors/coded-error.js'
 import type {ObjectStore} from './object-calls.js'
@@ -40,13 +41,7 @@ export class DirectoryStore implements ObjectStore {
       await disk.makeDirectory(dirname(path))
       const unfinished = `${path}.${random.below(2 ** 40)}.tmp`
       try {
-        const file = await disk.open(unfinished, {create: true})
-        try {
-          await file.write(content, 0)
-          await file.sync()
-        } finally {
-          await file.close()
-        }
+        await writeSynced(disk, unfinished, content)
         await disk.rename(unfinished, path)
       } catch (thrown) {
         await disk.remove(unfinished).catch(() => {})

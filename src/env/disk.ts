@@ -172,17 +172,22 @@ function nullIfMissing(thrown: unknown): null {
   throw thrown
 }
 
-/** Replaces the file at `path`. After a crash it has either the old or the new content; durable on return. */
-export async function writeFileAtomic(disk: Disk, path: string, content: Uint8Array): Promise<void> {
-  const temporary = `${path}.tmp`
-  await disk.remove(temporary)
-  const file = await disk.open(temporary, {create: true})
+/** Creates a file with this content and fsyncs it, but not its directory. */
+export async function writeSynced(disk: Disk, path: string, content: Uint8Array): Promise<void> {
+  const file = await disk.open(path, {create: true})
   try {
     await file.write(content, 0)
     await file.sync()
   } finally {
     await file.close()
   }
+}
+
+/** Replaces the file at `path`. After a crash it has either the old or the new content; durable on return. */
+export async function writeFileAtomic(disk: Disk, path: string, content: Uint8Array): Promise<void> {
+  const temporary = `${path}.tmp`
+  await disk.remove(temporary)
+  await writeSynced(disk, temporary, content)
   await disk.rename(temporary, path)
   await disk.syncDirectory(join(path, '..'))
 }

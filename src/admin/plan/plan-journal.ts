@@ -10,7 +10,7 @@ import {isUtf8} from 'node:buffer'
 import {join} from 'node:path'
 import {stringifyJson} from '../../entity/json.js'
 import {sentence} from '../../entity/sentence.js'
-import type {Disk} from '../../env/disk.js'
+import {type Disk, writeSynced} from '../../env/disk.js'
 import {isIdentityAlive, ownIdentity} from '../../env/process/process-identity.js'
 import {CodedError} from '../../errors/coded-error.js'
 import {jsonOrNull, objectOrNull, wholeLines} from '../session/loose-json.js'
@@ -99,13 +99,11 @@ export class PlanJournal {
   /** Stores the doctor's findings at the time when the plan was made. Later calls for the same plan do nothing. */
   async keepFindings(id: string, findings: readonly string[]): Promise<void> {
     if ((await this.findings(id)) !== null) return
-    const file = await this.disk.open(this.#findingsPath(id), {create: true})
-    try {
-      await file.write(new TextEncoder().encode(stringifyJson(findings.slice(0, findingsMax))), 0)
-      await file.sync()
-    } finally {
-      await file.close()
-    }
+    await writeSynced(
+      this.disk,
+      this.#findingsPath(id),
+      new TextEncoder().encode(stringifyJson(findings.slice(0, findingsMax))),
+    )
   }
 
   /** Null if no findings were stored, or if a crash cut the file off. */

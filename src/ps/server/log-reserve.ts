@@ -3,7 +3,9 @@
  * membership change is in the log, which a completely full disk would prevent for ever. So the server keeps a ballast file that it
  * can delete then. A change needs a leader, and a leader may need this server's vote, so there is a second file for votes.
  */
+
 import {join} from 'node:path'
+import {writeSynced} from '../../env/disk.js'
 import type {Env} from '../../env/env.js'
 import {raftDirectory} from './node-identity.js'
 
@@ -30,13 +32,7 @@ export class LogReserve {
     const {disk} = this.env
     if (!(await disk.exists(this.#directory)) || (await disk.exists(this.#path))) return
     if ((await disk.space(this.#directory)).freeBytes < freeBytesMin) return
-    const file = await disk.open(this.#path, {create: true})
-    try {
-      await file.write(incompressible(reserveBytes), 0)
-      await file.sync()
-    } finally {
-      await file.close()
-    }
+    await writeSynced(disk, this.#path, incompressible(reserveBytes))
   }
 
   /** Deletes the file if the disk is full. */
