@@ -217,7 +217,7 @@ describe('more partitions', () => {
   test('are cancelled while documents are copied, and the space stays as it was', async () => {
     await withMonths()
     for (const server of harness.servers) {
-      server.behaviour.copyDocuments = async () => ({docid: 1, nextDocid: 9, waiting: 0, isSealed: false})
+      server.behaviour.copyDocuments = async () => ({docid: 1, nextDocid: 9_000, waiting: 0, isSealed: false})
     }
     const asked = change({partition_num: 3})
     await untilState('copying')
@@ -230,6 +230,19 @@ describe('more partitions', () => {
     expect(await asked).toMatchObject({code: 8, msg: expect.stringContaining('cancelled on request')})
     await until('the new ones are removed', () => held().join() === '1,2,3,4,5,6')
     expect((await harness.call('DELETE', '/dbs/d/spaces/s/partition_change')).msg).toContain('can be cancelled')
+  })
+
+  test('are sealed although clients insert all the time, but not used before the last document is copied', async () => {
+    await withMonths()
+    let behind = 8
+    for (const server of harness.servers) {
+      server.behaviour.copyDocuments = async () => ({docid: 900, nextDocid: 900 + behind, waiting: 0, isSealed: true})
+    }
+    const asked = change({partition_num: 3})
+    await untilState('sealed')
+    await untilState('copying')
+    behind = 0
+    expect(await asked).toMatchObject({code: 0, data: {partition_num: 3}})
   })
 
   test('do not stop writes for long: a seal that cannot be completed is taken back', async () => {
@@ -301,7 +314,7 @@ describe('more partitions', () => {
   test('end with the space when it is deleted', async () => {
     await withMonths()
     for (const server of harness.servers) {
-      server.behaviour.copyDocuments = async () => ({docid: 1, nextDocid: 9, waiting: 0, isSealed: false})
+      server.behaviour.copyDocuments = async () => ({docid: 1, nextDocid: 9_000, waiting: 0, isSealed: false})
     }
     const asked = change({partition_num: 3})
     await untilState('copying')

@@ -127,7 +127,8 @@ export class PartitionChangeSteps {
   async #copy(stored: Stored<Space>, change: PartitionChange, call: Call): Promise<StepOutcome> {
     const copies = await this.#copied(stored, change, call)
     this.#noteProgress(stored.value, copies)
-    if (copies.some(({docid, nextDocid, waiting}) => docid < nextDocid || waiting > waitingMax)) return stored
+    // While clients write, some new and some changed documents are always left. They are copied after the seal.
+    if (copies.some(({docid, nextDocid, waiting}) => Math.max(nextDocid - docid, waiting) > waitingMax)) return stored
     if (!(await this.#areIndexed(stored.value, change, call))) {
       await this.dependencies.clock.sleep(indexPollMs, call.signal)
       return stored
