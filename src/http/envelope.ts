@@ -93,3 +93,11 @@ export function faultOf(thrown: unknown, errorStatus: ErrorStatus): HttpFault {
   if (thrown.code < ownCodesFrom) return new HttpFault(status, thrown.code, thrown.message)
   return new HttpFault(status, errorCodes.INTERNAL_ERROR.code, thrown.detail || thrown.message)
 }
+
+/** As `faultOf`, for a write that a partition may have received. After a timeout, its outcome is unknown. */
+export function faultOfSentWrite(thrown: unknown, errorStatus: ErrorStatus): HttpFault {
+  const fault = faultOf(thrown, errorStatus)
+  const error = thrown instanceof Refusal ? thrown.error : thrown
+  const isUnknown = error === fault ? fault.code === errorCodes.TIMEOUT.code : toCodedError(error).outcome === 'unknown'
+  return isUnknown ? new HttpFault(fault.status, fault.code, fault.message, 'unknown') : fault
+}

@@ -12,7 +12,7 @@ import type {App, AppOptions} from './app.js'
 import {claimedUser, clientAddress} from './auth.js'
 import {bodyMemory} from './body-memory.js'
 import {Deadline, parseTimeout} from './deadline.js'
-import {type ErrorStatus, faultOf, HttpFault, successBody} from './envelope.js'
+import {type ErrorStatus, faultOf, faultOfSentWrite, HttpFault, successBody} from './envelope.js'
 import {type Exchange, jsonContentType} from './exchange.js'
 import {HttpContext} from './http-context.js'
 import {type BodySpec, isLargeBody, type ParsedBody, parseBody, parseLargeBody} from './parse-body.js'
@@ -231,7 +231,8 @@ class RouteCall {
 
   #refuse(thrown: unknown, errorStatus: ErrorStatus): void {
     const {spec, options} = this.route
-    const fault = faultOf(thrown, errorStatus)
+    const isSentWrite = spec.recorded === 'write' && this.#running?.mayHaveActed === true
+    const fault = (isSentWrite ? faultOfSentWrite : faultOf)(thrown, errorStatus)
     if (fault.code === errorCodes.RECOVER.code) {
       const {stack} = thrown instanceof Error ? thrown : {stack: undefined}
       options.log.error('http.handler.threw', {

@@ -189,3 +189,22 @@ test('a snapshot has no requests', async () => {
   const {code, body} = await command('requests list', '--at', '1')
   expect([code, body.error?.message]).toEqual([6, 'a snapshot or an old revision has no requests'])
 })
+
+test('a write that fails as a whole after it was sent has an unknown outcome, and no other error has', async () => {
+  const post = async (verb: string, timeoutMs: number, body: object) =>
+    (await cluster.request('POST', `/document/${verb}?timeout=${timeoutMs}`, {...at, ...body})).body
+  const ids = {document_ids: ['d1']}
+  await cluster.ask('POST', '/document/upsert', {...at, documents})
+  for (const {process} of cluster.servers) process.signal('SIGSTOP')
+  // With the long timeout, the router gives up on the silent server before the request's time is up.
+  const answers = await Promise.all([
+    post('delete', 5_000, ids),
+    post('delete', 60_000, ids),
+    post('query', 5_000, ids),
+    post('delete', 60_000, {}),
+  ]).finally(() => {
+    for (const {process} of cluster.servers) process.signal('SIGCONT')
+  })
+  expect(answers.map(({code}) => code)).not.toContain(0)
+  expect(answers.map((answer) => Reflect.get(answer, 'outcome'))).toEqual(['unknown', 'unknown', undefined, undefined])
+})
