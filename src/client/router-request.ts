@@ -64,7 +64,10 @@ export class RouterRequests {
     return this.#request(method, path, body, ({isPassing, isHarmless}) => isPassing && isHarmless)
   }
 
-  /** Runs `attempt` until it returns a value, with pauses. After the time for a request, throws its last error. */
+  /**
+   * Runs `attempt` until it returns a value, with pauses. After the time for a request, throws its last error, whose
+   * outcome is unknown if that of any attempt was.
+   */
   async repeat<T>(
     attempt: (leftMs: number) => Promise<T | Failure>,
     timeoutMs = this.options.timeoutMs ?? timeoutMsDefault,
@@ -72,16 +75,23 @@ export class RouterRequests {
     const {signal} = this.options
     const endsAtMs = env.clock.nowMs() + timeoutMs
     const backOff = new BackOff(env, pauses)
-    for (;;) {
-      signal?.throwIfAborted()
-      const result = await attempt(Math.max(1, Math.ceil(endsAtMs - env.clock.nowMs())))
-      if (!isFailure(result)) return result
-      const {error, isPassing, waitMs} = result
-      if (error.detail.includes(killedByOperator)) throw error
-      if (!isPassing || env.clock.nowMs() + (waitMs ?? 0) >= endsAtMs) throw error
-      if (waitMs === null) await backOff.wait(signal)
-      else await env.clock.sleep(waitMs, signal)
-      if (env.clock.nowMs() >= endsAtMs) throw error
+    let inDoubt: CodedError | null = null
+    try {
+      for (;;) {
+        signal?.throwIfAborted()
+        const result = await attempt(Math.max(1, Math.ceil(endsAtMs - env.clock.nowMs())))
+        if (!isFailure(result)) return result
+        const {error, isPassing, waitMs} = result
+        if (error.outcome === 'unknown') inDoubt = error
+        if (error.detail.includes(killedByOperator)) throw error
+        if (!isPassing || env.clock.nowMs() + (waitMs ?? 0) >= endsAtMs) throw error
+        await (waitMs === null ? backOff.wait(signal) : env.clock.sleep(waitMs, signal))
+        if (env.clock.nowMs() >= endsAtMs) throw error
+      }
+    } catch (cause) {
+      if (inDoubt === null || inDoubt === cause || !(cause instanceof CodedError)) throw cause
+      const {errorName, detail, retryable} = cause
+      throw new CodedError(errorName, detail, {outcome: 'unknown', facts: inDoubt.facts, retryable, cause})
     }
   }
 
@@ -102,7 +112,8 @@ export class RouterRequests {
 
   async #send<T>(method: Method, path: string, body: string | undefined, leftMs: number) {
     const {signal} = this.options
-    const router = (this.routers[this.#turn % this.routers.length] ?? '').replace(/\/+$/, '')
+    const turn = this.#turn
+    const router = (this.routers[turn % this.routers.length] ?? '').replace(/\/+$/, '')
     const send = async (signal: AbortSignal) => {
       const request = {method, headers: this.#headers, signal, ...(body === undefined ? {} : {body})}
       const response = await fetch(`${router}${path}?timeout=${leftMs}`, request)
@@ -115,7 +126,8 @@ export class RouterRequests {
       return await withTimeout({clock: env.clock, signal}, leftMs + 1_000, send)
     } catch (thrown) {
       signal?.throwIfAborted()
-      this.#turn++
+      // Several calls that fail at the same router move on by one together.
+      this.#turn = Math.max(this.#turn, turn + 1)
       const {code = '', message = String(thrown)} = reasonOf(thrown)
       const isHarmless = neverSent.includes(code)
       const outcome = isHarmless || method === 'GET' ? 'rejected' : 'unknown'

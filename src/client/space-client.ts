@@ -64,12 +64,23 @@ export class SpaceClient<Fields extends object = Record<string, unknown>> {
     if (!Array.isArray(documents) || !documents.every(isObject)) throw paramError('upsert takes an array of documents')
     const whole = documents.map((document) => ({...withBase64(document), _id: idOf(document._id)}))
     const refused: RefusedItem[] = []
-    for (const batch of batchesOf(whole)) refused.push(...(await this.#upsertBatch(batch)))
+    let failure: CodedError | null = null
+    for (const batch of batchesOf(whole)) {
+      try {
+        refused.push(...(failure === null ? await this.#upsertBatch(batch) : refusalsOf(batch, notSent)))
+      } catch (thrown) {
+        if (!(thrown instanceof CodedError)) throw thrown
+        failure = thrown
+        refused.push(...((thrown.facts.refused as RefusedItem[] | undefined) ?? refusalsOf(batch, thrown)))
+      }
+    }
     const [first] = refused
     if (first === undefined) return whole.map(({_id}) => _id)
-    const detail = `${refused.length} of ${whole.length} documents were not written, the first of them ${first.id}: ${first.msg}`
+    const why = failure === null ? `, the first of them ${first.id}: ${first.msg}` : `: ${failure.detail}`
     const outcome = refused.some((item) => item.outcome === 'unknown') ? 'unknown' : 'rejected'
-    throw new CodedError('PARAM_ERROR', detail, {outcome, facts: {refused}})
+    const what = `${refused.length} of ${whole.length} documents ${outcome === 'unknown' ? 'may not be' : 'were not'} written`
+    const options = {outcome, facts: {refused}, retryable: failure?.retryable ?? false} as const
+    throw new CodedError(failure?.errorName ?? 'PARAM_ERROR', `${what}${why}`, options)
   }
 
   /** In the order of the ids. Those that do not exist are left out. */
@@ -174,8 +185,13 @@ export class SpaceClient<Fields extends object = Record<string, unknown>> {
     requireArguments('update', more)
     requireOptions('update', options as FilterOptions<Fields> & {set: object}, ['set', ...filterKeys])
     const body = {...this.#names, filters: filterIn(options), set: options.set}
-    let isLeft = true
-    while (isLeft) isLeft = (await this.#whole<{more?: boolean}>('update', body)).more === true
+    for (;;) {
+      const {total, more: isLeft} = await this.#whole<{total: number; more?: boolean}>('update', body)
+      if (isLeft !== true) return
+      // Each request begins with the first document again, so the next one would get no further.
+      if (total === 0)
+        throw new CodedError('TIMEOUT', 'the update is incomplete: raise timeoutMs', {outcome: 'unknown'})
+    }
   }
 
   /** All documents that match, page by page as they are needed. */
@@ -252,7 +268,7 @@ export class SpaceClient<Fields extends object = Record<string, unknown>> {
       left = delayed
       if (left.length === 0) return null
       const detail = `${left.length} documents may not be written: ${reason}`
-      const facts = {refused: [...refused, ...left.map(({_id: id}) => ({id, msg: reason, outcome: 'unknown'}))]}
+      const facts = {refused: [...refused, ...refusalsOf(left, {message: reason, outcome: 'unknown'})]}
       const error = new CodedError('SERVICE_UNAVAILABLE', detail, {outcome: 'unknown', facts})
       return {error, isHarmless: false, isPassing: true, waitMs: null}
     })
@@ -291,6 +307,12 @@ function vectorQuery(given: unknown): object {
   if (!isObject(given) || ArrayBuffer.isView(given)) return withBase64({feature: given})
   const {vector, like, ...others} = given
   return withBase64({feature: vector, document_id: like, ...others})
+}
+
+const notSent = {message: 'not sent, because an earlier batch failed', outcome: 'rejected'} as const
+
+function refusalsOf(documents: readonly {_id: string}[], why: Pick<CodedError, 'message' | 'outcome'>): RefusedItem[] {
+  return documents.map(({_id: id}) => ({id, msg: why.message, outcome: why.outcome}))
 }
 
 function* batchesOf<Document>(documents: readonly Document[]): Generator<Document[]> {

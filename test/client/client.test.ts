@@ -68,6 +68,13 @@ describe('a request that does no harm is repeated', () => {
     expect(await new Client([`http://127.0.0.1:${port}`, url]).space('db', 'space').search({vectors})).toHaveLength(1)
   })
 
+  test('at the next router, also if as many calls fail together as there are routers', async () => {
+    const [first, second] = [await router(null), await router(found)]
+    const space = new Client([first.url, second.url]).space('db', 'space')
+    await Promise.all([space.search({vectors}), space.search({vectors})])
+    expect([first.sent.length, second.sent.length]).toEqual([2, 2])
+  })
+
   test('until its time is over', async () => {
     const {url} = await router(noLeader)
     const search = new Client(url, {timeoutMs: 300}).space('db', 'space').search({vectors})
@@ -119,6 +126,41 @@ test('an upsert names the documents that were refused', async () => {
   await expect(new Client(url).space('db', 'space').upsert([{_id: 'a'}, {_id: 'b'}])).rejects.toMatchObject({
     facts: {refused: [{id: 'b', msg: 'internal_error:no vector', outcome: 'rejected'}]},
   })
+})
+
+test('a write has an unknown outcome if an earlier attempt may have written', async () => {
+  const dropped = {status: 400, json: {code: 6, msg: 'param_error:no such space'}}
+  const space = async () => new Client((await router(null, dropped)).url).space('db', 'space')
+  const expected = {errorName: 'PARAM_ERROR', outcome: 'unknown'}
+  await expect((await space()).delete(['a'])).rejects.toMatchObject(expected)
+  await expect((await space()).upsert([{_id: 'a'}])).rejects.toMatchObject({
+    ...expected,
+    facts: {refused: [{id: 'a', outcome: 'unknown'}]},
+  })
+})
+
+test('an upsert that fails in a later batch names every document that is not written', async () => {
+  const items = Array.from({length: 1_000}, (_, at) => (at === 7 ? {code: 404, msg: 'internal_error:no vector'} : {}))
+  const wrong = {status: 400, json: {code: 6, msg: 'param_error:wrong'}}
+  const {url, sent} = await router({json: {code: 0, data: {document_ids: items}}}, wrong)
+  const documents = Array.from({length: 2_500}, (_, at) => ({_id: `${at}`}))
+  const unwritten = [{_id: '7'}, ...documents.slice(1_000)]
+  await expect(new Client(url).space('db', 'space').upsert(documents)).rejects.toMatchObject({
+    errorName: 'PARAM_ERROR',
+    detail: '1501 of 2500 documents were not written: wrong',
+    outcome: 'rejected',
+    facts: {refused: unwritten.map(({_id: id}) => ({id, outcome: 'rejected'}))},
+  })
+  expect(sent).toHaveLength(2)
+})
+
+test('an update goes on while it gets further, and fails when it does not', async () => {
+  const unfinished = (total: number) => ({json: {code: 0, data: {total, more: true}}})
+  const {url, sent} = await router(unfinished(5), unfinished(0))
+  const filter = {operator: 'AND', conditions: [{field: 'n', operator: '>', value: 0}]} as const
+  const update = new Client(url).space('db', 'space').update({filter, set: {n: 1}})
+  await expect(update).rejects.toMatchObject({errorName: 'TIMEOUT', outcome: 'unknown'})
+  expect(sent).toHaveLength(2)
 })
 
 describe('no option is ignored', () => {
