@@ -16,11 +16,13 @@ export interface Log {
   child(fields: LogFields): Log
 }
 
-export const silentLog: Log = {
-  trace: () => {},
-  debug: () => {},
-  info: () => {},
-  warn: () => {},
-  error: () => {},
-  child: () => silentLog,
+export type LineLevel = Exclude<LogLevel, 'fatal'>
+
+/** Makes a log from one function for the lines of all levels. */
+export function logOf(write: (level: LineLevel, event: string, fields?: LogFields) => void, child: Log['child']): Log {
+  const at = (level: LineLevel) => (event: string, fields?: LogFields) => write(level, event, fields)
+  return {trace: at('trace'), debug: at('debug'), info: at('info'), warn: at('warn'), error: at('error'), child}
 }
+
+const ignore = () => {}
+export const silentLog: Log = logOf(ignore, () => silentLog)

@@ -7,7 +7,7 @@
  */
 import {Sentence, type Text} from '../entity/sentence.js'
 import type {Clock} from '../env/clock.js'
-import type {Log, LogFields} from '../env/log.js'
+import {type LineLevel, type Log, type LogFields, logOf} from '../env/log.js'
 
 /** Something that the start has been waiting for. */
 export interface NodeWait {
@@ -48,20 +48,11 @@ export class StartWaits {
 
   /** Returns a log that writes to `log` and is read here. */
   reading(log: Log): Log {
-    const line =
-      (level: 'trace' | 'debug' | 'info' | 'warn' | 'error') =>
-      (event: string, fields: LogFields = {}): void => {
-        if (!this.#hasEnded && attempts.has(event)) this.#attempted(fields)
-        log[level](event, fields)
-      }
-    return {
-      trace: line('trace'),
-      debug: line('debug'),
-      info: line('info'),
-      warn: line('warn'),
-      error: line('error'),
-      child: (fields) => this.reading(log.child(fields)),
+    const write = (level: LineLevel, event: string, fields: LogFields = {}): void => {
+      if (!this.#hasEnded && attempts.has(event)) this.#attempted(fields)
+      log[level](event, fields)
     }
+    return logOf(write, (fields) => this.reading(log.child(fields)))
   }
 
   /** The start has made progress, so whatever it waited for is there. */

@@ -9,7 +9,7 @@ import {basename, dirname, join} from 'node:path'
 import {type Logger, pino} from 'pino'
 import {createStream, type RotatingFileStream} from 'rotating-file-stream'
 import {Sentence} from '../../entity/sentence.js'
-import {type Log, type LogFields, type LogLevel, logLevels} from '../log.js'
+import {type LineLevel, type Log, type LogFields, type LogLevel, logLevels, logOf} from '../log.js'
 
 export interface LogFileOptions {
   readonly directory: string
@@ -38,8 +38,6 @@ const reopenMs = 5_000
 const causesMax = 5
 const eventWidth = 28
 
-type Level = 'trace' | 'debug' | 'info' | 'warn' | 'error'
-
 export function openLog(options: LogFileOptions): OpenLog {
   const file = new RotatingFile(options)
   const level = options.level === 'PANIC' || options.level === 'FATAL' ? 'fatal' : options.level.toLowerCase()
@@ -67,23 +65,14 @@ export function openLog(options: LogFileOptions): OpenLog {
 }
 
 function jsonLog(logger: Logger, toConsole: boolean, fields: LogFields): Log {
-  const line =
-    (level: Level) =>
-    (event: string, more: LogFields = {}): void => {
-      if (!logger.isLevelEnabled(level)) return
-      const entries = Object.entries({...fields, ...more}).map(([key, value]) => [key, plain(value)] as const)
-      const all = Object.fromEntries(entries)
-      logger[level]({event, ...all})
-      if (toConsole) process.stderr.write(consoleLine(level, event, all))
-    }
-  return {
-    trace: line('trace'),
-    debug: line('debug'),
-    info: line('info'),
-    warn: line('warn'),
-    error: line('error'),
-    child: (more) => jsonLog(logger, toConsole, {...fields, ...more}),
+  const write = (level: LineLevel, event: string, more: LogFields = {}): void => {
+    if (!logger.isLevelEnabled(level)) return
+    const entries = Object.entries({...fields, ...more}).map(([key, value]) => [key, plain(value)] as const)
+    const all = Object.fromEntries(entries)
+    logger[level]({event, ...all})
+    if (toConsole) process.stderr.write(consoleLine(level, event, all))
   }
+  return logOf(write, (more) => jsonLog(logger, toConsole, {...fields, ...more}))
 }
 
 /** The current file, which is opened again after an error. */
@@ -157,7 +146,7 @@ function plain(value: unknown, depth = 0): unknown {
   return {name, message, ...code, ...own, ...because, stack}
 }
 
-function consoleLine(level: Level, event: string, fields: LogFields): string {
+function consoleLine(level: LineLevel, event: string, fields: LogFields): string {
   const time = new Date().toISOString().slice(11, 23)
   const words = Object.entries(fields).map(([key, value]) => `${key}=${consoleValue(value)}`)
   return `${`${time} ${level.toUpperCase().padEnd(5)} ${event.padEnd(eventWidth)} ${words.join(' ')}`.trimEnd()}\n`

@@ -6,9 +6,10 @@
  * queue are refused.
  */
 import {Buffer} from 'node:buffer'
-import {createHash, createHmac, scrypt, timingSafeEqual} from 'node:crypto'
+import {createHash, createHmac, type ScryptOptions, scrypt, timingSafeEqual} from 'node:crypto'
+import {promisify} from 'node:util'
 import type {Random} from '../../env/random.js'
-import {CodedError} from '../../errors/coded-error.js'
+import {Pool} from '../../env/tasks/pool.js'
 
 interface Cost {
   readonly N: number
@@ -22,16 +23,15 @@ const hashBytes = 32
 /** Limits on the cost that a stored record can demand. */
 const memoryBytesMax = 64 * 1024 * 1024
 const passMax = 16
-const concurrentMax = 2
-const waitingMax = 256
 const recalledMax = 4_096
+
+const scryptAsync = promisify<string, Buffer, number, ScryptOptions, Buffer>(scrypt)
 
 /** An in-memory cache from each stored hash that any role of this process has created or verified to a fast digest of its password. */
 const recalled = new Map<string, Buffer>()
 
 export class PasswordHasher {
-  #running = 0
-  readonly #waiting: (() => void)[] = []
+  readonly #pool = new Pool('logins', {running: 2, waiting: 256})
 
   constructor(private readonly random: Random) {}
 
@@ -59,30 +59,8 @@ export class PasswordHasher {
     return parseHash(stored) === null ? equalInConstantTime(password, stored) : null
   }
 
-  async #derive(password: string, salt: Buffer, {N, r, p}: Cost, bytes: number): Promise<Buffer> {
-    await this.#enter()
-    try {
-      return await new Promise((resolve, reject) => {
-        scrypt(password, salt, bytes, {N, r, p, maxmem: 2 * memoryBytesMax}, (error, key) =>
-          error === null ? resolve(key) : reject(error),
-        )
-      })
-    } finally {
-      const next = this.#waiting.shift()
-      if (next === undefined) this.#running--
-      else next()
-    }
-  }
-
-  #enter(): Promise<void> {
-    if (this.#running < concurrentMax) {
-      this.#running++
-      return Promise.resolve()
-    }
-    if (this.#waiting.length >= waitingMax) {
-      throw new CodedError('SERVICE_UNAVAILABLE', 'too many logins at the same time; try again', {retryable: true})
-    }
-    return new Promise((resolve) => this.#waiting.push(resolve))
+  #derive(password: string, salt: Buffer, {N, r, p}: Cost, bytes: number): Promise<Buffer> {
+    return this.#pool.run(() => scryptAsync(password, salt, bytes, {N, r, p, maxmem: 2 * memoryBytesMax}))
   }
 }
 
