@@ -19,10 +19,13 @@ export interface Log {
 export type LineLevel = Exclude<LogLevel, 'fatal'>
 
 /** Makes a log from one function for the lines of all levels. */
-export function logOf(write: (level: LineLevel, event: string, fields?: LogFields) => void, child: Log['child']): Log {
+export function makeLog(
+  write: (level: LineLevel, event: string, fields?: LogFields) => void,
+  child: Log['child'],
+): Log {
   const at = (level: LineLevel) => (event: string, fields?: LogFields) => write(level, event, fields)
   return {trace: at('trace'), debug: at('debug'), info: at('info'), warn: at('warn'), error: at('error'), child}
 }
 
 const ignore = () => {}
-export const silentLog: Log = logOf(ignore, () => silentLog)
+export const silentLog: Log = makeLog(ignore, () => silentLog)

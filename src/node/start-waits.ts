@@ -7,7 +7,7 @@
  */
 import {Sentence, type Text} from '../entity/sentence.js'
 import type {Clock} from '../env/clock.js'
-import {type LineLevel, type Log, type LogFields, logOf} from '../env/log.js'
+import {type LineLevel, type Log, type LogFields, makeLog} from '../env/log.js'
 
 /** Something that the start has been waiting for. */
 export interface NodeWait {
@@ -52,7 +52,7 @@ export class StartWaits {
       if (!this.#hasEnded && attempts.has(event)) this.#attempted(fields)
       log[level](event, fields)
     }
-    return logOf(write, (fields) => this.reading(log.child(fields)))
+    return makeLog(write, (fields) => this.reading(log.child(fields)))
   }
 
   /** The start has made progress, so whatever it waited for is there. */

@@ -56,12 +56,15 @@ test(`masters, servers and routers are killed (SEED=${seed})`, {timeout: 1_800_0
   for (let round = 1; round <= rounds; round++) {
     const running = load.run({writers: 3, readers: 2})
     const {partition_num: before = 0, version = 0} = (await record()) ?? {}
-    let asking: Promise<unknown> | null = null
+    let isAsking = false
     await until('the change begins', async () => {
       // The answer is not awaited, because it may come only when the change has ended.
-      asking ??= ask('PUT', '/dbs/db/spaces/s?timeout=3000', {partition_num: before + 1}).finally(() => {
-        asking = null
-      })
+      if (!isAsking) {
+        isAsking = true
+        void ask('PUT', '/dbs/db/spaces/s?timeout=3000', {partition_num: before + 1}).then(() => {
+          isAsking = false
+        })
+      }
       return ((await record())?.partition_change?.id ?? 0) > version
     })
     const [when = 'copying'] = [moments[round % moments.length]]

@@ -99,11 +99,8 @@ export class PlanJournal {
   /** Stores the doctor's findings at the time when the plan was made. Later calls for the same plan do nothing. */
   async keepFindings(id: string, findings: readonly string[]): Promise<void> {
     if ((await this.findings(id)) !== null) return
-    await writeSynced(
-      this.disk,
-      this.#findingsPath(id),
-      new TextEncoder().encode(stringifyJson(findings.slice(0, findingsMax))),
-    )
+    const content = new TextEncoder().encode(stringifyJson(findings.slice(0, findingsMax)))
+    await writeSynced(this.disk, this.#findingsPath(id), content)
   }
 
   /** Null if no findings were stored, or if a crash cut the file off. */

@@ -9,7 +9,7 @@ import {basename, dirname, join} from 'node:path'
 import {type Logger, pino} from 'pino'
 import {createStream, type RotatingFileStream} from 'rotating-file-stream'
 import {Sentence} from '../../entity/sentence.js'
-import {type LineLevel, type Log, type LogFields, type LogLevel, logLevels, logOf} from '../log.js'
+import {type LineLevel, type Log, type LogFields, type LogLevel, logLevels, makeLog} from '../log.js'
 
 export interface LogFileOptions {
   readonly directory: string
@@ -72,7 +72,7 @@ function jsonLog(logger: Logger, toConsole: boolean, fields: LogFields): Log {
     logger[level]({event, ...all})
     if (toConsole) process.stderr.write(consoleLine(level, event, all))
   }
-  return logOf(write, (more) => jsonLog(logger, toConsole, {...fields, ...more}))
+  return makeLog(write, (more) => jsonLog(logger, toConsole, {...fields, ...more}))
 }
 
 /** The current file, which is opened again after an error. */

@@ -3,7 +3,6 @@
  * membership change is in the log, which a completely full disk would prevent for ever. So the server keeps a ballast file that it
  * can delete then. A change needs a leader, and a leader may need this server's vote, so there is a second file for votes.
  */
-
 import {join} from 'node:path'
 import {writeSynced} from '../../env/disk.js'
 import type {Env} from '../../env/env.js'
