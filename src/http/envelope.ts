@@ -94,10 +94,11 @@ export function faultOf(thrown: unknown, errorStatus: ErrorStatus): HttpFault {
   return new HttpFault(status, errorCodes.INTERNAL_ERROR.code, thrown.detail || thrown.message)
 }
 
-/** As `faultOf`, for a write that a partition may have received. After a timeout, its outcome is unknown. */
+/** As `faultOf`, for a write that a partition may have received. Its outcome is unknown after a timeout, or if the error says so. */
 export function faultOfSentWrite(thrown: unknown, errorStatus: ErrorStatus): HttpFault {
   const fault = faultOf(thrown, errorStatus)
   const error = thrown instanceof Refusal ? thrown.error : thrown
-  const isUnknown = error === fault ? fault.code === errorCodes.TIMEOUT.code : toCodedError(error).outcome === 'unknown'
+  const isUnknown =
+    error instanceof HttpFault ? error.code === errorCodes.TIMEOUT.code : toCodedError(error).outcome === 'unknown'
   return isUnknown ? new HttpFault(fault.status, fault.code, fault.message, 'unknown') : fault
 }

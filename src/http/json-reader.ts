@@ -64,8 +64,10 @@ export class JsonReader {
     return this.#typed(key, 'bool', isBoolean)
   }
 
+  /** An integer beyond 2^53 is rounded to a double. */
   number(key: string): number | undefined {
-    return this.#typed(key, 'float64', Number.isFinite)
+    const value = this.#typed<number | bigint>(key, 'float64', (given) => Number.isFinite(asDouble(given)))
+    return asDouble(value)
   }
 
   /** An integer within Go's `type`. */
@@ -134,10 +136,13 @@ export class JsonReader {
     const value = this.any(key)
     if (value === undefined) return undefined
     if (isOfType(value)) return value as T
-    if (type === 'float64' && typeof value === 'bigint' && isOfType(Number(value))) return Number(value) as T
     const got = typeof value === 'number' || typeof value === 'bigint' ? `number ${value}` : jsonType(value)
     throw bindFault(`json: cannot unmarshal ${got} into Go struct field ${this.struct}.${key} of type ${type}`)
   }
+}
+
+function asDouble<T>(value: T | bigint): T | number {
+  return typeof value === 'bigint' ? Number(value) : value
 }
 
 function isNothing(value: unknown): boolean {

@@ -24,7 +24,7 @@ import {Session} from '../../admin/session/session.js'
 import type {PreparedAction} from '../../admin/topics/nodes/prepared-action.js'
 import type {Context} from '../../config/context.js'
 import type {Env} from '../../env/env.js'
-import {type Log, type LogFields, silentLog} from '../../env/log.js'
+import {type Log, type LogFields, makeLog, silentLog} from '../../env/log.js'
 import {systemEnv} from '../../env/system-env.js'
 import {CodedError, toCodedError} from '../../errors/coded-error.js'
 import type {CommandSet} from '../command-set.js'
@@ -350,7 +350,8 @@ function isMoreSpecific(thrown: unknown, reason: unknown): boolean {
 
 /** The log of `--debug`. */
 function stderrLog(always: LogFields): Log {
-  const line = (event: string, fields: LogFields = {}) => notify(`${event} ${jsonText({...always, ...fields})}`)
-  const child = (fields: LogFields) => stderrLog({...always, ...fields})
-  return {trace: line, debug: line, info: line, warn: line, error: line, child}
+  return makeLog(
+    (_, event, fields) => notify(`${event} ${jsonText({...always, ...fields})}`),
+    (fields) => stderrLog({...always, ...fields}),
+  )
 }

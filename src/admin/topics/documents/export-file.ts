@@ -85,7 +85,8 @@ export async function exportFile(
   const selection: Selection = {filters, fields: ['_id', ...fields.map(({name}) => name)], hasVectors: true}
   const digest = createHash('sha256')
     .update(stringifyJson([schema.db, schema.space, selection, vectorsPath, options.format]))
-    .update(`${hasFormulaGuard(options) ? 'guarded' : ''}${options.limit ?? ''}`)
+    .update(hasFormulaGuard(options) ? 'guarded' : '')
+    .update(String(options.limit ?? ''))
     .digest('hex')
   const start = await startingState(env.disk, statePath, digest, options)
   const encoderState = start.encoder === null ? null : Buffer.from(start.encoder, 'base64')

@@ -249,11 +249,11 @@ export class SpaceMigration {
       } catch (thrown) {
         const mayPass =
           thrown instanceof CodedError &&
+          !thrown.detail.includes(killedByOperator) &&
           (thrown.exitCode === exitCode.unreachable ||
             passingErrors.has(thrown.errorName) ||
             thrown.errorName === 'INTERNAL_ERROR')
-        if (!mayPass || retries === retriesMax || signal.aborted || thrown.detail.includes(killedByOperator))
-          throw thrown
+        if (!mayPass || retries === retriesMax || signal.aborted) throw thrown
         if (retries % 10 === 0) this.options.onWait(thrown.detail)
         await env.clock.sleep(retryMs, signal)
       }
