@@ -1,27 +1,31 @@
 import {expect, test} from 'vitest'
+import type {Role} from '../../src/entity/role.js'
 import type {LiveView} from '../../src/meta/live-view.js'
 import {RequestLimiter} from '../../src/router/request-limit.js'
 import {VirtualClock} from '../harness/virtual-clock.js'
+
+/** Makes 100 reads at once, and returns how many of them are admitted. */
+function admittedOf100(limiter: RequestLimiter, user: string | null, role?: Role): number {
+  return Array.from({length: 100}).filter(() => {
+    try {
+      limiter.admit('read', user, role)
+      return true
+    } catch (thrown) {
+      expect(thrown).toMatchObject({
+        kind: 'overRate',
+        message: expect.stringMatching(/^document read request .*limit \d+$/),
+      })
+      return false
+    }
+  }).length
+}
 
 test('each user has a limit of its own, and one who is over it takes nothing from the others', () => {
   const limit = {request_limit_enabled: true, read_request_limit_count: 20, user_read_request_limit_count: 10}
   const view = {keys: {requestLimit: 'limit'}, records: new Map([['limit', limit]]), routers: new Map([['one', '']])}
   const limiter = new RequestLimiter(view as unknown as LiveView, new VirtualClock())
-  const admitted = (user: string | null, times: number) =>
-    Array.from({length: times}).filter(() => {
-      try {
-        limiter.admit('read', user)
-        return true
-      } catch (thrown) {
-        expect(thrown).toMatchObject({
-          kind: 'overRate',
-          message: expect.stringMatching(/^document read request .*limit \d+$/),
-        })
-        return false
-      }
-    }).length
   // The limits allow a tenth more at once: 11 for each user, and 22 in all.
-  expect([admitted('ann', 100), admitted('ben', 100), admitted(null, 100)]).toEqual([11, 11, 0])
+  expect(['ann', 'ben', null].map((user) => admittedOf100(limiter, user))).toEqual([11, 11, 0])
   expect(() => limiter.admit('read', 'ann')).toThrow(
     'document read request of ann too frequency, have reached limit 11',
   )
@@ -57,15 +61,7 @@ test.each([
   const admitted = ({ofUser, ofRole, ofAll}: {ofUser?: number; ofRole?: number; ofAll?: number}) => {
     Object.assign(limit, {read_request_limit_count: ofAll, user_read_request_limit_count: ofUser})
     const role = {name: 'team', privileges: {}, limits: ofRole === undefined ? {} : {reads_per_second: ofRole}}
-    return Array.from({length: 100}).filter(() => {
-      try {
-        limiter.admit('read', 'ann', role)
-        return true
-      } catch (thrown) {
-        expect(thrown).toMatchObject({kind: 'overRate'})
-        return false
-      }
-    }).length
+    return admittedOf100(limiter, 'ann', role)
   }
   expect(admitted(rates)).toBe(11)
   // Without the narrowest limit, the others admit the rest of their 33.
