@@ -65,8 +65,8 @@ export class RouterRequests {
   }
 
   /**
-   * Runs `attempt` until it returns a value, with pauses. After the time for a request, throws its last error, whose
-   * outcome is unknown if that of any attempt was.
+   * Runs `attempt` until it returns a value, with pauses. After the timeout, throws the last error. If any attempt had
+   * an unknown outcome, that error has one too.
    */
   async repeat<T>(
     attempt: (leftMs: number) => Promise<T | Failure>,
@@ -126,7 +126,7 @@ export class RouterRequests {
       return await withTimeout({clock: env.clock, signal}, leftMs + 1_000, send)
     } catch (thrown) {
       signal?.throwIfAborted()
-      // Several calls that fail at the same router move on by one together.
+      // Concurrent failures at one router advance the turn only once, or they could lead back to that router.
       this.#turn = Math.max(this.#turn, turn + 1)
       const {code = '', message = String(thrown)} = reasonOf(thrown)
       const isHarmless = neverSent.includes(code)

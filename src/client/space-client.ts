@@ -56,8 +56,8 @@ export class SpaceClient<Fields extends object = Record<string, unknown>> {
   }
 
   /**
-   * Writes documents; of those that exist, only the given fields change. Returns their ids in the same order. An error
-   * has those that were not or may not be written in `facts.refused`; all others are written.
+   * Writes documents; of those that exist, only the given fields change. Returns their ids in the same order. If it
+   * fails, `facts.refused` of the error lists the documents that are not known to be written.
    */
   async upsert(documents: readonly DocumentToWrite<Fields>[], ...more: never[]): Promise<string[]> {
     requireArguments('upsert', more)

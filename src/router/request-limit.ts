@@ -51,8 +51,8 @@ export class RequestLimiter {
   }
 
   /**
-   * Returns the bucket, or null without a limit. Throws a Refusal if it is empty. `total` is the number of requests a second
-   * at all routers. A share below one admits nothing, as in Vearch, unless it is that of a role.
+   * Refills a token bucket and returns it; null if there is no limit. Throws a Refusal if it has no token. `total` is the
+   * number of requests a second at all routers. A share below one admits nothing, as in Vearch, unless it is a role's.
    */
   #withToken(kind: RequestKind, user: string | null, total: unknown, role?: Role): Bucket | null {
     if (typeof total !== 'number') return null

@@ -127,7 +127,7 @@ export class PartitionChangeSteps {
   async #copy(stored: Stored<Space>, change: PartitionChange, call: Call): Promise<StepOutcome> {
     const copies = await this.#copied(stored, change, call)
     this.#noteProgress(stored.value, copies)
-    // While clients write, some new and some changed documents are always left. They are copied after the seal.
+    // While clients write, some new and some changed documents are always left. `#copyLast` copies them while writes wait.
     if (copies.some(({docid, nextDocid, waiting}) => Math.max(nextDocid - docid, waiting) > waitingMax)) return stored
     if (!(await this.#areIndexed(stored.value, change, call))) {
       await this.dependencies.clock.sleep(indexPollMs, call.signal)
