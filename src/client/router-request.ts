@@ -5,7 +5,7 @@ import {systemClock} from '../env/clock.js'
 import {systemRandom} from '../env/random.js'
 import {BackOff} from '../env/tasks/back-off.js'
 import {withTimeout} from '../env/tasks/with-timeout.js'
-import {CodedError, paramError} from '../errors/coded-error.js'
+import {CodedError, type Outcome, paramError} from '../errors/coded-error.js'
 import {errorNameOf} from '../errors/codes.js'
 import {neverSent} from '../errors/never-sent.js'
 import {killedByOperator, passingErrors} from '../errors/passing-errors.js'
@@ -17,6 +17,8 @@ export interface RequestOptions {
 }
 
 type Method = 'GET' | 'POST' | 'PUT' | 'DELETE'
+/** A write can be repeated without harm; a change cannot. */
+type Kind = 'read' | 'write' | 'change'
 
 const timeoutMsDefault = 30_000
 const env = {clock: systemClock, random: systemRandom}
@@ -54,14 +56,13 @@ export class RouterRequests {
     }
   }
 
-  /** For requests that can be repeated without harm. `timeoutMs` replaces that of the options. */
-  read<T>(method: Method, path: string, body?: unknown, timeoutMs?: number): Promise<T> {
-    return this.#request(method, path, body, ({isPassing}) => isPassing, timeoutMs)
+  read<T>(method: Method, path: string, body?: unknown): Promise<T> {
+    return this.request('read', method, path, body)
   }
 
   /** Repeats the request only if it did nothing. */
   change<T>(method: Method, path: string, body?: unknown): Promise<T> {
-    return this.#request(method, path, body, ({isPassing, isHarmless}) => isPassing && isHarmless)
+    return this.request('change', method, path, body)
   }
 
   /**
@@ -95,23 +96,19 @@ export class RouterRequests {
     }
   }
 
-  async #request<T>(
-    method: Method,
-    path: string,
-    body: unknown,
-    mayRepeat: (failure: Failure) => boolean,
-    timeoutMs?: number,
-  ): Promise<T> {
+  /** `timeoutMs` replaces that of the options. */
+  async request<T>(kind: Kind, method: Method, path: string, body: unknown, timeoutMs?: number): Promise<T> {
     const text = body === undefined ? undefined : stringifyJson(body)
     const {data} = await this.repeat<{readonly data: T}>(async (leftMs) => {
-      const answer = await this.#send<T>(method, path, text, leftMs)
-      return isFailure(answer) ? {...answer, isPassing: mayRepeat(answer)} : answer
+      const answer = await this.#send<T>(kind, method, path, text, leftMs)
+      return isFailure(answer) && kind === 'change' && !answer.isHarmless ? {...answer, isPassing: false} : answer
     }, timeoutMs)
     return data
   }
 
-  async #send<T>(method: Method, path: string, body: string | undefined, leftMs: number) {
+  async #send<T>(kind: Kind, method: Method, path: string, body: string | undefined, leftMs: number) {
     const {signal} = this.options
+    const doubt = kind === 'read' ? 'rejected' : 'unknown'
     const turn = this.#turn
     const router = (this.routers[turn % this.routers.length] ?? '').replace(/\/+$/, '')
     const send = async (signal: AbortSignal) => {
@@ -119,7 +116,7 @@ export class RouterRequests {
       const response = await fetch(`${router}${path}?timeout=${leftMs}`, request)
       const waitSeconds = Number(response.headers.get('retry-after') ?? Number.NaN)
       const waitMs = Number.isFinite(waitSeconds) ? waitSeconds * 1_000 : null
-      return answerIn<T>(response.status, await response.text(), waitMs)
+      return answerIn<T>(response.status, await response.text(), waitMs, doubt)
     }
     try {
       // The router answers by itself when the time is up. This is for one that does not answer at all.
@@ -130,7 +127,7 @@ export class RouterRequests {
       this.#turn = Math.max(this.#turn, turn + 1)
       const {code = '', message = String(thrown)} = reasonOf(thrown)
       const isHarmless = neverSent.includes(code)
-      const outcome = isHarmless || method === 'GET' ? 'rejected' : 'unknown'
+      const outcome = isHarmless ? 'rejected' : doubt
       const error = new CodedError('SERVICE_UNAVAILABLE', `${router}: ${message}`, {outcome, cause: thrown})
       return {error, isHarmless, isPassing: true, waitMs: null}
     }
@@ -147,10 +144,11 @@ function reasonOf(thrown: unknown): {readonly code?: string; readonly message?: 
   return cause?.code === undefined ? (thrown as Error) : cause
 }
 
-function answerIn<T>(status: number, text: string, waitMs: number | null): {readonly data: T} | Failure {
+/** `doubt` is the outcome of a request that may have been carried out. */
+function answerIn<T>(status: number, text: string, waitMs: number | null, doubt: Outcome): {data: T} | Failure {
   const envelope = envelopeIn(text)
   if (envelope === null) {
-    const error = new CodedError('SERVICE_UNAVAILABLE', `status ${status}: ${text.slice(0, 200)}`, {outcome: 'unknown'})
+    const error = new CodedError('SERVICE_UNAVAILABLE', `status ${status}: ${text.slice(0, 200)}`, {outcome: doubt})
     return {error, isHarmless: false, isPassing: status >= 500, waitMs}
   }
   const {code, msg, data, outcome} = envelope
@@ -160,7 +158,7 @@ function answerIn<T>(status: number, text: string, waitMs: number | null): {read
   const isPassing = isBusy || status === 504 || passingErrors.has(name)
   const detail = String(msg ?? `status ${status}`).replace(`${name.toLowerCase()}:`, '')
   const isUnknown = outcome === 'unknown' || name === 'TIMEOUT'
-  const error = new CodedError(name, detail, {outcome: isUnknown ? 'unknown' : 'rejected', retryable: isPassing})
+  const error = new CodedError(name, detail, {outcome: isUnknown ? doubt : 'rejected', retryable: isPassing})
   return {error, isHarmless: isBusy, isPassing, waitMs}
 }
 

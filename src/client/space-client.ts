@@ -229,11 +229,11 @@ export class SpaceClient<Fields extends object = Record<string, unknown>> {
 
   /** Repeats a request until every partition has answered it. */
   #whole<Answer extends object>(verb: 'search' | 'update' | 'delete', body: object): Promise<Answer> {
+    const [kind, outcome] = verb === 'search' ? (['read', 'rejected'] as const) : (['write', 'unknown'] as const)
     return this.requests.repeat<Answer>(async (leftMs) => {
-      const answer = await this.requests.read<Answer & PartlyFailed>('POST', `/document/${verb}`, body, leftMs)
+      const answer = await this.requests.request<Answer & PartlyFailed>(kind, 'POST', `/document/${verb}`, body, leftMs)
       const [failed] = answer.failed_partitions ?? []
       if (failed === undefined) return answer
-      const outcome = verb === 'search' ? 'rejected' : 'unknown'
       const error = new CodedError('SERVICE_UNAVAILABLE', failed.msg, {outcome})
       return {error, isHarmless: false, isPassing: true, waitMs: null}
     })
@@ -245,7 +245,8 @@ export class SpaceClient<Fields extends object = Record<string, unknown>> {
     let left = documents
     await this.requests.repeat(async (leftMs) => {
       const body = {...this.#names, documents: left}
-      const {document_ids: items} = await this.requests.read<{document_ids: readonly Item[]}>(
+      const {document_ids: items} = await this.requests.request<{document_ids: readonly Item[]}>(
+        'write',
         'POST',
         '/document/upsert',
         body,

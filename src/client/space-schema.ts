@@ -47,7 +47,8 @@ export class SpaceSchema {
 
   /** `flush` writes a checkpoint. The others only begin to build the indexes. */
   async maintain(action: 'flush' | 'forcemerge' | 'rebuild'): Promise<void> {
-    const {_shards: shards} = await this.requests.read<{_shards: {failed?: number; msg?: string}}>(
+    const {_shards: shards} = await this.requests.request<{_shards: {failed?: number; msg?: string}}>(
+      'write',
       'POST',
       `/index/${pathPart(action)}`,
       this.names,

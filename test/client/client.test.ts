@@ -139,6 +139,17 @@ test('a write has an unknown outcome if an earlier attempt may have written', as
   })
 })
 
+test.each([
+  ['the connection was cut', null],
+  ['a proxy answers', {status: 502, json: 'Bad Gateway'}],
+  ['a timeout', {status: 504, json: {code: 5, msg: 'timeout:too slow', outcome: 'unknown'}}],
+])('after %s, the outcome of a write is unknown, and that of a read is not', async (_, failure) => {
+  const space = new Client((await router(failure)).url, {timeoutMs: 50}).space('db', 'space')
+  await expect(space.delete(['a'])).rejects.toMatchObject({outcome: 'unknown'})
+  await expect(space.get(['a'])).rejects.toMatchObject({outcome: 'rejected'})
+  await expect(space.search({vectors})).rejects.toMatchObject({outcome: 'rejected'})
+})
+
 test('an upsert that fails in a later batch names every document that is not written', async () => {
   const items = Array.from({length: 1_000}, (_, at) => (at === 7 ? {code: 404, msg: 'internal_error:no vector'} : {}))
   const wrong = {status: 400, json: {code: 6, msg: 'param_error:wrong'}}
