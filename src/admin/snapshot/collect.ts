@@ -16,7 +16,6 @@ import type {NodeId} from '../../entity/ids.js'
 import type {Server} from '../../entity/server.js'
 import type {Clock} from '../../env/clock.js'
 import type {PortState} from '../../env/net/port-state.js'
-import type {Keys} from '../../meta/keys.js'
 import type {CallOptions, KeyValue, LeaseId, MetaStatus, MetaStore} from '../../meta/store.js'
 import {authorityOf} from '../../node/etcd-spec.js'
 import type {PsCaller} from '../../rpc/ps-api.js'
@@ -41,12 +40,7 @@ import type {CertificateReader, DiskReport, NodeReport, PresentedCertificate, Ro
 import {type ClusterSettings, clusterSettingsDefault, type SnapshotFacts} from './snapshot-facts.js'
 
 /** Reads everything under `prefix` at one revision, which is known after the first read. */
-export interface MetadataSource {
-  readonly keys: Keys
-  readonly place: string
-  readonly revision: number
-  /** Set if the records are those of an earlier time, because etcd does not answer. */
-  readonly rememberedAtMs?: number
+export interface MetadataSource extends Pick<Metadata, 'keys' | 'place' | 'revision' | 'rememberedAtMs'> {
   scan(prefix: string): AsyncIterable<KeyValue>
 }
 

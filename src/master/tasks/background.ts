@@ -1,5 +1,6 @@
 import type {Clock} from '../../env/clock.js'
 import type {Log} from '../../env/log.js'
+import {withTimeout} from '../../env/tasks/with-timeout.js'
 import {toCodedError} from '../../errors/coded-error.js'
 import {type Call, ownCall} from '../dependencies.js'
 
@@ -31,15 +32,13 @@ export class Background {
   }
 
   async #run(what: string, timeoutMs: number, work: (call: Call) => Promise<void>): Promise<void> {
-    const expired = new AbortController()
-    const timer = this.clock.after(timeoutMs, () => expired.abort())
-    const signal = AbortSignal.any([this.#stopping.signal, expired.signal])
+    const {clock} = this
     try {
-      await work(ownCall(this.clock, signal, timeoutMs))
+      await withTimeout({clock, signal: this.#stopping.signal}, timeoutMs, (end) =>
+        work(ownCall(clock, end, timeoutMs)),
+      )
     } catch (thrown) {
       this.log.warn('master.background.failed', {what, error: toCodedError(thrown).message})
-    } finally {
-      timer.cancel()
     }
   }
 }
