@@ -77,7 +77,7 @@ export async function* npyColumns(
     for (let column = 0; column < width; column++) {
       await file.read(part, start + (column * rows + first) * type.bytes)
       block.forEach((vector, row) => {
-        vector[column] = Number(type.read(part, row * type.bytes))
+        vector[column] = type.read(part, row * type.bytes)
       })
     }
     yield block
@@ -129,6 +129,6 @@ function overlong(path: string, rows: number): CodedError {
 
 function vectorAt(bytes: Buffer, offset: number, width: number, {bytes: size, read, array}: ElementType) {
   const vector = new (array ?? Float64Array)(width)
-  for (let index = 0; index < width; index++) vector[index] = Number(read(bytes, offset + index * size))
+  for (let index = 0; index < width; index++) vector[index] = read(bytes, offset + index * size)
   return vector
 }

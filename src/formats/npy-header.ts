@@ -7,8 +7,8 @@ import {CodedError} from '../errors/coded-error.js'
 export interface ElementType {
   readonly bytes: number
   read(bytes: Buffer, offset: number): unknown
-  /** What holds a vector of them; null if they are no numbers. */
-  readonly array: Float32ArrayConstructor | Float64ArrayConstructor | null
+  /** What holds a vector of them without rounding; null if they are no numbers. */
+  readonly array: (new (length: number) => {[index: number]: unknown}) | null
 }
 
 export interface NpyHeader {
@@ -51,7 +51,7 @@ export function elementType(name: string): ElementType | null {
   const [, order, kind = '', size = '', unit = ''] = /^([<>|=])([a-zA-Z])(\d+)(?:\[(\w+)\])?$/.exec(name) ?? []
   const [bytes, read, nanos] = [Number(size), numberReaders[kind + size], nanosByUnit[unit]]
   if (read !== undefined) {
-    const array = kind === 'f' && bytes <= 4 ? Float32Array : Float64Array
+    const array = kind === 'f' && bytes <= 4 ? Float32Array : kind !== 'f' && bytes === 8 ? Array : Float64Array
     return {
       bytes,
       array,

@@ -245,6 +245,17 @@ test.each<[string, readonly unknown[], Flags?]>([
   expect(await documentsOf(name, await sample(name), flags)).toEqual(documents)
 })
 
+test.each([
+  ['<i8', 'False', BigInt64Array.of(2n ** 60n + 1n, 2n), [2n ** 60n + 1n, 2]],
+  ['<i8', 'True', BigInt64Array.of(2n ** 60n + 1n, 2n), [2n ** 60n + 1n, 2]],
+  ['<f4', 'False', Float32Array.of(0.5, 2), [0.5, 2]],
+])('a row of a matrix of %s (by columns: %s) is an exact list in a json field', async (type, order, row, vector) => {
+  const header = `{'descr': '${type}', 'fortran_order': ${order}, 'shape': (1, 2), }\n`
+  const start = Buffer.from(`\x93NUMPY\x01\x00${String.fromCharCode(header.length)}\x00${header}`, 'latin1')
+  const file = Buffer.concat([start, new Uint8Array(row.buffer)])
+  expect(await documentsOf('row.npy', file, {fields: [{name: 'vector', type: 'json'}]})).toEqual([{vector}])
+})
+
 test.each<[string, string | null, RegExp, string]>([
   ['short.csv', 'id,v\na,[ 0.1 -0.2 ... 0.3\t0.4]\n', /NumPy shortened the vectors in column v/, '--skip v'],
   ['bare.csv', 'a,x,"[1, 2]"\n', /has no header/, '--names'],

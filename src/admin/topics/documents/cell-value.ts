@@ -75,6 +75,7 @@ function typedReader(field: DocumentField, conventions: Conventions, isTable: bo
 function jsonIn(cell: unknown, isTable: boolean): string | null {
   if (cell === undefined || (isTable && cell === '')) return null
   if (cell instanceof Decimal) return cell.text
+  if (ArrayBuffer.isView(cell)) return jsonIn(Array.from(cell as Float64Array), isTable)
   const isWritten = isTable && typeof cell === 'string'
   const isJson = isWritten && jsonOrNull(cell) !== null
   const text = isJson ? cell : stringifyJson(isWritten ? (writtenStructure(cell) ?? cell) : cell)
