@@ -21,6 +21,7 @@ import {everyRole, type RoleName} from '../../src/config/key.js'
 import type {ConfigFinding} from '../../src/config/loaded.js'
 import {type StartPlace, serverData, serversMax, startData} from '../../src/config/own-servers.js'
 import {type NodeId, nodeId} from '../../src/entity/ids.js'
+import {sentence} from '../../src/entity/sentence.js'
 import {writePrivately} from '../../src/env/files/private-file.js'
 import {isDetached, startDetached, tellProgress} from '../../src/env/process/detached.js'
 import {SystemdUnit, supervisionOf} from '../../src/env/process/systemd.js'
@@ -116,6 +117,10 @@ A partition server keeps the node id of its data directory; a new server gets th
   }
 
   async run() {
+    if (this.globals['dry-run']) {
+      const hint = sentence`vearchctl config lint and vearchctl node preflight check the file and the machine`
+      throw new CodedError('USAGE', sentence`node start has no dry run`, {hint})
+    }
     const roles = this.#roles()
     const who = {roles, nodeId: this.#namedId(roles), servers: this.#servers(roles)}
     if (this.flags.preflight !== undefined && roles.includes('ps')) await this.#preflight()

@@ -125,6 +125,12 @@ describe('meta delete', () => {
     expect((await command('meta delete alias/ --prefix', '-y')).code).toBe(2)
     expect(await storedAt('alias/c')).toBe(alias('c'))
     expect((await command('meta delete alias/c', '-y')).code).toBe(0)
+    const limited = await runCli([
+      ...'meta delete alias/ --prefix --limit 1 --dry-run'.split(' '),
+      '--expect-count=2',
+      ...target(),
+    ])
+    expect(limited.stderr).toContain('warning: --limit does not choose what this command changes')
     const {body} = await command('meta delete alias/ --prefix --expect-count 2', '-y')
     expect(body.data?.map(({key, change}) => [key, change])).toEqual([
       ['/vearch/alias/a', 'deleted'],

@@ -177,6 +177,7 @@ export abstract class BaseCommand<C extends Parameters> {
     plan: Proposal,
     act: (writer: GuardedWriter) => Promise<Result<Row>>,
   ): Promise<Result<Row> | Result<ProposedStep>> {
+    this.warnOfRowFlags()
     const forced = this.globals.force ?? []
     const writer = await this.session.writer()
     for (const capability of plan.needs) await this.session.require(capability, forced)
@@ -188,6 +189,15 @@ export abstract class BaseCommand<C extends Parameters> {
     overrule(plan, forced)
     if (plan.needsApproval) await this.agree(plan)
     return act(writer)
+  }
+
+  /** They shorten the table of a plan or of its result, which then looks as if the change were smaller. */
+  protected warnOfRowFlags(): void {
+    const {say, warning} = this.words
+    for (const name of ['filter', 'limit'] as const) {
+      if (this.presentation[name] !== null)
+        notify(`${warning}: ${say`--${name} does not choose what this command changes`}`)
+    }
   }
 
   /** `carryOut` for an action that knows how to apply itself. */

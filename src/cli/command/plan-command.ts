@@ -102,6 +102,7 @@ export abstract class PlanCommand<C extends Parameters> extends BaseCommand<C> {
     if (plan.steps.length > 0) await this.#keep(plan, snapshot)
     const proposal = proposalOf(plan, catalogue, {done, ...run})
     if (isOnlyPlanned) {
+      this.warnOfRowFlags()
       if (plan.steps.length > 0) notify(this.words.toApply(`vearchctl plan apply ${plan.id}`))
       notify(this.words.planned)
       const exit = blocked.length > 0 ? 'partial' : 'ok'
