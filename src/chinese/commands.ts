@@ -251,6 +251,10 @@ export const commandsChinese = {
   'flag {} expects a value': '选项 {0} 需要一个值',
   'nothing was changed': '未作任何更改',
   'example: for p in $_ : partitions show $p': '例如：for p in $_ : partitions show $p',
+  'the value {} would be taken for a flag; write -- before the variable': '值 {0} 会被当作选项；请在变量前写 --',
+  'node start has no dry run': 'node start 不支持试运行',
+  'vearchctl config lint and vearchctl node preflight check the file and the machine':
+    'vearchctl config lint 和 vearchctl node preflight 可检查配置文件和机器',
   '| {} does not exist': '| {0} 不存在',
   'available: | {}; to pipe to the program {}: | !{}': '可用：| {0}；要使用程序 {1}：| !{2}',
   '| grep has no -{}': '| grep 没有 -{0}',

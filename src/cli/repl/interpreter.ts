@@ -20,7 +20,7 @@ import {failureOf, reportFailure} from '../output/failure.js'
 import {plainOptions, present} from '../output/present.js'
 import {runWords} from '../run.js'
 import type {Words} from '../words.js'
-import {parseLine, type ReplLine, splitWords} from './line.js'
+import {assignedName, parseLine, type ReplLine, splitWords} from './line.js'
 import {KeptConnections, ReplHost, type ShownResult} from './repl-host.js'
 import {resultOf} from './rows-view.js'
 import {runStage} from './stages.js'
@@ -74,6 +74,7 @@ export class Interpreter {
           return await this.#pipeline(line, interrupt)
       }
     } catch (thrown) {
+      this.#failed(assignedName(text))
       const failure = failureOf(thrown, this.options.words)
       if (!this.#abandoned.has(interrupt)) await reportFailure(failure, [], this.options.words)
       return failure.exit
@@ -125,7 +126,13 @@ export class Interpreter {
     }
     const isCaptured = name !== null || stages.length > 0
     const {shown, exit} = await this.#command(source, isCaptured, interrupt)
+    if (shown === null && exit !== exitCode.ok) this.#failed(name)
     return shown === null || !isCaptured || this.#abandoned.has(interrupt) ? exit : this.#pass(shown, line)
+  }
+
+  /** A script goes on without anyone seeing the error, and must not take an older result for that of the failed line. */
+  #failed(name: string | null): void {
+    if (this.typedLines === null) this.variables.forget(name)
   }
 
   async #pass(from: ShownResult, {name, stages}: Pipeline): Promise<number> {

@@ -5,6 +5,7 @@
  *     source   = command | "$" name …            an existing value, as an expression
  *     stage    = see `stages.ts`; `> file` needs no bar before it
  *     command  = words as in a shell: '…' is literal, "…" and unquoted text may contain $name, \ escapes one character
+ *     comment  = "#" at the start of a line, or as a word of its own, to the end of the line
  *
  * Expressions are those of `flags/expression.ts`. Bars and brackets within quotes, and `||`, do not end an expression.
  */
@@ -26,8 +27,17 @@ export type ReplLine =
       readonly stages: readonly string[]
     }
 
+/** Quoted and escaped text is matched too, in the group, so that a `#` within it is skipped. */
+const comment = /('[^']*'?|"[^"\\]*(?:\\.[^"\\]*)*"?|\\.)|(?<=\s)#+(?!\S)[^\n]*/gs
+const assignment = /^\s*\$(\w+)\s*=(?![=~])\s*/
+
+/** The variable that a line sets, even if the rest of the line is invalid. */
+export function assignedName(text: string): string | null {
+  return assignment.exec(text)?.[1] ?? null
+}
+
 export function parseLine(text: string): ReplLine {
-  const line = text.replaceAll('\\\n', ' ').trim()
+  const line = text.replace(comment, '$1').replaceAll('\\\n', ' ').trim()
   if (line === '' || line.startsWith('#')) return {type: 'nothing'}
   const [, option] = /^set\s+(-e|\+e|-k)$/.exec(line) ?? []
   if (option !== undefined) return {type: 'set', stopsAtErrors: option === '-e'}
@@ -38,7 +48,7 @@ export function parseLine(text: string): ReplLine {
   if (parts.length > 1 && parts.at(-1) === '') return {type: 'incomplete'}
   if (parts.includes('')) throw new CodedError('USAGE', 'a command is missing before |')
   const [first = '', ...stages] = parts
-  const [, name = null, source = first] = /^\$(\w+)\s*=(?![=~])\s*(.*)$/s.exec(first) ?? []
+  const [name, source] = [assignedName(first), first.replace(assignment, '')]
   if (source === '') throw new CodedError('USAGE', `$${name} = needs a value`)
   return {type: 'pipeline', name, source, isValue: source.startsWith('$'), stages}
 }
@@ -58,7 +68,7 @@ export function lastPart(text: string): {readonly part: string; readonly isStage
   const parts = segments(body, quotingOf(body).bare)
   const part = parts.at(-1) ?? ''
   const isStage = parts.length > 1
-  return {part: (isStage ? part : part.replace(/^\s*\$\w+\s*=(?![=~])/, '')).trimStart(), isStage}
+  return {part: (isStage ? part : part.replace(assignment, '')).trimStart(), isStage}
 }
 
 /**
@@ -130,7 +140,7 @@ export type Expand = (reference: string) => readonly string[]
 
 const reference = /\$\w+(?:\.\w[\w-]*|\[\d+\])*/y
 
-/** Errors: USAGE if a reference within a word has several values. */
+/** Errors: USAGE if a reference within a word has several values, or a value would be taken for a flag. */
 export function splitWords(text: string, expand: Expand): string[] {
   const words: string[] = []
   let at = 0
@@ -140,19 +150,19 @@ export function splitWords(text: string, expand: Expand): string[] {
       continue
     }
     const alone = referenceAt(text, at)
-    if (alone !== null && /^(?:\s|$)/.test(text.slice(at + alone.length))) {
-      words.push(...expand(alone))
-      at += alone.length
-      continue
+    const isAlone = alone !== null && /^(?:\s|$)/.test(text.slice(at + alone.length))
+    const {found, end} = isAlone ? {found: expand(alone), end: at + alone.length} : wordAt(text, at, expand)
+    const flag = /^"?\$/.test(text.slice(at)) ? found.find((word) => /^-\D/.test(word)) : undefined
+    if (flag !== undefined && !words.includes('--')) {
+      throw new CodedError('USAGE', sentence`the value ${flag} would be taken for a flag; write -- before the variable`)
     }
-    const {word, end} = wordAt(text, at, expand)
-    words.push(word)
+    words.push(...found)
     at = end
   }
   return words
 }
 
-function wordAt(text: string, from: number, expand: Expand): {word: string; end: number} {
+function wordAt(text: string, from: number, expand: Expand): {found: string[]; end: number} {
   let word = ''
   let quote = ''
   let at = from
@@ -168,7 +178,7 @@ function wordAt(text: string, from: number, expand: Expand): {word: string; end:
     else if (quote === '' && (character === '"' || character === "'")) quote = character
     else word += character
   }
-  return {word, end: at}
+  return {found: [word], end: at}
 }
 
 function referenceAt(text: string, at: number): string | null {

@@ -2,7 +2,7 @@
 import type {Contexts} from '../../admin/session/contexts/contexts.js'
 import type {Target} from '../../admin/session/contexts/target.js'
 import {type CarriedFlags, isOfTarget} from '../flags/carried-flags.js'
-import {globalFlags} from '../flags/global-flags.js'
+import {globalFlags, globalSwitches} from '../flags/global-flags.js'
 import {targetOf} from '../flags/target-flags.js'
 import {parse} from '../parameters/parse.js'
 
@@ -29,8 +29,9 @@ export class SessionFlags {
   async set(name: string, value: string): Promise<void> {
     const changed = new Map(this.current)
     changed.delete(name)
-    const isSwitch = Object.entries(globalFlags).some(([each, {type}]) => each === name && type === 'boolean')
-    if (value !== '' && value !== 'off') changed.set(name, [isSwitch ? `--${name}` : `--${name}=${value}`])
+    const isSwitch = globalSwitches.has(name)
+    const isOff = value === '' || value === 'off' || (isSwitch && value === 'false')
+    if (!isOff) changed.set(name, [isSwitch && /^(?:on|true)$/.test(value) ? `--${name}` : `--${name}=${value}`])
     await this.#change(changed)
   }
 

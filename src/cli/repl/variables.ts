@@ -40,6 +40,12 @@ export class Variables {
     this.#named.set(name, shown)
   }
 
+  /** Removes the recent results, and this variable. */
+  forget(name: string | null): void {
+    this.#last = []
+    if (name !== null) this.#named.delete(name)
+  }
+
   /** Errors: NOT_FOUND. */
   get(name: string): ShownResult {
     const at = name === '_' ? 0 : /^[1-9]$/.test(name) ? Number(name) - 1 : null

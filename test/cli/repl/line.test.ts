@@ -8,6 +8,10 @@ const command = {type: 'pipeline', name: null, isValue: false, stages: []}
 test.each<[string, object]>([
   ['', {type: 'nothing'}],
   ['  # a comment', {type: 'nothing'}],
+  ["delete a   # keep b, it's | needed \\", {...command, source: 'delete a'}],
+  ['node list | # all\n  ## of them\n  count #', {...command, source: 'node list', stages: ['count']}],
+  [`get #5 a# '# b' "\\" # c" \\# d`, {...command, source: `get #5 a# '# b' "\\" # c" \\# d`}],
+  ['set -e # stop', {type: 'set', stopsAtErrors: true}],
   ['set -e', {type: 'set', stopsAtErrors: true}],
   ['set +e', {type: 'set', stopsAtErrors: false}],
   ['node list', {...command, source: 'node list'}],
@@ -44,7 +48,8 @@ test.each([['| count'], ['a | | b'], ['$x ='], ['for p in $_'], ['for p of $_ : 
 
 describe('splitWords', () => {
   const values: Record<string, string[]> = {$a: ['1', '2'], $one: ['x y'], '$one.id': ['7'], '$a[0]': ['1'], $none: []}
-  const words = (text: string) => splitWords(text, (name) => values[name] ?? [`no ${name}`])
+  const signed: Record<string, string[]> = {$ids: ['a', '-y'], $flag: ['--yes'], $below: ['-5']}
+  const words = (text: string) => splitWords(text, (name) => values[name] ?? signed[name] ?? [`no ${name}`])
 
   test.each<[string, string[]]>([
     ['', []],
@@ -57,7 +62,12 @@ describe('splitWords', () => {
     ['show $a[0] $one.id', ['show', '1', '7']],
     ['show "$one" x-$one', ['show', 'x y', 'x-x y']],
     [`'$a' \\$a $.b $`, ['$a', '$a', '$.b', '$']],
+    ['get $below --to=$flag -- $ids', ['get', '-5', '--to=--yes', '--', 'a', '-y']],
   ])('splits %s', (text, found) => expect(words(text)).toEqual(found))
+
+  test.each([['delete $ids'], ['delete "$flag"']])('refuses %s, in which a value would become a flag', (text) => {
+    expect(() => words(text)).toThrow('would be taken for a flag')
+  })
 
   test.each([['x-$a'], ['"$a"'], ['x$none']])('refuses %s, which would put several values into one word', (text) => {
     expect(() => words(text)).toThrow(expect.objectContaining({errorName: 'USAGE'}))
@@ -65,7 +75,9 @@ describe('splitWords', () => {
 })
 
 describe('any words', () => {
-  const word = fc.string({unit: fc.constantFrom('a', ' ', "'", '"', '\\', '$', 'x', '|', '>', '=', '数', '\n', '.')})
+  const word = fc.string({
+    unit: fc.constantFrom('a', ' ', "'", '"', '\\', '$', 'x', '|', '>', '=', '数', '\n', '.', '#'),
+  })
   const quoting = fc.constantFrom(
     (text: string) => `'${text.replaceAll("'", `'"'"'`)}'`,
     (text: string) => `"${text.replace(/["\\$]/g, '\\$&')}"`,

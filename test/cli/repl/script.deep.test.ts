@@ -58,9 +58,20 @@ test.each<[string, string[], number, string]>([
   ["config show 'router", [], 2, ''],
   ['repl', [], 2, ''],
   ['node start --nonsense', [], 2, ''],
+  ['node start all', ['--dry-run'], 2, ''],
 ])('a script %j with flags %j exits with %d', async (text, flags, exit, output) => {
   const {code, stdout} = await script(text, ...flags)
   expect([code, stdout]).toEqual([exit, output])
+})
+
+test.each([
+  ['$x = config show --nonsense', '$x'],
+  ['$x = config show | | count', '$x'],
+  ['config show --nonsense', '$_'],
+  ['config show | nonsense', '$_'],
+])('after the failed line %j, a script has no %s', async (line, variable) => {
+  const {code, stdout, stderr} = await script(`$x = config show router.port\n${line}\nconfig show ${variable} -q\n`)
+  expect([code, stdout, stderr]).toEqual([3, '', expect.stringContaining(`${variable} does not exist`)])
 })
 
 test.each<[string, number, string]>([
