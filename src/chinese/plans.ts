@@ -39,6 +39,10 @@ export const plansChinese = {
     '分区 {partition} 没有主副本，无法变更其副本',
   'partition {partition}: no other replica is up that could become leader':
     '分区 {partition}：没有其他在线的副本可以成为主副本',
+  'partition {partition}: its replicas are being changed; repeat this afterwards':
+    '分区 {partition}：其副本正在变更；请在结束后重试',
+  'partition {}: it is still being filled; repeat this afterwards': '分区 {0}：仍在填充数据；请在结束后重试',
+  'someone else has set the number of replicas to {}': '其他人已将副本数设为 {0}',
   'partition {partition}: {reason}': '分区 {partition}：{reason}',
   '{code} {subject}: {reason}': '{code} {subject}：{reason}',
   'partition {partition}: {at}, waiting for {waitsFor}': '分区 {partition}：{at}，正在等待 {waitsFor}',

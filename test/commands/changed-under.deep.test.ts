@@ -3,7 +3,7 @@
  * that was not confirmed.
  */
 import {afterAll, afterEach, beforeAll, beforeEach, expect} from 'vitest'
-import {nodeId, partitionId} from '../../src/entity/ids.js'
+import {dbId, nodeId, partitionId, spaceId} from '../../src/entity/ids.js'
 import {stringifyJson} from '../../src/entity/json.js'
 import {keys} from '../admin/cluster-fixture.js'
 import {runCli} from '../harness/run-cli.js'
@@ -80,6 +80,14 @@ describe('between the creation and the execution of a plan,', () => {
     )
     asked.type(pressed.interrupt)
     expect(await asked.exited()).toBe(130)
+  })
+
+  test('a number of replicas that someone else has set is not lowered again', async () => {
+    const asked = await confirm('space', 'replicas', 'set', 'web/img', '2')
+    await put(keys.space(dbId(1), spaceId(1)), (record) => ({...record, replica_num: 2}))
+    asked.type(`y${pressed.enter}`)
+    await asked.shows('someone else has set the number of replicas to 2')
+    expect(await asked.exited()).toBe(6)
   })
 
   test('a violated precondition refuses a saved plan without a question', async () => {

@@ -258,7 +258,7 @@ describe('more partitions', () => {
     expect(await asked).toMatchObject({code: 0, data: {partition_num: 3}})
   })
 
-  test('are waited for by a request that is repeated, and another number is refused meanwhile', async () => {
+  test('are waited for by a request that is repeated, and other numbers are refused meanwhile', async () => {
     await withMonths()
     let isStuck = true
     for (const server of harness.servers) {
@@ -268,6 +268,8 @@ describe('more partitions', () => {
     await untilState('sealed')
     const second = change({partition_num: 3})
     expect((await change({partition_num: 4})).msg).toContain('by another request')
+    const more = await harness.call('POST', '/schedule/change_replicas', {db_name: 'd', space_name: 's', method: 0})
+    expect(more.msg).toContain('by another request')
     isStuck = false
     for (const asked of [first, second]) expect(await asked).toMatchObject({code: 0, data: {partition_num: 3}})
   })

@@ -13,7 +13,7 @@ import {refused} from '../session/changes/proposal.js'
 import {unknownNode} from '../session/node-calls.js'
 import type {CordonRecord} from '../session/records/metadata.js'
 import {type ClusterSnapshot, isAlive} from '../snapshot/cluster-snapshot.js'
-import type {ObservedPartition} from '../snapshot/observed-partition.js'
+import {isChanging, type ObservedPartition} from '../snapshot/observed-partition.js'
 import {leadersByNode} from '../snapshot/replica-facts.js'
 import {blockedBy, type Plan} from './plan.js'
 import {type DraftOptions, flagsText, PlanDraft} from './plan-draft.js'
@@ -121,14 +121,16 @@ export function planForget(snapshot: ClusterSnapshot, node: NodeId, options: Opt
 }
 
 function moveAll(draft: PlanDraft, node: NodeId, to: NodeId | null): void {
-  for (const observed of held(draft, node)) {
+  const changing = [...draft.snapshot.partitions.values()].filter((observed) => isChanging(observed, node))
+  for (const observed of new Set([...held(draft, node), ...changing])) {
     const {placement} = draft.observed(observed.id)
     if (placement.leader === null || !isAlive(draft.snapshot, placement.leader)) {
       draft.block(blockedBy('plan.blocked.noLeader', {partition: observed.id}))
       continue
     }
     const target = to ?? draft.candidates.forReplica(observed, node)[0]
-    if (target === undefined) draft.block(blockedBy('plan.blocked.noTarget', {partition: observed.id, node}))
+    if (observed.change !== null) draft.block(blockedBy('plan.blocked.changing', {partition: observed.id}))
+    else if (target === undefined) draft.block(blockedBy('plan.blocked.noTarget', {partition: observed.id, node}))
     else draft.attempt(observed.id, () => draft.move(observed.id, node, target))
   }
 }

@@ -12,6 +12,7 @@ import {
   requireAlive,
 } from '../diagnosis/placement/guards.js'
 import type {Message} from '../messages/message.js'
+import {refused} from '../session/changes/proposal.js'
 import {requireCapability} from '../session/product/capabilities.js'
 import {type Product, productOf} from '../session/product/product.js'
 import type {StoredRecord} from '../session/records/metadata.js'
@@ -93,7 +94,7 @@ export class PlanDraft {
 
   transfer(partition: PartitionId, to: NodeId): void {
     requireCapability(this.#product, 'transferLeader')
-    const {placement} = this.observed(partition)
+    const {placement} = this.#changeable(partition)
     if (!placement.replicas.includes(to))
       throw new CodedError('GUARD_FAILED', sentence`partition ${partition} has no replica on node ${to}`)
     requireAlive(this.snapshot, to)
@@ -147,8 +148,8 @@ export class PlanDraft {
   }
 
   /**
-   * The live replica that leads the fewest partitions in this plan; null if there is none. One whose server is full is
-   * the last choice.
+   * The live replica that leads the fewest partitions in this plan; null if there is none. One whose server is full or
+   * cordoned is the last choice.
    */
   nextLeader(
     partition: PartitionId,
@@ -156,7 +157,8 @@ export class PlanDraft {
     leading: ReadonlyMap<NodeId, number> = new Map(),
   ): NodeId | null {
     const {placement} = this.observed(partition)
-    const load = (node: NodeId) => (this.candidates.isFull(node) ? Number.MAX_SAFE_INTEGER : (leading.get(node) ?? 0))
+    const isLast = (node: NodeId) => this.candidates.isFull(node) || this.snapshot.metadata.cordons.has(node)
+    const load = (node: NodeId) => (isLast(node) ? Number.MAX_SAFE_INTEGER : (leading.get(node) ?? 0))
     const [target] = placement.replicas
       .filter((node) => node !== leaving && isAlive(this.snapshot, node))
       .sort((a, b) => load(a) - load(b) || a - b)
@@ -177,8 +179,19 @@ export class PlanDraft {
     return planOf(content, takenAtMs)
   }
 
+  /** The masters change neither replicas nor leader of a new partition until its space lists it. */
+  #changeable(partition: PartitionId) {
+    const found = this.observed(partition)
+    const {listing} = found.observed
+    if (listing === null || listing.position < listing.space.value.partitions.length) return found
+    throw refused(
+      sentence`partition ${partition}: it is still being filled; repeat this afterwards`,
+      'vearchctl tasks list',
+    )
+  }
+
   #guard(partition: PartitionId, change: ReplicaSetChange): void {
-    const {observed, placement} = this.observed(partition)
+    const {observed, placement} = this.#changeable(partition)
     const {snapshot, candidates} = this
     guardReplicaSet(observed, placement, change, {snapshot, candidates, force: this.#force})
   }

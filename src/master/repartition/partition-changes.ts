@@ -52,6 +52,13 @@ export function changesPartitions(update: PartitionUpdate): boolean {
   return Boolean(partition_name || operator_type || partition_rule) || partition_num > 0
 }
 
+/** Throws GUARD_FAILED while the partitions of the space are being changed. */
+export function requireSettled(space: Space): void {
+  if (partitionChangeUnderWay(space) === null) return
+  const detail = `the partitions of space:[${space.name}] are being changed by another request`
+  throw new CodedError('GUARD_FAILED', detail, {retryable: true})
+}
+
 /** The layout of a space once its new partitions serve. */
 interface NewLayout {
   /** The range of each new partition; empty names if there is no rule. */
@@ -249,11 +256,7 @@ export class PartitionChanges {
 
   async #findSettled(dbName: string, name: string, call: Call): Promise<Stored<Space>> {
     const stored = await this.#find(dbName, name, call)
-    if (partitionChangeUnderWay(stored.value) !== null) {
-      throw new CodedError('GUARD_FAILED', `the partitions of space:[${name}] are being changed by another request`, {
-        retryable: true,
-      })
-    }
+    requireSettled(stored.value)
     return stored
   }
 

@@ -7,9 +7,11 @@ import {CodedError, paramError} from '../../errors/coded-error.js'
 import {putRecord, unchanged} from '../../meta/repository.js'
 import {amend} from '../amend.js'
 import {type Call, type Dependencies, findDb, findSpace} from '../dependencies.js'
+import {requireSettled} from '../repartition/partition-changes.js'
 import {type AntiAffinity, labelsOf, placeOne, replicasPerServer} from '../spaces/placement.js'
 import type {ReplicaChanges} from './replica-changes.js'
 import type {WantedChange} from './replica-guards.js'
+import {differing} from './space-replicas.js'
 
 export class ReplicaNumbers {
   constructor(
@@ -21,11 +23,12 @@ export class ReplicaNumbers {
   /**
    * Resolves when every partition has the new number of replicas. If an earlier call was left unfinished, a repeated
    * call continues with the partitions that still differ. Errors: those of `ReplicaChanges`;
-   * MASTER_PS_NOT_ENOUGH_SELECT; GUARD_FAILED for the last replica.
+   * MASTER_PS_NOT_ENOUGH_SELECT; GUARD_FAILED for the last replica, and while the space gets new partitions.
    */
   async step(dbName: string, spaceName: string, by: 1 | -1, call: Call): Promise<void> {
     const db = await findDb(this.dependencies, dbName, call)
     const {value: space} = await findSpace(this.dependencies, db, spaceName, call)
+    requireSettled(space)
     const goal = space.replica_num + by
     if (goal < 1) {
       throw new CodedError(
@@ -89,9 +92,8 @@ export class ReplicaNumbers {
       const stored = await repository.space(db_id, id, call)
       if (stored === null) throw new CodedError('SPACE_NOT_EXIST', `space:[${name}]`)
       if (stored.value.replica_num === goal) return {transaction: null, result: undefined}
-      const others = stored.value.partitions.filter(({replicas = []}) => replicas.length !== goal)
-      if (others.length > 0) {
-        const ids = others.map((partition) => partition.id)
+      const ids = differing(stored.value, goal)
+      if (ids.length > 0) {
         throw new CodedError(
           'GUARD_FAILED',
           `partitions [${ids}] do not have ${goal} replicas yet; send the request again`,

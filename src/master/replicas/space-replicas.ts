@@ -1,5 +1,6 @@
 /** How a change of a partition's members changes its space. Pure. */
-import type {NodeId} from '../../entity/ids.js'
+import type {NodeId, PartitionId} from '../../entity/ids.js'
+import {everyPartition} from '../../entity/partition-change.js'
 import type {ReplicaChange} from '../../entity/replica-change.js'
 import type {Space} from '../../entity/space.js'
 
@@ -16,8 +17,13 @@ export function withReplicas(space: Space, change: ReplicaChange, voters: readon
     return {...partition, replicas: [...stay, ...voters.filter((node) => !before.includes(node))]}
   })
   const {replica_num: wanted} = change
-  const isReached = wanted !== undefined && partitions.every(({replicas = []}) => replicas.length === wanted)
-  return {...space, partitions, ...(isReached ? {replica_num: wanted} : {})}
+  const after = {...space, partitions}
+  return wanted !== undefined && differing(after, wanted).length === 0 ? {...after, replica_num: wanted} : after
+}
+
+/** The partitions that have another number of replicas, including those that a change of partitions is making. */
+export function differing(space: Space, wanted: number): PartitionId[] {
+  return everyPartition(space).flatMap(({id, replicas = []}) => (replicas.length === wanted ? [] : [id]))
 }
 
 /** Whether the space already is as `withReplicas` would make it. */

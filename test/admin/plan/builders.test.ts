@@ -56,6 +56,12 @@ test.each<[string, Change, Build, string[]]>([
     ['transfer the leader of partition 1 to node 3'],
   ],
   [
+    'a transfer of the leadership beside a cordoned server',
+    (cluster) => cluster.records.set(keys.cordon(n(3)), {reason: 'its disk', sinceMs: 1}),
+    (snapshot) => planTransfer(snapshot, one, null),
+    ['transfer the leader of partition 1 to node 2'],
+  ],
+  [
     'a transfer of all leaderships of a node',
     () => {},
     (snapshot) => planTransferFrom(snapshot, n(1), {to: n(2), max: null}),
@@ -257,6 +263,34 @@ test.each<[string, Change, Build, RegExp[], string[]]>([
     (snapshot) => planDecommission(snapshot, n(1)),
     [/partition 1 has no leader/],
     ['move the replica of partition 2 from node 1 to node 4'],
+  ],
+  [
+    'a replica is leaving the server',
+    (cluster) => cluster.beginMove(1, {from: 3, to: 4}),
+    (snapshot) => planDrain(snapshot, n(3)),
+    [/^partition 1: its replicas are being changed/],
+    ['move the replica of partition 2 from node 3 to node 4'],
+  ],
+  [
+    'a replica is arriving at the server',
+    (cluster) => cluster.beginMove(1, {from: 3, to: 4}),
+    (snapshot) => planDecommission(snapshot, n(4)),
+    [/^partition 1: its replicas are being changed/],
+    [],
+  ],
+  [
+    'a new partition does not serve yet',
+    (cluster) => cluster.beginSplit([3]),
+    (snapshot) => planDrain(snapshot, n(3)),
+    [/^partition 3: it is still being filled/],
+    [1, 2].map((id) => `move the replica of partition ${id} from node 3 to node 4`),
+  ],
+  [
+    'the server leads a new partition that does not serve yet',
+    (cluster) => cluster.beginSplit([3]),
+    (snapshot) => planDrain(snapshot, n(1), {leadersOnly: true}),
+    [/^partition 3: it is still being filled/],
+    ['transfer the leader of partition 1 to node 3'],
   ],
 ])('a plan lists the partitions that cannot be moved, and moves the others: %s', (_, change, build, reasons, moves) => {
   const plan = build(fixture(change))
