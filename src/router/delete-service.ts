@@ -19,13 +19,12 @@ import {CodedError, paramError} from '../errors/coded-error.js'
 import {isAnswerTooLarge} from '../rpc/answer-size.js'
 import {onlyIds} from '../rpc/ps-messages.js'
 import {idsWithinKeyFilter, keyFilterOf, withKeyFilter} from './key-filter.js'
-import {isReplaced, type LayoutChanges} from './layout-changes.js'
+import {isReplaced} from './layout-changes.js'
 import {outcomesOf, type PartialFailure, partialAnswers} from './outcome.js'
 import {refusing} from './refusal.js'
 import {routingOf} from './routing.js'
-import type {Scatter} from './scatter.js'
 import {checkedAgainst, partitionsOf, type SearchRequest} from './search-request.js'
-import type {SpaceLookup} from './space-lookup.js'
+import type {ServiceParts} from './service-parts.js'
 import {type WholeWrite, WriteRounds} from './write-rounds.js'
 
 export interface DeleteReply extends PartialFailure {
@@ -39,9 +38,7 @@ export interface DeleteReply extends PartialFailure {
 const deletedAtOnce = 1_000
 
 export class DeleteService {
-  constructor(
-    private readonly parts: {readonly spaces: SpaceLookup; readonly scatter: Scatter; readonly layouts: LayoutChanges},
-  ) {}
+  constructor(private readonly parts: ServiceParts) {}
 
   delete(request: SearchRequest, context: RequestContext): Promise<DeleteReply | WholeWrite> {
     const [deleted, rounds] = [new Set<string>(), new WriteRounds(context)]

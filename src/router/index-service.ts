@@ -1,6 +1,7 @@
 /**
  * Flush, force merge and rebuild. Failures are counted by partition or replica, and do not fail the request as a whole.
  */
+
 import type {PartitionId} from '../entity/ids.js'
 import type {RequestContext} from '../entity/request.js'
 import type {PsRequest} from '../rpc/ps-api.js'
@@ -8,8 +9,8 @@ import {requirePartition} from './get-service.js'
 import {type ItemOutcome, outcomesOf} from './outcome.js'
 import {refusing} from './refusal.js'
 import {routingOf} from './routing.js'
-import type {Scatter} from './scatter.js'
-import type {SpaceLookup, SpaceNames} from './space-lookup.js'
+import type {ServiceParts} from './service-parts.js'
+import type {SpaceNames} from './space-lookup.js'
 
 /** Counts of zero are omitted, as in Vearch. */
 export interface IndexReply {
@@ -28,7 +29,7 @@ export interface IndexRequest extends SpaceNames {
 }
 
 export class IndexService {
-  constructor(private readonly parts: {readonly spaces: SpaceLookup; readonly scatter: Scatter}) {}
+  constructor(private readonly parts: ServiceParts) {}
 
   /** Flushes every partition through its leader. */
   async flush(request: IndexRequest, context: RequestContext): Promise<IndexReply> {

@@ -10,24 +10,22 @@ import {FieldType} from '../entity/field.js'
 import type {PartitionId} from '../entity/ids.js'
 import {limits} from '../entity/limits.js'
 import type {RequestContext} from '../entity/request.js'
-import type {Clock} from '../env/clock.js'
 import {CodedError, paramError} from '../errors/coded-error.js'
 import {AnswerSize, isAnswerTooLarge} from '../rpc/answer-size.js'
 import type {PsResponse} from '../rpc/ps-api.js'
 import {onlyIds} from '../rpc/ps-messages.js'
 import {boundedOutcomes} from './bounded-outcomes.js'
 import {DocumentView} from './document-view.js'
-import {type GetService, type QueryReply, requirePartition} from './get-service.js'
+import {type QueryReply, requirePartition} from './get-service.js'
 import {refuseWithKeyFilter, withKeyFilter} from './key-filter.js'
 import {type Window, windowOf} from './merge.js'
 import {isDeep} from './page-documents.js'
 import {refusing} from './refusal.js'
 import {readLoadBalance} from './replica-choice.js'
 import {routingOf} from './routing.js'
-import type {Scatter} from './scatter.js'
 import {checkedAgainst, type PlacedSortKey, partitionsOf, type SearchRequest} from './search-request.js'
+import type {ServiceParts} from './service-parts.js'
 import {type Query, sortedPage} from './sorted-query.js'
-import type {SpaceLookup} from './space-lookup.js'
 
 /** The matches of a partition from number `offset` on. */
 interface Share {
@@ -42,14 +40,7 @@ interface Share {
 const askedAtOnceMax = 10_000
 
 export class QueryService {
-  constructor(
-    private readonly parts: {
-      readonly spaces: SpaceLookup
-      readonly scatter: Scatter
-      readonly gets: GetService
-      readonly clock: Clock
-    },
-  ) {}
+  constructor(private readonly parts: ServiceParts) {}
 
   async query(request: SearchRequest, context: RequestContext): Promise<QueryReply> {
     const space = await refusing('failed', () => this.parts.spaces.find(request, context))

@@ -14,7 +14,6 @@ import type {PartitionId} from '../entity/ids.js'
 import {limits} from '../entity/limits.js'
 import type {RequestContext} from '../entity/request.js'
 import type {Space} from '../entity/space.js'
-import type {Clock} from '../env/clock.js'
 import {threadShare} from '../env/tasks/thread-share.js'
 import {paramError} from '../errors/coded-error.js'
 import {AnswerSize, documentBytes} from '../rpc/answer-size.js'
@@ -23,10 +22,10 @@ import {type DocumentJson, DocumentView} from './document-view.js'
 import {withKeyFilter} from './key-filter.js'
 import {refusing} from './refusal.js'
 import {type LoadBalance, readLoadBalance} from './replica-choice.js'
-import type {Scatter} from './scatter.js'
 import {readCursor, type ScrollPosition, writeCursor} from './scroll-cursor.js'
 import {filterOf, partitionsOf, projectionOf, type SearchRequest} from './search-request.js'
-import type {SpaceLookup, SpaceNames} from './space-lookup.js'
+import type {ServiceParts} from './service-parts.js'
+import type {SpaceNames} from './space-lookup.js'
 
 type Selection = 'filter' | 'fields' | 'vectorValue' | 'partitionId' | 'partitionNames' | 'loadBalance'
 
@@ -59,14 +58,7 @@ const timeShare = 0.5
 const callDocumentsMax = 500
 
 export class ScrollService {
-  constructor(
-    private readonly parts: {
-      readonly spaces: SpaceLookup
-      readonly scatter: Scatter
-      readonly cluster: string
-      readonly clock: Clock
-    },
-  ) {}
+  constructor(private readonly parts: ServiceParts) {}
 
   async scroll(request: ScrollRequest, context: RequestContext): Promise<ScrollReply> {
     const space = await refusing('failed', () => this.parts.spaces.find(request, context))

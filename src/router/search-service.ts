@@ -13,7 +13,6 @@ import type {PartitionId} from '../entity/ids.js'
 import {limits} from '../entity/limits.js'
 import type {RequestContext} from '../entity/request.js'
 import type {Space} from '../entity/space.js'
-import type {Clock} from '../env/clock.js'
 import {threadShare} from '../env/tasks/thread-share.js'
 import {CodedError, paramError} from '../errors/coded-error.js'
 import {AnswerSize, isAnswerTooLarge} from '../rpc/answer-size.js'
@@ -21,7 +20,6 @@ import {isLargeRead} from '../rpc/call-cost.js'
 import type {WireProjection, WireSearch} from '../rpc/ps-messages.js'
 import {boundedOutcomes} from './bounded-outcomes.js'
 import {type DocumentJson, renderFacetValue} from './document-view.js'
-import type {GetService} from './get-service.js'
 import {searchHybrid} from './hybrid-search.js'
 import {refuseWithKeyFilter, withKeyFilter} from './key-filter.js'
 import {type HitList, mergeHits, windowOf} from './merge.js'
@@ -32,14 +30,13 @@ import {ignoredKeys, type RankedLists, rankedLists} from './ranked-lists.js'
 import {refuse, refusing} from './refusal.js'
 import {readLoadBalance} from './replica-choice.js'
 import {routingOf} from './routing.js'
-import type {Scatter} from './scatter.js'
 import {matchesIn, renderHits} from './search-answer.js'
 import {type Diversity, diversified, readDiversity} from './search-diversity.js'
 import {SearchExplanation, type SearchedField} from './search-explanation.js'
 import {type Grouping, readGrouping, searchGroups} from './search-groups.js'
 import {hasPieces, searchPieces} from './search-pieces.js'
 import {checkedAgainst, partitionsOf, readIndexParams, type SearchRequest} from './search-request.js'
-import type {SpaceLookup} from './space-lookup.js'
+import type {ServiceParts} from './service-parts.js'
 import {readTextQueries, type SearchedText} from './text-queries.js'
 import {searchTexts} from './text-search.js'
 
@@ -83,14 +80,7 @@ interface Found {
 }
 
 export class SearchService {
-  constructor(
-    private readonly parts: {
-      readonly spaces: SpaceLookup
-      readonly scatter: Scatter
-      readonly gets: GetService
-      readonly clock: Clock
-    },
-  ) {}
+  constructor(private readonly parts: ServiceParts) {}
 
   /** Returns the reply; for a search with many vectors, as pieces of JSON. */
   async search(given: SearchRequest, context: RequestContext): Promise<SearchReply | AsyncGenerator<string>> {

@@ -11,13 +11,11 @@ import type {RequestContext} from '../entity/request.js'
 import type {Space} from '../entity/space.js'
 import {paramError} from '../errors/coded-error.js'
 import {encodeDocuments} from '../rpc/document-codec.js'
-import type {DocumentParsers} from './document-parser.js'
 import {withKeyFilter, withKeyValues} from './key-filter.js'
-import type {LayoutChanges} from './layout-changes.js'
 import {refusing} from './refusal.js'
-import type {Scatter} from './scatter.js'
 import {filterOf, partitionsOf, type SearchRequest} from './search-request.js'
-import type {SpaceLookup, SpaceNames} from './space-lookup.js'
+import type {ServiceParts} from './service-parts.js'
+import type {SpaceNames} from './space-lookup.js'
 import {type WholeWrite, WriteRounds} from './write-rounds.js'
 
 export interface UpdateRequest extends SpaceNames, Pick<SearchRequest, 'filter' | 'partitionId' | 'partitionNames'> {
@@ -25,14 +23,7 @@ export interface UpdateRequest extends SpaceNames, Pick<SearchRequest, 'filter' 
 }
 
 export class UpdateService {
-  constructor(
-    private readonly parts: {
-      readonly spaces: SpaceLookup
-      readonly parsers: DocumentParsers
-      readonly scatter: Scatter
-      readonly layouts: LayoutChanges
-    },
-  ) {}
+  constructor(private readonly parts: ServiceParts) {}
 
   update(request: UpdateRequest, context: RequestContext): Promise<WholeWrite> {
     const {spaces, scatter, layouts} = this.parts

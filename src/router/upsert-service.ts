@@ -13,14 +13,13 @@ import {fieldsVersionOf, isSameSpace, type Space} from '../entity/space.js'
 import {type CodedError, paramError, toCodedError} from '../errors/coded-error.js'
 import {batchLengthOf, decodeDocuments, encodeDocuments} from '../rpc/document-codec.js'
 import type {ItemResult} from '../rpc/ps-messages.js'
-import type {DocumentParsers} from './document-parser.js'
 import {refuseWithKeyFilter, withKeyValues} from './key-filter.js'
-import {isReplaced, type LayoutChanges} from './layout-changes.js'
+import {isReplaced} from './layout-changes.js'
 import {outcomesOf} from './outcome.js'
 import {Refusal, refusing} from './refusal.js'
 import {type PartitionGroup, routingOf} from './routing.js'
-import type {Scatter} from './scatter.js'
-import type {SpaceLookup, SpaceNames} from './space-lookup.js'
+import type {ServiceParts} from './service-parts.js'
+import type {SpaceNames} from './space-lookup.js'
 
 export interface UpsertRequest extends SpaceNames {
   readonly documents: readonly unknown[]
@@ -48,14 +47,7 @@ const itemFailedCode = 404
 const writeMax = {bytes: 512 * 1024, documents: 500}
 
 export class UpsertService {
-  constructor(
-    private readonly parts: {
-      readonly spaces: SpaceLookup
-      readonly parsers: DocumentParsers
-      readonly scatter: Scatter
-      readonly layouts: LayoutChanges
-    },
-  ) {}
+  constructor(private readonly parts: ServiceParts) {}
 
   async upsert(request: UpsertRequest, context: RequestContext): Promise<UpsertReply> {
     const {space, documents, override} = await refusing('failed', async () => {
