@@ -1,4 +1,4 @@
-/** The body of every JSON answer: `{"code","request_id","msg"?,"data"?,"outcome"?}` (`docs/rest.md`). */
+/** The body of every JSON answer: `{"code","request_id","msg"?,"data"?,"outcome"?,"refused"?}` (`docs/rest.md`). */
 import {stringifyJson} from '../entity/json.js'
 import {CodedError, toCodedError} from '../errors/coded-error.js'
 import {errorCodes} from '../errors/codes.js'
@@ -14,6 +14,8 @@ export class HttpFault extends Error {
     message: string,
     /** Set if a write may have happened although it is reported as failed. */
     readonly outcome?: 'unknown',
+    /** Set if a safety check has refused the request, which has the code of a fault. */
+    readonly refused?: true,
   ) {
     super(message)
   }
@@ -69,8 +71,8 @@ export function successBody(requestId: string, data: unknown): string {
 }
 
 export function faultBody(requestId: string, fault: HttpFault): string {
-  const {code, message: msg, outcome} = fault
-  return stringifyJson({code, request_id: requestId, msg, ...(outcome === undefined ? {} : {outcome})})
+  const {code, message: msg, outcome, refused} = fault
+  return stringifyJson({code, request_id: requestId, msg, outcome, refused})
 }
 
 /**
@@ -91,7 +93,8 @@ export function faultOf(thrown: unknown, errorStatus: ErrorStatus): HttpFault {
   }
   const status = typeof errorStatus === 'number' ? errorStatus : errorStatus(thrown)
   if (thrown.code < ownCodesFrom) return new HttpFault(status, thrown.code, thrown.message)
-  return new HttpFault(status, errorCodes.INTERNAL_ERROR.code, thrown.detail || thrown.message)
+  const refused = thrown.errorName === 'GUARD_FAILED' || undefined
+  return new HttpFault(status, errorCodes.INTERNAL_ERROR.code, thrown.detail || thrown.message, undefined, refused)
 }
 
 /** As `faultOf`, for a write that a partition may have received. Its outcome is unknown after a timeout, or if the error says so. */

@@ -170,9 +170,10 @@ describe('commands for entities', () => {
     expect([unknown.code, unknown.body.error?.hint]).toEqual([2, 'its ranges are june'])
     expect((await command('space ranges add web/images june 2026-07-01', '-y')).code).toBe(2)
     expect((await command('space partitions set web/visits 1', '-y')).code).toBe(2)
-    expect((await command('space partitions cancel web/visits', '-y')).body.error?.message).toContain(
-      'can be cancelled',
-    )
+    expect((await command('space partitions cancel web/visits', '-y')).body.error).toMatchObject({
+      message: expect.stringContaining('can be cancelled'),
+      exit: 6,
+    })
     expect((await command('space partitions set web/visits 3', '-y')).code).toBe(0)
     expect(await rowsOf('space list web', 'name', 'partitions')).toContainEqual(['visits', 3])
     expect((await command('space delete web/visits', '-y')).code).toBe(0)

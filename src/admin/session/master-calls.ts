@@ -9,7 +9,7 @@ import {basicAuth} from '../../entity/basic-auth.js'
 import {stringifyJson} from '../../entity/json.js'
 import {sentence} from '../../entity/sentence.js'
 import {CodedError} from '../../errors/coded-error.js'
-import {errorNameOf} from '../../errors/codes.js'
+import {errorCodes, errorNameOf} from '../../errors/codes.js'
 import {neverSent} from '../../errors/never-sent.js'
 import {etcdRefusal, isStoreFull} from '../../meta/etcd-refusal.js'
 import {type HttpCall, type HttpReply, type HttpTls, httpCall} from './http-call.js'
@@ -101,8 +101,9 @@ interface Envelope {
 
 /** Null if the reply is not that of a master or a router. */
 export function envelopeIn({status, body}: HttpReply): Envelope | null {
-  const {code, data, msg, outcome} = objectOrNull(body) ?? {}
-  if (typeof code !== 'number') return null
+  const {code: sent, data, msg, outcome, refused} = objectOrNull(body) ?? {}
+  if (typeof sent !== 'number') return null
+  const code = refused === true ? errorCodes.GUARD_FAILED.code : sent
   return {code, data, detail: typeof msg === 'string' ? msg : `status ${status}`, isUncertain: outcome === 'unknown'}
 }
 
