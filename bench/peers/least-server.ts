@@ -7,7 +7,6 @@ import type {AddressInfo} from 'node:net'
 import {join} from 'node:path'
 import {crc32} from 'node:zlib'
 import type {Hit, ReplicaEngine} from '../../src/engine/engine.js'
-import {inlineRuntime} from '../../src/engine/runtime/inline-runtime.js'
 import {segmentEngines} from '../../src/engine/segment-engine.js'
 import {floatsOfBase64} from '../../src/entity/base64-vector.js'
 import type {Filter} from '../../src/entity/document.js'
@@ -15,6 +14,7 @@ import type {FieldSpec} from '../../src/entity/field.js'
 import {systemClock} from '../../src/env/clock.js'
 import {systemDisk} from '../../src/env/disk.js'
 import {spaceOf} from '../../test/engine/spaces.js'
+import {inlineRuntime} from '../../test/harness/inline-runtime.js'
 
 interface Body {
   readonly fields?: FieldSpec[]

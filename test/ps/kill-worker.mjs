@@ -2,7 +2,7 @@
 // indexes and takes checkpoints all the while, and prints each step once it is acknowledged. It runs from the
 // built sources.
 const [, , sources, root, space, firstStep] = process.argv
-const {inlineRuntime} = await import(`${sources}/engine/runtime/inline-runtime.js`)
+const {inlineRuntime} = await import(`${sources}/../test/harness/inline-runtime.js`)
 const {segmentEngines} = await import(`${sources}/engine/segment-engine.js`)
 const {Pool} = await import(`${sources}/env/tasks/pool.js`)
 const {silentLog} = await import(`${sources}/env/log.js`)

@@ -4,13 +4,13 @@
  */
 import {crc32} from 'node:zlib'
 import type {OpenReplicaEngine, ReplicaEngine} from '../../src/engine/engine.js'
-import {inlineRuntime} from '../../src/engine/runtime/inline-runtime.js'
 import type {EngineRuntime} from '../../src/engine/runtime/runtime.js'
 import {segmentEngines} from '../../src/engine/segment-engine.js'
 import type {StoredDocument} from '../../src/entity/document.js'
 import type {Env} from '../../src/env/env.js'
 import {isDamage} from '../../src/env/files/sealed-file.js'
 import {encodeStored} from '../../src/rpc/document-codec.js'
+import {inlineRuntime} from '../harness/inline-runtime.js'
 
 /** The sum of the hashes of all documents, so that an update only has to hash the documents that it changes. */
 class Content {

@@ -1,9 +1,9 @@
 import {describe, expect, test} from 'vitest'
-import {inlineRuntime} from '../../../src/engine/runtime/inline-runtime.js'
 import {headBytes, paddedDimension, slotCount} from '../../../src/engine/vectors/index-layout.js'
 import {scratchOf} from '../../../src/engine/vectors/scratch.js'
 import {systemClock} from '../../../src/env/clock.js'
 import {systemDisk} from '../../../src/env/disk.js'
+import {inlineRuntime} from '../../harness/inline-runtime.js'
 import {SeededRandom, testSeed} from '../../harness/random.js'
 import {
   codeOf,

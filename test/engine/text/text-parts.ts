@@ -1,7 +1,6 @@
 /** Parts of a text search on a simulated disk, and BM25 by looking at every document. */
 import {addRow, emptyBitmap, hasRow, type RowSet, rowSetOf} from '../../../src/engine/bitmap.js'
 import {BlockFile} from '../../../src/engine/files/block-file.js'
-import {inlineRuntime} from '../../../src/engine/runtime/inline-runtime.js'
 import type {TaskPause} from '../../../src/engine/runtime/runtime.js'
 import {findTexts, type TextPart} from '../../../src/engine/text/find-texts.js'
 import {TailTexts} from '../../../src/engine/text/tail-texts.js'
@@ -12,6 +11,7 @@ import {type RunLimits, writeTextIndex} from '../../../src/engine/text/write-tex
 import {systemClock} from '../../../src/env/clock.js'
 import type {FileSummary} from '../../../src/env/files/file-summary.js'
 import {Turns} from '../../../src/env/tasks/turns.js'
+import {inlineRuntime} from '../../harness/inline-runtime.js'
 import {SeededRandom} from '../../harness/random.js'
 import {SimDisk} from '../../harness/sim-disk.js'
 

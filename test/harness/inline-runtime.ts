@@ -1,10 +1,11 @@
 /** The runtime without threads, for tests and the simulator. It never reads the time, so equal calls run in an equal order. */
-import {nextTurn} from '../../env/clock.js'
-import type {Env} from '../../env/env.js'
-import type {Caller} from '../read-turns.js'
-import {Arenas} from './arenas.js'
-import {throwIfGone} from './canceled.js'
-import type {EngineRuntime, TaskPause, TaskThread} from './runtime.js'
+
+import type {Caller} from '../../src/engine/read-turns.js'
+import {Arenas} from '../../src/engine/runtime/arenas.js'
+import {throwIfGone} from '../../src/engine/runtime/canceled.js'
+import type {EngineRuntime, TaskPause, TaskThread} from '../../src/engine/runtime/runtime.js'
+import {nextTurn} from '../../src/env/clock.js'
+import type {Env} from '../../src/env/env.js'
 
 /** One pause in so many lets the event loop turn. */
 const pausesPerTurn = 4
