@@ -52,8 +52,8 @@ export const keysChinese = {
     '供 Prometheus（/metrics）和探针（/live、/ready）使用的端口；端口已被占用不算错误',
   'port of the router’s HTTP API, for clients': 'router 的 HTTP API 端口，供客户端使用',
   'accepted but ignored: routers have no RPC service': '可以设置但会被忽略：router 没有 RPC 服务',
-  'maximum number of simultaneous calls from one process to one partition server':
-    '一个进程对一个分区服务器的最大并发调用数',
+  'maximum number of simultaneous calls from one process over the network to one partition server; masters make one for each partition that they create':
+    '一个进程通过网络对一个分区服务器的最大并发调用数；master 每创建一个分区就发起一次调用',
   'time limit of a request that names no timeout, in milliseconds': '未指定 timeout 的请求的时限，以毫秒计',
   'true: the router serves a web page for operators and newcomers at /ui':
     'true：router 在 /ui 提供供运维人员和新用户使用的网页',

@@ -199,7 +199,7 @@ const routerRows = {
   }),
   concurrent_num: positiveKey({
     fallback: 2000,
-    note: 'maximum number of simultaneous calls from one process to one partition server',
+    note: 'maximum number of simultaneous calls from one process over the network to one partition server; masters make one for each partition that they create',
   }),
   rpc_timeout: positiveKey({
     fallback: 10_000,

@@ -91,7 +91,7 @@ export class Scatter {
     request: Call<M>,
     {loadBalance, context}: {readonly loadBalance: LoadBalance; readonly context: RequestContext},
   ): Promise<PsResponse<M>> {
-    if (loadBalance === 'leader') return this.write(space, partition, method, request, context)
+    if (loadBalance === 'leader') return this.#readFromLeader(space, partition, method, request, context)
     const find = () => this.parts.replicas.forRead(this.#partition(space, partition), loadBalance)
     let servers = find()
     if (servers.length === 0) servers = await this.#awaitServers(partition, find, context)
@@ -114,20 +114,33 @@ export class Scatter {
     throw last ?? noServer(partition)
   }
 
-  /** Asks the leader. Writes use it, and reads that must see every earlier write. */
+  /** If the leader is lost while it works on the read, and the partition can elect another, that one is asked. */
+  async #readFromLeader<M extends PsMethod>(
+    ...call: [Space, PartitionId, M, Call<M>, RequestContext]
+  ): Promise<PsResponse<M>> {
+    const hasOthers = (this.#partition(call[0], call[1]).replicas ?? []).length > 1
+    return this.write(...call, hasOthers).catch((thrown: unknown) => {
+      if (!hasOthers || toCodedError(thrown).errorName !== 'CALL_RPCCLIENT_FAILED') throw thrown
+      return this.write(...call)
+    })
+  }
+
+  /** Asks the leader. Writes use it, and reads that must see every earlier write. `endsWithLease` is only for those reads. */
   async write<M extends PsMethod>(
     space: Space,
     partition: PartitionId,
     method: M,
     request: Call<M>,
     context: RequestContext,
+    endsWithLease = false,
   ): Promise<PsResponse<M>> {
     const refused = new Set<NodeId>()
     let hint: Server | undefined
     for (;;) {
       const server = hint ?? (await this.#leader(space, partition, refused, context))
       try {
-        return await this.#ask(server, space, partition, method, request, context)
+        const answer = this.#ask(server, space, partition, method, request, context)
+        return await (endsWithLease ? this.#waiting.wait(server.name, answer) : answer)
       } catch (thrown) {
         const error = toCodedError(thrown)
         if (isReplaced(error)) throw error

@@ -458,6 +458,17 @@ describe('a read', () => {
     expect(await Promise.all(reads)).toEqual([2, 2])
   })
 
+  test('from the leader is answered by the next leader when the lease of a frozen one ends', async () => {
+    ;(await bench.node(one)).hang()
+    await bench.node(two)
+    await bench.partition([one, two], one)
+    const answer = read(bench.scatter(), 'leader', context(60_000))
+    await until('the frozen server has the read', async () => bench.nodes.get(one)?.calls === 1)
+    await bench.partition([one, two], two)
+    await bench.store.transact({then: [{type: 'delete', key: bench.keys.server(one)}]})
+    expect(await answer).toBe(2)
+  })
+
   test('is repeated elsewhere when the server does not have the partition', async () => {
     ;(await bench.node(one)).answer = async () => {
       throw new CodedError('PARTITION_NOT_EXIST')
