@@ -10,7 +10,7 @@ import {Decimal} from './decimal.js'
 import {type Element, JsonCutter, membersOf} from './json-elements.js'
 import {embeddingRows, isFailedRequest, tableRows} from './json-tables.js'
 import {matrixColumn} from './matrix-rows.js'
-import type {Row} from './row-source.js'
+import type {Row, RowSource} from './row-source.js'
 
 /** No document is larger, so a bracket or a quote is missing. */
 const objectCharactersMax = 64 * 1024 * 1024
@@ -19,12 +19,8 @@ const tableCharactersMax = 256 * 1024 * 1024
 
 type Names = readonly string[] | null
 
-export interface JsonRows {
-  /** Known once there are rows. */
-  readonly hasLines: boolean
-  readonly columns: readonly string[]
-  readonly pieces: AsyncIterable<readonly Row[]>
-}
+/** `hasLines` is known once there are rows. */
+export type JsonRows = Pick<RowSource, 'hasLines' | 'columns' | 'pieces'>
 
 export function jsonLineRows(text: AsyncIterable<string>, path: string, names: Names): JsonRows {
   const reader = new ObjectReader(names)

@@ -29,11 +29,7 @@ const groupBytesMax = 1024 ** 3
 
 const unnamedIndex = '__index_level_0__'
 
-export interface ParquetRows {
-  readonly columns: readonly string[]
-  readonly pieces: AsyncIterable<readonly Row[]>
-  close(): Promise<void>
-}
+export type ParquetRows = Pick<RowSource, 'columns' | 'pieces' | 'close'>
 
 /** `bytes.read` follows the rows. Errors: USAGE. */
 export async function parquetRows(disk: Disk, path: string, bytes: RowSource['bytes']): Promise<ParquetRows> {

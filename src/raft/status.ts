@@ -1,22 +1,18 @@
 /** The state of a core as an operator sees it. */
 
 import type {NodeId} from '../entity/ids.js'
+import type {HardState} from './entry.js'
 import type {Membership} from './membership.js'
 import type {Progress} from './progress.js'
-import type {RaftRole} from './ready.js'
+import type {SoftState} from './ready.js'
 import type {Core} from './state.js'
 import {termAt} from './term-index.js'
 
-export interface RaftReport {
+export interface RaftReport extends HardState, SoftState {
   readonly id: NodeId
-  readonly role: RaftRole
-  readonly leader: NodeId | null
-  readonly term: number
-  readonly vote: NodeId | null
   readonly firstIndex: number
   readonly lastIndex: number
   readonly durable: number
-  readonly commit: number
   /** The term of the entry at `commit`. */
   readonly commitTerm: number
   readonly applied: number

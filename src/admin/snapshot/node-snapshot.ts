@@ -3,15 +3,12 @@ import type {Config} from '../../config/config.js'
 import type {LoadedConfig} from '../../config/loaded.js'
 import {basicAuth} from '../../entity/basic-auth.js'
 import {isObject} from '../../entity/json.js'
-import type {Env} from '../../env/env.js'
 import type {NodeRequest} from '../../env/net/node-request.js'
 import {CodedError} from '../../errors/coded-error.js'
 import {errorNameOf} from '../../errors/codes.js'
-import type {Keys} from '../../meta/keys.js'
-import type {MetaStore} from '../../meta/store.js'
 import {authorityOf} from '../../node/etcd-spec.js'
 import {httpSend} from '../../router/http-send.js'
-import type {PsCaller} from '../../rpc/ps-api.js'
+import type {RouterOptions} from '../../router/router.js'
 import {jsonOrNull} from '../session/loose-json.js'
 import {answered} from './answer.js'
 import type {ClusterSnapshot} from './cluster-snapshot.js'
@@ -19,12 +16,8 @@ import {collect} from './collect.js'
 import {metadataSource} from './metadata-source.js'
 import {routerReportIn} from './reports.js'
 
-export interface NodeSources {
+export interface NodeSources extends Pick<RouterOptions, 'env' | 'store' | 'keys' | 'rpc'> {
   readonly config: Config
-  readonly env: Env
-  readonly store: MetaStore
-  readonly keys: Keys
-  readonly rpc: PsCaller
   /** As the nodes of the cluster call each other. */
   readonly request: NodeRequest
 }

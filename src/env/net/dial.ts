@@ -3,13 +3,12 @@
  * cluster's key. Then the listener says which node it is.
  */
 import {CodedError} from '../../errors/coded-error.js'
-import type {Clock} from '../clock.js'
-import type {Random} from '../random.js'
+import type {Env} from '../env.js'
 import {Connection, type ConnectionEvents} from './connection.js'
 import {type Frame, FrameKind} from './frame.js'
 import {decodeGreeting, decodeRefusal, encodeAnswer, type Nonces, newNonce, verifyConclusion} from './handshake.js'
 import {assertMeant, decodeIntroduction, type NodePlace} from './introduction.js'
-import type {Address, Network, TlsDialOptions} from './network.js'
+import type {Address, TlsDialOptions} from './network.js'
 
 export interface DialOptions {
   readonly authKey: string
@@ -20,11 +19,7 @@ export interface DialOptions {
   readonly tls?: TlsDialOptions | undefined
 }
 
-export interface DialEnv {
-  readonly clock: Clock
-  readonly random: Random
-  readonly network: Network
-}
+export type DialEnv = Pick<Env, 'clock' | 'random' | 'network'>
 
 export interface Dialled {
   readonly connection: Connection
