@@ -188,3 +188,42 @@ describe('a process is killed in the middle', () => {
     expect(await digests(cluster, 'third')).toEqual(await digests(cluster, 'items'))
   })
 })
+
+describe('the space changes during its backup', () => {
+  let written = 0
+  /** Returns how the backup ends. */
+  async function backUpDuring(change: () => Promise<unknown>) {
+    await upsertItems(cluster, 5_000 + written, 5_030 + written)
+    written += 30
+    const held = gate(/^PUT .*\/blocks\//)
+    const begun = await beginBackup(cluster, 'items', s3.storage)
+    await held.reached
+    await change().finally(held.release)
+    return backupEnd(cluster, 'items', begun)
+  }
+  const rename = (from: string, name: string) => cluster.ask('PUT', `/dbs/db/spaces/${from}`, {name})
+
+  test('another space takes its name: the backup has the first one', async () => {
+    const end = await backUpDuring(async () => {
+      await rename('items', 'former')
+      const fields = [{name: 'v', type: 'vector', dimension: 4, index: {name: 'v', type: 'FLAT'}}]
+      await cluster.ask('POST', '/dbs/db/spaces', {name: 'items', partition_num: 1, replica_num: 1, fields})
+    })
+    expect(end).toMatchObject(completed)
+    await beginRestore(cluster, 'swapped', s3.storage, {source_space_name: 'items'})
+    expect(await restoreEnd(cluster, 'swapped')).toMatchObject(completed)
+    expect(await idsIn('swapped')).toEqual(await idsIn('former'))
+    await rename('items', 'latter')
+    await rename('former', 'items')
+  })
+
+  test('it gets more partitions: the backup has the new ones', async () => {
+    const end = await backUpDuring(() => cluster.ask('PUT', '/dbs/db/spaces/items?timeout=60000', {partition_num: 4}))
+    expect(end).toMatchObject({...completed, completed_tasks: 4})
+  })
+
+  test('it is deleted: the backup fails at once', async () => {
+    const end = await backUpDuring(() => cluster.ask('DELETE', '/dbs/db/spaces/items'))
+    expect(JSON.stringify(end)).toContain('was deleted during its backup')
+  })
+})

@@ -15,7 +15,7 @@ import type {BackupStorage, PartitionSummary, SpaceBackup} from '../../entity/ba
 import {stringifyJson} from '../../entity/json.js'
 import {fieldsVersionOf, identityOf, isBeingCreated, type Space} from '../../entity/space.js'
 import type {Env} from '../../env/env.js'
-import {type CodedError, paramError, toCodedError} from '../../errors/coded-error.js'
+import {CodedError, paramError, toCodedError} from '../../errors/coded-error.js'
 import {type Call, type Dependencies, findDb, findSpace} from '../dependencies.js'
 import {callLeader, onAll} from '../servers/partition-servers.js'
 import {tellPartitions} from '../spaces/tell-partitions.js'
@@ -77,7 +77,7 @@ export class Backups {
     })
     task.run(async (own) => {
       const began = this.env.clock.wallMs()
-      const {partitions, space: stored} = await this.#storePartitions(name, {store, request, task}, own)
+      const {partitions, space: stored} = await this.#storePartitions(name, space, {store, request, task}, own)
       const backup: SpaceBackup = {
         cluster: name.cluster,
         ...subject,
@@ -147,6 +147,7 @@ export class Backups {
   /** Backs up all partitions, and repeats until they all have the same indexes and the space's partitions did not change meanwhile. */
   async #storePartitions(
     name: BackupName,
+    begun: Space,
     {store, request, task}: {readonly store: ObjectStore; readonly request: BackupRequest; readonly task: RunningTask},
     call: Call,
   ): Promise<StoredPartitions> {
@@ -156,24 +157,29 @@ export class Backups {
     const asked = {storage, source, mark: schemaKey(name), isFull, ...rate}
     const blocks = blocksIn(store, name)
     for (let round = 1; round <= roundsMax; round++) {
-      const space = await this.#space(name, call)
+      const space = await this.#current(begun, call)
+      const hasOtherPartitions = async () => slotsIn(await this.#current(begun, call)) !== slotsIn(space)
       const owned = {...asked, owner: identityOf(space)}
       task.plan(space.partitions.length)
       const bytes = new BackedUpBytes(this.dependencies, space.partitions, task)
-      const partitions = await bytes.shownDuring(call, () =>
-        onAll(space.partitions, call, async (partition, own) => {
-          const summary = await persistently(
-            this.dependencies,
-            {what: `partition ${partition.id}`, waits: task.waits},
-            own,
-            () =>
-              callLeader(this.dependencies, partition, 'backUpPartition', {partitionId: partition.id, ...owned}, own),
-          )
-          task.oneDone()
-          bytes.complete(partition.id, summary.bytes)
-          return summary
-        }),
+      const summaries = await bytes.shownDuring(call, () =>
+        onAll(space.partitions, call, (partition, own) =>
+          persistently(this.dependencies, {what: `partition ${partition.id}`, waits: task.waits}, own, async () => {
+            try {
+              const one = {partitionId: partition.id, ...owned}
+              const summary = await callLeader(this.dependencies, partition, 'backUpPartition', one, own)
+              task.oneDone()
+              bytes.complete(partition.id, summary.bytes)
+              return [summary]
+            } catch (thrown) {
+              // The partition may be gone for good. The next round has those that serve now.
+              if (await hasOtherPartitions()) return []
+              throw thrown
+            }
+          }),
+        ),
       )
+      const partitions = summaries.flat()
       const schemas = new Map<string, Space>()
       for (const {state} of partitions) {
         const {space: found} = await readStoredPartition(blocks, state)
@@ -183,16 +189,20 @@ export class Backups {
       const hasMissedFields = [...schemas.values()].some((one) => fieldsVersionOf(one) < fieldsVersionOf(space))
       if (hasMissedFields) await tellPartitions(this.dependencies, space, call)
       if (schema === undefined || schemas.size > 1 || hasMissedFields) continue
-      if (slotsIn(await this.#space(name, call)) !== slotsIn(space)) continue
+      if (partitions.length < space.partitions.length || (await hasOtherPartitions())) continue
       const {fields, space_properties, indexes = [], field_changes = noFieldChanges} = schema
       const hasChanges = (schema.field_changes ?? space.field_changes) !== undefined
-      return {space: {...space, fields, space_properties, indexes, ...(hasChanges ? {field_changes} : {})}, partitions}
+      const stored = {...space, name: begun.name, fields, space_properties, indexes}
+      return {space: hasChanges ? {...stored, field_changes} : stored, partitions}
     }
     throw paramError('the indexes or the partitions of the space kept changing during the backup', {retryable: true})
   }
 
-  async #space({db, space}: BackupName, call: Call): Promise<Space> {
-    return (await findSpace(this.dependencies, await findDb(this.dependencies, db, call), space, call)).value
+  /** Reads by id, because another space may have the name by now. */
+  async #current({db_id, id, name}: Space, call: Call): Promise<Space> {
+    const stored = await this.dependencies.repository.space(db_id, id, call)
+    if (stored === null) throw new CodedError('SPACE_NOT_EXIST', `space:[${name}] was deleted during its backup`)
+    return stored.value
   }
 }
 
