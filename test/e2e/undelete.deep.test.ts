@@ -132,6 +132,22 @@ it('a dropped range comes back, with the fields that its space got meanwhile', a
   expect([await shelved(), await rows('space', 'list', '--deleted')]).toEqual([[], []])
 })
 
+it('a dropped range does not return beside a newer one with its dates, and keeps its replicas', async () => {
+  const ranges = ['2020', '2021', '2030'].map((year) => ({name: `to${year}`, value: `${year}-01-01`}))
+  const fields = [vector, {name: 'day', type: 'date'}]
+  await create('days', 1, {fields, replica_num: 1, partition_rule: {type: 'RANGE', field: 'day', ranges}})
+  for (const range of ['to2020', 'to2021']) await change('space', 'ranges', 'drop', 'db/days', range)
+  await change('space', 'ranges', 'add', 'db/days', 'spring', '2020-06-01')
+  const refused = await run('space', 'undelete', 'db/days', '--range', 'to2021', '--yes')
+  expect(refused).toEqual({code: 6, text: expect.stringContaining('the newer range')})
+  await change('space', 'ranges', 'drop', 'db/days', 'spring', '--purge')
+  await change('space', 'replicas', 'set', 'db/days', '2')
+  for (const range of ['to2020', 'to2021']) await change('space', 'undelete', 'db/days', '--range', range)
+  const again = await run('space', 'replicas', 'set', 'db/days', '2', '--yes')
+  expect(again).toEqual({code: 6, text: expect.stringMatching(/partitions \d+, \d+ do not have 2 replicas/)})
+  await change('space', 'delete', 'db/days', '--purge')
+})
+
 describe('a scrub', () => {
   /** Creates a space with documents in a checkpoint, and returns its only partition. */
   async function filled(name: string, y: number): Promise<number> {

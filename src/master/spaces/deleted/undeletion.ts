@@ -4,7 +4,7 @@ import type {DeletionRecord} from '../../../entity/deletion.js'
 import {nameFault} from '../../../entity/names.js'
 import type {Partition} from '../../../entity/partition.js'
 import {everyPartition, partitionChangeUnderWay, withPartitions} from '../../../entity/partition-change.js'
-import {inOrder, newRangesFault} from '../../../entity/partition-rule.js'
+import {inOrder, newRangesFault, rangeParts} from '../../../entity/partition-rule.js'
 import type {PartitionRange, Space} from '../../../entity/space.js'
 import {CodedError, paramError} from '../../../errors/coded-error.js'
 import {absent, putRecord, type Stored, unchanged} from '../../../meta/repository.js'
@@ -134,6 +134,10 @@ export class Undeletion {
     const fault = newRangesFault(rule, [range], partition_num)
     if (fault !== null) throw refused(`${fault}; drop the range that is in its way`)
     const ranges = inOrder([...rule.ranges, range])
+    // Its documents would be in the wrong range. One with lower ids existed beside it, and was only undeleted first.
+    const parts = rangeParts(range.name, was.partition_rule ?? rule, {...rule, ranges}).map((part) => part.name)
+    const newer = partitions.find((one) => parts.includes(one.name) && was.partitions.every(({id}) => id < one.id))
+    if (newer !== undefined) throw refused(`the newer range [${newer.name}] has some of its dates; drop that first`)
     const returned = was.partitions.map((partition) => ({...partition, db_id: stored.value.db_id}))
     const space = {
       ...withPartitions(stored.value, [...partitions, ...returned], {...rule, ranges}),
