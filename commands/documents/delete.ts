@@ -1,12 +1,14 @@
 import {counted} from '../../src/admin/messages/message.js'
-import {proposal} from '../../src/admin/session/changes/proposal.js'
+import {changedMeanwhile, proposal} from '../../src/admin/session/changes/proposal.js'
 import {deleteByFilter, deleteByIds} from '../../src/admin/topics/documents/change-documents.js'
 import {countDocuments} from '../../src/admin/topics/documents/document-pages.js'
 import {getDocuments} from '../../src/admin/topics/documents/read-documents.js'
+import {spacePath} from '../../src/admin/topics/entities/master-request.js'
 import {DocumentsCommand, filterFlag, refuseFlags, spaceArg} from '../../src/cli/command/documents-command.js'
 import {shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {deletedView} from '../../src/cli/views/documents-view.js'
+import {isObject} from '../../src/entity/json.js'
 import {sentence} from '../../src/entity/sentence.js'
 import {shellWord} from '../../src/entity/shell-word.js'
 import {CodedError} from '../../src/errors/coded-error.js'
@@ -34,6 +36,11 @@ export default class DocumentsDelete extends DocumentsCommand<typeof DocumentsDe
       })
     }
     const {calls, schema, gaps} = await this.open(space)
+    const spaceId = async () => {
+      const {data} = await calls.get(`/cache${spacePath(schema.db, schema.space)}`)
+      return isObject(data) ? data.id : undefined
+    }
+    const shownId = await spaceId().catch(() => undefined)
     const {filters} = await this.selection(schema, this.flags)
     const onlyIds = {filters: null, fields: ['_id'], hasVectors: false}
     const matches =
@@ -46,6 +53,8 @@ export default class DocumentsDelete extends DocumentsCommand<typeof DocumentsDe
       isDestructive: true,
     })
     return this.carryOut(plan, async () => {
+      // The name may stand for another space by now. This is not checked if the router does not tell the id.
+      if (shownId !== undefined && (await spaceId()) !== shownId) throw changedMeanwhile()
       const deleted = await (filters === null
         ? deleteByIds(calls, schema, ids)
         : deleteByFilter(calls, schema, filters))

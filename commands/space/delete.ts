@@ -1,6 +1,5 @@
 import {keysOf} from '../../src/admin/topics/entities/master-request.js'
 import {deleteSpace} from '../../src/admin/topics/entities/requests.js'
-import {showSpace} from '../../src/admin/topics/entities/space-row.js'
 import {RequestCommand} from '../../src/cli/command/request-command.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {boolean} from '../../src/cli/parameters/flags.js'
@@ -14,8 +13,7 @@ export default class SpaceDelete extends RequestCommand<typeof SpaceDelete> {
   static override flags = {purge: boolean({description: 'skip the grace period: the documents cannot be recovered'})}
 
   async run() {
-    const {rows} = await showSpace(await this.session.reading(), this.args.space)
     const keys = await keysOf(this.session)
-    return this.ask(...rows.map((row) => deleteSpace(row, keys, this.flags.purge)))
+    return this.askAbout(this.args.space, (row) => deleteSpace(row, keys, this.flags.purge))
   }
 }

@@ -14,8 +14,9 @@ export default class SpacePurge extends RequestCommand<typeof SpacePurge> {
   }
 
   async run() {
-    const meta = await this.session.reading()
     await this.session.require('undelete')
-    return this.ask(await endGrace(meta, 'purge', this.args.space, this.flags))
+    return this.askAfterReading(async () => [
+      await endGrace(await this.session.readAnew(), 'purge', this.args.space, this.flags),
+    ])
   }
 }

@@ -18,8 +18,9 @@ export default class SpaceUndelete extends RequestCommand<typeof SpaceUndelete> 
   }
 
   async run() {
-    const meta = await this.session.reading()
     await this.session.require('undelete')
-    return this.ask(await endGrace(meta, 'undelete', this.args.space, this.flags))
+    return this.askAfterReading(async () => [
+      await endGrace(await this.session.readAnew(), 'undelete', this.args.space, this.flags),
+    ])
   }
 }

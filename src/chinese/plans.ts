@@ -42,7 +42,8 @@ export const plansChinese = {
   'partition {partition}: its replicas are being changed; repeat this afterwards':
     '分区 {partition}：其副本正在变更；请在结束后重试',
   'partition {}: it is still being filled; repeat this afterwards': '分区 {0}：仍在填充数据；请在结束后重试',
-  'someone else has set the number of replicas to {}': '其他人已将副本数设为 {0}',
+  'someone else has changed the space since the plan was shown': '显示计划之后，其他人更改了该空间',
+  'partitions {} do not have {} replicas': '分区 {0} 的副本数不是 {1}',
   'partition {partition}: {reason}': '分区 {partition}：{reason}',
   '{code} {subject}: {reason}': '{code} {subject}：{reason}',
   'partition {partition}: {at}, waiting for {waitsFor}': '分区 {partition}：{at}，正在等待 {waitsFor}',

@@ -84,9 +84,23 @@ describe('between the creation and the execution of a plan,', () => {
 
   test('a number of replicas that someone else has set is not lowered again', async () => {
     const asked = await confirm('space', 'replicas', 'set', 'web/img', '2')
-    await put(keys.space(dbId(1), spaceId(1)), (record) => ({...record, replica_num: 2}))
+    await put(keys.space(dbId(1), spaceId(1)), (record) => {
+      const partitions = (record.partitions as object[]).map((partition) => ({...partition, replicas: [1, 2]}))
+      return {...record, replica_num: 2, partitions}
+    })
     asked.type(`y${pressed.enter}`)
-    await asked.shows('someone else has set the number of replicas to 2')
+    await asked.shows('someone else has changed the space')
+    expect(await asked.exited()).toBe(6)
+  })
+
+  test('a space that has taken the name of the one that was shown is not deleted', async () => {
+    const asked = await confirm('space', 'delete', 'web/img', '--purge')
+    const key = keys.space(dbId(1), spaceId(1))
+    const other = stringifyJson({...(cluster.fixture.records.get(key) as object), id: 9})
+    await put(key, (record) => ({...record, name: 'former'}))
+    await cluster.store.transact({then: [{type: 'put', key: keys.space(dbId(1), spaceId(9)), value: other}]})
+    asked.type(`y${pressed.enter}`)
+    await asked.shows('someone else has changed the space')
     expect(await asked.exited()).toBe(6)
   })
 

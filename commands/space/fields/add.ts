@@ -1,6 +1,5 @@
 import {assignments} from '../../../src/admin/topics/entities/requests.js'
 import {addField} from '../../../src/admin/topics/entities/schema-requests.js'
-import {showSpace} from '../../../src/admin/topics/entities/space-row.js'
 import {RequestCommand} from '../../../src/cli/command/request-command.js'
 import {string as word} from '../../../src/cli/parameters/args.js'
 import {boolean, integer, string} from '../../../src/cli/parameters/flags.js'
@@ -33,7 +32,6 @@ export default class SpaceFieldsAdd extends RequestCommand<typeof SpaceFieldsAdd
   }
 
   async run() {
-    const {rows} = await showSpace(await this.session.reading(), this.args.space)
     const {dimension, index: indexType, nullable, dynamic} = this.flags
     const params = assignments(this.argvWords.slice(3))
     const hasParams = Object.keys(params).length > 0
@@ -46,6 +44,6 @@ export default class SpaceFieldsAdd extends RequestCommand<typeof SpaceFieldsAdd
       ...(dynamic ? {dynamic} : {}),
       ...(indexType === undefined ? {} : {index: {name, type: indexType, ...(hasParams ? {params} : {})}}),
     }
-    return this.ask(...rows.map((row) => addField(row, field)))
+    return this.askAbout(this.args.space, (row) => addField(row, field))
   }
 }

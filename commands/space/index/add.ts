@@ -1,6 +1,5 @@
 import {assignments} from '../../../src/admin/topics/entities/requests.js'
 import {addIndex} from '../../../src/admin/topics/entities/schema-requests.js'
-import {showSpace} from '../../../src/admin/topics/entities/space-row.js'
 import {RequestCommand} from '../../../src/cli/command/request-command.js'
 import {string as word} from '../../../src/cli/parameters/args.js'
 import {string} from '../../../src/cli/parameters/flags.js'
@@ -24,11 +23,10 @@ export default class SpaceIndexAdd extends RequestCommand<typeof SpaceIndexAdd> 
   }
 
   async run() {
-    const {rows} = await showSpace(await this.session.reading(), this.args.space)
     const {field, type} = this.args
     const params = assignments(this.argvWords.slice(3))
     const name = this.flags.name ?? `${field}_${type.toLowerCase()}`
     const index = {name, type, field_name: field, ...(Object.keys(params).length > 0 ? {params} : {})}
-    return this.ask(...rows.map((row) => addIndex(row, index)))
+    return this.askAbout(this.args.space, (row) => addIndex(row, index))
   }
 }

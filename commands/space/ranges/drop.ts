@@ -1,6 +1,5 @@
 import {keysOf} from '../../../src/admin/topics/entities/master-request.js'
 import {dropRange} from '../../../src/admin/topics/entities/partition-requests.js'
-import {showSpace} from '../../../src/admin/topics/entities/space-row.js'
 import {RequestCommand} from '../../../src/cli/command/request-command.js'
 import {string} from '../../../src/cli/parameters/args.js'
 import {boolean} from '../../../src/cli/parameters/flags.js'
@@ -17,8 +16,7 @@ export default class SpaceRangesDrop extends RequestCommand<typeof SpaceRangesDr
   static override flags = {purge: boolean({description: 'skip the grace period: the documents cannot be recovered'})}
 
   async run() {
-    const {rows} = await showSpace(await this.session.reading(), this.args.space)
     const keys = await keysOf(this.session)
-    return this.ask(...rows.map((row) => dropRange(row, this.args.range, keys, this.flags.purge)))
+    return this.askAbout(this.args.space, (row) => dropRange(row, this.args.range, keys, this.flags.purge))
   }
 }

@@ -75,3 +75,7 @@ export function proposalListing(proposal: Proposal, forced: readonly string[]): 
 export function refused(detail: Text, hint: Text): CodedError {
   return new CodedError('GUARD_FAILED', detail, {hint})
 }
+
+export function changedMeanwhile(): CodedError {
+  return refused(sentence`someone else has changed the space since the plan was shown`, sentence`nothing was changed`)
+}

@@ -5,10 +5,8 @@
 
 import {isObject, stringifyJson} from '../../../entity/json.js'
 import {sentence, type Text} from '../../../entity/sentence.js'
-import type {Space} from '../../../entity/space.js'
 import {CodedError} from '../../../errors/coded-error.js'
 import {Keys} from '../../../meta/keys.js'
-import {decodeRecord} from '../../../meta/repository.js'
 import type {KeyValue} from '../../../meta/store.js'
 import {messageText} from '../../messages/message.js'
 import {changedRecordMessage, recordRead} from '../../session/changes/changed-record.js'
@@ -27,6 +25,8 @@ export interface MasterRequest {
   readonly method: HttpCall['method']
   readonly path: string
   readonly body?: unknown
+  /** The space for which the request was made. The master gets only its name. */
+  readonly spaceId?: number
   /** The values that the proposal shows. They never include a password. */
   readonly before?: unknown
   readonly after?: unknown
@@ -34,7 +34,7 @@ export interface MasterRequest {
   /** The storage of backups that the body names, without credentials. The journal records it. */
   readonly destination?: string
   readonly needs?: readonly Capability[]
-  /** The key of a space whose number of replicas the master changes in several steps, of which an error may leave some done. */
+  /** The key of a record that the master changes in several steps, of which an error may leave some done. */
   readonly changesStepwise?: string
   /** The keys whose values the request deletes. */
   readonly loses?: readonly string[]
@@ -82,7 +82,6 @@ export async function sendRequests(
     const {action, step, method, path, body, loses = [], changesStepwise} = request
     const before = await recordsAt(session, loses)
     const [stepwise] = await recordsAt(session, changesStepwise === undefined ? [] : [changesStepwise])
-    if (stepwise !== undefined && rows.length === 0) requireReplicas(stepwise, request.before)
     const {txn, value} = await writer.request({action, request: requestLine(request), before}, () =>
       masters.call(method, path, body).catch(async (thrown: unknown) => {
         refuseEarlierMaster(request, thrown)
@@ -99,13 +98,6 @@ export async function sendRequests(
     rows.push({done: step, master: value.master, txn, answer: value.data ?? null})
   }
   return {rows, source: null, warnings}
-}
-
-/** A master is asked for one replica more or fewer, so the number must still be the one that was confirmed. */
-function requireReplicas({value}: KeyValue, confirmed: unknown): void {
-  const {replica_num: now} = decodeRecord<Space>(value)
-  if (now === confirmed) return
-  throw refused(sentence`someone else has set the number of replicas to ${now}`, sentence`nothing was changed`)
 }
 
 /** Masters of earlier versions know neither the routes nor the fields of later features. */
