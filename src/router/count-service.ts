@@ -17,8 +17,8 @@ import {renderFacetValue} from './document-view.js'
 import {withKeyFilter} from './key-filter.js'
 import {refusing} from './refusal.js'
 import {readLoadBalance} from './replica-choice.js'
+import type {RouterParts} from './router-parts.js'
 import {filterOf, partitionsOf, type SearchRequest, scalarPlace} from './search-request.js'
-import type {ServiceParts} from './service-parts.js'
 import type {SpaceNames} from './space-lookup.js'
 
 export interface CountRequest
@@ -43,7 +43,7 @@ export interface CountReply {
 const sentFactor = 10
 
 export class CountService {
-  constructor(private readonly parts: ServiceParts) {}
+  constructor(private readonly parts: RouterParts) {}
 
   async count(request: CountRequest, context: RequestContext): Promise<CountReply> {
     const space = await refusing('failed', () => this.parts.spaces.find(request, context))

@@ -22,9 +22,9 @@ import {idsWithinKeyFilter, keyFilterOf, withKeyFilter} from './key-filter.js'
 import {isReplaced} from './layout-changes.js'
 import {outcomesOf, type PartialFailure, partialAnswers} from './outcome.js'
 import {refusing} from './refusal.js'
+import type {RouterParts} from './router-parts.js'
 import {routingOf} from './routing.js'
 import {checkedAgainst, partitionsOf, type SearchRequest} from './search-request.js'
-import type {ServiceParts} from './service-parts.js'
 import {type WholeWrite, WriteRounds} from './write-rounds.js'
 
 export interface DeleteReply extends PartialFailure {
@@ -38,7 +38,7 @@ export interface DeleteReply extends PartialFailure {
 const deletedAtOnce = 1_000
 
 export class DeleteService {
-  constructor(private readonly parts: ServiceParts) {}
+  constructor(private readonly parts: RouterParts) {}
 
   delete(request: SearchRequest, context: RequestContext): Promise<DeleteReply | WholeWrite> {
     const [deleted, rounds] = [new Set<string>(), new WriteRounds(context)]

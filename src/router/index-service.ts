@@ -8,8 +8,8 @@ import type {PsRequest} from '../rpc/ps-api.js'
 import {requirePartition} from './get-service.js'
 import {type ItemOutcome, outcomesOf} from './outcome.js'
 import {refusing} from './refusal.js'
+import type {RouterParts} from './router-parts.js'
 import {routingOf} from './routing.js'
-import type {ServiceParts} from './service-parts.js'
 import type {SpaceNames} from './space-lookup.js'
 
 /** Counts of zero are omitted, as in Vearch. */
@@ -29,7 +29,7 @@ export interface IndexRequest extends SpaceNames {
 }
 
 export class IndexService {
-  constructor(private readonly parts: ServiceParts) {}
+  constructor(private readonly parts: RouterParts) {}
 
   /** Flushes every partition through its leader. */
   async flush(request: IndexRequest, context: RequestContext): Promise<IndexReply> {

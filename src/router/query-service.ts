@@ -22,9 +22,9 @@ import {type Window, windowOf} from './merge.js'
 import {isDeep} from './page-documents.js'
 import {refusing} from './refusal.js'
 import {readLoadBalance} from './replica-choice.js'
+import type {RouterParts} from './router-parts.js'
 import {routingOf} from './routing.js'
 import {checkedAgainst, type PlacedSortKey, partitionsOf, type SearchRequest} from './search-request.js'
-import type {ServiceParts} from './service-parts.js'
 import {type Query, sortedPage} from './sorted-query.js'
 
 /** The matches of a partition from number `offset` on. */
@@ -40,7 +40,7 @@ interface Share {
 const askedAtOnceMax = 10_000
 
 export class QueryService {
-  constructor(private readonly parts: ServiceParts) {}
+  constructor(private readonly parts: RouterParts) {}
 
   async query(request: SearchRequest, context: RequestContext): Promise<QueryReply> {
     const space = await refusing('failed', () => this.parts.spaces.find(request, context))

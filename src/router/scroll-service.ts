@@ -22,9 +22,9 @@ import {type DocumentJson, DocumentView} from './document-view.js'
 import {withKeyFilter} from './key-filter.js'
 import {refusing} from './refusal.js'
 import {type LoadBalance, readLoadBalance} from './replica-choice.js'
+import type {RouterParts} from './router-parts.js'
 import {readCursor, type ScrollPosition, writeCursor} from './scroll-cursor.js'
 import {filterOf, partitionsOf, projectionOf, type SearchRequest} from './search-request.js'
-import type {ServiceParts} from './service-parts.js'
 import type {SpaceNames} from './space-lookup.js'
 
 type Selection = 'filter' | 'fields' | 'vectorValue' | 'partitionId' | 'partitionNames' | 'loadBalance'
@@ -58,7 +58,7 @@ const timeShare = 0.5
 const callDocumentsMax = 500
 
 export class ScrollService {
-  constructor(private readonly parts: ServiceParts) {}
+  constructor(private readonly parts: RouterParts) {}
 
   async scroll(request: ScrollRequest, context: RequestContext): Promise<ScrollReply> {
     const space = await refusing('failed', () => this.parts.spaces.find(request, context))

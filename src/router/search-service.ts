@@ -29,6 +29,7 @@ import {type QueryVectors, readQueryVectors} from './query-vectors.js'
 import {ignoredKeys, type RankedLists, rankedLists} from './ranked-lists.js'
 import {refuse, refusing} from './refusal.js'
 import {readLoadBalance} from './replica-choice.js'
+import type {RouterParts} from './router-parts.js'
 import {routingOf} from './routing.js'
 import {matchesIn, renderHits} from './search-answer.js'
 import {type Diversity, diversified, readDiversity} from './search-diversity.js'
@@ -36,7 +37,6 @@ import {SearchExplanation, type SearchedField} from './search-explanation.js'
 import {type Grouping, readGrouping, searchGroups} from './search-groups.js'
 import {hasPieces, searchPieces} from './search-pieces.js'
 import {checkedAgainst, partitionsOf, readIndexParams, type SearchRequest} from './search-request.js'
-import type {ServiceParts} from './service-parts.js'
 import {readTextQueries, type SearchedText} from './text-queries.js'
 import {searchTexts} from './text-search.js'
 
@@ -80,7 +80,7 @@ interface Found {
 }
 
 export class SearchService {
-  constructor(private readonly parts: ServiceParts) {}
+  constructor(private readonly parts: RouterParts) {}
 
   /** Returns the reply; for a search with many vectors, as pieces of JSON. */
   async search(given: SearchRequest, context: RequestContext): Promise<SearchReply | AsyncGenerator<string>> {

@@ -13,8 +13,8 @@ import {paramError} from '../errors/coded-error.js'
 import {encodeDocuments} from '../rpc/document-codec.js'
 import {withKeyFilter, withKeyValues} from './key-filter.js'
 import {refusing} from './refusal.js'
+import type {RouterParts} from './router-parts.js'
 import {filterOf, partitionsOf, type SearchRequest} from './search-request.js'
-import type {ServiceParts} from './service-parts.js'
 import type {SpaceNames} from './space-lookup.js'
 import {type WholeWrite, WriteRounds} from './write-rounds.js'
 
@@ -23,7 +23,7 @@ export interface UpdateRequest extends SpaceNames, Pick<SearchRequest, 'filter' 
 }
 
 export class UpdateService {
-  constructor(private readonly parts: ServiceParts) {}
+  constructor(private readonly parts: RouterParts) {}
 
   update(request: UpdateRequest, context: RequestContext): Promise<WholeWrite> {
     const {spaces, scatter, layouts} = this.parts

@@ -17,8 +17,8 @@ import {refuseWithKeyFilter, withKeyValues} from './key-filter.js'
 import {isReplaced} from './layout-changes.js'
 import {outcomesOf} from './outcome.js'
 import {Refusal, refusing} from './refusal.js'
+import type {RouterParts} from './router-parts.js'
 import {type PartitionGroup, routingOf} from './routing.js'
-import type {ServiceParts} from './service-parts.js'
 import type {SpaceNames} from './space-lookup.js'
 
 export interface UpsertRequest extends SpaceNames {
@@ -47,7 +47,7 @@ const itemFailedCode = 404
 const writeMax = {bytes: 512 * 1024, documents: 500}
 
 export class UpsertService {
-  constructor(private readonly parts: ServiceParts) {}
+  constructor(private readonly parts: RouterParts) {}
 
   async upsert(request: UpsertRequest, context: RequestContext): Promise<UpsertReply> {
     const {space, documents, override} = await refusing('failed', async () => {

@@ -191,7 +191,7 @@ export abstract class BaseCommand<C extends Parameters> {
     return act(writer)
   }
 
-  /** They shorten the table of a plan or of its result, which then looks as if the change were smaller. */
+  /** `--filter` and `--limit` shorten the table of a plan or of its result, which then looks as if the change were smaller. */
   protected warnOfRowFlags(): void {
     const {say, warning} = this.words
     for (const name of ['filter', 'limit'] as const) {

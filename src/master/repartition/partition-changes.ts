@@ -52,8 +52,9 @@ export function changesPartitions(update: PartitionUpdate): boolean {
   return Boolean(partition_name || operator_type || partition_rule) || partition_num > 0
 }
 
-/** Throws GUARD_FAILED while the partitions of the space are being changed. */
+/** Throws a retryable error while the space is being created, or its partitions are being changed. */
 export function requireSettled(space: Space): void {
+  if (isBeingCreated(space)) throw paramError(`space:[${space.name}] is being created`, {retryable: true})
   if (partitionChangeUnderWay(space) === null) return
   const detail = `the partitions of space:[${space.name}] are being changed by another request`
   throw new CodedError('GUARD_FAILED', detail, {retryable: true})

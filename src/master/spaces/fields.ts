@@ -8,8 +8,8 @@ import type {Space} from '../../entity/space.js'
 import {paramError} from '../../errors/coded-error.js'
 import {amend, replacing} from '../amend.js'
 import {type Call, type Dependencies, findDb, findSpace} from '../dependencies.js'
+import {requireSettled} from '../repartition/partition-changes.js'
 import {requireAbility, serversOf} from '../servers/server-abilities.js'
-import {requireSettled} from './indexes.js'
 import {tellPartitions} from './tell-partitions.js'
 
 export class SpaceFields {

@@ -5,17 +5,18 @@
  * are repeated. A failed change is reverted in the same way: the partitions get the current record, which is then rewritten
  * unchanged. That write makes a concurrent change retry, because the revert may have overwritten its indexes.
  */
+
 import {type FieldSpec, type IndexSpec, isNormalised} from '../../entity/field.js'
 import type {NodeId, PartitionId} from '../../entity/ids.js'
 import {indexesFault, isCosine, mergedIndexes, withoutIndex} from '../../entity/index-rules.js'
-import {partitionChangeUnderWay} from '../../entity/partition-change.js'
 import type {PartitionInfo} from '../../entity/report.js'
-import {isBeingCreated, isSameSpace, type Space} from '../../entity/space.js'
+import {isSameSpace, type Space} from '../../entity/space.js'
 import {spaceProperties} from '../../entity/space-request.js'
 import {CodedError, paramError} from '../../errors/coded-error.js'
 import type {Stored} from '../../meta/repository.js'
 import {amend, replacing} from '../amend.js'
 import {type Call, type Dependencies, findDb, findSpace, ownCall} from '../dependencies.js'
+import {requireSettled} from '../repartition/partition-changes.js'
 import {callLeader, callServer, firstFailure, onEach, reportTimeoutMs} from '../servers/partition-servers.js'
 import {requireServersFor, serversOf} from '../servers/server-abilities.js'
 
@@ -163,13 +164,6 @@ export class Indexes {
     const {index_status, index_build_state: state} = found
     return {...shared, is_leader: isLeader, index_status, ...(state === undefined ? {} : {index_build_state: state})}
   }
-}
-
-/** Throws a retryable error unless the schema of the space may be changed now. */
-export function requireSettled(space: Space): void {
-  if (isBeingCreated(space)) throw paramError(`space:[${space.name}] is being created`, {retryable: true})
-  if (partitionChangeUnderWay(space) === null) return
-  throw new CodedError('GUARD_FAILED', `the partitions of space:[${space.name}] are being changed`, {retryable: true})
 }
 
 function isInline(field: FieldSpec, indexName: string): boolean {

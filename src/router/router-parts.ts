@@ -6,7 +6,7 @@ import type {Scatter} from './scatter.js'
 import type {SpaceLookup} from './space-lookup.js'
 
 /** What the services of a router share. */
-export interface ServiceParts {
+export interface RouterParts {
   readonly spaces: SpaceLookup
   readonly scatter: Scatter
   readonly layouts: LayoutChanges
