@@ -14,9 +14,10 @@ export default class SpacePurge extends RequestCommand<typeof SpacePurge> {
   }
 
   async run() {
-    await this.session.require('undelete')
-    return this.askAfterReading(async () => [
-      await endGrace(await this.session.readAnew(), 'purge', this.args.space, this.flags),
-    ])
+    return this.askAfterReading(async () => {
+      const meta = await this.session.readAnew()
+      await this.session.require('undelete')
+      return [await endGrace(meta, 'purge', this.args.space, this.flags)]
+    })
   }
 }

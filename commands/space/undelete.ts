@@ -18,9 +18,10 @@ export default class SpaceUndelete extends RequestCommand<typeof SpaceUndelete> 
   }
 
   async run() {
-    await this.session.require('undelete')
-    return this.askAfterReading(async () => [
-      await endGrace(await this.session.readAnew(), 'undelete', this.args.space, this.flags),
-    ])
+    return this.askAfterReading(async () => {
+      const meta = await this.session.readAnew()
+      await this.session.require('undelete')
+      return [await endGrace(meta, 'undelete', this.args.space, this.flags)]
+    })
   }
 }
