@@ -3,7 +3,7 @@ import {changedMeanwhile, proposal} from '../../src/admin/session/changes/propos
 import {deleteByFilter, deleteByIds} from '../../src/admin/topics/documents/change-documents.js'
 import {countDocuments} from '../../src/admin/topics/documents/document-pages.js'
 import {getDocuments} from '../../src/admin/topics/documents/read-documents.js'
-import {spacePath} from '../../src/admin/topics/entities/master-request.js'
+import {cachePath} from '../../src/admin/topics/entities/master-request.js'
 import {DocumentsCommand, filterFlag, refuseFlags, spaceArg} from '../../src/cli/command/documents-command.js'
 import {shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
@@ -37,7 +37,7 @@ export default class DocumentsDelete extends DocumentsCommand<typeof DocumentsDe
     }
     const {calls, schema, gaps} = await this.open(space)
     const spaceId = async () => {
-      const {data} = await calls.get(`/cache${spacePath(schema.db, schema.space)}`)
+      const {data} = await calls.get(cachePath(schema.db, schema.space))
       return isObject(data) ? data.id : undefined
     }
     const shownId = await spaceId().catch(() => undefined)

@@ -7,7 +7,7 @@ import type {MasterCalls} from '../../session/master-calls.js'
 import {productOfBuild} from '../../session/product/product.js'
 import type {Session} from '../../session/session.js'
 import {within} from '../../snapshot/asking.js'
-import {spacePath} from '../entities/master-request.js'
+import {cachePath} from '../entities/master-request.js'
 import type {SpaceName} from '../entities/space-row.js'
 import {type DocumentSchema, documentFields, documentSchema, rangesIn} from './document-schema.js'
 import {registeredRouters, routerCalls, routerUrls} from './router-calls.js'
@@ -73,7 +73,7 @@ async function rememberedRouters(session: Session): Promise<readonly string[] | 
 
 /** The router's copy of the space's record, which has no count of documents. */
 async function cachedSchema(calls: MasterCalls, {db, space}: SpaceName): Promise<DocumentSchema | null> {
-  const {data} = await calls.get(`/cache${spacePath(db, space)}`)
+  const {data} = await calls.get(cachePath(db, space))
   if (!isObject(data)) return null
   return {
     db,

@@ -17,7 +17,7 @@ import {CodedError} from '../../../errors/coded-error.js'
 import {refused} from '../../session/changes/proposal.js'
 import {objectsAmong} from '../../session/loose-json.js'
 import type {MasterCalls} from '../../session/master-calls.js'
-import {spacePath} from '../entities/master-request.js'
+import {cachePath, spacePath} from '../entities/master-request.js'
 import type {SpaceName} from '../entities/space-row.js'
 import {type DocumentPage, type DocumentRecord, idsAtOnce, type Selection} from './read-documents.js'
 
@@ -66,7 +66,7 @@ export async function vearchPage(
 }
 
 async function spaceRecord(calls: MasterCalls, {db, space}: SpaceName): Promise<Space> {
-  const {data} = await calls.get(`/cache${spacePath(db, space)}`)
+  const {data} = await calls.get(cachePath(db, space))
   if (isObject(data) && Array.isArray(data.partitions) && isObject(data.space_properties))
     return data as unknown as Space
   throw new CodedError('INTERNAL_ERROR', sentence`the router has no record of ${`${db}/${space}`}`)

@@ -25,7 +25,7 @@ export interface MasterRequest {
   readonly method: HttpCall['method']
   readonly path: string
   readonly body?: unknown
-  /** The space for which the request was made. The master gets only its name. */
+  /** Not sent. It makes requests differ that are for different spaces of one name (`askAfterReading`). */
   readonly spaceId?: number
   /** The values that the proposal shows. They never include a password. */
   readonly before?: unknown
@@ -139,6 +139,8 @@ async function recordsAt(session: Session, keys: readonly string[]): Promise<Key
 
 export const dbPath = (db: string): string => `/dbs/${encodeURIComponent(db)}`
 export const spacePath = (db: string, space: string): string => `${dbPath(db)}/spaces/${encodeURIComponent(space)}`
+/** The router's copy of the space's record. */
+export const cachePath = (db: string, space: string): string => `/cache${spacePath(db, space)}`
 
 export async function keysOf(session: Session): Promise<Keys> {
   return new Keys(await session.cluster())

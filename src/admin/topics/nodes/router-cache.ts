@@ -4,6 +4,7 @@ import {CodedError} from '../../../errors/coded-error.js'
 import type {Listing} from '../../session/listing.js'
 import {MasterCalls} from '../../session/master-calls.js'
 import type {Session} from '../../session/session.js'
+import {cachePath} from '../entities/master-request.js'
 
 export interface CachedSpace {
   readonly router: string
@@ -22,7 +23,7 @@ export async function routerCache(session: Session, db: string, space: string): 
     connections.credentials(),
     connections.httpTls(),
   ])
-  const path = `/cache/dbs/${encodeURIComponent(db)}/spaces/${encodeURIComponent(space)}`
+  const path = cachePath(db, space)
   const found: {router: string; value: unknown}[] = []
   const warnings: string[] = []
   for (const router of routers) {
