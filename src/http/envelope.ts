@@ -14,7 +14,7 @@ export class HttpFault extends Error {
     message: string,
     /** Set if a write may have happened although it is reported as failed. */
     readonly outcome?: 'unknown',
-    /** Set if a safety check has refused the request, which has the code of a fault. */
+    /** Set if a safety check has refused the request. Its code is 1, as that of an internal error. */
     readonly refused?: true,
   ) {
     super(message)

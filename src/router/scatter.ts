@@ -118,14 +118,18 @@ export class Scatter {
   async #readFromLeader<M extends PsMethod>(
     ...call: [Space, PartitionId, M, Call<M>, RequestContext]
   ): Promise<PsResponse<M>> {
-    const hasOthers = (this.#partition(call[0], call[1]).replicas ?? []).length > 1
+    const [space, partition] = call
+    const hasOthers = (this.#partition(space, partition).replicas ?? []).length > 1
     return this.write(...call, hasOthers).catch((thrown: unknown) => {
       if (!hasOthers || toCodedError(thrown).errorName !== 'CALL_RPCCLIENT_FAILED') throw thrown
       return this.write(...call)
     })
   }
 
-  /** Asks the leader. Writes use it, and reads that must see every earlier write. `endsWithLease` is only for those reads. */
+  /**
+   * Asks the leader. Writes use it, and reads that must see every earlier write. With `endsWithLease`, which only such reads
+   * use, the call fails as soon as the server's lease ends.
+   */
   async write<M extends PsMethod>(
     space: Space,
     partition: PartitionId,

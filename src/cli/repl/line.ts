@@ -27,7 +27,7 @@ export type ReplLine =
       readonly stages: readonly string[]
     }
 
-/** Quoted and escaped text is matched too, in the group, so that a `#` within it is skipped. */
+/** Matches a comment, or else quoted or escaped text as group 1, so that a `#` within that text begins no comment. */
 const comment = /('[^']*'?|"[^"\\]*(?:\\.[^"\\]*)*"?|\\.)|(?<=\s)#+(?!\S)[^\n]*/gs
 const assignment = /^\s*\$(\w+)\s*=(?![=~])\s*/
 

@@ -13,6 +13,7 @@ import {openObjectStore} from '../../backup/object-store.js'
 import {addToIndex} from '../../backup/version-index.js'
 import type {BackupStorage, PartitionSummary, SpaceBackup} from '../../entity/backup.js'
 import {stringifyJson} from '../../entity/json.js'
+import type {Partition} from '../../entity/partition.js'
 import {fieldsVersionOf, identityOf, isBeingCreated, type Space} from '../../entity/space.js'
 import type {Env} from '../../env/env.js'
 import {CodedError, paramError, toCodedError} from '../../errors/coded-error.js'
@@ -162,22 +163,24 @@ export class Backups {
       const owned = {...asked, owner: identityOf(space)}
       task.plan(space.partitions.length)
       const bytes = new BackedUpBytes(this.dependencies, space.partitions, task)
+      /** Returns no summary if the partition fails and the space has other partitions by now. The next round stores those. */
+      const storeOne = async (partition: Partition, own: Call): Promise<PartitionSummary[]> => {
+        try {
+          const one = {partitionId: partition.id, ...owned}
+          const summary = await callLeader(this.dependencies, partition, 'backUpPartition', one, own)
+          task.oneDone()
+          bytes.complete(partition.id, summary.bytes)
+          return [summary]
+        } catch (thrown) {
+          if (await hasOtherPartitions()) return []
+          throw thrown
+        }
+      }
       const summaries = await bytes.shownDuring(call, () =>
-        onAll(space.partitions, call, (partition, own) =>
-          persistently(this.dependencies, {what: `partition ${partition.id}`, waits: task.waits}, own, async () => {
-            try {
-              const one = {partitionId: partition.id, ...owned}
-              const summary = await callLeader(this.dependencies, partition, 'backUpPartition', one, own)
-              task.oneDone()
-              bytes.complete(partition.id, summary.bytes)
-              return [summary]
-            } catch (thrown) {
-              // The partition may be gone for good. The next round has those that serve now.
-              if (await hasOtherPartitions()) return []
-              throw thrown
-            }
-          }),
-        ),
+        onAll(space.partitions, call, (partition, own) => {
+          const retries = {what: `partition ${partition.id}`, waits: task.waits}
+          return persistently(this.dependencies, retries, own, () => storeOne(partition, own))
+        }),
       )
       const partitions = summaries.flat()
       const schemas = new Map<string, Space>()

@@ -11,7 +11,7 @@ import {requireSettled} from '../repartition/partition-changes.js'
 import {type AntiAffinity, labelsOf, placeOne, replicasPerServer} from '../spaces/placement.js'
 import type {ReplicaChanges} from './replica-changes.js'
 import type {WantedChange} from './replica-guards.js'
-import {differing} from './space-replicas.js'
+import {withOtherReplicaCount} from './space-replicas.js'
 
 export class ReplicaNumbers {
   constructor(
@@ -92,7 +92,7 @@ export class ReplicaNumbers {
       const stored = await repository.space(db_id, id, call)
       if (stored === null) throw new CodedError('SPACE_NOT_EXIST', `space:[${name}]`)
       if (stored.value.replica_num === goal) return {transaction: null, result: undefined}
-      const ids = differing(stored.value, goal)
+      const ids = withOtherReplicaCount(stored.value, goal)
       if (ids.length > 0) {
         throw new CodedError(
           'GUARD_FAILED',

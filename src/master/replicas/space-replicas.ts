@@ -18,11 +18,13 @@ export function withReplicas(space: Space, change: ReplicaChange, voters: readon
   })
   const {replica_num: wanted} = change
   const after = {...space, partitions}
-  return wanted !== undefined && differing(after, wanted).length === 0 ? {...after, replica_num: wanted} : after
+  return wanted !== undefined && withOtherReplicaCount(after, wanted).length === 0
+    ? {...after, replica_num: wanted}
+    : after
 }
 
 /** The partitions that have another number of replicas, including those that a change of partitions is making. */
-export function differing(space: Space, wanted: number): PartitionId[] {
+export function withOtherReplicaCount(space: Space, wanted: number): PartitionId[] {
   return everyPartition(space).flatMap(({id, replicas = []}) => (replicas.length === wanted ? [] : [id]))
 }
 

@@ -5,7 +5,7 @@ import {jsonFault} from '../../../entity/json-fault.js'
 import type {Role} from '../../../entity/role.js'
 import {sentence} from '../../../entity/sentence.js'
 import {CodedError} from '../../../errors/coded-error.js'
-import {differing} from '../../../master/replicas/space-replicas.js'
+import {withOtherReplicaCount} from '../../../master/replicas/space-replicas.js'
 import type {Keys} from '../../../meta/keys.js'
 import {counted} from '../../messages/message.js'
 import {refused} from '../../session/changes/proposal.js'
@@ -55,7 +55,7 @@ export function deleteSpace({db, name, record, key, dbId, id}: SpaceRow, keys: K
 /** One request for each added or removed replica, because a master changes the number by one at a time. */
 export function setReplicas({db, name, replicas, key, record}: SpaceRow, wanted: number): MasterRequest[] {
   const by = Math.sign(wanted - replicas)
-  const others = by === 0 ? differing(record, wanted).join(', ') : ''
+  const others = by === 0 ? withOtherReplicaCount(record, wanted).join(', ') : ''
   if (others !== '') throw refused(sentence`partitions ${others} do not have ${wanted} replicas`, 'vearchctl doctor')
   return Array.from({length: Math.abs(wanted - replicas)}, (_, at) => ({
     action: 'space replicas set',

@@ -134,7 +134,8 @@ export class Undeletion {
     const fault = newRangesFault(rule, [range], partition_num)
     if (fault !== null) throw refused(`${fault}; drop the range that is in its way`)
     const ranges = inOrder([...rule.ranges, range])
-    // Its documents would be in the wrong range. One with lower ids existed beside it, and was only undeleted first.
+    // If a range that was added since has some of its dates, their documents would return to the wrong range. Such a range
+    // has higher partition ids. A range with lower ids is an older neighbour that was undeleted first, and is no obstacle.
     const parts = rangeParts(range.name, was.partition_rule ?? rule, {...rule, ranges}).map((part) => part.name)
     const newer = partitions.find((one) => parts.includes(one.name) && was.partitions.every(({id}) => id < one.id))
     if (newer !== undefined) throw refused(`the newer range [${newer.name}] has some of its dates; drop that first`)
