@@ -85,17 +85,7 @@ export function walRecordAt(bytes: Buffer, offset: number, salt: number): FoundR
   const end = offset + recordHeaderBytes + bytes.readUInt32LE(offset + 4)
   if (end > bytes.length) return null
   if (crc32(bytes.subarray(offset + crcBytes, end), salt) !== bytes.readUInt32LE(offset)) return null
-  return {
-    kind: kind as RecordKind,
-    group: bytes.readUInt32LE(offset + 8),
-    batch: bytes.readUInt32LE(offset + 12),
-    index: bytes.readDoubleLE(offset + 16),
-    term: bytes.readDoubleLE(offset + 24),
-    payload: bytes.subarray(offset + recordHeaderBytes, end),
-    offset,
-    end,
-    lastOfBatch: flags === 1,
-  }
+  return Object.assign(readHeader(bytes, offset), {payload: bytes.subarray(offset + recordHeaderBytes, end)})
 }
 
 /** What the header of a damaged record says. */
@@ -104,6 +94,10 @@ export type RecordHeader = Omit<FoundRecord, 'payload'>
 /** Returns the header at `offset` if it is undamaged; null if it is damaged, or of a version that did not check it. */
 export function headerAt(bytes: Buffer, offset: number, salt: number): RecordHeader | null {
   if (offset + recordHeaderBytes > bytes.length || !hasSoundHeader(bytes, offset, salt)) return null
+  return readHeader(bytes, offset)
+}
+
+function readHeader(bytes: Buffer, offset: number): RecordHeader {
   return {
     kind: (bytes[offset + 32] ?? 0) as RecordKind,
     group: bytes.readUInt32LE(offset + 8),
