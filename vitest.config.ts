@@ -126,6 +126,8 @@ export default defineConfig({
     // These end a test that hangs. They say nothing about speed, so they leave room for a slow machine.
     testTimeout: 300_000,
     hookTimeout: 300_000,
+    // The summary of `.ci/run` has only the message of a failure, which must show the wrong value.
+    chaiConfig: {truncateThreshold: 400},
     expect: {poll: {timeout: 120_000}},
     // The dial timeout includes the login, whose bcrypt takes seconds on a busy machine.
     env: {ETCDCTL_DIAL_TIMEOUT: '30s', ETCDCTL_COMMAND_TIMEOUT: '30s'},
