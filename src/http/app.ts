@@ -18,6 +18,7 @@
 import {once} from 'node:events'
 import {createServer, type IncomingMessage, type Server, type ServerResponse} from 'node:http'
 import {createServer as createTlsServer} from 'node:https'
+import type {Socket} from 'node:net'
 import findMyWay from 'find-my-way'
 import {sentence} from '../entity/sentence.js'
 import type {Clock} from '../env/clock.js'
@@ -105,6 +106,7 @@ export class App {
     this.server = tls === undefined ? createServer() : tlsServer(tls)
     this.server.requestTimeout = receiveTimeoutMs
     this.server.keepAliveTimeout = keepAliveMs
+    this.server.on('timeout', (socket) => this.#closeIfIdle(socket))
     this.server.on('request', (request, response) => this.#routes.lookup(request, response))
   }
 
@@ -144,6 +146,16 @@ export class App {
       return true
     }
     return false
+  }
+
+  /**
+   * Closes a connection whose keep-alive time is over. After a stall, timers run before sockets are read, so Node would reset a
+   * connection on which a request has arrived in time. Shorter timeouts belong to requests, which handle them.
+   */
+  #closeIfIdle(socket: Socket): void {
+    const {timeout = 0, bytesRead} = socket
+    if (timeout < this.server.keepAliveTimeout) return
+    this.options.clock.soon(() => socket.bytesRead === bytesRead && socket.destroy())
   }
 
   #fail(exchange: Exchange, thrown: unknown): void {

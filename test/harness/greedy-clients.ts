@@ -82,7 +82,8 @@ export class PoliteClient {
   readonly waitedMs: number[] = []
   /** Answers without the document. */
   readonly wrong: string[] = []
-  readonly #agent = new Agent({keepAlive: true})
+  /** Without a timeout, it would keep an idle connection until the router closes it, and might send a request just then. */
+  readonly #agent = new Agent({keepAlive: true, timeout: 60_000})
 
   /** `id` is that of a document that stays as it is. */
   constructor(

@@ -1,6 +1,8 @@
+import {once} from 'node:events'
 import {createConnection} from 'node:net'
+import {text as textOf} from 'node:stream/consumers'
 import {afterEach, describe, expect, test} from 'vitest'
-import {systemClock} from '../../src/env/clock.js'
+import {nextTurn, systemClock} from '../../src/env/clock.js'
 import {silentLog} from '../../src/env/log.js'
 import {systemRandom} from '../../src/env/random.js'
 import {CodedError, paramError} from '../../src/errors/coded-error.js'
@@ -346,6 +348,44 @@ test('a server that closes answers what is under way, and refuses the next reque
   for await (const chunk of socket) answers += chunk
   await closed
   expect(answers).toMatch(/^HTTP\/1.1 200 .*"data":7}HTTP\/1.1 503 .*the server is stopping$/s)
+})
+
+describe('a connection whose keep-alive time is over', () => {
+  const keepAliveMs = 100
+  /** Node adds up to a second to the time that it announces. */
+  const overMs = keepAliveMs + 1_100
+  const request = 'GET /ok HTTP/1.1\r\nHost: x\r\n\r\n'
+
+  /** A connection that has had one answer. `rest` resolves with what arrives until it is closed. */
+  async function idleConnection() {
+    const {app, port} = await serve([{method: 'GET', path: '/ok', handler: () => 1}])
+    app.server.keepAliveTimeout = keepAliveMs
+    const socket = createConnection(port, '127.0.0.1')
+    socket.write(request)
+    await once(socket, 'data')
+    return {socket, rest: textOf(socket)}
+  }
+
+  test('is closed', async () => {
+    const {rest} = await idleConnection()
+    expect(await rest).toBe('')
+  })
+
+  test('is answered first, if a request has arrived while the server was stalled', async () => {
+    const {socket, rest} = await idleConnection()
+    await nextTurn(systemClock)
+    socket.write(request)
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, overMs)
+    expect(await rest).toMatch(/^HTTP\/1.1 200 .*"data":1}$/s)
+  })
+})
+
+test('the timeout of a request does not close its connection', async () => {
+  const {app, url} = await serve([])
+  app.add('GET', '/slow', (exchange) => {
+    exchange.response.setTimeout(1, () => systemClock.after(20, () => exchange.sendStatus(204)))
+  })
+  expect((await fetch(`${url}/slow`)).status).toBe(204)
 })
 
 test('reads the first value of a query parameter, and pipelined small bodies each by itself', async () => {
