@@ -155,20 +155,15 @@ export class S3Store implements ObjectStore {
   ): Promise<T> {
     // A URL loses these parts of its path, and would name another object.
     if (/(^|\/)\.\.?(\/|$)/.test(call.key)) throw paramError(`${this.place}: the key ${call.key} has . or .. as a part`)
-    const backOff = new BackOff(this.env, pauses)
-    for (let attempt = 1; ; attempt++) {
+    signal?.throwIfAborted()
+    const failed = (thrown: unknown, attempt: number) => {
       signal?.throwIfAborted()
-      try {
-        return await understand(await this.#follow(call, signal))
-      } catch (thrown) {
-        signal?.throwIfAborted()
-        if (thrown instanceof CodedError) throw thrown
-        const error = this.#errorOf(call, thrown)
-        const attempts = thrown instanceof ForeignAnswer ? foreignAttemptsMax : error.retryable ? attemptsMax : 1
-        if (attempt >= attempts) throw error
-      }
-      await backOff.wait(signal)
+      if (thrown instanceof CodedError) throw thrown
+      const error = this.#errorOf(call, thrown)
+      const attempts = thrown instanceof ForeignAnswer ? foreignAttemptsMax : error.retryable ? attemptsMax : 1
+      if (attempt >= attempts) throw error
     }
+    return new BackOff(this.env, pauses).repeat(() => this.#follow(call, signal).then(understand), failed, signal)
   }
 
   async #follow(call: S3Call, signal: AbortSignal | undefined): Promise<S3Answer> {

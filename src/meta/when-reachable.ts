@@ -15,14 +15,9 @@ export async function whenReachable<T>(
   onRetry: (error: CodedError) => void,
   signal?: AbortSignal,
 ): Promise<T> {
-  const backOff = new BackOff(env, pause)
-  for (;;) {
-    try {
-      return await work()
-    } catch (thrown) {
-      if (!(thrown instanceof CodedError) || thrown.errorName !== 'META_UNREACHABLE') throw thrown
-      onRetry(thrown)
-      await backOff.wait(signal)
-    }
+  const failed = (thrown: unknown) => {
+    if (!(thrown instanceof CodedError) || thrown.errorName !== 'META_UNREACHABLE') throw thrown
+    onRetry(thrown)
   }
+  return new BackOff(env, pause).repeat(work, failed, signal)
 }

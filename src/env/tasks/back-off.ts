@@ -6,6 +6,8 @@ export interface BackOffBounds {
   readonly mostMs: number
 }
 
+type OnFailure = (thrown: unknown, attempt: number) => void
+
 /** Exponential back-off. A quarter of the delay is jitter, so that many nodes do not retry at the same time. */
 export class BackOff {
   #failures = 0
@@ -17,6 +19,18 @@ export class BackOff {
 
   reset(): void {
     this.#failures = 0
+  }
+
+  /** Repeats `work` until it succeeds, `failed` throws, or the signal is aborted. Attempts are counted from 1. */
+  async repeat<T>(work: (attempt: number) => Promise<T>, failed: OnFailure, signal?: AbortSignal): Promise<T> {
+    for (let attempt = 1; ; attempt++) {
+      try {
+        return await work(attempt)
+      } catch (thrown) {
+        failed(thrown, attempt)
+      }
+      await this.wait(signal)
+    }
   }
 
   /** Returns the milliseconds waited; rejects when the signal is aborted. */

@@ -16,18 +16,13 @@ export async function persistently<T>(
   {signal}: Call,
   work: () => Promise<T>,
 ): Promise<T> {
-  const backOff = new BackOff({clock, random}, pauses)
   const startedAt = clock.nowMs()
-  for (;;) {
-    try {
-      return await work()
-    } catch (thrown) {
-      signal.throwIfAborted()
-      const mayRepeat = thrown instanceof CodedError && (thrown.retryable || passing.has(thrown.errorName))
-      if (!mayRepeat || clock.nowMs() - startedAt > patienceMs) throw thrown
-      log.warn('master.work.repeated', {what, error: thrown.message})
-      waits(`${what}: ${thrown.message}`)
-      await backOff.wait(signal)
-    }
+  const failed = (thrown: unknown) => {
+    signal.throwIfAborted()
+    const mayRepeat = thrown instanceof CodedError && (thrown.retryable || passing.has(thrown.errorName))
+    if (!mayRepeat || clock.nowMs() - startedAt > patienceMs) throw thrown
+    log.warn('master.work.repeated', {what, error: thrown.message})
+    waits(`${what}: ${thrown.message}`)
   }
+  return new BackOff({clock, random}, pauses).repeat(work, failed, signal)
 }

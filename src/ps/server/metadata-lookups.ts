@@ -34,15 +34,9 @@ export function metadataLookups(
       }
     },
     async settingsOf({db_id, id}) {
+      const read = async () => (await repository.spaceConfig(db_id, id, {signal, timeoutMs}))?.value ?? null
       const backOff = new BackOff(env, {firstMs: 1_000, mostMs: 60_000})
-      while (!signal.aborted) {
-        try {
-          return (await repository.spaceConfig(db_id, id, {signal, timeoutMs}))?.value ?? null
-        } catch {
-          await backOff.wait(signal).catch(() => {})
-        }
-      }
-      return null
+      return backOff.repeat(read, () => signal.throwIfAborted(), signal).catch(() => null)
     },
   }
 }

@@ -33,17 +33,15 @@ export async function register(
 ): Promise<{readonly registration: Registration; readonly master: string; readonly rounds: number}> {
   const {cluster, nodeId} = registrant
   const path = `/register?clusterName=${encodeURIComponent(cluster)}&nodeID=${nodeId}`
-  const backOff = new BackOff(env, pause)
-  for (let rounds = 1; ; rounds++) {
-    try {
-      const {data, master} = await ask(masters, {path, ...registrant}, signal)
-      return {registration: complete(data), master, rounds}
-    } catch (thrown) {
-      if (!(thrown instanceof CodedError) || !thrown.retryable) throw thrown
-      env.log.warn('ps.register.retry', {round: rounds, error: thrown.message})
-      await backOff.wait(signal)
-    }
+  const round = async (rounds: number) => {
+    const {data, master} = await ask(masters, {path, ...registrant}, signal)
+    return {registration: complete(data), master, rounds}
   }
+  const failed = (thrown: unknown, rounds: number) => {
+    if (!(thrown instanceof CodedError) || !thrown.retryable) throw thrown
+    env.log.warn('ps.register.retry', {round: rounds, error: thrown.message})
+  }
+  return new BackOff(env, pause).repeat(round, failed, signal)
 }
 
 /**
