@@ -53,7 +53,8 @@ export function requireConfig(loaded: LoadedConfig): Config {
   if (loaded.config !== null) return loaded.config
   const faults = loaded.findings.filter(({severity}) => severity === 'error')
   const lines = faults.map((fault) => `\n  ${describeFinding(fault)}`)
-  throw new CodedError('CONFIG_ERROR', `${loaded.path} has ${count(faults.length, 'error')}:${lines.join('')}`, {
+  const count = faults.length === 1 ? '1 error' : `${faults.length} errors`
+  throw new CodedError('CONFIG_ERROR', `${loaded.path} has ${count}:${lines.join('')}`, {
     hint: sentence`to check the file again: vearchctl config lint ${shellWord(loaded.path)}`,
     facts: {path: loaded.path, faults: faults.map(englishFinding)},
   })
@@ -63,8 +64,4 @@ export function describeFinding({key, line, text, hint}: ConfigFinding): string 
   const place = line === null ? '' : `line ${line}: `
   const subject = key === '' ? '' : `${key}: `
   return `${place}${subject}${text}; ${hint}`
-}
-
-function count(number: number, noun: string): string {
-  return `${number} ${noun}${number === 1 ? '' : 's'}`
 }

@@ -58,13 +58,16 @@ export interface StoredPartition {
 /** What a list of backups says of a partition. `state` is the SHA-256 under which its `StoredPartition` is stored. */
 export type PartitionSummary = Omit<StoredPartition, 'space' | 'files'> & {readonly state: string}
 
-/** A backup of a space. It exists only if it is complete, because it is written last. */
-export interface SpaceBackup {
-  readonly cluster: string
+interface BackupSubject {
   readonly db_name: string
   readonly space_name: string
   readonly version_id: string
   readonly backup_id: number
+}
+
+/** A backup of a space. It exists only if it is complete, because it is written last. */
+export interface SpaceBackup extends BackupSubject {
+  readonly cluster: string
   /** Milliseconds since the epoch. */
   readonly began: number
   readonly ended: number
@@ -79,11 +82,7 @@ export const backupTaskKinds = ['backup', 'restore'] as const
 export type BackupTaskKind = (typeof backupTaskKinds)[number]
 
 /** The last backup of a space, or the last restore to it. Stored at `P/vearchctl/tasks/<kind>/<db>/<space>`. */
-export interface BackupTask {
-  readonly db_name: string
-  readonly space_name: string
-  readonly version_id: string
-  readonly backup_id: number
+export interface BackupTask extends BackupSubject {
   /** The storage, without credentials. */
   readonly place: string
   readonly status: 'running' | 'completed' | 'failed'

@@ -96,6 +96,7 @@ export class BodyPieces {
     }
     await this.turn()
     const list = Buffer.concat([Buffer.of(listBegin), this.bytes.subarray(from, to), Buffer.of(listEnd)])
+    const parseDocuments = (bytes: Buffer) => parseWithVectors(bytes, {})
     if (list.length <= wholeBytesMax)
       return parsed(list, `, counted from byte ${from} of the body`, parseDocuments) as readonly unknown[]
     // One element is very large.
@@ -105,10 +106,6 @@ export class BodyPieces {
         : thrown
     })) as readonly unknown[]
   }
-}
-
-function parseDocuments(list: Buffer): unknown {
-  return parseWithVectors(list, {})
 }
 
 function parsed(bytes: Buffer, place: string, parse: (bytes: Buffer) => unknown = parseJsonBody): unknown {

@@ -105,7 +105,7 @@ export function projectionOf(
 ): WireProjection {
   const named = fields.filter((field) => field !== '_id')
   for (const field of named) {
-    if (!hasField(space, field)) throw paramError(`field [${field}] is not exist in the space`)
+    if (!Object.hasOwn(space.space_properties, field)) throw paramError(`field [${field}] is not exist in the space`)
   }
   const isVector = (field: string) => space.space_properties[field]?.field_type === FieldType.vector
   if (fields.length > 0) {
@@ -148,10 +148,6 @@ export function scalarPlace(space: Space, name: string): TypedPlace {
     throw paramError(`field:[${name}] not found in space fields; ${namesLike(name, space.space_properties)}`)
   if (place.type === FieldType.vector) throw paramError(`field:[${name}] is a vector, which has no values to compare`)
   return place
-}
-
-function hasField(space: Space, field: string): boolean {
-  return Object.hasOwn(space.space_properties, field)
 }
 
 /** Throws PARAM_ERROR. */

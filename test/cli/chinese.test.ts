@@ -29,7 +29,7 @@ async function messageTexts(): Promise<string[]> {
     if (/= texts\(/.test(await readFile(path, 'utf8'))) await import(path)
   }
   // The process also runs other test files, which may have defined messages of their own.
-  return [...messageTemplates()].flatMap(([id, text]) => (id.startsWith('test.') ? [] : [text]))
+  return [...messageTemplates].flatMap(([id, text]) => (id.startsWith('test.') ? [] : [text]))
 }
 
 describe('the catalogue', () => {

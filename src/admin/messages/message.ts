@@ -44,9 +44,7 @@ export function texts<const Texts extends Catalogue>(own: Texts): MessageMaker<T
 }
 
 /** The English texts of all messages whose modules are loaded, by id. */
-export function messageTemplates(): ReadonlyMap<string, string> {
-  return english
-}
+export const messageTemplates: ReadonlyMap<string, string> = english
 
 export function messageText({id, parameters}: Message, catalogue: Catalogue = {}): string {
   const own = english.get(`${id}.${parameters.state}`) ?? english.get(id) ?? id

@@ -182,7 +182,7 @@ function readSearch(reader: JsonReader): SearchRequest {
     },
     fields: reader.texts('fields') ?? [],
     vectorValue: reader.boolean('vector_value') ?? false,
-    vectors: partsOf(reader, 'vectors').map(vectorQuery),
+    vectors: partsOf(reader, 'vectors').map((part) => readWhole(part, 'VectorQuery', readVector)),
     texts: partsOf(reader, 'texts').map(textQuery),
     indexParams: indexParams(reader.any('index_params'), 'index_params'),
     // 1 is brute force, and 2 is "auto", which Vearch's engine treats as the same.
@@ -289,10 +289,6 @@ function textQuery(body: unknown): TextQuery {
     weight: reader.number('weight'),
     match: reader.string('match'),
   }))
-}
-
-function vectorQuery(body: unknown): VectorQuery {
-  return readWhole(body, 'VectorQuery', readVector)
 }
 
 function readVector(reader: JsonReader): VectorQuery {

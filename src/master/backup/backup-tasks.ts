@@ -79,7 +79,7 @@ export class BackupTasks {
         if ((await repository.store.get(lock, options)) !== null)
           throw beingRemoved(subject.db_name, subject.space_name)
       }
-      const now = this.#seconds()
+      const now = Math.floor(this.dependencies.clock.wallMs() / 1_000)
       const progress = {status: 'running', total_tasks: 0, completed_tasks: 0, began: now, changed: now} as const
       const task: BackupTask = {...subject, ...progress, claim, completed: known?.value.completed ?? []}
       const claimed = {type: 'put', key: claim, value: `${subject.db_name}/${subject.space_name}`, lease} as const
@@ -205,10 +205,6 @@ export class BackupTasks {
         persistently(this.dependencies, {what: key, waits: () => {}}, call, unlock),
       ),
     )
-  }
-
-  #seconds(): number {
-    return Math.floor(this.dependencies.clock.wallMs() / 1_000)
   }
 }
 
