@@ -64,6 +64,8 @@ export function startWorker(
       given.set(++lastId, connection)
       // A failure means that the worker has exited, which the `exit` event reports.
       child.send(lastId, connection, {keepOpen: true}, () => {})
+      // Node drops that message if the worker has no free descriptor. This one arrives, so the connection is closed in any case.
+      child.send(lastId, () => {})
     },
     askToStop: () => void child.kill('SIGTERM'),
   }
@@ -92,7 +94,6 @@ export async function acceptConnections(
 export function takeConnections(accept: (connection: Socket) => void): void {
   process.on('message', (id, connection) => {
     process.send?.(id)
-    // The socket is absent if the client has closed the connection meanwhile.
     if (connection !== undefined) accept(connection as Socket)
   })
 }
