@@ -20,6 +20,8 @@ export interface HttpCall {
   readonly body: string | null
   readonly tls: HttpTls | null
   readonly signal: AbortSignal
+  /** The call fails if the server is silent for this long. */
+  readonly silenceMs?: number
 }
 
 export interface HttpReply {
@@ -33,17 +35,18 @@ export interface HttpReply {
 const bodyBytesMax = 256 * 1024 * 1024
 
 /** Rejects if no complete reply arrives; the error's `code` names the reason. */
-export async function httpCall(url: string, {method, headers, body, tls, signal}: HttpCall): Promise<HttpReply> {
+export async function httpCall(url: string, {headers, body, tls, silenceMs, ...how}: HttpCall): Promise<HttpReply> {
   const {request} = url.startsWith('https:') ? await import('node:https') : await import('node:http')
   const secure = tls === null ? {} : tlsOptions(tls)
   // Node announces the body of a DELETE only if its length is given.
   const length = body === null ? {} : {'content-length': String(Buffer.byteLength(body))}
   return new Promise((resolve, reject) => {
-    const call = request(url, {method, headers: {...headers, ...length}, signal, ...secure}, (reply) => {
+    const call = request(url, {...how, headers: {...headers, ...length}, timeout: silenceMs, ...secure}, (reply) => {
       const clockMs = Date.parse(reply.headers.date ?? '') || null
       readAll(reply).then((text) => resolve({status: reply.statusCode ?? 0, body: text, clockMs}), reject)
     })
     call.on('error', reject)
+    if (silenceMs !== undefined) call.on('timeout', () => call.destroy())
     call.end(body ?? undefined)
   })
 }

@@ -2,7 +2,8 @@
  * Requests to the masters' API, of this program or of a real Vearch. Masters are tried in the order of the target until
  * one answers.
  *
- * A request that changes something goes to the next master only if it certainly reached none before.
+ * A request that changes something goes to the next master only if it certainly reached none before. A frozen master still
+ * accepts connections, so a request is preceded by a probe if there are other masters.
  */
 
 import {basicAuth} from '../../entity/basic-auth.js'
@@ -40,7 +41,13 @@ export interface MasterCallsOptions {
   onAsk?(question: string): void
 }
 
+/** A master that does not answer the probe within this time is asked after the others. */
+const probeMs = 1_000
+
 export class MasterCalls {
+  /** The master that answered the last probe. */
+  #responsive: string | null = null
+
   constructor(private readonly options: MasterCallsOptions) {}
 
   get(path: string): Promise<MasterReply> {
@@ -58,7 +65,8 @@ export class MasterCalls {
     const isChange = method !== 'GET' && kind === 'master'
     const failures: string[] = []
     let mayHaveActed = false
-    for (const master of masters) {
+    if (kind === 'master' && masters.length > 1) await this.#probe(signal)
+    for (const master of this.#inOrder()) {
       onAsk?.(`${method} ${master}${path}`)
       const text = body === undefined ? null : stringifyJson(body)
       try {
@@ -81,6 +89,20 @@ export class MasterCalls {
         ? sentence`the change may have been made, or may go on when a master runs again: look at its object before you repeat it`
         : sentence`check that they are running with vearchctl context test, or choose others with --${kind}`
     throw new CodedError('SERVICE_UNAVAILABLE', detail, {outcome: mayHaveActed ? 'unknown' : 'rejected', hint})
+  }
+
+  /** Any reply will do, so the probe asks for a path that does not exist and needs no account. */
+  async #probe(signal: AbortSignal): Promise<void> {
+    const probe = {method: 'GET', headers: {}, body: null, tls: this.options.tls, signal, silenceMs: probeMs} as const
+    for (const master of this.#inOrder()) {
+      if ((await httpCall(`${master}/probe`, probe).catch(() => null)) === null) continue
+      this.#responsive = master
+      return
+    }
+  }
+
+  #inOrder(): readonly string[] {
+    return this.options.masters.toSorted((a, b) => Number(b === this.#responsive) - Number(a === this.#responsive))
   }
 
   /** A path that has a timeout keeps it. */

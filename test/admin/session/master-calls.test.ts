@@ -12,12 +12,14 @@ afterEach(() => {
   for (const server of servers.splice(0)) server.close().closeAllConnections()
 })
 
-async function master(answer: RequestListener): Promise<{url: string; asked: string[]}> {
+/** A frozen master accepts connections, and does not even answer a probe. */
+async function master(answer: RequestListener | 'frozen'): Promise<{url: string; asked: string[]}> {
   const asked: string[] = []
   const server = createServer((request, response) => {
+    if (request.url === '/probe' && answer !== 'frozen') return void response.writeHead(404).end()
     asked.push(`${request.method} ${request.url} ${request.headers.authorization}`)
     request.resume()
-    answer(request, response)
+    if (answer !== 'frozen') answer(request, response)
   })
   servers.push(server)
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
@@ -34,6 +36,14 @@ const unusedPort = 'http://127.0.0.1:1'
 
 const calls = (masters: readonly string[], signal = new AbortController().signal) =>
   new MasterCalls({masters, user: 'root', password: 'pä:ss', tls: null, signal, onAsk: () => {}})
+
+test('a frozen master gets one probe without credentials, and the next master gets the requests', async () => {
+  const [frozen, healthy] = [await master('frozen'), await master(respondsWith({code: 0}))]
+  const masters = calls([unusedPort, frozen.url, healthy.url])
+  expect((await masters.call('POST', '/dbs/a')).master).toBe(healthy.url)
+  expect((await masters.get('/dbs')).master).toBe(healthy.url)
+  expect(frozen.asked).toEqual(['GET /probe undefined'])
+})
 
 describe('a read request', () => {
   test('goes to the next master until one answers, with the user and the password of the account', async () => {
