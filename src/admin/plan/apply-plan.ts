@@ -5,6 +5,7 @@
 
 import {stringifyJson} from '../../entity/json.js'
 import {sentence} from '../../entity/sentence.js'
+import {withTimeout} from '../../env/tasks/with-timeout.js'
 import {CodedError} from '../../errors/coded-error.js'
 import {Keys} from '../../meta/keys.js'
 import {type Catalogue, type Message, messageText, texts} from '../messages/message.js'
@@ -23,6 +24,7 @@ import {VearchStepExecutor} from './vearch-step-executor.js'
 
 const say = texts({
   'plan.open': '{step}: not started before the deadline',
+  'plan.begun': '{step}: requested before the deadline; it may have been done, or may still be',
   'plan.underWay': '{step}: still running at the deadline; the masters continue it ({at}, waiting for {waitsFor})',
 })
 
@@ -83,18 +85,10 @@ export async function applyPlan(
 ): Promise<Listing<AppliedStep>> {
   const {timeoutMs} = session.options
   if (deadlineMs === null) return runAndReport(session, writer, plan, {...options, timeoutMs})
-  const deadline = new AbortController()
-  return session.onItsOwnTime(async () => {
-    const timer = session.env.clock.after(deadlineMs, () => deadline.abort())
-    try {
-      // The masters get a longer timeout than the run. If a master gave up first, the run would fail instead of being
-      // paused.
-      const longerMs = Math.ceil(deadlineMs + timeoutMs)
-      return await runAndReport(session, writer, plan, {...options, timeoutMs: longerMs, late: deadline.signal})
-    } finally {
-      timer.cancel()
-    }
-  })
+  // The masters get a longer timeout than the run. If a master gave up first, the run would fail instead of being paused.
+  const longerMs = Math.ceil(deadlineMs + timeoutMs)
+  const run = (late: AbortSignal) => runAndReport(session, writer, plan, {...options, timeoutMs: longerMs, late})
+  return session.onItsOwnTime(() => withTimeout({clock: session.env.clock}, deadlineMs, run))
 }
 
 interface RunOptions extends Omit<ApplyOptions, 'deadlineMs'>, Pick<RunParts, 'late'> {
@@ -110,8 +104,9 @@ async function runAndReport(
   const {env, signal} = session
   let stepEnded = new AbortController()
   const listed = (await session.isVearch()) ? null : new PlanListing(session, await writer.forProgress(), plan)
+  const journal = await planJournal(session)
   const result = await runPlan(plan, {
-    journal: await planJournal(session),
+    journal,
     executor: await executorOf(session, writer, plan, {timeoutMs, onWait}),
     look: () => collectSnapshot(session),
     clock: env.clock,
@@ -137,19 +132,21 @@ async function runAndReport(
     .slice(0, result.done)
     .map((does, at) => ({plan: plan.id, step: at + 1, does, state: 'done' as const}))
   const isLate = result.state === 'paused' && options.late?.aborted === true
-  const open = isLate ? await openSteps(session, plan.steps.slice(result.done), catalogue) : []
+  const open = isLate ? await openSteps(session, await journal.read(plan.id), catalogue) : []
   const warnings = [...open, ...(result.state === 'paused' ? [] : plan.blocked), ...result.unmet]
   const listing = {rows, source: null, warnings: warnings.map((each) => messageText(each, catalogue))}
   return isLate ? {...listing, exit: 'partial'} : listing
 }
 
 /** Describes the steps that were not done at the timeout, and the progress of the first if a master still works on it. */
-async function openSteps(session: Session, steps: readonly Step[], catalogue: Catalogue): Promise<Message[]> {
+export async function openSteps(session: Session, history: PlanHistory, catalogue: Catalogue): Promise<Message[]> {
+  const steps = history.plan.steps.slice(history.done)
   const [first] = steps
   const change = first === undefined ? null : await changeUnderWay(session, first).catch(() => null)
   return steps.map((step, at) => {
     const text = messageText(planStepMessage(step), catalogue)
-    if (at > 0 || change === null) return say('plan.open', {step: text})
+    if (at > 0) return say('plan.open', {step: text})
+    if (change === null) return say(hasBegunNext(history) ? 'plan.begun' : 'plan.open', {step: text})
     return say('plan.underWay', {step: text, at: change.step, waitsFor: change.waits_for || '–'})
   })
 }

@@ -4,6 +4,7 @@
  */
 import {describe, expect, test} from 'vitest'
 import {messageText} from '../../../src/admin/messages/message.js'
+import {openSteps} from '../../../src/admin/plan/apply-plan.js'
 import {planDrain, planRecover} from '../../../src/admin/plan/node-plans.js'
 import {type Plan, planOf} from '../../../src/admin/plan/plan.js'
 import {PlanJournal} from '../../../src/admin/plan/plan-journal.js'
@@ -249,6 +250,20 @@ describe('a run whose deadline has passed', () => {
     run.executor.execute = execute
     expect(await run.apply(drain())).toMatchObject({state: 'applied', done: 2})
     expect(run.seen.map(({at, state}) => `${at} ${state}`)).toEqual(['0 begun', '0 found done', '1 begun', '1 done'])
+  })
+
+  test('does not call a step that it has requested not started, although the metadata shows no change', async () => {
+    const run = prepare()
+    const late = new AbortController()
+    run.executor.execute = async () => {
+      late.abort()
+      throw late.signal.reason
+    }
+    const plan = drain()
+    await run.apply(plan, {late: late.signal})
+    const unreachable = {readAnew: () => Promise.reject(new CodedError('META_UNREACHABLE'))}
+    const open = await openSteps(unreachable as never, await new PlanJournal(run.disk, directory).read(plan.id), {})
+    expect(open.map(({id}) => id)).toEqual(['plan.begun', 'plan.open'])
   })
 
   test('waits in the next run for a step that the master is still executing, and does not request it again', async () => {
