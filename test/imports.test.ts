@@ -86,7 +86,7 @@ const outsideAccess: Readonly<Record<string, RegExp>> = {
 const accessExceptions: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   clock: {
     'src/cli/repl/terminal-gate.ts': 'restores keyboard input after Node’s own listener has run',
-    'src/http/body-memory.ts': 'sets the idle timeout of a real socket',
+    'src/http/exchange.ts': 'sets the idle timeout of a real socket',
   },
   disk: {
     'src/node/roles.ts': 'reads the program’s own version from its package.json',

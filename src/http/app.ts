@@ -4,8 +4,8 @@
  *
  * Invariants
  * - Every answer has `X-Request-Id` and, unless the path is unknown or the server stops, the common envelope (`envelope.ts`).
- * - Every request has a deadline (`?timeout=` in milliseconds). When it passes, the client gets a 504 at once, the
- *   handler's signal is aborted, and a late result is dropped.
+ * - Every request has a deadline (`?timeout=` in milliseconds). When it passes, the client gets a 504 as soon as its
+ *   body has arrived, the handler's signal is aborted, and a late result is dropped.
  * - A request's state belongs to that request alone, and a handler that throws affects no other request.
  * - Authentication comes before the body, so a client without credentials cannot make this process hold one in memory.
  *   The body of a request for an unknown path is never read.
@@ -18,7 +18,6 @@
 import {once} from 'node:events'
 import {createServer, type IncomingMessage, type Server, type ServerResponse} from 'node:http'
 import {createServer as createTlsServer} from 'node:https'
-import type {Socket} from 'node:net'
 import findMyWay from 'find-my-way'
 import {sentence} from '../entity/sentence.js'
 import type {Clock} from '../env/clock.js'
@@ -152,7 +151,7 @@ export class App {
    * Closes a connection whose keep-alive time is over. After a stall, timers run before sockets are read, so Node would reset a
    * connection on which a request has arrived in time. Shorter timeouts belong to requests, which handle them.
    */
-  #closeIfIdle(socket: Socket): void {
+  #closeIfIdle(socket: IncomingMessage['socket']): void {
     const {timeout = 0, bytesRead} = socket
     if (timeout < this.server.keepAliveTimeout) return
     this.options.clock.soon(() => socket.bytesRead === bytesRead && socket.destroy())

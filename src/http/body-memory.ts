@@ -9,6 +9,7 @@ import type {IncomingMessage, ServerResponse} from 'node:http'
 import {getHeapStatistics} from 'node:v8'
 import {errorCodes} from '../errors/codes.js'
 import {HttpFault} from './envelope.js'
+import {disconnectIfUnread} from './exchange.js'
 
 /** The part of the heap that bodies may fill, with the values that they are parsed to. */
 const heapShare = 0.5
@@ -17,8 +18,6 @@ export const countedFrom = 64 * 1024
 /** A sender is slow below about 1 MiB in a second. What it has sent faster makes up for a pause of `creditMsMax`. */
 const slowBytesPerMs = 1024
 const creditMsMax = 1_000
-/** A client that leaves its answer unread for this long is disconnected, because its body is held until then. */
-const unreadMs = 30_000
 
 /** A body that is being read. */
 export interface ArrivingBody {
@@ -53,9 +52,7 @@ export class BodyMemory {
     if (encoding === undefined && !(Number(length) >= countedFrom)) return
     this.#reservations.set(request, {bytes: 0, slowFromMs: 0})
     response.once('close', () => this.release(request))
-    response.setTimeout(unreadMs, () => {
-      if (response.writableLength > 0) response.destroy()
-    })
+    disconnectIfUnread(response)
   }
 
   /**

@@ -97,7 +97,7 @@ export function faultOf(thrown: unknown, errorStatus: ErrorStatus): HttpFault {
   return new HttpFault(status, errorCodes.INTERNAL_ERROR.code, thrown.detail || thrown.message, undefined, refused)
 }
 
-/** As `faultOf`, for a write that a partition may have received. Its outcome is unknown after a timeout, or if the error says so. */
+/** As `faultOf`, for a change that may have begun. Its outcome is unknown after a timeout, or if the error says so. */
 export function faultOfSentWrite(thrown: unknown, errorStatus: ErrorStatus): HttpFault {
   const fault = faultOf(thrown, errorStatus)
   const error = thrown instanceof Refusal ? thrown.error : thrown

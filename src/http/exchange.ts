@@ -12,6 +12,10 @@ const retryAfterSeconds = '1'
 const busyStatuses = [429, 503]
 /** A client that goes on sending for longer after its refusal is disconnected. */
 const dropMs = 30_000
+/** A client that reads nothing of its answer for this long is disconnected. */
+const unreadMs = 30_000
+/** An answer of this size may not fit into the socket's buffer. */
+const largeAnswerFrom = 64 * 1024
 
 /** What the URL of a request says. */
 export interface RequestTarget {
@@ -36,9 +40,10 @@ export class Exchange {
     this.#headers = ['x-request-id', id]
   }
 
-  /** Path and query as the client sent them. */
+  /** Path and query as the client sent them, without the scheme and host that it may send to a proxy. */
   get url(): string {
-    return this.request.url ?? '/'
+    const {url = '/'} = this.request
+    return url[0] === '/' ? url : url.replace(/^\w+:\/\/[^/?]*\/?/, '/')
   }
 
   /** Adds a header to the answer. */
@@ -48,7 +53,11 @@ export class Exchange {
   }
 
   send(status: number, type: string, body: string | Uint8Array): void {
-    if (this.#writeHead(status, type, Buffer.byteLength(body))) this.response.end(body)
+    const length = Buffer.byteLength(body)
+    if (!this.#writeHead(status, type, length)) return
+    // A server that closes takes a connection for idle once its answer has ended, even if the bytes are not yet sent.
+    if (length >= largeAnswerFrom) this.response.write(body, () => this.response.end())
+    else this.response.end(body)
   }
 
   /** Answers with the headers alone. */
@@ -93,9 +102,15 @@ export class Exchange {
     if (this.response.headersSent) return false
     this.addHeader('content-type', type)
     if (length !== null) this.addHeader('content-length', String(length))
+    if (length === null || length >= largeAnswerFrom) disconnectIfUnread(this.response)
     this.response.writeHead(status, this.#headers)
     return true
   }
+}
+
+/** For a request that holds much memory until its answer is sent. */
+export function disconnectIfUnread(response: ServerResponse): void {
+  response.setTimeout(unreadMs, () => response.writableLength > 0 && response.destroy())
 }
 
 export function hasBody({headers}: IncomingMessage): boolean {

@@ -21,12 +21,15 @@ const turnBytes = 512 * 1024
  * end would hold up everybody else, and the system provides the pages only when they are written.
  */
 const announcedFactorMax = 32
+/** Other values of `Content-Encoding` are ignored, because some clients name a character set there. */
+const compression = /^(?:gzip|deflate|br|zstd)$/i
 const nothing = Buffer.alloc(0)
 
-/** Reads a body, and reserves its memory as it arrives. That of a GET is ignored. Throws a fault with status 400, 413 or 503. */
+/** Reads a body, and reserves its memory as it arrives. That of a GET is ignored. Throws a fault with status 400, 413, 415 or 503. */
 export function readBody(request: IncomingMessage, bounds: BodyBounds): Buffer | Promise<Buffer> {
   if (request.method === 'GET' || !hasBody(request)) return nothing
-  const {'content-length': header} = request.headers
+  const {'content-length': header, 'content-encoding': encoding = ''} = request.headers
+  if (compression.test(encoding)) throw paramFault(415, `the body is compressed with ${encoding}; send it uncompressed`)
   const announced = header === undefined ? null : Number(header)
   if (announced !== null && announced > bounds.bytesMax) throw tooLarge(bounds.bytesMax)
   // A small body has usually come with its headers.

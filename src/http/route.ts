@@ -198,8 +198,11 @@ class RouteCall {
         cancel: ({code, message, outcome}) => {
           const fault = new HttpFault(500, code, message, outcome === 'unknown' ? outcome : undefined)
           deadline.cancel(fault)
-          // The handler, which would answer, begins when the body is complete, and that may take a client minutes.
-          if (this.#isReceiving) this.#refuse(fault, 500)
+          // The handler cannot end a request before its body is complete or after its answer has begun, and a client may take
+          // minutes for either.
+          const isSending = spec.recorded === 'read' && response.headersSent
+          if (this.#isReceiving || isSending) this.#refuse(fault, 500)
+          if (isSending) response.destroy()
         },
       })
     }
@@ -230,8 +233,9 @@ class RouteCall {
   }
 
   #refuse(thrown: unknown, errorStatus: ErrorStatus): void {
-    const {spec, options} = this.route
-    const isSentWrite = spec.recorded === 'write' && this.#running?.mayHaveActed === true
+    const {spec, options, isChange} = this.route
+    const isSentWrite =
+      spec.recorded === undefined ? isChange : spec.recorded === 'write' && this.#running?.mayHaveActed === true
     const fault = (isSentWrite ? faultOfSentWrite : faultOf)(thrown, errorStatus)
     if (fault.code === errorCodes.RECOVER.code) {
       const {stack} = thrown instanceof Error ? thrown : {stack: undefined}

@@ -1,6 +1,7 @@
 import {once} from 'node:events'
 import {createConnection} from 'node:net'
 import {text as textOf} from 'node:stream/consumers'
+import {gzipSync} from 'node:zlib'
 import {afterEach, describe, expect, test} from 'vitest'
 import {nextTurn, systemClock} from '../../src/env/clock.js'
 import {silentLog} from '../../src/env/log.js'
@@ -10,6 +11,7 @@ import {type App, type AuditedRequest, closeApp, createApp, listen} from '../../
 import {bodyMemory} from '../../src/http/body-memory.js'
 import {statusByCode} from '../../src/http/envelope.js'
 import {RawReply, type RouteSpec, route, StreamedData} from '../../src/http/route.js'
+import {RequestLog} from '../../src/requests/request-log.js'
 import {until} from '../harness/until.js'
 
 const apps: App[] = []
@@ -114,7 +116,8 @@ describe('errors', () => {
     ])
     const response = await fetch(`${url}/fails`, {method: 'POST', body: '{}', headers: {'X-Request-Id': 'r'}})
     expect(response.status).toBe(status)
-    expect(await json(response)).toEqual({code, request_id: 'r', msg})
+    // Nobody knows how far a handler got before its bug.
+    expect(await json(response)).toEqual({code, request_id: 'r', msg, ...(code === 4 && {outcome: 'unknown'})})
   })
 
   test('a route can set a fixed error status', async () => {
@@ -228,7 +231,7 @@ describe('a request with a deadline', () => {
       headers: {'X-Request-Id': 'r'},
     })
     expect(response.status).toBe(504)
-    expect(await json(response)).toEqual({code: 5, request_id: 'r', msg: 'request timeout'})
+    expect(await json(response)).toEqual({code: 5, request_id: 'r', msg: 'request timeout', outcome: 'unknown'})
     expect(reason).toEqual(['request timeout', 0])
     late()
   })
@@ -348,6 +351,79 @@ test('a server that closes answers what is under way, and refuses the next reque
   for await (const chunk of socket) answers += chunk
   await closed
   expect(answers).toMatch(/^HTTP\/1.1 200 .*"data":7}HTTP\/1.1 503 .*the server is stopping$/s)
+})
+
+describe('a large answer that the client has not yet read', () => {
+  const text = 'x'.repeat(32 * 2 ** 20)
+
+  async function unreadAnswer() {
+    const requests = new RequestLog({
+      env: {clock: systemClock, random: systemRandom, log: silentLog},
+      phases: ['receive', 'partitions', 'router'],
+      slowMsOf: () => 1_000,
+      placeOf: () => ({}),
+    })
+    const large = {method: 'GET', path: '/large', recorded: 'read', handler: () => text} as const
+    const {app, url} = await serve([large], {requests})
+    const sent = once(app.server, 'request')
+    const response = await fetch(`${url}/large`)
+    const [, {socket}] = await sent
+    return {app, requests, response, socket}
+  }
+
+  test('is sent whole by a server that closes', async () => {
+    const {app, response} = await unreadAnswer()
+    void closeApp(app)
+    expect((await json(response)).data.length).toBe(text.length)
+  })
+
+  test('is cut when an operator cancels its request', async () => {
+    const {requests, response} = await unreadAnswer()
+    expect(requests.cancel(requests.running()[0]?.id ?? '')).toHaveLength(1)
+    await until('the request has ended', () => requests.running().length === 0)
+    await expect(response.text()).rejects.toThrow('terminated')
+  })
+
+  test('is cut after 30 seconds', async () => {
+    const {response, socket} = await unreadAnswer()
+    expect(socket.timeout).toBe(30_000)
+    socket.emit('timeout')
+    await expect(response.text()).rejects.toThrow('terminated')
+  })
+})
+
+test('a compressed body is refused as such, and a character set in its place is ignored', async () => {
+  const {url} = await serve([{path: '/echo', handler: echo}])
+  const send = (encoding: string, body: Buffer | string) =>
+    fetch(`${url}/echo`, {method: 'POST', body, headers: {'content-encoding': encoding}})
+  const refused = await send('gzip', gzipSync('1'))
+  expect([refused.status, (await json(refused)).msg]).toEqual([
+    415,
+    'param_error:the body is compressed with gzip; send it uncompressed',
+  ])
+  expect((await json(await send('utf-8', '1'))).data).toEqual({got: 1})
+})
+
+test('a request target with scheme and host counts as its path and query', async () => {
+  const {port} = await serve([{method: 'GET', path: '/dbs', handler: ({url}) => url}])
+  const socket = createConnection(port, '127.0.0.1')
+  socket.write('GET http://localhost:9001/dbs?a=/b HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n')
+  expect(await textOf(socket)).toMatch(/"data":"\/dbs\?a=\/b"}$/)
+})
+
+test('a change that fails midway says that its outcome is unknown, unlike a read and a refused change', async () => {
+  const lost = () => Promise.reject(new CodedError('SERVICE_UNAVAILABLE', 'no answer', {outcome: 'unknown'}))
+  const {url} = await serve([
+    {path: '/dbs/lost', body: 'raw', handler: lost},
+    {path: '/dbs/late', body: 'raw', handler: () => new Promise(() => {})},
+    {path: '/dbs/refused', body: 'raw', handler: () => Promise.reject(paramError('in use'))},
+    {path: '/dbs/lost', method: 'GET', handler: lost},
+  ])
+  const outcome = async (method: string, path: string) => (await json(await fetch(`${url}${path}`, {method}))).outcome
+  expect(await outcome('POST', '/dbs/lost')).toBe('unknown')
+  expect(await outcome('POST', '/dbs/late?timeout=20')).toBe('unknown')
+  expect(await outcome('POST', '/dbs/refused')).toBeUndefined()
+  expect(await outcome('GET', '/dbs/lost')).toBeUndefined()
 })
 
 describe('a connection whose keep-alive time is over', () => {

@@ -1,7 +1,8 @@
 /** What a router does with a request before it passes it on to a master. */
 import {once} from 'node:events'
 import {createConnection} from 'node:net'
-import {afterAll, beforeAll, expect} from 'vitest'
+import {afterAll, beforeAll, expect, onTestFinished, vi} from 'vitest'
+import {CodedError} from '../../src/errors/coded-error.js'
 import {bodyMemory} from '../../src/http/body-memory.js'
 import {startEtcd, type TestEtcd} from '../harness/etcd.js'
 import {test} from '../harness/with-etcd.js'
@@ -31,6 +32,16 @@ test.each([
   expect(String(await once(socket, 'data'))).toMatch(answer)
   expect(bodyMemory.reserved).toBe(0)
   socket.destroy()
+})
+
+test('a master has the timeout of the request and five seconds more, and a change that it leaves unanswered is in doubt', async () => {
+  const silent = new CodedError('INTERNAL_ERROR', 'no master responded', {outcome: 'unknown'})
+  const forward = vi.spyOn(cluster.front.router.proxy, 'forward').mockRejectedValue(silent)
+  onTestFinished(() => forward.mockRestore())
+  expect(await cluster.front.call('POST', '/dbs/x?timeout=1000')).toMatchObject({status: 500, outcome: 'unknown'})
+  expect(await cluster.front.call('GET', '/dbs/x')).not.toHaveProperty('outcome')
+  await cluster.front.call('GET', '/dbs/x?timeout=soon')
+  expect(forward.mock.calls.map(([{timeoutMs}]) => timeoutMs)).toEqual([6_000, 15_000, 15_000])
 })
 
 test('a route that masters serve to anyone needs no account', async () => {

@@ -19,6 +19,7 @@ import {StorageUse} from '../../rpc/storage-use.js'
 import {KeyUses} from '../access/key-uses.js'
 import {type App, createApp} from '../app.js'
 import {Authenticator} from '../auth.js'
+import {parseTimeout} from '../deadline.js'
 import {faultOf, HttpFault} from '../envelope.js'
 import {BodyTemplates} from '../json-vectors.js'
 import {idleServices, openApi} from '../openapi.js'
@@ -254,7 +255,8 @@ function descriptionRoute(version: string): RouteSpec {
   return {method: 'GET', path: '/openapi.json', auth: 'none', body: 'raw', errorStatus: 500, handler}
 }
 
-const proxyTimeoutMs = 60_000
+/** The time beyond a request's timeout in which its master can answer that the time is up. */
+const lateAnswerMs = 5_000
 
 /**
  * The router checks the password before it reads the body, and so a master never takes it for a client that guesses. The
@@ -270,11 +272,14 @@ function proxy(app: App, router: Router, {method, path, auth}: Pick<RouteSpec, '
     try {
       if (auth !== 'none') await authenticator?.requireUser(authorization, request.socket)
       const body = await readBody(request, bounds)
-      const timeoutMs = Math.max(proxyTimeoutMs, wantedTimeoutMs(target.query.timeout))
+      // An invalid timeout is left for the master to refuse.
+      const timeoutMs = parseTimeout(target.query.timeout?.match(/^\+?\d+$/)?.[0]) + lateAnswerMs
       const answer = await router.proxy
         .forward({method, url: exchange.url, authorization, requestId: exchange.id, body, timeoutMs})
         .catch((thrown: unknown) => {
-          throw new HttpFault(500, errorCodes.INTERNAL_ERROR.code, toCodedError(thrown).detail)
+          const {detail, outcome} = toCodedError(thrown)
+          const mayHaveActed = method !== 'GET' && outcome === 'unknown'
+          throw new HttpFault(500, errorCodes.INTERNAL_ERROR.code, detail, mayHaveActed ? outcome : undefined)
         })
       // A change through this router, such as a revoked key or a moved alias, applies to its next request.
       if (method !== 'GET') await router.accounts.catchUp()
@@ -284,10 +289,4 @@ function proxy(app: App, router: Router, {method, path, auth}: Pick<RouteSpec, '
       exchange.sendFault(fault, fault.status === 401 ? 200 : fault.status)
     }
   })
-}
-
-/** The timeout that the master will read, plus a second in which the master can answer that the time is up. */
-function wantedTimeoutMs(text = '0'): number {
-  const timeout = Number(text)
-  return Number.isFinite(timeout) ? timeout + 1_000 : 0
 }
