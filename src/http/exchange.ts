@@ -12,7 +12,7 @@ const retryAfterSeconds = '1'
 const busyStatuses = [429, 503]
 /** A client that goes on sending for longer after its refusal is disconnected. */
 const dropMs = 30_000
-/** A client that reads nothing of its answer for this long is disconnected. */
+/** A client that reads nothing of its answer for this long is disconnected. Node may notice it only after twice the time. */
 const unreadMs = 30_000
 /** An answer of this size may not fit into the socket's buffer. */
 const largeAnswerFrom = 64 * 1024

@@ -190,10 +190,9 @@ export const unservedMethods: Record<string, readonly string[]> = {
 export type ServiceName = 'KV' | 'Watch' | 'Lease' | 'Cluster' | 'Maintenance' | 'Auth'
 
 /** 64-bit integers are decoded as decimal strings, because a lease id does not fit a double. */
-const describedEnums = mapValues(enums, (values) => ({values}))
 const definitions = loadPackageDefinition(
   fromJSON(
-    {nested: {etcdserverpb: {nested: {...describedEnums, ...describeMessages(), ...describeServices()}}}},
+    {nested: {etcdserverpb: {nested: {...describeEnums(), ...describeMessages(), ...describeServices()}}}},
     {longs: String, enums: String, defaults: true, oneofs: true},
   ),
 ).etcdserverpb as GrpcObject
@@ -205,6 +204,10 @@ export function serviceDefinition(service: ServiceName): ServiceDefinition {
 }
 
 type Described = NonNullable<Parameters<typeof fromJSON>[0]['nested']>
+
+function describeEnums(): Described {
+  return mapValues(enums, (values) => ({values}))
+}
 
 function describeMessages(): Described {
   return mapValues(messages, (fields, name) => ({
