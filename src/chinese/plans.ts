@@ -47,7 +47,7 @@ export const plansChinese = {
   'partition {partition}: {reason}': '分区 {partition}：{reason}',
   '{code} {subject}: {reason}': '{code} {subject}：{reason}',
   'partition {partition}: {at}, waiting for {waitsFor}': '分区 {partition}：{at}，正在等待 {waitsFor}',
-  '{step}: requested before the deadline; it may have been done, or may still be':
+  '{step}: requested before the deadline; it may have run already, or may still run':
     '{step}：已在截止时间前请求；可能已完成，也可能仍会执行',
   '{step}: not started before the deadline': '{step}：截止时间前未开始',
   '{step}: still running at the deadline; the masters continue it ({at}, waiting for {waitsFor})':

@@ -55,7 +55,7 @@ export class Exchange {
   send(status: number, type: string, body: string | Uint8Array): void {
     const length = Buffer.byteLength(body)
     if (!this.#writeHead(status, type, length)) return
-    // A server that closes takes a connection for idle once its answer has ended, even if the bytes are not yet sent.
+    // Node's `server.close()` destroys a connection whose response has ended, even if it is not flushed. So flush first.
     if (length >= largeAnswerFrom) this.response.write(body, () => this.response.end())
     else this.response.end(body)
   }
@@ -108,7 +108,7 @@ export class Exchange {
   }
 }
 
-/** For a request that holds much memory until its answer is sent. */
+/** Closes the connection if the client stops reading, so that a large body or answer does not stay in memory. */
 export function disconnectIfUnread(response: ServerResponse): void {
   response.setTimeout(unreadMs, () => response.writableLength > 0 && response.destroy())
 }

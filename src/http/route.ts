@@ -234,9 +234,10 @@ class RouteCall {
 
   #refuse(thrown: unknown, errorStatus: ErrorStatus): void {
     const {spec, options, isChange} = this.route
-    const isSentWrite =
+    // Routes for metadata are not recorded, so nothing says how far their change got.
+    const mayHaveBegun =
       spec.recorded === undefined ? isChange : spec.recorded === 'write' && this.#running?.mayHaveActed === true
-    const fault = (isSentWrite ? faultOfSentWrite : faultOf)(thrown, errorStatus)
+    const fault = (mayHaveBegun ? faultOfSentWrite : faultOf)(thrown, errorStatus)
     if (fault.code === errorCodes.RECOVER.code) {
       const {stack} = thrown instanceof Error ? thrown : {stack: undefined}
       options.log.error('http.handler.threw', {

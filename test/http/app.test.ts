@@ -116,7 +116,7 @@ describe('errors', () => {
     ])
     const response = await fetch(`${url}/fails`, {method: 'POST', body: '{}', headers: {'X-Request-Id': 'r'}})
     expect(response.status).toBe(status)
-    // Nobody knows how far a handler got before its bug.
+    // A handler may have changed something before an unexpected exception.
     expect(await json(response)).toEqual({code, request_id: 'r', msg, ...(code === 4 && {outcome: 'unknown'})})
   })
 

@@ -24,7 +24,7 @@ import {VearchStepExecutor} from './vearch-step-executor.js'
 
 const say = texts({
   'plan.open': '{step}: not started before the deadline',
-  'plan.begun': '{step}: requested before the deadline; it may have been done, or may still be',
+  'plan.begun': '{step}: requested before the deadline; it may have run already, or may still run',
   'plan.underWay': '{step}: still running at the deadline; the masters continue it ({at}, waiting for {waitsFor})',
 })
 

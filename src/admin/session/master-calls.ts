@@ -41,7 +41,7 @@ export interface MasterCallsOptions {
   onAsk?(question: string): void
 }
 
-/** A master that does not answer the probe within this time is asked after the others. */
+/** The timeout of the probe for one master. The first master that answers in time is asked first. */
 const probeMs = 1_000
 
 export class MasterCalls {

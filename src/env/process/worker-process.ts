@@ -64,7 +64,8 @@ export function startWorker(
       given.set(++lastId, connection)
       // A failure means that the worker has exited, which the `exit` event reports.
       child.send(lastId, connection, {keepOpen: true}, () => {})
-      // Node drops that message if the worker has no free descriptor. This one arrives, so the connection is closed in any case.
+      // Node drops a message with a socket if the worker has no free descriptor. The id alone always arrives, and the worker's
+      // acknowledgement lets this process close its descriptor.
       child.send(lastId, () => {})
     },
     askToStop: () => void child.kill('SIGTERM'),
@@ -94,6 +95,7 @@ export async function acceptConnections(
 export function takeConnections(accept: (connection: Socket) => void): void {
   process.on('message', (id, connection) => {
     process.send?.(id)
+    // The socket is absent in the second message of `give`, or if the client has closed the connection meanwhile.
     if (connection !== undefined) accept(connection as Socket)
   })
 }

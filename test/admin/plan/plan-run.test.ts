@@ -252,7 +252,7 @@ describe('a run whose deadline has passed', () => {
     expect(run.seen.map(({at, state}) => `${at} ${state}`)).toEqual(['0 begun', '0 found done', '1 begun', '1 done'])
   })
 
-  test('does not call a step that it has requested not started, although the metadata shows no change', async () => {
+  test('reports a requested step as possibly done, even if the metadata cannot be read', async () => {
     const run = prepare()
     const late = new AbortController()
     run.executor.execute = async () => {
