@@ -7,34 +7,18 @@ import {shortest} from '../entity/field-number.js'
 import {parseJson} from '../entity/json.js'
 import type {Space} from '../entity/space.js'
 import type {Clock} from '../env/clock.js'
-import {threadShare} from '../env/tasks/thread-share.js'
+import {mapInSteps} from './answer-steps.js'
 
 export type DocumentJson = Record<string, unknown>
 
 type Schema = Pick<Space, 'space_properties'>
 
-/** About as many values are rendered in a millisecond or two. */
-const valuesOfStep = 10_000
-
 export class DocumentView {
   constructor(private readonly space: Schema) {}
 
   /** Renders any number of documents, in steps between which others are answered. */
-  async renderAll(documents: readonly StoredDocument[], clock: Clock): Promise<DocumentJson[]> {
-    const rendered: DocumentJson[] = []
-    let values = 0
-    for (const document of documents) {
-      if (values >= valuesOfStep) {
-        await threadShare(clock).step()
-        values = 0
-      }
-      rendered.push(this.render(document))
-      values += 1
-      for (const value of Object.values(document.fields))
-        values += typeof value === 'string' ? 1 + (value.length >> 6) : 1
-      for (const {length} of Object.values(document.vectors)) values += length
-    }
-    return rendered
+  renderAll(documents: readonly StoredDocument[], clock: Clock): Promise<DocumentJson[]> {
+    return mapInSteps(documents, clock, (document) => this.render(document))
   }
 
   /** Adds the values to `json`, which has `_id` and what follows directly after it: a score or a docid. */

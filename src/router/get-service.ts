@@ -10,9 +10,11 @@ import type {StoredDocument} from '../entity/document.js'
 import type {PartitionId} from '../entity/ids.js'
 import type {RequestContext} from '../entity/request.js'
 import type {Space} from '../entity/space.js'
+import type {Clock} from '../env/clock.js'
 import {CodedError, paramError} from '../errors/coded-error.js'
 import {AnswerSize, isAnswerTooLarge} from '../rpc/answer-size.js'
 import type {WireProjection} from '../rpc/ps-messages.js'
+import {mapInSteps} from './answer-steps.js'
 import {boundedOutcomes} from './bounded-outcomes.js'
 import {type DocumentJson, DocumentView} from './document-view.js'
 import {idsWithinKeyFilter} from './key-filter.js'
@@ -42,12 +44,15 @@ export interface GetRequest {
 type Found = ReadonlyMap<string, readonly StoredDocument[]>
 /** Ids whose partition could not be asked, with its error. */
 type FailedIds = ReadonlyMap<string, CodedError>
+type Element = StoredDocument | ReturnType<typeof missed>
 
-const missCode = 404
 const docidMax = 2 ** 31 - 1
 
 export class GetService {
-  constructor(private readonly scatter: Scatter) {}
+  constructor(
+    private readonly scatter: Scatter,
+    private readonly clock: Clock,
+  ) {}
 
   /**
    * The existing documents, in the order of the ids; an id that is repeated gives its document again. Throws the error
@@ -57,25 +62,19 @@ export class GetService {
     const {found, failed} = await this.#everywhere(request)
     const [error] = failed.values()
     if (error !== undefined) throw error
-    const view = new DocumentView(request.space)
     const documents = request.ids.flatMap((id) => found.get(id) ?? [])
     // Partitions have sent the document of a repeated id only once.
     new AnswerSize().add(documents)
-    return {total: documents.length, documents: documents.map((document) => view.render(document))}
+    return this.#reply(request, documents)
   }
 
   /** One element for each id, including missing ones. An id is looked up only where the rules of the space put it. */
   async getByHash(request: GetRequest): Promise<QueryReply> {
     const routing = routingOf(request.space)
     const {found, failed} = await this.#ask(request, request.ids, (id) => routing.candidatesOf(id))
-    new AnswerSize().add(request.ids.flatMap((id) => found.get(id)?.at(-1) ?? []))
-    const view = new DocumentView(request.space)
-    return withMisses(
-      request.ids.map((id) => {
-        const document = found.get(id)?.at(-1)
-        return document === undefined ? missed(id, failed.get(id)) : view.render(document)
-      }),
-    )
+    const elements = request.ids.map((id) => found.get(id)?.at(-1) ?? missed(id, failed.get(id)))
+    new AnswerSize().add(elements.filter(isFound))
+    return this.#reply(request, elements)
   }
 
   /**
@@ -98,17 +97,22 @@ export class GetService {
         ),
       valid.length,
     )
-    const view = new DocumentView(space)
     const answers = found[Symbol.iterator]()
-    return withMisses(
-      ids.map((id, index) => {
-        const docid = docids[index]
-        if (docid instanceof CodedError) return missed(id, docid)
-        const document: StoredDocument | CodedError | null = answers.next().value ?? null
-        if (document === null || document instanceof CodedError) return missed(id, document ?? undefined)
-        return view.render(document, next ? {_id: document.id, _docid: String(document.docid)} : undefined)
-      }),
+    const elements = ids.map((id, index) => {
+      const docid = docids[index]
+      const document: StoredDocument | CodedError | null =
+        docid instanceof CodedError ? docid : (answers.next().value ?? null)
+      return document === null || document instanceof CodedError ? missed(id, document ?? undefined) : document
+    })
+    return this.#reply(request, elements, next)
+  }
+
+  async #reply({space}: GetRequest, elements: readonly Element[], hasDocids = false): Promise<QueryReply> {
+    const view = new DocumentView(space)
+    const documents = await mapInSteps(elements, this.clock, (one) =>
+      isFound(one) ? view.render(one, hasDocids ? {_id: one.id, _docid: String(one.docid)} : undefined) : one,
     )
+    return {total: elements.filter(isFound).length, documents}
   }
 
   async #byDocid(
@@ -192,12 +196,12 @@ function others(routing: Routing, id: string): readonly PartitionId[] {
   return routing.all.filter((partition) => !asked.includes(partition))
 }
 
-function withMisses(documents: readonly DocumentJson[]): QueryReply {
-  return {total: documents.filter(({code}) => code !== missCode).length, documents}
+function isFound(element: Element): element is StoredDocument {
+  return !('code' in element)
 }
 
-function missed(id: string, error = new CodedError('DOCUMENT_NOT_EXIST')): DocumentJson {
-  return {_id: id, code: missCode, msg: error.message}
+function missed(id: string, error = new CodedError('DOCUMENT_NOT_EXIST')) {
+  return {_id: id, code: 404, msg: error.message}
 }
 
 /** Returns an error if the text is not a docid. The error concerns this element only. */

@@ -2,6 +2,8 @@
 import {placeFinder, type TextPlace} from '../engine/text/word-tests.js'
 import type {StoredDocument} from '../entity/document.js'
 import type {Space} from '../entity/space.js'
+import type {Clock} from '../env/clock.js'
+import {fitsOneStep, mapInSteps} from './answer-steps.js'
 import {type DocumentJson, DocumentView} from './document-view.js'
 import type {HitList} from './merge.js'
 import type {SearchedText} from './text-queries.js'
@@ -10,18 +12,20 @@ import type {SearchedText} from './text-queries.js'
 const charactersOfStep = 5_000
 
 /** `more` gives the keys that follow the score. */
-export function renderHits(
+export async function renderHits(
   space: Space,
   hits: readonly HitList[],
+  clock: Clock,
   more?: (document: StoredDocument) => DocumentJson,
-): DocumentJson[][] {
+): Promise<DocumentJson[][]> {
   const view = new DocumentView(space)
-  return hits.map((list) =>
-    list.map(({document, score}) => {
-      const head = {_id: document.id, _score: score}
-      return view.render(document, more === undefined ? head : {...head, ...more(document)})
-    }),
-  )
+  const render = ({document, score}: HitList[number]) => {
+    const head = {_id: document.id, _score: score}
+    return view.render(document, more === undefined ? head : {...head, ...more(document)})
+  }
+  if (fitsOneStep(hits)) return hits.map((list) => list.map(render))
+  const rendered = await mapInSteps(hits.flat(), clock, render)
+  return hits.map(({length}) => rendered.splice(0, length))
 }
 
 /** Returns for each document the places of the searched words, by field. */

@@ -5,10 +5,12 @@
 import {Buffer} from 'node:buffer'
 import {stringifyJson} from '../entity/json.js'
 import {limits} from '../entity/limits.js'
+import type {Clock} from '../env/clock.js'
 import {someAtOnce} from '../env/tasks/some-at-once.js'
-import type {ThreadShare} from '../env/tasks/thread-share.js'
+import {threadShare} from '../env/tasks/thread-share.js'
 import {paramError} from '../errors/coded-error.js'
 import {answerTooLarge} from '../rpc/answer-size.js'
+import {jsonInSteps} from './answer-steps.js'
 import type {DocumentJson} from './document-view.js'
 import {allFailures, type PartialFailure} from './outcome.js'
 import type {QueryVectors} from './query-vectors.js'
@@ -52,7 +54,7 @@ interface Found extends PartialFailure {
 export async function* searchPieces(
   whole: QueryVectors,
   depth: number,
-  thread: Pick<ThreadShare, 'hasSmallRequests'>,
+  clock: Clock,
   search: (query: QueryVectors) => Promise<Found>,
   /** Further keys of the reply. */
   more: () => object,
@@ -61,23 +63,26 @@ export async function* searchPieces(
   /** The most bytes that the vectors of a piece have found on average. */
   let bytesEach = 0
   const sizeOf = () => {
-    const hits = bytesEach === 0 || thread.hasSmallRequests ? fewHitsMax : hitsMax
+    const hits = bytesEach === 0 || threadShare(clock).hasSmallRequests ? fewHitsMax : hitsMax
     return Math.min(hits / depth, pieceBytesMax / bytesEach)
   }
   const found = await someAtOnce(piecesOf(whole, sizeOf), atOnce, async (query) => {
     const {documents, ...failure} = await search(query)
     const hasSelected = documents.length > 0
     const lists = hasSelected ? documents : Array.from({length: query.queries}, () => [])
-    const text = Buffer.from(stringifyJson(lists).slice(1, -1))
-    bytes += text.length
-    bytesEach = Math.max(bytesEach, text.length / query.queries)
+    const texts: Buffer[] = []
+    for await (const text of jsonInSteps(lists, clock)) texts.push(Buffer.from(text))
+    const length = texts.reduce((sum, text) => sum + text.length, 0)
+    bytes += length
+    bytesEach = Math.max(bytesEach, length / query.queries)
     if (bytes > limits.answer.max) throw answerTooLarge(limits.answer.max)
-    return {text, failure, hasSelected}
+    return {texts, failure, hasSelected}
   })
   yield '{"documents":['
   // If the filter selects nothing at all, there are no lists (`search-service.ts`).
   const selected = found.some(({hasSelected}) => hasSelected) ? found : []
-  for (const [index, {text}] of selected.entries()) yield index === 0 ? String(text) : `,${text}`
+  for (const [index, {texts}] of selected.entries())
+    for (const [at, text] of texts.entries()) yield index > 0 && at === 0 ? `,${text}` : String(text)
   const others = {...allFailures(found.map(({failure}) => failure)), ...more()}
   yield `]${Object.entries(others)
     .map(([key, value]) => `,"${key}":${stringifyJson(value)}`)

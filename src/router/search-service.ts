@@ -96,7 +96,7 @@ export class SearchService {
       if (search.hasPieces) {
         const answer = (query: QueryVectors) => this.#answer({...search, query})
         const {to} = windowOf(request.page)
-        return searchPieces(search.query, to, threadShare(this.parts.clock), answer, () => explained(search))
+        return searchPieces(search.query, to, this.parts.clock, answer, () => explained(search))
       }
       const reply = await this.#answer(search)
       return search.explanation === null ? reply : {...reply, ...explained(search)}
@@ -209,7 +209,9 @@ export class SearchService {
     const ordered = diversity === null ? merged : [await diversified(merged[0] ?? [], diversity, choice)]
     const hits = from === 0 ? ordered : ordered.map((hits) => hits.slice(from))
     const isComplete = search.page === null && !request.highlight && failure.failed_partitions === undefined
-    const reply = isComplete ? {documents: renderHits(search.space, hits)} : await this.#reply(search, hits, [failure])
+    const reply = isComplete
+      ? {documents: await renderHits(search.space, hits, this.parts.clock)}
+      : await this.#reply(search, hits, [failure])
     return hasSelected ? reply : {...reply, documents: []}
   }
 
@@ -273,7 +275,7 @@ export class SearchService {
     if (page !== null && hits.length > 1) answerSize(search).add(documentsOf({hits}))
     const matches = request.highlight ? await matchesIn(hits.flat(), texts, this.#step) : null
     const all = matches === null ? more : (one: StoredDocument) => ({...more?.(one), _matches: matches.get(one)})
-    return {documents: renderHits(space, hits, all), ...allFailures([...failures, failure])}
+    return {documents: await renderHits(space, hits, this.parts.clock, all), ...allFailures([...failures, failure])}
   }
 
   readonly #step = () => threadShare(this.parts.clock).step()

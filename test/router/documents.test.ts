@@ -282,6 +282,13 @@ describe('query by ids', () => {
     })
   })
 
+  test('counts a document whose own field `code` is 404 as found', async () => {
+    const space_name = 'statuses'
+    await createSpace(space_name, {fields: [...fields, {name: 'code', type: 'integer'}]})
+    await upsert([{...document(1), code: 404}], {space_name})
+    expect((await query({space_name, document_ids: ['id1', 'none'], get_by_hash: true})).data.total).toBe(1)
+  })
+
   test('finds documents that were written through `partitions`, which get_by_hash does not', async () => {
     const {data: space} = await cluster.front.call('GET', '/cache/dbs/db/spaces/space')
     const otherPartition = space.partitions[slotOf('stray') > space.partitions[2].partition_slot ? 0 : 2].id

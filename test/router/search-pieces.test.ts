@@ -1,4 +1,5 @@
 import {expect, test} from 'vitest'
+import {systemClock} from '../../src/env/clock.js'
 import type {QueryVectors} from '../../src/router/query-vectors.js'
 import {searchPieces} from '../../src/router/search-pieces.js'
 
@@ -20,7 +21,7 @@ test.each([
       return {documents: Array.from({length: piece.queries}, (_, at) => ofQuery(at))}
     }
     let text = ''
-    for await (const piece of searchPieces(whole, 10, {hasSmallRequests: false}, search, () => ({}))) text += piece
+    for await (const piece of searchPieces(whole, 10, systemClock, search, () => ({}))) text += piece
     const {documents} = JSON.parse(text) as {documents: {_id: number}[][]}
     expect(documents.map(([hit]) => hit?._id)).toEqual(Array.from({length: queries}, (_, at) => at % 256))
     expect(sizes.slice(0, 2)).toEqual([20, 20])

@@ -89,6 +89,9 @@ function documentRoutes(router: Router): RouteSpec[] {
     }),
     recorded: kind,
   })
+  const {clock} = options.env
+  const searchReply = (reply: SearchReply | AsyncGenerator<string>) =>
+    'documents' in reply ? pageReply(reply, clock) : StreamedData.of(reply)
   return [
     {
       ...document('upsert', 'write', ({body, pieces}, context) => {
@@ -107,10 +110,10 @@ function documentRoutes(router: Router): RouteSpec[] {
     document('count', 'read', ({body}, context) => counts.count(read.countRequest(body), context)),
     document('query', 'read', async ({body, query}, context) => {
       const request = onlyId(query.queryOnlyId, read.queryRequest(body))
-      return pageReply(withIgnored(request, await queries.query(request, context)), options.env.clock)
+      return pageReply(withIgnored(request, await queries.query(request, context)), clock)
     }),
     document('scroll', 'read', async ({body, query}, context) =>
-      pageReply(await scrolls.scroll(onlyId(query.queryOnlyId, read.scrollRequest(body)), context), options.env.clock),
+      pageReply(await scrolls.scroll(onlyId(query.queryOnlyId, read.scrollRequest(body)), context), clock),
     ),
     {
       ...document('search', 'read', ({body, vector, query}, context) => {
@@ -124,10 +127,6 @@ function documentRoutes(router: Router): RouteSpec[] {
 }
 
 const queryVectors = {list: 'vectors', key: 'feature'}
-
-function searchReply(reply: SearchReply | AsyncGenerator<string>): unknown {
-  return 'documents' in reply ? reply : StreamedData.of(reply)
-}
 
 function withIgnored<Reply>({ignored = []}: {readonly ignored?: readonly string[]}, reply: Reply): Reply {
   return ignored.length === 0 ? reply : {...reply, ignored}

@@ -1,0 +1,67 @@
+/** Long answers are rendered and written as JSON in steps, between which others are answered. A step has at least one document. */
+import {stringifyJson} from '../entity/json.js'
+import {type Clock, nextTurn} from '../env/clock.js'
+import {threadShare} from '../env/tasks/thread-share.js'
+import {isLargeRead} from '../rpc/call-cost.js'
+
+/** About as many values are rendered or written in a millisecond or two. */
+const valuesOfStep = 10_000
+const charactersOfValue = 32
+
+export function fitsOneStep(list: readonly unknown[]): boolean {
+  return valuesIn(list) < valuesOfStep
+}
+
+export async function mapInSteps<T, R>(list: readonly T[], clock: Clock, map: (item: T) => R): Promise<R[]> {
+  const mapped: R[] = []
+  for (const run of runsOf(list)) {
+    if (mapped.length > 0) await nextStep(list.length, clock)
+    for (const item of run) mapped.push(map(item))
+  }
+  return mapped
+}
+
+/** The JSON of a list of documents, or of a list of such lists, without its outer brackets. */
+export async function* jsonInSteps(list: readonly unknown[], clock: Clock): AsyncGenerator<string> {
+  const documents = list.reduce((sum: number, item) => sum + (Array.isArray(item) ? item.length : 1), 0)
+  let comma = ''
+  for (const run of runsOf(list)) {
+    const [first] = run
+    if (comma !== '') await nextStep(documents, clock)
+    if (Array.isArray(first) && !fitsOneStep(first)) {
+      yield `${comma}[`
+      yield* jsonInSteps(first, clock)
+      yield ']'
+    } else yield comma + stringifyJson(run).slice(1, -1)
+    comma = ','
+  }
+}
+
+/** A read of few documents has counted as a small request. It gets no pauses, because it would give way to itself. */
+function nextStep(documents: number, clock: Clock): Promise<void> {
+  return isLargeRead({limit: documents}) ? threadShare(clock).step() : nextTurn(clock)
+}
+
+/** Cuts a list into runs that fit a step. An item that does not fit one is a run by itself. */
+function* runsOf<T>(list: readonly T[]): Generator<readonly T[]> {
+  for (let from = 0, to = 0; from < list.length; from = to) {
+    let values = valuesIn(list[from])
+    for (to = from + 1; to < list.length; to++) {
+      values += valuesIn(list[to])
+      if (values >= valuesOfStep) break
+    }
+    yield list.slice(from, to)
+  }
+}
+
+/** Stops counting when a step is full. */
+function valuesIn(value: unknown): number {
+  if (typeof value === 'string') return 1 + value.length / charactersOfValue
+  if (typeof value !== 'object' || value === null) return 1
+  if (value instanceof Float32Array) return value.length
+  let values = 1
+  if (Array.isArray(value))
+    for (let at = 0; at < value.length && values < valuesOfStep; at++) values += valuesIn(value[at])
+  else for (const key in value) values += valuesIn((value as Record<string, unknown>)[key])
+  return values
+}
