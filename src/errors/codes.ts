@@ -127,6 +127,9 @@ export const errorCodes = {
   NOT_YET: row(924, exitCode.timedOut),
 } as const satisfies Record<string, Row>
 
+/** A master sends META_UNREACHABLE with the code of an internal error, so commands know it by this beginning of its text. */
+export const etcdUnreachable = 'cannot reach etcd: '
+
 export type ErrorName = keyof typeof errorCodes
 
 const nameByCode = new Map<number, ErrorName>(

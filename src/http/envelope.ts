@@ -1,7 +1,7 @@
 /** The body of every JSON answer: `{"code","request_id","msg"?,"data"?,"outcome"?,"refused"?}` (`docs/rest.md`). */
 import {stringifyJson} from '../entity/json.js'
 import {CodedError, toCodedError} from '../errors/coded-error.js'
-import {errorCodes} from '../errors/codes.js'
+import {errorCodes, etcdUnreachable} from '../errors/codes.js'
 import {Refusal, type RefusalKind} from '../router/refusal.js'
 
 /** An error answer that the HTTP layer makes itself, with its status, code and text. */
@@ -94,7 +94,8 @@ export function faultOf(thrown: unknown, errorStatus: ErrorStatus): HttpFault {
   const status = typeof errorStatus === 'number' ? errorStatus : errorStatus(thrown)
   if (thrown.code < ownCodesFrom) return new HttpFault(status, thrown.code, thrown.message)
   const refused = thrown.errorName === 'GUARD_FAILED' || undefined
-  return new HttpFault(status, errorCodes.INTERNAL_ERROR.code, thrown.detail || thrown.message, undefined, refused)
+  const text = thrown.errorName === 'META_UNREACHABLE' ? etcdUnreachable + thrown.detail : thrown.detail
+  return new HttpFault(status, errorCodes.INTERNAL_ERROR.code, text || thrown.message, undefined, refused)
 }
 
 /** As `faultOf`, for a change that may have begun. Its outcome is unknown after a timeout, or if the error says so. */

@@ -3,6 +3,8 @@
  * stream, ends on a compaction, and does not survive the restart of an etcd with authentication.
  *
  * - Only delivered events advance the position, so a stream that drops at any moment is resumed without loss.
+ * - A stream starts one revision early. After a compaction at exactly its first revision, etcd 3.4.23 accepts a
+ *   stream and omits the deletions of that revision.
  * - There is one stream at a time, and each has its own client, because etcd3 closes every stream of a client when one
  *   call fails.
  * - There is no buffer: the stream is read when the consumer asks, and flow control holds back the rest. A consumer that
@@ -66,18 +68,18 @@ export class EtcdWatch {
   }
 
   async *#stream(fromRevision: number): AsyncGenerator<WatchMessage, void, void> {
-    for await (const response of this.#responses(fromRevision)) {
+    for await (const response of this.#responses(Math.max(1, fromRevision - 1))) {
       if (response.created) this.#resumed(response)
       if (response.compact_revision !== '0') throw new HistoryLost(`compacted at ${response.compact_revision}`)
       if (response.canceled) throw new Error(`etcd ended the watch: ${response.cancel_reason}`)
-      const events = watchEventsOf(response)
-      const last = response.events.at(-1)
+      const fresh = response.events.filter(({kv}) => Number(kv.mod_revision) >= fromRevision)
+      const last = fresh.at(-1)
       if (last === undefined) continue
       const revision = Number(last.kv.mod_revision)
       this.#next = revision + 1
       this.#seen = Math.max(this.#seen, revision)
       this.#backoffMs = backoffFirstMs
-      yield {type: 'events', events, revision}
+      yield {type: 'events', events: watchEventsOf(fresh), revision}
     }
   }
 

@@ -112,8 +112,8 @@ function operationResult(type: Operation['type'], reply: IResponseOp): Operation
   }
 }
 
-export function watchEventsOf(response: IWatchResponse): WatchEvent[] {
-  return response.events.map(({type, kv}) => {
+export function watchEventsOf(events: IWatchResponse['events']): WatchEvent[] {
+  return events.map(({type, kv}) => {
     // The declared type spells it `Delete`, the wire `DELETE`.
     if (type.toUpperCase() !== 'DELETE') return {type: 'put', kv: keyValueOf(kv)}
     return {type: 'delete', key: utf8.decode(kv.key), modRevision: Number(kv.mod_revision)}

@@ -12,8 +12,8 @@
  */
 import type {Env} from '../env/env.js'
 import {CodedError, toCodedError} from '../errors/coded-error.js'
-import {isStoreFull} from './etcd-refusal.js'
 import type {KeyValue, Lease, LeaseId, MetaStore} from './store.js'
+import {mayPass} from './when-reachable.js'
 
 export type LeaseState = 'registered' | 'suspect' | 'lost'
 
@@ -76,7 +76,7 @@ export class LeaseKeeper {
     if (this.#running !== null) return
     const either = signal === undefined ? this.#stopping.signal : AbortSignal.any([signal, this.#stopping.signal])
     try {
-      await this.#register(either, isFinal)
+      await this.#register(either, mayPass)
     } catch (thrown) {
       await this.#revoke()
       throw thrown
@@ -87,7 +87,7 @@ export class LeaseKeeper {
   /** Replaces the value. If this fails, the next renewal writes it. */
   async update(value: string): Promise<void> {
     this.#value = new TextEncoder().encode(value)
-    if (this.#lease !== null) await this.#converge(this.#lease.id, this.#stopping.signal)
+    if (this.#lease !== null && this.#state !== 'lost') await this.#converge(this.#lease.id, this.#stopping.signal)
   }
 
   /** Revokes the lease, which deletes the key. */
@@ -101,13 +101,13 @@ export class LeaseKeeper {
   async #keep(): Promise<void> {
     const {signal} = this.#stopping
     while (!signal.aborted) {
-      if (this.#lease === null) await this.#register(signal, () => false).catch(() => {})
+      if (this.#lease === null) await this.#register(signal, () => true).catch(() => {})
       else await this.#renew(this.#lease, signal)
     }
   }
 
-  /** Repeats until the key is written, an error `isFinal`, or the signal is aborted. */
-  async #register(signal: AbortSignal, isFinal: (thrown: unknown) => boolean): Promise<void> {
+  /** Repeats until the key is written, an error is not one that `isRetried`, or the signal is aborted. */
+  async #register(signal: AbortSignal, isRetried: (thrown: unknown) => boolean): Promise<void> {
     const {clock, random, log} = this.env
     const {key, ttlSeconds} = this.options
     const backoffMaxMs = (ttlSeconds * 1_000) / 3
@@ -125,7 +125,7 @@ export class LeaseKeeper {
         this.#become('registered')
         return
       } catch (thrown) {
-        if (signal.aborted || isFinal(thrown)) throw thrown
+        if (signal.aborted || !isRetried(thrown)) throw thrown
         const {errorName, message, said} = toCodedError(thrown)
         // The lease has expired in the meantime.
         if (errorName === 'META_REFUSED') lease = null
@@ -137,14 +137,15 @@ export class LeaseKeeper {
   }
 
   /** Waits for a third of the lease's time, or less after a failure, and renews the lease. */
-  async #renew({id, ttlSeconds}: Lease, signal: AbortSignal): Promise<void> {
+  async #renew(lease: Lease, signal: AbortSignal): Promise<void> {
+    const {id, ttlSeconds} = lease
     const {clock, log} = this.env
     const {key} = this.options
     const ttlMs = ttlSeconds * 1_000
     await clock.sleep(this.#renewSoon ? backoffFirstMs : ttlMs / 3, signal).catch(() => {})
     if (signal.aborted) return
     const sentAtMs = clock.nowMs()
-    const leftMs = Math.max(1, this.#renewedAtMs + ttlMs - sentAtMs)
+    const leftMs = this.#state === 'lost' ? ttlMs : Math.max(1, this.#renewedAtMs + ttlMs - sentAtMs)
     try {
       const leftSeconds = await this.store.renewLease(id, {signal, timeoutMs: Math.min(ttlMs / 3, leftMs)})
       if (leftSeconds === 0) return this.#lose('the lease has expired')
@@ -159,7 +160,7 @@ export class LeaseKeeper {
       this.#renewSoon = true
       const sinceRenewalMs = clock.nowMs() - this.#renewedAtMs
       if (errorName === 'GUARD_FAILED') this.#lose(message)
-      else if (sinceRenewalMs >= ttlMs) this.#lose('the lease could not be renewed in time')
+      else if (sinceRenewalMs >= ttlMs) this.#lose('the lease could not be renewed in time', lease)
       else if (sinceRenewalMs >= (ttlMs * 2) / 3) this.#become('suspect')
     }
   }
@@ -196,9 +197,10 @@ export class LeaseKeeper {
     if (this.#ownLeases.size > formerLeasesMax && oldest !== undefined) this.#ownLeases.delete(oldest)
   }
 
-  #lose(reason: string): void {
-    this.env.log.warn('meta.lease.lost', {key: this.options.key, reason})
-    this.#lease = null
+  /** `mayLive` is renewed further: etcd extends all leases when it restarts, and grants no new one while it is full. */
+  #lose(reason: string, mayLive: Lease | null = null): void {
+    if (this.#state !== 'lost') this.env.log.warn('meta.lease.lost', {key: this.options.key, reason})
+    this.#lease = mayLive
     this.#become('lost')
   }
 
@@ -220,9 +222,4 @@ export class LeaseKeeper {
     )
     this.#ownLeases.clear()
   }
-}
-
-/** Whether repeating the first registration would not help. */
-function isFinal(thrown: unknown): boolean {
-  return toCodedError(thrown).errorName !== 'META_UNREACHABLE' && !isStoreFull(thrown)
 }

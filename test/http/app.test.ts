@@ -93,7 +93,7 @@ describe('errors', () => {
     ],
     [
       'an error code that Vearch does not have is answered with code 1',
-      () => new CodedError('META_UNREACHABLE', 'x'),
+      () => new CodedError('META_REFUSED', 'x'),
       500,
       1,
       'x',

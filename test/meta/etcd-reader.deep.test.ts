@@ -118,6 +118,15 @@ describe('on etcd', () => {
     silent.close()
   })
 
+  test('reaches the second member within the time of one attempt if the first is frozen, also with calls together', async () => {
+    const silent = createServer(() => {}).listen(0, '127.0.0.1')
+    await new Promise((resolve) => silent.once('listening', resolve))
+    const reader = readerOf([`127.0.0.1:${(silent.address() as AddressInfo).port}`, etcd.endpoint])
+    const reads = await Promise.all([1, 2].map(() => reader.read('/c/leased', {timeoutMs: 2_000})))
+    expect(reads.map(({kv}) => kv?.version)).toEqual([1, 1])
+    silent.close()
+  })
+
   test('fails at once when no server listens, and names the endpoint', async () => {
     await expect(readerOf(['127.0.0.1:1', '127.0.0.1:2']).read('/c/a', {})).rejects.toMatchObject({
       errorName: 'META_UNREACHABLE',

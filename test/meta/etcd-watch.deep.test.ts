@@ -115,7 +115,8 @@ test('a stream that ends before it has delivered the history is resumed at the r
   const watch = new WatchProbe(store, prefix, 5)
   const first = watch.next()
   await until('the watch was created again', () => rpc.startRevisions.length >= 2)
-  expect(rpc.startRevisions.slice(0, 2)).toEqual(['5', '5'])
+  // Each stream starts one revision early.
+  expect(rpc.startRevisions.slice(0, 2)).toEqual(['4', '4'])
   await store.close()
   expect(await first).toBeNull()
   rpc.stop()
@@ -145,6 +146,17 @@ test('after a compaction during a disconnection, the watch gets a snapshot and t
   expect(snapshot.revision).toBeGreaterThanOrEqual(compacted)
   const next = await put(writer, 'k1', 'after')
   expect(eventsOf(await collect(probe, next))).toEqual([`${next} put ${prefix}k1 after`])
+})
+
+test('a deletion is not lost if etcd is compacted at its revision, the first that the watch has missed', async () => {
+  await put(writer, 'revoked', 'deleted in the dark')
+  probe = new WatchProbe(watcher, prefix)
+  await probe.snapshot()
+  proxy.cut()
+  const {revision} = await writer.transact({then: [{type: 'delete', key: `${prefix}revoked`}]})
+  await etcd.ctl('compact', '--physical', String(revision))
+  proxy.resume()
+  expect((await probe.snapshot()).kvs).toEqual([])
 })
 
 test('a watch neither loses nor repeats an event when etcd is killed and restarted three times', async () => {

@@ -109,6 +109,18 @@ describe('a lease keeper', () => {
     expect(states).toEqual(['registered', 'suspect', 'lost', 'registered'])
   })
 
+  test('goes on with its lease after a long restart of etcd, which would grant no other if it were full', async () => {
+    const {keeper, states} = keep({ttlSeconds: 6})
+    await keeper.start()
+    const {lease} = (await store.get(key)) ?? {}
+    await etcd.kill()
+    await until('the lease counts as lost', () => keeper.state === 'lost')
+    await etcd.restart()
+    await until('the keeper is registered', () => keeper.state === 'registered')
+    expect(await store.get(key)).toMatchObject({lease, version: 1})
+    expect(states).toEqual(['registered', 'suspect', 'lost', 'registered'])
+  })
+
   test('is lost within the lease’s time to live when the store falls silent', async () => {
     const {keeper, states} = keep({ttlSeconds: 6})
     await keeper.start()

@@ -10,7 +10,7 @@ import {basicAuth} from '../../entity/basic-auth.js'
 import {stringifyJson} from '../../entity/json.js'
 import {sentence} from '../../entity/sentence.js'
 import {CodedError} from '../../errors/coded-error.js'
-import {errorCodes, errorNameOf} from '../../errors/codes.js'
+import {errorCodes, errorNameOf, etcdUnreachable} from '../../errors/codes.js'
 import {neverSent} from '../../errors/never-sent.js'
 import {etcdRefusal, isStoreFull} from '../../meta/etcd-refusal.js'
 import {type HttpCall, type HttpReply, type HttpTls, httpCall} from './http-call.js'
@@ -74,7 +74,9 @@ export class MasterCalls {
         const reply = await httpCall(url, {method, headers, body: text, tls, signal})
         const envelope = envelopeIn(reply)
         if (envelope !== null) return {master, data: dataOf(reply.status, envelope, isChange), clockMs: reply.clockMs}
-        failures.push(`${master}: status ${reply.status}, not a ${kind}`)
+        failures.push(
+          `${master}: status ${reply.status}, ${reply.status === 503 ? 'it may be stopping' : `not a ${kind}`}`,
+        )
       } catch (thrown) {
         if (thrown instanceof CodedError) throw thrown
         signal.throwIfAborted()
@@ -145,8 +147,9 @@ function dataOf(status: number, {code, data, detail, isUncertain}: Envelope, isC
   if (isStoreFull(ofStore)) throw ofStore
   // The creation of a space reports this with the code of an internal error.
   const name = detail.startsWith('not enough partition servers') ? 'MASTER_PS_NOT_ENOUGH_SELECT' : errorNameOf(code)
-  const mayHaveActed = isUncertain || (isChange && midwayErrors.includes(name))
-  throw new CodedError(name, detail, {outcome: mayHaveActed ? 'unknown' : 'rejected'})
+  const outcome = isUncertain || (isChange && midwayErrors.includes(name)) ? 'unknown' : 'rejected'
+  if (!detail.startsWith(etcdUnreachable)) throw new CodedError(name, detail, {outcome})
+  throw new CodedError('META_UNREACHABLE', detail.slice(etcdUnreachable.length), {outcome})
 }
 
 function reasonOf(thrown: unknown): string {

@@ -102,12 +102,15 @@ export async function collect(sources: SnapshotSources, {signal, nodeTimeoutMs}:
   const records = await readMetadata(asking)
   const formerServers = await sources.formerServers?.(records)
   const metadata = formerServers === undefined ? records : {...records, formerServers}
+  const isStoreUp = metadata.rememberedAtMs === undefined
   const [store, leases, masters, {nodes, isSignkeyRefused}, failedNodes, routers, certificates, disks] =
     await Promise.all([
       askStore(asking),
       askLeases(asking, metadata),
       each(sources.masters, (master) =>
-        askProcess(asking, master.url, (attempt) => masterReport(master.url, timedGet(attempt, master), sources.clock)),
+        askProcess(asking, master.url, (attempt) =>
+          masterReport(master.url, timedGet(attempt, master), sources.clock, isStoreUp),
+        ),
       ),
       askNodes(asking, metadata),
       // The answer tells whether a server without a lease has ended, does not respond, or runs without reaching etcd.

@@ -26,7 +26,13 @@ export interface MasterHttpAnswer {
 /** Sends a GET request to one master, with a timeout. */
 type Get = (path: string) => Promise<MasterHttpAnswer>
 
-export async function masterReport(url: string, get: Get, clock: Pick<Clock, 'wallMs'>): Promise<Answer<MasterReport>> {
+/** With `isStoreUp`, a missing report on etcd is asked for again: the master may have met a frozen member, which it then avoids. */
+export async function masterReport(
+  url: string,
+  get: Get,
+  clock: Pick<Clock, 'wallMs'>,
+  isStoreUp = false,
+): Promise<Answer<MasterReport>> {
   const source: Source = {from: 'master', master: url, question: 'GET /'}
   try {
     // A master that answers is healthy, even if etcd, which it asks for its members, does not answer it in time.
@@ -34,16 +40,17 @@ export async function masterReport(url: string, get: Get, clock: Pick<Clock, 'wa
       if (toCodedError(thrown).errorName === 'AUTHENTICATION_FAILED') throw thrown
       return {data: []}
     }
+    const askStats = () => get('/members/stats').catch(() => null)
     const [{data, clockMs = null}, members, stats] = await Promise.all([
       get('/'),
       get('/members').catch(unlessRefused),
-      get('/members/stats').catch(() => ({data: []})),
+      askStats(),
     ])
     if (!isObject(data) || typeof data.name !== 'string')
       return unanswered('impostor', 'the server at this address is not a master', source)
     const version = isObject(data.version) ? String(data.version.build_version ?? '') : ''
     const aheadMs = clockMs === null ? null : clockMs - clock.wallMs()
-    const memberErrors = memberErrorsIn(stats.data)
+    const memberErrors = memberErrorsIn((stats ?? (isStoreUp ? await askStats() : null))?.data)
     return answered({cluster: data.name, version, members: membersIn(members.data), memberErrors, aheadMs}, source)
   } catch (thrown) {
     return failed(thrown, source)

@@ -90,7 +90,7 @@ function documentRoutes(router: Router): RouteSpec[] {
     recorded: kind,
   })
   const {clock} = options.env
-  const searchReply = (reply: SearchReply | AsyncGenerator<string>) =>
+  const searchReply = (reply: SearchReply | AsyncGenerator<string>): unknown =>
     'documents' in reply ? pageReply(reply, clock) : StreamedData.of(reply)
   return [
     {

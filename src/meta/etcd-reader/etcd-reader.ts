@@ -22,6 +22,8 @@ import {GrpcFault, grpcCall, grpcMessages} from './grpc-call.js'
 
 const callTimeoutMs = 5_000
 const attemptTimeoutMs = 2_000
+/** A frozen member accepts connections and sends nothing. It gets this long, unless it is the last one left to try. */
+const greetingTimeoutMs = 500
 const pauseMs = 100
 const pageKeysMax = 1_000
 /** How much etcd may send before it has to wait for this client. Most pages are smaller. */
@@ -193,7 +195,8 @@ export class EtcdReader implements ReadStore, Pick<MetaStore, 'status' | 'leaseT
           continue
         }
         this.#forget(endpoint)
-        this.#current += 1
+        // Calls that fail together move on by one member.
+        if (this.#endpoint() === endpoint) this.#current += 1
         const hasTriedAll = this.#current % this.options.endpoints.length === 0
         if (clock.nowMs() + pauseMs >= endsAtMs || (hasTriedAll && isRefused(thrown))) {
           throw unreachable(endpoint, thrown)
@@ -247,6 +250,10 @@ export class EtcdReader implements ReadStore, Pick<MetaStore, 'status' | 'leaseT
       // The event arrives on the next tick, when the command may have ended.
       if (!session.destroyed) session.setLocalWindowSize(windowBytes)
     })
+    if (this.#current < this.options.endpoints.length - 1) {
+      const silence = this.env.clock.after(greetingTimeoutMs, () => session.destroy(new Error('no response')))
+      for (const event of ['remoteSettings', 'close']) session.once(event, () => silence.cancel())
+    }
     this.#sessions.set(endpoint, session)
     return session
   }

@@ -6,6 +6,8 @@ import {createServer, type RequestListener, type Server} from 'node:http'
 import type {AddressInfo} from 'node:net'
 import {afterEach, describe, expect, test} from 'vitest'
 import {MasterCalls} from '../../../src/admin/session/master-calls.js'
+import {CodedError} from '../../../src/errors/coded-error.js'
+import {faultOf} from '../../../src/http/envelope.js'
 
 const servers: Server[] = []
 afterEach(() => {
@@ -139,6 +141,17 @@ test('an answer that is not from a master is refused', async () => {
     errorName: 'SERVICE_UNAVAILABLE',
     outcome: 'rejected',
     detail: expect.stringMatching(/not a master; .*not a master; .*ECONNREFUSED/),
+  })
+})
+
+test('a change for which the master cannot reach etcd fails as if the command could not', async () => {
+  const {code, message: msg} = faultOf(new CodedError('META_UNREACHABLE', 'e1:2379: no connection'), 500)
+  expect([code, msg]).toEqual([1, 'cannot reach etcd: e1:2379: no connection'])
+  const {url} = await master(respondsWith({code, msg, outcome: 'unknown'}, 500))
+  await expect(calls([url]).call('POST', '/dbs/web')).rejects.toMatchObject({
+    exitCode: 4,
+    detail: 'e1:2379: no connection',
+    outcome: 'unknown',
   })
 })
 

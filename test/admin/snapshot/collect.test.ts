@@ -159,6 +159,17 @@ test('servers with another protocol are queried through a master', async () => {
   expect(partitions.get(partitionId(7))?.replicas.get(nodeId(1))?.info?.raft_status?.Leader).toBe(1)
 })
 
+test('a master that is late with its report on etcd is asked for it again', async () => {
+  const {url, get} = master(vearch)
+  let asked = 0
+  const lateOnce: MasterSource = {
+    url,
+    get: (path, signal) => (path === '/members/stats' && asked++ === 0 ? new Promise(() => {}) : get(path, signal)),
+  }
+  const {masters} = await takeSnapshot({masters: [lateOnce]})
+  expect(masters[0]).toMatchObject({value: {memberErrors: [{id: '7', errors: ['alarm:NOSPACE']}]}})
+})
+
 test('the answers of a master of another cluster are not used', async () => {
   await record(1, await refused())
   const foreign = master({...vearch, '/': {name: 'other', version: {}}})
