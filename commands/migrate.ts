@@ -66,7 +66,7 @@ Run it again to continue after an interruption, or to copy what has changed, del
       return source.onItsOwnTime(() =>
         this.carryOut<MigrationRow>(plan, async (writer) => {
           const work = () => apply(writer, options).finally(() => line.end())
-          return shown(await (this.typedFlags.has('timeout') ? work() : target.onItsOwnTime(work)), migrationView)
+          return shown(await target.withoutDefaultTimeout(work), migrationView)
         }),
       )
     })

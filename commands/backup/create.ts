@@ -1,7 +1,9 @@
+import {named} from '../../src/admin/session/records/records.js'
 import {backupRequest, carryOutTask} from '../../src/admin/topics/backup/backup-requests.js'
 import {wantedBackups} from '../../src/admin/topics/backup/list-backups.js'
 import {namedStorage} from '../../src/admin/topics/backup/storage.js'
 import type {BackupTaskRow} from '../../src/admin/topics/backup/task-row.js'
+import {listDbs} from '../../src/admin/topics/entities/db-row.js'
 import {listSpaces, spaceNamed} from '../../src/admin/topics/entities/space-row.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {storageFlags} from '../../src/cli/flags/storage-flags.js'
@@ -11,6 +13,8 @@ import {shownRows} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {boolean, string as text} from '../../src/cli/parameters/flags.js'
 import {backupTaskView} from '../../src/cli/views/document-backup-view.js'
+import {sentence} from '../../src/entity/sentence.js'
+import {CodedError} from '../../src/errors/coded-error.js'
 
 export default class BackupCreate extends BaseCommand<typeof BackupCreate> {
   static override summary = 'Back up the documents of a space, or of all spaces of a db.'
@@ -53,7 +57,10 @@ A directory must be shared by all masters and partition servers, at the same pat
   async #spaces() {
     const {db, space} = wantedBackups(this.args.name)
     if (space !== null) return [spaceNamed(this.args.name)]
-    const {rows} = await listSpaces(await this.session.reading(), db)
+    const meta = await this.session.reading()
+    named((await listDbs(meta)).rows, ({name}) => name === db, {what: `db ${this.args.name}`, meta})
+    const {rows} = await listSpaces(meta, db)
+    if (rows.length === 0) throw new CodedError('NOT_FOUND', sentence`db ${db} has no spaces`)
     return rows.map(({db, name}) => ({db, space: name}))
   }
 }

@@ -1,13 +1,12 @@
 import {listDocumentBackups, wantedBackups} from '../../src/admin/topics/backup/list-backups.js'
-import {namedStorage} from '../../src/admin/topics/backup/storage.js'
-import {BaseCommand} from '../../src/cli/command/base-command.js'
+import {StorageCommand} from '../../src/cli/command/storage-command.js'
 import {storageFlags} from '../../src/cli/flags/storage-flags.js'
 import {shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {string as text} from '../../src/cli/parameters/flags.js'
 import {documentBackupView} from '../../src/cli/views/document-backup-view.js'
 
-export default class BackupList extends BaseCommand<typeof BackupList> {
+export default class BackupList extends StorageCommand<typeof BackupList> {
   static override summary = 'List the backups of documents in a storage.'
   static override description =
     'Reads the storage from this machine and needs no cluster. Backups that were not completed are left out. backup restore --at can restore every second from TIME to UNTIL, apart from those in EXCEPT.'
@@ -23,9 +22,8 @@ export default class BackupList extends BaseCommand<typeof BackupList> {
   }
 
   async run() {
-    const {from, 'of-cluster': cluster = null} = this.flags
-    const {store} = await namedStorage(from, this.flags, this.env, this.environment)
+    const {'of-cluster': cluster = null} = this.flags
     const wanted = {cluster, version: null, ...wantedBackups(this.args.name)}
-    return shown(await listDocumentBackups(store, wanted), documentBackupView)
+    return shown(await this.read(this.flags, (store) => listDocumentBackups(store, wanted)), documentBackupView)
   }
 }

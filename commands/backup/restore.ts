@@ -6,7 +6,7 @@ import type {BackupTaskRow} from '../../src/admin/topics/backup/task-row.js'
 import {vearchVersion} from '../../src/admin/topics/backup/vearch-tasks.js'
 import {listDbs} from '../../src/admin/topics/entities/db-row.js'
 import {createDb} from '../../src/admin/topics/entities/requests.js'
-import {listSpaces, type SpaceName, spaceNamed} from '../../src/admin/topics/entities/space-row.js'
+import {listSpaces, type SpaceName, type SpaceRow, spaceNamed} from '../../src/admin/topics/entities/space-row.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {storageFlags} from '../../src/cli/flags/storage-flags.js'
 import {taskProgress} from '../../src/cli/output/task-progress.js'
@@ -19,7 +19,7 @@ import {CodedError} from '../../src/errors/coded-error.js'
 export default class BackupRestore extends BaseCommand<typeof BackupRestore> {
   static override summary = 'Restore a space, or all spaces of a db, from a backup of its documents.'
   static override description =
-    `Makes a new space, and its db if there is none. An existing space is never overwritten: choose another name with --as. The space answers when all its replicas have their documents; if the restore fails, nothing is left of it.
+    `Makes a new space, and its db if there is none. An existing space is never overwritten: choose another name with --as. The space answers when all its replicas have their documents; if the restore fails, nothing is left of the space.
 
 With --at, the log that a schedule has shipped leads from a backup to that second: the space has every write that was acknowledged before it, and none that was sent after it. backup list tells which times are possible.
 
@@ -78,7 +78,11 @@ For a backup of another cluster, name that cluster with --of-cluster.`
       await sendRequests(this.session, writer, first)
       const rows: BackupTaskRow[] = []
       for (const task of tasks) rows.push(await carryOutTask(this.session, writer, task, taskProgress))
-      const warnings = present.map((space) => sentence`space ${`${db}/${space}`} exists already, and was not restored`)
+      const warnings = present.map(({name, enabled}) =>
+        enabled === null
+          ? sentence`space ${`${db}/${name}`} is still being restored or created; see vearchctl tasks list`
+          : sentence`space ${`${db}/${name}`} exists already, and was not restored`,
+      )
       return {
         rows,
         source: store.place,
@@ -100,12 +104,12 @@ For a backup of another cluster, name that cluster with --of-cluster.`
     const {as: db = name, 'of-cluster': cluster = meta.keys.cluster, 'backup-version': version = null} = this.flags
     if (db.includes('/')) throw new CodedError('USAGE', sentence`--as ${db} names a space, but a whole db is restored`)
     const sources = (await backedUpSpaces(store, {cluster, db: name, space: null, version})).map(spaceNamed)
-    const {rows} = await listSpaces(meta, null)
-    const isPresent = ({space}: SpaceName) => rows.some((row) => row.db === db && row.name === space)
+    const {rows} = await listSpaces(meta, db)
+    const isPresent = ({space}: SpaceName) => rows.some(({name}) => name === space)
     return {
       db,
       wanted: sources.filter((source) => !isPresent(source)).map((source) => ({source, space: {...source, db}})),
-      present: sources.filter(isPresent).map(({space}) => space),
+      present: sources.flatMap(({space}) => rows.filter(({name}) => name === space)),
     }
   }
 }
@@ -113,6 +117,6 @@ For a backup of another cluster, name that cluster with --of-cluster.`
 interface Restored {
   readonly db: string
   readonly wanted: readonly {readonly source: SpaceName; readonly space: SpaceName}[]
-  /** The names of spaces that have a backup and exist. */
-  readonly present: readonly string[]
+  /** The spaces that have a backup and exist. */
+  readonly present: readonly SpaceRow[]
 }

@@ -1,13 +1,12 @@
 import {listBackedUpPartitions, wantedBackups} from '../../src/admin/topics/backup/list-backups.js'
-import {namedStorage} from '../../src/admin/topics/backup/storage.js'
-import {BaseCommand} from '../../src/cli/command/base-command.js'
+import {StorageCommand} from '../../src/cli/command/storage-command.js'
 import {storageFlags} from '../../src/cli/flags/storage-flags.js'
 import {shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {string as text} from '../../src/cli/parameters/flags.js'
 import {backedUpPartitionView} from '../../src/cli/views/document-backup-view.js'
 
-export default class BackupShow extends BaseCommand<typeof BackupShow> {
+export default class BackupShow extends StorageCommand<typeof BackupShow> {
   static override summary = 'Show which state of each partition a backup has.'
   static override description =
     'INDEX is the last entry of the log of the partition that the backup includes. It has everything that was acknowledged before TIME.'
@@ -21,9 +20,8 @@ export default class BackupShow extends BaseCommand<typeof BackupShow> {
   }
 
   async run() {
-    const {from, 'of-cluster': cluster = null, 'backup-version': version = null} = this.flags
-    const {store} = await namedStorage(from, this.flags, this.env, this.environment)
+    const {'of-cluster': cluster = null, 'backup-version': version = null} = this.flags
     const wanted = {cluster, version, ...wantedBackups(this.args.name)}
-    return shown(await listBackedUpPartitions(store, wanted), backedUpPartitionView)
+    return shown(await this.read(this.flags, (store) => listBackedUpPartitions(store, wanted)), backedUpPartitionView)
   }
 }

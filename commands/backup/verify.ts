@@ -1,13 +1,12 @@
 import {verifyBackups, wantedBackups} from '../../src/admin/topics/backup/list-backups.js'
-import {namedStorage} from '../../src/admin/topics/backup/storage.js'
-import {BaseCommand} from '../../src/cli/command/base-command.js'
+import {StorageCommand} from '../../src/cli/command/storage-command.js'
 import {storageFlags} from '../../src/cli/flags/storage-flags.js'
 import {shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {string as text} from '../../src/cli/parameters/flags.js'
 import {backupVerdictView} from '../../src/cli/views/document-backup-view.js'
 
-export default class BackupVerify extends BaseCommand<typeof BackupVerify> {
+export default class BackupVerify extends StorageCommand<typeof BackupVerify> {
   static override summary = 'Check that backups of documents are whole.'
   static override description =
     'Reads every file of the backups and compares its checksum. Exit code 11 if a file is missing or has changed; the file is named. A backup with --full repairs files that the cluster still has.'
@@ -24,9 +23,11 @@ export default class BackupVerify extends BaseCommand<typeof BackupVerify> {
   }
 
   async run() {
-    const {from, 'of-cluster': cluster = null, 'backup-version': version = null} = this.flags
-    const {store} = await namedStorage(from, this.flags, this.env, this.environment)
+    const {'of-cluster': cluster = null, 'backup-version': version = null} = this.flags
     const wanted = {cluster, version, ...wantedBackups(this.args.name)}
-    return shown(await verifyBackups(store, wanted, this.interrupt), backupVerdictView)
+    return shown(
+      await this.read(this.flags, (store, signal) => verifyBackups(store, wanted, signal)),
+      backupVerdictView,
+    )
   }
 }

@@ -59,7 +59,7 @@ export default class DocumentsExport extends DocumentsCommand<typeof DocumentsEx
         }),
     }
     try {
-      const row = await this.withoutDefaultTimeout(() => exportFile(this.session, calls, schema, options))
+      const row = await this.session.withoutDefaultTimeout(() => exportFile(this.session, calls, schema, options))
       return shownRows([row], exportView)
     } finally {
       line.end()

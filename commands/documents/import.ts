@@ -177,12 +177,12 @@ A row that cannot be written does not stop the others: it is reported, and kept 
         }
         const fileImport = {...job, ...target, file, options, isFirst: index === 0}
         const work = () => importFile(this.session, fileImport)
-        imported.push(await this.withoutDefaultTimeout(work))
+        imported.push(await this.session.withoutDefaultTimeout(work))
       } finally {
         await file.close()
       }
     }
-    const totals = await this.withoutDefaultTimeout(() => importTotals(this.env.disk, imported))
+    const totals = await this.session.withoutDefaultTimeout(() => importTotals(this.env.disk, imported))
     const {embedding = null} = target ?? {}
     if (embedding !== null) this.#note(job, sentence`texts embedded: ${embedding.counts.embedded}`, ...embedding.notes)
     const replaced = totals.rows.reduce((sum, row) => sum + row.replaced, 0)
@@ -204,7 +204,7 @@ A row that cannot be written does not stop the others: it is reported, and kept 
       })
     }
     const reading = {encoding: options.reading.encoding, format: this.flags.format ?? null}
-    const files = await this.withoutDefaultTimeout(() => readTextFiles(this.env.disk, paths, reading))
+    const files = await this.session.withoutDefaultTimeout(() => readTextFiles(this.env.disk, paths, reading))
     const [other] = files.others
     if (other !== undefined)
       this.#note(job, sentence`left out, as neither Markdown nor plain text: ${files.others.length}, such as ${other}`)
@@ -212,7 +212,7 @@ A row that cannot be written does not stop the others: it is reported, and kept 
     const target = await this.#prepare(file, job, true)
     if ('rows' in target) return target
     const {schema, embedding} = target
-    const {added, stale, gone} = await this.withoutDefaultTimeout(() => chunkChanges(calls, schema, files))
+    const {added, stale, gone} = await this.session.withoutDefaultTimeout(() => chunkChanges(calls, schema, files))
     const steps = [
       {
         step: `write ${counted(files.chunks.length, 'chunk')} (${added} new) and remove ${stale.length}`,
@@ -223,7 +223,7 @@ A row that cannot be written does not stop the others: it is reported, and kept 
     // Another folder of the same name would look like one whose files are all gone.
     const plan = proposal('documents import', steps, {needsApproval: gone.length > 0, isDestructive: gone.length > 0})
     return this.carryOut(plan, () =>
-      this.withoutDefaultTimeout(async () => {
+      this.session.withoutDefaultTimeout(async () => {
         const imported = await importFile(this.session, {...job, ...target, file, isFirst: true})
         const {warnings} = await importTotals(this.env.disk, [imported])
         const {rows: chunks, refused, seconds} = imported
@@ -261,7 +261,7 @@ A row that cannot be written does not stop the others: it is reported, and kept 
     const how = {...this.modelOptions, isPatient: true, onNote: (note: Text) => this.#note(job, note)}
     const wish = {fields: isChunks && String(embed) === 'text' ? ['heading', 'text'] : embed, model, url}
     const embedded = (known: readonly DocumentField[]) =>
-      this.withoutDefaultTimeout(() => missingVectorField(known, wish, how))
+      this.session.withoutDefaultTimeout(() => missingVectorField(known, wish, how))
     // The same command can be run again, unless it would add rows to a space that it is not known to have made.
     const isRepeated = resume || isChunks || embed !== undefined || existing?.documents === 0
     let requests: readonly MasterRequest[]

@@ -123,7 +123,7 @@ _SCORE is the squared distance for the metric L2 and the number of differing bit
     const words = this.#words()
     if (vectorFlags.every((flag) => this.flags[flag] === undefined)) {
       const wish = {words: words ?? '', by, field: name, textFields}
-      return this.withoutDefaultTimeout(() =>
+      return this.session.withoutDefaultTimeout(() =>
         wordsQuery(schema, wish, () => embeddersOf(schema, url, this.modelOptions)),
       )
     }

@@ -1,3 +1,8 @@
+import type {Env} from '../env/env.js'
+
+/** `signal` ends the calls to a bucket that have none of their own. */
+export type StoreEnv = Pick<Env, 'disk' | 'clock' | 'random'> & {readonly signal?: AbortSignal}
+
 /**
  * Errors of all calls: SERVICE_UNAVAILABLE, retryable, if the storage does not answer; PARAM_ERROR if it refuses, or if
  * its answer is not understood.

@@ -14,11 +14,10 @@
  * - An answer of the storage that is not understood is an error, never an empty listing or a missing object.
  */
 import type {BackupStorage} from '../entity/backup.js'
-import type {Env} from '../env/env.js'
 import {DirectoryStore} from './directory-store.js'
-import type {ObjectStore} from './object-calls.js'
+import type {ObjectStore, StoreEnv} from './object-calls.js'
 import {S3Store} from './s3-store.js'
 
-export function openObjectStore(storage: BackupStorage, env: Pick<Env, 'disk' | 'clock' | 'random'>): ObjectStore {
+export function openObjectStore(storage: BackupStorage, env: StoreEnv): ObjectStore {
   return storage.kind === 'directory' ? new DirectoryStore(storage, env) : new S3Store(storage, env)
 }

@@ -3,11 +3,10 @@ import {createHash} from 'node:crypto'
 import {AwsV4Signer} from 'aws4fetch'
 import {request} from 'undici'
 import type {S3Storage} from '../entity/backup.js'
-import type {Env} from '../env/env.js'
 import {BackOff} from '../env/tasks/back-off.js'
 import {threadShare} from '../env/tasks/thread-share.js'
 import {CodedError, paramError} from '../errors/coded-error.js'
-import type {ObjectStore} from './object-calls.js'
+import type {ObjectStore, StoreEnv} from './object-calls.js'
 import {
   assertRemoved,
   ForeignAnswer,
@@ -53,7 +52,7 @@ export class S3Store implements ObjectStore {
 
   constructor(
     private readonly storage: S3Storage,
-    private readonly env: Pick<Env, 'clock' | 'random' | 'disk'>,
+    private readonly env: StoreEnv,
     private readonly chain = ownCredentials,
   ) {
     this.#route = s3Route(storage)
@@ -150,9 +149,10 @@ export class S3Store implements ObjectStore {
   /** Returns what `understand` makes of the answer; repeats what may succeed later. */
   async #call<T>(
     call: S3Call,
-    signal: AbortSignal | undefined,
+    own: AbortSignal | undefined,
     understand: (answer: S3Answer) => T | Promise<T>,
   ): Promise<T> {
+    const signal = own ?? this.env.signal
     // A URL loses these parts of its path, and would name another object.
     if (/(^|\/)\.\.?(\/|$)/.test(call.key)) throw paramError(`${this.place}: the key ${call.key} has . or .. as a part`)
     signal?.throwIfAborted()
@@ -228,6 +228,8 @@ export class S3Store implements ObjectStore {
     }
     if (thrown instanceof S3Failure && !thrown.isPassing)
       return paramError(`${this.place} refused the request: ${detail}`)
+    if (code === 'ERR_SSL_WRONG_VERSION_NUMBER')
+      return paramError(`${this.place} does not use TLS; name it with http://`)
     // The message of a failure may have the access key in it.
     const cause = thrown instanceof S3Failure ? undefined : thrown
     return new CodedError('SERVICE_UNAVAILABLE', `${this.place}: ${detail}`, {retryable: true, cause})

@@ -2,6 +2,13 @@
 export const backupsChinese = {
   '{} is not a storage': '{0} 不是存储位置',
   'examples: /mnt/backups, s3://BUCKET/PREFIX': '例如：/mnt/backups, s3://BUCKET/PREFIX',
+  'write it as http://HOST:PORT or https://HOST, without a path or a password':
+    '请写成 http://HOST:PORT 或 https://HOST，不含路径和密码',
+  'db {} has no spaces': '数据库 {0} 没有空间',
+  'space {} is still being restored or created; see vearchctl tasks list':
+    '空间 {0} 仍在恢复或创建中；请查看 vearchctl tasks list',
+  'backup {} of {} cannot be restored: it is still running, did not complete, or has lost its record':
+    '{1} 的备份 {0} 无法恢复：它仍在进行、未完成，或其记录已丢失',
   '--endpoint {} is not an address': '--endpoint {0} 不是地址',
   'there are no credentials for {}': '没有 {0} 的凭证',
   'set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or name a file with --credentials':

@@ -85,6 +85,8 @@ export type BackupTaskKind = (typeof backupTaskKinds)[number]
 export interface BackupTask extends BackupSubject {
   /** The storage, without credentials. */
   readonly place: string
+  /** For a restore, the key of the record of its backup. */
+  readonly source?: string
   readonly status: 'running' | 'completed' | 'failed'
   /** The numbers of partitions, or of replicas for a restore. */
   readonly total_tasks: number

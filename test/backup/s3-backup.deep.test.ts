@@ -132,6 +132,19 @@ describe('a storage that misbehaves', () => {
     expect((await deletion).code).toBe(0)
     expect(await backUp('second')).toMatchObject(completed)
   })
+
+  test('keeps a backup while it is being restored', async () => {
+    expect(await backUp('other')).toMatchObject(completed)
+    const reading = hold(/^GET .*\/blocks\//)
+    await beginRestore(cluster, 'rescued', s3.storage, {source_space_name: 'items', version_id: 'second'})
+    await until('the restore reads blocks', () => reading.isReached)
+    expect((await remove('second')).msg).toContain('backup second is being restored as db/rescued')
+    s3.behave()
+    expect((await remove('other')).code).toBe(0)
+    reading.release()
+    expect(await restoreEnd(cluster, 'rescued')).toMatchObject(completed)
+    expect((await remove('second')).code).toBe(0)
+  })
 })
 
 describe('who may use which storage', () => {
@@ -331,7 +344,39 @@ describe('vearchctl backup', () => {
     expect(await error('backup list --from ftp://backups')).toMatchObject({code: 'USAGE'})
     expect(await error('backup show db/items --from /nowhere')).toMatchObject({code: 'NOT_FOUND'})
     expect(await error('backup create db/none --to /tmp/none')).toMatchObject({code: 'SPACE_NOT_EXIST'})
+    expect((await error('backup create none --to /tmp/none'))?.message).toContain('db none does not exist')
+    await cluster.ask('POST', '/dbs/empty')
+    expect((await error('backup create empty --to /tmp/none'))?.message).toContain('db empty has no spaces')
+    expect(await error('backup create db/items --to s3:/backups')).toMatchObject({code: 'USAGE'})
+    const withPassword = await error('backup list --from s3://backups --endpoint http://me:se/cret@127.0.0.1:1')
+    expect(withPassword?.message).toContain('--endpoint http://…@127.0.0.1:1 is not an address')
+    const withTls = await command('backup list --from s3://backups --endpoint', s3.storage.endpoint)
+    expect(withTls.body.error?.message).toContain('does not use TLS; name it with http://')
   })
+
+  test('warns of a backup that has lost its record', async () => {
+    const {data: [created] = []} = (await command('backup create db/items --to', ...storage())).body
+    expect(s3.objects.delete(`tool/test/backup/db/items/${created?.version}/backup.json`)).toBe(true)
+    const {code, body} = await command('backup verify --from', ...storage())
+    expect([code, body.warnings]).toEqual([
+      0,
+      [expect.stringContaining(`backup ${created?.version} of db/items cannot be restored`)],
+    ])
+  })
+
+  test.each(['list --from', 'verify --from', 'show db/items --from', 'create db/items --to'])(
+    'backup %s ends at its --timeout if the storage is silent',
+    async (words) => {
+      let release = () => {}
+      const released = new Promise<void>((resolve) => {
+        release = resolve
+      })
+      const silent = words.startsWith('create') ? /^HEAD .*\/blocks\// : /^GET .*backup\.json/
+      s3.before = (asked) => (silent.test(asked) ? released : Promise.resolve())
+      const {body} = await command(`backup ${words}`, ...storage(), '--timeout', '3s').finally(release)
+      expect(body.error).toMatchObject({code: 'TIMEOUT'})
+    },
+  )
 })
 
 test('no file of the cluster has the credentials', async () => {

@@ -34,6 +34,7 @@ export type ObservedStore = Pick<MetaStore, 'status' | 'leaseTimeToLive'>
 
 export interface SessionOptions {
   readonly timeoutMs: number
+  readonly isTimeoutTyped?: boolean
   /** The timeout of each request to a partition server. */
   readonly nodeTimeoutMs: number
   /** If true, there is no writer, and nothing is changed. */
@@ -319,6 +320,11 @@ export class Session {
   /** Suspends the command's timeout for a wait that has its own, which may be longer. */
   onItsOwnTime<T>(wait: () => Promise<T>): Promise<T> {
     return this.#deadline.suspendedFor(wait)
+  }
+
+  /** Work that grows with the data, or may download a model, has a time limit only if one was typed. */
+  withoutDefaultTimeout<T>(work: () => Promise<T>): Promise<T> {
+    return this.options.isTimeoutTyped ? work() : this.onItsOwnTime(work)
   }
 
   end(): void {

@@ -319,6 +319,7 @@ export abstract class BaseCommand<C extends Parameters> {
     const {timeout = this.timeoutMs, 'node-timeout': nodeTimeout = nodeTimeoutMsDefault, verbose} = this.globals
     return new Session(this.#connections, {
       timeoutMs: timeout,
+      isTimeoutTyped: this.typedFlags.has('timeout'),
       nodeTimeoutMs: nodeTimeout,
       isDryRun: this.globals['dry-run'],
       stateDirectory: stateDirectory(this.#host.environment),

@@ -53,11 +53,6 @@ export abstract class DocumentsCommand<C extends Parameters> extends BaseCommand
     return {filters, fields: fields ?? null, hasVectors: vectors}
   }
 
-  /** Work that grows with a file, or may download a model, has a time limit only if one was typed. */
-  protected withoutDefaultTimeout<T>(work: () => Promise<T>): Promise<T> {
-    return this.typedFlags.has('timeout') ? work() : this.session.onItsOwnTime(work)
-  }
-
   protected get modelOptions(): ModelOptions {
     const {env, environment, session, words} = this
     return {env, environment, signal: session.signal, isPatient: false, onNote: (note) => notify(words.translate(note))}

@@ -36,7 +36,10 @@ export interface BackupProgress {
 }
 
 /** Identifies the backup or restore that a task performs. */
-export type TaskSubject = Pick<BackupTask, 'db_name' | 'space_name' | 'version_id' | 'backup_id' | 'place'> & {
+export type TaskSubject = Pick<
+  BackupTask,
+  'db_name' | 'space_name' | 'version_id' | 'backup_id' | 'place' | 'source'
+> & {
   readonly kind: BackupTaskKind
 }
 
@@ -151,6 +154,19 @@ export class BackupTasks {
       return await work({versions: last === null ? [] : [last.value.version_id, ...last.value.completed], assertHeld})
     } finally {
       await this.#unlock(key, value)
+    }
+  }
+
+  /** Throws GUARD_FAILED if a running restore reads the backup with this record. */
+  async assertNotRestored(source: string, call: Call): Promise<void> {
+    const {repository} = this.dependencies
+    for (const {value: task} of (await repository.list<BackupTask>(repository.keys.backupTaskPrefix, call)).items) {
+      if (task.source !== source || !(await this.#isRunning(task, call))) continue
+      const space = `${task.db_name}/${task.space_name}`
+      throw new CodedError(
+        'GUARD_FAILED',
+        `backup ${task.version_id} is being restored as ${space}; wait for that, or end it with vearchctl tasks cancel restore:${space}`,
+      )
     }
   }
 

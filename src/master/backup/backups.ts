@@ -6,7 +6,7 @@
  * meanwhile, its partition is stored again, and only new blocks are uploaded.
  */
 import {blocksIn, readBackup, readStoredPartition, writeBackup} from '../../backup/backup-catalogue.js'
-import {type BackedUpSpace, type BackupName, isVersion, schemaKey} from '../../backup/backup-layout.js'
+import {type BackedUpSpace, type BackupName, isVersion, recordKey, schemaKey} from '../../backup/backup-layout.js'
 import {removeBackup} from '../../backup/backup-removal.js'
 import type {ObjectStore} from '../../backup/object-calls.js'
 import {openObjectStore} from '../../backup/object-store.js'
@@ -119,6 +119,7 @@ export class Backups {
     if (!isVersion(name.version)) throw badVersion(name.version)
     const store = openObjectStore(storage, this.env)
     return this.tasks.withoutBackups(name.db, name.space, call, async (lock) => {
+      await this.tasks.assertNotRestored(recordKey({cluster: this.cluster, ...name}), call)
       const forget = () => this.tasks.forget(name.db, name.space, name.version)
       const removed = await removeBackup(store, {cluster: this.cluster, ...name}, lock).catch(
         async (thrown: unknown) => {

@@ -5,7 +5,7 @@
  * have their documents; until then it is a creation like any other, which is undone if it fails or its master dies.
  */
 import {backupNames, newestBackup, readBackup, readListedBackup} from '../../backup/backup-catalogue.js'
-import {type BackedUpSpace, trackPrefix} from '../../backup/backup-layout.js'
+import {type BackedUpSpace, recordKey, trackPrefix} from '../../backup/backup-layout.js'
 import type {LogRun} from '../../backup/log/log-index.js'
 import {restorePoint} from '../../backup/log/restore-point.js'
 import type {ObjectStore} from '../../backup/object-calls.js'
@@ -72,7 +72,13 @@ export class Restores {
         ? {backup: await foundBackup(store, source, version), run: null}
         : await restorePoint(store, source, {at, version})
     const {version_id, backup_id} = backup
-    const subject = {db_name: db.name, space_name: spaceName, version_id, backup_id}
+    const subject = {
+      db_name: db.name,
+      space_name: spaceName,
+      version_id,
+      backup_id,
+      source: recordKey({...source, version: version_id}),
+    }
     const task = await tasks.begin({kind: 'restore', ...subject, place: store.place}, call)
     task.run(async (own) => {
       const plan = planFor(backup.space, spaceName, request.replicaNum)

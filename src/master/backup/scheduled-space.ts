@@ -13,7 +13,7 @@ import type {BackupSchedule, ScheduledBackups} from '../../entity/backup-schedul
 import type {Space} from '../../entity/space.js'
 import type {Env} from '../../env/env.js'
 import type {Pool} from '../../env/tasks/pool.js'
-import {CodedError, paramError, toCodedError} from '../../errors/coded-error.js'
+import {CodedError, paramError, toCodedError, tolerating} from '../../errors/coded-error.js'
 import {type Call, type Dependencies, ownCall} from '../dependencies.js'
 import {type Backups, versionAt} from './backups.js'
 import {ShippedLog} from './shipped-log.js'
@@ -95,7 +95,7 @@ export class ScheduledSpace {
       if (newest && this.#now < newest.began + every && isContinued && (error ?? damage) === undefined) continue
       try {
         await this.parts.running.run(() => this.#backUp(call), call.signal)
-        if (this.state.damage === undefined) await this.#expire(call)
+        if (this.state.damage === undefined) await this.#expire(call).catch(tolerating('GUARD_FAILED', null))
         this.state = {...this.state, error: undefined}
       } catch (thrown) {
         this.state = {...this.state, error: this.#noted(thrown, error)}
@@ -129,7 +129,7 @@ export class ScheduledSpace {
     this.state = {...this.state, newest: {version_id: version, began, log_run}, damage: undefined}
   }
 
-  /** Keeps the last backup from before the period, because the log after it leads into the period. */
+  /** Keeps the last backup from before the period, because the log after it leads into the period. Errors: GUARD_FAILED at a backup that is being restored, which a later call deletes. */
   async #expire(call: Call): Promise<void> {
     const names = (await backupNames(this.#store, this.#source)).filter(({version}) => version.endsWith(suffix))
     let oldest: SpaceBackup | null = null

@@ -127,7 +127,7 @@ export async function carryOutTask(
         : `/restore${spacePath(db, space)}/progress`
     const read = async () => rowOf(task, `${db}/${space}`, (await masters.get(progressPath)).data)
     const {row, error, isInterrupted} = await session
-      .onItsOwnTime(() => ended(session, read, onProgress))
+      .withoutDefaultTimeout(() => ended(session, read, onProgress))
       .catch((thrown: unknown) => {
         if (!session.signal.aborted) throw thrown
         const text = sentence`this command has stopped, but the ${task} of ${db}/${space} goes on in the cluster`
@@ -142,7 +142,7 @@ export async function carryOutTask(
         space,
         version: row.version,
       }
-      return session.onItsOwnTime(() => confirmedTask(session, {row, store: storage.store, name}, onProgress))
+      return session.withoutDefaultTimeout(() => confirmedTask(session, {row, store: storage.store, name}, onProgress))
     }
     if (!isInterrupted || retries === retriesMax) {
       const lacksServers = task === 'restore' && error.startsWith('master_ps_not_enough_select')

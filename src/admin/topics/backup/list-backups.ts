@@ -1,6 +1,12 @@
 /** What is in a storage of backups. It needs no cluster. */
 import {backupFaults, backupNames, newestBackup, readListedBackup} from '../../../backup/backup-catalogue.js'
-import {type BackedUpSpace, type BackupName, trackPrefix, versionsOf} from '../../../backup/backup-layout.js'
+import {
+  type BackedUpSpace,
+  type BackupName,
+  trackPrefix,
+  versionPrefix,
+  versionsOf,
+} from '../../../backup/backup-layout.js'
 import {shippedEntries} from '../../../backup/log/log-chunks.js'
 import {type LogRun, readLogIndex, restorablePeriods, secondText} from '../../../backup/log/log-index.js'
 import {restorePoint} from '../../../backup/log/restore-point.js'
@@ -192,6 +198,7 @@ export async function verifyBackups(
   signal: AbortSignal,
 ): Promise<Listing<BackupVerdict>> {
   const rows: BackupVerdict[] = []
+  const warnings: Text[] = []
   const names = await namesOf(store, wanted)
   for (const name of names) {
     const named = {space: `${name.db}/${name.space}`, version: name.version}
@@ -199,7 +206,13 @@ export async function verifyBackups(
       ...{...named, partition, file, verdict: 'damaged', error: message},
     })
     const backup = await readEither(store, name).catch(toCodedError)
-    if (backup === null) continue
+    if (backup === null) {
+      if ((await store.names(versionPrefix(name))).length > 0)
+        warnings.push(
+          sentence`backup ${name.version} of ${named.space} cannot be restored: it is still running, did not complete, or has lost its record`,
+        )
+      continue
+    }
     if (backup instanceof CodedError) {
       if (backup.errorName !== 'DATA_CORRUPT') throw backup
       rows.push(damaged(null, null, backup))
@@ -225,7 +238,7 @@ export async function verifyBackups(
     rows.push(...(await verifyLog(store, name, signal)))
   }
   const isDamaged = rows.some(({verdict}) => verdict === 'damaged')
-  return {rows, source: store.place, warnings: [], exit: isDamaged ? 'critical' : 'ok'}
+  return {rows, source: store.place, warnings, exit: isDamaged ? 'critical' : 'ok'}
 }
 
 /** Returns no row if the space has no shipped log, and otherwise one with the first fault. */

@@ -4,7 +4,7 @@
  * the command and each server use their own.
  */
 import {resolve} from 'node:path'
-import type {ObjectStore} from '../../../backup/object-calls.js'
+import type {ObjectStore, StoreEnv} from '../../../backup/object-calls.js'
 import {openObjectStore} from '../../../backup/object-store.js'
 import {credentialsInText, credentialsInVariables} from '../../../backup/s3-credentials.js'
 import {isPlainPath, parseEndpoint, regionOf, storageAddress} from '../../../backup/storage-address.js'
@@ -15,7 +15,7 @@ import {CodedError} from '../../../errors/coded-error.js'
 import {readText} from '../../session/text-file.js'
 
 /** The flags beside the one that names the storage. */
-interface StorageFlags {
+export interface StorageFlags {
   readonly endpoint?: string | undefined
   readonly region?: string | undefined
   /** A file in the format of `~/.aws/credentials`, of which the first profile is read. */
@@ -41,7 +41,7 @@ export interface NamedStorage {
 export async function namedStorage(
   place: string,
   flags: StorageFlags,
-  env: Env,
+  env: Env & StoreEnv,
   variables: StorageVariables,
 ): Promise<NamedStorage> {
   const storage = await storageAt(place, flags, env, variables)
@@ -60,8 +60,7 @@ async function storageAt(
   {disk}: Env,
   variables: StorageVariables,
 ): Promise<BackupStorage> {
-  const [, scheme] = /^(\w+):\/\//.exec(place) ?? []
-  if (scheme === undefined) return {kind: 'directory', path: resolve(place)}
+  if (!/^(\w+:\/\/|s3:)/i.test(place)) return {kind: 'directory', path: resolve(place)}
   const [, bucket, prefix = ''] = /^s3:\/\/([^/]+)\/?(.*?)\/*$/.exec(place) ?? []
   if (bucket === undefined || !isPlainPath({bucket, prefix})) {
     throw new CodedError('USAGE', sentence`${place} is not a storage`, {
@@ -70,7 +69,12 @@ async function storageAt(
   }
   const url = endpoint ?? (variables.AWS_ENDPOINT_URL_S3 || variables.AWS_ENDPOINT_URL || 'https://s3.amazonaws.com')
   const server = parseEndpoint(url)
-  if (server === null) throw new CodedError('USAGE', sentence`--endpoint ${url} is not an address`)
+  if (server === null) {
+    const hint = sentence`write it as http://HOST:PORT or https://HOST, without a path or a password`
+    throw new CodedError('USAGE', sentence`--endpoint ${url.replace(/^(\w+:\/\/)?.*@/s, '$1…@')} is not an address`, {
+      hint,
+    })
+  }
   const keys =
     credentials === undefined
       ? credentialsInVariables(variables)

@@ -1,0 +1,22 @@
+import {CommandDeadline} from '../../admin/session/deadline.js'
+import {namedStorage, type StorageFlags} from '../../admin/topics/backup/storage.js'
+import type {ObjectStore} from '../../backup/object-calls.js'
+import type {Parameters} from '../parameters/usual-line.js'
+import {BaseCommand} from './base-command.js'
+
+/** A command that reads a storage of backups and needs no cluster. It has a time limit only if one was typed. */
+export abstract class StorageCommand<C extends Parameters> extends BaseCommand<C> {
+  protected async read<T>(
+    flags: StorageFlags & {readonly from: string},
+    work: (store: ObjectStore, signal: AbortSignal) => Promise<T>,
+  ) {
+    const {timeout} = this.globals
+    const deadline = timeout === undefined ? null : new CommandDeadline(this.env.clock, timeout, () => flags.from)
+    const signal = deadline === null ? this.interrupt : AbortSignal.any([this.interrupt, deadline.signal])
+    const named = namedStorage(flags.from, flags, {...this.env, signal}, this.environment)
+    const result = await named.then(({store}) => work(store, signal)).finally(() => deadline?.cancel())
+    // A listing shows a backup that could not be read as a row with an error.
+    signal.throwIfAborted()
+    return result
+  }
+}
