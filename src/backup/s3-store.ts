@@ -147,11 +147,7 @@ export class S3Store implements ObjectStore {
   }
 
   /** Returns what `understand` makes of the answer; repeats what may succeed later. */
-  async #call<T>(
-    call: S3Call,
-    own: AbortSignal | undefined,
-    understand: (answer: S3Answer) => T | Promise<T>,
-  ): Promise<T> {
+  async #call<T>(call: S3Call, own: AbortSignal | undefined, understand: (answer: S3Answer) => T | Promise<T>) {
     const signal = own ?? this.env.signal
     // A URL loses these parts of its path, and would name another object.
     if (/(^|\/)\.\.?(\/|$)/.test(call.key)) throw paramError(`${this.place}: the key ${call.key} has . or .. as a part`)

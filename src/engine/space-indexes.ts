@@ -2,7 +2,9 @@
  * The indexes of a space, which are defined inline in a field or at the top level. An inline index without a name is
  * called `__idx__<field>_<type>`, as in Vearch.
  */
+
 import {type AnalyserName, analyserNames, FieldType, type IndexSpec, isScalarIndexType} from '../entity/field.js'
+import {oncePer} from '../entity/maps.js'
 import type {Space} from '../entity/space.js'
 
 export interface SpaceIndex {
@@ -15,15 +17,11 @@ export interface SpaceIndex {
 
 type Schema = Pick<Space, 'fields' | 'indexes' | 'space_properties'>
 
-/** Records of spaces do not change, and every search asks for the indexes. */
-const known = new WeakMap<Schema, readonly SpaceIndex[]>()
-
-/** Returns the indexes, inline ones first and in the order of the fields; each name appears once. */
-export function indexesOf(space: Schema): readonly SpaceIndex[] {
-  const indexes = known.get(space) ?? listed(space)
-  known.set(space, indexes)
-  return indexes
-}
+/**
+ * Returns the indexes, inline ones first and in the order of the fields; each name appears once. Records of spaces do not change, and
+ * every search asks for the indexes.
+ */
+export const indexesOf = oncePer(listed)
 
 function listed(space: Schema): readonly SpaceIndex[] {
   const byName = new Map<string, SpaceIndex>()

@@ -45,6 +45,16 @@ function parseNumber(digits: string): number | bigint {
   return Number.isInteger(value) && !Number.isSafeInteger(value) && /^-?\d+$/.test(digits) ? BigInt(digits) : value
 }
 
+/** Null if there is no content, or if it is not JSON. */
+export function jsonOrNull(content: string | Uint8Array | null): unknown {
+  if (content === null) return null
+  try {
+    return parseJson(typeof content === 'string' ? content : new TextDecoder().decode(content))
+  } catch {
+    return null
+  }
+}
+
 export function stringifyJson(value: unknown): string {
   try {
     return JSON.stringify(value)

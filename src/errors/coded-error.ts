@@ -73,6 +73,12 @@ export function toCodedError(thrown: unknown): CodedError {
   return new CodedError('INTERNAL_ERROR', detail, {outcome: 'unknown', cause: thrown})
 }
 
+/** The text of a failed connection. If Node has tried several addresses, its error has only a code. */
+export function networkReason(thrown: unknown): string {
+  if (!(thrown instanceof Error)) return String(thrown)
+  return thrown.message === '' ? ((thrown as NodeJS.ErrnoException).code ?? thrown.name) : thrown.message
+}
+
 export function paramError(detail: Text, options: CodedErrorOptions = {}): CodedError {
   return new CodedError('PARAM_ERROR', detail, options)
 }

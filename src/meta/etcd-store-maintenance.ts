@@ -4,6 +4,7 @@
  *
  * Except for the reports of the members, this is not part of `MetaStore`, because no role may depend on it.
  */
+import {getOrMake} from '../entity/maps.js'
 import {toCodedError} from '../errors/coded-error.js'
 import {etcdQuota} from './etcd-quota.js'
 import {asksForLogin} from './etcd-refusal.js'
@@ -215,11 +216,7 @@ export class EtcdMaintenance {
   }
 
   #of(endpoint: string): EtcdCalls {
-    const known = this.#each.get(endpoint)
-    if (known !== undefined) return known
-    const calls = new EtcdCalls({...this.options, endpoints: [endpoint]}, this.env)
-    this.#each.set(endpoint, calls)
-    return calls
+    return getOrMake(this.#each, endpoint, () => new EtcdCalls({...this.options, endpoints: [endpoint]}, this.env))
   }
 }
 

@@ -10,8 +10,10 @@
  *   is an orphan, which stays where it is and is reported.
  * - A call that names one space never touches the replica of another (`replica/replica-owner.ts`).
  */
+
 import {availableParallelism} from 'node:os'
 import {type PartitionId, partitionId} from '../entity/ids.js'
+import {getOrMake} from '../entity/maps.js'
 import {everyPartition} from '../entity/partition-change.js'
 import type {PartitionBytes, PartitionInfo, QuarantinedReplica, UnopenedReplica} from '../entity/report.js'
 import type {Registration} from '../entity/server.js'
@@ -312,9 +314,7 @@ export class Partitions {
   }
 
   #lifecycle(id: PartitionId): ReplicaLifecycle {
-    const lifecycle = this.#lifecycles.get(id) ?? this.#newLifecycle(id)
-    this.#lifecycles.set(id, lifecycle)
-    return lifecycle
+    return getOrMake(this.#lifecycles, id, () => this.#newLifecycle(id))
   }
 
   #newLifecycle(id: PartitionId): ReplicaLifecycle {

@@ -9,11 +9,13 @@
  *
  * Reading order: this file, `scalar-parser.ts`, `vector-parser.ts`, `document-id.ts`.
  */
+
 import {type VectorField, vectorFields} from '../engine/vectors/vector-field.js'
 import {type Document, elementCount, type FieldValue} from '../entity/document.js'
 import {FieldType} from '../entity/field.js'
 import {FloatList} from '../entity/float-list.js'
 import {isObject, ownField} from '../entity/json.js'
+import {getOrMake} from '../entity/maps.js'
 import type {Space} from '../entity/space.js'
 import type {Random} from '../env/random.js'
 import {paramError} from '../errors/coded-error.js'
@@ -124,11 +126,7 @@ export class DocumentParsers {
   constructor(private readonly random: Random) {}
 
   of(space: Schema): DocumentParser {
-    const known = this.#bySpace.get(space)
-    if (known !== undefined) return known
-    const parser = new DocumentParser(space, this.random)
-    this.#bySpace.set(space, parser)
-    return parser
+    return getOrMake(this.#bySpace, space, () => new DocumentParser(space, this.random))
   }
 }
 

@@ -8,6 +8,7 @@
 
 import type {StoredDocument} from '../entity/document.js'
 import type {PartitionId} from '../entity/ids.js'
+import {addTo} from '../entity/maps.js'
 import type {RequestContext} from '../entity/request.js'
 import type {Space} from '../entity/space.js'
 import type {Clock} from '../env/clock.js'
@@ -150,9 +151,7 @@ export class GetService {
     for (const id of new Set(ids)) {
       for (const partition of partitionsOf(id)) {
         if (isAsked !== null && !isAsked.has(partition)) continue
-        const some = idsByPartition.get(partition)
-        if (some === undefined) idsByPartition.set(partition, [id])
-        else some.push(id)
+        addTo(idsByPartition, partition, id)
       }
     }
     const leader = loadBalance === 'leader'

@@ -4,9 +4,11 @@
  * Without a partition rule, the slot of a document's id decides. With a range rule, the document's date chooses a range,
  * and the slot chooses one of the range's partitions. An id alone then has one candidate in each range.
  */
+
 import {parseTimestamp, renderDate} from '../entity/date.js'
 import type {Document} from '../entity/document.js'
 import type {PartitionId} from '../entity/ids.js'
+import {oncePer} from '../entity/maps.js'
 import {ownerOf, slotOf} from '../entity/slot.js'
 import type {Space} from '../entity/space.js'
 import {assert} from '../errors/assert.js'
@@ -143,12 +145,4 @@ function nth(partitions: readonly PartitionId[], slot: number): PartitionId | un
 }
 
 /** As for `DocumentParsers`, there is one routing for each state of a space. */
-const routings = new WeakMap<Layout, Routing>()
-
-export function routingOf(space: Layout): Routing {
-  const known = routings.get(space)
-  if (known !== undefined) return known
-  const routing = new Routing(space)
-  routings.set(space, routing)
-  return routing
-}
+export const routingOf = oncePer((space: Layout) => new Routing(space))

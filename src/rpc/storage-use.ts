@@ -3,8 +3,10 @@
  *
  * A request waits only if there is no recent figure, so the limit is passed by what is written in a few seconds, and by what has not been flushed.
  */
+
 import type {Scope} from '../entity/account.js'
 import type {NodeId, PartitionId} from '../entity/ids.js'
+import {addTo} from '../entity/maps.js'
 import type {Role} from '../entity/role.js'
 import type {Clock} from '../env/clock.js'
 import {paramError} from '../errors/coded-error.js'
@@ -66,7 +68,7 @@ export class StorageUse {
       for (const {id} of space.partitions) {
         const leader = view.partitions.get(id)?.leader_name
         sizes.set(id, before?.get(id) ?? 0)
-        byLeader.set(leader, [...(byLeader.get(leader) ?? []), id])
+        addTo(byLeader, leader, id)
       }
     }
     const asking = [...view.servers.values()].map(async ({name: node, ip: host, rpc_port: port}) => {

@@ -10,6 +10,7 @@
  * Reading order: `finding.ts`, any file of `faults/`, this file, then `health/`, `why/` and `doctor/`.
  */
 
+import {getOrMake} from '../../entity/maps.js'
 import {sentence} from '../../entity/sentence.js'
 import {CodedError} from '../../errors/coded-error.js'
 import {exitCode} from '../../errors/codes.js'
@@ -116,9 +117,7 @@ export function diagnose(given: ClusterSnapshot, options: DiagnoseOptions = {}):
       }
     }
     const missing = check.needs.flatMap((kind) => {
-      const ofKind = gaps.get(kind) ?? gapsOf(snapshot, kind)
-      gaps.set(kind, ofKind)
-      return ofKind
+      return getOrMake(gaps, kind, () => gapsOf(snapshot, kind))
     })
     return {check, verdict: verdictOf(shown, missing), findings: shown, effects, gaps: missing}
   })

@@ -1,7 +1,6 @@
-import {isObject} from '../../entity/json.js'
+import {isObject, jsonOrNull} from '../../entity/json.js'
 import {sentence} from '../../entity/sentence.js'
 import {CodedError} from '../../errors/coded-error.js'
-import {jsonOrNull} from '../session/loose-json.js'
 import type {Session} from '../session/session.js'
 import {readText} from '../session/text-file.js'
 import {planJournal} from './apply-plan.js'

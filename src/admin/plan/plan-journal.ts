@@ -8,12 +8,12 @@
 
 import {isUtf8} from 'node:buffer'
 import {join} from 'node:path'
-import {stringifyJson} from '../../entity/json.js'
+import {jsonOrNull, stringifyJson} from '../../entity/json.js'
 import {sentence} from '../../entity/sentence.js'
 import {type Disk, writeSynced} from '../../env/disk.js'
 import {isIdentityAlive, ownIdentity} from '../../env/process/process-identity.js'
 import {CodedError} from '../../errors/coded-error.js'
-import {jsonOrNull, objectOrNull, wholeLines} from '../session/loose-json.js'
+import {objectOrNull, wholeLines} from '../session/loose-json.js'
 import type {Plan} from './plan.js'
 
 export type UndatedPlanEvent =

@@ -2,7 +2,9 @@
  * Simulates steps on a cluster snapshot, assuming that all succeed. Nothing is requested or changed. A new replica is
  * assumed to equal a healthy existing one; membership, records and leadership are updated accordingly.
  */
+
 import {type NodeId, nodeId, type PartitionId} from '../../entity/ids.js'
+import {getOrMake} from '../../entity/maps.js'
 import type {PartitionInfo, RaftStatus} from '../../entity/report.js'
 import type {Space} from '../../entity/space.js'
 import type {PartitionPlacement} from '../diagnosis/placement/candidates.js'
@@ -84,9 +86,7 @@ function nodesAfter(
   // For each node that has or gets a changed partition, its new reports of these partitions.
   const reports = new Map<NodeId, PartitionInfo[]>()
   const reportsOf = (node: NodeId): PartitionInfo[] => {
-    const infos = reports.get(node) ?? []
-    reports.set(node, infos)
-    return infos
+    return getOrMake(reports, node, () => [])
   }
   for (const [id, placement] of placements.changed) {
     const observed = snapshot.partitions.get(id)

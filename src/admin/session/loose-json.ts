@@ -1,19 +1,9 @@
 /** Reads JSON that may be damaged or come from another program, where a wrong shape is not an error. */
-import {isObject, parseJson} from '../../entity/json.js'
+import {isObject, jsonOrNull} from '../../entity/json.js'
 
 type JsonObject = Readonly<Record<string, unknown>>
 
 const newline = 0x0a
-
-/** Null if there is no content, or if it is not JSON. */
-export function jsonOrNull(content: string | Uint8Array | null): unknown {
-  if (content === null) return null
-  try {
-    return parseJson(typeof content === 'string' ? content : new TextDecoder().decode(content))
-  } catch {
-    return null
-  }
-}
 
 export function objectOrNull(content: string | Uint8Array | null): JsonObject | null {
   const value = jsonOrNull(content)

@@ -9,7 +9,7 @@
 import {basicAuth} from '../../entity/basic-auth.js'
 import {stringifyJson} from '../../entity/json.js'
 import {sentence} from '../../entity/sentence.js'
-import {CodedError} from '../../errors/coded-error.js'
+import {CodedError, networkReason} from '../../errors/coded-error.js'
 import {errorCodes, errorNameOf, etcdUnreachable} from '../../errors/codes.js'
 import {neverSent} from '../../errors/never-sent.js'
 import {etcdRefusal, isStoreFull} from '../../meta/etcd-refusal.js'
@@ -80,7 +80,7 @@ export class MasterCalls {
       } catch (thrown) {
         if (thrown instanceof CodedError) throw thrown
         signal.throwIfAborted()
-        failures.push(`${master}: ${reasonOf(thrown)}`)
+        failures.push(`${master}: ${networkReason(thrown)}`)
         mayHaveActed = method !== 'GET' && !neverSent.includes((thrown as NodeJS.ErrnoException).code ?? '')
         if (mayHaveActed) break
       }
@@ -150,9 +150,4 @@ function dataOf(status: number, {code, data, detail, isUncertain}: Envelope, isC
   const outcome = isUncertain || (isChange && midwayErrors.includes(name)) ? 'unknown' : 'rejected'
   if (!detail.startsWith(etcdUnreachable)) throw new CodedError(name, detail, {outcome})
   throw new CodedError('META_UNREACHABLE', detail.slice(etcdUnreachable.length), {outcome})
-}
-
-function reasonOf(thrown: unknown): string {
-  if (!(thrown instanceof Error)) return String(thrown)
-  return thrown.message === '' ? ((thrown as NodeJS.ErrnoException).code ?? thrown.name) : thrown.message
 }

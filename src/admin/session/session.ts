@@ -12,6 +12,7 @@
 import {setMaxListeners} from 'node:events'
 import type {Config} from '../../config/config.js'
 import {isObject} from '../../entity/json.js'
+import {getOrMake} from '../../entity/maps.js'
 import {sentence, type Text} from '../../entity/sentence.js'
 import type {Env} from '../../env/env.js'
 import {CodedError} from '../../errors/coded-error.js'
@@ -132,9 +133,7 @@ export class Session {
 
   /** Reads the metadata as of a time, whatever the target says. Errors: USAGE, META_COMPACTED, NOT_FOUND. */
   readingAsOf(time: string): Promise<MetaReading> {
-    const reading = this.#readingsByTime.get(time) ?? this.#readingAsOf(time)
-    this.#readingsByTime.set(time, reading)
-    return reading
+    return getOrMake(this.#readingsByTime, time, () => this.#readingAsOf(time))
   }
 
   async #readingAsOf(time: string): Promise<MetaReading> {

@@ -2,7 +2,9 @@
  * Finds replicas that have applied the same entries but hold different data. Replicas at different applied indexes may
  * rightly differ, so they are never compared. Neither are those that are applying entries at that moment.
  */
+
 import type {NodeId} from '../../entity/ids.js'
+import {addTo} from '../../entity/maps.js'
 import type {PartitionInfo} from '../../entity/report.js'
 import type {Source} from './answer.js'
 import {type ClusterSnapshot, clusterSnapshot} from './cluster-snapshot.js'
@@ -49,9 +51,7 @@ export function contentsByApplied(replicas: Iterable<ObservedReplica>): Map<numb
     if (info?.raft_status === undefined || info.applying === true || source === null) continue
     const applied = Number(info.raft_status.Applied)
     const content = {node, docs: info.doc_num, maxDocid: info.max_docid, source, ...(isOfVearch && {isOfVearch})}
-    const group = groups.get(applied)
-    if (group === undefined) groups.set(applied, [content])
-    else group.push(content)
+    addTo(groups, applied, content)
   }
   return groups
 }

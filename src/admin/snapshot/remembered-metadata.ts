@@ -100,11 +100,7 @@ export function wholeMetadata(session: Session, current: MetaReading): Promise<R
   return copyOf(session, current, 'known')
 }
 
-async function copyOf(
-  {env, options}: Session,
-  current: MetaReading,
-  name: CopyName,
-): Promise<RememberedMetadata | null> {
+async function copyOf({env, options}: Session, current: MetaReading, name: CopyName) {
   const path = pathOf(options.stateDirectory, current, name)
   const bytes = await env.disk.readFile(path).catch(() => null)
   if (bytes === null) return null

@@ -58,11 +58,7 @@ export async function waitFor<Row>(read: () => Promise<Result<Row>>, waiting: Wa
     })
     signal.addEventListener('abort', () => timer.cancel(), {once: true})
   })
-  try {
-    return await Promise.race([poll(), timeout])
-  } finally {
-    over.abort()
-  }
+  return Promise.race([poll(), timeout]).finally(() => over.abort())
 }
 
 function selected<Row>({rows, view}: Result<Row>, {filter, name}: Waiting): readonly Row[] {

@@ -4,6 +4,7 @@ import {evidenceText} from '../../admin/diagnosis/doctor/sarif.js'
 import {type Check, type Finding, findingText, type Severity, subjectText} from '../../admin/diagnosis/finding.js'
 import {type Catalogue, messageText, texts} from '../../admin/messages/message.js'
 import {isRepairable} from '../../admin/plan/repair.js'
+import {getOrMake} from '../../entity/maps.js'
 import {sentence, type Text} from '../../entity/sentence.js'
 import {fieldColumns, type Tone, tonedColumn, type View, viewOf, wideColumns} from '../output/view.js'
 
@@ -52,9 +53,7 @@ export function gapLines({results, muted}: Diagnosis, {isComplete = true} = {}):
       // The check was not skipped: that a whole source is missing may be its finding.
       if (verdict === 'found' && gap.subject === null && gap.flag === undefined) continue
       const text = String(gapText(gap, ''))
-      const group = byText.get(text) ?? {gap, codes: []}
-      group.codes.push(check.code)
-      byText.set(text, group)
+      getOrMake(byText, text, () => ({gap, codes: []})).codes.push(check.code)
     }
   }
   const lines = [...byText.values()].map(({gap, codes}) => gapText(gap, isComplete ? codes.join(', ') : firstOf(codes)))

@@ -76,12 +76,7 @@ export async function hitsText(
 }
 
 /** One line of at most `length` characters, where the most matches are. */
-function passage(
-  text: string,
-  matches: readonly Match[],
-  length: number | null,
-  mark = (word: string) => word,
-): string {
+function passage(text: string, matches: readonly Match[], length: number | null, mark = (word: string) => word) {
   const characters = [...text]
   const span = length ?? characters.length
   const telling = matches.filter(([from, to]) => !shortWord.test(characters.slice(from, to).join('')))

@@ -4,17 +4,16 @@
  * Many filters never come again, such as those with the present time. Cached, their bitmaps would be promoted to the heap's
  * old generation, and stay in memory long after their eviction.
  */
+
 import {createHash} from 'node:crypto'
 import {type Condition, type Filter, isGroup} from '../../entity/document.js'
+import {oncePer} from '../../entity/maps.js'
 import type {RowSet} from '../bitmap.js'
 
 const entriesMax = 64
 const bytesMax = 4 * 1024 * 1024
 /** A longer key is replaced by its digest. */
 const keyUnitsMax = 256
-
-/** One filter meets many segments. */
-const keys = new WeakMap<Filter, string>()
 
 export class FilterCache {
   /** The entry that was used longest ago comes first. A filter that was met once has no rows. */
@@ -51,15 +50,11 @@ export class FilterCache {
   }
 }
 
-function keyOf(filter: Filter): string {
-  let key = keys.get(filter)
-  if (key === undefined) {
-    const text = textOf(filter)
-    key = text.length > keyUnitsMax ? createHash('sha256').update(text).digest('base64') : text
-    keys.set(filter, key)
-  }
-  return key
-}
+/** One filter meets many segments. */
+const keyOf = oncePer((filter: Filter) => {
+  const text = textOf(filter)
+  return text.length > keyUnitsMax ? createHash('sha256').update(text).digest('base64') : text
+})
 
 /** A number and a bigint that are printed alike may differ, so the type is part of the text. */
 function textOf(part: Filter | Condition): string {

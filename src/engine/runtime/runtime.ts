@@ -30,21 +30,6 @@ export interface AttachedArena {
   readonly scratch: number
 }
 
-/** Returns a function that calls `make` once for each arena of this thread, and keeps the result. */
-export function oncePerArena<Value extends object>(
-  make: (arena: AttachedArena) => Value,
-): (arena: AttachedArena) => Value {
-  const known = new WeakMap<AttachedArena, Value>()
-  return (arena) => {
-    let value = known.get(arena)
-    if (value === undefined) {
-      value = make(arena)
-      known.set(arena, value)
-    }
-    return value
-  }
-}
-
 /** Lets other work run. It throws CANCELED if the result is no longer wanted, and is cheap if no pause is due. */
 export type TaskPause = () => Awaitable<void>
 

@@ -2,6 +2,7 @@
  * Limits the searches that workers have at once. Short and long ones wait apart, so that a short one never waits for the end of a
  * long one: it shares a worker with it, if no other is free.
  */
+import {getOrMake} from '../../entity/maps.js'
 import {type Caller, type EngineReader, ReadTurns} from '../read-turns.js'
 import {slots} from './mailbox.js'
 import type {TaskOptions} from './runtime.js'
@@ -47,8 +48,6 @@ export class SearchQueue {
   /** Only a large request makes so many searches that its turns are worth counting. */
   #readerOf(caller: Caller | null): EngineReader {
     if (caller?.share === undefined) return {caller, turns: 0}
-    const reader = this.#readers.get(caller) ?? {caller, turns: 0}
-    this.#readers.set(caller, reader)
-    return reader
+    return getOrMake(this.#readers, caller, () => ({caller, turns: 0}))
   }
 }

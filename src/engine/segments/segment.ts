@@ -2,7 +2,9 @@
  * An open segment: a file with documents in docid order, and an index file for each vector field and each text field.
  * It never changes. A segment that gets other indexes is a new object, which shares files and delete marks with the old one.
  */
+
 import type {FieldValue, Filter} from '../../entity/document.js'
+import {getOrMake} from '../../entity/maps.js'
 import type {FileSummary} from '../../env/files/file-summary.js'
 import type {RowSet} from '../bitmap.js'
 import type {SegmentColumn} from '../columns/column.js'
@@ -119,13 +121,10 @@ export class OpenSegment extends Part {
   }
 
   textIndex(column: TextColumnSpec): TextIndex | null {
-    let found = this.#byText.get(column)
-    if (found === undefined) {
+    return getOrMake(this.#byText, column, () => {
       const reader = this.indexFor(textIndexKey(column))?.held?.reader
-      found = reader instanceof TextIndex ? reader : null
-      this.#byText.set(column, found)
-    }
-    return found
+      return reader instanceof TextIndex ? reader : null
+    })
   }
 
   protected free(): void {
@@ -133,14 +132,11 @@ export class OpenSegment extends Part {
   }
 
   #ofField(field: VectorField) {
-    let found = this.#byField.get(field)
-    if (found === undefined) {
+    return getOrMake(this.#byField, field, () => {
       const reader = this.indexFor(vectorIndexKey(field))?.held?.reader
       const vectors = segmentVectors(this.documents.file, field, this.count)
-      found = {vectors, index: reader instanceof VectorIndex ? reader : null}
-      this.#byField.set(field, found)
-    }
-    return found
+      return {vectors, index: reader instanceof VectorIndex ? reader : null}
+    })
   }
 }
 

@@ -2,8 +2,10 @@
  * The newest documents, in memory and in the order of writing. A tail is searched without an index, so it is kept short:
  * when it is full, it is sealed and flushed to a segment, and a new one begins.
  */
+
 import type {FieldValue, Filter, StoredDocument} from '../../entity/document.js'
 import {FieldType} from '../../entity/field.js'
+import {getOrMake} from '../../entity/maps.js'
 import {assert} from '../../errors/assert.js'
 import type {RowSet} from '../bitmap.js'
 import {type ColumnSpec, defaultValueOf, type TextColumnSpec} from '../columns/column-spec.js'
@@ -165,9 +167,7 @@ export class Tail extends Part {
       const text = this.value(field, row)
       return typeof text === 'string' ? text : null
     }
-    const texts = this.#texts.get(key) ?? new TailTexts(textOf, analyser)
-    this.#texts.set(key, texts)
-    return texts
+    return getOrMake(this.#texts, key, () => new TailTexts(textOf, analyser))
   }
 
   /** Keeps the segment to which this tail was flushed for as long as somebody holds the tail. */

@@ -2,8 +2,10 @@
  * An analyser cuts documents and queries into words. Indexes store its words, so what a name means must never change; that is also why the
  * version of the stemmers is pinned.
  */
+
 import {createRequire} from 'node:module'
 import type {AnalyserName} from '../../entity/field.js'
+import {getOrMake} from '../../entity/maps.js'
 import {cutWords, textWords, withoutAccents, wordMax} from './text-words.js'
 
 export interface Analyser {
@@ -18,9 +20,7 @@ const known = new Map<AnalyserName, Analyser>([
 ])
 
 export function analyserNamed(name: AnalyserName): Analyser {
-  const analyser = known.get(name) ?? standardAnalyser(name === 'standard' ? (word) => word : stemmerOf(name))
-  known.set(name, analyser)
-  return analyser
+  return getOrMake(known, name, () => standardAnalyser(name === 'standard' ? (word) => word : stemmerOf(name)))
 }
 
 function stemmerOf(language: string): (word: string) => string {

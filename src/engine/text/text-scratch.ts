@@ -1,6 +1,7 @@
 /** What the kernels of `kernels/postings.ts` work on, in a thread's scratch area. Nothing in it outlives an `await`. */
+import {oncePer} from '../../entity/maps.js'
 import {textHitsMax} from '../engine.js'
-import {type AttachedArena, oncePerArena} from '../runtime/runtime.js'
+import type {AttachedArena} from '../runtime/runtime.js'
 import {scratchOf} from '../vectors/scratch.js'
 import {stretchRows, wordsMax} from './searched-texts.js'
 import {blockBytesMax} from './text-format.js'
@@ -49,7 +50,7 @@ export interface TextScratch {
   readonly matches: Int32Array
 }
 
-export const textScratchOf = oncePerArena(divided)
+export const textScratchOf = oncePer(divided)
 
 function divided(arena: AttachedArena): TextScratch {
   const {buffer} = arena

@@ -2,8 +2,10 @@
  * How vector tasks divide a thread's scratch area. Each array's `byteOffset` is its address for the kernels. Nothing in it
  * outlives an `await`, and neither do the kernels' globals.
  */
+
 import {limits} from '../../entity/limits.js'
-import {type AttachedArena, oncePerArena} from '../runtime/runtime.js'
+import {oncePer} from '../../entity/maps.js'
+import type {AttachedArena} from '../runtime/runtime.js'
 import type {VectorKernels} from './kernels.js'
 
 /** The most rows that a walk keeps, and the most that one call of a kernel gets. */
@@ -25,7 +27,7 @@ export interface VectorScratch {
   readonly end: number
 }
 
-export const scratchOf = oncePerArena(divided)
+export const scratchOf = oncePer(divided)
 
 function divided({buffer, kernels: exported, scratch}: AttachedArena): VectorScratch {
   const kernels = exported as unknown as VectorKernels

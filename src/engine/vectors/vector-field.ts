@@ -1,5 +1,7 @@
 /** What the engine knows of a vector field, as plain data that can go to any thread. */
+
 import {isNormalised} from '../../entity/field.js'
+import {oncePer} from '../../entity/maps.js'
 import {fieldSince, type Space} from '../../entity/space.js'
 import type {Effort, Params, Structure} from '../index-types/index-type.js'
 import {vectorIndexType} from '../index-types/registry.js'
@@ -24,13 +26,9 @@ export interface VectorField extends VectorShape {
 type Schema = Pick<Space, 'fields' | 'indexes' | 'space_properties' | 'field_changes'>
 
 /** Records of spaces do not change, and every search asks for the fields. */
-const known = new WeakMap<Schema, readonly VectorField[]>()
-
-export function vectorFields(space: Schema): readonly VectorField[] {
-  const fields = known.get(space) ?? vectorFieldsOf(space).map(({name, dimension}) => described(space, name, dimension))
-  known.set(space, fields)
-  return fields
-}
+export const vectorFields = oncePer((space: Schema): readonly VectorField[] =>
+  vectorFieldsOf(space).map(({name, dimension}) => described(space, name, dimension)),
+)
 
 function described(space: Schema, name: string, dimension: number): VectorField {
   const index = vectorIndexOf(space, name)

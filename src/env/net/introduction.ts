@@ -7,7 +7,7 @@
  */
 import type {Buffer} from 'node:buffer'
 import {type NodeId, nodeId} from '../../entity/ids.js'
-import {isObject, parseJson, stringifyJson} from '../../entity/json.js'
+import {isObject, jsonOrNull, stringifyJson} from '../../entity/json.js'
 import {sentence} from '../../entity/sentence.js'
 import {CodedError} from '../../errors/coded-error.js'
 import type {Address} from './network.js'
@@ -29,7 +29,7 @@ export function encodeIntroduction({cluster, node}: Introduction): Uint8Array {
 
 /** Throws AUTHENTICATION_FAILED if the payload is not an introduction. */
 export function decodeIntroduction(payload: Buffer): Introduction {
-  const introduction = parsed(payload)
+  const introduction = jsonOrNull(payload)
   if (!isObject(introduction) || typeof introduction.cluster !== 'string' || typeof introduction.node !== 'number') {
     throw new CodedError('AUTHENTICATION_FAILED', 'the other node did not identify itself')
   }
@@ -56,12 +56,4 @@ export function assertMeant(found: Introduction, {host, port, node}: NodePlace, 
 /** Returns the node that answered instead, if the error came from `assertMeant`; otherwise null. */
 export function strangerIn({facts: {stranger}}: CodedError): Introduction | null {
   return isObject(stranger) ? {cluster: String(stranger.cluster), node: nodeId(Number(stranger.node))} : null
-}
-
-function parsed(payload: Buffer): unknown {
-  try {
-    return parseJson(payload.toString())
-  } catch {
-    return null
-  }
 }

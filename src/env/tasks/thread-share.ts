@@ -6,6 +6,7 @@
  * then takes a fifth of the thread at most, because its garbage collections and other threads delay small requests too. A long step
  * delays them most, so its pause is longer in proportion. Without small requests, large work runs at full speed.
  */
+import {oncePer} from '../../entity/maps.js'
 import type {Clock} from '../clock.js'
 
 /** Small requests count as active for this long after the last one. */
@@ -99,13 +100,5 @@ export class ThreadShare {
   }
 }
 
-const shares = new WeakMap<Clock, ThreadShare>()
-
 /** All roles of a process have one thread and one clock; simulated processes have a clock each. */
-export function threadShare(clock: Clock): ThreadShare {
-  const known = shares.get(clock)
-  if (known !== undefined) return known
-  const share = new ThreadShare(clock)
-  shares.set(clock, share)
-  return share
-}
+export const threadShare = oncePer((clock: Clock) => new ThreadShare(clock))

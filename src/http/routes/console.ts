@@ -5,9 +5,11 @@
  * The files hold no data, so they need no account. The page asks for one if the router does, and sends it with each
  * request. The content policy lets the page talk to its own router alone, and run only the scripts that are served here.
  */
+
 import {promisify} from 'node:util'
 import {gzip} from 'node:zlib'
 import type {Account} from '../../entity/account.js'
+import {getOrMake} from '../../entity/maps.js'
 import type {Router} from '../../router/router.js'
 import type {App} from '../app.js'
 import {RawReply, type RouteRequest, route} from '../route.js'
@@ -53,9 +55,7 @@ const compressFromBytes = 2_000
 export function consoleRoutes(app: App, {proxy}: Pick<Router, 'proxy'>, console: Console): void {
   const packed = new Map<string, Promise<Uint8Array>>()
   const pack = ({tag, bytes}: ConsoleFile) => {
-    const known = packed.get(tag) ?? compress(bytes, {level: 9})
-    packed.set(tag, known)
-    return known
+    return getOrMake(packed, tag, () => compress(bytes, {level: 9}))
   }
   const file = (nameOf: (params: Readonly<Record<string, string>>) => string) => async (request: RouteRequest) => {
     const found = await console.file(nameOf(request.params))

@@ -6,6 +6,7 @@ import {tooManyConditions} from '../../engine/filter/size.js'
 import type {FloatList} from '../../entity/float-list.js'
 import {isObject} from '../../entity/json.js'
 import {limits} from '../../entity/limits.js'
+import {oncePer} from '../../entity/maps.js'
 import {errorCodes} from '../../errors/codes.js'
 import type {CountRequest} from '../../router/count-service.js'
 import {readDocumentId} from '../../router/document-id.js'
@@ -59,15 +60,11 @@ export function searchRequest(body: unknown): SearchRequest {
   return readWhole(body, 'SearchDocumentRequest', read, {ignored: ignoredInSearches})
 }
 
-const searchesByTemplate = new WeakMap<object, SearchRequest>()
+const searchOfTemplate = oncePer<object, SearchRequest>(searchRequest)
 
 /** As `searchRequest`, for a body that is one of `BodyTemplates`. */
 export function searchWith(template: object, feature: FloatList): SearchRequest {
-  let known = searchesByTemplate.get(template)
-  if (known === undefined) {
-    known = searchRequest(template)
-    searchesByTemplate.set(template, known)
-  }
+  const known = searchOfTemplate(template)
   const request = {...known}
   request.vectors = known.vectors.map((query) => (query.feature === anyVector ? {...query, feature} : query))
   return request

@@ -1,5 +1,7 @@
 /** Polls the partitions of a backup for the bytes stored so far, and reports the sum as the task's progress. */
-import {type NodeId, nodeId, type PartitionId} from '../../entity/ids.js'
+
+import {nodeId, type PartitionId} from '../../entity/ids.js'
+import {groupBy} from '../../entity/maps.js'
 import type {Partition} from '../../entity/partition.js'
 import {type Call, type Dependencies, liveServer} from '../dependencies.js'
 import {callServer, onEach, reportTimeoutMs} from '../servers/partition-servers.js'
@@ -41,11 +43,8 @@ export class BackedUpBytes {
 
   async #show(call: Call): Promise<void> {
     for (;;) {
-      const byLeader = new Map<NodeId, PartitionId[]>()
-      for (const id of this.#left) {
-        const leader = nodeId(this.dependencies.view.partitions.get(id)?.leader_name ?? 0)
-        byLeader.set(leader, [...(byLeader.get(leader) ?? []), id])
-      }
+      const {partitions} = this.dependencies.view
+      const byLeader = groupBy(this.#left, (id) => nodeId(partitions.get(id)?.leader_name ?? 0))
       await onEach([...byLeader], async ([node, partitionIds]) => {
         const server = liveServer(this.dependencies, node)
         const request = {partitionIds, detail: false}

@@ -151,11 +151,7 @@ export class Restores {
 }
 
 /** Errors: PARAM_ERROR, which lists the versions that exist; DATA_CORRUPT. */
-async function foundBackup(
-  store: ObjectStore,
-  source: BackedUpSpace,
-  wanted: string | undefined,
-): Promise<SpaceBackup> {
+async function foundBackup(store: ObjectStore, source: BackedUpSpace, wanted: string | undefined) {
   const found =
     wanted === undefined ? await newestBackup(store, source) : await readBackup(store, {...source, version: wanted})
   if (found !== null) return found
@@ -167,12 +163,7 @@ async function foundBackup(
   throw noBackup(store, what, wanted, complete)
 }
 
-function noBackup(
-  {place}: ObjectStore,
-  what: string,
-  version: string | undefined,
-  complete: readonly string[],
-): CodedError {
+function noBackup({place}: ObjectStore, what: string, version: string | undefined, complete: readonly string[]) {
   const which = version === undefined ? 'no complete backup' : `no complete backup ${version}`
   const others = complete.length === 0 ? '' : `; there are ${complete.join(', ')}`
   return paramError(`${place} has ${which} of ${what}${others}`)

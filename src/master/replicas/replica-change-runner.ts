@@ -235,12 +235,7 @@ export class ReplicaChangeRunner {
     await this.#write(change, {state: 'cancelling', error: {code: errorCodes.CANCELED.code, msg: why}}, call)
   }
 
-  async #end(
-    change: ReplicaChange,
-    state: 'done' | 'cancelled' | 'failed',
-    call: Call,
-    error?: CodedError,
-  ): Promise<void> {
+  async #end(change: ReplicaChange, state: 'done' | 'cancelled' | 'failed', call: Call, error?: CodedError) {
     const {clock, log} = this.parts.dependencies
     const {partition_id: partition, add, remove, reason} = change
     this.#notedAtMs.delete(partition)

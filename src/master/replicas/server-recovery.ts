@@ -147,11 +147,7 @@ export class ServerRecovery {
     }
   }
 
-  async #carryOut(
-    wanted: readonly WantedChange[],
-    reason: 'recover_server' | 'remove_server',
-    call: Call,
-  ): Promise<void> {
+  async #carryOut(wanted: readonly WantedChange[], reason: 'recover_server' | 'remove_server', call: Call) {
     await this.changes.whenEnded(await this.changes.begin(wanted, {reason}, call), call)
   }
 

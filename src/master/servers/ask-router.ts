@@ -1,4 +1,4 @@
-import {isObject, parseJson} from '../../entity/json.js'
+import {isObject, jsonOrNull} from '../../entity/json.js'
 import type {NodeRequest} from '../../env/net/node-request.js'
 import {CodedError} from '../../errors/coded-error.js'
 
@@ -27,18 +27,10 @@ export const askRouter =
     if (status === 404) {
       throw new CodedError('SERVICE_UNAVAILABLE', 'it runs an older version, which does not keep its requests')
     }
-    const envelope = jsonIn(text)
+    const envelope = jsonOrNull(text)
     if (!isObject(envelope) || envelope.code !== 0) {
       const reason = isObject(envelope) && typeof envelope.msg === 'string' ? envelope.msg : `status ${status}`
       throw new CodedError('SERVICE_UNAVAILABLE', reason)
     }
     return envelope.data
   }
-
-function jsonIn(text: string): unknown {
-  try {
-    return parseJson(text)
-  } catch {
-    return null
-  }
-}

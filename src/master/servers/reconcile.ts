@@ -3,7 +3,9 @@
  *
  * Every action is conditional on the record that it concerns, so several masters may decide on the same action at once.
  */
+
 import type {NodeId, PartitionId, SpaceId} from '../../entity/ids.js'
+import {addTo} from '../../entity/maps.js'
 import {everyPartition} from '../../entity/partition-change.js'
 import type {Removal} from '../../entity/removal.js'
 import type {FailServer, Server} from '../../entity/server.js'
@@ -40,7 +42,7 @@ export function decide(observed: ObservedState): Action[] {
 function failures({spaces, servers, failServers, lastSeen, isSettled, removals}: ObservedState): Action[] {
   const held = new Map<NodeId, PartitionId[]>()
   const hold = (id: PartitionId, nodes: readonly NodeId[]) => {
-    for (const node of nodes) held.set(node, [...(held.get(node) ?? []), id])
+    for (const node of nodes) addTo(held, node, id)
   }
   for (const space of spaces) for (const {id, replicas = []} of everyPartition(space)) hold(id, replicas)
   for (const {pending} of removals) for (const {partition, nodes} of pending) hold(partition, nodes)

@@ -5,7 +5,9 @@
  * in time appears as an error in the report and delays nothing else. The report itself is a pure function of the
  * answers.
  */
+
 import type {NodeId, PartitionId} from '../../entity/ids.js'
+import {addTo} from '../../entity/maps.js'
 import {type Partition, replicaStatus} from '../../entity/partition.js'
 import type {Color, PartitionInfo, SpaceInfo} from '../../entity/report.js'
 import type {Server} from '../../entity/server.js'
@@ -47,7 +49,7 @@ export async function describeSpaces(
   )
   const wanted = new Map<Server, PartitionId[]>()
   for (const {partition, server} of observed.flat()) {
-    if (server !== undefined) wanted.set(server, [...(wanted.get(server) ?? []), partition.id])
+    if (server !== undefined) addTo(wanted, server, partition.id)
   }
   const answers = await askServers(dependencies, wanted, options.detail, call)
   return spaces.map(({dbName, space}, position) =>
@@ -116,11 +118,7 @@ export function reportOf(
   }
 }
 
-function faultsOf(
-  space: Space,
-  {partition, registered, node, server, answer}: KnownPartition,
-  detail: boolean,
-): string[] {
+function faultsOf(space: Space, {partition, registered, node, server, answer}: KnownPartition, detail: boolean) {
   const of = `space:[${space.name}] partition:[${partition.id}]`
   if (registered === undefined) return [`${of} is not registered`]
   const faults = registered.leader_name ? [] : [`${of} has no leader`]

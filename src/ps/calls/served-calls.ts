@@ -149,14 +149,8 @@ export class ServedCalls {
   }
 }
 
-function beforeAbort<T>(
-  work: Promise<T>,
-  ended: () => void,
-  clock: Clock,
-  signal: StopSignal,
-  method: string,
-): Promise<T> {
-  return new Promise((resolve, reject) => {
+function beforeAbort<T>(work: Promise<T>, ended: () => void, clock: Clock, signal: StopSignal, method: string) {
+  return new Promise<T>((resolve, reject) => {
     const giveUp = () => {
       const error = new CodedError('TIMEOUT', `request of method[${method}] time out`, {
         outcome: 'unknown',

@@ -8,7 +8,7 @@ import {basicAuth} from '../../entity/basic-auth.js'
 import {parseJson, stringifyJson} from '../../entity/json.js'
 import type {Clock} from '../../env/clock.js'
 import {withTimeout} from '../../env/tasks/with-timeout.js'
-import {CodedError} from '../../errors/coded-error.js'
+import {CodedError, networkReason} from '../../errors/coded-error.js'
 
 export interface HttpRequest {
   readonly headers: Readonly<Record<string, string>>
@@ -91,7 +91,7 @@ export class MasterClient {
       if (typeof answer !== 'string') return answer
       failures.push(`${master}: ${answer}`)
     } catch (thrown) {
-      failures.push(`${master}: ${reason(thrown)}`)
+      failures.push(`${master}: ${networkReason(thrown)}`)
     }
     return null
   }
@@ -128,9 +128,4 @@ function readEnvelope(text: string): {code: number; msg: string; data: unknown} 
   } catch {
     return null
   }
-}
-
-function reason(thrown: unknown): string {
-  if (!(thrown instanceof Error)) return String(thrown)
-  return thrown.message === '' ? ((thrown as NodeJS.ErrnoException).code ?? thrown.name) : thrown.message
 }

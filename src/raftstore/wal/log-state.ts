@@ -2,6 +2,7 @@
  * The log's state in memory: its segments and its groups. Only records change it, in the order in which they are on
  * disk: when they have become durable, and again when they are read after a restart.
  */
+import {getOrMake} from '../../entity/maps.js'
 import {assert, unreachable} from '../../errors/assert.js'
 import type {StoredHardState} from '../log.js'
 import type {FooterEntry} from './footer.js'
@@ -16,12 +17,7 @@ export class LogState {
   readonly segments = new Map<number, Segment>()
 
   group(id: number): GroupState {
-    let group = this.groups.get(id)
-    if (group === undefined) {
-      group = new GroupState(id, (sequence) => this.#release(sequence))
-      this.groups.set(id, group)
-    }
-    return group
+    return getOrMake(this.groups, id, () => new GroupState(id, (sequence) => this.#release(sequence)))
   }
 
   apply(record: WalRecord, offset: number, segment: Segment): void {

@@ -1,4 +1,5 @@
 import type {NodeId, PartitionId} from '../../../entity/ids.js'
+import {addTo} from '../../../entity/maps.js'
 import {shellCommand} from '../../../entity/shell-word.js'
 import {firstExamples, texts} from '../../messages/message.js'
 import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
@@ -38,9 +39,7 @@ export const vc109 = doctorCheck({
       // That is VC153.
       if (newer.has(id)) continue
       for (const {node} of [...replicas.values()].filter((replica) => isOnServer(replica, snapshot))) {
-        const ids = unknown.get(node)
-        if (ids === undefined) unknown.set(node, [id])
-        else ids.push(id)
+        addTo(unknown, node, id)
       }
     }
     const open = [...unknown].map(([node, ids]) => {

@@ -1,3 +1,4 @@
+import {groupBy} from '../../../entity/maps.js'
 import {texts} from '../../messages/message.js'
 import {intendedReplicas} from '../../snapshot/observed-partition.js'
 import {servingPartitions} from '../../snapshot/replica-facts.js'
@@ -20,12 +21,8 @@ export const vc121 = doctorCheck({
     const name = labelNames[snapshot.settings.antiAffinity]
     if (name === null) return
     for (const observed of servingPartitions(snapshot)) {
-      const byLabel = new Map<string, number[]>()
-      for (const node of intendedReplicas(observed)) {
-        const label = labelOf(snapshot, node)
-        if (label !== '') byLabel.set(label, [...(byLabel.get(label) ?? []), node])
-      }
-      const shared = [...byLabel].find(([, nodes]) => nodes.length > 1)
+      const byLabel = groupBy(intendedReplicas(observed), (node) => labelOf(snapshot, node))
+      const shared = [...byLabel].find(([label, nodes]) => label !== '' && nodes.length > 1)
       if (shared === undefined) continue
       const [label, nodes] = shared
       yield {

@@ -1,5 +1,6 @@
 /** Turns the findings of the diagnosis into trees of causes. */
 
+import {groupBy, oncePer} from '../../../entity/maps.js'
 import {messageText} from '../../messages/message.js'
 import {canRun} from '../../session/product/capabilities.js'
 import {productOf} from '../../session/product/product.js'
@@ -11,23 +12,15 @@ import {type Cause, cause, type ExplainNodes, type Finding, type Links, type Sub
 type LinkedFinding = Finding & Links
 
 /** `why space` asks about every partition of the space. */
-const bySubject = new WeakMap<ClusterSnapshot, ReadonlyMap<string, readonly LinkedFinding[]>>()
+const bySubject = oncePer((snapshot: ClusterSnapshot) => {
+  const {findings, muted, links} = diagnose(snapshot)
+  const linked = [...findings, ...muted].map((finding): LinkedFinding => ({...links.get(finding), ...finding}))
+  return groupBy(linked, ({subject}) => subjectText(subject))
+})
 
 /** The findings about a subject, the worst first, and after them the muted ones. */
 export function findingsAbout(subject: Subject, snapshot: ClusterSnapshot): readonly LinkedFinding[] {
-  const known = bySubject.get(snapshot) ?? groupedFindings(snapshot)
-  bySubject.set(snapshot, known)
-  return known.get(subjectText(subject)) ?? []
-}
-
-function groupedFindings(snapshot: ClusterSnapshot): ReadonlyMap<string, readonly LinkedFinding[]> {
-  const {findings, muted, links} = diagnose(snapshot)
-  const groups = new Map<string, LinkedFinding[]>()
-  for (const finding of [...findings, ...muted]) {
-    const subject = subjectText(finding.subject)
-    groups.set(subject, [...(groups.get(subject) ?? []), {...links.get(finding), ...finding}])
-  }
-  return groups
+  return bySubject(snapshot).get(subjectText(subject)) ?? []
 }
 
 export function isFault({severity}: Finding): boolean {

@@ -95,11 +95,7 @@ export class ClusterConsole implements Console {
   }
 
   /** Lets other work go on between the steps. */
-  async #draw(
-    snapshot: ClusterSnapshot,
-    language: Language,
-    scope?: Scope | null,
-  ): Promise<{text: string; workMs: number}> {
+  async #draw(snapshot: ClusterSnapshot, language: Language, scope?: Scope | null) {
     const {clock} = this.parts.env
     const catalogue = language === 'zh' ? chinese : {}
     const steps = scope ? confinedSteps(snapshot, catalogue, scope) : overviewSteps(snapshot, catalogue)

@@ -106,11 +106,7 @@ function useOf(name: string, fields: ReadonlyMap<string, DocumentField>): Column
 }
 
 /** The same name, or the same but for case, spaces and punctuation. `id` is the id of a document unless a field has this name. */
-function columnFor(
-  name: string,
-  columns: readonly string[],
-  fields: ReadonlyMap<string, DocumentField>,
-): string | null {
+function columnFor(name: string, columns: readonly string[], fields: ReadonlyMap<string, DocumentField>) {
   if (columns.includes(name)) return name
   const similar = columns.find((column) => plain(column) === plain(name) && !fields.has(column))
   if (similar !== undefined && (name !== '_id' || !fields.has('id'))) return similar

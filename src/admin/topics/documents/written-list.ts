@@ -6,9 +6,8 @@
  *     DuckDB      [a, 'b, c']     {'source': a.md, 'page': 1}
  *     PostgreSQL  {a,"b, c"}      {0.5,1}
  */
-import {parseJson} from '../../../entity/json.js'
+import {jsonOrNull, parseJson} from '../../../entity/json.js'
 import {Decimal} from '../../../formats/decimal.js'
-import {jsonOrNull} from '../../session/loose-json.js'
 
 const number = /^[-+]?(?:\d+\.?\d*|\.\d+)(?:e[-+]?\d+)?$/i
 

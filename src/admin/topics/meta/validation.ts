@@ -2,6 +2,7 @@
  * Validates the metadata: every value has the shape that its key requires, has no unknown fields, and refers only to
  * existing records. Only the metadata is read, so this works for a live cluster, an old revision and a file alike.
  */
+import {jsonOrNull} from '../../../entity/json.js'
 import {shellCommand} from '../../../entity/shell-word.js'
 import type {Keys} from '../../../meta/keys.js'
 import {type MetaReading, sourceOf} from '../../../meta/reading.js'
@@ -11,7 +12,6 @@ import {type Finding, type Severity, subjectText} from '../../diagnosis/finding.
 import {messageText} from '../../messages/message.js'
 import {noMetadata} from '../../session/absent-cluster.js'
 import type {Listing} from '../../session/listing.js'
-import {jsonOrNull} from '../../session/loose-json.js'
 import type {Metadata} from '../../session/records/metadata.js'
 import {metadataOf} from '../../session/records/metadata-reader.js'
 import {recordsAlone} from '../../snapshot/cluster-snapshot.js'

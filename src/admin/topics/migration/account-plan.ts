@@ -64,11 +64,7 @@ function isSameRole(role: Role, present: Role): boolean {
   return isSame && isDeepStrictEqual(boundsOf(role), boundsOf(present))
 }
 
-async function isSameUser(
-  {role_name, password = '', secret_hash}: User,
-  present: User,
-  hasher: PasswordHasher,
-): Promise<boolean> {
+async function isSameUser({role_name, password = '', secret_hash}: User, present: User, hasher: PasswordHasher) {
   if (role_name !== present.role_name || secret_hash !== present.secret_hash) return false
   return isHashed(password) ? password === present.password : hasher.verify(password, present.password ?? '')
 }

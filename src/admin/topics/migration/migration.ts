@@ -129,12 +129,7 @@ async function migrate(
 }
 
 /** The object is noted before it is created, so that a run that is killed in between does not take it for another's. */
-async function makeChange(
-  target: Session,
-  writer: GuardedWriter,
-  change: MigrationChange,
-  state: MigrationState,
-): Promise<void> {
+async function makeChange(target: Session, writer: GuardedWriter, change: MigrationChange, state: MigrationState) {
   if (change.owns !== undefined) {
     state.owned[change.owns] = null
     await state.save()

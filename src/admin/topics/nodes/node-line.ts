@@ -1,6 +1,8 @@
 /** One line for each partition server that any source names, whether it is up or not. Pure. */
+
 import {isoTime} from '../../../entity/date.js'
 import type {NodeId} from '../../../entity/ids.js'
+import {getOrMake} from '../../../entity/maps.js'
 import type {Server} from '../../../entity/server.js'
 import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
 import {intendedReplicas} from '../../snapshot/observed-partition.js'
@@ -53,9 +55,7 @@ export function nodeLines(snapshot: ClusterSnapshot): NodeLine[] {
 function tallyOf(snapshot: ClusterSnapshot): ReadonlyMap<NodeId, Tally> {
   const tallies = new Map<NodeId, Tally>()
   const tally = (node: NodeId): Tally => {
-    const known = tallies.get(node) ?? {partitions: 0, leaders: 0, lag: null}
-    tallies.set(node, known)
-    return known
+    return getOrMake(tallies, node, () => ({partitions: 0, leaders: 0, lag: null}))
   }
   for (const observed of snapshot.partitions.values()) {
     for (const node of intendedReplicas(observed)) tally(node).partitions++

@@ -1,6 +1,7 @@
 /** `partitions salvage`: opens a replica without the log entries that its server has lost. */
 
 import type {NodeId, PartitionId} from '../../../entity/ids.js'
+import {jsonOrNull} from '../../../entity/json.js'
 import {isUnderWay, type ReplicaChange} from '../../../entity/replica-change.js'
 import {sentence} from '../../../entity/sentence.js'
 import {identityOf, type Space} from '../../../entity/space.js'
@@ -10,7 +11,6 @@ import type {Owned} from '../../../rpc/ps-api.js'
 import type {LogLoss} from '../../../rpc/ps-messages.js'
 import type {GuardedWriter} from '../../session/changes/guarded-writer.js'
 import {proposal} from '../../session/changes/proposal.js'
-import {jsonOrNull} from '../../session/loose-json.js'
 import type {NodeAddress} from '../../session/node-calls.js'
 import {readableRecord} from '../../session/records/records.js'
 import type {Session} from '../../session/session.js'
