@@ -10,7 +10,7 @@ export const descriptionsChinese = {
   'Reads the storage from this machine and needs no cluster. Backups that were not completed are left out. backup restore --at can restore every second from TIME to UNTIL, apart from those in EXCEPT.':
     '从本机读取存储，不需要集群。未完成的备份不会列出。backup restore --at 可以恢复到 TIME 与 UNTIL 之间的任意一秒，EXCEPT 中的除外。',
   'Makes a new space, and its db if there is none. An existing space is never overwritten: choose another name with --as. The space answers when all its replicas have their documents; if the restore fails, nothing is left of the space.\n\nWith --at, the log that a schedule has shipped leads from a backup to that second: the space has every write that was acknowledged before it, and none that was sent after it. backup list tells which times are possible.\n\nFor a backup of another cluster, name that cluster with --of-cluster.':
-    '新建一个空间，如果没有所属的数据库也会新建。从不覆盖已有的空间：请用 --as 选择其他名称。所有副本都有文档之后，空间才可使用；如果恢复失败，不会留下任何内容。\n\n使用 --at 时，会在备份之上应用备份计划所归档的日志，直到那一秒：空间包含此前已确认的全部写入，不包含此后发送的写入。可以恢复到哪些时间见 backup list。\n\n恢复其他集群的备份时，请用 --of-cluster 指定该集群。',
+    '新建一个空间，如果没有所属的数据库也会新建。从不覆盖已有的空间：请用 --as 选择其他名称。所有副本都有文档之后，空间才可使用；如果恢复失败，该空间不会留下任何内容。\n\n使用 --at 时，会在备份之上应用备份计划所归档的日志，直到那一秒：空间包含此前已确认的全部写入，不包含此后发送的写入。可以恢复到哪些时间见 backup list。\n\n恢复其他集群的备份时，请用 --of-cluster 指定该集群。',
   'INDEX is the last entry of the log of the partition that the backup includes. It has everything that was acknowledged before TIME.':
     'INDEX 是备份包含的该分区日志的最后一条。TIME 之前已确认的写入都在其中。',
   'Reads every file of the backups and compares its checksum. Exit code 11 if a file is missing or has changed; the file is named. A backup with --full repairs files that the cluster still has.':
