@@ -7,6 +7,8 @@ import {isLargeRead} from '../rpc/call-cost.js'
 /** About as many values are rendered or written in a millisecond or two. */
 const valuesOfStep = 10_000
 const charactersOfValue = 32
+/** About the JSON of a step with vectors, for those who know the size of their answer and need not count its values. */
+export const bytesOfStep = 128 * 1024
 
 export function fitsOneStep(list: readonly unknown[]): boolean {
   return valuesIn(list) < valuesOfStep

@@ -2,8 +2,6 @@
 import {placeFinder, type TextPlace} from '../engine/text/word-tests.js'
 import type {StoredDocument} from '../entity/document.js'
 import type {Space} from '../entity/space.js'
-import type {Clock} from '../env/clock.js'
-import {fitsOneStep, mapInSteps} from './answer-steps.js'
 import {type DocumentJson, DocumentView} from './document-view.js'
 import type {HitList} from './merge.js'
 import type {SearchedText} from './text-queries.js'
@@ -12,20 +10,12 @@ import type {SearchedText} from './text-queries.js'
 const charactersOfStep = 5_000
 
 /** `more` gives the keys that follow the score. */
-export async function renderHits(
-  space: Space,
-  hits: readonly HitList[],
-  clock: Clock,
-  more?: (document: StoredDocument) => DocumentJson,
-): Promise<DocumentJson[][]> {
+export function hitRenderer(space: Space, more?: (document: StoredDocument) => DocumentJson) {
   const view = new DocumentView(space)
-  const render = ({document, score}: HitList[number]) => {
+  return ({document, score}: HitList[number]): DocumentJson => {
     const head = {_id: document.id, _score: score}
     return view.render(document, more === undefined ? head : {...head, ...more(document)})
   }
-  if (fitsOneStep(hits)) return hits.map((list) => list.map(render))
-  const rendered = await mapInSteps(hits.flat(), clock, render)
-  return hits.map(({length}) => rendered.splice(0, length))
 }
 
 /** Returns for each document the places of the searched words, by field. */

@@ -18,6 +18,7 @@ import {CodedError, paramError} from '../errors/coded-error.js'
 import {AnswerSize, isAnswerTooLarge} from '../rpc/answer-size.js'
 import {isLargeRead} from '../rpc/call-cost.js'
 import type {WireProjection, WireSearch} from '../rpc/ps-messages.js'
+import {bytesOfStep, mapInSteps} from './answer-steps.js'
 import {boundedOutcomes} from './bounded-outcomes.js'
 import {type DocumentJson, renderFacetValue} from './document-view.js'
 import {searchHybrid} from './hybrid-search.js'
@@ -31,7 +32,7 @@ import {refuse, refusing} from './refusal.js'
 import {readLoadBalance} from './replica-choice.js'
 import type {RouterParts} from './router-parts.js'
 import {routingOf} from './routing.js'
-import {matchesIn, renderHits} from './search-answer.js'
+import {hitRenderer, matchesIn} from './search-answer.js'
 import {type Diversity, diversified, readDiversity} from './search-diversity.js'
 import {SearchExplanation, type SearchedField} from './search-explanation.js'
 import {type Grouping, readGrouping, searchGroups} from './search-groups.js'
@@ -204,14 +205,16 @@ export class SearchService {
     const {from, to} = windowOf(request.page)
     if (to <= from) return {documents: Array.from({length: Math.max(1, query.queries)}, () => [])}
     if (grouping !== null) return this.#grouped(search, grouping)
-    const {merged, hasSelected, failure} = await this.#best(search, diversity?.candidates ?? to)
+    const size = candidatesSize(search)
+    const {merged, hasSelected, failure} = await this.#best(search, diversity?.candidates ?? to, size)
     const choice = {limit: to, areRanked: search.lists !== null, step: this.#step}
     const ordered = diversity === null ? merged : [await diversified(merged[0] ?? [], diversity, choice)]
     const hits = from === 0 ? ordered : ordered.map((hits) => hits.slice(from))
     const isComplete = search.page === null && !request.highlight && failure.failed_partitions === undefined
-    const reply = isComplete
-      ? {documents: await renderHits(search.space, hits, this.parts.clock)}
-      : await this.#reply(search, hits, [failure])
+    const reply =
+      isComplete && size.bytesMax - size.bytesLeft < bytesOfStep
+        ? {documents: hits.map((list) => list.map(hitRenderer(search.space)))}
+        : await this.#reply(search, hits, [failure])
     return hasSelected ? reply : {...reply, documents: []}
   }
 
@@ -236,12 +239,12 @@ export class SearchService {
   }
 
   /** Returns the best hits of each query, by whatever the search has. */
-  #best(search: Search, topK: number): Promise<Found> {
-    return search.lists === null && search.texts.length === 0 ? this.#nearest(search, topK) : this.#ranked(search, topK)
+  #best(search: Search, topK: number, size = candidatesSize(search)): Promise<Found> {
+    const isOfVectors = search.lists === null && search.texts.length === 0
+    return isOfVectors ? this.#nearest(search, topK, size) : this.#ranked(search, topK, size)
   }
 
-  async #ranked(search: Search, topK: number): Promise<Found> {
-    const size = candidatesSize(search)
+  async #ranked(search: Search, topK: number, size: AnswerSize): Promise<Found> {
     const searched = {...search, loadBalance: search.request.loadBalance}
     const ofText = (text: SearchedText) => (topK: number) => searchTexts(this.parts.scatter, text, searched, topK, size)
     const ofVectors = (query: QueryVectors) => async (topK: number) => {
@@ -275,13 +278,14 @@ export class SearchService {
     if (page !== null && hits.length > 1) answerSize(search).add(documentsOf({hits}))
     const matches = request.highlight ? await matchesIn(hits.flat(), texts, this.#step) : null
     const all = matches === null ? more : (one: StoredDocument) => ({...more?.(one), _matches: matches.get(one)})
-    return {documents: await renderHits(space, hits, this.parts.clock, all), ...allFailures([...failures, failure])}
+    const rendered = await mapInSteps(hits.flat(), this.parts.clock, hitRenderer(space, all))
+    return {documents: hits.map(({length}) => rendered.splice(0, length)), ...allFailures([...failures, failure])}
   }
 
   readonly #step = () => threadShare(this.parts.clock).step()
 
   /** Returns the best hits of each query vector in all partitions. */
-  async #nearest(search: Search, topK: number, size = candidatesSize(search)): Promise<Found> {
+  async #nearest(search: Search, topK: number, size: AnswerSize): Promise<Found> {
     const {space, query} = search
     const {answers, failure} = partialAnswers(await this.#ask(search, topK, size), 'reads', search.context.notes)
     const lists = answers.map(({hits}) => hits)
