@@ -14,6 +14,7 @@ import {string} from '../../src/cli/parameters/args.js'
 import {integer, string as text} from '../../src/cli/parameters/flags.js'
 import {backupTaskView} from '../../src/cli/views/document-backup-view.js'
 import {sentence} from '../../src/entity/sentence.js'
+import {isBeingCreated} from '../../src/entity/space.js'
 import {CodedError} from '../../src/errors/coded-error.js'
 
 export default class BackupRestore extends BaseCommand<typeof BackupRestore> {
@@ -78,8 +79,8 @@ For a backup of another cluster, name that cluster with --of-cluster.`
       await sendRequests(this.session, writer, first)
       const rows: BackupTaskRow[] = []
       for (const task of tasks) rows.push(await carryOutTask(this.session, writer, task, taskProgress))
-      const warnings = present.map(({name, enabled}) =>
-        enabled === null
+      const warnings = present.map(({name, record}) =>
+        isBeingCreated(record)
           ? sentence`space ${`${db}/${name}`} is still being restored or created; see vearchctl tasks list`
           : sentence`space ${`${db}/${name}`} exists already, and was not restored`,
       )

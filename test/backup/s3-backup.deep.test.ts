@@ -354,6 +354,18 @@ describe('vearchctl backup', () => {
     expect(withTls.body.error?.message).toContain('does not use TLS; name it with http://')
   })
 
+  test('says that a space is still being restored when the restore of its db is repeated', async () => {
+    let release = () => {}
+    const released = new Promise<void>((resolve) => {
+      release = resolve
+    })
+    s3.before = (asked) => (/^GET .*\/blocks\//.test(asked) ? released : Promise.resolve())
+    const restore = () => command('backup restore db --as twice --timeout 5s --from', ...storage())
+    expect((await restore()).body.error).toMatchObject({code: 'TIMEOUT'})
+    const {body} = await restore().finally(release)
+    expect(body.warnings).toEqual([expect.stringContaining('space twice/items is still being restored')])
+  })
+
   test('warns of a backup that has lost its record', async () => {
     const {data: [created] = []} = (await command('backup create db/items --to', ...storage())).body
     expect(s3.objects.delete(`tool/test/backup/db/items/${created?.version}/backup.json`)).toBe(true)
@@ -362,6 +374,8 @@ describe('vearchctl backup', () => {
       0,
       [expect.stringContaining(`backup ${created?.version} of db/items cannot be restored`)],
     ])
+    const alone = await command(`backup verify --backup-version ${created?.version} --from`, ...storage())
+    expect([alone.code, alone.body.error?.message]).toEqual([3, expect.stringContaining('cannot be restored')])
   })
 
   test.each(['list --from', 'verify --from', 'show db/items --from', 'create db/items --to'])(

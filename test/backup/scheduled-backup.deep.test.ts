@@ -12,6 +12,7 @@ import {join} from 'node:path'
 import {afterAll, afterEach, beforeAll, expect, test} from 'vitest'
 import {secondText} from '../../src/backup/log/log-index.js'
 import {TestCluster} from '../harness/cluster.js'
+import {etcdClient} from '../harness/etcd-client.js'
 import {runCli, runJson} from '../harness/run-cli.js'
 import {until} from '../harness/until.js'
 import {beginRestore, completed, digests, documentOf, restoreEnd} from './backup-harness.js'
@@ -204,14 +205,32 @@ test.each([
   expect(refusal).toContain(what)
 })
 
-test('expired backups go with their log, other backups stay, and the doctor reports a failure', async () => {
+test('expired backups go, and so does their log unless a restore runs; other backups stay, and the doctor reports a failure', async () => {
   const manual = (await cli('backup', 'create', 'db/items', '--to', storage)).body.data?.[0]?.version
   const old = (await backups()).map(({version}) => version).filter((version) => version !== manual)
+  const log = join(storage, 'test', 'backup', 'db', 'items', '_log')
+  const chunks = async () => (await readdir(log, {recursive: true})).filter((key) => /\/\d+-\d+-\d+$/.test(key))
+  const oldChunks = await chunks()
+  expect(oldChunks).not.toEqual([])
+  // The record of a restore that stays running for as long as its claim exists.
+  const etcd = etcdClient(cluster.masters[0]?.etcd ?? '')
+  const restore = {status: 'running', claim: '/claim', source: `test/backup/db/items/${manual}/backup.json`}
+  await etcd.put('/claim').value('')
+  await etcd.put('/test/vearchctl/tasks/restore/db/slow').value(JSON.stringify(restore))
   startWriter()
   await schedule('--every=2s', '--keep=1s')
   const hasExpired = async () => !(await backups()).some(({version}) => old.includes(version))
   await until('the old backups are deleted', hasExpired, 60_000, 300)
-  const log = join(storage, 'test', 'backup', 'db', 'items', '_log')
+  const newest = (await backups()).at(-1)?.version
+  await until(
+    'one more has expired',
+    async () => (await backups()).every(({version}) => version !== newest),
+    60_000,
+    300,
+  )
+  expect(await chunks()).toEqual(expect.arrayContaining(oldChunks))
+  await etcd.delete().key('/test/vearchctl/tasks/restore/db/slow')
+  etcd.close()
   const runs = async () => (await readdir(log, {recursive: true})).flatMap((key) => /^(\d+)\/.*-/.exec(key)?.[1] ?? [])
   await until('their log is deleted', async () => new Set(await runs()).size === 1)
   await schedule()

@@ -157,11 +157,11 @@ export class BackupTasks {
     }
   }
 
-  /** Throws GUARD_FAILED if a running restore reads the backup with this record. */
+  /** Throws GUARD_FAILED if a running restore reads a backup whose record has this key, or a key with this prefix. */
   async assertNotRestored(source: string, call: Call): Promise<void> {
     const {repository} = this.dependencies
     for (const {value: task} of (await repository.list<BackupTask>(repository.keys.backupTaskPrefix, call)).items) {
-      if (task.source !== source || !(await this.#isRunning(task, call))) continue
+      if (!task.source?.startsWith(source) || !(await this.#isRunning(task, call))) continue
       const space = `${task.db_name}/${task.space_name}`
       throw new CodedError(
         'GUARD_FAILED',

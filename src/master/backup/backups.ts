@@ -53,7 +53,7 @@ export class Backups {
   constructor(
     private readonly dependencies: Dependencies,
     private readonly env: Pick<Env, 'disk' | 'clock' | 'random'>,
-    private readonly tasks: BackupTasks,
+    readonly tasks: BackupTasks,
     private readonly cluster: string,
   ) {}
 

@@ -3,7 +3,7 @@
  * the log needs one; it is verified; and only then are expired backups removed.
  */
 import {backupFaults, backupNames, readListedBackup} from '../../backup/backup-catalogue.js'
-import type {BackedUpSpace} from '../../backup/backup-layout.js'
+import {type BackedUpSpace, versionsOf} from '../../backup/backup-layout.js'
 import {shippedUntil} from '../../backup/log/log-index.js'
 import type {ObjectStore} from '../../backup/object-calls.js'
 import {openObjectStore} from '../../backup/object-store.js'
@@ -129,7 +129,10 @@ export class ScheduledSpace {
     this.state = {...this.state, newest: {version_id: version, began, log_run}, damage: undefined}
   }
 
-  /** Keeps the last backup from before the period, because the log after it leads into the period. Errors: GUARD_FAILED at a backup that is being restored, which a later call deletes. */
+  /**
+   * Keeps the last backup from before the period, because the log after it leads into the period. Errors: GUARD_FAILED at what a
+   * running restore may need; a later call deletes it.
+   */
   async #expire(call: Call): Promise<void> {
     const names = (await backupNames(this.#store, this.#source)).filter(({version}) => version.endsWith(suffix))
     let oldest: SpaceBackup | null = null
@@ -142,6 +145,8 @@ export class ScheduledSpace {
     for (const name of names) {
       if (name.version < oldest.version_id) await this.parts.backups.remove(name, this.schedule.storage, call)
     }
+    // A restore to a time may have begun at any backup, also at one that was not scheduled.
+    await this.parts.backups.tasks.assertNotRestored(versionsOf(this.#source), call)
     await this.#log.dropBefore(oldest, call)
   }
 

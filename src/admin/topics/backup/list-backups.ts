@@ -233,7 +233,7 @@ export async function verifyBackups(
     }
     if (rows.length === before) rows.push({...named, partition: null, file: null, verdict: 'whole', error: null})
   }
-  if (rows.length === 0) throw noBackups(store, wanted)
+  if (rows.length === 0) throw warnings[0] ? new CodedError('NOT_FOUND', warnings[0]) : noBackups(store, wanted)
   for (const name of wanted.version === null ? new Map(names.map((one) => [versionsOf(one), one])).values() : []) {
     rows.push(...(await verifyLog(store, name, signal)))
   }
