@@ -1,7 +1,8 @@
 /** The pools of a partition server. Calls that begin in one turn of the event loop all compete for their slots. */
 import {afterAll, beforeAll, expect, test} from 'vitest'
+import {workCanceled} from '../../src/engine/runtime/canceled.js'
 import {partitionId} from '../../src/entity/ids.js'
-import {toCodedError} from '../../src/errors/coded-error.js'
+import {CodedError, toCodedError} from '../../src/errors/coded-error.js'
 import {DocumentCalls} from '../../src/ps/calls/document-calls.js'
 import {ServedCalls} from '../../src/ps/calls/served-calls.js'
 import {onlyIds} from '../../src/rpc/ps-messages.js'
@@ -30,6 +31,17 @@ const read = {partitionId: partitionId(1), leader: true, filter: null, projectio
 const key = {field: 'n', isDescending: false, isMissingFirst: false, mode: 'min'} as const
 const vectors = [{field: 'v', features: new Uint8Array(8)}]
 const search = {...read, vectors, weights: [1], queries: 1, offset: 0, exact: false, params: {}}
+
+test('a read that the engine gives up at its timeout fails as a timeout, not as cancelled', async () => {
+  const late = new AbortController()
+  const served = new ServedCalls({nodeId: here, env: testEnv, partitions: server.partitions})
+  const get = served.record('get', 'read', async () => {
+    await null
+    late.abort(new CodedError('TIMEOUT'))
+    throw workCanceled()
+  })
+  await expect(get({...read, ids: []}, {signal: late.signal})).rejects.toMatchObject({errorName: 'TIMEOUT'})
+})
 
 /** The errors of 18 calls at once. A quarter of four slots lets one call run and 16 wait. */
 async function refusalsOf(call: () => Promise<unknown>): Promise<string[]> {

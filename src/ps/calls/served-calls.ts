@@ -8,7 +8,7 @@ import type {StopSignal} from '../../entity/stop-signal.js'
 import type {Clock} from '../../env/clock.js'
 import type {Env} from '../../env/env.js'
 import {platformSignalOf} from '../../env/tasks/stop.js'
-import {CodedError, toCodedError} from '../../errors/coded-error.js'
+import {CodedError, type Outcome, toCodedError} from '../../errors/coded-error.js'
 import {type EndedRequest, RequestLog, slowMsDefault} from '../../requests/request-log.js'
 import type {RequestTracing} from '../../requests/role-tracing.js'
 import type {RunningRequest} from '../../requests/running-request.js'
@@ -151,23 +151,25 @@ export class ServedCalls {
 
 function beforeAbort<T>(work: Promise<T>, ended: () => void, clock: Clock, signal: StopSignal, method: string) {
   return new Promise<T>((resolve, reject) => {
-    const giveUp = () => {
-      const error = new CodedError('TIMEOUT', `request of method[${method}] time out`, {
-        outcome: 'unknown',
-        retryable: true,
-      })
-      // The timeout is reported one turn later: a task that was still queued then reports first that it never began.
-      clock.soon(() => reject(error))
-    }
+    const timeout = (outcome: Outcome) =>
+      new CodedError('TIMEOUT', `request of method[${method}] time out`, {outcome, retryable: true})
+    // The timeout is reported one turn later: a task that was still queued then reports first that it never began.
+    const giveUp = () => clock.soon(() => reject(timeout('unknown')))
     signal.addEventListener('abort', giveUp, {once: true})
     const settle =
-      <Outcome>(outcome: (value: Outcome) => void) =>
-      (value: Outcome) => {
+      <Value>(end: (value: Value) => void) =>
+      (value: Value) => {
         ended()
         signal.removeEventListener('abort', giveUp)
-        outcome(value)
+        end(value)
       }
-    work.then(settle(resolve), settle(reject))
+    // The engine knows only that nobody waits. CANCELED would tell the client that an operator has ended its request.
+    const failed = (thrown: unknown) => {
+      const isLate = signal.aborted && toCodedError(signal.reason).errorName === 'TIMEOUT'
+      const {errorName, outcome} = toCodedError(thrown)
+      reject(isLate && errorName === 'CANCELED' ? timeout(outcome) : thrown)
+    }
+    work.then(settle(resolve), settle(failed))
   })
 }
 
