@@ -26,6 +26,7 @@ test('a certificate is named before and after it expires, and renewing it needs 
       /VC152 +critical +node 1 .*CN=node expired at/,
     )
     expect(code).toBe(11)
+    expect((await operator.run('doctor')).stdout).not.toMatch(/another program|kill -9/)
     const {stdout} = await operator.run('health', '--explain')
     expect(stdout).toMatch(/a certificate expires or has expired/)
     expect(stdout).not.toMatch(/^OK |cut off or frozen/m)

@@ -80,9 +80,12 @@ export function hasEnded({ports = {}, isTaken = false}: NoAnswer): boolean {
 export const otherSignkey = 'your signkey is not the cluster’s'
 
 /** A process that refuses the request, for example because of the password, is responding. */
-export function isNotResponding({reason}: NoAnswer): boolean {
-  return reason === 'late' || reason === 'unreachable'
+export function isNotResponding({reason, detail}: NoAnswer): boolean {
+  return reason === 'late' || (reason === 'unreachable' && !detail.includes(expiredCertificate))
 }
+
+/** In the error of a connection to a process that runs. A restart would not help, and VC152 says what does. */
+export const expiredCertificate = 'certificate has expired'
 
 /** The URL at which a master was asked. */
 export function masterUrlOf({source}: Answer<unknown>): string {

@@ -45,7 +45,12 @@ export function tlsOf(certificates: Certificates, {mutual, httpMutual = false, v
   const dial = dialWith(certificates)
   let {expiresAtMs} = expiryOf(certificates.cert)
   const listeners = new Set<(context: SecureContextOptions) => void>()
-  const onRenewed = (use: (context: SecureContextOptions) => void) => void listeners.add(use)
+  let newest = context
+  const onRenewed = (use: (context: SecureContextOptions) => void) => {
+    listeners.add(use)
+    // A server that waits for the masters begins to listen late.
+    if (newest !== context) use(newest)
+  }
   const listenWith = (asksClients: boolean): TlsListenOptions => ({
     ...context,
     requestCert: asksClients,
@@ -58,10 +63,10 @@ export function tlsOf(certificates: Certificates, {mutual, httpMutual = false, v
     listenHttp: {...listenWith(httpMutual), minVersion: 'TLSv1.2', handshakeTimeout: httpHandshakeTimeoutMs},
     expiresAtMs: () => expiresAtMs,
     renew(renewed) {
-      const next = checkedContext(renewed)
+      newest = checkedContext(renewed)
       expiresAtMs = expiryOf(renewed.cert).expiresAtMs
       Object.assign(dial, dialWith(renewed))
-      for (const use of listeners) use(next)
+      for (const use of listeners) use(newest)
     },
   }
 }

@@ -113,8 +113,9 @@ describe('the expiry of a certificate', () => {
   const policy = {mutual: true, verifyHost: true}
   const daysUntil = (ms = 0) => Math.round((ms - Date.now()) / 86_400_000)
 
-  async function presented(certificates: Certificates, {isTls = true} = {}) {
-    const {listen, dial} = tlsOf(certificates, policy)
+  async function presented(certificates: Certificates, {isTls = true, renewed = null as Certificates | null} = {}) {
+    const {listen, dial, renew} = tlsOf(certificates, policy)
+    if (renewed !== null) renew(renewed)
     const options = {address: {host, port: 0}, authKey, tls: isTls ? listen : undefined, protocol: 'test'}
     const listener = new Listener(env, options, () => silent)
     listeners.push(listener)
@@ -131,6 +132,8 @@ describe('the expiry of a certificate', () => {
     expect(daysUntil(tls.expiresAtMs())).toBe(-1)
     tls.renew(valid)
     expect(daysUntil(tls.expiresAtMs())).toBe(365)
+    const ofLateListener = await presented(expired, {renewed: valid})
+    expect(daysUntil(ofLateListener?.expiresAtMs)).toBe(365)
   })
 
   it('is that of the authority if that comes first', async () => {

@@ -10,6 +10,7 @@ import {readConfig} from '../../session/config/read-config.js'
 import {isVearch} from '../../session/product/product.js'
 import {recordsUnder} from '../../session/records/records.js'
 import type {Session} from '../../session/session.js'
+import {expiredCertificate} from '../../snapshot/answer.js'
 import {within} from '../../snapshot/asking.js'
 import {rememberedMetadata} from '../../snapshot/remembered-metadata.js'
 import {registeredMaster} from '../../snapshot/states/registered-master.js'
@@ -45,6 +46,7 @@ export async function storeAdvice(
 ): Promise<Message | null> {
   // Masters report what etcd did to them as an internal error. All other errors come from an etcd that answers.
   if (!session.isLive || (exitCode !== exitCodes.unreachable && errorName !== 'INTERNAL_ERROR')) return null
+  if (detail.includes(expiredCertificate)) return null
   const {connections, target} = session
   const endpoints = await connections.etcdEndpoints()
   const isNamed = [target.conf, target.etcd, target.masters, target.routers].some((given) => given !== null)
