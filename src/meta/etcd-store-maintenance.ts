@@ -154,10 +154,10 @@ export class EtcdMaintenance {
     }
   }
 
-  /** Asks every endpoint at the same time. One that does not answer is reported as such. */
+  /** Asks every endpoint at the same time. One that does not answer is reported as such, and so is a voter that has never started. */
   async reports(options?: CallOptions): Promise<readonly EtcdMemberReport[]> {
     const listed = this.members(options).catch(() => [])
-    return Promise.all(
+    const reports = await Promise.all(
       this.endpoints.map(async (endpoint): Promise<EtcdMemberReport> => {
         const askedAtMs = this.env.clock.nowMs()
         let tookMs = 0
@@ -179,6 +179,14 @@ export class EtcdMaintenance {
         return {endpoint, member, status: null, errors: [status.detail], quotaBytes: null, tookMs: null}
       }),
     )
+    const unstarted = (await listed).filter(({name, isLearner}) => name === '' && !isLearner)
+    for (const {id: member, peerUrls} of unstarted) {
+      const errors = [
+        `${peerUrls} was added and has never started; to take it out: vearchctl master members remove ${member}`,
+      ]
+      reports.push({endpoint: String(peerUrls), member, status: null, errors, quotaBytes: null, tookMs: null})
+    }
+    return reports
   }
 
   /** The member answers no other call meanwhile. */

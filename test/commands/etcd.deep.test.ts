@@ -10,6 +10,7 @@ import {etcdClient} from '../harness/etcd-client.js'
 import {runCli, runJson} from '../harness/run-cli.js'
 import {until} from '../harness/until.js'
 import {describe, test} from '../harness/with-etcd.js'
+import {openStore} from '../meta/stores.js'
 
 let etcd: TestEtcd
 let embedded: TestStore
@@ -83,9 +84,14 @@ describe('master etcd and master members', () => {
     const refused = await on(`master members add ${url} -y`)
     expect([refused.code, refused.body.error?.hint]).toEqual([6, 'to do it anyway, add --force=quorum'])
     expect((await on('master members add 127.0.0.1 -y')).code).toBe(2)
+    for (const port of [0, 99_999]) expect((await on(`master members add http://127.0.0.1:${port} -y`)).code).toBe(2)
     expect((await on('master members remove test -y')).code).toBe(6)
     const {body} = await on(`master members add ${url} -y --force quorum`)
     const initial = String(body.data?.[0]?.initialCluster).replace('NAME', 'other')
+    expect((await on(`master members add ${url} -y`)).body.error?.message).toContain('belongs to member')
+    const store = openStore(etcd.endpoint)
+    const reports = await store.memberReports().finally(() => store.close())
+    expect(reports.at(-1)).toMatchObject({endpoint: url, errors: [expect.stringContaining('has never started')]})
     const other = startMember(client, url, initial)
     try {
       let id: unknown

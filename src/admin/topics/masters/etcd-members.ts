@@ -27,10 +27,13 @@ export async function prepareAddition(
   peerUrl: string,
   options: CallOptions,
 ): Promise<PreparedAction<MemberRow>> {
-  if (!/^https?:\/\/[^/]+:\d+$/.test(peerUrl)) {
+  if (!/^https?:\/\/[^/]+:\d+$/.test(peerUrl) || !URL.canParse(peerUrl) || peerUrl.endsWith(':0')) {
     throw paramError(`${peerUrl} is not a peer URL`, {hint: sentence`example: http://10.0.0.4:2390`})
   }
-  const voters = (await etcd.members(options)).filter(({isLearner}) => !isLearner)
+  const members = await etcd.members(options)
+  const owner = members.find(({peerUrls, clientUrls}) => [...peerUrls, ...clientUrls].includes(peerUrl))
+  if (owner !== undefined) throw paramError(`${peerUrl} belongs to member ${owner.name || owner.id} already`)
+  const voters = members.filter(({isLearner}) => !isLearner)
   const objections = await quorumObjections(etcd, voters, voters.length + 1, options)
   const action = 'master members add'
   return {
@@ -72,7 +75,11 @@ export async function prepareRemoval(
   const records = await recordsOf(meta, member)
   const action = 'master members remove'
   const steps = [
-    {step: `remove member ${member.name} from etcd`, subject: `member ${member.id}`, before: member.peerUrls},
+    {
+      step: `remove member ${member.name || member.id} from etcd`,
+      subject: `member ${member.id}`,
+      before: member.peerUrls,
+    },
     ...records.map(({key}) => ({step: 'delete the record of its master', subject: key})),
   ]
   return {
@@ -81,6 +88,8 @@ export async function prepareRemoval(
       const changing = {...options, timeoutMs: changeTimeoutMs}
       const request = `MemberRemove ${member.id} ${member.name}`
       await writer.request({action, request}, () => etcd.removeMember(member.id, changing))
+      // If the leader was removed, a write would be lost until the others have elected one. This read waits for that.
+      if (records.length > 0) await etcd.currentMembers(changing)
       const deletions = records.map((record) => ({key: record.key, before: record, after: null}))
       if (deletions.length > 0) await writer.apply(action, deletions)
       return {rows: [member], source: null, warnings: []}
