@@ -7,7 +7,7 @@ import {notify} from '../../src/cli/output/output.js'
 import {type Result, shown} from '../../src/cli/output/view.js'
 import {boolean, integer, string} from '../../src/cli/parameters/flags.js'
 import {registeredView} from '../../src/cli/views/node-view.js'
-import {nodeId} from '../../src/entity/ids.js'
+import {namedNodeIdMax, nodeId} from '../../src/entity/ids.js'
 import {CodedError} from '../../src/errors/coded-error.js'
 
 const serverFlags = [
@@ -46,6 +46,7 @@ With --role router, only checks whether this machine would be accepted as a rout
     'node-id': integer({
       description: 'node id for a new partition server, higher than all assigned ids; default: the next one',
       min: 1,
+      max: namedNodeIdMax,
       helpValue: 'N',
     }),
     allocate: boolean({

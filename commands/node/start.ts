@@ -20,7 +20,7 @@ import {findingLine, startedView, stepLine, waitLines} from '../../src/cli/views
 import {everyRole, type RoleName} from '../../src/config/key.js'
 import type {ConfigFinding} from '../../src/config/loaded.js'
 import {type StartPlace, serverData, serversMax, startData} from '../../src/config/own-servers.js'
-import {type NodeId, nodeId} from '../../src/entity/ids.js'
+import {type NodeId, namedNodeIdMax, nodeId} from '../../src/entity/ids.js'
 import {sentence} from '../../src/entity/sentence.js'
 import {writePrivately} from '../../src/env/files/private-file.js'
 import {isDetached, startDetached, tellProgress} from '../../src/env/process/detached.js'
@@ -89,6 +89,7 @@ A partition server keeps the node id of its data directory; a new server gets th
     'node-id': integer({
       description: 'node id for a new partition server, higher than all assigned ids; default: the next one',
       min: 1,
+      max: namedNodeIdMax,
       helpValue: 'N',
     }),
     'rpc-port': portFlag({

@@ -7,13 +7,14 @@ export interface Bounds {
 }
 
 /** Errors: USAGE, which names the parameter as `parameter`. */
-export function integerIn(text: string, parameter: string, {min, max}: Bounds): number {
+export function integerIn(text: string, parameter: string, bounds: Bounds): number {
+  const {min = Number.MIN_SAFE_INTEGER, max = Number.MAX_SAFE_INTEGER} = bounds
   if (!/^-?\d+$/.test(text)) refuse(sentence`${parameter}: expected an integer but received: ${text}`)
   const value = Number(text)
-  if (min !== undefined && value < min) {
+  if (value < min) {
     refuse(sentence`${parameter}: expected an integer greater than or equal to ${min} but received: ${text}`)
   }
-  if (max !== undefined && value > max) {
+  if (value > max) {
     refuse(sentence`${parameter}: expected an integer less than or equal to ${max} but received: ${text}`)
   }
   return value

@@ -20,6 +20,8 @@ export async function parse(argv: readonly string[], parameters: Parameters, id 
 
 export async function parseWithLibrary(argv: readonly string[], parameters: Parameters): Promise<Parsed> {
   const library = await import('@oclif/core/parser')
-  const {flags, args, argv: words, raw} = await library.parse([...argv], parameters)
+  // The library writes a flag's name into its definition, which several flags may share.
+  const own = Object.fromEntries(Object.entries(parameters.flags).map(([name, flag]) => [name, {...flag}]))
+  const {flags, args, argv: words, raw} = await library.parse([...argv], {...parameters, flags: own})
   return {flags, args, words, typed: new Set(raw.flatMap((token) => (token.type === 'flag' ? [token.flag] : [])))}
 }

@@ -8,6 +8,7 @@ import IdsNext from '../../../commands/ids/next.js'
 import MetaPut from '../../../commands/meta/put.js'
 import NodeLogs from '../../../commands/node/logs.js'
 import NodePing from '../../../commands/node/ping.js'
+import NodeRegister from '../../../commands/node/register.js'
 import NodeRestart from '../../../commands/node/restart.js'
 import NodeStart from '../../../commands/node/start.js'
 import PartitionsList from '../../../commands/partitions/list.js'
@@ -186,4 +187,18 @@ test('the library provides the error messages for invalid lines', async () => {
   await expect(parse(['0'], ping)).rejects.toMatchObject({
     detail: 'ID: expected an integer greater than or equal to 1 but received: 0',
   })
+})
+
+test('flags that share a definition keep their own values', async () => {
+  const line = ['--rpc-port', '1', '--raft-heartbeat-port', '2', '--raft-replicate-port', '3']
+  const {flags} = await parseWithLibrary(line, NodeRegister)
+  expect(flags).toMatchObject({'rpc-port': 1, 'raft-heartbeat-port': 2, 'raft-replicate-port': 3})
+})
+
+test.each([
+  [NodeRegister, '--node-id=9007199254740991'],
+  [NodeStart, '--node-id=9007199254740991'],
+  [PartitionsList, '--node=99999999999999999999'],
+])('a number that would be rounded, now or as the next id, is refused (%#)', async (command, flag) => {
+  await expect(parse([flag], command)).rejects.toThrow('less than or equal to')
 })
