@@ -41,11 +41,8 @@ export function parquetValues(metadata: FileMetaData): ParquetValues {
     const {element, children} = tree
     const [group] = children
     if (group === undefined) {
-      const leaf = isText(element)
-        ? text
-        : element.type === 'INT96'
-          ? int96
-          : leafConversion(element, tree.path.length > 1)
+      const isText = element.converted_type === 'UTF8' || element.logical_type?.type === 'STRING'
+      const leaf = isText ? text : element.type === 'INT96' ? int96 : leafConversion(element, tree.path.length > 1)
       if (leaf !== null) stored.add(element)
       return leaf && inLists(leaf)
     }
@@ -89,10 +86,6 @@ function inLists(convert: Conversion): Conversion {
   const all: Conversion = (value) =>
     Array.isArray(value) ? value.map(all) : value === null || value === undefined ? null : convert(value)
   return all
-}
-
-function isText({converted_type, logical_type}: SchemaElement): boolean {
-  return converted_type === 'UTF8' || logical_type?.type === 'STRING'
 }
 
 /** Bytes of a fixed length in a column of their own stay bytes, as a binary vector is. */

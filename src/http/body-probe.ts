@@ -17,7 +17,8 @@ export class BodyProbe {
   ask(key: string, type: string): unknown {
     const [next, ...rest] = this.path
     const child = key === next ? new BodyProbe(rest, this.hasValues, this.onAsk) : null
-    this.onAsk({of: this, key, type, isNested: isNestedType(type), isLeaf: this.path.length === 0, child})
+    const isNested = type === anyType || type === anyListType
+    this.onAsk({of: this, key, type, isNested, isLeaf: this.path.length === 0, child})
     if (child !== null) return type === anyType ? child : [child]
     return this.hasValues ? samples[type] : undefined
   }
@@ -42,8 +43,4 @@ export const anyListType = '[]json.RawMessage'
 const samples: Readonly<Record<string, unknown>> = {
   ...{string: 'a', bool: true, float64: 1, int: 1, int32: 1, uint8: 1, uint32: 1, uint64: 1},
   ...{'[]string': ['a'], '[]uint32': [1], '[]uint64': [1]},
-}
-
-function isNestedType(type: string): boolean {
-  return type === anyType || type === anyListType
 }

@@ -230,11 +230,7 @@ export async function orAborted<T>(call: Promise<T>, signal: AbortSignal | undef
     stop = () => reject(signal.reason)
     signal.addEventListener('abort', stop, {once: true})
   })
-  try {
-    return await Promise.race([call, aborted])
-  } finally {
-    signal.removeEventListener('abort', stop)
-  }
+  return Promise.race([call, aborted]).finally(() => signal.removeEventListener('abort', stop))
 }
 
 type FaultHandling = NonNullable<IOptions['faultHandling']>

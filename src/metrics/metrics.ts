@@ -2,7 +2,9 @@
  * The metrics of one process, for Prometheus. Requests are counted as they end; everything else is read from the roles
  * when someone asks, so it costs nothing otherwise.
  */
+
 import {Counter, collectDefaultMetrics, Gauge, type Metric, Registry, type RegistryContentType} from 'prom-client'
+import {getOrMake} from '../entity/maps.js'
 import type {Log} from '../env/log.js'
 import {Durations} from './durations.js'
 import {families, type HistogramName, type LabelsOf, type MetricFamily, type SampledName} from './families.js'
@@ -80,12 +82,10 @@ export class Metrics {
   }
 
   #metricOf(name: SampledName): Counter | Gauge {
-    const known = this.#metrics.get(name)
-    if (known !== undefined) return known
-    const {type, help, labels = []}: MetricFamily = families[name]
-    const options = {name, help, labelNames: labels, registers: [this.#registry]}
-    const metric = type === 'counter' ? new Counter(options) : new Gauge(options)
-    this.#metrics.set(name, metric)
-    return metric
+    return getOrMake(this.#metrics, name, () => {
+      const {type, help, labels = []}: MetricFamily = families[name]
+      const options = {name, help, labelNames: labels, registers: [this.#registry]}
+      return type === 'counter' ? new Counter(options) : new Gauge(options)
+    })
   }
 }

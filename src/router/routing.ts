@@ -8,7 +8,7 @@
 import {parseTimestamp, renderDate} from '../entity/date.js'
 import type {Document} from '../entity/document.js'
 import type {PartitionId} from '../entity/ids.js'
-import {oncePer} from '../entity/maps.js'
+import {getOrMake, oncePer} from '../entity/maps.js'
 import {ownerOf, slotOf} from '../entity/slot.js'
 import type {Space} from '../entity/space.js'
 import {assert} from '../errors/assert.js'
@@ -95,11 +95,7 @@ export class Routing {
     const groups = new Map<PartitionId, PartitionGroup>()
     for (const [position, document] of documents.entries()) {
       const id = this.#placeOf(first + position, document, override)
-      let group = groups.get(id)
-      if (group === undefined) {
-        group = {documents: [], positions: []}
-        groups.set(id, group)
-      }
+      const group = getOrMake(groups, id, () => ({documents: [], positions: []}))
       group.documents.push(document)
       group.positions.push(position)
     }
