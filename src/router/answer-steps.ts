@@ -4,9 +4,9 @@ import {type Clock, nextTurn} from '../env/clock.js'
 import {threadShare} from '../env/tasks/thread-share.js'
 import {isLargeRead} from '../rpc/call-cost.js'
 
-/** About as many values are rendered or written in a millisecond or two. */
+/** About as many values are rendered and written in a few milliseconds. */
 const valuesOfStep = 10_000
-const charactersOfValue = 32
+const charactersOfValue = 16
 /** About the JSON of a step with vectors, for those who know the size of their answer and need not count its values. */
 export const bytesOfStep = 128 * 1024
 
@@ -14,22 +14,24 @@ export function fitsOneStep(list: readonly unknown[]): boolean {
   return valuesIn(list) < valuesOfStep
 }
 
-export async function mapInSteps<T, R>(list: readonly T[], clock: Clock, map: (item: T) => R): Promise<R[]> {
-  const mapped: R[] = []
-  for (const run of runsOf(list)) {
-    if (mapped.length > 0) await nextStep(list.length, clock)
-    for (const item of run) mapped.push(map(item))
-  }
-  return mapped
+/**
+ * Returns values whose JSON is that of the rendered items. The items of a long list are rendered only while they are written, because
+ * a rendered document takes several times the memory of a stored one.
+ */
+export function renderedList<T>(list: readonly T[], render: (item: T) => object): object[] {
+  // `item` is there to be counted by `valuesIn`.
+  return list.map(fitsOneStep(list) ? (item) => render(item) : (item) => ({item, toJSON: () => render(item)}))
 }
 
 /** The JSON of a list of documents, or of a list of such lists, without its outer brackets. */
 export async function* jsonInSteps(list: readonly unknown[], clock: Clock): AsyncGenerator<string> {
   const documents = list.reduce((sum: number, item) => sum + (Array.isArray(item) ? item.length : 1), 0)
+  // A read of few documents has counted as a small request. It gets no pauses, because it would give way to itself.
+  const isLarge = isLargeRead({limit: documents})
   let comma = ''
   for (const run of runsOf(list)) {
     const [first] = run
-    if (comma !== '') await nextStep(documents, clock)
+    if (comma !== '') await (isLarge ? threadShare(clock).step() : nextTurn(clock))
     if (Array.isArray(first) && !fitsOneStep(first)) {
       yield `${comma}[`
       yield* jsonInSteps(first, clock)
@@ -37,11 +39,6 @@ export async function* jsonInSteps(list: readonly unknown[], clock: Clock): Asyn
     } else yield comma + stringifyJson(run).slice(1, -1)
     comma = ','
   }
-}
-
-/** A read of few documents has counted as a small request. It gets no pauses, because it would give way to itself. */
-function nextStep(documents: number, clock: Clock): Promise<void> {
-  return isLargeRead({limit: documents}) ? threadShare(clock).step() : nextTurn(clock)
 }
 
 /** Cuts a list into runs that fit a step. An item that does not fit one is a run by itself. */

@@ -6,8 +6,7 @@ import {FieldType} from '../entity/field.js'
 import {shortest} from '../entity/field-number.js'
 import {parseJson} from '../entity/json.js'
 import type {Space} from '../entity/space.js'
-import type {Clock} from '../env/clock.js'
-import {mapInSteps} from './answer-steps.js'
+import {renderedList} from './answer-steps.js'
 
 export type DocumentJson = Record<string, unknown>
 
@@ -16,9 +15,8 @@ type Schema = Pick<Space, 'space_properties'>
 export class DocumentView {
   constructor(private readonly space: Schema) {}
 
-  /** Renders any number of documents, in steps between which others are answered. */
-  renderAll(documents: readonly StoredDocument[], clock: Clock): Promise<DocumentJson[]> {
-    return mapInSteps(documents, clock, (document) => this.render(document))
+  renderAll(documents: readonly StoredDocument[]): object[] {
+    return renderedList(documents, (document) => this.render(document))
   }
 
   /** Adds the values to `json`, which has `_id` and what follows directly after it: a score or a docid. */

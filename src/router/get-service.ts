@@ -11,13 +11,12 @@ import type {PartitionId} from '../entity/ids.js'
 import {addTo} from '../entity/maps.js'
 import type {RequestContext} from '../entity/request.js'
 import type {Space} from '../entity/space.js'
-import type {Clock} from '../env/clock.js'
 import {CodedError, paramError} from '../errors/coded-error.js'
 import {AnswerSize, isAnswerTooLarge} from '../rpc/answer-size.js'
 import type {WireProjection} from '../rpc/ps-messages.js'
-import {mapInSteps} from './answer-steps.js'
+import {renderedList} from './answer-steps.js'
 import {boundedOutcomes} from './bounded-outcomes.js'
-import {type DocumentJson, DocumentView} from './document-view.js'
+import {DocumentView} from './document-view.js'
 import {idsWithinKeyFilter} from './key-filter.js'
 import {isReplaced} from './layout-changes.js'
 import type {LoadBalance} from './replica-choice.js'
@@ -28,7 +27,7 @@ export interface QueryReply {
   readonly total: number
   /** Only in the answer to a sorted query. */
   readonly cursor?: string | null
-  readonly documents: readonly DocumentJson[]
+  readonly documents: readonly object[]
 }
 
 export interface GetRequest {
@@ -50,23 +49,24 @@ type Element = StoredDocument | ReturnType<typeof missed>
 const docidMax = 2 ** 31 - 1
 
 export class GetService {
-  constructor(
-    private readonly scatter: Scatter,
-    private readonly clock: Clock,
-  ) {}
+  constructor(private readonly scatter: Scatter) {}
 
   /**
    * The existing documents, in the order of the ids; an id that is repeated gives its document again. Throws the error
    * of a partition that may have a missing document.
    */
-  async get(request: GetRequest): Promise<QueryReply> {
+  async stored(request: GetRequest): Promise<readonly StoredDocument[]> {
     const {found, failed} = await this.#everywhere(request)
     const [error] = failed.values()
     if (error !== undefined) throw error
     const documents = request.ids.flatMap((id) => found.get(id) ?? [])
     // Partitions have sent the document of a repeated id only once.
     new AnswerSize().add(documents)
-    return this.#reply(request, documents)
+    return documents
+  }
+
+  async get(request: GetRequest): Promise<QueryReply> {
+    return this.#reply(request, await this.stored(request))
   }
 
   /** One element for each id, including missing ones. An id is looked up only where the rules of the space put it. */
@@ -108,9 +108,9 @@ export class GetService {
     return this.#reply(request, elements, next)
   }
 
-  async #reply({space}: GetRequest, elements: readonly Element[], hasDocids = false): Promise<QueryReply> {
+  #reply({space}: GetRequest, elements: readonly Element[], hasDocids = false): QueryReply {
     const view = new DocumentView(space)
-    const documents = await mapInSteps(elements, this.clock, (one) =>
+    const documents = renderedList(elements, (one) =>
       isFound(one) ? view.render(one, hasDocids ? {_id: one.id, _docid: String(one.docid)} : undefined) : one,
     )
     return {total: elements.filter(isFound).length, documents}

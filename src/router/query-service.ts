@@ -83,11 +83,7 @@ export class QueryService {
     const asked = ids.length > 0 ? {...given, ...ofIds} : given
     const query = {...asked, filter: withKeyFilter(asked.filter, space, given.context)}
     const {documents, cursor} = await refusing('unprocessable', () => sortedPage(this.parts.scatter, query, keys))
-    return {
-      total: documents.length,
-      cursor,
-      documents: await new DocumentView(space).renderAll(documents, this.parts.clock),
-    }
+    return {total: documents.length, cursor, documents: new DocumentView(space).renderAll(documents)}
   }
 
   async #byIds(
@@ -119,7 +115,7 @@ export class QueryService {
     const window = windowOf(query.request.page)
     if (window.to <= window.from) return {total: 0, documents: []}
     const page = await this.#page(query, partitions, window)
-    return {total: page.length, documents: await new DocumentView(query.space).renderAll(page, this.parts.clock)}
+    return {total: page.length, documents: new DocumentView(query.space).renderAll(page)}
   }
 
   async #page(query: Query, partitions: readonly PartitionId[], window: Window): Promise<readonly StoredDocument[]> {

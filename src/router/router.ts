@@ -110,7 +110,7 @@ export class Router {
     this.spaces = spaces
     const layouts = new LayoutChanges({view, clock})
     this.layouts = layouts
-    const [parsers, gets] = [new DocumentParsers(env.random), new GetService(scatter, clock)]
+    const [parsers, gets] = [new DocumentParsers(env.random), new GetService(scatter)]
     const parts = {spaces, scatter, layouts, parsers, gets, cluster: config.global.name, clock}
     this.upserts = new UpsertService(parts)
     this.updates = new UpdateService(parts)

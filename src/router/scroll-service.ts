@@ -18,7 +18,7 @@ import {threadShare} from '../env/tasks/thread-share.js'
 import {paramError} from '../errors/coded-error.js'
 import {AnswerSize, documentBytes} from '../rpc/answer-size.js'
 import type {WireProjection} from '../rpc/ps-messages.js'
-import {type DocumentJson, DocumentView} from './document-view.js'
+import {DocumentView} from './document-view.js'
 import {withKeyFilter} from './key-filter.js'
 import {refusing} from './refusal.js'
 import {type LoadBalance, readLoadBalance} from './replica-choice.js'
@@ -36,7 +36,7 @@ export interface ScrollRequest extends SpaceNames, Pick<SearchRequest, Selection
 }
 
 export interface ScrollReply {
-  readonly documents: readonly DocumentJson[]
+  readonly documents: readonly object[]
   /** Null after the last page. Only that marks the end: a page may have fewer documents than `limit`, or none. */
   readonly cursor: string | null
 }
@@ -82,10 +82,10 @@ export class ScrollService {
   async #page(
     scroll: Scroll,
     start: ScrollPosition | null,
-  ): Promise<{readonly documents: readonly DocumentJson[]; readonly position: ScrollPosition | null}> {
+  ): Promise<{readonly documents: readonly object[]; readonly position: ScrollPosition | null}> {
     const {partitions, context, limit} = scroll
     const view = new DocumentView(scroll.space)
-    const documents: DocumentJson[] = []
+    const documents: object[] = []
     const enoughMs = context.remainingMs() * timeShare
     const size = new AnswerSize(limits.pageBytes.max)
     let position = positionAt(partitions, start)
@@ -99,7 +99,7 @@ export class ScrollService {
       // A partition sends its first document whatever its size, and servers of earlier versions send more.
       const unfit = found.findIndex((document) => !size.admit(documentBytes(document)))
       const next = found[unfit]?.docid ?? answer.next
-      documents.push(...(await view.renderAll(unfit < 0 ? found : found.slice(0, unfit), this.parts.clock)))
+      documents.push(...view.renderAll(unfit < 0 ? found : found.slice(0, unfit)))
       const {partition} = position
       position =
         next === null

@@ -11,7 +11,6 @@ import {threadShare} from '../env/tasks/thread-share.js'
 import {paramError} from '../errors/coded-error.js'
 import {answerTooLarge} from '../rpc/answer-size.js'
 import {jsonInSteps} from './answer-steps.js'
-import type {DocumentJson} from './document-view.js'
 import {allFailures, type PartialFailure} from './outcome.js'
 import type {QueryVectors} from './query-vectors.js'
 
@@ -47,7 +46,7 @@ function* piecesOf(query: QueryVectors, sizeOf: () => number): Generator<QueryVe
 }
 
 interface Found extends PartialFailure {
-  readonly documents: readonly (readonly DocumentJson[])[]
+  readonly documents: readonly (readonly object[])[]
 }
 
 /** Returns the reply as pieces of JSON, after all searches have ended. */

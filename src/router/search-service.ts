@@ -18,7 +18,7 @@ import {CodedError, paramError} from '../errors/coded-error.js'
 import {AnswerSize, isAnswerTooLarge} from '../rpc/answer-size.js'
 import {isLargeRead} from '../rpc/call-cost.js'
 import type {WireProjection, WireSearch} from '../rpc/ps-messages.js'
-import {bytesOfStep, mapInSteps} from './answer-steps.js'
+import {bytesOfStep, renderedList} from './answer-steps.js'
 import {boundedOutcomes} from './bounded-outcomes.js'
 import {type DocumentJson, renderFacetValue} from './document-view.js'
 import {searchHybrid} from './hybrid-search.js'
@@ -43,7 +43,7 @@ import {searchTexts} from './text-search.js'
 
 export interface SearchReply extends PartialFailure {
   /** The hits of each query vector, best first. */
-  readonly documents: readonly (readonly DocumentJson[])[]
+  readonly documents: readonly (readonly object[])[]
   /** Only if the request asks for it. */
   readonly explain?: readonly SearchedField[]
   /** Beside `explain`, the keys of the request that have had no effect, if there are any. */
@@ -112,14 +112,13 @@ export class SearchService {
       const {field, documentId: id, feature} = vector
       if (id === undefined) return vector
       if (feature !== undefined) throw paramError('a vector has feature or document_id, not both')
-      const {documents} = await refusing('failed', () =>
-        this.parts.gets.get({...get, ids: [id], projection: {fields: [], vectors: [field]}}),
+      const [stored] = await refusing('failed', () =>
+        this.parts.gets.stored({...get, ids: [id], projection: {fields: [], vectors: [field]}}),
       )
-      const [stored] = documents
       if (stored === undefined) throw paramError(`document_id ${JSON.stringify(id)} does not exist`)
-      if (!Array.isArray(stored[field]))
-        throw paramError(`document_id ${JSON.stringify(id)} has no vector in field:[${field}]`)
-      return {...vector, feature: stored[field]}
+      const floats = stored.vectors[field]
+      if (floats === undefined) throw paramError(`document_id ${JSON.stringify(id)} has no vector in field:[${field}]`)
+      return {...vector, feature: Array.from(floats)}
     })
     return {...request, vectors: await Promise.all(vectors)}
   }
@@ -278,7 +277,7 @@ export class SearchService {
     if (page !== null && hits.length > 1) answerSize(search).add(documentsOf({hits}))
     const matches = request.highlight ? await matchesIn(hits.flat(), texts, this.#step) : null
     const all = matches === null ? more : (one: StoredDocument) => ({...more?.(one), _matches: matches.get(one)})
-    const rendered = await mapInSteps(hits.flat(), this.parts.clock, hitRenderer(space, all))
+    const rendered = renderedList(hits.flat(), hitRenderer(space, all))
     return {documents: hits.map(({length}) => rendered.splice(0, length)), ...allFailures([...failures, failure])}
   }
 

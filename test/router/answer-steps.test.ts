@@ -2,7 +2,7 @@ import {expect, test} from 'vitest'
 import {stringifyJson} from '../../src/entity/json.js'
 import {systemClock} from '../../src/env/clock.js'
 import {threadShare} from '../../src/env/tasks/thread-share.js'
-import {jsonInSteps, mapInSteps} from '../../src/router/answer-steps.js'
+import {jsonInSteps, renderedList} from '../../src/router/answer-steps.js'
 
 const many = <T>(length: number, item: (at: number) => T) => Array.from({length}, (_, at) => item(at))
 const withVector = (at: number) => ({_id: `d${at}`, long: 2n ** 62n, v: many(384, (n) => n / 7)})
@@ -37,10 +37,28 @@ test.each([
   const clock = {...systemClock, nowMs: () => nowMs, sleep: async () => void pauses++}
   threadShare(clock).noteSmallRequest()
   const list = many(documents, (id) => ({id, v: new Float32Array(384)}))
-  const ids = await mapInSteps(list, clock, ({id}) => {
+  let [rendered, written] = [0, '']
+  const answer = renderedList(list, ({id}) => {
     nowMs += 0.1
-    return id
+    rendered++
+    return {id}
   })
-  expect(ids).toEqual(many(documents, Number))
+  for await (const piece of jsonInSteps(answer, clock)) {
+    written += piece
+    // Nothing is rendered before it is written.
+    expect(JSON.parse(`[${written}]`)).toEqual(many(rendered, (id) => ({id})))
+  }
+  expect(rendered).toBe(documents)
   expect(pauses > 0).toBe(isPaused)
+})
+
+test('a long list keeps its 64-bit integers', async () => {
+  const list = many(100, withVector)
+  const pieces: string[] = []
+  for await (const piece of jsonInSteps(
+    renderedList(list, ({_id, long}) => ({_id, long})),
+    systemClock,
+  ))
+    pieces.push(piece)
+  expect(`[${pieces.join('')}]`).toBe(stringifyJson(list.map(({_id, long}) => ({_id, long}))))
 })
