@@ -58,6 +58,7 @@ A directory must be shared by all masters and partition servers, at the same pat
     const {db, space} = wantedBackups(this.args.name)
     if (space !== null) return [spaceNamed(this.args.name)]
     const meta = await this.session.reading()
+    // Throws if the db does not exist.
     named((await listDbs(meta)).rows, ({name}) => name === db, {what: `db ${this.args.name}`, meta})
     const {rows} = await listSpaces(meta, db)
     if (rows.length === 0) throw new CodedError('NOT_FOUND', sentence`db ${db} has no spaces`)

@@ -12,7 +12,7 @@ export type SpaceId = Branded<number, 'SpaceId'>
 /** Also the id of the partition's raft group; at most 2^32 - 1. */
 export type PartitionId = Branded<number, 'PartitionId'>
 
-/** The highest id that an operator may choose. The sequence goes on from it, and its ids must stay exact. */
+/** The highest value of `--node-id`. It leaves the id sequence room below `Number.MAX_SAFE_INTEGER`. */
 export const namedNodeIdMax = 1e15
 
 export const nodeId = (value: number): NodeId => value as NodeId

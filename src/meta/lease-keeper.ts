@@ -13,7 +13,7 @@
 import type {Env} from '../env/env.js'
 import {CodedError, toCodedError} from '../errors/coded-error.js'
 import type {KeyValue, Lease, LeaseId, MetaStore} from './store.js'
-import {mayPass} from './when-reachable.js'
+import {isTemporaryFailure} from './when-reachable.js'
 
 export type LeaseState = 'registered' | 'suspect' | 'lost'
 
@@ -76,7 +76,7 @@ export class LeaseKeeper {
     if (this.#running !== null) return
     const either = signal === undefined ? this.#stopping.signal : AbortSignal.any([signal, this.#stopping.signal])
     try {
-      await this.#register(either, mayPass)
+      await this.#register(either, isTemporaryFailure)
     } catch (thrown) {
       await this.#revoke()
       throw thrown
@@ -106,7 +106,7 @@ export class LeaseKeeper {
     }
   }
 
-  /** Repeats until the key is written, an error is not one that `isRetried`, or the signal is aborted. */
+  /** Repeats until the key is written. Throws if the signal is aborted, or if `isRetried` is false for an error. */
   async #register(signal: AbortSignal, isRetried: (thrown: unknown) => boolean): Promise<void> {
     const {clock, random, log} = this.env
     const {key, ttlSeconds} = this.options
@@ -197,10 +197,10 @@ export class LeaseKeeper {
     if (this.#ownLeases.size > formerLeasesMax && oldest !== undefined) this.#ownLeases.delete(oldest)
   }
 
-  /** `mayLive` is renewed further: etcd extends all leases when it restarts, and grants no new one while it is full. */
-  #lose(reason: string, mayLive: Lease | null = null): void {
+  /** Goes on renewing `kept`, which may still be valid: etcd extends all leases when it restarts, and grants none while it is full. */
+  #lose(reason: string, kept: Lease | null = null): void {
     if (this.#state !== 'lost') this.env.log.warn('meta.lease.lost', {key: this.options.key, reason})
-    this.#lease = mayLive
+    this.#lease = kept
     this.#become('lost')
   }
 

@@ -4,8 +4,8 @@ import {BackOff} from '../env/tasks/back-off.js'
 import {CodedError} from '../errors/coded-error.js'
 import {isStoreFull} from './etcd-refusal.js'
 
-/** Whether waiting may end this failure of the metadata store. */
-export function mayPass(thrown: unknown): thrown is CodedError {
+/** Whether the metadata store is unreachable or full, so that a later attempt may succeed. */
+export function isTemporaryFailure(thrown: unknown): thrown is CodedError {
   return (thrown instanceof CodedError && thrown.errorName === 'META_UNREACHABLE') || isStoreFull(thrown)
 }
 
@@ -22,7 +22,7 @@ export async function whenReachable<T>(
   signal?: AbortSignal,
 ): Promise<T> {
   const failed = (thrown: unknown) => {
-    if (!mayPass(thrown)) throw thrown
+    if (!isTemporaryFailure(thrown)) throw thrown
     onRetry(thrown)
   }
   return new BackOff(env, pause).repeat(work, failed, signal)

@@ -7,7 +7,7 @@ import {isLargeRead} from '../rpc/call-cost.js'
 /** About as many values are rendered and written in a few milliseconds. */
 const valuesOfStep = 10_000
 const charactersOfValue = 16
-/** About the JSON of a step with vectors, for those who know the size of their answer and need not count its values. */
+/** An answer of fewer bytes takes about one step. A search knows its size, and so saves counting its values. */
 export const bytesOfStep = 128 * 1024
 
 export function fitsOneStep(list: readonly unknown[]): boolean {
@@ -20,13 +20,13 @@ export function fitsOneStep(list: readonly unknown[]): boolean {
  */
 export function renderedList<T>(list: readonly T[], render: (item: T) => object): object[] {
   // `item` is there to be counted by `valuesIn`.
-  return list.map(fitsOneStep(list) ? (item) => render(item) : (item) => ({item, toJSON: () => render(item)}))
+  return fitsOneStep(list) ? list.map(render) : list.map((item) => ({item, toJSON: () => render(item)}))
 }
 
 /** The JSON of a list of documents, or of a list of such lists, without its outer brackets. */
 export async function* jsonInSteps(list: readonly unknown[], clock: Clock): AsyncGenerator<string> {
   const documents = list.reduce((sum: number, item) => sum + (Array.isArray(item) ? item.length : 1), 0)
-  // A read of few documents has counted as a small request. It gets no pauses, because it would give way to itself.
+  // A read of few documents counts as a small request. Pausing for small requests would make it wait for itself.
   const isLarge = isLargeRead({limit: documents})
   let comma = ''
   for (const run of runsOf(list)) {

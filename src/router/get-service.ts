@@ -44,6 +44,7 @@ export interface GetRequest {
 type Found = ReadonlyMap<string, readonly StoredDocument[]>
 /** Ids whose partition could not be asked, with its error. */
 type FailedIds = ReadonlyMap<string, CodedError>
+/** What the reply has for one id: its document, or the reason why there is none. */
 type Element = StoredDocument | ReturnType<typeof missed>
 
 const docidMax = 2 ** 31 - 1

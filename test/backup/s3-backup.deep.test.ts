@@ -37,6 +37,18 @@ beforeEach(() => s3.behave())
 
 const at = {db_name: 'db', space_name: 'items'}
 
+/** Holds up the requests that match until `release` is called. */
+function hold(pattern: RegExp) {
+  const held = {isReached: false, release: () => {}}
+  const released = new Promise<void>((resolve) => Object.assign(held, {release: resolve}))
+  s3.before = async (asked) => {
+    if (!pattern.test(asked)) return
+    held.isReached = true
+    await released
+  }
+  return held
+}
+
 describe('a backup', () => {
   test('is restored under another name with the same documents on every replica, and can be written to', async () => {
     const begun = await beginBackup(cluster, 'items', s3.storage)
@@ -76,17 +88,6 @@ describe('a storage that misbehaves', () => {
     (await cluster.request('DELETE', versionPath(version), storageParameters(s3.storage))).body
   const backUp = async (version_id: string, more = {}) =>
     backupEnd(cluster, 'items', await beginBackup(cluster, 'items', s3.storage, {version_id, ...more}))
-  /** Holds up the requests that match until `release` is called. */
-  const hold = (pattern: RegExp) => {
-    const held = {isReached: false, release: () => {}}
-    const released = new Promise<void>((resolve) => Object.assign(held, {release: resolve}))
-    s3.before = async (asked) => {
-      if (!pattern.test(asked)) return
-      held.isReached = true
-      await released
-    }
-    return held
-  }
 
   test('fails a backup whose blocks it does not store, or loses', async () => {
     s3.instead = (asked) => (/^PUT .*\/blocks\//.test(asked) ? {status: 404, body: '404 page not found'} : undefined)
@@ -355,11 +356,7 @@ describe('vearchctl backup', () => {
   })
 
   test('says that a space is still being restored when the restore of its db is repeated', async () => {
-    let release = () => {}
-    const released = new Promise<void>((resolve) => {
-      release = resolve
-    })
-    s3.before = (asked) => (/^GET .*\/blocks\//.test(asked) ? released : Promise.resolve())
+    const {release} = hold(/^GET .*\/blocks\//)
     const restore = () => command('backup restore db --as twice --timeout 5s --from', ...storage())
     expect((await restore()).body.error).toMatchObject({code: 'TIMEOUT'})
     const {body} = await restore().finally(release)
@@ -381,12 +378,8 @@ describe('vearchctl backup', () => {
   test.each(['list --from', 'verify --from', 'show db/items --from', 'create db/items --to'])(
     'backup %s ends at its --timeout if the storage is silent',
     async (words) => {
-      let release = () => {}
-      const released = new Promise<void>((resolve) => {
-        release = resolve
-      })
       const silent = words.startsWith('create') ? /^HEAD .*\/blocks\// : /^GET .*backup\.json/
-      s3.before = (asked) => (silent.test(asked) ? released : Promise.resolve())
+      const {release} = hold(silent)
       const {body} = await command(`backup ${words}`, ...storage(), '--timeout', '3s').finally(release)
       expect(body.error).toMatchObject({code: 'TIMEOUT'})
     },

@@ -116,9 +116,7 @@ export function diagnose(given: ClusterSnapshot, options: DiagnoseOptions = {}):
         shown++
       }
     }
-    const missing = check.needs.flatMap((kind) => {
-      return getOrMake(gaps, kind, () => gapsOf(snapshot, kind))
-    })
+    const missing = check.needs.flatMap((kind) => getOrMake(gaps, kind, () => gapsOf(snapshot, kind)))
     return {check, verdict: verdictOf(shown, missing), findings: shown, effects, gaps: missing}
   })
   const first = hasNoMaster(given) ? checks.filter(({isOfMasters}) => isOfMasters === true) : []

@@ -85,9 +85,7 @@ function nodesAfter(
     steps.some((step) => step.do === 'addReplica' && step.partition === id && step.node === node)
   // For each node that has or gets a changed partition, its new reports of these partitions.
   const reports = new Map<NodeId, PartitionInfo[]>()
-  const reportsOf = (node: NodeId): PartitionInfo[] => {
-    return getOrMake(reports, node, () => [])
-  }
+  const reportsOf = (node: NodeId): PartitionInfo[] => getOrMake(reports, node, () => [])
   for (const [id, placement] of placements.changed) {
     const observed = snapshot.partitions.get(id)
     if (observed === undefined) continue

@@ -321,7 +321,7 @@ export class Session {
     return this.#deadline.suspendedFor(wait)
   }
 
-  /** Work that grows with the data, or may download a model, has a time limit only if one was typed. */
+  /** Work that grows with the data, or may download a model, has a time limit only if `--timeout` was given. */
   withoutDefaultTimeout<T>(work: () => Promise<T>): Promise<T> {
     return this.options.isTimeoutTyped ? work() : this.onItsOwnTime(work)
   }

@@ -84,7 +84,7 @@ export function isNotResponding({reason, detail}: NoAnswer): boolean {
   return reason === 'late' || (reason === 'unreachable' && !detail.includes(expiredCertificate))
 }
 
-/** In the error of a connection to a process that runs. A restart would not help, and VC152 says what does. */
+/** Node's text for this TLS failure. The process is running, so commands must not advise a restart; VC152 reports the certificate. */
 export const expiredCertificate = 'certificate has expired'
 
 /** The URL at which a master was asked. */

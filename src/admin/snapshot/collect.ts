@@ -138,7 +138,7 @@ export async function collect(sources: SnapshotSources, {signal, nodeTimeoutMs}:
       sources.lastBackup ?? unanswered('notAsked', 'the backup history of this machine is unavailable', noJournal),
     settings: settingsOf(config),
   }
-  return clusterSnapshot(metadata.rememberedAtMs === undefined ? facts : withAnswers(facts))
+  return clusterSnapshot(isStoreUp ? facts : withAnswers(facts))
 }
 
 /** Returns the answer, or the reason why there is none. Only an interrupt is thrown. */

@@ -26,12 +26,12 @@ export interface MasterHttpAnswer {
 /** Sends a GET request to one master, with a timeout. */
 type Get = (path: string) => Promise<MasterHttpAnswer>
 
-/** With `isStoreUp`, a missing report on etcd is asked for again: the master may have met a frozen member, which it then avoids. */
+/** If etcd is up, a failed `/members/stats` is retried once: the master may have waited for a frozen member, and now avoids it. */
 export async function masterReport(
   url: string,
   get: Get,
   clock: Pick<Clock, 'wallMs'>,
-  isStoreUp = false,
+  isStoreUp: boolean,
 ): Promise<Answer<MasterReport>> {
   const source: Source = {from: 'master', master: url, question: 'GET /'}
   try {

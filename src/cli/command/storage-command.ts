@@ -4,7 +4,7 @@ import type {ObjectStore} from '../../backup/object-calls.js'
 import type {Parameters} from '../parameters/usual-line.js'
 import {BaseCommand} from './base-command.js'
 
-/** A command that reads a storage of backups and needs no cluster. It has a time limit only if one was typed. */
+/** A command that reads a storage of backups and needs no cluster. It has a time limit only if `--timeout` was given. */
 export abstract class StorageCommand<C extends Parameters> extends BaseCommand<C> {
   protected async read<T>(
     flags: StorageFlags & {readonly from: string},
@@ -15,7 +15,7 @@ export abstract class StorageCommand<C extends Parameters> extends BaseCommand<C
     const signal = deadline === null ? this.interrupt : AbortSignal.any([this.interrupt, deadline.signal])
     const named = namedStorage(flags.from, flags, {...this.env, signal}, this.environment)
     const result = await named.then(({store}) => work(store, signal)).finally(() => deadline?.cancel())
-    // A listing shows a backup that could not be read as a row with an error.
+    // A listing turns an aborted read into a row with an error, which would hide the timeout or the interrupt.
     signal.throwIfAborted()
     return result
   }

@@ -37,7 +37,7 @@ export async function render<Row>(rows: readonly Row[], view: View<Row>, options
     case 'csv':
       return delimited(rows, view, options, csvLine)
     case 'tsv':
-      return delimited(rows, view, options, (texts) => texts.map((text) => text.replaceAll('\t', ' ')).join('\t'))
+      return delimited(rows, view, options, tsvLine)
     default: {
       const {tableLines, nothing} = await import('./table.js')
       const columns = chosenColumns(rows, view, options)
@@ -96,6 +96,10 @@ export function inertLines(text: string): string {
 
 function csvLine(texts: readonly string[]): string {
   return texts.map((text) => (/[",\n\r]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text)).join(',')
+}
+
+function tsvLine(texts: readonly string[]): string {
+  return texts.map((text) => text.replaceAll('\t', ' ')).join('\t')
 }
 
 function lines(all: readonly string[]): string {

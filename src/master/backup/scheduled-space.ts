@@ -130,8 +130,8 @@ export class ScheduledSpace {
   }
 
   /**
-   * Keeps the last backup from before the period, because the log after it leads into the period. Errors: GUARD_FAILED at what a
-   * running restore may need; a later call deletes it.
+   * Keeps the last backup from before the period, because the log after it leads into the period. Errors: GUARD_FAILED if a
+   * restore is running that may need what has expired; a later call deletes the rest.
    */
   async #expire(call: Call): Promise<void> {
     const names = (await backupNames(this.#store, this.#source)).filter(({version}) => version.endsWith(suffix))

@@ -69,10 +69,14 @@ function byName(list: unknown): ReadonlyMap<string, unknown> | null {
 
 function shown(value: unknown, field: string): unknown {
   if (value === undefined || value === null) return null
-  if (/password[^.]*$/i.test(field)) return '(hidden)'
+  if (isPassword(field)) return '(hidden)'
   if (Array.isArray(value)) return value.map((element) => shown(element, ''))
   if (!isObject(value)) return value
   return Object.fromEntries(Object.entries(value).map(([name, inner]) => [name, shown(inner, name)]))
+}
+
+function isPassword(field: string): boolean {
+  return /password[^.]*$/i.test(field)
 }
 
 function join(parent: string, name: string): string {

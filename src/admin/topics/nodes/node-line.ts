@@ -54,9 +54,7 @@ export function nodeLines(snapshot: ClusterSnapshot): NodeLine[] {
 /** Counts in one pass over all partitions. */
 function tallyOf(snapshot: ClusterSnapshot): ReadonlyMap<NodeId, Tally> {
   const tallies = new Map<NodeId, Tally>()
-  const tally = (node: NodeId): Tally => {
-    return getOrMake(tallies, node, () => ({partitions: 0, leaders: 0, lag: null}))
-  }
+  const tally = (node: NodeId): Tally => getOrMake(tallies, node, () => ({partitions: 0, leaders: 0, lag: null}))
   for (const observed of snapshot.partitions.values()) {
     for (const node of intendedReplicas(observed)) tally(node).partitions++
     // A node that only the partition's own record names gets a line too.
