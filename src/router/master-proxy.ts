@@ -1,14 +1,15 @@
 /**
  * Forwards requests that a master answers: method, path, body and the client's credentials. The first master is chosen
- * at random, and the others are asked only if repeating the request is safe.
+ * at random, and the others are asked only if repeating the request is safe. A master that has failed is asked last
+ * until it answers again, because each request to a frozen one waits for its timeout.
  *
  * A GET is repeated after any failure. Any other request is repeated only if it was certainly not sent, because
  * otherwise the first master may have carried it out.
  */
 
-import {Buffer} from 'node:buffer'
 import type {MasterConfig} from '../config/config.js'
 import {basicAuth} from '../entity/basic-auth.js'
+import {jsonOrNull} from '../entity/json.js'
 import type {Env} from '../env/env.js'
 import {CodedError} from '../errors/coded-error.js'
 import {neverSent} from '../errors/never-sent.js'
@@ -44,6 +45,7 @@ export interface ProxiedRequest {
 
 export class MasterProxy {
   readonly #stopping = new AbortController()
+  readonly #failed = new Set<MasterConfig>()
 
   constructor(
     private readonly masters: readonly MasterConfig[],
@@ -59,11 +61,14 @@ export class MasterProxy {
   async forward(request: ProxiedRequest): Promise<ProxiedAnswer> {
     const failures: string[] = []
     let sent = false
-    for (const {address, api_port} of this.#inRandomOrder()) {
-      const master = `${address}:${api_port}`
+    for (const config of this.#inOrderOfAsking()) {
+      const master = `${config.address}:${config.api_port}`
       try {
-        return await this.send(`http://${master}${request.url}`, this.#call(request))
+        const answer = await this.send(`http://${master}${request.url}`, this.#call(request))
+        this.#failed.delete(config)
+        return answer
       } catch (thrown) {
+        this.#failed.add(config)
         const code = codeOf(thrown)
         failures.push(`${master}: ${code ?? (thrown instanceof Error ? thrown.message : String(thrown))}`)
         this.env.log.warn('router.master.unreached', {master, url: request.url, reason: failures.at(-1)})
@@ -109,20 +114,17 @@ export class MasterProxy {
     }
   }
 
-  #inRandomOrder(): readonly MasterConfig[] {
+  #inOrderOfAsking(): readonly MasterConfig[] {
     const first = this.env.random.below(Math.max(1, this.masters.length))
-    return [...this.masters.slice(first), ...this.masters.slice(0, first)]
+    const rotated = [...this.masters.slice(first), ...this.masters.slice(0, first)]
+    return rotated.sort((a, b) => Number(this.#failed.has(a)) - Number(this.#failed.has(b)))
   }
 }
 
 const emptyObject = new TextEncoder().encode('{}')
 
 function envelopeOf(body: Uint8Array): {code?: number; msg?: string; data?: unknown} {
-  try {
-    return Object(JSON.parse(Buffer.from(body).toString('utf8')))
-  } catch {
-    return {msg: 'the response is not JSON'}
-  }
+  return Object(jsonOrNull(body) ?? {msg: 'the response is not JSON'})
 }
 
 function codeOf(thrown: unknown): string | null {

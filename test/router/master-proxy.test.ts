@@ -123,6 +123,22 @@ describe('a request for a master', () => {
     },
   )
 
+  test('goes first to masters that have not failed, and to a failed one again once it has answered', async () => {
+    const [first, second] = [await started('hang'), await started()]
+    const proxy = proxyTo(first.config, second.config)
+    const seen = () => [first.master.seen.length, second.master.seen.length]
+    await expect(proxy.forward(request('POST', 500))).rejects.toMatchObject({outcome: 'unknown'})
+    await proxy.forward(request('POST'))
+    expect(seen()).toEqual([1, 1])
+
+    first.master.behaviour = 'answer'
+    second.master.behaviour = 'cut'
+    await proxy.forward(request('GET'))
+    expect(seen()).toEqual([2, 2])
+    await proxy.forward(request('POST'))
+    expect(seen()).toEqual([3, 2])
+  })
+
   test('fails with the addresses and errors of all masters if none can be reached', async () => {
     await expect(proxyTo(unreachable, unreachable).forward(request('POST'))).rejects.toMatchObject({
       code: 1,
