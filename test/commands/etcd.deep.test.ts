@@ -92,6 +92,11 @@ describe('master etcd and master members', () => {
     const store = openStore(etcd.endpoint)
     const reports = await store.memberReports().finally(() => store.close())
     expect(reports.at(-1)).toMatchObject({endpoint: url, errors: [expect.stringContaining('has never started')]})
+    const status = await on('master etcd status')
+    expect([status.code, status.body.data?.at(-1)]).toMatchObject([
+      8,
+      {endpoint: url, silence: 'it was added and has never started'},
+    ])
     const other = startMember(client, url, initial)
     try {
       let id: unknown
@@ -105,6 +110,8 @@ describe('master etcd and master members', () => {
       await etcd.ctl('put', `/vearch/member/${id}`, JSON.stringify({name: 'other'}))
       await etcd.ctl('put', '/vearch/member/12345', JSON.stringify({name: 'other'}))
       await etcd.ctl('put', '/vearch/member/67890', JSON.stringify({name: 'another'}))
+      const byHexId = await on(`master members remove ${BigInt(String(id)).toString(16)} --dry-run`, etcd.endpoint)
+      expect([byHexId.code, byHexId.body.data?.[0]?.subject]).toEqual([0, `member ${id}`])
       const removed = await on('master members remove other -y', etcd.endpoint)
       expect([removed.code, removed.body.error ?? null, removed.body.data]).toMatchObject([
         0,

@@ -58,7 +58,8 @@ export async function prepareRemoval(
   options: CallOptions,
 ): Promise<PreparedAction<EtcdMember>> {
   const members = await etcd.members(options)
-  const member = members.find(({id, name}) => id === named || name === named)
+  // etcdctl and etcd's log write ids in hexadecimal.
+  const member = members.find(({id, name}) => [name, id, BigInt(id).toString(16)].includes(named))
   if (member === undefined) {
     const names = members.map(({id, name}) => (name === '' ? id : `${name} (${id})`)).join(', ')
     const [left] = await recordsOf(meta, {id: named, name: named})

@@ -19,7 +19,7 @@ export interface EtcdLine {
   readonly silence: string | null
 }
 
-/** Asks every endpoint for its own status. Errors: META_UNREACHABLE if none answers. */
+/** Asks every endpoint for its own status, and lists the members that have never started. Errors: META_UNREACHABLE if none answers. */
 export async function etcdStatus(etcd: EtcdMaintenance, options: CallOptions): Promise<Listing<EtcdLine>> {
   const ask = async (endpoint: string) => ({
     endpoint,
@@ -28,10 +28,24 @@ export async function etcdStatus(etcd: EtcdMaintenance, options: CallOptions): P
   const asked = await Promise.all(etcd.endpoints.map(ask))
   const errors = asked.map(({answer}) => answer).filter((answer) => answer instanceof Error)
   if (errors.length > 0 && errors.length === asked.length) throw errors[0]
-  const [members, alarms] = await Promise.all([etcd.members(options), etcd.alarms(options)])
+  const warnings: string[] = []
+  // Only a quorum can tell the alarms, and the roles matter most when there is none.
+  const withoutAlarms = (thrown: unknown): EtcdAlarm[] => {
+    warnings.push(`the alarms are not known: ${toCodedError(thrown).detail}`)
+    return []
+  }
+  const [members, alarms] = await Promise.all([etcd.members(options), etcd.alarms(options).catch(withoutAlarms)])
   const rows = asked.map(({endpoint, answer}) => lineOf(endpoint, answer, members, alarms))
-  const exit = errors.length > 0 ? 'partial' : alarms.length > 0 ? 'degraded' : 'ok'
-  return {rows, source: `etcd ${etcd.endpoints.join(',')}`, warnings: [], exit}
+  for (const {id, peerUrls} of members.filter(({name}) => name === '')) {
+    rows.push({...silentLine(String(peerUrls), 'it was added and has never started'), member: id})
+  }
+  const exit =
+    warnings.length > 0 || rows.some(({silence}) => silence !== null)
+      ? 'partial'
+      : alarms.length > 0
+        ? 'degraded'
+        : 'ok'
+  return {rows, source: `etcd ${etcd.endpoints.join(',')}`, warnings, exit}
 }
 
 function lineOf(
@@ -40,10 +54,7 @@ function lineOf(
   members: readonly EtcdMember[],
   alarms: readonly EtcdAlarm[],
 ): EtcdLine {
-  if (answer instanceof Error) {
-    const unknown = {member: null, name: null, role: null, version: null, dbBytes: null, usedBytes: null}
-    return {endpoint, ...unknown, revision: null, term: null, alarms: [], silence: answer.detail}
-  }
+  if (answer instanceof Error) return silentLine(endpoint, answer.detail)
   const {member, version, dbBytes, usedBytes, revision, term} = answer
   return {
     ...{endpoint, member, version, dbBytes, usedBytes, revision, term},
@@ -52,6 +63,11 @@ function lineOf(
     alarms: alarms.filter((alarm) => alarm.member === member).map(({alarm}) => alarm),
     silence: null,
   }
+}
+
+function silentLine(endpoint: string, silence: string): EtcdLine {
+  const unknown = {member: null, name: null, role: null, version: null, dbBytes: null, usedBytes: null}
+  return {endpoint, ...unknown, revision: null, term: null, alarms: [], silence}
 }
 
 function roleOf({member, leader, isLearner}: EtcdEndpointStatus): EtcdLine['role'] {
