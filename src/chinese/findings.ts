@@ -251,6 +251,7 @@ export const findingsChinese = {
   'Clients reach documents only through a router. Routers have no data: start the router again on its machine, or start one on another machine and point the clients to it. `vearchctl router forget` removes one that will not come back.':
     '客户端只能通过路由节点访问文档。路由节点不保存数据：请在其机器上重新启动，或在另一台机器上启动一个并让客户端改用它。不会恢复的路由节点用 `vearchctl router forget` 移除。',
   'not responding: {detail}; start it again': '无响应：{detail}；请重新启动',
+  'it runs, but clients refuse its expired certificate': '它在运行，但客户端拒绝其已过期的证书',
   'accepts connections but does not respond: the process is busy or frozen; if this lasts, end it and start it again':
     '接受连接但无响应：进程繁忙或已冻结；如果持续如此，请结束它并重新启动',
   'it is not running, and another program listens at its address ({detail}): end that or change router.port, then start the router':
@@ -360,8 +361,8 @@ export const findingsChinese = {
   'a certificate expires or has expired': '证书即将过期或已过期',
   'A certificate that a process presents, or that of its authority, expires within 30 days or has expired. Replace the files that [tls] names on that machine: the process uses them within seconds, without a restart. Masters and routers present a certificate only with tls.http; their metric has its expiry in any case.':
     '某个进程出示的证书或其签发机构的证书将在 30 天内过期，或已经过期。请在该机器上替换 [tls] 指定的文件：进程会在几秒内启用新文件，无需重启。master 和 router 仅在设置 tls.http 时出示证书；其指标始终包含证书的过期时间。',
-  'the certificate {name} expires at {at}, in {days} {days|day|days}: replace its file':
-    '证书 {name} 将于 {at} 过期，还剩 {days} 天：请替换其文件',
+  'the certificate {name} expires at {at}, within {days} {days|day|days}: replace its file':
+    '证书 {name} 将于 {at} 过期（{days} 天之内）：请替换其文件',
   'the certificate {name} expired at {at}: open connections work, but no new one can be made until its file is replaced':
     '证书 {name} 已于 {at} 过期：已建立的连接仍可使用，但在替换其文件之前无法建立新连接',
   'the certificate of node {node} has expired': '节点 {node} 的证书已过期',

@@ -15,7 +15,7 @@ test('a certificate is named before and after it expires, and renewing it needs 
     expect((await operator.run('doctor', 'VC152')).code).toBe(0)
 
     await authority.renew('node', 10)
-    await operator.says(['doctor', 'VC152'], /VC152 +warning +node 1 .*CN=node expires at .* in 10 days/)
+    await operator.says(['doctor', 'VC152'], /VC152 +warning +node 1 .*CN=node expires at .* within 10 days/)
     await operator.says(['health'], /^OK /m)
     await until('the metric shows the new certificate', async () => (await daysLeftByMetric(under)) === 10)
 

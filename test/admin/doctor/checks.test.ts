@@ -1337,6 +1337,18 @@ test('a router that crashed is started with the command and file that started it
   expect(findingsOf(checkOf('VC138'), crashed).map(({next}) => next)).toEqual([`vearchctl ${command}  # on 10.0.0.8`])
 })
 
+test('a router whose certificate has expired is not to be started again', () => {
+  const router = '10.0.0.8:9002'
+  const snapshot = fixture((cluster) => {
+    const source = {from: 'router', router, question: 'GET /'} as const
+    cluster.records.set(keys.router(router), router)
+    cluster.routers.set(router, unanswered('unreachable', 'certificate has expired', source))
+  })
+  expect(findingsOf(checkOf('VC138'), snapshot).map(({message, next}) => [messageText(message), next])).toEqual([
+    ['it runs, but clients refuse its expired certificate', 'vearchctl doctor explain VC152'],
+  ])
+})
+
 test('records that a change from this machine deleted are brought back by undoing it', () => {
   const deletion = {txn: 'be1b2b0f6157', action: 'meta restore', at: '2026-12-24T12:00:00.000Z'}
   const next = (code: string, change: (cluster: ClusterFixture) => void) => {

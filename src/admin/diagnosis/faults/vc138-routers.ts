@@ -1,5 +1,5 @@
 import {texts} from '../../messages/message.js'
-import {isThere} from '../../snapshot/answer.js'
+import {expiredCertificate, isThere, type NoAnswer} from '../../snapshot/answer.js'
 import {machineOfRouter} from '../../snapshot/cluster-snapshot.js'
 import {lacksRouters, routerFaults} from '../../snapshot/states/conditions.js'
 import {degradation, doctorCheck, evidence, keyEvidence, ofCluster, ofRouter, outage} from '../finding.js'
@@ -11,6 +11,7 @@ const say = texts({
     'accepts connections but does not respond: the process is busy or frozen; if this lasts, end it and start it again',
   'VC138.taken':
     'it is not running, and another program listens at its address ({detail}): end that or change router.port, then start the router',
+  'VC138.expired': 'it runs, but clients refuse its expired certificate',
   'VC138.none':
     'no router is running, so clients cannot reach the documents[; {placeholder} stands for the configuration file of the cluster]',
   'health.noRouter': 'no router serves, so clients cannot reach the documents',
@@ -44,12 +45,7 @@ export const vc138 = doctorCheck({
       health: isCritical
         ? outage(none, say('health.router', {router: address, detail}))
         : degradation(say('health.router', {router: address, detail})),
-      message:
-        noAnswer.isTaken === true
-          ? say('VC138.taken', {detail})
-          : isThere(noAnswer)
-            ? say('VC138.stuck')
-            : say('VC138', {detail}),
+      message: faultMessage(noAnswer),
       evidence: [evidence(source, {noAnswer: detail})],
       next: nextForSilentProcess(noAnswer, address, metadata.startedRouters.get(address)?.value ?? {}, {
         usual: startRouter,
@@ -58,3 +54,10 @@ export const vc138 = doctorCheck({
     }))
   },
 })
+
+function faultMessage(noAnswer: NoAnswer) {
+  const {detail, isTaken = false} = noAnswer
+  if (detail.includes(expiredCertificate)) return say('VC138.expired')
+  if (isTaken) return say('VC138.taken', {detail})
+  return isThere(noAnswer) ? say('VC138.stuck') : say('VC138', {detail})
+}

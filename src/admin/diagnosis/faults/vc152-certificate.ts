@@ -3,7 +3,7 @@ import type {PresentedCertificate} from '../../snapshot/reports.js'
 import {doctorCheck, evidence, type Found, ofMaster, ofNode, ofRouter, type Subject} from '../finding.js'
 
 const say = texts({
-  VC152: 'the certificate {name} expires at {at}, in {days} {days|day|days}: replace its file',
+  VC152: 'the certificate {name} expires at {at}, within {days} {days|day|days}: replace its file',
   'VC152.expired':
     'the certificate {name} expired at {at}: open connections work, but no new one can be made until its file is replaced',
 })
