@@ -83,15 +83,20 @@ With --role router, only checks whether this machine would be accepted as a rout
   async #request(): Promise<RegisterRequest> {
     const {global, ps} = await this.session.config()
     const {ip = null, 'node-id': id, ...flags} = this.flags
+    const ports = {
+      rpc_port: flags['rpc-port'] ?? ps.rpc_port,
+      raft_heartbeat_port: flags['raft-heartbeat-port'] ?? ps.raft_heartbeat_port,
+      raft_replicate_port: flags['raft-replicate-port'] ?? ps.raft_replicate_port,
+    }
+    const numbers = Object.values(ports)
+    if (new Set(numbers).size < numbers.length) {
+      throw new CodedError('USAGE', `the three ports of a server must differ, but are ${numbers.join(', ')}`)
+    }
     return {
       directory: flags['data-dir'] ?? global.data[0] ?? '.',
       namedId: id === undefined ? null : nodeId(id),
       ip,
-      ports: {
-        rpc_port: flags['rpc-port'] ?? ps.rpc_port,
-        raft_heartbeat_port: flags['raft-heartbeat-port'] ?? ps.raft_heartbeat_port,
-        raft_replicate_port: flags['raft-replicate-port'] ?? ps.raft_replicate_port,
-      },
+      ports,
       onRetry,
     }
   }

@@ -113,6 +113,7 @@ describe('node start all', () => {
     expect((await register('--role', 'router', '--ip', '10.9.9.9')).code).toBe(6)
     expect((await register('--role', 'router', '--rpc-port', '9')).code).toBe(2)
     expect((await register('--allocate', '--node-id', '5')).code).toBe(2)
+    expect((await register('--rpc-port', '9', '--raft-heartbeat-port', '9')).code).toBe(2)
   })
 
   test('node register refuses a server that would conflict with another one, without using up an id', async () => {
@@ -131,6 +132,8 @@ describe('node start all', () => {
     const asked = await register('--dry-run', ...free)
     expect([asked.code, asked.body.data?.map(({subject}) => subject)]).toEqual([0, ['/start/id/node', elsewhere]])
     expect(existsSync(elsewhere)).toBe(false)
+    const file = await runJson(['node', 'register', '--data-dir', conf, '-y', ...free, '--conf', conf])
+    expect(file.body.error?.code).toBe('DATA_DIR_UNWRITABLE')
     const named = await register('-y', '--node-id', '5', ...free)
     expect([named.code, named.body.data]).toEqual([0, [expect.objectContaining({node: 5, isNew: true, lease: null})]])
     expect((await runCli(['ids', 'next', 'node', '-q', '--conf', conf])).stdout).toBe('6\n')

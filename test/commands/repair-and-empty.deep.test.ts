@@ -175,6 +175,7 @@ describe('a server', () => {
     expect((await run(`plan resume ${plan} -y`)).code).toBe(6)
     expect((await run(`plan cancel ${plan}`)).code).toBe(6)
     expect((await json('node decommission status 4')).body.data).toEqual([])
+    expect((await run('node decommission status 44')).code).toBe(3)
     expect((await run('node decommission cancel 4')).code).toBe(0)
     await becomesHealthy()
   })

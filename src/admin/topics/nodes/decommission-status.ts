@@ -6,6 +6,7 @@ import type {Session} from '../../session/session.js'
 import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
 import {collectSnapshot} from '../../snapshot/collect-snapshot.js'
 import {intendedReplicas} from '../../snapshot/observed-partition.js'
+import {requireNode} from './registered.js'
 
 export interface LeavingReplica {
   readonly partition: PartitionId
@@ -16,9 +17,13 @@ export interface LeavingReplica {
   readonly waitsFor: string | null
 }
 
+/** Errors: NOT_FOUND for an id that was never assigned. A server that was emptied and then forgotten has an empty list. */
 export async function decommissionStatus(session: Session, node: NodeId): Promise<LeavingReplica[]> {
   const [snapshot, changes] = await Promise.all([collectSnapshot(session), changesOf(session)])
-  return heldBy(snapshot, node).map((partition) => {
+  const held = heldBy(snapshot, node)
+  const lastId = Number(snapshot.metadata.sequences.get('node')?.value ?? 0)
+  if (held.length === 0 && node > lastId) await requireNode(await session.reading(), node)
+  return held.map((partition) => {
     const change = changes.find(({partition_id: id, remove}) => id === partition && remove === node)
     if (change === undefined) return {partition, to: null, state: 'stays', step: null, waitsFor: null}
     const {add = null, state, step, waits_for, error} = change

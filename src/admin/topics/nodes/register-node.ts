@@ -103,7 +103,8 @@ export async function registerNode(
   const {disk} = session.env
   const {directory, namedId, ports} = request
   const cluster = await session.cluster()
-  if (writer !== null) await disk.makeDirectory(directory)
+  // Locking creates the directory, and fails before an id is used up if the directory is not writable or in use.
+  if (writer !== null) await (await disk.lock(directory)).release()
   const {nodeId: node, isNew} = await takeIdentity(session.env, directory, cluster, async () => {
     assert(writer !== null, 'a new node id needs your confirmation; run the command again')
     const {node: held} = await idsOfServers(session)
