@@ -66,11 +66,20 @@ function wireMessage(errorName: ErrorName, detail: Text): string {
   return String(detail) === '' ? name : `${name}:${detail}`
 }
 
-/** Returns coded errors unchanged, and wraps any other thrown value as INTERNAL_ERROR with its own text. */
+/**
+ * Returns coded errors unchanged, and wraps any other thrown value as INTERNAL_ERROR with its own text. Node's functions wrap the
+ * reason of an aborted signal in an AbortError, so that reason is used instead.
+ */
 export function toCodedError(thrown: unknown): CodedError {
   if (thrown instanceof CodedError) return thrown
+  if (thrown instanceof Error && thrown.name === 'AbortError' && thrown.cause instanceof CodedError) return thrown.cause
   const detail = thrown instanceof Error ? thrown.message : String(thrown)
   return new CodedError('INTERNAL_ERROR', detail, {outcome: 'unknown', cause: thrown})
+}
+
+/** Whether no code has foreseen this failure, so that it has to be logged. */
+export function isUnforeseen(thrown: unknown): boolean {
+  return toCodedError(thrown).cause === thrown
 }
 
 /** The text of a failed connection. If Node has tried several addresses, its error has only a code. */

@@ -6,7 +6,7 @@
  */
 import type {Env} from '../env/env.js'
 import type {NodePlace} from '../env/net/introduction.js'
-import {CodedError, toCodedError} from '../errors/coded-error.js'
+import {CodedError, isUnforeseen, toCodedError} from '../errors/coded-error.js'
 import {CallContext} from './call-context.js'
 import {canceled} from './link.js'
 import type {PsCaller, PsCallOptions, PsHandlers, PsMethod, PsRequest, PsResponse} from './ps-api.js'
@@ -53,7 +53,7 @@ export class DirectCalls implements PsCaller {
     try {
       return await handlers[method](request, context)
     } catch (thrown) {
-      if (!(thrown instanceof CodedError)) this.env.log.error('rpc.handler.failed', {error: thrown})
+      if (isUnforeseen(thrown)) this.env.log.error('rpc.handler.failed', {error: thrown})
       throw toCodedError(thrown)
     } finally {
       context.finish()

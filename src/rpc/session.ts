@@ -5,7 +5,7 @@ import type {Env} from '../env/env.js'
 import {type Connection, type ConnectionEvents, outgoingBytesMax} from '../env/net/connection.js'
 import {type Frame, FrameKind, frameBytesMax, frameHeaderBytes} from '../env/net/frame.js'
 import {InFlight} from '../env/tasks/in-flight.js'
-import {CodedError, toCodedError} from '../errors/coded-error.js'
+import {CodedError, isUnforeseen, toCodedError} from '../errors/coded-error.js'
 import {answerToWire} from './answer-codec.js'
 import {CallContext} from './call-context.js'
 import {decodeRequest, encodeBody, encodeError, type RequestMessage} from './message.js'
@@ -62,7 +62,7 @@ export class RpcSession implements ConnectionEvents {
       if (answer.length + frameHeaderBytes > frameBytesMax) throw answerTooLong(request.method, answer.length)
       this.connection.send(id, FrameKind.response, answer)
     } catch (thrown) {
-      if (!(thrown instanceof CodedError)) this.host.env.log.error('rpc.handler.failed', {error: thrown})
+      if (isUnforeseen(thrown)) this.host.env.log.error('rpc.handler.failed', {error: thrown})
       this.#fail(id, toCodedError(thrown))
     } finally {
       context?.finish()

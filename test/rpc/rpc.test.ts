@@ -1,4 +1,5 @@
 import {once} from 'node:events'
+import {readFile} from 'node:fs/promises'
 import {connect, createServer, type Server} from 'node:net'
 import {afterEach, describe, expect, it} from 'vitest'
 import {nodeId, partitionId} from '../../src/entity/ids.js'
@@ -117,6 +118,13 @@ describe('a call', () => {
       detail: 'a bug',
       outcome: 'unknown',
     })
+  })
+
+  it('rejects with the reason of an abort that a function of Node has wrapped', async () => {
+    const signal = AbortSignal.abort(new CodedError('CANCELED', 'the backup was cancelled'))
+    const server = await serve({flush: () => readFile(import.meta.filename, {signal}).then(() => ({}))})
+    const call = clientOf().call(server, 'flush', flush, {timeoutMs: 5_000})
+    await expect(call).rejects.toMatchObject({errorName: 'CANCELED', detail: 'the backup was cancelled'})
   })
 
   it.each(['stats', 'toString', '__proto__', 'constructor'])('of an unknown method (%s) is refused', async (method) => {
