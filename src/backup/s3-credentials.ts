@@ -4,9 +4,11 @@
  *
  * A source that is set up and fails is an error. The next one would be another identity.
  */
+
 import {homedir} from 'node:os'
 import {join} from 'node:path'
 import {request} from 'undici'
+import {jsonOrNull} from '../entity/json.js'
 import type {Env} from '../env/env.js'
 import {withTimeout} from '../env/tasks/with-timeout.js'
 import {paramError} from '../errors/coded-error.js'
@@ -155,10 +157,7 @@ function keysAmong(setting: (name: string) => string | undefined): S3Credentials
 }
 
 function temporaryInJson(source: string, text: string): S3Credentials {
-  let answer: unknown = null
-  try {
-    answer = JSON.parse(text)
-  } catch {}
+  const answer = jsonOrNull(text)
   return temporary(source, (name) => Object(answer)[name])
 }
 

@@ -4,7 +4,7 @@
  * after them.
  */
 import {crc32} from 'node:zlib'
-import {isObject, parseJson} from '../entity/json.js'
+import {isObject, jsonOrNull} from '../entity/json.js'
 import {CodedError} from '../errors/coded-error.js'
 import {type BackupName, schemaKey, versionPrefix} from './backup-layout.js'
 import type {ObjectStore} from './object-calls.js'
@@ -65,12 +65,8 @@ function fileIn(entry: unknown): VearchFile {
 async function readObject(store: ObjectStore, key: string): Promise<Readonly<Record<string, unknown>> | null> {
   const content = await store.read(key)
   if (content === null) return null
-  try {
-    const value = parseJson(new TextDecoder().decode(content))
-    if (isObject(value)) return value
-  } catch {
-    // Reported like any other content that is no object.
-  }
+  const value = jsonOrNull(content)
+  if (isObject(value)) return value
   throw damaged(store, key)
 }
 

@@ -1,6 +1,6 @@
 /** One request to the routers, with its repetitions. */
 import {basicAuth} from '../entity/basic-auth.js'
-import {isObject, parseJson, stringifyJson} from '../entity/json.js'
+import {isObject, jsonOrNull, stringifyJson} from '../entity/json.js'
 import {systemClock} from '../env/clock.js'
 import {systemRandom} from '../env/random.js'
 import {BackOff} from '../env/tasks/back-off.js'
@@ -163,14 +163,10 @@ function answerIn<T>(status: number, text: string, waitMs: number | null, doubt:
 }
 
 function envelopeIn(text: string) {
-  try {
-    const value = parseJson(text)
-    if (!isObject(value) || typeof value.code !== 'number') return null
-    const {code, msg, data, outcome} = value
-    return {code, msg, data, outcome}
-  } catch {
-    return null
-  }
+  const value = jsonOrNull(text)
+  if (!isObject(value) || typeof value.code !== 'number') return null
+  const {code, msg, data, outcome} = value
+  return {code, msg, data, outcome}
 }
 
 /** In a URL, an empty name or one of dots would address something else: `spaces/..` is the database. */

@@ -15,7 +15,7 @@ import {type Document, elementCount, type FieldValue} from '../entity/document.j
 import {FieldType} from '../entity/field.js'
 import {FloatList} from '../entity/float-list.js'
 import {isObject, ownField} from '../entity/json.js'
-import {getOrMake} from '../entity/maps.js'
+import {oncePer} from '../entity/maps.js'
 import type {Space} from '../entity/space.js'
 import type {Random} from '../env/random.js'
 import {paramError} from '../errors/coded-error.js'
@@ -120,14 +120,8 @@ export class DocumentParser {
  * A space's record is replaced whenever it changes, so a parser lives exactly as long as the state that it was compiled
  * for.
  */
-export class DocumentParsers {
-  readonly #bySpace = new WeakMap<Schema, DocumentParser>()
-
-  constructor(private readonly random: Random) {}
-
-  of(space: Schema): DocumentParser {
-    return getOrMake(this.#bySpace, space, () => new DocumentParser(space, this.random))
-  }
+export function documentParsers(random: Random): (space: Schema) => DocumentParser {
+  return oncePer((space) => new DocumentParser(space, random))
 }
 
 /** The name of a JSON value in error messages, as Vearch's JSON parser calls it. */

@@ -1,5 +1,5 @@
 import type {Clock} from '../env/clock.js'
-import type {DocumentParsers} from './document-parser.js'
+import type {documentParsers} from './document-parser.js'
 import type {GetService} from './get-service.js'
 import type {LayoutChanges} from './layout-changes.js'
 import type {Scatter} from './scatter.js'
@@ -10,7 +10,7 @@ export interface RouterParts {
   readonly spaces: SpaceLookup
   readonly scatter: Scatter
   readonly layouts: LayoutChanges
-  readonly parsers: DocumentParsers
+  readonly parserOf: ReturnType<typeof documentParsers>
   readonly gets: GetService
   readonly cluster: string
   readonly clock: Clock

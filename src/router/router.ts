@@ -31,7 +31,7 @@ import type {RequestTracing} from '../requests/role-tracing.js'
 import type {PsCaller} from '../rpc/ps-api.js'
 import {CountService} from './count-service.js'
 import {DeleteService} from './delete-service.js'
-import {DocumentParsers} from './document-parser.js'
+import {documentParsers} from './document-parser.js'
 import {GetService} from './get-service.js'
 import {IndexService} from './index-service.js'
 import {LayoutChanges} from './layout-changes.js'
@@ -110,8 +110,8 @@ export class Router {
     this.spaces = spaces
     const layouts = new LayoutChanges({view, clock})
     this.layouts = layouts
-    const [parsers, gets] = [new DocumentParsers(env.random), new GetService(scatter)]
-    const parts = {spaces, scatter, layouts, parsers, gets, cluster: config.global.name, clock}
+    const [parserOf, gets] = [documentParsers(env.random), new GetService(scatter)]
+    const parts = {spaces, scatter, layouts, parserOf, gets, cluster: config.global.name, clock}
     this.upserts = new UpsertService(parts)
     this.updates = new UpdateService(parts)
     this.counts = new CountService(parts)

@@ -140,5 +140,5 @@ function nth(partitions: readonly PartitionId[], slot: number): PartitionId | un
   return partitions[slot % partitions.length]
 }
 
-/** As for `DocumentParsers`, there is one routing for each state of a space. */
+/** As for `documentParsers`, there is one routing for each state of a space. */
 export const routingOf = oncePer((space: Layout) => new Routing(space))

@@ -60,7 +60,7 @@ export class UpdateService {
     const fixed = Object.keys(set).find(isFixed)
     if (fixed !== undefined)
       throw paramError(`an update can not set ${fixed}: not _id, a vector, or the date that decides the partition`)
-    const parser = this.parts.parsers.of(space)
+    const parser = this.parts.parserOf(space)
     const changes = encodeDocuments(withKeyValues([parser.parse({...set, _id: 'any'})], {space, parser}, context))
     return {partitions: partitionsOf(space, request), filter: withKeyFilter(filter, space, context), changes}
   }

@@ -53,7 +53,7 @@ export class UpsertService {
     const {space, documents, override} = await refusing('failed', async () => {
       const space = await this.parts.spaces.find(request, context)
       const override = routingOf(space).checkOverride(request.partitions)
-      const parser = this.parts.parsers.of(space)
+      const parser = this.parts.parserOf(space)
       return {space, override, documents: withKeyValues(parser.parseBatch(request.documents), {space, parser}, context)}
     })
     const items: UpsertItem[] = new Array(documents.length)
@@ -75,7 +75,7 @@ export class UpsertService {
       const space = await this.parts.spaces.find(request, context)
       return {space, override: routingOf(space).checkOverride(request.partitions)}
     })
-    const parser = this.parts.parsers.of(space)
+    const parser = this.parts.parserOf(space)
     const checked: Uint8Array[] = []
     let first = 0
     for await (const values of pieces) {

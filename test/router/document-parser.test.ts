@@ -2,7 +2,7 @@ import {describe, expect, test} from 'vitest'
 import {parseJson} from '../../src/entity/json.js'
 import {systemRandom} from '../../src/env/random.js'
 import {CodedError} from '../../src/errors/coded-error.js'
-import {DocumentParser, DocumentParsers} from '../../src/router/document-parser.js'
+import {DocumentParser, documentParsers} from '../../src/router/document-parser.js'
 import {makeSpace} from './spaces.js'
 
 const space = makeSpace({
@@ -302,7 +302,7 @@ describe('vectors', () => {
 })
 
 test('a parser is compiled once for each version of a space', () => {
-  const parsers = new DocumentParsers(systemRandom)
-  expect(parsers.of(space)).toBe(parsers.of(space))
-  expect(parsers.of({...space})).not.toBe(parsers.of(space))
+  const parserOf = documentParsers(systemRandom)
+  expect(parserOf(space)).toBe(parserOf(space))
+  expect(parserOf({...space})).not.toBe(parserOf(space))
 })

@@ -4,7 +4,9 @@
  *
  * A line that may contain a secret, or that starts with a space, is saved neither in the file nor for the arrow keys.
  */
+
 import {join} from 'node:path'
+import {jsonOrNull} from '../../entity/json.js'
 import type {Clock} from '../../env/clock.js'
 import type {Disk} from '../../env/disk.js'
 import {appendPrivately, writePrivately} from '../../env/files/private-file.js'
@@ -65,10 +67,6 @@ export function isKept(line: string): boolean {
 }
 
 function commandIn(line: string): string[] {
-  try {
-    const {cmd} = JSON.parse(line) as Partial<HistoryEntry>
-    return typeof cmd === 'string' ? [cmd] : []
-  } catch {
-    return []
-  }
+  const cmd = (jsonOrNull(line) as Partial<HistoryEntry> | null)?.cmd
+  return typeof cmd === 'string' ? [cmd] : []
 }

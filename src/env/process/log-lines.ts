@@ -4,7 +4,7 @@
  * A log may be larger than memory, and the reader may be the node itself, so only the end of each file is read.
  */
 import {join} from 'node:path'
-import {isObject, parseJson} from '../../entity/json.js'
+import {asText, isObject, jsonOrNull} from '../../entity/json.js'
 import type {Disk} from '../disk.js'
 import {type LogLevel, logLevels} from '../log.js'
 
@@ -99,15 +99,11 @@ async function endOf(disk: Disk, path: string, from: number): Promise<Piece | nu
 }
 
 function lineIn(file: string, text: string): LogLine | null {
-  try {
-    const record = parseJson(text)
-    if (!isObject(record)) return null
-    const {time, level, event, ...fields} = record
-    if (typeof time !== 'string' || typeof level !== 'string') return null
-    return {file, time, level, event: String(event ?? ''), fields}
-  } catch {
-    return null
-  }
+  const record = jsonOrNull(text)
+  if (!isObject(record)) return null
+  const {time, level, event, ...fields} = record
+  if (typeof time !== 'string' || typeof level !== 'string') return null
+  return {file, time, level, event: asText(event ?? ''), fields}
 }
 
 export function matchesLogFilter(

@@ -1,5 +1,5 @@
 /** The log of a master or router, for `node logs`. It takes the signkey, as the log of a partition server does. */
-import {isObject, parseJson} from '../../entity/json.js'
+import {isObject, jsonOrNull} from '../../entity/json.js'
 import {logLevels} from '../../env/log.js'
 import type {LogFilter, LogPosition} from '../../env/process/log-lines.js'
 import type {OwnProcess} from '../../env/process/own-process.js'
@@ -29,12 +29,8 @@ function filterIn(query: RouteRequest['query']): LogFilter {
 
 function positionIn({position}: RouteRequest['query']): LogPosition | null {
   if (position === undefined) return null
-  try {
-    const read = parseJson(position)
-    const isOffset = (bytes: unknown) => Number.isSafeInteger(bytes) && Number(bytes) >= 0
-    if (isObject(read) && Object.values(read).every(isOffset)) return read as LogPosition
-  } catch {
-    // It is refused below.
-  }
+  const read = jsonOrNull(position)
+  const isOffset = (bytes: unknown) => Number.isSafeInteger(bytes) && Number(bytes) >= 0
+  if (isObject(read) && Object.values(read).every(isOffset)) return read as LogPosition
   throw bindFault('position should be that of an earlier answer')
 }

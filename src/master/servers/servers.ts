@@ -1,4 +1,5 @@
 import type {NodeId} from '../../entity/ids.js'
+import {jsonOrNull} from '../../entity/json.js'
 import type {Partition} from '../../entity/partition.js'
 import type {PartitionInfo, QuarantinedReplica, ServerStats} from '../../entity/report.js'
 import type {Server} from '../../entity/server.js'
@@ -83,7 +84,7 @@ export class Servers {
     const text = new TextDecoder()
     let before = '['
     for await (const {kvs} of store.pages(keys.partitionPrefix, {signal})) {
-      const values = kvs.map(({value}) => text.decode(value)).filter(isJsonObject)
+      const values = kvs.map(({value}) => text.decode(value)).filter(isPartitionRecord)
       if (values.length === 0) continue
       yield before + values.join(',')
       before = ','
@@ -99,12 +100,8 @@ export class Servers {
   }
 }
 
-function isJsonObject(text: string): boolean {
-  try {
-    return typeof (JSON.parse(text) as Partition | null)?.id === 'number'
-  } catch {
-    return false
-  }
+function isPartitionRecord(text: string): boolean {
+  return typeof (jsonOrNull(text) as Partition | null)?.id === 'number'
 }
 
 const noUsage = {total_in_bytes: 0, free_in_bytes: 0, used_in_bytes: 0, used_percent: 0}

@@ -6,7 +6,7 @@
  */
 import {Buffer} from 'node:buffer'
 import {createHash, type Hash} from 'node:crypto'
-import {isObject, parseJson, stringifyJson} from '../../entity/json.js'
+import {isObject, jsonOrNull, stringifyJson} from '../../entity/json.js'
 import {CodedError} from '../../errors/coded-error.js'
 import type {MetaContent, MetaReading} from '../reading.js'
 import {type KeyValue, leaseId} from '../store.js'
@@ -110,12 +110,8 @@ function keyValueIn(record: Readonly<Record<string, unknown>>): KeyValue {
 }
 
 function parsed(line: string): Readonly<Record<string, unknown>> {
-  try {
-    const record = parseJson(line)
-    if (isObject(record)) return record
-  } catch {
-    // The error below reports this.
-  }
+  const record = jsonOrNull(line)
+  if (isObject(record)) return record
   throw notWhole('a line is not a JSON object')
 }
 

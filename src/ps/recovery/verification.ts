@@ -3,10 +3,9 @@
  * files and checkpoints of each partition. The live engine does not count, because the next start replaces it by a
  * checkpoint. Nothing is changed.
  */
-import {Buffer} from 'node:buffer'
 import {join} from 'node:path'
 import {type PartitionId, partitionId} from '../../entity/ids.js'
-import {isObject, parseJson} from '../../entity/json.js'
+import {asText, isObject, jsonOrNull} from '../../entity/json.js'
 import {bytesBelow, type Disk} from '../../env/disk.js'
 import {noFailpoints} from '../../env/failpoints.js'
 import {readSealed} from '../../env/files/sealed-file.js'
@@ -102,12 +101,8 @@ async function verified(
 
 /** Returns the cluster that the file itself names; this function does not check whether it is the right one. */
 async function clusterIn(disk: Disk, path: string): Promise<string> {
-  try {
-    const record = parseJson(Buffer.from((await disk.readFile(path)) ?? []).toString())
-    return isObject(record) ? String(record.ClusterName) : ''
-  } catch {
-    return ''
-  }
+  const record = jsonOrNull(await disk.readFile(path).catch(() => null))
+  return isObject(record) ? asText(record.ClusterName) : ''
 }
 
 async function bytesOf(disk: Disk, path: string): Promise<number> {

@@ -14,7 +14,7 @@
 
 import {join} from 'node:path'
 import type {PartitionId} from '../../entity/ids.js'
-import {isObject, parseJson} from '../../entity/json.js'
+import {isObject, jsonOrNull} from '../../entity/json.js'
 import type {QuarantinedReplica} from '../../entity/report.js'
 import type {Space, SpaceConfig} from '../../entity/space.js'
 import type {Disk} from '../../env/disk.js'
@@ -72,15 +72,10 @@ export class PartitionFiles {
 
   /** Null if the file is missing or cannot be read. */
   async readSpace(): Promise<Space | null> {
-    try {
-      const bytes = await this.disk.readFile(join(this.meta, 'meta.txt'))
-      const space = bytes === null ? null : parseJson(new TextDecoder().decode(bytes))
-      return isObject(space) && typeof space.id === 'number' && Array.isArray(space.partitions)
-        ? (space as unknown as Space)
-        : null
-    } catch {
-      return null
-    }
+    const space = jsonOrNull(await this.disk.readFile(join(this.meta, 'meta.txt')).catch(() => null))
+    return isObject(space) && typeof space.id === 'number' && Array.isArray(space.partitions)
+      ? (space as unknown as Space)
+      : null
   }
 
   /** Writes the file only if its content differs. */

@@ -5,7 +5,7 @@
 
 import type {MasterConfig} from '../../config/config.js'
 import {basicAuth} from '../../entity/basic-auth.js'
-import {parseJson, stringifyJson} from '../../entity/json.js'
+import {jsonOrNull, stringifyJson} from '../../entity/json.js'
 import type {Clock} from '../../env/clock.js'
 import {withTimeout} from '../../env/tasks/with-timeout.js'
 import {CodedError, networkReason} from '../../errors/coded-error.js'
@@ -122,10 +122,6 @@ function isAnswer(status: number, code: number): boolean {
 }
 
 function readEnvelope(text: string): {code: number; msg: string; data: unknown} | null {
-  try {
-    const {code, msg, data} = parseJson(text) as {code?: unknown; msg?: unknown; data?: unknown}
-    return typeof code === 'number' ? {code, msg: typeof msg === 'string' ? msg : `code ${code}`, data} : null
-  } catch {
-    return null
-  }
+  const {code, msg, data} = (jsonOrNull(text) ?? {}) as {code?: unknown; msg?: unknown; data?: unknown}
+  return typeof code === 'number' ? {code, msg: typeof msg === 'string' ? msg : `code ${code}`, data} : null
 }

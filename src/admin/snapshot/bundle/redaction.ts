@@ -7,7 +7,7 @@
  * Records must be redacted before other values, because names are learnt from their fields. In other texts only known
  * names are replaced.
  */
-import {isObject, parseJson, stringifyJson} from '../../../entity/json.js'
+import {isObject, jsonOrNull, parseJson, stringifyJson} from '../../../entity/json.js'
 import {builtInRoles} from '../../../entity/role.js'
 import type {Keys} from '../../../meta/keys.js'
 import type {KeyValue} from '../../../meta/store.js'
@@ -26,17 +26,13 @@ export const secretsHidden: Redaction = {record: withoutSecrets, said: (value) =
 /** The other fields of a user's record are kept, so that its validity can still be checked. */
 function withoutSecrets(keys: Keys, kv: KeyValue): KeyValue {
   if (keys.parse(kv.key).kind !== 'user') return kv
-  try {
-    const record = parseJson(new TextDecoder().decode(kv.value))
-    if (!isObject(record)) throw new Error('not an object')
-    const hidden = Object.fromEntries(
-      Object.entries(record).map(([name, value]) => [name, /password|secret|^filter$/i.test(name) ? '***' : value]),
-    )
-    return {...kv, value: new TextEncoder().encode(stringifyJson(hidden))}
-  } catch {
-    // A value that cannot be parsed may contain anything.
-    return {...kv, value: new TextEncoder().encode('***')}
-  }
+  const record = jsonOrNull(kv.value)
+  // A value that cannot be parsed may contain anything.
+  if (!isObject(record)) return {...kv, value: new TextEncoder().encode('***')}
+  const hidden = Object.fromEntries(
+    Object.entries(record).map(([name, value]) => [name, /password|secret|^filter$/i.test(name) ? '***' : value]),
+  )
+  return {...kv, value: new TextEncoder().encode(stringifyJson(hidden))}
 }
 
 /** Fields whose value is a name or a list of names. */
