@@ -1,7 +1,7 @@
 """Search over the texts of two tenants, by meaning and by words. The texts are pages of this manual.
 
     npx vearchctl node start all --ps 3
-    pip install ./examples/python numpy onnxruntime tokenizers huggingface_hub
+    pip install ./examples/python numpy onnxruntime 'tokenizers<1' huggingface_hub
     python examples/tenants.py [URL]
 """
 

@@ -1,4 +1,5 @@
-// A first search with Vearch's Java SDK, for a cluster on port 9001. Compile it with the SDK's source and fastjson 1.2.83.
+// A first search with Vearch's Java SDK, for a cluster on port 9001. Compile it with the SDK's source,
+// fastjson 1.2.83, and Jackson 2.15.2 (databind, core and annotations).
 import com.jd.vearch.model.*;
 import com.jd.vearch.operation.*;
 import java.util.List;

@@ -2,7 +2,7 @@ import pytest
 from langchain_core.embeddings import Embeddings
 from langchain_tests.integration_tests import VectorStoreIntegrationTests
 
-from vearchctl_stores import VearchctlError
+from vearchctl_stores import Space, VearchctlError
 from vearchctl_stores.langchain import VearchctlStore
 
 
@@ -46,6 +46,40 @@ def test_scores_and_thresholds(store):
 def test_mmr_and_words(store):
     assert ids(store.max_marginal_relevance_search("any", k=2, fetch_k=3, lambda_mult=0.2)) == "ac"
     assert ids(store.similarity_search("north", k=1, hybrid=True)) == "c"
+
+
+def test_mmr_with_words(store):
+    assert ids(store.max_marginal_relevance_search("north", k=1, hybrid=True)) == "c"
+
+
+async def test_relevance_with_words_is_a_share_of_the_best_score(store):
+    retriever = store.as_retriever(search_type="similarity_score_threshold", search_kwargs={"score_threshold": 0.6, "hybrid": True})
+    assert ids(retriever.invoke("west")) == ids(await retriever.ainvoke("west")) == "d"
+
+
+def test_a_string_is_no_list_of_ids(store):
+    for call in (store.delete, store.get_by_ids, lambda ids: store.add_texts(["east", "west"], ids=ids)):
+        with pytest.raises(TypeError):
+            call("ab")
+
+
+def test_an_alias_stands_for_its_space(store, space):
+    name = f"{space.name}_alias"
+    space.send("POST", f"/alias/{name}{space.path}")
+    aliased = VearchctlStore(Space(space.db, name, space.url), Directions())
+    aliased.add_texts(["west"], ids=["e"])
+    aliased.delete(["a"])
+    assert ids(aliased.similarity_search("east", 1)) == "b"
+    assert ids(store.get_by_ids(["a", "e"])) == "e"
+    with pytest.raises(VearchctlError, match="is an alias"):
+        aliased.space.drop()
+
+
+def test_a_space_that_another_client_has_dropped_is_made_again(store, space):
+    Space(space.db, space.name, space.url).drop()
+    assert store.similarity_search("east") == []
+    store.add_texts(["west"], ids=["e"])
+    assert ids(store.similarity_search("east")) == "e"
 
 
 def test_delete_by_filter(store):

@@ -1,15 +1,18 @@
 """A vector store for LangChain. Scores are cosines."""
 
+import asyncio
 import uuid
 
 from langchain_core.documents import Document
 from langchain_core.vectorstores import VectorStore
 
-from .space import Space, condition, joined
+from .space import Space, condition, joined, listed
 
 OPERATORS = {"$eq": "=", "$ne": "!=", "$lt": "<", "$lte": "<=", "$gt": ">", "$gte": ">=", "$in": "IN", "$nin": "NOT IN",
              "$all": "HAS ALL", "$prefix": "PREFIX", "$contains": "CONTAINS"}
 GROUPS = {"$and": "AND", "$or": "OR", "$not": "NONE"}
+# The score of a hit that is the first both by its vector and by its words.
+BEST_HYBRID_SCORE = 2 / 61
 
 
 def filter_of(filter):
@@ -41,6 +44,10 @@ def document_of(stored):
     return Document(id=stored["_id"], page_content=stored["text"], metadata=stored["metadata"] or {})
 
 
+def mmr_of(k, fetch_k, lambda_mult):
+    return {"diversity": 1 - lambda_mult, "candidates": max(k, fetch_k)}
+
+
 class VearchctlStore(VectorStore):
     """Further keyword arguments of a search are keys of the REST request, such as `index_params` or `group_by`."""
 
@@ -59,7 +66,7 @@ class VearchctlStore(VectorStore):
 
     def add_texts(self, texts, metadatas=None, *, ids=None, batch_size=1000):
         texts = list(texts)
-        ids = [id or str(uuid.uuid4()) for id in ids or [None] * len(texts)]
+        ids = [id or str(uuid.uuid4()) for id in listed(ids or [None] * len(texts))]
         rows = list(zip(ids, texts, metadatas or [{}] * len(texts), strict=True))
         for at in range(0, len(rows), batch_size):
             vectors = self.embedding.embed_documents(texts[at:at + batch_size])
@@ -91,11 +98,17 @@ class VearchctlStore(VectorStore):
         return [document for document, _ in self.similarity_search_with_score_by_vector(embedding, k, **more)]
 
     def max_marginal_relevance_search_by_vector(self, embedding, k=4, fetch_k=20, lambda_mult=0.5, **more):
-        mmr = {"diversity": 1 - lambda_mult, "candidates": max(k, fetch_k)}
-        return self.similarity_search_by_vector(embedding, k, mmr=mmr, **more)
+        return self.similarity_search_by_vector(embedding, k, mmr=mmr_of(k, fetch_k, lambda_mult), **more)
 
     def max_marginal_relevance_search(self, query, k=4, fetch_k=20, lambda_mult=0.5, **more):
-        return self.max_marginal_relevance_search_by_vector(self.embedding.embed_query(query), k, fetch_k, lambda_mult, **more)
+        return self.similarity_search(query, k, mmr=mmr_of(k, fetch_k, lambda_mult), **more)
+
+    def _similarity_search_with_relevance_scores(self, query, k=4, *, hybrid=False, **more):
+        relevance = (lambda score: min(1, score / BEST_HYBRID_SCORE)) if hybrid else self._select_relevance_score_fn()
+        return [(document, relevance(score)) for document, score in self.similarity_search_with_score(query, k, hybrid=hybrid, **more)]
+
+    async def _asimilarity_search_with_relevance_scores(self, query, k=4, **more):
+        return await asyncio.to_thread(self._similarity_search_with_relevance_scores, query, k, **more)
 
     def _select_relevance_score_fn(self):
         return lambda cosine: (1 + cosine) / 2

@@ -8,6 +8,8 @@ from urllib.parse import quote
 import requests
 
 DB_EXISTS, SPACE_EXISTS, DB_IS_MISSING, SPACE_IS_MISSING = 201, 220, 200, 221
+MISSING = (DB_IS_MISSING, SPACE_IS_MISSING)
+MISSING_BY_MESSAGE = {"err:[db_not_exist]": DB_IS_MISSING, "err:[space_not_exist]": SPACE_IS_MISSING}
 DOCUMENTS_AT_ONCE = 200
 IDS_AT_ONCE = 400
 
@@ -32,8 +34,20 @@ def encoded(vector):
     return base64.b64encode(struct.pack(f"<{len(vector)}f", *vector)).decode()
 
 
+def listed(ids):
+    """A string would be taken as the list of its characters."""
+    if isinstance(ids, str):
+        raise TypeError(f"ids are a list, such as [{ids!r}]")
+    return list(ids)
+
+
+def batches_of(ids):
+    ids = listed(ids)
+    return [ids[at:at + IDS_AT_ONCE] for at in range(0, len(ids), IDS_AT_ONCE)]
+
+
 class Space:
-    """The first write creates the database and the space. Until then, reads find nothing."""
+    """`name` may be an alias. A write creates the database and the space if they are missing; a read then finds nothing."""
 
     def __init__(self, db, name, url="http://localhost:9001", auth=None, *,
                  replicas=1, partitions=1, analyzer="standard", timeout=60):
@@ -43,7 +57,6 @@ class Space:
         self.path = f"/dbs/{quote(db, safe='')}/spaces/{quote(name, safe='')}"
         self.session = requests.Session()
         self.session.auth = auth
-        self.is_known = False
 
     def send(self, method, path, body=None, harmless=()):
         """Returns the `data` of the answer; None for a `harmless` code."""
@@ -55,6 +68,8 @@ class Space:
             code, data = answer["code"], answer.get("data")
         except (ValueError, KeyError, TypeError):
             raise VearchctlError(f"status {response.status_code}: {response.text[:200]}") from None
+        # The routes for documents give such an error the code of a wrong parameter.
+        code = next((own for end, own in MISSING_BY_MESSAGE.items() if str(answer.get("msg")).endswith(end)), code)
         if code in harmless:
             return None
         if code != 0:
@@ -63,12 +78,12 @@ class Space:
             raise VearchctlError(f"partitions did not answer: {data['failed_partitions']}")
         return data
 
-    def ask(self, verb, **body):
-        return self.send("POST", f"/document/{verb}", {"db_name": self.db, "space_name": self.name, **body})
+    def ask(self, verb, harmless=MISSING, **body):
+        """Returns None if the space does not exist. Only the routes for documents know aliases."""
+        return self.send("POST", f"/document/{verb}", {"db_name": self.db, "space_name": self.name, **body}, harmless)
 
     def exists(self):
-        self.is_known = self.is_known or self.send("GET", self.path, harmless=(DB_IS_MISSING, SPACE_IS_MISSING)) is not None
-        return self.is_known
+        return self.ask("count") is not None
 
     def create(self, dimension, more_fields=()):
         db_path = self.path.rsplit("/", 2)[0]
@@ -81,45 +96,49 @@ class Space:
             *more_fields]}, harmless=(SPACE_EXISTS,))
 
     def drop(self):
-        self.send("DELETE", self.path, harmless=(DB_IS_MISSING, SPACE_IS_MISSING))
-        self.is_known = False
+        try:
+            self.send("DELETE", self.path)
+        except VearchctlError as error:
+            if error.code not in MISSING:
+                raise
+            if self.exists():
+                raise VearchctlError(f"{self.name} is an alias; drop the space by its own name") from None
 
     def upsert(self, documents, more_fields=()):
-        if documents and not self.exists():
-            self.create(len(documents[0]["embedding"]), more_fields)
         for at in range(0, len(documents), DOCUMENTS_AT_ONCE):
             batch = [{**one, "embedding": encoded(one["embedding"])} for one in documents[at:at + DOCUMENTS_AT_ONCE]]
-            refused = [item for item in self.ask("upsert", documents=batch)["document_ids"] if item.get("code")]
+            # If the space is gone after the first batch, so is that batch.
+            written = self.ask("upsert", harmless=MISSING if at == 0 else (), documents=batch)
+            if written is None:
+                self.create(len(documents[0]["embedding"]), more_fields)
+                written = self.ask("upsert", harmless=(), documents=batch)
+            refused = [item for item in written["document_ids"] if item.get("code")]
             if refused:
                 raise VearchctlError(f"{len(refused)} documents were not written, such as {refused[0]}")
 
     def get(self, ids):
-        ids = list(ids) if self.exists() else []
-        return [document for at in range(0, len(ids), IDS_AT_ONCE)
-                for document in self.ask("query", document_ids=ids[at:at + IDS_AT_ONCE], load_balance="leader")["documents"]]
+        answers = [self.ask("query", document_ids=batch, load_balance="leader") for batch in batches_of(ids)]
+        return [document for answer in answers if answer for document in answer["documents"]]
 
     def scroll(self, filters=None, **more):
-        cursor = None
-        while self.exists():
-            page = self.ask("scroll", filters=filters, cursor=cursor, **more)
+        page = self.ask("scroll", filters=filters, **more)
+        while page is not None:
             yield from page["documents"]
-            if (cursor := page["cursor"]) is None:
+            if page["cursor"] is None:
                 return
+            page = self.ask("scroll", harmless=(), filters=filters, cursor=page["cursor"], **more)
 
     def search(self, limit, vector=None, text=None, filters=None, **more):
         """By a vector, a text or both. `more` are further keys of the request. It sees all earlier writes."""
-        if limit < 1 or not self.exists():
+        if limit < 1:
             return []
         vectors = [] if vector is None else [{"field": "embedding", "feature": encoded(vector)}]
         texts = [] if text is None else [{"field": "text", "text": text}]
-        lists = self.ask("search", **{"load_balance": "leader", **more}, vectors=vectors, texts=texts, filters=filters, limit=limit)["documents"]
-        return lists[0] if lists else []
+        answer = self.ask("search", **{"load_balance": "leader", **more}, vectors=vectors, texts=texts, filters=filters, limit=limit)
+        return answer["documents"][0] if answer and answer["documents"] else []
 
     def delete(self, ids=(), filters=None):
-        if not self.exists():
-            return
-        ids = list(ids)
-        for at in range(0, len(ids), IDS_AT_ONCE):
-            self.ask("delete", document_ids=ids[at:at + IDS_AT_ONCE])
-        while filters is not None and self.ask("delete", filters=filters, all=True).get("more"):
+        for batch in batches_of(ids):
+            self.ask("delete", document_ids=batch)
+        while filters is not None and (self.ask("delete", filters=filters, all=True) or {}).get("more"):
             pass
