@@ -83,21 +83,26 @@ export async function ask<T>(
   throw new Refusal(message, isForAccount)
 }
 
-/** A value that JSON.stringify writes with all these digits. A browser that cannot write it sends the text, which the router refuses. */
-export function exactInteger(digits: string): unknown {
-  return (JSON as {rawJSON?(text: string): unknown}).rawJSON?.(digits) ?? digits
+// JSON.stringify writes a bigint with all its digits. A browser that cannot sends them as a text.
+Object.defineProperty(BigInt.prototype, 'toJSON', {
+  value(this: bigint): unknown {
+    return (JSON as {rawJSON?(text: string): unknown}).rawJSON?.(String(this)) ?? String(this)
+  },
+})
+
+/** A bigint if the text is an integer whose digits a number would change. */
+export function exactNumber(text: string): number | bigint {
+  const number = Number(text)
+  return /^-?[1-9]\d{15,}$/.test(text) && String(number) !== text ? BigInt(text) : number
 }
 
 const longInteger = /[[:,\s]-?\d{16,}[\],}\s]/
 
-/** Integers that JavaScript cannot hold are kept as texts, with all their digits. */
 function parse(text: string): Envelope {
   try {
     if (!longInteger.test(text)) return JSON.parse(text)
     return JSON.parse(text, (_, value: unknown, context?: {readonly source?: string}) =>
-      typeof value === 'number' && Number.isInteger(value) && !Number.isSafeInteger(value)
-        ? (context?.source ?? value)
-        : value,
+      typeof value === 'number' && context?.source !== undefined ? exactNumber(context.source) : value,
     )
   } catch {
     return {code: -1, msg: text.slice(0, 200)}

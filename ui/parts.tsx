@@ -1,7 +1,7 @@
 /** Parts that several views share. */
 import type {ComponentChildren} from 'preact'
 import {useEffect, useRef, useState} from 'preact/hooks'
-import {Refusal} from './api.js'
+import {ask, Refusal} from './api.js'
 import {t, type Word} from './words.js'
 
 /** A command with a button that copies it. No line ends between the dashes of a flag. */
@@ -51,7 +51,8 @@ async function copyText(text: string): Promise<void> {
 
 export function messageOf(reason: unknown): string {
   // The browser's own text for this is `Failed to fetch` or the like.
-  if (reason instanceof TypeError) return t('the router does not answer')
+  if (reason instanceof TypeError || (reason instanceof DOMException && reason.name === 'TimeoutError'))
+    return t('the router does not answer')
   if (reason instanceof Refusal && reason.isForAccount) return accountFault(reason.message)
   return reason instanceof Error ? reason.message : String(reason)
 }
@@ -76,31 +77,65 @@ export function Failure({reason}: {readonly reason: unknown}) {
   )
 }
 
-export interface Loaded<T> {
-  /** The last value, also while the next one is on its way. */
+interface Outcome<T> {
+  /** The last value, also while the next one is on its way, or if that has failed. */
   readonly value: T | null
   readonly failure: unknown
+}
+
+export interface Loaded<T> extends Outcome<T> {
   readonly isLoading: boolean
 }
 
 /** Loads a value again whenever `key` changes. An answer that comes after a later question is dropped. */
 export function useLoaded<T>(key: string, load: (signal: AbortSignal) => Promise<T>): Loaded<T> {
-  const [state, setState] = useState<Loaded<T>>({value: null, failure: null, isLoading: true})
+  const [state, setState] = useState<Outcome<T> & {readonly key?: string}>({value: null, failure: null})
   const latest = useRef(load)
   latest.current = load
   useEffect(() => {
     const stopping = new AbortController()
-    setState((known) => ({...known, isLoading: true}))
     latest.current(stopping.signal).then(
       (value) => {
-        if (!stopping.signal.aborted) setState({value, failure: null, isLoading: false})
+        if (!stopping.signal.aborted) setState({value, failure: null, key})
       },
       (failure: unknown) => {
-        if (!stopping.signal.aborted) setState((known) => ({...known, failure, isLoading: false}))
+        if (!stopping.signal.aborted) setState((known) => ({...known, failure, key}))
       },
     )
     return () => stopping.abort()
   }, [key])
+  return {value: state.value, failure: state.failure, isLoading: state.key !== key}
+}
+
+/** A router answers or fails within ten seconds, unless it is frozen or cut off. */
+const pollTimeoutMs = 15_000
+
+/** Asks again and again while the page is visible. */
+export function usePolled<T>(path: string, everyMs: number): Outcome<T> {
+  const [state, setState] = useState<Outcome<T>>({value: null, failure: null})
+  useEffect(() => {
+    const stopping = new AbortController()
+    let timer = 0
+    const poll = async () => {
+      if (document.visibilityState === 'visible') {
+        try {
+          const signal = AbortSignal.any([stopping.signal, AbortSignal.timeout(pollTimeoutMs)])
+          setState({value: await ask<T>(path, {signal}), failure: null})
+        } catch (failure) {
+          if (stopping.signal.aborted) return
+          setState((known) => ({...known, failure}))
+          // Nothing changes for an account that may not look.
+          if (failure instanceof Refusal && failure.isForAccount) return
+        }
+      }
+      if (!stopping.signal.aborted) timer = window.setTimeout(poll, everyMs)
+    }
+    void poll()
+    return () => {
+      stopping.abort()
+      clearTimeout(timer)
+    }
+  }, [path])
   return state
 }
 

@@ -1,8 +1,6 @@
 /** What the routers and partition servers are doing, and what was slow. */
-import {useEffect, useState} from 'preact/hooks'
 import type {RequestRecord, ServedBy} from '../src/entity/request-record.js'
-import {ask, Refusal} from './api.js'
-import {Command, Failure, ScrollArea} from './parts.js'
+import {Command, Failure, ScrollArea, usePolled} from './parts.js'
 import {number, t, type Word} from './words.js'
 
 type Served = RequestRecord & ServedBy
@@ -33,29 +31,8 @@ interface Props {
 }
 
 function Requests({title, path, none, command}: Props) {
-  const [requests, setRequests] = useState<readonly Served[] | null>(null)
-  const [failure, setFailure] = useState<unknown>(null)
-  useEffect(() => {
-    const stopping = new AbortController()
-    let timer = 0
-    const read = async () => {
-      try {
-        const {requests} = await ask<{requests: readonly Served[]}>(path, {signal: stopping.signal})
-        setRequests(wholeOnes(requests).slice(0, shownMax))
-        setFailure(null)
-      } catch (thrown) {
-        if (stopping.signal.aborted) return
-        setFailure(thrown)
-        if (thrown instanceof Refusal && thrown.isForAccount) return
-      }
-      if (!stopping.signal.aborted) timer = window.setTimeout(read, readEveryMs)
-    }
-    void read()
-    return () => {
-      stopping.abort()
-      clearTimeout(timer)
-    }
-  }, [path])
+  const {value, failure} = usePolled<{readonly requests: readonly Served[]}>(path, readEveryMs)
+  const requests = value === null ? null : wholeOnes(value.requests).slice(0, shownMax)
   return (
     <section class="card" aria-label={t(title)}>
       <h2>{t(title)}</h2>

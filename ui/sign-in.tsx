@@ -29,7 +29,7 @@ export function SignIn({onSignedIn}: {readonly onSignedIn: () => void}) {
       </p>
       <label>
         {t('User')}
-        <input name="user" required autocomplete="username" value="root" />
+        <input name="user" required autocomplete="username" defaultValue="root" />
       </label>
       <label>
         {t('Password')}

@@ -77,6 +77,8 @@ const chinese = {
   'no answer': '没有响应',
 
   Spaces: '空间',
+  'Try again': '重试',
+  'There is no space {name}': '空间 {name} 不存在',
   'There are no spaces yet. This makes one with documents from a file:': '还没有空间。以下命令用文件中的文档创建一个：',
   '{docs} document(s), {partitions} partition(s)': '{docs} 个文档，{partitions} 个分区',
   Search: '搜索',

@@ -1,4 +1,4 @@
-/** That the command lines in the pages, also those that no test runs, name commands and flags that exist. */
+/** That the command lines in the pages and on the web page, also those that no test runs, name commands and flags that exist. */
 import {readdirSync, readFileSync} from 'node:fs'
 import {expect, test} from 'vitest'
 import {understand} from '../../src/cli/command-line.js'
@@ -25,6 +25,14 @@ function unknownIn(line: string): string[] {
 test.each(pages)('%s', (page) => {
   const lines = readFileSync(page, 'utf8').matchAll(/(?<=`|^|\$ |npx |^ +)vearchctl ([a-z][^`#|&;)\n]*)/gm)
   expect([...lines].flatMap(([, line = '']) => unknownIn(line.trim()))).toEqual([])
+})
+
+test('the web page', () => {
+  const files = readdirSync('ui', {recursive: true, encoding: 'utf8'}).filter((name) => name.endsWith('.tsx'))
+  const source = files.map((name) => readFileSync(`ui/${name}`, 'utf8')).join('\n')
+  const lines = [...source.matchAll(/(?<=[`'"])vearchctl ([a-z][^`'"]*)/g)].map(([, line = '']) => line)
+  expect(lines.length).toBeGreaterThan(3)
+  expect(lines.flatMap(unknownIn)).toEqual([])
 })
 
 test('a wrong command or flag is found', () => {

@@ -40,9 +40,11 @@ describe.skipIf(!hasBrowser)('the page of a router', () => {
 
   test('asks for an account, and refuses a wrong password', async () => {
     const {page, faults} = await visit(browser, url)
+    await page.getByLabel('User').fill('bo')
     await page.getByLabel('Password').fill('wrong')
     await page.keyboard.press('Enter')
     expect(await page.getByRole('alert').textContent()).toBe('The user name or the password is wrong.')
+    expect(await page.getByLabel('User').inputValue()).toBe('bo')
     await expectAccessible(page)
     expect(faults).toEqual([])
   })
@@ -108,6 +110,70 @@ describe.skipIf(!hasBrowser)('the page of a router', () => {
       await expect.poll(() => page.evaluate(isDrawn), {message: `${count} documents`}).toBe(true)
       expect(await page.getByRole('alert').count()).toBe(0)
     }
+    expect(faults).toEqual([])
+  })
+
+  test('says that a space does not exist, and shows it once it does', async () => {
+    const {page, faults} = await signedIn('data/db/late/schema')
+    await page.getByText('There is no space db/late').waitFor()
+    await expectAccessible(page)
+    const index = {type: 'INVERTED'}
+    const fields = [
+      {name: 'city', type: 'string', index},
+      {name: 'meta', type: 'json', index},
+      {name: 'v', type: 'vector', dimension: 2, index: {type: 'FLAT'}},
+    ]
+    await cluster.ask('POST', '/dbs/db/spaces?timeout=30000', {name: 'late', partition_num: 1, replica_num: 3, fields})
+    await page.goto(`${url}#/data/db/late/documents`)
+    await page.getByText('No documents match.').waitFor()
+    expect(faults).toEqual([])
+  })
+
+  test('filters by a text with a comma and by a long integer in JSON, and drops a page of an earlier filter', async () => {
+    const documents = Array.from({length: 120}, (_, n) => ({
+      _id: `${n}`,
+      city: n === 7 ? 'Paris, TX' : 'Paris',
+      meta: {serial: n < 3 ? 'odd' : 'even'},
+      v: [n, 0],
+    }))
+    const body = JSON.stringify({db_name: 'db', space_name: 'late', documents})
+      .replaceAll('"odd"', '9007199254740993')
+      .replaceAll('"even"', '9007199254740992')
+    const headers = {authorization: `Basic ${btoa('root:secret')}`}
+    await fetch(`${cluster.routers[0]?.url}/document/upsert`, {method: 'POST', headers, body})
+    const {page, faults} = await signedIn('data/db/late/documents')
+    await page.getByText('50 documents shown').waitFor()
+    // Only requests for a later page get no answer.
+    await page.route('**/document/scroll', (route) => route.request().postDataJSON().cursor ?? route.continue())
+    const dropped = page.waitForEvent('requestfailed')
+    await page.getByRole('button', {name: 'Show more'}).click()
+    await page.getByRole('button', {name: 'Add a filter'}).click()
+    await page.getByLabel('Operator').selectOption('=')
+    await page.getByLabel('Value').fill('Paris, TX')
+    await page.getByText('1 document shown').waitFor()
+    expect((await dropped).postDataJSON()).toMatchObject({cursor: expect.any(String)})
+
+    await page.getByRole('link', {name: 'Search'}).click()
+    await page.getByRole('checkbox', {name: '9007199254740993'}).check()
+    await expect.poll(() => page.locator('.hits li').count(), {timeout: 20_000}).toBe(3)
+    expect(faults).toEqual([])
+  })
+
+  test('loads the spaces again after a failure', async () => {
+    const {page, faults} = await signedIn('cluster')
+    await page.getByRole('heading', {name: 'Server 3'}).waitFor()
+    await page.route('**/dbs', (route) => route.abort(), {times: 1})
+    await page.getByRole('link', {name: 'Data'}).click()
+    await page.getByRole('button', {name: 'Try again'}).click()
+    await page.getByRole('heading', {name: 'Spaces'}).waitFor()
+    expect(faults).toEqual([])
+  })
+
+  test('says that the state is old while the router is frozen', async () => {
+    const {page, faults} = await signedIn('cluster')
+    await page.getByRole('heading', {name: 'Server 3'}).waitFor()
+    await page.route('**/ui/cluster?*', () => {})
+    await page.getByText('There is no newer one: the router does not answer').waitFor()
     expect(faults).toEqual([])
   })
 

@@ -1,8 +1,6 @@
 /** The cluster as it is now: its health, its servers with their replicas, what the doctor found, and what is changing. */
-import {useEffect, useState} from 'preact/hooks'
 import type {ClusterOverview, ShownChange, ShownFinding} from '../../src/admin/topics/console/cluster-overview.js'
-import {ask, Refusal} from '../api.js'
-import {Command, Failure, Figure, messageOf} from '../parts.js'
+import {Command, Failure, Figure, messageOf, usePolled} from '../parts.js'
 import {currentLanguage, number, t, type Word} from '../words.js'
 import {ServerOverviews} from './server-overviews.js'
 
@@ -10,7 +8,7 @@ import {ServerOverviews} from './server-overviews.js'
 const overviewEveryMs = 2_000
 
 export function ClusterView() {
-  const {overview, failure} = useOverview()
+  const {value: overview, failure} = usePolled<ClusterOverview>(`ui/cluster?lang=${currentLanguage()}`, overviewEveryMs)
   if (overview === null) {
     return failure === null ? <p class="waiting">{t('Looking at the cluster…')}</p> : <Failure reason={failure} />
   }
@@ -33,38 +31,6 @@ export function ClusterView() {
       </div>
     </>
   )
-}
-
-/** Asks again and again while the page is visible. */
-function useOverview(): {readonly overview: ClusterOverview | null; readonly failure: unknown} {
-  const [state, setState] = useState<{overview: ClusterOverview | null; failure: unknown}>({
-    overview: null,
-    failure: null,
-  })
-  useEffect(() => {
-    const stopping = new AbortController()
-    let timer = 0
-    const look = async () => {
-      if (document.visibilityState === 'visible') {
-        try {
-          const overview = await ask<ClusterOverview>(`ui/cluster?lang=${currentLanguage()}`, {signal: stopping.signal})
-          setState({overview, failure: null})
-        } catch (failure) {
-          if (stopping.signal.aborted) return
-          setState((known) => ({...known, failure}))
-          // Nothing changes for an account that may not look.
-          if (failure instanceof Refusal && failure.isForAccount) return
-        }
-      }
-      if (!stopping.signal.aborted) timer = window.setTimeout(look, overviewEveryMs)
-    }
-    void look()
-    return () => {
-      stopping.abort()
-      clearTimeout(timer)
-    }
-  }, [])
-  return state
 }
 
 const headlines: Readonly<Record<ClusterOverview['health']['word'], Word>> = {

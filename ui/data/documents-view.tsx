@@ -1,5 +1,5 @@
 /** Documents to browse and to filter. */
-import {useEffect, useState} from 'preact/hooks'
+import {useEffect, useRef, useState} from 'preact/hooks'
 import type {SpaceInfo} from '../../src/entity/report.js'
 import {quoted} from '../code.js'
 import {Command, Failure, Table} from '../parts.js'
@@ -22,32 +22,29 @@ export function DocumentsView({space}: {readonly space: SpaceInfo}) {
   const filterFields = filterFieldsOf(space)
   const filters = filterOf(filter, filterFields)
   const key = JSON.stringify(filters)
-  useEffect(() => {
-    const stopping = new AbortController()
-    const timer = setTimeout(async () => {
-      try {
-        const page = await readPage(space, {filters, limit}, stopping.signal)
-        setDocuments(page.documents)
-        setCursor(page.cursor ?? null)
-        setFailure(null)
-      } catch (thrown) {
-        if (!stopping.signal.aborted) setFailure(thrown)
-      }
-    }, typingMs)
-    return () => {
-      clearTimeout(timer)
-      stopping.abort()
-    }
-  }, [key])
-  const more = async () => {
+  const reading = useRef<AbortController | null>(null)
+  /** Only the latest read counts. */
+  const readAfter = async (earlier: readonly Doc[], from: string | null) => {
+    reading.current?.abort()
+    reading.current = new AbortController()
+    const {signal} = reading.current
     try {
-      const page = await readPage(space, {filters, cursor, limit})
-      setDocuments([...(documents ?? []), ...page.documents])
+      const page = await readPage(space, {filters, cursor: from, limit}, signal)
+      setDocuments([...earlier, ...page.documents])
       setCursor(page.cursor ?? null)
+      setFailure(null)
     } catch (thrown) {
-      setFailure(thrown)
+      if (!signal.aborted) setFailure(thrown)
     }
   }
+  useEffect(() => {
+    setCursor(null)
+    const timer = setTimeout(() => readAfter([], null), typingMs)
+    return () => {
+      clearTimeout(timer)
+      reading.current?.abort()
+    }
+  }, [key])
   const fields = scalarFieldsOf(space)
   const hasVectors = vectorFieldsOf(space).length > 0
   const cell = (document: Doc, name: string) => {
@@ -85,7 +82,7 @@ export function DocumentsView({space}: {readonly space: SpaceInfo}) {
         <Table label={t('Documents')} columns={['_id', ...fields]} rows={documents.map(rowOf)} />
       )}
       {cursor !== null && documents !== null && (
-        <button type="button" onClick={more}>
+        <button type="button" onClick={() => readAfter(documents, cursor)}>
           {t('Show more')}
         </button>
       )}

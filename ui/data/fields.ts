@@ -78,7 +78,12 @@ export function filterFieldsOf(space: SpaceInfo, sample: readonly Doc[] = []): r
     })
 }
 
-const jsonKinds: Readonly<Record<string, ValueKind>> = {string: 'texts', number: 'number', boolean: 'bool'}
+const jsonKinds: Readonly<Record<string, ValueKind>> = {
+  string: 'texts',
+  number: 'number',
+  bigint: 'number',
+  boolean: 'bool',
+}
 
 function pathsIn(field: string, sample: readonly Doc[]): readonly FilterField[] {
   const paths = new Map<string, FilterField>()

@@ -1,5 +1,5 @@
 /** Filters as rows of a form. A row that is not complete has no effect yet. */
-import {exactInteger} from '../api.js'
+import {exactNumber} from '../api.js'
 import {t} from '../words.js'
 import type {FilterField, ValueKind} from './fields.js'
 
@@ -38,32 +38,36 @@ export const noFilter: FilterState = {operator: 'AND', rows: []}
 const operators: Readonly<Record<ValueKind, readonly string[]>> = {
   number: ['=', '!=', '<', '<=', '>', '>='],
   date: ['=', '!=', '<', '<=', '>', '>='],
-  texts: ['IN', 'NOT IN'],
+  texts: ['IN', 'NOT IN', '=', '!='],
   bool: ['='],
 }
 
 /** Undefined if no row is complete. */
 export function filterOf({operator, rows}: FilterState, fields: readonly FilterField[]): Filter | undefined {
   const conditions = rows.flatMap((row) => {
-    const value = writtenValue(fields.find(({name}) => name === row.field)?.kind, row.value.trim())
+    const value = writtenValue(fields.find(({name}) => name === row.field)?.kind, row)
     return value === null ? [] : [{...row, value}]
   })
   return conditions.length === 0 ? undefined : {operator, conditions}
 }
 
-function writtenValue(kind: ValueKind | undefined, text: string): unknown {
-  if (kind === undefined || text === '') return null
-  if (kind === 'bool') return /^(true|false)$/.test(text) ? text === 'true' : null
-  if (kind === 'date') return text
-  if (kind === 'texts')
-    return text
-      .split(',')
-      .map((part) => part.trim())
-      .filter((part) => part !== '')
-  return /^-?[1-9]\d{15,}$/.test(text) ? exactInteger(text) : Number.isFinite(Number(text)) ? Number(text) : null
+function takesList({operator}: FilterRow): boolean {
+  return operator.endsWith('IN')
 }
 
-const placeholders = {number: '', date: '2026-01-31', bool: 'true, false'}
+function writtenValue(kind: ValueKind | undefined, row: FilterRow): unknown {
+  const text = row.value.trim()
+  if (kind === undefined || text === '') return null
+  if (kind === 'bool') return /^(true|false)$/.test(text) ? text === 'true' : null
+  if (kind === 'number') return Number.isFinite(Number(text)) ? exactNumber(text) : null
+  if (!takesList(row)) return text
+  return text
+    .split(',')
+    .map((part) => part.trim())
+    .filter((part) => part !== '')
+}
+
+const placeholders = {number: '', texts: '', date: '2026-01-31', bool: 'true, false'}
 
 interface Props {
   readonly fields: readonly FilterField[]
@@ -144,8 +148,8 @@ function Row({row, fields, onChange}: RowProps) {
       <input
         aria-label={t('Value')}
         inputMode={kind === 'number' ? 'decimal' : 'text'}
-        placeholder={kind === 'texts' ? t('one or more, with commas') : placeholders[kind]}
-        aria-invalid={row.value.trim() !== '' && writtenValue(kind, row.value.trim()) === null}
+        placeholder={takesList(row) ? t('one or more, with commas') : placeholders[kind]}
+        aria-invalid={row.value.trim() !== '' && writtenValue(kind, row) === null}
         value={row.value}
         onInput={({currentTarget: {value}}) => onChange({...row, value})}
       />

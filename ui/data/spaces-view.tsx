@@ -1,4 +1,5 @@
 /** The spaces of the cluster, and the views of the chosen one. */
+import {useState} from 'preact/hooks'
 import {Command, Failure, useLoaded} from '../parts.js'
 import {SearchView} from '../search/search-view.js'
 import {number, t, type Word} from '../words.js'
@@ -16,18 +17,37 @@ const views = [
 ] as const satisfies readonly (readonly [string, Word, unknown])[]
 
 export function SpacesView({path: [db, space, view = 'search']}: {readonly path: readonly string[]}) {
-  const {value: spaces, failure} = useLoaded('spaces', loadSpaces)
-  if (spaces === null) return failure === null ? <p class="waiting">…</p> : <Failure reason={failure} />
-  const [first] = spaces
-  if (first === undefined) {
+  const [attempt, setAttempt] = useState(0)
+  const {value, failure, isLoading} = useLoaded(JSON.stringify([db, space, view, attempt]), loadSpaces)
+  const spaces = value ?? []
+  const chosen = space === undefined ? spaces[0] : spaces.find((each) => each.db_name === db && nameOf(each) === space)
+  if (chosen === undefined && isLoading) return <p class="waiting">…</p>
+  if (chosen === undefined && failure !== null) {
+    return (
+      <>
+        <Failure reason={failure} />
+        <button type="button" onClick={() => setAttempt(attempt + 1)}>
+          {t('Try again')}
+        </button>
+      </>
+    )
+  }
+  if (spaces.length === 0) {
     return (
       <section class="card">
         <p>{t('There are no spaces yet. This makes one with documents from a file:')}</p>
-        <Command text="vearchctl documents import FILE --space DB/SPACE --create" />
+        <Command text="vearchctl documents import FILE --into DB/SPACE --create" />
       </section>
     )
   }
-  const chosen = spaces.find((each) => each.db_name === db && nameOf(each) === space) ?? first
+  if (chosen === undefined) {
+    return (
+      <section class="card">
+        <h1>{t('There is no space {name}', {name: `${db}/${space}`})}</h1>
+        <a href="#/data">{t('Spaces')}</a>
+      </section>
+    )
+  }
   const [, , View] = views.find(([name]) => name === view) ?? views[0]
   const address = addressOf(chosen)
   return (

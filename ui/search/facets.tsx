@@ -3,7 +3,7 @@
  * field. So the counts of a field follow the picks of all other fields, and not its own.
  */
 import type {SpaceInfo} from '../../src/entity/report.js'
-import {ask, exactInteger} from '../api.js'
+import {ask} from '../api.js'
 import {spaceIn} from '../data/documents.js'
 import type {FilterField} from '../data/fields.js'
 import {allOf, type Condition, type Filter} from '../data/filter-editor.js'
@@ -11,7 +11,7 @@ import {Failure, useLoaded} from '../parts.js'
 import {number, t} from '../words.js'
 import {bestIds, fusedRanks, type Search} from './search.js'
 
-type Value = string | number | boolean
+type Value = string | number | bigint | boolean
 export type Picks = ReadonlyMap<string, readonly Value[]>
 
 interface Facet {
@@ -20,10 +20,8 @@ interface Facet {
 }
 
 export function pickedConditions(picks: Picks, fields: readonly FilterField[]): readonly Condition[] {
-  return fields.flatMap(({name, kind}) => {
-    const value = (picks.get(name) ?? []).map((each) =>
-      kind === 'number' && typeof each === 'string' ? exactInteger(each) : each,
-    )
+  return fields.flatMap(({name}) => {
+    const value = picks.get(name) ?? []
     return value.length === 0 ? [] : [{field: name, operator: 'ONE OF', value}]
   })
 }
