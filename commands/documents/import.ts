@@ -9,7 +9,7 @@ import {
   type DocumentSchema,
   documentSchema,
 } from '../../src/admin/topics/documents/document-schema.js'
-import {importFile, previewFile} from '../../src/admin/topics/documents/import-file.js'
+import {type ImportWatcher, importFile, previewFile} from '../../src/admin/topics/documents/import-file.js'
 import type {ImportOptions} from '../../src/admin/topics/documents/import-options.js'
 import {type ImportedFile, importTotals} from '../../src/admin/topics/documents/import-totals.js'
 import {type OpenedFile, openFile} from '../../src/admin/topics/documents/opened-file.js'
@@ -26,6 +26,7 @@ import {
   holdsChunks,
   isTextPath,
   readTextFiles,
+  type TextFiles,
 } from '../../src/admin/topics/documents/text/text-files.js'
 import {offerWidening} from '../../src/admin/topics/documents/widening.js'
 import {type MasterRequest, requestPlan, sendRequests} from '../../src/admin/topics/entities/master-request.js'
@@ -39,7 +40,7 @@ import {type Result, shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {boolean, string as text} from '../../src/cli/parameters/flags.js'
 import {documentView, importView, textImportView} from '../../src/cli/views/documents-view.js'
-import {sentence, type Text} from '../../src/entity/sentence.js'
+import {joined, sentence, type Text} from '../../src/entity/sentence.js'
 import {shellWord} from '../../src/entity/shell-word.js'
 import {CodedError} from '../../src/errors/coded-error.js'
 import {fileFormats} from '../../src/formats/row-source.js'
@@ -208,11 +209,16 @@ A row that cannot be written does not stop the others: it is reported, and kept 
     const [other] = files.others
     if (other !== undefined)
       this.#note(job, sentence`left out, as neither Markdown nor plain text: ${files.others.length}, such as ${other}`)
+    const [unicode] = files.inUnicode
+    if (unicode !== undefined)
+      this.#note(job, sentence`read as Unicode despite --encoding: ${files.inUnicode.length}, such as ${unicode}`)
     const file = chunkTable(files)
     const target = await this.#prepare(file, job, true)
     if ('rows' in target) return target
     const {schema, embedding} = target
-    const {added, stale, gone} = await this.session.withoutDefaultTimeout(() => chunkChanges(calls, schema, files))
+    const {added, stale, gone} = await this.session.withoutDefaultTimeout(() =>
+      chunkChanges(this.env.disk, calls, schema, files),
+    )
     const steps = [
       {
         step: `write ${counted(files.chunks.length, 'chunk')} (${added} new) and remove ${stale.length}`,
@@ -224,7 +230,8 @@ A row that cannot be written does not stop the others: it is reported, and kept 
     const plan = proposal('documents import', steps, {needsApproval: gone.length > 0, isDestructive: gone.length > 0})
     return this.carryOut(plan, () =>
       this.session.withoutDefaultTimeout(async () => {
-        const imported = await importFile(this.session, {...job, ...target, file, isFirst: true})
+        const watcher = namingSources(job.watcher, files)
+        const imported = await importFile(this.session, {...job, ...target, watcher, file, isFirst: true})
         const {warnings} = await importTotals(this.env.disk, [imported])
         const {rows: chunks, refused, seconds} = imported
         const removed = refused === 0 ? await deleteByIds(calls, into, stale) : 0
@@ -262,8 +269,8 @@ A row that cannot be written does not stop the others: it is reported, and kept 
     const wish = {fields: isChunks && String(embed) === 'text' ? ['heading', 'text'] : embed, model, url}
     const embedded = (known: readonly DocumentField[]) =>
       this.session.withoutDefaultTimeout(() => missingVectorField(known, wish, how))
-    // The same command can be run again, unless it would add rows to a space that it is not known to have made.
-    const isRepeated = resume || isChunks || embed !== undefined || existing?.documents === 0
+    // The same command can be run again, unless it would add rows to a space that it is not known to have made, or double them.
+    const isRepeated = resume || isChunks || (embed !== undefined && hasIds(file, options)) || existing?.documents === 0
     let requests: readonly MasterRequest[]
     if (existing === null || (create && !isRepeated)) {
       const creation = await creationFor(this.session, calls, {
@@ -345,6 +352,23 @@ A row that cannot be written does not stop the others: it is reported, and kept 
       resume,
       startsAgain: (this.globals.force ?? []).includes('unfinished'),
     }
+  }
+}
+
+function hasIds({source}: OpenedFile, {usesRowNumbers, map, skip}: ImportOptions): boolean {
+  const names = [...map.keys(), ...source.columns.filter((column) => !skip.includes(column))]
+  return usesRowNumbers || names.some((name) => /^_?id$/i.test(name))
+}
+
+/** The number of a refused chunk would not tell where it is. */
+function namingSources(watcher: ImportWatcher, {chunks}: TextFiles): ImportWatcher {
+  return {
+    onProgress: (progress) => watcher.onProgress(progress),
+    onWait: (reason) => watcher.onWait(reason),
+    onRefused(row, file, hasLines) {
+      const chunk = chunks[row.place - 1]
+      watcher.onRefused({...row, reason: joined([`${chunk?.source}:${chunk?.line}`, row.reason], ': ')}, file, hasLines)
+    },
   }
 }
 

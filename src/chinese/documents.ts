@@ -171,6 +171,7 @@ export const documentsChinese = {
   'to see some: vearchctl documents sample {}': '查看一些文档：vearchctl documents sample {0}',
   '{} has no field {}': '{0} 没有字段 {1}',
   '{} has no vector field {}': '{0} 没有向量字段 {1}',
+  '{} has no vector field': '{0} 没有向量字段',
   '{} has several vector fields': '{0} 有多个向量字段',
   '{} is a text: compare it with == or in': '{0} 是文本：请用 == 或 in 比较',
   '{} is a vector': '{0} 是向量',

@@ -50,6 +50,7 @@ export const textChinese = {
   'import into a new space, with --create': '请用 --create 导入新的空间',
   'left out, as neither Markdown nor plain text: {}, such as {}':
     '既非 Markdown 也非纯文本而未导入的文件：{0}，例如 {1}',
+  'read as Unicode despite --encoding: {}, such as {}': '不按 --encoding 而按 Unicode 读取的文件：{0} 个，例如 {1}',
   'old chunks stay until no new one is refused: {}': '旧文本块会保留到没有新文本块被拒绝为止：{0}',
   '{} is read as text, and {} as a table': '{0} 按文本读取，而 {1} 按表格读取',
   'import them one after the other, or read all as text with --format text':

@@ -124,6 +124,45 @@ test('the rows of a table get the vectors of their texts, the last row of an id 
   expect(stored.data?.map(({title_vector: vector}) => Array.isArray(vector))).toEqual([true, false])
 })
 
+test('the chunks of a file that the folder leaves out stay while it exists', async () => {
+  await write({'mixed/a.md': 'a cat', 'mixed/b.rst': 'a dog'})
+  const both = ['import', path('mixed'), path('mixed/b.rst'), '--format', 'text', '--into', 't/mixed']
+  expect((await runJson(words(...both, '--create', '--yes'))).body.data).toMatchObject([{new: 2}])
+  expect((await importing('mixed', 'mixed')).body.data).toMatchObject([{new: 0, removed: 0}])
+  await rm(path('mixed/b.rst'))
+  expect((await importing('mixed', 'mixed', '--yes')).body.data).toMatchObject([{new: 0, removed: 1}])
+  const {body} = await runJson(words('search', 't/mixed', '--like', 'x'))
+  expect(body.error?.message).toBe('t/mixed has no vector field')
+})
+
+test('--encoding leaves the files of a folder in UTF-8 as they are', async () => {
+  await write({'old/new.txt': 'a café', 'old/old.txt': Buffer.from('a thé', 'latin1')})
+  const flags = ['--create', '--yes', '--encoding', 'windows-1252']
+  const {stderr} = await runCli(words('import', path('old'), '--into', 't/old', ...flags))
+  expect(stderr).toMatch(/read as Unicode despite --encoding: 1, such as .*new.txt/)
+  expect((await found('old', 'café thé'))?.map(({text}) => text).toSorted()).toEqual(['a café', 'a thé'])
+})
+
+test('a refused chunk is named by its file and line', async () => {
+  await write({'refused/a.md': '# One\n\na cat'})
+  await importing('refused', 'refused', '--create', ...embed('text'))
+  await write({'refused/b.md': '# Two\n\na dog'})
+  endpoint.script.push({status: 400})
+  const {code, stderr} = await runCli(words('import', path('refused'), '--into', 't/refused'), {cwd: directory})
+  expect([code, stderr]).toEqual([8, expect.stringMatching(/refused\/b.md:1: .*status 400/)])
+})
+
+test.each([
+  ['plain.csv', 'title\na cat\na dog', false],
+  ['keyed.jsonl', '{"id":"a","title":"a cat"}\n{"id":"b","title":"a dog"}', true],
+])('--create --embed can be repeated only if the rows have ids: %s', async (name, content, hasIds) => {
+  await write({[name]: content})
+  const space = name.slice(0, name.indexOf('.'))
+  expect((await importing(name, space, '--create', '--yes')).code).toBe(0)
+  expect((await importing(name, space, '--create', ...embed('title'))).code === 0).toBe(hasIds)
+  expect(await cluster.ask('POST', '/document/count', {db_name: 't', space_name: space})).toMatchObject({total: 2})
+})
+
 test('a file named .txt is a table only if it looks like one', async () => {
   await write({
     'prose.txt': 'Dear all, hello.\nSee you.\n\nBye',

@@ -26,6 +26,8 @@ export interface CliOptions {
   readonly environment?: NodeJS.ProcessEnv
   /** Arguments for node itself, before the program. */
   readonly nodeArgs?: readonly string[]
+  /** The working directory. */
+  readonly cwd?: string
   /** Written to the standard input. */
   readonly input?: string | Uint8Array
   /** Called with the process after it was spawned, for example to read its first output and end it. */
@@ -73,9 +75,10 @@ function openRunner(): Promise<CommandRunner> {
 }
 
 function runProcess(args: readonly string[], options: CliOptions): Promise<CliRun> {
-  const {environment = {}, nodeArgs = [], input = '', onStart = () => {}} = options
+  const {environment = {}, cwd, nodeArgs = [], input = '', onStart = () => {}} = options
   const child = spawn(process.execPath, [...nodeArgs, binary, ...args], {
     stdio: 'pipe',
+    cwd,
     env: {PATH: process.env.PATH, HOME: home, ...noCloud, ...environment},
   })
   let stdout = ''

@@ -52,6 +52,12 @@ test('what passes is tried again, after the time that the endpoint asks for', as
   expect(sleeps).toEqual([7_000, 20, expect.closeTo(500, -3)])
 })
 
+test('that time may be given as a date', async () => {
+  script.push({status: 429, headers: {'retry-after': new Date(Date.now() + 3_600_000).toUTCString()}})
+  await embedder().vectorOf('a')
+  expect(sleeps).toEqual([60_000])
+})
+
 test('retries end', async () => {
   script.push(...Array(20).fill({status: 500, body: {error: 'broken'}}))
   await expect(embedder().vectorOf('a')).rejects.toThrow(/status 500: broken/)

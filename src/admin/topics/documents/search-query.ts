@@ -50,6 +50,7 @@ export function searchedField({fields, db, space}: DocumentSchema, name: string 
   const field =
     name === undefined ? (vectors.length === 1 ? vectors[0] : undefined) : vectors.find((each) => each.name === name)
   if (field !== undefined) return field
+  if (vectors.length === 0) throw new CodedError('USAGE', sentence`${`${db}/${space}`} has no vector field`)
   const names = vectors.map((each) => each.name).join(', ')
   throw name === undefined
     ? new CodedError('USAGE', sentence`${`${db}/${space}`} has several vector fields`, {

@@ -50,9 +50,9 @@ export function endpointModel(model: string, address: string, options: ModelOpti
     withTimeout({clock: env.clock, signal}, answerTimeoutMs, async (until) => {
       const body = JSON.stringify({model, input, encoding_format: 'float'})
       const reply = await fetch(`${url}/embeddings`, {method: 'POST', headers, body, redirect: 'manual', signal: until})
-      const retryAfterMs = Number(
-        reply.headers.get('retry-after-ms') ?? Number(reply.headers.get('retry-after')) * 1_000,
-      )
+      const after = reply.headers.get('retry-after') ?? '0'
+      const afterMs = Number.isNaN(Number(after)) ? Date.parse(after) - env.clock.wallMs() : Number(after) * 1_000
+      const retryAfterMs = Number(reply.headers.get('retry-after-ms') ?? afterMs)
       return {status: reply.status, body: await reply.text(), retryAfterMs}
     }).catch((thrown: unknown) => {
       signal.throwIfAborted()

@@ -8,7 +8,7 @@ import {createHash} from 'node:crypto'
 import {basename, dirname, join, relative, resolve} from 'node:path'
 import {sentence} from '../../../../entity/sentence.js'
 import type {Disk} from '../../../../env/disk.js'
-import {CodedError} from '../../../../errors/coded-error.js'
+import {CodedError, tolerating} from '../../../../errors/coded-error.js'
 import {openBytes} from '../../../../formats/file-bytes.js'
 import {textOfFile} from '../../../../formats/file-text.js'
 import type {Row} from '../../../../formats/row-source.js'
@@ -25,13 +25,15 @@ export interface SourcedChunk extends TextChunk {
 }
 
 export interface TextFiles {
-  /** The names of the folders and files that were given, with which their sources begin. */
-  readonly roots: readonly string[]
+  /** The folders and files that were given. Their sources begin with `name`. */
+  readonly roots: readonly {readonly name: string; readonly path: string}[]
   /** Also those without any text. */
   readonly sources: ReadonlySet<string>
   readonly chunks: readonly SourcedChunk[]
   /** Files in the folders that are not named like text. */
   readonly others: readonly string[]
+  /** Files that were not read in the named encoding, because they are in UTF-8 or UTF-16. */
+  readonly inUnicode: readonly string[]
 }
 
 export interface TextImportRow {
@@ -114,12 +116,12 @@ export async function readTextFiles(
   if (paths.includes('-'))
     throw new CodedError('USAGE', sentence`chunks need the name of their file, and the standard input has none`)
   const pathBySource = new Map<string, string>()
-  const roots: string[] = []
+  const roots: {name: string; path: string}[] = []
   const others: string[] = []
   for (const path of paths) {
     const isFile = !(await isFolder(disk, path))
     const root = sourceName(path, isFile)
-    roots.push(root)
+    roots.push({name: root, path})
     let hasText = false
     for await (const file of filesBelow(disk, path, [])) {
       const source = join(root, relative(path, file))
@@ -140,9 +142,13 @@ export async function readTextFiles(
     })
   }
   const chunks: SourcedChunk[] = []
+  const inUnicode: string[] = []
   let characters = 0
   for (const [source, path] of pathBySource) {
-    const content = await contentOf(disk, path, encoding, charactersMax - characters)
+    const lengthMax = charactersMax - characters
+    const isUnicode = encoding !== null && pathBySource.size > 1 && (await hasUnicode(disk, path, lengthMax))
+    if (isUnicode) inUnicode.push(path)
+    const content = await contentOf(disk, path, isUnicode ? null : encoding, lengthMax)
     characters += content.length
     const repeats = new Map<string, number>()
     for (const chunk of textChunks(content, format === null ? markdownName.test(path) : format === 'markdown')) {
@@ -152,10 +158,10 @@ export async function readTextFiles(
       chunks.push({_id: `${source}#${hash}${repeat === 0 ? '' : `-${repeat}`}`, source, ...chunk})
     }
   }
-  return {roots, sources: new Set(pathBySource.keys()), chunks, others}
+  return {roots, sources: new Set(pathBySource.keys()), chunks, others, inUnicode}
 }
 
-/** The path from the working directory. Outside of it, the path from the folder's own name on. */
+/** The path from the working directory. For that directory and outside of it, the path from the folder's own name on. */
 function sourceName(path: string, isFile: boolean): string {
   const [whole, fromHere] = [resolve(path), relative('.', path)]
   if (fromHere !== '' && !/^\.\.(?:\/|$)/.test(fromHere)) return fromHere
@@ -192,15 +198,20 @@ async function contentOf(disk: Disk, path: string, encoding: string | null, leng
   }
 }
 
+/** Whether a file can be read without a named encoding, and has more than ASCII. */
+async function hasUnicode(disk: Disk, path: string, lengthMax: number): Promise<boolean> {
+  return /\P{ASCII}/u.test(await contentOf(disk, path, null, lengthMax).catch(tolerating('USAGE', '')))
+}
+
 /** The chunks as a table. It is not resumed like a file: to import it again costs little. */
-export function chunkTable({roots: [root = ''], chunks}: TextFiles): OpenedFile {
+export function chunkTable({roots: [root], chunks}: TextFiles): OpenedFile {
   const rows = chunks.map((chunk, at): Row => ({place: at + 1, cells: columns.map((column) => chunk[column])}))
   const pieces = (async function* () {
     yield rows
   })()
   const close = async () => {}
   const source = {format: 'jsonl', hasLines: false, columns, pieces, close, bytes: {total: 1, read: 1}} as const
-  return {path: basename(root), isFile: false, source, head: rows, pieces, close}
+  return {path: basename(root?.name ?? ''), isFile: false, source, head: rows, pieces, close}
 }
 
 export interface ChunkChanges {
@@ -212,8 +223,16 @@ export interface ChunkChanges {
   readonly gone: readonly string[]
 }
 
-/** Documents of other folders, and those that are no chunks, are never stale. Errors: those of the routers. */
-export async function chunkChanges(calls: MasterCalls, space: DocumentSchema, files: TextFiles): Promise<ChunkChanges> {
+/**
+ * Documents of other folders, and those that are no chunks, are never stale. Nor are the chunks of a file that exists but was not
+ * read, such as a hidden one that an earlier import named. Errors: those of the routers.
+ */
+export async function chunkChanges(
+  disk: Disk,
+  calls: MasterCalls,
+  space: DocumentSchema,
+  files: TextFiles,
+): Promise<ChunkChanges> {
   const wanted = new Set(files.chunks.map(({_id: id}) => id))
   const stale: string[] = []
   const gone = new Set<string>()
@@ -224,9 +243,13 @@ export async function chunkChanges(calls: MasterCalls, space: DocumentSchema, fi
     for (const id of page.documents.map(({_id}) => String(_id))) {
       const [, source] = /^(.+)#[\da-f]{12}(?:-\d+)?$/s.exec(id) ?? []
       if (wanted.delete(id) || source === undefined) continue
-      if (!files.roots.some((root) => `${source}/`.startsWith(`${root}/`))) continue
+      const root = files.roots.find(({name}) => `${source}/`.startsWith(`${name}/`))
+      if (root === undefined) continue
+      if (!files.sources.has(source) && !gone.has(source)) {
+        if (await disk.exists(join(root.path, relative(root.name, source)))) continue
+        gone.add(source)
+      }
       stale.push(id)
-      if (!files.sources.has(source)) gone.add(source)
     }
     cursor = page.cursor
   } while (cursor !== null)
