@@ -279,6 +279,13 @@ test.each<[string, Change, Build, RegExp[], string[]]>([
     [],
   ],
   [
+    'a space is being restored',
+    (cluster) => cluster.editSpace({version: 1, enabled: false}),
+    (snapshot) => planDrain(snapshot, n(3)),
+    [/^partition 1: it is still being filled/, /^partition 2: it is still being filled/],
+    [],
+  ],
+  [
     'a new partition does not serve yet',
     (cluster) => cluster.beginSplit([3]),
     (snapshot) => planDrain(snapshot, n(3)),

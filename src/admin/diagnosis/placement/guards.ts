@@ -5,6 +5,7 @@
 
 import type {NodeId} from '../../../entity/ids.js'
 import {sentence} from '../../../entity/sentence.js'
+import {isBeingCreated} from '../../../entity/space.js'
 import {CodedError} from '../../../errors/coded-error.js'
 import {refused} from '../../session/changes/proposal.js'
 import {type ClusterSnapshot, isAlive, serverOf} from '../../snapshot/cluster-snapshot.js'
@@ -36,6 +37,8 @@ export function guardReplicaSet(
   const {id} = observed
   const why = `vearchctl why partition ${id}`
   if (observed.listing === null) throw refused(sentence`partition ${id} belongs to no space`, why)
+  if (isBeingCreated(observed.listing.space.value))
+    throw refused(sentence`partition ${id}: it is still being filled; repeat this afterwards`, 'vearchctl tasks list')
   if (add !== undefined && replicas.includes(add))
     throw refused(sentence`partition ${id} already has a replica on node ${add}`, sentence`nothing to do`)
   if (remove !== undefined && !replicas.includes(remove))
