@@ -107,6 +107,8 @@ export const serversChinese = {
   'the copy of key {} differs, so the metadata was not moved': '键 {0} 的副本不一致，因此元数据没有迁移',
   'the copy has the additional key {}, so the metadata was not moved': '副本中多出键 {0}，因此元数据没有迁移',
   'the etcd of the other masters does not accept this one: {}': '其他 master 的 etcd 不接受本节点：{0}',
+  'first start or remove the member that does not respond: vearchctl master etcd status':
+    '请先启动或移除无响应的成员：vearchctl master etcd status',
   'if a master has embedded metadata, first run there: vearchctl master etcd migrate':
     '如果某个 master 使用内嵌元数据，请先在其上运行：vearchctl master etcd migrate',
   'data directory {} does not exist on this machine': '本机没有数据目录 {0}',

@@ -24,8 +24,8 @@ const learnerPollMs = 200
 type NewcomerEnv = Pick<Env, 'clock' | 'random' | 'disk' | 'log' | 'failpoints'>
 
 /**
- * Returns null if this member has data, or if no etcd of the other masters lacks it. Otherwise it has become a learner
- * there.
+ * Returns null if this member has joined or brings data of its own, or if no etcd of the other masters answers. Otherwise
+ * it is a learner there, perhaps since a start that was interrupted.
  */
 export async function newcomerTo(
   env: NewcomerEnv,
@@ -34,13 +34,14 @@ export async function newcomerTo(
   const own = authorityOf(spec.host, spec.clientPort)
   const {endpoints, ...user} = await etcdAccess(env.disk, config)
   const others = endpoints.filter((endpoint) => endpoint !== own)
-  const known = [join(spec.dataDir, 'member'), spec.restartMarker]
-  if (others.length === 0 || (await Promise.all(known.map((path) => env.disk.exists(path)))).includes(true)) return null
+  if (others.length === 0 || (await env.disk.exists(spec.restartMarker))) return null
+  const hasData = await env.disk.exists(join(spec.dataDir, 'member'))
   const etcd = new EtcdMaintenance({endpoints: others, ...user}, env)
   try {
     const isThis = ({peerUrls}: EtcdMember) => peerUrls.some((url) => isPeerOf(spec, url))
     const members = await etcd.members({signal, timeoutMs: questionMs}).catch(() => [])
-    if (members.length === 0 || members.some((member) => isThis(member) && member.clientUrls.length > 0)) {
+    const {isLearner = false, clientUrls = []} = members.find(isThis) ?? {}
+    if (members.length === 0 || (!isLearner && (hasData || clientUrls.length > 0))) {
       etcd.close()
       return null
     }
@@ -71,7 +72,9 @@ async function addLearner(env: NewcomerEnv, etcd: EtcdMaintenance, peerUrl: stri
       const {errorName, detail} = toCodedError(cause)
       if (!detail.includes('too many learner')) {
         throw new CodedError(errorName, sentence`the etcd of the other masters does not accept this one: ${detail}`, {
-          hint: sentence`if a master has embedded metadata, first run there: vearchctl master etcd migrate`,
+          hint: detail.includes('unhealthy cluster')
+            ? sentence`first start or remove the member that does not respond: vearchctl master etcd status`
+            : sentence`if a master has embedded metadata, first run there: vearchctl master etcd migrate`,
           cause,
         })
       }

@@ -207,7 +207,9 @@ export class EtcdSupervisor {
       const {level, message, fields} = parseLine(line)
       log[level]('etcd.log', {message, ...fields})
     })
-    if (child.pid !== undefined) await writePidFile(disk, this.spec, child.pid)
+    // On a full or read-only disk, etcd fails too, and its exit is what gets reported.
+    const unwritten = (thrown: unknown) => log.warn('etcd.pid.failed', {error: String(thrown)})
+    if (child.pid !== undefined) await writePidFile(disk, this.spec, child.pid).catch(unwritten)
     return ended
   }
 

@@ -1,4 +1,5 @@
 /** A cluster that began with one master and embedded metadata gets an etcd, and then two more masters. */
+import {existsSync} from 'node:fs'
 import {mkdir, readFile, rm, writeFile} from 'node:fs/promises'
 import {dirname, join} from 'node:path'
 import {afterEach, expect} from 'vitest'
@@ -76,6 +77,12 @@ etcd_client_port = ${client}
   await rm(join(cluster.directory, 'm3', 'data'), {recursive: true})
   const removed = await runCli(['master', 'members', 'remove', 'm3', '--conf', await confWith('m2', others), '--yes'])
   expect(removed.code, removed.stderr).toBe(0)
+  started.splice(2)
+  // Its first attempt is killed as soon as its etcd has a log, when it is still a learner.
+  const interrupted = startMaster('m3', await confWith('m3', others))
+  const log = join(cluster.directory, 'm3', 'data', 'etcd', 'm3', 'member', 'wal')
+  await until('the new member has a log', () => existsSync(log), 60_000)
+  await interrupted.end('SIGKILL')
   started.splice(2)
   startMaster('m3', await confWith('m3', others))
   await until('the third master is back', () => isReady('m3'), 90_000)
