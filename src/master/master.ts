@@ -307,8 +307,7 @@ export class Master {
     await this.deletions.rounds.stop()
     await this.reconciler.stop()
     await this.background.stop(stopGraceMs)
-    await this.#session.stop()
-    await this.#taskSession.stop()
+    await Promise.all([this.#session.stop(), this.#taskSession.stop()])
     await this.dependencies.view.stop()
   }
 }

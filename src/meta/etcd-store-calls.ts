@@ -12,7 +12,7 @@
  */
 import {createSecureContext} from 'node:tls'
 import {Channel, credentials, InterceptingCall, type Interceptor} from '@grpc/grpc-js'
-import {Etcd3, type IOptions} from 'etcd3'
+import {Etcd3, GRPCDeadlineExceededError, type IOptions} from 'etcd3'
 import type {Env} from '../env/env.js'
 import {assert} from '../errors/assert.js'
 import {CodedError, type Outcome} from '../errors/coded-error.js'
@@ -48,6 +48,8 @@ export interface Endpoint {
 const callTimeoutMs = 5_000
 const attemptTimeoutMs = 1_000
 const authenticationTimeoutMs = 5_000
+/** A call that meets its deadline fails within this time, with a reason that says more. */
+const lateMs = 100
 const avoidMs = 1_000
 const backoffFirstMs = 20
 const backoffMaxMs = 500
@@ -178,8 +180,12 @@ export class EtcdCalls {
       const {client, isPlain} = endpoint
       const hasLoggedIn = this.#logsIn
       const deadline = clock.wallMs() + Math.min(leftMs, repeatable ? attemptTimeoutMs : leftMs)
+      // The deadline does not bound a login that precedes the call.
+      const late = new AbortController()
+      const timer = clock.after(leftMs + lateMs, () => late.abort(new GRPCDeadlineExceededError('no answer in time')))
       try {
-        return await orAborted(send(client, {deadline}, endpoint.address), signal)
+        const answer = orAborted(send(client, {deadline}, endpoint.address), late.signal)
+        return await orAborted(answer, signal).finally(() => timer.cancel())
       } catch (thrown) {
         if (signal?.aborted) throw cancelled(signal, repeatable ? 'rejected' : 'unknown')
         if (this.followTls(endpoint, isPlain, thrown) && clock.nowMs() < endsAtMs) continue

@@ -99,6 +99,20 @@ describe.each(clients)('%s gets a new token', (_, open) => {
   })
 })
 
+test('a call ends at its own timeout while the login gets no answer', async () => {
+  const store = new EtcdStore(options(), env)
+  etcd.pause()
+  try {
+    // The login's own failure would name its five seconds.
+    await expect(store.get('/a', {timeoutMs: 200})).rejects.toMatchObject({
+      detail: `${etcd.endpoint}: no answer in time`,
+    })
+  } finally {
+    etcd.resume()
+    await store.close()
+  }
+})
+
 describe('a refusal because of the user is not reported as an etcd that cannot be reached:', () => {
   const denied = {errorName: 'META_REFUSED', exitCode: 5, hint: expect.not.stringContaining('running')}
 
