@@ -19,6 +19,7 @@ import type {EtcdSupervisor} from './etcd-supervisor.js'
 const questionMs = 1_000
 /** Etcd refuses a membership change until its members have been connected for five seconds. */
 const changeMs = 20_000
+const promotionMs = 2_000
 const learnerPollMs = 200
 
 type NewcomerEnv = Pick<Env, 'clock' | 'random' | 'disk' | 'log' | 'failpoints'>
@@ -119,8 +120,8 @@ export class EtcdNewcomer {
     for (;;) {
       const members = await etcd.members({signal, timeoutMs: changeMs})
       if (members.find((member) => member.id === id)?.isLearner !== true) return
-      // Refused until the member has the log.
-      await etcd.promoteMember(id, {signal, timeoutMs: changeMs}).catch(() => {})
+      // Refused until the member has the log. A refusal takes the whole timeout if another master is down.
+      await etcd.promoteMember(id, {signal, timeoutMs: promotionMs}).catch(() => {})
       await env.clock.sleep(learnerPollMs, signal)
     }
   }
