@@ -13,7 +13,7 @@ import {refused} from '../session/changes/proposal.js'
 import {unknownNode} from '../session/node-calls.js'
 import type {CordonRecord} from '../session/records/metadata.js'
 import {type ClusterSnapshot, isAlive} from '../snapshot/cluster-snapshot.js'
-import {isChanging, type ObservedPartition} from '../snapshot/observed-partition.js'
+import {isChanging} from '../snapshot/observed-partition.js'
 import {leadersByNode} from '../snapshot/replica-facts.js'
 import {blockedBy, type Plan} from './plan.js'
 import {type DraftOptions, flagsText, PlanDraft} from './plan-draft.js'
@@ -93,7 +93,7 @@ function emptied(snapshot: ClusterSnapshot, node: NodeId, {to = null, ...rest}: 
   moveAll(draft, node, to)
   // The failure record stays as long as partitions name the node, because it may have the only copy of one that could
   // not be moved.
-  if (snapshot.metadata.failServers.has(node) && held(draft, node).length === 0) draft.forget(node)
+  if (snapshot.metadata.failServers.has(node) && draft.placements.on(node).length === 0) draft.forget(node)
   return draft.build()
 }
 
@@ -105,7 +105,7 @@ export function planForget(snapshot: ClusterSnapshot, node: NodeId, options: Opt
     throw new CodedError('NOT_FOUND', sentence`node ${node} has no failure record`, {hint: 'vearchctl node list'})
   }
   const draft = new PlanDraft(snapshot, {action: `node forget ${node}`, ...options})
-  const left = held(draft, node)
+  const left = draft.placements.on(node)
   if (left.length > 0 && !isAlive(snapshot, node)) {
     throw refused(
       sentence`partitions ${left.map(({id}) => id).join(', ')} still have replicas on node ${node}`,
@@ -122,7 +122,7 @@ export function planForget(snapshot: ClusterSnapshot, node: NodeId, options: Opt
 
 function moveAll(draft: PlanDraft, node: NodeId, to: NodeId | null): void {
   const changing = [...draft.snapshot.partitions.values()].filter((observed) => isChanging(observed, node))
-  for (const observed of new Set([...held(draft, node), ...changing])) {
+  for (const observed of new Set([...draft.placements.on(node), ...changing])) {
     const {placement} = draft.observed(observed.id)
     if (placement.leader === null || !isAlive(draft.snapshot, placement.leader)) {
       draft.block(blockedBy('plan.blocked.noLeader', {partition: observed.id}))
@@ -133,6 +133,7 @@ function moveAll(draft: PlanDraft, node: NodeId, to: NodeId | null): void {
     else if (target === undefined) draft.block(blockedBy('plan.blocked.noTarget', {partition: observed.id, node}))
     else draft.attempt(observed.id, () => draft.move(observed.id, node, target))
   }
+  draft.empties(node)
 }
 
 function transferLeaders(
@@ -141,7 +142,7 @@ function transferLeaders(
   {to = null, max = null}: {readonly to?: NodeId | null; readonly max?: number | null} = {},
 ): void {
   const leading = leadersByNode(draft.snapshot)
-  const led = held(draft, node).filter(({id}) => draft.observed(id).placement.leader === node)
+  const led = draft.placements.on(node).filter(({id}) => draft.observed(id).placement.leader === node)
   for (const {id} of led.slice(0, max ?? led.length)) {
     const target = to ?? draft.nextLeader(id, node, leading)
     if (target === null) {
@@ -151,16 +152,6 @@ function transferLeaders(
     draft.attempt(id, () => draft.transfer(id, target))
     leading.set(target, (leading.get(target) ?? 0) + 1)
   }
-}
-
-/**
- * The partitions of a node according to their raft groups, or according to the records if no member of a group
- * answered.
- */
-function held(draft: PlanDraft, node: NodeId): ObservedPartition[] {
-  return [...draft.snapshot.partitions.values()].filter(
-    ({id, listing}) => listing !== null && draft.placements.of(id)?.replicas.includes(node) === true,
-  )
 }
 
 function requireKnown({metadata, partitions}: ClusterSnapshot, node: NodeId): void {

@@ -2,6 +2,7 @@
 import type {NodeId, PartitionId} from '../../entity/ids.js'
 import {type PartitionPlacement, presentPlacement} from '../diagnosis/placement/candidates.js'
 import type {ClusterSnapshot} from '../snapshot/cluster-snapshot.js'
+import type {ObservedPartition} from '../snapshot/observed-partition.js'
 import type {Step} from './plan.js'
 
 export class Placements {
@@ -15,6 +16,12 @@ export class Placements {
     if (changed !== undefined) return changed
     const observed = this.snapshot.partitions.get(id)
     return observed === undefined ? undefined : presentPlacement(observed)
+  }
+
+  /** The partitions of a node according to their raft groups, or according to the records if no member of a group answered. */
+  on(node: NodeId): ObservedPartition[] {
+    const all = [...this.snapshot.partitions.values()]
+    return all.filter(({id, listing}) => listing !== null && this.of(id)?.replicas.includes(node) === true)
   }
 
   /** The partitions that the steps changed. */

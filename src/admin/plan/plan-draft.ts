@@ -126,6 +126,11 @@ export class PlanDraft {
     this.#verify.push({expect: 'cured', code, subject})
   }
 
+  /** Replicas that are placed on the node while the plan runs are then reported. A blocked plan reports what it leaves anyway. */
+  empties(node: NodeId): void {
+    if (this.#blocked.length === 0) this.#verify.push({expect: 'empty', node})
+  }
+
   block(reason: Message): void {
     this.#blocked.push(reason)
   }

@@ -74,6 +74,7 @@ export interface Precondition {
 export type Verify =
   | {readonly expect: 'replicas'; readonly partition: PartitionId; readonly replicas: readonly NodeId[]}
   | {readonly expect: 'leader'; readonly partition: PartitionId; readonly leader: NodeId}
+  | {readonly expect: 'empty'; readonly node: NodeId}
   | {readonly expect: 'cured'; readonly code: string; readonly subject: string}
   | {readonly expect: 'record'; readonly key: string; readonly value: string | null}
 

@@ -17,6 +17,7 @@ import {decodedText, recordText} from './record-text.js'
 const say = texts({
   'verify.replicas': 'partition {partition} has replicas on nodes {has} instead of {replicas}',
   'verify.leader': 'partition {partition} is led by node {has} instead of node {leader}',
+  'verify.empty': 'node {node} still has replicas, of {ids|partition|partitions} {ids}: repeat the command',
   'verify.cured': '{code} still reports {subject}',
   'verify.record': '{key} does not have the value that the plan wrote',
 })
@@ -72,6 +73,10 @@ export function unmet({verify}: Plan, snapshot: ClusterSnapshot): Message[] {
         const {partition, leader} = expected
         const has = placements.of(partition)?.leader ?? null
         return has === leader ? null : say('verify.leader', {partition, leader, has})
+      }
+      case 'empty': {
+        const ids = placements.on(expected.node).map(({id}) => id)
+        return ids.length === 0 ? null : say('verify.empty', {node: expected.node, ids})
       }
       case 'cured': {
         const {code, subject} = expected

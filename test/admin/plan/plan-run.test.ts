@@ -345,6 +345,18 @@ test('a plan without the expected result reports what is missing', async () => {
   ])
 })
 
+test('a drain reports replicas that were placed on the node after it was planned', async () => {
+  const plan = planDrain(
+    fixture((cluster) => cluster.editSpace({partitions: []})),
+    nodeId(1),
+    {cordonedAtMs: 0},
+  )
+  const {unmet} = await prepare().apply({...plan, preconditions: []})
+  expect(unmet.map((message) => messageText(message))).toEqual([
+    'node 1 still has replicas, of partitions 1, 2: repeat the command',
+  ])
+})
+
 test('the inverse steps of a plan undo it', async () => {
   const run = prepare()
   await run.apply(drain())
