@@ -32,6 +32,8 @@ type NodeStep = Parameters<typeof stepLine>[0]
 type NodeWait = Parameters<typeof waitLines>[0]
 
 const waitMsDefault = 60_000
+/** A signal ends the process within 10 s. Each role has its own timeouts, which add up if etcd does not answer. */
+const stopMsMax = 9_500
 /** `EX_TEMPFAIL`. One of several processes is started again unless it ends with 0. */
 const startAgainCode = 75
 
@@ -218,14 +220,26 @@ A partition server keeps the node id of its data directory; a new server gets th
       const end = await Promise.race([signals.first, node.failed])
       unit.stopping()
       this.#tell(typeof end === 'string' ? `${end}: stopping` : `stopping: ${end.message}`)
-      await node.stop()
+      const isLate = await (typeof end === 'string' && !signals.isRestart ? this.#isLate(node.stop()) : node.stop())
       signals.release()
       if (pidFile !== null) await this.env.disk.remove(pidFile)
       if (typeof end !== 'string') throw end
+      if (isLate) {
+        this.#tell('stopped immediately, because the orderly stop took too long; acknowledged writes are on disk')
+        process.exit(0)
+      }
       this.#tell('stopped')
       if (signals.isRestart) this.#startAgain()
     }
     return {...readyResult(node.ready), afterwards}
+  }
+
+  /** Resolves when the stop has ended, or its time is up. */
+  #isLate(stop: Promise<void>): Promise<boolean> {
+    return new Promise((resolve, reject) => {
+      this.env.clock.after(stopMsMax, () => resolve(true))
+      stop.then(() => resolve(false), reject)
+    })
   }
 
   /** The program is loaded anew, so this also upgrades the node. A process in the foreground is left to its supervisor. */
