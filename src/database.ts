@@ -8,7 +8,7 @@
  * await database.client.createDb('shop')
  * ```
  */
-import {resolve} from 'node:path'
+import {join, resolve} from 'node:path'
 import {Client} from './client/client.js'
 import {embeddedToml} from './config/embedded.js'
 import {loadConfig} from './config/load.js'
@@ -24,7 +24,7 @@ import {startNode} from './node/cluster-node.js'
 export interface DatabaseOptions {
   /** Where the data stays. Without it, a temporary directory is used and removed at the end. */
   readonly directory?: string
-  /** The number of partition servers, and so the most replicas; 1 if absent. */
+  /** The number of partition servers, and so the most replicas; by default as many as the directory has, or 1. */
   readonly servers?: number
 }
 
@@ -43,12 +43,15 @@ const startsMax = 10
 /** Errors: those of `node start`, such as DATA_DIR_LOCKED. */
 export async function startDatabase(options: DatabaseOptions = {}): Promise<Database> {
   requireOptions('startDatabase', options, ['directory', 'servers'])
-  const {directory: named, servers = 1} = options
+  const {directory: named} = options
+  if (named !== undefined && (typeof named !== 'string' || named === '')) throw paramError('directory must be a path')
+  const env = systemEnv(silentLog)
+  const kept = named === undefined ? [] : await env.disk.list(join(named, 'data')).catch(() => [])
+  const {servers = 1 + kept.filter((name) => /^ps\d+$/.test(name)).length} = options
   if (!Number.isInteger(servers) || servers < 1 || servers > serversMax)
     throw paramError(`servers must be 1 to ${serversMax}`)
   const {path: directory, remove: clear} =
     named === undefined ? await temporaryDirectory() : {path: resolve(named), remove: async () => {}}
-  const env = systemEnv(silentLog)
   for (let starts = 1; ; starts++) {
     // `fetch` refuses some ports of other protocols, and none of these ends in 2 as the router's does.
     const at = portMin + 10 * env.random.below((portMax - portMin) / 10) + 6
@@ -62,8 +65,10 @@ export async function startDatabase(options: DatabaseOptions = {}): Promise<Data
       router: at + 6,
     }
     try {
+      const config = requireConfig(loadConfig(embeddedToml(directory, ports), 'embedded default'))
       const node = await startNode({
-        config: requireConfig(loadConfig(embeddedToml(directory, ports), 'embedded default')),
+        // With replicas too, a read sees every earlier write.
+        config: {...config, global: {...config.global, raft_consistent: true}},
         ...{hasConfigFile: false, roles: ['master', 'ps', 'router'], servers},
         ...{env, environment: {}, onStep: () => {}},
       })

@@ -24,18 +24,8 @@ import {SpaceSchema} from './space-schema.js'
 
 const filterKeys = ['filter', 'filters'] as const
 const fieldKeys = ['fields', 'withVectors'] as const
-const searchKeys = [
-  'vectors',
-  'texts',
-  'limit',
-  'offset',
-  'isExact',
-  'indexParams',
-  'ranker',
-  'groupBy',
-  'mmr',
-  'highlight',
-] as const
+const searchKeys = ['vectors', 'texts', 'limit', 'offset', 'isExact', 'indexParams'] as const
+const rankingKeys = ['ranker', 'groupBy', 'mmr', 'highlight'] as const
 
 /** In each partition. */
 const deletedAtOnce = 1_000
@@ -95,7 +85,7 @@ export class SpaceClient<Fields extends object = Record<string, unknown>> {
     const found: KnownDocument<Fields>[] = []
     for (let at = 0; at < ids.length; at += idsAtOnce) {
       const body = {...this.#body(options), document_ids: ids.slice(at, at + idsAtOnce)}
-      const {documents} = await this.requests.read<Documents<Fields>>('POST', '/document/query', body)
+      const {documents} = await this.#read<Documents<Fields>>('query', body)
       for (const document of documents ?? []) found.push(chosen(document, options))
     }
     return found
@@ -104,19 +94,9 @@ export class SpaceClient<Fields extends object = Record<string, unknown>> {
   /** The best documents first. Fails if a partition does not answer, because its documents would be missing. */
   async search(options: DocumentSearch<Fields>, ...more: never[]): Promise<DocumentHit<Fields>[]> {
     requireArguments('search', more)
-    requireOptions('search', options, [...searchKeys, ...filterKeys, ...fieldKeys])
-    const {
-      vectors = {},
-      texts = {},
-      limit,
-      offset,
-      isExact = false,
-      indexParams,
-      ranker,
-      groupBy,
-      mmr,
-      highlight,
-    } = options
+    requireOptions('search', options, [...searchKeys, ...rankingKeys, ...filterKeys, ...fieldKeys])
+    const {vectors = {}, texts = {}, limit, offset, isExact = false, indexParams} = options
+    const {ranker, groupBy, mmr, highlight} = options
     // The router would take the default instead.
     if (limit === 0 || Number.isNaN(limit)) throw paramError(`search: limit is ${limit}, but must be at least 1`)
     if (offset !== undefined && !(offset >= 0)) throw paramError(`search: offset is ${offset}, but must be at least 0`)
@@ -147,16 +127,14 @@ export class SpaceClient<Fields extends object = Record<string, unknown>> {
       throw paramError('query takes a sort, and a limit of at least 1')
     for (const key of sort) requireOptions('sort', key, ['field', 'order', 'missing'])
     const body = {...this.#body(options), limit, cursor, sort: sort.map(({field, ...how}) => ({[field]: how}))}
-    const page = await this.requests.read<Documents<Fields>>('POST', '/document/query', body)
+    const page = await this.#read<Documents<Fields>>('query', body)
     return {documents: (page.documents ?? []).map((document) => chosen(document, options)), cursor: page.cursor ?? null}
   }
 
   async count(options: FilterOptions<Fields> = {}, ...more: never[]): Promise<number> {
     requireArguments('count', more)
     requireOptions('count', options, filterKeys)
-    return (
-      await this.requests.read<{total: number}>('POST', '/document/count', {...this.#names, filters: filterIn(options)})
-    ).total
+    return (await this.#read<{total: number}>('count', {...this.#names, filters: filterIn(options)})).total
   }
 
   /** The most frequent values of each field, 10 unless `limit` says otherwise, and its minimum and maximum. */
@@ -172,11 +150,7 @@ export class SpaceClient<Fields extends object = Record<string, unknown>> {
       filters: filterIn(options),
       facets: fields.map((field) => ({field, limit: options.limit})),
     }
-    const {facets = []} = await this.requests.read<{facets?: readonly (FacetValues & {field: Field})[]}>(
-      'POST',
-      '/document/count',
-      body,
-    )
+    const {facets = []} = await this.#read<{facets?: readonly (FacetValues & {field: Field})[]}>('count', body)
     return Object.fromEntries(facets.map(({field, ...facet}) => [field, facet])) as Record<Field, FacetValues>
   }
 
@@ -204,7 +178,7 @@ export class SpaceClient<Fields extends object = Record<string, unknown>> {
     let cursor: string | null | undefined
     do {
       const body = {...this.#body(options), limit: options.pageSize, cursor}
-      const page: Documents<Fields> = await this.requests.read('POST', '/document/scroll', body)
+      const page: Documents<Fields> = await this.#read('scroll', body)
       for (const document of page.documents ?? []) yield chosen(document, options)
       cursor = page.cursor
     } while (cursor)
@@ -225,6 +199,10 @@ export class SpaceClient<Fields extends object = Record<string, unknown>> {
     const body = {...this.#names, filters, limit: deletedAtOnce}
     let isLeft = true
     while (isLeft) isLeft = (await this.#whole<{more?: boolean}>('delete', body)).more === true
+  }
+
+  #read<Answer>(verb: 'query' | 'count' | 'scroll', body: object): Promise<Answer> {
+    return this.requests.read('POST', `/document/${verb}`, body)
   }
 
   /** Repeats a request until every partition has answered it. */
