@@ -1,3 +1,5 @@
+from concurrent.futures import ThreadPoolExecutor
+
 import pytest
 from langchain_core.embeddings import Embeddings
 from langchain_tests.integration_tests import VectorStoreIntegrationTests
@@ -73,6 +75,18 @@ def test_an_alias_stands_for_its_space(store, space):
     assert ids(store.get_by_ids(["a", "e"])) == "e"
     with pytest.raises(VearchctlError, match="is an alias"):
         aliased.space.drop()
+    space.drop()
+    with pytest.raises(VearchctlError, match="alias of a space that does not exist"):
+        aliased.add_texts(["west"])
+
+
+def test_several_clients_may_write_first(space):
+    def write(id):
+        VearchctlStore(Space(space.db, space.name, space.url), Directions()).add_texts(["east"], ids=[id])
+
+    with ThreadPoolExecutor(8) as pool:
+        list(pool.map(write, "abcdefgh"))
+    assert len(space.get(list("abcdefgh"))) == 8
 
 
 def test_a_space_that_another_client_has_dropped_is_made_again(store, space):

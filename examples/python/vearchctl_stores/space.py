@@ -3,11 +3,13 @@
 import base64
 import json
 import struct
+import time
 from urllib.parse import quote
 
 import requests
 
 DB_EXISTS, SPACE_EXISTS, DB_IS_MISSING, SPACE_IS_MISSING = 201, 220, 200, 221
+ALIAS_IS_MISSING, NOT_ALLOWED = 240, 3
 MISSING = (DB_IS_MISSING, SPACE_IS_MISSING)
 MISSING_BY_MESSAGE = {"err:[db_not_exist]": DB_IS_MISSING, "err:[space_not_exist]": SPACE_IS_MISSING}
 DOCUMENTS_AT_ONCE = 200
@@ -46,6 +48,11 @@ def batches_of(ids):
     return [ids[at:at + IDS_AT_ONCE] for at in range(0, len(ids), IDS_AT_ONCE)]
 
 
+def lacks_space(written):
+    """A router that has not yet heard that the space was dropped says so for each document."""
+    return written is None or all(item.get("msg", "").startswith("space_not_exist") for item in written["document_ids"])
+
+
 class Space:
     """`name` may be an alias. A write creates the database and the space if they are missing; a read then finds nothing."""
 
@@ -60,6 +67,17 @@ class Space:
 
     def send(self, method, path, body=None, harmless=()):
         """Returns the `data` of the answer; None for a `harmless` code."""
+        ends = time.monotonic() + self.timeout
+        while True:
+            try:
+                return self.send_once(method, path, body, harmless)
+            except VearchctlError as error:
+                # Another client is creating the space.
+                if "is being created" not in str(error) or time.monotonic() > ends:
+                    raise
+            time.sleep(0.1)
+
+    def send_once(self, method, path, body, harmless):
         response = self.session.request(
             method, self.url + path, data=None if body is None else json.dumps(body, allow_nan=False),
             params={"timeout": int(self.timeout * 1000)}, timeout=self.timeout + 5)
@@ -78,14 +96,20 @@ class Space:
             raise VearchctlError(f"partitions did not answer: {data['failed_partitions']}")
         return data
 
-    def ask(self, verb, harmless=MISSING, **body):
-        """Returns None if the space does not exist. Only the routes for documents know aliases."""
+    def ask(self, verb, harmless=(), **body):
         return self.send("POST", f"/document/{verb}", {"db_name": self.db, "space_name": self.name, **body}, harmless)
 
+    def is_alias(self):
+        """False also if the account may not read aliases."""
+        alias = self.send("GET", f"/alias/{quote(self.name, safe='')}", harmless=(ALIAS_IS_MISSING, NOT_ALLOWED))
+        return alias is not None and alias.get("db_name") == self.db
+
     def exists(self):
-        return self.ask("count") is not None
+        return self.send("GET", self.path, harmless=MISSING) is not None or self.is_alias()
 
     def create(self, dimension, more_fields=()):
+        if self.is_alias():
+            raise VearchctlError(f"{self.name} is an alias of a space that does not exist", SPACE_IS_MISSING)
         db_path = self.path.rsplit("/", 2)[0]
         self.send("POST", db_path, harmless=(DB_EXISTS,))
         self.send("POST", f"{db_path}/spaces", {"name": self.name, **self.settings, "fields": [
@@ -101,32 +125,32 @@ class Space:
         except VearchctlError as error:
             if error.code not in MISSING:
                 raise
-            if self.exists():
+            if self.is_alias():
                 raise VearchctlError(f"{self.name} is an alias; drop the space by its own name") from None
 
     def upsert(self, documents, more_fields=()):
         for at in range(0, len(documents), DOCUMENTS_AT_ONCE):
             batch = [{**one, "embedding": encoded(one["embedding"])} for one in documents[at:at + DOCUMENTS_AT_ONCE]]
             # If the space is gone after the first batch, so is that batch.
-            written = self.ask("upsert", harmless=MISSING if at == 0 else (), documents=batch)
-            if written is None:
+            written = self.ask("upsert", MISSING if at == 0 else (), documents=batch)
+            if at == 0 and lacks_space(written):
                 self.create(len(documents[0]["embedding"]), more_fields)
-                written = self.ask("upsert", harmless=(), documents=batch)
+                written = self.ask("upsert", documents=batch)
             refused = [item for item in written["document_ids"] if item.get("code")]
             if refused:
                 raise VearchctlError(f"{len(refused)} documents were not written, such as {refused[0]}")
 
     def get(self, ids):
-        answers = [self.ask("query", document_ids=batch, load_balance="leader") for batch in batches_of(ids)]
+        answers = [self.ask("query", MISSING, document_ids=batch, load_balance="leader") for batch in batches_of(ids)]
         return [document for answer in answers if answer for document in answer["documents"]]
 
     def scroll(self, filters=None, **more):
-        page = self.ask("scroll", filters=filters, **more)
+        page = self.ask("scroll", MISSING, filters=filters, **more)
         while page is not None:
             yield from page["documents"]
             if page["cursor"] is None:
                 return
-            page = self.ask("scroll", harmless=(), filters=filters, cursor=page["cursor"], **more)
+            page = self.ask("scroll", filters=filters, cursor=page["cursor"], **more)
 
     def search(self, limit, vector=None, text=None, filters=None, **more):
         """By a vector, a text or both. `more` are further keys of the request. It sees all earlier writes."""
@@ -134,11 +158,11 @@ class Space:
             return []
         vectors = [] if vector is None else [{"field": "embedding", "feature": encoded(vector)}]
         texts = [] if text is None else [{"field": "text", "text": text}]
-        answer = self.ask("search", **{"load_balance": "leader", **more}, vectors=vectors, texts=texts, filters=filters, limit=limit)
+        answer = self.ask("search", MISSING, **{"load_balance": "leader", **more}, vectors=vectors, texts=texts, filters=filters, limit=limit)
         return answer["documents"][0] if answer and answer["documents"] else []
 
     def delete(self, ids=(), filters=None):
         for batch in batches_of(ids):
-            self.ask("delete", document_ids=batch)
-        while filters is not None and (self.ask("delete", filters=filters, all=True) or {}).get("more"):
+            self.ask("delete", MISSING, document_ids=batch)
+        while filters is not None and (self.ask("delete", MISSING, filters=filters, all=True) or {}).get("more"):
             pass
