@@ -269,7 +269,7 @@ A row that cannot be written does not stop the others: it is reported, and kept 
     const wish = {fields: isChunks && String(embed) === 'text' ? ['heading', 'text'] : embed, model, url}
     const embedded = (known: readonly DocumentField[]) =>
       this.session.withoutDefaultTimeout(() => missingVectorField(known, wish, how))
-    // The same command can be run again, unless it would add rows to a space that it is not known to have made, or double them.
+    // With --create, an existing space is refused if the rows could end up in someone else's space, or be written twice.
     const isRepeated = resume || isChunks || (embed !== undefined && hasIds(file, options)) || existing?.documents === 0
     let requests: readonly MasterRequest[]
     if (existing === null || (create && !isRepeated)) {
@@ -356,7 +356,8 @@ A row that cannot be written does not stop the others: it is reported, and kept 
 }
 
 function hasIds({source}: OpenedFile, {usesRowNumbers, map, skip}: ImportOptions): boolean {
-  const names = [...map.keys(), ...source.columns.filter((column) => !skip.includes(column))]
+  const taken = [...skip, ...map.values()]
+  const names = [...map.keys(), ...source.columns.filter((column) => !taken.includes(column))]
   return usesRowNumbers || names.some((name) => /^_?id$/i.test(name))
 }
 

@@ -143,6 +143,12 @@ test('--encoding leaves the files of a folder in UTF-8 as they are', async () =>
   expect((await found('old', 'café thé'))?.map(({text}) => text).toSorted()).toEqual(['a café', 'a thé'])
 })
 
+test('--encoding holds for a short file in GBK that is valid UTF-8 too', async () => {
+  await write({'gbk/new.txt': '北京', 'gbk/old.txt': Buffer.from('d0bbd0bb', 'hex')})
+  await importing('gbk', 'gbk', '--create', '--yes', '--encoding', 'gbk')
+  expect((await found('gbk', '北京 谢谢'))?.map(({text}) => text).toSorted()).toEqual(['北京', '谢谢'])
+})
+
 test('a refused chunk is named by its file and line', async () => {
   await write({'refused/a.md': '# One\n\na cat'})
   await importing('refused', 'refused', '--create', ...embed('text'))

@@ -146,7 +146,8 @@ export async function readTextFiles(
   let characters = 0
   for (const [source, path] of pathBySource) {
     const lengthMax = charactersMax - characters
-    const isUnicode = encoding !== null && pathBySource.size > 1 && (await hasUnicode(disk, path, lengthMax))
+    const isUnicode =
+      encoding !== null && pathBySource.size > 1 && (await isUnicodeAnyway(disk, path, encoding, lengthMax))
     if (isUnicode) inUnicode.push(path)
     const content = await contentOf(disk, path, isUnicode ? null : encoding, lengthMax)
     characters += content.length
@@ -198,9 +199,15 @@ async function contentOf(disk: Disk, path: string, encoding: string | null, leng
   }
 }
 
-/** Whether a file can be read without a named encoding, and has more than ASCII. */
-async function hasUnicode(disk: Disk, path: string, lengthMax: number): Promise<boolean> {
-  return /\P{ASCII}/u.test(await contentOf(disk, path, null, lengthMax).catch(tolerating('USAGE', '')))
+/**
+ * Whether a file is in UTF-8 or UTF-16 although `encoding` is named. A few Chinese characters in GBK can be valid UTF-8 too, as
+ * letters of two bytes. So against such an encoding, only letters of three bytes count.
+ */
+async function isUnicodeAnyway(disk: Disk, path: string, encoding: string, lengthMax: number): Promise<boolean> {
+  const proof = /^(?:windows-125|cp125|iso-?8859|latin|koi8)/i.test(encoding) ? /\P{ASCII}/u : /[\u0800-\uffff]/
+  return (
+    !/^utf/i.test(encoding) && proof.test(await contentOf(disk, path, null, lengthMax).catch(tolerating('USAGE', '')))
+  )
 }
 
 /** The chunks as a table. It is not resumed like a file: to import it again costs little. */
@@ -243,10 +250,12 @@ export async function chunkChanges(
     for (const id of page.documents.map(({_id}) => String(_id))) {
       const [, source] = /^(.+)#[\da-f]{12}(?:-\d+)?$/s.exec(id) ?? []
       if (wanted.delete(id) || source === undefined) continue
-      const root = files.roots.find(({name}) => `${source}/`.startsWith(`${name}/`))
-      if (root === undefined) continue
+      const roots = files.roots.filter(({name}) => `${source}/`.startsWith(`${name}/`))
+      if (roots.length === 0) continue
       if (!files.sources.has(source) && !gone.has(source)) {
-        if (await disk.exists(join(root.path, relative(root.name, source)))) continue
+        const paths = roots.map(({name, path}) => join(path, relative(name, source)))
+        const areFiles = paths.map(async (path) => (await disk.exists(path)) && !(await isFolder(disk, path)))
+        if ((await Promise.all(areFiles)).includes(true)) continue
         gone.add(source)
       }
       stale.push(id)
