@@ -1,7 +1,7 @@
 /**
  * Forwards requests that a master answers: method, path, body and the client's credentials. The first master is chosen
- * at random, and the others are asked only if repeating the request is safe. A master that has failed is asked last
- * until it answers again, because each request to a frozen one waits for its timeout.
+ * at random, and the others are asked only if repeating the request is safe. The master that failed most recently
+ * is asked last, because each request to a frozen one waits for its timeout.
  *
  * A GET is repeated after any failure. Any other request is repeated only if it was certainly not sent, because
  * otherwise the first master may have carried it out.
@@ -45,7 +45,7 @@ export interface ProxiedRequest {
 
 export class MasterProxy {
   readonly #stopping = new AbortController()
-  readonly #failed = new Set<MasterConfig>()
+  #lastFailed: MasterConfig | null = null
 
   constructor(
     private readonly masters: readonly MasterConfig[],
@@ -64,11 +64,9 @@ export class MasterProxy {
     for (const config of this.#inOrderOfAsking()) {
       const master = `${config.address}:${config.api_port}`
       try {
-        const answer = await this.send(`http://${master}${request.url}`, this.#call(request))
-        this.#failed.delete(config)
-        return answer
+        return await this.send(`http://${master}${request.url}`, this.#call(request))
       } catch (thrown) {
-        this.#failed.add(config)
+        this.#lastFailed = config
         const code = codeOf(thrown)
         failures.push(`${master}: ${code ?? (thrown instanceof Error ? thrown.message : String(thrown))}`)
         this.env.log.warn('router.master.unreached', {master, url: request.url, reason: failures.at(-1)})
@@ -117,7 +115,7 @@ export class MasterProxy {
   #inOrderOfAsking(): readonly MasterConfig[] {
     const first = this.env.random.below(Math.max(1, this.masters.length))
     const rotated = [...this.masters.slice(first), ...this.masters.slice(0, first)]
-    return rotated.sort((a, b) => Number(this.#failed.has(a)) - Number(this.#failed.has(b)))
+    return rotated.sort((a, b) => Number(a === this.#lastFailed) - Number(b === this.#lastFailed))
   }
 }
 

@@ -123,7 +123,7 @@ describe('a request for a master', () => {
     },
   )
 
-  test('goes first to masters that have not failed, and to a failed one again once it has answered', async () => {
+  test('goes last to the master that failed most recently', async () => {
     const [first, second] = [await started('hang'), await started()]
     const proxy = proxyTo(first.config, second.config)
     const seen = () => [first.master.seen.length, second.master.seen.length]
