@@ -83,7 +83,7 @@ export async function ask<T>(
   throw new Refusal(message, isForAccount)
 }
 
-// JSON.stringify writes a bigint with all its digits. A browser that cannot sends them as a text.
+// JSON.stringify writes a bigint with all its digits. In a browser without `JSON.rawJSON`, it writes a string.
 Object.defineProperty(BigInt.prototype, 'toJSON', {
   value(this: bigint): unknown {
     return (JSON as {rawJSON?(text: string): unknown}).rawJSON?.(String(this)) ?? String(this)

@@ -59,14 +59,17 @@ class SystemTimer implements Timer {
     for (const timer of timers) if (timer.#callback !== null) timer.#arm(Math.max(0, timer.#dueMs - performance.now()))
   }
 
-  /** Node.js counts whole milliseconds and may call back up to one too early, which would make a deadline expire too soon. */
+  /**
+   * Node.js counts whole milliseconds and may call back up to one too early, which would make a deadline expire too soon.
+   * It also calls back at once if the delay does not fit 32 bits.
+   */
   #arm(ms: number): void {
     const onTime = () => {
       const leftMs = this.#dueMs - performance.now()
       if (leftMs > 0) this.#arm(leftMs)
       else this.#callback?.()
     }
-    this.#timeout = setTimeout(onTime, Math.ceil(ms)).unref()
+    this.#timeout = setTimeout(onTime, Math.min(Math.ceil(ms), 2 ** 31 - 1)).unref()
   }
 }
 

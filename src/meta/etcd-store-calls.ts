@@ -48,7 +48,7 @@ export interface Endpoint {
 const callTimeoutMs = 5_000
 const attemptTimeoutMs = 1_000
 const authenticationTimeoutMs = 5_000
-/** A call that meets its deadline fails within this time, with a reason that says more. */
+/** Lets the deadline error of gRPC, which says more, arrive before our own. */
 const lateMs = 100
 const avoidMs = 1_000
 const backoffFirstMs = 20

@@ -54,7 +54,9 @@ export function readCursor(cursor: string, scope: ScrollScope): ScrollPosition {
   }
   const {space, partitions, selection} = digestsOf(scope)
   if (ofSpace !== space) {
-    throw unusable('the cursor belongs to another space, or to a deleted one of the same name: begin without a cursor')
+    throw unusable(
+      'the cursor belongs to another space, or to a deleted one of the same name, or a field was dropped or widened: begin without a cursor',
+    )
   }
   if (ofSelection !== selection) {
     throw unusable(
