@@ -220,11 +220,13 @@ A partition server keeps the node id of its data directory; a new server gets th
       const end = await Promise.race([signals.first, node.failed])
       unit.stopping()
       this.#tell(typeof end === 'string' ? `${end}: stopping` : `stopping: ${end.message}`)
-      const isLate = await (typeof end === 'string' && !signals.isRestart ? this.#isLate(node.stop()) : node.stop())
+      const hasDeadline = typeof end === 'string' && !signals.isRestart
+      const stopped = node.stop().then(() => 'stopped' as const)
+      const outcome = await (hasDeadline ? Promise.race([stopped, this.#stopDeadline()]) : stopped)
       signals.release()
       if (pidFile !== null) await this.env.disk.remove(pidFile)
       if (typeof end !== 'string') throw end
-      if (isLate) {
+      if (outcome === 'late') {
         this.#tell('stopped immediately, because the orderly stop took too long; acknowledged writes are on disk')
         process.exit(0)
       }
@@ -234,12 +236,9 @@ A partition server keeps the node id of its data directory; a new server gets th
     return {...readyResult(node.ready), afterwards}
   }
 
-  /** Resolves when the stop has ended, or its time is up. */
-  #isLate(stop: Promise<void>): Promise<boolean> {
-    return new Promise((resolve, reject) => {
-      this.env.clock.after(stopMsMax, () => resolve(true))
-      stop.then(() => resolve(false), reject)
-    })
+  /** Unlike `sleep`, this does not keep the process alive. */
+  #stopDeadline(): Promise<'late'> {
+    return new Promise((resolve) => this.env.clock.after(stopMsMax, () => resolve('late')))
   }
 
   /** The program is loaded anew, so this also upgrades the node. A process in the foreground is left to its supervisor. */

@@ -46,7 +46,7 @@ export async function endOrphan(env: Pick<Env, 'clock' | 'disk' | 'log'>, spec: 
 
 async function end({clock}: Pick<Env, 'clock'>, pid: number): Promise<void> {
   signal(pid, 'SIGTERM')
-  for (let waitedMs = 0; signal(pid, 0); waitedMs += pollMs) {
+  for (let waitedMs = 0; isAlive(pid); waitedMs += pollMs) {
     if (waitedMs === orphanGraceMs) signal(pid, 'SIGKILL')
     if (waitedMs === 2 * orphanGraceMs)
       throw new CodedError('DATA_DIR_LOCKED', `the old etcd process ${pid} cannot be stopped`)
@@ -76,7 +76,10 @@ async function processOf(disk: Disk, pid: number): Promise<RunningProcess | null
   return {parentPid: Number(parent), command: ` ${text.decode(command).replaceAll('\0', ' ')} `}
 }
 
-/** Returns whether the process exists. Signal 0 only asks that. */
+function isAlive(pid: number): boolean {
+  return signal(pid, 0)
+}
+
 function signal(pid: number, name: NodeJS.Signals | 0): boolean {
   if (pid <= 0) return false
   try {

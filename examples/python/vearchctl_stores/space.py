@@ -86,7 +86,7 @@ class Space:
             code, data = answer["code"], answer.get("data")
         except (ValueError, KeyError, TypeError):
             raise VearchctlError(f"status {response.status_code}: {response.text[:200]}") from None
-        # The routes for documents give such an error the code of a wrong parameter.
+        # The routes for documents report a missing database or space with the code of a wrong parameter.
         code = next((own for end, own in MISSING_BY_MESSAGE.items() if str(answer.get("msg")).endswith(end)), code)
         if code in harmless:
             return None
@@ -131,7 +131,7 @@ class Space:
     def upsert(self, documents, more_fields=()):
         for at in range(0, len(documents), DOCUMENTS_AT_ONCE):
             batch = [{**one, "embedding": encoded(one["embedding"])} for one in documents[at:at + DOCUMENTS_AT_ONCE]]
-            # If the space is gone after the first batch, so is that batch.
+            # Only the first batch creates the space: a later one would hide that the earlier ones were dropped with it.
             written = self.ask("upsert", MISSING if at == 0 else (), documents=batch)
             if at == 0 and lacks_space(written):
                 self.create(len(documents[0]["embedding"]), more_fields)

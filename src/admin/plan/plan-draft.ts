@@ -126,7 +126,7 @@ export class PlanDraft {
     this.#verify.push({expect: 'cured', code, subject})
   }
 
-  /** Replicas that are placed on the node while the plan runs are then reported. A blocked plan reports what it leaves anyway. */
+  /** Makes the run report replicas that were placed on the node meanwhile. A blocked plan already names what it leaves there. */
   empties(node: NodeId): void {
     if (this.#blocked.length === 0) this.#verify.push({expect: 'empty', node})
   }

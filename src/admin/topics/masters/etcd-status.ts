@@ -39,12 +39,8 @@ export async function etcdStatus(etcd: EtcdMaintenance, options: CallOptions): P
   for (const {id, peerUrls} of members.filter(({name}) => name === '')) {
     rows.push({...silentLine(String(peerUrls), 'it was added and has never started'), member: id})
   }
-  const exit =
-    warnings.length > 0 || rows.some(({silence}) => silence !== null)
-      ? 'partial'
-      : alarms.length > 0
-        ? 'degraded'
-        : 'ok'
+  const isPartial = warnings.length > 0 || rows.some(({silence}) => silence !== null)
+  const exit = isPartial ? 'partial' : alarms.length > 0 ? 'degraded' : 'ok'
   return {rows, source: `etcd ${etcd.endpoints.join(',')}`, warnings, exit}
 }
 
