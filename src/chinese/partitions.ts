@@ -18,7 +18,9 @@ export const partitionsChinese = {
     '节点 {0} 已被替换；如果其旧数据目录仍在，请先在其上启动服务器',
   'node {} serves partition {} with {} documents': '节点 {0} 正在提供分区 {1}，有 {2} 个文档',
   'partition {} has a leader: node {}': '分区 {0} 有主副本：节点 {1}',
-  'partition {} is not lost: node {} has {} documents': '分区 {0} 没有丢失：节点 {1} 有 {2} 个文档',
+  'partition {} is not lost: node {} has {}': '分区 {0} 没有丢失：节点 {1} 有 {2}',
+  '{} documents and further writes in its log': '{0} 个文档，日志中还有其他写入',
+  '{} documents': '{0} 个文档',
   'restore a backup of its space, or let it begin without documents: vearchctl partitions restore {} --empty':
     '请恢复其空间的备份，或让它从没有文档的状态开始：vearchctl partitions restore {0} --empty',
   'the documents in {} have other fields than space {}: {}': '{0} 中的文档与空间 {1} 的字段不同：{2}',

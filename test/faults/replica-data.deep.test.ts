@@ -183,6 +183,9 @@ describe('all data', () => {
     expect(refused).toMatchObject({code: 6, stderr: expect.stringMatching(/first try to bring it back.*node start/)})
     await operator.does('partitions', 'restore', String(id), '--force=down')
     expect(await countOf('pair', document_ids)).toBe(60)
+    const [, txn = ''] = /^(\w+) .*\/space\/\d+\/\d+/m.exec((await operator.run('audit', 'list')).stdout) ?? []
+    const undo = await operator.run('meta', 'undo', txn, '--yes')
+    expect(undo).toMatchObject({code: 6, stderr: expect.stringContaining('restored a partition and cannot be undone')})
     const documents = [{_id: 'later', v: [1, 1]}]
     await cluster.ask('POST', '/document/upsert', {db_name: 'db', space_name: 'pair', documents})
     process.start()

@@ -2,8 +2,10 @@
  * One partition as its four sources describe it: its space's record, its own record, the servers that run it, and the
  * disks that hold it. Pure.
  */
+
 import {type NodeId, nodeId, type PartitionId, partitionId} from '../../entity/ids.js'
 import {isObject} from '../../entity/json.js'
+import {getOrMake} from '../../entity/maps.js'
 import type {Partition} from '../../entity/partition.js'
 import {everyPartition} from '../../entity/partition-change.js'
 import {isUnderWay, type ReplicaChange} from '../../entity/replica-change.js'
@@ -75,30 +77,21 @@ interface Draft extends Mutable<ObservedPartition> {
 
 export function observedPartitions(facts: SnapshotFacts): ReadonlyMap<PartitionId, ObservedPartition> {
   const drafts = new Map<PartitionId, Draft>()
-  const draftOf = (id: PartitionId): Draft => {
-    const known = drafts.get(id)
-    if (known !== undefined) return known
-    const draft: Draft = {
-      id,
-      listing: null,
-      isRemoved: false,
-      moreListings: [],
-      record: null,
-      broken: null,
-      raft: null,
-      change: null,
-      replicas: new Map(),
-    }
-    drafts.set(id, draft)
-    return draft
-  }
+  const newDraft = (id: PartitionId): Draft => ({
+    id,
+    listing: null,
+    isRemoved: false,
+    moreListings: [],
+    record: null,
+    broken: null,
+    raft: null,
+    change: null,
+    replicas: new Map(),
+  })
+  const draftOf = (id: PartitionId) => getOrMake(drafts, id, newDraft)
   const replicaOf = (id: PartitionId, node: NodeId): Mutable<ObservedReplica> => {
-    const {replicas} = draftOf(id)
-    const known = replicas.get(node)
-    if (known !== undefined) return known
-    const replica = {node, info: null, source: null, inServerRecord: false, onDisk: null, unopened: null}
-    replicas.set(node, replica)
-    return replica
+    const unknown = () => ({node, info: null, source: null, inServerRecord: false, onDisk: null, unopened: null})
+    return getOrMake(draftOf(id).replicas, node, unknown)
   }
   readRecords(facts, draftOf, replicaOf)
   for (const [node, {value}] of facts.metadata.servers) {
@@ -242,9 +235,14 @@ export function hasLeader(observed: ObservedPartition, {metadata}: Pick<Snapshot
   return leader !== null && metadata.servers.has(leader)
 }
 
-/** Whether the partition has no leader and can elect none without these servers. If they are lost for good, a replica has to lead alone. */
+/**
+ * Whether the partition has no leader and can elect none without these servers. If they are lost for good, a replica has to lead alone.
+ * After an interrupted `partitions restore`, the record lists only that replica, but it still waits for the votes of the others.
+ */
 export function hasLostMajority(observed: ObservedPartition, away: readonly NodeId[]): boolean {
-  return observed.raft?.leader == null && away.length * 2 >= votingReplicas(observed).length
+  const [only, other] = listedReplicas(observed)
+  const isHalfRestored = observed.change === null && other === undefined && (only?.info?.replica_num ?? 1) > 1
+  return observed.raft?.leader == null && (isHalfRestored || away.length * 2 >= votingReplicas(observed).length)
 }
 
 export function docsOf(observed: ObservedPartition): number | null {

@@ -31,3 +31,21 @@ test('a replica leads alone only if the majority is lost and it is sound', () =>
   const empty: Change = (cluster) => cluster.changeInfo(2, 1, {doc_num: 0})
   expect(chosen(anywhere, lostMajority, empty)).toBeNull()
 })
+
+test('a replica whose only documents are in its log leads alone, and is not given up for an empty one', () => {
+  const inLog: Change = (cluster) => {
+    cluster.changeInfo(2, 1, {doc_num: 0})
+    cluster.raft(2, 1, {Index: 3, Commit: 2, Applied: 2})
+  }
+  expect(chosen(anywhere, lostMajority, inLog)).toBe(2)
+  expect(() => chosen({...anywhere, isEmpty: true}, lostMajority, inLog)).toThrow(
+    'node 2 has 0 documents and further writes in its log',
+  )
+})
+
+test('a restore that was interrupted after it had changed the record can be repeated', () => {
+  const recorded: Change = (cluster) => {
+    cluster.editSpace({partitions: [{id: 1, name: '', space_id: 1, db_id: 1, partition_slot: 0, replicas: [2]}]})
+  }
+  expect(chosen(anywhere, lostMajority, recorded)).toBe(2)
+})

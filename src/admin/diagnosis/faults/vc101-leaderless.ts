@@ -111,5 +111,6 @@ function quorumCauses(observed: ObservedPartition, snapshot: ClusterSnapshot, ex
       ...full.map(({node}) => cause(say('why.noVote', {node}), {next: `vearchctl partitions disk --node ${node}`})),
     ]
   const term = observed.raft?.term ?? observed.record?.value.term ?? null
-  return [...unhealthy, cause(say('why.noElection', {term}), {next: `vearchctl node ping ${replicas.join(' ')}`})]
+  const remedy = hasLostMajority(observed, []) ? `partitions restore ${observed.id}` : `node ping ${replicas.join(' ')}`
+  return [...unhealthy, cause(say('why.noElection', {term}), {next: `vearchctl ${remedy}`})]
 }

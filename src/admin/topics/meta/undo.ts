@@ -32,6 +32,9 @@ export async function prepareUndo(
 ): Promise<PreparedChange> {
   const change = txn === null ? lastChange(journal) : namedChange(journal, txn)
   const {begun} = change
+  // With the former record, the old replicas would return as a second raft group.
+  if (begun.action === 'partitions restore')
+    throw refused(`change ${begun.txn} restored a partition and cannot be undone`, 'vearchctl doctor')
   const revisions = change.end?.phase === 'done' ? revisionsOf([change, ...journal.filter(isUndoing)]) : null
   const changes: Change[] = []
   for (const {key, before, after} of begun.changes) {

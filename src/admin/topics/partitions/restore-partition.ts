@@ -8,7 +8,7 @@ import type {NodeId, PartitionId} from '../../../entity/ids.js'
 import {stringifyJson} from '../../../entity/json.js'
 import {isUnderWay, type ReplicaChange} from '../../../entity/replica-change.js'
 import type {PartitionInfo} from '../../../entity/report.js'
-import {sentence} from '../../../entity/sentence.js'
+import {type Sentence, sentence} from '../../../entity/sentence.js'
 import {identityOf, type Space} from '../../../entity/space.js'
 import {CodedError} from '../../../errors/coded-error.js'
 import {decodeRecord} from '../../../meta/repository.js'
@@ -72,7 +72,7 @@ export async function preparePartitionRestore(
   const left = survivor(snapshot, observed, {node, isEmpty})
   if (left !== null) {
     const documents = left.info.doc_num
-    const step = `let the replica on node ${left.node} lead ${subject} alone, with ${documents} documents; writes that only the others have are lost`
+    const step = `let the replica on node ${left.node} lead ${subject} alone, with ${contentOf(left.info)}; writes that only the others have are lost`
     return prepared(step, {node: left.node, documents}, {target: left.node, call: 'leadAlone'})
   }
   const {rows} = await listQuarantine(session, {node, partition})
@@ -107,9 +107,9 @@ interface Survivor {
 }
 
 /**
- * The replica that can lead alone: the most advanced one, on this node if one is given. Null if none has documents. Errors:
- * GUARD_FAILED if there are documents, and a majority may still serve them or no replica with them could lead. One whose files were
- * deleted while it was open has its documents until it is closed.
+ * The replica that can lead alone: the most advanced one, on this node if one is given. Null if none has documents, not even in its
+ * log. Errors: GUARD_FAILED if there are documents, and a majority may still serve them or no replica with them could lead. One whose
+ * files were deleted while it was open has its documents until it is closed.
  */
 export function survivor(
   snapshot: ClusterSnapshot,
@@ -117,18 +117,29 @@ export function survivor(
   {node, isEmpty}: Pick<RestoreChoice, 'node' | 'isEmpty'>,
 ): Survivor | null {
   const progress = ({info: {raft_status: status}}: Survivor, field: 'Commit' | 'Index') => Number(status?.[field] ?? 0)
+  const isLost = hasLostMajority(observed, awayFrom(snapshot, observed))
+  const isChosen = (replica: Survivor) => !replica.info.error && (node === null || replica.node === node)
   const holders = running(observed)
-    .flatMap((replica) =>
-      replica.info === null || replica.info.doc_num === 0 ? [] : [{...replica, info: replica.info}],
-    )
+    .flatMap((replica) => (replica.info === null ? [] : [{...replica, info: replica.info}]))
+    .filter((replica) => replica.info.doc_num > 0 || (isLost && isChosen(replica) && hasUnapplied(replica.info)))
     .sort((a, b) => progress(b, 'Commit') - progress(a, 'Commit') || progress(b, 'Index') - progress(a, 'Index'))
   const [first] = holders
   if (first === undefined) return null
-  const away = awayFrom(snapshot, observed)
-  const left = holders.find((replica) => !replica.info.error && (node === null || replica.node === node))
-  if (left !== undefined && !isEmpty && hasLostMajority(observed, away)) return left
-  const detail = sentence`partition ${observed.id} is not lost: node ${first.node} has ${first.info.doc_num} documents`
+  const left = holders.find(isChosen)
+  if (left !== undefined && !isEmpty && isLost) return left
+  const detail = sentence`partition ${observed.id} is not lost: node ${first.node} has ${contentOf(first.info)}`
   throw refused(detail, `vearchctl why partition ${observed.id}`)
+}
+
+/** After a crash, acknowledged writes may be in the log alone, until a leader says that they are committed. */
+function hasUnapplied({raft_status: status}: PartitionInfo): boolean {
+  return status !== undefined && status.Index > status.Applied
+}
+
+function contentOf(info: PartitionInfo): Sentence {
+  return hasUnapplied(info)
+    ? sentence`${info.doc_num} documents and further writes in its log`
+    : sentence`${info.doc_num} documents`
 }
 
 function awayFrom(snapshot: ClusterSnapshot, observed: ObservedPartition): NodeId[] {
