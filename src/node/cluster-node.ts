@@ -143,6 +143,7 @@ export async function startNode(given: NodeOptions): Promise<RunningNode> {
         const own = {...parts, config: serverConfig(config, at), env: servers === 1 ? env : withServer(env, at)}
         addresses.push(await startPartitionServer(own, {...options, ...engines, role: at === 0 ? 'ps' : `ps${at + 1}`}))
       }
+      stack.group('ps ready', servers)
     }
     if (roles.includes('router'))
       addresses.push(...(await startRouter(parts, {console: options.console?.(parts) ?? null, shared: options.shared})))

@@ -47,6 +47,12 @@ export class StartStack {
     this.#parts.push({name, stop})
   }
 
+  /** Lets the last `count` parts stop at the same time, so that their timeouts do not add up. */
+  group(name: string, count: number): void {
+    const parts = this.#parts.splice(-count)
+    this.push(name, async () => void (await Promise.all(parts.map((part) => part.stop()))))
+  }
+
   async stop(): Promise<void> {
     this.#stopping.abort()
     for (let part = this.#parts.pop(); part !== undefined; part = this.#parts.pop()) {

@@ -78,6 +78,14 @@ test('stops all processes in order', async () => {
   expect(cluster.process.output).toMatch(/SIGTERM: stopping\nstopped\n$/)
 })
 
+test('ends a process that hangs when the time for the stop is up', async () => {
+  cluster.process.start()
+  await cluster.process.whenReady()
+  process.kill((await processOf(2)) ?? Number.NaN, 'SIGSTOP')
+  expect(await cluster.process.end('SIGTERM')).toBe(0)
+  await until('no server runs', async () => (await processOf(2)) === null)
+})
+
 test('no process survives the one that started it', async () => {
   cluster.process.start()
   await until('both servers run', async () => (await processOf(1)) !== null && (await processOf(2)) !== null, 60_000)

@@ -23,7 +23,7 @@ async function greetingWorker() {
   const worker = startWorker([], 1, () => {})
   process.argv[1] = program
   onTestFinished(async () => {
-    worker.askToStop()
+    worker.signal('SIGTERM')
     await worker.ended
     await rm(directory, {recursive: true})
   })

@@ -29,7 +29,7 @@ export interface WorkerProcess {
   readonly ended: Promise<number | string>
   /** The connection must come from `acceptConnections`. */
   give(connection: Socket): void
-  askToStop(): void
+  signal(name: 'SIGTERM' | 'SIGKILL'): void
 }
 
 /** `onReturned` is called with each connection that the process did not get before it ended. */
@@ -68,7 +68,7 @@ export function startWorker(
       // acknowledgement lets this process close its descriptor.
       child.send(lastId, () => {})
     },
-    askToStop: () => void child.kill('SIGTERM'),
+    signal: (name) => void child.kill(name),
   }
 }
 

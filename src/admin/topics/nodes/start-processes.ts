@@ -116,7 +116,11 @@ class Processes {
     this.#stopping.abort()
     this.#accepting?.close()
     const workers = [...this.#all.values()]
-    for (const worker of workers) worker.askToStop()
+    for (const worker of workers) worker.signal('SIGTERM')
+    // If this process gives up waiting, a worker that hangs would keep its ports.
+    process.once('exit', () => {
+      for (const worker of workers) worker.signal('SIGKILL')
+    })
     await Promise.all(workers.map(({ended}) => ended))
   }
 
