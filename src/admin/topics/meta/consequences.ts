@@ -57,7 +57,9 @@ export async function simulateRestore(session: Session, {changes}: PreparedChang
   })
   const fresh = rows.filter(({isNew}) => isNew)
   const exit = fresh.some(({isLastCopy}) => isLastCopy) ? 'critical' : fresh.length > 0 ? 'degraded' : 'ok'
-  return {rows, source: sourceOf(live), warnings: [], exit}
+  const silent = [...now.metadata.startedServers.keys()].filter((node) => now.nodes.get(node)?.answered !== true)
+  const warnings = silent.map((node) => `node ${node} does not respond, so what it would lose is not known`)
+  return {rows, source: sourceOf(live), warnings, exit: exit === 'ok' && silent.length > 0 ? 'partial' : exit}
 }
 
 function nameOf(action: AutomaticAction): string {
