@@ -1,7 +1,9 @@
 /** Writes, reads, checks and lists the backups in a storage. */
+
 import {createHash} from 'node:crypto'
 import type {PartitionSummary, SpaceBackup, StoredPartition} from '../entity/backup.js'
 import {isObject, parseJson, stringifyJson} from '../entity/json.js'
+import {getOrMake} from '../entity/maps.js'
 import {CodedError} from '../errors/coded-error.js'
 import {tooNew} from '../errors/too-new.js'
 import {
@@ -167,14 +169,10 @@ export async function* backupFaults(
   signal: AbortSignal,
 ): AsyncGenerator<BackupFault> {
   const blocks = blocksIn(store, name)
-  const checked = new Map<string, CodedError | null>()
+  const checked = new Map<string, Promise<CodedError | null>>()
   const faultOf = async (sha256: string) => {
     signal.throwIfAborted()
-    const known = checked.get(sha256)
-    if (known !== undefined) return known
-    const fault = await blocks.read(sha256, signal).then(() => null, damageOnly)
-    checked.set(sha256, fault)
-    return fault
+    return getOrMake(checked, sha256, () => blocks.read(sha256, signal).then(() => null, damageOnly))
   }
   for (const partition of backup.partitions) {
     const state = await readStoredPartition(blocks, partition.state).catch(damageOnly)

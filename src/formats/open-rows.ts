@@ -2,6 +2,7 @@
 
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
+import {jsonOrNull} from '../entity/json.js'
 import {sentence} from '../entity/sentence.js'
 import type {Disk, DiskFile} from '../env/disk.js'
 import type {Env} from '../env/env.js'
@@ -146,12 +147,7 @@ function formatOf({head, path}: FileBytes): FileFormat {
 /** A single line may be a whole table. */
 function isLineOfJson(head: Buffer): boolean {
   const [first = '', second] = head.toString('utf8').trim().split('\n', 2)
-  try {
-    JSON.parse(first)
-    return second !== undefined
-  } catch {
-    return false
-  }
+  return second !== undefined && jsonOrNull(first) !== null
 }
 
 /** Whether it is text in UTF-16, half of which is zeros. */

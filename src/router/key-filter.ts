@@ -1,8 +1,10 @@
 /** The filter of an API key: it is added to each read, and gives its values to each document that is written. */
+
 import {parseFilter} from '../engine/filter/parse.js'
 import {both, type Document, type Filter} from '../entity/document.js'
 import {FieldType} from '../entity/field.js'
 import {stringifyJson} from '../entity/json.js'
+import {oncePer} from '../entity/maps.js'
 import type {RequestContext} from '../entity/request.js'
 import type {Space} from '../entity/space.js'
 import type {KeyFilter} from '../entity/user.js'
@@ -12,15 +14,11 @@ import {Refusal} from './refusal.js'
 
 const types: readonly (FieldType | undefined)[] = [FieldType.string, FieldType.int, FieldType.long]
 /** A router keeps the records of spaces and keys until they change. */
-const parsed = new WeakMap<Space, WeakMap<KeyFilter, Filter | null>>()
+const parserFor = oncePer((space: Space) => oncePer((filter: KeyFilter) => parseKeyFilter(filter, space)))
 
 /** Null if the account has none. Throws a Refusal if the space cannot be filtered by it. */
 export function keyFilterOf(space: Space, {account}: RequestContext): Filter | null {
-  if (!account?.filter) return null
-  const known = parsed.get(space) ?? new WeakMap<KeyFilter, Filter | null>()
-  const filter = known.get(account.filter) ?? parseKeyFilter(account.filter, space)
-  parsed.set(space, known.set(account.filter, filter))
-  return filter
+  return account?.filter ? parserFor(space)(account.filter) : null
 }
 
 function parseKeyFilter(values: KeyFilter, space: Space): Filter | null {

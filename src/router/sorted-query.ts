@@ -10,7 +10,7 @@ import type {SortedQuery} from '../engine/engine.js'
 import {comparePositions, type SortPosition} from '../engine/sort-keys.js'
 import type {Filter, StoredDocument} from '../entity/document.js'
 import type {PartitionId} from '../entity/ids.js'
-import {parseJson, stringifyJson} from '../entity/json.js'
+import {jsonOrNull, parseJson, stringifyJson} from '../entity/json.js'
 import {limits} from '../entity/limits.js'
 import type {RequestContext} from '../entity/request.js'
 import type {Space} from '../entity/space.js'
@@ -87,14 +87,11 @@ export async function sortedPage(
 }
 
 function positionIn(cursor: string, scope: string, keys: number): Position {
-  try {
-    const [own, partition, id, ...values] = parseJson(Buffer.from(cursor, 'base64url').toString()) as unknown[]
-    const areScalars = values.length === keys && values.every((value) => value === null || typeof value !== 'object')
-    if (own === scope && typeof partition === 'number' && typeof id === 'string' && areScalars) {
-      return {partition, id, values: values as Position['values']}
-    }
-  } catch {
-    // It is refused like any other wrong one.
+  const read = jsonOrNull(Buffer.from(cursor, 'base64url'))
+  const [own, partition, id, ...values]: unknown[] = Array.isArray(read) ? read : []
+  const areScalars = values.length === keys && values.every((value) => value === null || typeof value !== 'object')
+  if (own === scope && typeof partition === 'number' && typeof id === 'string' && areScalars) {
+    return {partition, id, values: values as Position['values']}
   }
   throw paramError('the cursor is not from a query of this space with the same sort: begin without a cursor')
 }

@@ -8,6 +8,7 @@
  */
 
 import {createHmac, timingSafeEqual} from 'node:crypto'
+import {jsonOrNull} from '../../entity/json.js'
 import {sentence} from '../../entity/sentence.js'
 import {CodedError} from '../../errors/coded-error.js'
 import {type ErrorName, errorCodes} from '../../errors/codes.js'
@@ -91,11 +92,7 @@ export function decodeRefusal(payload: Buffer): CodedError {
 }
 
 function parsed(payload: Buffer): Record<string, unknown> {
-  try {
-    return Object(JSON.parse(payload.toString())) as Record<string, unknown>
-  } catch {
-    return {}
-  }
+  return Object(jsonOrNull(payload))
 }
 
 function isProof(key: string, role: 'client' | 'server', nonces: Nonces, claimed: Buffer): boolean {
