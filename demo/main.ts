@@ -22,8 +22,12 @@ const recallWanted = 0.98
 
 const page = `${routerUrl}/ui`
 const keep = process.argv.includes('--keep')
-await mkdir('vearch-data', {recursive: true})
-const dataDirectory = await mkdtemp(resolve('vearch-data', 'demo-'))
+const dataDirectory = await mkdir('vearch-data', {recursive: true})
+  .then(() => mkdtemp(resolve('vearch-data', 'demo-')))
+  .catch(({message}: Error) => {
+    process.stderr.write(`The demo needs a clone that it can write to: ${message}\n`)
+    process.exit(1)
+  })
 const cluster = new DemoCluster(dataDirectory)
 // SIGHUP comes when the terminal is closed, to which nothing can be written then.
 const interrupted = Promise.race(['SIGINT', 'SIGTERM', 'SIGHUP'].map((signal) => once(process, signal)))

@@ -56,8 +56,8 @@ export const plansChinese = {
     '分区 {partition} 的副本在节点 {has}，应在 {replicas}',
   'partition {partition} is led by node {has} instead of node {leader}':
     '分区 {partition} 的主副本在节点 {has}，应在节点 {leader}',
-  'node {node} still has replicas, of {ids|partition|partitions} {ids}: repeat the command':
-    '节点 {node} 仍有分区 {ids} 的副本：请重复该命令',
+  'node {node} still has replicas, of {ids|partition|partitions} {ids}: run vearchctl node drain {node}':
+    '节点 {node} 仍有分区 {ids} 的副本：请运行 vearchctl node drain {node}',
   '{code} still reports {subject}': '{code} 仍报告 {subject}',
   '{key} does not have the value that the plan wrote': '{key} 的值与计划写入的不同',
   '{key} changed from revision {was} to {now}{by}: {fields}': '{key} 已从修订版本 {was} 变为 {now}{by}：{fields}',

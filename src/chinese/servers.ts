@@ -28,7 +28,8 @@ export const serversChinese = {
     '请停止占用该端口的进程，或在配置中或用参数选择其他端口。',
   "to find the process that uses it: ss -ltnp 'sport = :{}'": "查找占用它的进程：ss -ltnp 'sport = :{0}'",
   'this master was removed from the cluster': '该 master 已从集群中移除',
-  'to join again, start it with an empty data directory': '要重新加入，请用空的数据目录启动它',
+  'to join again, start it with an empty data directory while the other masters run':
+    '请在其他 master 运行时，用空的数据目录启动它以重新加入',
   'etcd is full: run vearchctl master etcd compact --reclaim, which also clears the alarm NOSPACE':
     'etcd 已满：请运行 vearchctl master etcd compact --reclaim，它也会清除 NOSPACE 告警',
   'name the configuration file of the cluster with --conf, or the user root and a file with the signkey with --etcd-user and --etcd-password-file; for users that were created in etcd, set support_etcd_auth = true, and user_name and password in [etcd]':

@@ -314,7 +314,7 @@ export class EtcdSupervisor {
   #gaveUp(reason: string): CodedError {
     if (this.#wasRemoved) {
       return new CodedError('META_UNREACHABLE', sentence`this master was removed from the cluster`, {
-        hint: sentence`to join again, start it with an empty data directory`,
+        hint: sentence`to join again, start it with an empty data directory while the other masters run`,
       })
     }
     const lastWords = this.#lastMessage()

@@ -17,7 +17,8 @@ import {decodedText, recordText} from './record-text.js'
 const say = texts({
   'verify.replicas': 'partition {partition} has replicas on nodes {has} instead of {replicas}',
   'verify.leader': 'partition {partition} is led by node {has} instead of node {leader}',
-  'verify.empty': 'node {node} still has replicas, of {ids|partition|partitions} {ids}: repeat the command',
+  'verify.empty':
+    'node {node} still has replicas, of {ids|partition|partitions} {ids}: run vearchctl node drain {node}',
   'verify.cured': '{code} still reports {subject}',
   'verify.record': '{key} does not have the value that the plan wrote',
 })

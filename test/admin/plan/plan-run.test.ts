@@ -353,7 +353,7 @@ test('a drain reports replicas that were placed on the node after it was planned
   )
   const {unmet} = await prepare().apply({...plan, preconditions: []})
   expect(unmet.map((message) => messageText(message))).toEqual([
-    'node 1 still has replicas, of partitions 1, 2: repeat the command',
+    'node 1 still has replicas, of partitions 1, 2: run vearchctl node drain 1',
   ])
 })
 

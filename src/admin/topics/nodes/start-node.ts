@@ -97,7 +97,7 @@ export async function startRoles(env: Env, request: StartRequest, hooks: StartHo
     import('../console/cluster-console.js'),
   ])
   const {log: directory, level, log_file_num: files, log_file_size: sizeMiB} = config.global
-  await env.disk.makeDirectory(directory)
+  await env.disk.makeDirectory(directory).catch(async (thrown) => Promise.reject((await foreignFile(thrown)) ?? thrown))
   const log = openLog({directory, stem: logStem(roles), level, files, sizeMiB, toConsole: request.logsToConsole})
   try {
     const failpoints = failpointsFrom(request.environment, {...env, log})
