@@ -46,6 +46,7 @@ test('a replica whose only documents are in its log leads alone, and is not give
 test('a restore that was interrupted after it had changed the record can be repeated', () => {
   const recorded: Change = (cluster) => {
     cluster.editSpace({partitions: [{id: 1, name: '', space_id: 1, db_id: 1, partition_slot: 0, replicas: [2]}]})
+    cluster.changeInfo(2, 1, {replica_num: 3})
   }
   expect(chosen(anywhere, lostMajority, recorded)).toBe(2)
 })
