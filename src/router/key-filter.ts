@@ -14,11 +14,11 @@ import {Refusal} from './refusal.js'
 
 const types: readonly (FieldType | undefined)[] = [FieldType.string, FieldType.int, FieldType.long]
 /** A router keeps the records of spaces and keys until they change. */
-const parserFor = oncePer((space: Space) => oncePer((filter: KeyFilter) => parseKeyFilter(filter, space)))
+const parsedFilters = oncePer((space: Space) => oncePer((filter: KeyFilter) => parseKeyFilter(filter, space)))
 
 /** Null if the account has none. Throws a Refusal if the space cannot be filtered by it. */
 export function keyFilterOf(space: Space, {account}: RequestContext): Filter | null {
-  return account?.filter ? parserFor(space)(account.filter) : null
+  return account?.filter ? parsedFilters(space)(account.filter) : null
 }
 
 function parseKeyFilter(values: KeyFilter, space: Space): Filter | null {

@@ -61,12 +61,12 @@ export class MasterProxy {
   async forward(request: ProxiedRequest): Promise<ProxiedAnswer> {
     const failures: string[] = []
     let sent = false
-    for (const config of this.#inOrderOfAsking()) {
-      const master = `${config.address}:${config.api_port}`
+    for (const entry of this.#inOrderOfAsking()) {
+      const master = `${entry.address}:${entry.api_port}`
       try {
         return await this.send(`http://${master}${request.url}`, this.#call(request))
       } catch (thrown) {
-        this.#lastFailed = config
+        this.#lastFailed = entry
         const code = codeOf(thrown)
         failures.push(`${master}: ${code ?? (thrown instanceof Error ? thrown.message : String(thrown))}`)
         this.env.log.warn('router.master.unreached', {master, url: request.url, reason: failures.at(-1)})

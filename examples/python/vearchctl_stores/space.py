@@ -54,7 +54,7 @@ def lacks_space(written):
 
 
 class Space:
-    """`name` may be an alias. A write creates the database and the space if they are missing; a read then finds nothing."""
+    """`name` may be an alias. If the space is missing, a read finds nothing, and a write creates it and its database."""
 
     def __init__(self, db, name, url="http://localhost:9001", auth=None, *,
                  replicas=1, partitions=1, analyzer="standard", timeout=60):

@@ -235,14 +235,17 @@ export function hasLeader(observed: ObservedPartition, {metadata}: Pick<Snapshot
   return leader !== null && metadata.servers.has(leader)
 }
 
-/**
- * Whether the partition has no leader and can elect none without these servers. If they are lost for good, a replica has to lead alone.
- * After an interrupted `partitions restore`, the record lists only that replica, but it still waits for the votes of the others.
- */
+/** Whether the partition has no leader and can elect none without these servers. If they are lost for good, a replica has to lead alone. */
 export function hasLostMajority(observed: ObservedPartition, away: readonly NodeId[]): boolean {
+  if (isHalfRestored(observed)) return true
+  return observed.raft?.leader == null && away.length * 2 >= votingReplicas(observed).length
+}
+
+/** Whether `partitions restore` was interrupted: the record lists one replica, which still waits for the votes of its former group. */
+export function isHalfRestored(observed: ObservedPartition): boolean {
   const [only, other] = listedReplicas(observed)
-  const isHalfRestored = observed.change === null && other === undefined && (only?.info?.replica_num ?? 1) > 1
-  return observed.raft?.leader == null && (isHalfRestored || away.length * 2 >= votingReplicas(observed).length)
+  const countsOthers = other === undefined && (only?.info?.replica_num ?? 1) > 1
+  return observed.raft?.leader == null && observed.change === null && countsOthers
 }
 
 export function docsOf(observed: ObservedPartition): number | null {

@@ -81,7 +81,7 @@ export function encodeRefusal({errorName, detail, hint}: CodedError): Buffer {
 }
 
 export function decodeRefusal(payload: Buffer): CodedError {
-  const {error, detail, hint} = parsed(payload)
+  const {error, detail, hint} = Object(jsonOrNull(payload)) as Record<string, unknown>
   const errorName = typeof error === 'string' && Object.hasOwn(errorCodes, error) ? error : 'AUTHENTICATION_FAILED'
   const options = typeof hint === 'string' ? {hint} : {}
   return new CodedError(
@@ -89,10 +89,6 @@ export function decodeRefusal(payload: Buffer): CodedError {
     typeof detail === 'string' ? detail : 'the connection was refused without a reason',
     options,
   )
-}
-
-function parsed(payload: Buffer): Record<string, unknown> {
-  return Object(jsonOrNull(payload))
 }
 
 function isProof(key: string, role: 'client' | 'server', nonces: Nonces, claimed: Buffer): boolean {

@@ -24,8 +24,8 @@ export class ReadFreshness {
     const {ps, global} = this.host.config
     const lacksLeader = global.raft_consistent && replica.leadership.leader === null
     if (!replica.hasCaughtUp || lacksLeader) {
-      const known = replica.leadership.leader === null ? ', and knows no leader' : ''
-      const progress = `it has applied entry ${state.appliedIndex} of ${replica.report().lastIndex}${known}`
+      const noLeader = replica.leadership.leader === null ? ', and knows no leader' : ''
+      const progress = `it has applied entry ${state.appliedIndex} of ${replica.report().lastIndex}${noLeader}`
       throw new CodedError('PARTITION_NO_LEADER', `partition ${this.id} has not caught up: ${progress}`, {
         retryable: true,
       })

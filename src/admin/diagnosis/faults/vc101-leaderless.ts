@@ -3,6 +3,7 @@ import {texts} from '../../messages/message.js'
 import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
 import {
   hasLostMajority,
+  isHalfRestored,
   listedReplicas,
   type ObservedPartition,
   votingReplicas,
@@ -111,6 +112,6 @@ function quorumCauses(observed: ObservedPartition, snapshot: ClusterSnapshot, ex
       ...full.map(({node}) => cause(say('why.noVote', {node}), {next: `vearchctl partitions disk --node ${node}`})),
     ]
   const term = observed.raft?.term ?? observed.record?.value.term ?? null
-  const remedy = hasLostMajority(observed, []) ? `partitions restore ${observed.id}` : `node ping ${replicas.join(' ')}`
+  const remedy = isHalfRestored(observed) ? `partitions restore ${observed.id}` : `node ping ${replicas.join(' ')}`
   return [...unhealthy, cause(say('why.noElection', {term}), {next: `vearchctl ${remedy}`})]
 }
