@@ -1,5 +1,4 @@
 import {messageText} from '../../src/admin/messages/message.js'
-import {refused} from '../../src/admin/session/changes/proposal.js'
 import {restartNodes, restartsOf} from '../../src/admin/topics/nodes/restart-nodes.js'
 import {prepareClusterRestart} from '../../src/admin/topics/restart/restart-cluster.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
@@ -10,7 +9,7 @@ import {boolean, integer, string as text} from '../../src/cli/parameters/flags.j
 import {restartedView} from '../../src/cli/views/node-card-view.js'
 import {restartedProcessView} from '../../src/cli/views/routine-view.js'
 import {sentence} from '../../src/entity/sentence.js'
-import {CodedError} from '../../src/errors/coded-error.js'
+import {CodedError, refused} from '../../src/errors/coded-error.js'
 
 const restartTimeoutMs = 600_000
 const clusterTimeoutMs = 3_600_000

@@ -26,7 +26,7 @@ import {writePrivately} from '../../src/env/files/private-file.js'
 import {isDetached, startDetached, tellProgress} from '../../src/env/process/detached.js'
 import {SystemdUnit, supervisionOf} from '../../src/env/process/systemd.js'
 import {endWithStarter, workerNumber} from '../../src/env/process/worker-process.js'
-import {CodedError} from '../../src/errors/coded-error.js'
+import {CodedError, refused} from '../../src/errors/coded-error.js'
 
 type NodeStep = Parameters<typeof stepLine>[0]
 type NodeWait = Parameters<typeof waitLines>[0]
@@ -275,9 +275,10 @@ A partition server keeps the node id of its data directory; a new server gets th
     for (const {check, verdict, detail} of lines) notify(`preflight: ${check} ${verdict}: ${detail}`)
     const against = lines.filter(({verdict}) => verdict === 'harm' || verdict === 'refused')
     if (against.length === 0 || this.flags.preflight === 'warn') return
-    throw new CodedError('GUARD_FAILED', against.map(({detail}) => detail).join('; '), {
-      hint: 'nothing was started; to start anyway, use --preflight warn',
-    })
+    throw refused(
+      against.map(({detail}) => detail).join('; '),
+      'nothing was started; to start anyway, use --preflight warn',
+    )
   }
 
   #startPlace(): StartPlace {

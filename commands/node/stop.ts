@@ -18,7 +18,7 @@ import {boolean, string} from '../../src/cli/parameters/flags.js'
 import {stoppedView} from '../../src/cli/views/node-card-view.js'
 import {type NodeId, nodeId, type PartitionId} from '../../src/entity/ids.js'
 import {sentence} from '../../src/entity/sentence.js'
-import {CodedError} from '../../src/errors/coded-error.js'
+import {CodedError, refused} from '../../src/errors/coded-error.js'
 
 const stopTimeoutMs = 60_000
 
@@ -77,10 +77,7 @@ The server first transfers its leaders and finishes running requests. A supervis
   #drainAndStop(running: NodeProcess, snapshot: ClusterSnapshot) {
     const [node, ...others] = running.nodes
     if (node === undefined || others.length > 0) {
-      throw new CodedError(
-        'GUARD_FAILED',
-        `--drain works for a single server, but process ${running.pid} runs ${running.nodes.length}`,
-      )
+      throw refused(`--drain works for a single server, but process ${running.pid} runs ${running.nodes.length}`)
     }
     // the drain moves these partitions away first, so their majority is not at risk
     const objections = running.plan.objections.filter(({guard}) => guard !== 'quorum' && guard !== 'last-copy')
@@ -104,7 +101,8 @@ The server first transfers its leaders and finishes running requests. A supervis
 }
 
 function notEmpty(node: NodeId, left: readonly PartitionId[]): CodedError {
-  return new CodedError('GUARD_FAILED', sentence`partitions ${left.join(', ')} still have replicas on node ${node}`, {
-    hint: sentence`the server was not stopped; to see the progress of the moves: vearchctl node decommission status ${node}`,
-  })
+  return refused(
+    sentence`partitions ${left.join(', ')} still have replicas on node ${node}`,
+    sentence`the server was not stopped; to see the progress of the moves: vearchctl node decommission status ${node}`,
+  )
 }

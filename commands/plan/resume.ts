@@ -2,7 +2,7 @@ import {findPlan} from '../../src/admin/plan/find-plan.js'
 import {PlanCommand, runFlags} from '../../src/cli/command/plan-command.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {sentence} from '../../src/entity/sentence.js'
-import {CodedError} from '../../src/errors/coded-error.js'
+import {refused} from '../../src/errors/coded-error.js'
 
 export default class PlanResume extends PlanCommand<typeof PlanResume> {
   static override summary = 'Continue a plan that failed, was paused, cancelled or interrupted.'
@@ -19,18 +19,18 @@ export default class PlanResume extends PlanCommand<typeof PlanResume> {
     const {plan, done, state} = await findPlan(this.session, this.args.plan)
     if (state === 'new' || state === 'applied') {
       const hint = state === 'new' ? `vearchctl plan apply ${plan.id}` : sentence`nothing to do`
-      throw new CodedError(
-        'GUARD_FAILED',
+      throw refused(
         state === 'new'
           ? sentence`plan ${plan.id} has not been applied yet`
           : sentence`plan ${plan.id} is already applied`,
-        {hint},
+        hint,
       )
     }
     if (state === 'running') {
-      throw new CodedError('GUARD_FAILED', sentence`plan ${plan.id} is being applied by another process`, {
-        hint: sentence`to stop it before its next step: vearchctl plan cancel ${plan.id}`,
-      })
+      throw refused(
+        sentence`plan ${plan.id} is being applied by another process`,
+        sentence`to stop it before its next step: vearchctl plan cancel ${plan.id}`,
+      )
     }
     return this.carryOutPlan(plan, {done, ...this.runOptions(this.flags)})
   }

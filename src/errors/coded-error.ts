@@ -92,6 +92,11 @@ export function paramError(detail: Text, options: CodedErrorOptions = {}): Coded
   return new CodedError('PARAM_ERROR', detail, options)
 }
 
+/** A valid request that the state of the cluster or of a file does not allow. */
+export function refused(detail: Text, hint?: Text): CodedError {
+  return new CodedError('GUARD_FAILED', detail, hint === undefined ? {} : {hint})
+}
+
 /** For `catch`: gives `value` in place of the error of this name, and throws all others. */
 export function tolerating<const T>(errorName: ErrorName, value: T): (thrown: unknown) => T {
   return (thrown) => {

@@ -3,7 +3,7 @@ import {join} from 'node:path'
 import {sentence} from '../entity/sentence.js'
 import type {Env} from '../env/env.js'
 import {addressIn, portState} from '../env/net/port-state.js'
-import {CodedError} from '../errors/coded-error.js'
+import {CodedError, refused} from '../errors/coded-error.js'
 import {EtcdStore} from '../meta/etcd-store.js'
 import {etcdAccess} from './etcd-address.js'
 import {freePort, type MigratedMetadata, type MigrationRequest} from './etcd-migration.js'
@@ -24,9 +24,10 @@ export async function recoverEtcd(env: Env, request: MigrationRequest): Promise<
   }
   for (const {name, peerUrl} of spec.initialCluster) {
     if ((await portState(addressIn(peerUrl), peerTimeoutMs)) !== 'open') continue
-    throw new CodedError('GUARD_FAILED', sentence`the etcd of master ${name} is running`, {
-      hint: sentence`stop all masters first; if a majority of them has its data, start those instead`,
-    })
+    throw refused(
+      sentence`the etcd of master ${name} is running`,
+      sentence`stop all masters first; if a majority of them has its data, start those instead`,
+    )
   }
   const before = join(config.global.data[0] ?? '', `etcd-${master.name}.replaced-${env.clock.wallMs()}`)
   await env.disk.makeDirectory(before)

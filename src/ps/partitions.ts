@@ -18,7 +18,7 @@ import {everyPartition} from '../entity/partition-change.js'
 import type {PartitionBytes, PartitionInfo, QuarantinedReplica, UnopenedReplica} from '../entity/report.js'
 import type {Registration} from '../entity/server.js'
 import {isSameSpace, type Space, type SpaceIdentity} from '../entity/space.js'
-import {CodedError, toCodedError} from '../errors/coded-error.js'
+import {CodedError, refused, toCodedError} from '../errors/coded-error.js'
 import type {HighestIds} from '../meta/highest-ids.js'
 import type {PsRequest} from '../rpc/ps-api.js'
 import type {LogLoss} from '../rpc/ps-messages.js'
@@ -198,8 +198,7 @@ export class Partitions {
     return this.#asOwner(id, owner, async (lifecycle) => {
       const joinedBy = await lifecycle.files.joinedBy()
       if (joinedBy > change) {
-        throw new CodedError(
-          'GUARD_FAILED',
+        throw refused(
           `the replica of partition ${id} on this node belongs to change ${joinedBy}, which is later than change ${change}`,
         )
       }

@@ -4,10 +4,9 @@
  */
 
 import type {NodeId, PartitionId} from '../../entity/ids.js'
-import {CodedError} from '../../errors/coded-error.js'
+import {CodedError, refused} from '../../errors/coded-error.js'
 import type {Keys} from '../../meta/keys.js'
 import type {KeyValue} from '../../meta/store.js'
-import {refused} from '../session/changes/proposal.js'
 import type {Step} from './plan.js'
 import type {StepExecutor} from './plan-run.js'
 import {decodedText} from './record-text.js'

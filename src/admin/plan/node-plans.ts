@@ -7,9 +7,8 @@ import type {NodeId} from '../../entity/ids.js'
 import {stringifyJson} from '../../entity/json.js'
 import {sentence} from '../../entity/sentence.js'
 import type {Server} from '../../entity/server.js'
-import {CodedError} from '../../errors/coded-error.js'
+import {CodedError, refused} from '../../errors/coded-error.js'
 import {requireAlive} from '../diagnosis/placement/guards.js'
-import {refused} from '../session/changes/proposal.js'
 import {unknownNode} from '../session/node-calls.js'
 import type {CordonRecord} from '../session/records/metadata.js'
 import {type ClusterSnapshot, isAlive} from '../snapshot/cluster-snapshot.js'
@@ -81,9 +80,10 @@ export function planReplace(snapshot: ClusterSnapshot, node: NodeId, target: Nod
 export function planRecover(snapshot: ClusterSnapshot, node: NodeId, options: EmptyOptions = {}): Plan {
   requireKnown(snapshot, node)
   if (isAlive(snapshot, node)) {
-    throw new CodedError('GUARD_FAILED', sentence`node ${node} is up`, {
-      hint: sentence`to move replicas off a node that is up: vearchctl node drain ${node}`,
-    })
+    throw refused(
+      sentence`node ${node} is up`,
+      sentence`to move replicas off a node that is up: vearchctl node drain ${node}`,
+    )
   }
   return emptied(snapshot, node, {action: `node recover ${node}${flagsText({to: options.to})}`, ...options})
 }

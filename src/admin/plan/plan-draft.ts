@@ -3,7 +3,7 @@
 import type {NodeId, PartitionId} from '../../entity/ids.js'
 import {parseJson} from '../../entity/json.js'
 import {sentence} from '../../entity/sentence.js'
-import {CodedError} from '../../errors/coded-error.js'
+import {CodedError, refused} from '../../errors/coded-error.js'
 import {Candidates, type PartitionPlacement} from '../diagnosis/placement/candidates.js'
 import {
   type ForcibleGuard,
@@ -12,7 +12,6 @@ import {
   requireAlive,
 } from '../diagnosis/placement/guards.js'
 import type {Message} from '../messages/message.js'
-import {refused} from '../session/changes/proposal.js'
 import {requireCapability} from '../session/product/capabilities.js'
 import {type Product, productOf} from '../session/product/product.js'
 import type {StoredRecord} from '../session/records/metadata.js'
@@ -95,8 +94,7 @@ export class PlanDraft {
   transfer(partition: PartitionId, to: NodeId): void {
     requireCapability(this.#product, 'transferLeader')
     const {placement} = this.#changeable(partition)
-    if (!placement.replicas.includes(to))
-      throw new CodedError('GUARD_FAILED', sentence`partition ${partition} has no replica on node ${to}`)
+    if (!placement.replicas.includes(to)) throw refused(sentence`partition ${partition} has no replica on node ${to}`)
     requireAlive(this.snapshot, to)
     this.#add({do: 'transferLeader', partition, from: placement.leader, to})
     this.#leaders.set(partition, to)
@@ -247,8 +245,5 @@ export class PlanDraft {
 }
 
 export function noNextLeader(partition: PartitionId): never {
-  throw new CodedError(
-    'GUARD_FAILED',
-    sentence`partition ${partition}: no other replica is up that could become leader`,
-  )
+  throw refused(sentence`partition ${partition}: no other replica is up that could become leader`)
 }

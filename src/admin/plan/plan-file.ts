@@ -2,7 +2,7 @@ import {isObject, stringifyJson} from '../../entity/json.js'
 import {sentence} from '../../entity/sentence.js'
 import type {Disk} from '../../env/disk.js'
 import {writePrivately} from '../../env/files/private-file.js'
-import {CodedError} from '../../errors/coded-error.js'
+import {CodedError, refused} from '../../errors/coded-error.js'
 import {objectOrNull} from '../session/loose-json.js'
 import {readText} from '../session/text-file.js'
 import type {Plan} from './plan.js'
@@ -11,9 +11,10 @@ import type {FindingName} from './repair.js'
 /** Writes a file for `plan apply FILE`. Errors: GUARD_FAILED if the file exists. */
 export async function writePlan(disk: Pick<Disk, 'exists'>, path: string, plan: Plan): Promise<void> {
   if (await disk.exists(path)) {
-    throw new CodedError('GUARD_FAILED', sentence`file ${path} already exists`, {
-      hint: sentence`choose another name; existing files are never overwritten`,
-    })
+    throw refused(
+      sentence`file ${path} already exists`,
+      sentence`choose another name; existing files are never overwritten`,
+    )
   }
   await writePrivately(path, `${stringifyJson(plan)}\n`)
 }

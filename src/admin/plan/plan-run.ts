@@ -14,11 +14,10 @@
 import type {ReplicaChange} from '../../entity/replica-change.js'
 import {sentence} from '../../entity/sentence.js'
 import type {Clock} from '../../env/clock.js'
-import {CodedError, toCodedError} from '../../errors/coded-error.js'
+import {CodedError, refused, toCodedError} from '../../errors/coded-error.js'
 import {diagnose} from '../diagnosis/diagnose.js'
 import {findingText} from '../diagnosis/finding.js'
 import type {Message} from '../messages/message.js'
-import {refused} from '../session/changes/proposal.js'
 import {requireCapability} from '../session/product/capabilities.js'
 import {productOf} from '../session/product/product.js'
 import type {ClusterSnapshot} from '../snapshot/cluster-snapshot.js'
@@ -117,7 +116,7 @@ function refuseUnsafe(steps: readonly Step[], {metadata}: ClusterSnapshot): void
 /** Errors: GUARD_FAILED. */
 export function refuseOtherCluster(plan: Plan, cluster: string): void {
   if (cluster === plan.cluster) return
-  throw new CodedError('GUARD_FAILED', `the plan is for cluster ${plan.cluster}, but this is ${cluster}`)
+  throw refused(`the plan is for cluster ${plan.cluster}, but this is ${cluster}`)
 }
 
 /** The first step whose preconditions must hold. A step that has begun may already have changed its records. */

@@ -8,11 +8,10 @@
 import {dbId, nodeId, type PartitionId, partitionId} from '../../entity/ids.js'
 import {stringifyJson} from '../../entity/json.js'
 import {sentence} from '../../entity/sentence.js'
-import {CodedError} from '../../errors/coded-error.js'
+import {CodedError, refused} from '../../errors/coded-error.js'
 import {checkOf, findingsOf} from '../diagnosis/diagnose.js'
 import {type Finding, findingText, subjectText} from '../diagnosis/finding.js'
 import {counted} from '../messages/message.js'
-import {refused} from '../session/changes/proposal.js'
 import type {StoredRecord} from '../session/records/metadata.js'
 import {type ClusterSnapshot, isAlive, spaceName} from '../snapshot/cluster-snapshot.js'
 import {outvotedReplicas} from '../snapshot/divergence.js'
@@ -199,7 +198,7 @@ function rebuildOutvoted(draft: PlanDraft, finding: Finding): void {
 }
 
 function noServer(partition: PartitionId): never {
-  throw new CodedError('GUARD_FAILED', sentence`no server can take a replica of partition ${partition}`)
+  throw refused(sentence`no server can take a replica of partition ${partition}`)
 }
 
 /** Writes raft's membership, which is authoritative, to both records. */

@@ -2,7 +2,7 @@
 
 import type {NodeId, PartitionId} from '../../entity/ids.js'
 import {sentence} from '../../entity/sentence.js'
-import {CodedError} from '../../errors/coded-error.js'
+import {refused} from '../../errors/coded-error.js'
 import type {ClusterSnapshot} from '../snapshot/cluster-snapshot.js'
 import {leadersByNode} from '../snapshot/replica-facts.js'
 import type {Plan} from './plan.js'
@@ -59,7 +59,8 @@ export function planTransfer(snapshot: ClusterSnapshot, partition: PartitionId, 
 function targetOf(draft: PlanDraft, partition: PartitionId, leaving: NodeId | null): NodeId {
   const [target] = draft.candidates.forReplica(draft.observed(partition).observed, leaving)
   if (target !== undefined) return target
-  throw new CodedError('GUARD_FAILED', sentence`no server can take a replica of partition ${partition}`, {
-    hint: `vearchctl why partition ${partition} --placement`,
-  })
+  throw refused(
+    sentence`no server can take a replica of partition ${partition}`,
+    `vearchctl why partition ${partition} --placement`,
+  )
 }

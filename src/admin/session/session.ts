@@ -15,7 +15,7 @@ import {isObject} from '../../entity/json.js'
 import {getOrMake} from '../../entity/maps.js'
 import {sentence, type Text} from '../../entity/sentence.js'
 import type {Env} from '../../env/env.js'
-import {CodedError} from '../../errors/coded-error.js'
+import {CodedError, refused} from '../../errors/coded-error.js'
 import type {EtcdMaintenance} from '../../meta/etcd-store-maintenance.js'
 import {Keys} from '../../meta/keys.js'
 import {ContentReading, type MetaReading, StoreReading, sourceOf} from '../../meta/reading.js'
@@ -181,7 +181,7 @@ export class Session {
 
   /** Errors: GUARD_FAILED with this reason, for a snapshot file or an old revision. */
   requireLive(reason: Text): void {
-    if (!this.isLive) throw new CodedError('GUARD_FAILED', reason, {hint: sentence`remove --snapshot and --at`})
+    if (!this.isLive) throw refused(reason, sentence`remove --snapshot and --at`)
   }
 
   /**
@@ -216,9 +216,10 @@ export class Session {
     this.requireLive(sentence`a snapshot or an old revision cannot be changed`)
     if (this.options.isDryRun) return null
     if (readOnlyBecause !== null) {
-      throw new CodedError('GUARD_FAILED', sentence`changes are not allowed: read-only by ${readOnlyBecause}`, {
-        hint: sentence`to see what would change, add --dry-run`,
-      })
+      throw refused(
+        sentence`changes are not allowed: read-only by ${readOnlyBecause}`,
+        sentence`to see what would change, add --dry-run`,
+      )
     }
     const [{GuardedWriter}, journal] = await Promise.all([import('./changes/guarded-writer.js'), this.journal()])
     const [cluster, place] = await Promise.all([this.cluster(), this.connections.place()])

@@ -3,7 +3,7 @@ import {sentence} from '../../entity/sentence.js'
 import type {EncodingError} from '../../entity/text.js'
 import {decodeFileText, likelyEncoding, type TextTraits, utf16Of} from '../../entity/text-encoding.js'
 import type {Disk} from '../../env/disk.js'
-import {CodedError} from '../../errors/coded-error.js'
+import {CodedError, refused} from '../../errors/coded-error.js'
 import type {Target} from './contexts/target.js'
 
 /** Errors: NOT_FOUND; USAGE if the file is neither in UTF-8 nor in UTF-16. */
@@ -49,9 +49,10 @@ export async function readBytes(disk: Disk, path: string): Promise<Uint8Array> {
 /** Errors: GUARD_FAILED. */
 export async function requireNewFile(disk: Pick<Disk, 'exists'>, path: string): Promise<void> {
   if (!(await disk.exists(path))) return
-  throw new CodedError('GUARD_FAILED', sentence`file ${path} already exists`, {
-    hint: sentence`choose another name; existing files are never overwritten`,
-  })
+  throw refused(
+    sentence`file ${path} already exists`,
+    sentence`choose another name; existing files are never overwritten`,
+  )
 }
 
 /**

@@ -20,7 +20,7 @@ import {collectSnapshot} from '../../admin/snapshot/collect-snapshot.js'
 import {stringifyJson} from '../../entity/json.js'
 import {sentence} from '../../entity/sentence.js'
 import {startDetached} from '../../env/process/detached.js'
-import {CodedError} from '../../errors/coded-error.js'
+import {type CodedError, refused} from '../../errors/coded-error.js'
 import {carriedFlags, isOfTarget} from '../flags/carried-flags.js'
 import {duration} from '../flags/value-flags.js'
 import {notify} from '../output/output.js'
@@ -194,7 +194,7 @@ export abstract class PlanCommand<C extends Parameters> extends BaseCommand<C> {
 
   #blockedError({blocked}: Plan): CodedError {
     const reasons = blocked.map((reason) => this.#text(reason))
-    return new CodedError('GUARD_FAILED', reasons.join('; '), {hint: sentence`nothing was changed`})
+    return refused(reasons.join('; '), sentence`nothing was changed`)
   }
 
   #warn(warning: Message): void {

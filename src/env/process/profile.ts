@@ -5,7 +5,7 @@
  * than its lease counts as failed.
  */
 import {Session} from 'node:inspector/promises'
-import {CodedError} from '../../errors/coded-error.js'
+import {refused} from '../../errors/coded-error.js'
 import type {Clock} from '../clock.js'
 
 export const profileKinds = ['cpu', 'heap'] as const
@@ -26,7 +26,7 @@ export async function profileText(
   clock: Pick<Clock, 'sleep'>,
   signal: AbortSignal,
 ): Promise<string> {
-  if (isProfiling) throw new CodedError('GUARD_FAILED', 'another profile of this process is already being recorded')
+  if (isProfiling) throw refused('another profile of this process is already being recorded')
   isProfiling = true
   const session = new Session()
   try {

@@ -7,7 +7,7 @@
  */
 import type {RemovalLock} from '../../backup/backup-removal.js'
 import type {BackupTask, BackupTaskKind} from '../../entity/backup.js'
-import {CodedError, paramError, toCodedError} from '../../errors/coded-error.js'
+import {CodedError, paramError, refused, toCodedError} from '../../errors/coded-error.js'
 import {errorCodes} from '../../errors/codes.js'
 import {absent, putRecord, unchanged} from '../../meta/repository.js'
 import type {Operation} from '../../meta/store.js'
@@ -163,8 +163,7 @@ export class BackupTasks {
     for (const {value: task} of (await repository.list<BackupTask>(repository.keys.backupTaskPrefix, call)).items) {
       if (!task.source?.startsWith(source) || !(await this.#isRunning(task, call))) continue
       const space = `${task.db_name}/${task.space_name}`
-      throw new CodedError(
-        'GUARD_FAILED',
+      throw refused(
         `backup ${task.version_id} is being restored as ${space}; wait for that, or end it with vearchctl tasks cancel restore:${space}`,
       )
     }
@@ -304,7 +303,7 @@ export class RunningTask {
     try {
       await work(ownCall(clock, AbortSignal.any([call.signal, cancel.signal]), call.remainingMs()))
     } catch (thrown) {
-      throw cancel.signal.aborted ? new CodedError('GUARD_FAILED', 'cancelled on request') : thrown
+      throw cancel.signal.aborted ? refused('cancelled on request') : thrown
     } finally {
       stopLooking()
     }

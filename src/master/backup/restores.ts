@@ -15,7 +15,7 @@ import {nameFault} from '../../entity/names.js'
 import type {Space} from '../../entity/space.js'
 import {refreshIntervalMsDefault, type SpacePlan} from '../../entity/space-request.js'
 import type {Env} from '../../env/env.js'
-import {CodedError, paramError} from '../../errors/coded-error.js'
+import {CodedError, paramError, refused} from '../../errors/coded-error.js'
 import {type Call, type Dependencies, findDb, liveServer, spaceOrNull} from '../dependencies.js'
 import {callServer} from '../servers/partition-servers.js'
 import type {MasterSession} from '../session.js'
@@ -135,10 +135,7 @@ export class Restores {
             () => callServer(this.dependencies, liveServer(this.dependencies, node), 'restorePartition', request, own),
           )
           if (at !== undefined && !replaysLog) {
-            throw new CodedError(
-              'GUARD_FAILED',
-              `node ${node} runs an earlier version, which can not restore to a time`,
-            )
+            throw refused(`node ${node} runs an earlier version, which can not restore to a time`)
           }
           task.oneDone()
         } catch (thrown) {

@@ -18,7 +18,7 @@ import {
   type Space,
 } from '../../entity/space.js'
 import {partitionNumMax} from '../../entity/space-request.js'
-import {CodedError, paramError} from '../../errors/coded-error.js'
+import {CodedError, paramError, refused} from '../../errors/coded-error.js'
 import {errorCodes, errorNameOf} from '../../errors/codes.js'
 import {putRecord, type Stored, unchanged} from '../../meta/repository.js'
 import {waitForView} from '../../meta/view-wait.js'
@@ -117,7 +117,7 @@ export class PartitionChanges {
       const stored = await this.#find(dbName, name, call)
       const change = partitionChangeUnderWay(stored.value)
       if (change === null || change.state === 'switching') {
-        throw new CodedError('GUARD_FAILED', `no change of the partitions of space:[${name}] can be cancelled`)
+        throw refused(`no change of the partitions of space:[${name}] can be cancelled`)
       }
       const error = {code: errorCodes.CANCELED.code, msg: 'cancelled on request'}
       const cancelled: PartitionChange = {...change, state: 'undoing', error}

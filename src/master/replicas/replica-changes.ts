@@ -7,7 +7,7 @@ import {type NodeId, nodeId, type PartitionId} from '../../entity/ids.js'
 import type {Partition} from '../../entity/partition.js'
 import {type ChangeReason, isUnderWay, type ReplicaChange} from '../../entity/replica-change.js'
 import {identityOf, isBeingCreated, type Space} from '../../entity/space.js'
-import {CodedError, paramError, toCodedError} from '../../errors/coded-error.js'
+import {CodedError, paramError, refused, toCodedError} from '../../errors/coded-error.js'
 import {errorCodes, errorNameOf} from '../../errors/codes.js'
 import {putRecord, type Stored, unchanged} from '../../meta/repository.js'
 import {waitForView} from '../../meta/view-wait.js'
@@ -112,7 +112,7 @@ export class ReplicaChanges {
     return amend(repository.store, call, async () => {
       const stored = await repository.replicaChange(partition, call)
       if (stored === null || !isUnderWay(stored.value)) {
-        throw new CodedError('GUARD_FAILED', `no replica change of partition:[${partition}] is running`)
+        throw refused(`no replica change of partition:[${partition}] is running`)
       }
       const error = {code: errorCodes.CANCELED.code, msg: 'cancelled on request'}
       const change: ReplicaChange = {...stored.value, state: 'cancelling', error}
@@ -198,10 +198,7 @@ export class ReplicaChanges {
       const {space} = await this.#find(id, call)
       const known = await repository.replicaChange(id, call)
       if (known !== null && isUnderWay(known.value)) {
-        throw new CodedError(
-          'GUARD_FAILED',
-          `a replica change of partition:[${id}] is already running (${known.value.reason})`,
-        )
+        throw refused(`a replica change of partition:[${id}] is already running (${known.value.reason})`)
       }
       const began = Math.floor(clock.wallMs() / 1_000)
       const change: ReplicaChange = {

@@ -6,7 +6,7 @@
 import type {NodeId, PartitionId} from '../../entity/ids.js'
 import {isUnderWay, type ReplicaChange} from '../../entity/replica-change.js'
 import type {Server} from '../../entity/server.js'
-import {CodedError, paramError} from '../../errors/coded-error.js'
+import {CodedError, paramError, refused} from '../../errors/coded-error.js'
 import {type Eligibility, eligibleServers} from '../spaces/placement.js'
 import type {Holding} from './observe-group.js'
 import {hasMajority} from './replica-change-plan.js'
@@ -84,5 +84,5 @@ function misplaced(add: NodeId, after: readonly NodeId[], observed: ObservedRepl
 }
 
 function guard(detail: string): CodedError {
-  return new CodedError('GUARD_FAILED', detail)
+  return refused(detail)
 }

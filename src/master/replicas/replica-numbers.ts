@@ -3,7 +3,7 @@ import type {Db} from '../../entity/db.js'
 import type {NodeId} from '../../entity/ids.js'
 import type {Partition} from '../../entity/partition.js'
 import type {Space} from '../../entity/space.js'
-import {CodedError, paramError} from '../../errors/coded-error.js'
+import {CodedError, paramError, refused} from '../../errors/coded-error.js'
 import {putRecord, unchanged} from '../../meta/repository.js'
 import {amend} from '../amend.js'
 import {type Call, type Dependencies, findDb, findSpace} from '../dependencies.js'
@@ -31,10 +31,7 @@ export class ReplicaNumbers {
     requireSettled(space)
     const goal = space.replica_num + by
     if (goal < 1) {
-      throw new CodedError(
-        'GUARD_FAILED',
-        `space:[${spaceName}] has only one replica left; to remove it, delete the space`,
-      )
+      throw refused(`space:[${spaceName}] has only one replica left; to remove it, delete the space`)
     }
     const wanted = by === 1 ? this.#additions(space, db.value, goal) : this.#removals(space, goal)
     const begun = await this.changes.begin(wanted, {reason: 'change_replicas', replica_num: goal}, call)
@@ -94,10 +91,7 @@ export class ReplicaNumbers {
       if (stored.value.replica_num === goal) return {transaction: null, result: undefined}
       const ids = withOtherReplicaCount(stored.value, goal)
       if (ids.length > 0) {
-        throw new CodedError(
-          'GUARD_FAILED',
-          `partitions [${ids}] do not have ${goal} replicas yet; send the request again`,
-        )
+        throw refused(`partitions [${ids}] do not have ${goal} replicas yet; send the request again`)
       }
       const space: Space = {...stored.value, replica_num: goal, version: stored.value.version + 1}
       return {transaction: {compare: [unchanged(stored)], then: [putRecord(stored.key, space)]}, result: undefined}

@@ -5,7 +5,7 @@ import type {NodeId} from '../../entity/ids.js'
 import {isCosine} from '../../entity/index-rules.js'
 import type {Space} from '../../entity/space.js'
 import type {SpacePlan} from '../../entity/space-request.js'
-import {CodedError} from '../../errors/coded-error.js'
+import {refused} from '../../errors/coded-error.js'
 import type {Call, Dependencies} from '../dependencies.js'
 import {callServer, onEach, reportTimeoutMs} from './partition-servers.js'
 
@@ -31,9 +31,7 @@ export async function requireAbility(
     return ping?.ok === true && ping.value[needs] !== true
   })
   if (old.length === 0) return
-  throw new CodedError('GUARD_FAILED', `nodes [${old}] run an earlier version, which can not ${action}`, {
-    hint: 'update all partition servers first',
-  })
+  throw refused(`nodes [${old}] run an earlier version, which can not ${action}`, 'update all partition servers first')
 }
 
 export function serversOf({partitions}: Pick<Space, 'partitions'>): NodeId[] {

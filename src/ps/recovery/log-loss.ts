@@ -9,7 +9,7 @@
 import type {NodeId} from '../../entity/ids.js'
 import {sentence} from '../../entity/sentence.js'
 import {isDamage} from '../../env/files/sealed-file.js'
-import {CodedError, toCodedError} from '../../errors/coded-error.js'
+import {CodedError, refused, toCodedError} from '../../errors/coded-error.js'
 import type {GroupDamage} from '../../raftstore/wal/survey.js'
 import type {LogLoss} from '../../rpc/ps-messages.js'
 import {adoptCleanStop} from '../conversion/old-states.js'
@@ -66,8 +66,7 @@ export async function repairLogLoss(
 export async function lossFor(parts: DamagedReplicaParts, damage: GroupDamage): Promise<LogLoss> {
   const others = await othersOf(parts)
   if (others.length > 1) {
-    throw new CodedError(
-      'GUARD_FAILED',
+    throw refused(
       sentence`partition ${parts.id} has other replicas on nodes ${others.join(', ')}, and is restored from its leader`,
     )
   }

@@ -5,7 +5,7 @@ import {sentence} from '../../entity/sentence.js'
 import {isSameSpace, type Space} from '../../entity/space.js'
 import {bytesBelow, type Disk} from '../../env/disk.js'
 import {noFailpoints} from '../../env/failpoints.js'
-import {CodedError} from '../../errors/coded-error.js'
+import {CodedError, refused} from '../../errors/coded-error.js'
 import {Checkpoints} from '../checkpoint/checkpoints.js'
 import {emptyState, type FirstState} from '../checkpoint/partition-backup.js'
 import {linkCleanStop, oldCleanStop} from '../conversion/old-states.js'
@@ -57,19 +57,15 @@ export async function firstStateIn(
     throw new CodedError('DATA_CORRUPT', sentence`${directory} has no usable state of partition ${id}`)
   const {image, writeEngine} = found
   if (!isSameSpace(image.space, space)) {
-    throw new CodedError(
-      'GUARD_FAILED',
+    throw refused(
       sentence`the documents in ${directory} belong to another space: ${image.space.name}, with the id ${image.space.id}`,
     )
   }
   const changed = changedFields(image.space, space)
   if (changed.length > 0) {
-    throw new CodedError(
-      'GUARD_FAILED',
+    throw refused(
       sentence`the documents in ${directory} have other fields than space ${space.name}: ${changed.join(', ')}`,
-      {
-        hint: sentence`restore a backup of its space, or let it begin without documents: vearchctl partitions restore ${id} --empty`,
-      },
+      sentence`restore a backup of its space, or let it begin without documents: vearchctl partitions restore ${id} --empty`,
     )
   }
   return {

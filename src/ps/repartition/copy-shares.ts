@@ -6,7 +6,7 @@ import type {Partition} from '../../entity/partition.js'
 import {ownerByHash, partitionChangeUnderWay} from '../../entity/partition-change.js'
 import {rangeParts} from '../../entity/partition-rule.js'
 import type {Space} from '../../entity/space.js'
-import {CodedError} from '../../errors/coded-error.js'
+import {CodedError, refused} from '../../errors/coded-error.js'
 
 interface CopyShare {
   readonly documents: readonly Document[]
@@ -55,9 +55,8 @@ export function copyShares(space: Space, source: PartitionId, copied: CopyShare)
 }
 
 function misplaced(documentId: string, source: PartitionId): CodedError {
-  return new CodedError(
-    'GUARD_FAILED',
+  return refused(
     `document [${documentId}] is in partition ${source}, where an upsert with "partitions" has put it; another partition may have a document with the same id`,
-    {hint: 'delete such documents, and upsert them without "partitions"'},
+    'delete such documents, and upsert them without "partitions"',
   )
 }

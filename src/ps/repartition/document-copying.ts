@@ -12,7 +12,7 @@ import type {PartitionId} from '../../entity/ids.js'
 import {identityOf} from '../../entity/space.js'
 import type {Clock} from '../../env/clock.js'
 import {Turns} from '../../env/tasks/turns.js'
-import {CodedError} from '../../errors/coded-error.js'
+import {CodedError, refused} from '../../errors/coded-error.js'
 import {encodeDocuments} from '../../rpc/document-codec.js'
 import type {PsCaller, PsRequest, PsResponse} from '../../rpc/ps-api.js'
 import {declinedIfDamaged} from '../calls/read-errors.js'
@@ -99,7 +99,7 @@ export class DocumentCopying {
   #assertCopied({change}: Request): void {
     const {transfer} = this.parts.state
     if (transfer.isOverfull) {
-      throw new CodedError('GUARD_FAILED', `partition ${this.parts.id} has changed faster than it could be copied`)
+      throw refused(`partition ${this.parts.id} has changed faster than it could be copied`)
     }
     if (transfer.id === change && (transfer.role === 'copied' || transfer.role === 'sealed')) return
     throw new CodedError('GUARD_FAILED', `partition ${this.parts.id} does not know that it is to be replaced`, {

@@ -7,7 +7,7 @@ import type {Space, SpaceConfig} from '../../entity/space.js'
 import type {Log} from '../../env/log.js'
 import type {Address} from '../../env/net/network.js'
 import {assert} from '../../errors/assert.js'
-import {CodedError} from '../../errors/coded-error.js'
+import {CodedError, refused} from '../../errors/coded-error.js'
 import {type MemberChange, type Membership, membershipsEqual} from '../../raft/membership.js'
 import type {RaftReport} from '../../raft/status.js'
 import type {GroupLog} from '../../raftstore/log.js'
@@ -266,11 +266,7 @@ export class PartitionReplica {
     this.assertLeader()
     const {replica} = this.#opened()
     const target = to ?? replica.transfer.target()
-    if (target === null)
-      throw new CodedError(
-        'GUARD_FAILED',
-        sentence`partition ${this.id}: no other replica is up that could become leader`,
-      )
+    if (target === null) throw refused(sentence`partition ${this.id}: no other replica is up that could become leader`)
     if (target === this.host.nodeId) return target
     const leader = await replica.transfer.complete(target, signal)
     if (leader !== null) return leader

@@ -18,7 +18,7 @@ import {identityOf, type Space} from '../../entity/space.js'
 import {isDamage} from '../../env/files/sealed-file.js'
 import {Turns} from '../../env/tasks/turns.js'
 import {withTimeout} from '../../env/tasks/with-timeout.js'
-import {CodedError, toCodedError} from '../../errors/coded-error.js'
+import {CodedError, refused, toCodedError} from '../../errors/coded-error.js'
 import {type Membership, membershipOf} from '../../raft/membership.js'
 import type {PsRequest} from '../../rpc/ps-api.js'
 import type {LogLoss} from '../../rpc/ps-messages.js'
@@ -145,7 +145,7 @@ export class ReplicaLifecycle {
   async logLoss(): Promise<LogLoss> {
     const damage = this.host.damage?.of(this.id) ?? null
     if (damage !== null) return lossFor(this.#restoreParts(), damage)
-    throw new CodedError('GUARD_FAILED', sentence`the log of partition ${this.id} has lost nothing`)
+    throw refused(sentence`the log of partition ${this.id} has lost nothing`)
   }
 
   // The following methods must run in the partition's turn.
@@ -204,11 +204,7 @@ export class ReplicaLifecycle {
     const {id, host} = this
     const {env, sharedLog} = host
     const documents = this.#partition?.documents ?? 0
-    if (documents > 0)
-      throw new CodedError(
-        'GUARD_FAILED',
-        sentence`node ${host.nodeId} serves partition ${id} with ${documents} documents`,
-      )
+    if (documents > 0) throw refused(sentence`node ${host.nodeId} serves partition ${id} with ${documents} documents`)
     const copies = await listQuarantined(env.disk, host.config.global.data)
     if (directory !== null && !copies.some((copy) => copy.directory === directory && copy.partition_id === id))
       throw new CodedError('PARAM_ERROR', sentence`${directory} is not in quarantine`)
@@ -228,7 +224,7 @@ export class ReplicaLifecycle {
   async leadAlone(space: Space): Promise<number> {
     const {leadership} = this.#partition ?? (await this.#open())
     if (leadership.leader !== null)
-      throw new CodedError('GUARD_FAILED', sentence`partition ${this.id} has a leader: node ${leadership.leader}`)
+      throw refused(sentence`partition ${this.id} has a leader: node ${leadership.leader}`)
     await this.files.forgetJoinPoint()
     await this.#close()
     const partition = await this.#open({isAlone: true})

@@ -17,7 +17,7 @@ import {joined, sentence} from '../../entity/sentence.js'
 import type {Disk} from '../../env/disk.js'
 import type {Env} from '../../env/env.js'
 import {readSealed, writeSealed} from '../../env/files/sealed-file.js'
-import {CodedError} from '../../errors/coded-error.js'
+import {CodedError, refused} from '../../errors/coded-error.js'
 import {keepData} from '../recovery/only-copies.js'
 import {writeJson} from '../replica/json-file.js'
 import {partitionsOnDisk} from '../replica/partition-files.js'
@@ -126,12 +126,12 @@ export async function assertIdentity(
   const isEmpty = !(await hasLog(disk, directory)) && (await partitionsOnDisk(disk, [directory])).length === 0
   if (known === null && isEmpty) return
   const whose = known === null ? 'contains data of a server whose id is missing' : `belongs to node ${known}`
-  throw new CodedError('GUARD_FAILED', `${directory} ${whose}, so it cannot be used for node ${named}`, {
-    hint:
-      known === null
-        ? `Restore ${fileName}, or keep this directory as it is and start with another, empty one.`
-        : 'Omit --node-id, or keep this directory as it is and start with another, empty one.',
-  })
+  throw refused(
+    `${directory} ${whose}, so it cannot be used for node ${named}`,
+    known === null
+      ? `Restore ${fileName}, or keep this directory as it is and start with another, empty one.`
+      : 'Omit --node-id, or keep this directory as it is and start with another, empty one.',
+  )
 }
 
 /** Returns the node's id; if there is none, allocates one and writes it to disk first. */

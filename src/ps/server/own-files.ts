@@ -6,7 +6,7 @@
  */
 import {join} from 'node:path'
 import {sentence} from '../../entity/sentence.js'
-import {CodedError} from '../../errors/coded-error.js'
+import {refused} from '../../errors/coded-error.js'
 import type {PartitionHost} from '../replica/partition-opening.js'
 import {identityPath, logMarkPath, raftDirectory, takeIdentity} from './node-identity.js'
 
@@ -51,10 +51,9 @@ export class OwnFiles {
     await this.check()
     if (this.#deleted === null) return
     const {nodeId} = this.host
-    throw new CodedError(
-      'GUARD_FAILED',
+    throw refused(
       sentence`node ${nodeId} takes no new replicas, because ${this.#deleted} was deleted while it was running`,
-      {hint: `vearchctl why node ${nodeId}`},
+      `vearchctl why node ${nodeId}`,
     )
   }
 

@@ -1,7 +1,7 @@
 /** Transfers leadership from this replica to another voter (thesis §3.10). */
 import type {NodeId} from '../../entity/ids.js'
 import type {Failpoints} from '../../env/failpoints.js'
-import {CodedError} from '../../errors/coded-error.js'
+import {refused} from '../../errors/coded-error.js'
 import type {Raft} from '../../raft/raft.js'
 import type {RaftReport} from '../../raft/status.js'
 import type {Leadership} from '../state-machine.js'
@@ -26,7 +26,7 @@ export class LeadershipTransfer {
   begin(to: NodeId): void {
     const {name, core, changed} = this.parts
     const decision = core().transferLeadership(to)
-    if (!decision.isAccepted) throw new CodedError('GUARD_FAILED', `${name}: ${decision.reason}`)
+    if (!decision.isAccepted) throw refused(`${name}: ${decision.reason}`)
     changed()
   }
 

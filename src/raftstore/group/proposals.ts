@@ -2,7 +2,7 @@
 
 import type {NodeId} from '../../entity/ids.js'
 import {InFlight} from '../../env/tasks/in-flight.js'
-import {CodedError} from '../../errors/coded-error.js'
+import {CodedError, refused} from '../../errors/coded-error.js'
 import type {Entry} from '../../raft/entry.js'
 import type {ChangeProposalRefusal, ProposalRefusal} from '../../raft/proposal.js'
 
@@ -66,7 +66,7 @@ export function refusalOf(
     case 'too much is uncommitted':
       return new CodedError('PARTITION_RESOURCE_EXHAUSTED', detail, {retryable: true})
     default:
-      return new CodedError('GUARD_FAILED', detail)
+      return refused(detail)
   }
 }
 

@@ -5,7 +5,7 @@
  */
 
 import {joined, sentence, type Text} from '../../../entity/sentence.js'
-import {CodedError} from '../../../errors/coded-error.js'
+import {type CodedError, refused} from '../../../errors/coded-error.js'
 import type {Listing} from '../listing.js'
 import type {Capability} from '../product/capabilities.js'
 
@@ -70,10 +70,6 @@ export function proposalListing(proposal: Proposal, forced: readonly string[]): 
     ({guard, reason}) => `would be refused: ${reason} (override with --force=${guard})`,
   )
   return {rows: proposal.steps, source: null, warnings, exit: warnings.length === 0 ? 'ok' : 'guardFailed'}
-}
-
-export function refused(detail: Text, hint: Text): CodedError {
-  return new CodedError('GUARD_FAILED', detail, {hint})
 }
 
 export function changedMeanwhile(): CodedError {

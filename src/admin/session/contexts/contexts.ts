@@ -13,7 +13,7 @@ import {type Context, contextFiles} from '../../../config/context.js'
 import {sentence} from '../../../entity/sentence.js'
 import type {Disk} from '../../../env/disk.js'
 import {writePrivately} from '../../../env/files/private-file.js'
-import {CodedError} from '../../../errors/coded-error.js'
+import {CodedError, refused} from '../../../errors/coded-error.js'
 import {stateDirectory} from '../changes/journal.js'
 import type {Listing} from '../listing.js'
 import {objectOrNull} from '../loose-json.js'
@@ -106,7 +106,7 @@ export class Contexts {
     const {requireContextName, withContext} = await import('../../../config/contexts.js')
     requireContextName(name)
     if ((await this.all()).has(name)) {
-      throw new CodedError('GUARD_FAILED', sentence`context ${name} already exists`, {hint: 'vearchctl context edit'})
+      throw refused(sentence`context ${name} already exists`, 'vearchctl context edit')
     }
     await this.#write(this.path, withContext(await this.text(), name, context))
   }

@@ -1,7 +1,7 @@
 import {Buffer} from 'node:buffer'
 import type {NodeId} from '../../../entity/ids.js'
 import {writePrivately} from '../../../env/files/private-file.js'
-import {CodedError} from '../../../errors/coded-error.js'
+import {refused} from '../../../errors/coded-error.js'
 import {type HealthWord, healthOf} from '../../diagnosis/health/health.js'
 import type {Session} from '../../session/session.js'
 import {bundleLines} from '../../snapshot/bundle/bundle.js'
@@ -52,9 +52,10 @@ export async function writeBundle(
   const text = lines.join('')
   const bytes = Buffer.byteLength(text)
   if (sizeMax !== null && bytes > sizeMax) {
-    throw new CodedError('GUARD_FAILED', `the bundle has ${bytes} bytes, more than the limit of ${sizeMax}`, {
-      hint: 'nothing was written; raise --size-limit, include fewer servers with --nodes, or shorter logs with --since',
-    })
+    throw refused(
+      `the bundle has ${bytes} bytes, more than the limit of ${sizeMax}`,
+      'nothing was written; raise --size-limit, include fewer servers with --nodes, or shorter logs with --since',
+    )
   }
   await writePrivately(file, text)
   const answers = [...nodes.values()].filter((answer) => answer.answered || answer.noAnswer.reason !== 'notAsked')

@@ -5,11 +5,11 @@
  * the progress is in etcd's membership, and the same command continues after an interruption.
  */
 import {sentence} from '../../../entity/sentence.js'
-import {CodedError} from '../../../errors/coded-error.js'
+import {CodedError, refused} from '../../../errors/coded-error.js'
 import type {EtcdMaintenance, EtcdMember} from '../../../meta/etcd-store-maintenance.js'
 import {etcdAccounts} from '../../../node/metadata-login.js'
 import {vc128} from '../../diagnosis/faults/vc128-versions.js'
-import {proposal, refused} from '../../session/changes/proposal.js'
+import {proposal} from '../../session/changes/proposal.js'
 import type {Session} from '../../session/session.js'
 import {collectSnapshot} from '../../snapshot/collect-snapshot.js'
 import type {PreparedAction} from '../nodes/prepared-action.js'

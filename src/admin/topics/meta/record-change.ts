@@ -9,13 +9,13 @@
 import {Buffer} from 'node:buffer'
 import {sentence, type Text} from '../../../entity/sentence.js'
 import {shellWord} from '../../../entity/shell-word.js'
-import {CodedError} from '../../../errors/coded-error.js'
+import {CodedError, refused} from '../../../errors/coded-error.js'
 import type {Keys} from '../../../meta/keys.js'
 import type {MetaReading} from '../../../meta/reading.js'
 import type {KeyValue, LeaseId} from '../../../meta/store.js'
 import {counted} from '../../messages/message.js'
 import type {Change, GuardedWriter} from '../../session/changes/guarded-writer.js'
-import {type Objection, type Proposal, type ProposedStep, proposal, refused} from '../../session/changes/proposal.js'
+import {type Objection, type Proposal, type ProposedStep, proposal} from '../../session/changes/proposal.js'
 import type {Listing} from '../../session/listing.js'
 import {objectOrNull, objectsAmong} from '../../session/loose-json.js'
 import type {Capability} from '../../session/product/capabilities.js'
@@ -99,9 +99,10 @@ export async function prepareDelete(
   if (found.length === 0)
     throw new CodedError('NOT_FOUND', sentence`key ${key} does not exist`, {hint: 'vearchctl meta tree'})
   if (found.length > keysMax) {
-    throw new CodedError('GUARD_FAILED', `${found.length} keys are too many for one transaction (limit: ${keysMax})`, {
-      hint: 'delete them in parts, with longer prefixes',
-    })
+    throw refused(
+      `${found.length} keys are too many for one transaction (limit: ${keysMax})`,
+      'delete them in parts, with longer prefixes',
+    )
   }
   const changes = found.map((kv) => ({key: kv.key, before: kv, after: null}))
   return {...preparedChange('meta delete', meta, changes, {isDestructive: true}), needs: await needs(meta, found)}

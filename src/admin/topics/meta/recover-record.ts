@@ -5,7 +5,7 @@
  * command on this machine kept. Records under a lease are left alone, because their process writes them itself.
  */
 import {shellWord} from '../../../entity/shell-word.js'
-import {CodedError, tolerating} from '../../../errors/coded-error.js'
+import {CodedError, refused, tolerating} from '../../../errors/coded-error.js'
 import type {MetaReading} from '../../../meta/reading.js'
 import type {KeyValue} from '../../../meta/store.js'
 import {proposal} from '../../session/changes/proposal.js'
@@ -21,9 +21,10 @@ export async function prepareRecovery(session: Session, word: string): Promise<P
   const key = ownKey(meta.keys, word)
   const now = await meta.get(key)
   if (now !== null && valueFault(meta.keys, now) === null) {
-    throw new CodedError('GUARD_FAILED', `${key} is valid, so there is nothing to recover`, {
-      hint: `to undo a change: vearchctl meta history ${shellWord(key)}`,
-    })
+    throw refused(
+      `${key} is valid, so there is nothing to recover`,
+      `to undo a change: vearchctl meta history ${shellWord(key)}`,
+    )
   }
   const fromHistory = await lastInHistory(session, meta, key, now).catch(tolerating('META_COMPACTED', null))
   const last = fromHistory ?? (await remembered(session, meta, key))

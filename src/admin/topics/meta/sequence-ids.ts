@@ -1,11 +1,11 @@
 /** The id sequences: the next id of each, and whether it is free. */
-import {CodedError} from '../../../errors/coded-error.js'
+import {CodedError, refused} from '../../../errors/coded-error.js'
 import {type HighestIds, highestIdsIn} from '../../../meta/highest-ids.js'
 import {type Keys, type SequenceName, sequences} from '../../../meta/keys.js'
 import {type MetaReading, sourceOf} from '../../../meta/reading.js'
 import {lastIdIn} from '../../../meta/sequence.js'
 import type {GuardedWriter} from '../../session/changes/guarded-writer.js'
-import {type Proposal, proposal, refused} from '../../session/changes/proposal.js'
+import {type Proposal, proposal} from '../../session/changes/proposal.js'
 import type {Listing} from '../../session/listing.js'
 import {type PreparedChange, preparedChange} from './record-change.js'
 

@@ -9,14 +9,13 @@
 import {Buffer} from 'node:buffer'
 import {sentence} from '../../../entity/sentence.js'
 import {shellWord} from '../../../entity/shell-word.js'
-import {CodedError} from '../../../errors/coded-error.js'
+import {CodedError, refused} from '../../../errors/coded-error.js'
 import type {MetaReading} from '../../../meta/reading.js'
 import type {KeyValue} from '../../../meta/store.js'
 import {subjectText} from '../../diagnosis/finding.js'
 import {messageText} from '../../messages/message.js'
 import type {Change} from '../../session/changes/guarded-writer.js'
 import {type JournalledChange, type JournalValue, journalledBytes, undoPrefix} from '../../session/changes/journal.js'
-import {refused} from '../../session/changes/proposal.js'
 import {asWritten, metadataOf} from '../../session/records/metadata-reader.js'
 import {type PreparedChange, preparedChange} from './record-change.js'
 import {recordFindings} from './validation.js'
@@ -40,9 +39,10 @@ export async function prepareUndo(
   for (const {key, before, after} of begun.changes) {
     const now = await meta.get(key)
     if (!isAsLeft(now, after, revisions)) {
-      throw new CodedError('GUARD_FAILED', sentence`${key} has changed again since change ${begun.txn}`, {
-        hint: sentence`check the current value: vearchctl meta get ${shellWord(key)}`,
-      })
+      throw refused(
+        sentence`${key} has changed again since change ${begun.txn}`,
+        sentence`check the current value: vearchctl meta get ${shellWord(key)}`,
+      )
     }
     const lease = now?.lease ?? undefined
     const back = before === null ? null : journalledBytes(before)
@@ -148,9 +148,10 @@ function lastChange(journal: readonly JournalledChange[]): JournalledChange {
   }
   if (isOfKeys(last)) return last
   const {action, txn} = last.begun
-  throw new CodedError('GUARD_FAILED', sentence`the last change, ${action} (${txn}), cannot be undone`, {
-    hint: sentence`nothing was changed; to undo an earlier change, name its id from vearchctl audit list`,
-  })
+  throw refused(
+    sentence`the last change, ${action} (${txn}), cannot be undone`,
+    sentence`nothing was changed; to undo an earlier change, name its id from vearchctl audit list`,
+  )
 }
 
 function namedChange(journal: readonly JournalledChange[], txn: string): JournalledChange {
@@ -159,7 +160,7 @@ function namedChange(journal: readonly JournalledChange[], txn: string): Journal
     const detail = sentence`change ${txn} does not exist in the journal of this machine`
     throw new CodedError('NOT_FOUND', detail, {hint: 'vearchctl audit list'})
   }
-  if (!mayHaveHappened(named)) throw new CodedError('GUARD_FAILED', `change ${txn} was never applied`)
+  if (!mayHaveHappened(named)) throw refused(`change ${txn} was never applied`)
   if (isOfKeys(named)) return named
   const detail = `change ${txn} was made by a master (${named.begun.request}) and cannot be undone here`
   throw refused(detail, `to see what it changed: vearchctl audit show ${txn}`)

@@ -3,7 +3,7 @@
  * outlives its registration. A router that is stopped deletes the record itself.
  */
 import {sentence} from '../../../entity/sentence.js'
-import {CodedError} from '../../../errors/coded-error.js'
+import {CodedError, refused} from '../../../errors/coded-error.js'
 import type {MetaReading} from '../../../meta/reading.js'
 import {type PreparedAction, recordChange} from './prepared-action.js'
 import {registrationOf} from './registered.js'
@@ -21,9 +21,10 @@ export async function forgetRouter(meta: MetaReading, address: string): Promise<
     throw new CodedError('NOT_FOUND', sentence`no router was started at ${address}`, {hint: 'vearchctl router list'})
   }
   if (registered !== null) {
-    throw new CodedError('GUARD_FAILED', sentence`the router at ${address} is registered`, {
-      hint: sentence`stop it, or wait until its lease has ended`,
-    })
+    throw refused(
+      sentence`the router at ${address} is registered`,
+      sentence`stop it, or wait until its lease has ended`,
+    )
   }
   const action = `router forget ${address}`
   return recordChange({action, step: `forget router ${address}`, row: {address}}, {key, before, after: null})

@@ -11,11 +11,11 @@ import type {StartedServer} from '../../../entity/server.js'
 import {shellCommand, shellWord, wordsOfCommand} from '../../../entity/shell-word.js'
 import {startDetached} from '../../../env/process/detached.js'
 import {findHolder} from '../../../env/process/directory-lock.js'
-import {CodedError} from '../../../errors/coded-error.js'
+import {CodedError, refused} from '../../../errors/coded-error.js'
 import {restartCommand} from '../../diagnosis/remedies/server-commands.js'
 import {stopObjections} from '../../diagnosis/remedies/stop-objections.js'
 import type {GuardedWriter} from '../../session/changes/guarded-writer.js'
-import {overrule, type Proposal, proposal, refused} from '../../session/changes/proposal.js'
+import {overrule, type Proposal, proposal} from '../../session/changes/proposal.js'
 import {readConfig} from '../../session/config/read-config.js'
 import type {Listing} from '../../session/listing.js'
 import type {Session} from '../../session/session.js'
@@ -132,9 +132,10 @@ async function restartOf(session: Session, place: StartPlace, snapshot: ClusterS
   const running = await runningNode(session, directory, snapshot)
   const shared = running.plan.objections.find(({guard}) => guard === 'roles')
   if (shared !== undefined) {
-    throw new CodedError('GUARD_FAILED', sentence`process ${running.pid} cannot be restarted: ${shared.reason}`, {
-      hint: sentence`this command starts only the partition server again; stop the process and start all of its roles`,
-    })
+    throw refused(
+      sentence`process ${running.pid} cannot be restarted: ${shared.reason}`,
+      sentence`this command starts only the partition server again; stop the process and start all of its roles`,
+    )
   }
   const [node, ...others] = running.nodes
   if (node !== undefined && snapshot.metadata.servers.get(node)?.value.deleted_file !== undefined) {

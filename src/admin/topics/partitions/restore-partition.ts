@@ -10,13 +10,13 @@ import {isUnderWay, type ReplicaChange} from '../../../entity/replica-change.js'
 import type {PartitionInfo} from '../../../entity/report.js'
 import {type Sentence, sentence} from '../../../entity/sentence.js'
 import {identityOf, type Space} from '../../../entity/space.js'
-import {CodedError} from '../../../errors/coded-error.js'
+import {CodedError, refused} from '../../../errors/coded-error.js'
 import {decodeRecord} from '../../../meta/repository.js'
 import type {KeyValue} from '../../../meta/store.js'
 import {Candidates} from '../../diagnosis/placement/candidates.js'
 import {startCommand} from '../../diagnosis/remedies/server-commands.js'
 import type {GuardedWriter} from '../../session/changes/guarded-writer.js'
-import {type Objection, proposal, refused} from '../../session/changes/proposal.js'
+import {type Objection, proposal} from '../../session/changes/proposal.js'
 import type {Listing} from '../../session/listing.js'
 import type {Session} from '../../session/session.js'
 import {type ClusterSnapshot, isAlive, isUnreachable} from '../../snapshot/cluster-snapshot.js'
@@ -197,10 +197,7 @@ async function beginOn(
   const before = await meta.get(listing.space.key)
   const space = before === null ? null : placedOn(before, id, target)
   if (before === null || space === null)
-    throw new CodedError(
-      'GUARD_FAILED',
-      sentence`the partitions of space ${listing.space.value.name} are being changed`,
-    )
+    throw refused(sentence`the partitions of space ${listing.space.value.name} are being changed`)
   const change = await meta.get(meta.keys.replicaChange(id))
   // A server that cannot be asked, for example with another signkey, is found out before the record is changed.
   await (await session.nodes()).demand(address, 'ping', {})

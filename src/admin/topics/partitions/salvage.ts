@@ -5,7 +5,7 @@ import {jsonOrNull} from '../../../entity/json.js'
 import {isUnderWay, type ReplicaChange} from '../../../entity/replica-change.js'
 import {sentence} from '../../../entity/sentence.js'
 import {identityOf, type Space} from '../../../entity/space.js'
-import {CodedError} from '../../../errors/coded-error.js'
+import {CodedError, refused} from '../../../errors/coded-error.js'
 import type {MetaReading} from '../../../meta/reading.js'
 import type {Owned} from '../../../rpc/ps-api.js'
 import type {LogLoss} from '../../../rpc/ps-messages.js'
@@ -34,9 +34,10 @@ export async function prepareSalvage(session: Session, partition: PartitionId): 
   const change = await meta.get(meta.keys.replicaChange(partition))
   if (change !== null && isUnderWay(readableRecord(change) as unknown as ReplicaChange)) {
     // A new member may have a part in what was acknowledged, and the metadata does not name it yet.
-    throw new CodedError('GUARD_FAILED', sentence`the replicas of partition ${partition} are being changed`, {
-      hint: `vearchctl why partition ${partition} --placement`,
-    })
+    throw refused(
+      sentence`the replicas of partition ${partition} are being changed`,
+      `vearchctl why partition ${partition} --placement`,
+    )
   }
   const {servers} = await registeredServers(meta, [])
   const holders = servers.filter(({p_ids = []}) => p_ids.includes(partition)).map(rpcAddress)

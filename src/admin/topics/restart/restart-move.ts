@@ -6,14 +6,16 @@
  * - Every move follows from that record and a snapshot, and is written by a compare-and-swap. So a master and any number of
  *   commands (`restart-cluster.ts`) can make them at once, or die, and two processes are never stopped together.
  */
+
 import type {RestartStep, RollingRestart} from '../../../entity/routine.js'
 import {sentence} from '../../../entity/sentence.js'
+import {refused} from '../../../errors/coded-error.js'
 import {putRecord} from '../../../meta/repository.js'
 import type {MetaStore} from '../../../meta/store.js'
 import {healthOf} from '../../diagnosis/health/health.js'
 import {stopObjections} from '../../diagnosis/remedies/stop-objections.js'
 import {type Message, texts} from '../../messages/message.js'
-import {type Objection, overrule, proposal, refused} from '../../session/changes/proposal.js'
+import {type Objection, overrule, proposal} from '../../session/changes/proposal.js'
 import {restartIn} from '../../session/records/metadata-reader.js'
 import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
 import {runningBackups} from '../tasks/list-tasks.js'

@@ -8,11 +8,10 @@ import {Buffer} from 'node:buffer'
 import {resolve} from 'node:path'
 import {stringifyJson} from '../../../../entity/json.js'
 import {sentence} from '../../../../entity/sentence.js'
-import {CodedError, toCodedError} from '../../../../errors/coded-error.js'
+import {refused, toCodedError} from '../../../../errors/coded-error.js'
 import {Differences} from '../../../../meta/offline/samples.js'
 import type {KeyValue} from '../../../../meta/store.js'
 import type {Catalogue} from '../../../messages/message.js'
-import {refused} from '../../../session/changes/proposal.js'
 import {Session} from '../../../session/session.js'
 import type {Redaction} from '../../../snapshot/bundle/redaction.js'
 import {type CapturedSample, type CaptureEnd, nothingChanged, partsOf} from '../../../snapshot/bundle/snapshot-parts.js'
@@ -44,9 +43,10 @@ export async function runCapture(session: Session, options: CaptureOptions): Pro
   const file = resolve(path ?? `vearch-${cluster}-${startedAt.replaceAll(/[:.]/g, '-')}.capture.jsonl`)
   const isTaken = (await listCaptures(session)).some((other) => other.file === file && other.state !== 'ended')
   if (isTaken || (await env.disk.exists(file))) {
-    throw new CodedError('GUARD_FAILED', sentence`file ${file} already exists, or another capture is writing it`, {
-      hint: sentence`choose another name; existing files are never overwritten`,
-    })
+    throw refused(
+      sentence`file ${file} already exists, or another capture is writing it`,
+      sentence`choose another name; existing files are never overwritten`,
+    )
   }
   const place = redaction.said(await session.connections.place())
   const {capture, lock} = await beginCapture(session, {cluster, place, file, startedAt, everyMs, forMs, sizeMax})

@@ -10,8 +10,7 @@
  * these, `text-chunks.ts` and `text-files.ts` make documents of a folder.
  */
 import {sentence, type Text} from '../../../../entity/sentence.js'
-import {CodedError} from '../../../../errors/coded-error.js'
-import {refused} from '../../../session/changes/proposal.js'
+import {CodedError, refused} from '../../../../errors/coded-error.js'
 import type {EmbeddingSpec} from '../document-schema.js'
 import {endpointModel} from './endpoint-model.js'
 import {localModel} from './local-model.js'
@@ -53,6 +52,6 @@ export class Embedder {
     }
     const length = Math.hypot(...numbers)
     if (length > 0 && Number.isFinite(length)) return Float32Array.from(numbers, (number) => number / length)
-    throw new CodedError('GUARD_FAILED', sentence`${model} gave a vector that is zero or not finite`)
+    throw refused(sentence`${model} gave a vector that is zero or not finite`)
   }
 }
