@@ -147,7 +147,7 @@ A partition server keeps the node id of its data directory; a new server gets th
     if (number !== null) endWithStarter()
     const signals = new StopSignals()
     // If the node runs already, the file is that of the running process.
-    const formerPid = pidFile === null ? null : await this.env.disk.readFile(pidFile)
+    const formerPid = pidFile === null ? null : await this.#pidIn(pidFile)
     if (pidFile !== null) await writePrivately(pidFile, `${process.pid}\n`)
     const request = {
       ...who,
@@ -178,12 +178,28 @@ A partition server keeps the node id of its data directory; a new server gets th
     try {
       const node = await this.#startNode(request, hooks)
       signals.whenStarted()
+      if (formerPid !== null) await this.#warnOfOtherServer(Number(formerPid))
       return {node, signals}
     } catch (thrown) {
       if (pidFile !== null)
         await (formerPid === null ? this.env.disk.remove(pidFile) : writePrivately(pidFile, formerPid))
       throw thrown
     }
+  }
+
+  /** Returns the text of the file; null if it does not exist. Errors: GUARD_FAILED if it is another kind of file. */
+  async #pidIn(file: string): Promise<string | null> {
+    const bytes = await this.env.disk.readFile(file)
+    const text = bytes === null ? null : Buffer.from(bytes).toString()
+    // A crash of the machine may leave zeros.
+    if (text === null || /^[\s\0]*\d*\s*$/.test(text)) return text
+    throw refused(sentence`${file} contains something other than a process id`, sentence`choose another --pid-file`)
+  }
+
+  async #warnOfOtherServer(pid: number): Promise<void> {
+    const {directoriesOf} = await import('../../src/env/process/directory-lock.js')
+    if (pid === process.pid || (await directoriesOf(pid)).length === 0) return
+    this.#tell(`warning: --pid-file no longer names process ${pid}, another server that still runs`)
   }
 
   async #startNode(request: StartRequest, hooks: StartHooks): Promise<StartedNode> {
@@ -224,7 +240,7 @@ A partition server keeps the node id of its data directory; a new server gets th
       const stopped = node.stop().then(() => 'stopped' as const)
       const outcome = await (hasDeadline ? Promise.race([stopped, this.#stopDeadline()]) : stopped)
       signals.release()
-      if (pidFile !== null) await this.env.disk.remove(pidFile)
+      if (pidFile !== null) await this.#removeIfOwn(pidFile)
       if (typeof end !== 'string') throw end
       if (outcome === 'late') {
         this.#tell('stopped immediately, because the orderly stop took too long; acknowledged writes are on disk')
@@ -234,6 +250,11 @@ A partition server keeps the node id of its data directory; a new server gets th
       if (signals.isRestart) this.#startAgain()
     }
     return {...readyResult(node.ready), afterwards}
+  }
+
+  /** The next server may have written the file already. */
+  async #removeIfOwn(pidFile: string): Promise<void> {
+    if (Number(await this.#pidIn(pidFile).catch(() => null)) === process.pid) await this.env.disk.remove(pidFile)
   }
 
   /** Unlike `sleep`, this does not keep the process alive. */

@@ -39,6 +39,7 @@ export const commandsChinese = {
   'no context is selected': '未选择上下文',
   'there is no previous context': '没有上一个上下文',
   'context {} already exists': 'context {0} 已存在',
+  'context {} has no header of its own, so delete it by hand': '上下文 {0} 没有自己的表头，请手动删除',
   'context {} does not exist': '上下文 {0} 不存在',
   'did you mean {}?': '是否想输入 {0}？',
   'make one without --no-logs: vearchctl debug bundle': '请不加 --no-logs 重新制作：vearchctl debug bundle',
@@ -112,6 +113,8 @@ export const commandsChinese = {
   '{} may be a copy of the directory that process {} uses': '{0} 可能是进程 {1} 所用目录的副本',
   'nothing was stopped; to stop the server, give its node id: vearchctl node stop ID':
     '未停止任何进程；要停止该服务器，请给出其节点编号：vearchctl node stop ID',
+  '{} contains something other than a process id': '{0} 的内容不是进程号',
+  'choose another --pid-file': '请另选一个 --pid-file',
   '{} contains no process id': '{0} 中没有进程号',
   'process {} in {} is not a partition server on this machine': '{1} 中的进程 {0} 不是本机的分区服务器',
   'process {} is node {} of cluster {}, not of {}': '进程 {0} 是集群 {2} 的节点 {1}，而不属于 {3}',
@@ -224,6 +227,9 @@ export const commandsChinese = {
   '{} and {} more': '{0} 及另外 {1} 项',
   'skipped {} (needs {})': '已跳过 {0}（需要 {1}）',
   'skipped {} ({} unavailable: {})': '已跳过 {0}（{1} 不可用：{2}）',
+  'an endpoint must not contain a user or a password': '端点中不能包含用户名或密码',
+  'write host:port, and use --user and --password-file, or --etcd-user and --etcd-password-file':
+    '请写 host:port，并使用 --user 和 --password-file，或 --etcd-user 和 --etcd-password-file',
   '--at {} is neither a revision nor a time': '--at {0} 既不是修订版本，也不是时间',
   'examples: 88, 2h-ago, 14:02, 2026-08-01T14:02': '例如：88, 2h-ago, 14:02, 2026-08-01T14:02',
   '--output {} is not a format': '--output {0} 不是输出格式',

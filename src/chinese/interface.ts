@@ -24,6 +24,7 @@ export const interfaceChinese = {
   'Someone else changed the record. The editor opens again with both changes.':
     '该记录已被他人修改。编辑器将再次打开，其中包含双方的修改。',
   'Password for {}:': '{0} 的密码：',
+  'check the path, its permissions, and the free space of its disk': '请检查路径、其权限以及所在磁盘的剩余空间',
   'this is a bug in vearchctl; run the command again with --debug for details':
     '这是 vearchctl 的缺陷；请加上 --debug 重新运行以查看详情',
   'Tab completes, cheat shows common commands, Ctrl-D exits': 'Tab 补全，cheat 显示常用命令，Ctrl-D 退出',

@@ -23,7 +23,8 @@ export const routineChinese = {
   'give either servers or --all': '请指定服务器或 --all，二者取其一',
   'the check of the upgrade ends with {}': '升级检查的结果为 {0}',
   '{at}/{of} restarting {name}': '{at}/{of} 正在重启 {name}',
-  'waiting for {name} to start again': '正在等待 {name} 重新启动',
+  'waiting for {name} to start again; if it does not, its log says why':
+    '正在等待 {name} 重新启动；若未启动，原因见其日志',
   'waiting for {name}, which still runs an earlier version; is the package installed on {host}?':
     '正在等待 {name}，它仍在运行较早版本；{host} 上是否已安装软件包？',
   'waiting until the cluster is healthy': '正在等待集群恢复健康',

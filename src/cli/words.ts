@@ -63,6 +63,7 @@ function wordsIn(language: Language, catalogue: Catalogue) {
     waiting: (seconds: number, reason: string) => say`waiting for ${seconds} s: ${reason}`,
     editAgain: say`Someone else changed the record. The editor opens again with both changes.`,
     ownFault: say`this is a bug in vearchctl; run the command again with --debug for details`,
+    fileFault: say`check the path, its permissions, and the free space of its disk`,
     exits: {
       ok: say`success: done, healthy or no difference`,
       unexpected: say`unexpected error: a bug in vearchctl or in the cluster`,

@@ -21,8 +21,9 @@ export function parseContexts(text: string, path: string): ReadonlyMap<string, C
   return new Map(Object.entries(tablesIn(text, path)).map(([name, table]) => [name, contextIn(table, name, path)]))
 }
 
-/** Such a name needs no quotes in TOML and no escapes in a file name. */
+/** Such a name needs no quotes in TOML and no escapes in a file name. The parser of TOML fails on names that all objects have. */
 export function requireContextName(name: string): void {
+  if (name in {}) throw new CodedError('USAGE', `${name} is a reserved name`, {hint: 'choose another one'})
   if (/^[A-Za-z0-9_-]+$/.test(name)) return
   throw new CodedError('USAGE', `${name} is not a valid context name`, {hint: 'use letters, digits, - and _'})
 }
@@ -34,15 +35,16 @@ export function withContext(text: string, name: string, context: Context): strin
   return `${before}${before === '' ? '' : '\n'}[${name}]\n${lines.map((line) => `${line}\n`).join('')}`
 }
 
-/** Returns the text without the table `name`, which ends where the next one begins. */
+/** Returns the text without the table `name`, which ends where the next one begins, or the comment right above that. */
 export function withoutContext(text: string, name: string): string {
-  let inside = false
-  const kept = text.split('\n').filter((line) => {
-    const [, header] = /^\s*\[\s*"?([^\]"]*?)"?\s*\]/.exec(line) ?? []
-    if (header !== undefined) inside = header === name
-    return !inside
-  })
-  return kept
+  const lines = text.split('\n')
+  const headers = lines.map((line) => /^\s*\[\s*["']?([^\]"']*?)["']?\s*\]/.exec(line)?.[1])
+  const from = headers.indexOf(name)
+  if (from < 0) return text
+  const next = headers.findIndex((header, at) => at > from && header !== undefined)
+  const to = next < 0 ? lines.length : lines.findLastIndex((line, at) => at < next && !/^\s*#/.test(line)) + 1
+  return lines
+    .toSpliced(from, to - from)
     .join('\n')
     .replace(/\n{3,}/g, '\n\n')
     .replace(/^\n+/, '')

@@ -78,7 +78,7 @@ export interface NodeOptions {
   readonly continueRestart?: (parts: NodeParts, signal: AbortSignal) => Promise<void>
   readonly onStep: (step: NodeStep) => void
   /** Called when a rolling restart asks for this process. */
-  readonly onRestartAsked?: () => void
+  readonly onRestartAsked?: () => void | Promise<void>
   /** Called every few seconds while the start waits for other nodes or for etcd. */
   readonly onWait?: (wait: NodeWait) => void
 }

@@ -5,15 +5,15 @@ import {decodeRecord} from '../meta/repository.js'
 import type {MetaStore} from '../meta/store.js'
 
 /**
- * Calls `onAsked` once, when the record of a rolling restart names this instance. The next process is another instance, so a
- * record that stays cannot restart it again. Resolves then, or when the signal is aborted. The watch is its own, because
- * partition servers have no view of the metadata.
+ * Calls `onAsked` when the record of a rolling restart names this instance. The next process is another instance, so a record that
+ * stays cannot restart it again. Resolves then, or when the signal is aborted. If `onAsked` fails, the process can be asked again. The
+ * watch is its own, because partition servers have no view of the metadata.
  */
 export async function watchRestartRequest(
   {store, keys, log}: {readonly store: MetaStore; readonly keys: Keys; readonly log: Log},
   instance: string,
   signal: AbortSignal,
-  onAsked: () => void,
+  onAsked: () => void | Promise<void>,
 ): Promise<void> {
   const isAsked = (value: Uint8Array) => {
     try {
@@ -28,6 +28,10 @@ export async function watchRestartRequest(
     const latest = written.findLast(({key}) => key === keys.restart)
     if (latest === undefined || !isAsked(latest.value)) continue
     log.info('node.restart.asked', {instance})
-    return onAsked()
+    try {
+      return await onAsked()
+    } catch (error) {
+      log.error('node.restart.refused', {error})
+    }
   }
 }

@@ -291,5 +291,6 @@ function endpointUrl(flag: string, endpoint: string, defaultPort: number, scheme
   const [, scheme = `${schemeDefault}//`, host, port] =
     /^(https?:\/\/)?(\[[^\]]+\]|[^:/]+)(?::(\d+))?\/?$/.exec(endpoint) ?? []
   if (host !== undefined) return `${scheme}${host}:${port ?? defaultPort}`
-  throw new CodedError('USAGE', `${flag} ${endpoint} is not an endpoint`, {hint: sentence`write host:port`})
+  const withoutPassword = endpoint.replace(/^(\w+:\/\/)?.*@/, '$1***@')
+  throw new CodedError('USAGE', `${flag} ${withoutPassword} is not an endpoint`, {hint: sentence`write host:port`})
 }

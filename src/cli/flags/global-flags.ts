@@ -14,7 +14,20 @@ export type Language = (typeof languages)[number]
 
 /** A list of words, separated by commas. */
 export const list = custom<string[]>({
-  parse: async (text) => text.split(',').filter((part) => part !== ''),
+  parse: async (text) => partsOf(text),
+  helpValue: 'A,B',
+})
+
+const partsOf = (text: string) => text.split(',').filter((part) => part !== '')
+
+/** The error does not repeat the text, because it has a password. */
+const endpoints = custom<string[]>({
+  parse: async (text) => {
+    if (!text.includes('@')) return partsOf(text)
+    throw new CodedError('USAGE', sentence`an endpoint must not contain a user or a password`, {
+      hint: sentence`write host:port, and use --user and --password-file, or --etcd-user and --etcd-password-file`,
+    })
+  },
   helpValue: 'A,B',
 })
 
@@ -62,14 +75,14 @@ export const globalFlags = {
   context: targetName({env: 'VEARCHCTL_CONTEXT', description: 'context from contexts.toml'}),
   conf: targetFile({env: 'VEARCH_CONF', description: 'configuration file of the cluster'}),
   cluster: targetName({env: 'VEARCH_CLUSTER', description: 'cluster name; overrides the configuration file'}),
-  etcd: list({...target, env: 'VEARCH_ETCD', description: 'etcd endpoints, host:port'}),
+  etcd: endpoints({...target, env: 'VEARCH_ETCD', description: 'etcd endpoints, host:port'}),
   'etcd-user': targetName({env: 'VEARCH_ETCD_USER', description: 'etcd user'}),
   'etcd-password-file': targetFile({
     env: 'VEARCH_ETCD_PASSWORD_FILE',
     description: 'file with the password of the etcd user',
   }),
-  master: list({...target, env: 'VEARCH_MASTER', description: 'master endpoints, host:port or URL'}),
-  router: list({...target, env: 'VEARCH_ROUTER', description: 'router endpoints, host:port or URL'}),
+  master: endpoints({...target, env: 'VEARCH_MASTER', description: 'master endpoints, host:port or URL'}),
+  router: endpoints({...target, env: 'VEARCH_ROUTER', description: 'router endpoints, host:port or URL'}),
   user: targetName({env: 'VEARCH_USER', description: 'user for masters and routers, default root'}),
   'password-file': targetFile({
     env: 'VEARCH_PASSWORD_FILE',

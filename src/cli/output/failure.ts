@@ -12,13 +12,16 @@ import {jsonText, notify, write} from './output.js'
 
 /** Longer descriptions of a change are cut; the journal has all keys of the transaction. */
 const whatMax = 200
+/** How Node begins the message if the cause is a path or a disk. */
+const fileFault = /^E(?:ACCES|PERM|ROFS|NOSPC|DQUOT|FBIG|ISDIR|NOTDIR|NOENT|LOOP|NAMETOOLONG|IO): /
 
 export function failureOf(thrown: unknown, words: Words): Failure {
   if (!(thrown instanceof CodedError)) {
     const unsupported = platformError(thrown)
     if (unsupported !== null) return failureOf(unsupported, words)
     const message = thrown instanceof Error ? thrown.message : String(thrown)
-    return {code: 'INTERNAL_ERROR', message, hint: words.ownFault, outcome: 'unknown', exit: exitCode.unexpected}
+    const hint = fileFault.test(message) ? words.fileFault : words.ownFault
+    return {code: 'INTERNAL_ERROR', message, hint, outcome: 'unknown', exit: exitCode.unexpected}
   }
   const {errorName, detail, said, outcome, exitCode: exit} = thrown
   return {

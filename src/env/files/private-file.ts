@@ -1,3 +1,4 @@
+import {constants} from 'node:fs'
 import {open, rename, rm} from 'node:fs/promises'
 import {dirname} from 'node:path'
 import {makeDirectory} from './make-directory.js'
@@ -40,12 +41,24 @@ export async function swapPrivately(path: string, content: string | Uint8Array):
   }
 }
 
-/** Overwrites the file in place, not atomically, and fsyncs its content. */
+/**
+ * Overwrites the file and fsyncs its content. This happens in place, so that links, mounts, the owner and the mode stay, and is not
+ * atomic. The file grows before anything is overwritten, so a full disk leaves the former content.
+ */
 export async function writePrivately(path: string, content: string | Uint8Array): Promise<void> {
   await makeDirectory(dirname(path))
-  const file = await open(path, 'w', mode)
+  const bytes = typeof content === 'string' ? Buffer.from(content) : content
+  const file = await open(path, constants.O_WRONLY | constants.O_CREAT, mode)
   try {
-    await file.writeFile(content)
+    const {size} = await file.stat()
+    try {
+      for (let at = size; at < bytes.length; ) at += (await file.write(bytes, at, bytes.length - at, at)).bytesWritten
+    } catch (thrown) {
+      await file.truncate(size)
+      throw thrown
+    }
+    await file.writeFile(bytes.subarray(0, size))
+    if (bytes.length < size) await file.truncate(bytes.length)
     await file.datasync()
   } finally {
     await file.close()

@@ -120,6 +120,12 @@ export async function openFilesOf(pid: number): Promise<string[]> {
   return files.filter(isAbsolute)
 }
 
+/** Returns the file that has the standard error of a process, under the same conditions; null for a terminal or a pipe. */
+export async function outputFileOf(pid: number): Promise<string | null> {
+  const path = await readlink(`/proc/${pid}/fd/2`).catch(() => '')
+  return (await stat(path).catch(() => null))?.isFile() ? path : null
+}
+
 /**
  * Finds where the process of a claim has open files: in or below the directory with the mark `here`, or in or below
  * another one that has the claim too. A claim whose name has no mark yet may have got one there since.

@@ -4,7 +4,7 @@
  * Each process first writes a claim of its own (`directory-claim.ts`) and then looks for others. A claim counts only
  * while the process that made it is running (same pid, start time and boot), and only for the directory for which it
  * was made, not for a copy. The claim of a running process is never removed, so two processes can never both believe
- * that they have broken a stale lock. At worst, two processes that start at the same time both give up. Processes that
+ * that they have broken a stale lock. Processes that see each other's claims withdraw theirs and try again. Those that
  * cannot see each other's pids, such as containers that share a directory, are not detected.
  */
 
@@ -12,6 +12,8 @@ import {rm} from 'node:fs/promises'
 import {join} from 'node:path'
 import {sentence} from '../../entity/sentence.js'
 import {CodedError} from '../../errors/coded-error.js'
+import {systemClock} from '../clock.js'
+import {systemRandom} from '../random.js'
 import {claimOrigin, claimsIn, directoriesAroundFiles, isProcessAlive, makeClaim} from './directory-claim.js'
 
 export interface DirectoryLock {
@@ -19,8 +21,13 @@ export interface DirectoryLock {
   release(): Promise<void>
 }
 
-/** Locks the directory, and creates it if necessary. Errors: DATA_DIR_LOCKED, DATA_DIR_UNWRITABLE. */
-export async function lockDirectory(directory: string): Promise<DirectoryLock> {
+const pauseMsMax = 40
+
+/**
+ * Locks the directory, and creates it if necessary. The default of `attempts` is for processes that start together; more attempts wait
+ * for a holder. Errors: DATA_DIR_LOCKED, DATA_DIR_UNWRITABLE.
+ */
+export async function lockDirectory(directory: string, attempts = 4): Promise<DirectoryLock> {
   const claim = await makeClaim(directory).catch((cause: unknown) => {
     const detail = `${directory}: ${cause instanceof Error ? cause.message : String(cause)}`
     throw new CodedError('DATA_DIR_UNWRITABLE', detail, {cause})
@@ -29,6 +36,10 @@ export async function lockDirectory(directory: string): Promise<DirectoryLock> {
   const holder = await otherHolder(directory, claim)
   if (holder === null) return {release}
   await release()
+  if (attempts > 1) {
+    await systemClock.sleep(systemRandom.below(pauseMsMax))
+    return lockDirectory(directory, attempts - 1)
+  }
   throw new CodedError('DATA_DIR_LOCKED', sentence`${directory} is in use by process ${holder}`, {
     hint: sentence`Stop that process, or use another data directory for this one.`,
     facts: {pid: holder},

@@ -8,7 +8,7 @@ import type {Partition} from '../../entity/partition.js'
 import {type ChangeReason, isUnderWay, type ReplicaChange} from '../../entity/replica-change.js'
 import {identityOf, isBeingCreated, type Space} from '../../entity/space.js'
 import {CodedError, paramError, refused, toCodedError} from '../../errors/coded-error.js'
-import {errorCodes, errorNameOf} from '../../errors/codes.js'
+import {type ErrorName, errorCodes, errorNameOf} from '../../errors/codes.js'
 import {putRecord, type Stored, unchanged} from '../../meta/repository.js'
 import {waitForView} from '../../meta/view-wait.js'
 import {amend, asRead, replacing} from '../amend.js'
@@ -157,9 +157,12 @@ export class ReplicaChanges {
   #withProgress(change: ReplicaChange): ReplicaChange {
     const {view} = this.dependencies
     const seen = view.replicaChanges.get(change.partition_id)
-    if (seen !== undefined && seen.id > change.id) return {...change, ...cancelled('replaced by a later change')}
+    if (seen !== undefined && seen.id > change.id)
+      return {...change, ...cancelled('CANCELED', 'replaced by a later change')}
     if (seen !== undefined && seen.id === change.id) return seen
-    return view.spaces.has(change.space_id) ? change : {...change, ...cancelled('the space was deleted')}
+    return view.spaces.has(change.space_id)
+      ? change
+      : {...change, ...cancelled('SPACE_NOT_EXIST', 'the space was deleted')}
   }
 
   async #check(wanted: WantedChange, call: Call): Promise<void> {
@@ -237,8 +240,8 @@ export class ReplicaChanges {
   }
 }
 
-function cancelled(msg: string): Pick<ReplicaChange, 'state' | 'error'> {
-  return {state: 'cancelled', error: {code: errorCodes.CANCELED.code, msg}}
+function cancelled(name: ErrorName, msg: string): Pick<ReplicaChange, 'state' | 'error'> {
+  return {state: 'cancelled', error: {code: errorCodes[name].code, msg}}
 }
 
 function stillUnderWay({partition_id, step, waits_for}: ReplicaChange, count: number): CodedError {

@@ -36,6 +36,9 @@ interface Choice {
   readonly previous: string | null
 }
 
+/** About four seconds. */
+const lockAttempts = 200
+
 export class Contexts {
   readonly path: string
   readonly #choicePath: string
@@ -105,19 +108,36 @@ export class Contexts {
   async create(name: string, context: Context): Promise<void> {
     const {requireContextName, withContext} = await import('../../../config/contexts.js')
     requireContextName(name)
-    if ((await this.all()).has(name)) {
-      throw refused(sentence`context ${name} already exists`, 'vearchctl context edit')
-    }
-    await this.#write(this.path, withContext(await this.text(), name, context))
+    await this.#change(async () => {
+      if ((await this.all()).has(name))
+        throw refused(sentence`context ${name} already exists`, 'vearchctl context edit')
+      return withContext(await this.text(), name, context)
+    })
   }
 
+  /** Errors: NOT_FOUND; GUARD_FAILED if the context is not written as a table with a header. */
   async delete(name: string): Promise<void> {
-    requireContext(await this.all(), name)
-    const {withoutContext} = await import('../../../config/contexts.js')
-    await this.#write(this.path, withoutContext(await this.text(), name))
+    const {parseContexts, withoutContext} = await import('../../../config/contexts.js')
+    await this.#change(async () => {
+      requireContext(await this.all(), name)
+      const text = withoutContext(await this.text(), name)
+      if (!parseContexts(text, this.path).has(name)) return text
+      throw refused(sentence`context ${name} has no header of its own, so delete it by hand`, 'vearchctl context edit')
+    })
     const {current, previous} = await this.#choice()
     const unlessDeleted = (chosen: string | null) => (chosen === name ? null : chosen)
     await this.#choose({current: unlessDeleted(current), previous: unlessDeleted(previous)})
+  }
+
+  /** No other command changes the file between the reads of `changed` and the write of its result. */
+  async #change(changed: () => Promise<string>): Promise<void> {
+    const {lockDirectory} = await import('../../../env/process/directory-lock.js')
+    const lock = this.isDryRun ? null : await lockDirectory(dirname(this.path), lockAttempts)
+    try {
+      await this.#write(this.path, await changed())
+    } finally {
+      await lock?.release()
+    }
   }
 
   async #choice(): Promise<Choice> {

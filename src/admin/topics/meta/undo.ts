@@ -26,15 +26,16 @@ import {recordFindings} from './validation.js'
  */
 export async function prepareUndo(
   meta: MetaReading,
-  journal: readonly JournalledChange[],
+  recorded: readonly JournalledChange[],
   txn: string | null,
 ): Promise<PreparedChange> {
+  const journal = await withoutLostUndos(meta, recorded)
   const change = txn === null ? lastChange(journal) : namedChange(journal, txn)
   const {begun} = change
   // With the former record, the old replicas would return as a second raft group.
   if (begun.action === 'partitions restore')
     throw refused(`change ${begun.txn} restored a partition and cannot be undone`, 'vearchctl doctor')
-  const revisions = change.end?.phase === 'done' ? revisionsOf([change, ...journal.filter(isUndoing)]) : null
+  const revisions = revisionsOf([change, ...journal.slice(journal.indexOf(change)).filter(isUndoing)])
   const changes: Change[] = []
   for (const {key, before, after} of begun.changes) {
     const now = await meta.get(key)
@@ -62,6 +63,16 @@ export async function prepareUndo(
   const more = sentence`${begun.action} made ${rest.length} more changes before this one; to go on, run vearchctl meta undo again`
   const warnings = txn === null && rest.length > 0 ? [more] : []
   return {plan: {...plan, steps}, changes, apply: async (writer) => ({...(await apply(writer)), warnings})}
+}
+
+/** Leaves out the undos whose outcome was not recorded, and whose keys still have the values from before. */
+async function withoutLostUndos(meta: MetaReading, journal: readonly JournalledChange[]): Promise<JournalledChange[]> {
+  const lost = new Set<JournalledChange>()
+  for (const undo of journal.filter((change) => isUndoing(change) && isUncertain(change))) {
+    const areAsBefore = undo.begun.changes.map(async ({key, before}) => isAsLeft(await meta.get(key), before, null))
+    if ((await Promise.all(areAsBefore)).every(Boolean)) lost.add(undo)
+  }
+  return journal.filter((change) => !lost.has(change))
 }
 
 /** Identifies the command that made a change. */
@@ -104,7 +115,7 @@ function faultsIn(meta: MetaReading, kvs: ReadonlyMap<string, KeyValue>): Readon
 
 /**
  * Whether a key is still at a revision that the change wrote, or at one that an undo wrote to restore it. If the
- * change's revision is unknown, only the value is compared.
+ * revisions are unknown, only the value is compared.
  */
 function isAsLeft(now: KeyValue | null, after: JournalValue | null, revisions: ReadonlySet<number> | null): boolean {
   if (now === null || after === null) return now === null && after === null
@@ -112,7 +123,9 @@ function isAsLeft(now: KeyValue | null, after: JournalValue | null, revisions: R
   return hasItsValue && (revisions === null || revisions.has(now.modRevision))
 }
 
-function revisionsOf(changes: readonly JournalledChange[]): ReadonlySet<number> {
+/** Null if one of the changes may have written a revision that is not known. */
+function revisionsOf(changes: readonly JournalledChange[]): ReadonlySet<number> | null {
+  if (changes.some(isUncertain)) return null
   return new Set(changes.flatMap(({end}) => (end?.phase === 'done' && end.revision !== null ? [end.revision] : [])))
 }
 
@@ -132,6 +145,7 @@ function undoneBy(journal: readonly JournalledChange[]): ReadonlySet<string> {
 }
 
 const mayHaveHappened = ({end}: JournalledChange): boolean => end?.phase !== 'failed' || end.outcome === 'unknown'
+const isUncertain = (change: JournalledChange): boolean => change.end?.phase !== 'done' && mayHaveHappened(change)
 
 /** The changes that may have been made and were not undone, oldest first. */
 function openChanges(journal: readonly JournalledChange[]): JournalledChange[] {

@@ -5,11 +5,12 @@
  */
 
 import {resolve} from 'node:path'
+import {requireConfig} from '../../../config/loaded.js'
 import {type NodeId, nodeId} from '../../../entity/ids.js'
 import {sentence} from '../../../entity/sentence.js'
-import type {StartedServer} from '../../../entity/server.js'
+import type {Server, StartedServer} from '../../../entity/server.js'
 import {shellCommand, shellWord, wordsOfCommand} from '../../../entity/shell-word.js'
-import {startDetached} from '../../../env/process/detached.js'
+import {outputFileOf} from '../../../env/process/directory-claim.js'
 import {findHolder} from '../../../env/process/directory-lock.js'
 import {CodedError, refused} from '../../../errors/coded-error.js'
 import {restartCommand} from '../../diagnosis/remedies/server-commands.js'
@@ -25,12 +26,13 @@ import {intendedReplicas} from '../../snapshot/observed-partition.js'
 import {leadersByNode} from '../../snapshot/replica-facts.js'
 import {partitionHealth} from '../../snapshot/states/partition-health.js'
 import {registeredServer} from './registered.js'
+import {type DetachRequest, startInBackground} from './start-detached.js'
 import {type NodeProcess, runningNode, stopNode} from './stop-node.js'
 
 export interface Restart {
   readonly conf: string
-  /** The words that start it again. */
-  readonly words: readonly string[]
+  /** How it is started again. */
+  readonly start: DetachRequest
   readonly node: NodeId
   readonly process: NodeProcess
 }
@@ -84,7 +86,8 @@ export async function restartsOf(
   return {plan: proposal('node restart', steps, {objections}), groups}
 }
 
-interface StartPlace extends Pick<Restart, 'conf' | 'words'> {
+interface StartPlace extends Pick<DetachRequest, 'words'> {
+  readonly conf: string
   readonly directory: string
 }
 
@@ -138,13 +141,24 @@ async function restartOf(session: Session, place: StartPlace, snapshot: ClusterS
     )
   }
   const [node, ...others] = running.nodes
-  if (node !== undefined && snapshot.metadata.servers.get(node)?.value.deleted_file !== undefined) {
+  const server = node === undefined ? undefined : snapshot.metadata.servers.get(node)?.value
+  if (server?.deleted_file !== undefined) {
     const detail = sentence`node ${node} would not return under its id, because its files were deleted while it was running`
     throw refused(detail, `vearchctl why node ${node}`)
   }
-  if (node !== undefined && others.length === 0) return {conf, words, node, process: running}
-  const detail = `process ${running.pid}, which uses ${directory}, runs ${running.nodes.length} partition servers`
-  throw refused(detail, 'it cannot be restarted with one configuration file; stop it and start it again')
+  if (node === undefined || others.length > 0) {
+    const detail = `process ${running.pid}, which uses ${directory}, runs ${running.nodes.length} partition servers`
+    throw refused(detail, 'it cannot be restarted with one configuration file; stop it and start it again')
+  }
+  requireConfig(await readConfig(session.env, conf))
+  const output = await outputFileOf(running.pid)
+  const start = {words, output, waitMs: session.options.timeoutMs, variables: server ? labelsOf(server) : {}}
+  return {conf, start, node, process: running}
+}
+
+/** A server may have got these from an environment that this command does not have. */
+function labelsOf({host_ip, host_rack, host_zone}: Server): NodeJS.ProcessEnv {
+  return {VEARCH_HOST_IP: host_ip, VEARCH_HOST_RACK: host_rack, VEARCH_HOST_ZONE: host_zone}
 }
 
 const nodeOf = ({node}: Restart) => node
@@ -160,8 +174,8 @@ export interface RestartCare {
 }
 
 /**
- * Errors: NOT_YET if a server is not healthy in time; GUARD_FAILED if the next servers would leave a partition without
- * a majority. In both cases the remaining servers are not restarted.
+ * Errors: those of a start; NOT_YET if a server is not healthy in time; GUARD_FAILED if the next servers would leave a partition
+ * without a majority. In all cases the remaining servers are not restarted.
  */
 export async function restartNodes(
   session: Session,
@@ -171,12 +185,15 @@ export async function restartNodes(
 ): Promise<Listing<RestartedNode>> {
   const rows: RestartedNode[] = []
   const total = groups.flat().length
-  const restart = async ({conf, words, node, process}: Restart, done: number): Promise<RestartedNode> => {
+  const restart = async ({conf, start, node, process}: Restart, done: number): Promise<RestartedNode> => {
     const {clock} = session.env
     const startedAtMs = clock.nowMs()
     await stopNode(session, writer, process)
-    const request = words.map(shellWord).join(' ')
-    await writer.request({action: 'node restart', request}, async () => startDetached(words).leave())
+    await writer.request({action: 'node restart', request: start.words.map(shellWord).join(' ')}, () =>
+      startInBackground(session.env, start, session.signal).catch((thrown: unknown) => {
+        if (!session.signal.aborted) throw thrown
+      }),
+    )
     if (await comesBack(session, node, waitHealthy ? isHealthy : isServing))
       return {node, conf, ms: Math.round(clock.nowMs() - startedAtMs)}
     const detail = `node ${node} was restarted but is not healthy yet; ${done} of ${total} servers are done`

@@ -14,6 +14,8 @@ export interface DetachRequest {
   readonly output: string | null
   readonly waitMs: number
   readonly onProgress?: OnProgress
+  /** These replace the environment variables of this process. */
+  readonly variables?: NodeJS.ProcessEnv
 }
 
 /**
@@ -21,10 +23,10 @@ export interface DetachRequest {
  */
 export async function startInBackground<Ready>(
   {clock}: Pick<Env, 'clock'>,
-  {words, output, waitMs, onProgress}: DetachRequest,
+  {words, output, waitMs, onProgress, variables}: DetachRequest,
   interrupt: AbortSignal,
 ): Promise<Ready> {
-  const {pid, word: message, leave} = startDetached(words, output, onProgress)
+  const {pid, word: message, leave} = startDetached(words, output, onProgress, variables)
   const settled = new AbortController()
   const timeout = clock.sleep(waitMs, AbortSignal.any([interrupt, settled.signal])).then(() => 'late' as const)
   try {

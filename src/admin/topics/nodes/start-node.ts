@@ -129,7 +129,11 @@ export async function startRoles(env: Env, request: StartRequest, hooks: StartHo
       },
       onStep,
       onWait: hooks.onWait,
-      onRestartAsked: hooks.onRestartAsked,
+      onRestartAsked: async () => {
+        // With a file that has become invalid, the process would stop and not start again.
+        requireConfig(await readConfig(env, request.conf))
+        hooks.onRestartAsked()
+      },
     })
     const startMs = Math.round(env.clock.nowMs() - startedAtMs)
     return {

@@ -22,7 +22,7 @@ import {runningBackups} from '../tasks/list-tasks.js'
 import {type ClusterProcess, clusterProcesses, execExample, processOfStep} from './cluster-processes.js'
 
 const say = texts({
-  'restart.return': 'waiting for {name} to start again',
+  'restart.return': 'waiting for {name} to start again; if it does not, its log says why',
   'restart.earlier': 'waiting for {name}, which still runs an earlier version; is the package installed on {host}?',
   'restart.health': 'waiting until the cluster is healthy',
   'restart.backup': 'waiting for {task}, which the restart of a master would interrupt',
