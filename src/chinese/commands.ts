@@ -132,6 +132,7 @@ export const commandsChinese = {
     '先排除原因（见 vearchctl doctor），再继续执行：vearchctl plan resume {0}',
   'to continue: vearchctl plan resume {}': '继续执行：vearchctl plan resume {0}',
   'plan {} is already applied': '计划 {0} 已执行',
+  'the plan in {} has no valid {}': '{0} 中的计划没有有效的 {1}',
   '{} does not contain a plan': '{0} 中没有计划',
   'partition {} belongs to no space': '分区 {0} 不属于任何空间',
   'partition {} already has a replica on node {}': '分区 {0} 在节点 {1} 上已有副本',

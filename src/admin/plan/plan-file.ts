@@ -2,20 +2,15 @@ import {isObject, stringifyJson} from '../../entity/json.js'
 import {sentence} from '../../entity/sentence.js'
 import type {Disk} from '../../env/disk.js'
 import {writePrivately} from '../../env/files/private-file.js'
-import {CodedError, refused} from '../../errors/coded-error.js'
+import {CodedError} from '../../errors/coded-error.js'
 import {objectOrNull} from '../session/loose-json.js'
-import {readText} from '../session/text-file.js'
+import {readText, requireNewFile} from '../session/text-file.js'
 import type {Plan} from './plan.js'
 import type {FindingName} from './repair.js'
 
 /** Writes a file for `plan apply FILE`. Errors: GUARD_FAILED if the file exists. */
 export async function writePlan(disk: Pick<Disk, 'exists'>, path: string, plan: Plan): Promise<void> {
-  if (await disk.exists(path)) {
-    throw refused(
-      sentence`file ${path} already exists`,
-      sentence`choose another name; existing files are never overwritten`,
-    )
-  }
+  await requireNewFile(disk, path)
   await writePrivately(path, `${stringifyJson(plan)}\n`)
 }
 

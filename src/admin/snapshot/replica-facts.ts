@@ -1,5 +1,7 @@
 /** Predicates and queries about a partition that several commands share. */
 
+import {indexesOf} from '../../engine/space-indexes.js'
+import {isScalarIndexType} from '../../entity/field.js'
 import type {NodeId, PartitionId} from '../../entity/ids.js'
 import type {Partition} from '../../entity/partition.js'
 import {isBeingMade, partitionChangeUnderWay} from '../../entity/partition-change.js'
@@ -335,4 +337,13 @@ export function leadersByNode({partitions}: Pick<ClusterSnapshot, 'partitions'>)
 /** Whether no replica serves documents of the partition, so that copies in quarantine matter. */
 export function lacksDocuments(observed: ObservedPartition): boolean {
   return !running(observed).some(({info}) => info.doc_num > 0)
+}
+
+/** By the name of the index. A server says READY of every index that it is not building, even if it has never built it. */
+export function indexStatesOf({listing}: ObservedPartition, info: PartitionInfo): Readonly<Record<string, string>> {
+  const states: Record<string, string> = {...info.index_build_state}
+  if (listing === null || info.index_status !== 0 || !info.doc_num) return states
+  for (const {name, type} of indexesOf(listing.space.value))
+    if (states[name] === 'READY' && !isScalarIndexType(type) && type !== 'FLAT') states[name] = 'UNINDEXED'
+  return states
 }

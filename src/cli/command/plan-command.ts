@@ -99,6 +99,7 @@ export abstract class PlanCommand<C extends Parameters> extends BaseCommand<C> {
     const {catalogue, say} = this.words
     const blocked = plan.blocked.map((reason) => this.#text(reason))
     if (plan.steps.length === 0 && blocked.length > 0) throw this.#blockedError(plan)
+    refuseOtherCluster(plan, await this.session.cluster())
     if (plan.steps.length > 0) await this.#keep(plan, snapshot)
     const proposal = proposalOf(plan, catalogue, {done, ...run})
     if (isOnlyPlanned) {
@@ -168,7 +169,6 @@ export abstract class PlanCommand<C extends Parameters> extends BaseCommand<C> {
   /** Shows what has changed since a revision. Errors: GUARD_FAILED if the plan can no longer be applied. */
   async #showChanges(plan: Plan, since: number) {
     const {session} = this
-    refuseOtherCluster(plan, await session.cluster())
     const history = await (await planJournal(session)).keep(plan)
     const journal = await (await session.journal()).changes(this.env.disk)
     const [then, now] = await Promise.all([session.readingAt(since), session.readAnew()])

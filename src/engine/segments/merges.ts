@@ -4,7 +4,9 @@
  */
 import {isDamage} from '../../env/files/sealed-file.js'
 import {Turns} from '../../env/tasks/turns.js'
+import {toCodedError} from '../../errors/coded-error.js'
 import type {BuildOptions} from '../engine.js'
+import type {Caller} from '../read-turns.js'
 import {throwIfGone} from '../runtime/canceled.js'
 import {segmentRowsMax} from '../vectors/build-vector-index.js'
 import type {EngineFolder} from './engine-folder.js'
@@ -84,7 +86,7 @@ export class Merges {
   async build(options: BuildOptions, flush: () => Promise<void>): Promise<void> {
     this.#buildCount++
     try {
-      await this.#builds.run(() => this.#build(options, flush))
+      await this.#builds.run(() => this.#withCurrentIndexes(() => this.#build(options, flush)))
       this.fault = null
     } catch (thrown) {
       this.#noteFault(thrown)
@@ -108,12 +110,22 @@ export class Merges {
   async #merge(group: readonly OpenSegment[]): Promise<void> {
     try {
       const {freeBytes} = await this.folder.disk.space(this.folder.path)
+      const isIndexed = group.every((segment) => segment.isIndexed)
       if (freeBytes < liveBytesOf(group) * roomFactor) this.#isStalled = true
-      else await this.#rewrite(group, this.#job(group.every(({isIndexed}) => isIndexed)))
+      else await this.#withCurrentIndexes(() => this.#rewrite(group, this.#job(isIndexed)))
     } catch (thrown) {
       this.#isStalled = true
       this.#noteFault(thrown)
     }
+  }
+
+  /** Begins the work again if a dropped index has cancelled it. */
+  async #withCurrentIndexes(work: () => Promise<void>): Promise<void> {
+    const {schema} = this.parts
+    await work().catch((thrown: unknown) => {
+      if (schema === this.parts.schema || toCodedError(thrown).errorName !== 'CANCELED') throw thrown
+      return this.#withCurrentIndexes(work)
+    })
   }
 
   async #build(options: BuildOptions, flush: () => Promise<void>): Promise<void> {
@@ -160,7 +172,8 @@ export class Merges {
 
   #job(isIndexed: boolean): SegmentJob {
     const {folder, parts} = this
-    return {folder, schema: parts.schema, isIndexed, reusesIndexes: true, caller: this.#caller, isUrgent: false}
+    const caller = untilIndexDropped(parts, this.#caller)
+    return {folder, schema: parts.schema, isIndexed, reusesIndexes: true, caller, isUrgent: false}
   }
 
   /** Only the holder of a claim takes a segment out of the list, so the segment stays open meanwhile. */
@@ -176,5 +189,18 @@ export class Merges {
   #noteFault(thrown: unknown): void {
     if (isDamage(thrown)) this.onDamage(thrown)
     if (!this.#caller.aborted) this.fault = thrown instanceof Error ? thrown.message : String(thrown)
+  }
+}
+
+/** A caller that leaves with `caller`, or for good when one of the present indexes is dropped. */
+function untilIndexDropped(parts: PartList, caller: Caller): Caller {
+  const {schema} = parts
+  const isGone = (key: string) => !indexKeysOf(parts.schema).includes(key)
+  let isDropped = false
+  return {
+    get aborted() {
+      isDropped ||= parts.schema !== schema && indexKeysOf(schema).some(isGone)
+      return isDropped || caller.aborted
+    },
   }
 }

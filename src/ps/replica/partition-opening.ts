@@ -121,6 +121,8 @@ export async function openPartition(
   const {engine, image, source} = await restoreState({...host, files, checkpoints, log, events, lostThrough})
   // The state covers the lost entries. Truncate their placeholders, which must never be replicated.
   if (lostThrough >= log.firstIndex) await log.truncatePrefix(lostThrough)
+  // The file may be older than the state, or damaged. Once the replay has begun, only the state writes it.
+  await writeSpaceFile(files, image.space, events)
   const room = new WriteRoom({env, directory: files.root, events, blocked: () => replica.applyBlocked()})
   const state = new PartitionStateMachine(
     engine,
@@ -172,8 +174,6 @@ export async function openPartition(
     await engine.close()
     throw thrown
   }
-  // The file may be older than the state, or damaged.
-  await writeSpaceFile(files, state.space, events)
   const newest = await newestReadable(parts)
   if (newest !== null) snapshots.noteCheckpoint({index: newest.appliedIndex, ...appliedStateOf(parts, newest)})
   const releasable = (index: number, isPinning: boolean) => {

@@ -12,7 +12,7 @@ import {
   type ObservedRaft,
   type ObservedReplica,
 } from '../../snapshot/observed-partition.js'
-import {hasOnlyOpenFiles, hasReport} from '../../snapshot/replica-facts.js'
+import {hasOnlyOpenFiles, hasReport, indexStatesOf} from '../../snapshot/replica-facts.js'
 import {contactWith} from '../../snapshot/states/node-state.js'
 import {lags} from '../../snapshot/states/partition-health.js'
 
@@ -98,7 +98,7 @@ function replicaLine(observed: ObservedPartition, replica: ObservedReplica, snap
     lag,
     applied: info?.raft_status === undefined ? null : Number(info.raft_status.Applied),
     lastActive: lastActiveOf(progress?.LastActive),
-    index: info?.index_build_state ?? {},
+    index: info === null ? {} : indexStatesOf(observed, info),
     path: info?.path ?? onDisk?.path ?? null,
     error: info?.error ?? null,
     verdict: verdict === 'ok' && isBehind ? 'behind' : verdict,

@@ -9,7 +9,7 @@ import type {ParsedKey} from '../../../meta/keys.js'
 import type {Metadata} from '../../session/records/metadata.js'
 import {type ClusterSnapshot, spaceName} from '../../snapshot/cluster-snapshot.js'
 import {docsOf} from '../../snapshot/observed-partition.js'
-import {running} from '../../snapshot/replica-facts.js'
+import {indexStatesOf, running} from '../../snapshot/replica-facts.js'
 
 export interface ClusterTask {
   /** What `tasks cancel` takes: the kind, and for most kinds a colon and the subject. */
@@ -119,7 +119,7 @@ function splits(space: Space, snapshot: ClusterSnapshot): ClusterTask[] {
 function builds(space: Space, snapshot: ClusterSnapshot): ClusterTask[] {
   const states = space.partitions.flatMap(({id}) => {
     const observed = snapshot.partitions.get(id)
-    return observed === undefined ? [] : running(observed).map(({info}) => info.index_build_state ?? {})
+    return observed === undefined ? [] : running(observed).map(({info}) => indexStatesOf(observed, info))
   })
   const building = states.flatMap((byName) => Object.keys(byName).filter((name) => byName[name] === 'BUILDING'))
   return [...new Set(building)].map((name) =>
