@@ -1,5 +1,7 @@
 /** Reads the XML of S3's answers. A text that is cut off, or is not XML as S3 writes it, gives no document at all. */
 
+import {isUtf8} from 'node:buffer'
+
 export interface XmlElement {
   readonly name: string
   readonly text: string
@@ -13,7 +15,7 @@ interface OpenElement extends XmlElement {
 
 /** Returns the root element, or null if the bytes are not one whole document. Attributes are left out. */
 export function parseXml(bytes: Uint8Array): XmlElement | null {
-  const xml = utf8(bytes)?.replace(/^\s*<\?xml[^>]*>/, '')
+  const xml = isUtf8(bytes) ? new TextDecoder().decode(bytes).replace(/^\s*<\?xml[^>]*>/, '') : undefined
   if (xml === undefined) return null
   const document: OpenElement = {name: '', text: '', children: []}
   const open = [document]
@@ -45,14 +47,6 @@ export function childrenOf({children}: XmlElement, name: string): XmlElement[] {
 /** The text of the first child of this name. */
 export function childText({children}: XmlElement, name: string): string | undefined {
   return children.find((child) => child.name === name)?.text
-}
-
-function utf8(bytes: Uint8Array): string | null {
-  try {
-    return new TextDecoder('utf-8', {fatal: true}).decode(bytes)
-  } catch {
-    return null
-  }
 }
 
 const entities: Readonly<Record<string, string>> = {amp: '&', lt: '<', gt: '>', quot: '"', apos: "'"}

@@ -29,3 +29,10 @@ export function groupBy<K, V>(items: Iterable<V>, keyOf: (item: V) => K): Map<K,
   for (const item of items) addTo(groups, keyOf(item), item)
   return groups
 }
+
+/** How often each item occurs. */
+export function tally<K>(items: Iterable<K>): Map<K, number> {
+  const counts = new Map<K, number>()
+  for (const item of items) counts.set(item, (counts.get(item) ?? 0) + 1)
+  return counts
+}

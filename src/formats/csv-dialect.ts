@@ -2,7 +2,9 @@
  * How a file of separated values is written: its separator and line ends, and which line is the header. Spreadsheets write
  * semicolons where the comma is the decimal sign, and people put a title above the header. Pure.
  */
+
 import papa from 'papaparse'
+import {tally} from '../entity/maps.js'
 import {unguarded} from './formula-guard.js'
 import {filled, type TableHeader, tableHeader} from './table-header.js'
 
@@ -135,7 +137,6 @@ function rowsOf(sample: string, delimiter: string, newline: CsvDialect['newline'
 
 /** The most frequent number of cells; 0 if there are no cells. */
 function usualWidth(rows: readonly (readonly string[])[]): number {
-  const counts = new Map<number, number>()
-  for (const row of rows) if (filled(row) > 0) counts.set(row.length, (counts.get(row.length) ?? 0) + 1)
+  const counts = tally(rows.filter((row) => filled(row) > 0).map(({length}) => length))
   return [...counts].toSorted(([a, times], [b, often]) => often - times || b - a)[0]?.[0] ?? 0
 }

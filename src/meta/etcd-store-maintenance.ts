@@ -106,18 +106,13 @@ export class EtcdMaintenance {
     await this.#all.repeatable(options, (etcd, limits) => etcd.auth.userChangePassword(request, limits))
   }
 
-  /** Throws META_REFUSED if etcd finds that its members could lose their majority. */
-  async addMember(peerUrl: string, options?: CallOptions): Promise<EtcdMember> {
+  /**
+   * A learner counts in no majority, and etcd accepts one at a time. Throws META_REFUSED if etcd finds that its members could lose their
+   * majority.
+   */
+  async addMember(peerUrl: string, as: 'voter' | 'learner', options?: CallOptions): Promise<EtcdMember> {
     const {member} = await this.#all.once(options, (etcd, limits) =>
-      etcd.cluster.memberAdd({peerURLs: [peerUrl]}, limits),
-    )
-    return memberOf(member)
-  }
-
-  /** Adds a member that counts in no majority. Etcd accepts one at a time. */
-  async addLearner(peerUrl: string, options?: CallOptions): Promise<EtcdMember> {
-    const {member} = await this.#all.once(options, (etcd, limits) =>
-      etcd.cluster.memberAdd({peerURLs: [peerUrl], isLearner: true}, limits),
+      etcd.cluster.memberAdd({peerURLs: [peerUrl], isLearner: as === 'learner'}, limits),
     )
     return memberOf(member)
   }

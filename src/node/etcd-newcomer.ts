@@ -67,7 +67,7 @@ export async function newcomerTo(
 async function addLearner(env: NewcomerEnv, etcd: EtcdMaintenance, peerUrl: string, signal: AbortSignal) {
   for (;;) {
     try {
-      await etcd.addLearner(peerUrl, {signal, timeoutMs: changeMs})
+      await etcd.addMember(peerUrl, 'learner', {signal, timeoutMs: changeMs})
       return
     } catch (cause) {
       const {errorName, detail} = toCodedError(cause)

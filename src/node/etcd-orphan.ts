@@ -10,6 +10,7 @@ import {promisify} from 'node:util'
 import {type Disk, writeFileAtomic} from '../env/disk.js'
 import type {Env} from '../env/env.js'
 import {childEnvironment} from '../env/process/child-environment.js'
+import {signalProcess} from '../env/process/directory-claim.js'
 import {CodedError} from '../errors/coded-error.js'
 import type {EtcdSpec} from './etcd-spec.js'
 
@@ -45,9 +46,9 @@ export async function endOrphan(env: Pick<Env, 'clock' | 'disk' | 'log'>, spec: 
 }
 
 async function end({clock}: Pick<Env, 'clock'>, pid: number): Promise<void> {
-  signal(pid, 'SIGTERM')
-  for (let waitedMs = 0; isAlive(pid); waitedMs += pollMs) {
-    if (waitedMs === orphanGraceMs) signal(pid, 'SIGKILL')
+  signalProcess(pid, 'SIGTERM')
+  for (let waitedMs = 0; signalProcess(pid, 0); waitedMs += pollMs) {
+    if (waitedMs === orphanGraceMs) signalProcess(pid, 'SIGKILL')
     if (waitedMs === 2 * orphanGraceMs)
       throw new CodedError('DATA_DIR_LOCKED', `the old etcd process ${pid} cannot be stopped`)
     await clock.sleep(pollMs)
@@ -74,17 +75,4 @@ async function processOf(disk: Disk, pid: number): Promise<RunningProcess | null
   // The format is "pid (name) state ppid …", and the name may contain any character.
   const [, parent] = text.decode(stat).split(') ').at(-1)?.split(' ') ?? []
   return {parentPid: Number(parent), command: ` ${text.decode(command).replaceAll('\0', ' ')} `}
-}
-
-function isAlive(pid: number): boolean {
-  return signal(pid, 0)
-}
-
-function signal(pid: number, name: NodeJS.Signals | 0): boolean {
-  if (pid <= 0) return false
-  try {
-    return process.kill(pid, name)
-  } catch (thrown) {
-    return (thrown as NodeJS.ErrnoException).code === 'EPERM'
-  }
 }

@@ -14,6 +14,7 @@ import {sentence} from '../../entity/sentence.js'
 import type {Env} from '../../env/env.js'
 import type {NodeRequest} from '../../env/net/node-request.js'
 import {CodedError} from '../../errors/coded-error.js'
+import type {Credentials} from '../../http/auth.js'
 import type {EtcdReader} from '../../meta/etcd-reader/etcd-reader.js'
 import type {EtcdStoreOptions} from '../../meta/etcd-store.js'
 import type {EtcdMaintenance} from '../../meta/etcd-store-maintenance.js'
@@ -51,7 +52,7 @@ export class Connections {
   #snapshot: Promise<Uint8Array> | null = null
   /** The content of the revision that was requested last. */
   #content: {readonly revision: number | null; readonly content: MetaContent} | null = null
-  #credentials: Promise<MasterCredentials> | null = null
+  #credentials: Promise<Credentials> | null = null
   #nodes: Promise<RpcClient> | null = null
 
   constructor(
@@ -155,7 +156,7 @@ export class Connections {
   }
 
   /** For Basic authentication at masters and routers. */
-  credentials(): Promise<MasterCredentials> {
+  credentials(): Promise<Credentials> {
     this.#credentials ??= this.#findCredentials()
     return this.#credentials
   }
@@ -254,7 +255,7 @@ export class Connections {
     return {...etcdAddress(await this.config()), endpoints, ...withTls}
   }
 
-  async #findCredentials(): Promise<MasterCredentials> {
+  async #findCredentials(): Promise<Credentials> {
     const {user, passwordFile} = this.target
     const {VEARCH_PASSWORD: fromEnvironment} = this.env.secrets
     if (user === null && passwordFile === null && fromEnvironment === undefined) {
@@ -272,11 +273,6 @@ export class Connections {
       hint: sentence`pass it with --password-file or --etcd-password-file`,
     })
   }
-}
-
-export interface MasterCredentials {
-  readonly user: string
-  readonly password: string
 }
 
 function etcdTls(files: HttpTls | null): Pick<EtcdStoreOptions, 'tls'> {

@@ -117,9 +117,7 @@ export function observedPartitions(facts: SnapshotFacts): ReadonlyMap<PartitionI
       if (draft?.listing === null) draft.isRemoved = true
     }
   }
-  const sorted = new Map<PartitionId, Draft>()
-  for (const draft of [...drafts.values()].sort((a, b) => a.id - b.id)) sorted.set(draft.id, draft)
-  return sorted
+  return new Map([...drafts].sort(([a], [b]) => a - b))
 }
 
 function readRecords(

@@ -3,6 +3,7 @@
 import {indexesOf} from '../../engine/space-indexes.js'
 import {isScalarIndexType} from '../../entity/field.js'
 import type {NodeId, PartitionId} from '../../entity/ids.js'
+import {addTo, tally} from '../../entity/maps.js'
 import type {Partition} from '../../entity/partition.js'
 import {isBeingMade, partitionChangeUnderWay} from '../../entity/partition-change.js'
 import {type PartitionInfo, PartitionStatus} from '../../entity/report.js'
@@ -182,7 +183,7 @@ export function lostSpaces(snapshot: ClusterSnapshot): LostSpace[] {
   const damaged = [...metadata.broken.keys()].filter((key) => metadata.keys.parse(key).kind === 'space')
   const lost = new Map<string, PartitionId[]>(damaged.map((key) => [key, []]))
   for (const {id, missing} of strandedPartitions(snapshot)) {
-    if (missing !== null) lost.set(missing, [...(lost.get(missing) ?? []), id])
+    if (missing !== null) addTo(lost, missing, id)
   }
   if (damaged.length > 0) {
     for (const observed of partitions.values()) lost.get(damagedSpaceOf(observed, metadata) ?? '')?.push(observed.id)
@@ -318,20 +319,12 @@ export function unconfirmedBy(observed: ObservedPartition): readonly NodeId[] {
 
 /** Counts the replicas in the spaces' records, as placement does. Nodes that do not exist any more are included. */
 export function replicasByNode({partitions}: Pick<ClusterSnapshot, 'partitions'>): Map<NodeId, number> {
-  const counts = new Map<NodeId, number>()
-  for (const observed of partitions.values()) {
-    for (const node of intendedReplicas(observed)) counts.set(node, (counts.get(node) ?? 0) + 1)
-  }
-  return counts
+  return tally([...partitions.values()].flatMap(intendedReplicas))
 }
 
 export function leadersByNode({partitions}: Pick<ClusterSnapshot, 'partitions'>): Map<NodeId, number> {
-  const counts = new Map<NodeId, number>()
-  for (const observed of partitions.values()) {
-    const leader = observed.listing === null ? null : leaderOf(observed)
-    if (leader !== null) counts.set(leader, (counts.get(leader) ?? 0) + 1)
-  }
-  return counts
+  const listed = [...partitions.values()].filter(({listing}) => listing !== null)
+  return tally(listed.flatMap((observed) => leaderOf(observed) ?? []))
 }
 
 /** Whether no replica serves documents of the partition, so that copies in quarantine matter. */

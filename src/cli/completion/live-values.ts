@@ -1,6 +1,8 @@
 /** Names and ids of the cluster as candidates. They come from a view that a watch keeps current, so completion makes no calls. */
+
 import {counted} from '../../admin/messages/message.js'
 import {type NodeId, partitionId} from '../../entity/ids.js'
+import {tally} from '../../entity/maps.js'
 import type {LiveView} from '../../meta/live-view.js'
 import {type Candidate, candidatesMax, hasSubsequence, type ValuesOf} from './completer.js'
 import type {ValueKind} from './value-kinds.js'
@@ -88,20 +90,12 @@ function* fields({dbs, spaces}: KnownCluster, space: string | undefined): Genera
 
 function* nodes(view: KnownCluster, isWanted: (id: NodeId) => boolean): Generator<Entry> {
   const {servers, failServers} = view
-  const counts = replicasByNode(view)
+  const counts = tally([...view.partitions.values()].flatMap(({replicas}) => replicas ?? []))
   for (const id of [...new Set([...servers.keys(), ...failServers.keys(), ...counts.keys()])].sort((a, b) => a - b)) {
     const server = servers.get(id)
     const state = server !== undefined ? `${server.ip} up` : failServers.has(id) ? 'failed' : 'ghost'
     if (isWanted(id)) yield [id, () => `${state}, ${counted(counts.get(id) ?? 0, 'partition')}`]
   }
-}
-
-function replicasByNode({partitions}: KnownCluster): Map<NodeId, number> {
-  const counts = new Map<NodeId, number>()
-  for (const {replicas} of partitions.values()) {
-    for (const node of replicas ?? []) counts.set(node, (counts.get(node) ?? 0) + 1)
-  }
-  return counts
 }
 
 /** Keys relative to the cluster, as `meta get` accepts them. */

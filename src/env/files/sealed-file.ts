@@ -6,8 +6,9 @@
  *
  * Files of earlier versions contain the body alone.
  */
+import {isUtf8} from 'node:buffer'
 import {crc32} from 'node:zlib'
-import {parseJson, stringifyJson} from '../../entity/json.js'
+import {jsonOrNull, parseJson, stringifyJson} from '../../entity/json.js'
 import {CodedError} from '../../errors/coded-error.js'
 import {tooNew} from '../../errors/too-new.js'
 import {type Disk, writeFileAtomic} from '../disk.js'
@@ -23,8 +24,10 @@ const sealNames = ['format', 'crc32', 'body']
 export async function readSealed<T extends object>(disk: Disk, path: string): Promise<T | null> {
   const bytes = await disk.readFile(path)
   if (bytes === null) return null
-  const [, found, checksum, body] = sealed.exec(textOf(bytes, path)) ?? []
-  if (body === undefined) return parsedBare<T>(bytes, path)
+  if (!isUtf8(bytes)) throw damaged(path)
+  const text = new TextDecoder().decode(bytes)
+  const [, found, checksum, body] = sealed.exec(text) ?? []
+  if (body === undefined) return parsedBare<T>(text, path)
   if (checksumOf(Number(found), body) !== Number(checksum)) throw damaged(path)
   if (Number(found) > fileFormat) throw tooNew(path, Number(found), fileFormat)
   return parseJson(body) as T
@@ -51,24 +54,11 @@ export function isDamage(thrown: unknown): boolean {
   return thrown instanceof CodedError && thrown.errorName === 'DATA_CORRUPT'
 }
 
-function parsedBare<T extends object>(bytes: Uint8Array, path: string): T {
-  let value: unknown
-  try {
-    value = parseJson(textOf(bytes, path))
-  } catch {
-    throw damaged(path)
-  }
+function parsedBare<T extends object>(text: string, path: string): T {
+  const value = jsonOrNull(text)
   if (typeof value !== 'object' || value === null) throw damaged(path)
   if (sealNames.some((name) => Object.hasOwn(value, name))) throw damaged(path)
   return value as T
-}
-
-function textOf(bytes: Uint8Array, path: string): string {
-  try {
-    return new TextDecoder('utf-8', {fatal: true}).decode(bytes)
-  } catch {
-    throw damaged(path)
-  }
 }
 
 function damaged(path: string): CodedError {

@@ -71,7 +71,7 @@ export async function claimsIn(directory: string): Promise<DirectoryClaim[]> {
 /** Whether the process that made the claim is running, whichever directory it uses. */
 export async function isProcessAlive({pid, start}: DirectoryClaim): Promise<boolean> {
   // On Linux, a claim without a start time comes from another machine.
-  if (start === unknownStart) return process.platform !== 'linux' && isRunning(pid)
+  if (start === unknownStart) return process.platform !== 'linux' && signalProcess(pid, 0)
   return (await startOf(pid)) === start
 }
 
@@ -165,7 +165,7 @@ function markFrom({dev, ino}: Pick<BigIntStats, 'dev' | 'ino'>): string {
  * Returns the start time of a process in a form that no later process with the same pid shares; null if there is none.
  */
 export async function startOf(pid: number): Promise<string | null> {
-  if (process.platform !== 'linux') return (await startFromPs(pid)) ?? (isRunning(pid) ? unknownStart : null)
+  if (process.platform !== 'linux') return (await startFromPs(pid)) ?? (signalProcess(pid, 0) ? unknownStart : null)
   const status = await readFile(`/proc/${pid}/stat`, 'utf8').catch(() => null)
   if (status === null) return null
   const [boot = ''] = (await readFile('/proc/sys/kernel/random/boot_id', 'utf8')).split('-')
@@ -187,9 +187,10 @@ export async function startFromPs(pid: number): Promise<string | null> {
   return Number.isNaN(startedAtMs) ? null : String(startedAtMs / 1_000)
 }
 
-function isRunning(pid: number): boolean {
+/** Returns whether the process exists. Signal 0 only checks that. */
+export function signalProcess(pid: number, signal: NodeJS.Signals | 0): boolean {
   try {
-    return process.kill(pid, 0)
+    return pid > 0 && process.kill(pid, signal)
   } catch (thrown) {
     return (thrown as NodeJS.ErrnoException).code === 'EPERM'
   }

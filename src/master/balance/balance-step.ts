@@ -4,7 +4,9 @@
  * A step leaves the server that takes no more loaded than the one that gives, so no later step takes it back. Cordoned servers
  * neither give nor take.
  */
+
 import type {NodeId, PartitionId} from '../../entity/ids.js'
+import {tally} from '../../entity/maps.js'
 import {partitionChangeUnderWay} from '../../entity/partition-change.js'
 import {isUnderWay} from '../../entity/replica-change.js'
 import type {PartitionInfo, ServerStats} from '../../entity/report.js'
@@ -80,8 +82,7 @@ export function leaderStep(view: BalanceView, stats: ReadonlyMap<NodeId, ServerS
   const led = [...view.spaces.values()].flatMap(({partitions}) =>
     partitions.map(({id, replicas = []}) => ({id, replicas, from: view.partitions.get(id)?.leader_name as NodeId})),
   )
-  const load = new Map<NodeId, number>()
-  for (const {from} of led) load.set(from, (load.get(from) ?? 0) + 1)
+  const load = tally(led.map(({from}) => from))
   let [best, widest]: [BalanceStep | null, number] = [null, 1]
   for (const {id, replicas, from} of led) {
     for (const to of replicas) {

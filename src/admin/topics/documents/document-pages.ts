@@ -35,7 +35,11 @@ function lacksRoute(thrown: unknown): boolean {
 }
 
 /** The ids of all documents that match. */
-async function* idPages(calls: MasterCalls, space: SpaceName, filters: unknown): AsyncGenerator<readonly string[]> {
+export async function* idPages(
+  calls: MasterCalls,
+  space: SpaceName,
+  filters: unknown,
+): AsyncGenerator<readonly string[]> {
   const onlyIds = {filters, fields: ['_id'], hasVectors: false}
   let cursor: string | null = null
   do {

@@ -3,6 +3,7 @@
  * dimension and metric of the vectors. Pure.
  */
 
+import {tally} from '../../../entity/maps.js'
 import {sentence} from '../../../entity/sentence.js'
 import {shellWord} from '../../../entity/shell-word.js'
 import {CodedError} from '../../../errors/coded-error.js'
@@ -220,8 +221,7 @@ function numbersIn(cell: unknown, isNamed: boolean): readonly number[] | null {
 }
 
 function usualLength(vectors: readonly ArrayLike<unknown>[]): number {
-  const lengths = new Map<number, number>()
-  for (const {length} of vectors) lengths.set(length, (lengths.get(length) ?? 0) + 1)
+  const lengths = tally(vectors.map(({length}) => length))
   return [...lengths].toSorted(([, a], [, b]) => b - a)[0]?.[0] ?? 0
 }
 

@@ -41,7 +41,7 @@ export async function prepareAddition(
     apply: async (writer) => {
       const changing = {...options, timeoutMs: changeTimeoutMs}
       const request = `MemberAdd ${peerUrl}`
-      const {value: member} = await writer.request({action, request}, () => etcd.addMember(peerUrl, changing))
+      const {value: member} = await writer.request({action, request}, () => etcd.addMember(peerUrl, 'voter', changing))
       const initialCluster = (await etcd.members(changing))
         .flatMap(({id, name, peerUrls}) => peerUrls.map((url) => `${id === member.id ? 'NAME' : name}=${url}`))
         .join(',')

@@ -13,7 +13,7 @@ import {openBytes} from '../../../../formats/file-bytes.js'
 import {textOfFile} from '../../../../formats/file-text.js'
 import type {Row} from '../../../../formats/row-source.js'
 import type {MasterCalls} from '../../../session/master-calls.js'
-import {documentPage} from '../document-pages.js'
+import {idPages} from '../document-pages.js'
 import type {DocumentSchema} from '../document-schema.js'
 import type {OpenedFile} from '../opened-file.js'
 import type {ProposedSpace} from '../space-proposal.js'
@@ -53,7 +53,6 @@ const markdownName = /\.(?:md|markdown|mdx)$/i
 const plainTextName = /\.te?xt$/i
 const charactersMax = 256 * 1024 * 1024
 const sampledLines = 100
-const idsPerPage = 5_000
 const columns = ['_id', 'source', 'heading', 'line', 'text'] as const
 
 /** Takes the numbers of partitions and replicas and the analyser from what was proposed for the chunks as a table. */
@@ -243,11 +242,8 @@ export async function chunkChanges(
   const wanted = new Set(files.chunks.map(({_id: id}) => id))
   const stale: string[] = []
   const gone = new Set<string>()
-  const onlyIds = {filters: null, fields: ['_id'], hasVectors: false}
-  let cursor: string | null = null
-  do {
-    const page = await documentPage(calls, space, onlyIds, {cursor, limit: idsPerPage})
-    for (const id of page.documents.map(({_id}) => String(_id))) {
+  for await (const ids of idPages(calls, space, null)) {
+    for (const id of ids) {
       const [, source] = /^(.+)#[\da-f]{12}(?:-\d+)?$/s.exec(id) ?? []
       if (wanted.delete(id) || source === undefined) continue
       const roots = files.roots.filter(({name}) => `${source}/`.startsWith(`${name}/`))
@@ -260,7 +256,6 @@ export async function chunkChanges(
       }
       stale.push(id)
     }
-    cursor = page.cursor
-  } while (cursor !== null)
+  }
   return {added: wanted.size, stale, gone: [...gone].toSorted()}
 }
