@@ -94,9 +94,8 @@ export class DirectoryStore implements ObjectStore {
     } catch (thrown) {
       if (thrown instanceof CodedError) throw thrown
       const {code = '', message} = thrown as NodeJS.ErrnoException
-      if (['EACCES', 'EPERM', 'EROFS', 'ENOTDIR'].includes(code)) {
+      if (['EACCES', 'EPERM', 'EROFS', 'ENOTDIR'].includes(code))
         throw paramError(`the directory ${this.#root} cannot be used for backups: ${message}`, {cause: thrown})
-      }
       throw new CodedError('SERVICE_UNAVAILABLE', `${this.#root}: ${message}`, {retryable: true, cause: thrown})
     }
   }

@@ -78,9 +78,8 @@ export class S3Listing {
     if (new Set(keys).size < keys.length || keys.some((key) => this.#found.has(key))) throw wrong('repeats a key')
     const [count, entries] = [childText(page, 'KeyCount'), [...keys, ...folders]]
     // Some providers do not count folders.
-    if (count !== undefined && count !== String(entries.length) && count !== String(keys.length)) {
+    if (count !== undefined && count !== String(entries.length) && count !== String(keys.length))
       throw wrong(`has ${entries.length} entries, which is not its KeyCount`)
-    }
     return entries
   }
 

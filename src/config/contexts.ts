@@ -62,9 +62,8 @@ function tablesIn(text: string, path: string): Readonly<Record<string, unknown>>
 
 function contextIn(table: unknown, name: string, path: string): Context {
   const wrong = (reason: string, hint: Text) => new CodedError('CONFIG_ERROR', `${path}: ${reason}`, {hint})
-  if (typeof table !== 'object' || table === null || Array.isArray(table)) {
+  if (typeof table !== 'object' || table === null || Array.isArray(table))
     throw wrong(`${name} must be a table`, sentence`write [${name}] on a line of its own, and its keys below`)
-  }
   for (const [key, value] of Object.entries(table)) {
     const kind = Object.hasOwn(contextKeys, key) ? contextKeys[key as keyof Context] : undefined
     if (kind === undefined) {

@@ -8,9 +8,8 @@ export function requireOptions<Options extends object>(
   known: readonly (keyof Options & string)[],
 ): void {
   const takes = `it takes ${known.join(', ')}`
-  if (typeof options !== 'object' || options === null || Symbol.iterator in options) {
+  if (typeof options !== 'object' || options === null || Symbol.iterator in options)
     throw paramError(`the options of ${callee} are not an object: ${takes}`)
-  }
   for (const [key, value] of Object.entries(options)) {
     if (value !== undefined && !known.some((name) => name === key))
       throw paramError(`${callee} has no option ${key}: ${takes}`)

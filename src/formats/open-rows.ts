@@ -44,9 +44,8 @@ async function rowsOf(
   const named = options.format ?? formatNamed(path)
   const isZip = file.head.toString('latin1', 0, 4) === 'PK\x03\x04'
   const format = isZip ? 'xlsx' : named === null || named === 'xlsx' ? formatOf(file) : named
-  if (options.sheet !== undefined && !isZip) {
+  if (options.sheet !== undefined && !isZip)
     throw new CodedError('USAGE', sentence`--sheet is for .xlsx and .npz, and ${path} is neither`)
-  }
   const start = file.head.toString('latin1', 0, 4_096).replaceAll('\0', '')
   const text = () => textOfFile(file, options.encoding)
   // A format that is not read from beginning to end needs a file that is unpacked.

@@ -18,9 +18,8 @@ export class VectorEncoder {
     private readonly dimension: number,
   ) {
     const format = formatNamed(path)
-    if (format !== 'npy' && format !== 'fvecs' && format !== 'ivecs') {
+    if (format !== 'npy' && format !== 'fvecs' && format !== 'ivecs')
       throw new CodedError('USAGE', sentence`--vectors ${path} does not end with .npy, .fvecs or .ivecs`)
-    }
     this.#format = format
     this.#isPacked = path.endsWith('.gz')
   }

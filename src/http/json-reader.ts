@@ -34,9 +34,8 @@ export class JsonReader {
       this.#keys = []
       return
     }
-    if (body !== undefined && body !== null && !isObject(body)) {
+    if (body !== undefined && body !== null && !isObject(body))
       throw bindFault(`json: cannot unmarshal ${jsonType(body)} into Go value of type ${struct}`)
-    }
     this.#keys = isObject(body) ? Object.keys(body) : []
     for (const key of this.#keys) {
       const value = (body as Readonly<Record<string, unknown>>)[key]

@@ -68,9 +68,8 @@ export class BodyPieces {
       from = list.to
     }
     const rest = Buffer.concat([...kept, bytes.subarray(from)])
-    if (rest.length > wholeBytesMax) {
+    if (rest.length > wholeBytesMax)
       throw bindFault(`the body has ${rest.length} bytes beside its ${key}, but at most ${wholeBytesMax} are read`)
-    }
     return new BodyPieces(bytes, lists, turn, parsed(rest, ''), pieceBytes)
   }
 
@@ -91,9 +90,8 @@ export class BodyPieces {
   }
 
   async #elementsIn({from, to}: Range): Promise<readonly unknown[]> {
-    if (to - from > limits.document.max + this.pieceBytes) {
+    if (to - from > limits.document.max + this.pieceBytes)
       throw bindFault(`an element of the list has ${to - from} bytes, but at most ${limits.document.max} are allowed`)
-    }
     await this.turn()
     const list = Buffer.concat([Buffer.of(listBegin), this.bytes.subarray(from, to), Buffer.of(listEnd)])
     const parseDocuments = (bytes: Buffer) => parseWithVectors(bytes, {})

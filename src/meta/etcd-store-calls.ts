@@ -203,9 +203,8 @@ export class EtcdCalls {
         }
         this.avoid(endpoint)
         const outcome = failure.executed && !repeatable ? 'unknown' : 'rejected'
-        if (outcome === 'unknown' || clock.nowMs() + pauseMs >= endsAtMs) {
+        if (outcome === 'unknown' || clock.nowMs() + pauseMs >= endsAtMs)
           throw unreachable(`${endpoint.address}: ${failure.reason}`, outcome, thrown)
-        }
         log.debug('meta.call.retry', {reason: `${endpoint.address}: ${failure.reason}`})
         await clock.sleep(pauseMs, signal).catch(() => {})
       }

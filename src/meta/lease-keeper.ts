@@ -173,9 +173,8 @@ export class LeaseKeeper {
       const value = this.#value
       const isOwn = held !== null && held.lease !== null && this.#ownLeases.has(held.lease)
       if (isOwn && held.lease === lease && Buffer.compare(held.value, value) === 0) return
-      if (held !== null && !isOwn && mayTake?.(held) === false) {
+      if (held !== null && !isOwn && mayTake?.(held) === false)
         throw new CodedError('GUARD_FAILED', `${key} belongs to another process`, {facts: {held}})
-      }
       const {succeeded} = await this.store.transact(
         {
           compare: [{key, target: 'modRevision', equals: held?.modRevision ?? 0}],

@@ -136,9 +136,8 @@ async function requireEqual(from: MetaStore, to: MetaStore, signal: AbortSignal)
   const copied = permanentRecords(to, signal)
   for await (const {key, value} of permanentRecords(from, signal)) {
     const next = await copied.next()
-    if (next.done === true || next.value.key !== key || !Buffer.from(next.value.value).equals(value)) {
+    if (next.done === true || next.value.key !== key || !Buffer.from(next.value.value).equals(value))
       throw new CodedError('INTERNAL_ERROR', sentence`the copy of key ${key} differs, so the metadata was not moved`)
-    }
   }
   const further = await copied.next()
   if (further.done !== true) {

@@ -64,9 +64,8 @@ const timingOfSeveral = {heartbeatMs: 100, electionMs: 1_000}
 export function etcdSpecFor(config: Config, masterName: string, dataDir?: string): EtcdSpec {
   const master = config.masters.find(({name}) => name === masterName)
   const [data] = config.global.data
-  if (master === undefined || data === undefined) {
+  if (master === undefined || data === undefined)
     throw new CodedError('CONFIG_ERROR', sentence`no [[masters]] entry has the name ${JSON.stringify(masterName)}`)
-  }
   const login = config.global.support_etcd_auth ? metadataLogin(config) : null
   return {
     name: master.name,
@@ -122,9 +121,8 @@ export function parseEtcdVersion(output: string): EtcdVersion | null {
 
 /** Uses only flags that all versions from 3.4 on support. Throws ETCD_MISSING for an older version. */
 export function etcdArguments(spec: EtcdSpec, {major, minor}: EtcdVersion): string[] {
-  if (major < 3 || (major === 3 && minor < 4)) {
+  if (major < 3 || (major === 3 && minor < 4))
     throw new CodedError('ETCD_MISSING', `etcd ${major}.${minor} is too old`, {hint: 'install etcd 3.4 or later'})
-  }
   const {heartbeatMs, electionMs} = spec.initialCluster.length === 1 ? timingOfOne : timingOfSeveral
   const flags: Record<string, string> = {
     name: spec.name,

@@ -147,9 +147,8 @@ export class DeleteService {
 }
 
 function checkTarget({documentIds: ids, page}: SearchRequest, filter: Filter | null): void {
-  if (page.offset > 0 || (page.pageSize > 0 && page.pageNum > 0)) {
+  if (page.offset > 0 || (page.pageSize > 0 && page.pageNum > 0))
     throw paramError('a delete has no offset and no pages: query the ids of that page, and delete those')
-  }
   if (ids.length === 0) {
     if (filter === null) throw new CodedError('DELETE_INVALID_PARAMS_SHOULD_HAVE_ONE_OF_DOCUMENT_IDS_OR_FILTER')
     return

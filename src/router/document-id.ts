@@ -11,9 +11,8 @@ const {max: idBytesMax} = limits.id
 export function readDocumentId(value: unknown): string | null {
   if (value === undefined || value === null || value === '') return null
   if (typeof value === 'string') {
-    if (value.length * 3 > idBytesMax && Buffer.byteLength(value) > idBytesMax) {
+    if (value.length * 3 > idBytesMax && Buffer.byteLength(value) > idBytesMax)
       throw paramError(`string field _id length should less than ${idBytesMax}`)
-    }
     return value
   }
   if (typeof value === 'number' && Number.isFinite(value)) return plainDecimal(value)

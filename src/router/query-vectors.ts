@@ -70,9 +70,8 @@ function readVectorQuery(space: Space, query: VectorQuery) {
       `vector embedding length [${values.length}] err, dimension is [${dimension}], not equals dimension multiple:[${values.length % dimension}]`,
     )
   }
-  if (count > limits.queries.max) {
+  if (count > limits.queries.max)
     throw paramError(`${count} query vectors in one request, at most ${limits.queries.max}`)
-  }
   if (!formats.includes(format)) throw paramError(`unknow vector process format:[${format}]`)
   const isReady = query.feature instanceof FloatList && isTakenAsRead(vector)
   const {buffer, byteOffset, byteLength} = isReady ? query.feature.floats : readFeatures(vector, values)

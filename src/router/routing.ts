@@ -66,9 +66,8 @@ export class Routing {
     const ranges = this.#ranges
     if (ranges === null) throw paramError('space partition rule is nil')
     for (const name of names) {
-      if (!ranges.some((range) => range.name === name)) {
+      if (!ranges.some((range) => range.name === name))
         throw paramError(`partition name [${name}] not in space partition rule`)
-      }
     }
     return ranges.filter(({name}) => names.includes(name)).flatMap(({partitions}) => partitions)
   }
@@ -114,9 +113,8 @@ export class Routing {
     const slot = slotOf(document.id)
     if (this.#ranges === null) return nth(override, slot) ?? this.#owner(slot)
     const date = document.fields[this.#ruleField]
-    if (typeof date !== 'bigint') {
+    if (typeof date !== 'bigint')
       throw paramError(`document must have partition rule field; ${this.#ruleField} decides where it is stored`)
-    }
     const range = this.#ranges.find(({upperBound}) => date < upperBound)
     const owner = range === undefined ? undefined : nth(range.partitions, slot)
     if (owner !== undefined) return owner

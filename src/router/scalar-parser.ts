@@ -52,9 +52,8 @@ export function scalarParser(field: string, property: SpaceProperty): ScalarPars
         if (value === null && property.nullable === true) return null
         if (value === null || value === undefined) throw paramError(`field name [${field}] type is null`)
         if (!Array.isArray(value)) throw paramError(`field:[${field}] type:[${typeName}] can't use as object`)
-        if (property.field_type !== FieldType.stringArray) {
+        if (property.field_type !== FieldType.stringArray)
           throw paramError(`field:[${field}] type:[${typeName}] can't use as array`)
-        }
         return parse(value)
     }
   }

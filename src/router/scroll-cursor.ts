@@ -49,9 +49,8 @@ export function readCursor(cursor: string, scope: ScrollScope): ScrollPosition {
       'a later version of the program has written the cursor: send the request to a router of that version',
     )
   }
-  if (!isWhole || position.length !== parts - 5) {
+  if (!isWhole || position.length !== parts - 5)
     throw unusable('the cursor is not as a scroll has returned it: send the whole text, unchanged')
-  }
   const {space, partitions, selection} = digestsOf(scope)
   if (ofSpace !== space) {
     throw unusable(

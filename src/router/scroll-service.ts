@@ -64,9 +64,8 @@ export class ScrollService {
     const space = await refusing('failed', () => this.parts.spaces.find(request, context))
     const {scroll, scope, start} = refusing('invalid', () => {
       const {limit, cursor, partitionId, partitionNames} = request
-      if (limit < 1 || limit > limitMax) {
+      if (limit < 1 || limit > limitMax)
         throw paramError(`limit is ${limit}, but a page has 1 to ${limitMax} documents: the cursor leads to the others`)
-      }
       const projection = projectionOf(space, request)
       const filter = withKeyFilter(filterOf(space, request), space, context)
       const partitions = partitionsOf(space, request).toSorted((a, b) => a - b)

@@ -91,9 +91,8 @@ export class SearchService {
     const request = hasIds ? await refusing('invalid', () => this.#withStoredVectors(given, space, context)) : given
     const search = refusing('invalid', () => this.#checked(request, space, context))
     try {
-      if (request.texts.length === 0 && request.vectors.length === 0) {
+      if (request.texts.length === 0 && request.vectors.length === 0)
         throw new CodedError('SEARCH_INVALID_PARAMS_SHOULD_HAVE_VECTOR_FIELD')
-      }
       if (search.hasPieces) {
         const answer = (query: QueryVectors) => this.#answer({...search, query})
         const {to} = windowOf(request.page)
@@ -132,9 +131,8 @@ export class SearchService {
     const texts = readTextQueries(space, request.texts, query.queries)
     const params = readIndexParams(request.indexParams)
     const {to} = windowOf(request.page)
-    if ((groupBy ?? mmr) !== undefined && (query.queries > 1 || (groupBy && mmr))) {
+    if ((groupBy ?? mmr) !== undefined && (query.queries > 1 || (groupBy && mmr)))
       throw paramError('group_by and mmr take one vector for each field, and exclude each other')
-    }
     if (
       params.metric_type === 'Cosine' &&
       vectors.some(({field}) => !isNormalised(space.space_properties[field]?.format))

@@ -35,9 +35,8 @@ export function readTextQueries(space: Space, texts: readonly TextQuery[], queri
   return texts.map(({field, text, weight, match = 'any'}) => {
     if (!Object.hasOwn(space.space_properties, field)) throw paramError(`field:[${field}] not found in space fields`)
     const [analyser, operator] = [analyserOfField(space, field), operators.get(match)]
-    if (analyser === null) {
+    if (analyser === null)
       throw paramError(`field:[${field}] has no full-text index: add an index of type FTS to search its text`)
-    }
     if (text.length > textMax) throw paramError(`text for field:[${field}] is longer than ${textMax} characters`)
     if (!((weight ?? 1) > 0)) throw paramError(`weight of the text for field:[${field}] should be larger than 0`)
     if (operator === undefined) throw paramError(`match of the text for field:[${field}] should be any, all or phrase`)

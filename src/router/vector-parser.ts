@@ -49,9 +49,8 @@ export function readVector(field: VectorFormat, values: ArrayLike<unknown>, from
 function readBytes(values: ArrayLike<unknown>, from: number, target: Float32Array): void {
   for (let index = 0; index < target.length; index++) {
     const value = values[from + index]
-    if (typeof value !== 'bigint' && !Number.isInteger(value)) {
+    if (typeof value !== 'bigint' && !Number.isInteger(value))
       throw paramError(`binary vector embedding can not to uint8 ${stringifyJson(value)}`)
-    }
     const byte = Number(value)
     if (byte < 0 || byte > 255) throw paramError(`binary vector embedding value overflows constant: ${value}`)
     target[index] = byte
@@ -89,9 +88,8 @@ function requireValues(field: string, value: unknown): ArrayLike<unknown> {
   if (value === null || value === undefined) throw paramError(`field name [${field}] type is null`)
   if (typeof value === 'string') throw paramError(`parse param processString err :${field}; ${textHint}`)
   if (typeof value === 'boolean') throw paramError(`field:[${field}] value mismatch, type:[VECTOR]`)
-  if (typeof value === 'object') {
+  if (typeof value === 'object')
     throw paramError(`vector field ${field} embedding value should be arrry, but is: ${stringifyJson(value)}`)
-  }
   throw paramError(`field[${field}] value mismatch, value:[${value}] type:[VECTOR]`)
 }
 

@@ -36,9 +36,8 @@ export class Peer {
 
   async call(method: string, body: unknown, options: PsCallOptions): Promise<unknown> {
     if (options.signal?.aborted) throw canceled(method, 'rejected', options.signal.reason)
-    if (this.#inFlight >= this.#options.inFlightMax) {
+    if (this.#inFlight >= this.#options.inFlightMax)
       throw notSent(this.#address, `too many calls: ${this.#inFlight} are already running`)
-    }
     this.#inFlight += 1
     try {
       if (this.#link !== null) return await this.#link.request(method, body, options)

@@ -62,9 +62,7 @@ export class MasterStepExecutor implements StepExecutor {
       modRevision === null
         ? (kv === null ? null : decodedText(this.keys, kv)) === before
         : (kv?.modRevision ?? 0) === modRevision
-    if (!isAsExpected) {
-      throw refused(`${key} has changed since the plan was made`, 'make a new plan')
-    }
+    if (!isAsExpected) throw refused(`${key} has changed since the plan was made`, 'make a new plan')
     await this.writer.apply(this.action, [{key, before: kv, after}])
   }
 }

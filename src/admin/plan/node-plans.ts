@@ -101,9 +101,8 @@ function emptied(snapshot: ClusterSnapshot, node: NodeId, {to = null, ...rest}: 
 export function planForget(snapshot: ClusterSnapshot, node: NodeId, options: Options = {}): Plan {
   const {failServers, startedServers, cordons, servers} = snapshot.metadata
   const records = servers.has(node) ? [] : [startedServers.get(node), cordons.get(node)]
-  if (!failServers.has(node) && records.every((record) => record === undefined)) {
+  if (!failServers.has(node) && records.every((record) => record === undefined))
     throw new CodedError('NOT_FOUND', sentence`node ${node} has no failure record`, {hint: 'vearchctl node list'})
-  }
   const draft = new PlanDraft(snapshot, {action: `node forget ${node}`, ...options})
   const left = draft.placements.on(node)
   if (left.length > 0 && !isAlive(snapshot, node)) {

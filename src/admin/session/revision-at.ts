@@ -24,9 +24,8 @@ export async function revisionAt({timeMs, readingAt, journal}: RevisionSearch): 
   const now = await readingAt(null)
   const latestNow = await latestDate(now)
   const [least, most] = journalBounds(journal, timeMs, now.revision)
-  if (latestNow === null && journal.length === 0) {
+  if (latestNow === null && journal.length === 0)
     throw new CodedError('NOT_FOUND', 'the metadata contains no times', {hint: 'give a revision instead'})
-  }
   const dateAt = async (revision: number) => (revision === now.revision ? latestNow : latestAt(revision, readingAt))
   const isLater = (date: LatestDate) => typeof date === 'number' && date > timeMs
   // Compacted revisions come first, then those that fit, then the later ones.

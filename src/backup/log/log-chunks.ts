@@ -62,9 +62,8 @@ export async function* shippedEntries(
     signal.throwIfAborted()
     const found = chunks.find(({first, last}) => first <= next && next <= last)
     const content = found === undefined ? null : await store.read(`${prefix}${found.name}`, signal)
-    if (found === undefined || content === null) {
+    if (found === undefined || content === null)
       throw new CodedError('DATA_CORRUPT', `entry ${next} of the log is missing in ${prefix} in ${store.place}`)
-    }
     const chunk = Buffer.from(content.buffer, content.byteOffset, content.length)
     const end = chunk.length - checksumBytes
     if (end < 0 || chunk.readUInt32LE(end) !== crc32(chunk.subarray(0, end), crc32(found.name))) {

@@ -95,9 +95,8 @@ function parseLoop(line: string, bare: ReadonlySet<number>): ReplLine {
   const [head = '', name = '', items = line] = /^for\s+\$?(\w+)\s+in\s+(.*)$/s.exec(line) ?? []
   const from = line.length - items.length
   const colon = [...bare].find((at) => at > from && /^\s:\s+\S/.test(line.slice(at - 1)))
-  if (head === '' || colon === undefined) {
+  if (head === '' || colon === undefined)
     throw new CodedError('USAGE', 'invalid loop', {hint: sentence`example: for p in $_ : partitions show $p`})
-  }
   return {type: 'loop', name, items: line.slice(from, colon).trim(), body: line.slice(colon + 1).trim()}
 }
 
@@ -153,9 +152,8 @@ export function splitWords(text: string, expand: Expand): string[] {
     const isAlone = alone !== null && /^(?:\s|$)/.test(text.slice(at + alone.length))
     const {found, end} = isAlone ? {found: expand(alone), end: at + alone.length} : wordAt(text, at, expand)
     const flag = /^"?\$/.test(text.slice(at)) ? found.find((word) => /^-\D/.test(word)) : undefined
-    if (flag !== undefined && !words.includes('--')) {
+    if (flag !== undefined && !words.includes('--'))
       throw new CodedError('USAGE', sentence`the value ${flag} would be taken for a flag; write -- before the variable`)
-    }
     words.push(...found)
     at = end
   }

@@ -25,9 +25,8 @@ export class SectionReader {
 
   /** Decodes the content from `from` up to `to`. Errors: DATA_CORRUPT, also if the section has no such range. */
   read<Value>(from: number, to: number, decode: ValueDecoder<Value>): Value {
-    if (!(Number.isInteger(from) && Number.isInteger(to) && from >= 0 && from <= to && to <= this.section.bytes)) {
+    if (!(Number.isInteger(from) && Number.isInteger(to) && from >= 0 && from <= to && to <= this.section.bytes))
       throw damagedFile(this.section.path, `a section has no bytes ${from} to ${to}`)
-    }
     if (from === to) return decode(this.#window, 0, 0)
     if (from < this.#from || to > this.#to) {
       if (to - from > windowBytesMax) return decode(this.#readAlone(from, to), 0, to - from)

@@ -45,9 +45,8 @@ export class StringIndex {
     const terms = Dictionary.from(file, contents)
     const postings = yield* loadRowList(file, `${name}.postings`, count)
     const ends = wordsOfSection(file, yield* loadSection(file, `${name}.postingEnds`))
-    if (ends.length !== terms.count || ends.some((end, term) => end < itemStart(ends, term) || end > postings.length)) {
+    if (ends.length !== terms.count || ends.some((end, term) => end < itemStart(ends, term) || end > postings.length))
       throw damagedFile(file.path, `the postings of ${name} overlap`)
-    }
     return new StringIndex(count, terms, postings, ends)
   }
 

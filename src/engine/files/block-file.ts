@@ -47,9 +47,8 @@ export class BlockFile {
     })
     try {
       const {directory, bytes, crc} = await readDirectory(file, path)
-      if (typeof wanted !== 'string' && (bytes !== wanted.bytes || crc !== wanted.crc)) {
+      if (typeof wanted !== 'string' && (bytes !== wanted.bytes || crc !== wanted.crc))
         throw damagedFile(path, 'another file has taken its place')
-      }
       return new BlockFile(disk, path, {path: name, bytes, crc}, file, directory)
     } catch (thrown) {
       await file.close()
@@ -105,9 +104,8 @@ let single = {stored: threadBuffer, content: threadBuffer}
 
 /** Fills `target` with the content of the section from `offset` on. It blocks the thread. */
 export function readSection(disk: Disk, section: FileSection, offset: number, target: Uint8Array): void {
-  if (!(offset >= 0 && offset + target.length <= section.bytes)) {
+  if (!(offset >= 0 && offset + target.length <= section.bytes))
     throw damagedFile(section.path, `a section has no bytes ${offset} to ${offset + target.length}`)
-  }
   const {blockBytes} = section
   if (target.length === blockBytes && offset % blockBytes === 0 && blockBytes <= readBytes) {
     readBlock(disk, section, section.position + (offset / blockBytes) * (blockBytes + blockChecksumBytes), target)

@@ -131,9 +131,8 @@ function scalarFor({field, type}: TypedPlace, value: unknown, name: string): Sca
 function wordCondition({field, operator, value}: ClientCondition, space: Schema): WordCondition {
   const analyser = analyserOfField(space, field)
   if (analyser === null) throw paramError(`field:[${field}] has no full-text index`)
-  if (typeof value !== 'string' || value.length > limits.searchedText.max) {
+  if (typeof value !== 'string' || value.length > limits.searchedText.max)
     throw paramError(`${operator} on field:[${field}] takes a string of up to ${limits.searchedText.max} characters`)
-  }
   return {field, operator: operator as WordCondition['operator'], value, analyser}
 }
 

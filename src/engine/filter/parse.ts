@@ -79,9 +79,8 @@ function isNullTest({operator}: ClientCondition): boolean {
 
 function nullCondition({field, operator}: ClientCondition, space: Schema): NullTest {
   const isVector = typeOf(field, space, 'parseNull') === FieldType.vector
-  if (space.space_properties[field]?.nullable !== true) {
+  if (space.space_properties[field]?.nullable !== true)
     throw nested('parseNull', `field:[${field}] is not nullable, so every document has a value`)
-  }
   if (!isVector && !indexedScalars(space).has(field)) throw nested('parseNull', `field:[${field}] not set index`)
   return {field, operator: operator === 'IS NULL' ? 'IS NULL' : 'IS NOT NULL'}
 }
@@ -89,9 +88,8 @@ function nullCondition({field, operator}: ClientCondition, space: Schema): NullT
 function checkOperator({field, operator, value}: ClientCondition): Range | Terms {
   const range = rangeOperators.get(operator)
   if (range !== undefined) return {field, operator: range, value}
-  if (operator !== 'IN' && operator !== 'NOT IN') {
+  if (operator !== 'IN' && operator !== 'NOT IN')
     throw new CodedError('FILTER_CONDITION_OPERATOR_TYPE_ERR', `unsupported operator: ${operator}`)
-  }
   if (!Array.isArray(value))
     throw paramError(`json: cannot unmarshal ${jsonType(value)} into Go value of type []string`)
   const invalid = value.find((item) => typeof item !== 'string')
@@ -124,9 +122,8 @@ function rangeCondition({field, operator, value}: Range, space: Schema, indexed:
 function termCondition(condition: Terms, space: Schema, indexed: ReadonlySet<string>): Condition {
   const {field, operator} = condition
   const type = typeOf(field, space, 'parseTerm')
-  if (type !== FieldType.string && type !== FieldType.stringArray) {
+  if (type !== FieldType.string && type !== FieldType.stringArray)
     throw notSupported('parseTerm', field, type, operator)
-  }
   if (!indexed.has(field)) throw nested('parseTerm', `field:[${field}] not set index, please check space`)
   return condition
 }

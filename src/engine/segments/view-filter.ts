@@ -41,9 +41,8 @@ export async function passingRows(
 }
 
 export function requireColumn({columns}: EngineSchema, name: string): void {
-  if (name !== '_id' && !columns.some(({field}) => field === name)) {
+  if (name !== '_id' && !columns.some(({field}) => field === name))
     throw paramError(`field:[${name}] not found in space fields`)
-  }
 }
 
 function isOfColumn(condition: Condition): boolean {

@@ -96,9 +96,8 @@ function termsOf(field: VectorField, parts: readonly VectorPart[], search: Neare
 function searchedPart(field: VectorField, {vectors, index, accepted}: VectorPart): SearchedPart {
   if (index === null) return {vectors, index, accepted}
   const {rows, dimension, isInnerProduct} = index.resident
-  if (rows !== vectors.rows || dimension !== field.length || isInnerProduct !== (field.metric === 'InnerProduct')) {
+  if (rows !== vectors.rows || dimension !== field.length || isInnerProduct !== (field.metric === 'InnerProduct'))
     throw damagedFile(index.path, 'it is the index of other vectors')
-  }
   return {vectors, index: index.resident, accepted}
 }
 

@@ -37,9 +37,8 @@ export function encodeGreeting(serverNonce: Uint8Array): Buffer {
 
 /** Returns the server's nonce. */
 export function decodeGreeting(payload: Buffer): Uint8Array {
-  if (payload.length !== greetingBytes || !payload.subarray(0, magic.length).equals(magic)) {
+  if (payload.length !== greetingBytes || !payload.subarray(0, magic.length).equals(magic))
     throw new CodedError('AUTHENTICATION_FAILED', 'the other side does not use the protocol of vearchctl nodes')
-  }
   const theirs = payload[magic.length]
   if (theirs !== version) {
     throw new CodedError(

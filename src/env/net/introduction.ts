@@ -30,9 +30,8 @@ export function encodeIntroduction({cluster, node}: Introduction): Uint8Array {
 /** Throws AUTHENTICATION_FAILED if the payload is not an introduction. */
 export function decodeIntroduction(payload: Buffer): Introduction {
   const introduction = jsonOrNull(payload)
-  if (!isObject(introduction) || typeof introduction.cluster !== 'string' || typeof introduction.node !== 'number') {
+  if (!isObject(introduction) || typeof introduction.cluster !== 'string' || typeof introduction.node !== 'number')
     throw new CodedError('AUTHENTICATION_FAILED', 'the other node did not identify itself')
-  }
   return {cluster: introduction.cluster, node: nodeId(introduction.node)}
 }
 

@@ -57,14 +57,11 @@ export class RouteAccess {
   }
 
   #requireRoute({role, scope, filter}: Account): void {
-    if (!this.#privileges.some(({resource, needed}) => allows(role, resource, needed))) {
+    if (!this.#privileges.some(({resource, needed}) => allows(role, resource, needed)))
       throw denied(`role:${role.name} don't have privilege for resource: ${this.privilege.resource}`)
-    }
-    if (scope !== null && this.#rule.places === undefined) {
+    if (scope !== null && this.#rule.places === undefined)
       throw denied(`role:${role.name} don't have privilege for ${this.route}: it is closed to confined roles`)
-    }
-    if (filter !== null && this.#rule.keepsFilter !== true) {
+    if (filter !== null && this.#rule.keepsFilter !== true)
       throw denied(`a key with a filter don't have privilege for ${this.route}: it can only read and write documents`)
-    }
   }
 }

@@ -44,9 +44,8 @@ export function backupRoutes(master: Master): RouteSpec[] {
       })
       await assertAllowed(master, storage, context, 'deletion')
       const deleted_count = await backups.remove({db, space: space_name, version: version_id}, storage, context)
-      if (deleted_count === 0 && mustExist) {
+      if (deleted_count === 0 && mustExist)
         throw paramError(`${storageAddress(storage)} has no backup ${version_id} of db:[${db}] space:[${space_name}]`)
-      }
       return {message: 'backup version deleted', db_name: db, space_name, version_id, deleted_count}
     }
   return [
@@ -115,14 +114,12 @@ async function assertAllowed(
       )
     }
     // A directory is on the machines of the servers, where a user with a limited role has no rights.
-    if (storage.kind === 'directory' && name !== rootRoleName) {
+    if (storage.kind === 'directory' && name !== rootRoleName)
       throw denied(`only a user with role ${rootRoleName} can name a directory`)
-    }
     // The servers' own credentials may open more than this user should reach, and their token goes to the endpoint.
     const isListed = (options.config.global.backup_endpoints ?? []).length > 0
-    if (storage.kind === 's3' && storage.accessKey === '' && name !== rootRoleName && !isListed) {
+    if (storage.kind === 's3' && storage.accessKey === '' && name !== rootRoleName && !isListed)
       throw denied(`only a user with role ${rootRoleName} can leave out the keys, unless backup_endpoints is set`)
-    }
   }
   if (!isAllowed(storage, options.config.global.backup_endpoints ?? [])) {
     throw paramError(
@@ -149,13 +146,11 @@ function destinationIn(body: unknown): string | null {
 function wantedTask(body: unknown): Wanted {
   return readWhole(body, 'BackupSpaceRequest', (reader) => {
     const command = reader.string('command') ?? ''
-    if (command !== 'backup' && command !== 'restore') {
+    if (command !== 'backup' && command !== 'restore')
       throw bindFault(`unknown command:[${command.slice(0, 100)}], it should be backup or restore`)
-    }
     const type = reader.string('backup_type') ?? ''
-    if (!['', 'full', 'incremental'].includes(type)) {
+    if (!['', 'full', 'incremental'].includes(type))
       throw bindFault(`backup_type:[${type.slice(0, 100)}] should be full or incremental`)
-    }
     if (reader.integer('part', 'uint32')) throw bindFault('part: a single partition can not be backed up or restored')
     const [storage, backupId] = [storageIn(reader), reader.integer('backup_id')]
     const version = reader.string('version_id') || undefined
@@ -182,9 +177,8 @@ function wantedTask(body: unknown): Wanted {
 function wantedSchedule(body: unknown): Omit<BackupSchedule, 'db_name' | 'space_name'> {
   return readWhole(body, 'BackupSchedule', (reader) => {
     const storage = storageIn(reader)
-    if (storage.kind === 's3' && (storage.accessKey || storage.secretKey || storage.sessionToken)) {
+    if (storage.kind === 's3' && (storage.accessKey || storage.secretKey || storage.sessionToken))
       throw bindFault('a schedule stores no keys: leave them out, and give each master and partition server its own')
-    }
     const seconds = (key: string, {fallback, min, max}: {fallback: number; min: number; max: number}) => {
       const value = reader.integer(key) ?? fallback
       if (value < min || value > max) throw bindFault(`${key} should be from ${min} to ${max}`)
@@ -220,9 +214,8 @@ function storageIn(reader: JsonReader): BackupStorage {
     const endpoint = parseEndpoint(required('endpoint'))
     if (endpoint === null) throw bindFault('s3_param.endpoint should be host:port')
     const path = {bucket: required('bucket_name'), prefix: (param.string('prefix') ?? '').replace(/^\/+|\/+$/g, '')}
-    if (!isPlainPath(path)) {
+    if (!isPlainPath(path))
       throw bindFault('s3_param.bucket_name should be a name, and s3_param.prefix a path without . and .. as parts')
-    }
     const sessionToken = param.string('session_token') || undefined
     const hasKeys = Boolean(param.string('access_key') || param.string('secret_key') || sessionToken)
     return {

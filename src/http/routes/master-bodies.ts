@@ -227,9 +227,8 @@ export function partition(body: unknown): LeaderReport {
 function replicaStates(value: unknown): Readonly<Record<string, ReplicaState>> | undefined {
   if (value === undefined) return undefined
   const isState = (state: unknown): state is ReplicaState => state === 1 || state === 2
-  if (!isObject(value) || !Object.values(value).every(isState)) {
+  if (!isObject(value) || !Object.values(value).every(isState))
     throw bindFault('json: cannot unmarshal Partition.status: should map node ids to 1 or 2')
-  }
   return value as Readonly<Record<string, ReplicaState>>
 }
 

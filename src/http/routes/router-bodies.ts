@@ -265,9 +265,8 @@ function condition(body: unknown, depth: number): ClientCondition | ClientFilter
     const value = reader.any('value')
     const conditions = conditionsOf(reader)
     if (conditions === undefined) return {field: field ?? '', operator, value}
-    if (field !== undefined || value !== undefined) {
+    if (field !== undefined || value !== undefined)
       throw bindFault('json: Condition has both conditions and a field: write the field into a condition of its own')
-    }
     return {operator, conditions: conditions.map((part) => condition(part, depth + 1))}
   })
 }

@@ -22,9 +22,8 @@ export function newApiKey(
   name: string,
   {expires_in_seconds: seconds, filter}: KeyRequest,
 ): {readonly key: string; readonly stored: Partial<User>} {
-  if (seconds !== undefined && (seconds < 1 || seconds > lifeSecondsMax)) {
+  if (seconds !== undefined && (seconds < 1 || seconds > lifeSecondsMax))
     throw paramError(`expires_in_seconds:[${seconds}] should be 1 to ${lifeSecondsMax}`)
-  }
   if (filter !== undefined && !isKeyFilter(filter)) {
     throw paramError(
       `the filter of a key should give 1 to ${filterFieldsMax} fields a text that is not empty or an integer, such as {"tenant": "acme"}`,

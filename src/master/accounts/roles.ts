@@ -125,9 +125,8 @@ function bounded(role: Role, bounds: RoleBounds): Role {
     if (fault !== null) throw paramError(`confined_to:[${place}] should be DB or DB/SPACE: ${fault}`)
   }
   const limits = Object.fromEntries(Object.entries({...role.limits, ...bounds.limits}).filter(([, max]) => max !== 0))
-  if (!isConfined && 'storage_bytes' in limits) {
+  if (!isConfined && 'storage_bytes' in limits)
     throw paramError('storage_bytes limits the spaces that a role is confined to, so it needs confined_to')
-  }
   return {
     name: role.name,
     privileges: role.privileges,

@@ -140,17 +140,14 @@ export class Users {
     if (stored.value.secret_hash !== undefined) throw paramError(`user:[${name}] is an API key, which has no password`)
     const mayReset = requester === null || (requester === rootUserName && name !== rootUserName)
     if (!mayReset) {
-      if (requester !== rootUserName && requester !== name) {
+      if (requester !== rootUserName && requester !== name)
         throw new CodedError('AUTHENTICATION_FAILED', `user:[${requester}] can't change the password of user:[${name}]`)
-      }
       if (old === '') throw paramError('old password is empty')
-      if (current === '' || !(await this.hasher.verify(old, current))) {
+      if (current === '' || !(await this.hasher.verify(old, current)))
         throw new CodedError('AUTHENTICATION_FAILED', 'old password is invalid')
-      }
     }
-    if (current !== '' && (await this.hasher.verify(password, current))) {
+    if (current !== '' && (await this.hasher.verify(password, current)))
       throw paramError('password is same with old password')
-    }
     return replacingUser(stored, {password: await this.hasher.hash(password)})
   }
 

@@ -137,9 +137,8 @@ export class BackupTasks {
     try {
       const last = await amend(repository.store, options, async () => {
         const known = await repository.record<BackupTask>(taskKey, options)
-        if (known !== null && (await this.#isRunning(known.value, call))) {
+        if (known !== null && (await this.#isRunning(known.value, call)))
           throw paramError(`a backup of db:[${db}] space:[${space}] is running`, {retryable: true})
-        }
         if ((await repository.store.get(key, options)) !== null) throw beingRemoved(db, space)
         const compare = [...asRead(taskKey, known), absent(key)]
         return {transaction: {compare, then: [{type: 'put', key, value, lease}]}, result: known}

@@ -60,9 +60,8 @@ export class Restores {
     const fault = nameFault('space', spaceName)
     if (fault !== null) throw paramError(fault)
     const {value: db} = await findDb(this.dependencies, dbName, call)
-    if ((await spaceOrNull(this.dependencies, db, spaceName, call)) !== null) {
+    if ((await spaceOrNull(this.dependencies, db, spaceName, call)) !== null)
       throw new CodedError('SPACE_EXIST', `db:[${db.name}] space:[${spaceName}] already exists`)
-    }
     const {tasks, creation, cluster} = this.parts
     const store = openObjectStore(request.storage, this.env)
     const source = {cluster, db: db.name, space: spaceName, ...request.source}
@@ -134,9 +133,8 @@ export class Restores {
             own,
             () => callServer(this.dependencies, liveServer(this.dependencies, node), 'restorePartition', request, own),
           )
-          if (at !== undefined && !replaysLog) {
+          if (at !== undefined && !replaysLog)
             throw refused(`node ${node} runs an earlier version, which can not restore to a time`)
-          }
           task.oneDone()
         } catch (thrown) {
           failed.abort(thrown)

@@ -116,9 +116,8 @@ export class PartitionChanges {
     return amend(this.dependencies.repository.store, call, async () => {
       const stored = await this.#find(dbName, name, call)
       const change = partitionChangeUnderWay(stored.value)
-      if (change === null || change.state === 'switching') {
+      if (change === null || change.state === 'switching')
         throw refused(`no change of the partitions of space:[${name}] can be cancelled`)
-      }
       const error = {code: errorCodes.CANCELED.code, msg: 'cancelled on request'}
       const cancelled: PartitionChange = {...change, state: 'undoing', error}
       const space = {...stored.value, partition_change: cancelled, version: stored.value.version + 1}
@@ -135,9 +134,8 @@ export class PartitionChanges {
     const begun = await amend(this.dependencies.repository.store, call, async () => {
       const stored = await this.#findSettled(dbName, name, call)
       const {partition_num: before, partition_rule: rule, partitions} = stored.value
-      if (wanted <= before) {
+      if (wanted <= before)
         throw paramError(`partition_num:[${wanted}] should be greater than the current number [${before}]`)
-      }
       const ranges = rule?.ranges ?? [{name: ''}]
       const total = wanted * ranges.length
       if (wanted > partitionNumMax) throw paramError(`partition_num:[${wanted}] should not exceed ${partitionNumMax}`)
@@ -165,9 +163,8 @@ export class PartitionChanges {
         const names = rule.ranges.map((one) => one.name).join(' ')
         throw paramError(`partition name [${range}] not in space partition rule, which has [${names}]`)
       }
-      if (ranges.length === 0) {
+      if (ranges.length === 0)
         throw paramError(`partition name [${range}] is the only range left; to remove it, delete the space`)
-      }
       const dropped = space.partitions.filter((one) => one.name === range)
       const left = space.partitions.filter((one) => one.name !== range)
       const after = {...withPartitions(space, left, {...rule, ranges}), version: space.version + 1}

@@ -111,9 +111,8 @@ export class ReplicaChanges {
     const {repository} = this.dependencies
     return amend(repository.store, call, async () => {
       const stored = await repository.replicaChange(partition, call)
-      if (stored === null || !isUnderWay(stored.value)) {
+      if (stored === null || !isUnderWay(stored.value))
         throw refused(`no replica change of partition:[${partition}] is running`)
-      }
       const error = {code: errorCodes.CANCELED.code, msg: 'cancelled on request'}
       const change: ReplicaChange = {...stored.value, state: 'cancelling', error}
       return replacing(stored, change)
@@ -169,9 +168,7 @@ export class ReplicaChanges {
     const {dependencies} = this
     const {view, repository} = dependencies
     const {space, partition} = await this.#find(wanted.partition, call)
-    if (isBeingCreated(space.value)) {
-      throw paramError(`space:[${space.value.name}] is being created`, {retryable: true})
-    }
+    if (isBeingCreated(space.value)) throw paramError(`space:[${space.value.name}] is being created`, {retryable: true})
     const {leader, holdings} = await observeGroup(
       dependencies,
       space.value,
@@ -200,9 +197,8 @@ export class ReplicaChanges {
     return amend(repository.store, call, async () => {
       const {space} = await this.#find(id, call)
       const known = await repository.replicaChange(id, call)
-      if (known !== null && isUnderWay(known.value)) {
+      if (known !== null && isUnderWay(known.value))
         throw refused(`a replica change of partition:[${id}] is already running (${known.value.reason})`)
-      }
       const began = Math.floor(clock.wallMs() / 1_000)
       const change: ReplicaChange = {
         id: (known?.value.id ?? 0) + 1,
@@ -233,9 +229,8 @@ export class ReplicaChanges {
     const seen = [...view.spaces.values()].find(({partitions}) => partitions.some((one) => one.id === id))
     const space = seen === undefined ? null : await repository.space(seen.db_id, seen.id, call)
     const partition = space?.value.partitions.find((one) => one.id === id)
-    if (space === null || partition === undefined) {
+    if (space === null || partition === undefined)
       throw new CodedError('PARTITION_NOT_EXIST', `partition:[${id}] belongs to no space`)
-    }
     return {space, partition}
   }
 }

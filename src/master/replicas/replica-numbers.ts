@@ -30,9 +30,7 @@ export class ReplicaNumbers {
     const {value: space} = await findSpace(this.dependencies, db, spaceName, call)
     requireSettled(space)
     const goal = space.replica_num + by
-    if (goal < 1) {
-      throw refused(`space:[${spaceName}] has only one replica left; to remove it, delete the space`)
-    }
+    if (goal < 1) throw refused(`space:[${spaceName}] has only one replica left; to remove it, delete the space`)
     const wanted = by === 1 ? this.#additions(space, db.value, goal) : this.#removals(space, goal)
     const begun = await this.changes.begin(wanted, {reason: 'change_replicas', replica_num: goal}, call)
     await this.changes.whenEnded(begun, call)
@@ -90,9 +88,7 @@ export class ReplicaNumbers {
       if (stored === null) throw new CodedError('SPACE_NOT_EXIST', `space:[${name}]`)
       if (stored.value.replica_num === goal) return {transaction: null, result: undefined}
       const ids = withOtherReplicaCount(stored.value, goal)
-      if (ids.length > 0) {
-        throw refused(`partitions [${ids}] do not have ${goal} replicas yet; send the request again`)
-      }
+      if (ids.length > 0) throw refused(`partitions [${ids}] do not have ${goal} replicas yet; send the request again`)
       const space: Space = {...stored.value, replica_num: goal, version: stored.value.version + 1}
       return {transaction: {compare: [unchanged(stored)], then: [putRecord(stored.key, space)]}, result: undefined}
     })

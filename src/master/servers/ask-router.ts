@@ -24,9 +24,8 @@ export const askRouter =
         throw new CodedError('SERVICE_UNAVAILABLE', thrown.message || thrown.name, {retryable: true, cause: thrown})
       },
     )
-    if (status === 404) {
+    if (status === 404)
       throw new CodedError('SERVICE_UNAVAILABLE', 'it runs an older version, which does not keep its requests')
-    }
     const envelope = jsonOrNull(text)
     if (!isObject(envelope) || envelope.code !== 0) {
       const reason = isObject(envelope) && typeof envelope.msg === 'string' ? envelope.msg : `status ${status}`

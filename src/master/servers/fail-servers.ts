@@ -31,9 +31,8 @@ export class FailServers {
     const known = view.servers.has(node) ? [] : [keys.startedServer(node), keys.cordon(node)]
     // The failure record of a server without replicas is deleted automatically, so any of the keys counts.
     const found = await Promise.all([key, ...known].map((each) => store.get(each, call)))
-    if (found.every((record) => record === null)) {
+    if (found.every((record) => record === null))
       throw new CodedError('PARTITION_SERVER_NOT_EXIST', `fail server:[${node}]`)
-    }
     await this.removal.forgetNode(node, call)
     await store.transact({then: [key, ...known].map((each) => ({type: 'delete', key: each}))}, call)
     return {nodeID: String(node)}

@@ -34,9 +34,8 @@ export class RegistrationService {
     this.router(clusterName)
     const {repository, log} = this.dependencies
     const live = await repository.server(node, call)
-    if (live !== null && live.value.ip !== ip) {
+    if (live !== null && live.value.ip !== ip)
       throw new CodedError('NODE_ID_LIVE_ELSEWHERE', `node id[${node}] has register on ip[${live.value.ip}]`)
-    }
     const [spaces, changes, configs] = await Promise.all([
       repository.spaces(call),
       repository.replicaChanges(call),
@@ -101,18 +100,15 @@ export class RegistrationService {
   ): Promise<Stored<Space>> {
     const space = await this.dependencies.repository.space(db_id, space_id, call)
     const member = space === null ? undefined : everyPartition(space.value).find((partition) => partition.id === id)
-    if (space === null || member === undefined) {
+    if (space === null || member === undefined)
       throw new CodedError('PARTITION_NOT_EXIST', `partition:[${id}] belongs to no space`)
-    }
-    if (uuid !== undefined && !isSameSpace(space.value, {id: space_id, uuid})) {
+    if (uuid !== undefined && !isSameSpace(space.value, {id: space_id, uuid}))
       throw new CodedError('PARTITION_NOT_EXIST', `partition:[${id}] belongs to another space than the reported one`)
-    }
     // The group decides on its members, and the space's record follows when a change is complete. So both lists count
     // here.
     const members = [...(member.replicas ?? []), ...replicas]
-    if (leader !== undefined && leader !== 0 && !members.includes(leader)) {
+    if (leader !== undefined && leader !== 0 && !members.includes(leader))
       throw paramError(`node:[${leader}] has no replica of partition:[${id}]`)
-    }
     return space
   }
 }

@@ -33,12 +33,10 @@ export class Databases {
     const {highest: held} = await askServers(this.dependencies, call)
     return amend(store, {signal}, async () => {
       const ids = await nextIds(this.dependencies, 'db', {count: 1, held}, {signal})
-      if ((await store.get(keys.dbId(name), {signal})) !== null) {
+      if ((await store.get(keys.dbId(name), {signal})) !== null)
         throw new CodedError('DB_EXIST', `dbname ${name} already exists`)
-      }
-      if (this.limits.limitedDbNum && (await store.count(keys.dbPrefix, {signal})) > 0) {
+      if (this.limits.limitedDbNum && (await store.count(keys.dbPrefix, {signal})) > 0)
         throw paramError('this cluster can have only one database, because limited_db_num is set')
-      }
       const db: Db = {id: dbId(ids.first), name}
       return {
         transaction: {
@@ -74,9 +72,8 @@ export class Databases {
     await amend(store, {signal}, async () => {
       const db = await findDb(this.dependencies, nameOrId, {signal})
       const {id, name} = db.value
-      if ((await store.count(keys.spacesOf(id), {signal})) > 0) {
+      if ((await store.count(keys.spacesOf(id), {signal})) > 0)
         throw new CodedError('DB_NOT_EMPTY', `db:[${name}] has spaces`)
-      }
       return {
         transaction: {
           compare: [unchanged(db)],

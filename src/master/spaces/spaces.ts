@@ -106,9 +106,8 @@ export class Spaces {
       const fault = updateFault(stored.value, update)
       if (fault !== null) throw paramError(fault)
       const newName = update.name ?? name
-      if (newName !== name && (await spaceOrNull(this.dependencies, db.value, newName, call)) !== null) {
+      if (newName !== name && (await spaceOrNull(this.dependencies, db.value, newName, call)) !== null)
         throw new CodedError('SPACE_EXIST', `db:[${db.value.name}] space:[${newName}] already exists`)
-      }
       const space: Space = {
         ...stored.value,
         name: newName,

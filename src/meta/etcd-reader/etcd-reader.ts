@@ -198,9 +198,8 @@ export class EtcdReader implements ReadStore, Pick<MetaStore, 'status' | 'leaseT
         // Calls that fail together move on by one member.
         if (this.#endpoint() === endpoint) this.#current += 1
         const hasTriedAll = this.#current % this.options.endpoints.length === 0
-        if (clock.nowMs() + pauseMs >= endsAtMs || (hasTriedAll && isRefused(thrown))) {
+        if (clock.nowMs() + pauseMs >= endsAtMs || (hasTriedAll && isRefused(thrown)))
           throw unreachable(endpoint, thrown)
-        }
         if (hasTriedAll) await clock.sleep(pauseMs, signal)
       }
     }

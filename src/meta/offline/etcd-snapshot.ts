@@ -42,9 +42,8 @@ export function readEtcdSnapshot(bytes: Uint8Array, revision: number | null): Me
     if (key.length === tombstoneBytes) live.delete(kv.key)
     else live.set(kv.key, kv)
   }
-  if (revision !== null && revision > last) {
+  if (revision !== null && revision > last)
     throw new CodedError('NOT_FOUND', `revision ${revision} is too new: the file ends at revision ${last}`)
-  }
   return sorted(live, last)
 }
 

@@ -124,9 +124,8 @@ export class PartitionReads {
   async searchText(search: TextSearch & Bounded): Promise<TextFindings> {
     inRange('limit', search.topK, 0, hitsMax)
     if (search.statistics !== undefined) checkStatistics(search.statistics)
-    if (!textFieldsOf(this.state.space).has(search.field)) {
+    if (!textFieldsOf(this.state.space).has(search.field))
       throw paramError(`field:[${search.field}] has no full-text index`)
-    }
     const {projection, bytesMax = limits.result.max} = search
     const find = (wanted: TextSearch) =>
       coded('SEARCH_ENGINE_ERR', () => this.#engine.searchText({...wanted, caller: this.caller}))

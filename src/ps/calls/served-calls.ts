@@ -138,9 +138,8 @@ export class ServedCalls {
 
   /** Counts the request while it runs, and answers the caller at the deadline at the latest. */
   #run<T>(method: string, signal: StopSignal, task: () => Promise<T>): Promise<T> {
-    if (this.#draining) {
+    if (this.#draining)
       throw new CodedError('SERVICE_UNAVAILABLE', `node ${this.parts.nodeId} is stopping`, {retryable: true})
-    }
     this.#running++
     const ended = () => {
       this.#running--

@@ -24,9 +24,8 @@ export function searchVectors(
   const first = search.vectors[0]
   const others = search.vectors.slice(1)
   if (first === undefined) throw paramError('search without a vector')
-  if (search.weights.length !== search.vectors.length && others.length > 0) {
+  if (search.weights.length !== search.vectors.length && others.length > 0)
     throw paramError(`${search.weights.length} weights for ${search.vectors.length} vectors`)
-  }
   inRange('queries', search.queries, 1, hitsMax)
   if (search.topK > hitsMax) throw limitTooHigh()
   inRange('limit', search.topK, 1, hitsMax)

@@ -190,9 +190,8 @@ export class Checkpoints {
   keep(appliedIndex: number): Promise<() => void> {
     const name = String(appliedIndex)
     return this.#naming.run(async () => {
-      if (!(await this.list()).some((checkpoint) => checkpoint.appliedIndex === appliedIndex)) {
+      if (!(await this.list()).some((checkpoint) => checkpoint.appliedIndex === appliedIndex))
         throw new CodedError('PARTITION_NOT_EXIST', `checkpoint ${appliedIndex} does not exist in ${this.directory}`)
-      }
       this.#readers.set(name, (this.#readers.get(name) ?? 0) + 1)
       return () => {
         const readers = (this.#readers.get(name) ?? 1) - 1

@@ -74,9 +74,8 @@ export class LogShipping {
       throw new CodedError('PARTITION_NO_LEADER', `partition ${request.partitionId}`)
     const [index, timeMs] = [state.appliedIndex, clock.wallMs()]
     const end = {index, term: replica.appliedStateAt(index).term, until}
-    if (request.from === undefined && !(state.takesWrites && fieldsVersionOf(state.space) === request.fieldsVersion)) {
+    if (request.from === undefined && !(state.takesWrites && fieldsVersionOf(state.space) === request.fieldsVersion))
       throw new CodedError('PARTITION_IS_INVALID', `partition ${request.partitionId} waits for a change of its space`)
-    }
     const {from = end} = request
     this.#hold = {index: from.index, untilMs: clock.nowMs() + holdMs}
     const shipped = await this.#store(request, {from, end, term}, signal)

@@ -283,8 +283,7 @@ export class PartitionCheckpointing {
   }
 
   #assertOpen(): void {
-    if (this.#isClosed || this.parts.state.failure !== null) {
+    if (this.#isClosed || this.parts.state.failure !== null)
       throw new CodedError('PARTITION_IS_CLOSED', `${this.parts.live} is closed`, {retryable: true})
-    }
   }
 }

@@ -98,9 +98,7 @@ export class DocumentCopying {
 
   #assertCopied({change}: Request): void {
     const {transfer} = this.parts.state
-    if (transfer.isOverfull) {
-      throw refused(`partition ${this.parts.id} has changed faster than it could be copied`)
-    }
+    if (transfer.isOverfull) throw refused(`partition ${this.parts.id} has changed faster than it could be copied`)
     if (transfer.id === change && (transfer.role === 'copied' || transfer.role === 'sealed')) return
     throw new CodedError('GUARD_FAILED', `partition ${this.parts.id} does not know that it is to be replaced`, {
       retryable: true,

@@ -337,9 +337,8 @@ export class PartitionReplica {
   assertLeader(): void {
     const {leader} = this.leadership
     if (leader === null) throw new CodedError('PARTITION_NO_LEADER', `partition ${this.id}`, {retryable: true})
-    if (leader !== this.host.nodeId) {
+    if (leader !== this.host.nodeId)
       throw new CodedError('PARTITION_NOT_LEADER', `partition ${this.id}, ask node ${leader}`, {facts: {leader}})
-    }
   }
 
   copyDocuments(request: PsRequest<'copyDocuments'>, signal: AbortSignal): Promise<PsResponse<'copyDocuments'>> {
@@ -471,9 +470,8 @@ export class PartitionReplica {
   }
 
   #opened(): OpenPartition {
-    if (this.#open === null || this.#stopping !== null) {
+    if (this.#open === null || this.#stopping !== null)
       throw new CodedError('PARTITION_IS_CLOSED', `partition ${this.id}`, {retryable: true})
-    }
     if (this.failure !== null) throw new CodedError('PARTITION_IS_INVALID', this.failure.message, {retryable: true})
     return this.#open
   }

@@ -253,9 +253,8 @@ export class RaftReplica<Result> {
    */
   async propose(command: Uint8Array): Promise<Result> {
     assert(command.length > 0 && command[0] !== 0, 'a command begins with a byte that is not zero')
-    if (this.#writer.isFull) {
+    if (this.#writer.isFull)
       throw new CodedError('PARTITION_RESOURCE_EXHAUSTED', `${this.#name}: the disk is full`, {retryable: true})
-    }
     const proposed = this.#running().propose(command)
     if (!proposed.isAccepted) throw this.#refusal(proposed.reason)
     this.#drive.soon()

@@ -108,9 +108,8 @@ async function repair(env: LogEnv, options: SharedLogOptions): Promise<void> {
   } catch (thrown) {
     await disk.remove(repaired)
     const {code} = Object(thrown) as {code?: unknown}
-    if (code === 'ENOSPC' || code === 'EDQUOT') {
+    if (code === 'ENOSPC' || code === 'EDQUOT')
       throw exhausted(`the disk has no room for a new log in place of the damaged one in ${directory}`, thrown)
-    }
     throw thrown
   } finally {
     await survey.close()

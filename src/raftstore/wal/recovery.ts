@@ -117,9 +117,8 @@ class Recovery {
     if (scan.records[0]?.kind !== RecordKind.opening)
       throw corrupt(path, segmentHeaderBytes, 'the first record is missing')
     if (!scan.sealed && !isLast) throw corrupt(path, scan.end, 'damaged record in a complete file')
-    if (!scan.sealed && !isTornTail(bytes, scan, segment.salt)) {
+    if (!scan.sealed && !isTornTail(bytes, scan, segment.salt))
       throw corrupt(path, scan.end, 'damaged record before valid ones')
-    }
     for (const record of scan.records) this.#state.apply(record, record.offset, segment)
     if (isLast) await this.#resume(segment, scan, size)
   }

@@ -198,9 +198,7 @@ export function decodeHeader(header: Buffer, sequence: number, path: string): nu
   if (header.length < segmentHeaderBytes || !header.subarray(0, 4).equals(magic)) return null
   if (crc32(header.subarray(0, 20)) !== header.readUInt32LE(20)) return null
   if (header.readDoubleLE(8) !== sequence) return null
-  if (header.readUInt32LE(4) !== segmentFormat) {
-    throw tooNew(path, header.readUInt32LE(4), segmentFormat)
-  }
+  if (header.readUInt32LE(4) !== segmentFormat) throw tooNew(path, header.readUInt32LE(4), segmentFormat)
   return header.readUInt32LE(16)
 }
 

@@ -87,9 +87,8 @@ export class Contexts {
   async show(name: string | null): Promise<Listing<ContextField>> {
     const [all, inUse] = await Promise.all([this.all(), this.inUse()])
     const wanted = name ?? inUse
-    if (wanted === null) {
+    if (wanted === null)
       throw new CodedError('NOT_FOUND', sentence`no context is selected`, {hint: 'vearchctl context use NAME'})
-    }
     const rows = Object.entries({name: wanted, ...requireContext(all, wanted)}).map(([key, value]) => ({key, value}))
     return {rows, source: this.path, warnings: []}
   }

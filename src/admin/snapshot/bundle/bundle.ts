@@ -55,9 +55,8 @@ export async function bundledSnapshot({env, target}: Session, path: string): Pro
   const now = readMetaBackup(bytes)
   const isLast = target.atTime === null && (target.at === null || target.at === now.revision)
   if (isLast) return snapshotIn(header, {...header, ...now}, {path, target})
-  if (header.capture === undefined || Number(target.at) > now.revision) {
+  if (header.capture === undefined || Number(target.at) > now.revision)
     throw new CodedError('NOT_FOUND', `${path} contains only revision ${now.revision}`)
-  }
   return snapshotIn(header, capturedState(header.capture, target, env.clock.wallMs()), {path, target})
 }
 

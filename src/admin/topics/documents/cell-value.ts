@@ -92,9 +92,8 @@ function truthIn(cell: unknown): string | null {
 /** Throws a CellFault. */
 export function idOfCell(cell: unknown): string {
   if (cell === undefined || cell === null || cell === '') throw new CellFault(sentence`it is empty`)
-  if (typeof cell === 'number' && !(Math.abs(cell) <= Number.MAX_SAFE_INTEGER)) {
+  if (typeof cell === 'number' && !(Math.abs(cell) <= Number.MAX_SAFE_INTEGER))
     throw new CellFault(sentence`it is a floating-point number that cannot hold all digits of an id`)
-  }
   return textOfCell(cell)
 }
 

@@ -68,9 +68,8 @@ const english = {words: /^(?:the|of|and|to|is|that|for|with|it|you|are|this|on|h
 export function proposeSpace(input: ProposalInput): ProposedSpace {
   const {space, path, vectors, servers} = input
   const [first] = input.rows
-  if (first?.fault !== undefined && input.rows.every(({fault}) => fault !== undefined)) {
+  if (first?.fault !== undefined && input.rows.every(({fault}) => fault !== undefined))
     throw new CodedError('USAGE', sentence`no row of ${path} can be read; of the first: ${first.fault}`)
-  }
   const {columns, spread} = sampledColumns(input)
   const lists = columns.map((column) => vectorsIn(column, path))
   const others = [...spread, ...(vectors === null ? [] : [vectorField(vectors.field, vectors.sample)])]
@@ -122,9 +121,8 @@ export function proposalLines({fields, indexes = []}: ProposedSpace): string[] {
 
 /** Vearch has no null values, truth values, JSON or full-text indexes, and wants a name for each index. Errors: USAGE. */
 export function spaceForVearch({indexes = [], ...space}: ProposedSpace): ProposedSpace {
-  if (!space.fields.some(({type}) => type === 'vector')) {
+  if (!space.fields.some(({type}) => type === 'vector'))
     throw new CodedError('USAGE', sentence`the file has no vectors, and a space of Vearch needs them`)
-  }
   const fields = space.fields.map(({nullable: _, index: own, ...field}) => {
     if (field.type === 'json') {
       throw new CodedError('USAGE', sentence`${field.name} has nested values, for which Vearch has no type`, {

@@ -38,9 +38,8 @@ function elementText(element: unknown): string {
 }
 
 function checkVector(vector: ArrayLike<unknown>, dimension: number): void {
-  if (vector.length !== dimension) {
+  if (vector.length !== dimension)
     throw new CellFault(sentence`it has ${vector.length} numbers, and the field has ${dimension} dimensions`)
-  }
   for (let index = 0; index < vector.length; index++) {
     const value = vector[index]
     if (typeof value === 'number' ? Math.abs(value) <= floatMax : typeof value === 'bigint') continue

@@ -11,9 +11,8 @@ import type {SpaceRow} from './space-row.js'
 export function setPartitions({db, name, record}: SpaceRow, wanted: number): MasterRequest {
   const {partition_num: before} = record
   if (wanted === before) throw new CodedError('USAGE', sentence`${`${db}/${name}`} has ${before} partitions already`)
-  if (wanted < before) {
+  if (wanted < before)
     throw new CodedError('USAGE', sentence`${db}/${name} has ${before} partitions, and cannot get fewer`)
-  }
   return {
     action: 'space partitions set',
     step: `replace the partitions of ${db}/${name} by ${wanted * (record.partition_rule?.ranges.length ?? 1)} new ones`,

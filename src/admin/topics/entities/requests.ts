@@ -26,9 +26,8 @@ export function deleteDb(name: string): MasterRequest {
  */
 export function createSpace({db, space}: SpaceName, text: string): MasterRequest {
   const body = schemaIn(text)
-  if (body.name !== undefined && body.name !== space) {
+  if (body.name !== undefined && body.name !== space)
     throw new CodedError('USAGE', `the schema names space ${String(body.name)}, not ${space}`)
-  }
   const {partition_num: partitions = 1, replica_num: replicas = 'the default number of'} = body
   return {
     action: 'space create',

@@ -27,9 +27,8 @@ export async function prepareAddition(
   peerUrl: string,
   options: CallOptions,
 ): Promise<PreparedAction<MemberRow>> {
-  if (!/^https?:\/\/[^/]+:\d+$/.test(peerUrl) || !URL.canParse(peerUrl) || peerUrl.endsWith(':0')) {
+  if (!/^https?:\/\/[^/]+:\d+$/.test(peerUrl) || !URL.canParse(peerUrl) || peerUrl.endsWith(':0'))
     throw paramError(`${peerUrl} is not a peer URL`, {hint: sentence`example: http://10.0.0.4:2390`})
-  }
   const members = await etcd.members(options)
   const owner = members.find(({peerUrls, clientUrls}) => [...peerUrls, ...clientUrls].includes(peerUrl))
   if (owner !== undefined) throw paramError(`${peerUrl} belongs to member ${owner.name || owner.id} already`)

@@ -39,9 +39,8 @@ export async function metaTree(meta: MetaReading, options: TreeOptions): Promise
     add(root, parts.slice(0, options.depth), key.length + value.length)
   }
   const source = sourceOf(meta)
-  if (root.keys === 0) {
+  if (root.keys === 0)
     throw new CodedError('NOT_FOUND', sentence`no keys under ${start} (${source})`, {hint: 'vearchctl meta tree'})
-  }
   return {rows: [...branches(root, {branch: start, path: start, depth: 0}, options)], source, warnings: []}
 }
 

@@ -35,9 +35,8 @@ export async function editable(meta: MetaReading, asked: string): Promise<Editab
   const json = isJsonKind(kindOf(keys.parse(key))) ? formatted(before.value) : null
   if (json !== null) return {keys, before, text: json, isJson: true, source}
   const text = exactText(before.value)
-  if (text === null) {
+  if (text === null)
     throw new CodedError('USAGE', `the value of ${key} is binary`, {hint: 'vearchctl meta put KEY @FILE'})
-  }
   return {keys, before, text, isJson: false, source}
 }
 

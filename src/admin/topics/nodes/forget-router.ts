@@ -17,9 +17,8 @@ export async function forgetRouter(meta: MetaReading, address: string): Promise<
   const {keys} = meta
   const key = keys.startedRouter(address)
   const [before, registered] = [await meta.get(key), await registrationOf(meta, address)]
-  if (before === null) {
+  if (before === null)
     throw new CodedError('NOT_FOUND', sentence`no router was started at ${address}`, {hint: 'vearchctl router list'})
-  }
   if (registered !== null) {
     throw refused(
       sentence`the router at ${address} is registered`,

@@ -83,9 +83,8 @@ export function headerOf({clusterId, memberId, term}: Identity, revision: number
 export function rangeRequestOf(message: object): RangeRequest {
   const wire = message as WireRange
   // An unknown value of an enum is decoded as its number.
-  if (!sortOrders.includes(wire.sortOrder) || !sortTargets.includes(wire.sortTarget)) {
+  if (!sortOrders.includes(wire.sortOrder) || !sortTargets.includes(wire.sortTarget))
     throw new EtcdFault('invalidSortOption')
-  }
   const {sortOrder, sortTarget, keysOnly, countOnly} = wire
   return {
     type: 'range',

@@ -36,9 +36,8 @@ export async function captureToStop(session: Session, named: string | null): Pro
 async function onlyOpenId(session: Session): Promise<string> {
   const open = (await listCaptures(session)).filter(({state}) => state !== 'ended')
   const [first] = open
-  if (first === undefined) {
+  if (first === undefined)
     throw new CodedError('NOT_FOUND', sentence`no capture is running`, {hint: 'vearchctl debug capture status'})
-  }
   if (open.length === 1) return first.id
   throw new CodedError('USAGE', sentence`${open.length} captures are running`, {
     hint: sentence`choose one of ${open.map(({id}) => id).join(', ')}`,

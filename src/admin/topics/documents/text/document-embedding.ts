@@ -56,9 +56,8 @@ export async function missingVectorField(
     })
   }
   const name = `${from.at(-1)}_vector`
-  if (fields.some((field) => field.name === name)) {
+  if (fields.some((field) => field.name === name))
     throw new CodedError('USAGE', sentence`--embed needs the name ${name} for its vectors, and another field has it`)
-  }
   if (url !== undefined && wish.model === undefined)
     throw new CodedError('USAGE', sentence`--embed-url needs --model NAME`)
   const embedding = {
