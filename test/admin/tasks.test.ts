@@ -1,4 +1,5 @@
 import {expect, test} from 'vitest'
+import {replicaLines} from '../../src/admin/topics/partitions/replica-line.js'
 import {clusterProcesses} from '../../src/admin/topics/restart/cluster-processes.js'
 import {nextMove} from '../../src/admin/topics/restart/restart-move.js'
 import {listTasks} from '../../src/admin/topics/tasks/list-tasks.js'
@@ -14,6 +15,20 @@ test('an index is listed while a replica builds it', () => {
   expect(listTasks(cluster.snapshot())).toMatchObject([
     {id: expect.stringMatching(/^index:\w+\/\w+\/v$/), progress: {done: 1, unit: 'replicas'}},
   ])
+})
+
+test('a replica that has not begun to build an index is not counted as done', () => {
+  const cluster = new ClusterFixture()
+  const fields = [{name: 'v', type: 'vector', dimension: 2, index: {name: 'gamma', type: 'HNSW'}}]
+  for (const [key, record] of cluster.records)
+    if (keys.parse(key).kind === 'space') cluster.records.set(key, {...(record as object), fields})
+  cluster.changeInfo(1, 1, {index_status: 0})
+  cluster.changeInfo(3, 1, {index_build_state: {gamma: 'BUILDING'}})
+  const snapshot = cluster.snapshot()
+  const [lines] = [...snapshot.partitions.values()].map((observed) => replicaLines(observed, snapshot))
+  expect(lines?.map(({index}) => index.gamma)).toEqual(['UNINDEXED', 'READY', 'BUILDING'])
+  const [{progress = null} = {}] = listTasks(snapshot)
+  expect(progress?.done).toBe((progress?.of ?? 0) - 2)
 })
 
 test('a backup whose master has died is not listed', () => {

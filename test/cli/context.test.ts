@@ -55,6 +55,28 @@ password-file = "/secret"
     expect(await readFile(file, 'utf8')).toBe(`# mine\n[b] # the second\ncluster = "b"\n\n[c]\ncluster = "c"\n`)
   })
 
+  test('are all kept if they are created at the same time', async () => {
+    const names = ['a', 'b', 'c', 'd']
+    const inProcess = (name: string) => runCli(['context', 'create', name, '--cluster', name], {environment, input: ''})
+    expect((await Promise.all(names.map(inProcess))).map(({code}) => code)).toEqual([0, 0, 0, 0])
+    expect((await json('context', 'list')).body.data?.map(({name}) => name).sort()).toEqual(names)
+  })
+
+  test('are deleted without the comment of the next one, or not at all', async () => {
+    await create('a', '--cluster', 'a')
+    await writeFile(file, `inline = {cluster = "i"}\n['old']\ncluster = "o"\n\n# production\n[prod]\ncluster = "p"\n`)
+    expect((await run('context', 'delete', 'old')).code).toBe(0)
+    expect((await json('context', 'delete', 'inline')).body.error?.code).toBe('GUARD_FAILED')
+    expect(await readFile(file, 'utf8')).toBe('inline = {cluster = "i"}\n# production\n[prod]\ncluster = "p"\n')
+  })
+
+  test('are not created with a name that cannot be read again, or with a password in an endpoint', async () => {
+    expect((await create('constructor', '--cluster', 'a')).code).toBe(2)
+    const {code, stdout, stderr} = await create('a', '--master', 'http://root:hunter2@127.0.0.1:1')
+    expect([code, stdout + stderr]).toEqual([2, expect.not.stringContaining('hunter2')])
+    expect((await json('context', 'list')).body.data).toEqual([])
+  })
+
   test.each<[string, string, number, RegExp]>([
     [
       'an unknown key',

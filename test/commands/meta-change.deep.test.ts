@@ -1,8 +1,9 @@
 /** Commands that change single records, on a real etcd: their preconditions, the journal, and how they are undone. */
 
-import {chmod, readFile, writeFile} from 'node:fs/promises'
+import {appendFile, chmod, readFile, writeFile} from 'node:fs/promises'
 import {join} from 'node:path'
 import {afterAll, beforeAll, beforeEach, expect} from 'vitest'
+import {undoPrefix} from '../../src/admin/session/changes/journal.js'
 import {silentLog} from '../../src/env/log.js'
 import {systemEnv} from '../../src/env/system-env.js'
 import {EtcdStore} from '../../src/meta/etcd-store.js'
@@ -245,6 +246,22 @@ describe('meta undo', () => {
     expect([code, body.warnings]).toEqual([8, [expect.stringContaining('run vearchctl meta undo again')]])
     expect((await command('meta undo', '-y')).code).toBe(0)
     expect(await storedAt('alias/many0')).toBe(alias('many0'))
+  })
+
+  test.each([
+    ['repeats an interrupted undo that did not write', false],
+    ['continues after an interrupted undo that did write', true],
+  ])('%s', async (_, hasWritten) => {
+    await command('meta put alias/a', alias('x'), '--force=blind', '-y')
+    const {body} = await command('meta put alias/a', alias('y'), '--force=blind', '-y')
+    const journal = join(home, '.local', 'state', 'vearchctl', 'journal-vearch.jsonl')
+    const changes = [{key: '/vearch/alias/a', before: {text: alias('y')}, after: {text: alias('x')}}]
+    const [begun = ''] = (await readFile(journal, 'utf8')).split('\n').slice(-3)
+    const action = `${undoPrefix}${String(body.data?.[0]?.txn)}`
+    await appendFile(journal, `${JSON.stringify({...JSON.parse(begun), txn: `lost-${hasWritten}`, action, changes})}\n`)
+    if (hasWritten) await put('alias/a', alias('x'))
+    expect((await command('meta undo', '-y')).code).toBe(0)
+    expect(await storedAt('alias/a')).toBe(alias(hasWritten ? 'a' : 'x'))
   })
 
   test('refuses an unknown change', async () => {

@@ -5,6 +5,7 @@
 import {writeFile} from 'node:fs/promises'
 import {join} from 'node:path'
 import {afterAll, beforeAll, beforeEach, expect} from 'vitest'
+import type {Plan} from '../../src/admin/plan/plan.js'
 import {startEtcd, type TestEtcd} from '../harness/etcd.js'
 import {home, runCli, runJson} from '../harness/run-cli.js'
 import {describe, test} from '../harness/with-etcd.js'
@@ -63,6 +64,20 @@ describe('meta diff --format patch', () => {
     expect(await differing()).toEqual(['server/9', 'user/root'])
     expect(await stored('partition/1')).toBe(JSON.stringify(partition([1, 2])))
     expect((await patch('live', `@${first}`)).code).toBe(0)
+  })
+
+  test('writes a plan whose edits count, also if the original is known here', async () => {
+    const plan = JSON.parse((await patch('live', `@${first}`)).stdout) as Plan
+    expect((await runCli(['plan', 'apply', file, '--dry-run', ...target()])).stderr).toContain(plan.id)
+    const edit = (changes: object) => writeFile(file, JSON.stringify({...plan, ...changes}))
+    for (const wrong of [{steps: [null]}, {steps: [{do: 'moveReplika'}]}, {preconditions: undefined}, {cluster: 1}]) {
+      await edit(wrong)
+      expect((await apply()).body.error?.message).toContain(`has no valid ${Object.keys(wrong)[0]}`)
+    }
+    await edit({steps: plan.steps.slice(0, 1), verify: []})
+    const {code, body} = await apply()
+    expect([code, body.data]).toEqual([0, [expect.objectContaining({plan: expect.not.stringContaining(plan.id)})]])
+    expect(await differing()).toHaveLength(2)
   })
 
   test('writes a plan that can be applied step by step', async () => {

@@ -262,6 +262,29 @@ describe('node start --detach', () => {
     expect((await run('node', 'stop', '1', '--pid-file', another)).code).toBe(2)
   })
 
+  test('does not use another kind of file as its pid file', async () => {
+    const before = await readFile(conf, 'utf8')
+    const {body} = await runJson(['node', 'start', 'ps', '--detach', '--pid-file', conf, '--conf', conf])
+    expect([body.error?.code, await readFile(conf, 'utf8')]).toEqual(['GUARD_FAILED', before])
+  })
+
+  test('node restart keeps the zone and the log file, and stops nothing if the configuration is invalid', async () => {
+    const names = ['--rpc-port', '--raft-heartbeat-port', '--raft-replicate-port']
+    const ports = (await freePorts(3)).flatMap((port, at) => [names[at] ?? '', String(port)])
+    const words = ['node', 'start', 'ps', '--detach', '--pid-file', pidFile, '--log-file', logFile, '--conf', conf]
+    expect((await runCli([...words, ...ports], {environment: {VEARCH_HOST_ZONE: 'east'}})).code).toBe(0)
+    const [pid, valid] = await Promise.all([readFile(pidFile, 'utf8'), readFile(conf, 'utf8')])
+    await writeFile(conf, `${valid}\nbroken = "`)
+    expect((await json('node', 'restart', '3', '-y')).body.error?.code).toBe('CONFIG_ERROR')
+    expect(await readFile(pidFile, 'utf8')).toBe(pid)
+    await Promise.all([writeFile(conf, valid), writeFile(logFile, '')])
+    expect((await runCli(['node', 'restart', '3', '-y', '--conf', cluster.conf], {input: ''})).code).toBe(0)
+    expect((await json('meta', 'get', 'server/3')).body.data?.[0]?.value).toMatchObject({host_zone: 'east'})
+    if (process.platform === 'linux') expect(await readFile(logFile, 'utf8')).not.toBe('')
+    expect((await run('node', 'stop', '3', '-y')).code).toBe(0)
+    await until('the server has ended', async () => (await readFile(pidFile).catch(() => null)) === null, 30_000)
+  })
+
   test('node stop is refused if a partition would lose its majority', async () => {
     const {code, stderr} = await run('node', 'stop', '1', '-y')
     expect([code, stderr]).toEqual([6, expect.stringContaining('--force=quorum')])

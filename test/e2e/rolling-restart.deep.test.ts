@@ -1,8 +1,10 @@
 /** What `node restart --all` says and refuses. `production.deep.test.ts` restarts a whole cluster. */
+import {readFile, writeFile} from 'node:fs/promises'
 import {join} from 'node:path'
 import {afterAll, beforeAll, describe, expect, test} from 'vitest'
 import {binary, TestCluster} from '../harness/cluster.js'
 import {runCli, runJson, untilHealthy} from '../harness/run-cli.js'
+import {until} from '../harness/until.js'
 
 describe('a rolling restart', {timeout: 300_000}, () => {
   let cluster: TestCluster
@@ -35,6 +37,21 @@ describe('a rolling restart', {timeout: 300_000}, () => {
     expect((await runJson(restart('--upgrade', '--yes'))).body.error?.hint).toBe('vearchctl tasks cancel restart')
     expect((await runCli(['tasks', 'cancel', 'restart', '--yes', '--conf', cluster.conf])).code).toBe(0)
     expect(await tasks()).toEqual([])
+  })
+
+  test('stops no process whose configuration has become invalid', async () => {
+    const before = await cluster.pids()
+    const conf = join(cluster.directory, cluster.masters[0]?.process.label ?? '', 'config.toml')
+    const valid = await readFile(conf, 'utf8')
+    const words = ['--conf', cluster.conf]
+    await writeFile(conf, `${valid}\nbroken = "`)
+    expect((await runJson(restart('--yes', '--force=quorum', '--timeout', '5s'))).body.error?.code).toBe('NOT_YET')
+    await until('the log has the reason', async () => {
+      return (await runCli(['node', 'logs', 'm1', ...words])).stdout.includes('node.restart.refused')
+    })
+    expect((await runCli(['tasks', 'cancel', 'restart', '--yes', ...words])).code).toBe(0)
+    await writeFile(conf, valid)
+    expect(await cluster.pids()).toEqual(before)
   })
 
   test('an upgrade restarts only what runs another version, by the command of the operator if that is too old', async () => {

@@ -3,7 +3,7 @@ import {describe, expect, it} from 'vitest'
 import {SeededRandom, testSeed} from '../harness/random.js'
 import {indexed, spaceOf} from './spaces.js'
 import {Topics} from './topics.js'
-import {trialSpace, VectorTrial} from './vector-trial.js'
+import {indexedRows, trialSpace, VectorTrial} from './vector-trial.js'
 
 const seed = testSeed()
 const dimension = 16
@@ -71,5 +71,17 @@ describe(`a vector index, SEED=${seed}`, () => {
       await trial.engine.buildIndex({onlyStructure: true})
       expect([...(await searches), await trial.recall(topics.vectors(1))]).toEqual([1, 1, 1, 1])
     }
+  })
+
+  it('is no longer built after it is dropped, and the build succeeds with the next one', async () => {
+    const trial = await VectorTrial.open(first)
+    await trial.write(topics.vectors(indexedRows))
+    await trial.engine.buildIndex({onlyStructure: true})
+    const building = trial.engine.buildIndex()
+    await new Promise(setImmediate)
+    trial.changeIndexes(trialSpace(dimension, 'FLAT', {metric_type: 'InnerProduct'}))
+    await building
+    expect(trial.engine.status()).toMatchObject({isOutdated: false, indexes: {by_feature: {state: 'READY'}}})
+    expect(await trial.recall(topics.vectors(3))).toBe(1)
   })
 })

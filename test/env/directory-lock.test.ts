@@ -71,6 +71,19 @@ describe('the lock of a directory', () => {
     }
   })
 
+  it('is given to each of several callers in turn, if they wait', async () => {
+    let holders = 0
+    const hold = async () => {
+      const lock = await lockDirectory(directory, 1_000)
+      const together = ++holders
+      await readdir(directory)
+      holders--
+      await lock.release()
+      return together
+    }
+    expect(await Promise.all([hold(), hold(), hold(), hold()])).toEqual([1, 1, 1, 1])
+  })
+
   it.runIf(process.platform === 'linux')(
     'shows which directories a process holds, if the process has a file open in them',
     async () => {

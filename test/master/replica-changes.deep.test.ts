@@ -168,7 +168,7 @@ describe('with three replicas on four servers', () => {
     const waiting = harness.call('POST', '/partitions/change_member?timeout=30000', asked)
     await until('the new node has the replica', () => server(node).partitions.size > 0)
     await harness.call('DELETE', '/dbs/d/spaces/s')
-    expect((await waiting).msg).toContain('the space was deleted')
+    expect((await waiting).msg).toMatch(/^space_not_exist:.*the space was deleted/)
     expect(harness.servers.map(({partitions}) => partitions.size)).toEqual([0, 0, 0, 0])
     expect(await harness.keysUnder(harness.keys.replicaChangePrefix)).toEqual([])
   })
