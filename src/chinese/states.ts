@@ -141,8 +141,8 @@ export const statesChinese = {
   'partition {id} does not exist: neither the metadata nor any server has it':
     '分区 {id} 不存在：元数据和服务器中都没有',
   'node {node} has its data: {docs} {docs|document|documents}': '节点 {node} 有它的数据：{docs} 个文档',
-  'node {node} has a copy in quarantine, as of {since}: {docs} {docs|document|documents}':
-    '节点 {node} 的隔离区中有一份副本，截至 {since}：{docs} 个文档',
+  'node {node} has a copy in quarantine since {since}: {docs} {docs|document|documents}':
+    '节点 {node} 的隔离区中有一份副本，隔离于 {since}：{docs} 个文档',
   'if its documents were not deleted on purpose, restore a backup of the space or load them again':
     '如果它的文档不是有意删除的，请恢复该空间的备份或重新导入',
   'no server has another copy: restore a backup of the space, or accept the loss and let the partition begin without documents':

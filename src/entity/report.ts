@@ -5,7 +5,7 @@
 import type {FieldSpec, IndexSpec} from './field.js'
 import type {NodeId, PartitionId} from './ids.js'
 import type {RequestRates} from './request-record.js'
-import type {PartitionRule} from './space.js'
+import type {PartitionRule, SpaceIdentity} from './space.js'
 import type {FailingCalls} from './symptoms.js'
 
 /** 0 unknown, 1 invalid, 2 closed, 3 readonly (follower), 4 readwrite (leader). */
@@ -122,6 +122,14 @@ export interface QuarantinedData {
   readonly bytes: number
   /** The documents that a new replica would begin with. Absent if none could, and in answers of earlier versions. */
   readonly documents?: number
+  /** The last entry of the log that these documents include. */
+  readonly position?: CopyPosition
+}
+
+export interface CopyPosition {
+  readonly space: SpaceIdentity
+  readonly term: number
+  readonly index: number
 }
 
 /** What a partition takes on the disks of a server. */

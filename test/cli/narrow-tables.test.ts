@@ -16,6 +16,7 @@ test('the reason and the path of data in quarantine are whole', async () => {
     partition: partitionId(1),
     bytes: 10_728_254,
     documents: 3,
+    position: null,
     since: '2026-12-04T10:00:00.000Z',
     reason: 'replica change 1 (move_replica) removed the partition from node 2',
     path: '/export/vearch/datas/aside/2-1',

@@ -1,9 +1,9 @@
 import {spawnSync} from 'node:child_process'
-import {lstat, mkdtemp, readFile, rm, symlink, writeFile} from 'node:fs/promises'
+import {appendFile, lstat, mkdtemp, readFile, rm, symlink, writeFile} from 'node:fs/promises'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {afterEach, beforeEach, expect, test} from 'vitest'
-import {writePrivately} from '../../src/env/files/private-file.js'
+import {appendPrivately, writePrivately} from '../../src/env/files/private-file.js'
 import {binary} from '../harness/cluster.js'
 
 let directory: string
@@ -22,6 +22,13 @@ test('a file gets longer, shorter and empty content through a link, which stays 
     expect(await readFile(file, 'utf8')).toBe(content)
   }
   expect((await lstat(link)).isSymbolicLink()).toBe(true)
+})
+
+test('a line that was cut off does not spoil the next one', async () => {
+  await appendPrivately(file, 'first\n')
+  await appendFile(file, 'sec')
+  for (const line of ['third\n', 'fourth\n']) await appendPrivately(file, line)
+  expect(await readFile(file, 'utf8')).toBe('first\nsec\nthird\nfourth\n')
 })
 
 test('a file that cannot grow keeps its content, and the error is not called a bug', async () => {

@@ -214,6 +214,8 @@ describe('all data', () => {
     const {operator} = under
     const {id, node, document_ids} = await fill('lost')
     await operator.does('partitions', 'move', String(id), '--from', String(node))
+    // The copy does not have this field.
+    await operator.does('space', 'fields', 'add', 'db/lost', 'later', 'string')
     const [{data, process} = missing()] = await under.holders(id)
     await process.end('SIGKILL')
     await rm(data, {recursive: true})

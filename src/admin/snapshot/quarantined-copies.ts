@@ -1,5 +1,9 @@
 /** The data that servers keep in quarantine. It is not part of a snapshot, because servers must read their disks for it. */
+
 import type {NodeId, PartitionId} from '../../entity/ids.js'
+import type {CopyPosition} from '../../entity/report.js'
+import {isSameSpace} from '../../entity/space.js'
+import type {ObservedPartition} from './observed-partition.js'
 
 export interface QuarantineLine {
   readonly node: NodeId
@@ -8,15 +12,27 @@ export interface QuarantineLine {
   readonly bytes: number
   /** Null if nothing can begin with it, or if the server does not tell. */
   readonly documents: number | null
+  /** Null in the same cases. */
+  readonly position: CopyPosition | null
   /** When it was put into quarantine. */
   readonly since: string
   readonly reason: string
   readonly path: string
 }
 
-/** The copies that a partition could begin with, newest first. */
-export function usableCopies(lines: readonly QuarantineLine[]): readonly QuarantineLine[] {
-  return lines
+/**
+ * The copies that a partition could begin with, the one with the latest writes first. A server that was down for long puts an old copy
+ * into quarantine late, so that time decides only if a position is unknown or belongs to another space.
+ */
+export function usableCopies(
+  lines: readonly QuarantineLine[],
+  {listing}: ObservedPartition,
+): readonly QuarantineLine[] {
+  const byTime = lines
     .filter(({documents}) => (documents ?? 0) > 0)
     .toSorted((a, b) => Date.parse(b.since) - Date.parse(a.since))
+  const isPlaced = (line: QuarantineLine): line is QuarantineLine & {readonly position: CopyPosition} =>
+    line.position !== null && listing !== null && isSameSpace(line.position.space, listing.space.value)
+  const placed = byTime.filter(isPlaced).sort(({position: a}, {position: b}) => b.term - a.term || b.index - a.index)
+  return byTime.map((line) => (isPlaced(line) ? (placed.shift() ?? line) : line))
 }

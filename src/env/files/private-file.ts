@@ -7,14 +7,16 @@ import {makeDirectory} from './make-directory.js'
 const mode = 0o600
 
 /**
- * Appends `text` to the file, which is created if necessary; durable on return. Concurrent appends from several processes do not
- * interleave.
+ * Appends lines to the file, which is created if necessary; durable on return. Concurrent appends from several processes do not
+ * interleave. A last line that a full disk has cut off is ended first, so that it does not spoil the next one.
  */
 export async function appendPrivately(path: string, text: string): Promise<void> {
   await makeDirectory(dirname(path))
-  const file = await open(path, 'a', mode)
+  const file = await open(path, 'a+', mode)
   try {
-    await file.appendFile(text)
+    const {size} = await file.stat()
+    const isCut = size > 0 && String((await file.read(Buffer.alloc(1), 0, 1, size - 1)).buffer) !== '\n'
+    await file.appendFile(isCut ? `\n${text}` : text)
     await file.datasync()
   } finally {
     await file.close()

@@ -11,7 +11,7 @@ import {PartitionFiles} from '../replica/partition-files.js'
 import {storedOwner} from '../replica/replica-owner.js'
 import {raftDirectory} from '../server/node-identity.js'
 import {listQuarantined} from './quarantine.js'
-import {documentsIn} from './quarantined-state.js'
+import {contentIn} from './quarantined-state.js'
 
 const daySeconds = 86_400
 
@@ -24,9 +24,8 @@ export async function quarantinedData(
   const found: QuarantinedData[] = []
   for (const replica of await listQuarantined(disk, roots)) {
     if ((replica.shelved?.until ?? 0) * 1_000 > nowMs) continue
-    const documents = await documentsIn(disk, replica.directory, replica.partition_id)
-    const known = documents === null ? {} : {documents}
-    found.push({...replica, bytes: await bytesBelow(disk, replica.directory), ...known})
+    const content = await contentIn(disk, replica.directory, replica.partition_id)
+    found.push({...replica, bytes: await bytesBelow(disk, replica.directory), ...content})
   }
   for (const directory of await damagedLogs(disk, raftDirectory(roots[0] ?? ''))) {
     const note = await readSealed<DamagedLogNote>(disk, join(directory, damagedLogNote)).catch(() => null)

@@ -1,8 +1,10 @@
 /** Reads the state of a quarantined replica, and initialises a new replica from it. */
+
 import type {PartitionId} from '../../entity/ids.js'
 import {stringifyJson} from '../../entity/json.js'
+import type {QuarantinedData} from '../../entity/report.js'
 import {sentence} from '../../entity/sentence.js'
-import {isSameSpace, type Space} from '../../entity/space.js'
+import {fieldsVersionOf, identityOf, isSameSpace, type Space} from '../../entity/space.js'
 import {bytesBelow, type Disk} from '../../env/disk.js'
 import {noFailpoints} from '../../env/failpoints.js'
 import {CodedError, refused} from '../../errors/coded-error.js'
@@ -37,15 +39,18 @@ export async function newestImage(disk: Disk, directory: string, id: PartitionId
   return null
 }
 
-/** Returns the number of documents; null if the directory has no usable state. */
-export async function documentsIn(disk: Disk, directory: string, id: PartitionId): Promise<number | null> {
-  return (await newestImage(disk, directory, id).catch(() => null))?.image.documents ?? null
+/** Empty if the directory has no usable state. */
+export async function contentIn(disk: Disk, directory: string, id: PartitionId): Promise<Partial<QuarantinedData>> {
+  const found = await newestImage(disk, directory, id).catch(() => null)
+  if (found === null) return {}
+  const {documents, space, term = 0, appliedIndex: index} = found.image
+  return {documents, position: {space: identityOf(space), term, index}}
 }
 
 /**
  * The initial state of a group that is recreated after `term`. Its log begins after that state, so replicas that join later get a
  * checkpoint. Errors: DATA_CORRUPT if the directory has no usable state; GUARD_FAILED if it belongs to another space, or has other
- * fields. Its indexes may differ, because an engine adopts those of the space when it is opened.
+ * fields than the space had. An engine adopts the indexes of the space, and its later changes of fields, when it is opened.
  */
 export async function firstStateIn(
   disk: Disk,
@@ -62,7 +67,7 @@ export async function firstStateIn(
     )
   }
   const changed = changedFields(image.space, space)
-  if (changed.length > 0) {
+  if (changed.length > 0 && fieldsVersionOf(image.space) >= fieldsVersionOf(space)) {
     throw refused(
       sentence`the documents in ${directory} have other fields than space ${space.name}: ${changed.join(', ')}`,
       sentence`restore a backup of its space, or let it begin without documents: vearchctl partitions restore ${id} --empty`,

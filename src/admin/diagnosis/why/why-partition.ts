@@ -47,7 +47,7 @@ const say = texts({
     'partition {id}[ of {space}] is ok: leader node {leader}, term {term}, replicas on nodes {replicas}',
   'why.partition.nowhere': 'partition {id} does not exist: neither the metadata nor any server has it',
   'why.partition.data': 'node {node} has its data: {docs} {docs|document|documents}',
-  'why.partition.quarantined': 'node {node} has a copy in quarantine, as of {since}: {docs} {docs|document|documents}',
+  'why.partition.quarantined': 'node {node} has a copy in quarantine since {since}: {docs} {docs|document|documents}',
   'why.partition.reload':
     'if its documents were not deleted on purpose, restore a backup of the space or load them again',
   'why.partition.noCopy':
@@ -86,7 +86,7 @@ function lossCauses(
 ): Cause[] {
   const {id, listing} = observed
   if (listing === null || !lacksDocuments(observed)) return []
-  const [copy] = usableCopies(copies ?? [])
+  const [copy] = usableCopies(copies ?? [], observed)
   const next = `vearchctl partitions restore ${id}`
   if (copy !== undefined) {
     const {node, documents, since} = copy

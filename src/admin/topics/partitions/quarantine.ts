@@ -52,7 +52,10 @@ export function clearingObjections(
 ): Objection[] {
   return [...partitions.values()].flatMap((observed): Objection[] => {
     const {id} = observed
-    const [newest] = usableCopies(all.filter(({partition}) => partition === id))
+    const [newest] = usableCopies(
+      all.filter(({partition}) => partition === id),
+      observed,
+    )
     if (newest === undefined || !lines.some(({node, path}) => node === newest.node && path === newest.path)) return []
     if (soundReplicas(observed).some(({info}) => (info?.doc_num ?? 0) > 0)) return []
     const {node, documents} = newest
@@ -123,7 +126,7 @@ export async function deleteQuarantined(
 }
 
 function lineOf(node: NodeId, data: QuarantinedData): QuarantineLine {
-  const {partition_id, bytes, documents = null, time_stamp, reason, directory} = data
+  const {partition_id, bytes, documents = null, position = null, time_stamp, reason, directory} = data
   const since = isoTime(time_stamp)
-  return {node, partition: partition_id, bytes, documents, since, reason, path: directory}
+  return {node, partition: partition_id, bytes, documents, position, since, reason, path: directory}
 }

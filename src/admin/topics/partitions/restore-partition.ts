@@ -24,6 +24,7 @@ import {collectSnapshot} from '../../snapshot/collect-snapshot.js'
 import {
   hasLostMajority,
   intendedReplicas,
+  leaderOf,
   type ObservedPartition,
   votingReplicas,
 } from '../../snapshot/observed-partition.js'
@@ -76,7 +77,7 @@ export async function preparePartitionRestore(
     return prepared(step, {node: left.node, documents}, {target: left.node, call: 'leadAlone'})
   }
   const {rows} = await listQuarantine(session, {node, partition})
-  const copies = usableCopies(rows)
+  const copies = usableCopies(rows, observed)
   const copy = isEmpty ? null : copies[0]
   if (copy === undefined) {
     const detail = sentence`no server that is up has documents of partition ${partition} in quarantine`
@@ -84,8 +85,11 @@ export async function preparePartitionRestore(
     throw new CodedError('NOT_FOUND', detail, {hint})
   }
   const target = copy?.node ?? node ?? emptyPlace(snapshot, observed)
-  const source = copy === null ? 'without documents' : `with ${copy.documents} documents, as of ${copy.since}`
-  const step = `begin ${subject} anew on node ${target}, ${source}`
+  const source =
+    copy === null ? 'without documents' : `with ${copy.documents} documents, in quarantine since ${copy.since}`
+  const isServing = running(observed).some(({node, info}) => node === leaderOf(observed) && !info.error)
+  const instead = isServing && copy !== null ? '; it serves now and is empty, so deleted documents may return' : ''
+  const step = `begin ${subject} anew on node ${target}, ${source}${instead}`
   const objections = isEmpty ? copyObjections(copies) : []
   return prepared(step, copy, {target, call: 'beginAnew', directory: copy?.path ?? null}, objections)
 }
