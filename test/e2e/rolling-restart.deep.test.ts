@@ -41,11 +41,13 @@ describe('a rolling restart', {timeout: 300_000}, () => {
 
   test('stops no process whose configuration has become invalid', async () => {
     const before = await cluster.pids()
-    const conf = join(cluster.directory, cluster.masters[0]?.process.label ?? '', 'config.toml')
+    // The master was started with this file, so the commands use that of a server.
+    const {conf} = cluster
+    const words = ['--conf', cluster.servers[0]?.conf ?? '']
     const valid = await readFile(conf, 'utf8')
-    const words = ['--conf', cluster.conf]
     await writeFile(conf, `${valid}\nbroken = "`)
-    expect((await runJson(restart('--yes', '--force=quorum', '--timeout', '5s'))).body.error?.code).toBe('NOT_YET')
+    const {body} = await runJson(['node', 'restart', '--all', '--yes', '--force=quorum', '--timeout', '5s', ...words])
+    expect(body.error?.code).toBe('NOT_YET')
     await until('the log has the reason', async () => {
       return (await runCli(['node', 'logs', 'm1', ...words])).stdout.includes('node.restart.refused')
     })

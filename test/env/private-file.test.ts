@@ -24,6 +24,12 @@ test('a file gets longer, shorter and empty content through a link, which stays 
   expect((await lstat(link)).isSymbolicLink()).toBe(true)
 })
 
+test('a pipe gets the content', async () => {
+  expect(spawnSync('mkfifo', [file]).status).toBe(0)
+  const [read] = await Promise.all([readFile(file, 'utf8'), writePrivately(file, 'text')])
+  expect(read).toBe('text')
+})
+
 test('a line that was cut off does not spoil the next one', async () => {
   await appendPrivately(file, 'first\n')
   await appendFile(file, 'sec')

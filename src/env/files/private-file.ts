@@ -52,7 +52,9 @@ export async function writePrivately(path: string, content: string | Uint8Array)
   const bytes = typeof content === 'string' ? Buffer.from(content) : content
   const file = await open(path, constants.O_WRONLY | constants.O_CREAT, mode)
   try {
-    const {size} = await file.stat()
+    const found = await file.stat()
+    if (!found.isFile()) return await file.writeFile(bytes)
+    const {size} = found
     try {
       for (let at = size; at < bytes.length; ) at += (await file.write(bytes, at, bytes.length - at, at)).bytesWritten
     } catch (thrown) {

@@ -29,14 +29,14 @@ export function startDetached(
   words: readonly string[],
   output: string | number | null = null,
   onProgress: OnProgress = () => {},
-  variables: NodeJS.ProcessEnv = {},
+  defaults: NodeJS.ProcessEnv = {},
 ): Detached {
   const [, program = ''] = process.argv
   const file = typeof output === 'string' ? openSync(output, 'a', 0o600) : (output ?? 'ignore')
   const child = spawn(process.execPath, [program, ...words], {
     detached: true,
     stdio: ['ignore', file, file, 'pipe'],
-    env: {...childEnvironment(), ...variables, [pipeVariable]: String(pipe), [detachedVariable]: '1'},
+    env: {...defaults, ...childEnvironment(), [pipeVariable]: String(pipe), [detachedVariable]: '1'},
   })
   if (typeof output === 'string') closeSync(file as number)
   const line = child.stdio[pipe] as Readable

@@ -17,7 +17,7 @@
  */
 import {createHash, randomBytes} from 'node:crypto'
 import type {BigIntStats} from 'node:fs'
-import {readdir, readFile, readlink, rename, rm, stat, writeFile} from 'node:fs/promises'
+import {access, constants, readdir, readFile, readlink, rename, rm, stat, writeFile} from 'node:fs/promises'
 import {dirname, isAbsolute, join, resolve} from 'node:path'
 import {makeDirectory} from '../files/make-directory.js'
 
@@ -120,10 +120,13 @@ export async function openFilesOf(pid: number): Promise<string[]> {
   return files.filter(isAbsolute)
 }
 
-/** Returns the file that has the standard error of a process, under the same conditions; null for a terminal or a pipe. */
+/** Returns the file that has the standard error of a process, under the same conditions; null unless this user can write to it. */
 export async function outputFileOf(pid: number): Promise<string | null> {
   const path = await readlink(`/proc/${pid}/fd/2`).catch(() => '')
-  return (await stat(path).catch(() => null))?.isFile() ? path : null
+  const found = await access(path, constants.W_OK)
+    .then(() => stat(path))
+    .catch(() => null)
+  return found?.isFile() ? path : null
 }
 
 /**

@@ -41,6 +41,7 @@ describe('to clear the quarantine is refused', () => {
     partition: partitionId(1),
     bytes: 10_000,
     documents,
+    position: null,
     since: `2026-07-0${day}T10:00:00.000Z`,
     reason: 'moved',
     path: `/data/aside/1-${day}`,

@@ -152,7 +152,7 @@ async function restartOf(session: Session, place: StartPlace, snapshot: ClusterS
   }
   requireConfig(await readConfig(session.env, conf))
   const output = await outputFileOf(running.pid)
-  const start = {words, output, waitMs: session.options.timeoutMs, variables: server ? labelsOf(server) : {}}
+  const start = {words, output, waitMs: session.options.timeoutMs, defaults: server ? labelsOf(server) : {}}
   return {conf, start, node, process: running}
 }
 

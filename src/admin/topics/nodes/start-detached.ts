@@ -14,8 +14,8 @@ export interface DetachRequest {
   readonly output: string | null
   readonly waitMs: number
   readonly onProgress?: OnProgress
-  /** These replace the environment variables of this process. */
-  readonly variables?: NodeJS.ProcessEnv
+  /** Environment variables, unless this process has them. */
+  readonly defaults?: NodeJS.ProcessEnv
 }
 
 /**
@@ -23,10 +23,10 @@ export interface DetachRequest {
  */
 export async function startInBackground<Ready>(
   {clock}: Pick<Env, 'clock'>,
-  {words, output, waitMs, onProgress, variables}: DetachRequest,
+  {words, output, waitMs, onProgress, defaults}: DetachRequest,
   interrupt: AbortSignal,
 ): Promise<Ready> {
-  const {pid, word: message, leave} = startDetached(words, output, onProgress, variables)
+  const {pid, word: message, leave} = startDetached(words, output, onProgress, defaults)
   const settled = new AbortController()
   const timeout = clock.sleep(waitMs, AbortSignal.any([interrupt, settled.signal])).then(() => 'late' as const)
   try {
