@@ -115,6 +115,10 @@ export const commandsChinese = {
     '未停止任何进程；要停止该服务器，请给出其节点编号：vearchctl node stop ID',
   '{} contains something other than a process id': '{0} 的内容不是进程号',
   'choose another --pid-file': '请另选一个 --pid-file',
+  'the file comes from a debug bundle, which has no passwords': '此文件来自调试包，其中没有密码',
+  'restore a file of vearchctl meta backup, or leave out the users with --only':
+    '请恢复 meta backup 的文件，或用 --only 排除用户',
+  'move it away, then run vearchctl debug capture stop {}': '请先移走它，再运行 vearchctl debug capture stop {0}',
   '{} contains no process id': '{0} 中没有进程号',
   'process {} in {} is not a partition server on this machine': '{1} 中的进程 {0} 不是本机的分区服务器',
   'process {} is node {} of cluster {}, not of {}': '进程 {0} 是集群 {2} 的节点 {1}，而不属于 {3}',

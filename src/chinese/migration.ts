@@ -28,7 +28,8 @@ export const migrationChinese = {
     '{0}：源集群有 {1} 个 id 存在于多个分区，目标集群每个 id 只有一个文档',
   '{}: the source reports {} documents, but has given {}': '{0}：源集群报告 {1} 个文档，但只读到 {2} 个',
   '{}: the target has refused {} documents, such as {}': '{0}：目标集群拒绝了 {1} 个文档，例如 {2}',
-  '{}: {} documents differ, such as {}': '{0}：{1} 个文档不一致，例如 {2}',
+  '{}: {} documents differ, such as {}; if they were written after their copy, migrate again':
+    '{0}：{1} 个文档不一致，例如 {2}；如果它们是在复制之后写入的，请再次迁移',
   '{}: {} of {} searches have other hits': '{0}：{2} 次搜索中有 {1} 次结果不同',
   'run the command again': '请重新运行该命令',
   'to continue, run the same command again': '再次运行同一命令即可继续',

@@ -42,13 +42,10 @@ export class RouterRequests {
     private readonly routers: readonly string[],
     private readonly options: RequestOptions & {readonly user?: string; readonly password?: string},
   ) {
-    if (routers.length === 0) throw new CodedError('PARAM_ERROR', 'a client needs the URL of a router')
+    if (routers.length === 0) throw paramError('a client needs the URL of a router')
     const {user, password, timeoutMs = timeoutMsDefault} = options
     if (!(Number.isFinite(timeoutMs) && timeoutMs > 0)) {
-      throw new CodedError(
-        'PARAM_ERROR',
-        `Client: timeoutMs is ${timeoutMs}, but takes a number of milliseconds above 0`,
-      )
+      throw paramError(`Client: timeoutMs is ${timeoutMs}, but takes a number of milliseconds above 0`)
     }
     this.#headers = {
       'content-type': 'application/json',

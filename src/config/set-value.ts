@@ -56,6 +56,8 @@ function withLiteral(text: string, key: string, literal: string): SetValue {
     const before = text.slice(0, at)
     return {text: `${before}${before.endsWith('\n') ? '' : eol}${line}${text.slice(at)}`, before: null, after: literal}
   }
+  if ([...places.values.keys()].some((other) => other === section || other.startsWith(`${section}.`)))
+    throw new CodedError('USAGE', `${section} is written without a header of its own, so add ${name} in an editor`)
   if (section.includes('['))
     throw new CodedError('USAGE', `${section} does not exist in the file`, {hint: 'first add a [[masters]] entry'})
   const gap = text === '' || /\n\r?\n$/.test(text) ? '' : text.endsWith('\n') ? eol : eol + eol

@@ -33,13 +33,13 @@ export function outcomesOf<T>(
   partitions: readonly PartitionId[],
   ask: (partition: PartitionId) => Promise<T>,
 ): Promise<readonly ItemOutcome<T>[]> {
-  return Promise.all(
-    partitions.map((partition) =>
-      ask(partition).then(
-        (answer) => ({partition, answer}),
-        (thrown: unknown) => ({partition, error: toCodedError(thrown)}),
-      ),
-    ),
+  return Promise.all(partitions.map((partition) => outcomeOf(partition, ask(partition))))
+}
+
+export function outcomeOf<T>(partition: PartitionId, asked: Promise<T>): Promise<ItemOutcome<T>> {
+  return asked.then(
+    (answer) => ({partition, answer}),
+    (thrown: unknown) => ({partition, error: toCodedError(thrown)}),
   )
 }
 

@@ -31,7 +31,7 @@ import {waitForView} from '../meta/view-wait.js'
 import {isLargeRead, type ReadSize} from '../rpc/call-cost.js'
 import type {Asked, Owned, PsCaller, PsCallOptions, PsMethod, PsRequest, PsResponse} from '../rpc/ps-api.js'
 import {isReplaced} from './layout-changes.js'
-import type {ItemOutcome} from './outcome.js'
+import {type ItemOutcome, outcomeOf} from './outcome.js'
 import type {ReadWatermark} from './read-watermark.js'
 import type {LoadBalance, ReplicaChoice} from './replica-choice.js'
 import {routingOf} from './routing.js'
@@ -171,14 +171,7 @@ export class Scatter {
       if (server === undefined) throw noServer(partition)
       return this.#ask(server, space, partition, method, request, context)
     }
-    return Promise.all(
-      replicas.map((node) =>
-        ask(node).then(
-          (answer) => ({partition, answer}),
-          (thrown: unknown) => ({partition, error: toCodedError(thrown)}),
-        ),
-      ),
-    )
+    return Promise.all(replicas.map((node) => outcomeOf(partition, ask(node))))
   }
 
   /** The leader according to the view, or another replica that can name it. Replicas that have refused are left out. */

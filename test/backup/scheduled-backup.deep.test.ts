@@ -256,3 +256,30 @@ test('an interrupted command says that its backup goes on', async () => {
     'is running',
   )
 })
+
+test('the backups of a deleted space do not expire with those of a new one of its name', async () => {
+  const place = join(home, 'again')
+  await mkdir(place)
+  const create = () => cluster.createSpace({name: 'again', partition_num: 1, replica_num: 1, dimension: 4})
+  const begin = () => cli('backup', 'schedule', 'db/again', '--to', place, '--every=1s', '--keep=1s', '--log-every=1s')
+  const versions = async () => {
+    const {body} = await cli('backup', 'list', 'db/again', '--from', place)
+    return body.data?.map(({version}) => String(version)) ?? []
+  }
+  await create()
+  expect((await begin()).code).toBe(0)
+  await until('there is a backup', async () => (await versions()).length > 0, 60_000, 300)
+  await cluster.ask('DELETE', '/dbs/db/spaces/again')
+  const last = (await versions()).at(-1) ?? ''
+  await nextSecond()
+  await create()
+  expect((await begin()).code).toBe(0)
+  const seen = new Set<string>()
+  const hasExpired = async () => {
+    const present = await versions()
+    for (const version of present) if (version > last) seen.add(version)
+    return [...seen].some((version) => !present.includes(version))
+  }
+  await until('a backup of the new space has expired', hasExpired, 60_000, 300)
+  expect(await versions()).toContain(last)
+})

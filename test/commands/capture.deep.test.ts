@@ -2,7 +2,7 @@
  * `debug capture` on a real etcd, with a fault that comes and goes, an etcd that stops and returns, and a process that
  * is killed.
  */
-import {appendFile, readFile, stat} from 'node:fs/promises'
+import {appendFile, readFile, rm, stat, writeFile} from 'node:fs/promises'
 import {join} from 'node:path'
 import {afterAll, beforeAll, expect} from 'vitest'
 import {startEtcd, type TestEtcd} from '../harness/etcd.js'
@@ -145,5 +145,24 @@ describe('a capture', () => {
     const {code, body} = await runJson(['debug', 'capture', 'start', join(home, 'away.jsonl'), ...away])
     expect([code, body.error?.exit]).toEqual([4, 4])
     expect((await status()).every(({state}) => state === 'ended')).toBe(true)
+  })
+})
+
+describe('the file of a capture', () => {
+  const file = join(home, 'taken.jsonl')
+
+  test('is not overwritten if it appears meanwhile, and must be writable at the start', async () => {
+    const id = String((await start(file)).body.data?.[0]?.id)
+    await writeFile(file, 'mine')
+    expect((await command('debug capture stop', id)).body.error?.hint).toContain(`debug capture stop ${id}`)
+    expect(await readFile(file, 'utf8')).toBe('mine')
+    expect((await start(join(file, 'below'))).body.error?.message).toContain('EEXIST')
+    await rm(file)
+    expect((await command('debug capture stop', id)).body.data).toMatchObject([{state: 'ended'}])
+  })
+
+  test('is not restored, because it has no passwords', async () => {
+    expect((await command('meta restore', file, '-y')).body.error?.message).toContain('comes from a debug bundle')
+    expect(await etcd.ctl('get', '/vearch/user/root')).toContain('a-secret')
   })
 })

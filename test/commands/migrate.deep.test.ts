@@ -181,6 +181,21 @@ test('a space that is gone from the source is deleted', async () => {
   expect((await target.ask<unknown[] | null>('GET', '/dbs/logs/spaces')) ?? []).toEqual([])
 })
 
+test('a refused creation does not make a later space of that name its own; another metric is followed', async () => {
+  const indexOf = (metric_type: string) => ({name: metric_type, type: 'FLAT', field_name: 'v', params: {metric_type}})
+  const fields = [{name: 'v', type: 'vector', dimension: 16}]
+  const space = {name: 'later', partition_num: 1, replica_num: 1, fields, indexes: [indexOf('L2')]}
+  await source.ask('POST', '/dbs/logs/spaces', space)
+  expect((await migrate('logs', '--replicas', '3')).body.error?.message).toContain('need 3 replicas')
+  await target.ask('POST', '/dbs/logs/spaces', space)
+  expect((await migrate('logs')).body.error?.message).toContain('space logs/later exists in the target')
+  await source.ask('DELETE', '/dbs/logs/spaces/later/indexes/L2')
+  await source.ask('POST', '/dbs/logs/spaces/later/indexes', {indexes: [indexOf('InnerProduct')]})
+  expect((await migrate('logs', '--force=existing')).code).toBe(0)
+  expect(await target.ask('GET', '/dbs/logs/spaces/later/indexes')).toMatchObject({indexes: [indexOf('InnerProduct')]})
+  await source.ask('DELETE', '/dbs/logs/spaces/later')
+})
+
 test.each([
   ['show', 'json'],
   ['show', 'yaml'],

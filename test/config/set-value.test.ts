@@ -109,3 +109,12 @@ describe('the configuration template', () => {
     expect(findings.filter(({severity}) => severity === 'error')).toEqual([])
   })
 })
+
+test.each(['ps.rpc_port = 8085', 'ps = {rpc_port = 8085}'])(
+  'a key is not added to %s, and the error says why',
+  (line) => {
+    expect(() => setValue(`${line}\n[global]\nname = "a"\n`, 'ps.private', 'true', 'c.toml')).toThrow(
+      'ps is written without a header',
+    )
+  },
+)

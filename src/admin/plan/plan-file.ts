@@ -2,7 +2,7 @@ import {isObject, stringifyJson} from '../../entity/json.js'
 import {sentence} from '../../entity/sentence.js'
 import type {Disk} from '../../env/disk.js'
 import {writePrivately} from '../../env/files/private-file.js'
-import {CodedError} from '../../errors/coded-error.js'
+import {paramError} from '../../errors/coded-error.js'
 import {objectOrNull} from '../session/loose-json.js'
 import {readText, requireNewFile} from '../session/text-file.js'
 import type {Plan} from './plan.js'
@@ -18,7 +18,7 @@ export async function writePlan(disk: Pick<Disk, 'exists'>, path: string, plan: 
 export async function readFindings(disk: Disk, path: string): Promise<readonly FindingName[]> {
   const rows = objectOrNull(await readText(disk, path))?.data
   if (Array.isArray(rows) && rows.every(isFindingName)) return rows
-  throw new CodedError('PARAM_ERROR', sentence`${path} does not contain findings`, {
+  throw paramError(sentence`${path} does not contain findings`, {
     hint: 'create the file with vearchctl doctor --json',
   })
 }

@@ -13,7 +13,7 @@ import {jsonText, notify, write} from './output.js'
 /** Longer descriptions of a change are cut; the journal has all keys of the transaction. */
 const whatMax = 200
 /** How Node begins the message if the cause is a path or a disk. */
-const fileFault = /^E(?:ACCES|PERM|ROFS|NOSPC|DQUOT|FBIG|ISDIR|NOTDIR|NOENT|LOOP|NAMETOOLONG|IO): /
+const fileFault = /^E(?:ACCES|PERM|ROFS|NOSPC|DQUOT|FBIG|ISDIR|NOTDIR|NOENT|EXIST|LOOP|NAMETOOLONG|IO): /
 
 export function failureOf(thrown: unknown, words: Words): Failure {
   if (!(thrown instanceof CodedError)) {

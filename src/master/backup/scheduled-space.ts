@@ -10,7 +10,7 @@ import {openObjectStore} from '../../backup/object-store.js'
 import {isAllowed} from '../../backup/storage-address.js'
 import type {SpaceBackup} from '../../entity/backup.js'
 import type {BackupSchedule, ScheduledBackups} from '../../entity/backup-schedule.js'
-import type {Space} from '../../entity/space.js'
+import {isSameSpace, type Space} from '../../entity/space.js'
 import type {Env} from '../../env/env.js'
 import type {Pool} from '../../env/tasks/pool.js'
 import {CodedError, paramError, toCodedError, tolerating} from '../../errors/coded-error.js'
@@ -136,13 +136,16 @@ export class ScheduledSpace {
   async #expire(call: Call): Promise<void> {
     const names = (await backupNames(this.#store, this.#source)).filter(({version}) => version.endsWith(suffix))
     let oldest: SpaceBackup | null = null
+    const own = new Set(names)
     for (const name of names.filter(({version}) => version <= (this.state.newest?.version_id ?? ''))) {
       const backup = await readListedBackup(this.#store, name)
+      // The backups of an earlier space of this name stay.
+      if (backup !== null && !isSameSpace(backup.space, this.space) && own.delete(name)) continue
       if (backup !== null && oldest !== null && backup.ended > (this.#now - this.schedule.keep_seconds) * 1_000) break
       oldest = backup ?? oldest
     }
     if (oldest === null) return
-    for (const name of names) {
+    for (const name of own) {
       if (name.version < oldest.version_id) await this.parts.backups.remove(name, this.schedule.storage, call)
     }
     // A restore to a time may have begun at any backup, also at one that was not scheduled.

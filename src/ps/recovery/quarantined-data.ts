@@ -5,7 +5,7 @@ import type {QuarantinedData} from '../../entity/report.js'
 import {sentence} from '../../entity/sentence.js'
 import {bytesBelow, type Disk} from '../../env/disk.js'
 import {readSealed} from '../../env/files/sealed-file.js'
-import {CodedError} from '../../errors/coded-error.js'
+import {paramError} from '../../errors/coded-error.js'
 import {type DamagedLogNote, damagedLogNote, damagedLogs} from '../../raftstore/wal/open-shared-log.js'
 import {PartitionFiles} from '../replica/partition-files.js'
 import {storedOwner} from '../replica/replica-owner.js'
@@ -75,7 +75,7 @@ export async function clearQuarantine(
   const present = await quarantinedData(disk, roots)
   const chosen = directories.map((directory) => {
     const data = present.find((item) => item.directory === directory)
-    if (data === undefined) throw new CodedError('PARAM_ERROR', sentence`${directory} is not in quarantine`)
+    if (data === undefined) throw paramError(sentence`${directory} is not in quarantine`)
     return data
   })
   for (const {directory} of chosen) {

@@ -18,7 +18,7 @@ import {identityOf, type Space} from '../../entity/space.js'
 import {isDamage} from '../../env/files/sealed-file.js'
 import {Turns} from '../../env/tasks/turns.js'
 import {withTimeout} from '../../env/tasks/with-timeout.js'
-import {CodedError, refused, toCodedError} from '../../errors/coded-error.js'
+import {CodedError, paramError, refused, toCodedError} from '../../errors/coded-error.js'
 import {type Membership, membershipOf} from '../../raft/membership.js'
 import type {PsRequest} from '../../rpc/ps-api.js'
 import type {LogLoss} from '../../rpc/ps-messages.js'
@@ -207,7 +207,7 @@ export class ReplicaLifecycle {
     if (documents > 0) throw refused(sentence`node ${host.nodeId} serves partition ${id} with ${documents} documents`)
     const copies = await listQuarantined(env.disk, host.config.global.data)
     if (directory !== null && !copies.some((copy) => copy.directory === directory && copy.partition_id === id))
-      throw new CodedError('PARAM_ERROR', sentence`${directory} is not in quarantine`)
+      throw paramError(sentence`${directory} is not in quarantine`)
     const after = 1 + Math.max(term, sharedLog.group(id).hardState.term)
     const first = await firstStateIn(env.disk, {directory, id, space, term: after})
     await this.quarantine('the partition began anew', directory)

@@ -143,4 +143,15 @@ test('a database name that is also a word of the product is replaced only where 
   expect(redaction.said({from: 'partition', detail: 'of partition'})).toEqual({from: 'partition', detail: `of ${name}`})
 })
 
+test('the names of objects that are gone are replaced in the audit log and in the subjects of events', () => {
+  const audit = (fields: object) => ({event: 'master.audit', fields: {user: 'root', method: 'POST', ...fields}})
+  const said = new StrictRedaction().said([
+    audit({path: '/alias/gone1/dbs/gone2/spaces/gone3'}),
+    audit({path: '/users', name: 'gone4', destination: '/mnt/gone5'}),
+    ...['user gone6', 'db-names db/name/gone7', 'partition 3'].map((subject) => ({subject})),
+  ])
+  expect(JSON.stringify(said)).not.toContain('gone')
+  expect([said[1], said.at(-1)]).toMatchObject([audit({path: '/users'}), {subject: 'partition 3'}])
+})
+
 const kv = {createRevision: 1, modRevision: 1, version: 1, lease: null}

@@ -3,7 +3,9 @@
  * emptiest eligible one, as long as that improves the balance. The score is the excess of the fullest server over the
  * average: 0 is perfectly even, 0.5 is half above the average.
  */
+
 import type {NodeId} from '../../../entity/ids.js'
+import {addTo} from '../../../entity/maps.js'
 import {CodedError} from '../../../errors/coded-error.js'
 import {type ClusterSnapshot, spaceName} from '../../snapshot/cluster-snapshot.js'
 import {docsOf, type ObservedPartition, sizeOf} from '../../snapshot/observed-partition.js'
@@ -15,9 +17,7 @@ export type RebalanceMeasure = (typeof rebalanceMeasures)[number]
 
 export function poolsOf({metadata}: ClusterSnapshot): ReadonlyMap<string, readonly NodeId[]> {
   const pools = new Map<string, NodeId[]>()
-  for (const [node, {value}] of metadata.servers) {
-    if (!value.private) pools.set(value.resource_name, [...(pools.get(value.resource_name) ?? []), node])
-  }
+  for (const [node, {value}] of metadata.servers) if (!value.private) addTo(pools, value.resource_name, node)
   return pools
 }
 

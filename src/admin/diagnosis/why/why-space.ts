@@ -3,7 +3,7 @@ import {everyPartition, partitionChangeUnderWay} from '../../../entity/partition
 import {sentence} from '../../../entity/sentence.js'
 import {shellCommand} from '../../../entity/shell-word.js'
 import type {Space} from '../../../entity/space.js'
-import {CodedError} from '../../../errors/coded-error.js'
+import {CodedError, paramError} from '../../../errors/coded-error.js'
 import {texts} from '../../messages/message.js'
 import type {StoredRecord} from '../../session/records/metadata.js'
 import {type ClusterSnapshot, dbNameOf, spaceName} from '../../snapshot/cluster-snapshot.js'
@@ -102,7 +102,7 @@ export function spaceToExplain(snapshot: ClusterSnapshot, wanted: string): Store
   if (first === undefined) throw new CodedError('SPACE_NOT_EXIST', wanted, {hint: 'vearchctl space list'})
   if (exact === undefined && found.length > 1) {
     const names = found.map(({value}) => spaceName(snapshot, value)).join(', ')
-    throw new CodedError('PARAM_ERROR', sentence`${wanted} is ambiguous: ${names}`, {
+    throw paramError(sentence`${wanted} is ambiguous: ${names}`, {
       hint: sentence`write it as DB/SPACE`,
     })
   }

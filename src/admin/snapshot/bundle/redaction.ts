@@ -5,7 +5,7 @@
  * stays, because every key begins with it.
  *
  * Records must be redacted before other values, because names are learnt from their fields. In other texts only known
- * names are replaced.
+ * names are replaced, and those in the lines of the audit log and in the subjects of events, whose objects may be gone.
  */
 import {isObject, jsonOrNull, parseJson, stringifyJson} from '../../../entity/json.js'
 import {builtInRoles} from '../../../entity/role.js'
@@ -33,6 +33,11 @@ function withoutSecrets(keys: Keys, kv: KeyValue): KeyValue {
     Object.entries(record).map(([name, value]) => [name, /password|secret|^filter$/i.test(name) ? '***' : value]),
   )
   return {...kv, value: new TextEncoder().encode(stringifyJson(hidden))}
+}
+
+/** Whether this is the record of a user from a bundle. */
+export function isWithoutSecrets(keys: Keys, key: string, value: Uint8Array): boolean {
+  return keys.parse(key).kind === 'user' && /^\*{3}$|":"\*{3}"/.test(new TextDecoder().decode(value))
 }
 
 /** Fields whose value is a name or a list of names. */
@@ -68,6 +73,9 @@ const ownNames = new Set(['', 'default', 'root', ...builtInRoles.keys()])
 /** `token` matches what may be a name as a whole, `piece` the parts that may be names themselves. */
 const token = /[\p{L}\p{N}_]+(?:[-.][\p{L}\p{N}_]+)*/gu
 const piece = /[\p{L}\p{N}_]+/gu
+/** The name in the path of a route, or in the subject of an event. */
+const objectName =
+  /(?<=\/(?:dbs|spaces|alias|users|roles|fields|indexes)\/|\bdb\/name\/)[^/?]+|(?<=^(?:db|alias|user|role) )\S+$/g
 const ipv4 = /(?<![\d.])(?:\d{1,3}\.){3}\d{1,3}(?![\d.])/g
 const host = /(?<![\w.])[A-Za-z][\w-]*(?:\.[\w-]+)*(?=:\d{2,5}(?!\d))/g
 const ipv6 = /(?<=\[)[\da-fA-F:]*:[\da-fA-F:]*(?=\])/g
@@ -163,6 +171,9 @@ export class StrictRedaction implements Redaction {
    */
   #redact(value: unknown, isRecord: boolean, field = ''): unknown {
     if (typeof value === 'string') {
+      if (field === 'destination') return '***'
+      if (field === 'path' || field === 'subject')
+        for (const [name] of value.matchAll(objectName)) this.#placeholderFor(name)
       if (isRecord && (ownFields.has(field) || field === reasonField)) return value
       if (ownFields.has(field)) return this.#addresses(value)
       return isRecord && nameFields.has(field) ? this.#placeholderFor(value) : this.#text(value)
@@ -173,7 +184,7 @@ export class StrictRedaction implements Redaction {
     return Object.fromEntries(
       Object.entries(value).map(([name, inner]) => [
         isNamed ? this.#placeholderFor(name) : name,
-        this.#redact(inner, isRecord, name),
+        this.#redact(inner, isRecord || value.event === 'master.audit', name),
       ]),
     )
   }

@@ -9,8 +9,10 @@
  *   what was read. If one is refused, the earlier ones remain, and the same command continues from there.
  * - Before the restoration, `consequences.ts` predicts what Vearch's automatic jobs would do with the result.
  */
+
 import {Buffer} from 'node:buffer'
-import {CodedError} from '../../../errors/coded-error.js'
+import {sentence} from '../../../entity/sentence.js'
+import {CodedError, refused} from '../../../errors/coded-error.js'
 import {Keys} from '../../../meta/keys.js'
 import type {MetaContent, MetaReading} from '../../../meta/reading.js'
 import {lastIdIn} from '../../../meta/sequence.js'
@@ -21,6 +23,7 @@ import {asWritten} from '../../session/records/metadata-reader.js'
 import {kindOf, livesByLease, type MetaKind} from '../../session/records/record-kinds.js'
 import type {Session} from '../../session/session.js'
 import {contentBytes} from '../../session/text-file.js'
+import {isWithoutSecrets} from '../../snapshot/bundle/redaction.js'
 import {applyChange, type ChangedKey, keysMax, type PreparedChange, preparedChange} from './record-change.js'
 
 export interface RestoreOptions {
@@ -67,6 +70,10 @@ export async function prepareRestore(
   for (const kv of content.kvs.values()) {
     const key = `${live.keys.all}${kv.key.slice(saved.all.length)}`
     if (kv.key.startsWith(saved.all) && isRestored(live.keys, key, only)) wanted.set(key, kv.value)
+  }
+  if ([...wanted].some(([key, value]) => isWithoutSecrets(live.keys, key, value))) {
+    const hint = sentence`restore a file of vearchctl meta backup, or leave out the users with --only`
+    throw refused(sentence`the file comes from a debug bundle, which has no passwords`, hint)
   }
   const hasAccounts = [...content.kvs.keys()].some((key) => key.startsWith(saved.userPrefix))
   const puts: Change[] = []

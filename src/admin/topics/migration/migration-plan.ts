@@ -3,8 +3,9 @@
  * second run plans only what has changed. What the target had before the migration is changed only with `--force=existing`, and is never
  * deleted for being absent from the source.
  */
+
 import {standsFor} from '../../../entity/alias.js'
-import {FieldType, fieldTypeOf, isNormalised} from '../../../entity/field.js'
+import {FieldType, fieldTypeOf, type IndexSpec, isNormalised} from '../../../entity/field.js'
 import {mergedIndexes} from '../../../entity/index-rules.js'
 import {stringifyJson} from '../../../entity/json.js'
 import {sentence} from '../../../entity/sentence.js'
@@ -17,6 +18,7 @@ import type {Metadata, StoredRecord} from '../../session/records/metadata.js'
 import {type MasterRequest, spacePath} from '../entities/master-request.js'
 import {addRange, dropRange} from '../entities/partition-requests.js'
 import {createAlias, createDb, createSpace, deleteNamed, deleteSpace, setSpaceConfig} from '../entities/requests.js'
+import {dropIndex} from '../entities/schema-requests.js'
 import type {SpaceDefinition} from '../entities/space-definition.js'
 import {type SpaceName, type SpaceRow, spaceNamed, spaceRows} from '../entities/space-row.js'
 import type {MigrationState} from './migration-state.js'
@@ -155,8 +157,7 @@ function planSpace(
     present !== undefined && !isBeingCreated(present.record) && shapeOf(present.record) === shapeOf(definition)
   const registered = record.partitions.map(({id}) => source.partitions.get(id)?.value.update_time).join()
   plan.spaces.push({...name, record, isNew: !isKept, registered})
-  if (isKept)
-    return void changes.push(...newIndexes(name, definition, present), ...newRanges(definition, present, target))
+  if (isKept) return void changes.push(...newIndexes(definition, present), ...newRanges(definition, present, target))
   if (present !== undefined) {
     const deletion = deleteSpace(present, target.keys)
     changes.push({...deletion, step: `${deletion.step}, because it is not defined as in the source`})
@@ -175,27 +176,18 @@ function shapeOf({fields, partition_rule: rule}: Pick<SpaceDefinition, 'fields' 
   return stringifyJson([shapes.sort(), rule?.field ?? null])
 }
 
-/** Indexes that only the target has are kept. */
-function newIndexes(
-  {db, space}: SpaceName,
-  {fields, indexes = []}: SpaceDefinition,
-  {record}: SpaceRow,
-): MasterRequest[] {
-  const subject = ({type, field_name, field_names}: (typeof indexes)[number]) =>
+/** Indexes that only the target has are kept, as are other types and parameters. One with another metric is replaced. */
+function newIndexes({fields, indexes = []}: SpaceDefinition, present: SpaceRow): MasterRequest[] {
+  const subject = ({type, field_name, field_names}: IndexSpec) =>
     stringifyJson([type === 'FTS', field_names ?? field_name])
-  const present = new Set((record.indexes ?? []).map(subject))
-  return mergedIndexes(fields, indexes)
-    .filter((index) => !present.has(subject(index)))
-    .map((index) => {
-      const step = `add index ${index.name} to ${db}/${space}`
-      return {
-        action: 'migrate',
-        step,
-        method: 'POST',
-        path: `${spacePath(db, space)}/indexes`,
-        body: {indexes: [index]},
-      }
-    })
+  const {db, name: space, record} = present
+  return mergedIndexes(fields, indexes).flatMap((index) => {
+    const old = record.indexes?.find((other) => subject(other) === subject(index))
+    if (old !== undefined && old.params?.metric_type === index.params?.metric_type) return []
+    const [step, path] = [`add index ${index.name} to ${db}/${space}`, `${spacePath(db, space)}/indexes`]
+    const addition = {action: 'migrate', step, method: 'POST', path, body: {indexes: [index]}} as const
+    return old === undefined ? [addition] : [dropIndex(present, old.name), addition]
+  })
 }
 
 /** New ranges come first, because the last one cannot be dropped. One whose name stays and whose end changes is dropped first. */

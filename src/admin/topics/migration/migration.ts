@@ -31,7 +31,7 @@ import {
   planSpaces,
 } from './migration-plan.js'
 import {type MigrationState, migrationState} from './migration-state.js'
-import {type MigrationRow, SpaceMigration, type TransferOptions} from './space-migration.js'
+import {type Comparison, type MigrationRow, SpaceMigration, type TransferOptions} from './space-migration.js'
 
 export interface PreparedMigration {
   readonly plan: Proposal
@@ -108,7 +108,7 @@ async function migrate(
     if (isNew) for (const kept of [state.progress, state.equalAt]) delete kept[`${db}/${space}`]
     else state.owned[`space ${db}/${space}`] = null
   }
-  for (const change of plan.changes) await makeChange(target, writer, change, state)
+  for (const change of plan.changes) await makeOwnedChange(target, writer, change, state)
   await noteOwned(target, state)
   const spaces: SpaceMigration[] = []
   for (const space of plan.spaces) {
@@ -117,23 +117,40 @@ async function migrate(
     await writer.request({action: 'migrate', request}, () => migration.copy())
     spaces.push(migration)
   }
+  const comparisons = new Map<SpaceMigration, Comparison>()
+  for (const migration of spaces) comparisons.set(migration, await migration.compare())
+  // The verdicts come last, because a space may be written while the next ones are compared.
   const [rows, warnings]: [MigrationRow[], Text[]] = [[], []]
-  for (const migration of spaces) {
-    const compared = await migration.compare()
-    rows.push(compared.row)
-    warnings.push(...compared.warnings)
+  for (const [migration, comparison] of comparisons) {
+    const judged = await migration.judge(comparison)
+    rows.push(judged.row)
+    warnings.push(...judged.warnings)
   }
   for (const {space} of rows) delete state.progress[space]
   await state.save()
   return {rows, source: null, warnings}
 }
 
-/** The object is noted before it is created, so that a run that is killed in between does not take it for another's. */
-async function makeChange(target: Session, writer: GuardedWriter, change: MigrationChange, state: MigrationState) {
-  if (change.owns !== undefined) {
-    state.owned[change.owns] = null
+/**
+ * The object is noted before it is created, so that a run that is killed in between does not take it for another's. After a refusal it
+ * is forgotten again, because someone else may create it.
+ */
+async function makeOwnedChange(target: Session, writer: GuardedWriter, change: MigrationChange, state: MigrationState) {
+  const {owns} = change
+  if (owns === undefined) return makeChange(target, writer, change)
+  const before = state.owned[owns]
+  state.owned[owns] = null
+  await state.save()
+  await makeChange(target, writer, change).catch(async (thrown: unknown) => {
+    if (toCodedError(thrown).outcome !== 'rejected') throw thrown
+    if (before === undefined) delete state.owned[owns]
+    else state.owned[owns] = before
     await state.save()
-  }
+    throw thrown
+  })
+}
+
+async function makeChange(target: Session, writer: GuardedWriter, change: MigrationChange): Promise<void> {
   if (!('key' in change)) return void (await sendRequests(target, writer, [{...change, action: 'migrate'}]))
   const {key, modRevision, value} = change
   const before = await (await target.readAnew()).get(key)

@@ -1,6 +1,6 @@
 /**
  * Copies the documents of one space, and compares both sides. `equal` rests on one of these, and on logs of the source that stood still from
- * its beginning until after the searches:
+ * its beginning until all spaces were compared:
  *
  * - a round that only compares, after a first or a resumed copy;
  * - the round of a later copy, which compares every document and reads back what it changes;
@@ -58,6 +58,8 @@ interface SideState {
 type Side = 'source' | 'target'
 type States = Readonly<Record<Side, SideState>>
 
+export type Comparison = Readonly<{before: States; compared: RoundProgress; searched: SearchComparison}>
+
 const saveEveryMs = 1_000
 const retryMs = 1_000
 const retriesMax = 60
@@ -110,12 +112,15 @@ export class SpaceMigration {
     })
   }
 
-  async compare(): Promise<{readonly row: MigrationRow; readonly warnings: readonly Text[]}> {
-    const [space, copied] = [this.#name, this.#copied]
+  async compare(): Promise<Comparison> {
     const before = this.#comparedSince ?? (await this.#states())
-    const compared = this.#comparedSince === null ? newRound() : copied
-    if (compared !== copied) await this.#round('compare', compared, before.source, null, async () => {})
-    const searched = await compareSearches(this.#parts, await this.sessions.source.isVearch())
+    const compared = this.#comparedSince === null ? newRound() : this.#copied
+    if (compared !== this.#copied) await this.#round('compare', compared, before.source, null, async () => {})
+    return {before, compared, searched: await compareSearches(this.#parts, await this.sessions.source.isVearch())}
+  }
+
+  async judge({before, compared, searched}: Comparison): Promise<{row: MigrationRow; warnings: readonly Text[]}> {
+    const [space, copied] = [this.#name, this.#copied]
     const after = await this.#states()
     const isBehind = after.source.logs !== before.source.logs
     const faults = isBehind
@@ -147,7 +152,8 @@ export class SpaceMigration {
     const repeated = read.source - left.missing - (read.target - found.extra)
     const differences = left.missing + left.differing + left.extra
     return [
-      differences > 0 && sentence`${space}: ${differences} documents differ, such as ${examples.join(', ')}`,
+      differences > 0 &&
+        sentence`${space}: ${differences} documents differ, such as ${examples.join(', ')}; if they were written after their copy, migrate again`,
       repeated > 0 &&
         sentence`${space}: the source has ${repeated} ids in more than one partition, and the target one document for each`,
       read.source !== documents &&

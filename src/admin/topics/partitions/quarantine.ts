@@ -52,10 +52,8 @@ export function clearingObjections(
 ): Objection[] {
   return [...partitions.values()].flatMap((observed): Objection[] => {
     const {id} = observed
-    const [newest] = usableCopies(
-      all.filter(({partition}) => partition === id),
-      observed,
-    )
+    const copies = all.filter(({partition}) => partition === id)
+    const [newest] = usableCopies(copies, observed)
     if (newest === undefined || !lines.some(({node, path}) => node === newest.node && path === newest.path)) return []
     if (soundReplicas(observed).some(({info}) => (info?.doc_num ?? 0) > 0)) return []
     const {node, documents} = newest

@@ -8,6 +8,7 @@ import {Buffer} from 'node:buffer'
 import {resolve} from 'node:path'
 import {stringifyJson} from '../../../../entity/json.js'
 import {sentence} from '../../../../entity/sentence.js'
+import {writePrivately} from '../../../../env/files/private-file.js'
 import {refused, toCodedError} from '../../../../errors/coded-error.js'
 import {Differences} from '../../../../meta/offline/samples.js'
 import type {KeyValue} from '../../../../meta/store.js'
@@ -48,6 +49,8 @@ export async function runCapture(session: Session, options: CaptureOptions): Pro
       sentence`choose another name; existing files are never overwritten`,
     )
   }
+  // A path that cannot be written must not fail only hours later.
+  await writePrivately(`${file}.partial`, '').then(() => env.disk.remove(`${file}.partial`))
   const place = redaction.said(await session.connections.place())
   const {capture, lock} = await beginCapture(session, {cluster, place, file, startedAt, everyMs, forMs, sizeMax})
   return finishCapture(env.disk, capture, lock, takeSamples(session, capture, options))

@@ -5,7 +5,7 @@ import {sentence} from '../../../../entity/sentence.js'
 import type {Disk} from '../../../../env/disk.js'
 import {writePrivately} from '../../../../env/files/private-file.js'
 import {askToStop, type DirectoryLock, holderOf} from '../../../../env/process/directory-lock.js'
-import {CodedError} from '../../../../errors/coded-error.js'
+import {CodedError, refused} from '../../../../errors/coded-error.js'
 import {Keys} from '../../../../meta/keys.js'
 import {backupLines, keyValuesIn} from '../../../../meta/offline/meta-backup.js'
 import {lastSampledState} from '../../../../meta/offline/samples.js'
@@ -93,6 +93,11 @@ async function bundleCapture(disk: Disk, capture: Capture, ended: CaptureEnd): P
   for await (const line of backupLines(reading, sample.at, {bundle: bundledIn(last), capture: captured}))
     lines.push(line)
   const text = lines.join('')
+  if (await disk.exists(file))
+    throw refused(
+      sentence`file ${file} already exists`,
+      sentence`move it away, then run vearchctl debug capture stop ${id}`,
+    )
   const unfinished = `${file}.partial`
   await writePrivately(unfinished, text)
   await disk.rename(unfinished, file)
