@@ -123,10 +123,10 @@ export interface QuarantinedData {
   /** The documents that a new replica would begin with. Absent if none could, and in answers of earlier versions. */
   readonly documents?: number
   /** The last entry of the log that these documents include. */
-  readonly position?: CopyPosition
+  readonly position?: QuarantinePosition
 }
 
-export interface CopyPosition {
+export interface QuarantinePosition {
   readonly space: SpaceIdentity
   readonly term: number
   readonly index: number

@@ -260,7 +260,8 @@ test('an interrupted command says that its backup goes on', async () => {
 test('the backups of a deleted space do not expire with those of a new one of its name', async () => {
   const place = join(home, 'again')
   await mkdir(place)
-  const create = () => cluster.createSpace({name: 'again', partition_num: 1, replica_num: 1, dimension: 4})
+  const fields = [{name: 'v', type: 'vector', dimension: 4, index: {name: 'v', type: 'FLAT'}}]
+  const create = () => cluster.ask('POST', '/dbs/db/spaces', {name: 'again', partition_num: 1, replica_num: 1, fields})
   const begin = () => cli('backup', 'schedule', 'db/again', '--to', place, '--every=1s', '--keep=1s', '--log-every=1s')
   const versions = async () => {
     const {body} = await cli('backup', 'list', 'db/again', '--from', place)

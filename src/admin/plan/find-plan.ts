@@ -25,9 +25,9 @@ export async function findPlan(session: Session, named: string): Promise<PlanHis
   const journal = await planJournal(session)
   if (/^p[0-9a-f]+$/.test(named)) return journal.read(named)
   const written = planIn(await readText(session.env.disk, named), named)
-  // Earlier versions computed the id differently.
+  // An unchanged plan keeps its stored id, which earlier versions computed differently.
   const stored = await journal.find(written.id)
-  if (isDeepStrictEqual(stored?.plan, written) && stored !== null) return stored
+  if (stored !== null && isDeepStrictEqual(stored.plan, written)) return stored
   const plan = planOf(written, Date.parse(written.madeAt) || session.env.clock.wallMs())
   return (await journal.find(plan.id)) ?? {plan, events: [], state: 'new', done: 0}
 }

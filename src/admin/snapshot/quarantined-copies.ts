@@ -1,7 +1,7 @@
 /** The data that servers keep in quarantine. It is not part of a snapshot, because servers must read their disks for it. */
 
 import type {NodeId, PartitionId} from '../../entity/ids.js'
-import type {CopyPosition} from '../../entity/report.js'
+import type {QuarantinePosition} from '../../entity/report.js'
 import {isSameSpace} from '../../entity/space.js'
 import type {ObservedPartition} from './observed-partition.js'
 
@@ -13,7 +13,7 @@ export interface QuarantineLine {
   /** Null if nothing can begin with it, or if the server does not tell. */
   readonly documents: number | null
   /** Null in the same cases. */
-  readonly position: CopyPosition | null
+  readonly position: QuarantinePosition | null
   /** When it was put into quarantine. */
   readonly since: string
   readonly reason: string
@@ -22,7 +22,7 @@ export interface QuarantineLine {
 
 /**
  * The copies that a partition could begin with, the one with the latest writes first. A server that was down for long puts an old copy
- * into quarantine late, so that time decides only if a position is unknown or belongs to another space.
+ * into quarantine late. So `since` orders only the copies whose position is unknown or belongs to another space.
  */
 export function usableCopies(
   lines: readonly QuarantineLine[],
@@ -31,7 +31,7 @@ export function usableCopies(
   const byTime = lines
     .filter(({documents}) => (documents ?? 0) > 0)
     .toSorted((a, b) => Date.parse(b.since) - Date.parse(a.since))
-  const isPlaced = (line: QuarantineLine): line is QuarantineLine & {readonly position: CopyPosition} =>
+  const isPlaced = (line: QuarantineLine): line is QuarantineLine & {readonly position: QuarantinePosition} =>
     line.position !== null && listing !== null && isSameSpace(line.position.space, listing.space.value)
   const placed = byTime.filter(isPlaced).sort(({position: a}, {position: b}) => b.term - a.term || b.index - a.index)
   return byTime.map((line) => (isPlaced(line) ? (placed.shift() ?? line) : line))

@@ -139,10 +139,11 @@ export class ScheduledSpace {
     const own = new Set(names)
     for (const name of names.filter(({version}) => version <= (this.state.newest?.version_id ?? ''))) {
       const backup = await readListedBackup(this.#store, name)
+      if (backup === null) continue
       // The backups of an earlier space of this name stay.
-      if (backup !== null && !isSameSpace(backup.space, this.space) && own.delete(name)) continue
-      if (backup !== null && oldest !== null && backup.ended > (this.#now - this.schedule.keep_seconds) * 1_000) break
-      oldest = backup ?? oldest
+      if (!isSameSpace(backup.space, this.space)) own.delete(name)
+      else if (oldest !== null && backup.ended > (this.#now - this.schedule.keep_seconds) * 1_000) break
+      else oldest = backup
     }
     if (oldest === null) return
     for (const name of own) {

@@ -36,8 +36,8 @@ function withoutSecrets(keys: Keys, kv: KeyValue): KeyValue {
 }
 
 /** Whether this is the record of a user from a bundle. */
-export function isWithoutSecrets(keys: Keys, key: string, value: Uint8Array): boolean {
-  return keys.parse(key).kind === 'user' && /^\*{3}$|":"\*{3}"/.test(new TextDecoder().decode(value))
+export function isRedactedUser(keys: Keys, key: string, value: Uint8Array): boolean {
+  return keys.parse(key).kind === 'user' && /^\*{3}$|(?:password|_hash)":"\*{3}"/.test(String(Buffer.from(value)))
 }
 
 /** Fields whose value is a name or a list of names. */

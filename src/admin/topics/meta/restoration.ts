@@ -23,7 +23,7 @@ import {asWritten} from '../../session/records/metadata-reader.js'
 import {kindOf, livesByLease, type MetaKind} from '../../session/records/record-kinds.js'
 import type {Session} from '../../session/session.js'
 import {contentBytes} from '../../session/text-file.js'
-import {isWithoutSecrets} from '../../snapshot/bundle/redaction.js'
+import {isRedactedUser} from '../../snapshot/bundle/redaction.js'
 import {applyChange, type ChangedKey, keysMax, type PreparedChange, preparedChange} from './record-change.js'
 
 export interface RestoreOptions {
@@ -71,7 +71,7 @@ export async function prepareRestore(
     const key = `${live.keys.all}${kv.key.slice(saved.all.length)}`
     if (kv.key.startsWith(saved.all) && isRestored(live.keys, key, only)) wanted.set(key, kv.value)
   }
-  if ([...wanted].some(([key, value]) => isWithoutSecrets(live.keys, key, value))) {
+  if ([...wanted].some(([key, value]) => isRedactedUser(live.keys, key, value))) {
     const hint = sentence`restore a file of vearchctl meta backup, or leave out the users with --only`
     throw refused(sentence`the file comes from a debug bundle, which has no passwords`, hint)
   }
